@@ -15,7 +15,7 @@ const TURNS = 120;
 const TURN_PX = 180;
 const JUMPS = 60;
 
-/** Measures the main thread while the logs of a long run scroll, with a paused and with a playing cluster. */
+/** Measures the main thread while the logs of a long run rest and scroll, with a paused and with a playing cluster. */
 export async function measureLogScrolling(browser: Browser, url: string, report: Report): Promise<void> {
   const { page, session } = await openPage(browser, url);
   const entries = await fillLogs(page);
@@ -26,12 +26,12 @@ export async function measureLogScrolling(browser: Browser, url: string, report:
   await page.mouse.move(box.x + box.width / 2, box.y + box.height / 2);
   for (const state of ['paused', 'playing'] as const) {
     await page.evaluate((isPlaying) => (isPlaying ? whitewater.play() : whitewater.pause()), state === 'playing');
-    await page.locator('.log-grid').evaluate((grid) => grid.scrollTo({ left: grid.scrollWidth / 3 }));
     for (const [method, scroll] of [
+      ['at rest', rest],
       ['the wheel', scrollWithWheel],
       ['jumps', scrollInJumps],
     ] as const) {
-      await measureFrames(`scrolling the logs, ${method}, ${state}`, page, session, scroll, report);
+      await measureFrames(`10,000 entries, ${method}, ${state}`, page, session, scroll, report);
     }
   }
   await page.context().close();
@@ -82,17 +82,24 @@ export async function fillLogs(page: Page): Promise<number> {
 
 async function scrollWithWheel(page: Page): Promise<void> {
   for (let turn = 0; turn < TURNS; turn += 1) {
-    await page.mouse.wheel(turn < TURNS / 2 ? TURN_PX : -TURN_PX, 0);
+    await page.mouse.wheel(turn < TURNS / 2 ? -TURN_PX : TURN_PX, 0);
     await page.evaluate(() => new Promise(requestAnimationFrame));
   }
 }
 
+/** Each key opens another stretch of the logs. */
 async function scrollInJumps(page: Page): Promise<void> {
-  await page.locator('.log-grid').evaluate(async (grid, jumps) => {
-    for (let jump = 1; jump <= jumps; jump += 1) {
-      // Multiples of the golden ratio spread over the whole log without repetition.
-      grid.scrollLeft = ((jump * 0.618_034) % 1) * (grid.scrollWidth - grid.clientWidth);
-      await new Promise(requestAnimationFrame);
+  await page.locator('.log-grid').focus();
+  for (let round = 0; round < JUMPS / 4; round += 1) {
+    for (const key of ['Home', 'PageDown', 'End', 'PageUp']) {
+      await page.keyboard.press(key);
+      await page.evaluate(() => new Promise(requestAnimationFrame));
     }
-  }, JUMPS);
+  }
+  await page.keyboard.press('End');
+  await page.keyboard.press('Escape');
+}
+
+async function rest(page: Page): Promise<void> {
+  for (let frame = 0; frame < TURNS; frame += 1) await page.evaluate(() => new Promise(requestAnimationFrame));
 }

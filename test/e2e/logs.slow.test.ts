@@ -33,13 +33,30 @@ describe('The write box and the logs', () => {
     await expect
       .poll(async () => (await findWholeTexts(page, '.log-grid', '.log-cell')).filter((text) => text !== '1no-op'))
       .toEqual(Array.from({ length: 5 }, () => ['1grade=A', '1user:42=Ada', '1grade=B']).flat());
-    await expect.poll(() => findWholeTexts(page, '.state-grid', '.state-key')).toEqual(['grade', 'user:42']);
+    await expect.poll(() => findWholeTexts(page, '.key-list', 'dt')).toEqual(['grade', 'user:42']);
     await runCommand(page, 'kill leader');
     await page.locator('.log-row.down').waitFor();
     expect(await findViolations(page)).toEqual([]);
     await page.getByRole('button', { name: 'All requests' }).click();
     await page.getByRole('combobox', { name: /^Command line/ }).click();
     expect(await findViolations(page)).toEqual([]);
+  });
+
+  it('keep their height and show the newest key after many writes, and a double click opens one fold', async () => {
+    const page = await openWithLeader(1366, 650);
+    const before = await page.locator('.log-grid').boundingBox();
+    for (const key of 'abcdefghij') await writeKey(page, key, '1');
+    await writeKey(page, 'city', 'Amsterdam');
+    const findCommands = () => findWholeTexts(page, '.log-grid', '[data-node=n1] .log-text');
+    await expect.poll(async () => (await findCommands()).slice(-4)).toEqual(['h=1', 'i=1', 'j=1', 'city=Amsterdam']);
+    await expect.poll(() => findWholeTexts(page, '.key-list', 'dt')).toEqual(['city', 'j']);
+    expect(await page.locator('.log-grid').boundingBox()).toEqual(before);
+    const fold = page.locator('.log-fold').first();
+    const last = await fold.getAttribute('data-index');
+    await fold.dblclick();
+    await page.locator(`#log-n1-${last} .log-text`).waitFor();
+    await page.getByRole('button', { name: 'Fold', exact: true }).click();
+    await expect.poll(findCommands).toContain('city=Amsterdam');
   });
 
   it('stay above the clock in a low window while the requests are unfolded', async () => {

@@ -15,6 +15,7 @@ import {
   termAt,
 } from './view.ts';
 import type { ActorId, HostEvent, NodeStateReport, PeerView } from '../events/event.ts';
+import { foldApplied } from './fold-applied.ts';
 import { colorTerm, leaveTerm, MAX_COLORED_TERMS } from './term-hues.ts';
 
 /** The events that change only the node that they happen to. */
@@ -239,7 +240,9 @@ const nodeFolds: { readonly [Type in NodeEvent['type']]: NodeFold<NodeEventByTyp
   },
   durable: (node, event, { world }) => foldDurable(node, event, world.machines[node.id]?.unsynced ?? 0),
 
-  applied: (node, { entry, change, more = [] }) => {
+  applied: (node, event, draft) => {
+    const { entry, change, more = [] } = event;
+    draft.applied = foldApplied(draft.applied, event);
     node.lastApplied = entry.index;
     if (change === undefined) return;
     let store = opened(node.store);

@@ -3,6 +3,7 @@ import type { RequestOutcome } from '../../kv/client-message.ts';
 import type { Operation } from '../../kv/command.ts';
 import type { Configuration, DiskId, Entry, LogPlace, NodeId, Role } from '../../raft/types.ts';
 import type { ActorId, AnyMessage, PeerView, SnapshotProgress, SnapshotView, TimelineEvent } from '../events/event.ts';
+import type { AppliedEntries } from './fold-applied.ts';
 import type { TermHues } from './term-hues.ts';
 import type { World } from '../run/world.ts';
 import type { SabotageName } from '../../raft/rules.ts';
@@ -32,6 +33,8 @@ export interface View {
   readonly leadership: Leadership;
   /** The entries that any node has committed, the last {@link MAX_COMMITTED_SPANS} spans, oldest first. */
   readonly committed: readonly CommittedSpan[];
+  /** Absent until an entry has changed a key. */
+  readonly applied?: AppliedEntries | undefined;
   readonly termHues: TermHues;
   /** The last {@link MAX_LEADER_CHANGES}, oldest first. */
   readonly leaderChanges: readonly LeaderChange[];
@@ -329,6 +332,7 @@ export function closeDraft(draft: Draft): View {
     leaderChanges,
     interruptions,
     traffic,
+    ...(draft.applied && { applied: draft.applied }),
     ...(draft.lacksNoOp && { lacksNoOp: true }),
     ...(draft.sabotages && { sabotages: draft.sabotages }),
   };

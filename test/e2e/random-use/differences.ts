@@ -48,13 +48,13 @@ function compareLog(
   compare(`the snapshot of ${id}`, drawn?.baseIndex, baseIndex);
   for (const { index, text, isFilled } of drawn?.cells ?? []) {
     const command = visible.find((entry) => entry.index === index)?.command;
-    if (command !== undefined && !text.includes('…')) compare(`entry ${index} of ${id}`, text, command);
+    if (command !== undefined && text !== '' && !text.includes('…')) compare(`entry ${index} of ${id}`, text, command);
     // A node that is down has no commit index.
     if (status !== 'down') compare(`entry ${index} of ${id} is filled`, isFilled, index <= commitIndex);
   }
 }
 
-function compareKeys(compare: Compare, { rows, columns, removed, summary }: DrawnPanel, state: TrueState): void {
+function compareKeys(compare: Compare, { rows, removed, summary }: DrawnPanel, state: TrueState): void {
   const shown = new Map(
     [...state].flatMap(([id, node]) =>
       node === undefined || node.status === 'down' || removed.includes(id) ? [] : [[id, node] as const],
@@ -62,15 +62,16 @@ function compareKeys(compare: Compare, { rows, columns, removed, summary }: Draw
   );
   const nodes = [...shown.values()];
   const keys = [...new Set(nodes.flatMap(({ store }) => Object.keys(store)))].sort();
-  const drawnKeys = rows.map(({ key }) => key);
-  compare('the keys', drawnKeys, keys);
+  compare('the number of listed keys', rows.filter(({ key }) => keys.includes(key)).length, Math.min(2, keys.length));
   const newest = nodes.find((node) => nodes.every(({ lastApplied }) => lastApplied <= node.lastApplied))?.store ?? {};
-  for (const { key, cells } of rows) {
-    const real = columns.map((id) => {
-      const store = shown.get(id)?.store;
-      return { text: store?.[key] ?? '–', mark: store === undefined || store[key] === newest[key] ? '' : 'old' };
-    });
-    compare(`the values of ${key}`, cells, real);
+  for (const { key, groups } of rows) {
+    compare(`the newest value of ${key}`, groups[0]?.value, newest[key]);
+    compare(`the number of values of ${key}`, groups.length, new Set(nodes.map(({ store }) => store[key])).size);
+    for (const { value, holders } of groups) {
+      const real = [...shown].flatMap(([id, { store }]) => (store[key] === value ? id : [])).sort();
+      const drawn = holders.match(/n\d+/g)?.sort() ?? Number(/\d+/.exec(holders)?.[0] ?? shown.size);
+      compare(`the nodes with ${key}=${value}`, drawn, typeof drawn === 'number' ? real.length : real);
+    }
   }
 
   const differing = [...shown].flatMap(([id, { store }]) => {

@@ -18,14 +18,13 @@ export interface DrawnLog {
 }
 
 export interface DrawnPanel {
-  /** The indexes that have a column. */
+  /** The indexes that have a column of their own. */
   readonly indexes: readonly number[];
   readonly logs: readonly DrawnLog[];
   /** The nodes whose name is struck out. */
   readonly removed: readonly string[];
-  /** The nodes that have a column in the table of keys. */
-  readonly columns: readonly string[];
-  readonly rows: readonly { key: string; cells: readonly { text: string; mark: string }[] }[];
+  /** The keys that changed last, each with its values. */
+  readonly rows: readonly { key: string; groups: readonly { value: string | undefined; holders: string }[] }[];
   readonly summary: string;
 }
 
@@ -53,12 +52,14 @@ export async function lookAtPage(): Promise<Look> {
   ];
   const textOf = (selector: string, root: ParentNode = document): string => all(selector, root)[0]?.textContent ?? '';
   const leftOf = (element: HTMLElement | undefined): number => Number.parseFloat(element?.style.left ?? '');
-  const indexes = all('.log-head').map(({ textContent }) => Number(textContent));
-  const columnPx = Number.parseFloat(all('.log-grid')[0]?.style.getPropertyValue('--column') ?? '');
-  const indexBefore = (bar: HTMLElement): number =>
-    (indexes[0] ?? 1) - 1 + Math.round((leftOf(bar) - leftOf(all('.log-heads .log-window')[0])) / columnPx);
+  const heads = all('.log-head').map((head) => ({
+    to: Number(head.dataset['to']),
+    isFold: head.dataset['type'] === 'fold',
+    right: leftOf(head) + Number.parseFloat(head.style.width),
+  }));
+  const indexBefore = (bar: HTMLElement): number => heads.find(({ right }) => right === leftOf(bar))?.to ?? NaN;
   const panel: DrawnPanel = {
-    indexes,
+    indexes: heads.flatMap(({ to, isFold }) => (isFold ? [] : to)),
     logs: all('.log-row').map((row) => ({
       id: row.dataset['node'] ?? '',
       cells: all('.log-cell:not(.gone)', row).map((cell) => ({
@@ -71,12 +72,12 @@ export async function lookAtPage(): Promise<Look> {
       baseIndex: Number(all('.log-snapshot', row)[0]?.dataset['index'] ?? 0),
     })),
     removed: all('.log-node s').map(({ textContent }) => textContent),
-    columns: all('.state-head [role=columnheader]')
-      .slice(1)
-      .map(({ firstChild }) => firstChild?.textContent ?? ''),
-    rows: all('.state-row').map((row) => ({
-      key: textOf('.state-key', row),
-      cells: all('.state-cell', row).map((cell) => ({ text: textOf('span', cell), mark: textOf('small', cell) })),
+    rows: all('.key-row').map((row) => ({
+      key: textOf('dt', row),
+      groups: all('.key-group', row).map((group) => ({
+        value: all('samp', group)[0]?.textContent,
+        holders: textOf('span', group),
+      })),
     })),
     summary: textOf('.state-summary'),
   };

@@ -200,7 +200,7 @@ test.each([
 });
 
 test('five logs of six labelled entries fit a phone, and have large type on a laptop', () => {
-  const content = { nodes: 5, entries: 6, scale: 1, nameLetters: 2, letters: 10, termDigits: 1, showsProgress: false };
+  const content = { nodes: 5, entries: 6, scale: 1, nameLetters: 2, letters: 10, termDigits: 1 };
   expect(layOutPlainLogs(374, 170, content)).toMatchObject({ columns: 6, fontPx: 12 });
   expect(layOutPlainLogs(900, 250, content).fontPx).toBeGreaterThanOrEqual(18);
 });

@@ -1,104 +1,88 @@
 import { type AnimationEvent, type CSSProperties, memo, useLayoutEffect, useRef } from 'react';
-import type { Entry } from '../../../raft/types.ts';
 import { termColor, type TermHues } from '../../../timeline/view/term-hues.ts';
-import { entryAt, lastIndexOf, type NodeView, termAt, type View } from '../../../timeline/view/view.ts';
-import { entryBrief, isCommitted } from './log-details.tsx';
-import { columnLeft, type LogLayout } from './log-layout.ts';
+import { entryAt, lastIndexOf, type NodeView, termAt } from '../../../timeline/view/view.ts';
+import { type LogColumn, PLEATS_PX, rightEdgeOf } from './log-columns.ts';
+import { isCommitted } from './log-details.tsx';
+import { DIGIT_PX, findCells, fitLetters, type LogLayout, measureCells } from './log-layout.ts';
+import type { ShownLog } from './log-places.ts';
 import { isPlain, shortenCommand } from '../../narration/shorten.ts';
 import { cellId } from './use-log-pointing.tsx';
-import { findLabel, useEmphasis } from '../../state/emphasis.ts';
+import { useEmphasis } from '../../state/emphasis.ts';
 import { PointerMark } from '../pointer-mark.tsx';
 import { findPointedIndexes } from '../pointing.ts';
 
-/** The columns that are drawn, and how. */
-export interface LogWindow {
-  /** The first index, and the one after the last. */
-  readonly from: number;
-  readonly to: number;
-  readonly layout: LogLayout;
+/** The gap between two cells, in pixels. */
+export const GAP_PX = 4;
+
+/** The columns, and how they are drawn. */
+export interface LogDrawing extends LogLayout {
   readonly hues: TermHues;
   /** False under load, where animations would never end. */
   readonly isAnimated: boolean;
-  /** True in a story. */
-  readonly isPlain: boolean;
-  readonly firstVoters: number | undefined;
 }
 
-interface LogCellsProps extends Pick<NodeView, 'id' | 'base' | 'log' | 'overwritten' | 'commitIndex' | 'durableIndex'> {
-  readonly window: LogWindow;
-  /** The entries that the cluster has committed, for a stopped node, which has no commit index. */
-  readonly committed: View['committed'] | undefined;
-  /** How many of the last overwritten entries are still shown. */
-  readonly struck: number;
+interface LogCellsProps {
+  readonly log: ShownLog;
+  readonly drawing: LogDrawing;
+  readonly durableIndex: number;
   readonly activeIndex: number | undefined;
 }
 
-/** The visible entries of one log. They change only with the log, while the node changes with every heartbeat. */
-export const LogCells = memo(function LogCells(props: LogCellsProps) {
-  const { id, base, log, commitIndex, durableIndex, activeIndex } = props;
-  const { from, to, layout, hues, isAnimated, firstVoters } = props.window;
-  const { point, hide, labels } = useEmphasis();
+/** The entries and folds of one log. They change only with the logs, while the node changes with every heartbeat. */
+export const LogCells = memo(function LogCells({ log, drawing, durableIndex, activeIndex }: LogCellsProps) {
+  const { columns, content, plain, hues, isAnimated } = drawing;
+  const { point, hide } = useEmphasis();
   const box = useRef<HTMLDivElement>(null);
-  const before = useRef({ base, log, commitIndex });
+  const before = useRef(log);
   useLayoutEffect(() => {
-    if (isAnimated && box.current !== null) markChanges(box.current, before.current, { base, log, commitIndex });
-    before.current = { base, log, commitIndex };
-  }, [base, log, commitIndex, isAnimated]);
+    if (isAnimated && box.current !== null) markChanges(box.current, before.current, log);
+    before.current = log;
+  }, [log, isAnimated]);
 
-  const last = lastIndexOf(props);
-  const source = { base, log, firstVoters };
-  const pointed = new Set(findPointedIndexes(point, id));
-  const place = (entry: Entry, brief: string) => ({
-    entry,
-    brief,
-    label: findLabel(labels, brief),
-    isPointed: pointed.has(entry.index),
-    hasTerm: !hide.includes('terms'),
-    color: termColor(entry.term, hues),
-    left: (entry.index - from) * layout.columnPx,
-  });
-  // One index can be overwritten several times.
-  const struck = new Map(props.overwritten.takeLast(props.struck).map(({ entry }) => [entry.index, entry] as const));
-  const cells = [];
-  for (let index = Math.max(from, base.index + 1); index < Math.min(to, last + 1); index += 1) {
-    const entry = entryAt(props, index);
-    if (entry === undefined) continue;
-    const classes = [
-      hide.includes('commits') ? 'neutral' : !isCommitted(entry, commitIndex, props.committed) && 'uncommitted',
-      struck.has(index) && 'replacing',
-      index > durableIndex && 'volatile',
-      index === activeIndex && 'active',
-    ];
-    cells.push(
-      <LogCell
-        // Under load a cell keeps its place and gets a new text, which costs less than a new element.
-        key={isAnimated ? index : index - from}
-        id={cellId(id, index)}
-        {...place(entry, entryBrief(entry, source))}
-        letters={layout.letters}
-        classes={classes.filter(Boolean).join(' ')}
-      />,
-    );
-  }
-  for (const [index, entry] of struck) {
-    if (index < from || index >= to) continue;
-    cells.push(
-      <LogCell
-        key={`gone ${index}`}
-        id={`${cellId(id, index)}-gone`}
-        {...place(entry, entryBrief(entry))}
-        letters={layout.letters}
-        classes={index <= last ? 'gone replaced' : 'gone'}
-      />,
-    );
-  }
+  const pointed = new Set(findPointedIndexes(point, log.id));
+  const drawColumn = (column: LogColumn, position: number) => {
+    const { type, from: index, left, width } = column;
+    // Under load a cell keeps its element and gets a new text, which costs less than a new element.
+    const key = isAnimated ? index : columns.length - position;
+    if (type === 'fold') return <LogFold key={`fold ${key}`} log={log} column={column} drawing={drawing} />;
+    const cells = findCells(content, log, index).slice(0, type === 'square' ? 1 : 2);
+    const letters = plain?.letters ?? fitLetters(cells, width, content.scale);
+    // An overwritten entry is left of the entry that has replaced it. In a story it is above it.
+    const struckPx = plain === undefined ? measureCells(cells.slice(1), letters, content.scale) : 0;
+    return cells.map(({ entry, text, isLabel, isStruck, isDuplicate }) => {
+      const isOpen = !isCommitted(entry, log.commitIndex, log.committed);
+      const classes = isStruck
+        ? ['gone', cells.length > 1 && 'replaced']
+        : [
+            hide.includes('commits') ? 'neutral' : isOpen && 'uncommitted',
+            cells.length > 1 && 'replacing',
+            index > durableIndex && 'volatile',
+            index === activeIndex && 'active',
+          ];
+      return (
+        <LogCell
+          key={isStruck ? `gone ${key}` : key}
+          id={`${cellId(log.id, index)}${isStruck ? '-gone' : ''}`}
+          index={index}
+          term={hide.includes('terms') ? undefined : entry.term}
+          text={type === 'square' ? undefined : isLabel ? text : shortenCommand(text, letters)}
+          isDuplicate={isDuplicate}
+          isPointed={pointed.has(index)}
+          color={termColor(entry.term, hues)}
+          left={isStruck ? left : left + struckPx}
+          width={isStruck && struckPx > 0 ? struckPx : width - struckPx}
+          classes={classes.filter(Boolean).join(' ')}
+        />
+      );
+    });
+  };
   return (
-    <div ref={box} className="log-window" style={{ left: columnLeft(layout, from) }} onAnimationEnd={unmarkChange}>
-      {cells}
+    <div ref={box} className="log-cells" onAnimationEnd={unmarkChange}>
+      {columns.flatMap(drawColumn)}
       {[...pointed]
-        .filter((index) => index <= last || struck.has(index))
+        .filter((index) => index <= lastIndexOf(log) || log.struck.has(index))
         .map((index) => (
-          <PointerMark key={index} className="log-pointer" style={{ left: (index - from) * layout.columnPx }} />
+          <PointerMark key={index} className="log-pointer" style={{ left: rightEdgeOf(columns, index) }} />
         ))}
     </div>
   );
@@ -106,7 +90,7 @@ export const LogCells = memo(function LogCells(props: LogCellsProps) {
 
 type Log = Pick<NodeView, 'base' | 'log' | 'commitIndex'>;
 
-/** Starts the animations of new and of newly committed entries. A cell that only scrolls into sight has none. */
+/** Starts the animations of new and of newly committed entries. A cell that only unfolds has none. */
 function markChanges(box: Element, before: Log, now: Log): void {
   for (const cell of box.querySelectorAll('.log-cell:not(.gone)')) {
     const index = Number(cell.getAttribute('data-index'));
@@ -121,35 +105,66 @@ function unmarkChange({ target }: AnimationEvent): void {
 
 interface LogCellProps {
   readonly id: string;
-  readonly entry: Entry;
-  readonly brief: string;
-  readonly label: string | undefined;
+  readonly index: number;
+  readonly term: number | undefined;
+  /** Undefined in a square. */
+  readonly text: string | undefined;
+  readonly isDuplicate: boolean;
   readonly isPointed: boolean;
-  readonly hasTerm: boolean;
   readonly color: string;
-  /** Pixels from the first drawn column. */
   readonly left: number;
-  readonly letters: number;
+  readonly width: number;
   readonly classes: string;
 }
 
 const LogCell = memo(function LogCell(props: LogCellProps) {
-  const { id, entry, brief, label, isPointed, hasTerm, color, left, letters, classes } = props;
-  // Two entries in one place have one line each, and plain.css fits their type to it.
-  const isShared = /replaced|replacing/.test(classes);
-  const text = label ?? shortenCommand(brief, letters);
+  const { id, index, term, text, isDuplicate, isPointed, color, left, width, classes } = props;
+  // Clipping is slow: 100 clipped cells cost 30 ms per frame, 100 shortened ones 2 ms.
+  const shape = text === undefined ? ' square' : isPlain(text) ? '' : ' clipped';
+  // In a story, two entries in one place have one line each, and plain.css fits their type to it.
+  const letters = /replaced|replacing/.test(classes) ? text?.length : undefined;
   return (
     <div
       id={id}
-      // Clipping is slow: 100 clipped cells cost 30 ms per frame, 100 shortened ones 2 ms.
-      className={`log-cell ${classes}${isPlain(text) && text.length <= letters ? '' : ' clipped'}`}
-      style={{ left, '--term': color, '--letters': isShared ? text.length : undefined } as CSSProperties}
-      data-index={entry.index}
+      className={`log-cell ${classes}${shape}${isDuplicate ? ' duplicate' : ''}`}
+      style={{ left, width: width - GAP_PX, '--term': color, '--letters': letters } as CSSProperties}
+      data-index={index}
       data-pointed={isPointed ? '' : undefined}
       role="gridcell"
+      aria-colindex={index + 1}
     >
-      {hasTerm && <span className="log-term">{entry.term}</span>}
-      <span className="log-text">{text}</span>
+      {term !== undefined && <span className="log-term">{term}</span>}
+      {text !== undefined && <span className="log-text">{text}</span>}
+      {text !== undefined && isDuplicate && <small>duplicate</small>}
     </div>
   );
 });
+
+/** The part of a fold that one log has. With several terms, it has the colours of the first and the last one. */
+function LogFold({ log, column, drawing }: Pick<LogCellsProps, 'log' | 'drawing'> & { readonly column: LogColumn }) {
+  const { hide } = useEmphasis();
+  const { columns, hues, content } = drawing;
+  const first = entryAt(log, Math.max(column.from, log.base.index + 1));
+  const last = entryAt(log, Math.min(column.to, lastIndexOf(log)));
+  if (first === undefined || last === undefined) return null;
+  const left = rightEdgeOf(columns, first.index - 1);
+  const width = Math.max(GAP_PX, rightEdgeOf(columns, last.index) - left - GAP_PX);
+  const termsFit = (text: string): boolean => text.length * DIGIT_PX * content.scale + PLEATS_PX + 4 <= width;
+  const terms = first.term === last.term ? [`${last.term}`] : [`${first.term}–${last.term}`, `${first.term}+`];
+  const isOpen = !isCommitted(last, log.commitIndex, log.committed);
+  const colors = { '--term': termColor(first.term, hues), '--last-term': termColor(last.term, hues) };
+  return (
+    <div
+      id={`${cellId(log.id, last.index)}-fold`}
+      className={`log-fold ${hide.includes('commits') ? 'neutral' : isOpen ? 'uncommitted' : ''}`}
+      style={{ left, width, ...colors }}
+      data-from={first.index}
+      data-index={last.index}
+      role="gridcell"
+      aria-colindex={first.index + 1}
+      aria-label={`Entries ${first.index} to ${last.index}, folded`}
+    >
+      {!hide.includes('terms') && <span className="log-term">{terms.find(termsFit)}</span>}
+    </div>
+  );
+}

@@ -4,7 +4,8 @@ import { tellsStorage } from '../../state/tells-storage.ts';
 import { describeConfiguration } from '../../../timeline/describe/describe-membership.ts';
 import { describeOperation } from '../../../timeline/describe/describe-message.ts';
 import type { Entry } from '../../../raft/types.ts';
-import { type CommittedSpan, entryAt, type NodeView, type View } from '../../../timeline/view/view.ts';
+import { isDuplicateEntry } from '../../../timeline/view/fold-applied.ts';
+import { entryAt, type NodeView, type View } from '../../../timeline/view/view.ts';
 import { inFlightLimit } from '../../../raft/config.ts';
 import type { Progress } from '../../../raft/state.ts';
 import type { RunConfig } from '../../../timeline/run/run.ts';
@@ -18,9 +19,16 @@ export interface LogPlace {
   readonly index: number;
 }
 
-export function PlaceDetails({ place: { node, index } }: { readonly place: LogPlace }) {
+interface PlaceDetailsProps {
+  readonly place: LogPlace;
+  /** The first index of the fold that ends at the place. */
+  readonly foldedFrom: number | undefined;
+}
+
+export function PlaceDetails({ place: { node, index }, foldedFrom }: PlaceDetailsProps) {
   const words = useThrottledSelector((playground) => {
     const { view, config } = playground;
+    if (foldedFrom !== undefined) return explainFold(view.nodes[node], foldedFrom, index).join('\n');
     const lines =
       index === 0 ? explainProgress(view, config, node) : explainPlace(view, node, index, tellsStorage(playground));
     return lines.join('\n');
@@ -34,6 +42,17 @@ export function PlaceDetails({ place: { node, index } }: { readonly place: LogPl
       ))}
     </>
   );
+}
+
+function explainFold(node: NodeView | undefined, from: number, to: number): readonly string[] {
+  const [first, last] = [from, to].map((index) => node && entryAt(node, index)?.term);
+  const terms =
+    first === undefined || last === undefined
+      ? ''
+      : first === last
+        ? ` of term ${last}`
+        : ` of terms ${first} to ${last}`;
+  return [`${from === to ? `Entry ${to}` : `Entries ${from} to ${to}`}${terms}`, 'Click to unfold.'];
 }
 
 /** Describes one entry in the log of one node, line by line. */
@@ -54,6 +73,9 @@ export function explainPlace(view: View, nodeId: string, index: number, hasStora
   const lines = [`Entry ${index} of term ${entry.term}: ${commandOf(entry)}`, describeCommit(view, entry)];
   const durable = index <= node.durableIndex ? `On the disk of ${nodeId}` : `Not yet on the disk of ${nodeId}`;
   if (hasStorage) lines.push(`${durable}${index <= node.lastApplied ? ', applied' : ''}.`);
+  if (isDuplicateEntry(view.applied?.duplicates, entry)) {
+    lines.push('A duplicate: an earlier entry has the same request, so this one changes nothing (§8).');
+  }
   if (gone !== undefined && gone.term !== entry.term) {
     lines.push(`It replaced an entry of term ${gone.term}: ${commandOf(gone)}.`);
   }
@@ -95,22 +117,13 @@ function describeCommit(view: View, entry: Entry): string {
   return `${held}; committed, and ${listed(knowing)} ${knowing.length === 1 ? 'knows' : 'know'} it.`;
 }
 
-/** The committed entries of a term in the log of a node. `committed` is that of the view if the node is down. */
-export function committedSpan(
-  term: number,
-  commitIndex: number,
-  committed: View['committed'] | undefined,
-): Pick<CommittedSpan, 'from' | 'to'> {
-  return committed?.find((span) => span.term === term) ?? { from: 0, to: commitIndex };
-}
-
 /** Returns true if the node knows that the entry is committed. For a node that is down: if any node ever knew it. */
 export function isCommitted(
   { index, term }: Entry,
   commitIndex: number,
   committed: View['committed'] | undefined,
 ): boolean {
-  const { from, to } = committedSpan(term, commitIndex, committed);
+  const { from, to } = committed?.find((span) => span.term === term) ?? { from: 0, to: commitIndex };
   return from <= index && index <= to;
 }
 

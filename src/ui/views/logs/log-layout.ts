@@ -1,120 +1,163 @@
-import { entryAt, lastIndexOf, type View } from '../../../timeline/view/view.ts';
-import { entryBrief } from './log-details.tsx';
+import type { Entry } from '../../../raft/types.ts';
+import { isDuplicateEntry } from '../../../timeline/view/fold-applied.ts';
+import { entryAt, lastIndexOf, termAt } from '../../../timeline/view/view.ts';
 import { type Emphasis, findLabel } from '../../state/emphasis.ts';
+import { foldLogs, type LogColumn, type Opening } from './log-columns.ts';
+import { entryBrief } from './log-details.tsx';
+import { findLogPlaces, type LogPlaces, type ShownLog } from './log-places.ts';
+import { layOutPlainLogs, type PlainLayout } from './plain-layout.ts';
 
 // All sizes are in pixels. They follow from counts of letters, because measuring a text would lay the page out.
 
-/** The width of a letter of the monospaced typeface at 14 px. */
+/** The width of a letter of the monospaced typeface at 14 px, and of a digit of a term or an index. */
 export const LETTER_PX = 8.4;
-/** The indexes above the rows, the line below them, and the room of a scroll bar. */
-const HEADS_PX = 24;
-const FOOT_PX = 32;
-const SCROLL_BAR_PX = 12;
-const FRAME_PX = HEADS_PX + FOOT_PX + SCROLL_BAR_PX;
-const MIN_ROW_PX = 22;
-const MAX_ROW_PX = 44;
-/** In a lower row the term is beside the command, not above it. */
-const TALL_ROW_PX = 36;
-/** The borders and paddings of a cell with the gap to the next one, and a digit of a term beside the command. */
-const CELL_FRAME_PX = 16;
-const DIGIT_PX = 8;
-/** A column has room for `no-op` at least. Longer commands than the maximum are shortened. */
-const MIN_LETTERS = 6;
-const MAX_LETTERS = 18;
-/** A long command is shortened to keep this many columns visible, but not to fewer letters than these. */
-const MIN_COLUMNS = 3;
-const READABLE_LETTERS = 11;
-/** The widths follow this many of the last entries of each log. */
-const RECENT_ENTRIES = 24;
+export const DIGIT_PX = 7.6;
+/** The borders and paddings of a cell, the space after its term, and the gap to the next cell. */
+const CELL_FRAME_PX = 19;
+/** The word "duplicate" after a command. */
+const DUPLICATE_PX = 60;
+/** The mean width of a letter on a snapshot, and the letters of "snapshot up to " and of " → n3 25 %". */
+export const SNAPSHOT_LETTER_PX = 7;
+const SNAPSHOT_LETTERS = 16;
+const TRANSFER_LETTERS = 11;
+/** Where a command does not fit, it is shortened to this length. */
+const SHORT_LETTERS = 11;
+const MAX_COMMAND_LETTERS = 20;
+/** The columns of a story have room for `no-op`, and for the commands of this many of the last entries. */
+const MIN_PLAIN_LETTERS = 6;
+const PLAIN_ENTRIES = 24;
+
+export interface LogContent {
+  readonly logs: readonly ShownLog[];
+  readonly width: number;
+  /** The factor for the size of the type. */
+  readonly scale: number;
+  /** The height of the box in a story. All entries then have the same width, and the largest type that fits. */
+  readonly plainHeight?: number | undefined;
+  readonly labels: Emphasis['labels'];
+  readonly firstVoters?: number | undefined;
+  readonly duplicates?: readonly Entry[] | undefined;
+  /** True while a leader sends its snapshot. */
+  readonly hasTransfer?: boolean;
+  readonly opening?: Opening | undefined;
+  /** The indexes that a story points at. */
+  readonly pointed?: readonly number[];
+}
 
 export interface LogLayout {
-  readonly rowPx: number;
-  readonly isLow: boolean;
+  readonly content: LogContent;
+  readonly places: LogPlaces;
+  readonly columns: readonly LogColumn[];
   readonly gutterPx: number;
   /** The width of the names, with the left gutter. */
   readonly namesPx: number;
-  readonly columnPx: number;
-  /** The number of visible columns. */
-  readonly columns: number;
-  /** The letters of a command that fit into a cell. */
-  readonly letters: number;
-  readonly fontPx: number;
+  readonly plain: PlainLayout | undefined;
 }
 
-/** The least and the most height that the logs of that many nodes can use. */
-export function findLogHeights(nodes: number, scale: number): { readonly minPx: number; readonly maxPx: number } {
-  return { minPx: FRAME_PX + nodes * MIN_ROW_PX * scale, maxPx: FRAME_PX + nodes * MAX_ROW_PX * scale };
-}
+/** Measures the commands, and folds the logs into the width. */
+export function layOutLogs(content: LogContent): LogLayout {
+  const { logs, width, scale, plainHeight } = content;
+  const places = findLogPlaces(logs);
+  const nameLetters = Math.min(12, Math.max(2, ...logs.map(({ id }) => id.length)));
+  const termDigits = String(Math.max(0, ...logs.map((log) => termAt(log, lastIndexOf(log)) ?? 0))).length;
+  const entries = Math.max(places.newest, places.overwritten[0] ?? 0);
+  const plain =
+    plainHeight === undefined
+      ? undefined
+      : layOutPlainLogs(width, plainHeight, {
+          nodes: logs.length,
+          entries,
+          scale,
+          nameLetters,
+          termDigits,
+          letters: countPlainLetters(content),
+        });
+  const gutterPx = plain?.gutterPx ?? (width < 400 ? 12 : 20);
+  const namesPx = plain?.namesPx ?? gutterPx + Math.round((nameLetters * 9 + 26) * scale);
+  const frame = { content, places, gutterPx, namesPx, plain };
+  if (plain !== undefined && entries <= plain.columns) return { ...frame, columns: spreadEvenly(entries, plain) };
 
-/** The length of the longest recent command up to index `last`, within the limits of a column. A label has no limit. */
-export function countLetters(
-  { nodes }: View,
-  last: number,
-  labels: Emphasis['labels'],
-  firstVoters: number | undefined,
-): number {
-  let letters = MIN_LETTERS;
-  const lengthOf = (brief: string): number => findLabel(labels, brief)?.length ?? Math.min(brief.length, MAX_LETTERS);
-  for (const node of Object.values(nodes)) {
-    const end = Math.min(last, lastIndexOf(node));
-    const source = { base: node.base, log: node.log, firstVoters };
-    for (let index = end; index > Math.max(node.base.index, end - RECENT_ENTRIES); index -= 1) {
-      const entry = entryAt(node, index);
-      if (entry !== undefined) letters = Math.max(letters, lengthOf(entryBrief(entry, source)));
-    }
-    // The columns must not shrink at the moment when an entry is struck out.
-    for (const { entry } of node.overwritten.takeLast(RECENT_ENTRIES)) {
-      if (entry.index > end - RECENT_ENTRIES) letters = Math.max(letters, lengthOf(entryBrief(entry)));
-    }
-  }
-  return letters;
-}
-
-export interface LogContent {
-  readonly nodes: number;
-  /** The length of the longest log. */
-  readonly entries: number;
-  /** The factor for the size of the type. */
-  readonly scale: number;
-  /** The lengths of the longest name of a node, of the longest command, and of the highest term. */
-  readonly nameLetters: number;
-  readonly letters: number;
-  readonly termDigits: number;
-  /** True if the term and the marks of replication are drawn below the names. */
-  readonly showsProgress: boolean;
-}
-
-/** Fits the rows into a box. A whole number of columns fills its width, so that no cell is cut at the end of the logs. */
-export function layOutLogs(width: number, height: number, content: LogContent): LogLayout {
-  const { scale } = content;
-  const letterPx = LETTER_PX * scale;
-  const rowPx = Math.floor(
-    Math.max(MIN_ROW_PX * scale, Math.min(MAX_ROW_PX * scale, (height - FRAME_PX) / content.nodes)),
-  );
-  const isLow = rowPx < TALL_ROW_PX * scale;
-  const gutterPx = width < 400 ? 16 : 20;
-  const leastNamesPx =
-    gutterPx + Math.min(12, content.nameLetters) * Math.round(10 * scale) + (content.showsProgress && !isLow ? 50 : 34);
-  const framePx = CELL_FRAME_PX + (isLow ? content.termDigits * DIGIT_PX * scale + 4 : 0);
-  const wantedPx = Math.ceil(framePx + content.letters * letterPx);
-  const roomPx = Math.max(framePx + MIN_LETTERS * letterPx, width - leastNamesPx - gutterPx);
-  const leastColumns = Math.min(MIN_COLUMNS, Math.floor(roomPx / (framePx + READABLE_LETTERS * letterPx)));
-  const columns = Math.max(1, leastColumns, Math.floor(roomPx / wantedPx));
-  const columnPx = Math.floor(roomPx / columns);
-  const namesPx = Math.max(leastNamesPx, width - gutterPx - columns * columnPx);
-  return {
-    rowPx,
-    isLow,
-    gutterPx,
-    namesPx,
-    columnPx,
-    columns,
-    letters: Math.floor((columnPx - framePx) / letterPx),
-    fontPx: 14 * scale,
+  const measured = new Map<number, readonly number[]>();
+  const measure = (index: number): readonly number[] => {
+    const widths = measured.get(index) ?? measureColumn(content, index).map((px) => plain?.columnPx ?? px);
+    measured.set(index, widths);
+    return widths;
   };
+  const snapshotLetters =
+    SNAPSHOT_LETTERS + String(places.newest).length + (content.hasTransfer === true ? TRANSFER_LETTERS : 0);
+  const sizes = {
+    roomPx: width - namesPx - gutterPx,
+    squarePx: Math.ceil(Math.max(24, 12 + termDigits * DIGIT_PX) * scale),
+    digitPx: DIGIT_PX * scale,
+    snapshotPx: Math.ceil(snapshotLetters * SNAPSHOT_LETTER_PX * scale),
+    measure,
+  };
+  return { ...frame, columns: foldLogs(places, sizes, content.opening, content.pointed) };
 }
 
-/** The distance of a column from the left edge. */
-export function columnLeft({ namesPx, columnPx }: LogLayout, index: number): number {
-  return namesPx + (index - 1) * columnPx;
+function spreadEvenly(length: number, { columnPx: width }: PlainLayout): readonly LogColumn[] {
+  return Array.from({ length }, (_, at) => ({ type: 'entry', from: at + 1, to: at + 1, left: at * width, width }));
+}
+
+/** An entry with the words of its cell. */
+export interface CellContent {
+  readonly entry: Entry;
+  readonly text: string;
+  /** The text is the label of a story, and is never shortened. */
+  readonly isLabel: boolean;
+  readonly isStruck: boolean;
+  readonly isDuplicate: boolean;
+}
+
+/** What one log has at an index: its entry, the entry that was overwritten there, both, or nothing. */
+export function findCells(content: LogContent, log: ShownLog, index: number): readonly CellContent[] {
+  if (index <= log.base.index) return [];
+  const [present, struck] = [entryAt(log, index), log.struck.get(index)];
+  const source = { base: log.base, log: log.log, firstVoters: content.firstVoters };
+  return [present, struck?.term === present?.term ? undefined : struck].flatMap((entry) => {
+    if (entry === undefined) return [];
+    const isStruck = entry !== present;
+    const brief = entryBrief(entry, isStruck ? undefined : source);
+    const label = findLabel(content.labels, brief);
+    const isDuplicate = isDuplicateEntry(content.duplicates, entry);
+    return { entry, text: label ?? brief, isLabel: label !== undefined, isStruck, isDuplicate };
+  });
+}
+
+const LETTER_LIMITS = [MAX_COMMAND_LETTERS, SHORT_LETTERS];
+
+/** The most letters of a command with which the cells fit side by side into a width. */
+export function fitLetters(cells: readonly CellContent[], width: number, scale: number): number {
+  return LETTER_LIMITS.find((letters) => measureCells(cells, letters, scale) <= width) ?? SHORT_LETTERS;
+}
+
+export function measureCells(cells: readonly CellContent[], letters: number, scale: number): number {
+  let width = 0;
+  for (const cell of cells) {
+    const wordsPx = countLetters(cell, letters) * LETTER_PX + (cell.isDuplicate ? DUPLICATE_PX : 0);
+    width += Math.ceil((CELL_FRAME_PX + String(cell.entry.term).length * DIGIT_PX + wordsPx) * scale);
+  }
+  return width;
+}
+
+/** The letters of East Asian scripts are about twice as wide as others. */
+function countLetters({ text, isLabel }: CellContent, most: number): number {
+  return isLabel ? text.length : Math.min(most, text.length + (text.match(/[\u2600-\uDBFF]/g)?.length ?? 0));
+}
+
+/** The widths with whole and with short commands. None if only snapshots cover the index. */
+function measureColumn(content: LogContent, index: number): readonly number[] {
+  const rows = content.logs.map((log) => findCells(content, log, index));
+  return LETTER_LIMITS.map((letters) =>
+    Math.max(...rows.map((cells) => measureCells(cells, letters, content.scale))),
+  ).filter((width) => width > 0);
+}
+
+function countPlainLetters(content: LogContent): number {
+  const cells = content.logs.flatMap((log) =>
+    [...Array.from({ length: PLAIN_ENTRIES }, (_, back) => lastIndexOf(log) - back), ...log.struck.keys()].flatMap(
+      (index) => findCells(content, log, index),
+    ),
+  );
+  return Math.max(MIN_PLAIN_LETTERS, ...cells.map((cell) => countLetters(cell, MAX_COMMAND_LETTERS)));
 }

@@ -1,6 +1,9 @@
 import { SlidersHorizontal } from 'lucide-react';
 import { Popover } from 'radix-ui';
-import { useState } from 'react';
+import { type ReactNode, useState } from 'react';
+import { nodesOf } from '../../../timeline/view/selectors.ts';
+import { lastIndexOf } from '../../../timeline/view/view.ts';
+import { usePlayground } from '../../state/hooks.ts';
 import { IconButton } from '../../widgets/button.tsx';
 import { Checkbox } from '../../widgets/checkbox.tsx';
 import { recall, remember } from '../../widgets/memory.ts';
@@ -8,7 +11,7 @@ import { keepMovedFocus } from '../../widgets/keep-moved-focus.ts';
 import './log-options.css';
 
 /** A choice that the browser remembers. */
-export interface Switch {
+interface Switch {
   readonly isOn: boolean;
   readonly set: (isOn: boolean) => void;
 }
@@ -25,8 +28,11 @@ export function useSwitch(key: string): Switch {
 }
 
 const entryMarks = [
-  ['solid', 'Committed. Colour and number are the term.'],
-  ['dashed', 'Not committed, or the node does not know it yet'],
+  ['solid', 'Known to be committed. Colour and number are the term.'],
+  ['dashed', 'Only stored: the node does not know of a commit'],
+  ['dimmed', 'Committed, on the disk of a stopped node'],
+  ['folded', 'Folded entries. Click to unfold them.'],
+  ['duplicate', 'A duplicate of an earlier request. It changes nothing.'],
   ['volatile', 'Not yet on the node’s disk'],
   ['struck', 'Overwritten by the leader’s log'],
   ['snapshot', 'Entries replaced by a snapshot'],
@@ -42,12 +48,14 @@ const progressMarks = [
 ] as const;
 
 interface LogOptionsProps {
-  readonly dense: Switch;
   readonly progress: Switch;
+  readonly goTo: (index: number) => void;
+  /** Further controls. */
+  readonly children: ReactNode;
 }
 
-/** The two other ways to draw the logs, and the meaning of all marks. */
-export function LogOptions({ dense, progress }: LogOptionsProps) {
+/** The options of the logs, and the meaning of all marks. */
+export function LogOptions({ progress, goTo, children }: LogOptionsProps) {
   return (
     <Popover.Root>
       <Popover.Trigger asChild>
@@ -62,12 +70,11 @@ export function LogOptions({ dense, progress }: LogOptionsProps) {
           sideOffset={4}
           collisionPadding={8}
         >
-          <Checkbox checked={dense.isOn} onChange={dense.set}>
-            All entries at once
-          </Checkbox>
-          <Checkbox checked={progress.isOn} onChange={progress.set} disabled={dense.isOn}>
+          {children}
+          <Checkbox checked={progress.isOn} onChange={progress.set}>
             Match, next and applied index
           </Checkbox>
+          <IndexField goTo={goTo} />
           <ul>
             {[...entryMarks, ...progressMarks].map(([mark, meaning]) => (
               <li key={mark}>
@@ -79,5 +86,27 @@ export function LogOptions({ dense, progress }: LogOptionsProps) {
         </Popover.Content>
       </Popover.Portal>
     </Popover.Root>
+  );
+}
+
+/** Unfolds the entries from the typed index on. An index outside the logs leads to the nearest entry. */
+function IndexField({ goTo }: Pick<LogOptionsProps, 'goTo'>) {
+  const first = usePlayground(({ view }) => Math.min(...nodesOf(view).map(({ base }) => base.index)) + 1);
+  const last = usePlayground(({ view }) => Math.max(...nodesOf(view).map(lastIndexOf)));
+  if (last <= first) return null;
+  return (
+    <label className="log-index">
+      Go to index
+      <input
+        className="field-input"
+        type="number"
+        min={first}
+        max={last}
+        placeholder={`${first} to ${last}`}
+        onChange={({ target: { valueAsNumber: index } }) => {
+          if (Number.isInteger(index)) goTo(Math.max(first, Math.min(last, index)));
+        }}
+      />
+    </label>
   );
 }

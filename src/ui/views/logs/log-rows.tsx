@@ -6,9 +6,11 @@ import { lastIndexOf, type NodeView, type View } from '../../../timeline/view/vi
 import { shareOf } from '../../../timeline/describe/words.ts';
 import type { Machine } from '../../../timeline/run/world.ts';
 import { isRemoved } from '../../narration/node-status.ts';
-import { LogCells, type LogWindow } from './log-cells.tsx';
+import { GAP_PX, LogCells, type LogDrawing } from './log-cells.tsx';
 import type { LogPlace } from './log-details.tsx';
-import { columnLeft } from './log-layout.ts';
+import { rightEdgeOf } from './log-columns.ts';
+import { SNAPSHOT_LETTER_PX } from './log-layout.ts';
+import type { ShownLog } from './log-places.ts';
 import { isUnreachable } from '../../narration/devices.ts';
 import { RoleMark, roleWord } from './role-mark.tsx';
 import { cellId } from './use-log-pointing.tsx';
@@ -19,24 +21,20 @@ import { usePlayground } from '../../state/hooks.ts';
 import { tellsStorage } from '../../state/tells-storage.ts';
 import { isNodePointed } from '../pointing.ts';
 
-/** How long an overwritten entry stays to be seen, in virtual microseconds. */
-const STRUCK_US = 2_000_000;
-
 interface LogRowsProps {
   readonly view: View;
-  readonly window: LogWindow;
+  readonly drawing: LogDrawing;
   readonly active: LogPlace | undefined;
   /** True to draw the match, next and applied index of every node. Otherwise only a follower that the leader repairs has them. */
   readonly showsProgress: boolean;
 }
 
 /** One row per node. */
-export function LogRows({ view, window, active, showsProgress }: LogRowsProps) {
+export function LogRows({ view, drawing, active, showsProgress }: LogRowsProps) {
   const leader = view.nodes[leaderOf(view) ?? ''];
-  const { point } = useEmphasis();
   const hasStorage = usePlayground(tellsStorage);
-  const staysStruck = window.isPlain || point.length > 0;
-  return view.world.nodes.map((id) => {
+  return drawing.content.logs.map((log) => {
+    const { id } = log;
     const node = view.nodes[id];
     const status = view.world.machines[id]?.status;
     if (node === undefined || status === undefined) return null;
@@ -47,8 +45,8 @@ export function LogRows({ view, window, active, showsProgress }: LogRowsProps) {
         key={id}
         node={node}
         status={status}
-        window={window}
-        committed={status === 'down' ? view.committed : undefined}
+        drawing={drawing}
+        log={log}
         isGone={isRemoved(view, id)}
         showsProgress={showsProgress}
         showsDisk={hasStorage}
@@ -56,7 +54,6 @@ export function LogRows({ view, window, active, showsProgress }: LogRowsProps) {
         matchIndex={known?.matchIndex}
         nextIndex={known?.nextIndex}
         state={known?.state}
-        struck={node.overwritten.count(({ atUs }) => staysStruck || view.atUs - atUs < STRUCK_US)}
         activeIndex={active?.node === id ? active.index : undefined}
       />
     );
@@ -66,9 +63,8 @@ export function LogRows({ view, window, active, showsProgress }: LogRowsProps) {
 interface LogRowProps {
   readonly node: NodeView;
   readonly status: Machine['status'];
-  readonly window: LogWindow;
-  /** The entries that the cluster has committed, for a stopped node, which has no commit index. */
-  readonly committed: View['committed'] | undefined;
+  readonly drawing: LogDrawing;
+  readonly log: ShownLog;
   /** The node was removed from the cluster. */
   readonly isGone: boolean;
   readonly showsDisk: boolean;
@@ -78,60 +74,52 @@ interface LogRowProps {
   readonly matchIndex: number | undefined;
   readonly nextIndex: number | undefined;
   readonly state: ReplicationState | undefined;
-  readonly struck: number;
   readonly activeIndex: number | undefined;
 }
 
 const LogRow = memo(function LogRow(props: LogRowProps) {
-  const { node, window, isGone, leaderTerm, matchIndex = 0, nextIndex, state } = props;
-  const { layout, hues, from } = window;
+  const { node, drawing, isGone, leaderTerm, matchIndex = 0, nextIndex, state } = props;
+  const { columns, hues } = drawing;
   const { hide } = useEmphasis();
   const leaderColor = leaderTerm === undefined ? undefined : termColor(leaderTerm, hues);
   return (
     <div className={isGone || props.status === 'down' ? 'log-row down' : 'log-row'} role="row" data-node={node.id}>
       <LogName {...props} />
-      <LogCells
-        id={node.id}
-        base={node.base}
-        log={node.log}
-        overwritten={node.overwritten}
-        commitIndex={node.commitIndex}
-        durableIndex={props.showsDisk ? node.durableIndex : Infinity}
-        committed={props.committed}
-        window={window}
-        struck={props.struck}
-        activeIndex={props.activeIndex}
-      />
-      <LogSnapshot node={node} window={window} />
-      {from > 1 && lastIndexOf(node) < from + HIDDEN_COLUMNS && node.receiving === undefined && (
-        // The log ends before the visible columns, so that it would look empty.
-        <div className="log-end" style={{ left: columnLeft(layout, lastIndexOf(node) + 1) }} aria-hidden="true">
-          <span>{lastIndexOf(node) === 0 ? 'no entries' : `← ends at index ${lastIndexOf(node)}`}</span>
-        </div>
-      )}
-      {node.commitIndex > 0 && !hide.includes('commits') && (
-        <div className="log-commit" style={{ left: columnLeft(layout, node.commitIndex + 1) }} />
-      )}
-      {props.showsProgress && <div className="log-applied" style={{ width: node.lastApplied * layout.columnPx }} />}
-      {matchIndex > 0 && (
-        <span
-          className="log-match"
-          style={{ left: columnLeft(layout, matchIndex + 1), color: leaderColor }}
-          data-mark="match"
+      <div className="log-window">
+        <LogSnapshot node={node} drawing={drawing} />
+        <LogCells
+          log={props.log}
+          drawing={drawing}
+          durableIndex={props.showsDisk ? node.durableIndex : Infinity}
+          activeIndex={props.activeIndex}
         />
-      )}
-      {nextIndex !== undefined && (
-        <span className={`log-next ${state}`} style={{ left: columnLeft(layout, nextIndex) }} data-mark="next" />
-      )}
+        {node.commitIndex > 0 && !hide.includes('commits') && (
+          <div className="log-commit" style={{ left: rightEdgeOf(columns, node.commitIndex) }} />
+        )}
+        {props.showsProgress && (
+          <div className="log-applied" style={{ width: rightEdgeOf(columns, node.lastApplied) }} />
+        )}
+        {matchIndex > 0 && (
+          <span
+            className="log-match"
+            style={{ left: rightEdgeOf(columns, matchIndex), color: leaderColor }}
+            data-mark="match"
+          />
+        )}
+        {nextIndex !== undefined && (
+          <span
+            className={`log-next ${state}`}
+            style={{ left: rightEdgeOf(columns, nextIndex - 1) }}
+            data-mark="next"
+          />
+        )}
+      </div>
     </div>
   );
 });
 
-/** The columns that are drawn left of the visible ones. */
-export const HIDDEN_COLUMNS = 1;
-
-function LogName({ node, status, isGone, window, showsProgress, activeIndex }: LogRowProps) {
-  const color = termColor(node.term, window.hues);
+function LogName({ node, status, isGone, drawing, showsProgress, activeIndex }: LogRowProps) {
+  const color = termColor(node.term, drawing.hues);
   const { point } = useEmphasis();
   const hide = useHiddenDetails();
   const isLost = usePlayground((playground) => isUnreachable(playground, node.id));
@@ -158,9 +146,9 @@ function LogName({ node, status, isGone, window, showsProgress, activeIndex }: L
           color={color}
         />
       </span>
-      {(absence !== undefined || showsProgress) && (
+      {absence !== undefined && drawing.plain?.isLow === false && (
         <span className="log-role" aria-hidden="true">
-          {(isLost ? 'no news' : absence) ?? `term ${node.term}`}
+          {isLost ? 'no news' : absence}
         </span>
       )}
       {showsProgress && absence === undefined && node.role === 'leader' && (
@@ -189,23 +177,27 @@ function LogProgress({ progress, color }: Pick<NodeView, 'progress'> & { readonl
 }
 
 /** The snapshot as a block in place of the entries that it replaces, and the snapshot that the node is receiving. */
-function LogSnapshot({ node, window: { layout, hues } }: Pick<LogRowProps, 'node' | 'window'>) {
+function LogSnapshot({ node, drawing: { columns, hues, content } }: Pick<LogRowProps, 'node' | 'drawing'>) {
   const { base, receiving } = node;
+  const width = rightEdgeOf(columns, base.index);
+  const words = describeSnapshot(node);
+  const fits = (text: string): boolean => (text.length + 1) * SNAPSHOT_LETTER_PX * content.scale <= width;
   return (
     <>
       {base.index > 0 && (
         <div
           id={`log-${node.id}-snapshot`}
           className="log-snapshot"
-          style={{ width: base.index * layout.columnPx - 4, '--term': termColor(base.term, hues) } as CSSProperties}
+          style={{ width: width - GAP_PX, '--term': termColor(base.term, hues) } as CSSProperties}
           role="gridcell"
           data-index={base.index}
+          aria-label={words}
         >
-          <span>{describeSnapshot(node)}</span>
+          {[words, 'snapshot'].find(fits)}
         </div>
       )}
       {receiving !== undefined && (
-        <div className="log-receiving" style={{ left: columnLeft(layout, lastIndexOf(node) + 1) }} role="gridcell">
+        <div className="log-receiving" style={{ left: rightEdgeOf(columns, lastIndexOf(node)) }} role="gridcell">
           <span>{`snapshot up to ${receiving.index}: ${shareOf(receiving)}`}</span>
         </div>
       )}

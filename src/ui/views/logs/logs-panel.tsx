@@ -1,45 +1,60 @@
 import { Pencil } from 'lucide-react';
-import { useRef } from 'react';
+import { type CSSProperties, useState } from 'react';
+import { nodesOf } from '../../../timeline/view/selectors.ts';
+import { lastIndexOf } from '../../../timeline/view/view.ts';
+import { hasOnlyMessages } from '../../state/hidden-details.ts';
 import { useActions, usePlayground } from '../../state/hooks.ts';
-import { lazyPart } from '../../state/lazy-part.tsx';
-import { findLongestLog, LogGrid } from './log-grid.tsx';
+import { useHasSheet } from '../../state/phone.ts';
+import type { Opening } from './log-columns.ts';
+import { LogGrid } from './log-grid.tsx';
 import { LogOptions, useSwitch } from './log-options.tsx';
 import { countOf } from '../../../base/text.ts';
 import { Button } from '../../widgets/button.tsx';
-import { useBoxSize } from '../../widgets/use-box-size.ts';
 import './logs.css';
 
-const DenseLogs = lazyPart('The dense view', async () => (await import('./dense-logs.tsx')).DenseLogs);
-
-/** More logs than these may need the dense view. */
-const FEW_NODES = 9;
-
-/** The logs of all nodes, entry by entry, or all entries at once as the colours of their terms. */
+/** The logs of all nodes. Its height depends only on their number. On a phone, the line below the logs is in the options. */
 export function LogsPanel({ canEdit = false }: { readonly canEdit?: boolean }) {
-  const panel = useRef<HTMLElement>(null);
-  const { height } = useBoxSize(panel);
-  const dense = useSwitch('dense-logs');
   const progress = useSwitch('log-progress');
+  const [opening, open] = useState<Opening>();
+  const isPhone = useHasSheet();
   const untold = usePlayground(({ clock }) => clock.real?.unsupported.others?.['log']);
-  // The line below the logs explains all that a new cluster shows.
-  const isNew = usePlayground(({ view }) => findLongestLog(view) <= 1 && view.world.nodes.length <= FEW_NODES);
-  const hasOptions = untold === undefined && (!isNew || dense.isOn || progress.isOn);
+  const nodes = usePlayground(({ view }) => view.world.nodes.length);
+  const isEmpty = usePlayground(({ view }) => nodesOf(view).every((node) => lastIndexOf(node) === 0));
+  const areLogsUnknown = usePlayground(hasOnlyMessages);
+  const edit = canEdit && <EditButton />;
+  const options = (
+    <LogOptions progress={progress} goTo={(index) => open({ index, step: 1 })}>
+      {isPhone && edit}
+    </LogOptions>
+  );
   return (
-    <section ref={panel} className="panel logs" aria-label="Logs">
+    <section
+      className="panel logs"
+      aria-label="Logs"
+      data-compact={isPhone ? '' : undefined}
+      style={{ '--nodes': nodes } as CSSProperties}
+    >
       {untold !== undefined ? (
         <CommitIndexes reason={untold} />
-      ) : dense.isOn ? (
-        <>
-          <DenseLogs showsLoadFailure />
-          <div className="log-foot">
-            <p>Full colour is committed, pale is not.</p>
-          </div>
-        </>
       ) : (
-        <LogGrid height={height} showsProgress={progress.isOn} />
+        <>
+          <LogGrid showsProgress={progress.isOn} opening={opening} open={open} />
+          {isEmpty && (
+            <p className="log-empty">
+              {areLogsUnknown ? 'This file does not tell the logs.' : 'Entries appear here when a leader appends them.'}
+            </p>
+          )}
+          {isPhone ? (
+            options
+          ) : (
+            <div className="log-foot">
+              <p>{!isEmpty && 'Number: term. Filled: known to be committed.'}</p>
+              {options}
+              {edit}
+            </div>
+          )}
+        </>
       )}
-      {hasOptions && <LogOptions dense={dense} progress={progress} />}
-      {canEdit && untold === undefined && <EditButton />}
     </section>
   );
 }

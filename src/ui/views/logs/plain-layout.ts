@@ -1,5 +1,3 @@
-import type { LogContent, LogLayout } from './log-layout.ts';
-
 // All sizes are in pixels. plain.css has the same.
 
 const HEADS_PX = 20;
@@ -16,8 +14,33 @@ const LETTER_SHARE = 0.56;
 /** Short logs leave room for this many entries, so that the next one moves nothing. */
 const MIN_COLUMNS = 3;
 
-/** Fits whole logs into a box, in the largest type possible. A text takes two lines before the logs have to scroll. */
-export function layOutPlainLogs(width: number, height: number, content: LogContent): LogLayout {
+interface PlainContent {
+  readonly nodes: number;
+  /** The length of the longest log. */
+  readonly entries: number;
+  /** The factor for the size of the type. */
+  readonly scale: number;
+  /** The lengths of the longest name of a node, of the longest command, and of the highest term. */
+  readonly nameLetters: number;
+  readonly letters: number;
+  readonly termDigits: number;
+}
+
+export interface PlainLayout {
+  readonly rowPx: number;
+  /** True if the term is beside the command, not above it. */
+  readonly isLow: boolean;
+  readonly gutterPx: number;
+  readonly namesPx: number;
+  readonly columnPx: number;
+  /** The number of columns that fit. */
+  readonly columns: number;
+  readonly letters: number;
+  readonly fontPx: number;
+}
+
+/** Fits whole logs into a box, in the largest type possible. A text takes two lines before the logs have to fold. */
+export function layOutPlainLogs(width: number, height: number, content: PlainContent): PlainLayout {
   const { nodes, letters, entries, scale } = content;
   const rowPx = Math.floor(Math.max(MIN_ROW_PX, Math.min(MAX_ROW_PX * scale, (height - HEADS_PX - 2) / nodes)));
   const isLow = rowPx < TALL_ROW_PX;

@@ -1,5 +1,6 @@
-import { useRef } from 'react';
+import { useRef, useState } from 'react';
 import { useBoxSize } from '../../widgets/use-box-size.ts';
+import type { Opening } from './log-columns.ts';
 import { LogGrid } from './log-grid.tsx';
 import './logs.css';
 import './plain.css';
@@ -8,9 +9,10 @@ import './plain.css';
 export function PlainLogs() {
   const panel = useRef<HTMLElement>(null);
   const { height } = useBoxSize(panel);
+  const [opening, open] = useState<Opening>();
   return (
     <section ref={panel} className="panel logs plain-logs" aria-label="Logs">
-      <LogGrid height={height} showsProgress={false} isPlain />
+      <LogGrid plainHeight={height} showsProgress={false} opening={opening} open={open} />
     </section>
   );
 }

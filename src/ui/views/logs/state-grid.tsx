@@ -19,9 +19,10 @@ const ROW_PX = 28;
 const MIN_KEY_LETTERS = 5;
 const MAX_KEY_LETTERS = 18;
 const MAX_VALUE_LETTERS = 8;
-/** The padding of a cell, and the word "old" beside a value, in pixels. */
+/** The padding of a cell, the word "old" beside a value, and the word "missing", in pixels. */
 const PADDING_PX = 10;
 const MARK_PX = 24;
+const MISSING_PX = 44;
 /** Long values are cut, so that all nodes are visible, but not to less than this width in pixels. */
 const READABLE_CELL_PX = 52;
 const MAX_CELL_TEXT = 80;
@@ -149,7 +150,8 @@ interface Cell {
 function findCellWidth({ world }: View, cells: readonly Cell[]): number {
   // Under load the marks come and go all the time, and must not move the columns.
   const markPx = world.load === undefined ? MARK_PX : 0;
-  const widths = cells.map(({ value = '–', state }) => {
+  const widths = cells.map(({ value, state }) => {
+    if (value === undefined) return markPx > 0 && state !== 'unknown' ? MISSING_PX : 0;
     return Math.min(MAX_VALUE_LETTERS, makeVisible(value).length) * LETTER_PX + (state === 'old' ? markPx : 0);
   });
   return Math.ceil(Math.max(...world.nodes.map((id) => id.length * LETTER_PX), ...widths)) + PADDING_PX;
@@ -193,10 +195,16 @@ const StateRow = memo(function StateRow({ label, row, top, nodes, cells, activeC
           role="gridcell"
           id={stateCellId(row, position + 1)}
           data-column={position + 1}
-          aria-label={nameEmptyCell({ value, state })}
+          aria-label={state === 'unknown' ? 'unknown' : undefined}
         >
-          <span>{value === undefined ? '–' : makeVisible(value)}</span>
-          {state === 'old' && <small>old</small>}
+          {state === 'unknown' ? (
+            <span>–</span>
+          ) : value === undefined ? (
+            <small>missing</small>
+          ) : (
+            <span>{makeVisible(value)}</span>
+          )}
+          {state === 'old' && value !== undefined && <small>old</small>}
           {state === 'wrong' && <small>differs</small>}
         </div>
       ))}
@@ -204,14 +212,8 @@ const StateRow = memo(function StateRow({ label, row, top, nodes, cells, activeC
   );
 }, hasSameProps);
 
-/** A name for a cell that shows only a dash. */
-function nameEmptyCell({ value, state }: Cell): string | undefined {
-  if (value !== undefined) return undefined;
-  return { unknown: 'unknown', same: 'missing', old: 'missing, old', wrong: 'missing, differs' }[state];
-}
-
 /** Quotes a text that would be invisible, and cuts a long one. */
-function makeVisible(text: string): string {
+export function makeVisible(text: string): string {
   return text.trim() === '' ? `"${text.slice(0, MAX_CELL_TEXT)}"` : text.slice(0, MAX_CELL_TEXT);
 }
 

@@ -1,13 +1,23 @@
-import { type KeyboardEvent, type PointerEvent, useCallback, useMemo, useRef, useState } from 'react';
+import {
+  type KeyboardEvent,
+  type MouseEvent,
+  type PointerEvent,
+  useCallback,
+  useMemo,
+  useRef,
+  useState,
+  type WheelEvent,
+} from 'react';
 import { usePlaygroundStore } from '../../state/hooks.ts';
 import type { TipContent } from '../../widgets/explained-text.tsx';
 import { type LogPlace, PlaceDetails } from './log-details.tsx';
+import type { LogOpener } from './use-log-opening.ts';
 
-/** Explains the entry under the pointer, or the one that the arrow keys select, up to index `last`. */
+/** Explains the entry under the pointer, or the one that the arrow keys select, up to index `last`. A click opens a fold. */
 export function useLogPointing(
-  scroller: { readonly current: HTMLDivElement | null },
+  grid: { readonly current: HTMLDivElement | null },
   last: number,
-  reveal: (index: number) => void,
+  { reveal, scroll, close }: LogOpener,
 ) {
   const [active, setActive] = useState<LogPlace>();
   const [tip, setTip] = useState<TipContent>();
@@ -18,24 +28,28 @@ export function useLogPointing(
   }, []);
   const explain = useCallback((place: LogPlace, element: Element) => {
     explained.current = element.id;
-    setTip({ anchor: element.getBoundingClientRect(), content: <PlaceDetails place={place} /> });
+    const from = element.getAttribute('data-from');
+    setTip({
+      anchor: element.getBoundingClientRect(),
+      content: <PlaceDetails place={place} foldedFrom={from === null ? undefined : Number(from)} />,
+    });
   }, []);
   const move = useCallback(
     (place: LogPlace): void => {
       setActive(place);
-      reveal(place.index);
-      // Scrolling may have to draw the cell first.
+      reveal(place.index, place.index);
+      // A fold may have to open first.
       requestAnimationFrame(() =>
         requestAnimationFrame(() => {
-          const cell = elementAt(scroller.current, place);
+          const cell = elementAt(grid.current, place);
           if (cell instanceof Element) explain(place, cell);
           else hide();
         }),
       );
     },
-    [explain, hide, reveal, scroller],
+    [explain, hide, reveal, grid],
   );
-  const onKeyDown = useArrowKeys(active, last, move);
+  const onArrowKey = useArrowKeys(active, last, move);
   const point = useCallback(
     (event: PointerEvent): void => {
       const cell = event.target instanceof Element ? event.target.closest('[data-index]') : null;
@@ -53,14 +67,30 @@ export function useLogPointing(
       // A finger leaves when it is lifted.
       onPointerLeave: (event: PointerEvent) => event.pointerType !== 'touch' && hide(),
       onPointerCancel: hide,
-      onWheel: hide,
+      onWheel: ({ deltaX, deltaY, shiftKey }: WheelEvent) => {
+        hide();
+        scroll(Math.abs(deltaX) > Math.abs(deltaY) ? deltaX : shiftKey ? deltaY : 0);
+      },
+      onClick: ({ target, detail }: MouseEvent) => {
+        const cell = target instanceof Element ? target.closest('.log-fold, .log-cell') : null;
+        // The second click of a double click would hit another column.
+        if (cell === null || detail > 1) return;
+        const to = Number(cell.getAttribute('data-index'));
+        if (reveal(Number(cell.getAttribute('data-from') ?? to), to)) hide();
+      },
       onBlur: () => {
         setActive(undefined);
         hide();
       },
-      onKeyDown,
+      onKeyDown: (event: KeyboardEvent) => {
+        onArrowKey(event);
+        if (event.key !== 'Escape') return;
+        if (close()) event.preventDefault();
+        setActive(undefined);
+        hide();
+      },
     }),
-    [point, hide, onKeyDown],
+    [point, hide, onArrowKey, reveal, scroll, close],
   );
   return { active, tip, handlers };
 }

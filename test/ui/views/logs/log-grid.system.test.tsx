@@ -29,36 +29,47 @@ async function withLogsOf(length: number): Promise<{ readonly root: HTMLElement;
   const nodes = Object.fromEntries(
     Object.entries(view.nodes).map(([id, node]) => [id, { ...node, log, commitIndex: length }]),
   );
-  await act(async () => store.setState({ view: { ...view, nodes } }));
+  const long = { ...view, nodes };
+  // Each frame puts the view of the cluster back.
+  store.subscribe((now) => {
+    if (now.view !== long) store.setState({ view: long });
+  });
+  await act(async () => store.setState({ view: long }));
   const grid = screen.root.querySelector<HTMLElement>('.log-grid');
   if (grid === null) throw new Error('The logs panel has no grid.');
-  Object.defineProperty(grid, 'scrollWidth', { configurable: true, value: (length + 2) * columnWidthOf(grid) });
   return { root: screen.root, grid };
 }
-
-const columnWidthOf = (grid: HTMLElement): number => Number.parseFloat(grid.style.getPropertyValue('--column'));
 
 const indexesIn = (root: HTMLElement): readonly number[] =>
   [...root.querySelectorAll('[data-node="n1"] .log-cell')].map((cell) => Number(cell.getAttribute('data-index')));
 
 describe('the logs panel', () => {
-  test('draws only the cells that are visible, at any scroll position of a log with 10,000 entries', async () => {
-    // 700 px have room for six columns beside the names. One more is drawn on each side.
-    const mostColumns = 6 + 2;
-    const { root, grid } = await withLogsOf(10_000);
-    expect(indexesIn(root).at(-1)).toBe(10_000);
-    for (const first of [9_994, 9_990, 9_000, 5_001, 17, 0, 7_777]) {
-      await act(async () => {
-        grid.scrollLeft = first * columnWidthOf(grid);
-        grid.dispatchEvent(new Event('scroll'));
-      });
-      const drawn = indexesIn(root);
-      const inSight = Array.from({ length: 6 }, (_, place) => first + 1 + place).filter((index) => index <= 10_000);
-      expect(drawn).toEqual(expect.arrayContaining(inSight));
-      expect(drawn.length).toBeLessThanOrEqual(mostColumns);
-      expect(root.querySelectorAll('.log-cell').length).toBe(5 * drawn.length);
-      expect(root.querySelectorAll('.log-head').length).toBeLessThanOrEqual(mostColumns);
+  test('opens one fold after another without leaving out an entry, and folds them again', async () => {
+    const { root } = await withLogsOf(10_000);
+    const folded = indexesIn(root);
+    const seen = new Set(folded);
+    for (let clicks = 0; clicks < 3; clicks += 1) {
+      await screen?.click(root.querySelector('.log-fold'));
+      expect(indexesIn(root).at(-1)).toBe(10_000);
+      for (const index of indexesIn(root)) seen.add(index);
     }
+    expect(seen.size).toBeGreaterThan(folded.length + 9);
+    expect(Math.min(...seen)).toBe(10_001 - seen.size);
+    await screen?.click(root.querySelector('.log-refold'));
+    expect(indexesIn(root)).toEqual(folded);
+  });
+
+  test('reaches any of 10,000 entries by keys, by the wheel and by its index', async () => {
+    const { root, grid } = await withLogsOf(10_000);
+    await screen?.press(grid, 'Home');
+    expect(indexesIn(root).slice(0, 3)).toEqual([1, 2, 3]);
+    await act(async () => void grid.dispatchEvent(new WheelEvent('wheel', { deltaX: 4_000, bubbles: true })));
+    expect(indexesIn(root)).toContain(101);
+    await screen?.press(grid, 'Escape');
+    expect(indexesIn(root)[0]).toBeGreaterThan(9_900);
+    await screen?.click(root.querySelector('.icon-button'));
+    await screen?.type(document.querySelector('.log-index input'), '5000');
+    expect(indexesIn(root).slice(0, 2)).toEqual([5_000, 5_001]);
   });
 
   test('draws only existing entries of a short log', async () => {

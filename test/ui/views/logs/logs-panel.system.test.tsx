@@ -11,7 +11,7 @@ const showProgress = (): void => localStorage.setItem('whitewater.log-progress',
 describe('the logs', () => {
   test('an empty panel says what will appear and how', async () => {
     const screen = await drawForTest(<LogsPanel />);
-    expect(screen.text('.log-foot')).toContain('Entries appear here when a leader appends them');
+    expect(screen.text('.log-empty')).toContain('Entries appear here when a leader appends them');
   });
 
   test('each node has a row with its entries, and committed entries have no marks for uncommitted or volatile ones', async () => {
@@ -113,7 +113,7 @@ describe('the logs', () => {
   test('a removed node is marked as removed', async () => {
     const drawn = await withKey(<LogsPanel />);
     await removeFollower(drawn);
-    expect(drawn.text('.log-row.down .log-role')).toBe('removed');
+    expect(drawn.text('.log-row.down .log-name')).toContain('removed');
   });
 
   test('arrow keys select an entry and explain it', async () => {
@@ -164,7 +164,7 @@ describe('the logs', () => {
     expect(changes()).toEqual([null, null, 'locks']);
   });
 
-  test('under load they follow the committed entries without animations, and say where a shorter log ends', async () => {
+  test('under load they show the newest entry and the commits without animations, and show where a shorter log ends', async () => {
     const drawn = await drawForTest(<LogsPanel />);
     await drawn.playTo(500);
     await drawn.control.act({ type: 'set-disk', nodes: undefined, latency: { meanMs: 100, spreadMs: 1 } });
@@ -173,12 +173,23 @@ describe('the logs', () => {
     const follower = leaderIn(drawn) === 'n1' ? 'n2' : 'n1';
     await drawn.control.kill(follower);
     await drawn.playTo(2_500);
-    const findCommitted = () => drawn.root.querySelectorAll('.log-cell:not(.uncommitted)');
-    expect(findCommitted().length).toBeGreaterThan(12);
-    for (const text of texts(findCommitted())) expect(text).toMatch(/^\dload\d=\d\d\.\d+$/);
+    const { nodes } = drawn.playground.store.getState().view;
+    const ends = [...drawn.root.querySelectorAll('.log-head')].map((head) => Number(head.getAttribute('data-to')));
+    const places = Object.values(nodes).flatMap(({ base, log, commitIndex }) => [base.index + log.size, commitIndex]);
+    expect(ends).toEqual(expect.arrayContaining(places.filter((index) => index > 0)));
+    expect(drawn.root.querySelector('.log-fold')).not.toBeNull();
     expect(drawn.root.querySelector('[data-animated]')).toBeNull();
-    expect(drawn.text(`[data-node=${follower}] .log-end`)).toMatch(/ends at index \d+/);
-    await drawn.click(drawn.root.querySelector('.log-newer'));
-    expect(findCommitted()).toHaveLength(0);
+  });
+
+  test('a request that is in the log twice is marked as a duplicate the second time, and an equal new request is not', async () => {
+    const drawn = await withKey(<LogsPanel />);
+    const old = leaderIn(drawn);
+    void drawn.control.set('x', '5');
+    const countCopies = (): number => drawn.root.querySelectorAll('.log-cell[data-index="3"]').length;
+    for (let atMs = 2_002; countCopies() < 2 && atMs < 2_200; atMs += 2) await drawn.playTo(atMs);
+    await drawn.control.kill(old);
+    await drawn.playTo(4_500);
+    const cells = drawn.root.querySelectorAll(`[data-node=${leaderIn(drawn)}] .log-cell > :not(.log-term)`);
+    expect(texts(cells)).toEqual(['no-op', 'x=5', 'x=5', 'no-op', 'x=5', 'duplicate']);
   });
 });

@@ -68,7 +68,7 @@ describe('the data', () => {
     await drawn.frame();
     expect(drawn.text('.state-summary')).toBe(`${behind} differs from ${leader} in 1 key.`);
     const marked = [...drawn.root.querySelectorAll('.state-cell.old')];
-    expect(marked.map((cell) => cell.getAttribute('aria-label'))).toEqual(['missing, old']);
+    expect(texts(marked)).toEqual(['missing']);
   });
 
   test('a removed node is named, and not compared with the others', async () => {
@@ -96,10 +96,11 @@ describe('the data', () => {
   test('a value that a node has not yet replaced is marked as old, and a key is whole', async () => {
     const drawn = await withKey(<StatePanel />);
     await drawn.control.isolate(leaderIn(drawn) === 'n1' ? 'n2' : 'n1');
-    const writes = [drawn.control.set('x', '8'), drawn.control.set('user:42', 'Ada')];
+    void drawn.control.set('x', '8');
+    await drawn.playTo(2_400);
+    void drawn.control.set('user:42', 'Ada');
     await drawn.playTo(2_800);
-    await Promise.all(writes);
     expect(texts(drawn.root.querySelectorAll('.state-key'))).toEqual(['user:42', 'x']);
-    expect(texts(drawn.root.querySelectorAll('.state-cell.old'))).toEqual(['–old', '5old']);
+    expect(texts(drawn.root.querySelectorAll('.state-cell.old'))).toEqual(['missing', '5old']);
   });
 });

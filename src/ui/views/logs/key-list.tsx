@@ -1,0 +1,99 @@
+import { pluralize } from '../../../base/text.ts';
+import type { NodeId } from '../../../raft/types.ts';
+import { nodesOf } from '../../../timeline/view/selectors.ts';
+import type { NodeView, View } from '../../../timeline/view/view.ts';
+import { shortenMiddle } from '../../narration/shorten.ts';
+import { isBusy } from '../../state/busy.ts';
+import { Button } from '../../widgets/button.tsx';
+import { makeVisible } from './state-grid.tsx';
+import { isSilent } from './store-comparison.ts';
+import { useStores } from './use-stores.ts';
+import './key-list.css';
+
+const SHOWN_KEYS = 2;
+const MAX_KEY_LETTERS = 16;
+const MAX_NAMED_NODES = 4;
+
+/** The keys that changed last. Where nodes differ in a key, each value has a column with the names of its nodes. */
+export function KeyList({ showAll }: { readonly showAll: () => void }) {
+  const { view, rows, summary } = useStores();
+  const { keys, differing } = rows;
+  const shown = keys.slice(0, SHOWN_KEYS).map((key) => ({ key, groups: groupByValue(view, key) }));
+  const showsAllDifferences = differing.every(
+    ({ node, keys: count }) => count === shown.filter(({ groups }) => groups[0]?.nodes.includes(node) !== true).length,
+  );
+  const changed = isBusy(view) ? undefined : view.applied?.changedKeys[0];
+  return (
+    <section className="panel key-list" aria-label="Data">
+      {keys.length > 0 && (
+        <dl>
+          {shown.map(({ key, groups }) => (
+            // A new value makes a new element, which starts the animation.
+            <div
+              key={key === changed ? JSON.stringify([key, groups[0]?.value]) : JSON.stringify(key)}
+              className={key === changed ? 'key-row changed' : 'key-row'}
+            >
+              <dt title={key}>{shortenMiddle(makeVisible(key), MAX_KEY_LETTERS)}</dt>
+              <dd>
+                {groups.map(({ value, nodes, state }) => (
+                  <span key={nodes[0]} className={`key-group ${state}`}>
+                    {value === undefined ? (
+                      <em>missing</em>
+                    ) : (
+                      <samp title={makeVisible(value)}>{makeVisible(value)}</samp>
+                    )}
+                    <span title={nodes.join(' ')}>{` on ${nameHolders(view, nodes, groups.length === 1)}`}</span>
+                  </span>
+                ))}
+              </dd>
+            </div>
+          ))}
+        </dl>
+      )}
+      <div className="key-foot">
+        {keys.length > 0 && (
+          <Button look="link" onClick={showAll}>
+            {`${keys.length > 1 ? 'All ' : ''}${pluralize(keys.length, 'key')}, by node`}
+          </Button>
+        )}
+        <p
+          className={keys.length > 0 && showsAllDifferences ? 'state-summary visually-hidden' : 'state-summary'}
+          // Under load it changes too often to be read aloud.
+          role={isBusy(view) ? undefined : 'status'}
+          title={summary}
+        >
+          {summary}
+        </p>
+      </div>
+    </section>
+  );
+}
+
+/** `old`: the nodes have applied fewer entries than those with the newest value. `wrong`: one of them has applied as many. */
+interface Group {
+  readonly value: string | undefined;
+  readonly nodes: readonly NodeId[];
+  readonly state: 'newest' | 'old' | 'wrong';
+}
+
+/** The values of a key, the newest first. */
+function groupByValue(view: View, key: string): readonly Group[] {
+  const nodes = nodesOf(view).filter(({ id }) => !isSilent(view, id));
+  const rank = ({ lastApplied, role }: NodeView): number => lastApplied + (role === 'leader' ? 0.5 : 0);
+  const newestFirst = [...nodes].sort((one, other) => rank(other) - rank(one));
+  return [...new Set(newestFirst.map(({ store }) => store.get(key)))].map((value, place) => {
+    const holders = nodes.filter(({ store }) => store.get(key) === value);
+    const isLevel = holders.some(({ lastApplied }) => lastApplied === newestFirst[0]?.lastApplied);
+    return { value, nodes: holders.map(({ id }) => id), state: place === 0 ? 'newest' : isLevel ? 'wrong' : 'old' };
+  });
+}
+
+function nameHolders(view: View, holders: readonly NodeId[], isOnlyValue: boolean): string {
+  const { nodes, machines } = view.world;
+  if (holders.length > 1 && isOnlyValue) {
+    if (holders.length === nodes.length) return 'all nodes';
+    const isRunning = (id: NodeId): boolean => machines[id]?.status === 'up';
+    if (nodes.every((id) => holders.includes(id) === isRunning(id))) return 'all running nodes';
+  }
+  return holders.length > MAX_NAMED_NODES ? `${holders.length} nodes` : holders.join(' ');
+}

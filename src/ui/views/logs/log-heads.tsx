@@ -1,0 +1,41 @@
+import { memo } from 'react';
+import { type LogColumn, measureHead, nameStretch } from './log-columns.ts';
+import { DIGIT_PX, type LogLayout } from './log-layout.ts';
+
+/** The indexes above the columns. An index at which logs part is bold. */
+export const LogHeads = memo(function LogHeads({ layout }: { readonly layout: LogLayout }) {
+  const named = chooseHeads(layout);
+  return (
+    <div className="log-heads" aria-hidden="true">
+      <div className="log-corner">index</div>
+      <div className="log-window">
+        {layout.columns.map((column) => (
+          <div
+            key={column.from}
+            className={layout.places.partings.includes(column.to) ? 'log-head parting' : 'log-head'}
+            style={{ left: column.left, width: column.width }}
+            data-type={column.type}
+            data-to={column.to}
+          >
+            {named.includes(column) && nameStretch(column)}
+          </div>
+        ))}
+      </div>
+    </div>
+  );
+});
+
+/** A long index is wider than a square. Where two would overlap, the more important one is written. */
+function chooseHeads({ columns, places, content }: LogLayout): readonly LogColumn[] {
+  const widthOf = (column: LogColumn): number => measureHead(column, DIGIT_PX * content.scale);
+  const overlap = (one: LogColumn, other: LogColumn): boolean =>
+    Math.abs(2 * (one.left - other.left) + one.width - other.width) < widthOf(one) + widthOf(other);
+  const important = [places.newest, ...places.partings, ...places.commits, ...places.ends].flatMap(
+    (index) => columns.find(({ from, to }) => from === index && to === index) ?? [],
+  );
+  const named: LogColumn[] = [];
+  for (const column of [...important, ...columns.filter((one) => widthOf(one) <= one.width)]) {
+    if (!named.some((other) => overlap(column, other))) named.push(column);
+  }
+  return named;
+}

@@ -1,0 +1,166 @@
+import fc from 'fast-check';
+import { List } from 'immutable';
+import { expect, test, vi } from 'vitest';
+import type { Entry } from '../../../../src/raft/types.ts';
+import { drawRun } from '../../../../src/sim/fuzz/draw-run.ts';
+import { playRun } from '../../../../src/sim/simulator.ts';
+import { fold, initialView } from '../../../../src/timeline/view/fold.ts';
+import { lastIndexOf, termAt } from '../../../../src/timeline/view/view.ts';
+import { type LogLayout, layOutLogs } from '../../../../src/ui/views/logs/log-layout.ts';
+import type { ShownLog } from '../../../../src/ui/views/logs/log-places.ts';
+import { ShownLogs } from '../../../../src/ui/views/logs/shown-logs.ts';
+import { scaled } from '../../../support/scale.ts';
+
+/** The panel is at least this wide in a window of 1366 x 650. */
+const LAPTOP_PX = 480;
+
+const layOut = (logs: readonly ShownLog[], width = LAPTOP_PX): LogLayout =>
+  layOutLogs({ logs, width, scale: 1, labels: {} });
+
+/** Compares all entries of all pairs of logs. */
+function findPartings(logs: readonly ShownLog[]): readonly number[] {
+  return logs.flatMap((one) =>
+    logs.flatMap((other) => {
+      const parts = ({ index, term }: Entry): boolean =>
+        (termAt(other, index) ?? term) !== term && termAt(one, index - 1) === termAt(other, index - 1);
+      return one.log.find(parts)?.index ?? [];
+    }),
+  );
+}
+
+/** The places that the columns hide, for each priority. An entry needs a column, and an end needs the edge of one. */
+function findHidden({ columns, content: { logs } }: LogLayout, partings: readonly number[]): readonly number[][] {
+  const lacksColumn = (index: number): boolean => !columns.some(({ type, to }) => type !== 'fold' && to === index);
+  const lacksEdge = (index: number): boolean => index > 0 && !columns.some(({ to }) => to === index);
+  const newest = Math.max(...logs.map(lastIndexOf));
+  const isCompacted = logs.every(({ log }) => log.last()?.index !== newest);
+  return [
+    [newest].filter(isCompacted ? lacksEdge : lacksColumn),
+    partings.filter(lacksColumn),
+    logs.map(({ commitIndex }) => commitIndex).filter(lacksEdge),
+    logs.map(lastIndexOf).filter(lacksEdge),
+  ];
+}
+
+function findMistakes(logs: readonly ShownLog[]): readonly string[] {
+  const partings = findPartings(logs);
+  return [110, 140, 170, 220, 390, LAPTOP_PX].flatMap((width) => {
+    const layout = layOut(logs, width);
+    const { columns, namesPx, gutterPx, places } = layout;
+    const [newest = [], parted = [], commits = [], ends = []] = findHidden(layout, partings);
+    const sparePx = width - namesPx - gutterPx - columns.reduce((sum, column) => sum + column.width, 0);
+    const squares = [places.newest, ...partings];
+    const hasOnlyEdgesAt = (indexes: readonly number[]): boolean =>
+      columns.slice(0, -1).every(({ to }) => indexes.includes(to) || squares.includes(to) || squares.includes(to + 1));
+    const rules = {
+      'the columns fit': sparePx >= 0,
+      'each index is in one column': columns.every(
+        ({ from, to }, at) => from <= to && from === (columns[at - 1]?.to ?? 0) + 1,
+      ),
+      'the partings are the true ones': new Set([...partings, ...places.partings]).size === new Set(partings).size,
+      'the newest entry is shown': newest.length === 0 || width === 110,
+      // A parting needs the room of a square and a thin fold. Less than that can remain for three edges.
+      'partings come before commits and ends':
+        parted.length === 0 ||
+        columns.filter(({ to }) => !squares.includes(to) && !squares.includes(to + 1)).length <= 4,
+      'commits come before ends': commits.length === 0 || hasOnlyEdgesAt(places.commits),
+      'ends come before all else':
+        ends.length === 0 ||
+        (hasOnlyEdgesAt([...places.commits, ...places.ends]) && columns.every(({ type }) => type !== 'entry')),
+      'five logs show all places': width < 390 || logs.length > 5 || [...parted, ...commits, ...ends].length === 0,
+    };
+    return Object.entries(rules).flatMap(([rule, holds]) => (holds ? [] : `at ${width} px: ${rule}`));
+  });
+}
+
+test('the logs of the fuzzer show their places in the order of priority, and five logs show all of them', () => {
+  const seen = { partings: 0, folds: 0, snapshots: 0 };
+  for (let seed = 1; seed <= Math.max(20, scaled(40)); seed += 1) {
+    const run = drawRun(seed, { nodes: seed % 4 === 0 ? 9 : 5 });
+    const events = playRun(run);
+    const step = Math.ceil(events.length / 30);
+    let view = initialView(run.config);
+    for (let at = 0; at < events.length; at += step) {
+      view = fold(view, events.slice(at, at + step));
+      const logs = new ShownLogs().of(view, false);
+      expect(findMistakes(logs), `seed ${seed}, after ${view.eventCount} events`).toEqual([]);
+      const { places, columns } = layOut(logs);
+      seen.partings += places.partings.length;
+      seen.snapshots += places.bases.length;
+      seen.folds += columns.filter(({ type }) => type === 'fold').length;
+    }
+  }
+  expect(Math.min(...Object.values(seen))).toBeGreaterThan(5);
+});
+
+function makeLog(
+  id: number,
+  length: number,
+  commitIndex: number,
+  termOf: (index: number) => number,
+  textOf = (_: number) => 'x=1',
+): ShownLog {
+  const log = List(
+    Array.from({ length }, (_, at): Entry => ({
+      type: 'command',
+      index: at + 1,
+      term: termOf(at + 1),
+      command: textOf(at + 1),
+    })),
+  );
+  return { id: `n${id}`, base: { index: 0, term: 0 }, log, commitIndex, committed: undefined, struck: new Map() };
+}
+
+test('five long logs that all part, commit and end at different places show all of them', () => {
+  const branch = fc.tuple(fc.nat(4_000), fc.nat(4_000), fc.nat(4_000));
+  fc.assert(
+    fc.property(fc.array(branch, { minLength: 5, maxLength: 5 }), (branches) => {
+      const logs = branches.map(([committed, shared, own], at) =>
+        makeLog(
+          at + 1,
+          committed + shared + own,
+          committed,
+          (index) => (index <= committed + shared ? 100 : 101 + at),
+          () => 'greeting=Hello there everyone',
+        ),
+      );
+      expect(findMistakes(logs)).toEqual([]);
+    }),
+    { numRuns: 20 },
+  );
+});
+
+test('a layout of 10,000 entries reads hardly more of them than one of 100', () => {
+  const countReads = (length: number): number => {
+    const logs = [1, 2, 3, 4, 5].map((id) =>
+      makeLog(id, length - id, length / 2, (index) => (index > length * 0.6 && id > 3 ? 2 : 1)),
+    );
+    const spies = logs.map(({ log }) => vi.spyOn(log, 'get'));
+    layOut(logs);
+    return spies.reduce((sum, { mock }) => sum + mock.calls.length, 0);
+  };
+  expect(countReads(10_000)).toBeLessThan(1.5 * countReads(100));
+});
+
+test('a long command widens only its own column', () => {
+  const { columns } = layOut([
+    makeLog(
+      1,
+      4,
+      4,
+      () => 1,
+      (index) => (index === 4 ? 'city=Amsterdam' : 'x=1'),
+    ),
+  ]);
+  expect(columns.map(({ type, width }) => `${type} ${width}`)).toEqual([
+    'entry 52',
+    'entry 52',
+    'entry 52',
+    'entry 145',
+  ]);
+});
+
+test('logs that differ and then agree again, as with a broken rule, show where they differ', () => {
+  const logs = [80, 81].map((first, at) => makeLog(at + 1, 100, 100, (index) => (index < first ? 1 : 2)));
+  expect(layOut(logs).columns).toContainEqual(expect.objectContaining({ type: 'entry', from: 80 }));
+});
