@@ -3,6 +3,7 @@ import { gzipSync } from 'node:zlib';
 import type { Browser, CDPSession, Page } from 'playwright-core';
 import { measureBranch } from './page-branch.ts';
 import { measureBusyClusters } from './page-busy.ts';
+import { measureManyEpisodes } from './page-episodes.ts';
 import { measureLogScrolling } from './page-logs.ts';
 import { encodeLink } from '../src/cluster/run/run-link.ts';
 import { newClusterConfig, RUN_VERSION } from '../src/timeline/run/run.ts';
@@ -27,6 +28,7 @@ export function run(report: Report): Promise<void> {
     play: measurePlay,
     logs: measureLogScrolling,
     busy: measureBusyClusters,
+    episodes: measureManyEpisodes,
     branch: measureBranch,
     undo: measureUndo,
   };

@@ -21,7 +21,8 @@ it('a person kills the leader, finds that in the events, branches before it, com
   const parent = await getEvents(page);
   const killed = parent.findIndex(({ event }) => event.type === 'action');
 
-  await page.getByRole('tab', { name: 'Events' }).click();
+  await page.getByRole('tab', { name: 'Timeline' }).click();
+  await page.getByRole('button', { name: 'All events' }).click();
   await page.getByRole('searchbox', { name: 'Search events' }).fill('kill');
   await page.getByRole('option', { name: `You kill ${leader}` }).click();
   const chosen = page.locator('.explained');

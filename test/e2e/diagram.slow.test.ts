@@ -68,6 +68,20 @@ it('a click on an action offers to leave it out, in a card that does not hide th
   expect(pageErrors).toEqual([]);
 });
 
+it('a click on the number of an episode opens it in the timeline, from where it is replayed', async () => {
+  const { page, pageErrors, change } = await openFailover();
+  const { x, labelY } = await measureDiagram(page);
+  await page.getByRole('tab', { name: 'Checks' }).click();
+  const open = page.locator('.episode[data-open]');
+  await page.mouse.click(x(0), labelY - 18);
+  await open.getByText('wins the first election').waitFor();
+  await page.mouse.click(x(change.lostUs), labelY - 18);
+  await open.getByText(`${change.leader} takes over`).waitFor();
+  await open.getByRole('button', { name: 'Replay' }).click();
+  await page.getByRole('button', { name: 'Back to live' }).first().waitFor();
+  expect(pageErrors).toEqual([]);
+});
+
 it('a click on a vote offers to lose it', async () => {
   const { page, pageErrors, change } = await openFailover();
   const votes = (await getEvents(page)).flatMap(({ atUs, actor, event }) => {

@@ -37,7 +37,8 @@ describe('A cluster of etcd', () => {
       // etcd starts no election before its election timeout of a second.
       expect((change.committedUs ?? 0) - change.lostUs).toBeGreaterThan(500_000);
       await page.locator('.caption').getByText('The change of leader stopped all writes for').waitFor();
-      await page.getByRole('tab', { name: 'Events' }).click();
+      await page.getByRole('tab', { name: 'Timeline' }).click();
+      await page.getByRole('button', { name: 'All events' }).click();
       await page.getByText(describeLeaderChange(change)).first().waitFor();
       await runCommand(page, 'x=6');
       await page.evaluate((id) => whitewater.revive(id), first);

@@ -105,7 +105,7 @@ describe('The invariant checker', () => {
     await brokenCluster(page);
     await violationShown(page);
     const alert = await page.getByRole('alert').elementHandle();
-    await page.getByRole('tab', { name: 'Events' }).click();
+    await page.getByRole('tab', { name: 'Timeline' }).click();
     const tab = page.getByRole('tab', { name: 'Checks (violation found)' });
     expect(await tab.locator('.tab-mark').isVisible()).toBe(true);
     await tab.click();

@@ -5,7 +5,7 @@ import { openPlayground, playUntil, stopClock, waitForStatus } from './playgroun
 it('recommends a leader for a cluster with regions, moves it there, and follows the clients', async () => {
   const { page, consoleErrors, pageErrors } = await openPlayground({ viewport: { width: 1440, height: 900 } });
   const tab = page.getByRole('tab', { name: 'Latency' });
-  await page.getByRole('tab', { name: 'Events' }).waitFor();
+  await page.getByRole('tab', { name: 'Timeline' }).waitFor();
   expect(await tab.count()).toBe(0);
   await stopClock(page);
   const europe = configForRegions({ nodes: { n1: 'Frankfurt', n2: 'London', n3: 'Madrid' }, clients: 'London' });

@@ -97,6 +97,7 @@ describe('A saved picture', () => {
     const dialog = await openShare(page, 'Animation');
     // A tenth of real time, with 60 ms for each frame.
     await dialog.getByLabel('From').fill(String((nowUs / 1_000 - 63) / 1_000));
+    await dialog.getByLabel('To (s)').fill(String(nowUs / 1e6));
     const source = new Uint8Array(await saveShared(dialog));
     const gif = decode(source);
     expect([gif.width, gif.height]).toEqual([880, 572]);
@@ -107,6 +108,7 @@ describe('A saved picture', () => {
 
   it('is refused in the dialog as an animation that would be too long', async () => {
     const dialog = await openShare(page, 'Animation');
+    await dialog.getByLabel('From').fill('0');
     await dialog.getByRole('radio', { name: '1/100 speed' }).click();
     await dialog.getByRole('button', { name: 'Save GIF' }).click();
     await dialog.getByText('Choose less time or a higher speed.').waitFor();

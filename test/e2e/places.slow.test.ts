@@ -75,7 +75,7 @@ describe('The places', () => {
     const { page, consoleErrors, pageErrors } = await openPlayground();
     await stopClock(page);
     await playUntil(page, ({ leader }) => leader !== undefined, 'a node leads');
-    await page.getByRole('tab', { name: 'Events' }).click();
+    await page.getByRole('tab', { name: 'Timeline' }).click();
     const line = page.getByRole('combobox', { name: /^Command line/ });
     await line.fill('y=');
     const stage = await page.locator('.stage').boundingBox();
@@ -84,7 +84,7 @@ describe('The places', () => {
     await writeKey(page, 'x', 'meanwhile');
     const { clock } = await getStatus(page);
     await page.goBack();
-    await page.getByRole('tabpanel', { name: 'Events' }).getByText('meanwhile').first().waitFor();
+    await page.getByRole('tabpanel', { name: 'Timeline' }).getByText('meanwhile').first().waitFor();
     expect(await line.inputValue()).toBe('y=');
     expect(await page.locator('.stage').boundingBox()).toEqual(stage);
     expect((await getStatus(page)).clock.nowUs).toBe(clock.nowUs);

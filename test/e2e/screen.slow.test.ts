@@ -79,7 +79,8 @@ describe('The screen', () => {
     await expect.poll(() => page.getByRole('region', { name: 'Write box' }).textContent()).toMatch(/x=5.*is safe/s);
     await expect.poll(() => page.getByRole('row', { name: 'x 5 5 5 5 5' }).count()).toBe(1);
     await expect.poll(() => page.getByRole('row', { name: /2 entries, 2 committed/ }).count()).toBe(5);
-    await page.getByRole('tab', { name: 'Events' }).click();
+    await page.getByRole('tab', { name: 'Timeline' }).click();
+    await page.getByRole('button', { name: 'All events' }).click();
     const events = page.getByRole('listbox', { name: /^Events/ });
     await expect.poll(() => events.textContent()).toMatch(/commits entry 2.*§5\.3/s);
   });
@@ -264,7 +265,8 @@ describe('The screen', () => {
 
   it('keeps the selected event visible when the search is cleared', async () => {
     for (const key of ['a', 'b', 'c', 'd', 'e']) await writeKey(page, key, '1');
-    await page.getByRole('tab', { name: 'Events' }).click();
+    await page.getByRole('tab', { name: 'Timeline' }).click();
+    await page.getByRole('button', { name: 'All events' }).click();
     const search = page.getByRole('searchbox', { name: 'Search events' });
     await search.fill('commits entry 4');
     // The leader's commit. Those of followers are details, which the list folds without a search.
@@ -282,7 +284,8 @@ describe('The screen', () => {
       await whitewater.kill((await whitewater.status()).leader ?? '');
       await whitewater.advanceTo(70_000);
     });
-    await page.getByRole('tab', { name: 'Events' }).click();
+    await page.getByRole('tab', { name: 'Timeline' }).click();
+    await page.getByRole('button', { name: 'All events' }).click();
     await page.getByRole('button', { name: 'Time tools' }).click();
     await page.getByRole('button', { name: 'Leader changes' }).click();
     await page.getByRole('button', { name: '14.357 s' }).click();
@@ -304,7 +307,8 @@ describe('The screen', () => {
     const before = (await getStatus(page)).clock.nowUs;
     await page.getByRole('button', { name: 'Step to the next event' }).click();
     await expect.poll(async () => (await getStatus(page)).clock.nowUs).toBeGreaterThan(before);
-    await page.getByRole('tab', { name: 'Events' }).click();
+    await page.getByRole('tab', { name: 'Timeline' }).click();
+    await page.getByRole('button', { name: 'All events' }).click();
     const events = page.getByRole('listbox', { name: /^Events/ });
     await events.getByRole('option').first().click();
     const back = page.getByRole('button', { name: 'Back to live' }).first();

@@ -143,6 +143,7 @@ function groupRequests(cuts: readonly Cut[]): readonly Group[] {
 
 function groupCuts(cuts: readonly Cut[], most: number): readonly Group[] {
   let groups = groupRequests(cuts);
+  if (groups.length > most) groups = mergeWhere(groups, (one, next) => one.weight + next.weight === 0);
   for (let limit = 1; groups.length > most; limit = Math.ceil(limit * 1.25)) {
     let excess = groups.length - most;
     groups = mergeWhere(groups, (one, next) => one.weight + next.weight <= limit && (excess -= 1) >= 0);

@@ -29,8 +29,10 @@ export function EpisodeActions({ run, episode, next, onEvents }: EpisodeActionsP
     const playground = store.getState();
     const { fromUs, toUs: untilUs } = stretchOfEpisode(episode, next, playground);
     const speed = Math.min(MAX_SPEED, Math.max(MIN_SPEED, Number(((untilUs - fromUs) / REPLAY_US).toPrecision(1))));
+    // Auto would take too long for many writes, or for a long outage.
+    const isAuto = playground.clock.isAuto === true && episode.counts.all <= 1 && speed <= 2 * playground.clock.speed;
     run.openUntil(episode, untilUs);
-    playback.watch({ fromUs, untilUs, speed });
+    playback.watch({ fromUs, untilUs, speed: isAuto ? 'auto' : speed });
   };
   const showEvents = (): void => {
     const { timeline } = store.getState();

@@ -484,8 +484,7 @@ it('The mark of overwritten entries is on the lane of their node, also if lanes 
     type: 'request',
     client: 'c1',
     requestId: 'r1',
-    node: 'n5',
-    operation: { type: 'set', key: 'x', value: '5' },
+    operation: { type: 'set', key: 'x', value: '5', node: 'n5' },
   });
   simulator.advance(1_500_000);
   simulator.act({ type: 'heal' });
