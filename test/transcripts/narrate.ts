@@ -5,9 +5,10 @@ import { sidesOf } from '../../src/timeline/run/links.ts';
 import type { Run } from '../../src/timeline/run/run.ts';
 import { Timeline } from '../../src/timeline/timeline.ts';
 import { captionOf } from '../../src/ui/narration/caption.ts';
+import { chipLabel } from '../../src/ui/narration/followed-writes.ts';
 import { headlineOf } from '../../src/ui/narration/headline.ts';
 import { type Narrated, situationOf } from '../../src/ui/narration/narrated.ts';
-import { describeProgress, nameBriefly } from '../../src/ui/narration/request-words.ts';
+import { describeProgress } from '../../src/ui/narration/request-words.ts';
 import { describeSide } from '../../src/ui/narration/side-words.ts';
 import { narratedOf } from '../support/narrated.ts';
 
@@ -33,7 +34,7 @@ function wordsOf(narrated: Narrated, hide: readonly Detail[]): ReadonlyMap<strin
   if (sides.length > 1) words.set('islands', sides.join(' | '));
   for (const request of view.requests) {
     const progress = describeProgress(situationOf(narrated), request);
-    words.set(request.requestId, `${nameBriefly(request.operation)} ${progress}`);
+    words.set(request.requestId, `${chipLabel(request.operation)} ${progress}`);
   }
   return words;
 }

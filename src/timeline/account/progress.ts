@@ -240,7 +240,7 @@ function canOutlastRivals({ situation, nodes }: Group, winners: readonly NodeVie
 }
 
 /** A message that is due after many timeouts holds up an ordered link, and shows that the past is not over. */
-function hasLateMessages(situation: Situation, nodes: readonly NodeView[]): boolean {
+export function hasLateMessages(situation: Situation, nodes: readonly NodeView[]): boolean {
   const [first] = nodes;
   const limitUs = situation.nowUs + MAX_WAIT * timesOf(situation, first?.id ?? '').maxMs * 1_000;
   return situation.view.messages.some(({ delivery, dueUs }) => delivery === 'sent' && dueUs > limitUs);

@@ -1,11 +1,13 @@
 import { isVoter, type NodeId } from '../../raft/types.ts';
 import type { Action } from '../run/action.ts';
-import { linksAmong, sidesOf } from '../run/links.ts';
-import { changeWorld, losesAll } from '../run/world.ts';
+import { linksAmong, linkState, sidesOf } from '../run/links.ts';
+import { changeWorld, losesAll, type World } from '../run/world.ts';
 import { presentConfiguration } from '../view/membership.ts';
 import type { View } from '../view/view.ts';
-import { judgeByRaft } from './progress.ts';
+import { endOfLog } from './elections.ts';
+import { hasLateMessages, judgeByRaft } from './progress.ts';
 import type { Situation } from './situation.ts';
+import { isFit } from './timing.ts';
 
 /** The steps after which the cluster commits again. All of them are needed. With stopped timers, a person may also have to start an election. */
 export interface Remedy {
@@ -17,8 +19,36 @@ export interface Remedy {
   readonly count: number;
 }
 
+const known = new WeakMap<World, { readonly facts: string; readonly remedy: Remedy | undefined }>();
+
 /** Finds a small remedy by trying it on the facts. Undefined if none is sure to help. */
 export function findRemedy(situation: Situation): Remedy | undefined {
+  const { world } = situation.view;
+  const facts = summarize(situation);
+  if (known.get(world)?.facts !== facts) known.set(world, { facts, remedy: searchRemedy(situation) });
+  return known.get(world)?.remedy;
+}
+
+/**
+ * What a remedy depends on, apart from the world. A search in a large cluster takes longer than a frame, and without a quorum most
+ * events are failed elections. Those change only votes, timers and terms, and a term matters only by whether it exceeds a leader's.
+ */
+function summarize(situation: Situation): string {
+  const { view, nowUs } = situation;
+  const nodes = Object.values(view.nodes);
+  const leaders = nodes.filter(({ role }) => role === 'leader');
+  return JSON.stringify([
+    hasLateMessages(situation, nodes),
+    linksAmong(view.world.nodes).filter(({ from, to }) => linkState(view.world, from, to, nowUs) !== undefined),
+    nodes.map((node) => [
+      leaders.map(({ id, term }) => [id, node.term > term]),
+      [endOfLog(node), node.base.index, node.commitIndex, node.configuration],
+      [node.halted, node.diskId, node.isRemoved, isFit(situation, node)],
+    ]),
+  ]);
+}
+
+function searchRemedy(situation: Situation): Remedy | undefined {
   const { view } = situation;
   const { world } = view;
   const configuration = presentConfiguration(view);

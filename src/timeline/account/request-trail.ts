@@ -20,6 +20,8 @@ interface Attempt {
   readonly atUs: number;
   /** The reply that reached the client before its next attempt. */
   answer?: ClientReply['outcome']['type'];
+  /** The leader that the node named, if it refused the request as a follower. */
+  leader?: NodeId | undefined;
 }
 
 /** The way of a request through the cluster. */
@@ -38,7 +40,7 @@ interface Search {
   /** The nodes that have appended an entry, with its index. */
   readonly copies: (readonly [NodeId, number])[];
   /** The replies that were sent, by the id of their message. */
-  readonly replies: Map<string, ClientReply['outcome']['type']>;
+  readonly replies: Map<string, ClientReply['outcome']>;
   command?: KvCommand | undefined;
   /** No other request was submitted after it so far. */
   isLatest?: boolean;
@@ -95,13 +97,15 @@ function follow(
         search.command = parseCommand(message.command);
       }
       if (message.type === 'client-reply' && message.requestId === requestId) {
-        search.replies.set(messageId, message.outcome.type);
+        search.replies.set(messageId, message.outcome);
       }
       return;
     }
     case 'message-received': {
       const [answer, attempt] = [search.replies.get(event.messageId), search.attempts.at(-1)];
-      if (actor === client && answer !== undefined && attempt?.node === event.from) attempt.answer = answer;
+      if (actor !== client || answer === undefined || attempt?.node !== event.from) return;
+      attempt.answer = answer.type;
+      attempt.leader = answer.type === 'not-leader' ? answer.leader : undefined;
       return;
     }
     case 'entries-appended':

@@ -39,6 +39,8 @@ export type Stage =
   | {
       readonly type: 'abandoned';
       readonly fate: 'committed' | 'overwritten' | 'open';
+      /** False if that is unknown, too. */
+      readonly isInNoLog: boolean;
       readonly isByReload: boolean;
       readonly deletion: number | undefined;
     };
@@ -65,9 +67,6 @@ export type Need =
 /** The client sent the request again, although `from` may have accepted it. `cause` is undefined if the replies are unknown. */
 export interface Resend {
   readonly from: NodeId;
-  readonly to: NodeId;
-  /** `to` has appended the request to its log, so it was no follower. */
-  readonly isTaken: boolean;
   readonly cause: 'no-answer' | 'leadership-lost' | undefined;
   /** The moment of the last attempt. */
   readonly atUs: number;
@@ -122,6 +121,7 @@ function findStage(
     return {
       type: 'abandoned',
       fate: isDone ? 'committed' : fate,
+      isInNoLog: situation.origin === 'simulator' && trail !== undefined && entry === undefined,
       isByReload: isReloadAt(situation, endedUs),
       deletion,
     };
@@ -222,8 +222,7 @@ function findResend({ origin }: Situation, { attempts, entries }: Trail): Resend
   const first = knowsReplies ? (accepted ?? doubtful[0]) : accepted;
   if (first === undefined || last === undefined) return undefined;
   const cause = first.answer === undefined ? 'no-answer' : 'leadership-lost';
-  const isTaken = entries.some(({ leader }) => leader === last.node);
-  return { from: first.node, to: last.node, isTaken, cause: knowsReplies ? cause : undefined, atUs: last.atUs };
+  return { from: first.node, cause: knowsReplies ? cause : undefined, atUs: last.atUs };
 }
 
 /** Returns true if the client has given up, no log has the request any more, and other entries were committed in its place. */

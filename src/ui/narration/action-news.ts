@@ -3,6 +3,7 @@ import { capitalize, pluralize } from '../../base/text.ts';
 import type { MembershipChange } from '../../raft/membership-change.ts';
 import { isJoint, membersOf, type NodeId } from '../../raft/types.ts';
 import { judgeSides } from '../../timeline/account/account.ts';
+import { listHeldBack } from '../../timeline/account/election-causes.ts';
 import type { Leader } from '../../timeline/account/leaders.ts';
 import { canTalk } from '../../timeline/account/network.ts';
 import { isQuorum, tally } from '../../timeline/view/quorum.ts';
@@ -27,11 +28,12 @@ export function tellAction(situation: Situation, leader: Leader, hosted: HostedS
   const { action, atUs } = last;
   if ('node' in action && situation.view.world.machines[action.node] === undefined) return undefined;
   if (action.type === 'crash' && situation.origin === 'real') {
-    const text = `${namesIn(hosted)(action.node)} is unreachable. The others go on, because ${nameQuorum(situation)} are enough.`;
+    const text = `${namesIn(hosted)(action.node)} is unreachable, but ${nameQuorum(situation)} are enough to go on.`;
     return { atUs, text, why: [action.reason, UNREACHABLE_MEANING] };
   }
   const told = (hosted && tellHosted(situation, action, hosted)) ?? tellEffect(situation, action, leader.id);
   return {
+    ...told,
     atUs,
     text: told?.text ?? `Last action: ${describeAction(action)}.`,
     why: [explainAction(action), ...(told?.why ?? [])],
@@ -42,7 +44,7 @@ export function tellAction(situation: Situation, leader: Leader, hosted: HostedS
 function tellHosted(situation: Situation, action: Action, hosted: HostedStatus): CaptionText | undefined {
   if (action.type === 'start-node' && membersOf(presentConfiguration(situation.view)).includes(action.node)) {
     return {
-      text: `${namesIn(hosted)(action.node)} has joined. A majority is ${nameQuorum(situation)}.`,
+      text: `${namesIn(hosted)(action.node)} has joined, so a majority is ${nameQuorum(situation)}.`,
       why: cite('majority'),
     };
   }
@@ -59,7 +61,7 @@ function tellEffect(situation: Situation, action: Action, leader: NodeId): Capti
   switch (action.type) {
     case 'kill':
     case 'pause': {
-      const text = `${action.node} is ${world.machines[action.node]?.status}. The others go on, because ${nameQuorum(situation)} are enough.`;
+      const text = `${action.node} is ${world.machines[action.node]?.status}, but ${nameQuorum(situation)} are enough to go on.`;
       return world.machines[action.node]?.status === 'up' ? undefined : { text, why: cite('commit-majority') };
     }
     case 'revive':
@@ -71,26 +73,38 @@ function tellEffect(situation: Situation, action: Action, leader: NodeId): Capti
       return tellCut(situation, leader);
     case 'heal':
       if (!linksAmong(world.nodes).every(({ from, to }) => canTalk(world, from, to))) return undefined;
-      return {
-        text: 'The links work again. The running nodes learn of the newest term, and the leader repairs their logs.',
-        why: cite('higher-term', 'overwrite-conflict'),
-      };
+      return tellHeal(situation, leader);
     case 'change-membership':
       return wasLastChangeRefused(situation) ? undefined : tellMembership(situation, action.change, leader);
     case 'set-elections':
       return {
-        text: action.isManual ? `The election timers are stopped. ${NO_CAMPAIGN}` : 'The election timers run again.',
+        text: action.isManual ? NO_CAMPAIGN : 'The election timers run again.',
         why: [],
       };
     case 'set-load':
       if (action.load === undefined) return { text: 'The load has stopped.', why: [] };
       return {
-        text: `The load of ${pluralize(action.load.clients, 'client')} keeps the cluster busy. Kill the leader to see what that costs.`,
+        text: `The load of ${pluralize(action.load.clients, 'client')} keeps the cluster busy.`,
         why: [],
       };
     default:
       return undefined;
   }
+}
+
+function tellHeal(situation: Situation, leader: NodeId): CaptionText {
+  const held = listHeldBack(situation, leader, findLastAction(situation)?.atUs ?? 0);
+  if (held.length === 0) {
+    return {
+      text: 'The links work again.',
+      why: cite('higher-term', 'overwrite-conflict'),
+      holds: ({ view }) => view.world.cuts.size === 0,
+    };
+  }
+  return {
+    text: `Pre-vote kept ${nameNodes(held)} in term ${situation.view.nodes[leader]?.term}, so ${leader} still leads.`,
+    why: cite('pre-vote', 'higher-term'),
+  };
 }
 
 /** `3 of 5`, in a joint configuration for both sets. */
@@ -123,11 +137,9 @@ function tellReturn({ view, origin }: Situation, id: NodeId, leader: NodeId): Ca
     };
   }
   const isBehind = node.leader !== leader || lacksCommits;
-  const state = isBehind
-    ? 'It waits for the leader to send what it has missed.'
-    : `It follows ${leader} and has what it missed.`;
+  const state = isBehind ? 'waits for the leader to send what it missed' : `has caught up with ${leader}`;
   return {
-    text: `${id} is back. ${view.world.load === undefined ? state : 'It receives the log again.'}`,
+    text: `${id} is back, and ${view.world.load === undefined ? state : 'receives the log again'}.`,
     why: cite('next-index-back-off'),
   };
 }
@@ -139,8 +151,7 @@ function tellCut(situation: Situation, leader: NodeId): CaptionText | undefined 
   const subject = `${capitalize(nameNodes(away))} ${verbFor(away, 'is', 'are')} cut off`;
   const why = cite('majority', 'commit-majority');
   if (others.some(({ voters }) => isQuorum(voters))) return { text: `${subject} from the leader ${leader}.`, why };
-  const isStuck = others.every(({ progress }) => progress.type === 'cannot');
-  return { text: `${subject}${isStuck ? ', and cannot commit anything new' : ''}. ${leader} keeps its majority.`, why };
+  return { text: `${subject}, but ${leader} keeps its majority.`, why };
 }
 
 /** Undefined if the configuration does not show the change yet, or if it is of another kind. */
@@ -152,21 +163,19 @@ function tellMembership(situation: Situation, change: MembershipChange, leaderId
   const { node, type } = change;
   const membership = membershipIn(configuration, node);
   const majority = hasUncommittedChange(leader)
-    ? 'The change is not committed yet.'
-    : `A majority is now ${nameQuorum(situation)}.`;
+    ? 'but the change is not committed yet.'
+    : `and a majority is now ${nameQuorum(situation)}.`;
   const say = (text: string): CaptionText => ({ text, why: [] });
   if (configuration.joining?.includes(node) === true) {
-    return say(`${node} is a new learner. It gets a vote once it has caught up with the log.`);
+    return say(`${node} is a new learner, and gets a vote once it has caught up.`);
   }
-  if (type === 'remove') return membership === 'outsider' ? say(`${node} is removed. ${majority}`) : undefined;
+  if (type === 'remove') return membership === 'outsider' ? say(`${node} is removed, ${majority}`) : undefined;
   if (type === 'add-learner' || type === 'demote') {
-    return membership === 'learner'
-      ? say(`${node} is a learner: it receives the log, but has no vote. ${majority}`)
-      : undefined;
+    return membership === 'learner' ? say(`${node} is a learner without a vote, ${majority}`) : undefined;
   }
   if (membership !== 'voter') return undefined;
   const hasCaughtUp = (leader.progress[node]?.matchIndex ?? 0) > 0 && change.force !== true;
-  return say(`${node} ${hasCaughtUp ? 'has caught up and votes' : 'votes'}. ${majority}`);
+  return say(`${node} ${hasCaughtUp ? 'has caught up and votes' : 'votes'}, ${majority}`);
 }
 
 function hasUncommittedChange(leader: NodeView): boolean {

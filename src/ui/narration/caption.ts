@@ -1,4 +1,5 @@
 import { accountOf } from '../../timeline/account/account.ts';
+import { findLastOverwrite } from '../../timeline/account/overwrite.ts';
 import { findReload } from '../../timeline/account/recent-actions.ts';
 import { findViolation } from '../../timeline/account/violation.ts';
 import { hasLostMembers, presentConfiguration } from '../../timeline/view/membership.ts';
@@ -37,7 +38,7 @@ export function captionOf(narrated: Narrated): CaptionText {
   const step = tellStep(narrated);
   if (step !== undefined) return step;
   if (presentConfiguration(view).voters.length === 0) {
-    const lost = 'No running node knows the members, because its disk is new. So none starts an election.';
+    const lost = 'No running node knows the members, because its disk is new.';
     return { text: hasLostMembers(view) ? lost : 'The nodes start, and read their disks.', why: [] };
   }
   const hosted = clock.real?.hosted;
@@ -55,17 +56,16 @@ export function captionOf(narrated: Narrated): CaptionText {
   if (trouble !== undefined && problem?.type !== 'snapshot-loop') {
     return isAfterReload ? { ...trouble, text: `Reloading restarted the nodes. ${trouble.text}` } : trouble;
   }
-  if (isAfterReload) {
-    const election = isManual ? NO_CAMPAIGN : 'They elect a leader again.';
-    const next = leader === undefined ? election : `${leader.id} leads now, and they apply their logs again.`;
-    return { text: `${RELOAD} ${next}`, why: [RELOAD_RULE] };
-  }
+  if (isAfterReload) return { text: RELOAD, why: [RELOAD_RULE, ...(isManual ? [NO_CAMPAIGN] : [])] };
   if (leader === undefined) return tellLeaderless(situation, leaders, name);
+  const overwrite = findLastOverwrite(situation);
+  // The loss of a write says more than its further attempts, or its timeout.
+  const isLatestLost = overwrite?.lost.some(({ request }) => request === view.requests.last()) === true;
   const all: readonly (News | undefined)[] = [
     tellElection(situation, leaders, name),
     tellInterruption(view),
-    tellOverwrite(view),
-    tellRequest(situation),
+    overwrite && tellOverwrite(view, overwrite),
+    isLatestLost ? undefined : tellRequest(situation),
     tellAction(situation, leader, hosted),
     trouble && problem.type === 'snapshot-loop' ? { ...trouble, atUs: problem.installedUs } : undefined,
   ];
@@ -73,9 +73,7 @@ export function captionOf(narrated: Narrated): CaptionText {
     (best, news) => (news !== undefined && news.atUs >= (best?.atUs ?? -1) ? news : best),
     undefined,
   );
-  const calm = isManual
-    ? `The leader sends heartbeats. ${NO_CAMPAIGN}`
-    : 'The leader sends heartbeats, so that no other node starts an election.';
+  const calm = isManual ? NO_CAMPAIGN : 'The leader sends heartbeats, so that no other node starts an election.';
   return (
     latest ?? {
       text: view.world.nodes.length === 1 ? 'The only node leads, and commits each write by itself.' : calm,

@@ -9,24 +9,15 @@ import { oneLine } from '../../base/text.ts';
 import { parseCommand } from '../../kv/parse-command.ts';
 import { type Emphasis, findLabel } from '../state/emphasis.ts';
 import { nameOperation } from '../../timeline/describe/name-operation.ts';
-
-/** The most characters of a key and of a value on a chip. */
-const MAX_KEY = 10;
-const MAX_VALUE = 8;
-
-function shorten(text: string, most: number): string {
-  const characters = Array.from(oneLine(text));
-  return characters.length > most ? `${characters.slice(0, most - 1).join('')}…` : characters.join('');
-}
+import { MAX_COMMAND_LETTERS, shortenCommand } from './shorten.ts';
 
 /** Names an operation in a few characters: `x=5`, `get x`. */
 export function chipLabel(operation: Operation, labels: Emphasis['labels'] = {}): string {
   const label = findLabel(labels, operation);
   if (label !== undefined) return oneLine(label);
-  return nameOperation(
-    operation,
-    (key) => shorten(key, MAX_KEY),
-    (value) => shorten(value, MAX_VALUE),
+  return shortenCommand(
+    nameOperation(operation, (text) => oneLine(text) || '""'),
+    MAX_COMMAND_LETTERS,
   );
 }
 

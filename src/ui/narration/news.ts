@@ -1,6 +1,7 @@
 import { listed } from '../../base/text.ts';
 import { ruleCatalog, type RuleId } from '../../raft/rule-catalog.ts';
 import type { NodeId } from '../../raft/types.ts';
+import type { Deposal } from '../../timeline/account/election-causes.ts';
 import type { Situation } from '../../timeline/account/situation.ts';
 import type { LeaderChange } from '../../timeline/view/view.ts';
 
@@ -14,7 +15,12 @@ export interface CaptionText {
   readonly change?: LeaderChange;
   /** A leader that cannot commit, to which a person can send a write. */
   readonly oldLeader?: NodeId;
+  /** A fall of a leader that pre-vote prevents, which a person can try. */
+  readonly deposal?: Deposal;
 }
+
+/** A sentence about the past stays true. */
+export const always = (): boolean => true;
 
 /** A caption, and the virtual moment from which it holds. */
 export type News = CaptionText & { readonly atUs: number };

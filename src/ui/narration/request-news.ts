@@ -1,32 +1,41 @@
-import { neededIn } from '../../base/tally.ts';
-import { capitalize, pluralize, shown } from '../../base/text.ts';
-import type { ClientReadMode, OperationResult } from '../../kv/command.ts';
+import { capitalize, listed, pluralize, shown } from '../../base/text.ts';
+import type { ClientReadMode } from '../../kv/command.ts';
 import { isCommitted } from '../../timeline/account/copies.ts';
+import type { Overwrite } from '../../timeline/account/overwrite.ts';
+import { findRedirect } from '../../timeline/account/redirect.ts';
 import { isQuorum } from '../../timeline/view/quorum.ts';
 import { accountOfRequest, findIdleLeader, type RequestAccount, type Stage } from '../../timeline/account/request.ts';
-import type { Situation } from '../../timeline/account/situation.ts';
-import { describeResult } from '../../timeline/describe/describe-message.ts';
-import { nodesOf } from '../../timeline/view/selectors.ts';
+import { hasBrokenRules, type Situation } from '../../timeline/account/situation.ts';
 import type { RequestView, View } from '../../timeline/view/view.ts';
 import { isFlooded } from '../state/busy.ts';
 import { chipLabel, personalOperation } from './followed-writes.ts';
-import { cite, type News } from './news.ts';
-import { describeCommit, describeCopies, describeDelay } from './request-words.ts';
+import { always, type CaptionText, cite, type News } from './news.ts';
 
-export function tellOverwrite(view: View): News | undefined {
-  const atUs = Math.max(...nodesOf(view).map(({ overwritten }) => overwritten.last()?.atUs ?? -1));
-  const node = nodesOf(view).find(({ overwritten }) => overwritten.last()?.atUs === atUs);
-  if (node === undefined) return undefined;
-  const entries = node.overwritten.filter((one) => one.atUs === atUs).map(({ entry }) => entry);
+// The write box shows how far a request has come, and its result. The caption says who acts, and why.
+
+const TO_THE_LEADER = 'Clients send writes to the leader. A node that does not lead names the leader (§8).';
+const ONCE = 'A client numbers its commands. If one reaches the log twice, only its first entry has an effect (§8).';
+
+export function tellOverwrite(view: View, { node, atUs, entries, lost }: Overwrite): News {
+  const why = cite('overwrite-conflict', 'commit-majority');
+  const last = lost.at(-1);
+  if (last !== undefined) {
+    const names = lost
+      .filter(({ leader }) => leader === last.leader)
+      .map(({ request }) => chipLabel(request.operation));
+    const subject = listed(names.length > 2 ? [...names.slice(-1), 'earlier writes'] : names);
+    const [verb, object] = names.length === 1 ? ['was', 'it'] : ['were', 'them'];
+    // A client that is free to choose a node sends its write again, so that only this entry is lost.
+    const isRetried = lost.some(({ request }) => request.outcome === undefined && request.operation.node === undefined);
+    const text = `${subject} ${verb} ${isRetried ? 'overwritten' : 'lost'}, because ${last.leader} was replaced before it could commit ${object}.`;
+    return { atUs, text, why, holds: always };
+  }
   const write = entries.map(personalOperation).find((operation) => operation !== undefined && operation.type !== 'get');
-  const what = write === undefined ? pluralize(entries.size, 'entry', 'entries') : chipLabel(write);
-  return {
-    atUs,
-    text: entries.some((entry) => isCommitted(view, entry))
-      ? `${node.id} drops its copy of ${what}, because an old leader sends other entries. The commit did not count on that copy.`
-      : `${node.id} drops ${write === undefined ? `${what} without a commit` : `its uncommitted copy of ${what}`}, and takes the leader’s entries.`,
-    why: cite('overwrite-conflict'),
-  };
+  const what = write === undefined ? pluralize(entries.length, 'entry', 'entries') : chipLabel(write);
+  const text = entries.some((entry) => isCommitted(view, entry))
+    ? `${node} dropped a spare copy of ${what}, because an old leader sent other entries.`
+    : `${node} replaced its uncommitted copy of ${what} with the leader’s entries.`;
+  return { atUs, text, why, holds: always };
 }
 
 /** Tells the story of the latest request. */
@@ -34,123 +43,124 @@ export function tellRequest(situation: Situation): News | undefined {
   const { view } = situation;
   const request = view.requests.last();
   if (request === undefined) return undefined;
+  const { operation, outcome, submittedUs, endedUs: atUs = submittedUs } = request;
   if (isFlooded(view)) {
-    const text = 'Requests arrive faster than one can follow. The leader copies each write to the others.';
-    return { atUs: request.submittedUs, text, why: cite('pipelining', 'commit-majority') };
+    const text = 'Requests arrive faster than one can follow.';
+    return { atUs: submittedUs, text, why: cite('pipelining', 'commit-majority') };
   }
-  const { operation, outcome, submittedUs, endedUs = submittedUs } = request;
-  const label = chipLabel(operation);
   if (outcome?.type === 'failed') {
-    return {
-      atUs: endedUs,
-      text: `${label} failed, and changed nothing.`,
-      why: [capitalize(outcome.reason).replace(/\.?$/, '.')],
-    };
+    const why = [capitalize(outcome.reason).replace(/\.?$/, '.')];
+    return { atUs, text: `${chipLabel(operation)} failed, and changed nothing.`, why, holds: always };
   }
   const idle = findIdleLeader(situation, request);
   if (idle !== undefined) {
     const text = `The read waits for a write: without a no-op, ${idle} has committed nothing in its term.`;
-    return { atUs: submittedUs, text, why: cite('read-own-term', 'leader-no-op') };
+    return { atUs, text, why: cite('read-own-term', 'leader-no-op') };
   }
-  if (operation.type === 'get') return tellRead(request, operation.mode ?? situation.config.reads);
+  if (operation.type === 'get') return { atUs, ...tellRead(situation, request), holds: always };
   const account = accountOfRequest(situation, request);
-  const { resend, stage } = account;
-  if (resend === undefined || outcome?.type === 'unknown') return tellWrite(situation, request, account, label);
-  const { from, to, isTaken, cause } = resend;
+  const told = tellWrite(situation, request, account);
+  const { resend } = account;
+  return resend === undefined
+    ? { ...told, atUs }
+    : { ...told, atUs: Math.max(atUs, resend.atUs), why: [...told.why, ONCE] };
+}
+
+function tellWrite(situation: Situation, request: RequestView, account: RequestAccount): CaptionText {
+  const { operation, outcome } = request;
+  const { stage, resend, entry } = account;
+  const label = chipLabel(operation);
   const reason = {
-    'no-answer': `${from} did not answer, so you`,
-    'leadership-lost': `${from} lost its leadership, so you`,
+    'no-answer': `${resend?.from} did not answer, so you`,
+    'leadership-lost': `${resend?.from} lost its leadership, so you`,
     unknown: 'You',
   };
-  // The first attempt is the news while its entry is stuck on the node that took it.
-  const isStuck = stage.type === 'logged' && stage.node === from && (stage.need === 'reach' || stage.need === 'leader');
-  const { atUs, text, why } = tellWrite(situation, request, account, isStuck ? label : 'it');
-  // The client also tries followers. Their names would read as the node that commits the write.
-  const namesTarget = to !== from && (stage.type === 'logged' ? stage.node === to : isTaken || stage.type === 'sent');
+  const retry = resend && `${reason[resend.cause ?? 'unknown']} sent ${label} again`;
+  if (outcome?.type === 'committed') {
+    const why = [`It is entry ${outcome.index} of the log.`, ...cite('commit-majority')];
+    if (outcome.result.type !== 'ok') {
+      const cause = outcome.result.type === 'mismatch' ? 'its comparison failed' : 'the cluster refused it';
+      return { text: `${label} changed nothing, because ${cause}.`, why: outcome.index > 0 ? why : [], holds: always };
+    }
+    const subject = retry === undefined ? label : `${retry}, and it`;
+    if (!account.isSafe) return { text: `${subject} entered the committed log.`, why, holds: always };
+    const text = `${subject} is safe${retry === undefined ? `: ${nameHolders(account)} it on disk` : ''}.`;
+    return { text, why, holds: (later) => accountOfRequest(later, request).isSafe };
+  }
+  if (stage.type === 'abandoned') {
+    return {
+      text: `No node confirmed ${label}, so you cannot know whether it was written.`,
+      why: ['A write succeeds when its entry is committed and applied. Without an answer its outcome is unknown (§8).'],
+      holds: always,
+    };
+  }
+  const obstacle = stage.type === 'logged' ? tellObstacle(situation, stage, account, label) : undefined;
+  if (obstacle !== undefined) return obstacle;
+  if (retry !== undefined) return { text: `${retry}.`, why: [TO_THE_LEADER], holds: always };
+  if (stage.type === 'sent') return tellSent(situation, request, label);
+  // The ticks follow the replies, so that one sentence can stay for the whole round.
+  const isAnswering = stage.type === 'committed' && stage.isReplyInFlight;
+  const author = isAnswering
+    ? situation.view.leaderChanges.find(({ term }) => term === entry?.term)?.leader
+    : undefined;
+  const leader = stage.type === 'logged' ? stage.node : author;
+  const why = cite('log-matches', 'commit-majority');
+  if (leader === undefined || situation.view.nodes[leader]?.role !== 'leader') {
+    return { text: `No reply has told you yet that ${label} is committed.`, why };
+  }
+  const isAlone = account.copies.length === 1 && account.copies[0]?.voters === 1;
   return {
-    atUs: Math.max(atUs, resend.atUs),
-    text: isStuck
-      ? `${text} You ${cause === 'no-answer' ? 'got no answer, and ' : ''}sent it again.`
-      : `${reason[cause ?? 'unknown']} sent ${label} again${namesTarget ? ` to ${to}` : ''}. ${text}`,
-    why: [
-      ...why,
-      'A client numbers its commands. If one reaches the log twice, only its first entry has an effect (§8).',
-    ],
+    text: isAlone
+      ? `${leader} is the only voter, so ${label} needs no other copy.`
+      : `${leader} copies ${label} to its followers.`,
+    why,
   };
 }
 
-function tellWrite(situation: Situation, request: RequestView, account: RequestAccount, label: string): News {
-  const { operation, outcome, submittedUs, endedUs = submittedUs } = request;
-  const { stage, entry } = account;
-  const subject = label === 'it' ? 'It' : label;
-  const rule = cite('commit-majority');
-  if (outcome?.type === 'committed') {
-    const { result, index } = outcome;
-    const text = result.type === 'ok' ? describeCommit(account) : describeRefusal(operation.key, result);
-    return { atUs: endedUs, text: `${subject} ${text}`, why: [`It is entry ${index} of the log.`, ...rule] };
-  }
-  switch (stage.type) {
-    case 'committed':
-      return {
-        atUs: submittedUs,
-        text: `${subject} is committed.${stage.isReplyInFlight ? ' The reply is on its way.' : ' You have no reply yet.'}`,
-        why: rule,
-      };
-    case 'logged':
-      return { atUs: submittedUs, ...tellLogged(situation, stage, account, label, subject) };
-    case 'abandoned':
-      return {
-        // If its entry was overwritten since, that says more.
-        atUs: entry === undefined && stage.fate === 'overwritten' ? submittedUs : endedUs,
-        text: `${subject} got no answer in time, so you cannot know whether it was written.`,
-        why: [
-          'A write succeeds when its entry is committed and applied. Without an answer its outcome is unknown (§8).',
-        ],
-      };
-    default: {
-      const delay = stage.type === 'sent' ? describeDelay(stage) : undefined;
-      return {
-        atUs: submittedUs,
-        text: `${subject} ${delay ?? `is on its way to ${operation.node ?? 'the leader'}`}.`,
-        why: ['Clients send writes to the leader. A node that does not lead names the leader (§8).'],
-      };
-    }
-  }
+function nameHolders({ copies }: RequestAccount): string {
+  if (copies.length > 1) return 'both majorities have';
+  return copies[0]?.voters === 1 ? 'the only voter has' : 'a majority has';
 }
 
-function describeRefusal(key: string, result: Exclude<OperationResult, { readonly type: 'ok' }>): string {
-  if (result.type !== 'mismatch') return `changed nothing. ${result.message}`;
-  return `changed nothing, because ${shown(key)} ${result.actual === undefined ? 'does not exist' : `is ${shown(result.actual)}`}.`;
+function tellSent(situation: Situation, request: RequestView, label: string): CaptionText {
+  const why = [TO_THE_LEADER];
+  const { node, forwardedTo } = request;
+  const redirect = findRedirect(situation, request);
+  if (redirect !== undefined) {
+    const { from, to } = redirect;
+    const holds = ({ view }: Situation): boolean => view.nodes[from]?.leader === to;
+    return { text: `${from} is not the leader, so it points you to ${to}.`, why, holds };
+  }
+  if (forwardedTo !== undefined) {
+    return { text: `${node} did not lead, so it passed ${label} on to ${forwardedTo}.`, why, holds: always };
+  }
+  return { text: `You sent ${label} to ${node ?? 'the cluster'}.`, why, holds: always };
 }
 
-function tellLogged(
+/** Undefined if the entry only takes its time. */
+function tellObstacle(
   { origin }: Situation,
   { node, need }: Extract<Stage, { readonly type: 'logged' }>,
   { copies }: RequestAccount,
   label: string,
-  subject: string,
-): Omit<News, 'atUs'> {
-  const why = cite('log-matches', 'commit-majority');
+): CaptionText | undefined {
   switch (need) {
     case 'reach': {
       const verb = origin === 'program' ? 'must not' : 'cannot';
-      const cause = isQuorum(copies)
-        ? 'a majority has it, but too few replies reach the leader'
-        : `it has ${describeCopies(copies)}`;
+      const cause = isQuorum(copies) ? 'too few replies reach it' : 'it reaches no majority';
       return {
-        text: `${node} took ${label}, but ${verb} commit it: ${cause}.`,
+        text: `${node} ${verb} commit ${label}, because ${cause}.`,
         why: cite('commit-majority', 'overwrite-conflict'),
       };
     }
     case 'own-term':
-      return {
-        text: `${subject} is on a majority, but from an earlier term. It commits only with an entry of the leader’s own term.`,
-        why: ['A later leader can still overwrite an entry of an earlier term that a majority has (§5.4.2, Figure 8).'],
-      };
     case 'copies-and-own-term':
       return {
-        text: `${subject} is from an earlier term. It commits only with an entry of ${node}’s own term.`,
-        why: ['A leader never commits an entry of an earlier term by counting its copies (§5.4.2, Figure 8).'],
+        text: `${label} is from an earlier term, so it commits only with a newer entry.`,
+        why: [
+          'A leader never commits an entry of an earlier term by counting its copies. It commits an entry of its own term first.',
+          'A later leader can still overwrite an entry of an earlier term that a majority has (§5.4.2, Figure 8).',
+        ],
       };
     case 'leader':
       return {
@@ -158,26 +168,10 @@ function tellLogged(
         why: cite('overwrite-conflict'),
       };
     case 'lease':
-      return {
-        text: `${subject} is on a majority. ${node} commits nothing until the lease of the previous leader has ended.`,
-        why,
-      };
+      return { text: `${node} cannot commit ${label} until the previous leader’s lease ends.`, why: cite('lease') };
     case 'replies':
-      return { text: `${subject} is on a majority. ${node} commits it when their replies arrive.`, why };
-    case 'copies': {
-      const [tally] = copies;
-      if (copies.length === 1 && tally?.voters === 1) {
-        return { text: `${node} is the only voter, so it commits ${label} once it has stored it.`, why };
-      }
-      const enough =
-        tally === undefined || copies.length > 1
-          ? 'both majorities have'
-          : `${neededIn(tally)} of ${tally.voters} nodes have`;
-      return {
-        text: `${node} copies ${label} to the others. It can commit when ${enough} it${origin === 'program' ? '' : ' on disk'}.`,
-        why,
-      };
-    }
+    case 'copies':
+      return undefined;
   }
 }
 
@@ -190,27 +184,22 @@ function explainRead(mode: ClientReadMode | undefined): News['why'] {
   ];
 }
 
-function tellRead(
-  { operation: { key }, outcome, submittedUs, endedUs = submittedUs }: RequestView,
-  mode: ClientReadMode | undefined,
-): News {
+function tellRead(situation: Situation, { operation, outcome, node }: RequestView): CaptionText {
+  const mode = (operation.type === 'get' ? operation.mode : undefined) ?? situation.config.reads;
   const why = explainRead(outcome?.type === 'committed' ? outcome.via : mode);
+  const key = shown(operation.key);
   if (outcome?.type !== 'committed') {
-    return {
-      atUs: endedUs,
-      text: outcome === undefined ? `You ask for ${shown(key)}.` : `The read of ${shown(key)} got no answer in time.`,
-      why,
-    };
+    return { text: outcome === undefined ? `You asked for ${key}.` : `The read of ${key} got no answer in time.`, why };
   }
-  const { result, via } = outcome;
-  const answer =
-    result.type !== 'ok'
-      ? `${capitalize(describeResult(result))}.`
-      : result.value === undefined
-        ? `${shown(key)} has no value.`
-        : `${shown(key)} is ${shown(result.value)}.`;
-  if (via === 'stale') {
-    return { atUs: endedUs, text: `${answer} One node answered alone, so that may be out of date.`, why };
-  }
-  return { atUs: endedUs, text: `You read: ${answer}`, why };
+  if (outcome.result.type !== 'ok') return { text: `The cluster refused the read of ${key}.`, why };
+  if (outcome.via === 'stale')
+    return { text: `You read ${key} from ${node ?? 'one node'}, which asked no other node.`, why };
+  if (situation.origin === 'program' || hasBrokenRules(situation)) return { text: `You read ${key}.`, why };
+  const way = {
+    log: 'through the log, in order with the writes',
+    'read-index': 'after a majority confirmed the leader',
+    follower: 'from a follower, which first asked the leader what is committed',
+    lease: 'under the leader’s lease, without asking a majority',
+  };
+  return { text: `You read ${key} ${way[outcome.via ?? 'log']}.`, why };
 }

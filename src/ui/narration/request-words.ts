@@ -2,7 +2,6 @@ import { describeTallies, neededIn, type Tallies } from '../../base/tally.ts';
 import { pluralize, shown } from '../../base/text.ts';
 import { missingLease } from '../../cluster/commands/run.ts';
 import type { RequestOutcome } from '../../kv/client-message.ts';
-import type { Operation } from '../../kv/command.ts';
 import {
   accountOfRequest,
   countCommittedEntries,
@@ -13,18 +12,8 @@ import { isQuorum } from '../../timeline/view/quorum.ts';
 import { hasBrokenRules, type Situation } from '../../timeline/account/situation.ts';
 import { atIndex } from '../../timeline/describe/describe-message.ts';
 import type { RequestView } from '../../timeline/view/view.ts';
-import { shortenCommand } from './shorten.ts';
-import { nameOperation } from '../../timeline/describe/name-operation.ts';
 
 export const OVERWRITTEN = 'unknown to the client; its entry was overwritten';
-
-/** A longer name would push the outcome out of its line. */
-const MAX_NAME = 20;
-
-/** The subject of {@link describeProgress}: `x=5`, `get x`. */
-export function nameBriefly(operation: Operation): string {
-  return shortenCommand(nameOperation(operation, shown), MAX_NAME);
-}
 
 /** Says in a beginner's words how far a request has come. The text follows its name. */
 export function describeProgress(situation: Situation, request: RequestView, isPaused = false): string {
@@ -36,14 +25,18 @@ export function describeProgress(situation: Situation, request: RequestView, isP
   if (outcome !== undefined && stage.type === 'abandoned') {
     if (stage.fate === 'overwritten') return OVERWRITTEN;
     if (stage.fate === 'committed') return 'unknown to the client; its entry was committed';
-    return `may or may not happen. ${stage.isByReload ? 'The page was reloaded before the reply.' : outcome.reason}`;
+    if (stage.isByReload) return 'may or may not happen. The page was reloaded before the reply.';
+    if (stage.isInNoLog) return 'has an outcome that you cannot know. In fact no log has it.';
+    return `may or may not happen. ${account.entry === undefined ? outcome.reason : 'A log has it, without a commit.'}`;
   }
-  // Play helps only if nothing else is wrong.
-  const waitsForClock =
-    isPaused && situation.nowUs <= request.submittedUs && stage.type === 'sent' && stage.delay === undefined;
-  if (waitsForClock) return 'waits, because the clock is paused. Press Play.';
+  if (isPaused && waitsForClock(situation, request, stage)) return 'waits, because the clock is paused. Press Play.';
   const isBlocked = stage.type === 'sent' && stage.delay !== undefined;
   return `${resend === undefined || isBlocked ? '' : 'was sent again, and '}${describePending(account)}`;
+}
+
+/** Play helps only if nothing else is wrong. */
+export function waitsForClock({ nowUs }: Situation, { submittedUs }: RequestView, stage: Stage): boolean {
+  return nowUs <= submittedUs && stage.type === 'sent' && stage.delay === undefined;
 }
 
 function describePending({ stage, copies }: RequestAccount): string {
@@ -78,14 +71,14 @@ function describePending({ stage, copies }: RequestAccount): string {
 }
 
 /** `2 copies of the 3 needed` would read as a majority of three. */
-export function describeCopies(copies: Tallies): string {
+function describeCopies(copies: Tallies): string {
   const [tally] = copies;
   if (tally === undefined || copies.length > 1) return describeTallies(copies, 'copy');
   return `${pluralize(tally.count, 'copy', 'copies')}, and needs ${neededIn(tally)}`;
 }
 
 /** Says why no log has a request yet. Undefined if it only takes its time. */
-export function describeDelay({ node, delay }: Extract<Stage, { readonly type: 'sent' }>): string | undefined {
+function describeDelay({ node, delay }: Extract<Stage, { readonly type: 'sent' }>): string | undefined {
   switch (delay) {
     case 'no-quorum':
       return 'waits, because there is no quorum';
@@ -105,7 +98,7 @@ export function describeDelay({ node, delay }: Extract<Stage, { readonly type: '
 }
 
 /** Says how certain a committed write is. */
-export function describeCommit({ isSafe, copies }: RequestAccount): string {
+function describeCommit({ isSafe, copies }: RequestAccount): string {
   const [tally] = copies;
   if (!isSafe || tally === undefined) return 'was committed.';
   if (copies.length > 1) return 'is safe: both majorities have it on disk.';

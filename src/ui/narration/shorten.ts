@@ -1,3 +1,6 @@
+/** Chips, captions and the write box shorten a command alike, so that a person recognises it. */
+export const MAX_COMMAND_LETTERS = 20;
+
 /** Shortens a text in its middle, because keys such as `sensor-1` and `sensor-2` differ at their ends. */
 export function shortenMiddle(text: string, letters: number): string {
   const characters = Array.from(text);

@@ -33,8 +33,8 @@ export function tellViolation({ found, damage }: Violation): CaptionText {
 function describeDamage(damage: Damage): string {
   const nodes = listed(damage.nodes);
   return damage.type === 'two-commits'
-    ? `${nodes} have committed different entries at index ${damage.index}. In Raft, all nodes commit the same entries.`
-    : `${nodes} lead in the same term. In Raft, a term has at most one leader.`;
+    ? `${nodes} have committed different entries at index ${damage.index}.`
+    : `${nodes} lead in the same term, although a term has at most one leader in Raft.`;
 }
 
 export function countWord(count: number): string {

@@ -46,7 +46,7 @@ describe('With a broken rule', () => {
     expect(wordsOf(after('split 1 2 | 3 4; timeout 3; wait 200ms; y=3 on 1; wait 200ms', broken))).toMatchObject({
       headline: 'Both sides have committed entry 2: n1 and n3 have different entries there, which Raft forbids.',
       request: 'was committed.',
-      caption: 'n1 and n3 have committed different entries at index 2. In Raft, all nodes commit the same entries.',
+      caption: 'n1 and n3 have committed different entries at index 2.',
       islands: ['Has a quorum', 'Has a quorum'],
     });
   });
@@ -65,9 +65,7 @@ describe('A pending write', () => {
   });
 
   it('is not called safe by the caption before its reply', () => {
-    expect(wordsOf(after('b=1 on 1; until committed 2 on n1')).caption).toBe(
-      'b=1 is committed. The reply is on its way.',
-    );
+    expect(wordsOf(after('b=1 on 1; until committed 2 on n1')).caption).toBe('n1 copies b=1 to its followers.');
   });
 });
 
@@ -75,22 +73,22 @@ it('a write of a program is called committed, because its disk is unknown', () =
   const narrated = after('x=1; until answered');
   expect(wordsOf(narrated).caption).toMatch(/^x=1 is safe/);
   const ofProgram = { ...narrated, clock: { ...narrated.clock, program: { name: 'raft.ts' } } } as Narrated;
-  expect(wordsOf(ofProgram)).toMatchObject({ caption: 'x=1 was committed.', request: 'was committed.' });
+  expect(wordsOf(ofProgram)).toMatchObject({ caption: 'x=1 entered the committed log.', request: 'was committed.' });
 });
 
 it('the caption tells that the client sent a write again', () => {
   expect(wordsOf(after('x=0; wait 300ms; split 1 2 | 3 4 5; a=1; until answered')).caption).toBe(
-    'n1 did not answer, so you sent a=1 again to n5. It is safe: 3 of 5 nodes have it on disk.',
+    'n1 did not answer, so you sent a=1 again, and it is safe.',
   );
 });
 
 it('the caption names no follower as the target of a write that was sent again', () => {
-  expect(wordsOf(after('disk 2000; x=1; until answered')).caption).toMatch(/so you sent x=1 again\. It is safe/);
+  expect(wordsOf(after('disk 2000; x=1; until answered')).caption).toMatch(/so you sent x=1 again, and it is safe/);
 });
 
-it('the caption tells first what became of a write on a stuck leader, and then that it was sent again', () => {
+it('the caption tells why a write on a stuck leader waits, although it was sent again', () => {
   expect(wordsOf(after('split 1 2 | 3 4 5; timeout 3; wait 100ms; a=1; wait 410ms', manual)).caption).toBe(
-    'n1 took a=1, but cannot commit it: it has 2 copies, and needs 3. You got no answer, and sent it again.',
+    'n1 cannot commit a=1, because it reaches no majority.',
   );
 });
 
@@ -100,9 +98,10 @@ it('a write does not wait for a leader while one leads that lacks it', () => {
 });
 
 it('a failed comparison names the value of the key', () => {
-  expect(wordsOf(after('x=1; until answered; cas x 5 6; until answered')).caption).toBe(
-    'cas x changed nothing, because x is 1.',
-  );
+  expect(wordsOf(after('x=1; until answered; cas x 5 6; until answered'))).toMatchObject({
+    caption: 'cas x changed nothing, because its comparison failed.',
+    request: 'wrote nothing: x is 1.',
+  });
 });
 
 it.each([
@@ -166,9 +165,9 @@ it('the caption tells that a reload has restarted the nodes', () => {
 
 it('a new node is told from learner to voter', () => {
   expect(wordsOf(after('add 6; wait 20ms')).caption).toBe(
-    'n6 is a new learner. It gets a vote once it has caught up with the log.',
+    'n6 is a new learner, and gets a vote once it has caught up.',
   );
-  expect(wordsOf(after('add 6; wait 500ms')).caption).toBe('n6 has caught up and votes. A majority is now 4 of 6.');
+  expect(wordsOf(after('add 6; wait 500ms')).caption).toBe('n6 has caught up and votes, and a majority is now 4 of 6.');
 });
 
 it('a side cannot commit if only a node with an old log reaches its majority', () => {
@@ -204,12 +203,12 @@ describe('The caption', () => {
     [
       'does not blame Raft if an old leader overwrites a spare copy of a committed entry',
       'split 1 2 | 3 4 5; x=1 on 1; wait 100ms; timeout 5; until n5 leads; split 1 3 4 | 2 | 5; wait 100ms; timeout 1; wait 100ms; timeout 1; wait 300ms; split 1 3 4 | 2 5; wait 300ms',
-      /^n2 drops its copy of x=1, because an old leader sends other entries/,
+      /^n2 dropped a spare copy of x=1, because an old leader sent other entries/,
     ],
     [
       'promises no count of copies for an entry of an earlier term',
       'split 1 2 | 3 4 5; x=1; wait 350ms; kill 1; split 2 3 4 5 | 1; timeout 2; until n2 leads; wait 8ms',
-      /is from an earlier term\. It commits only with an entry of n2’s own term\.$/,
+      /is from an earlier term, so it commits only with a newer entry\.$/,
     ],
     ['does not report a refused change as done', 'kill 3; wait 200ms; add 3; wait 50ms', /^Last action: add n3/],
     [

@@ -43,9 +43,7 @@ describe('With stopped election timers', () => {
   it('the words promise no election', () => {
     const narrated = stage([elect('n1'), { type: 'kill', node: 'n1' }]);
     expect(headlineOf(narrated).detail).toContain('The election timers are stopped.');
-    expect(captionOf(narrated).text).toMatch(
-      /^The leader n1 is down.*No node campaigns until you start an election\.$/,
-    );
+    expect(captionOf(narrated).text).toMatch('The leader n1 is down, so the nodes wait for you to start an election.');
   });
 
   it('a majority can commit only once it has a leader', () => {
@@ -70,7 +68,9 @@ describe('With stopped election timers', () => {
     for (let afterUs = 1; afterUs < 25_000; afterUs += 4_000) {
       expect(headlineOf(stage(lagging, {}, afterUs)).title).toBe('Electing a leader');
     }
-    expect(captionOf(stage(lagging)).text).toBe('n5 got too few votes. No node campaigns until you start an election.');
+    expect(captionOf(stage(lagging)).text).toBe(
+      'n5 got too few votes, so the nodes wait for you to start an election.',
+    );
   });
 });
 

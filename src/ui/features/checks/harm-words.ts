@@ -3,7 +3,7 @@ import type { ClientRequest, Harm, RunResult } from '../../../check/harm/harm.ts
 import type { OperationResult } from '../../../kv/command.ts';
 import { assertUnreachable } from '../../../raft/types.ts';
 import { describeResult } from '../../../timeline/describe/describe-message.ts';
-import { nameBriefly } from '../../narration/request-words.ts';
+import { chipLabel } from '../../narration/followed-writes.ts';
 
 /** A few words, and the facts behind them. */
 export interface HarmWords {
@@ -111,7 +111,7 @@ function describeAbsence(harm: Harm, { leaders, results, recoveryUs }: RunResult
 }
 
 function nameOf({ operation }: ClientRequest): string {
-  const name = nameBriefly(operation);
+  const name = chipLabel(operation);
   return operation.type === 'set' ? name : `“${name}”`;
 }
 

@@ -1,19 +1,14 @@
 import { Activity, Info, TriangleAlert } from 'lucide-react';
-import { type CSSProperties, useRef } from 'react';
+import type { CSSProperties } from 'react';
 import { type Load, loadRate } from '../../../timeline/run/load.ts';
 import { useActions, usePlayground } from '../../state/hooks.ts';
-import { progressOf, RequestLine } from '../../views/requests/request-line.tsx';
-import { nameBriefly } from '../../narration/request-words.ts';
+import { RequestLine } from '../../views/requests/request-line.tsx';
 import type { Answer } from './use-commands.ts';
 import { countOf, percent, pluralize } from '../../../base/text.ts';
 import { Button } from '../../widgets/button.tsx';
-import { useBoxSize } from '../../widgets/use-box-size.ts';
 
-const LINES = 2;
-/** Estimated widths in pixels, because measuring a text would lay the page out: a letter, a letter of a name, the icon. */
-const LETTER_PX = 6.7;
-const NAME_LETTER_PX = 8.5;
-const ICON_PX = 32;
+/** An answer of this many letters fits in one line on a phone. */
+const SHORT_ANSWER = 40;
 
 interface LatestLinesProps {
   readonly answer: Answer | undefined;
@@ -23,41 +18,27 @@ interface LatestLinesProps {
   readonly hasGraph: boolean;
 }
 
-/** Two lines: the answer to a command, the running load and the latest requests. The first may take both lines. */
+/** The latest request, or the answer to a command, or the running load. Two of them share the row if both are short. */
 export function LatestLines({ answer, hint, hasGraph }: LatestLinesProps) {
-  const box = useRef<HTMLDivElement>(null);
-  const { width } = useBoxSize(box);
-  const requests = usePlayground(({ view }) => view.requests);
+  const request = usePlayground(({ view }) => view.requests.last());
   const load = usePlayground(({ view }) => view.world.load);
-  const newestPx = usePlayground((playground) => {
-    const newest = playground.view.requests.last();
-    if (newest === undefined) return 0;
-    return nameBriefly(newest.operation).length * NAME_LETTER_PX + progressOf(newest, playground).length * LETTER_PX;
-  });
-  const linesFor = (textPx: number): number => (ICON_PX + textPx > width ? LINES : 1);
   const isAnswerShown = answer !== undefined && !hasOwnLine(answer);
-  const afterAnswer = LINES - (isAnswerShown ? linesFor(answer.text.length * LETTER_PX) : 0);
-  const isLoadShown = load !== undefined && afterAnswer > 0;
-  const room = afterAnswer - (isLoadShown ? 1 : 0);
-  const newestLines = Math.min(room, linesFor(newestPx));
-  const count = hint === undefined && room > 0 ? room - newestLines + 1 : 0;
-  const latest = requests.takeLast(count).reverse().toArray();
+  const hasRoom = !isAnswerShown || answer.text.length <= SHORT_ANSWER;
+  const isLoadShown = load !== undefined && hasRoom;
+  // A write that is under way stays in sight while a person types faults.
+  const staysBelowAnswer = hasRoom && !isLoadShown && request?.outcome === undefined;
+  const isRequestShown = request !== undefined && hint === undefined && (!isAnswerShown || staysBelowAnswer);
+  const count = [isAnswerShown, isLoadShown, isRequestShown].filter(Boolean).length;
   const Icon = answer?.tone === 'problem' ? TriangleAlert : Info;
   return (
-    <div ref={box} className="latest-lines" style={{ '--lines': newestLines } as CSSProperties}>
+    <div className="latest-lines" style={{ '--lines': count > 1 ? 1 : 2 } as CSSProperties}>
       <p className={isAnswerShown ? `said ${answer.tone}` : 'said visually-hidden'} role="status" title={answer?.text}>
         {isAnswerShown && <Icon size={16} aria-hidden="true" />}
         <span>{answer?.text}</span>
       </p>
-      {latest.map((request) => (
-        <RequestLine key={request.requestId} request={request} />
-      ))}
+      {isRequestShown && <RequestLine request={request} hasTicks />}
       {isLoadShown && <LoadLine load={load} hasGraph={hasGraph} />}
-      {room > 0 && latest.length === 0 && (hint !== undefined || room === LINES) && (
-        <p className="note latest-hint" style={{ '--lines': room } as CSSProperties}>
-          {hint ?? 'Write a key, and watch it reach every log.'}
-        </p>
-      )}
+      {count === 0 && <p className="note latest-hint">{hint ?? 'Write a key, and watch it reach every log.'}</p>}
     </div>
   );
 }

@@ -9,35 +9,42 @@ import type { Playground } from '../../state/store.ts';
 import { accountOfRequest, wasOverwritten } from '../../../timeline/account/request.ts';
 import { findEntry } from '../../../timeline/account/request-entry.ts';
 import { situationOf } from '../../narration/narrated.ts';
-import { describeDetails, describeProgress, nameBriefly } from '../../narration/request-words.ts';
+import { describeDetails, describeProgress } from '../../narration/request-words.ts';
+import { chipLabel } from '../../narration/followed-writes.ts';
+import { findPhases, type Phases } from '../../narration/request-phases.ts';
+import { RequestTicks } from './request-ticks.tsx';
 import { findLabel, useEmphasis } from '../../state/emphasis.ts';
 import { isStaleRead } from './stale-read.ts';
 import './requests.css';
 
 const MAX_TITLE_VALUE = 500;
 
-/** How far a request has come at the moment shown. */
-export function progressOf(request: RequestView, playground: Playground): string {
-  const { clock, cursor } = playground;
-  return describeProgress(
-    situationOf(playground),
-    request,
-    !clock.playing && cursor === undefined && clock.file === undefined,
-  );
+function isClockPaused({ clock, cursor }: Playground): boolean {
+  return !clock.playing && cursor === undefined && clock.file === undefined;
 }
 
 interface RequestLineProps {
   readonly request: RequestView;
+  /** True to show the phases of a write in place of its sentence. */
+  readonly hasTicks?: boolean;
   /** More facts, which the same click leads to. */
   readonly children?: ReactNode;
 }
 
-/** A request as one sentence. A click shows the moment of its outcome. */
-export function RequestLine({ request, children }: RequestLineProps) {
+/** A request in one line. A click shows the moment of its outcome. */
+export function RequestLine({ request, hasTicks = false, children }: RequestLineProps) {
   const { outcome, operation, submittedUs, endedUs } = request;
   const actions = useActions();
   const store = usePlaygroundStore();
-  const progress = usePlayground((playground) => progressOf(request, playground));
+  const progress = usePlayground((playground) =>
+    describeProgress(situationOf(playground), request, isClockPaused(playground)),
+  );
+  // As text, because a new object would redraw the line for ever.
+  const phases = usePlayground((playground) => {
+    const found = hasTicks ? findPhases(situationOf(playground), request, isClockPaused(playground)) : undefined;
+    return found && JSON.stringify(found);
+  });
+  const color = usePlayground((playground) => phases && findColor(request, playground));
   const details = usePlayground((playground) => describeDetails(situationOf(playground), request));
   const isOverwritten = usePlayground((playground) => wasOverwritten(playground, request));
   const showMoment = (): void => {
@@ -61,9 +68,18 @@ export function RequestLine({ request, children }: RequestLineProps) {
       type="button"
       className={`request ${outcome?.type ?? 'pending'}`}
       title={title.filter(Boolean).join('\n')}
+      data-ticks={phases && ''}
+      aria-label={phases && `${chipLabel(operation)} ${progress}`}
       onClick={showMoment}
     >
-      <RequestSentence request={request} progress={progress} />
+      {phases === undefined ? (
+        <RequestSentence request={request} progress={progress} />
+      ) : (
+        <>
+          <RequestName request={request} />
+          <RequestTicks phases={JSON.parse(phases) as Phases} color={color} />
+        </>
+      )}
       {children}
     </button>
   );
@@ -85,22 +101,25 @@ export function PlainRequestLine({ request }: Pick<RequestLineProps, 'request'>)
 
 function RequestSentence({ request, progress, children }: RequestLineProps & { readonly progress: string }) {
   const color = usePlayground((playground) => findColor(request, playground));
-  const label = findLabel(useEmphasis().labels, request.operation);
   const isStale = usePlayground(({ view }) => isStaleRead(request, view));
   const Icon = isStale ? History : icons[classify(request)];
   return (
     <>
       <Icon size={16} style={{ color }} aria-hidden="true" />
       <span className="request-text">
-        {label === undefined ? (
-          <code className="request-name">{nameBriefly(request.operation)}</code>
-        ) : (
-          <q className="request-name">{label}</q>
-        )}{' '}
-        <span className="request-outcome">{progress}</span>
+        <RequestName request={request} /> <span className="request-outcome">{progress}</span>
         {children}
       </span>
     </>
+  );
+}
+
+function RequestName({ request: { operation } }: Pick<RequestLineProps, 'request'>) {
+  const label = findLabel(useEmphasis().labels, operation);
+  return label === undefined ? (
+    <code className="request-name">{chipLabel(operation)}</code>
+  ) : (
+    <q className="request-name">{label}</q>
   );
 }
 

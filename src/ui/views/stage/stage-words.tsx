@@ -1,14 +1,18 @@
+import { X } from 'lucide-react';
 import { Popover } from 'radix-ui';
-import { useState } from 'react';
-import { isSimulated } from '../../../cluster/cluster-control.ts';
-import { usePlayground, useThrottledSelector } from '../../state/hooks.ts';
+import { useRef, useState } from 'react';
+import { isSimulated, loadChunk } from '../../../cluster/cluster-control.ts';
+import { useActions, usePlayground, usePlaygroundStore, useThrottledSelector } from '../../state/hooks.ts';
+import type { Deposal } from '../../../timeline/account/election-causes.ts';
 import { lazyPart } from '../../state/lazy-part.tsx';
-import { Button } from '../../widgets/button.tsx';
+import { Button, IconButton } from '../../widgets/button.tsx';
+import { captionOf } from '../../narration/caption.ts';
 import type { CaptionText } from '../../narration/news.ts';
 import { headlineOf } from '../../narration/headline.ts';
 import { keepMovedFocus } from '../../widgets/keep-moved-focus.ts';
 import { useEmphasis } from '../../state/emphasis.ts';
 import { selectTurn, usePacedCaption, WORD_INTERVAL_MS } from './word-pace.ts';
+import { placeWhy, type WhyPlace } from './why-place.ts';
 import './why.css';
 
 const Why = lazyPart('The explanation', async () => (await import('./why.tsx')).Why);
@@ -22,7 +26,7 @@ export function Headline() {
     selectTurn,
   ).split('\n');
   const isPast = usePlayground(
-    ({ cursor, clock }) => cursor !== undefined && (isSimulated(clock) || clock.real !== undefined),
+    ({ playback, clock }) => playback !== undefined && (isSimulated(clock) || clock.real !== undefined),
   );
   return (
     <>
@@ -35,37 +39,81 @@ export function Headline() {
   );
 }
 
+const GAP_PX = 8;
+/** The anchor stays mounted, because the button would otherwise be drawn anew and lose the focus. */
+const NO_STAGE = { current: { getBoundingClientRect: () => new DOMRect() } };
+
+interface Asked extends WhyPlace {
+  readonly caption: CaptionText;
+  readonly stage: { readonly current: Element };
+}
+
 /** The latest news. "Why?" keeps the explanation of the moment of its click, while the cluster goes on. */
 export function Caption() {
+  const store = usePlaygroundStore();
   const caption = usePacedCaption();
-  const { text } = caption;
-  const [asked, setAsked] = useState<CaptionText>();
+  const line = useRef<HTMLParagraphElement>(null);
+  const [asked, setAsked] = useState<Asked>();
+  const ask = (): void => {
+    const stage = line.current?.closest('.stage-area') ?? document.body;
+    // The reasons can grow while the sentence stays.
+    const latest = captionOf(store.getState());
+    setAsked({
+      caption: latest.text === caption.text ? latest : caption,
+      stage: { current: stage },
+      ...placeWhy(stage.getBoundingClientRect(), innerWidth, innerHeight),
+    });
+  };
+  const close = (): void => setAsked(undefined);
   return (
-    <Popover.Root open={asked !== undefined} onOpenChange={(isOpen) => setAsked(isOpen ? caption : undefined)}>
-      <Popover.Anchor asChild>
-        <p>
-          <span>
-            {text
-              .split(/\b(n\d+)\b/)
-              .map((part, place) => (place % 2 === 0 ? part : <b key={`${part} ${String(place)}`}>{part}</b>))}
-          </span>{' '}
-          <Popover.Trigger asChild>
-            <Button look="link">Why?</Button>
-          </Popover.Trigger>
-        </p>
-      </Popover.Anchor>
-      <Popover.Portal>
-        <Popover.Content
-          className="popover why"
-          aria-label="Why?"
-          side="top"
-          sideOffset={8}
-          collisionPadding={8}
-          onCloseAutoFocus={keepMovedFocus}
-        >
-          {asked && <Why isNeeded caption={asked} onDone={() => setAsked(undefined)} />}
-        </Popover.Content>
-      </Popover.Portal>
+    <Popover.Root open={asked !== undefined} onOpenChange={(isOpen) => (isOpen ? ask() : close())}>
+      <p ref={line} data-room={asked?.takesRoom === true ? asked.side : undefined}>
+        <span>
+          {caption.text
+            .split(/\b(n\d+)\b/)
+            .map((part, place) => (place % 2 === 0 ? part : <b key={`${part} ${String(place)}`}>{part}</b>))}
+        </span>{' '}
+        {caption.deposal && <PreVoteOffer deposal={caption.deposal} />}
+        <Popover.Trigger asChild>
+          <Button look="link">Why?</Button>
+        </Popover.Trigger>
+      </p>
+      <Popover.Anchor virtualRef={asked?.stage ?? NO_STAGE} />
+      {asked && (
+        <Popover.Portal>
+          <Popover.Content
+            className="popover why"
+            aria-label="Why?"
+            side={asked.side}
+            sideOffset={GAP_PX}
+            // At the right it rises from the lower edge of the window, so that it leaves the logs in sight if it can.
+            align={asked.side === 'right' ? 'end' : 'center'}
+            alignOffset={GAP_PX - asked.belowPx}
+            avoidCollisions={false}
+            collisionPadding={GAP_PX}
+            onCloseAutoFocus={keepMovedFocus}
+          >
+            <IconButton className="why-close" icon={X} label="Close" onClick={close} />
+            <Why isNeeded caption={asked.caption} onDone={close} />
+          </Popover.Content>
+        </Popover.Portal>
+      )}
     </Popover.Root>
+  );
+}
+
+function PreVoteOffer({ deposal }: { readonly deposal: Deposal }) {
+  const store = usePlaygroundStore();
+  const actions = useActions();
+  const isChallenge = usePlayground(({ challenge }) => challenge !== undefined);
+  if (isChallenge) return null;
+  const accept = async (): Promise<void> => {
+    const { tryPreVote } = await loadChunk(import('../../state/runs/try-pre-vote.ts'));
+    await tryPreVote({ store, actions }, deposal);
+  };
+  return (
+    <Button look="link" className="caption-offer" onClick={() => actions.attempt(accept)}>
+      Try it with pre-vote
+    </Button>
   );
 }

@@ -20,7 +20,7 @@ function choose(drawn: TestScreen, label: string): Promise<void> {
 }
 
 describe('the lines below the box', () => {
-  test('count the copies of a write that cannot commit, above the write before it', async () => {
+  test('count the copies of a write that cannot commit, and tick its phases', async () => {
     const drawn = await withKey(<WriteBox />);
     const leader = leaderIn(drawn);
     for (const id of ['n1', 'n2', 'n3', 'n4', 'n5'].filter((one) => one !== leader).slice(1)) {
@@ -28,10 +28,23 @@ describe('the lines below the box', () => {
     }
     await enter(drawn, 'x = 7');
     await drawn.playTo(2_100);
-    expect(lines(drawn)).toEqual([
+    const states = [...drawn.root.querySelectorAll('.request-phase')].map((phase) => phase.getAttribute('data-state'));
+    expect(states).toEqual(['done', 'current', 'ahead']);
+    expect(drawn.root.querySelector('.majority-mark')?.getAttribute('aria-label')).toBe('2 copies, needs 3');
+    expect(drawn.root.querySelector('.request')?.getAttribute('aria-label')).toBe(
       `x=7 is on ${leader}, with 2 copies, and needs 3`,
-      'x=5 is safe: 5 of 5 nodes have it on disk.',
-    ]);
+    );
+  });
+
+  test('drop the answer to a command at the next action', async () => {
+    const drawn = await drawForTest(<WriteBox />);
+    await enter(drawn, 'reset');
+    await drawn.until(() => (drawn.text('.said') === 'A new cluster starts.' ? true : undefined));
+    await drawn.playTo(500);
+    expect(drawn.text('.said')).not.toBe('');
+    await act(() => drawn.control.kill('n1'));
+    await drawn.frame();
+    expect(drawn.text('.said')).toBe('');
   });
 
   test('show the answer to a read that follows the help, which closes', async () => {

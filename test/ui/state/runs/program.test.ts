@@ -80,5 +80,5 @@ it('the caption follows a write to a program', async () => {
     requestId: 'r1',
     operation: { type: 'set', key: 'x', value: '5' },
   });
-  expect(captionOf(shown()).text).toMatch(/^n\d copies x=5 to the others/);
+  expect(captionOf(shown()).text).toMatch(/^n\d copies x=5 to its followers/);
 });

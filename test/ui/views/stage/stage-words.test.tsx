@@ -46,24 +46,24 @@ describe('The headline and the caption', () => {
   it('follow a write from the client to its commit', async () => {
     expect(headline()).toBe(`${leader} is the leader: Term 1, with all 5 nodes.`);
     void screen.control.set('x', '5');
-    await advanceUntil(/^x=5 is on its way to the leader\.$/);
-    await advanceUntil(/copies x=5 to the others\. It can commit when 3 of 5 nodes have it on disk\.$/);
-    await advanceUntil(/^x=5 is safe: [345] of 5 nodes have it on disk\.$/);
+    await advanceUntil(/^n1 is not the leader, so it points you to n\d\.$/);
+    await advanceUntil(/copies x=5 to its followers\.$/);
+    await advanceUntil(/^x=5 is safe: a majority has it on disk\.$/);
     void screen.control.get('x');
-    await advanceUntil(/^You read: x is 5\.$/);
+    await advanceUntil(/^You read x through the log/);
   });
 
   it('follow a crash of the leader to the next election, and say how long writes stopped', async () => {
     await perform(() => screen.control.kill(leader));
     expect(headline()).toMatch(/^No leader: /);
     expect(caption()).toMatch(`The leader ${leader} is down, so its heartbeats have stopped.`);
-    await advanceUntil(/asks the others to vote for it\. It has 1 vote and needs 3\.$/);
+    await advanceUntil(/timed out, and asked for votes\.$/);
     expect(headline()).toMatch(/^Electing a leader: No leader for 0\.\d s\.$/);
-    await advanceUntil(/won the election for term \d\. The change of leader stopped all writes for \d+ ms\.$/);
+    await advanceUntil(/^The change of leader stopped all writes for \d+ ms\.$/);
     expect(headline()).toMatch(/with a majority: 4 of 5 nodes\.$/);
     await perform(() => screen.control.revive(leader));
-    expect(caption()).toBe(`${leader} is back. It waits for the leader to send what it has missed.`);
-    await advanceUntil(/is back\. It follows n\d and has what it missed\.$/);
+    expect(caption()).toBe(`${leader} is back, and waits for the leader to send what it missed.`);
+    await advanceUntil(/is back, and has caught up with n\d\.$/);
   });
 
   it('tell of two leaders, of a write that cannot commit, and of its end', async () => {
@@ -73,14 +73,14 @@ describe('The headline and the caption', () => {
     expect(headline()).toBe(
       `Two leaders, one majority: Only ${(await screen.control.status()).leader} can commit new writes.`,
     );
-    expect(caption()).toMatch(`${leader} has not heard of it, and still believes that it leads.`);
+    expect(caption()).toMatch(`${leader} still believes that it leads.`);
     // The old leader then appends below an index that is committed elsewhere.
     void screen.control.set('x', '6', { node: (await screen.control.status()).leader ?? '' });
     await advanceBy(200);
     screen.control.set('x', '7', { node: leader }).catch(() => undefined);
-    await advanceUntil(/took x=7, but cannot commit it: it has 2 copies, and needs 3\.$/);
+    await advanceUntil(/cannot commit x=7, because it reaches no majority\.$/);
     await perform(() => screen.control.heal());
-    await advanceUntil(/drops its uncommitted copy of x=7/);
+    await advanceUntil(/^x=7 was lost/);
   });
 
   it('say why there is no quorum and what helps, and do not blame the outage on the next election', async () => {
@@ -97,11 +97,9 @@ describe('The headline and the caption', () => {
 
   it('tell of an outage after which the leader stayed', async () => {
     await perform(() => screen.control.kill(others[0]));
-    expect(caption()).toBe(`${others[0]} is down. The others go on, because 3 of 5 are enough.`);
+    expect(caption()).toBe(`${others[0]} is down, but 3 of 5 are enough to go on.`);
     await perform(() => screen.control.transfer(others[0]), 1_000);
-    expect(caption()).toMatch(
-      /^The failed transfer to n\d stopped all writes for \d+ ms\. The leader did not change\.$/,
-    );
+    expect(caption()).toMatch(/^The failed transfer to n\d stopped all writes for \d+ ms, but the leader stayed\.$/);
   });
 
   it('promise no repair to a node that is still cut off, and advise all the steps that a quorum needs', async () => {
@@ -115,6 +113,24 @@ describe('The headline and the caption', () => {
     expect(caption()).toMatch(
       /^Too few nodes can answer, so nothing new can commit\. .* revive one of them, and heal the cut\.$/,
     );
+  });
+
+  it('name each step, forwards and backwards, until the clock moves in another way', async () => {
+    void screen.control.set('y', '1');
+    await advanceBy(1);
+    const step = async (direction: 1 | -1): Promise<string> => {
+      const { stepped } = now();
+      await perform(async () => screen.playground.actions.playback.step(direction));
+      await screen.until(() => (now().stepped === stepped ? undefined : true));
+      await screen.frame();
+      return caption();
+    };
+    const texts: string[] = [];
+    for (let count = 0; count < 6; count += 1) texts.push(await step(1));
+    expect(new Set(texts).size).toBe(6);
+    expect([await step(-1), await step(1)]).toEqual(texts.slice(-2));
+    await perform(async () => screen.playground.actions.rewind(undefined), 500);
+    expect(caption()).toMatch(/^y=1 is safe/);
   });
 
   it('are those of the moment shown in the past', async () => {

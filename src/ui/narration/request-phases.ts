@@ -1,0 +1,37 @@
+import type { Tallies } from '../../base/tally.ts';
+import { accountOfRequest } from '../../timeline/account/request.ts';
+import type { Situation } from '../../timeline/account/situation.ts';
+import { isQuorum } from '../../timeline/view/quorum.ts';
+import type { RequestView } from '../../timeline/view/view.ts';
+import { waitsForClock } from './request-words.ts';
+
+/** How far a write has come: to a leader, to a majority, to its commit. */
+export interface Phases {
+  readonly doneCount: 0 | 1 | 2 | 3;
+  /** Empty while they are unknown. */
+  readonly copies: Tallies;
+}
+
+/** Undefined if the request needs a sentence: it returns a value, has not succeeded, or waits for something that no phase shows. */
+export function findPhases(situation: Situation, request: RequestView, isPaused = false): Phases | undefined {
+  const { operation, outcome } = request;
+  if (operation.type === 'get') return undefined;
+  const { stage, copies } = accountOfRequest(situation, request);
+  switch (stage.type) {
+    case 'sent':
+      if (stage.delay !== undefined || (isPaused && waitsForClock(situation, request, stage))) return undefined;
+      return { doneCount: 0, copies };
+    case 'logged':
+      return stage.need === 'leader' ? undefined : { doneCount: isQuorum(copies) ? 2 : 1, copies };
+    case 'committed':
+    case 'answered': {
+      if (outcome?.type === 'committed' && (outcome.result.type !== 'ok' || operation.type === 'append'))
+        return undefined;
+      // The members of another program need not tell their logs.
+      return { doneCount: 3, copies: situation.origin === 'simulator' || isQuorum(copies) ? copies : [] };
+    }
+    case 'failed':
+    case 'abandoned':
+      return undefined;
+  }
+}

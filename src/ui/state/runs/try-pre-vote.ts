@@ -1,0 +1,23 @@
+import type { Deposal } from '../../../timeline/account/election-causes.ts';
+import { planPreVoteTrial, TRIAL_CUT_US } from '../../../timeline/analysis/pre-vote-trial.ts';
+import type { PlaygroundContextValue } from '../hooks.ts';
+import { showBeside } from './links.ts';
+import { savedRunsOf } from './saved-runs.ts';
+
+/** Plays the same partition in a cluster with pre-vote, beside the page's own cluster. */
+export async function tryPreVote(
+  page: Pick<PlaygroundContextValue, 'store' | 'actions'>,
+  { leader, returned }: Deposal,
+): Promise<void> {
+  const { store, actions } = page;
+  const run = planPreVoteTrial(store.getState().view.world.nodes, leader, returned);
+  await actions.whenShown(() =>
+    actions.outOfSight(async () => {
+      const control = await showBeside(page, run, 'With pre-vote');
+      await control.status();
+      savedRunsOf(store, actions).startAnew();
+      await control.advanceTo(TRIAL_CUT_US / 1_000 + 1);
+    }),
+  );
+  actions.playback.play();
+}
