@@ -258,6 +258,7 @@ export type ScreenRequest =
   | 'changes'
   | 'diagram'
   | 'timeline'
+  | 'stage'
   | 'client'
   | 'runs'
   | 'help'

@@ -27,11 +27,12 @@ export function EventList({ index }: { readonly index: EventIndex }) {
   const actions = useActions();
   /** The event under the pointer when the button went down. New events can move the list before it goes up. */
   const pressed = useRef<number>(undefined);
+  const startsLater = index.complete && index.coveredFrom > timeline.first;
   const cursorRow = cursor !== undefined && index.lists(cursor) ? index.rowOf(cursor) : -1;
 
   return (
     <div className="events-box">
-      {timeline.dropped > 0 && from === 0 && <Dropped timeline={timeline} />}
+      {timeline.dropped > 0 && from === 0 && !startsLater && <Dropped timeline={timeline} />}
       {index.count === 0 && <p className="empty">{emptyWords(timeline, index)}</p>}
       <BreakMenu
         offersFor={(target) => eventBreakpoints(timeline.at(positionUnder(target) ?? cursor ?? -1))}

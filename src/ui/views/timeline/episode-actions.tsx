@@ -18,7 +18,7 @@ interface EpisodeActionsProps {
 
 export function EpisodeActions({ run, episode, next, onEvents }: EpisodeActionsProps) {
   const store = usePlaygroundStore();
-  const { playback, rewind } = useActions();
+  const { playback, rewind, show } = useActions();
   const endIndex = next?.firstIndex ?? Infinity;
   // The simulator can play dropped events again. Those of a real cluster are gone.
   const canReplay = usePlayground(
@@ -32,6 +32,9 @@ export function EpisodeActions({ run, episode, next, onEvents }: EpisodeActionsP
     // Auto would take too long for many writes, or for a long outage.
     const isAuto = playground.clock.isAuto === true && episode.counts.all <= 1 && speed <= 2 * playground.clock.speed;
     run.openUntil(episode, untilUs);
+    // A maximized panel and the sheet of a phone would hide the replay.
+    store.setState({ maximized: undefined });
+    show('stage');
     playback.watch({ fromUs, untilUs, speed: isAuto ? 'auto' : speed });
   };
   const showEvents = (): void => {

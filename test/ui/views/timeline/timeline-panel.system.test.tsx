@@ -1,6 +1,8 @@
 // @vitest-environment happy-dom
 import { describe, expect, test } from 'vitest';
 import { findAnimatedStretch, findDiagramStretch } from '../../../../src/ui/features/share/default-stretches.ts';
+import { exportTimeline } from '../../../../src/timeline/export/formats.ts';
+import { openFile } from '../../../../src/ui/state/runs/files.ts';
 import { runDiagramOf } from '../../../../src/ui/views/diagram/run-diagram.ts';
 import { TimelinePanel } from '../../../../src/ui/views/timeline/timeline-panel.tsx';
 import { act } from '../../act.ts';
@@ -55,6 +57,20 @@ describe('The timeline', () => {
     await drawn.click(button('Episode 2'));
     await drawn.click(button('All events'));
     expect(drawn.text('.events')).toMatch(/kill/i);
+  });
+
+  test('tells an opened file with the episodes of its run, the last one as ended', async () => {
+    const drawn = await withKey(<TimelinePanel />);
+    const { store, actions } = drawn.playground;
+    const before = titles();
+    expect(drawn.text('.episode-words')).toContain('That entry is on all 5 nodes.');
+    const pieces = [...exportTimeline(store.getState().timeline, { format: 'ndjson', seed: 7 })].map(
+      ({ text }) => text,
+    );
+    await act(() => openFile(store, new File(pieces, 'run.ndjson'), actions));
+    await drawn.frame();
+    expect(titles()).toEqual(before);
+    expect(drawn.text('.episode-words')).toContain('At the end, all 5 nodes had that entry.');
   });
 
   test('loses an episode that is undone, and those after a branch', async () => {
