@@ -1,4 +1,4 @@
-import { ArrowLeft, Play, Plus } from 'lucide-react';
+import { ArrowLeft, Play, X } from 'lucide-react';
 import { useStore } from 'zustand';
 import { pluralize } from '../../base/text.ts';
 import { countDevices } from '../narration/devices.ts';
@@ -52,7 +52,7 @@ export function Tagline() {
         </span>
       )}
       {shared !== undefined && <WatchButton />}
-      {title !== undefined && !isHosted && <BackButton />}
+      {title !== undefined && !isHosted && <BackButton isShared={shared !== undefined} />}
     </p>
   );
 }
@@ -74,7 +74,7 @@ function WatchButton() {
   );
 }
 
-function BackButton() {
+function BackButton({ isShared }: { readonly isShared: boolean }) {
   const isFirstVisit = usePlayground(({ opened }) => opened !== undefined) && !hasOwnCluster();
   const label = isFirstVisit ? 'Start my own cluster' : 'Back to my cluster';
   const actions = useActions();
@@ -87,7 +87,7 @@ function BackButton() {
     <Button
       look="quiet"
       className="header-back"
-      icon={isFirstVisit ? Plus : ArrowLeft}
+      icon={isFirstVisit || isShared ? X : ArrowLeft}
       aria-label={label}
       title={
         isFirstVisit ? label : `${label}. If this page was closed or reloaded, it restarts as after a power failure.`
