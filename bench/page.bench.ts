@@ -5,6 +5,7 @@ import { measureBranch } from './page-branch.ts';
 import { measureBusyClusters } from './page-busy.ts';
 import { measureManyEpisodes } from './page-episodes.ts';
 import { measureLogScrolling } from './page-logs.ts';
+import { measurePace } from './page-pace.ts';
 import { encodeLink } from '../src/cluster/run/run-link.ts';
 import { newClusterConfig, RUN_VERSION } from '../src/timeline/run/run.ts';
 import { MAX_NODES } from '../src/timeline/run/run-schema.ts';
@@ -24,6 +25,7 @@ const limits = { leaderMs: 3_000, scriptKb: 170, frameMs: 2, longTaskMs: 50, fre
 export function run(report: Report): Promise<void> {
   const measurements = {
     load: measureLoad,
+    pace: measurePace,
     link: measureLargeLink,
     play: measurePlay,
     logs: measureLogScrolling,

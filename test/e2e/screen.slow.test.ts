@@ -261,6 +261,12 @@ describe('The screen', () => {
     await page.reload();
     await page.waitForFunction(() => 'whitewater' in globalThis);
     expect((await getStatus(page)).clock.speed).toBe(0.5);
+    await page.getByText('1/2 speed').click();
+    await page.getByRole('menuitemradio', { name: /^Auto/ }).click();
+    await page.getByRole('button', { name: 'Auto', exact: true }).waitFor();
+    await page.reload();
+    await page.waitForFunction(() => 'whitewater' in globalThis);
+    expect((await getStatus(page)).clock).toMatchObject({ speed: 0.125, isAuto: true });
   });
 
   it('keeps the selected event visible when the search is cleared', async () => {

@@ -179,7 +179,9 @@ export class RunLoop {
     const moment = { timeline, view: timeline.view, config: actionLog.config, nowUs: engine.nowUs };
     const plan = this.clock.isAuto ? this.pacer.plan(moment, replay?.nextUs) : undefined;
     this.#slowdown = plan?.slowdown;
-    const unplayed = this.clock.takeUnplayed(smallestLatencyUs(engine.world), plan?.speed);
+    // A slow frame has little work, so it need not end with a window.
+    const windowUs = this.#slowdown === undefined ? smallestLatencyUs(engine.world) : Infinity;
+    const unplayed = this.clock.takeUnplayed(windowUs, plan?.speed);
     if (unplayed === undefined) return true;
     // Subscribers choose the next pause when they see the events of this one.
     const { session, pauseAtUs } = this;
