@@ -17,7 +17,7 @@ import { type NodeView, type RequestView, termAt, type View } from '../../timeli
 
 /** The real time of each phase, in milliseconds. A redirect consists of three messages. */
 const phaseMs = {
-  toLeader: 1_250,
+  toLeader: 1_850,
   redirectMessage: 670,
   copy: 2_000,
   answer: 350,
