@@ -26,10 +26,6 @@ export const nodeCommands: readonly CommandRecord[] = [
     usage: 'kill NODE',
     example: 'kill 3',
     summary: 'stop one or more nodes, or all; state that is not on disk is lost',
-    options: [
-      ['kill 1 4', 'several nodes'],
-      ['kill all', 'every node that is not down'],
-    ],
     ...common,
     parse: (given) => parseTargets('kill', given),
     print: (command) => printTargets('kill', command),
@@ -40,10 +36,6 @@ export const nodeCommands: readonly CommandRecord[] = [
     usage: 'revive NODE',
     example: 'revive 3',
     summary: 'start one or more killed nodes, or all, from their disks',
-    options: [
-      ['revive 1 4', 'several nodes'],
-      ['revive all', 'every node that is down'],
-    ],
     aliases: ['start'],
     ...common,
     parse: (given) => parseTargets('revive', given),
