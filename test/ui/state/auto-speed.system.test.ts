@@ -58,12 +58,21 @@ describe('The speed Auto', () => {
   it.each([
     ['a write to a leader that is cut off', ['isolate 5', 'x=5 on 5']],
     ['a write whose copies are lost', ['loss 70%', 'x=5']],
-    ['elections that fail again and again', ['latency 400', 'kill 5']],
-    ['leaders that depose each other', ['cut 3 5']],
   ])('stops slowing down for %s', async (_what, lines) => {
     const page = await open();
     for (const line of lines) await page.type(line);
     expect(await page.play(50_000)).toBeLessThan(10_000);
+  });
+
+  it.each([
+    ['every vote is split', { electionTimeoutMs: { min: 150, max: 151 } }],
+    ['no leader lasts', { heartbeatMs: 140, network: { ...newClusterConfig.network, loss: 0.2 } }],
+  ])('slows down only at first if %s', async (_when, settings) => {
+    const page = await PacedPage.open(77, { ...newClusterConfig, ...settings });
+    page.frameMs = 100;
+    expect(await page.play(10_000)).toBeGreaterThan(0);
+    expect(await page.play(20_000)).toBe(0);
+    expect(page.shown.view.nodes['n1']?.term).toBeGreaterThan(4);
   });
 
   it('does not slow down for the calls of a script, until the person acts', async () => {
