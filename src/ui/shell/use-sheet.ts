@@ -1,4 +1,5 @@
 import { useEffect, useMemo, useState } from 'react';
+import { useShown } from '../state/hooks.ts';
 
 /** The sheet of a phone, which holds the panels and slides up over the stage. */
 export interface Sheet {
@@ -9,6 +10,7 @@ export interface Sheet {
 /** Returns undefined in a layout that has no sheet. Escape closes it, unless a menu or a dialog took that key. */
 export function useSheet(hasSheet: boolean): Sheet | undefined {
   const [isOpen, setOpen] = useState(false);
+  useShown('stage', () => setOpen(false));
   useEffect(() => {
     if (!isOpen) return undefined;
     const close = (event: KeyboardEvent): void => {
