@@ -17,6 +17,7 @@ const args = [
 export interface OpenPageOptions {
   /** CSS pixels; 1280 x 800 if not given. */
   readonly viewport?: { readonly width: number; readonly height: number };
+  readonly hasTouch?: boolean;
   readonly colorScheme?: 'light' | 'dark';
   readonly reducedMotion?: 'reduce' | 'no-preference';
   /** Relative to the site, without a slash at its start: '#run=...' or 'index.html?x=1'. */
@@ -85,6 +86,7 @@ export async function openPage(options: OpenPageOptions = {}): Promise<OpenedPag
       viewport,
       colorScheme,
       reducedMotion,
+      hasTouch: options.hasTouch ?? false,
       locale: 'en-US',
       storageState: readStorage(options.storage),
     }));

@@ -19,7 +19,7 @@ async function openFailover(): Promise<{ readonly page: Page; readonly killed: L
     await whitewater.advanceTo(2_000);
     return first;
   });
-  await page.getByRole('tab', { name: 'Logs' }).waitFor();
+  await page.getByRole('tab', { name: 'Timeline' }).waitFor();
   await page.getByRole('slider', { name: 'Moment shown' }).waitFor();
   return { page, killed: page.locator(`.stage [data-node=${leader}]`) };
 }
@@ -41,7 +41,12 @@ async function swipe(target: Locator, by: { readonly x: number; readonly y: numb
 
 async function isInWindow(part: Locator): Promise<boolean> {
   const box = await part.boundingBox();
-  return (await part.isVisible()) && box !== null && box.y >= 0 && box.y + box.height <= viewport.height;
+  return (
+    (await part.isVisible()) &&
+    box !== null &&
+    box.y >= 0 &&
+    box.y + box.height <= (part.page().viewportSize()?.height ?? 0)
+  );
 }
 
 it('a phone shows the stage, the caption, the write box and the paused clock together, and rewinds', async () => {
@@ -63,22 +68,39 @@ it('a phone shows the stage, the caption, the write box and the paused clock tog
   await expect.poll(() => scrubber.getAttribute('aria-valuetext')).toBe('live');
 });
 
+it('a phone shows the nodes, the caption, all logs and the write box together, also when it is turned', async () => {
+  const { page } = await openFailover();
+  for (const size of [
+    viewport,
+    { width: 664, height: 390 },
+    { width: 750, height: 342 },
+    { width: 844, height: 390 },
+  ]) {
+    await page.setViewportSize(size);
+    for (const part of ['.stage', '.caption', '.log-row[data-node=n5]', '.command-line', '.clock-play']) {
+      await expect.poll(() => isInWindow(page.locator(part)), { message: `${part} at ${size.width}` }).toBe(true);
+    }
+    expect((await measureScreen(page)).collisions).toEqual([]);
+    expect(await page.evaluate(() => document.documentElement.scrollHeight)).toBe(size.height);
+  }
+});
+
 it('the sheet of a phone opens and closes by finger and by keyboard, and leaves the clock in sight', async () => {
   const { page } = await openFailover();
-  const lastLog = page.locator('.log-row').nth(4);
-  const showsLogs = () => expect.poll(async () => (await lastLog.count()) > 0 && isInWindow(lastLog));
-  await showsLogs().toBe(false);
+  const episode = page.locator('.episode').last();
+  const showsPanel = () => expect.poll(async () => (await episode.count()) > 0 && isInWindow(episode));
+  await showsPanel().toBe(false);
   await swipe(page.locator('.tab-row'), { x: 0, y: -120 });
-  await showsLogs().toBe(true);
+  await showsPanel().toBe(true);
   expect(await isInWindow(page.locator('.clock-play'))).toBe(true);
   expect((await measureScreen(page)).collisions).toEqual([]);
   expect(await findViolations(page)).toEqual([]);
   await swipe(page.locator('.tab-row'), { x: 0, y: 120 });
-  await showsLogs().toBe(false);
-  await page.getByRole('tab', { name: 'Logs' }).press('Enter');
-  await showsLogs().toBe(true);
+  await showsPanel().toBe(false);
+  await page.getByRole('tab', { name: 'Timeline' }).press('Enter');
+  await showsPanel().toBe(true);
   await page.keyboard.press('Escape');
-  await showsLogs().toBe(false);
+  await showsPanel().toBe(false);
   await page.locator('[aria-label="Show the panel"]:focus').waitFor();
   await page.getByRole('button', { name: 'Time tools' }).click();
   await page.getByRole('button', { name: 'Changes', exact: true }).click();

@@ -43,7 +43,7 @@ it('Undo and Redo move in time, a write in the past branches, and the reader of 
   await page.getByText(`branch at ${seconds} s ·`).waitFor();
 
   const reader = await openPage({ path: await readLink(page) });
-  await reader.page.getByRole('tab', { name: 'Logs', selected: true }).waitFor();
+  await reader.page.getByRole('tab', { name: 'Timeline', selected: true }).waitFor();
   await reader.page.getByText(name).first().waitFor();
   expect([...pageErrors, ...reader.pageErrors]).toEqual([]);
 });

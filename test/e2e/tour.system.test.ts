@@ -1,64 +1,134 @@
 import { readFileSync } from 'node:fs';
-import type { Page } from 'playwright-core';
-import { describe, expect, it } from 'vitest';
-import type { ClusterStatus } from '../../src/cluster/cluster-control.ts';
-import { chooseForNode, getStatus, openPlayground, playUntil, runCommand } from './playground.ts';
+import { join } from 'node:path';
+import type { Locator, Page } from 'playwright-core';
+import { describe, expect, it, onTestFinished } from 'vitest';
+import { openPage } from './browser.ts';
 
-/** The steps of the first tour in the README, by heading, as a visitor does them. */
-const steps: Readonly<Record<string, (page: Page) => Promise<void>>> = {
-  'Watch the first election.': async (page) => {
-    await playUntil(page, ({ leader }) => leader !== undefined, 'a node leads');
+/** A person with a mouse and keys, or with a finger. The clock runs, and nothing calls `whitewater.*`. */
+interface Visitor {
+  readonly page: Page;
+  readonly hasTouch: boolean;
+}
+
+const press = ({ hasTouch }: Visitor, target: Locator) => (hasTouch ? target.tap() : target.click());
+const pressButton = (visitor: Visitor, name: string | RegExp) =>
+  press(visitor, visitor.page.getByRole('button', { name, exact: true }));
+const nodes = ({ page }: Visitor, status: string) => page.locator(`.stage [data-node][data-status=${status}]`);
+const pressNode = (visitor: Visitor, status: string, place = 0) =>
+  press(visitor, nodes(visitor, status).nth(place).locator('.node-name'));
+
+async function write(visitor: Visitor, line: string): Promise<void> {
+  const { page, hasTouch } = visitor;
+  const box = page.getByRole('combobox', { name: /^Command line/ });
+  await (hasTouch ? box.tap() : box.waitFor());
+  await page.keyboard.type(line);
+  await (hasTouch ? pressButton(visitor, 'Write') : page.keyboard.press('Enter'));
+}
+
+/** The page notes each caption, so that a slow test misses none. */
+const noteCaptions = `
+  globalThis.captions = new Set();
+  new MutationObserver(() => captions.add(document.querySelector('.caption')?.textContent))
+    .observe(document, { subtree: true, childList: true, characterData: true });`;
+
+const readCaption = ({ page }: Visitor, words: RegExp) =>
+  expect.poll(() => page.evaluate<string>('[...captions].join("\\n")')).toMatch(words);
+
+const expectCommitted = ({ page }: Visitor, entries: number, logs: number) =>
+  expect
+    .poll(() => page.getByRole('rowheader', { name: new RegExp(` ${entries} committed`) }).count(), { interval: 250 })
+    .toBe(logs);
+
+/** The steps of the first tour in the README, by heading. */
+const steps: Readonly<Record<string, (visitor: Visitor) => Promise<void>>> = {
+  'Watch the first election.': async (visitor) => {
+    await readCaption(visitor, /won the election, and wrote a no-op/);
+    await expectCommitted(visitor, 1, 5);
   },
-  'Write a key.': async (page) => {
-    await runCommand(page, 'x=5');
-    await playUntil(page, storesOn(5, 'x', '5'), 'all nodes store x');
+  'Write a key.': async (visitor) => {
+    await write(visitor, 'x=5');
+    await readCaption(visitor, /x=5 is safe/);
+    await expectCommitted(visitor, 2, 5);
   },
-  'Kill the leader.': async (page) => {
-    const { leader, term } = await getStatus(page);
-    await chooseForNode(page, leader, 'Kill');
-    await playUntil(page, (now) => now.leader !== undefined && now.term > term, 'another node leads');
-    expect(storesOn(4, 'x', '5')(await getStatus(page))).toBe(true);
+  'Kill the leader.': async (visitor) => {
+    await pressNode(visitor, 'leader');
+    await pressButton(visitor, 'Kill');
+    await readCaption(visitor, /The leader n\d is down/);
+    await expectCommitted(visitor, 3, 4);
   },
-  'Revive the killed node.': async (page) => {
-    const killed = (await getStatus(page)).nodes.find((node) => node.status === 'down')?.id;
-    await chooseForNode(page, killed, 'Revive');
-    await playUntil(page, storesOn(5, 'x', '5'), 'the revived node has caught up');
+  'Revive the killed node.': async (visitor) => {
+    await pressNode(visitor, 'down');
+    await pressButton(visitor, 'Revive');
+    await expectCommitted(visitor, 3, 5);
   },
-  'Split the network.': async (page) => {
-    await runCommand(page, 'split 1 2 | 3 4 5');
-    await runCommand(page, 'x=6');
-    const isSplit = (now: ClusterStatus): boolean =>
-      now.nodes.every(({ id, store }) => store['x'] === (id === 'n1' || id === 'n2' ? '5' : '6'));
-    await playUntil(page, isSplit, 'only the side with three nodes stores the new value', 10_000);
+  'Partition the network.': async (visitor) => {
+    await pressButton(visitor, 'Partition');
+    await pressNode(visitor, 'follower', 0);
+    await pressNode(visitor, 'follower', 1);
+    await pressButton(visitor, /^Cut off n\d and n\d/);
+    await nodes(visitor, 'candidate').first().waitFor();
+    await write(visitor, 'x=6');
+    await readCaption(visitor, /x=6 is safe/);
+    await expectCommitted(visitor, 4, 3);
   },
-  'Heal the links.': async (page) => {
-    await page.getByRole('button', { name: 'Heal', exact: true }).click();
-    await playUntil(page, storesOn(5, 'x', '6'), 'all nodes store the new value');
+  'Heal the network.': async (visitor) => {
+    await pressButton(visitor, 'Heal');
+    await readCaption(visitor, /came back with term \d+, so n\d had to step down/);
+    await expectCommitted(visitor, 5, 5);
   },
-  'Go back in time.': async (page) => {
-    await page.getByRole('slider', { name: 'Moment shown' }).press('Home');
-    await page.getByRole('button', { name: 'Back to live' }).first().click();
-    const moment = page.getByRole('slider', { name: 'Moment shown' });
-    await expect.poll(() => moment.getAttribute('aria-valuetext')).toBe('live');
+  'Watch it again.': async (visitor) => {
+    await press(visitor, visitor.page.getByRole('tab', { name: 'Timeline' }));
+    await press(visitor, visitor.page.getByRole('region', { name: 'Episodes' }).getByText(/is killed, and n\d takes/));
+    await pressButton(visitor, 'Replay');
+    await nodes(visitor, 'down').waitFor();
+    await pressButton(visitor, 'Back to live');
+    await expectCommitted(visitor, 5, 5);
   },
-  'Reload the page.': async (page) => {
-    await page.reload();
-    await page.waitForFunction(() => 'whitewater' in globalThis);
-    await playUntil(page, storesOn(5, 'x', '6'), 'all nodes have their keys again', 10_000);
+  'Reload the page.': async (visitor) => {
+    await visitor.page.reload();
+    await readCaption(visitor, /power failure/);
+    await expectCommitted(visitor, 6, 5);
   },
 };
 
+/** Saves two pictures a second in the folder that `SCREENSHOTS` names. */
+function saveStrip(page: Page, name: string): void {
+  const folder = process.env['SCREENSHOTS'];
+  if (folder === undefined) return;
+  let count = 0;
+  const timer = setInterval(() => {
+    const path = join(folder, `${name}-${String(count++).padStart(3, '0')}.jpg`);
+    // A page that reloads or closes gives no picture.
+    page.screenshot({ path, caret: 'initial', timeout: 2_000 }).catch(() => undefined);
+  }, 500);
+  onTestFinished(() => clearInterval(timer));
+}
+
 describe('The first tour in the README', () => {
-  it('has only steps that work', async () => {
+  it('has the steps of this test', () => {
     const tour = /## First tour\n(.*?)\n## /s.exec(readFileSync('README.md', 'utf8'))?.[1] ?? '';
     expect([...tour.matchAll(/^\d+\. \*\*(.*?)\*\*/gm)].map(([, heading]) => heading)).toEqual(Object.keys(steps));
-    const { page, pageErrors } = await openPlayground();
-    for (const step of Object.values(steps)) await step(page);
-    expect(pageErrors).toEqual([]);
   });
-});
 
-const storesOn =
-  (count: number, key: string, value: string) =>
-  ({ nodes }: ClusterStatus): boolean =>
-    nodes.filter(({ status: state, store }) => state === 'up' && store[key] === value).length === count;
+  it.each([
+    ['laptop', { width: 1366, height: 650 }, false],
+    ['phone', { width: 390, height: 664 }, true],
+  ])(
+    'works on a %s, with the stage, the caption, the logs and the write box in sight',
+    async (name, viewport, hasTouch) => {
+      const { page, pageErrors } = await openPage({ viewport, hasTouch, initScript: noteCaptions });
+      saveStrip(page, name);
+      for (const [heading, step] of Object.entries(steps)) {
+        await step({ page, hasTouch });
+        for (const part of ['.stage', '.caption', '.log-row[data-node=n5]', '.command-line']) {
+          await page.locator(part).waitFor();
+          const { y = NaN, height = NaN } = (await page.locator(part).boundingBox()) ?? {};
+          expect(y >= 0 && y + height <= viewport.height, `${part} after "${heading}"`).toBe(true);
+        }
+      }
+      if (hasTouch) await page.getByRole('tab', { name: 'Keys' }).tap();
+      await expect.poll(() => page.getByRole('region', { name: 'Data' }).innerText()).toMatch(/\bx\s+6\b/);
+      expect(pageErrors).toEqual([]);
+    },
+  );
+});

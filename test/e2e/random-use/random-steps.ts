@@ -32,7 +32,7 @@ export function chooseStep(random: Random, look: Look, state: TrueState): Step {
   };
   // The cluster can refuse these, and in the past the test could not tell a refusal from a slow branch.
   const inPresent = (step: Step | '' | undefined): Step | '' | undefined => (look.isLive ? step : undefined);
-  const tab = look.panel === undefined ? 'Logs' : (pick(['Timeline', 'Checks', 'Runs']) ?? '');
+  const tab = pick(['Timeline', 'Checks', 'Runs']) ?? '';
   const weighted: readonly (readonly [weight: number, step: Step | '' | undefined])[] = [
     [10, type(`${key}=${below(random, 10)}`)],
     [10, stored.length > 0 ? type(`del ${pick(stored)}`) : undefined],
@@ -102,7 +102,7 @@ function chooseInMenu(menu: string, item: string): Step {
 function openTab(name: string): Step {
   const perform = async (page: Page): Promise<void> => {
     await page.getByRole('tab', { name: new RegExp(`^${name}`) }).click();
-    await page.locator('.log-grid').waitFor({ state: name === 'Logs' ? 'visible' : 'detached' });
+    await page.getByRole('tabpanel', { name }).waitFor();
   };
   return { name: `open the tab ${name}`, kind: 'looks', perform };
 }
