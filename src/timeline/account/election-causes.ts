@@ -67,6 +67,17 @@ export function listHeldBack({ timeline, view }: Situation, leader: NodeId, atUs
   });
 }
 
+/** The nodes that led at that moment, and have since given way to the later term of this leader. */
+export function listYielded({ timeline, view }: Situation, leader: NodeId, atUs: number): readonly NodeId[] {
+  const term = view.nodes[leader]?.term;
+  return view.world.nodes.filter((id) => {
+    const spans = timeline.outline.nodes.get(id) ?? [];
+    const span = spanAt(spans, atUs);
+    const hasMoved = id !== leader && view.nodes[id]?.term === term;
+    return hasMoved && span?.role === 'leader' && span.term !== term && spanAt(spans, span.toUs)?.term === term;
+  });
+}
+
 /** Returns true if the candidate's own timer started its election, and not a transfer or a person. */
 export function hasTimedOut(situation: Situation, { id }: NodeView): boolean {
   const { timeline, view, origin } = situation;

@@ -104,7 +104,7 @@ export function describeForceRisk({ voters, silent }: MissingMajority): string {
 }
 
 /** `it`, `them`, `one of them`, `2 of them`. */
-export function someOf(all: number, needed: number): string {
+function someOf(all: number, needed: number): string {
   if (all === 1) return 'it';
   if (needed >= all) return 'them';
   return `${needed === 1 ? 'one' : needed} of them`;

@@ -3,7 +3,7 @@ import { capitalize, pluralize } from '../../base/text.ts';
 import type { MembershipChange } from '../../raft/membership-change.ts';
 import { isJoint, membersOf, type NodeId } from '../../raft/types.ts';
 import { judgeSides } from '../../timeline/account/account.ts';
-import { listHeldBack } from '../../timeline/account/election-causes.ts';
+import { listHeldBack, listYielded } from '../../timeline/account/election-causes.ts';
 import type { Leader } from '../../timeline/account/leaders.ts';
 import { canTalk } from '../../timeline/account/network.ts';
 import { isQuorum, tally } from '../../timeline/view/quorum.ts';
@@ -19,7 +19,7 @@ import type { HostedStatus } from '../../cluster/cluster-control.ts';
 import { namesIn } from './devices.ts';
 import { NO_CAMPAIGN } from './election-news.ts';
 import { UNREACHABLE_MEANING } from './event-words.ts';
-import { type CaptionText, cite, nameNodes, type News, verbFor } from './news.ts';
+import { always, type CaptionText, cite, nameNodes, type News, verbFor } from './news.ts';
 
 /** Tells what the last action means for a cluster that has a leader. */
 export function tellAction(situation: Situation, leader: Leader, hosted: HostedStatus | undefined): News | undefined {
@@ -93,7 +93,14 @@ function tellEffect(situation: Situation, action: Action, leader: NodeId): Capti
 }
 
 function tellHeal(situation: Situation, leader: NodeId): CaptionText {
-  const held = listHeldBack(situation, leader, findLastAction(situation)?.atUs ?? 0);
+  const healedUs = findLastAction(situation)?.atUs ?? 0;
+  const term = situation.view.nodes[leader]?.term;
+  const yielded = listYielded(situation, leader, healedUs);
+  if (yielded.length > 0) {
+    const text = `${nameNodes(yielded)} learned of ${leader}’s newer term ${term}, and stepped down.`;
+    return { text, why: cite('higher-term', 'overwrite-conflict'), holds: always };
+  }
+  const held = listHeldBack(situation, leader, healedUs);
   if (held.length === 0) {
     return {
       text: 'The links work again.',
@@ -102,7 +109,7 @@ function tellHeal(situation: Situation, leader: NodeId): CaptionText {
     };
   }
   return {
-    text: `Pre-vote kept ${nameNodes(held)} in term ${situation.view.nodes[leader]?.term}, so ${leader} still leads.`,
+    text: `Pre-vote kept ${nameNodes(held)} in term ${term}, so ${leader} still leads.`,
     why: cite('pre-vote', 'higher-term'),
   };
 }

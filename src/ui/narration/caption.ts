@@ -46,7 +46,7 @@ export function captionOf(narrated: Narrated): CaptionText {
   const loss = findMissingMajority(problem);
   const absences = hosted && loss ? listAbsences(view, hosted, loss) : [];
   if (loss !== undefined && absences.some(({ remedy }) => remedy === 'open-tab' || remedy === 'reach-machine')) {
-    return { text: `This page reaches no majority. ${describeReturns(loss, name)}`, why: cite('majority') };
+    return { text: `This page reaches no majority: ${describeReturns(loss, name)}`, why: cite('majority') };
   }
   const isManual = view.world.manualElections === true;
   const reloadUs = findReload(situation);
@@ -54,7 +54,7 @@ export function captionOf(narrated: Narrated): CaptionText {
   const trouble = problem && tellProblem(situation, problem, challenge === undefined);
   const leader = leaders.find(({ state }) => state === 'working');
   if (trouble !== undefined && problem?.type !== 'snapshot-loop') {
-    return isAfterReload ? { ...trouble, text: `Reloading restarted the nodes. ${trouble.text}` } : trouble;
+    return isAfterReload ? { ...trouble, why: [RELOAD, ...trouble.why] } : trouble;
   }
   if (isAfterReload) return { text: RELOAD, why: [RELOAD_RULE, ...(isManual ? [NO_CAMPAIGN] : [])] };
   if (leader === undefined) return tellLeaderless(situation, leaders, name);

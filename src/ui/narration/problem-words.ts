@@ -8,7 +8,6 @@ import type { Situation } from '../../timeline/account/situation.ts';
 import { describeOldMessages, summarizeOldMessages } from '../../timeline/analysis/old-messages.ts';
 import { describeSnapshotLoop, summarizeSnapshotLoop } from '../../timeline/analysis/snapshot-loop.ts';
 import { describeRemedy, spellRemedy } from '../../timeline/analysis/timing-warnings.ts';
-import { someOf } from '../../timeline/describe/describe-membership.ts';
 import type { Obstacle } from '../../timeline/view/membership.ts';
 import { type CaptionText, cite, nameNodes, verbFor } from './news.ts';
 
@@ -69,11 +68,14 @@ function countVoters(loss: QuorumLoss): string {
 
 /** A challenge asks for harm, so it gets no advice. */
 export function tellProblem(situation: Situation, problem: Problem, givesAdvice: boolean): CaptionText {
-  const advise = (text: string, advice: () => string): string => (givesAdvice ? `${text} ${advice()}`.trimEnd() : text);
+  const advise = (cause: string, advice: () => string, otherwise = ''): string => {
+    const steps = givesAdvice ? advice() : '';
+    return steps === '' ? `${cause}${otherwise}.` : `${cause}: ${steps}.`;
+  };
   const remedy = (): string => {
     const steps = tellRemedy(situation, findRemedy(situation));
     const needsElection = steps !== '' && situation.view.world.manualElections === true;
-    return needsElection ? `${steps} If no node leads then, start an election.` : steps;
+    return needsElection ? `${steps}, then start an election if no node leads` : steps;
   };
   switch (problem.type) {
     case 'no-quorum': {
@@ -82,8 +84,9 @@ export function tellProblem(situation: Situation, problem: Problem, givesAdvice:
       const recovery = 'For real nodes, whitewater recover creates a new cluster from the disks that are left.';
       return {
         text: advise(
-          `${nameCause(problem)}, so ${effect}.`,
-          areDisksLost ? () => 'Too many disks are lost: restore a backup, or create a new cluster.' : remedy,
+          areDisksLost ? 'Too many disks are lost' : nameCause(problem),
+          areDisksLost ? () => 'restore a backup, or create a new cluster' : remedy,
+          `, so ${effect}`,
         ),
         why: [listObstacles(problem), ...(areDisksLost ? [recovery] : []), ...cite('majority', 'commit-majority')],
       };
@@ -92,7 +95,7 @@ export function tellProblem(situation: Situation, problem: Problem, givesAdvice:
       const { candidates } = problem;
       const subject = `Only ${nameNodes(candidates)} ${verbFor(candidates, 'reaches', 'reach')} a majority`;
       return {
-        text: advise(`${subject}, but too many of those voters have newer logs. So no node can win.`, remedy),
+        text: advise(`${subject}, but too many voters have newer logs`, remedy),
         why: cite('log-behind', 'majority'),
       };
     }
@@ -100,11 +103,12 @@ export function tellProblem(situation: Situation, problem: Problem, givesAdvice:
       const { leader, followers } = problem;
       const hearing = `${capitalize(nameNodes(followers))} still ${verbFor(followers, 'hears', 'hear')} it`;
       return {
-        text: advise(
-          `${leader} leads, but gets no answer from a majority. ${hearing}, so no other node is elected.`,
-          remedy,
-        ),
-        why: [`With check quorum, ${leader} would step down.`, ...cite('commit-majority', 'quorum-lost')],
+        text: advise(`${leader} has no majority, but its heartbeats prevent an election`, remedy),
+        why: [
+          `${hearing}, so no other node is elected.`,
+          `With check quorum, ${leader} would step down.`,
+          ...cite('commit-majority', 'quorum-lost'),
+        ],
       };
     }
     case 'short-lease':
@@ -112,7 +116,7 @@ export function tellProblem(situation: Situation, problem: Problem, givesAdvice:
       const command = situation.origin === 'real' ? '' : ` The command is “${spellRemedy(problem.remedy)}”.`;
       return {
         // The figures would need a third line.
-        text: advise(`${capitalize(problem.cause)}.`, () => describeRemedy(problem.remedy)),
+        text: `${capitalize(problem.cause)}.${givesAdvice ? ` ${describeRemedy(problem.remedy)}` : ''}`,
         why: [
           problem.advice + command,
           ...(problem.type === 'short-lease' ? cite('lease', 'lease-lost') : cite('election-timeout')),
@@ -122,19 +126,17 @@ export function tellProblem(situation: Situation, problem: Problem, givesAdvice:
     case 'unrest':
       return {
         text: advise(
-          `${nameDisruptors(problem.disruptors)}, because no leader reaches all nodes. Each higher term deposes the leader.`,
-          () => 'Pre-vote prevents that.',
+          `${nameDisruptors(problem.disruptors)}, because no leader reaches all nodes`,
+          () => 'use pre-vote',
         ),
         why: ['Pre-vote is a setting of a new cluster.', ...cite('higher-term', 'pre-vote')],
       };
     case 'unseen': {
       const { nodes, loss } = problem;
       const effect =
-        loss === undefined
-          ? 'So it cannot tell whether writes commit.'
-          : `If ${verbFor(nodes, 'it is', 'they are')} down, nothing new can commit.`;
+        loss === undefined ? 'so it cannot tell whether writes commit.' : 'so it cannot tell whether a majority runs.';
       return {
-        text: `This page gets no news from ${nameNodes(nodes)}. ${effect}`,
+        text: `This page gets no news from ${nameNodes(nodes)}, ${effect}`,
         why: ['A node that does not answer can be down, or only cut off from this page.', ...cite('majority')],
       };
     }
@@ -172,17 +174,14 @@ function tellRemedy({ view }: Situation, remedy: Remedy | undefined): string {
   if (remedy === undefined) return '';
   const { healsCuts, endsLoss, nodes, count } = remedy;
   const steps = [...(healsCuts ? ['heal the cut'] : []), ...(endsLoss ? ['set the loss to 0 %'] : [])];
-  if (nodes.length === 0) return `${capitalize(listed(steps))}.`;
+  if (nodes.length === 0) return listed(steps);
   const paused = nodes.filter((id) => view.world.machines[id]?.status === 'paused');
-  const [state, verb] =
-    paused.length === 0
-      ? ['down', 'revive']
-      : paused.length === nodes.length
-        ? ['paused', 'resume']
-        : ['down or paused', 'bring back'];
+  const verb = paused.length === 0 ? 'revive' : paused.length === nodes.length ? 'resume' : 'bring back';
   const rest = steps.length === 0 ? '' : `, and ${listed(steps)}`;
   const stopped = view.world.nodes.filter((id) => view.world.machines[id]?.status !== 'up');
   // A count alone would not say which of the stopped nodes are meant.
-  const names = nameNodes(nodes, nodes.length < stopped.length ? nodes.length : 9);
-  return `${capitalize(names)} ${verbFor(nodes, 'is', 'are')} ${state}: ${verb} ${someOf(nodes.length, count)}${rest}.`;
+  const names =
+    nodes.length < stopped.length || nodes.length <= 5 ? listed(nodes) : `the ${nodes.length} stopped nodes`;
+  const share = count < nodes.length ? `${count === 1 ? 'one' : count} of ` : '';
+  return `${verb} ${share}${names}${rest}`;
 }

@@ -76,6 +76,14 @@ it('an election claims no no-op and no timeout that did not happen', () => {
   expect(captions.join()).not.toContain('no-op');
 });
 
+it('an old leader is said to step down after a heal, from the moment at which it does', () => {
+  const end = after('isolate 5; timeout 1; wait 300ms; heal; wait 200ms');
+  expect(captionOf(end).text).toBe('n5 learned of n1’s newer term 2, and stepped down.');
+  for (const moment of momentsOf(end)) {
+    expect(captionOf(moment).text.includes('stepped down')).toBe(moment.view.nodes['n5']?.term === 2);
+  }
+});
+
 describe('A node that returns with a high term', () => {
   it.each(SEEDS)('is named with the term to which the leader moved, with seed %i', (seed) => {
     const end = after('split 1 2 | 3 4 5; wait 1500ms; heal; wait 1500ms', seed);

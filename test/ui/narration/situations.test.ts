@@ -127,14 +127,14 @@ it('a node of a trace that has caught up is not said to wait', () => {
 it('total loss is named, with its remedy', () => {
   expect(wordsOf(after('loss 100; wait 800ms'))).toMatchObject({
     headline: 'No quorum: 100 % loss: 1 of 5 voters in reach, 3 needed.',
-    caption: 'Links lose all their messages, so nothing new can commit. Set the loss to 0 %.',
+    caption: 'Links lose all their messages: set the loss to 0 %.',
   });
 });
 
 it('a challenge gets no advice', () => {
   const narrated = after('kill 2; kill 3; kill 4');
   const cause = 'Too few nodes can answer, so nothing new can commit.';
-  expect(captionOf(narrated).text).toBe(`${cause} n2, n3 and n4 are down: revive one of them.`);
+  expect(captionOf(narrated).text).toBe('Too few nodes can answer: revive one of n2, n3 and n4.');
   expect(captionOf({ ...narrated, challenge: {} } as Narrated).text).toBe(cause);
 });
 
@@ -194,7 +194,7 @@ it('endless changes of leader get their cause and their remedy', () => {
   const steps = 'split 1 2 3 | 2 4 | 3 5; wait 5000ms';
   const { headline, caption } = wordsOf(after(steps));
   expect(headline).toBe('No stable leader: n4 and n5 keep starting elections.');
-  expect(caption).toMatch(/Pre-vote prevents that\.$/);
+  expect(caption).toMatch(/use pre-vote\.$/);
   expect(after(steps, { preVote: true }).view.leaderChanges).toHaveLength(1);
 });
 
@@ -246,7 +246,7 @@ describe('Of a real cluster, the page', () => {
   it('does not know that unreachable nodes are down', () => {
     expect(wordsOf(lose(after('wait 100ms'), 'n3', 'n4', 'n5'))).toMatchObject({
       headline: 'No quorum in reach: This page reaches 2 of 5 voters, 3 needed.',
-      caption: 'This page gets no news from n3, n4 and n5. If they are down, nothing new can commit.',
+      caption: 'This page gets no news from n3, n4 and n5, so it cannot tell whether a majority runs.',
     });
   });
 });

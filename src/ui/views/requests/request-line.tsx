@@ -18,6 +18,7 @@ import { isStaleRead } from './stale-read.ts';
 import './requests.css';
 
 const MAX_TITLE_VALUE = 500;
+const LONG_NAME = 8;
 
 function isClockPaused({ clock, cursor }: Playground): boolean {
   return !clock.playing && cursor === undefined && clock.file === undefined;
@@ -77,7 +78,11 @@ export function RequestLine({ request, hasTicks = false, children }: RequestLine
       ) : (
         <>
           <RequestName request={request} />
-          <RequestTicks phases={JSON.parse(phases) as Phases} color={color} />
+          <RequestTicks
+            phases={JSON.parse(phases) as Phases}
+            color={color}
+            isShort={chipLabel(operation).length > LONG_NAME}
+          />
         </>
       )}
       {children}

@@ -2,21 +2,24 @@ import { Check, ChevronRight } from 'lucide-react';
 import type { Phases } from '../../narration/request-phases.ts';
 import { MajorityMark } from '../../widgets/majority-mark.tsx';
 
+/** A phase that is under way has a name of its own, so that it does not read as done. */
 const PHASES = [
-  ['At the leader', 'Leader'],
-  ['Copies', 'Copies'],
-  ['Committed', 'Commit'],
+  { label: 'At the leader', current: 'To the leader', short: 'Leader' },
+  { label: 'Copies', current: 'Copies', short: 'Copies' },
+  { label: 'Committed', current: 'Commit', short: 'Commit' },
 ] as const;
 
 interface RequestTicksProps {
   readonly phases: Phases;
   /** The hue of the entry's term. */
   readonly color: string | undefined;
+  /** True to leave room for a long name. */
+  readonly isShort: boolean;
 }
 
 /** The phases of a write in a row. Those that are done have a tick, and the current one is bold. */
-export function RequestTicks({ phases: { doneCount, copies }, color }: RequestTicksProps) {
-  return PHASES.map(([label, short], place) => {
+export function RequestTicks({ phases: { doneCount, copies }, color, isShort }: RequestTicksProps) {
+  return PHASES.map(({ label, current, short }, place) => {
     const state = place < doneCount ? 'done' : place === doneCount ? 'current' : 'ahead';
     const hasDots = label === 'Copies' && copies.length > 0;
     return (
@@ -24,7 +27,7 @@ export function RequestTicks({ phases: { doneCount, copies }, color }: RequestTi
         {place > 0 && <ChevronRight className="phase-arrow" size={14} aria-hidden="true" />}
         {state === 'done' && !hasDots && <Check size={14} strokeWidth={3} aria-hidden="true" />}
         <span className="phase-label" data-short={short}>
-          <span>{label}</span>
+          <span>{isShort ? short : state === 'current' ? current : label}</span>
         </span>
         {hasDots && <MajorityMark tallies={copies} unit="copy" />}
       </span>

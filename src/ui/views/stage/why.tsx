@@ -12,7 +12,7 @@ interface WhyProps {
 }
 
 /** The exact rules behind a caption, with their sections of the paper. */
-export function Why({ caption: { text, why, change, oldLeader }, onDone }: WhyProps) {
+export function Why({ caption: { text, why, change, oldLeader, deposal }, onDone }: WhyProps) {
   const actions = useActions();
   const timeline = usePlayground((playground) => playground.timeline);
   const offer = (label: string, accept: () => void) => (
@@ -34,7 +34,7 @@ export function Why({ caption: { text, why, change, oldLeader }, onDone }: WhyPr
           <ExplainedText text={reason} />
         </p>
       ))}
-      {change !== undefined && change.lostUs > 0 && (
+      {change !== undefined && change.lostUs > 0 && deposal === undefined && (
         <p className="why-cost">
           <LeaderChangeCost timeline={timeline} change={change} />
         </p>

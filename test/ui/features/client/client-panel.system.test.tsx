@@ -115,7 +115,7 @@ describe('the client', () => {
     await drawn.frame();
     const outcome = (): string | undefined => drawn.text('.request.unknown .request-outcome');
     // The isolated node still has the entry.
-    expect(outcome()).toMatch(/^may or may not happen\. .*may still be applied/);
+    expect(outcome()).toMatch(/^may or may not happen\. A log has it/);
     await drawn.control.heal();
     await drawn.playTo(10_000);
     expect(outcome()).toBe('unknown to the client; its entry was overwritten');

@@ -86,13 +86,13 @@ describe('The headline and the caption', () => {
   it('say why there is no quorum and what helps, and do not blame the outage on the next election', async () => {
     await perform(() => screen.control.split([['n1', 'n2'], ['n3', 'n4'], ['n5']]), 2_000);
     expect(headline()).toBe('No quorum: No node reaches more than 2 of 5 voters, 3 needed.');
-    expect(caption()).toMatch(/Heal the cut\.$/);
+    expect(caption()).toMatch(/: heal the cut\.$/);
     await perform(() => screen.control.heal(), 2_000);
     expect(caption()).toMatch(/A lost quorum stopped all writes for 2\.\d+ s\.$/);
     const { control } = screen;
     for (const node of ['n1', 'n2', 'n3']) await perform(() => control.kill(node));
     expect(headline()).toBe('No quorum: 2 of 5 voters running, 3 needed.');
-    expect(caption()).toMatch(/n1, n2 and n3 are down: revive one of them\.$/);
+    expect(caption()).toMatch(/revive one of n1, n2 and n3\.$/);
   });
 
   it('tell of an outage after which the leader stayed', async () => {
@@ -110,9 +110,7 @@ describe('The headline and the caption', () => {
     expect(caption()).toMatch(/^Last action: heal /);
     const { control } = screen;
     for (const node of others.slice(1)) await perform(() => control.kill(node));
-    expect(caption()).toMatch(
-      /^Too few nodes can answer, so nothing new can commit\. .* revive one of them, and heal the cut\.$/,
-    );
+    expect(caption()).toMatch(/^Too few nodes can answer: revive one of .*, and heal the cut\.$/);
   });
 
   it('name each step, forwards and backwards, until the clock moves in another way', async () => {
