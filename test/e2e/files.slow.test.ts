@@ -71,7 +71,7 @@ describe('A dropped file', () => {
     await drop('saved.shiviz.log', text);
     await page.getByRole('region', { name: 'Opened file' }).getByText('This is a ShiViz log').waitFor();
     expect(await page.locator('.node[data-node="n1"]').textContent()).not.toMatch(/starting|follower|term|commit/i);
-    expect.soft(await page.locator('.log-foot').textContent()).toBe('This file does not tell the logs.');
+    expect.soft(await page.locator('.log-empty').textContent()).toBe('This file does not tell the logs.');
     expect(await page.getByText(/^From [\d.]+ s to/).textContent()).not.toContain('leader');
   });
 

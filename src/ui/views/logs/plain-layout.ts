@@ -13,6 +13,8 @@ const MAX_FONT_PX = 19;
 const LETTER_SHARE = 0.56;
 /** Short logs leave room for this many entries, so that the next one moves nothing. */
 const MIN_COLUMNS = 3;
+/** Longer logs than fit leave room for a fold. */
+const FOLD_PX = 40;
 
 interface PlainContent {
   readonly nodes: number;
@@ -57,7 +59,7 @@ export function layOutPlainLogs(width: number, height: number, content: PlainCon
   const mostPx = FRAME_PX + (Math.max(10, letters) + 3) * LETTER_SHARE * MAX_FONT_PX * scale;
   const wanted = Math.max(MIN_COLUMNS, entries, Math.round(roomPx / mostPx));
   const columns = Math.max(1, Math.min(wanted, Math.floor(roomPx / leastPx)));
-  const columnPx = Math.floor(Math.max(leastPx, roomPx / columns));
+  const columnPx = Math.floor(Math.max(leastPx, (roomPx - (entries > columns ? FOLD_PX * scale : 0)) / columns));
   const fitFont = (textWidth: number, lines: number): number =>
     Math.floor(Math.min(MAX_FONT_PX * scale, (columnPx - FRAME_PX) / textWidth, textHeightPx / lines / 1.15));
   const linePx = fitFont(lineWidth, 1);
