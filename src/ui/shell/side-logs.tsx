@@ -15,7 +15,7 @@ export function SideLogs({ hasKeys }: { readonly hasKeys: boolean }) {
           <MaximizeButton panel="logs" name="the logs" isMaximized />
         </div>
       )}
-      {hasKeys ? <LogsAndData /> : <LogsPanel canEdit />}
+      {hasKeys || isMaximized ? <LogsAndData /> : <LogsPanel canEdit isCompact />}
     </>
   );
 }

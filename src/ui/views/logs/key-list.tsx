@@ -16,7 +16,7 @@ const MAX_NAMED_NODES = 4;
 
 /** The keys that changed last. Where nodes differ in a key, each value has a column with the names of its nodes. */
 export function KeyList({ showAll }: { readonly showAll: () => void }) {
-  const { view, rows, summary } = useStores();
+  const { view, rows, summary } = useStores('list');
   const { keys, differing } = rows;
   const shown = keys.slice(0, SHOWN_KEYS).map((key) => ({ key, groups: groupByValue(view, key) }));
   const showsAllDifferences = differing.every(

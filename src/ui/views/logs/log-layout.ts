@@ -1,6 +1,7 @@
 import type { Entry } from '../../../raft/types.ts';
 import { isDuplicateEntry } from '../../../timeline/view/fold-applied.ts';
 import { entryAt, lastIndexOf, termAt } from '../../../timeline/view/view.ts';
+import { MAX_COMMAND_LETTERS } from '../../narration/shorten.ts';
 import { type Emphasis, findLabel } from '../../state/emphasis.ts';
 import { foldLogs, type LogColumn, type Opening } from './log-columns.ts';
 import { entryBrief } from './log-details.tsx';
@@ -22,12 +23,11 @@ const SNAPSHOT_LETTERS = 16;
 const TRANSFER_LETTERS = 11;
 /** Where a command does not fit, it is shortened to this length. */
 const SHORT_LETTERS = 11;
-const MAX_COMMAND_LETTERS = 20;
 /** The columns of a story have room for `no-op`, and for the commands of this many of the last entries. */
 const MIN_PLAIN_LETTERS = 6;
 const PLAIN_ENTRIES = 24;
 
-export interface LogContent {
+interface LogContent {
   readonly logs: readonly ShownLog[];
   readonly width: number;
   /** The factor for the size of the type. */
@@ -100,7 +100,7 @@ function spreadEvenly(length: number, { columnPx: width }: PlainLayout): readonl
 }
 
 /** An entry with the words of its cell. */
-export interface CellContent {
+interface CellContent {
   readonly entry: Entry;
   readonly text: string;
   /** The text is the label of a story, and is never shortened. */

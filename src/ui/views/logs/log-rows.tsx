@@ -39,7 +39,7 @@ export function LogRows({ view, drawing, active, showsProgress }: LogRowsProps) 
     const status = view.world.machines[id]?.status;
     if (node === undefined || status === undefined) return null;
     const progress = leader?.progress[id];
-    const known = showsProgress || progress?.state !== 'replicate' ? progress : undefined;
+    const known = showsProgress || (status !== 'down' && progress?.state !== 'replicate') ? progress : undefined;
     return (
       <LogRow
         key={id}

@@ -4,7 +4,6 @@ import { nodesOf } from '../../../timeline/view/selectors.ts';
 import { lastIndexOf } from '../../../timeline/view/view.ts';
 import { hasOnlyMessages } from '../../state/hidden-details.ts';
 import { useActions, usePlayground } from '../../state/hooks.ts';
-import { useHasSheet } from '../../state/phone.ts';
 import type { Opening } from './log-columns.ts';
 import { LogGrid } from './log-grid.tsx';
 import { LogOptions, useSwitch } from './log-options.tsx';
@@ -12,11 +11,16 @@ import { countOf } from '../../../base/text.ts';
 import { Button } from '../../widgets/button.tsx';
 import './logs.css';
 
-/** The logs of all nodes. Its height depends only on their number. On a phone, the line below the logs is in the options. */
-export function LogsPanel({ canEdit = false }: { readonly canEdit?: boolean }) {
+interface LogsPanelProps {
+  readonly canEdit?: boolean;
+  /** True on a phone. The legend and the button below the logs are then in the options. */
+  readonly isCompact?: boolean;
+}
+
+/** The logs of all nodes. Its height depends only on their number. */
+export function LogsPanel({ canEdit = false, isCompact = false }: LogsPanelProps) {
   const progress = useSwitch('log-progress');
   const [opening, open] = useState<Opening>();
-  const isPhone = useHasSheet();
   const untold = usePlayground(({ clock }) => clock.real?.unsupported.others?.['log']);
   const nodes = usePlayground(({ view }) => view.world.nodes.length);
   const isEmpty = usePlayground(({ view }) => nodesOf(view).every((node) => lastIndexOf(node) === 0));
@@ -24,14 +28,14 @@ export function LogsPanel({ canEdit = false }: { readonly canEdit?: boolean }) {
   const edit = canEdit && <EditButton />;
   const options = (
     <LogOptions progress={progress} goTo={(index) => open({ index, step: 1 })}>
-      {isPhone && edit}
+      {isCompact && edit}
     </LogOptions>
   );
   return (
     <section
       className="panel logs"
       aria-label="Logs"
-      data-compact={isPhone ? '' : undefined}
+      data-compact={isCompact ? '' : undefined}
       style={{ '--nodes': nodes } as CSSProperties}
     >
       {untold !== undefined ? (
@@ -44,7 +48,7 @@ export function LogsPanel({ canEdit = false }: { readonly canEdit?: boolean }) {
               {areLogsUnknown ? 'This file does not tell the logs.' : 'Entries appear here when a leader appends them.'}
             </p>
           )}
-          {isPhone ? (
+          {isCompact ? (
             options
           ) : (
             <div className="log-foot">

@@ -8,7 +8,7 @@ import './state.css';
 
 /** The key-value store of each node, with the differences marked. */
 export function StatePanel() {
-  const { view, rows: all, summary: agreement } = useStores();
+  const { view, rows: all, summary: agreement } = useStores('table');
   const scale = useTypeScale();
   const [prefix, setPrefix] = useState('');
   const rows = useMemo(

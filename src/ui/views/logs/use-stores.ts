@@ -7,15 +7,19 @@ import { summarizeStores } from './store-summary.ts';
 import { usePacedView } from './use-paced-view.ts';
 
 /** The keys of the cluster, those that changed last first, and one line that says whether the nodes agree. */
-export function useStores(): { readonly view: View; readonly rows: StoreRows; readonly summary: string } {
+export function useStores(form: 'list' | 'table'): {
+  readonly view: View;
+  readonly rows: StoreRows;
+  readonly summary: string;
+} {
   const view = usePacedView();
   const untold = usePlayground(({ clock }) => clock.real?.unsupported.others?.['keys']);
   const hasStorage = usePlayground(tellsStorage);
   const [comparison] = useState(() => new StoreComparison());
   const isPlaying = usePlayground(({ clock, playback }) => playback?.isPlaying ?? clock.playing);
   const sorted = comparison.of(view, isPlaying);
-  // Under load the rows would change places faster than a person can read them.
-  const changed = view.world.load === undefined ? view.applied?.changedKeys : undefined;
+  // Under load the rows of a table would change places faster than a person can read them.
+  const changed = form === 'list' || view.world.load === undefined ? view.applied?.changedKeys : undefined;
   const rows = useMemo(() => ({ ...sorted, keys: moveToFront(sorted.keys, changed) }), [sorted, changed]);
   const isReal = usePlayground(({ clock }) => clock.real !== undefined);
   const unreachable = view.world.nodes.filter((id) => isReal && view.world.machines[id]?.failure !== undefined);
