@@ -24,6 +24,8 @@ interface ColumnSizes {
   readonly digitPx: number;
   /** The width that the words on a snapshot need. */
   readonly snapshotPx: number;
+  /** True if those words tell of a transfer. They then matter more than any command. */
+  readonly hasTransfer: boolean;
   /** The widths with which the commands at an index can be drawn, the best one first. */
   readonly measure: (index: number) => readonly number[];
 }
@@ -41,7 +43,7 @@ interface Plan {
   readonly singles: ReadonlyMap<number, number>;
   /** What folds and squares have room for. */
   readonly detail: 'colors' | 'terms' | 'indexes';
-  /** The last index of the longest snapshot, and the least width of all columns up to it. */
+  /** The last index of the shortest snapshot, and the least width of all columns up to it. */
   readonly snapshot?: { readonly index: number; readonly width: number };
 }
 
@@ -79,6 +81,7 @@ export function foldLogs(
   const square = (index: number): boolean => exists(index) && sizes.measure(index).length > 0 && single(index, 0);
   const entry = (index: number): boolean => exists(index) && sizes.measure(index).some((px) => single(index, px));
   const whole = (index: number): boolean => exists(index) && single(index, sizes.measure(index)[0] ?? Infinity);
+  const widenSnapshot = (width: number): boolean => wish({ snapshot: { index: bases.at(-1) ?? 0, width } });
   const walk = (grant: (index: number) => boolean, from: number, step: number, most = Infinity): void => {
     let count = 0;
     while (count < most && grant(from + count * step)) count += 1;
@@ -96,15 +99,15 @@ export function foldLogs(
   for (const index of partings) square(index);
   for (const index of [...commits, ...ends]) cut(index);
 
-  entry(newest);
   for (const index of bases) cut(index);
+  if (sizes.hasTransfer && bases.length > 0) widenSnapshot(sizes.snapshotPx);
+  entry(newest);
   if (plan.detail === 'colors') wish({ detail: 'terms' });
   for (const index of [...commits, ...ends]) square(index);
   for (const index of [...partings, ...overwritten.slice(0, RECENT_ENTRIES)]) entry(index);
   wish({ detail: 'indexes' });
   // The last entry of a log that has parted is often the write that will be lost.
   for (const index of ends) if (partings.some((parting) => parting < index)) entry(index);
-  const widenSnapshot = (width: number): boolean => wish({ snapshot: { index: bases[0] ?? 0, width } });
   if (bases.length > 0 && !widenSnapshot(sizes.snapshotPx)) widenSnapshot(sizes.snapshotPx / 2);
   entry(newest - 1);
   walk(square, newest, -1, RECENT_ENTRIES);

@@ -56,7 +56,7 @@ export interface LogLayout {
 
 /** Measures the commands, and folds the logs into the width. */
 export function layOutLogs(content: LogContent): LogLayout {
-  const { logs, width, scale, plainHeight } = content;
+  const { logs, width, scale, plainHeight, hasTransfer = false } = content;
   const places = findLogPlaces(logs);
   const nameLetters = Math.min(12, Math.max(2, ...logs.map(({ id }) => id.length)));
   const termDigits = String(Math.max(0, ...logs.map((log) => termAt(log, lastIndexOf(log)) ?? 0))).length;
@@ -83,13 +83,13 @@ export function layOutLogs(content: LogContent): LogLayout {
     measured.set(index, widths);
     return widths;
   };
-  const snapshotLetters =
-    SNAPSHOT_LETTERS + String(places.newest).length + (content.hasTransfer === true ? TRANSFER_LETTERS : 0);
+  const snapshotLetters = SNAPSHOT_LETTERS + String(places.newest).length + (hasTransfer ? TRANSFER_LETTERS : 0);
   const sizes = {
     roomPx: width - namesPx - gutterPx,
     squarePx: Math.ceil(Math.max(24, 12 + termDigits * DIGIT_PX) * scale),
     digitPx: DIGIT_PX * scale,
     snapshotPx: Math.ceil(snapshotLetters * SNAPSHOT_LETTER_PX * scale),
+    hasTransfer,
     measure,
   };
   return { ...frame, columns: foldLogs(places, sizes, content.opening, content.pointed) };
