@@ -1,8 +1,8 @@
+import { useVirtualizer } from '@tanstack/react-virtual';
 import { memo, useRef } from 'react';
 import { nameOf } from '../../../cluster/commands/print.ts';
 import type { RequestView } from '../../../timeline/view/view.ts';
 import { usePlayground, useThrottledSelector } from '../../state/hooks.ts';
-import { useScrolledSpan } from '../../widgets/scrolling.ts';
 import { RequestLine } from './request-line.tsx';
 import { situationOf } from '../../narration/narrated.ts';
 import { describeDetails } from '../../narration/request-words.ts';
@@ -18,16 +18,16 @@ export function RequestList() {
   );
   const scroller = useRef<HTMLDivElement>(null);
   const count = requests.size;
-  const { from, to, onScroll } = useScrolledSpan(scroller, {
-    direction: 'vertical',
+  const virtual = useVirtualizer({
     count,
-    itemPx: REQUEST_PX,
+    getScrollElement: () => scroller.current,
+    estimateSize: () => REQUEST_PX,
     overscan: 2,
-    canFollow: false,
+    useFlushSync: false,
   });
-  const places = Array.from({ length: to - from }, (_, offset) => from + offset);
+  const places = virtual.getVirtualItems().map(({ index }) => index);
   return (
-    <div ref={scroller} className="requests" role="region" aria-label="Requests, newest first" onScroll={onScroll}>
+    <div ref={scroller} className="requests" role="region" aria-label="Requests, newest first">
       {count === 0 ? (
         <p className="note">Your own requests appear here.</p>
       ) : (

@@ -1,11 +1,8 @@
 // @vitest-environment happy-dom
-import fc from 'fast-check';
 import { List } from 'immutable';
-import { useEffect, useRef } from 'react';
 import { afterEach, describe, expect, test } from 'vitest';
 import type { Entry } from '../../../../src/raft/types.ts';
 import { LogsPanel } from '../../../../src/ui/views/logs/logs-panel.tsx';
-import { spanOf, useScrolledSpan } from '../../../../src/ui/widgets/scrolling.ts';
 import { drawScreen, type TestScreen } from '../../screen.tsx';
 import { act } from '../../act.ts';
 
@@ -76,56 +73,4 @@ describe('the logs panel', () => {
     const { root } = await withLogsOf(3);
     expect(indexesIn(root)).toEqual([1, 2, 3]);
   });
-});
-
-test('a box that follows its end is not drawn again by its own scrolling, but by scrolling back', async () => {
-  let draws = 0;
-  function Rows() {
-    useEffect(() => {
-      draws += 1;
-    });
-    const box = useRef<HTMLDivElement>(null);
-    const { from, onScroll } = useScrolledSpan(box, { direction: 'vertical', count: 1_000, itemPx: 24, overscan: 0 });
-    return <div ref={box} className="rows" data-from={from} onScroll={onScroll} />;
-  }
-  screen = await drawScreen(<Rows />);
-  const box = screen.root.querySelector<HTMLElement>('.rows');
-  if (box === null) throw new Error('There are no rows.');
-  Object.defineProperty(box, 'scrollHeight', { value: 24_000 });
-  const scrollTo = (top: number): Promise<void> =>
-    act(async () => {
-      box.scrollTop = top;
-      box.dispatchEvent(new Event('scroll'));
-    });
-  const before = draws;
-  for (const top of [23_000, 23_500, 24_000 - box.clientHeight]) await scrollTo(top);
-  expect(draws).toBe(before);
-  expect(box.getAttribute('data-from')).toBe('990');
-  await scrollTo(2_400);
-  expect(box.getAttribute('data-from')).toBe('100');
-});
-
-test('spanOf includes all items that are visible until the next scroll step, few others, and only existing ones', () => {
-  const sights = fc.record({
-    first: fc.nat(12_000),
-    room: fc.nat(60),
-    count: fc.nat(10_000),
-    overscan: fc.nat(8),
-    step: fc.integer({ min: 1, max: 8 }),
-  });
-  fc.assert(
-    fc.property(sights, (sight) => {
-      const { from, to } = spanOf(sight);
-      expect(from).toBeGreaterThanOrEqual(0);
-      expect(to).toBeLessThanOrEqual(sight.count);
-      expect(to - from).toBeLessThanOrEqual(sight.room + 2 * sight.overscan + 3 * sight.step);
-      // A box cannot be scrolled past its end.
-      const first = Math.max(0, Math.min(sight.first, sight.count - sight.room));
-      const end = Math.min(sight.count, first + sight.room + sight.step - 1);
-      if (end > first) {
-        expect(from).toBeLessThanOrEqual(first);
-        expect(to).toBeGreaterThanOrEqual(end);
-      }
-    }),
-  );
 });
