@@ -152,6 +152,13 @@ it('the caption is one short sentence, and never that of the write box', () => {
   }
 });
 
+it.each(['isolate 5; timeout 1', 'isolate 1'])('a rewound caption knows nothing of later events, after “%s”', (cut) => {
+  const end = after(`x=1; wait 200ms; ${cut}; wait 500ms; heal; wait 500ms`);
+  for (const moment of momentsOf(end)) {
+    expect(captionOf({ ...moment, timeline: end.timeline }).text).toBe(captionOf(moment).text);
+  }
+});
+
 it('a caption about the past stays true, and one about the present does not', () => {
   const end = after('x=1 on 5; wait 300ms');
   expect(isStillTrue(captionOf(after('wait 1ms')), end)).toBe(true);
