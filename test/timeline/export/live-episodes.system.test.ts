@@ -108,6 +108,11 @@ describe('Live episodes', () => {
     );
   });
 
+  it('do not say that the nodes of a real cluster start when the page first hears of them', () => {
+    const live = follow(new Timeline(tour.config), playRun(runOf([], 10)), 100, { origin: 'real' });
+    expect(tellLive(live).map(({ title }) => title)).toEqual(['The recording begins']);
+  });
+
   it('stay when their events are dropped, and begin after events that were dropped unread', () => {
     const events = playRun(tour);
     const short = (): Timeline => new Timeline(tour.config, { maxEvents: 1_000 });

@@ -79,9 +79,13 @@ function titleOf(episode: Episode, context: EpisodeContext): string {
     return hasCaughtUp ? `${clause} and catches up` : clause;
   }
   if (outcome !== undefined && (elections.length > 0 || requests.length === 0)) return capitalize(outcome);
-  return violations.length > 0
-    ? 'Safety is violated'
-    : (nameRequests(episode) ?? (episode.firstIndex === 0 ? 'The nodes start' : 'The cluster runs'));
+  return violations.length > 0 ? 'Safety is violated' : (nameRequests(episode) ?? nameStart(episode, context));
+}
+
+/** Other nodes than those of the simulator can have run long before their first event. */
+function nameStart({ firstIndex }: Episode, { provenance: { origin, isPartial } }: EpisodeContext): string {
+  if (firstIndex > 0) return 'The cluster runs';
+  return origin === 'simulator' && isPartial !== true ? 'The nodes start' : 'The recording begins';
 }
 
 /** `n1 and n2 are killed`. Undefined if only their commands name the actions. */

@@ -15,10 +15,12 @@ export interface EpisodeBadge {
 }
 
 const GAP_PX = 2;
+/** The room that shows that numbers are left out. */
+const SKIP_PX = 40;
 
 /**
  * The open episode gets its number first, and then the others from the newest back. A number gives way to the left by at most its
- * width, and is left out if that is not enough.
+ * width, and is left out if that is not enough. In a crowd only some episodes have a number, each at its own moment.
  */
 function placeBadges(
   { context, window, x }: Pen,
@@ -40,7 +42,10 @@ function placeBadges(
     const middleX = Math.min(badge.x, freeX - badge.width / 2);
     const leftX = middleX - badge.width / 2 - GAP_PX;
     const crowdsOpen = open !== undefined && place > openPlace && leftX < open.x - open.width / 2 - GAP_PX;
-    if (!badge.isOpen && (crowdsOpen || badge.x - middleX > badge.width + GAP_PX)) continue;
+    const followsSkip = (badges.at(-1)?.number ?? 0) > badge.number + 1;
+    const isCrowded = badge.x - (badgeAt(place - 2)?.x ?? -Infinity) < badge.width;
+    const fits = followsSkip ? badge.x + SKIP_PX < freeX : badge.x - middleX <= (isCrowded ? 0 : badge.width + GAP_PX);
+    if (!badge.isOpen && (crowdsOpen || !fits)) continue;
     badges.push({ ...badge, x: middleX });
     freeX = leftX;
   }

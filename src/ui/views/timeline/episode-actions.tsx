@@ -28,7 +28,7 @@ export function EpisodeActions({ run, episode, next, onEvents }: EpisodeActionsP
   const replay = (): void => {
     const playground = store.getState();
     const { fromUs, toUs: untilUs } = stretchOfEpisode(episode, next, playground);
-    const speed = Math.min(MAX_SPEED, Math.max(MIN_SPEED, Number(((untilUs - fromUs) / REPLAY_US).toPrecision(1))));
+    const speed = Math.min(MAX_SPEED, Math.max(MIN_SPEED, 1 / Number((REPLAY_US / (untilUs - fromUs)).toPrecision(1))));
     // Auto would take too long for many writes, or for a long outage.
     const isAuto = playground.clock.isAuto === true && episode.counts.all <= 1 && speed <= 2 * playground.clock.speed;
     run.openUntil(episode, untilUs);

@@ -37,7 +37,7 @@ export function EpisodeList({ run, episodes, firstNumber, openPlace, takesFocus,
       </p>
     );
   return (
-    <section ref={box} className="episodes" aria-label="Episodes">
+    <section ref={box} className="episodes" aria-label="Episodes" data-many={firstNumber + to > 100 ? '' : undefined}>
       {first === undefined && (
         <p className="episodes-note">{run.reader.isBehind ? 'Reading the events…' : 'Nothing has happened yet.'}</p>
       )}
