@@ -34,10 +34,11 @@ const noteCaptions = `
 const readCaption = ({ page }: Visitor, words: RegExp) =>
   expect.poll(() => page.evaluate<string>('[...captions].join("\\n")')).toMatch(words);
 
-const expectCommitted = ({ page }: Visitor, entries: number, logs: number) =>
-  expect
-    .poll(() => page.getByRole('rowheader', { name: new RegExp(` ${entries} committed`) }).count(), { interval: 250 })
-    .toBe(logs);
+/** Waits until that many logs have committed the index. A further election adds a no-op, so they can be ahead. */
+async function expectCommitted({ page }: Visitor, index: number, logs: number): Promise<void> {
+  const name = new RegExp(` ([${index}-9]|\\d\\d) committed`);
+  await expect.poll(() => page.getByRole('rowheader', { name }).count(), { interval: 250 }).toBe(logs);
+}
 
 /** The steps of the first tour in the README, by heading. */
 const steps: Readonly<Record<string, (visitor: Visitor) => Promise<void>>> = {
