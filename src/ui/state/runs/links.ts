@@ -96,11 +96,15 @@ export async function hasChanged(run: Run): Promise<boolean> {
   return common === undefined || hasOwnActions({ ...run, actions: run.actions.slice(common.actions) });
 }
 
-/** Shows a run beside the page's own cluster, which is only paused. Its clock does not run yet. */
+/**
+ * Shows a run beside the page's own cluster, which is only paused. Its clock does not run yet.
+ * `link` is that of the run, without its `#`. With it, a person's changes to the run are saved.
+ */
 export async function showBeside(
   { store, actions }: Pick<PlaygroundContextValue, 'store' | 'actions'>,
   run: Run,
   title: string,
+  link?: string,
 ): Promise<ClusterControl> {
   const { opened, control } = store.getState();
   if (opened !== undefined) {
@@ -112,6 +116,6 @@ export async function showBeside(
   await actions.clusters.showFile(next, title);
   // A reload of this tab restores the run instead of the page's own cluster.
   remember('link', title, 'sessionStorage');
-  remember('link-run', '', 'sessionStorage');
+  remember('link-run', link === undefined ? '' : `#${link}`, 'sessionStorage');
   return next;
 }

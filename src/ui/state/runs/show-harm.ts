@@ -3,7 +3,6 @@ import { withRules } from '../../../check/harm/with-rules.ts';
 import { ClusterError, loadChunk } from '../../../cluster/cluster-control.ts';
 import { encodeLink } from '../../../cluster/run/run-link.ts';
 import { sabotageNames } from '../../../raft/rules.ts';
-import { remember } from '../../widgets/memory.ts';
 import type { PlaygroundContextValue } from '../hooks.ts';
 import { openPlace } from '../places.ts';
 import { showBeside } from './links.ts';
@@ -42,9 +41,7 @@ export async function showHarm(
       // Set first, so that the card and its focus stay while the switch changes the run.
       store.setState({ harm });
       try {
-        const control = await showBeside(page, run, hasRule ? 'With the rule' : 'The harm');
-        // What a person adds to the run is saved, as for a link.
-        remember('link-run', link === undefined ? '' : `#${link}`, 'sessionStorage');
+        const control = await showBeside(page, run, hasRule ? 'With the rule' : 'The harm', link);
         await control.status();
         savedRunsOf(store, actions).startAnew();
         await control.advanceTo(run.untilUs / 1_000);

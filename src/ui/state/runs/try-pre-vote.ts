@@ -1,3 +1,4 @@
+import { encodeLink } from '../../../cluster/run/run-link.ts';
 import type { Deposal } from '../../../timeline/account/election-causes.ts';
 import { planPreVoteTrial, TRIAL_CUT_US } from '../../../timeline/analysis/pre-vote-trial.ts';
 import type { PlaygroundContextValue } from '../hooks.ts';
@@ -11,9 +12,10 @@ export async function tryPreVote(
 ): Promise<void> {
   const { store, actions } = page;
   const run = planPreVoteTrial(store.getState().view.world.nodes, leader, returned);
+  const link = await encodeLink(run);
   await actions.whenShown(() =>
     actions.outOfSight(async () => {
-      const control = await showBeside(page, run, 'With pre-vote');
+      const control = await showBeside(page, run, 'With pre-vote', link);
       await control.status();
       savedRunsOf(store, actions).startAnew();
       await control.advanceTo(TRIAL_CUT_US / 1_000 + 1);
