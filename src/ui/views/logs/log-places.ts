@@ -1,4 +1,5 @@
 import { entryAt, lastIndexOf, type NodeView, termAt, type View } from '../../../timeline/view/view.ts';
+import { firstWhere } from '../../../timeline/view/outline.ts';
 import type { Entry } from '../../../raft/types.ts';
 import { isCommitted } from './log-details.tsx';
 
@@ -50,13 +51,7 @@ function highestFirst(indexes: readonly number[]): readonly number[] {
 
 /** The first index in `from..to` that passes a test which all later ones pass too, or `to + 1`. */
 function bisect(from: number, to: number, passes: (index: number) => boolean): number {
-  let [low, high] = [from, to + 1];
-  while (low < high) {
-    const middle = Math.floor((low + high) / 2);
-    if (passes(middle)) high = middle;
-    else low = middle + 1;
-  }
-  return low;
+  return from + firstWhere(to + 1 - from, (place) => passes(from + place));
 }
 
 /**
