@@ -64,7 +64,7 @@ export function captionOf(narrated: Narrated): CaptionText {
   const all: readonly (News | undefined)[] = [
     tellElection(situation, leaders, name),
     tellInterruption(view),
-    overwrite && tellOverwrite(view, overwrite),
+    overwrite && tellOverwrite(situation, overwrite),
     isLatestLost ? undefined : tellRequest(situation),
     tellAction(situation, leader, hosted),
     trouble && problem.type === 'snapshot-loop' ? { ...trouble, atUs: problem.installedUs } : undefined,

@@ -6,7 +6,7 @@ import { findRedirect } from '../../timeline/account/redirect.ts';
 import { isQuorum } from '../../timeline/view/quorum.ts';
 import { accountOfRequest, findIdleLeader, type RequestAccount, type Stage } from '../../timeline/account/request.ts';
 import { hasBrokenRules, type Situation } from '../../timeline/account/situation.ts';
-import type { RequestView, View } from '../../timeline/view/view.ts';
+import type { RequestView } from '../../timeline/view/view.ts';
 import { isFlooded } from '../state/busy.ts';
 import { chipLabel, personalOperation } from './followed-writes.ts';
 import { always, type CaptionText, cite, type News } from './news.ts';
@@ -16,7 +16,7 @@ import { always, type CaptionText, cite, type News } from './news.ts';
 const TO_THE_LEADER = 'Clients send writes to the leader. A node that does not lead names the leader (§8).';
 const ONCE = 'A client numbers its commands. If one reaches the log twice, only its first entry has an effect (§8).';
 
-export function tellOverwrite(view: View, { node, atUs, entries, lost }: Overwrite): News {
+export function tellOverwrite({ view, config }: Situation, { node, atUs, entries, lost }: Overwrite): News {
   const why = cite('overwrite-conflict', 'commit-majority');
   const last = lost.at(-1);
   if (last !== undefined) {
@@ -25,8 +25,11 @@ export function tellOverwrite(view: View, { node, atUs, entries, lost }: Overwri
       .map(({ request }) => chipLabel(request.operation));
     const subject = listed(names.length > 2 ? [...names.slice(-1), 'earlier writes'] : names);
     const [verb, object] = names.length === 1 ? ['was', 'it'] : ['were', 'them'];
-    // A client that is free to choose a node sends its write again, so that only this entry is lost.
-    const isRetried = lost.some(({ request }) => request.outcome === undefined && request.operation.node === undefined);
+    // The next attempt reaches the new leader if the client is free to choose a node, or if its node forwards.
+    const isRetried = lost.some(
+      ({ request: { outcome, operation } }) =>
+        outcome === undefined && (operation.node === undefined || config.forwarding === true),
+    );
     const text = `${subject} ${verb} ${isRetried ? 'overwritten' : 'lost'}, because ${last.leader} was replaced before it could commit ${object}.`;
     return { atUs, text, why, holds: always };
   }

@@ -26,6 +26,7 @@ export function describeProgress(situation: Situation, request: RequestView, isP
     if (stage.fate === 'overwritten') return OVERWRITTEN;
     if (stage.fate === 'committed') return 'unknown to the client; its entry was committed';
     if (stage.isByReload) return 'may or may not happen. The page was reloaded before the reply.';
+    if (request.operation.type === 'get') return 'got no answer in time.';
     if (stage.isInNoLog) return 'has an outcome that you cannot know. In fact no log has it.';
     return `may or may not happen. ${account.entry === undefined ? outcome.reason : 'A log has it, without a commit.'}`;
   }

@@ -202,7 +202,7 @@ function collectUpdates(store: PlaygroundStore, queue: InputQueue, board: Notice
         // The notices from before the first event are about the run that starts now.
         const before = next.liveTimeline ?? store.getState().liveTimeline;
         if (before !== timeline && before.length > 0) board.endRun();
-        next = { ...next, seed, config, liveTimeline: timeline };
+        next = { ...next, seed, config, liveTimeline: timeline, stepped: undefined };
         next = { ...next, cursor: undefined, marked: undefined, replayedShare: undefined, selection: undefined };
       }
       if (update.type === 'started' || (update.type === 'events' && update.events.length > 0)) revision += 1;
@@ -237,6 +237,7 @@ function withPreview(playground: Playground, { timeline, index, atUs }: Preview)
     cursor: index,
     shownUs: atUs,
     playback: undefined,
+    stepped: undefined,
     marked: undefined,
     selection: undefined,
   });

@@ -139,6 +139,20 @@ it.each([
   expect(end.view.requests.map((request) => describeProgress(situationOf(end), request)).toArray()).toEqual([text]);
 });
 
+it('an overwritten write is not called lost while its node can still forward the next attempt', () => {
+  const steps = 'isolate 5; x=3 on 5; wait 50ms; kill 5; timeout 1; wait 200ms; heal; revive 5; wait 1000ms';
+  const end = after(steps, 1, { forwarding: true });
+  expect(end.view.requests.last()?.outcome?.type).toBe('committed');
+  expect(captionsOf(end).join()).not.toContain('was lost');
+});
+
+it('a read through the log without an answer is not told as a write', () => {
+  const end = after('kill 1; kill 2; kill 3; get y via log on 5; wait 4500ms');
+  expect(end.view.requests.map((request) => describeProgress(situationOf(end), request)).toArray()).toEqual([
+    'got no answer in time.',
+  ]);
+});
+
 it('the caption is one short sentence, and never that of the write box', () => {
   const steps = [
     'x=1; wait 300ms; get x; wait 300ms; cas x 7 8; wait 300ms; get x via stale on 2; wait 100ms',

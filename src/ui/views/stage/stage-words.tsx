@@ -48,8 +48,13 @@ interface Asked extends WhyPlace {
   readonly stage: { readonly current: Element };
 }
 
+interface CaptionProps {
+  /** False in a frame, which stores nothing and has no way back from another run. */
+  readonly canOpenRuns?: boolean;
+}
+
 /** The latest news. "Why?" keeps the explanation of the moment of its click, while the cluster goes on. */
-export function Caption() {
+export function Caption({ canOpenRuns = false }: CaptionProps) {
   const store = usePlaygroundStore();
   const caption = usePacedCaption();
   const line = useRef<HTMLParagraphElement>(null);
@@ -73,7 +78,7 @@ export function Caption() {
             .split(/\b(n\d+)\b/)
             .map((part, place) => (place % 2 === 0 ? part : <b key={`${part} ${String(place)}`}>{part}</b>))}
         </span>{' '}
-        {caption.deposal && <PreVoteOffer deposal={caption.deposal} />}
+        {canOpenRuns && caption.deposal && <PreVoteOffer deposal={caption.deposal} />}
         <Popover.Trigger asChild>
           <Button look="link">Why?</Button>
         </Popover.Trigger>

@@ -111,7 +111,7 @@ export function Stage({
       )}
       {!isGuided && cutting === undefined && (
         <div className="caption">
-          <Caption />
+          <Caption canOpenRuns={hasTools} />
         </div>
       )}
     </section>

@@ -131,6 +131,27 @@ describe('The headline and the caption', () => {
     expect(caption()).toMatch(/^y=1 is safe/);
   });
 
+  it('do not name a step that was undone, when another action takes its place', async () => {
+    const { control, playground } = screen;
+    await perform(() => control.kill(others[0]));
+    await perform(() => control.kill(others[1]));
+    await perform(async () => playground.actions.playback.step(-1));
+    expect(caption()).toContain(others[0]);
+    await perform(() => Promise.all([control.takeBack(), control.takeBack()]));
+    await perform(() => control.kill(others[2]));
+    expect(caption()).toBe(`${others[2]} is down, but 3 of 5 are enough to go on.`);
+  });
+
+  it.each([true, false])('offer pre-vote only where another run can open: %s', async (canOpenRuns) => {
+    await screen.dispose();
+    screen = await drawScreen(<Caption canOpenRuns={canOpenRuns} />);
+    await screen.playTo(1_000);
+    await perform(() => screen.control.isolate(others[0]), 1_000);
+    await perform(() => screen.control.heal(), 1_000);
+    expect(screen.root.textContent).toContain('came back with term');
+    expect(screen.root.textContent.includes('Try it with pre-vote')).toBe(canOpenRuns);
+  });
+
   it('are those of the moment shown in the past', async () => {
     const before = [headline(), caption()];
     const cursor = now().timeline.length - 1;
