@@ -61,5 +61,6 @@ export async function showHarm(
     if (next.harm === harm) store.setState({ harm: undefined });
   });
   const speed = Math.max(MIN_SPEED, Math.round((20 * run.untilUs) / WATCH_US) / 20);
+  actions.show('stage');
   actions.playback.watch({ fromUs: 0, untilUs: run.untilUs, speed });
 }

@@ -1,6 +1,6 @@
 import { X } from 'lucide-react';
 import { Popover } from 'radix-ui';
-import { useRef, useState } from 'react';
+import { type ReactNode, useRef, useState } from 'react';
 import { isSimulated, loadChunk } from '../../../cluster/cluster-control.ts';
 import { useActions, usePlayground, usePlaygroundStore, useThrottledSelector } from '../../state/hooks.ts';
 import type { Deposal } from '../../../timeline/account/election-causes.ts';
@@ -39,6 +39,19 @@ export function Headline() {
   );
 }
 
+/** Makes the nodes bold, and keeps terms with a hyphen on one line. */
+function markWords(text: string): ReactNode {
+  return text.split(/\b(n\d+|no-op|pre-vote)\b/).map((part, place) => {
+    if (place % 2 === 0) return part;
+    const Word = part.includes('-') ? 'span' : 'b';
+    return (
+      <Word key={`${part} ${String(place)}`} className="caption-word">
+        {part}
+      </Word>
+    );
+  });
+}
+
 const GAP_PX = 8;
 /** The anchor stays mounted, because the button would otherwise be drawn anew and lose the focus. */
 const NO_STAGE = { current: { getBoundingClientRect: () => new DOMRect() } };
@@ -73,11 +86,7 @@ export function Caption({ canOpenRuns = false }: CaptionProps) {
   return (
     <Popover.Root open={asked !== undefined} onOpenChange={(isOpen) => (isOpen ? ask() : close())}>
       <p ref={line} data-room={asked?.takesRoom === true ? asked.side : undefined}>
-        <span>
-          {caption.text
-            .split(/\b(n\d+)\b/)
-            .map((part, place) => (place % 2 === 0 ? part : <b key={`${part} ${String(place)}`}>{part}</b>))}
-        </span>{' '}
+        <span>{markWords(caption.text)}</span>{' '}
         {canOpenRuns && caption.deposal && <PreVoteOffer deposal={caption.deposal} />}
         <Popover.Trigger asChild>
           <Button look="link">Why?</Button>
