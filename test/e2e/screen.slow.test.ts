@@ -77,7 +77,7 @@ describe('The screen', () => {
     await runCommand(page, 'x=5');
     await playUntil(page, ({ nodes }) => nodes.every((node) => node.store['x'] === '5'), 'all hold x');
     await page.getByRole('region', { name: 'Write box' }).getByRole('button', { name: 'x=5 is safe' }).waitFor();
-    await expect.poll(() => page.getByRole('row', { name: 'x 5 5 5 5 5' }).count()).toBe(1);
+    await expect.poll(() => page.locator('.key-row').innerText()).toMatch(/^x\s+5\s+on all nodes$/);
     await expect.poll(() => page.getByRole('row', { name: /2 entries, 2 committed/ }).count()).toBe(5);
     await page.getByRole('tab', { name: 'Timeline' }).click();
     await page.getByRole('button', { name: 'All events' }).click();
@@ -117,6 +117,9 @@ describe('The screen', () => {
       'all nodes store the key',
     );
     await written;
+    await expect.poll(() => page.locator('.key-row').innerText()).toContain('<img');
+    expect(await page.locator('img, #root script').count()).toBe(0);
+    await page.getByRole('button', { name: /by node$/ }).click();
     await expect.poll(() => page.getByRole('rowheader', { name: '<img' }).count()).toBeGreaterThan(0);
     expect(await page.locator('img, #root script').count()).toBe(0);
     expect(await page.title()).toMatch(/^Whitewater/);

@@ -487,7 +487,7 @@ it('The mark of overwritten entries is on the lane of their node, also if lanes 
     operation: { type: 'set', key: 'x', value: '5', node: 'n5' },
   });
   simulator.advance(1_500_000);
-  simulator.act({ type: 'heal' });
+  simulator.act({ type: 'heal', links: undefined });
   simulator.advance(2_000_000);
   const events = simulator.takeEvents();
   const index = events.findIndex(({ event }) => event.type === 'entries-truncated');
