@@ -564,8 +564,9 @@ export const DEFAULT_SPEED = 1 / 8;
 
 /** Throws a {@link ClusterError} if the clock cannot run that fast. */
 export function requireSpeed(timesRealTime: Speed): asserts timesRealTime is number {
-  if (timesRealTime === 'auto')
+  if (timesRealTime === 'auto') {
     throw new ClusterError('Only the playground’s own nodes have the speed Auto. Choose a number.');
+  }
   if (Number.isFinite(timesRealTime) && timesRealTime >= MIN_SPEED && timesRealTime <= MAX_SPEED) return;
   throw new ClusterError(`The speed must be from 1/1000 to ${MAX_SPEED} times real time, not ${timesRealTime}.`);
 }

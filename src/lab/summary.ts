@@ -91,8 +91,9 @@ export function noteOf(summary: Summary): string {
     else if (length < MIN_VALUES) notes.push(`too few crashes with a next leader (${length})`);
     if (length > 0 && withoutLeader > 0) notes.push('times leave out crashes without a next leader');
     const seen = needless?.seen ?? 0;
-    if (seen > 0 && seen < MIN_ELECTIONS)
+    if (seen > 0 && seen < MIN_ELECTIONS) {
       notes.push(`the rate of needless elections needs more samples (${seen} seen)`);
+    }
   }
   return notes.join('; ');
 }

@@ -26,8 +26,9 @@ export function findDeposal(situation: Situation, beforeTerm = Infinity): Deposa
   const { leaders } = timeline.outline;
   const count = firstWhere(leaders.length, (place) => (leaders[place]?.index ?? 0) >= view.eventCount);
   const former = [leaders[count - 1], leaders[count - 2]].find((span) => span !== undefined && span.term < beforeTerm);
-  if (former === undefined || former.toUs > view.atUs || view.nodes[former.node]?.term === former.term)
+  if (former === undefined || former.toUs > view.atUs || view.nodes[former.node]?.term === former.term) {
     return undefined;
+  }
   if (!deposals.has(former)) deposals.set(former, explainFall(situation, former));
   return deposals.get(former);
 }

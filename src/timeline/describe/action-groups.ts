@@ -24,8 +24,9 @@ export function nameAsOne(actions: readonly TimedAction[]): string | undefined {
   });
   // A new node is started first, and then added.
   const started = actions.flatMap(({ action }) => (action.type === 'start-node' ? [action.node] : []));
-  if (added.length > 0 && added.length + started.length === actions.length)
+  if (added.length > 0 && added.length + started.length === actions.length) {
     return `Add ${nameNodes([...started, ...added])}`;
+  }
   for (const [type, verb] of [
     ['kill', 'Kill'],
     ['revive', 'Revive'],

@@ -195,8 +195,9 @@ function tellRead(situation: Situation, { operation, outcome, node }: RequestVie
     return { text: outcome === undefined ? `You asked for ${key}.` : `The read of ${key} got no answer in time.`, why };
   }
   if (outcome.result.type !== 'ok') return { text: `The cluster refused the read of ${key}.`, why };
-  if (outcome.via === 'stale')
+  if (outcome.via === 'stale') {
     return { text: `You read ${key} from ${node ?? 'one node'}, which asked no other node.`, why };
+  }
   if (situation.origin === 'program' || hasBrokenRules(situation)) return { text: `You read ${key}.`, why };
   const way = {
     log: 'through the log, in order with the writes',

@@ -25,8 +25,9 @@ export function findPhases(situation: Situation, request: RequestView, isPaused 
       return stage.need === 'leader' ? undefined : { doneCount: isQuorum(copies) ? 2 : 1, copies };
     case 'committed':
     case 'answered': {
-      if (outcome?.type === 'committed' && (outcome.result.type !== 'ok' || operation.type === 'append'))
+      if (outcome?.type === 'committed' && (outcome.result.type !== 'ok' || operation.type === 'append')) {
         return undefined;
+      }
       // The members of another program need not tell their logs.
       return { doneCount: 3, copies: situation.origin === 'simulator' || isQuorum(copies) ? copies : [] };
     }

@@ -145,7 +145,7 @@ export function createPlayback(
   };
 
   const playTo = (atUs: number, playback: Playback): void => {
-    const { timeline, liveTimeline, clock, cursor = 0 } = store.getState();
+    const { timeline, liveTimeline, clock } = store.getState();
     const { untilUs = Infinity } = playback;
     const shownUs = Math.min(atUs, untilUs);
     const isLive = timeline === liveTimeline;
@@ -153,19 +153,9 @@ export function createPlayback(
       joinLive(chosen);
       return;
     }
-    const index = Math.max(cursor, timeline.indexAt(shownUs));
-    if (!isLive && index === timeline.length - 1) {
-      // The stretch ends here.
-      show({ atUs: shownUs }, playback);
-      return;
-    }
-    const isOver = shownUs === untilUs;
-    change({
-      timeline: index >= liveTimeline.first ? liveTimeline : timeline,
-      cursor: index,
-      shownUs,
-      ...(isOver && { playback: { ...playback, isPlaying: false, untilUs: undefined } }),
-    });
+    const next = advanceWithin(store.getState(), playback, shownUs);
+    if (next === undefined) show({ atUs: shownUs }, playback);
+    else change(next);
   };
 
   return {
@@ -275,4 +265,20 @@ async function replayTo(
       return isWanted();
     },
   });
+}
+
+/** Returns the changes that show a later moment, or undefined if an older stretch of events ends before it. */
+function advanceWithin(
+  { timeline, liveTimeline, cursor = 0 }: Playground,
+  playback: Playback,
+  shownUs: number,
+): Partial<Playground> | undefined {
+  const index = Math.max(cursor, timeline.indexAt(shownUs));
+  if (timeline !== liveTimeline && index === timeline.length - 1) return undefined;
+  return {
+    timeline: index >= liveTimeline.first ? liveTimeline : timeline,
+    cursor: index,
+    shownUs,
+    ...(shownUs === playback.untilUs && { playback: { ...playback, isPlaying: false, untilUs: undefined } }),
+  };
 }

@@ -94,8 +94,9 @@ describe('A line in the write box', () => {
 
 it('an option that reads like a part of the value gets a note', () => {
   expect(describeOptionInText('note=only once')).toContain('type note="only once"');
-  for (const line of ['x = 5 once', 'note="only" once', 'note="only once"'])
+  for (const line of ['x = 5 once', 'note="only" once', 'note="only once"']) {
     expect(describeOptionInText(line)).toBeUndefined();
+  }
 });
 
 it('a story kills several nodes in one line', () => {

@@ -161,8 +161,9 @@ it('the caption is one short sentence, and never that of the write box', () => {
   for (const moment of momentsOf(after(steps.join('; ')))) {
     const { text } = captionOf(moment);
     expect(text).toMatch(/^(?!.*\. ).{1,85}\.$/);
-    for (const request of moment.view.requests)
+    for (const request of moment.view.requests) {
       expect(text).not.toContain(describeProgress(situationOf(moment), request));
+    }
   }
 });
 

@@ -256,8 +256,9 @@ export class ChronicleWriter {
       case 'applied': {
         const { index, term } = event.entry;
         const outage = chronicle.outages.at(-1);
-        if (outage !== undefined && this.#appendedDuring.get(outage)?.has(`${index}/${term}`) === true)
+        if (outage !== undefined && this.#appendedDuring.get(outage)?.has(`${index}/${term}`) === true) {
           this.#interruptOutage(noted);
+        }
         const known = chronicle.applied.get(index) ?? [];
         if (!known.some((one) => one.term === term)) chronicle.applied.set(index, [...known, event.entry]);
         return;

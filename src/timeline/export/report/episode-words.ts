@@ -140,8 +140,9 @@ function labelEpisode(episode: Episode): string {
   const [action] = actions;
   const [request] = requests;
   if (violations.length > 0) return 'Violation';
-  if (action !== undefined)
+  if (action !== undefined) {
     return actions.length > 1 ? (nameAsOne(actions) ?? pluralize(actions.length, 'action')) : labelOf(action);
+  }
   if (elections.length > 0 || (candidacies.length > 0 && request === undefined)) return 'Election';
   const hasOutage = outages.some(({ isFirstWait }) => isFirstWait !== true);
   if (request === undefined) return hasOutage && firstIndex > 0 ? 'Outage' : 'Start';

@@ -25,7 +25,8 @@ export function useTypeToWrite(input: RefObject<HTMLInputElement | null>): void 
 function isTaken({ key, target }: KeyboardEvent): boolean {
   if (!(target instanceof Element)) return false;
   if (target.closest(`${TYPING}, [role="listbox"][data-state]`) !== null) return true;
-  if (target.closest('[role="slider"]') !== null)
+  if (target.closest('[role="slider"]') !== null) {
     return key === '0' || (!isFocusByPointer() && jumpKinds.some((kind) => kind.key === key.toUpperCase()));
+  }
   return !isFocusByPointer() && target.closest('.stage [data-node]') !== null && isNodeKey(key);
 }

@@ -110,8 +110,9 @@ export function latest(endUs: number): TimeWindow {
  */
 export function followEnd(window: TimeWindow, endUs: number, isRunning: boolean, settledUs = Infinity): TimeWindow {
   const { fromUs, toUs, follows } = window;
-  if (follows && window.isDefault === true && isMisplaced(window, settledUs))
+  if (follows && window.isDefault === true && isMisplaced(window, settledUs)) {
     return defaultWindow(endUs, isRunning, settledUs);
+  }
   if (!follows || endUs <= toUs - (toUs - fromUs) * MARGIN + 1) return window;
   if (window.isDefault === true) return defaultWindow(endUs, isRunning, settledUs);
   if (fromUs > 0) return panWindow(window, endUs, endUs);

@@ -123,7 +123,7 @@ export function placeOnRing(
 }
 
 /** The box of a node with its badges and its label. */
-export function reachOf(place: NodePlace, size: NodeSize): Box {
+function reachOf(place: NodePlace, size: NodeSize): Box {
   const { top, side, bottom } = marginsOf(size);
   const label = labelBox(place, size);
   const radius = size.nodeRadius;

@@ -468,8 +468,9 @@ describe('The window of time', () => {
 
 it('A quiet stretch does not push the last episode out of the default window, and the next episode shortens it again', () => {
   let shown = defaultWindow(0);
-  for (let endUs = 0; endUs <= 90_000_000; endUs += 500_000)
+  for (let endUs = 0; endUs <= 90_000_000; endUs += 500_000) {
     shown = followEnd(shown, endUs, true, Math.min(endUs, 20_000_000));
+  }
   expect(shown.fromUs).toBe(12_000_000);
   expect(shown.toUs).toBeGreaterThan(90_000_000);
   expect(followEnd(shown, 90_000_000, true, 20_000_000)).toBe(shown);

@@ -98,7 +98,7 @@ function makeLog(
   length: number,
   commitIndex: number,
   termOf: (index: number) => number,
-  textOf = (_: number) => 'x=1',
+  textOf: (index: number) => string = () => 'x=1',
 ): ShownLog {
   const log = List(
     Array.from({ length }, (_, at): Entry => ({
