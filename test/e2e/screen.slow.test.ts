@@ -154,7 +154,8 @@ describe('The screen', () => {
     await page.mouse.click(at.x, at.y, { button: 'right' });
     await page.getByRole('menuitem', { name: 'More', exact: true }).click();
     await page.getByRole('menuitem', { name: 'Clock' }).click();
-    await page.getByRole('menuitem', { name: 'Run 10 % slow' }).click();
+    // A submenu stays open only for a pointer that moves towards it.
+    await page.getByRole('menuitem', { name: 'Run 10 % slow' }).click({ steps: 10 });
     await expect.poll(() => page.locator('.stage [data-node=n3] .clock-mark[data-clock=slow]').count()).toBe(1);
     expect(await page.locator('.stage [data-node=n3] desc').textContent()).toContain('its clock 10 % slow');
   });

@@ -16,7 +16,7 @@ import { always, type CaptionText, cite, type News } from './news.ts';
 const TO_THE_LEADER = 'Clients send writes to the leader. A node that does not lead names the leader (§8).';
 const ONCE = 'A client numbers its commands. If one reaches the log twice, only its first entry has an effect (§8).';
 
-export function tellOverwrite({ view, config }: Situation, { node, atUs, entries, lost }: Overwrite): News {
+export function tellOverwrite({ view }: Situation, { node, atUs, entries, lost }: Overwrite): News {
   const why = cite('overwrite-conflict', 'commit-majority');
   const last = lost.at(-1);
   if (last !== undefined) {
@@ -25,11 +25,8 @@ export function tellOverwrite({ view, config }: Situation, { node, atUs, entries
       .map(({ request }) => chipLabel(request.operation));
     const subject = listed(names.length > 2 ? [...names.slice(-1), 'earlier writes'] : names);
     const [verb, object] = names.length === 1 ? ['was', 'it'] : ['were', 'them'];
-    // The next attempt reaches the new leader if the client is free to choose a node, or if its node forwards.
-    const isRetried = lost.some(
-      ({ request: { outcome, operation } }) =>
-        outcome === undefined && (operation.node === undefined || config.forwarding === true),
-    );
+    // Until a request has its outcome, another attempt can still commit it.
+    const isRetried = lost.some(({ request }) => request.outcome === undefined);
     const text = `${subject} ${verb} ${isRetried ? 'overwritten' : 'lost'}, because ${last.leader} was replaced before it could commit ${object}.`;
     return { atUs, text, why, holds: always };
   }
