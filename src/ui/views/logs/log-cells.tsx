@@ -42,8 +42,8 @@ export const LogCells = memo(function LogCells({ log, drawing, durableIndex, act
   const pointed = new Set(findPointedIndexes(point, log.id));
   const drawColumn = (column: LogColumn, position: number) => {
     const { type, from: index, left, width } = column;
-    // Under load a cell keeps its element and gets a new text, which costs less than a new element.
-    const key = isAnimated ? index : columns.length - position;
+    // Under load and in an open stretch, which scrolls, a cell keeps its element. A new text costs less than a new element.
+    const key = isAnimated && content.opening === undefined ? index : columns.length - position;
     if (type === 'fold') return <LogFold key={`fold ${key}`} log={log} column={column} drawing={drawing} />;
     const cells = findCells(content, log, index).slice(0, type === 'square' ? 1 : 2);
     const letters = plain?.letters ?? fitLetters(cells, width, content.scale);

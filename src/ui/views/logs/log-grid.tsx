@@ -13,6 +13,7 @@ import { usePlayground } from '../../state/hooks.ts';
 import { countFirstVoters } from './first-voters.ts';
 import { LogHeads } from './log-heads.tsx';
 import { layOutLogs } from './log-layout.ts';
+import { findLogPlaces } from './log-places.ts';
 import { LogRows } from './log-rows.tsx';
 import { ShownLogs } from './shown-logs.ts';
 import { useLogOpening } from './use-log-opening.ts';
@@ -101,6 +102,7 @@ function useLogDrawing(view: View, width: number, { plainHeight, opening }: LogG
   const firstVoters = usePlayground(countFirstVoters);
   const [shown] = useState(() => new ShownLogs());
   const logs = shown.of(view, plainHeight !== undefined || point.length > 0);
+  const places = useMemo(() => findLogPlaces(logs), [logs]);
   const duplicates = view.applied?.duplicates;
   const hasTransfer = nodesOf(view).some(({ progress }) =>
     Object.values(progress).some(({ sending }) => sending !== undefined),
@@ -109,8 +111,22 @@ function useLogDrawing(view: View, width: number, { plainHeight, opening }: LogG
   return useMemo(() => {
     const pointed = point.flatMap((target) => (target.type === 'entry' ? target.index : []));
     const content = { logs, width, scale, plainHeight, labels, firstVoters, duplicates, hasTransfer, opening, pointed };
-    return { ...layOutLogs(content), hues, isAnimated };
-  }, [logs, width, scale, plainHeight, labels, firstVoters, duplicates, hasTransfer, opening, point, hues, isAnimated]);
+    return { ...layOutLogs(content, places), hues, isAnimated };
+  }, [
+    logs,
+    places,
+    width,
+    scale,
+    plainHeight,
+    labels,
+    firstVoters,
+    duplicates,
+    hasTransfer,
+    opening,
+    point,
+    hues,
+    isAnimated,
+  ]);
 }
 
 /** Breakpoints for the entry under the pointer, or for the one that the arrow keys have selected, and for the next entry. */

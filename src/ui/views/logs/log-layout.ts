@@ -55,9 +55,8 @@ export interface LogLayout {
 }
 
 /** Measures the commands, and folds the logs into the width. */
-export function layOutLogs(content: LogContent): LogLayout {
+export function layOutLogs(content: LogContent, places: LogPlaces = findLogPlaces(content.logs)): LogLayout {
   const { logs, width, scale, plainHeight, hasTransfer = false } = content;
-  const places = findLogPlaces(logs);
   const nameLetters = Math.min(12, Math.max(2, ...logs.map(({ id }) => id.length)));
   const termDigits = String(Math.max(0, ...logs.map((log) => termAt(log, lastIndexOf(log)) ?? 0))).length;
   const entries = Math.max(places.newest, places.overwritten[0] ?? 0);

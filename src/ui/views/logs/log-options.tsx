@@ -1,6 +1,6 @@
 import { SlidersHorizontal } from 'lucide-react';
 import { Popover } from 'radix-ui';
-import { type ReactNode, useState } from 'react';
+import { memo, type ReactNode, useMemo, useState } from 'react';
 import { nodesOf } from '../../../timeline/view/selectors.ts';
 import { lastIndexOf } from '../../../timeline/view/view.ts';
 import { usePlayground } from '../../state/hooks.ts';
@@ -18,13 +18,16 @@ interface Switch {
 
 export function useSwitch(key: string): Switch {
   const [isOn, setOn] = useState(() => recall(key) === 'true');
-  return {
-    isOn,
-    set(next) {
-      setOn(next);
-      remember(key, String(next));
-    },
-  };
+  return useMemo(
+    () => ({
+      isOn,
+      set(next) {
+        setOn(next);
+        remember(key, String(next));
+      },
+    }),
+    [isOn, key],
+  );
 }
 
 const entryMarks = [
@@ -55,7 +58,7 @@ interface LogOptionsProps {
 }
 
 /** The options of the logs, and the meaning of all marks. */
-export function LogOptions({ progress, goTo, children }: LogOptionsProps) {
+export const LogOptions = memo(function LogOptions({ progress, goTo, children }: LogOptionsProps) {
   return (
     <Popover.Root>
       <Popover.Trigger asChild>
@@ -87,7 +90,7 @@ export function LogOptions({ progress, goTo, children }: LogOptionsProps) {
       </Popover.Portal>
     </Popover.Root>
   );
-}
+});
 
 /** Unfolds the entries from the typed index on. An index outside the logs leads to the nearest entry. */
 function IndexField({ goTo }: Pick<LogOptionsProps, 'goTo'>) {

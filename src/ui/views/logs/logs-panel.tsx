@@ -1,5 +1,5 @@
 import { Pencil } from 'lucide-react';
-import { type CSSProperties, useState } from 'react';
+import { type CSSProperties, useCallback, useState } from 'react';
 import { nodesOf } from '../../../timeline/view/selectors.ts';
 import { lastIndexOf } from '../../../timeline/view/view.ts';
 import { hasOnlyMessages } from '../../state/hidden-details.ts';
@@ -21,13 +21,14 @@ interface LogsPanelProps {
 export function LogsPanel({ canEdit = false, isCompact = false }: LogsPanelProps) {
   const progress = useSwitch('log-progress');
   const [opening, open] = useState<Opening>();
+  const goTo = useCallback((index: number) => open({ index, step: 1 }), []);
   const untold = usePlayground(({ clock }) => clock.real?.unsupported.others?.['log']);
   const nodes = usePlayground(({ view }) => view.world.nodes.length);
   const isEmpty = usePlayground(({ view }) => nodesOf(view).every((node) => lastIndexOf(node) === 0));
   const areLogsUnknown = usePlayground(hasOnlyMessages);
   const edit = canEdit && <EditButton />;
   const options = (
-    <LogOptions progress={progress} goTo={(index) => open({ index, step: 1 })}>
+    <LogOptions progress={progress} goTo={goTo}>
       {isCompact && edit}
     </LogOptions>
   );
