@@ -23,14 +23,14 @@ const SKIP_PX = 40;
  * width, and is left out if that is not enough. In a crowd only some episodes have a number, each at its own moment.
  */
 function placeBadges(
-  { context, window, x }: Pen,
+  { context, palette, window, x }: Pen,
   { episodes, firstNumber, openPlace = -1 }: NumberedEpisodes,
 ): readonly EpisodeBadge[] {
   const badgeAt = (place: number): EpisodeBadge | undefined => {
     const episode = episodes[place];
     if (episode === undefined || episode.fromUs < window.fromUs || episode.fromUs > window.toUs) return undefined;
     const number = firstNumber + place;
-    const width = Math.max(EPISODES_PX, widthOf(context, String(number)) + 6);
+    const width = Math.max(EPISODES_PX, widthOf(context, String(number), palette.boldFont) + 6);
     return { episode, number, isOpen: place === openPlace, x: x(episode.fromUs), width };
   };
   const open = badgeAt(openPlace);

@@ -105,12 +105,11 @@ function wordMarks(pen: Pen, marks: readonly Mark[], namePx: number): Wording | 
   const { context, palette } = pen;
   const [main, ...others] = nameMarks(marks);
   if (main === undefined) return undefined;
-  context.font = fontOf(pen, main.first);
-  const text = shorten(pen, main.name, Math.min(namePx, others.length === 0 ? MAX_NAME_PX : MAX_NAME_PX / 2));
-  const textWidth = widthOf(context, text);
-  context.font = palette.font;
+  const font = fontOf(pen, main.first);
+  const text = shorten(pen, main.name, Math.min(namePx, others.length === 0 ? MAX_NAME_PX : MAX_NAME_PX / 2), font);
+  const textWidth = widthOf(context, text, font);
   const remark = others.map(({ name }) => `+ ${shorten(pen, name, MAX_REMARK_PX)}`).join(' ');
-  const width = textWidth + (remark === '' ? 0 : SPACE_PX + widthOf(context, remark));
+  const width = textWidth + (remark === '' ? 0 : SPACE_PX + widthOf(context, remark, palette.font));
   return { subject: main.first, text, textWidth, remark, width };
 }
 
@@ -122,10 +121,10 @@ export function fontOf({ palette }: Pen, subject: Mark): string {
 const MAX_LETTERS = 160;
 
 /** Cuts a text to a width. It cuts between words if it can, because a part of `n12` or `400` names something else. */
-function shorten({ context }: Pen, whole: string, widthPx: number): string {
+function shorten({ context, palette }: Pen, whole: string, widthPx: number, font = palette.font): string {
   const text = whole.slice(0, MAX_LETTERS);
-  if (text === whole && widthOf(context, text) <= widthPx) return text;
-  const letters = firstWhere(text.length, (count) => widthOf(context, `${text.slice(0, count + 1)}…`) > widthPx);
+  if (text === whole && widthOf(context, text, font) <= widthPx) return text;
+  const letters = firstWhere(text.length, (count) => widthOf(context, `${text.slice(0, count + 1)}…`, font) > widthPx);
   const space = text.lastIndexOf(' ', letters);
   return `${text.slice(0, space > 0 ? space : letters)}…`;
 }
@@ -142,11 +141,10 @@ function withOutage({ context, palette, tables }: Pen, label: Label, room: Room)
   if (!marks.some((mark) => mark.atUs === change.leaderlessUs && kindOfMark(mark) !== 'write')) return label;
   const lasted = durationOf(change.committedUs - change.lostUs);
   const isLeft = label.fromX === label.startX;
-  context.font = palette.font;
   // After the name of a write, a bare time would read as the latency of that write.
   for (const outage of [`· ${lasted} without writes`, ...(label.remark === '' ? [`· ${lasted}`] : [])]) {
     const remark = `${label.remark} ${outage}`.trimStart();
-    const width = label.textWidth + SPACE_PX + widthOf(context, remark);
+    const width = label.textWidth + SPACE_PX + widthOf(context, remark, palette.font);
     const fromX = isLeft ? label.fromX + label.width - width : label.fromX;
     if (isLeft ? fromX < room.fromX : fromX + width > room.toX) continue;
     const [startX, endX] = [Math.min(fromX, label.startX), Math.max(fromX + width, label.endX)];

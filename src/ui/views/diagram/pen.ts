@@ -91,7 +91,8 @@ export function hueIndex(term: number, hues: TermHues): number {
   return hueOf(term, hues) ?? TERM_HUES;
 }
 
-const widths = new Map<string, number>();
+/** By font and text. */
+const widths = new Map<string, Map<string, number>>();
 const MAX_WIDTHS = 4_096;
 
 /** The widths change when a typeface has loaded. */
@@ -99,14 +100,20 @@ export function forgetWidths(): void {
   widths.clear();
 }
 
-/** Measuring a text takes longer than drawing it, so its width is kept. */
-export function widthOf(context: DrawingContext, text: string): number {
-  const key = `${context.font}|${text}`;
-  const known = widths.get(key);
+/**
+ * Measuring a text takes longer than drawing it, so its width is kept. Reading or setting the font of a canvas is slow too. So a
+ * caller that tries many texts names the font, and the canvas is not touched for a known width.
+ */
+export function widthOf(context: DrawingContext, text: string, font = context.font): number {
+  const ofFont = widths.get(font) ?? new Map<string, number>();
+  const known = ofFont.get(text);
   if (known !== undefined) return known;
-  if (widths.size > MAX_WIDTHS) widths.clear();
+  if (ofFont.size > MAX_WIDTHS) ofFont.clear();
+  const before = context.font;
+  context.font = font;
   const { width } = context.measureText(text);
-  widths.set(key, width);
+  context.font = before;
+  widths.set(font, ofFont.set(text, width));
   return width;
 }
 
