@@ -193,7 +193,8 @@ it('the code has no origin, no storage and no network', slow, async () => {
 it('Play with my nodes runs each node in its own worker, and a failure continues from any step', slow, async () => {
   const { page, pageErrors } = await openPlayground(options);
   await page.getByRole('radio', { name: 'Find the mistake' }).click();
-  await verdictOf(page).getByRole('button', { name: 'Watch it' }).waitFor();
+  // The picture can change to another failure until the scenarios have ended.
+  await page.getByText(/^failed$/).waitFor();
   await page.getByRole('button', { name: 'Previous step' }).click();
   const shown = await page.locator('.build-clock strong').textContent();
   await page.getByRole('button', { name: 'Continue from here' }).click();
