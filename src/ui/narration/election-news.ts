@@ -121,7 +121,7 @@ function tellCampaign(situation: Situation, first: NodeView, others: readonly No
   if (candidates.every(({ role }) => role === 'pre-candidate')) {
     return say(`${names} asked whether the others would vote for ${others.length > 0 ? 'them' : 'it'}.`);
   }
-  if (others.length > 0) return say(`${names} asked for votes at the same time.`);
+  if (others.length > 0) return say(`${names} each asked for votes.`);
   return say(`${names} ${hasTimedOut(situation, first) ? 'timed out, and ' : ''}asked for votes.`);
 }
 
