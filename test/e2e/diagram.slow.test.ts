@@ -103,7 +103,8 @@ it('a click on a vote offers to lose it', async () => {
 });
 
 it('the diagram shows every message when it is dragged larger', async () => {
-  const { page, pageErrors } = await openFailover();
+  // A narrower diagram leaves out heartbeats, whose lines would be almost vertical.
+  const { page, pageErrors } = await openFailover({ width: 2160, height: 900 });
   const lanes = page.locator('.diagram-lanes');
   const { x, laneY } = await measureDiagram(page);
   /** Moves the pointer along a line between two lanes, and returns whether it meets a mark. */

@@ -138,6 +138,7 @@ describe('A link of an earlier version', () => {
   it.each(Object.entries(oldLinks))('opens with its maximised panel %s, which can be restored', async (id, path) => {
     const { page } = await open({ path });
     await waitForMoment(page);
+    if (id === 'timeline') await page.getByRole('button', { name: 'All events' }).click();
     await expectContent(id, page.locator('[data-maximized]'));
     expect((await getRun(page)).actions.map(({ action }) => action.type)).toEqual(['request', 'kill']);
     expect(await page.locator('.stage').isVisible()).toBe(false);

@@ -44,7 +44,7 @@ describe('A dropped file', () => {
     const panel = page.getByRole('region', { name: 'Opened file' });
     await panel.getByText('This is a Whitewater timeline').waitFor();
     expect(await getEvents(page)).toHaveLength(timeline.length);
-    const changers = page.getByRole('button', { name: /^(Write|Cut|Faults|Add)$/ });
+    const changers = page.getByRole('button', { name: /^(Write|Partition|Faults|Add)$/ });
     await expect.poll(() => changers.count()).toBe(0);
     await page.getByRole('button', { name: 'Back to my cluster' }).click();
     await panel.waitFor({ state: 'detached' });

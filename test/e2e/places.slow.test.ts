@@ -131,12 +131,12 @@ describe('The places', () => {
 });
 
 describe('The header', () => {
-  it('says what the page is in every window', async () => {
+  it('says what the page is in every window that is wider than a phone', async () => {
     const { page } = await openPlayground();
     await page.getByRole('banner').waitFor();
     for (const size of windows) {
       await page.setViewportSize(size);
-      expect(await page.getByText('A live Raft cluster. Try to break it.').isVisible()).toBe(true);
+      expect(await page.getByText('A live Raft cluster. Try to break it.').isVisible()).toBe(size.width > 390);
       expect(await findOverlaps(page, HEADER_PARTS, HEADER_PARTS), String(size.width)).toEqual([]);
     }
   });

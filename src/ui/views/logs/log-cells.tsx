@@ -162,7 +162,7 @@ function LogFold({ log, column, drawing }: Pick<LogCellsProps, 'log' | 'drawing'
       data-index={last.index}
       role="gridcell"
       aria-colindex={first.index + 1}
-      aria-label={`Entries ${first.index} to ${last.index}, folded`}
+      aria-description={`Entries ${first.index} to ${last.index}, folded`}
     >
       {!hide.includes('terms') && <span className="log-term">{terms.find(termsFit)}</span>}
     </div>

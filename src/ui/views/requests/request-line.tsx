@@ -70,7 +70,7 @@ export function RequestLine({ request, hasTicks = false, children }: RequestLine
       className={`request ${outcome?.type ?? 'pending'}`}
       title={title.filter(Boolean).join('\n')}
       data-ticks={phases && ''}
-      aria-label={phases && `${chipLabel(operation)} ${progress}`}
+      aria-description={phases && `${chipLabel(operation)} ${progress}`}
       onClick={showMoment}
     >
       {phases === undefined ? (
