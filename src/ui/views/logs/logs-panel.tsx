@@ -25,6 +25,8 @@ export function LogsPanel({ canEdit = false, isCompact = false }: LogsPanelProps
   const untold = usePlayground(({ clock }) => clock.real?.unsupported.others?.['log']);
   const nodes = usePlayground(({ view }) => view.world.nodes.length);
   const isEmpty = usePlayground(({ view }) => nodesOf(view).every((node) => lastIndexOf(node) === 0));
+  // The line below the logs explains all that a new cluster shows.
+  const isNew = usePlayground(({ view }) => nodesOf(view).every((node) => lastIndexOf(node) <= 1));
   const areLogsUnknown = usePlayground(hasOnlyMessages);
   const edit = canEdit && <EditButton />;
   const options = (
@@ -54,7 +56,7 @@ export function LogsPanel({ canEdit = false, isCompact = false }: LogsPanelProps
           ) : (
             <div className="log-foot">
               <p>{!isEmpty && 'Number: term. Filled: known to be committed.'}</p>
-              {options}
+              {(!isNew || progress.isOn) && options}
               {edit}
             </div>
           )}
