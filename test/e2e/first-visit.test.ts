@@ -43,7 +43,7 @@ it('a new user kills and revives a node, cuts the network, writes a key and expo
   await page.getByRole('button', { name: 'Kill', exact: true }).click();
   await headline.getByText('No leader').waitFor();
   await playUntil(page, (now) => now.leaderChanges[1]?.committedUs !== undefined, 'another node leads');
-  await page.locator('.caption').getByText('won the election').waitFor();
+  await page.locator('.caption').getByText('stopped all writes for').waitFor();
   await page.mouse.click(at.x, at.y);
   await page.getByRole('toolbar').getByRole('button', { name: 'Revive' }).click();
   await page.locator(`.stage [data-node=${leader}][data-status=follower]`).waitFor();
