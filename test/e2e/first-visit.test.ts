@@ -34,7 +34,13 @@ it('the first screen says that this is Raft, has few controls and large text, an
 it('a new user kills and revives a node, cuts the network, writes a key and exports the timeline', async () => {
   const { page, pageErrors, consoleErrors } = await openPlayground({ viewport: laptop });
   await stopClock(page);
-  const { leader = '' } = await playUntil(page, (now) => now.leader !== undefined, 'a node leads');
+  // The moment of the pause depends on the machine, and decides how the next election goes.
+  await page.evaluate(async () => {
+    await whitewater.reset({ seed: 77 });
+    await whitewater.pause();
+    await whitewater.advanceTo(400);
+  });
+  const { leader = '' } = await getStatus(page);
   const headline = page.locator('.headline h2');
   await headline.getByText(`${leader} is the leader`).waitFor();
 

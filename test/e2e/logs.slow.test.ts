@@ -74,7 +74,7 @@ describe('The write box and the logs', () => {
     await page.getByRole('option', { name: /Write a value/ }).click();
     await page.getByRole('button', { name: 'Write', exact: true }).click();
     await playUntil(page, ({ nodes }) => nodes.every(({ store }) => store['x'] === '5'), 'all nodes store x');
-    await page.locator('[aria-description="x=5 is safe: 5 of 5 nodes have it on disk."]').waitFor();
+    await page.getByTitle('x=5 is safe: 5 of 5 nodes have it on disk.').waitFor();
     expect(await page.evaluate(() => document.documentElement.scrollWidth)).toBe(390);
   });
 });

@@ -76,7 +76,7 @@ describe('The screen', () => {
     await expect.poll(() => page.getByRole('button', { name: new RegExp(`^${leader} term 1 Leader`) }).count()).toBe(1);
     await runCommand(page, 'x=5');
     await playUntil(page, ({ nodes }) => nodes.every((node) => node.store['x'] === '5'), 'all hold x');
-    await page.getByRole('region', { name: 'Write box' }).locator('[aria-description^="x=5 is safe"]').waitFor();
+    await page.getByRole('region', { name: 'Write box' }).getByTitle('x=5 is safe').waitFor();
     await expect.poll(() => page.locator('.key-row').innerText()).toMatch(/^x\s+5\s+on all nodes$/);
     await expect.poll(() => page.getByRole('row', { name: /2 entries, 2 committed/ }).count()).toBe(5);
     await page.getByRole('tab', { name: 'Timeline' }).click();

@@ -162,9 +162,9 @@ function LogFold({ log, column, drawing }: Pick<LogCellsProps, 'log' | 'drawing'
       data-index={last.index}
       role="gridcell"
       aria-colindex={first.index + 1}
-      aria-description={`Entries ${first.index} to ${last.index}, folded`}
     >
       {!hide.includes('terms') && <span className="log-term">{terms.find(termsFit)}</span>}
+      <span className="visually-hidden">{` Entries ${first.index} to ${last.index}, folded`}</span>
     </div>
   );
 }

@@ -9,9 +9,9 @@ export const LogHeads = memo(function LogHeads({ layout }: { readonly layout: Lo
     <div className="log-heads" aria-hidden="true">
       <div className="log-corner">index</div>
       <div className="log-window">
-        {layout.columns.map((column, position) => (
+        {layout.columns.map((column) => (
           <div
-            key={layout.columns.length - position}
+            key={column.left}
             className={layout.places.partings.includes(column.to) ? 'log-head parting' : 'log-head'}
             style={{ left: column.left, width: column.width }}
             data-type={column.type}

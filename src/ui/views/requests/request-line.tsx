@@ -58,6 +58,7 @@ export function RequestLine({ request, hasTicks = false, children }: RequestLine
   // The line may cut these texts.
   const title = [
     nameOf(operation),
+    phases && `${chipLabel(operation)} ${progress}`,
     details,
     result?.type === 'ok' && operation.type !== 'set' && result.value?.slice(0, MAX_TITLE_VALUE),
     result?.type !== 'ok' && result !== undefined && progress,
@@ -70,7 +71,6 @@ export function RequestLine({ request, hasTicks = false, children }: RequestLine
       className={`request ${outcome?.type ?? 'pending'}`}
       title={title.filter(Boolean).join('\n')}
       data-ticks={phases && ''}
-      aria-description={phases && `${chipLabel(operation)} ${progress}`}
       onClick={showMoment}
     >
       {phases === undefined ? (

@@ -31,7 +31,7 @@ describe('the lines below the box', () => {
     const states = [...drawn.root.querySelectorAll('.request-phase')].map((phase) => phase.getAttribute('data-state'));
     expect(states).toEqual(['done', 'current', 'ahead']);
     expect(drawn.root.querySelector('.majority-mark')?.getAttribute('aria-label')).toBe('2 copies, needs 3');
-    expect(drawn.root.querySelector('.request')?.getAttribute('aria-description')).toBe(
+    expect(drawn.root.querySelector('.request')?.getAttribute('title')).toContain(
       `x=7 is on ${leader}, with 2 copies, and needs 3`,
     );
   });
