@@ -160,7 +160,9 @@ it('folds later steps, copies a command as it is shown, and fits a phone', async
   await step.waitFor({ state: 'attached' });
   expect(await step.isVisible()).toBe(false);
   await page.getByText(/\d more steps/).click();
-  expect(await step.innerText()).toMatch(/Only if.*Find out: See step \d.*At risk.*Copy first.*Then:.*--cluster-reset/s);
+  expect(await step.innerText()).toMatch(
+    /Only if.*Find out: See step \d.*At risk.*Copy first.*Then:.*--cluster-reset/s,
+  );
   expect(await step.getByRole('link').last().getAttribute('href')).toMatch(/^https:\/\/docs\.k3s\.io\//);
   const command = step.locator('.advice-command').last();
   await command.getByRole('button', { name: 'Copy the command' }).click();

@@ -90,7 +90,10 @@ describe('The speed Auto', () => {
 
   const network = { ...newClusterConfig.network, latency: { meanMs: 1, spreadMs: 0 } };
   it.each([
-    ['links that are faster than a frame', { ...newClusterConfig, network, disk: { meanMs: 0.5, spreadMs: 0 } }] as const,
+    [
+      'links that are faster than a frame',
+      { ...newClusterConfig, network, disk: { meanMs: 0.5, spreadMs: 0 } },
+    ] as const,
     ...regionPresets.map(({ id, regions }) => [`the regions ${id}`, configForRegions(regions)] as const),
   ])('shows a write and a vote with %s', async (_name, config) => {
     const page = await open(config);
