@@ -3,9 +3,9 @@ import { PICTURE } from './link-preview.mjs';
 const style = `
 .embed { grid-template: minmax(0, 1fr) / 420px minmax(0, 1fr); }
 .embed-foot, .embed .caption .button, .wave { display: none; }
-.embed-parts { padding: 16px 12px 8px; background: var(--stage); }
+.embed-parts { grid-area: 1 / 2; padding: 16px 12px 8px; background: var(--stage); }
 .embed .stage-area { background: none; }
-.title { display: grid; align-content: center; gap: 20px; padding: 0 32px 24px 52px; }
+.title { grid-area: 1 / 1; display: grid; align-content: center; gap: 20px; padding: 0 32px 24px 52px; }
 .title svg { width: 72px; height: 72px; color: var(--accent); }
 .title strong { font-size: 58px; line-height: 1; letter-spacing: -0.035em; }
 .title p { color: var(--ink-soft); font-size: 30px; line-height: 1.25; letter-spacing: -0.015em; }

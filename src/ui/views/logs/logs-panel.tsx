@@ -55,7 +55,13 @@ export function LogsPanel({ canEdit = false, isCompact = false }: LogsPanelProps
             options
           ) : (
             <div className="log-foot">
-              <p>{!isEmpty && 'Number: term. Filled: known to be committed.'}</p>
+              <p>
+                {!isEmpty && (
+                  <>
+                    <span>Number: term. </span>Filled: known to be committed.
+                  </>
+                )}
+              </p>
               {(!isNew || progress.isOn) && options}
               {edit}
             </div>
