@@ -2,6 +2,8 @@ import react from '@vitejs/plugin-react';
 import { readdirSync, readFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { defineConfig } from 'vitest/config';
+import { findChromium } from './scripts/chromium.mjs';
+import { makeTestHome } from './scripts/test-home.mjs';
 import { findTestRun, tierOf } from './scripts/test-tiers.mjs';
 
 const { tiers, waitMs } = findTestRun(process.env['TEST_RUN']);
@@ -31,6 +33,8 @@ const domSetupFiles = [...setupFiles, 'test/ui/fail-on-warnings.ts'];
 
 export default defineConfig({
   test: {
+    // The browser may be installed in the real home folder, which the tests do not see.
+    env: { ...makeTestHome(), CHROMIUM: findChromium() ?? '' },
     // Many tests wait for sockets, disks and timers.
     maxWorkers: availableParallelism() + 1,
     testTimeout: 3.5 * waitMs,

@@ -12,7 +12,7 @@ export function isExecutable(path) {
 }
 
 /**
- * Returns the path of the first executable with that name in PATH.
+ * Returns the path of the first executable with that name in PATH. On Windows its file ends in `.exe`.
  *
  * @param {string} name
  */
@@ -20,6 +20,6 @@ export function findOnPath(name) {
   return (process.env['PATH'] ?? '')
     .split(delimiter)
     .filter((folder) => folder !== '')
-    .map((folder) => join(folder, name))
+    .map((folder) => join(folder, process.platform === 'win32' ? `${name}.exe` : name))
     .find(isExecutable);
 }

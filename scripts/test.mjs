@@ -13,6 +13,7 @@ import { ensureFaketime } from './faketime.mjs';
 import { ensureInstalled } from './install.mjs';
 import { root } from './root.mjs';
 import { runInstalled, runProgram } from './run-program.mjs';
+import { makeTestHome } from './test-home.mjs';
 import { countTests, formatSum, printSlowest, readReport } from './test-report.mjs';
 import { findTestRun } from './test-tiers.mjs';
 
@@ -64,18 +65,6 @@ async function buildSite() {
 }
 
 /**
- * Browsers, vitest and our own command keep files in these folders, which are in the user's home by default.
- *
- * @returns {NodeJS.ProcessEnv}
- */
-function redirectUserFolders() {
-  const kinds = ['cache', 'config', 'data', 'state'];
-  return Object.fromEntries(
-    kinds.map((kind) => [`XDG_${kind.toUpperCase()}_HOME`, `${root}node_modules/.cache/user/${kind}`]),
-  );
-}
-
-/**
  * Runs vitest and counts the tests from its report. A runner that crashes is a failure too.
  *
  * @param {string | undefined} chromium
@@ -87,7 +76,7 @@ async function runTests(chromium, args) {
   await rm(root + report, { force: true });
   const reporters = ['./scripts/test-progress.mjs', 'minimal', 'json'].map((name) => `--reporter=${name}`);
   const tags = isFull ? [] : ['--tags-filter=!slow'];
-  const env = { ...redirectUserFolders(), CHROMIUM: chromium, TEST_RUN: options.run, TEST_SCALE: String(scale) };
+  const env = { ...makeTestHome(), CHROMIUM: chromium, TEST_RUN: options.run, TEST_SCALE: String(scale) };
   const { ok } = await runInstalled(
     'vitest/vitest.mjs',
     ['run', ...args, ...tags, ...reporters, `--outputFile.json=${report}`],

@@ -1,4 +1,4 @@
-# Tests each push, and runs all tests with new fuzzer seeds every night. A push to main that passes is published on Pages.
+# Tests each push, and runs all tests with new fuzzer seeds every night. A push to main that passes on Linux is published on Pages.
 name: Tests
 
 on:
@@ -30,6 +30,25 @@ jobs:
           node-version: 20
           cache: npm
       - run: bash .ci/run
+
+  quick:
+    if: github.event_name != 'schedule'
+    strategy:
+      fail-fast: false
+      matrix:
+        os: [windows-latest, macos-latest]
+    runs-on: ${{ matrix.os }}
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: actions/setup-node@v5
+        with:
+          node-version: 22
+          cache: npm
+      # PowerShell would drop `--` without the quotes.
+      - run: npm test '--' --require-browser
 
   nightly:
     if: github.event_name == 'schedule'

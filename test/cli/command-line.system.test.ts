@@ -9,6 +9,7 @@ import { runInProcess } from './run-in-process.ts';
 import { runWhitewater } from './run-whitewater.ts';
 import { wrapText } from '../../src/cli/help-text.ts';
 import { cleanForTerminal, dimText } from '../../src/cli/control-characters.ts';
+import { isPosix } from '../support/platform.ts';
 
 let folder = '';
 /** A web server that is not a node. */
@@ -121,17 +122,20 @@ describe('whitewater maelstrom', () => {
     expect(await runWhitewater(['maelstrom', '--json'])).toEqual({ code: 0, out: '', note: '' });
   });
 
-  it('shows a script in its help that starts this installation from any folder, without npx', async () => {
-    const { out } = await runWhitewater(['maelstrom', '--help']);
-    const script = /^ {2}#!\/bin\/sh\n {2}(exec .*)$/m.exec(out)?.[1] ?? '';
-    expect(script).toMatch(/^exec node .*\/bin\/whitewater\.mjs'? maelstrom$/);
-    const init = { src: 'c1', dest: 'n1', body: { type: 'init', msg_id: 1, node_id: 'n1', node_ids: ['n1'] } };
-    const node = spawn('sh', ['-c', script], { cwd: tmpdir() });
-    node.stdin.write(`${JSON.stringify(init)}\n`);
-    expect(String(await once(node.stdout, 'data'))).toContain('init_ok');
-    node.stdin.end();
-    expect(await once(node, 'exit')).toEqual([0, null]);
-  });
+  it.runIf(isPosix)(
+    'shows a script in its help that starts this installation from any folder, without npx',
+    async () => {
+      const { out } = await runWhitewater(['maelstrom', '--help']);
+      const script = /^ {2}#!\/bin\/sh\n {2}(exec .*)$/m.exec(out)?.[1] ?? '';
+      expect(script).toMatch(/^exec node .*\/bin\/whitewater\.mjs'? maelstrom$/);
+      const init = { src: 'c1', dest: 'n1', body: { type: 'init', msg_id: 1, node_id: 'n1', node_ids: ['n1'] } };
+      const node = spawn('sh', ['-c', script], { cwd: tmpdir() });
+      node.stdin.write(`${JSON.stringify(init)}\n`);
+      expect(String(await once(node.stdout, 'data'))).toContain('init_ok');
+      node.stdin.end();
+      expect(await once(node, 'exit')).toEqual([0, null]);
+    },
+  );
 });
 
 describe('The help', () => {

@@ -3,6 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { createProgram } from '../../src/cli/command-line.ts';
 import { wrapHelp } from '../../src/cli/help-text.ts';
 import { commandFile } from '../../src/server/system/installation.ts';
+import { quoteForSh } from '../support/platform.ts';
 
 const ignore = (): void => undefined;
 
@@ -36,7 +37,7 @@ it('whitewater --help begins with what Whitewater is, and says how to open the m
 describe.each(commandsOf(createIdleProgram()).map(([name]) => name))('The help of %s', (name) => {
   it('fits 80 columns', async () => {
     // The path of the installation can have any length, and must stay on one line.
-    const help = (await parse(`${name} --help`)).replace(commandFile, 'whitewater.mjs');
+    const help = (await parse(`${name} --help`)).replace(quoteForSh(commandFile), 'whitewater.mjs');
     expect(help.split('\n').filter((line) => line.length > 80)).toEqual([]);
   });
 

@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { findLocalNodes, findLocalToken, LocalTokens } from '../../src/cli/local-tokens.ts';
 import { parseUrls } from '../../src/cli/connection.ts';
+import { isPosix } from '../support/platform.ts';
 
 let home = '';
 const fileOf = (port: number): string => join(home, 'whitewater/tokens', `${port}.json`);
@@ -48,6 +49,7 @@ describe('The token that whitewater cluster saves', () => {
 
   it('is in the home folder if XDG_STATE_HOME is missing, empty or relative', async () => {
     vi.stubEnv('HOME', home);
+    vi.stubEnv('USERPROFILE', home);
     for (const [at, state] of [undefined, '', 'state'].entries()) {
       vi.stubEnv('XDG_STATE_HOME', state);
       const port = 4101 + at;
@@ -57,7 +59,7 @@ describe('The token that whitewater cluster saves', () => {
     }
   });
 
-  it.skipIf(process.platform === 'win32')('can be read by this user only', async () => {
+  it.runIf(isPosix)('can be read by this user only', async () => {
     await new LocalTokens().save('http://127.0.0.1:4101', 'secret', process.pid);
     expect((await stat(fileOf(4101))).mode & 0o777).toBe(0o600);
     for (const folder of ['whitewater', 'whitewater/tokens']) {

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { restrictDataFolder, restrictToUser, writePrivateFile } from '../../src/server/system/permissions.ts';
 import { makeFolder } from '../../src/server/system/durable-writes.ts';
+import { isPosix } from '../support/platform.ts';
 
 let folder = '';
 beforeEach(async () => {
@@ -21,7 +22,7 @@ async function create(path: string, mode: number, isFolder = path.endsWith('/'))
   await chmod(full, mode);
 }
 
-describe.skipIf(process.platform === 'win32')('Files that only the user can read', () => {
+describe.runIf(isPosix)('Files that only the user can read', () => {
   it('are new folders with their parents, and files that existed with wider permissions', async () => {
     await makeFolder(join(folder, 'a/b'));
     expect([await modeOf('a'), await modeOf('a/b')]).toEqual(['700', '700']);

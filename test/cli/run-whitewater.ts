@@ -104,13 +104,10 @@ export async function readToken(command: RunningCommand): Promise<string> {
   return decodeURIComponent(new URL(String(page)).hash.replace('#token=', ''));
 }
 
-/** Where the commands of the tests save tokens and the history of the shell, instead of the folder of the person who runs the tests. */
-const STATE_HOME = fileURLToPath(new URL('../../node_modules/.cache/state', import.meta.url));
-
 /** The environment without the variables that configure `whitewater`. */
 function withoutSettings(): NodeJS.ProcessEnv {
   const variables = Object.entries(process.env).filter(([name]) => !name.startsWith('WHITEWATER_'));
-  return { ...Object.fromEntries(variables), XDG_STATE_HOME: STATE_HOME };
+  return Object.fromEntries(variables);
 }
 
 export function isRunning(pid: number): boolean {

@@ -7,6 +7,7 @@ import { join } from 'node:path';
 import { onTestFinished } from 'vitest';
 import { eventually } from '../support/eventually.ts';
 import { program } from './run-whitewater.ts';
+import { quoteForSh } from '../support/platform.ts';
 
 /** The program that gives a command a terminal. Most Linux systems have it. */
 const SCRIPT = '/usr/bin/script';
@@ -21,7 +22,7 @@ export class TypedShell {
 
   private constructor(url: string, token: string, home: string) {
     this.#home = home;
-    const line = `'${process.execPath}' '${program}' shell --url ${url}`;
+    const line = `${quoteForSh(process.execPath, program)} shell --url ${url}`;
     this.#child = spawn(SCRIPT, ['-qec', line, '/dev/null'], {
       env: { ...process.env, XDG_STATE_HOME: home, WHITEWATER_TOKEN: token },
     });

@@ -1,4 +1,5 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { fileURLToPath } from 'node:url';
 import { format, resolveConfig } from 'prettier';
 import ts from 'typescript';
 import { expect, it } from 'vitest';
@@ -16,6 +17,7 @@ import { commandFile } from '../../src/server/system/installation.ts';
 import { wrapHelp } from '../../src/cli/help-text.ts';
 import { experiments } from '../../src/lab/experiments.ts';
 import { listLimits, listMetrics } from './server-lists.ts';
+import { quoteForSh } from '../support/platform.ts';
 
 const HELP_COLUMNS = 80;
 const connectionNotes = wrapHelp(connectionHelp, HELP_COLUMNS);
@@ -116,7 +118,7 @@ const pages = [
 ];
 
 it.each(pages)('docs/%s.md lists what the code has', async (page) => {
-  const path = new URL(`../../docs/${page}.md`, import.meta.url).pathname;
+  const path = fileURLToPath(new URL(`../../docs/${page}.md`, import.meta.url));
   const written = readFileSync(path, 'utf8').replaceAll(
     /(<!-- generated: (\S+) -->\n).*?(<!-- end -->)/gs,
     (_, start: string, name: string, end: string) => `${start}\n${lists[name]?.()}\n${end}`,
@@ -155,7 +157,7 @@ function describeCommand(command: Command, shared: readonly Option[]): string {
   const options = command.options.filter((option) => !option.hidden && !(isClient && isConnectionOption(option)));
   let help = '';
   const writeOut = (text: string): void => {
-    help += text.replace(commandFile, '/path/to/whitewater/bin/whitewater.mjs');
+    help += text.replace(quoteForSh(commandFile), "'/path/to/whitewater/bin/whitewater.mjs'");
   };
   command.configureOutput({ writeOut, getOutHelpWidth: () => HELP_COLUMNS }).outputHelp();
   // The part of the help after the options. Its text about the connection is the same for many commands.

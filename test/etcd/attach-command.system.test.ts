@@ -12,6 +12,7 @@ import { eventually, eventuallyStatus } from '../support/eventually.ts';
 import { readToken, runWhitewater, RunningCommand } from '../cli/run-whitewater.ts';
 import { createCertificates } from '../server/peers/certificates.ts';
 import { attachTo } from './attach-to.ts';
+import { isPosix, quoteForSh } from '../support/platform.ts';
 
 const etcd = findEtcd();
 const PASSWORD = 'the-password-of-root';
@@ -69,41 +70,46 @@ describe('whitewater attach', () => {
     await rm(folder, { recursive: true, force: true });
   });
 
-  it('shows a cluster that wants a certificate and a password, and changes nothing', async ({ skip }) => {
-    if (etcd === undefined) return skip('There is no etcd: install it, or Debian’s package etcd-server.');
-    const log = join(folder, 'infra0.log');
-    await writeFile(log, '');
-    // Few test machines have systemd.
-    const journal = join(folder, 'journal');
-    await writeFile(journal, '');
-    await writeFile(join(folder, 'journalctl'), `#!/bin/sh\nexec tail -n0 -F '${journal}'\n`, { mode: 0o755 });
-    const args = ['attach', `--etcd=${url}`, '--user=root', `--logs=${log}`, '--journal=etcd', '--json', ...files()];
-    const PATH = `${folder}${delimiter}${process.env['PATH']}`;
-    const command = new RunningCommand(args, { WHITEWATER_ETCD_PASSWORD: PASSWORD, PATH });
-    const { url: address } = await command.waitForFact('listening');
-    const page = await attachTo(String(address).replace('http:', 'ws:'), await readToken(command));
-    const { clock, nodes } = await eventuallyStatus(page, 'the leader is known', ({ leader }) => leader === 'n1');
-    expect(clock.real?.nodes[0]?.facts?.join('; ')).toMatch(
-      /^infra0 at https:.*; etcd 3\..*, database .* in use; answers in .* ms; Alarm: NOSPACE$/,
-    );
-    expect(nodes[0]?.commitIndex).toBeGreaterThan(3);
-    expect(await page.get('x')).toMatchObject({ type: 'committed', result: { type: 'ok' } });
-    await expect(page.set('x', '5')).rejects.toThrow('To change it, start whitewater attach with --write.');
-    await expect(page.kill('n1')).rejects.toThrow('Only processes that whitewater cluster has started');
-    // Lines that this member would log. The last one in the old file is cut off.
-    await appendFile(log, `raft2026/01/02 03:04:05 INFO: ${id} became follower at term 7`);
-    await rename(log, `${log}.1`);
-    await writeFile(log, `raft2026/01/02 03:04:05 INFO: ${id} became candidate at term 77\n`);
-    await eventuallyStatus(page, 'the election in the new log is shown', ({ term }) => term === 77);
-    await appendFile(journal, `{"level":"info","msg":"${id} became candidate at term 78"}\n`);
-    await eventuallyStatus(page, 'the election in the journal is shown', ({ term }) => term === 78);
-    await page.dispose();
-    const stranger = await runWhitewater(['attach', `--etcd=${url}`]);
-    expect(stranger.note).toContain('Name its CA certificate with --ca.');
-    const { code, out, note } = await command.end();
-    expect(code).toBe(0);
-    expect(out + note).not.toContain(PASSWORD);
-  });
+  it.runIf(isPosix)(
+    'shows a cluster that wants a certificate and a password, and changes nothing',
+    async ({ skip }) => {
+      if (etcd === undefined) return skip('There is no etcd: install it, or Debian’s package etcd-server.');
+      const log = join(folder, 'infra0.log');
+      await writeFile(log, '');
+      // Few test machines have systemd.
+      const journal = join(folder, 'journal');
+      await writeFile(journal, '');
+      await writeFile(join(folder, 'journalctl'), `#!/bin/sh\nexec tail -n0 -F ${quoteForSh(journal)}\n`, {
+        mode: 0o755,
+      });
+      const args = ['attach', `--etcd=${url}`, '--user=root', `--logs=${log}`, '--journal=etcd', '--json', ...files()];
+      const PATH = `${folder}${delimiter}${process.env['PATH']}`;
+      const command = new RunningCommand(args, { WHITEWATER_ETCD_PASSWORD: PASSWORD, PATH });
+      const { url: address } = await command.waitForFact('listening');
+      const page = await attachTo(String(address).replace('http:', 'ws:'), await readToken(command));
+      const { clock, nodes } = await eventuallyStatus(page, 'the leader is known', ({ leader }) => leader === 'n1');
+      expect(clock.real?.nodes[0]?.facts?.join('; ')).toMatch(
+        /^infra0 at https:.*; etcd 3\..*, database .* in use; answers in .* ms; Alarm: NOSPACE$/,
+      );
+      expect(nodes[0]?.commitIndex).toBeGreaterThan(3);
+      expect(await page.get('x')).toMatchObject({ type: 'committed', result: { type: 'ok' } });
+      await expect(page.set('x', '5')).rejects.toThrow('To change it, start whitewater attach with --write.');
+      await expect(page.kill('n1')).rejects.toThrow('Only processes that whitewater cluster has started');
+      // Lines that this member would log. The last one in the old file is cut off.
+      await appendFile(log, `raft2026/01/02 03:04:05 INFO: ${id} became follower at term 7`);
+      await rename(log, `${log}.1`);
+      await writeFile(log, `raft2026/01/02 03:04:05 INFO: ${id} became candidate at term 77\n`);
+      await eventuallyStatus(page, 'the election in the new log is shown', ({ term }) => term === 77);
+      await appendFile(journal, `{"level":"info","msg":"${id} became candidate at term 78"}\n`);
+      await eventuallyStatus(page, 'the election in the journal is shown', ({ term }) => term === 78);
+      await page.dispose();
+      const stranger = await runWhitewater(['attach', `--etcd=${url}`]);
+      expect(stranger.note).toContain('Name its CA certificate with --ca.');
+      const { code, out, note } = await command.end();
+      expect(code).toBe(0);
+      expect(out + note).not.toContain(PASSWORD);
+    },
+  );
 
   it('refuses writes even if a page sends them to a cluster that is only watched', async ({ skip }) => {
     if (etcd === undefined) return skip('There is no etcd: install it, or Debian’s package etcd-server.');

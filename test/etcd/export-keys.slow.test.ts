@@ -11,10 +11,11 @@ import { LocalEtcdCluster } from '../../src/etcd/local-cluster.ts';
 import { Supervisor } from '../../src/ops/supervisor/supervisor.ts';
 import { reservePorts } from '../support/free-ports.ts';
 import { program, startCluster } from '../cli/run-whitewater.ts';
+import { isPosix } from '../support/platform.ts';
 
 const etcd = findEtcd();
 
-it('copies all keys to etcd with the commands in docs/operating/outgrow.md', async ({ skip }) => {
+it.runIf(isPosix)('copies all keys to etcd with the commands in docs/operating/outgrow.md', async ({ skip }) => {
   if (etcd === undefined) return skip('There is no etcd: install it, or Debian’s package etcd-server.');
   if (findOnPath('curl') === undefined) return skip('The commands need curl.');
   const folder = await mkdtemp(join(tmpdir(), 'whitewater-outgrow-'));

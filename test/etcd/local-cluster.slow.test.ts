@@ -20,6 +20,7 @@ import { expectSameVerdictAfterFailover } from '../support/real-failover.ts';
 import { runWhitewater } from '../cli/run-whitewater.ts';
 import { attachTo } from './attach-to.ts';
 import { retryWhileEarly } from '../../src/etcd/member-actions.ts';
+import { isPosix, quoteForSh } from '../support/platform.ts';
 
 const etcd = findEtcd();
 
@@ -38,7 +39,7 @@ describe('A cluster of etcd on this machine', () => {
     folder = await mkdtemp(join(tmpdir(), 'whitewater-etcd-test-'));
     const port = await reservePorts(4);
     const eager = join(folder, 'etcd-with-snapshots');
-    await writeFile(eager, `#!/bin/sh\nexec '${etcd}' --snapshot-count=100 "$@"\n`, { mode: 0o755 });
+    await writeFile(eager, `#!/bin/sh\nexec ${quoteForSh(etcd)} --snapshot-count=100 "$@"\n`, { mode: 0o755 });
     cluster = await LocalEtcdCluster.start({
       etcd: task.name.includes('snapshot') ? eager : etcd,
       supervise: (options) => new Supervisor(options),
@@ -132,7 +133,7 @@ describe('A cluster of etcd on this machine', () => {
     await allHave({ a: '1', b: '1', c: '12' });
   });
 
-  it('shows the keys of a member that has received a snapshot, and follows its log again', async () => {
+  it.runIf(isPosix)('shows the keys of a member that has received a snapshot, and follows its log again', async () => {
     const client = new EtcdClient({ urls: [`http://${endpointOf(leader)}`] });
     const behind = ['n1', 'n2', 'n3'].find((node) => node !== leader) ?? '';
     await page.set('x', 'old');
@@ -204,27 +205,30 @@ describe('A cluster of etcd on this machine', () => {
     );
   });
 
-  it('slows down links, elects another leader while the leader is paused, and restarts a member', async () => {
-    const latency = { meanMs: 40, spreadMs: 0 };
-    await page.setLinks({ latency });
-    const sentMs = performance.now();
-    expect(await page.set('x', '4')).toMatchObject({ type: 'committed' });
-    // The entry goes to a follower, and its reply comes back.
-    expect(performance.now() - sentMs).toBeGreaterThan(2 * latency.meanMs - 1);
-    await page.setLinks({ latency: { meanMs: 0, spreadMs: 0 } });
-    await page.pauseNode(leader);
-    await eventuallyStatus(page, 'another node leads', (now) => now.leader !== undefined && now.leader !== leader);
-    expect(await page.set('x', '5')).toMatchObject({ type: 'committed' });
-    await page.resumeNode(leader);
-    const hasCaughtUp = (now: ClusterStatus): boolean =>
-      now.nodes.every(({ status, store }) => status === 'up' && store['x'] === '5');
-    await eventuallyStatus(page, 'it has caught up', hasCaughtUp);
-    await page.restart(leader);
-    await eventuallyStatus(page, 'it runs again', (now) => hasCaughtUp(now) && followsOneLeader(now));
-    const actions = (await page.events()).flatMap(({ event }) => (event.type === 'action' ? event.action : []));
-    const ofLeader = actions.flatMap((action) => ('node' in action && action.node === leader ? action.type : []));
-    expect(ofLeader).toEqual(['pause', 'resume', 'kill', 'revive']);
-  });
+  it.runIf(isPosix)(
+    'slows down links, elects another leader while the leader is paused, and restarts a member',
+    async () => {
+      const latency = { meanMs: 40, spreadMs: 0 };
+      await page.setLinks({ latency });
+      const sentMs = performance.now();
+      expect(await page.set('x', '4')).toMatchObject({ type: 'committed' });
+      // The entry goes to a follower, and its reply comes back.
+      expect(performance.now() - sentMs).toBeGreaterThan(2 * latency.meanMs - 1);
+      await page.setLinks({ latency: { meanMs: 0, spreadMs: 0 } });
+      await page.pauseNode(leader);
+      await eventuallyStatus(page, 'another node leads', (now) => now.leader !== undefined && now.leader !== leader);
+      expect(await page.set('x', '5')).toMatchObject({ type: 'committed' });
+      await page.resumeNode(leader);
+      const hasCaughtUp = (now: ClusterStatus): boolean =>
+        now.nodes.every(({ status, store }) => status === 'up' && store['x'] === '5');
+      await eventuallyStatus(page, 'it has caught up', hasCaughtUp);
+      await page.restart(leader);
+      await eventuallyStatus(page, 'it runs again', (now) => hasCaughtUp(now) && followsOneLeader(now));
+      const actions = (await page.events()).flatMap(({ event }) => (event.type === 'action' ? event.action : []));
+      const ofLeader = actions.flatMap((action) => ('node' in action && action.node === leader ? action.type : []));
+      expect(ofLeader).toEqual(['pause', 'resume', 'kill', 'revive']);
+    },
+  );
 
   it('transfers the leadership, and adds, promotes and removes a member', async () => {
     const next = ['n1', 'n2', 'n3'].find((node) => node !== leader) ?? '';

@@ -1,8 +1,9 @@
-import { execFileSync } from 'node:child_process';
-import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { execFileSync, spawnSync } from 'node:child_process';
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { gzipSync, strToU8, zipSync } from 'fflate';
+import { packTar } from 'modern-tar';
 import { afterAll, expect, it } from 'vitest';
 import { memoryFile } from '../../src/postmortem/evidence.ts';
 import { describeLeftOut } from '../../src/postmortem/left-out.ts';
@@ -16,6 +17,14 @@ afterAll(() => rmSync(folder, { recursive: true }));
 /** Longer than the 100 characters that the oldest form of tar has for a path. */
 const deep = `${'server-'.repeat(10)}1/${'logs-'.repeat(10)}of-january`;
 
+/** macOS and Windows have bsdtar. */
+const tarKind = /GNU tar|bsdtar/.exec(String(spawnSync('tar', ['--version']).stdout))?.[0];
+
+function runTar(cwd: string, ...args: readonly string[]): Uint8Array {
+  // Without this variable, macOS adds files with attributes.
+  return execFileSync('tar', args, { cwd, env: { ...process.env, COPYFILE_DISABLE: '1' } });
+}
+
 async function namesIn(
   path: string,
   bytes: Uint8Array,
@@ -25,13 +34,13 @@ async function namesIn(
   return files.map((file) => `${file.path}: ${new TextDecoder().decode(file.read())}`).sort();
 }
 
-it.each(['gnu', 'pax', 'ustar'])(
+it.runIf(tarKind).each([tarKind === 'bsdtar' ? 'gnutar' : 'gnu', 'pax', 'ustar'])(
   'unpacks what tar has packed in the format %s, with the names of the folders',
   async (format) => {
     mkdirSync(join(folder, deep), { recursive: true });
     writeFileSync(join(folder, deep, 'n1.log'), 'one');
     writeFileSync(join(folder, 'n2.log'), 'two');
-    const packed = execFileSync('tar', ['-C', folder, `--format=${format}`, '-czf', '-', deep, 'n2.log']);
+    const packed = runTar(folder, `--format=${format}`, '-czf', '-', deep, 'n2.log');
     expect(await namesIn('logs.tar.gz', packed)).toEqual(['logs/n2.log: two', `logs/${deep}/n1.log: one`]);
   },
 );
@@ -58,14 +67,16 @@ it('keeps the other files of an archive if one cannot be unpacked', async () => 
 });
 
 it('names the links in an archive, and the format of an archive that it cannot unpack', async () => {
-  symlinkSync('/var/log/pods/0.log', join(folder, 'link.log'));
+  const packed = await packTar([
+    { header: { name: 'link.log', type: 'symlink', linkname: '/var/log/pods/0.log', size: 0 } },
+  ]);
   const messages: string[] = [];
-  await namesIn('a.tar', execFileSync('tar', ['-C', folder, '-cf', '-', 'link.log']), (text) => messages.push(text));
+  await namesIn('a.tar', packed, (text) => messages.push(text));
   expect(messages).toEqual(['a/link.log is left out: it cannot be read (it is only a link).']);
   await expect(namesIn('n1.log.zst', Uint8Array.of(0x28, 0xb5, 0x2f, 0xfd, 0))).rejects.toThrow('packed with zstd');
 });
 
-it('unpacks an archive up to where it is cut off, and says where that is', async () => {
+it.runIf(tarKind)('unpacks an archive up to where it is cut off, and says where that is', async () => {
   const random = createRandom(15, 'cut off');
   const text = Array.from({ length: 20_000 }, () => `${below(random, 1e9)}\n`).join('');
   mkdirSync(join(folder, 'cut'));
@@ -73,7 +84,7 @@ it('unpacks an archive up to where it is cut off, and says where that is', async
   writeFileSync(join(folder, 'cut/b.log'), text);
   writeFileSync(join(folder, 'cut/c.log'), 'three');
   const tar = (...options: readonly string[]): Uint8Array =>
-    execFileSync('tar', ['-C', join(folder, 'cut'), ...options, 'a.log', 'b.log', 'c.log']);
+    runTar(join(folder, 'cut'), ...options, 'a.log', 'b.log', 'c.log');
   const zip = zipSync({ 'a.log': strToU8('one'), 'b.log': strToU8(text), 'c.log': strToU8('three') });
   for (const [path, packed, outer, inner] of [
     ['logs.tar.gz', tar('-czf', '-'), 'logs.tar', 'logs/b.log'],

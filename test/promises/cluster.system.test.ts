@@ -6,6 +6,7 @@ import { RunningCommand, runWhitewater } from '../cli/run-whitewater.ts';
 import { reservePorts } from '../support/free-ports.ts';
 import { expected, parseLines, TOKEN, unpackDataFolders } from './fixtures.ts';
 import { expectStoredKeys, send } from './http.ts';
+import { isPosix } from '../support/platform.ts';
 
 // The tests share one cluster and run in order, because its start takes longer than all of them.
 
@@ -201,7 +202,7 @@ describe('The commands', () => {
     await expect.poll(async () => (await ask('PATCH /members/n4', '{"role":"voter"}')).status).toBe(202);
   });
 
-  it('end a cluster with exit code 0 at Ctrl-C', async () => {
+  it.runIf(isPosix)('end a cluster with exit code 0 at Ctrl-C', async () => {
     expect(await cluster.end()).toMatchObject({ code: 0 });
   });
 });

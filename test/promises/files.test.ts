@@ -7,6 +7,7 @@ import { RunningCommand } from '../cli/run-whitewater.ts';
 import { reservePorts } from '../support/free-ports.ts';
 import { expected, fixturePath, parseLines, readFixture } from './fixtures.ts';
 import { expectStoredKeys, send } from './http.ts';
+import { STOPPED_CODE } from '../support/platform.ts';
 
 it('a stored backup is restored, and served with a stored cluster.yml', async () => {
   const folder = await mkdtemp(join(tmpdir(), 'whitewater-promises-'));
@@ -27,7 +28,7 @@ it('a stored backup is restored, and served with a stored cluster.yml', async ()
   await expectStoredKeys(port);
   expect((await send(port, 'GET /status')).json).toMatchObject({ cluster: 'orders', quotaBytes: 10_000_000 });
   expect((await send(port, 'GET /kv/k1')).headers).toMatchObject({ 'whitewater-via': 'read-index' });
-  expect(await node.end()).toMatchObject({ code: 0 });
+  expect(await node.end()).toMatchObject({ code: STOPPED_CODE });
 });
 
 it.each([

@@ -1,10 +1,9 @@
-import { execFile } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { mkdtemp } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { promisify } from 'node:util';
+import { extractArchive } from '../support/extract-archive.ts';
 
 export const fixturePath = (name: string): string => fileURLToPath(new URL(`fixtures/${name}`, import.meta.url));
 export const readFixture = (name: string): string => readFileSync(fixturePath(name), 'utf8');
@@ -27,7 +26,7 @@ export const TOKEN = 'test-token-0123456789';
 /** Returns a new temporary folder with `cluster-data` and `store-data`. */
 export async function unpackDataFolders(): Promise<string> {
   const folder = await mkdtemp(join(tmpdir(), 'whitewater-promises-'));
-  await promisify(execFile)('tar', ['-xzf', fixturePath('data-folders.tar.gz')], { cwd: folder });
+  await extractArchive(fixturePath('data-folders.tar.gz'), folder);
   return folder;
 }
 

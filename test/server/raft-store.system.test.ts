@@ -17,6 +17,7 @@ import { Transport } from '../../src/server/peers/transport.ts';
 import { eventually } from '../support/eventually.ts';
 import { installPackage } from '../support/installed-package.ts';
 import { reservePorts } from '../support/free-ports.ts';
+import { isPosix } from '../support/platform.ts';
 
 const run = promisify(execFile);
 const root = fileURLToPath(new URL('../../', import.meta.url));
@@ -216,7 +217,7 @@ describe('RaftStore', () => {
     expect(await restored).toBeGreaterThan(0);
   });
 
-  it.skipIf(process.platform === 'win32')('leaves no files that other users can read', async () => {
+  it.runIf(isPosix)('leaves no files that other users can read', async () => {
     const { store, options } = await startAlone('private');
     // So much that the database creates further files.
     for (const round of ['a', 'b']) {

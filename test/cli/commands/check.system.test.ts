@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { extractPackage } from '../../support/installed-package.ts';
 import { runInProcess as run } from '../run-in-process.ts';
 import type { CommandResult } from '../run-whitewater.ts';
 
@@ -242,9 +243,7 @@ describe('The packaged command', () => {
     const path = await writeHistory('good.log', good);
     const here = await spawn(process.execPath, [join(root, 'bin/whitewater.mjs'), 'check', path, '--json'], folder);
     expect(here).toEqual({ code: 0, out: '{"linearizable":true}\n', note: '' });
-    const packed = await spawn('npm', ['pack', '--ignore-scripts', '--json', '--pack-destination', folder], root);
-    const [{ filename } = { filename: '' }] = JSON.parse(packed.out) as readonly { readonly filename: string }[];
-    expect((await spawn('tar', ['-xzf', filename], folder)).code).toBe(0);
+    await extractPackage(folder);
     const there = await spawn(process.execPath, ['package/bin/whitewater.mjs', 'check', 'good.log'], folder);
     expect(there).toMatchObject({ code: 0, note: '' });
     await writeHistory('cut.log', `${good.slice(0, -3)}\n`);

@@ -6,6 +6,7 @@ import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vites
 import { eventually } from '../../support/eventually.ts';
 import { reservePorts } from '../../support/free-ports.ts';
 import { type CommandResult, isRunning, readToken, RunningCommand, runWhitewater } from '../run-whitewater.ts';
+import { isPosix, STOPPED_CODE } from '../../support/platform.ts';
 
 const isLinux = process.platform === 'linux';
 
@@ -71,7 +72,7 @@ describe('whitewater cluster --data', () => {
     // If there was no leader at the first attempt, that one has started it.
     expect(started).toMatch(/^(?:Started n4\.\n)?$/);
     await eventually('whitewater watch shows n4', () => (watching.out.includes('n4 starts as') ? true : undefined));
-    expect(await watching.end()).toMatchObject({ code: 0, note: '' });
+    expect(await watching.end()).toMatchObject({ code: STOPPED_CODE, note: '' });
     const { note } = await runOnCluster('member', 'add', 'n4');
     expect(note).toMatch(/n4 has that role already|is not committed yet/);
     await waitForSavedNodes('n1', 'n2', 'n3', 'n4');
@@ -124,7 +125,7 @@ describe('whitewater cluster --data', () => {
     });
   });
 
-  it('ends a paused node when it is killed, and names a process that still uses its data', async () => {
+  it.runIf(isPosix)('ends a paused node when it is killed, and names a process that still uses its data', async () => {
     const processes = await fetch(`http://127.0.0.1:${first}/processes/n4/pause`, {
       method: 'POST',
       headers: { authorization: `Bearer ${await readToken(command)}` },
@@ -149,6 +150,7 @@ describe('whitewater cluster --data', () => {
   });
 
   it('restarts the members of the cluster at their addresses, and no other nodes', async () => {
+    await command.end();
     command = await startSavedCluster();
     expect(startedNodes(command)).toEqual(['n1', 'n2', 'n4']);
     expect(command.out).toContain(`"url":"http://127.0.0.1:${first}"`);

@@ -5,6 +5,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { eventually } from '../../support/eventually.ts';
 import { hasTerminal, TypedShell } from '../typed-shell.ts';
 import { type CommandResult, RunningCommand, runWhitewater, startCluster } from '../run-whitewater.ts';
+import { STOPPED_CODE } from '../../support/platform.ts';
 
 let command: RunningCommand;
 let urls: readonly string[] = [];
@@ -97,7 +98,7 @@ describe('whitewater cluster', () => {
     );
     await runOnCluster('put', 'watched', 'now');
     await eventually('it shows the write', () => (watching.out.includes('watched') ? true : undefined));
-    expect(await watching.end()).toMatchObject({ code: 0, note: '' });
+    expect(await watching.end()).toMatchObject({ code: STOPPED_CODE, note: '' });
     for (const line of watching.out.trim().split('\n')) expect(line).toMatch(/^\d\d:\d\d:\d\d\.\d{3} n\d/);
   });
 

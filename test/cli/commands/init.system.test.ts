@@ -8,6 +8,7 @@ import { eventually } from '../../support/eventually.ts';
 import { reservePorts } from '../../support/free-ports.ts';
 import { type CommandResult, program, RunningCommand } from '../run-whitewater.ts';
 import { hasTerminal } from '../typed-shell.ts';
+import { quoteForSh } from '../../support/platform.ts';
 
 let folder: string;
 beforeEach(async () => {
@@ -67,7 +68,7 @@ describe('A cluster from whitewater init', () => {
 
   it.runIf(hasTerminal)('shows the page with its token on a terminal', async () => {
     const token = await init(1);
-    const child = spawn('script', ['-qec', `exec '${process.execPath}' '${program}' serve`, '/dev/null'], {
+    const child = spawn('script', ['-qec', `exec ${quoteForSh(process.execPath, program)} serve`, '/dev/null'], {
       cwd: folder,
     });
     onTestFinished(async () => {

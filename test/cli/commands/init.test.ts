@@ -1,4 +1,4 @@
-import { mkdtemp, readdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
+import { mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
@@ -8,6 +8,7 @@ import { formatHostPort } from '../../../src/server/config/addresses.ts';
 import type { ClusterConfig } from '../../../src/server/config/cluster-config.ts';
 import { checkExposure, parseConfig } from '../../../src/server/config/read-config.ts';
 import { runInProcess } from '../run-in-process.ts';
+import { expectPrivate } from '../../support/platform.ts';
 
 let folder: string;
 let path: string;
@@ -34,7 +35,7 @@ describe('whitewater init', () => {
     const { out, config } = await init(['10.0.0.1', '10.0.0.2', '10.0.0.3']);
     expect(checkExposure(config, 'n1')).toBeUndefined();
     expect(config.faults).toBe(false);
-    if (process.platform !== 'win32') expect((await stat(path)).mode & 0o777).toBe(0o600);
+    await expectPrivate(path);
     const { config: other } = await init(['10.0.0.1', '--faults'], join(folder, 'other.yml'));
     expect(other.faults).toBe(true);
     const secrets = [config.token, config.peerSecret, other.token, other.peerSecret];

@@ -7,6 +7,7 @@ import { afterEach, beforeEach, expect, it } from 'vitest';
 import { findOnPath } from '../../../scripts/find-program.mjs';
 import { eventually } from '../../support/eventually.ts';
 import { program, RunningCommand, runWhitewater } from '../run-whitewater.ts';
+import { quoteForSh, STOPPED_CODE } from '../../support/platform.ts';
 
 let folder = '';
 beforeEach(async () => {
@@ -40,7 +41,7 @@ it('follows a log that grows, is rotated and truncated, and serves each report o
     fetch(`${origin}/report?after=0`, { headers: { authorization: `Bearer ${token}` } });
   expect((await ask('guess')).status).toBe(401);
   expect(await (await ask(hash.replace('#token=', ''))).text()).toContain('term 4: ');
-  expect((await command.end()).code).toBe(0);
+  expect((await command.end()).code).toBe(STOPPED_CODE);
 });
 
 it('reads logs in UTF-16 and after megabytes of NUL bytes, also packed, and names the file that it leaves out', async () => {
@@ -93,7 +94,7 @@ it.each([
 
 it('does not wait for standard input that is a terminal', ({ skip }) => {
   if (process.platform !== 'linux' || findOnPath('script') === undefined) skip('It needs script of util-linux.');
-  const line = `'${process.execPath}' '${program}' open -`;
+  const line = `${quoteForSh(process.execPath, program)} open -`;
   const { status, stdout } = spawnSync('script', ['-qec', line, '/dev/null'], { encoding: 'utf8' });
   expect(stdout).toContain('Standard input is a terminal');
   expect(status).toBe(2);

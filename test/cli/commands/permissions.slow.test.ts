@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { type RunningCommand, runWhitewater, startCluster } from '../run-whitewater.ts';
+import { isPosix } from '../../support/platform.ts';
 
 /** Lets a command and its child processes create files that everybody can read and write. */
 const wideUmask = { NODE_OPTIONS: '--import data:text/javascript,process.umask(0)' };
@@ -32,7 +33,7 @@ async function findReadable(): Promise<readonly string[]> {
   return found;
 }
 
-describe.skipIf(process.platform === 'win32')('Data folders with a wide umask', () => {
+describe.runIf(isPosix)('Data folders with a wide umask', () => {
   it('are closed to other users, also if an earlier version left them open', async () => {
     const data = join(folder, 'data');
     await chmod(folder, 0o700);

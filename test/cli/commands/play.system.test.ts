@@ -10,6 +10,7 @@ import { SERVED_PAGE_MARK } from '../../../src/attach/served-page-mark.ts';
 import { reservePorts } from '../../support/free-ports.ts';
 import { runInProcess } from '../run-in-process.ts';
 import { program, RunningCommand, runWhitewater } from '../run-whitewater.ts';
+import { quoteForSh, STOPPED_CODE } from '../../support/platform.ts';
 
 describe('whitewater play', () => {
   let folder = '';
@@ -21,7 +22,7 @@ describe('whitewater play', () => {
   beforeEach(async () => {
     folder = await mkdtemp(join(tmpdir(), 'whitewater-play-'));
     port = await reservePorts(1);
-    const browser = `#!/bin/sh\necho "$1" >> '${join(folder, 'opened')}'\n`;
+    const browser = `#!/bin/sh\necho "$1" >> ${quoteForSh(join(folder, 'opened'))}\n`;
     for (const name of ['xdg-open', 'open']) await writeFile(join(folder, name), browser, { mode: 0o755 });
     env = { PATH: `${folder}${delimiter}${process.env['PATH']}` };
   });
@@ -44,13 +45,13 @@ describe('whitewater play', () => {
     expect(page.headers.has('content-security-policy')).toBe(false);
     expect((await fetch(`http://127.0.0.1:${port}/samples/leader-fails.raft.ndjson`)).status).toBe(200);
     expect((await fetch(`http://127.0.0.1:${port}/package.json`)).status).toBe(404);
-    expect((await command.end()).code).toBe(0);
+    expect((await command.end()).code).toBe(STOPPED_CODE);
     expect(await readOpened()).toBe('');
   });
 
   it('opens the browser on a terminal', async ({ skip }) => {
     if (process.platform !== 'linux' || findOnPath('script') === undefined) skip('It needs script of util-linux.');
-    const line = `exec '${process.execPath}' '${program}' play --port ${port}`;
+    const line = `exec ${quoteForSh(process.execPath, program)} play --port ${port}`;
     const terminal = spawn('script', ['-qec', line, '/dev/null'], { env: { ...process.env, ...env } });
     onTestFinished(() => void terminal.kill());
     await expect.poll(readOpened).toBe(`http://localhost:${port}/\n`);

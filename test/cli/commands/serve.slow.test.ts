@@ -10,6 +10,7 @@ import { NodeDisk } from '../../../src/server/disk/node-disk.ts';
 import { eventually } from '../../support/eventually.ts';
 import { listen, reservePorts } from '../../support/free-ports.ts';
 import { isRunning, program, RunningCommand, runWhitewater, startCluster } from '../run-whitewater.ts';
+import { hasSecondLoopback, isPosix } from '../../support/platform.ts';
 
 describe('whitewater serve', () => {
   let folder = '';
@@ -52,7 +53,7 @@ describe('whitewater serve', () => {
     expect(await eventually('the node has ended', () => child.exitCode ?? undefined)).toBe(0);
   });
 
-  it('listens at all addresses of the node, and commands list them', async () => {
+  it.runIf(hasSecondLoopback)('listens at all addresses of the node, and commands list them', async () => {
     const port = await reservePorts(1);
     const addresses = [`127.0.0.1:${port}`, `127.0.0.2:${port}`];
     const path = await writeConfig(`nodes: { n1: [${addresses.join(', ')}] }\n`);
@@ -116,7 +117,7 @@ describe('whitewater serve', () => {
     expect((await command.ended).code).toBe(4);
   });
 
-  it.skipIf(process.platform === 'win32')('is not ready while a disk write hangs, and ends at SIGTERM', async () => {
+  it.runIf(isPosix)('is not ready while a disk write hangs, and ends at SIGTERM', async () => {
     const port = await reservePorts(1);
     const path = await writeConfig(`nodes: { n1: "127.0.0.1:${port}" }\n`);
     const [pipe, preload] = [join(folder, 'pipe'), join(folder, 'hang.cjs')];
@@ -145,7 +146,7 @@ describe('whitewater serve', () => {
     expect((await command.end('SIGTERM')).note).toContain('n1 kills its process, because a write to its disk hangs.');
   });
 
-  it('serves and stops if its log is not read', async () => {
+  it.runIf(isPosix)('serves and stops if its log is not read', async () => {
     const port = await reservePorts(1);
     const path = await writeConfig(`nodes: { n1: "127.0.0.1:${port}" }\n`);
     const args = ['serve', '--config', path, '--id', 'n1', '--json'];
@@ -207,7 +208,7 @@ describe('whitewater serve', () => {
     expect(await readText(child.stderr)).toContain('accepts only 768 connections');
   });
 
-  it('exits with 4 when its disk fails, and keeps all acknowledged writes', async () => {
+  it.runIf(isPosix)('exits with 4 when its disk fails, and keeps all acknowledged writes', async () => {
     const port = await reservePorts(1);
     const path = await writeConfig(`nodes: { n1: "127.0.0.1:${port}" }\n`);
     // This process cannot write files larger than 256 KiB, so a later write fails as on a broken disk.

@@ -12,6 +12,7 @@ import { defaultRunConfig } from '../../../src/timeline/run/run.ts';
 import { eventually } from '../../support/eventually.ts';
 import { createSimulatedCluster } from '../../support/simulated-cluster.ts';
 import { startCluster, type StartedCluster } from '../run-whitewater.ts';
+import { isPosix } from '../../support/platform.ts';
 
 /** A line, a part of the page's answer, a part of the shell's output, and the shell's exit code unless it is 0. */
 type Row = readonly [line: string, page: string, shell: string, code?: number];
@@ -166,7 +167,8 @@ describe('the shell', () => {
     expect((await run('help', typed)).output).toMatch(/^Data:\n.*\n\nNetwork:\n {2}isolate .*\n\nShell only:\n/s);
   });
 
-  it('answers each line of the table', async () => {
+  // The table pauses a node.
+  it.runIf(isPosix)('answers each line of the table', async () => {
     for (const [line, , shell, code = EXIT.ok] of rows) {
       // A real node needs time to start or to commit a change. Until then it refuses the line, which changes nothing.
       const ended = await eventually(`${line} is not refused`, async () => {

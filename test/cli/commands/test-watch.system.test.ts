@@ -10,6 +10,7 @@ import { checks } from '../../../src/exam/core/checks.ts';
 import { MAX_NODES } from '../../../src/exam/node/watch/page-session.ts';
 import { example } from '../../exam/subjects.ts';
 import { isRunning, RunningCommand, runWhitewater } from '../run-whitewater.ts';
+import { isPosix } from '../../support/platform.ts';
 
 const slow = { tags: ['slow'] };
 const first = checks[0]?.id ?? '';
@@ -74,18 +75,21 @@ const nodeWith = (code = ''): Record<string, string> => ({
 const nodeCommand = ['--', process.execPath, 'node.cjs'];
 
 describe('whitewater test --watch', () => {
-  it('reports an import that does not build, examines its repair, and tells the page when it ends', async () => {
-    const files = { 'raft.ts': 'export * from "./node.ts";', 'node.ts': '\nclass {' };
-    const { command, examiner, save } = await watch(files, 'raft.ts');
-    expect(examiner).toMatchObject({ name: 'raft.ts', kind: 'TypeScript' });
-    await expectUpdate(examiner, refused(/node\.ts:2/));
-    save('node.ts', example);
-    await expectUpdate(examiner, passed);
-    expect(await command.waitForFact('totals')).toMatchObject({ passed: 1 });
-    expect((await command.end()).code).toBe(0);
-    await expectUpdate(examiner, { type: 'broken', message: expect.stringContaining('Start it again') as unknown });
-    await expect(examiner.explain(first)).rejects.toThrow('has ended');
-  });
+  it.runIf(isPosix)(
+    'reports an import that does not build, examines its repair, and tells the page when it ends',
+    async () => {
+      const files = { 'raft.ts': 'export * from "./node.ts";', 'node.ts': '\nclass {' };
+      const { command, examiner, save } = await watch(files, 'raft.ts');
+      expect(examiner).toMatchObject({ name: 'raft.ts', kind: 'TypeScript' });
+      await expectUpdate(examiner, refused(/node\.ts:2/));
+      save('node.ts', example);
+      await expectUpdate(examiner, passed);
+      expect(await command.waitForFact('totals')).toMatchObject({ passed: 1 });
+      expect((await command.end()).code).toBe(0);
+      await expectUpdate(examiner, { type: 'broken', message: expect.stringContaining('Start it again') as unknown });
+      await expect(examiner.explain(first)).rejects.toThrow('has ended');
+    },
+  );
 
   it('gives a later page the results, a picture, and another exam', slow, async () => {
     const { command, address, token } = await watch({ 'raft.ts': example }, 'raft.ts');
@@ -132,7 +136,7 @@ describe('whitewater test --watch', () => {
     expect((await program.step('n1', startOf('n1'))).prints).toEqual(['n1']);
   });
 
-  it('limits the processes of a page, and ends them with it and at Ctrl-C', slow, async () => {
+  it.runIf(isPosix)('limits the processes of a page, and ends them with it and at Ctrl-C', slow, async () => {
     const { command, examiner, address, token, pids } = await watch(nodeWith(), ...nodeCommand);
     const living = (): number => pids().filter(isRunning).length;
     await command.waitForFact('totals');

@@ -9,6 +9,7 @@ import { edited, example } from '../../exam/subjects.ts';
 import { eventually } from '../../support/eventually.ts';
 import { runInProcess } from '../run-in-process.ts';
 import { type CommandResult, isRunning, RunningCommand } from '../run-whitewater.ts';
+import { isPosix } from '../../support/platform.ts';
 
 const slow = { tags: ['slow'] };
 const folder = mkdtempSync(join(tmpdir(), 'whitewater-test-'));
@@ -277,7 +278,7 @@ describe('a bad script', slow, () => {
     ['imports a missing file', write('raft.ts', 'import "./absent.ts";'), /absent\.ts/],
   ])('does not start if it %s', (_, path, words) => expectRefusal([path], 2, words));
 
-  it('ends at Ctrl-C while it hangs', async () => {
+  it.runIf(isPosix)('ends at Ctrl-C while it hangs', async () => {
     const marker = join(folder, 'hangs');
     const command = start(scriptWith(`require("node:fs").writeFileSync(${JSON.stringify(marker)}, ""); for (;;);`));
     await eventually('the script hangs', () => existsSync(marker) || undefined);
@@ -333,7 +334,7 @@ describe('a bad process', slow, () => {
     await expectNoneLeft(program);
   });
 
-  it.each(['SIGINT', 'SIGTERM'] as const)('ends with its own children at %s', async (signal) => {
+  it.runIf(isPosix).each(['SIGINT', 'SIGTERM'] as const)('ends with its own children at %s', async (signal) => {
     const child = `require('node:child_process').spawn(process.execPath, ['-e', 'setInterval(() => {}, 1000)'])`;
     const program = processOf(`record(${child}.pid);`);
     const command = start(...program.args);

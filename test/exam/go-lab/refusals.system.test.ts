@@ -4,6 +4,7 @@ import { expect, it, onTestFinished, vi } from 'vitest';
 import { LabBuilder } from '../../../src/exam/node/go-lab/build-lab.ts';
 import { runWhitewater } from '../../cli/run-whitewater.ts';
 import { SUBJECT, subjectWith, writeFolder } from './labs.ts';
+import { isPosix } from '../../support/platform.ts';
 
 async function refusalOf(folder: string, go = join(writeFolder({}), 'no-go')): Promise<string> {
   const { code, note } = await runWhitewater(['test', folder, '--only', 'elects-a-leader'], { GO: go });
@@ -15,13 +16,13 @@ it('says that Go is missing', async () => {
   expect(await refusalOf(SUBJECT)).toMatch(/needs Go 1\.22 or newer, but .*no-go does not run/);
 });
 
-it.skipIf(process.platform === 'win32')('says that Go is too old', async () => {
+it.runIf(isPosix)('says that Go is too old', async () => {
   const go = join(writeFolder({ go: '#!/bin/sh\necho go version go1.19.8 linux/amd64\n' }), 'go');
   chmodSync(go, 0o755);
   expect(await refusalOf(SUBJECT, go)).toContain(`needs Go 1.22 or newer, but ${go} is go1.19.8.`);
 });
 
-it.skipIf(process.platform === 'win32')('leaves no work folder of a Go that is killed in its build', async () => {
+it.runIf(isPosix)('leaves no work folder of a Go that is killed in its build', async () => {
   const script = `#!/bin/sh
     home=$(dirname "$0")
     case $1 in

@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { isRunning, RunningCommand, runWhitewater } from '../../cli/run-whitewater.ts';
+import { isPosix } from '../../support/platform.ts';
 
 const script = join(import.meta.dirname, 'kv-process.mjs');
 const node = [process.execPath, script];
@@ -50,7 +51,7 @@ describe('whitewater test --maelstrom', () => {
     expect(code).toBe(2);
   });
 
-  it.skipIf(process.platform === 'win32')('exits with 3 at Ctrl-C, and leaves no process and no folder', async () => {
+  it.runIf(isPosix)('exits with 3 at Ctrl-C, and leaves no process and no folder', async () => {
     const folder = emptyFolder();
     const [temporary, ids] = [join(folder, 'temporary'), join(folder, 'ids')];
     mkdirSync(temporary);

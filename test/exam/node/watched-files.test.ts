@@ -1,11 +1,12 @@
-import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { dirname, join, relative } from 'node:path';
+import { dirname, join, relative, sep } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { filesOfFolder, MAX_FILES } from '../../../src/exam/node/folder-files.ts';
 import { filesOfScript } from '../../../src/exam/node/script-file.ts';
 import { FileChanges } from '../../../src/exam/node/watch/file-changes.ts';
 import { OwnWrites } from '../../../src/exam/node/watch/own-writes.ts';
+import { linkFolder } from '../../support/platform.ts';
 
 function folderWith(files: Readonly<Record<string, string>>): string {
   const root = mkdtempSync(join(tmpdir(), 'whitewater-files-'));
@@ -19,7 +20,8 @@ function folderWith(files: Readonly<Record<string, string>>): string {
 
 const emptyFiles = (names: readonly string[]): Record<string, string> =>
   Object.fromEntries(names.map((name) => [name, '']));
-const namesIn = (root: string, paths: readonly string[]): string[] => paths.map((path) => relative(root, path)).sort();
+const namesIn = (root: string, paths: readonly string[]): string[] =>
+  paths.map((path) => relative(root, path).replaceAll(sep, '/')).sort();
 
 describe('the watched files', () => {
   it('of a script are its relative imports, also missing ones and those of a file that does not build', () => {
@@ -36,11 +38,11 @@ describe('the watched files', () => {
     ]);
   });
 
-  it('of a folder are those that a person edits', () => {
+  it('of a folder are those that a person edits', async () => {
     const kept = ['config.json', 'raft.py', 'src/build/log.py'];
     const left = ['.git/HEAD', 'raft.py~', 'raft.log', 'src/__pycache__/a', 'node_modules/a.js', 'target/raft'];
     const root = folderWith(emptyFiles([...kept, ...left, 'env/pyvenv.cfg', 'env/a.py', 'failures/a.ndjson']));
-    symlinkSync(root, join(root, 'src/circle'));
+    await linkFolder(root, join(root, 'src/circle'));
     expect(namesIn(root, filesOfFolder(root, join(root, 'failures')).files)).toEqual(kept);
   });
 

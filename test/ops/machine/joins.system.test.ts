@@ -1,4 +1,4 @@
-import { readdir, readFile, stat } from 'node:fs/promises';
+import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { parseInvitation } from '../../../src/attach/hosted/invitation.ts';
@@ -10,6 +10,7 @@ import { eventually } from '../../support/eventually.ts';
 import { reservePorts } from '../../support/free-ports.ts';
 import { attachPage } from '../../support/hosted-page.ts';
 import { Room } from './room.ts';
+import { expectPrivate, STOPPED_CODE } from '../../support/platform.ts';
 
 let room: Room;
 beforeEach(() => void (room = new Room()));
@@ -59,7 +60,7 @@ it('join reads the invitation from standard input, and stores its secrets for th
     () => command.note.includes('has 2 voters and needs both') || undefined,
   );
   const files = ['machine.json', 'cluster.yml'].map((name) => join(String(folder), name));
-  for (const file of files) expect((await stat(file)).mode & 0o777).toBe(0o600);
+  for (const file of files) await expectPrivate(file);
   const [, hostSecret = ''] = room.hostPage.split('&host=');
   expect(await readFile(files[0] ?? '', 'utf8')).not.toContain(hostSecret);
 });
@@ -73,7 +74,7 @@ it('the same command joins after a first attempt has failed', async () => {
   await eventually('it has saved its id', async () =>
     (await readdir(machines, { recursive: true })).find((name) => name.endsWith('cluster.yml')),
   );
-  expect((await first.end()).code).toBe(0);
+  expect((await first.end()).code).toBe(STOPPED_CODE);
   await eventually('the host has settled the join', () => stateOfGuest() !== 'joining' || undefined);
   watcher.close();
   expect(await room.join('left')).toBe('n2');

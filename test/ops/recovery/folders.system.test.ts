@@ -1,4 +1,4 @@
-import { cp, mkdir, mkdtemp, readdir, readFile, rm, stat, symlink, truncate, writeFile } from 'node:fs/promises';
+import { cp, mkdir, mkdtemp, readdir, readFile, rm, stat, truncate, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
@@ -9,6 +9,7 @@ import { SnapshotWriter } from '../../../src/kv/store-snapshot.ts';
 import { configurationOf, type Entry } from '../../../src/raft/types.ts';
 import { runInProcess } from '../../cli/run-in-process.ts';
 import { lockFolder } from '../../../src/server/system/locks.ts';
+import { linkFolder } from '../../support/platform.ts';
 
 let root = '';
 beforeEach(async () => {
@@ -134,7 +135,7 @@ describe('whitewater recover', () => {
     const folder = await writeDisk('n1', 3);
     const [volume, into] = [join(root, 'volume'), join(root, 'link')];
     await mkdir(volume);
-    await symlink(volume, into);
+    await linkFolder(volume, into);
     const { ino } = await stat(volume);
     expect(await runInProcess(['recover', folder, '--into', into])).toMatchObject({ code: 0, note: '' });
     expect(await readdir(volume)).toEqual(['n1']);
@@ -167,7 +168,7 @@ describe('whitewater recover', () => {
   it('deletes nothing behind a symbolic link that has the name of its draft', async () => {
     const folder = await writeDisk('n1', 3);
     await mkdir(join(root, 'other', 'kept'), { recursive: true });
-    await symlink(join(root, 'other'), join(root, 'new.incomplete'));
+    await linkFolder(join(root, 'other'), join(root, 'new.incomplete'));
     expect(await runInProcess(['recover', folder, '--into', join(root, 'new')])).toMatchObject({ code: 0 });
     expect(await readdir(join(root, 'other'))).toEqual(['kept']);
   });
@@ -186,7 +187,7 @@ describe('whitewater recover', () => {
     const [link, target] = [join(root, 'data', name), join(root, 'new.incomplete', 'moved')];
     await cp(link, target, { recursive: true });
     await rm(link, { recursive: true });
-    await symlink(target, link);
+    await linkFolder(target, link);
     const { code, note } = await runInProcess(['recover', join(root, 'data'), '--into', join(root, 'new')]);
     expect([code, note]).toEqual([2, expect.stringContaining(`move ${link} out of it first.`)]);
     expect(await readdir(target)).not.toEqual([]);

@@ -3,9 +3,10 @@ import { once } from 'node:events';
 import { link, mkdtemp, open, rm, symlink } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { NodeDisk } from '../../../src/server/disk/node-disk.ts';
 import { readDisk } from '../../../src/ops/recovery/read-disks.ts';
+import { isPosix } from '../../support/platform.ts';
 
 vi.mock('node:fs/promises', async (importOriginal) => {
   const real = await importOriginal<{ link: typeof link; open: typeof open; symlink: typeof symlink }>();
@@ -42,12 +43,18 @@ describe('Without symbolic links, whitewater recover', () => {
       new ClassicLevel(process.argv[1]).open().then(() => console.log('open'));
       process.stdin.resume();`;
     const holder = spawn(process.execPath, ['--eval', program, join(root, 'n1', 'disk')]);
-    onTestFinished(() => void holder.kill());
-    await once(holder.stdout, 'data');
-    expect(await read()).toMatchObject(inUse);
+    const ended = once(holder, 'close');
+    try {
+      await once(holder.stdout, 'data');
+      expect(await read()).toMatchObject(inUse);
+    } finally {
+      // Windows cannot delete the folder before that.
+      holder.kill();
+      await ended;
+    }
   });
 
-  it('takes a node for running if it cannot check the lock', async () => {
+  it.runIf(isPosix)('takes a node for running if it cannot check the lock', async () => {
     vi.mocked(link).mockRejectedValue(failure('EXDEV'));
     expect(await read()).toMatchObject({
       reason: expect.stringContaining('It may be in use, because its lock cannot be checked (EXDEV).') as string,

@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { mkdtemp, readdir, readFile, rm, stat } from 'node:fs/promises';
+import { mkdtemp, readdir, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join, relative } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
@@ -18,6 +18,7 @@ import {
 } from '../../cli/run-whitewater.ts';
 import { reservePorts } from '../../support/free-ports.ts';
 import { listed } from '../../../src/base/text.ts';
+import { expectPrivate } from '../../support/platform.ts';
 
 let root = '';
 beforeEach(async () => {
@@ -214,7 +215,7 @@ describe('whitewater backup', () => {
     await waitForWrites(writers, 10);
     await Promise.all(writers.map((writer) => writer.stop()));
     await cluster.command.end();
-    expect((await stat(file)).mode & 0o777).toBe(0o600);
+    await expectPrivate(file);
     expect(await readdir(root)).toEqual(['backup']);
 
     const into = join(root, 'new');

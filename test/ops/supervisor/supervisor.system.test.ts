@@ -1,6 +1,7 @@
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { eventually } from '../../support/eventually.ts';
 import { Supervisor, type SupervisorOptions } from '../../../src/ops/supervisor/supervisor.ts';
+import { isPosix } from '../../support/platform.ts';
 
 /** A process that stops when its supervisor asks for it or is gone. */
 const NODE = `
@@ -60,7 +61,7 @@ describe('A supervisor', () => {
     expect(await supervisor.launch('n1').finally(() => vi.unstubAllEnvs())).toBe('WHITEWATER_TOKEN');
   });
 
-  it('refuses to kill or pause the last running node for a process', async () => {
+  it.runIf(isPosix)('refuses to kill or pause the last running node for a process', async () => {
     const answers: string[] = [];
     const asking = `
       process.on('message', (message) => {

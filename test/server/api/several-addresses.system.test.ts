@@ -14,6 +14,7 @@ import { eventually } from '../../support/eventually.ts';
 import { reservePorts } from '../../support/free-ports.ts';
 import { createCertificates } from '../peers/certificates.ts';
 import type { TlsCredentials } from '../../../src/server/config/tls-files.ts';
+import { hasSecondLoopback } from '../../support/platform.ts';
 
 let folder: string;
 const servers: NodeServer[] = [];
@@ -45,7 +46,7 @@ async function waitUntilLeader({ node }: NodeServer): Promise<void> {
 }
 
 describe('A node with several addresses', () => {
-  it('serves the same data at each address, with one connection limit for all', async () => {
+  it.runIf(hasSecondLoopback)('serves the same data at each address, with one connection limit for all', async () => {
     const port = await reservePorts(1);
     const hosts = ['127.0.0.1', '127.0.0.2'];
     const server = await startServer(
@@ -74,7 +75,7 @@ describe('A node with several addresses', () => {
     for (const host of hosts) await expect(fetch(`http://${host}:${port}/health`)).rejects.toThrow();
   });
 
-  it('serves each address over TLS', async () => {
+  it.runIf(hasSecondLoopback)('serves each address over TLS', async () => {
     const { n1 } = await createCertificates();
     const port = await reservePorts(1);
     const config = `nodes: { n1: [127.0.0.1:${port}, 127.0.0.2:${port}] }\ntls: { cert: a, key: b, ca: c }\n`;
@@ -100,49 +101,54 @@ describe('A node with several addresses', () => {
     await waitUntilLeader(server);
   });
 
-  it('gets messages and forwarded requests at its second address if the first is closed', async () => {
-    const first = await reservePorts(2);
-    const closed = '127.0.0.1:9';
-    const n1 = `{ address: ["${closed}", "127.0.0.2:${first}"], listen: "127.0.0.2:${first}" }`;
-    const n2 = `["127.0.0.1:${first + 1}", "127.0.0.2:${first + 1}"]`;
-    const config = `nodes:\n  n1: ${n1}\n  n2: ${n2}\nmembers: [n1]\n`;
-    const leader = await startServer('n1', config);
-    await waitUntilLeader(leader);
-    const follower = await startServer('n2', config);
-    expect(await leader.node.changeMembership({ type: 'add-learner', node: 'n2' })).toMatchObject({ type: 'accepted' });
-    await eventually('the follower knows its leader, and that it is a member', () => {
-      const { leader: known, configuration, configurationIndex, commitIndex } = follower.node.core;
-      const isMember = configuration.learners.includes('n2') && configurationIndex <= commitIndex;
-      return known === 'n1' && isMember ? true : undefined;
-    });
-    const url = `http://127.0.0.2:${first + 1}`;
-    const added = await fetch(`${url}/members`, {
-      method: 'POST',
-      body: JSON.stringify({ node: 'n3', role: 'learner', address: ['10.9.0.3:4101', '10.9.1.3:4101'] }),
-    });
-    expect(added.status).toBe(202);
-    expect(await added.json()).toMatchObject({
-      leader: 'n1',
-      members: [
-        { node: 'n1', address: closed, addresses: [closed, `127.0.0.2:${first}`] },
-        { node: 'n2', addresses: [`127.0.0.1:${first + 1}`, `127.0.0.2:${first + 1}`] },
-        { node: 'n3', address: '10.9.0.3:4101', addresses: ['10.9.0.3:4101', '10.9.1.3:4101'] },
-      ],
-    });
-    const { peers } = (await (await fetch(`${url}/status`)).json()) as { readonly peers: readonly unknown[] };
-    expect(peers).toMatchObject([
-      { id: 'n1', addresses: [closed, `127.0.0.2:${first}`], connected: true },
-      { id: 'n3' },
-    ]);
-    // A client that used the second address of the follower is redirected to the second address of the leader.
-    const redirected = await fetch(`${url}/kv/k`, {
-      method: 'PUT',
-      body: 'v',
-      headers: { 'whitewater-route': 'redirect' },
-      redirect: 'manual',
-    });
-    expect(redirected.headers.get('location')).toBe(`http://127.0.0.2:${first}/kv/k`);
-  });
+  it.runIf(hasSecondLoopback)(
+    'gets messages and forwarded requests at its second address if the first is closed',
+    async () => {
+      const first = await reservePorts(2);
+      const closed = '127.0.0.1:9';
+      const n1 = `{ address: ["${closed}", "127.0.0.2:${first}"], listen: "127.0.0.2:${first}" }`;
+      const n2 = `["127.0.0.1:${first + 1}", "127.0.0.2:${first + 1}"]`;
+      const config = `nodes:\n  n1: ${n1}\n  n2: ${n2}\nmembers: [n1]\n`;
+      const leader = await startServer('n1', config);
+      await waitUntilLeader(leader);
+      const follower = await startServer('n2', config);
+      expect(await leader.node.changeMembership({ type: 'add-learner', node: 'n2' })).toMatchObject({
+        type: 'accepted',
+      });
+      await eventually('the follower knows its leader, and that it is a member', () => {
+        const { leader: known, configuration, configurationIndex, commitIndex } = follower.node.core;
+        const isMember = configuration.learners.includes('n2') && configurationIndex <= commitIndex;
+        return known === 'n1' && isMember ? true : undefined;
+      });
+      const url = `http://127.0.0.2:${first + 1}`;
+      const added = await fetch(`${url}/members`, {
+        method: 'POST',
+        body: JSON.stringify({ node: 'n3', role: 'learner', address: ['10.9.0.3:4101', '10.9.1.3:4101'] }),
+      });
+      expect(added.status).toBe(202);
+      expect(await added.json()).toMatchObject({
+        leader: 'n1',
+        members: [
+          { node: 'n1', address: closed, addresses: [closed, `127.0.0.2:${first}`] },
+          { node: 'n2', addresses: [`127.0.0.1:${first + 1}`, `127.0.0.2:${first + 1}`] },
+          { node: 'n3', address: '10.9.0.3:4101', addresses: ['10.9.0.3:4101', '10.9.1.3:4101'] },
+        ],
+      });
+      const { peers } = (await (await fetch(`${url}/status`)).json()) as { readonly peers: readonly unknown[] };
+      expect(peers).toMatchObject([
+        { id: 'n1', addresses: [closed, `127.0.0.2:${first}`], connected: true },
+        { id: 'n3' },
+      ]);
+      // A client that used the second address of the follower is redirected to the second address of the leader.
+      const redirected = await fetch(`${url}/kv/k`, {
+        method: 'PUT',
+        body: 'v',
+        headers: { 'whitewater-route': 'redirect' },
+        redirect: 'manual',
+      });
+      expect(redirected.headers.get('location')).toBe(`http://127.0.0.2:${first}/kv/k`);
+    },
+  );
 
   it('is not added as a member if one of its addresses is invalid', async () => {
     const port = await reservePorts(1);

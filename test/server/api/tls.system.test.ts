@@ -19,6 +19,7 @@ import { NodeServer } from '../../../src/server/node-server.ts';
 import { reservePorts } from '../../support/free-ports.ts';
 import { SocketClient } from '../../support/socket-client.ts';
 import { type RunningServer, startServer } from './running-server.ts';
+import { hasSecondLoopback } from '../../support/platform.ts';
 
 interface Pem {
   readonly cert: string;
@@ -161,7 +162,7 @@ describe('A node whose certificate is renewed', () => {
     await rm(folder, { recursive: true });
   });
 
-  it('keeps the old one if the new one has lost one of its hosts', async () => {
+  it.runIf(hasSecondLoopback)('keeps the old one if the new one has lost one of its hosts', async () => {
     const folder = await mkdtemp(join(tmpdir(), 'whitewater-tls-'));
     const port = await reservePorts(1);
     const settings = {

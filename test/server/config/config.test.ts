@@ -1,6 +1,6 @@
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { homedir, tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import type { ClusterConfig } from '../../../src/server/config/cluster-config.ts';
 import { checkExposure, parseConfig, readConfigFile } from '../../../src/server/config/read-config.ts';
@@ -30,9 +30,9 @@ describe('cluster.yml', () => {
     expect(read).toMatchObject({
       cluster: 'whitewater',
       members: ['n1', 'n2'],
-      dataFolder: '/etc/ww/disks',
+      dataFolder: resolve('/etc/ww/disks'),
       token: undefined,
-      tls: { cert: '/etc/ww/{id}.pem', key: '/keys/a.pem', ca: '/etc/ww/ca.pem' },
+      tls: { cert: resolve('/etc/ww/{id}.pem'), key: resolve('/keys/a.pem'), ca: resolve('/etc/ww/ca.pem') },
       faults: false,
       run: { nodes: 2, preVote: true, electionTimeoutMs: { min: 300, max: 500 } },
     });
@@ -215,8 +215,8 @@ describe('An environment variable', () => {
     });
     expect(read).toMatchObject({
       token: 'from-the-environment',
-      dataFolder: '/b',
-      tls: { cert: '/c.pem', key: '/k.pem', ca: '/ca.pem' },
+      dataFolder: resolve('/b'),
+      tls: { cert: resolve('/c.pem'), key: resolve('/k.pem'), ca: resolve('/ca.pem') },
       origins: ['https://a.example', 'https://b.example'],
     });
   });
@@ -297,6 +297,6 @@ describe('A secret of the form ${NAME}', () => {
 it('A path in cluster.yml starts in the home folder only if its first part is ~', () => {
   expect(parseValid(`${nodes}data: ~/raft\ntls: { cert: ~/a.pem, key: ./~/b.pem, ca: ~c.pem }`)).toMatchObject({
     dataFolder: join(homedir(), 'raft'),
-    tls: { cert: join(homedir(), 'a.pem'), key: '/etc/ww/~/b.pem', ca: '/etc/ww/~c.pem' },
+    tls: { cert: join(homedir(), 'a.pem'), key: resolve('/etc/ww/~/b.pem'), ca: resolve('/etc/ww/~c.pem') },
   });
 });

@@ -7,6 +7,7 @@ import { NodeDisk } from '../../../src/server/disk/node-disk.ts';
 import type { StorageWrite } from '../../../src/host/ports.ts';
 import type { Entry } from '../../../src/raft/types.ts';
 import { damages } from './damages.ts';
+import { isPosix } from '../../support/platform.ts';
 
 const owner = { cluster: 'ours', node: 'n2' };
 
@@ -99,20 +100,17 @@ describe('The disk of a node', () => {
     await disk.close();
   });
 
-  it.skipIf(process.platform === 'win32')(
-    'is closed to other users, also if an earlier version left it open',
-    async () => {
-      const folder = join(root, 'n2');
-      for (const opened of [false, true]) {
-        if (opened) for (const path of ['', 'disk', 'disk/CURRENT', 'marker']) await chmod(join(folder, path), 0o777);
-        const disk = await NodeDisk.open(folder, owner);
-        for (const path of ['', ...(await readdir(folder, { recursive: true }))]) {
-          expect((await stat(join(folder, path))).mode & 0o077, path).toBe(0);
-        }
-        await disk.close();
+  it.runIf(isPosix)('is closed to other users, also if an earlier version left it open', async () => {
+    const folder = join(root, 'n2');
+    for (const opened of [false, true]) {
+      if (opened) for (const path of ['', 'disk', 'disk/CURRENT', 'marker']) await chmod(join(folder, path), 0o777);
+      const disk = await NodeDisk.open(folder, owner);
+      for (const path of ['', ...(await readdir(folder, { recursive: true }))]) {
+        expect((await stat(join(folder, path))).mode & 0o077, path).toBe(0);
       }
-    },
-  );
+      await disk.close();
+    }
+  });
 
   it('accepts writes after the clock was set back', async () => {
     const disk = await NodeDisk.open(root, owner);

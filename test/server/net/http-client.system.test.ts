@@ -71,7 +71,7 @@ describe('HttpClient', () => {
     client.close();
   });
 
-  it('tries the next node if a connection times out', async () => {
+  it.runIf(process.platform === 'linux')('tries the next node if a connection times out', async () => {
     const stopped = await startSuspendedServer();
     const url = await startServer((_request, response) => response.writeHead(204).end());
     const client = new HttpClient({ urls: [stopped, url] });

@@ -3,6 +3,7 @@ import type { ClientRead, ClientReply, ClientRequest } from '../../../src/kv/cli
 import { eventually } from '../../support/eventually.ts';
 import type { NodeProcess } from './node-process.ts';
 import { ProcessCluster, processConfig } from './process-cluster.ts';
+import { isPosix } from '../../support/platform.ts';
 
 const ids = ['n1', 'n2', 'n3'];
 
@@ -52,7 +53,7 @@ function waitForLeaseRead(leader: NodeProcess): Promise<ClientReply['outcome']> 
 }
 
 describe('A leader process with leases', () => {
-  it('answers no stale read after it was suspended for longer than its lease', async () => {
+  it.runIf(isPosix)('answers no stale read after it was suspended for longer than its lease', async () => {
     await startCluster();
     let leader = await writeValue('old');
     for (let round = 0; round < 2; round++) {
@@ -67,7 +68,7 @@ describe('A leader process with leases', () => {
     }
   });
 
-  it('answers no read when it cannot renew its lease', async () => {
+  it.runIf(isPosix)('answers no read when it cannot renew its lease', async () => {
     await startCluster();
     const leader = await writeValue('old');
     await waitForLeaseRead(leader);

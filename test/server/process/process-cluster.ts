@@ -9,6 +9,7 @@ import { reservePorts } from '../../support/free-ports.ts';
 import { NodeProcess, type ProcessEnd } from './node-process.ts';
 import type { NodeProcessOptions, ProcessStatus } from './process-messages.ts';
 import { defaultRun } from '../../../src/host/real-node-config.ts';
+import { isPosix } from '../../support/platform.ts';
 
 /** The default configuration of a cluster of processes. */
 export const processConfig: RunConfig = {
@@ -161,7 +162,7 @@ export class ProcessCluster {
   }
 
   async end(): Promise<void> {
-    for (const process of this.processes.values()) if (process.isUp) process.signal('SIGCONT');
+    for (const process of this.processes.values()) if (isPosix && process.isUp) process.signal('SIGCONT');
     await Promise.all(this.ids.map((id) => this.kill(id)));
     await rm(this.#folder, { recursive: true, force: true });
   }

@@ -3,6 +3,7 @@ import { eventually } from '../../support/eventually.ts';
 import type { NodeProcess } from './node-process.ts';
 import { ProcessClients } from './process-clients.ts';
 import { ProcessCluster, processConfig } from './process-cluster.ts';
+import { isPosix } from '../../support/platform.ts';
 
 const ids = ['n1', 'n2', 'n3'];
 
@@ -64,7 +65,7 @@ describe('Three processes under load', () => {
     expect(clients.tally).toMatchObject({ failed: 0, unknown: 0 });
   });
 
-  it('replace a suspended leader, which steps down when it resumes', async () => {
+  it.runIf(isPosix)('replace a suspended leader, which steps down when it resumes', async () => {
     cluster = new ProcessCluster(ids);
     const clients = await startUnderLoad();
     for (let round = 0; round < 2; round++) {

@@ -5,6 +5,7 @@ import { basename, dirname, join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, describe, expect, it, vi } from 'vitest';
 import { linkNewFile, makeFolder, replaceFile } from '../../../src/server/system/durable-writes.ts';
 import { readSharedSecret } from '../../../src/server/system/shared-secret.ts';
+import { expectPrivate, isPosix } from '../../support/platform.ts';
 
 /** The syncs and renames, in order. They decide which files are complete after a power failure. */
 const calls = vi.hoisted((): string[] => []);
@@ -49,9 +50,9 @@ afterAll(async () => {
 });
 
 describe('replaceFile', () => {
-  it('syncs the new text before the rename, and the folder after it', async () => {
+  it('syncs the new text before the rename, and on POSIX the folder after it', async () => {
     await replaceFile(join(folder, 'a'), 'first');
-    expect(calls).toEqual(['sync 5 bytes', 'rename to a', 'sync folder']);
+    expect(calls).toEqual(['sync 5 bytes', 'rename to a', ...(isPosix ? ['sync folder'] : [])]);
   });
 
   it('leaves only the new text, with the given permissions and no temporary file', async () => {
@@ -59,7 +60,7 @@ describe('replaceFile', () => {
     await replaceFile(path, 'a longer text');
     await replaceFile(path, 'short');
     expect(await readFile(path, 'utf8')).toBe('short');
-    expect((await stat(path)).mode & 0o777).toBe(0o600);
+    await expectPrivate(path);
     expect((await readdir(folder)).filter((name) => name.startsWith('b'))).toEqual(['b']);
   });
 });
@@ -69,7 +70,7 @@ describe('readSharedSecret', () => {
     const path = join(folder, 'secret');
     const secrets = await Promise.all([readSharedSecret(path), readSharedSecret(path)]);
     expect(new Set(secrets).size).toBe(1);
-    expect((await stat(path)).mode & 0o777).toBe(0o600);
+    await expectPrivate(path);
     expect((await readdir(folder)).filter((name) => name.startsWith('secret'))).toEqual(['secret']);
   });
 
@@ -77,7 +78,7 @@ describe('readSharedSecret', () => {
     const path = join(folder, 'secret without links');
     const secret = await readSharedSecret(path);
     expect(await readSharedSecret(path)).toBe(secret);
-    expect((await stat(path)).mode & 0o777).toBe(0o600);
+    await expectPrivate(path);
   });
 
   it('rejects if the file is empty, which a power failure can cause', async () => {
