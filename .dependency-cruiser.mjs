@@ -127,7 +127,17 @@ const folders = {
   },
   'src/exam/node': {
     folders: ['src/exam/core', 'src/server', 'src/attach', ...simulator],
-    packages: ['@types/node', '@types/ws', 'valibot', 'ws', 'yaml'],
+    packages: [
+      '@types/cross-spawn',
+      '@types/node',
+      '@types/which',
+      '@types/ws',
+      'cross-spawn',
+      'valibot',
+      'which',
+      'ws',
+      'yaml',
+    ],
     node: true,
   },
   'src/ops': {
@@ -151,7 +161,7 @@ const folders = {
       'src/postmortem',
       ...simulator,
     ],
-    packages: ['@types/node', '@types/ws', 'commander', 'uqr', 'valibot', 'ws', 'yaml'],
+    packages: ['@types/node', '@types/ws', 'commander', 'open', 'uqr', 'valibot', 'ws', 'yaml'],
     node: true,
   },
 };
