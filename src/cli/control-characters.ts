@@ -1,9 +1,18 @@
-/** They mark dim text until it is cleaned. They are random, so that no stored text contains them. */
+/** They mark styled text until it is cleaned. They are random, so that no stored text contains them. */
 const [dimStart, dimEnd] = [crypto.randomUUID(), crypto.randomUUID()];
+const [blackStart, blackEnd] = [crypto.randomUUID(), crypto.randomUUID()];
+
+/** From the table of 256 colours, because themes change the first 16. */
+const BLACK_ON_WHITE = '\u001b[38;5;16;48;5;231m';
 
 /** Marks text that {@link cleanForTerminal} dims. */
 export function dimText(text: string): string {
   return dimStart + text + dimEnd;
+}
+
+/** Marks text that {@link cleanForTerminal} shows in black on white. */
+export function markBlackOnWhite(text: string): string {
+  return blackStart + text + blackEnd;
 }
 
 /** Replaces control characters with escape sequences such as \n, so that text stays on its line. */
@@ -16,7 +25,9 @@ export function cleanForTerminal(text: string): string {
   return text
     .replace(/[^\P{Cc}\n\t]/gu, escapeCharacter)
     .replaceAll(dimStart, '\u001b[2m')
-    .replaceAll(dimEnd, '\u001b[22m');
+    .replaceAll(dimEnd, '\u001b[22m')
+    .replaceAll(blackStart, BLACK_ON_WHITE)
+    .replaceAll(blackEnd, '\u001b[39;49m');
 }
 
 function escapeCharacter(character: string): string {

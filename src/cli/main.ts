@@ -1,6 +1,6 @@
 import { runCommandLine } from './command-line.ts';
 import type { Terminal } from './terminal.ts';
-import { cleanForTerminal, dimText } from './control-characters.ts';
+import { cleanForTerminal, dimText, markBlackOnWhite } from './control-characters.ts';
 
 /** NO_COLOR turns colours off (https://no-color.org). */
 const hasColours = process.stdout.isTTY && (process.env['NO_COLOR'] ?? '') === '';
@@ -17,6 +17,7 @@ const terminal: Terminal = {
     write(process.stderr, text);
   },
   dim: (text) => (hasColours ? dimText(text) : text),
+  ...(hasColours && { blackOnWhite: markBlackOnWhite }),
   progress: (text) => {
     if (!process.stderr.isTTY) return;
     clearProgress();

@@ -1,6 +1,5 @@
 import { hostname } from 'node:os';
 import { join, resolve } from 'node:path';
-import { renderUnicodeCompact } from 'uqr';
 import { formatInvitation, parseInvitation, TRUST_WARNING } from '../attach/hosted/invitation.ts';
 import { cleanName, findGuest, type Roster } from '../attach/hosted/roster.ts';
 import { decodeText } from '../base/decode-text.ts';
@@ -15,6 +14,7 @@ import { parseHostPort } from '../server/config/addresses.ts';
 import { codeOf, describeFolderError } from '../server/system/system-errors.ts';
 import { LocalTokens, stateFolder } from './local-tokens.ts';
 import { openBrowser } from './open-browser.ts';
+import { drawQrCode } from './qr-code.ts';
 import { onStopSignal } from './signals.ts';
 import { EXIT, type OutputOptions, printResult, reportError, type Terminal } from './terminal.ts';
 
@@ -158,7 +158,7 @@ function printInvitation(
   const [invitation, page] = [formatInvitation(invited), formatInvitation(invited, hostSecret)];
   const lines = [
     'Join from a phone or a browser on this network:',
-    renderUnicodeCompact(invitation, { border: 2 }),
+    drawQrCode(invitation, terminal),
     `  ${invitation}`,
     '',
     'Or from a terminal on another machine:',
