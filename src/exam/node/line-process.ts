@@ -3,15 +3,17 @@ import { existsSync, statSync } from 'node:fs';
 import { extname } from 'node:path';
 import { errorMessage } from '../../base/errors.ts';
 import { oneLine } from '../../base/text.ts';
+import { codeOf } from '../../server/system/system-errors.ts';
+import { killTree, killTreeSync, spawnOnWindows } from './windows-processes.ts';
 
-/** Windows has no process groups. */
-const hasGroups = process.platform !== 'win32';
+const isWindows = process.platform === 'win32';
 
 /** How long the last prints of a process that has exited can take. A child of its own can keep the pipes open for ever. */
 const DRAIN_MS = 200;
 
 const interpreters: Readonly<Record<string, string>> = {
-  '.py': 'python3',
+  // On Windows, python3 is often only a link to the Microsoft Store.
+  '.py': isWindows ? 'python' : 'python3',
   '.rb': 'ruby',
   '.go': 'go run',
   '.java': 'java',
@@ -22,9 +24,12 @@ const interpreters: Readonly<Record<string, string>> = {
 };
 
 function describeSpawnError(file: string, error: unknown, usage: string): string {
-  const code = error instanceof Error && 'code' in error ? error.code : undefined;
+  const code = codeOf(error);
   const isMissing = code === 'ENOENT' || code === 'ENOTDIR';
-  if (!isMissing && code !== 'EACCES') return errorMessage(error);
+  // Older versions of Node.js have no name for Windows' EFTYPE.
+  const isNoProgram =
+    code === 'UNKNOWN' ? extname(file) in interpreters : ['EACCES', 'ENOEXEC', 'EFTYPE'].includes(code ?? '');
+  if (!isMissing && !isNoProgram) return errorMessage(error);
   if (!existsSync(file) && interpreters[extname(file)] === undefined) {
     return isMissing ? `there is no command ${file}` : errorMessage(error);
   }
@@ -48,14 +53,15 @@ export interface LineListener {
 export class LineProcess {
   /** Undefined if the system has refused the command at once. */
   readonly #child: ChildProcessWithoutNullStreams | undefined;
+  #isClosed = false;
 
   /** `usage` begins the command line that is suggested if the command cannot be started. */
   constructor([file = '', ...args]: readonly string[], listener: LineListener, usage = 'whitewater test') {
     const fail = (error: unknown): void =>
       listener.onEnd(`cannot be started, because ${describeSpawnError(file, error, usage)}`);
     try {
-      // Its own group, so that the children of a wrapper such as `go run` end with it.
-      this.#child = spawn(file, args, { detached: hasGroups });
+      // Its own group, so that the children of a wrapper such as `go run` end with it. Windows has no groups.
+      this.#child = isWindows ? spawnOnWindows(file, args) : spawn(file, args, { detached: true });
     } catch (error) {
       // Node.js throws some errors of a start, and emits the others later.
       process.nextTick(fail, error);
@@ -83,14 +89,33 @@ export class LineProcess {
   signal(name: NodeJS.Signals): void {
     if (this.#child?.pid === undefined || this.#child.killed) return;
     try {
-      if (hasGroups) process.kill(-this.#child.pid, name);
+      if (!isWindows) process.kill(-this.#child.pid, name);
     } catch {
       // The group has ended already.
     }
   }
 
+  /** Ends the process and its children. */
   kill(): void {
-    if (this.#child === undefined) return;
+    if (this.#treeRoot !== undefined) killTreeSync(this.#treeRoot);
+    this.#close();
+  }
+
+  /** Like {@link kill}, but does not wait for the program that does it on Windows. Lines can still arrive meanwhile. */
+  killInBackground(): void {
+    if (this.#treeRoot === undefined) this.#close();
+    else killTree(this.#treeRoot, () => this.#close());
+  }
+
+  /** The id of the process while it runs on Windows. Afterwards another program can have that id. */
+  get #treeRoot(): number | undefined {
+    const child = this.#child;
+    return isWindows && child?.exitCode === null && !child.killed ? child.pid : undefined;
+  }
+
+  #close(): void {
+    if (this.#child === undefined || this.#isClosed) return;
+    this.#isClosed = true;
     this.#child.stdin.destroy();
     this.#child.stdout.destroy();
     this.#child.stderr.destroy();

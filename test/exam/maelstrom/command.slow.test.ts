@@ -42,7 +42,11 @@ describe('whitewater test --maelstrom', () => {
     ['an empty command', ['--', ''], 'Name your node'],
     ['a command that does not exist', ['--', 'no-such-node'], 'there is no command no-such-node'],
     ['a path that leads through a file', ['--', join(script, 'node')], 'there is no command'],
-    ['a file without its interpreter', ['--', 'raft.py'], '"whitewater test --maelstrom -- python3 raft.py"'],
+    [
+      'a file without its interpreter',
+      ['--', 'raft.py'],
+      `"whitewater test --maelstrom -- ${process.platform === 'win32' ? 'python' : 'python3'} raft.py"`,
+    ],
     ['an unknown scenario', ['--only', 'snapshots', '--', ...node], 'There is no stage or scenario'],
     ['--watch', ['--watch', '--', ...node], '--watch and --port do not work with --maelstrom'],
   ])('exits with 2 and one line for %s', async (_, args, words) => {

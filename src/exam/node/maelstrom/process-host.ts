@@ -18,6 +18,8 @@ export class ProcessHost implements Host {
   readonly canPause = process.platform !== 'win32';
   readonly #command: readonly string[];
   readonly #processes = new Set<LineProcess>();
+  /** The last killed process of each disk, which may still be ending. */
+  readonly #ending = new Map<string, LineProcess>();
   readonly #timers = new Set<NodeJS.Timeout>();
   #folder: string | undefined;
   #isClosed = false;
@@ -45,10 +47,14 @@ export class ProcessHost implements Host {
 
   start(disk: string, listener: NodeListener): HostedNode {
     if (this.#isClosed) return { write: () => undefined, setPaused: () => undefined, kill: () => undefined };
+    this.#ending.get(disk)?.kill();
     const prints: string[] = [];
     let lineLength = 0;
     const kill = (): void => {
-      if (this.#processes.delete(child)) child.kill();
+      if (!this.#processes.delete(child)) return;
+      this.#ending.set(disk, child);
+      // Waiting would hold up the messages of all other nodes.
+      child.killInBackground();
     };
     const end = (fault: string): void => {
       if (this.#processes.has(child)) listener.onEnd(fault);
@@ -88,7 +94,7 @@ export class ProcessHost implements Host {
   close(): void {
     this.#isClosed = true;
     for (const timer of this.#timers) clearTimeout(timer);
-    for (const child of this.#processes) child.kill();
+    for (const child of [...this.#processes, ...this.#ending.values()]) child.kill();
     this.#processes.clear();
     // A process that is just ending can still write there.
     if (this.#folder !== undefined) rmSync(this.#folder, { recursive: true, force: true, maxRetries: 5 });
