@@ -1,6 +1,6 @@
 import { randomBytes, randomUUID } from 'node:crypto';
-import { readdirSync, renameSync, rmdirSync } from 'node:fs';
-import { lstat, readdir, realpath, rename, rm } from 'node:fs/promises';
+import { readdirSync, rmdirSync } from 'node:fs';
+import { lstat, readdir, realpath, rm } from 'node:fs/promises';
 import { dirname, join, sep } from 'node:path';
 import type { StoreState } from '../../kv/state-machine.ts';
 import { SnapshotWriter } from '../../kv/store-snapshot.ts';
@@ -9,8 +9,9 @@ import { configurationOf, type NodeId } from '../../raft/types.ts';
 import { NodeDisk } from '../../server/disk/node-disk.ts';
 import { DATABASE } from '../../server/disk/node-folder.ts';
 import { makeFolder, syncFile, syncFolder } from '../../server/system/durable-writes.ts';
-import { isPresent } from '../../server/system/files.ts';
+import { isPresent, isSystemFile } from '../../server/system/files.ts';
 import { describeLockHolder, findLockHolder, lockFolder } from '../../server/system/locks.ts';
+import { renameWhenFree, renameWhenFreeSync } from '../../server/system/rename.ts';
 import { isMissingFile } from '../../server/system/system-errors.ts';
 import type { Identity } from '../../storage/codec.ts';
 import { ClusterFolder, LOCAL_CLUSTER } from '../supervisor/cluster-folder.ts';
@@ -45,13 +46,13 @@ const FIRST_TERM = 1;
 /** The name of the draft in a folder that exists already. */
 export const INNER_DRAFT = 'whitewater.incomplete';
 
-/** Returns true if the folder does not exist or is empty. A new file system has `lost+found`. */
+/** Returns true if the folder does not exist or has none of the user's files. */
 export async function isNewFolder(folder: string): Promise<boolean> {
   const names = await readdir(folder).catch((error: unknown) => {
     if (isMissingFile(error)) return [];
     throw error;
   });
-  return names.every((name) => name === INNER_DRAFT || name === 'lost+found');
+  return names.every((name) => name === INNER_DRAFT || isSystemFile(name));
 }
 
 /**
@@ -77,7 +78,7 @@ export async function createCluster(folder: string, draft: string, created: NewC
     await syncTree(draft);
     if (!(await isNewFolder(folder))) throw new Error(`The folder ${folder} is no longer empty.`);
     if (dirname(draft) === folder) moveIntoParent(draft, node);
-    else await rename(draft, folder);
+    else await renameWhenFree(draft, folder);
     await syncFolder(dirname(draft));
   } catch (error) {
     await rm(draft, { recursive: true, force: true });
@@ -90,7 +91,7 @@ export async function createCluster(folder: string, draft: string, created: NewC
 /** Synchronous, so that no signal handler runs in between. The disk moves first, because cluster.yml alone would start an empty cluster. */
 function moveIntoParent(draft: string, node: NodeId): void {
   const others = readdirSync(draft).filter((name) => name !== node);
-  for (const name of [node, ...others]) renameSync(join(draft, name), join(dirname(draft), name));
+  for (const name of [node, ...others]) renameWhenFreeSync(join(draft, name), join(dirname(draft), name));
   rmdirSync(draft);
 }
 

@@ -1,8 +1,10 @@
-import { readdir, readFile, rename, stat } from 'node:fs/promises';
+import { readdir, readFile, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { StorageError } from '../../host/ports.ts';
 import type { NodeId } from '../../raft/types.ts';
 import { makeFolder } from '../system/durable-writes.ts';
+import { isSystemFile } from '../system/files.ts';
+import { renameWhenFree } from '../system/rename.ts';
 import { corruptError } from '../../storage/storage-failure.ts';
 
 /** The names in a node's folder. */
@@ -23,7 +25,7 @@ function isMarker({ name }: { readonly name: string }): boolean {
 export async function renameEarlierMarker(folder: string): Promise<void> {
   const names = await readdir(folder);
   if (names.includes(MARKER) || !names.includes(EARLIER_MARKER)) return;
-  await rename(join(folder, EARLIER_MARKER), join(folder, MARKER));
+  await renameWhenFree(join(folder, EARLIER_MARKER), join(folder, MARKER));
 }
 
 /** Refuses a folder that is not a node's before LevelDB changes anything in it. */
@@ -40,8 +42,7 @@ export async function checkFolder(folder: string, node: NodeId): Promise<void> {
   }
   const hasMarker = entries.some(isMarker);
   const hasDatabase = entries.some(({ name }) => name === DATABASE);
-  // A new file system has `lost+found`.
-  if (entries.some(({ name }) => name !== 'lost+found') && !hasDatabase && !hasMarker) {
+  if (entries.some(({ name }) => !isSystemFile(name)) && !hasDatabase && !hasMarker) {
     const description = `${node}'s folder contains files of another program.`;
     throw new StorageError('foreign', description, { advice: 'Choose an empty or a new folder.' });
   }

@@ -1,9 +1,10 @@
 import { randomUUID } from 'node:crypto';
-import { link, mkdir, readdir, rename, rm } from 'node:fs/promises';
+import { link, mkdir, readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { DATABASE } from './node-folder.ts';
 import { syncFolder } from '../system/durable-writes.ts';
 import { isPresent } from '../system/files.ts';
+import { renameWhenFree } from '../system/rename.ts';
 
 /** Prefixes of folders beside the database: the backup, and a database that a backup has replaced. */
 const BACKUP = 'as-found-';
@@ -56,8 +57,8 @@ export class PreOpenBackup {
     const names = await readdir(backup).catch(() => undefined);
     if (names === undefined || names.length !== this.#fileCount) return this.delete();
     try {
-      await rename(join(this.#folder, DATABASE), join(this.#folder, REPLACED + this.#id));
-      await rename(backup, join(this.#folder, DATABASE));
+      await renameWhenFree(join(this.#folder, DATABASE), join(this.#folder, REPLACED + this.#id));
+      await renameWhenFree(backup, join(this.#folder, DATABASE));
       await this.#remove(REPLACED + this.#id);
     } catch {
       // The reason why the database was refused is more important.
@@ -79,8 +80,8 @@ export async function replaceDatabase(folder: string, write: (path: string) => P
   await mkdir(copy);
   await write(copy);
   await syncFolder(copy);
-  if (await isPresent(join(folder, DATABASE))) await rename(join(folder, DATABASE), replaced);
-  await rename(copy, join(folder, DATABASE));
+  if (await isPresent(join(folder, DATABASE))) await renameWhenFree(join(folder, DATABASE), replaced);
+  await renameWhenFree(copy, join(folder, DATABASE));
   await syncFolder(folder);
   await rm(replaced, { recursive: true, force: true });
 }
@@ -90,5 +91,5 @@ async function finishRestore(folder: string): Promise<void> {
   const names = await readdir(folder);
   if (names.includes(DATABASE)) return;
   const backup = names.find((name) => name.startsWith(BACKUP) && names.includes(name.replace(BACKUP, REPLACED)));
-  if (backup !== undefined) await rename(join(folder, backup), join(folder, DATABASE));
+  if (backup !== undefined) await renameWhenFree(join(folder, backup), join(folder, DATABASE));
 }

@@ -1,6 +1,7 @@
-import { constants, copyFile, link, mkdir, open, rename, stat } from 'node:fs/promises';
+import { constants, copyFile, link, mkdir, open, stat } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { openPrivateFile, PRIVATE_FOLDER } from './permissions.ts';
+import { renameWhenFree } from './rename.ts';
 import { codeOf, isMissingFile } from './system-errors.ts';
 
 /**
@@ -16,7 +17,7 @@ export async function replaceFile(path: string, text: string | Uint8Array): Prom
   } finally {
     await file.close();
   }
-  await rename(newPath, path);
+  await renameWhenFree(newPath, path);
   await syncFolder(dirname(path));
 }
 

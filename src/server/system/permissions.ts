@@ -1,5 +1,6 @@
 import { chmod, type FileHandle, lstat, open, readdir, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { isSystemFile } from './files.ts';
 
 /** The permissions of a file that only its owner can read. */
 export const PRIVATE_FILE = 0o600;
@@ -64,7 +65,7 @@ export async function restrictDataFolder(path: string, ownFiles: readonly string
   const names = await readdir(path).catch(() => undefined);
   const nodes = names?.filter((name) => /^n\d+$/.test(name)) ?? [];
   await Promise.all(nodes.map((name) => restrictToUser(join(path, name))));
-  const isOwn = names?.every((name) => nodes.includes(name) || ownFiles.includes(name)) === true;
+  const isOwn = names?.every((name) => nodes.includes(name) || ownFiles.includes(name) || isSystemFile(name)) === true;
   if (!isOwn || !isOwnedAndOpen(found) || (found.mode & STICKY) !== 0) return;
   await chmod(path, PRIVATE_FOLDER).catch(() => undefined);
 }

@@ -14,6 +14,12 @@ export function codeOf(error: unknown): string | undefined {
   return typeof code === 'string' ? code : undefined;
 }
 
+/** Windows gives the same codes for a file that another program has open, and for a missing permission. */
+export function isBlockedRename(error: unknown): error is Error & { readonly dest: unknown } {
+  const isRename = error instanceof Error && 'syscall' in error && error.syscall === 'rename' && 'dest' in error;
+  return process.platform === 'win32' && isRename && ['EPERM', 'EACCES', 'EBUSY'].includes(codeOf(error) ?? '');
+}
+
 export function describeReadError(path: string, error: unknown): string {
   switch (codeOf(error)) {
     case 'ENOENT':
@@ -30,6 +36,9 @@ export function describeReadError(path: string, error: unknown): string {
 }
 
 export function describeFolderError(path: string, error: unknown): string {
+  if (isBlockedRename(error)) {
+    return `Cannot write ${String(error.dest)}: another program keeps it open, or it is write-protected.`;
+  }
   switch (codeOf(error)) {
     case 'ENOENT':
       return `Cannot create the folder ${path}.`;
