@@ -17,6 +17,7 @@ import { numberOf } from '../../timeline/run/world.ts';
 import type { Machine } from './machine.ts';
 import { MembersClient } from './members-client.ts';
 import { isSigned, nextVersion, signPart } from './signatures.ts';
+import { describeSettings } from './network-settings.ts';
 
 const POLL_MS = 50;
 const SWEEP_MS = 500;
@@ -147,7 +148,7 @@ export class Admission {
     if (response?.status === 200 && hasParent()) return;
     const [parent, node] = [place.address, address].map(parseHostPort);
     throw new Error(
-      `The host cannot reach this machine at ${parent?.host}: a firewall blocks port ${parent?.port} or ${node?.port}, or the address is in another network.`,
+      `The host cannot reach this machine at ${parent?.host}: a firewall blocks port ${parent?.port} or ${node?.port}, or the address is in another network. ${describeSettings('guest')}`,
     );
   }
 

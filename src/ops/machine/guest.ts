@@ -11,7 +11,9 @@ import { DEFAULT_PORT } from '../supervisor/cluster-folder.ts';
 import { MachineFolder, MachineStartError, nameCluster, readMachine, type SavedMachine } from './machine-folder.ts';
 import { MachineServer } from './machine-server.ts';
 import { Machine, type MachineOptions, openMachineSocket } from './machine.ts';
+import { describeSettings } from './network-settings.ts';
 import { chooseNetwork, describePublic, findSourceAddress, listNetworks } from './own-address.ts';
+import { needsPidLock } from './pid-lock.ts';
 import { createMachineKey } from './signatures.ts';
 
 /** So many nodes of one cluster can join from one machine without `--data`. */
@@ -129,6 +131,8 @@ export class GuestMachine {
       else {
         if (refusal !== '' && rank(path) < 0) {
           onNote('A node of this cluster runs on this machine already, so this command adds another one.');
+          // That lock can be stale, and the refusal says how to get the node back.
+          if (needsPidLock()) onNote(refusal);
         }
         return folder;
       }
@@ -157,9 +161,10 @@ export class GuestMachine {
 
   async #requireHost(connection: MachineConnection): Promise<void> {
     const first = await connection.first;
-    if (typeof first === 'string') {
-      throw new MachineStartError(first === 'unreachable' ? first : 'refused', describeLoss(first, connection.address));
+    if (first === 'unreachable') {
+      throw new MachineStartError(first, `${describeLoss(first, connection.address)} ${describeSettings('host')}`);
     }
+    if (typeof first === 'string') throw new MachineStartError('refused', describeLoss(first, connection.address));
     if (first.machine === HOST_ID) return;
     const host = listMachines(first.roster).find(({ id }) => id === HOST_ID);
     throw new MachineStartError(

@@ -10,7 +10,7 @@ import type { NodeId } from '../../raft/types.ts';
 import { makeFolder, replaceFile } from '../../server/system/durable-writes.ts';
 import { readIfPresent } from '../../server/system/files.ts';
 import { describeLockHolder, findLockHolder, lockFolder } from '../../server/system/locks.ts';
-import { takePidLock } from './pid-lock.ts';
+import { describePidLock, needsPidLock, takePidLock } from './pid-lock.ts';
 
 const MACHINE_FILE = 'machine.json';
 const PID_FILE = 'parent.pid';
@@ -71,8 +71,9 @@ export class MachineFolder {
       const holder = await findLockHolder(join(path, name, 'disk', 'LOCK'));
       if (holder !== undefined) return describeLockHolder(`The data of ${name} in ${path}`, holder);
     }
-    const hasPidLock = process.platform === 'linux' || (await takePidLock(join(path, PID_FILE)));
-    const release = hasPidLock ? await lockFolder(path) : undefined;
+    const pidFile = join(path, PID_FILE);
+    if (needsPidLock() && !(await takePidLock(pidFile))) return describePidLock(pidFile);
+    const release = await lockFolder(path);
     return release === undefined
       ? `Another whitewater command uses ${path}. End it, or choose another --data.`
       : new MachineFolder(path, release);

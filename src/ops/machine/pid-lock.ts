@@ -1,8 +1,14 @@
 import { readFile, rm, stat, writeFile } from 'node:fs/promises';
 import { uptime } from 'node:os';
+import { dirname } from 'node:path';
 import { codeOf } from '../../server/system/system-errors.ts';
 
-/** A lock for systems without abstract sockets. Resolves to false if a running process has it. Delete the file to release it. */
+/** Only Linux has abstract sockets, which are locks that end with their process. */
+export function needsPidLock(): boolean {
+  return process.platform !== 'linux';
+}
+
+/** Resolves to false if a running process has it. Delete the file to release it. */
 export async function takePidLock(path: string, mayRetry = true): Promise<boolean> {
   try {
     await writeFile(path, String(process.pid), { flag: 'wx' });
@@ -13,6 +19,15 @@ export async function takePidLock(path: string, mayRetry = true): Promise<boolea
   if (!mayRetry || (await isHeld(path))) return false;
   await rm(path, { force: true });
   return takePidLock(path, false);
+}
+
+/** A killed command leaves its file, and another program can get its id. Only the person can tell which it is. */
+export async function describePidLock(path: string): Promise<string> {
+  const text = (await readFile(path, 'utf8').catch(() => '')).trim();
+  const advice = 'end it or choose another --data';
+  return /^\d+$/.test(text)
+    ? `${dirname(path)} is locked for process ${text}. If that is a whitewater command, ${advice}. Otherwise delete ${path}.`
+    : `${dirname(path)} is locked. If another whitewater command runs, ${advice}. Otherwise delete ${path}.`;
 }
 
 async function isHeld(path: string): Promise<boolean> {

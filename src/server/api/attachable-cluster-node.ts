@@ -90,7 +90,11 @@ export class AttachableClusterNode implements AttachableNode {
     ({ id: this.id, cluster: this.cluster, config: this.config } = node);
     // Raft trusts its members. So a page may be one only where the token may break the cluster anyway.
     this.#acceptsTabs = supervision !== undefined || node.faults !== undefined;
-    const others = { ...unsupportedVerbs(), ...(!this.#acceptsTabs && { join: NO_TABS }) };
+    // The machines of a hosted cluster can have different systems, so each refuses for its own nodes.
+    const others = {
+      ...(hostedSecret === undefined && unsupportedVerbs()),
+      ...(!this.#acceptsTabs && { join: NO_TABS }),
+    };
     this.unsupported = {
       ...(Object.keys(others).length > 0 && { others }),
       ...(supervision === undefined && {
