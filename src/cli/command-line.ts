@@ -27,6 +27,7 @@ import { addSnapshotCommand } from './commands/snapshot-command.ts';
 import { addExportKeysCommand } from './commands/export-keys-command.ts';
 import { addTestCommand } from './commands/exam/test-command.ts';
 import { addBackupCommand } from './commands/backup-command.ts';
+import { restoreDashes } from './commands/exam/restore-dashes.ts';
 
 const commandGroups: Readonly<Record<string, readonly AddCommand[]>> = {
   'Play with a simulated cluster:': [addPlayCommand],
@@ -60,6 +61,9 @@ explains the logs of a broken cluster, and runs as a small key-value store.
 ${manualHelp}
 `;
 
+/** Their arguments can start with a hyphen. */
+const COMMANDS_WITH_FREE_TEXT = new Set(['test', 'put', 'get', 'keys', 'del', 'append', 'cas']);
+
 /** Parses the arguments and runs the command. Returns the exit code. Throws only unexpected errors. */
 export async function runCommandLine(args: readonly string[], version: string, terminal: Terminal): Promise<number> {
   let code: number = EXIT.ok;
@@ -69,11 +73,16 @@ export async function runCommandLine(args: readonly string[], version: string, t
   const [first, topic] = args;
   // Commander answers `help` on an unknown command with the general help. Parsing the name alone reports the error.
   const isUnknown = first === 'help' && topic !== undefined && program.commands.every((one) => one.name() !== topic);
+  const command = program.commands.find((one) => one.name() === first);
+  const words = command?.name() === 'test' ? ['test', ...restoreDashes(command, args.slice(1))] : args;
   try {
-    await program.parseAsync(isUnknown ? [topic] : args, { from: 'user' });
+    await program.parseAsync(isUnknown ? [topic] : words, { from: 'user' });
     return code;
   } catch (error) {
     if (!(error instanceof CommanderError)) throw error;
+    if (error.code === 'commander.unknownOption' && COMMANDS_WITH_FREE_TEXT.has(first ?? '') && !args.includes('--')) {
+      terminal.note('If it is not meant for whitewater, put "--" before it. PowerShell needs those quotes.\n');
+    }
     // --help and --version throw as well, with exit code 0.
     return error.exitCode === 0 ? EXIT.ok : EXIT.invalid;
   }

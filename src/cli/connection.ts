@@ -16,6 +16,7 @@ import { describeReadError } from '../server/system/system-errors.ts';
 import { helpText } from './help-text.ts';
 import * as v from 'valibot';
 import type { TlsCredentials } from '../server/config/tls-files.ts';
+import { splitList } from './shell-words.ts';
 
 /** Options of every command that sends requests to a cluster. */
 export interface ConnectionFlags {
@@ -94,9 +95,8 @@ export function parseUrls(flags: ConnectionFlags): readonly string[] {
   const text = url ?? process.env['WHITEWATER_URL'];
   if (text === undefined) return findDefaultUrls(flags);
   const scheme = (ca ?? cert) === undefined ? 'http' : 'https';
-  return text
-    .split(',')
-    .map((one) => one.trim().replace(/\/?#.*/, ''))
+  return splitList(text)
+    .map((one) => one.replace(/\/?#.*/, ''))
     .filter((one) => one !== '')
     .map((one) => (one.includes('://') ? one : `${scheme}://${one}`))
     .map(preferLocalNode);

@@ -7,6 +7,8 @@ import type { LeftOut } from '../postmortem/left-out.ts';
 import { setAsideOwnFiles } from '../postmortem/set-aside.ts';
 import { unpack } from '../postmortem/unpack.ts';
 import { spoolStandardInput } from './standard-input.ts';
+import { expandPatterns } from './file-patterns.ts';
+import { describeReadError } from '../server/system/system-errors.ts';
 
 /** A file as it was found. It can grow afterwards. */
 interface FoundFile {
@@ -21,17 +23,21 @@ interface FoundFile {
   readonly descriptor?: number;
 }
 
-/** Finds the files at the paths and below them. `-` is standard input. Rejects if a path does not exist. */
+/** Finds the files at the paths or patterns, and below them. `-` is standard input. Rejects if a path does not exist. */
 export async function findFiles(paths: readonly string[]): Promise<readonly FoundFile[]> {
   const files: FoundFile[] = [];
   const collect = async (path: string, name: string): Promise<void> => {
-    const found = await stat(path);
+    const found = await stat(path).catch((error: unknown) => {
+      throw new Error(describeReadError(path, error), { cause: error });
+    });
     if (found.isDirectory()) {
       const entries = await readdir(path);
       for (const entry of entries.sort()) await collect(join(path, entry), `${name}/${entry}`);
     } else files.push({ path, name, sizeBytes: found.size, changedMs: found.mtimeMs, isRegular: found.isFile() });
   };
-  for (const path of paths) if (path !== '-') await collect(resolve(path), basename(resolve(path)));
+  for (const path of await expandPatterns(paths)) {
+    if (path !== '-') await collect(resolve(path), basename(resolve(path)));
+  }
   if (paths.includes('-')) files.push(await findStandardInput());
   return files;
 }

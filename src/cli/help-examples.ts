@@ -11,7 +11,7 @@ const examples: Readonly<Record<string, readonly Example[]>> = {
   'whitewater play': [['Open the playground on another port', 'whitewater play --port 5174']],
   'whitewater host': [['Start three nodes here, and print the invitation', 'whitewater host --nodes 3']],
   'whitewater join': [
-    ['Join with the link that whitewater host printed', "whitewater join 'http://192.168.1.20:4101/#join=SECRET'"],
+    ['Join with the link that whitewater host printed', 'whitewater join "http://192.168.1.20:4101/#join=SECRET"'],
   ],
   'whitewater cluster': [
     ['Start three nodes that keep their data', 'whitewater cluster --nodes 3 --data my-data'],
@@ -32,12 +32,12 @@ const examples: Readonly<Record<string, readonly Example[]>> = {
   ],
   'whitewater keys': [['List the keys that start with user/', 'whitewater keys user/']],
   'whitewater del': [['Delete greeting', 'whitewater del greeting']],
-  'whitewater append': [['Change "hello" to "hello, world"', "whitewater append greeting ', world'"]],
+  'whitewater append': [['Change "hello" to "hello, world"', 'whitewater append greeting ", world"']],
   'whitewater cas': [
     ['Create count, unless it exists', 'whitewater cas count none 1'],
     ['Set it to 2 only if it is still 1', 'whitewater cas count 1 2'],
   ],
-  'whitewater shell': [['Kill the leader from a script', "echo 'kill leader' | whitewater shell"]],
+  'whitewater shell': [['Kill the leader from a script', 'echo "kill leader" | whitewater shell']],
   'whitewater status': [['Show the nodes of the cluster in cluster.yml', 'whitewater status --config cluster.yml']],
   'whitewater member': [
     ['Swap n3 for a new node', 'whitewater member add n4', 'whitewater member remove n3'],
@@ -75,7 +75,8 @@ const examples: Readonly<Record<string, readonly Example[]>> = {
     ['Run again after each change, with pictures in the browser', 'whitewater test raft.ts --watch'],
   ],
   'whitewater open': [
-    ['Explain the last lines of one log', 'journalctl -u etcd -n 200 | whitewater open -'],
+    ['Explain several logs', 'whitewater open logs/*.log'],
+    ['On a Linux server, explain the last lines of its log', 'journalctl -u etcd -n 200 | whitewater open -'],
     ['Write a report with pseudonyms from a folder of logs', 'whitewater open logs --redact --html report.html'],
   ],
   'whitewater check': [
@@ -86,7 +87,7 @@ const examples: Readonly<Record<string, readonly Example[]>> = {
     ['Write a report of a saved run', 'whitewater export run.json --format html --output report.html'],
   ],
   'whitewater analyze': [
-    ['Ask about the logs of five nodes', "echo '1 2 4 | 1 2 | 1 2 | 1 | 1 3' | whitewater analyze -"],
+    ['Ask about the logs of five nodes', 'echo "1 2 4 | 1 2 | 1 2 | 1 | 1 3" | whitewater analyze -'],
   ],
   'whitewater lab': [
     ['Compare your election timeout with others', 'whitewater lab timeouts --timeout 200-400 --latency 10'],

@@ -10,6 +10,7 @@ import { parseConfig } from '../server/config/read-config.ts';
 import { PRIVATE_FILE } from '../server/system/permissions.ts';
 import { describeFolderError, isMissingFile, isSystemError } from '../server/system/system-errors.ts';
 import { EXIT, printResult, reportError, type Terminal } from './terminal.ts';
+import { describeOtherShells, quoteWord } from './shell-words.ts';
 
 const SECRET_BYTES = 24;
 
@@ -122,7 +123,7 @@ function describeNextSteps(nodes: readonly PlannedNode[], path: string): string 
   const hosts = new Set(nodes.map(({ host }) => (isLoopback(host) ? '' : host)));
   const isLocal = hosts.has('');
   const pathOnHosts = isLocal ? path : basename(path);
-  const serve = `whitewater serve${pathOnHosts === DEFAULT_CONFIG ? '' : ` --config ${quote(pathOnHosts)}`}`;
+  const serve = `whitewater serve${pathOnHosts === DEFAULT_CONFIG ? '' : ` --config ${quoteWord(pathOnHosts)}`}`;
   const width = Math.max(...nodes.map(({ host }) => host.length));
   const starts = nodes.map(({ id, host }) => {
     const command = hosts.size === nodes.length ? serve : `${serve} --id ${id}`;
@@ -131,7 +132,7 @@ function describeNextSteps(nodes: readonly PlannedNode[], path: string): string 
   const steps = [
     ...(isLocal ? [] : ['Copy the file to each machine. scp -p keeps it private.']),
     [isLocal ? 'Start each node in its own terminal:' : 'Start all nodes:', ...starts].join('\n'),
-    `Check the cluster:\n     whitewater status --config ${quote(path)}`,
+    `Check the cluster:\n     whitewater status --config ${quoteWord(path)}${describeOtherShells(path).replaceAll('\n', '\n   ')}`,
     `Open http://${nodes.slice(0, 1).map(formatHostPort).join('')} and enter the token from the file.`,
   ];
   return [
@@ -140,9 +141,4 @@ function describeNextSteps(nodes: readonly PlannedNode[], path: string): string 
     ...(isLocal ? [] : ['\nThe traffic is not encrypted. For TLS, see docs/operating/security.md.']),
     '',
   ].join('\n');
-}
-
-/** Quotes a path for a POSIX shell if it needs that. */
-function quote(path: string): string {
-  return /^[\w./:@-]+$/.test(path) ? path : `'${path.replaceAll("'", `'\\''`)}'`;
 }

@@ -32,6 +32,7 @@ import {
   type NewCluster,
   requireOutside,
 } from '../ops/recovery/new-cluster.ts';
+import { describeOtherShells, quoteWord } from './shell-words.ts';
 
 /** Options of `whitewater recover`. */
 export interface RecoverFlags extends OutputOptions {
@@ -215,7 +216,7 @@ function describeCreated(folder: string, { identity, store }: NewCluster): strin
   const { cluster, node } = identity;
   const created = `Created the new cluster ${nameOf(identity)} in ${folder}: ${node} with ${pluralize(store.keys.length, 'key')}.`;
   if (cluster === LOCAL_CLUSTER) {
-    return `${created}\nStart it with whitewater cluster --data ${folder}, and add nodes with whitewater member add.`;
+    return `${created}\nStart it with whitewater cluster --data ${quoteWord(folder)}, and add nodes with whitewater member add.${describeOtherShells(folder)}`;
   }
   return [
     created,

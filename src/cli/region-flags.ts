@@ -9,6 +9,7 @@ import { findRegion, type Regions } from '../timeline/regions/regions.ts';
 import type { TableReading } from '../timeline/regions/table-reading.ts';
 import { MAX_NODES, MAX_TIMEOUT_MS } from '../timeline/run/run-schema.ts';
 import { parseUpTo } from './option-parsers.ts';
+import { splitNames } from './shell-words.ts';
 
 export interface RegionFlags {
   readonly regions?: string;
@@ -66,7 +67,9 @@ export function regionsOfFlags(flags: RegionFlags): ChosenRegions | { readonly e
     };
   }
   const preset = regionPresets.find(({ id }) => id === typed?.trim().toLowerCase())?.regions;
-  const names = preset ? Object.values(preset.nodes) : (typed?.split(',').map((name) => name.trim()) ?? table.regions);
+  const isRegion = (name: string): boolean => typeof findRegion(table, name) === 'string';
+  const given = typed === undefined ? table.regions : splitNames(typed, isRegion);
+  const names = preset ? Object.values(preset.nodes) : given;
   if (names.length > MAX_NODES) return { error: `--regions names ${names.length} nodes. The limit is ${MAX_NODES}.` };
   const nodes: Record<string, string> = {};
   for (const [index, name] of names.entries()) {

@@ -15,6 +15,7 @@ import { containerWarning } from '../server/system/memory-limits.ts';
 import { describeFolderError } from '../server/system/system-errors.ts';
 import { ClusterFolder, heartbeatMsFor } from '../ops/supervisor/cluster-folder.ts';
 import { NODE_RUNTIME_OPTIONS, Supervisor } from '../ops/supervisor/supervisor.ts';
+import { pluralize } from '../base/text.ts';
 
 export async function runCluster(flags: ClusterFlags, terminal: Terminal): Promise<number> {
   const { stopped, signal } = onStopSignal();
@@ -96,7 +97,7 @@ class LocalCluster {
     const { running, first } = this.#folder;
     const warning = containerWarning(running.length);
     if (warning !== undefined) this.#terminal.note(`${warning}\n`);
-    this.#terminal.progress(`Starting ${running.length} nodes …`);
+    this.#terminal.progress(`Starting ${pluralize(running.length, 'node')} …`);
     const started = running.map(async (node) => {
       const url = await this.#supervisor.launch(node, !first.includes(node));
       return [node, url] as const;

@@ -17,6 +17,7 @@ import { openBrowser } from './open-browser.ts';
 import { drawQrCode } from './qr-code.ts';
 import { onStopSignal } from './signals.ts';
 import { EXIT, type OutputOptions, printResult, reportError, type Terminal } from './terminal.ts';
+import { readTypedLine } from './standard-input.ts';
 
 interface MachineFlags extends OutputOptions {
   readonly name?: string;
@@ -162,7 +163,7 @@ function printInvitation(
     `  ${invitation}`,
     '',
     'Or from a terminal on another machine:',
-    `  whitewater join '${invitation}'`,
+    `  whitewater join "${invitation}"`,
     '',
     TRUST_WARNING,
     '',
@@ -194,8 +195,9 @@ async function warnOfTwoVoters(client: MembersClient | undefined, terminal: Term
 }
 
 async function readInvitation(terminal: Terminal): Promise<string> {
-  if (process.stdin.isTTY) terminal.note('Paste the invitation, then press Enter and Ctrl-D.\n');
-  return decodeText(await terminal.readInput(MAX_INVITATION_BYTES)).text;
+  if (!process.stdin.isTTY) return decodeText(await terminal.readInput(MAX_INVITATION_BYTES)).text;
+  terminal.note('Paste the invitation, then press Enter.\n');
+  return readTypedLine();
 }
 
 function nameThisMachine(): string {

@@ -22,7 +22,7 @@ function createIdleProgram(out: (text: string) => void = ignore): Command {
 /** Expects that the line is valid, and returns what it prints. */
 async function parse(line: string): Promise<string> {
   const parts: string[] = [];
-  const words = (line.match(/'[^']*'|\S+/g) ?? []).slice(1).map((word) => word.replaceAll("'", ''));
+  const words = (line.match(/"[^"]*"|\S+/g) ?? []).slice(1).map((word) => word.replaceAll('"', ''));
   const parsed = createIdleProgram((text) => parts.push(text)).parseAsync(words, { from: 'user' });
   await expect(parsed, line).rejects.toMatchObject({ exitCode: 0 });
   return parts.join('');

@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
 import { installPackage } from '../support/installed-package.ts';
+import { isPosix } from '../support/platform.ts';
 import { type Block, findBlocks, findCommands, guides } from './guide-blocks.ts';
 import { GuideTerminal } from './guide-terminal.ts';
 
@@ -12,13 +13,15 @@ const MAX_ATTEMPTS = 30;
 let project: string;
 beforeAll(async () => {
   project = await realpath(await mkdtemp(join(tmpdir(), 'whitewater-guides-')));
+  if (!isPosix) return;
   await mkdir(join(project, 'bin'));
   await symlink(await installPackage(project), join(project, 'bin/whitewater'));
 });
 afterAll(() => rm(project, { recursive: true, force: true, maxRetries: 5 }));
 
 // `npm run picture -- outputs` writes the outputs that differ into the guides.
-it.each(guides)('the commands of $name print what it shows', async ({ path, markdown }) => {
+// The terminal of these tests is `sh`.
+it.runIf(isPosix).each(guides)('the commands of $name print what it shows', async ({ path, markdown }) => {
   const terminal = await GuideTerminal.open(project);
   onTestFinished(() => terminal.close());
   let written = '';

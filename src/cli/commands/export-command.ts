@@ -14,6 +14,7 @@ import { encodeLink } from '../../cluster/run/run-link.ts';
 import type { Run } from '../../timeline/run/run.ts';
 import { DEFAULT_PAGE_PORT } from '../page-errors.ts';
 import { helpText } from '../help-text.ts';
+import { splitList } from '../shell-words.ts';
 
 /** The most events that an export can hold. Of longer runs, these are the last ones up to --to. */
 const MAX_EXPORTED_EVENTS = 1_000_000;
@@ -177,13 +178,13 @@ function parseMoment(text: string): number {
 }
 
 function parseNames(text: string): readonly string[] {
-  const names = text.split(',');
+  const names = splitList(text);
   if (names.every((name) => /^(?:[nc][1-9]\d*|cluster|clients)$/.test(name))) return names;
   throw new InvalidArgumentError('It must be a list such as n1,n2,clients.');
 }
 
 function parseKinds(text: string): readonly EventKind[] {
-  return text.split(',').map((name) => {
+  return splitList(text).map((name) => {
     const kind = eventKinds.find(({ id }) => id === name);
     if (kind === undefined) {
       throw new InvalidArgumentError(`It must be a list of ${eventKinds.map(({ id }) => id).join(', ')}.`);

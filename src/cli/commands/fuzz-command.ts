@@ -156,7 +156,7 @@ async function reportFailure(
   const hash = await encodeLink(shrunk.run);
   const link = hash === undefined ? undefined : `${PLAYGROUND}#${hash}`;
   const again = [
-    `npm run fuzz -- --from ${seed} --seeds 1`,
+    `npm run fuzz "--" --from ${seed} --seeds 1`,
     ...(nodes === undefined ? [] : [`--nodes ${nodes}`]),
     ...sabotage.map((name) => `--sabotage ${name}`),
   ].join(' ');

@@ -30,7 +30,7 @@ interface ReadFlags extends RequestFlags {
 }
 
 const valueHelp = `
-The value - is read from standard input. Put -- before a value that starts with a hyphen: put -- key -5.
+The value - is read from standard input. Put "--" before a value that starts with a hyphen: put "--" key -x.
 `;
 const casHelp = `
 The expected value none stands for an absent key. The new value - is read from standard input.

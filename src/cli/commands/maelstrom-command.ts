@@ -4,21 +4,18 @@ import { errorMessage } from '../../base/errors.ts';
 import { commandFile } from '../../server/system/installation.ts';
 import { helpText } from '../help-text.ts';
 import { parsePositiveInteger } from '../option-parsers.ts';
+import { quoteForPosix } from '../shell-words.ts';
 
 /** The clients of lin-kv wait one second, or ten times the mean latency. They take a later definite error for an unknown outcome. */
 const DEFAULT_DEADLINE_MS = 900;
 
-function quoteForShell(text: string): string {
-  return `'${text.replaceAll("'", String.raw`'\''`)}'`;
-}
-
 const help = `
-Maelstrom (https://github.com/jepsen-io/maelstrom) starts one process per node and exchanges lines of JSON with it:
+Maelstrom (https://github.com/jepsen-io/maelstrom) starts one process per node and exchanges lines of JSON with it. Run it in bash, which on Windows needs WSL:
   ./maelstrom test -w lin-kv --bin whitewater-maelstrom --time-limit 60 \\
     --node-count 3 --concurrency 4n --rate 100
 whitewater-maelstrom is this executable script:
   #!/bin/sh
-  exec node ${quoteForShell(commandFile)} maelstrom
+  exec node ${quoteForPosix(commandFile)} maelstrom
 Do not use npx in it. Maelstrom starts nodes in a temporary folder, where npx would download a package of that name.
 
 Requests are read, write and cas. Errors are:

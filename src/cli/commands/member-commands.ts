@@ -21,6 +21,7 @@ import { countOf } from '../../base/text.ts';
 import { fetchMemberStatus, stateOf, STATUS_TIMEOUT_MS } from '../member-status.ts';
 import { addMember } from '../add-member.ts';
 import { formatTable } from '../../base/table.ts';
+import { splitList } from '../shell-words.ts';
 
 interface ChangeFlags extends ConnectionFlags {
   readonly force?: true;
@@ -87,7 +88,7 @@ export const addMemberCommands: AddCommand = (program, terminal, exit) => {
     .option('--address <addresses>', 'its addresses, separated by commas, if it does not announce them itself');
   addChange(add, addHelp).action((node: string, flags: AddFlags) =>
     run(flags, async (client) => {
-      const addresses = flags.address?.split(',').map((one) => one.trim());
+      const addresses = flags.address === undefined ? undefined : splitList(flags.address);
       const voter = flags.learner !== true;
       const added = await addMember(client, { node, voter, addresses, force: flags.force === true });
       if (added.wasStarted) terminal.note(`Started ${node}.\n`);

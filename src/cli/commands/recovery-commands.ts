@@ -4,6 +4,7 @@ import type { NodeId } from '../../raft/types.ts';
 import type { RecoverFlags, RestoreFlags } from '../recover.ts';
 import { isNodeName } from '../../server/config/cluster-config.ts';
 import { helpText } from '../help-text.ts';
+import { expandPatterns } from '../file-patterns.ts';
 
 const recoverHelp = `
 Use this if half of the voters or more have lost their disks for good, or if the term is so large that no leader can be elected. If
@@ -57,7 +58,7 @@ export const addRecoverCommands: AddCommand = (program, terminal, exit) => {
     .addHelpText('after', helpText(recoverHelp))
     .action(async (folders: readonly string[], flags: RecoverFlags) => {
       const { recover } = await import('../recover.ts');
-      exit(await recover(folders, flags, terminal));
+      exit(await recover(await expandPatterns(folders), flags, terminal));
     });
 };
 

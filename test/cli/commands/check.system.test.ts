@@ -103,7 +103,8 @@ describe('whitewater check', () => {
       `Note: no client had written ${value} when client 1 saw it on line 4. If every key held ${value} at first, add --initial ${argument}.\n`;
     expect(await run(['check', '-', '--no-html'], began('0'))).toMatchObject({ code: 1, note: note('0') });
     expect(await run(['check', '-', '--initial', '0'], began('0'))).toMatchObject({ code: 0, note: '' });
-    const quoted = note(`"it's"`, `'"it'\\''s"'`);
+    const posix = `'"it'\\''s"'`;
+    const quoted = `${note(`"it's"`, posix)}In PowerShell, write '"it''s"' instead of ${posix}.\nIn cmd, write """it's""" instead of ${posix}.\n`;
     expect(await run(['check', '-', '--no-html'], began(`"it's"`))).toMatchObject({ code: 1, note: quoted });
   });
 

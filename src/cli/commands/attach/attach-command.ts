@@ -9,6 +9,7 @@ import { onStopSignal } from '../../signals.ts';
 import { helpText } from '../../help-text.ts';
 import { parsePositiveInteger } from '../../option-parsers.ts';
 import { followFile, followJournal, type LogReader } from './follow-log.ts';
+import { expandPatterns } from '../../file-patterns.ts';
 
 interface AttachFlags extends Omit<ConnectionFlags, 'url' | 'tokenFile'> {
   readonly etcd: string;
@@ -88,7 +89,7 @@ async function attach(flags: AttachFlags, terminal: Terminal): Promise<number> {
       onProblem: (problem) => terminal.note(`${problem}\n`),
       signal,
     };
-    for (const path of flags.logs ?? []) await followFile(path, logs);
+    for (const path of await expandPatterns(flags.logs ?? [])) await followFile(path, logs);
     if (flags.journal !== undefined) await followJournal(flags.journal, logs);
     for (const { id } of nodes) {
       const url = cluster.pageUrl(id);

@@ -38,6 +38,7 @@ import { errorMessage } from '../../../base/errors.ts';
 import { writePrivateFile } from '../../../server/system/permissions.ts';
 import { helpText } from '../../help-text.ts';
 import { parsePositiveInteger } from '../../option-parsers.ts';
+import { describeOtherShells, quoteWord } from '../../shell-words.ts';
 
 interface CheckFlags extends ReadOptions {
   readonly model?: ModelName;
@@ -252,10 +253,9 @@ function suggestInitial(
   const initial = guessInitialValue(operations, culprit);
   if (initial === undefined) return;
   const value = printValue(initial);
-  const argument = /^[\w:.+-]+$/.test(value) ? value : `'${value.replaceAll("'", String.raw`'\''`)}'`;
   const line = history.lines[culprit.returnedAt] ?? 0;
   terminal.note(
-    `Note: no client had written ${value} when client ${culprit.client} saw it on line ${line}. If every key held ${value} at first, add --initial ${argument}.\n`,
+    `Note: no client had written ${value} when client ${culprit.client} saw it on line ${line}. If every key held ${value} at first, add --initial ${quoteWord(value)}.${describeOtherShells(value)}\n`,
   );
 }
 

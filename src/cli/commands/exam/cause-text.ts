@@ -3,6 +3,7 @@ import type { Cause } from '../../../exam/core/report/causes.ts';
 import type { ExamFailure } from '../../../exam/core/report/failure.ts';
 import { examRules } from '../../../exam/core/rules/exam-rules.ts';
 import { indented, wrapped } from './exam-text.ts';
+import { describeOtherShells, quoteWord } from '../../shell-words.ts';
 
 export interface CauseContext {
   /** The saved runs, by the ids of their checks. */
@@ -46,7 +47,10 @@ function describeCause(
     ...samePlace.map((one) => `The same place breaks ${one.rule}: ${one.what}`),
     ...(ids.length > 1 ? [`Seen in ${listed(named)}.`] : []),
   ];
-  const mapping = context.mapping === undefined ? '' : ` --mapping ${asWord(context.mapping)}`;
+  const mapping =
+    context.mapping === undefined
+      ? ''
+      : ` --mapping ${quoteWord(context.mapping)}${describeOtherShells(context.mapping)}`;
   const options = `the options --only ${id} --seed ${failure?.seed ?? context.seed}${mapping}`;
   const file = context.files.get(id);
   const watch = file === undefined ? [] : [`To watch it, drop ${file} on the playground (whitewater play).`];
@@ -77,8 +81,4 @@ function linesOfRun({ steps, prints, nodes, isRecorded }: ExamFailure): readonly
     ...(prints.length === 0 ? [] : ['', 'Your program printed last:']),
     ...prints.map(({ atUs, node = '', text }) => `${secondsOf(atUs).padStart(12)} s  ${node}  ${text}`),
   ];
-}
-
-function asWord(path: string): string {
-  return /^[\w./:\\-]+$/.test(path) ? path : `"${path}"`;
 }

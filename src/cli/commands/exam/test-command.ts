@@ -17,6 +17,7 @@ import { helpText } from '../../help-text.ts';
 import { parsePositiveInteger, parseUpTo } from '../../option-parsers.ts';
 import { onStopSignal } from '../../signals.ts';
 import { type AddCommand, EXIT, printResult, reportError, type Terminal } from '../../terminal.ts';
+import { splitList } from '../../shell-words.ts';
 
 interface TestFlags extends WatchFlags, MaelstromFlags {
   readonly list?: true;
@@ -28,6 +29,8 @@ const help = `
 The exam runs your Raft on a simulated network. Targeted scenarios come first, in four stages, and then random faults. A failure names the
 rule of the paper that it breaks, and comes with the shortest run that shows it. Each failure is marked as unsafe or stuck. A safe departure from the paper
 is a warning, and its check passes. See docs/build/exam.md.
+
+PowerShell removes a bare --. With quotes, "--" works in every shell.
 
 Output with --json, one line for each scenario, and then the totals:
   {"type":"result","id":…,"stage":…,"title":…,"outcome":"passed"}      or "not-reached", "not-begun" with a "reason"
@@ -111,7 +114,7 @@ async function test(words: readonly string[], flags: TestFlags, terminal: Termin
     return refuse('Name your node: whitewater test --maelstrom -- COMMAND.');
   }
   if (isUnnamed) return refuse('Name your program: whitewater test raft.ts, or whitewater test -- COMMAND.');
-  const names = flags.only?.split(',').map((name) => name.trim());
+  const names = flags.only === undefined ? undefined : splitList(flags.only);
   const unknown = names?.find((name) => !checks.some(({ id, stage }) => name === id || name === stage));
   if (unknown !== undefined) {
     return refuse(`There is no stage or scenario ${shown(unknown)}. --list prints their names.`);

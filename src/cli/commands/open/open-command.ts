@@ -55,7 +55,7 @@ export const addOpenCommand: AddCommand = (program, terminal, exit) => {
   program
     .command('open')
     .description('Explain the logs and disks of a broken cluster, such as etcd, Consul, Vault, OVN, NATS or RabbitMQ')
-    .argument('<path...>', 'log files and data folders, or - for standard input')
+    .argument('<path...>', 'log files, data folders, patterns such as logs/*.log, or - for standard input')
     .option('--json', 'print the result as JSON')
     .option('--redact', 'replace names, IDs and keys by pseudonyms, to show the result to others')
     .option('--html <file>', 'write the report as one HTML page, for a ticket or a post-mortem')

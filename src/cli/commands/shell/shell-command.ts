@@ -1,6 +1,7 @@
 import { readFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { createInterface } from 'node:readline/promises';
+import { Duplex } from 'node:stream';
 import type { HttpClient } from '../../../server/net/http-client.ts';
 import { makeFolder, replaceFile } from '../../../server/system/durable-writes.ts';
 import { addConnectionOptions, type ConnectionFlags, withClient } from '../../connection.ts';
@@ -8,6 +9,7 @@ import { stateFolder } from '../../local-tokens.ts';
 import { type AddCommand, EXIT, type Terminal } from '../../terminal.ts';
 import { completeShellLine, listVerbs } from './shell-help.ts';
 import { openSession } from './shell-session.ts';
+import { decodeScript, withoutEchoQuotes } from './piped-script.ts';
 
 const help = `
 Commands are those of the playground, one per line, such as x=5, get x on 2 or split 1 2 | 3 4 5:
@@ -38,7 +40,7 @@ async function runShell(client: HttpClient, flags: ConnectionFlags, terminal: Te
   const session = await openSession(client, flags, terminal, isTerminal);
   const history = isTerminal ? await readHistory() : [];
   const lines = createInterface({
-    input: process.stdin,
+    input: isTerminal ? process.stdin : process.stdin.pipe(Duplex.from(decodeScript)),
     ...(isTerminal ? { output: process.stdout } : {}),
     prompt: 'whitewater> ',
     history: [...history].reverse(),
@@ -54,7 +56,7 @@ async function runShell(client: HttpClient, flags: ConnectionFlags, terminal: Te
   }
   let code: number = EXIT.ok;
   for await (const line of lines) {
-    const text = line.trim();
+    const text = isTerminal ? line.trim() : withoutEchoQuotes(line.trim());
     if (text === 'exit' || text === 'quit') break;
     if (text !== '' && !text.startsWith('#')) {
       const ended = await session.run(text);
@@ -71,6 +73,8 @@ async function runShell(client: HttpClient, flags: ConnectionFlags, terminal: Te
     lines.prompt(true);
   }
   lines.close();
+  // The writer of a pipe may keep it open.
+  if (!isTerminal) process.stdin.destroy();
   await session.close();
   return code;
 }

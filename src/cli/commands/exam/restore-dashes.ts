@@ -1,0 +1,20 @@
+import type { Command, Option } from 'commander';
+import { chooseProgram } from '../../../exam/node/disk-program.ts';
+
+/**
+ * Puts back the `--` that PowerShell removes from `test -- python3 -u raft.py`. It does so only where no other reading is valid:
+ * the program is a command, an option with one hyphen follows it, and none of ours does. A misspelt `--only` stays an error.
+ */
+export function restoreDashes(test: Command, args: readonly string[]): readonly string[] {
+  const findOption = (word = ''): Option | undefined => test.options.find(({ long }) => long === word.split('=')[0]);
+  let at = 0;
+  for (let option = findOption(args[0]); option !== undefined; option = findOption(args[at])) {
+    at += option.required && args[at] === option.long ? 2 : 1;
+  }
+  const [first = '-', ...rest] = args.slice(at);
+  const isOurs = (word: string): boolean =>
+    ['--', '-h', '--help', '-V'].includes(word) || findOption(word) !== undefined;
+  if (first.startsWith('-') || rest.some(isOurs) || !rest.some((word) => /^-[a-z]/i.test(word))) return args;
+  const { launch } = chooseProgram([first], false);
+  return 'script' in launch || 'lab' in launch ? args : args.toSpliced(at, 0, '--');
+}
