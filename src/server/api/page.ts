@@ -1,10 +1,12 @@
-import { existsSync, readFileSync, statSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import type { IncomingMessage, ServerResponse } from 'node:http';
+import Negotiator from 'negotiator';
 import { resetConnection } from '../net/tcp-sockets.ts';
 import { MAX_DOWNLOADS } from '../config/limits.ts';
 import { TurnQueue } from '../net/turn-queue.ts';
 import { SERVED_PAGE_MARK } from '../../attach/served-page-mark.ts';
-import { contentTypeOf, fileOf } from './site-files.ts';
+import { compress, contentOf, readContent, type SiteContent } from './site-content.ts';
+import { contentTypeOf, fileOf, isCompressible } from './site-files.ts';
 
 /** For pages that hold a token. */
 const protectiveHeaders: Readonly<Record<string, string>> = {
@@ -24,24 +26,49 @@ export function createPageHandler(
   headers = protectiveHeaders,
 ): PageHandler | undefined {
   if (!existsSync(`${folder}/index.html`)) return undefined;
-  const html = Buffer.from(transform(readFileSync(`${folder}/index.html`, 'utf8')));
+  const html = contentOf(transform(readFileSync(`${folder}/index.html`, 'utf8')));
   return (request, response) => {
     const path = fileOf(request.url ?? '');
     if (path === undefined) return false;
-    const body = path === '/index.html' ? html : readSharedFile(folder + path);
-    if (body === undefined) return false;
+    const content = path === '/index.html' ? html : readContent(folder + path);
+    if (content === undefined) return false;
+    // The page shows its sandbox in a frame. That file does nothing anywhere else.
+    sendFile(request, response, { path, content, headers: path === '/sandbox.html' ? {} : headers });
+    return true;
+  };
+}
+
+interface SiteFile {
+  readonly path: string;
+  readonly content: SiteContent;
+  readonly headers: Readonly<Record<string, string>>;
+}
+
+function sendFile(request: IncomingMessage, response: ServerResponse, { path, content, headers }: SiteFile): void {
+  const tag = `"${content.version}"`;
+  // File names under assets contain a hash of the content. The tag of other files is weak, because it stands for both encodings.
+  const caching = path.startsWith('/assets/')
+    ? { 'cache-control': 'public, max-age=31536000, immutable' }
+    : { 'cache-control': 'no-cache', etag: `W/${tag}` };
+  const common = { ...headers, ...caching, vary: 'accept-encoding' };
+  const send = (body: Buffer, encoding: Readonly<Record<string, string>> = {}): void => {
+    if (response.destroyed) return;
     response.writeHead(200, {
-      // The page shows its sandbox in a frame. That file does nothing anywhere else.
-      ...(path !== '/sandbox.html' && headers),
+      ...common,
+      ...encoding,
       'content-type': contentTypeOf(path),
       'content-length': body.length,
-      // File names under assets contain a hash of the content.
-      'cache-control': path.startsWith('/assets/') ? 'public, max-age=31536000, immutable' : 'no-cache',
     });
     if (request.method === 'HEAD') response.end();
     else sendInPieces(body, response, request.socket.remoteAddress);
-    return true;
   };
+  if (request.headers['if-none-match']?.includes(tag) === true) response.writeHead(304, common).end();
+  else if (isCompressible(path) && new Negotiator(request).encoding(['gzip', 'identity']) === 'gzip') {
+    compress(content).then(
+      (body) => send(body, { 'content-encoding': 'gzip' }),
+      () => send(content.bytes),
+    );
+  } else send(content.bytes);
 }
 
 /** TLS keeps a copy of all that is written, until the client has read it. */
@@ -70,25 +97,6 @@ function sendInPieces(body: Buffer, response: ServerResponse, address: string | 
     return 1 / PIECES_PER_TURN;
   };
   pieces.run(writePiece, address);
-}
-
-/** By inode and time of change, because a build may replace the files while the node runs. */
-const contents = new Map<string, WeakRef<Buffer>>();
-
-/**
- * Returns undefined if the file cannot be read. Strangers may load the page and never read the response. So all responses share one
- * copy of a file, and none keeps the file open.
- */
-function readSharedFile(path: string): Buffer | undefined {
-  try {
-    const { ino, size, mtimeNs } = statSync(path, { bigint: true });
-    const version = `${ino} ${size} ${mtimeNs}`;
-    const content = contents.get(version)?.deref() ?? readFileSync(path);
-    contents.set(version, new WeakRef(content));
-    return content;
-  } catch {
-    return undefined;
-  }
 }
 
 /** Adds a mark to index.html that tells the page who serves it. With the default, it attaches to the node that serves it. */

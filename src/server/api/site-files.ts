@@ -25,3 +25,8 @@ export function fileOf(url: string): string | undefined {
 export function contentTypeOf(path: string): string {
   return contentTypes[extname(path)] ?? 'text/plain; charset=utf-8';
 }
+
+/** Fonts and pictures of pixels are compressed already. */
+export function isCompressible(path: string): boolean {
+  return !/\.(?:gif|png|webp|woff2)$/.test(path);
+}

@@ -6,6 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { setImmediate as nextTurn } from 'node:timers/promises';
+import { createGunzip } from 'node:zlib';
 import { afterAll, expect, it, vi } from 'vitest';
 import { createPageHandler, PIECES_PER_TURN } from '../../../src/server/api/page.ts';
 import { MAX_DOWNLOADS } from '../../../src/server/config/limits.ts';
@@ -25,9 +26,9 @@ afterAll(async () => {
   await rm(folder, { recursive: true });
 });
 
-function request(path: string): Promise<IncomingMessage> {
+function request(path: string, headers: Record<string, string> = {}): Promise<IncomingMessage> {
   const { port } = server.address() as AddressInfo;
-  return new Promise((resolve) => void get({ host: '127.0.0.1', port, path }, resolve));
+  return new Promise((resolve) => void get({ host: '127.0.0.1', port, path, headers }, resolve));
 }
 
 it('a response does not need its file any more once it has begun, and the next one has the new content', async () => {
@@ -101,4 +102,31 @@ it('one download more than the limit ends the oldest one', async () => {
 
 it.each(['/../outside.txt', '/assets', '/index.html/more', '/absent.js'])('%s is not found', async (path) => {
   expect((await request(path)).resume().statusCode).toBe(404);
+});
+
+it.each([
+  ['assets/text.js', 'gzip, deflate', 'gzip'],
+  ['assets/text.js', 'gzip, deflate, br, zstd', 'gzip'],
+  ['assets/text.js', 'gzip;q=0', undefined],
+  ['assets/text.js', '', undefined],
+  ['assets/text.woff2', 'gzip', undefined],
+])('%s for a client that accepts "%s" has the encoding %s, and may be kept', async (path, accepted, encoding) => {
+  const content = `${accepted} `.repeat(1_000);
+  await writeFile(join(site, path), content);
+  const response = await request(`/${path}`, { 'accept-encoding': accepted });
+  expect(response.headers['content-encoding']).toBe(encoding);
+  expect(response.headers.vary).toBe('accept-encoding');
+  expect(response.headers['cache-control']).toContain('immutable');
+  expect(await text(encoding === undefined ? response : response.pipe(createGunzip()))).toBe(content);
+});
+
+it('a browser must ask again for a file without a hash, and gets it only if it has changed', async () => {
+  await writeFile(join(site, 'list.json'), '[]');
+  const [page, list] = [(await request('/')).resume(), (await request('/list.json')).resume()];
+  const askAgain = async (path: string, { headers }: IncomingMessage): Promise<number | undefined> =>
+    (await request(path, { 'if-none-match': headers.etag ?? '' })).resume().statusCode;
+  expect(page.headers['cache-control']).toBe('no-cache');
+  expect([await askAgain('/', page), await askAgain('/list.json', list)]).toEqual([304, 304]);
+  await writeFile(join(site, 'list.json'), '[1]');
+  expect(await askAgain('/list.json', list)).toBe(200);
 });
