@@ -5,6 +5,7 @@ import { keepByteOrderMarks } from './scripts/byte-order-mark.mjs';
 import { addWorkerLicenses, completeLicenses } from './scripts/licenses.mjs';
 import { linkPreview } from './scripts/link-preview.mjs';
 import { manualPages } from './scripts/manual/plugin.ts';
+import { partsLists } from './scripts/parts-lists.ts';
 
 /**
  * The resources that the built page may load: its own files, and the sockets and addresses of clusters elsewhere,
@@ -42,26 +43,6 @@ function contentSecurityPolicyTag(): Plugin {
         injectTo: 'head-prepend',
       },
     ],
-  };
-}
-
-/** Scripts, styles and the fonts for Latin letters. Other letters fall back to the fonts of the system. */
-const PART = /\.(?:js|css)$|-latin-(?!ext-).*\.woff2$/;
-
-/** Names all files of the site that the page may need later: one that a node serves gets them while the node is there. */
-function partsList(): Plugin {
-  return {
-    name: 'parts-list',
-    apply: 'build',
-    enforce: 'post',
-    generateBundle: {
-      // Until then there are chunks that hold styles alone, and are taken out.
-      order: 'post',
-      handler(_options, bundle) {
-        const parts = Object.keys(bundle).filter((name) => PART.test(name));
-        this.emitFile({ type: 'asset', fileName: 'parts.json', source: JSON.stringify(parts.sort()) });
-      },
-    },
   };
 }
 
@@ -127,7 +108,7 @@ export default defineConfig({
     react(),
     contentSecurityPolicyTag(),
     linkPreview(process.env['SITE_URL']),
-    partsList(),
+    partsLists(),
     sandboxWorkerBundle(),
     lazyImportCheck(),
     licenseTexts(),
@@ -145,7 +126,7 @@ export default defineConfig({
   },
   build: {
     target: 'es2022',
-    sourcemap: true,
+    reportCompressedSize: false,
     outDir: 'dist',
     // The policy allows no fonts in data addresses.
     assetsInlineLimit: 0,

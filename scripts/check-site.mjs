@@ -14,6 +14,7 @@ const sources = [
   'package-lock.json',
   'public',
   'scripts/manual',
+  'scripts/parts-lists.ts',
   'src',
   'vite.config.ts',
   'workers',

@@ -3,6 +3,7 @@ import type { Locator, Page } from 'playwright-core';
 import { expect } from 'vitest';
 import type { ClusterControl, ClusterStatus } from '../../src/cluster/cluster-control.ts';
 import type { TimelineEvent } from '../../src/timeline/events/event.ts';
+import { HOSTED_PAGE_MARK } from '../../src/attach/served-page-mark.ts';
 import { type FormatName, formatOf } from '../../src/timeline/export/formats.ts';
 import type { Run } from '../../src/timeline/run/run.ts';
 import { eventually, eventuallyStatus } from '../support/eventually.ts';
@@ -110,10 +111,12 @@ export async function reloadPage(page: Page): Promise<void> {
 }
 
 /** Runs in the page. Returns true if the page has loaded all its lazy parts. */
-async function hasAllParts(): Promise<true | undefined> {
+async function hasAllParts(hostedMark: string): Promise<true | undefined> {
   // By default a browser remembers 250 loaded files.
   performance.setResourceTimingBufferSize(5_000);
-  const list = await fetch('parts.json');
+  const list = await fetch(
+    document.querySelector(`meta[name="${hostedMark}"]`) === null ? 'parts.json' : 'lesson-parts.json',
+  );
   const parts = (await list.json()) as readonly string[];
   const loaded = new Set(performance.getEntriesByType('resource').map(({ name }) => new URL(name).pathname.slice(1)));
   return parts.length > 0 && parts.every((part) => loaded.has(part)) ? true : undefined;
@@ -121,7 +124,7 @@ async function hasAllParts(): Promise<true | undefined> {
 
 /** Waits until the page no longer needs the server that it came from. */
 export async function waitForAllParts(page: Page): Promise<void> {
-  await eventually('the page has loaded all its parts', () => page.evaluate(hasAllParts));
+  await eventually('the page has loaded all its parts', () => page.evaluate(hasAllParts, HOSTED_PAGE_MARK));
 }
 
 /** Removes properties that are undefined, as on the way to and from the page. */

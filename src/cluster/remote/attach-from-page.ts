@@ -33,11 +33,12 @@ export async function attachFromPage(text: string, token?: string): Promise<Atta
 }
 
 /**
- * Fetches all files that this page can need from the node that serves it, one after the other, into the browser's cache. File
- * names hold a hash of the content, so the browser does not ask again and the page works on after its node is killed.
+ * Fetches the files that this page can need from the node that serves it, one after the other, into the browser's cache. File
+ * names hold a hash of the content, so the browser does not ask again and the page works on after its node is killed. In a lesson, a page
+ * fetches only what it needs to play, to join and to export.
  */
 export async function cachePageFiles(): Promise<void> {
-  const list = await fetchFile('parts.json');
+  const list = await fetchFile(isHostedPage() ? 'lesson-parts.json' : 'parts.json');
   for (const path of parse(array(string()), await list.json())) await (await fetchFile(path)).arrayBuffer();
 }
 
