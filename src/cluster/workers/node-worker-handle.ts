@@ -33,7 +33,14 @@ export class NodeWorkerHandle {
     this.id = id;
     this.#worker = worker;
     this.#control = wrap<NodeWorkerControl>(worker);
-    worker.addEventListener('error', (event) => this.#fail(`${id}'s worker broke: ${event.message}`));
+    // A worker that could not be loaded reports a plain event, without a message.
+    worker.addEventListener('error', ({ message = '' }: Partial<ErrorEvent>) =>
+      this.#fail(
+        message === ''
+          ? `${id}'s worker could not be loaded from the server of this page.`
+          : `${id}'s worker broke: ${message}`,
+      ),
+    );
     worker.addEventListener('messageerror', () => this.#fail(`${id}'s worker sent an unreadable message.`));
   }
 

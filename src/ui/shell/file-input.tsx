@@ -1,5 +1,4 @@
 import { type DragEvent, useEffect, useEffectEvent, useRef, useState } from 'react';
-import { loadChunk } from '../../cluster/cluster-control.ts';
 import { useActions, usePlaygroundStore, useShown } from '../state/hooks.ts';
 import { onOpenRequest } from '../state/open-requests.ts';
 import { loadFileOpener, loadStoryOpener } from './registry.ts';
@@ -13,7 +12,7 @@ function useOpenFiles(): (entries: readonly (FileSystemEntry | File)[]) => void 
   const actions = useActions();
   const store = usePlaygroundStore();
   const openStory = async (file: File): Promise<void> =>
-    (await loadChunk(loadStoryOpener())).openStoryFile({ store, actions }, file);
+    (await loadStoryOpener()).openStoryFile({ store, actions }, file);
   return (entries) => {
     if (entries.length === 0) return;
     // The errors of earlier files would cover what this one shows.

@@ -33,7 +33,7 @@ export async function openLink(page: WiredPlayground | StartPage): Promise<void>
     }
     if (hash.startsWith(RULE_PREFIX)) {
       replaceAddress(location.pathname + location.search);
-      await (await import('../state/runs/show-harm.ts')).showHarm(page, hash.slice(RULE_PREFIX.length));
+      await (await loadChunk(import('../state/runs/show-harm.ts'))).showHarm(page, hash.slice(RULE_PREFIX.length));
       return;
     }
     const step = Number(recall('story-step', 'sessionStorage'));

@@ -1,3 +1,4 @@
+import { loadChunk } from '../../cluster/cluster-control.ts';
 import { type LazyPart, lazyPart } from '../state/lazy-part.tsx';
 import type { PlaceId } from '../state/places.ts';
 import type { ScreenRequest } from '../state/store.ts';
@@ -18,9 +19,9 @@ export const LogEditor = lazyPart(
   async () => (await import('../features/edit-logs/log-editor.tsx')).LogEditor,
 );
 
-export const loadChallengeOpener = () => import('../features/learn/challenge/open-challenge.ts');
-export const loadFileOpener = () => import('../features/inspect/open-files.ts');
-export const loadStoryOpener = () => import('../features/learn/open-story.ts');
+export const loadChallengeOpener = () => loadChunk(import('../features/learn/challenge/open-challenge.ts'));
+export const loadFileOpener = () => loadChunk(import('../features/inspect/open-files.ts'));
+export const loadStoryOpener = () => loadChunk(import('../features/learn/open-story.ts'));
 export const loadStoryFrame = () => import('../features/learn/story-frame.tsx');
 
 // Parts of the header.
