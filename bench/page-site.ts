@@ -4,13 +4,17 @@ import { findChromium } from '../scripts/chromium.mjs';
 
 const args = ['--no-sandbox', '--disable-gpu', '--disable-quic', '--no-first-run', '--disable-background-networking'];
 
+export function launchChromium(): Promise<Browser> {
+  const executablePath = findChromium();
+  if (executablePath === undefined) throw new Error('The page benchmarks need Chromium: install it, or set CHROMIUM.');
+  return chromium.launch({ executablePath, args: [...args, '--enable-precise-memory-info'] });
+}
+
 /** Builds and serves the site, and runs `measure` with headless Chromium. */
 export async function withBuiltSite(measure: (browser: Browser, url: string) => Promise<void>): Promise<void> {
   await build({ root: process.cwd(), logLevel: 'error' });
   const server = await preview({ root: process.cwd(), logLevel: 'error', preview: { host: '127.0.0.1', port: 0 } });
-  const executablePath = findChromium();
-  if (executablePath === undefined) throw new Error('The page benchmarks need Chromium: install it, or set CHROMIUM.');
-  const browser = await chromium.launch({ executablePath, args: [...args, '--enable-precise-memory-info'] });
+  const browser = await launchChromium();
   try {
     await measure(browser, addressOf(server));
   } finally {

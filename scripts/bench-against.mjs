@@ -6,14 +6,14 @@ import { installPackages } from './install.mjs';
 import { root } from './root.mjs';
 import { runProgram } from './run-program.mjs';
 
-/** How often each side runs a benchmark. */
-const turns = 5;
+/** How often each side runs a benchmark. Each turn of `start` installs and builds everything. */
+const countTurns = (/** @type {string} */ name) => (name === 'start' ? 3 : 5);
 
 /**
  * Benchmarks that drive only the built site. Both sides run the present file, so that an older commit has figures for new cases.
  * Other benchmarks import source files, so each side runs its own.
  */
-const siteBenchmarks = ['diagram', 'export', 'page'];
+const siteBenchmarks = ['diagram', 'export', 'page', 'start'];
 
 /** Benchmarks whose present file also runs with the sources of the commit, so that both sides have the same cases. */
 const portableBenchmarks = ['sim'];
@@ -131,6 +131,7 @@ async function compareBench(name, checkout) {
       figures: /** @type {Figure[]} */ ([]),
     },
   ];
+  const turns = countTurns(name);
   for (let turn = 1; turn <= turns; turn++) {
     for (const { title, folder, module, figures } of sides) {
       console.error(`${name}, turn ${turn} of ${turns}: ${title}`);

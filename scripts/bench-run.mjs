@@ -1,6 +1,5 @@
 import { fork } from 'node:child_process';
 import { rm } from 'node:fs/promises';
-import { build } from 'vite';
 import { root } from './root.mjs';
 import { isStopping, onStop } from './stop.mjs';
 
@@ -24,6 +23,8 @@ onStop(() => running?.kill());
 export async function bundleBench(name, checkout = root) {
   // Inside the checkout, so that Node.js finds its packages.
   const folder = checkout === root ? `${outDir}/${name}` : `${checkout}.bench/${name}`;
+  // The packages may be missing when this module loads.
+  const { build } = await import('vite');
   await build({
     root: checkout,
     configFile: false,

@@ -4,6 +4,7 @@ import { readdir } from 'node:fs/promises';
 import { parseArgs } from 'node:util';
 import { benchAgainst, BenchError, findCommit } from './bench-against.mjs';
 import { benchSuffix, bundleBench, removeBundles, runBench } from './bench-run.mjs';
+import { ensureInstalled } from './install.mjs';
 import { root } from './root.mjs';
 import { isStopping, onStop } from './stop.mjs';
 
@@ -92,6 +93,7 @@ async function run() {
   if (unknown.length > 0) {
     throw new BenchError(`There is no benchmark ${unknown.join(', ')}. Available: ${present.join(', ')}.`);
   }
+  await ensureInstalled();
   const names = positionals.length > 0 ? positionals : present;
   if (values.against === undefined) await benchCurrent(names, values.json);
   else await compareWith(values.against, names, values.json);
