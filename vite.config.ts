@@ -131,8 +131,12 @@ export default defineConfig({
     // The policy allows no fonts in data addresses.
     assetsInlineLimit: 0,
     license: { fileName: licenseFile },
-    // A browser keeps the text of a script, and a single other character would double its memory.
-    rolldownOptions: { output: { charset: 'ascii', codeSplitting: { groups: fileGroups } } },
+    rolldownOptions: {
+      // Reads only the icons in use, of more than two thousand.
+      experimental: { lazyBarrel: true },
+      // A browser keeps the text of a script, and a single other character would double its memory.
+      output: { charset: 'ascii', codeSplitting: { groups: fileGroups } },
+    },
   },
   preview: { host: '127.0.0.1', port: 5173, strictPort: true },
 });

@@ -1,5 +1,6 @@
 import { existsSync } from 'node:fs';
-import { readFile } from 'node:fs/promises';
+import { copyFile, mkdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
+import { readProductManifest } from './product-packages.mjs';
 import { root } from './root.mjs';
 import { runProgram } from './run-program.mjs';
 import { isWritable } from './writable.mjs';
@@ -18,24 +19,35 @@ async function readLock(path) {
   }
 }
 
-/** Returns whether node_modules matches package-lock.json. Ignores optional packages, which depend on the machine. */
-async function isInstalled() {
+/** @typedef {'all' | 'product'} Packages `product` leaves out the tools of tests and checks. */
+
+/**
+ * Returns whether node_modules matches package-lock.json. Ignores optional packages, which depend on the machine.
+ *
+ * @param {Packages} packages
+ */
+async function isInstalled(packages) {
   const [wanted, present] = await Promise.all([
     readLock('package-lock.json'),
     readLock('node_modules/.package-lock.json'),
   ]);
   if (wanted === undefined || present === undefined) return false;
+  // npm has installed the dependencies of each package that is there.
+  const direct = new Set(
+    Object.keys((await readProductManifest()).devDependencies).map((name) => `node_modules/${name}`),
+  );
   return Object.entries(wanted.packages).every(
     ([path, { version, integrity, optional }]) =>
       path === '' ||
       optional === true ||
+      (packages === 'product' && !direct.has(path) && present.packages[path] === undefined) ||
       (present.packages[path]?.version === version && present.packages[path]?.integrity === integrity),
   );
 }
 
 /** Installs the packages if some are missing or have another version. Exits with a message if that fails. */
 export async function ensureInstalled() {
-  const problem = await installMissing();
+  const problem = await installMissing('all');
   if (problem === undefined) return;
   console.error(problem);
   process.exit(1);
@@ -44,20 +56,45 @@ export async function ensureInstalled() {
 /**
  * Installs the packages if some are missing or have another version.
  *
+ * @param {Packages} packages
  * @returns {Promise<string | undefined>} why that is impossible
  */
-export async function installMissing() {
-  if (await isInstalled()) return undefined;
+export async function installMissing(packages) {
+  if (await isInstalled(packages)) return undefined;
   if (!isWritable()) {
     return `Packages are missing, and this user cannot write to ${root}. Run npm ci there as its owner.`;
   }
+  const isFirst = !existsSync(`${root}node_modules`);
   // `npm ci` deletes the present packages first, so without a network it would only do harm.
-  if (existsSync(`${root}node_modules`) && !(await canReachRegistry())) return offline;
+  if (!isFirst && !(await canReachRegistry())) return offline;
   console.log('Installing packages (npm ci)');
-  const { ok, output } = await installPackages(root, true);
+  const { ok, output } = await (isFirst && packages === 'product' ? installProduct() : installPackages(root, true));
   if (ok) return undefined;
   if (/\b(?:ENOTFOUND|EAI_AGAIN|ECONNREFUSED|ENETUNREACH|ETIMEDOUT)\b/.test(output)) return offline;
   return `${output.trimEnd()}\nnpm could not install the packages. See its output above.`;
+}
+
+/**
+ * npm cannot leave out some development packages. So it gets a folder with a shorter package.json and the same lock file, which
+ * gives the same versions. Nothing is built there.
+ */
+async function installProduct() {
+  const folder = `${root}.install/`;
+  try {
+    await mkdir(folder, { recursive: true });
+    await writeFile(`${folder}package.json`, JSON.stringify(await readProductManifest()));
+    for (const name of ['package-lock.json', '.npmrc'])
+      if (existsSync(root + name)) await copyFile(root + name, folder + name);
+    const result = await installPackages(folder, true);
+    if (!result.ok) return result;
+    // Windows moves no folder in which a virus scanner has a file open.
+    return await rename(`${folder}node_modules`, `${root}node_modules`).then(
+      () => result,
+      () => installPackages(root, true),
+    );
+  } finally {
+    await rm(folder, { recursive: true, force: true, maxRetries: 5 });
+  }
 }
 
 const offline = 'Packages are missing, and npm cannot reach its registry. Connect to the network, and try again.';

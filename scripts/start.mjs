@@ -21,16 +21,19 @@ const host = '127.0.0.1';
  */
 async function buildSite() {
   const site = await checkSite();
-  // The server needs a package.
-  const canServe = site !== 'missing' && existsSync(`${root}node_modules/sirv`);
+  // The server needs two packages.
+  const canServe =
+    site !== 'missing' && ['compression', 'sirv'].every((name) => existsSync(`${root}node_modules/${name}`));
   if (canServe && site === 'fresh') return undefined;
   if (canServe && !isWritable()) {
     console.log(`This user cannot write to ${root}, so the site is served as it was built.`);
     return undefined;
   }
-  const missing = await installMissing();
+  const missing = await installMissing('product');
   if (missing !== undefined && canServe) console.log(`${missing} Until then the site is served as it was built.`);
   if (missing !== undefined) return canServe ? undefined : missing;
+  // An installation of all packages builds a missing site.
+  if ((await checkSite()) === 'fresh') return undefined;
   if (!isWritable()) {
     return `The site is not built, and this user cannot write to ${root}. Run npm run build there as its owner.`;
   }
@@ -52,14 +55,31 @@ function isFree(port) {
   });
 }
 
-/** @returns {string | undefined} */
-function readPortOption() {
+/** @returns {never} */
+function refuseArguments() {
+  console.error('npm start takes only a port, as in: npm start 5174');
+  process.exit(1);
+}
+
+function readArguments() {
   try {
-    return parseArgs({ options: { port: { type: 'string' } } }).values.port;
+    return parseArgs({ options: { port: { type: 'string' } }, allowPositionals: true });
   } catch {
-    console.error('npm start takes only a port, as in: npm start -- --port 5174');
-    process.exit(1);
+    return refuseArguments();
   }
+}
+
+/**
+ * PowerShell can drop the `--` of `npm start -- --port 5174`. npm then takes `--port` as a setting with the value `true`, and passes on
+ * only the number. Of `--port=5174` it passes on only the setting.
+ *
+ * @returns {string | undefined}
+ */
+function readPortOption() {
+  const { values, positionals } = readArguments();
+  const given = values.port === undefined ? positionals : [values.port, ...positionals];
+  const port = given[0] ?? process.env['npm_config_port'];
+  return given.length > 1 || port === 'true' ? refuseArguments() : port;
 }
 
 /** @returns {number} */
@@ -68,14 +88,14 @@ function readPort() {
   const text = option ?? process.env['PORT'] ?? '5173';
   const port = Number(text);
   if (Number.isInteger(port) && port > 0 && port < 65536) return port;
-  console.error(`${option === undefined ? 'PORT' : '--port'} must be a number from 1 to 65535, but is "${text}".`);
+  console.error(`${option === undefined ? 'PORT' : 'The port'} must be a number from 1 to 65535, but is "${text}".`);
   process.exit(1);
 }
 
 const port = readPort();
 if (!(await isFree(port))) {
   console.error(
-    `Port ${port} is in use. Stop the program that uses it, or choose another port: npm start -- --port ${port === 65535 ? 5173 : port + 1}`,
+    `Port ${port} is in use. Stop the program that uses it, or choose another port: npm start ${port === 65535 ? 5173 : port + 1}`,
   );
   process.exit(1);
 }
@@ -85,7 +105,17 @@ if (problem !== undefined) {
   process.exit(1);
 }
 const { default: sirv } = await import('sirv');
-const server = createWebServer(sirv(`${root}dist`, { dev: true, etag: true }));
+const { default: compression } = await import('compression');
+const compress = compression();
+const serveFile = sirv(`${root}dist`, {
+  dev: true,
+  etag: true,
+  setHeaders: (response, path) => {
+    // File names under assets contain a hash of the content.
+    if (path.startsWith('/assets/')) response.setHeader('Cache-Control', 'public, max-age=31536000, immutable');
+  },
+});
+const server = createWebServer((request, response) => compress(request, response, () => serveFile(request, response)));
 server.listen(port, host, () => console.log(`Whitewater runs at http://localhost:${port}/`));
 
 onStop(() => {

@@ -1,11 +1,12 @@
 import { execFile } from 'node:child_process';
-import { cp, mkdir, mkdtemp, rm, symlink, writeFile } from 'node:fs/promises';
+import { cp, mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterEach, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
 import { eventually } from '../support/eventually.ts';
 import { reservePorts } from '../support/free-ports.ts';
+import { linkFolder } from '../support/platform.ts';
 import { findFreePorts } from '../../src/server/net/free-ports.ts';
 
 const root = fileURLToPath(new URL('../../', import.meta.url));
@@ -20,9 +21,17 @@ beforeEach(async () => {
 });
 afterEach(() => rm(checkout, { recursive: true }));
 
+async function linkServerPackages(): Promise<void> {
+  await mkdir(join(checkout, 'node_modules'));
+  for (const name of ['compression', 'sirv']) {
+    await linkFolder(join(root, 'node_modules', name), join(checkout, 'node_modules', name));
+  }
+}
+
 describe('npm start without packages and without a network', () => {
   const start = async (
     args: readonly string[] = [],
+    settings: NodeJS.ProcessEnv = {},
   ): Promise<{
     readonly port: number;
     readonly output: () => string;
@@ -34,6 +43,7 @@ describe('npm start without packages and without a network', () => {
       PORT: String(port),
       npm_config_registry: 'http://127.0.0.1:1',
       npm_config_fetch_retries: '0',
+      ...settings,
     };
     let output = '';
     const child = execFile(process.execPath, ['scripts/start.mjs', ...args], { cwd: checkout, env });
@@ -60,8 +70,7 @@ describe('npm start without packages and without a network', () => {
   it('serves the site if it is built already', async () => {
     await mkdir(join(checkout, 'dist'));
     await writeFile(join(checkout, 'dist/index.html'), 'built earlier');
-    await mkdir(join(checkout, 'node_modules'));
-    await symlink(join(root, 'node_modules/sirv'), join(checkout, 'node_modules/sirv'));
+    await linkServerPackages();
     const { port, output, stop } = await start();
     await eventually('it serves the site', () => (output().includes('Whitewater runs at') ? true : undefined));
     expect(await (await fetch(`http://127.0.0.1:${port}/`)).text()).toBe('built earlier');
@@ -71,8 +80,7 @@ describe('npm start without packages and without a network', () => {
   it('prefers --port to PORT, and gives fonts and pictures their content types', async () => {
     await mkdir(join(checkout, 'dist'));
     for (const name of ['index.html', 'font.woff2', 'preview.png']) await writeFile(join(checkout, 'dist', name), name);
-    await mkdir(join(checkout, 'node_modules'));
-    await symlink(join(root, 'node_modules/sirv'), join(checkout, 'node_modules/sirv'));
+    await linkServerPackages();
     const port = await reservePorts(1);
     const { output, stop } = await start(['--port', String(port)]);
     onTestFinished(stop);
@@ -82,10 +90,27 @@ describe('npm start without packages and without a network', () => {
     expect([await readType('font.woff2'), await readType('preview.png')]).toEqual(['font/woff2', 'image/png']);
   });
 
+  it.each(['--port N', '--port=N'])('takes %s without the -- before it, and sends compressed files', async (form) => {
+    await mkdir(join(checkout, 'dist/assets'), { recursive: true });
+    for (const name of ['index.html', 'assets/a.js']) await writeFile(join(checkout, 'dist', name), name.repeat(500));
+    await linkServerPackages();
+    const port = String(await reservePorts(1));
+    const { output, stop } = await (form === '--port N'
+      ? start([port], { npm_config_port: 'true' })
+      : start([], { npm_config_port: port }));
+    onTestFinished(stop);
+    await expect.poll(output).toContain(`localhost:${port}/`);
+    for (const [path, caching] of Object.entries({ '': 'no-cache', 'assets/a.js': 'immutable' })) {
+      const { headers } = await fetch(`http://127.0.0.1:${port}/${path}`, { headers: { 'accept-encoding': 'gzip' } });
+      expect([headers.get('content-encoding'), headers.get('vary')]).toEqual(['gzip', 'Accept-Encoding']);
+      expect(headers.get('cache-control')).toContain(caching);
+    }
+  });
+
   it.each([
-    [['--port', 'high'], '--port must be a number from 1 to 65535, but is "high".'],
-    [['--port'], 'npm start takes only a port, as in: npm start -- --port 5174'],
-    [['5174'], 'npm start takes only a port, as in: npm start -- --port 5174'],
+    [['--port', 'high'], 'The port must be a number from 1 to 65535, but is "high".'],
+    [['--port'], 'npm start takes only a port, as in: npm start 5174'],
+    [['5174', '5175'], 'npm start takes only a port, as in: npm start 5174'],
   ])('refuses the arguments %j in one sentence', async (args, sentence) => {
     const { output } = await start(args);
     await expect.poll(output).toBe(`${sentence}\n`);

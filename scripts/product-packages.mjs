@@ -1,0 +1,38 @@
+import { readFile } from 'node:fs/promises';
+import { root } from './root.mjs';
+
+/** Only tests, checks, benchmarks and pictures use these. A name that ends with a slash stands for its scope. */
+const tools = [
+  '@mdn/',
+  '@paulirish/',
+  '@types/',
+  '@typescript/native',
+  'axe-core',
+  'dependency-cruiser',
+  'fast-check',
+  'happy-dom',
+  'jsqr',
+  'knip',
+  'mermaid',
+  'modern-gif',
+  'oxlint',
+  'oxlint-tsgolint',
+  'playwright-core',
+  'prettier',
+  'upng-js',
+  'vitest',
+];
+
+/** @param {string} name of a package */
+export function isTool(name) {
+  return tools.some((tool) => (tool.endsWith('/') ? name.startsWith(tool) : name === tool));
+}
+
+/** Returns package.json without scripts, and with only the packages that the site and the command are built from. */
+export async function readProductManifest() {
+  const manifest = /** @type {{ devDependencies: Record<string, string> }} */ (
+    JSON.parse(await readFile(`${root}package.json`, 'utf8'))
+  );
+  const needed = Object.entries(manifest.devDependencies).filter(([name]) => !isTool(name));
+  return { ...manifest, scripts: {}, devDependencies: Object.fromEntries(needed) };
+}
