@@ -16,6 +16,7 @@ import { leaderOf } from '../../../timeline/view/selectors.ts';
 import type { View } from '../../../timeline/view/view.ts';
 import { openPlace, type PlaceId } from '../../state/places.ts';
 import { presentingStore, setPresenting } from '../../state/presenting.ts';
+import { copyLink } from '../../state/runs/copy-link.ts';
 import { openSample, sampleTraces, saveRun } from '../../state/runs/files.ts';
 import { returnToOwnCluster } from '../../state/runs/own-cluster.ts';
 import { jumpKinds } from '../../state/clock-keys.ts';
@@ -208,8 +209,7 @@ export function paletteItems(playground: Playground): readonly PaletteItem[] {
     ).map(([label, form]) => ({
       label,
       group: 'Run',
-      run: ({ store, actions }: Page) =>
-        actions.attempt(async () => (await import('../../state/runs/copy-link.ts')).copyLink(store, actions, form)),
+      run: ({ store, actions }: Page) => actions.attempt(() => copyLink(store, actions, form)),
       reason: noRun,
     })),
     {

@@ -7,6 +7,7 @@ import { saveRun } from './files.ts';
 import { nameInTitle, savedRunsOf } from './saved-runs.ts';
 import { countOf, secondsOf } from '../../../base/text.ts';
 import { replaceAddress } from '../../widgets/browser-history.ts';
+import { copyWhenReady } from '../../widgets/clipboard.ts';
 
 /** The longest message that Discord takes, in characters. Other chat tools take at least 4,000. */
 const SHORT_MESSAGE = 2_000;
@@ -27,7 +28,7 @@ export function remarkOnLength({ length }: string): string {
 
 /**
  * Copies the address of this page with the run, the moment shown and the open panels. As a `frame` it is the HTML that embeds the
- * stage at that moment.
+ * stage at that moment. Call it before any `await`: see {@link copyWhenReady}.
  */
 export async function copyLink(
   store: PlaygroundStore,
@@ -47,43 +48,35 @@ export async function copyLink(
     return;
   }
   const { control, shownUs, challenge } = store.getState();
-  const link = await createLink(store.getState(), await nameOfRun(store, actions));
+  const textOf = (link: string): string =>
+    form === 'link' ? addressOfLink(link) : htmlOfFrame(parseFrameParts(drawnViewOf(store.getState())), link);
+  const pending = nameOfRun(store, actions).then((name) => createLink(store.getState(), name));
+  const [link, isCopied] = await Promise.all([pending, copyWhenReady(pending.then((made) => made && textOf(made)))]);
   if (link === undefined) {
     actions.notify('problem', TOO_LONG, { label: 'Save run', accept: () => actions.attempt(() => saveRun(control)) });
     return;
   }
-  const copied =
-    form === 'link' ? addressOfLink(link) : htmlOfFrame(parseFrameParts(drawnViewOf(store.getState())), link);
-  if (!(await copyText(copied, link, store, actions))) return;
+  if (!isCopied) {
+    showInAddress(link, store, actions);
+    return;
+  }
   const moment = `this run at ${secondsOf(shownUs)} s`;
   const content = challenge === undefined ? moment : CHALLENGE_LINK;
   if (form === 'frame') actions.notify('info', `HTML copied. It shows ${moment}.`);
-  else actions.notify('info', `Link copied. It opens ${content}.${remarkOnLength(copied)}`);
+  else actions.notify('info', `Link copied. It opens ${content}.${remarkOnLength(textOf(link))}`);
 }
 
-/** Copies a text with the `link`. If the browser refuses that, the link is put into the address bar, and the result is false. */
-async function copyText(
-  text: string,
-  link: string,
-  store: PlaygroundStore,
-  { notify }: Pick<PlaygroundActions, 'notify'>,
-): Promise<boolean> {
-  try {
-    await navigator.clipboard.writeText(text);
-    return true;
-  } catch {
-    // Browsers also forbid it on pages from other machines without HTTPS.
-    replaceAddress(`#${link}`);
-    notify('info', 'The browser does not let this page copy. The link is in the address bar now.');
-    // A reload after the next action must not open the link.
-    const { actions } = store.getState().liveTimeline.outline;
-    const unsubscribe = store.subscribe(({ liveTimeline }) => {
-      if (liveTimeline.outline.actions.length === actions.length) return;
-      unsubscribe();
-      if (location.hash === `#${link}`) replaceAddress(location.pathname + location.search);
-    });
-    return false;
-  }
+/** For a browser that refuses to copy, as all do on pages from other machines without HTTPS. */
+function showInAddress(link: string, store: PlaygroundStore, { notify }: Pick<PlaygroundActions, 'notify'>): void {
+  replaceAddress(`#${link}`);
+  notify('info', 'The browser does not let this page copy. The link is in the address bar now.');
+  // A reload after the next action must not open the link.
+  const { actions } = store.getState().liveTimeline.outline;
+  const unsubscribe = store.subscribe(({ liveTimeline }) => {
+    if (liveTimeline.outline.actions.length === actions.length) return;
+    unsubscribe();
+    if (location.hash === `#${link}`) replaceAddress(location.pathname + location.search);
+  });
 }
 
 /** The name of the saved run or branch that the page shows, if it has one. */
