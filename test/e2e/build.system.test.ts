@@ -122,6 +122,9 @@ it('errors and a loop that never ends show at their line, and markup stays text'
   await page.getByRole('button', { name: 'Elections not run' }).waitFor();
   await replaceCode(page, node('const f = (n) => (n < 2 ? 1 : f(n - 1) + f(n - 2)); f(99);'));
   await verdictOf(page).getByText('gives no answer within 5').waitFor();
+  await page.getByRole('button', { name: 'Run again' }).click();
+  await verdictOf(page).getByText('gives no answer within 5').waitFor({ state: 'hidden' });
+  await verdictOf(page).getByText('gives no answer within 5').waitFor();
   await replaceCode(page, example);
   await page
     .getByRole('button', { name: 'Passed: Elects a leader' })
@@ -254,3 +257,8 @@ it.each(['a program', 'a file'])(
     await page.getByText('Your changes to the run from the link are saved').first().waitFor();
   },
 );
+
+it('the editor has 16 px type on a touch screen, so that Safari does not zoom in', async () => {
+  const { page } = await openPlayground({ ...options, hasTouch: true, viewport: { width: 390, height: 664 } });
+  expect(await page.locator('.cm-content').evaluate((code) => getComputedStyle(code).fontSize)).toBe('16px');
+});

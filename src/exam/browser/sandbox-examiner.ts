@@ -88,5 +88,5 @@ function describe(error: unknown, id: string | undefined): string {
   if (!(error instanceof SilenceError)) return errorMessage(error);
   const title = checks.find((check) => check.id === id)?.title;
   const where = title === undefined ? 'in its first run' : `in the scenario “${title}”`;
-  return `Your code ${NO_ANSWER} ${where}, and was stopped. Look for a recursion or a regular expression that takes very long, or for memory that grows without end.`;
+  return `Your code ${NO_ANSWER} ${where}, and was stopped. If this device was busy, run it again. Otherwise look for a recursion or a regular expression that takes very long, or for memory that grows without end.`;
 }

@@ -11,8 +11,14 @@ function markRunning(isRunning: boolean): void {
   remember('build.running', String(isRunning), 'sessionStorage');
 }
 
+export interface EditorSession {
+  readonly session: BuildSession;
+  /** Examines the editor's code again. */
+  readonly examine: () => void;
+}
+
 /** Examines the editor's code now, and after each change. */
-export function startEditorSession(): BuildSession {
+export function startEditorSession(): EditorSession {
   const examiner = new SandboxExaminer();
   const session = new BuildSession(examiner);
   // The failure that the person works on comes first.
@@ -34,7 +40,7 @@ export function startEditorSession(): BuildSession {
     timer = setTimeout(examine, PAUSE_MS);
   });
   if (recall('build.running', 'sessionStorage') === 'true') {
-    session.hold('The tab ended while this code ran, perhaps for lack of memory. Change the code to run it again.');
+    session.hold('The tab ended while this code ran, perhaps for lack of memory. Change the code, or run it again.');
   } else examine();
-  return session;
+  return { session, examine };
 }

@@ -30,7 +30,12 @@ const theme = EditorView.theme({
   '&.cm-focused .cm-activeLineGutter': { color: 'var(--ink)', fontWeight: '700' },
   '.cm-selectionMatch, .cm-searchMatch, &.cm-focused .cm-matchingBracket': { background: 'var(--line-soft)' },
   '.cm-searchMatch-selected': { outline: '2px solid var(--accent)' },
-  '.cm-lintRange-error': { background: 'var(--broken-wash)', textDecoration: 'underline wavy var(--broken)' },
+  '.cm-lintRange-error': {
+    background: 'var(--broken-wash)',
+    textDecorationLine: 'underline',
+    textDecorationStyle: 'wavy',
+    textDecorationColor: 'var(--broken)',
+  },
   '.cm-tooltip': {
     maxWidth: '60ch',
     border: '0',
@@ -40,7 +45,12 @@ const theme = EditorView.theme({
   },
   '.cm-diagnostic-error': { borderLeftColor: 'var(--broken)' },
   '.cm-panels': { zIndex: '1', borderColor: 'var(--line-soft)', background: 'var(--paper)', color: 'var(--ink)' },
-  '.cm-lintRange-warning': { background: 'var(--warned-wash)', textDecoration: 'underline dotted var(--warned)' },
+  '.cm-lintRange-warning': {
+    background: 'var(--warned-wash)',
+    textDecorationLine: 'underline',
+    textDecorationStyle: 'dotted',
+    textDecorationColor: 'var(--warned)',
+  },
   // The colours of code have too little contrast on a wash.
   '.cm-lintRange span': { color: 'inherit' },
   '.cm-diagnostic-warning': { borderLeftColor: 'var(--warned)' },
@@ -102,6 +112,10 @@ const theme = EditorView.theme({
     height: '28px',
     color: 'var(--ink-soft)',
     fontSize: 'var(--text-4)',
+  },
+  // Safari on a phone zooms in on a field with smaller type.
+  '@media (pointer: coarse)': {
+    '.cm-content, .cm-panel.cm-search input.cm-textfield': { fontSize: 'var(--text-3)' },
   },
 });
 

@@ -16,6 +16,8 @@ export interface ExamState {
   readonly earlier: ReadonlyMap<string, Outcome>;
   readonly running: { readonly id: string; readonly run?: number } | undefined;
   readonly isEnded: boolean;
+  /** True if the exam itself has stopped, so that the same code can get further in another try. */
+  readonly isBroken: boolean;
   /** The reason why the exam has ended early. */
   readonly refusal:
     { readonly title: string; readonly message: string; readonly place?: string | undefined } | undefined;
@@ -32,6 +34,7 @@ export const noExam: ExamState = {
   earlier: new Map(),
   running: undefined,
   isEnded: false,
+  isBroken: false,
   refusal: undefined,
   traits: undefined,
   notes: [],
@@ -75,6 +78,7 @@ export function takeUpdate(exam: ExamState, update: ExamUpdate): ExamState {
         ...exam,
         running: undefined,
         isEnded: true,
+        isBroken: true,
         refusal: { title: 'The exam has stopped', message: update.message },
       };
     case 'ended':
