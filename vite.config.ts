@@ -1,6 +1,8 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import react from '@vitejs/plugin-react';
 import { build, defineConfig, normalizePath, type Plugin, type Rolldown } from 'vite';
+import { oldBrowserNotice } from './scripts/browsers/notice.mjs';
+import { buildTarget } from './scripts/browsers/oldest.mjs';
 import { keepByteOrderMarks } from './scripts/byte-order-mark.mjs';
 import { addWorkerLicenses, completeLicenses } from './scripts/licenses.mjs';
 import { linkPreview } from './scripts/link-preview.mjs';
@@ -107,6 +109,7 @@ export default defineConfig({
   plugins: [
     react(),
     contentSecurityPolicyTag(),
+    oldBrowserNotice(),
     linkPreview(process.env['SITE_URL']),
     partsLists(),
     sandboxWorkerBundle(),
@@ -125,7 +128,7 @@ export default defineConfig({
     rolldownOptions: { output: { charset: 'ascii' } },
   },
   build: {
-    target: 'es2022',
+    target: buildTarget,
     reportCompressedSize: false,
     outDir: 'dist',
     // The policy allows no fonts in data addresses.

@@ -13,6 +13,7 @@ const sources = [
   'index.html',
   'package-lock.json',
   'public',
+  'scripts/browsers',
   'scripts/manual',
   'scripts/parts-lists.ts',
   'src',

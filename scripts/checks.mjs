@@ -2,7 +2,7 @@ import { availableParallelism } from 'node:os';
 import { existsSync } from 'node:fs';
 import { findAdvisories } from './advisories.mjs';
 import { root } from './root.mjs';
-import { runInstalled } from './run-program.mjs';
+import { runProgram } from './run-program.mjs';
 
 const folders = ['src', 'workers', 'test', 'bench'].filter((folder) => existsSync(root + folder));
 
@@ -10,17 +10,18 @@ const AT_ONCE = 2;
 
 /** The slowest checks come first, because several can run at a time. */
 const checks = [
-  { name: 'types', program: '@typescript/native/bin/tsc', args: ['-b'] },
-  { name: 'lint', program: 'oxlint/bin/oxlint', args: [] },
-  { name: 'dead code', program: 'knip/bin/knip.js', args: ['--no-progress', '--no-config-hints'] },
+  { name: 'types', program: 'node_modules/@typescript/native/bin/tsc', args: ['-b'] },
+  { name: 'lint', program: 'node_modules/oxlint/bin/oxlint', args: [] },
+  { name: 'browsers', program: 'scripts/check-browsers.mjs', args: [] },
+  { name: 'dead code', program: 'node_modules/knip/bin/knip.js', args: ['--no-progress', '--no-config-hints'] },
   {
     name: 'format',
-    program: 'prettier/bin/prettier.cjs',
+    program: 'node_modules/prettier/bin/prettier.cjs',
     args: ['--check', '--log-level', 'warn', '--cache', '--cache-strategy', 'content', '.'],
   },
   {
     name: 'layering',
-    program: 'dependency-cruiser/bin/dependency-cruise.mjs',
+    program: 'node_modules/dependency-cruiser/bin/dependency-cruise.mjs',
     args: ['--output-type', 'err-long', ...folders],
   },
 ];
@@ -37,7 +38,7 @@ export async function runChecks() {
   const runWaiting = async () => {
     for (let check = waiting.shift(); check !== undefined; check = waiting.shift()) {
       const startedMs = Date.now();
-      const { ok, output } = await runInstalled(check.program, check.args, { capture: true });
+      const { ok, output } = await runProgram(process.execPath, [check.program, ...check.args], { capture: true });
       if (ok) passed += 1;
       const seconds = ((Date.now() - startedMs) / 1000).toFixed(1);
       console.log(`${check.name.padEnd(10)} ${ok ? 'passed' : 'FAILED'}  ${seconds} s`);

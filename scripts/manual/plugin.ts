@@ -2,6 +2,7 @@ import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { build, type Plugin } from 'vite';
 import { contentTypeOf, fileOf } from '../../src/server/api/site-files.ts';
+import { buildTarget } from '../browsers/oldest.mjs';
 import { root } from '../root.mjs';
 import { createManualFiles, type Files } from './files.ts';
 
@@ -15,7 +16,7 @@ async function bundleAssets(plugins: Plugin[]): Promise<Files> {
     plugins,
     build: {
       write: false,
-      target: 'es2022',
+      target: buildTarget,
       assetsInlineLimit: 0,
       cssCodeSplit: false,
       // A module would run after the first paint, and the wrong theme would flash.

@@ -18,6 +18,7 @@ import { sha256 } from '@noble/hashes/sha2.js';
 import { bytesToHex, randomBytes } from '@noble/hashes/utils.js';
 import type { NodeId } from '../raft/types.ts';
 import { countOf } from '../base/text.ts';
+import { parseUrl } from './parse-url.ts';
 
 // The protocol between a playground and a node: docs/reference/attach-protocol.md describes every frame.
 export const ATTACH_PROTOCOL = 'whitewater-attach';
@@ -212,7 +213,7 @@ export function attachAddress(
 ): { readonly address: string; readonly token?: string } | { readonly error: string } {
   const [, trimmed = '', fragment = ''] = /^([^#]*)(.*)$/s.exec(text.trim()) ?? [];
   const candidate = /^[a-z]+:\/\//i.test(trimmed) ? trimmed : `ws://${trimmed}`;
-  const url = URL.canParse(candidate) ? new URL(candidate) : undefined;
+  const url = parseUrl(candidate);
   const scheme = schemes[url?.protocol ?? ''];
   // Some browsers accept spaces in a host name.
   if (url === undefined || scheme === undefined || /\s/.test(trimmed) || !url.host || url.username || url.search) {

@@ -24,7 +24,7 @@ export const answerStyle = `
 .quotes { margin: 0 0 8px; padding: 4px 12px; border-radius: 8px; background: var(--wash); color: var(--quiet); list-style: none; }
 .quotes li { display: grid; grid-template-columns: 9em minmax(0, 1fr); gap: 0 12px; margin: 6px 0; font-size: 13px; }
 .quotes small { display: block; font-size: inherit; }
-.step code { display: block; margin-bottom: 8px; padding: 6px 12px; border: 1px solid var(--line); border-radius: 8px; background: var(--paper); font-size: 13px; user-select: all; }
+.step code { display: block; margin-bottom: 8px; padding: 6px 12px; border: 1px solid var(--line); border-radius: 8px; background: var(--paper); font-size: 13px; -webkit-user-select: all; user-select: all; }
 .step code span { display: inline-block; }
 .quotes samp, .step code { font-family: ui-monospace, monospace; }
 .quotes b { color: var(--ink); }

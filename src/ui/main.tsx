@@ -32,6 +32,10 @@ import { startTheme } from './widgets/theme.ts';
 import { createFrameScheduler } from './state/frame-scheduler.ts';
 import { takeIsBesideOtherTab } from '../cluster/workers/node-database.ts';
 
+// In a browser that is too old, a sentence has replaced it. The address then stays whole, so that another browser can open it.
+const root = document.querySelector('#root');
+if (root === null) throw new Error('The page has no #root element.');
+
 // Before anything else can read the address.
 takeTokenFromAddress();
 startTheme();
@@ -42,8 +46,6 @@ startPlaces();
 const isWatching = document.querySelector(`meta[name="${WATCH_PAGE_MARK}"]`) !== null;
 if (isWatching && location.hash === '') openPlace('build');
 
-const root = document.querySelector('#root');
-if (root === null) throw new Error('The page has no #root element.');
 const reactRoot = createRoot(root, { onUncaughtError: showFailure });
 
 interface StartOptions {

@@ -1,3 +1,5 @@
+import { parseUrl } from '../parse-url.ts';
+
 /** The address of the host's machine, as `host:port`, and the secret that all who are invited share. */
 export interface Invitation {
   readonly address: string;
@@ -25,7 +27,7 @@ export function parseInvitation(text: string): Invitation | { readonly error: st
     .replace(/^whitewater\s+join\s+/, '')
     .replaceAll(/^['"‘“<]|['"’”>]$/g, '');
   const candidate = link.includes('://') ? link : `http://${link}`;
-  const url = URL.canParse(candidate) ? new URL(candidate) : undefined;
+  const url = parseUrl(candidate);
   if (url?.protocol !== 'http:') {
     return {
       error: 'That is not an invitation. whitewater host prints one, such as http://192.168.1.20:4101/#join=….',

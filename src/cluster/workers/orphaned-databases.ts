@@ -11,6 +11,8 @@ const JOURNAL = /^whitewater\/journal\//;
  * are closed while they replace their cluster.
  */
 export async function deleteOrphans(): Promise<void> {
+  // Firefox can list databases only from version 126 on.
+  if (!Reflect.has(indexedDB, 'databases')) return;
   // The list comes first: pages claim a cluster before they create its databases, so every listed one in use is
   // claimed.
   const names = (await indexedDB.databases()).flatMap(({ name }) => name ?? []);

@@ -58,5 +58,5 @@ ${hues.map((hue) => `.h${hue} { --hue: var(--term-${hue}); }`).join('\n')}
   thead th:nth-child(2) { width: calc(var(--time) * 0.8); }
   thead span { writing-mode: vertical-rl; rotate: 180deg; line-height: 1; }
 }
-@media print { * { print-color-adjust: exact; } }
+@media print { * { -webkit-print-color-adjust: exact; print-color-adjust: exact; } }
 `;

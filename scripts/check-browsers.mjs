@@ -1,0 +1,29 @@
+// Fails if code or CSS for browsers uses a feature that a supported browser lacks, according to MDN's data.
+import { readdirSync, readFileSync } from 'node:fs';
+import { join, relative } from 'node:path';
+import { isOptional } from './browsers/optional.mjs';
+import { findSourceGaps } from './browsers/sources.mjs';
+import { findStyleGaps, lowerStyle } from './browsers/styles.mjs';
+import { findLacking } from './browsers/support.mjs';
+import { root } from './root.mjs';
+
+/** The last three also write reports that only the command saves. */
+const files = ['src/ui', 'workers', 'src/check', 'src/postmortem', 'src/timeline'].flatMap((folder) =>
+  readdirSync(root + folder, { recursive: true, encoding: 'utf8' }).map((name) => join(root, folder, name)),
+);
+
+/** @type {{ path: string, line?: number, id: string }[]} */
+const gaps = findSourceGaps(files.filter((path) => /\.tsx?$/.test(path)));
+for (const path of files.filter((name) => name.endsWith('.css'))) {
+  gaps.push(...findStyleGaps(lowerStyle(path, readFileSync(path, 'utf8'))).map((id) => ({ path, id })));
+}
+
+const problems = gaps.flatMap(({ path, line, id }) => {
+  const file = relative(root, path).replaceAll('\\', '/');
+  if (isOptional(id, file)) return [];
+  return `${file}${line === undefined ? '' : `:${line}`}: ${id} is missing in ${findLacking(id).join(', ')}.`;
+});
+if (problems.length > 0) {
+  console.log(`${problems.join('\n')}\nIf the page works without a feature, list it in scripts/browsers/optional.mjs.`);
+  process.exitCode = 1;
+}
