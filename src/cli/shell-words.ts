@@ -44,7 +44,7 @@ export function splitNames(text: string, isKnown: (name: string) => boolean): re
   const names: string[] = [];
   let isAfterUnknown = false;
   while (words.length > 0) {
-    const length = words.findLastIndex((_, last) => isKnown(words.slice(0, last + 1).join(' '))) + 1;
+    const length = words.map((_, last) => isKnown(words.slice(0, last + 1).join(' '))).lastIndexOf(true) + 1;
     const name = words.splice(0, Math.max(1, length)).join(' ');
     names.push(length === 0 && isAfterUnknown ? `${names.pop()} ${name}` : name);
     isAfterUnknown = length === 0;

@@ -16,5 +16,5 @@ export function restoreDashes(test: Command, args: readonly string[]): readonly 
     ['--', '-h', '--help', '-V'].includes(word) || findOption(word) !== undefined;
   if (first.startsWith('-') || rest.some(isOurs) || !rest.some((word) => /^-[a-z]/i.test(word))) return args;
   const { launch } = chooseProgram([first], false);
-  return 'script' in launch || 'lab' in launch ? args : args.toSpliced(at, 0, '--');
+  return 'script' in launch || 'lab' in launch ? args : [...args.slice(0, at), '--', first, ...rest];
 }
