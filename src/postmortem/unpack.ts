@@ -76,10 +76,7 @@ async function contentsOf(file: EvidenceFile): Promise<Contents | undefined> {
   const folder = path.replace(/\.(?:tar|tgz|zip)$/i, '');
   if (startsWith(0x1f, 0x8b)) {
     const packed = file.read();
-    const whole = await gunzip(packed).catch((error: unknown) => {
-      if (error instanceof Error && error.message === tooLarge) throw error;
-      return undefined;
-    });
+    const whole = await gunzipWhole(packed);
     const unpacked = whole ?? (await gunzipStart(packed));
     return { files: [memoryFile(path.replace(/\.gz$/i, ''), unpacked)], isDamaged: whole === undefined };
   }
@@ -100,6 +97,23 @@ async function contentsOf(file: EvidenceFile): Promise<Contents | undefined> {
     data === undefined ? [] : [memoryFile(pathOf(header.name), data)],
   );
   return { files, isDamaged: whole === undefined, links: links.map(({ header }) => pathOf(header.name)) };
+}
+
+/**
+ * Returns undefined if the archive is damaged. The tar of macOS and Windows pads what it writes to a pipe with zeros, which
+ * `DecompressionStream` may refuse. A gzip ends with its size, so up to three of the zeros are its own.
+ */
+async function gunzipWhole(packed: Uint8Array): Promise<Uint8Array | undefined> {
+  const firstZero = packed.findLastIndex((byte) => byte !== 0) + 1;
+  const earlierEnds = [0, 1, 2, 3].map((own) => firstZero + own).filter((end) => end < packed.length);
+  for (const end of [packed.length, ...earlierEnds]) {
+    try {
+      return await gunzip(packed.subarray(0, end));
+    } catch (error) {
+      if (error instanceof Error && error.message === tooLarge) throw error;
+    }
+  }
+  return undefined;
 }
 
 async function gunzip(bytes: Uint8Array): Promise<Uint8Array> {

@@ -45,6 +45,13 @@ it.runIf(tarKind).each([tarKind === 'bsdtar' ? 'gnutar' : 'gnu', 'pax', 'ustar']
   },
 );
 
+it.each([3, 256, 70_000])('takes the zeros that bsdtar adds to a gzip of %i bytes for no damage', async (size) => {
+  const text = 'a'.repeat(size);
+  const padded = new Uint8Array(10_240);
+  padded.set(gzipSync(strToU8(text)));
+  expect(await namesIn('n1.log.gz', padded)).toEqual([`n1.log: ${text}`]);
+});
+
 it('unpacks archives within each other', async () => {
   const zip = zipSync({
     'n1/': new Uint8Array(),

@@ -38,12 +38,17 @@ describe('the watched files', () => {
     ]);
   });
 
-  it('of a folder are those that a person edits', async () => {
+  it('of a folder are those that a person edits', () => {
     const kept = ['config.json', 'raft.py', 'src/build/log.py'];
     const left = ['.git/HEAD', 'raft.py~', 'raft.log', 'src/__pycache__/a', 'node_modules/a.js', 'target/raft'];
     const root = folderWith(emptyFiles([...kept, ...left, 'env/pyvenv.cfg', 'env/a.py', 'failures/a.ndjson']));
-    await linkFolder(root, join(root, 'src/circle'));
     expect(namesIn(root, filesOfFolder(root, join(root, 'failures')).files)).toEqual(kept);
+  });
+
+  it('of a folder are listed once if a link leads in a circle', async () => {
+    const root = folderWith(emptyFiles(['src/raft.py']));
+    await linkFolder(root, join(root, 'src/circle'));
+    expect(namesIn(root, filesOfFolder(root, join(root, 'failures')).files)).toEqual(['src/raft.py']);
   });
 
   it('of a folder are limited, with a warning', { tags: ['slow'] }, () => {
