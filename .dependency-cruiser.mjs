@@ -161,7 +161,7 @@ const folders = {
       'src/postmortem',
       ...simulator,
     ],
-    packages: ['@types/node', '@types/ws', 'commander', 'open', 'tinyglobby', 'uqr', 'valibot', 'ws', 'yaml'],
+    packages: ['@types/node', '@types/ws', 'commander', 'glob', 'open', 'uqr', 'valibot', 'ws', 'yaml'],
     node: true,
   },
 };

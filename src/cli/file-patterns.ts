@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs';
 import { dirname, join, relative, sep } from 'node:path';
-import { glob } from 'tinyglobby';
+// The main entry bundles its dependencies, which would hide them from our list of licences.
+import { glob } from 'glob/raw';
 
 /**
  * Expands patterns such as `logs/*.log`, which PowerShell and cmd pass on as they are. A name that exists is never a pattern.
@@ -14,18 +15,9 @@ async function expandPattern(path: string): Promise<readonly string[]> {
   if (!/[*?[{]/.test(path) || existsSync(path)) return [path];
   let folder = dirname(path);
   while (!existsSync(folder) && folder !== dirname(folder)) folder = dirname(folder);
-  // Parentheses are common in the names of copies and downloads.
-  const pattern = relative(folder, path)
-    .replaceAll(sep, '/')
-    .replaceAll(/[()]|^!/g, String.raw`\$&`);
-  const matches = await glob(pattern, {
-    cwd: folder,
-    onlyFiles: false,
-    onlyDirectories: path.endsWith('/') || path.endsWith(sep),
-    expandDirectories: false,
-    caseSensitiveMatch: process.platform !== 'win32',
-  });
-  const found = new Set(matches.map((match) => join(folder, match, '.')));
+  const pattern = relative(folder, path) + (path.endsWith('/') || path.endsWith(sep) ? '/' : '');
+  const matches = await glob(pattern, { cwd: folder, noext: true, windowsPathsNoEscape: sep !== '/' });
+  const found = new Set(matches.filter((match) => match !== '.').map((match) => join(folder, match)));
   // `**` matches a folder and also its files, which would then be read twice.
   return found.size === 0 ? [path] : [...found].filter((match) => !found.has(dirname(match))).sort();
 }

@@ -3,12 +3,13 @@ import { tmpdir } from 'node:os';
 import { dirname, join, relative, sep } from 'node:path';
 import { Readable } from 'node:stream';
 import { text } from 'node:stream/consumers';
-import { afterAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { root } from '../../scripts/root.mjs';
 import { decodeScript, withoutEchoQuotes } from '../../src/cli/commands/shell/piped-script.ts';
 import { expandPatterns } from '../../src/cli/file-patterns.ts';
 import { regionsOfFlags } from '../../src/cli/region-flags.ts';
 import { describeOtherShells, quoteWord, splitNames } from '../../src/cli/shell-words.ts';
+import { linkFolder } from '../support/platform.ts';
 import { runInProcess } from './run-in-process.ts';
 
 describe('A list whose commas PowerShell has replaced', () => {
@@ -51,10 +52,11 @@ describe('Without the -- that PowerShell removes', () => {
 
 describe('A pattern', () => {
   const folder = mkdtempSync(join(tmpdir(), 'whitewater [a] (b) '));
-  for (const name of ['n1.log', 'n2.log', 'n[1].log', 'copy (1).txt', 'cp-1/a.txt', 'cp-2/a.txt']) {
+  for (const name of ['n1.log', 'n2.log', 'n[1].log', 'copy (1).txt', 'cp-1/a.txt']) {
     mkdirSync(dirname(join(folder, name)), { recursive: true });
     writeFileSync(join(folder, name), 'hello\n');
   }
+  beforeAll(() => linkFolder(join(folder, 'cp-1'), join(folder, 'cp-2')));
   afterAll(() => rmSync(folder, { recursive: true }));
 
   it.each([
