@@ -1,6 +1,5 @@
+import { createHash } from 'node:crypto';
 import { oldest, OLDEST_IN_WORDS } from './oldest.mjs';
-
-const FILE = 'browser-check.js';
 
 export const TOO_OLD = `This browser is too old for Whitewater, which needs at least ${OLDEST_IN_WORDS} (iOS ${oldest.safari}).`;
 
@@ -13,6 +12,9 @@ const source = `if (!(''.isWellFormed && CSS.supports('selector(:has(a))') && CS
   document.body.innerHTML = '<p class="start-message" role="alert">${TOO_OLD}</p>';
 }
 `;
+
+/** Named like the other assets, so that browsers keep it. */
+const FILE = `assets/browser-check-${createHash('sha256').update(source).digest('hex').slice(0, 8)}.js`;
 
 /**
  * Makes the page show one sentence in a browser that is too old. It is a file, because the page's policy allows no inline script.

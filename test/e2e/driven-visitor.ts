@@ -10,7 +10,7 @@ const noteErrors = `(() => {
 })()`;
 
 const find = (selector: string, words: RegExp): string => `[...document.querySelectorAll(${JSON.stringify(selector)})]
-  .filter((element) => element.getClientRects().length > 0 && !element.disabled)
+  .filter((element) => element.getClientRects().length > 0 && !element.matches(':disabled, [aria-disabled=true]'))
   .filter((element) => ${String(words)}.test((element.getAttribute('aria-label') ?? element.innerText ?? element.textContent).replace(/\\s+/g, ' ').trim()))`;
 
 /** The centre of an element, if that rests and nothing covers it. */

@@ -15,7 +15,9 @@ it.each([
 
 it('a browser that cannot parse the modules gets the sentence too', async () => {
   const { page } = await openPage({ initScript: 'delete String.prototype.isWellFormed' });
-  await page.route('**/assets/*.js', (route) => route.fulfill({ contentType: 'text/javascript', body: 'new syntax!' }));
+  await page.route('**/assets/index-*.js', (route) =>
+    route.fulfill({ contentType: 'text/javascript', body: 'new syntax!' }),
+  );
   await page.reload();
   expect(await page.locator('body').innerText()).toBe(TOO_OLD);
 });
