@@ -104,7 +104,8 @@ async function contentsOf(file: EvidenceFile): Promise<Contents | undefined> {
  * `DecompressionStream` may refuse. A gzip ends with its size, so up to three of the zeros are its own.
  */
 async function gunzipWhole(packed: Uint8Array): Promise<Uint8Array | undefined> {
-  const firstZero = packed.findLastIndex((byte) => byte !== 0) + 1;
+  let firstZero = packed.length;
+  while (packed[firstZero - 1] === 0) firstZero -= 1;
   const earlierEnds = [0, 1, 2, 3].map((own) => firstZero + own).filter((end) => end < packed.length);
   for (const end of [packed.length, ...earlierEnds]) {
     try {
