@@ -81,7 +81,7 @@ function formatTable(head: readonly string[], rows: readonly (readonly string[])
 const intro = `# Sabotages
 
 A sabotage is a rule that a run breaks on purpose. This page lists them, and what the fuzzer needed to find each one:
-\`npm run fuzz -- --sabotage NAME\`.
+\`npm run fuzz "--" --sabotage NAME\`.
 
 - **common bug**: the number in \`test/raft/common-bugs.test.ts\`, if other Raft implementations had this bug.
 - **caught by**: the invariant that was violated. _linearizability_ means that no order of the requests explains what the clients saw.

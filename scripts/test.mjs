@@ -95,7 +95,7 @@ async function runTests(chromium, args) {
 async function fuzz() {
   const from = options['new-seeds'] ? randomInt(1_000_000, 2_000_000_000) : fuzzSeeds.from;
   const args = ['--from', String(from), '--seeds', String(fuzzSeeds.count)];
-  console.log(`npm run fuzz -- ${args.join(' ')}`);
+  console.log(`npm run fuzz "--" ${args.join(' ')}`);
   // A short run needs no progress, and of its statistics only the first line.
   const { ok, output } = await runProgram(process.execPath, ['scripts/fuzz.mjs', ...args], { capture: !isFull });
   if (!isFull) console.log(ok ? (/^.* events checked\.$/m.exec(output)?.[0] ?? '') : output.trimEnd());

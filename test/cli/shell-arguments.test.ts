@@ -3,8 +3,10 @@ import { tmpdir } from 'node:os';
 import { dirname, join, relative, sep } from 'node:path';
 import { Readable } from 'node:stream';
 import { text } from 'node:stream/consumers';
+import { Command } from 'commander';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { root } from '../../scripts/root.mjs';
+import { restoreDashes } from '../../src/cli/commands/exam/restore-dashes.ts';
 import { decodeScript, withoutEchoQuotes } from '../../src/cli/commands/shell/piped-script.ts';
 import { expandPatterns } from '../../src/cli/file-patterns.ts';
 import { regionsOfFlags } from '../../src/cli/region-flags.ts';
@@ -38,6 +40,22 @@ describe('A list whose commas PowerShell has replaced', () => {
 describe('Without the -- that PowerShell removes', () => {
   it.each(['python3 -u raft.py', '--seed 2 --runs=1 java -jar raft.jar --fast'])('test takes %s', async (line) => {
     expect(await runInProcess(['test', '--list', ...line.split(' ')])).toMatchObject({ code: 0, note: '' });
+  });
+
+  it('test gives the program all its words, and keeps its own', () => {
+    const test = new Command().option('--seed <number>').option('--json');
+    const words = restoreDashes(test, '--json --seed 2 java -jar raft.jar --fast'.split(' '));
+    expect(words.join(' ')).toBe('--json --seed 2 -- java -jar raft.jar --fast');
+  });
+
+  it.each(['-seed 2', '-only=elections', '-json', '-help'])('our %s with one hyphen stays an error', async (option) => {
+    const { code, note } = await runInProcess(['test', '--list', './raft', ...option.split(' ')]);
+    expect([code, note]).toEqual([2, expect.stringContaining('unknown option')]);
+  });
+
+  it('--version stays ours', async () => {
+    const line = 'test --list python3 -u raft.py --version';
+    expect(await runInProcess(line.split(' '))).toEqual(await runInProcess(['--version']));
   });
 
   it.each(['test raft.ts -w', 'test python3 raft.py --onyl x', 'test python3 -u raft.py --seed 2', 'put key -x'])(

@@ -61,7 +61,7 @@ export async function fuzz(
   terminal: FuzzOutput,
   signal: AbortSignal,
 ): Promise<number> {
-  const program = new Command('npm run fuzz --')
+  const program = new Command('npm run fuzz "--"')
     .description('Play random runs and look for bugs in the Raft implementation')
     .option('--seeds <count>', 'number of seeds', integerWithin(1), 1_000)
     .option('--from <seed>', 'first seed', integerWithin(0), 1)

@@ -2,6 +2,7 @@ import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'no
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
+import { quoteWord } from '../../../src/cli/shell-words.ts';
 import { readFile } from '../../../src/check/read-file.ts';
 import { checks } from '../../../src/exam/core/checks.ts';
 import { stripTypes } from '../../../src/exam/core/program/strip-types.ts';
@@ -157,7 +158,7 @@ describe('whitewater test', () => {
   it('names the mapping among the options that repeat a failure', slow, async () => {
     const mapping = write('names.json', '{}');
     const { out } = await exam(write('raft.ts', votesTwice), '--only', 'votes-once', '--mapping', mapping);
-    expect(out).toContain(`--only votes-once --seed 1 --mapping ${mapping}`);
+    expect(out).toContain(`--only votes-once --seed 1 --mapping ${quoteWord(mapping)}`);
   });
 
   it('passes the example as a process that speaks JSON lines', slow, async () => {

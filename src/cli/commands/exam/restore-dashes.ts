@@ -3,7 +3,8 @@ import { chooseProgram } from '../../../exam/node/disk-program.ts';
 
 /**
  * Puts back the `--` that PowerShell removes from `test -- python3 -u raft.py`. It does so only where no other reading is valid:
- * the program is a command, an option with one hyphen follows it, and none of ours does. A misspelt `--only` stays an error.
+ * the program is a command, an option with one hyphen follows it, and none of ours does. `-only`, as Go spells options, counts as ours
+ * and stays an error.
  */
 export function restoreDashes(test: Command, args: readonly string[]): readonly string[] {
   const findOption = (word = ''): Option | undefined => test.options.find(({ long }) => long === word.split('=')[0]);
@@ -13,8 +14,9 @@ export function restoreDashes(test: Command, args: readonly string[]): readonly 
   }
   const [first = '-', ...rest] = args.slice(at);
   const isOurs = (word: string): boolean =>
-    ['--', '-h', '--help', '-V'].includes(word) || findOption(word) !== undefined;
-  if (first.startsWith('-') || rest.some(isOurs) || !rest.some((word) => /^-[a-z]/i.test(word))) return args;
+    ['--', '-h', '--help', '-V', '--version'].includes(word) || findOption(word) !== undefined;
+  const hasOurs = rest.some((word) => isOurs(word) || (/^-\w/.test(word) && isOurs(`-${word}`)));
+  if (first.startsWith('-') || hasOurs || !rest.some((word) => /^-[a-z]/i.test(word))) return args;
   const { launch } = chooseProgram([first], false);
   return 'script' in launch || 'lab' in launch ? args : [...args.slice(0, at), '--', first, ...rest];
 }
