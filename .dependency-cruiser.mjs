@@ -112,6 +112,7 @@ const folders = {
       '@types/ws',
       'classic-level',
       'fastify',
+      'negotiator',
       'msgpackr',
       'pino',
       'prom-client',

@@ -45,7 +45,11 @@ async function whileRunning(
   const child = spawn(process.execPath, args, { cwd, env, stdio: ['ignore', 'pipe', 'inherit'] });
   const exited = once(child, 'exit');
   try {
-    for await (const line of createInterface(child.stdout)) if (line.includes(mark)) return await measure(line);
+    for await (const line of createInterface(child.stdout)) {
+      if (!line.includes(mark)) continue;
+      await measure(line);
+      return;
+    }
     throw new Error(`${args.join(' ')} has ended before it served a page.`);
   } finally {
     child.kill('SIGINT');

@@ -83,8 +83,9 @@ async function installProduct() {
   try {
     await mkdir(folder, { recursive: true });
     await writeFile(`${folder}package.json`, JSON.stringify(await readProductManifest()));
-    for (const name of ['package-lock.json', '.npmrc'])
+    for (const name of ['package-lock.json', '.npmrc']) {
       if (existsSync(root + name)) await copyFile(root + name, folder + name);
+    }
     const result = await installPackages(folder, true);
     if (!result.ok) return result;
     // Windows moves no folder in which a virus scanner has a file open.

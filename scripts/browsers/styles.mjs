@@ -48,7 +48,9 @@ function featuresOfDeclaration(text) {
  * @param {readonly string[]} outer the same for the rules around it
  */
 function featuresOfRule(text, outer) {
-  const [atRule] = namesIn(text, /^@([\w-]+)/g).map((name) => `css.at-rules.${name}`);
+  const atRule = namesIn(text, /^@([\w-]+)/g)
+    .map((name) => `css.at-rules.${name}`)
+    .at(0);
   return [
     ...(outer.some((rule) => !rule.startsWith('@')) ? ['css.selectors.nesting'] : []),
     ...(atRule === undefined

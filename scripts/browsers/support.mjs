@@ -17,8 +17,8 @@ export const features = new Map();
  */
 function addFeature(id, feature) {
   features.set(id, feature);
-  for (const name of Object.keys(feature)) {
-    if (name !== '__compat' && feature[name]) addFeature(`${id}.${name}`, feature[name]);
+  for (const [name, part] of Object.entries(feature)) {
+    if (name !== '__compat') addFeature(`${id}.${name}`, /** @type {typeof feature} */ (part));
   }
 }
 addFeature('api', data.api);

@@ -16,7 +16,8 @@ const PAUSES_MS: readonly number[] = Array.from({ length: 50 }, (_none, attempt)
 export async function renameWhenFree(from: string, to: string): Promise<void> {
   for (const pauseMs of PAUSES_MS) {
     try {
-      return await rename(from, to);
+      await rename(from, to);
+      return;
     } catch (error) {
       if (!isBlockedRename(error)) throw error;
     }

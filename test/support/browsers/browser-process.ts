@@ -35,12 +35,14 @@ export function startBrowser(program: string, args: readonly string[], home: str
   process.once('exit', kill);
   return {
     async waitFor(attempt) {
-      for (const endMs = Date.now() + START_MS; ; await setTimeout(100)) {
+      const endMs = Date.now() + START_MS;
+      for (;;) {
         try {
           return await attempt(output);
         } catch (cause) {
           if (!isRunning() || Date.now() > endMs) throw new Error(`${program} did not start. ${output}`, { cause });
         }
+        await setTimeout(100);
       }
     },
     async stop() {
