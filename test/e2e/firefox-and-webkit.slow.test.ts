@@ -80,4 +80,20 @@ describe.for([
       await expectNoErrors(visitor);
     },
   );
+
+  it.skipIf(!isInstalled)('a phone opens the diagram after its host has stopped', async () => {
+    const room = new Room();
+    onTestFinished(() => room.end());
+    await room.host();
+    const { visitor } = await open(room.invitation, PHONE);
+    await visitor.evaluate('performance.setResourceTimingBufferSize(5000)');
+    await visitor.pressButton('Only watch');
+    const missingParts = `fetch('lesson-parts.json').then((list) => list.json()).then((paths) =>
+      paths.filter((path) => performance.getEntriesByName(new URL(path, location).href).length === 0))`;
+    await poll(visitor, missingParts).toEqual([]);
+    await room.stop('lectern');
+    await visitor.pressButton('Diagram');
+    await poll(visitor, `document.querySelector('.diagram, .load-failure') !== null`).toBe(true);
+    expect(await visitor.evaluate('document.body.innerText')).not.toContain('could not be loaded');
+  });
 });

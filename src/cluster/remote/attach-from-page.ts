@@ -39,7 +39,28 @@ export async function attachFromPage(text: string, token?: string): Promise<Atta
  */
 export async function cachePageFiles(): Promise<void> {
   const list = await fetchFile(isHostedPage() ? 'lesson-parts.json' : 'parts.json');
-  for (const path of parse(array(string()), await list.json())) await (await fetchFile(path)).arrayBuffer();
+  for (const path of parse(array(string()), await list.json())) {
+    const link = isHostedPage() && isWebKit() ? createPreloadLink(path) : undefined;
+    await (link === undefined ? (await fetchFile(path)).arrayBuffer() : loadLink(link));
+  }
+}
+
+const isWebKit = (): boolean => /AppleWebKit(?!.*Chrome\/)/.test(navigator.userAgent);
+
+/** Without a disk cache, as in a private tab, WebKit reuses a script or a style sheet only if it was requested as one. */
+function createPreloadLink(path: string): HTMLLinkElement | undefined {
+  if (!/\.(?:js|css)$/.test(path) || path.includes('/member-worker-')) return undefined;
+  const kind = path.endsWith('.css') ? { rel: 'preload', as: 'style' } : { rel: 'modulepreload' };
+  const link = Object.assign(document.createElement('link'), kind, { crossOrigin: '', href: path });
+  return link.relList.supports(kind.rel) ? link : undefined;
+}
+
+function loadLink(link: HTMLLinkElement): Promise<unknown> {
+  return new Promise((resolve, reject) => {
+    link.addEventListener('load', resolve);
+    link.addEventListener('error', () => reject(new Error(`${link.href} could not be loaded.`)));
+    document.head.append(link);
+  });
 }
 
 async function fetchFile(path: string): Promise<Response> {
