@@ -4,12 +4,12 @@ import { formatInvitation, parseInvitation, TRUST_WARNING } from '../attach/host
 import { cleanName, findGuest, type Roster } from '../attach/hosted/roster.ts';
 import { decodeText } from '../base/decode-text.ts';
 import { errorMessage } from '../base/errors.ts';
-import { GuestMachine } from '../ops/machine/guest.ts';
-import { Host } from '../ops/machine/host.ts';
-import { MachineStartError } from '../ops/machine/machine-folder.ts';
-import type { Machine } from '../ops/machine/machine.ts';
-import { MembersClient } from '../ops/machine/members-client.ts';
-import { chooseNetwork, listNetworks } from '../ops/machine/own-address.ts';
+import { GuestMachine } from '../ops/hosted/guest.ts';
+import { Host } from '../ops/hosted/host.ts';
+import { MachineStartError } from '../ops/hosted/machine-folder.ts';
+import type { Machine } from '../ops/hosted/machine.ts';
+import { MembersClient } from '../ops/hosted/members-client.ts';
+import { chooseNetwork, listNetworks } from '../ops/hosted/own-address.ts';
 import { parseHostPort } from '../server/config/addresses.ts';
 import { codeOf, describeFolderError } from '../server/system/system-errors.ts';
 import { LocalTokens, stateFolder } from './local-tokens.ts';

@@ -1,7 +1,7 @@
 import type { Page } from 'playwright-core';
 import { afterAll, expect, it } from 'vitest';
 import { formatNames } from '../../src/timeline/export/formats.ts';
-import { Room } from '../ops/machine/room.ts';
+import { Room } from '../ops/hosted/room.ts';
 import { openPage } from './browser.ts';
 import { openAndCountBytes } from './fetched-bytes.ts';
 import { chooseForNode, openShare, saveExport, saveShared, waitForStatus, writeUntilCommitted } from './playground.ts';

@@ -4,7 +4,7 @@ import jsQR from 'jsqr';
 import type { Page } from 'playwright-core';
 import UPNG from 'upng-js';
 import { expect } from 'vitest';
-import type { Room } from '../ops/machine/room.ts';
+import type { Room } from '../ops/hosted/room.ts';
 import { eventually } from '../support/eventually.ts';
 import { openPage } from './browser.ts';
 import {

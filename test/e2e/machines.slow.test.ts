@@ -2,7 +2,7 @@ import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { findChromium } from '../../scripts/chromium.mjs';
-import { Room } from '../ops/machine/room.ts';
+import { Room } from '../ops/hosted/room.ts';
 import { NetworkNamespaces, whyNoNamespaces } from '../server/process/network-namespaces.ts';
 import { installPackage } from '../support/installed-package.ts';
 import { walkThroughLesson } from './machines-path.ts';

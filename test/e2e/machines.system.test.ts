@@ -1,5 +1,5 @@
 import { afterAll, it } from 'vitest';
-import { Room } from '../ops/machine/room.ts';
+import { Room } from '../ops/hosted/room.ts';
 import { walkThroughLesson } from './machines-path.ts';
 
 const room = new Room();

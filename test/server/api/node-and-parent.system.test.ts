@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { WebSocket } from 'ws';
-import { MachineServer } from '../../../src/ops/machine/machine-server.ts';
+import { MachineServer } from '../../../src/ops/hosted/machine-server.ts';
 import { defaultLimits } from '../../../src/server/config/cluster-config.ts';
 import { MAX_UNATTACHED_BYTES } from '../../../src/server/config/limits.ts';
 import { eventually } from '../../support/eventually.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { joinsOnly } from '../../../src/ops/machine/machine-folder.ts';
+import { joinsOnly } from '../../../src/ops/hosted/machine-folder.ts';
 import { createSavedHost } from './saved-host.ts';
 
 describe('A cluster may be created', () => {

@@ -7,10 +7,10 @@ import {
   type Place,
   type Roster,
 } from '../../../src/attach/hosted/roster.ts';
-import { Admission } from '../../../src/ops/machine/admission.ts';
-import type { Machine } from '../../../src/ops/machine/machine.ts';
-import { MembersClient } from '../../../src/ops/machine/members-client.ts';
-import { createMachineKey, isSigned, signPart } from '../../../src/ops/machine/signatures.ts';
+import { Admission } from '../../../src/ops/hosted/admission.ts';
+import type { Machine } from '../../../src/ops/hosted/machine.ts';
+import { MembersClient } from '../../../src/ops/hosted/members-client.ts';
+import { createMachineKey, isSigned, signPart } from '../../../src/ops/hosted/signatures.ts';
 import { HttpClient, type HttpResponse } from '../../../src/server/net/http-client.ts';
 import { deriveTabKey } from '../../../src/server/node/tab-key.ts';
 import { createSavedHost } from './saved-host.ts';

@@ -6,7 +6,7 @@ import {
   type Nonces,
   proveSecret,
 } from '../../../src/attach/hosted/machine-protocol.ts';
-import { MachineSession } from '../../../src/ops/machine/machine-session.ts';
+import { MachineSession } from '../../../src/ops/hosted/machine-session.ts';
 import { ATTACH_TIMEOUT_MS, MAX_GREETING_BYTES } from '../../../src/server/config/limits.ts';
 import { FakeSocket } from '../../support/fake-socket.ts';
 import { createSavedHost } from './saved-host.ts';

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { CUT_OFF, parseInvitation } from '../../../src/attach/hosted/invitation.ts';
 import { cleanName, mergeRosters, type Roster } from '../../../src/attach/hosted/roster.ts';
-import { chooseNetwork } from '../../../src/ops/machine/own-address.ts';
-import { createMachineKey, isSigned, signPart } from '../../../src/ops/machine/signatures.ts';
+import { chooseNetwork } from '../../../src/ops/hosted/own-address.ts';
+import { createMachineKey, isSigned, signPart } from '../../../src/ops/hosted/signatures.ts';
 import { mayDial } from '../../../src/server/net/address-scope.ts';
 
 describe('An invitation', () => {

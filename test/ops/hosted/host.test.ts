@@ -4,7 +4,7 @@ import { type AddressInfo, createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { Host } from '../../../src/ops/machine/host.ts';
+import { Host } from '../../../src/ops/hosted/host.ts';
 
 it('A first host on a busy port leaves no folder of a cluster', async () => {
   const data = await mkdtemp(join(tmpdir(), 'whitewater-host-'));

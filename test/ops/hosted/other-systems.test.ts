@@ -2,9 +2,9 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, describe, expect, it, onTestFinished, vi } from 'vitest';
-import { MachineFolder } from '../../../src/ops/machine/machine-folder.ts';
-import { describeSettings } from '../../../src/ops/machine/network-settings.ts';
-import { chooseNetwork } from '../../../src/ops/machine/own-address.ts';
+import { MachineFolder } from '../../../src/ops/hosted/machine-folder.ts';
+import { describeSettings } from '../../../src/ops/hosted/network-settings.ts';
+import { chooseNetwork } from '../../../src/ops/hosted/own-address.ts';
 import { AttachableClusterNode } from '../../../src/server/api/attachable-cluster-node.ts';
 import type { ClusterNode } from '../../../src/server/node/cluster-node.ts';
 

@@ -1,6 +1,6 @@
 import type { Guest } from '../../../src/attach/hosted/roster.ts';
-import type { SavedMachine } from '../../../src/ops/machine/machine-folder.ts';
-import { createMachineKey, signPart } from '../../../src/ops/machine/signatures.ts';
+import type { SavedMachine } from '../../../src/ops/hosted/machine-folder.ts';
+import { createMachineKey, signPart } from '../../../src/ops/hosted/signatures.ts';
 
 /** What a host with one node has saved after it has admitted these guests. */
 export function createSavedHost(guests: readonly Guest[] = []): SavedMachine {
