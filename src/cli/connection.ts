@@ -94,6 +94,10 @@ export function parseUrls(flags: ConnectionFlags): readonly string[] {
   if (url === undefined && configured !== undefined) return configured.urls;
   const text = url ?? process.env['WHITEWATER_URL'];
   if (text === undefined) return findDefaultUrls(flags);
+  const invitation = parseInvitation(text);
+  // The words around an invitation must not count as addresses, because each address gets the secret.
+  const isBare = /^https?:\/\/[\w.:[\]-]+\/?#join=\w+$/.test(text);
+  if ('address' in invitation && !isBare) return [`http://${invitation.address}`];
   const scheme = (ca ?? cert) === undefined ? 'http' : 'https';
   return splitList(text)
     .map((one) => one.replace(/\/?#.*/, ''))
