@@ -56,7 +56,7 @@ const folders = {
   },
   'src/cluster': {
     folders: ['workers', 'src/attach', ...simulator],
-    packages: ['@noble/hashes', 'comlink', 'idb-keyval', 'valibot'],
+    packages: ['@noble/ed25519', '@noble/hashes', 'comlink', 'idb-keyval', 'valibot'],
   },
   'src/learn': { folders: ['src/cluster', 'src/yaml', 'src/positions', ...simulator], packages: ['valibot', 'yaml'] },
   'src/exam/browser': {

@@ -10,7 +10,7 @@ import { type ClusterConfig, requestsCertificates } from './config/cluster-confi
 import { ApiServer } from './api/api-server.ts';
 import { checkCaller, checkOrigin } from './api/guards.ts';
 import { createPageHandler, markServedPage } from './api/page.ts';
-import { mayDial } from './net/address-scope.ts';
+import { mayDial } from '../attach/hosted/address-scope.ts';
 import { refuseUpgrade } from './net/problem.ts';
 import { ClusterNode } from './node/cluster-node.ts';
 import type { Supervision } from './node/supervised-process.ts';

@@ -2,12 +2,17 @@ import type { NodeId } from '../../raft/types.ts';
 import { MachineConnection, type MachineConnectionOptions } from './machine-connection.ts';
 import type { Place } from './roster.ts';
 
+interface MachineMeshOptions extends Omit<MachineConnectionOptions, 'address' | 'hostSecret'> {
+  /** Undefined for the address of a guest, who could pass a proof of that secret on to the host. */
+  readonly hostSecretFor?: (address: string) => string | undefined;
+}
+
 /** A connection to each of some machines, at its latest address. */
 export class MachineMesh {
-  readonly #options: Omit<MachineConnectionOptions, 'address'>;
+  readonly #options: MachineMeshOptions;
   readonly #connections = new Map<string, MachineConnection>();
 
-  constructor(options: Omit<MachineConnectionOptions, 'address'>) {
+  constructor(options: MachineMeshOptions) {
     this.#options = options;
   }
 
@@ -24,7 +29,8 @@ export class MachineMesh {
     }
     for (const address of addresses) {
       if (!this.#connections.has(address)) {
-        this.#connections.set(address, new MachineConnection({ ...this.#options, address }));
+        const hostSecret = this.#options.hostSecretFor?.(address);
+        this.#connections.set(address, new MachineConnection({ ...this.#options, address, hostSecret }));
       }
     }
   }

@@ -2,6 +2,7 @@ import * as v from 'valibot';
 import type { NodeId } from '../../raft/types.ts';
 import { whole, yesOrNo } from '../../timeline/events/message-schema.ts';
 import { nodeName } from '../../timeline/run/run-schema.ts';
+import { machineIpOf } from './address-scope.ts';
 
 // The roster says which devices run the nodes of a hosted cluster, and where they are. It is not in the Raft log, because machines need
 // it to find each other while there is no majority. Each part has one author, so the higher version wins.
@@ -16,15 +17,27 @@ export const MAX_NAME_LENGTH = 40;
 /** Control characters, line breaks, and the marks that reverse the direction of the text around them. */
 const UNPRINTABLE = /[\p{Cc}\p{Zl}\p{Zp}\u202a-\u202e\u2066-\u2069]/gu;
 
-/** Makes any text a name that is safe on a terminal. */
-export function cleanName(text: string): string {
+const VISIBLE = /[^\p{Z}\p{Cf}\p{Default_Ignorable_Code_Point}\u2800]/u;
+
+function makePrintable(text: string): string {
   return Array.from(text.replaceAll(UNPRINTABLE, ' ').trim()).slice(0, MAX_NAME_LENGTH).join('').trimEnd();
 }
 
-export const deviceName = v.pipe(
+/** Makes any text a name that is safe on a terminal. It is empty if nothing of it could be seen. */
+export function cleanName(text: string): string {
+  const name = makePrintable(text);
+  return VISIBLE.test(name) ? name : '';
+}
+
+/** It can be invisible, because stored rosters have such names under a signature. */
+const storedName = v.pipe(
   v.string(),
-  v.check((name) => name !== '' && cleanName(name) === name, `must have 1 to ${MAX_NAME_LENGTH} printable characters`),
+  v.check(
+    (name) => name !== '' && makePrintable(name) === name,
+    `must have 1 to ${MAX_NAME_LENGTH} printable characters`,
+  ),
 );
+export const deviceName = v.pipe(storedName, v.regex(VISIBLE, 'must have a visible character'));
 /** An IP address and a port. A host name could lead anywhere. */
 const address = v.pipe(v.string(), v.regex(/^(?:[\d.]{7,15}|\[[\da-f:.]{2,45}\]):\d{1,5}$/));
 export const base64 = v.pipe(v.string(), v.regex(/^[\w-]{0,128}$/));
@@ -32,7 +45,7 @@ export const base64 = v.pipe(v.string(), v.regex(/^[\w-]{0,128}$/));
 /** Where a machine is. It signs this with its own key. */
 export const placeSchema = v.object({
   id: nodeName,
-  name: deviceName,
+  name: storedName,
   /** The address of its parent process. */
   address,
   nodes: v.pipe(v.array(v.object({ id: nodeName, address })), v.maxLength(MAX_HOSTED_NODES)),
@@ -43,7 +56,7 @@ export type Place = v.InferOutput<typeof placeSchema>;
 
 const guestSchema = v.object({
   id: nodeName,
-  name: deviceName,
+  name: storedName,
   /** A tab has none. */
   publicKey: v.exactOptional(base64),
   /** `left`: its join has failed. */
@@ -67,6 +80,44 @@ export const rosterSchema = v.object({
 });
 export type Roster = v.InferOutput<typeof rosterSchema>;
 
+/** Returns a sentence if no roster may hold the place, whoever has signed it. */
+export function findPlaceFault(place: Place): string | undefined {
+  const { id, nodes } = place;
+  const invalid = [place, ...nodes].find((one) => machineIpOf(one.address) === undefined);
+  if (invalid !== undefined) return `${invalid.id} cannot be at ${invalid.address}: no machine has such an address.`;
+  const hasOthers = id !== HOST_ID && nodes.some((node, at) => at > 0 || node.id !== id);
+  return hasOthers ? `The machine of ${id} may name only that node.` : undefined;
+}
+
+/**
+ * Anyone may count this version up. With a fixed maximum, whoever sent that would have the last word. So the maximum is the time in
+ * milliseconds, which no honest count reaches, and which always makes room for the next version.
+ */
+function canBeFollowed({ version }: Roster['slowMotion']): boolean {
+  return version <= Date.now();
+}
+
+/** Reads a roster from a disk, without the parts that {@link mergeRosters} would not take. A machine sends its place again. */
+export const storedRosterSchema = v.pipe(
+  rosterSchema,
+  v.transform((roster): Roster => ({
+    ...roster,
+    places: roster.places.filter((place) => findPlaceFault(place) === undefined),
+    slowMotion: canBeFollowed(roster.slowMotion) ? roster.slowMotion : { ...roster.slowMotion, version: 0 },
+  })),
+);
+
+export type Unsigned = Omit<Place, 'signature'> | Omit<GuestList, 'signature'>;
+
+/** The order of the fields of an object can change on its way, so the signature covers lists. */
+export function encodePart(part: Unsigned): Uint8Array {
+  const fields =
+    'guests' in part
+      ? ['guests', part.isClosed, part.guests.map(({ id, name, publicKey, state }) => [id, name, publicKey, state])]
+      : ['place', part.id, part.name, part.address, part.nodes.map(({ id, address }) => [id, address])];
+  return new TextEncoder().encode(JSON.stringify([...fields, part.version]));
+}
+
 /** Returns true if the part has the signature of the machine with that key. */
 export type SignatureCheck = (part: Place | GuestList, publicKey: string | undefined) => boolean;
 
@@ -74,25 +125,29 @@ export function findGuest({ guests }: GuestList, id: NodeId): Guest | undefined 
   return guests.find((guest) => guest.id === id);
 }
 
-/** Takes the newer parts of `other`. Returns `own` itself if there are none. */
-export function mergeRosters(own: Roster, other: Roster, isSigned: SignatureCheck = () => true): Roster {
+/** Takes the newer, valid parts of `other`. Returns `own` itself if there are none. */
+export function mergeRosters(own: Roster, other: Roster, isSigned: SignatureCheck): Roster {
   const isListNewer =
     other.list.version > own.list.version && isSigned(other.list, findGuest(own.list, HOST_ID)?.publicKey);
   const list = isListNewer ? other.list : own.list;
   const places = new Map(own.places.map((place) => [place.id, place]));
   let hasNews = isListNewer;
+  // A signature takes a page milliseconds, so it checks one for each machine.
+  const checked = new Set<NodeId>();
   for (const place of other.places) {
-    if (
-      place.version <= (places.get(place.id)?.version ?? -1) ||
-      !isSigned(place, findGuest(list, place.id)?.publicKey)
-    ) {
-      continue;
-    }
+    const publicKey = findGuest(list, place.id)?.publicKey;
+    const isNewer = place.version > (places.get(place.id)?.version ?? -1);
+    if (!isNewer || publicKey === undefined || checked.has(place.id)) continue;
+    checked.add(place.id);
+    if (findPlaceFault(place) !== undefined || !isSigned(place, publicKey)) continue;
     places.set(place.id, place);
     hasNews = true;
   }
   const rank = ({ isOn, version }: Roster['slowMotion']): number => 2 * version + Number(isOn);
-  const slowMotion = rank(other.slowMotion) > rank(own.slowMotion) ? other.slowMotion : own.slowMotion;
+  const slowMotion =
+    canBeFollowed(other.slowMotion) && rank(other.slowMotion) > rank(own.slowMotion)
+      ? other.slowMotion
+      : own.slowMotion;
   return hasNews || slowMotion !== own.slowMotion ? { list, places: [...places.values()], slowMotion } : own;
 }
 

@@ -1,4 +1,4 @@
-import { cleanName, listMachines } from '../../attach/hosted/roster.ts';
+import { cleanName } from '../../attach/hosted/roster.ts';
 import type { MachineState } from '../../attach/hosted/machine-protocol.ts';
 import { errorMessage } from '../../base/errors.ts';
 import { listed } from '../../base/text.ts';
@@ -104,7 +104,7 @@ export class HostedAttachment {
 
   #follow({ processes }: MachineState): void {
     const { link, nodes, member } = this.#options;
-    nodes.setPlaces(listMachines(link.roster).flatMap((place) => place.nodes));
+    nodes.setPlaces(link.dialledNodes);
     nodes.updateProcesses(processes);
     const { isOn } = link.roster.slowMotion;
     if (isOn === this.#isSlowMotion) return;

@@ -1,4 +1,5 @@
 import * as v from 'valibot';
+import { machineIpOf, mayDial } from '../../attach/hosted/address-scope.ts';
 import { formatInvitation, type Invitation, JOINS_ONLY } from '../../attach/hosted/invitation.ts';
 import { describeLoss, type MachineConnection, MachineError } from '../../attach/hosted/machine-connection.ts';
 import { MachineMesh } from '../../attach/hosted/machine-mesh.ts';
@@ -8,13 +9,22 @@ import {
   type MachineState,
   startedOverSchema,
 } from '../../attach/hosted/machine-protocol.ts';
-import { findMachineOf, HOST_ID, listMachines, mergeRosters, type Roster } from '../../attach/hosted/roster.ts';
+import {
+  cleanName,
+  findMachineOf,
+  HOST_ID,
+  listMachines,
+  mergeRosters,
+  type Place,
+  type Roster,
+} from '../../attach/hosted/roster.ts';
 import type { OpenSocket } from '../../attach/page-socket.ts';
 import { hostedSettings } from '../../host/hosted-config.ts';
 import { defaultRun } from '../../host/real-node-config.ts';
 import type { NodeId } from '../../raft/types.ts';
 import type { Action, processVerbs } from '../../timeline/run/action.ts';
 import { ClusterError, type Device, type HostedStatus } from '../cluster-control.ts';
+import { isSigned } from './page-signatures.ts';
 import type { ClusterIntroduction } from './remote-nodes.ts';
 
 export interface HostedAccess extends Invitation {
@@ -26,7 +36,13 @@ export type Seat = v.InferOutput<typeof admittedTabSchema>;
 
 const NO_HOST = 'The host is unreachable, and only the host can do that.';
 
-/** A page's connections to the parent processes of a hosted cluster. They know the devices, and start and stop the nodes. */
+/**
+ * A page's connections to the parent processes of a hosted cluster. They know the devices, and start and stop the nodes.
+ *
+ * The page trusts the first state, because that machine has also served its code. That state has the host's key, so all later addresses
+ * need a signature. A machine counts as the one that it claims to be only at its signed address, and speaks only for its own nodes. So no
+ * guest can take the place of the host, or lead the page away from it.
+ */
 export class HostedLink {
   /** Called after each change of the roster, and with the processes of each machine. */
   onState: (state: MachineState) => void = () => undefined;
@@ -35,12 +51,14 @@ export class HostedLink {
   #known: { readonly cluster: string; readonly roster: Roster } | undefined;
   #status: HostedStatus | undefined;
   #hasEnded = false;
+  /** Where the machine that has served the page was then. */
+  #origin: Place | undefined;
 
   private constructor(access: HostedAccess, openSocket: OpenSocket) {
     this.#access = access;
     this.#mesh = new MachineMesh({
       secret: access.secret,
-      hostSecret: access.hostSecret,
+      hostSecretFor: (address) => (address === this.#toDialled(this.#hostAddress) ? access.hostSecret : undefined),
       isPage: true,
       openSocket,
       onState: (state) => this.#takeState(state),
@@ -73,7 +91,16 @@ export class HostedLink {
 
   /** The latest states of the reachable machines. */
   get states(): readonly MachineState[] {
-    return this.#mesh.connections.flatMap(({ state }) => state ?? []);
+    return this.roster.places.flatMap(({ id, nodes }) => {
+      const state = this.#find(id)?.state;
+      if (state === undefined) return [];
+      return { ...state, processes: state.processes.filter(({ node }) => nodes.some((own) => own.id === node)) };
+    });
+  }
+
+  /** The nodes of machines to which this page may connect. */
+  get dialledNodes(): Place['nodes'] {
+    return listMachines(this.roster).flatMap(({ nodes }) => nodes.filter(({ address }) => this.#mayDial(address)));
   }
 
   /** The same object until something changes. */
@@ -90,7 +117,7 @@ export class HostedLink {
     const owner = findMachineOf(this.roster, node);
     if (owner === undefined) return false;
     const unreachable = `${owner.name} is unreachable, so ${node} cannot be changed from here. Check its network, and that whitewater still runs there.`;
-    await ask(this.#mesh.find(owner.id), { type: 'control', verb, node }, unreachable);
+    await ask(this.#find(owner.id), { type: 'control', verb, node }, unreachable);
     return true;
   }
 
@@ -134,35 +161,53 @@ export class HostedLink {
   }
 
   #askHost(request: MachineRequest): Promise<unknown> {
-    return ask(this.#mesh.find(HOST_ID), request, NO_HOST);
+    return ask(this.#find(HOST_ID), request, NO_HOST);
+  }
+
+  #mayDial(address: string): boolean {
+    return mayDial(machineIpOf(this.#origin?.address ?? this.#access.address) ?? '', address);
+  }
+
+  /** The page may know its first machine by another name, such as localhost. */
+  #toDialled(address: string): string {
+    return address === this.#origin?.address ? this.#access.address : address;
+  }
+
+  /** Undefined while that machine is unreachable. */
+  #find(machine: NodeId): MachineConnection | undefined {
+    const signed = this.#toDialled(this.roster.places.find(({ id }) => id === machine)?.address ?? '');
+    return this.#mesh.connections.find(({ address, state }) => address === signed && state?.machine === machine);
   }
 
   #takeState(state: MachineState): void {
-    const isFirst = this.#known === undefined;
-    const roster = mergeRosters(this.#known?.roster ?? state.roster, state.roster);
-    this.#known = { cluster: state.cluster, roster };
+    if (this.#known === undefined) this.#origin = state.roster.places.find(({ id }) => id === state.machine);
+    const known = this.#known ?? state;
+    const roster = mergeRosters(known.roster, state.roster, isSigned);
+    this.#known = { cluster: known.cluster, roster };
     this.#status = undefined;
-    // The page may know its first machine by another name, such as localhost.
-    const first = this.#mesh.connections.find(({ address }) => address === this.#access.address);
-    const alias = isFirst ? state.machine : first?.state?.machine;
-    this.#mesh.setAddresses(
-      listMachines(roster).map(({ id, address }) => (id === alias ? this.#access.address : address)),
-    );
-    this.onState(state);
+    // The host can start over also when a guest has removed its nodes.
+    const addresses = [this.#hostAddress, ...listMachines(roster).map(({ address }) => address)];
+    this.#mesh.setAddresses(addresses.filter((one) => this.#mayDial(one)).map((one) => this.#toDialled(one)));
+    this.onState(this.states.find(({ machine }) => machine === state.machine) ?? { ...state, processes: [] });
   }
 
   #describe(): HostedStatus {
     const { roster } = this;
     const devices: Record<NodeId, Device> = {};
     for (const { id, name, publicKey } of roster.list.guests) {
-      if (publicKey === undefined) devices[id] = { name, kind: 'tab' };
+      if (publicKey === undefined) devices[id] = { name: cleanName(name) || id, kind: 'tab' };
     }
     for (const { id, name, nodes } of listMachines(roster)) {
       for (const node of nodes) {
-        devices[node.id] = { name, kind: 'machine', machineId: id, isReachable: this.#mesh.find(id) !== undefined };
+        devices[node.id] = {
+          name: cleanName(name) || id,
+          kind: 'machine',
+          machineId: id,
+          isReachable: this.#find(id) !== undefined,
+        };
       }
     }
-    const host = this.#mesh.find(HOST_ID);
+    const host = this.#find(HOST_ID);
     return {
       devices,
       invitation: formatInvitation({ address: this.#hostAddress, secret: this.#access.secret }),

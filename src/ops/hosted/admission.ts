@@ -10,7 +10,7 @@ import {
 import type { NodeId } from '../../raft/types.ts';
 import { parseHostPort } from '../../server/config/addresses.ts';
 import { matchesToken } from '../../server/config/token.ts';
-import { mayDial } from '../../server/net/address-scope.ts';
+import { mayDial } from '../../attach/hosted/address-scope.ts';
 import { HttpClient } from '../../server/net/http-client.ts';
 import { deriveTabKey } from '../../server/node/tab-key.ts';
 import { numberOf } from '../../timeline/run/world.ts';

@@ -6,7 +6,7 @@ import { describeLoss, MachineConnection, MachineError } from '../../attach/host
 import { admittedMachineSchema, type MachineRequest } from '../../attach/hosted/machine-protocol.ts';
 import { findGuest, HOST_ID, listMachines, type Place } from '../../attach/hosted/roster.ts';
 import { parseHostPort } from '../../server/config/addresses.ts';
-import { mayDial, scopeOf } from '../../server/net/address-scope.ts';
+import { mayDial, scopeOf } from '../../attach/hosted/address-scope.ts';
 import { DEFAULT_PORT } from '../supervisor/cluster-folder.ts';
 import { MachineFolder, MachineStartError, nameCluster, readMachine, type SavedMachine } from './machine-folder.ts';
 import { MachineServer } from './machine-server.ts';

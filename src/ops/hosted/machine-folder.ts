@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import * as v from 'valibot';
 import { stringify } from 'yaml';
 import { SECRET_LENGTH } from '../../attach/hosted/invitation.ts';
-import { findGuest, HOST_ID, rosterSchema } from '../../attach/hosted/roster.ts';
+import { findGuest, HOST_ID, storedRosterSchema } from '../../attach/hosted/roster.ts';
 import { hostedSettings } from '../../host/hosted-config.ts';
 import type { NodeId } from '../../raft/types.ts';
 import { makeFolder, replaceFile } from '../../server/system/durable-writes.ts';
@@ -25,7 +25,7 @@ const savedSchema = v.object({
   /** Only the host has it. */
   hostSecret: v.optional(v.string()),
   key: v.object({ publicKey: v.string(), privateKey: v.string() }),
-  roster: rosterSchema,
+  roster: storedRosterSchema,
 });
 
 /** All that a machine needs to return to its cluster. */

@@ -138,7 +138,9 @@ export class MachineServer {
       this.#strangers.add(opened, request.socket.remoteAddress);
       const countPages = (): void => this.sendState([...this.#sessions].filter(({ isPage }) => isPage));
       const session: MachineSession = new MachineSession(opened, machine, () => {
-        if (!this.#limiter.takeSocket(request)) return session.drop();
+        // Guests can take all places, and the host must still be able to start over.
+        if (session.caller?.isHost === true) this.#limiter.exempt(request);
+        else if (!this.#limiter.takeSocket(request)) return session.drop();
         this.#strangers.delete(opened);
         liftByteLimit();
         return session.isPage ? countPages() : this.sendState([session]);

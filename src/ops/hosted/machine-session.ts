@@ -10,6 +10,7 @@ import {
   type ParentFrame,
   proveSecret,
 } from '../../attach/hosted/machine-protocol.ts';
+import { findPlaceFault } from '../../attach/hosted/roster.ts';
 import { errorMessage } from '../../base/errors.ts';
 import { ATTACH_TIMEOUT_MS, MAX_GREETING_BYTES } from '../../server/config/limits.ts';
 import { matchesToken } from '../../server/config/token.ts';
@@ -33,6 +34,15 @@ export interface ServedMachine {
   readonly hostSecret: string | undefined;
   /** Rejects with the reason for a refusal. */
   handle(request: MachineRequest, caller: Caller): Promise<unknown>;
+}
+
+/** A merge would skip them without telling the caller. */
+function requireValidPlaces(request: MachineRequest): void {
+  const synced = request.type === 'sync' ? request.roster.places : [];
+  for (const place of request.type === 'enrol' ? [request.place] : synced) {
+    const fault = findPlaceFault(place);
+    if (fault !== undefined) throw new Error(fault);
+  }
 }
 
 /** The connection of one page or machine to a parent process (docs/reference/machine-protocol.md). */
@@ -109,6 +119,7 @@ export class MachineSession {
     this.#requestCount += 1;
     try {
       if (this.#requestCount > MAX_REQUESTS) throw new Error(`More than ${MAX_REQUESTS} requests are in progress.`);
+      requireValidPlaces(request);
       this.#send({ type: 'done', id, result: await this.#machine.handle(request, caller) });
     } catch (error) {
       this.#send({ type: 'refused', id, reason: errorMessage(error).slice(0, 2_000) });

@@ -19,7 +19,7 @@ import { errorMessage } from '../../base/errors.ts';
 import { byteCount } from '../../base/text.ts';
 import type { NodeId } from '../../raft/types.ts';
 import { formatHostPort, type HostPort, parseHostPort } from '../../server/config/addresses.ts';
-import { mayDial } from '../../server/net/address-scope.ts';
+import { mayDial } from '../../attach/hosted/address-scope.ts';
 import { HttpClient } from '../../server/net/http-client.ts';
 import type { SupervisionVerb } from '../../server/node/supervised-process.ts';
 import { describeSilentTab } from '../../server/node/tab-directory.ts';

@@ -1,7 +1,7 @@
 import * as v from 'valibot';
 import { listMachines } from '../../attach/hosted/roster.ts';
 import type { NodeId } from '../../raft/types.ts';
-import { mayDial } from '../../server/net/address-scope.ts';
+import { mayDial } from '../../attach/hosted/address-scope.ts';
 import { HttpClient, type HttpRequest, type HttpResponse } from '../../server/net/http-client.ts';
 import type { Machine } from './machine.ts';
 

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { isIP } from 'node:net';
 import { networkInterfaces } from 'node:os';
 import { listed } from '../../base/text.ts';
-import { scopeOf } from '../../server/net/address-scope.ts';
+import { scopeOf } from '../../attach/hosted/address-scope.ts';
 
 export interface Network {
   readonly name: string;

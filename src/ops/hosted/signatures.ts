@@ -1,5 +1,5 @@
 import { createPrivateKey, createPublicKey, generateKeyPairSync, sign, verify } from 'node:crypto';
-import type { GuestList, Place, SignatureCheck } from '../../attach/hosted/roster.ts';
+import { encodePart, type SignatureCheck, type Unsigned } from '../../attach/hosted/roster.ts';
 
 /** An Ed25519 key, with both parts as in a JSON Web Key. */
 export interface MachineKey {
@@ -14,30 +14,19 @@ export function createMachineKey(): MachineKey {
   return { publicKey: x, privateKey: d };
 }
 
-type Unsigned = Omit<Place, 'signature'> | Omit<GuestList, 'signature'>;
-
-/** The order of the fields of an object can change on its way, so the signature covers lists. */
-function encode(part: Unsigned): Buffer {
-  const fields =
-    'guests' in part
-      ? ['guests', part.isClosed, part.guests.map(({ id, name, publicKey, state }) => [id, name, publicKey, state])]
-      : ['place', part.id, part.name, part.address, part.nodes.map(({ id, address }) => [id, address])];
-  return Buffer.from(JSON.stringify([...fields, part.version]));
-}
-
 export function signPart<Part extends Unsigned>(
   part: Part,
   { publicKey: x, privateKey: d }: MachineKey,
 ): Part & { readonly signature: string } {
   const key = createPrivateKey({ key: { ...curve, x, d }, format: 'jwk' });
-  return { ...part, signature: sign(null, encode(part), key).toString('base64url') };
+  return { ...part, signature: sign(null, encodePart(part), key).toString('base64url') };
 }
 
 export const isSigned: SignatureCheck = (part, publicKey) => {
   if (publicKey === undefined) return false;
   try {
     const key = createPublicKey({ key: { ...curve, x: publicKey }, format: 'jwk' });
-    return verify(null, encode(part), key, Buffer.from(part.signature, 'base64url'));
+    return verify(null, encodePart(part), key, Buffer.from(part.signature, 'base64url'));
   } catch {
     return false;
   }

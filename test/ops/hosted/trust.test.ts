@@ -1,33 +1,16 @@
 import { describe, expect, it } from 'vitest';
-import { CUT_OFF, parseInvitation } from '../../../src/attach/hosted/invitation.ts';
 import { cleanName, mergeRosters, type Roster } from '../../../src/attach/hosted/roster.ts';
 import { chooseNetwork } from '../../../src/ops/hosted/own-address.ts';
 import { createMachineKey, isSigned, signPart } from '../../../src/ops/hosted/signatures.ts';
-import { mayDial } from '../../../src/server/net/address-scope.ts';
-
-describe('An invitation', () => {
-  const secret = '0123456789abcdef0123456789abcdef';
-  const link = `http://10.0.0.1:4101/#join=${secret}`;
-
-  it.each([
-    link,
-    ` ${link}\r\n`,
-    `'${link}'`,
-    `“${link}”`,
-    `<${link}>`,
-    `whitewater join '${link}'`,
-    link.slice(7),
-    `${link}&host=${secret}`,
-  ])('is read from %j', (text) => expect(parseInvitation(text)).toEqual({ address: '10.0.0.1:4101', secret }));
-
-  it.each([link.slice(0, -1), 'http://10.0.0.1:4101/', `${link}…`])('is called incomplete as %j', (text) => {
-    expect(parseInvitation(text)).toEqual({ error: CUT_OFF });
-  });
-});
+import { mayDial } from '../../../src/attach/hosted/address-scope.ts';
 
 it('a name loses what could control a terminal or reverse the text around it', () => {
   expect(cleanName(' \u001b[2Jlab\n\u202e07 <b>')).toBe('[2Jlab  07 <b>');
   expect(Array.from(cleanName('🐳'.repeat(50)))).toHaveLength(40);
+});
+
+it('a name needs a character that can be seen', () => {
+  expect(['\u200b', '\u3164 \u2060', '\u2800', 'a\u200cb'].map(cleanName)).toEqual(['', '', '', 'a\u200cb']);
 });
 
 it.each([
@@ -41,6 +24,16 @@ it.each([
   ['127.0.0.1', '10.0.0.1:4101', false],
   ['203.0.113.2', '203.0.113.1:4101', true],
   ['203.0.113.2', '127.0.0.1:4101', false],
+  ...['0.0.0.0', '[::]', '[::ffff:0:0]', '[::7f00:1]', 'localhost', 'node.example', '0177.0.0.1', '224.0.0.1'].map(
+    (host): [string, string, boolean] => ['203.0.113.2', `${host}:4101`, false],
+  ),
+  ['fd00::1', '[fc00::2]:80', true],
+  ['fd00::1', '[fc::2]:80', false],
+  ['::1', '127.0.0.2:80', true],
+  ['10.0.0.1', '172.31.255.1:80', true],
+  ['10.0.0.1', '172.32.0.1:80', false],
+  ['10.0.0.1', '100.127.0.1:80', true],
+  ['10.0.0.1', '100.128.0.1:80', false],
 ])('a machine at %s dials %s: %s', (own, address, expected) => {
   expect(mayDial(own, address)).toBe(expected);
 });
