@@ -243,11 +243,19 @@ export async function withClient(
     if (!(error instanceof CommandError)) throw error;
     const isDefault = (flags.url ?? flags.configured ?? process.env['WHITEWATER_URL']) === undefined;
     const isAbsent = isDefault && error.cause instanceof NoResponseError && error.cause.wasNeverSent;
-    const advice = isAbsent ? ' Start a cluster with whitewater cluster, or name a node with --url.' : '';
+    const advice = isAbsent ? ` ${adviseWithoutAnswer(flags)}` : '';
     return reportError(terminal, flags, explainForInvitation(flags, error) ?? error.message + advice, error.code);
   } finally {
     client?.close();
   }
+}
+
+function adviseWithoutAnswer(flags: ConnectionFlags): string {
+  const hosted = findHostedMachines();
+  if (hosted.length === 0) return 'Start a cluster with whitewater cluster, or name a node with --url.';
+  return hosted.some(({ url }) => parseUrls(flags).includes(url))
+    ? 'whitewater host or join still runs on this machine. Check the network, and read its terminal.'
+    : 'To reach a cluster of whitewater host or join, pass its invitation as --url.';
 }
 
 /** Undefined unless the address is an invitation, and the error is about that. */

@@ -7,12 +7,13 @@ import { errorMessage } from '../base/errors.ts';
 import { GuestMachine } from '../ops/hosted/guest.ts';
 import { Host } from '../ops/hosted/host.ts';
 import { MachineStartError } from '../ops/hosted/machine-folder.ts';
-import type { Machine } from '../ops/hosted/machine.ts';
+import type { Machine, MachineNews } from '../ops/hosted/machine.ts';
 import { MembersClient } from '../ops/hosted/members-client.ts';
 import { chooseNetwork, listNetworks } from '../ops/hosted/own-address.ts';
 import { parseHostPort } from '../server/config/addresses.ts';
 import { codeOf, describeFolderError } from '../server/system/system-errors.ts';
 import { LocalTokens, stateFolder } from './local-tokens.ts';
+import { describeMachineNews } from './machine-news.ts';
 import { openBrowser } from './open-browser.ts';
 import { drawQrCode } from './qr-code.ts';
 import { onStopSignal } from './signals.ts';
@@ -50,6 +51,10 @@ export async function runHost(flags: HostFlags, release: string, terminal: Termi
     host: chosen.host,
     nodes: flags.nodes,
     release,
+    onMoved: async (machine, folder) => {
+      await session.tellMove(machine);
+      printInvitation(terminal, flags, machine, folder);
+    },
     onRoster: (roster, before) => {
       if (printArrivals(terminal, flags, roster, before)) void warnOfTwoVoters(members, terminal);
     },
@@ -78,6 +83,7 @@ export async function runJoin(text: string, flags: JoinFlags, release: string, t
     name: flags.name,
     defaultName: nameThisMachine(),
     host: flags.address,
+    onMoved: (machine) => session.tellMove(machine),
     release,
   });
   const start = async (): Promise<void> => {
@@ -112,6 +118,9 @@ class MachineRun {
     this.options = {
       data: flags.data === undefined ? join(stateFolder(), 'machines') : resolve(flags.data),
       port: flags.port,
+      fixed: { host: flags.address !== undefined, port: flags.port !== undefined },
+      onNews: (news: MachineNews, { hostSecret }: Machine): void =>
+        terminal.note(`${describeMachineNews(news, hostSecret !== undefined)}\n`),
       program: process.argv[1] ?? '',
       onNote: (note: string): void => terminal.note(`${note}\n`),
     };
@@ -134,6 +143,17 @@ class MachineRun {
       await stop();
       await this.#tokens.clear();
     }
+  }
+
+  async tellMove(machine: Machine): Promise<void> {
+    await this.saveToken(machine);
+    const { address = '', nodes: own = [] } = machine.place ?? {};
+    const page = formatInvitation({ address, secret: machine.secret });
+    const nodes = own.map((node) => ({ node: node.id, url: `http://${node.address}` }));
+    const next =
+      machine.hostSecret === undefined ? `The page on this machine: ${page}` : 'New devices need the new invitation.';
+    const text = `This machine has moved to its new address ${address}.\n${next}\n`;
+    printResult(this.#terminal, this.#flags, { type: 'moved', address, page, nodes }, text);
   }
 
   /** Lets the other commands of this user find the cluster. */

@@ -10,7 +10,7 @@ import { mayDial, scopeOf } from '../../attach/hosted/address-scope.ts';
 import { DEFAULT_PORT } from '../supervisor/cluster-folder.ts';
 import { MachineFolder, MachineStartError, nameCluster, readMachine, type SavedMachine } from './machine-folder.ts';
 import { MachineServer } from './machine-server.ts';
-import { Machine, type MachineOptions, openMachineSocket } from './machine.ts';
+import { type CommandOptions, Machine, type MachineOptions, openMachineSocket } from './machine.ts';
 import { describeSettings } from './network-settings.ts';
 import { chooseNetwork, describePublic, findSourceAddress, listNetworks } from './own-address.ts';
 import { needsPidLock } from './pid-lock.ts';
@@ -19,7 +19,7 @@ import { createMachineKey } from './signatures.ts';
 /** So many nodes of one cluster can join from one machine without `--data`. */
 const MAX_DEFAULT_FOLDERS = 25;
 
-export interface GuestOptions extends Pick<MachineOptions, 'program' | 'onNote' | 'onRoster'> {
+export interface GuestOptions extends CommandOptions, Pick<MachineOptions, 'program' | 'onNote' | 'onRoster'> {
   readonly invitation: Invitation;
   readonly data: string;
   /** If true, a second command with the same invitation gets the next folder, and so another node. */

@@ -17,13 +17,13 @@ import {
 } from './machine-folder.ts';
 import { MachineServer } from './machine-server.ts';
 import type { Caller } from './machine-session.ts';
-import { type HostRequest, Machine, type MachineOptions } from './machine.ts';
+import { type CommandOptions, type HostRequest, Machine, type MachineOptions } from './machine.ts';
 import { createMachineKey, signPart } from './signatures.ts';
 
 /** The file that names the folder of the cluster that runs. The folders of earlier ones stay beside it. */
 const CURRENT_FILE = 'current';
 
-export interface HostOptions extends Pick<MachineOptions, 'name' | 'program' | 'onNote' | 'onRoster'> {
+export interface HostOptions extends CommandOptions, Pick<MachineOptions, 'name' | 'program' | 'onNote' | 'onRoster'> {
   readonly data: string;
   readonly host: string;
   /** Undefined: as before, or the default. */

@@ -19,20 +19,22 @@ import { codeOf } from '../../server/system/system-errors.ts';
 import { createSecret, MachineStartError } from './machine-folder.ts';
 import { MachineSession, type ServedMachine } from './machine-session.ts';
 import { proxyRequest, proxyUpgrade } from './node-proxy.ts';
+import { answerProcessRoute, type ProcessControl } from './process-routes.ts';
 
 /** Without `--port`, so many ports are tried in turn. */
 const MAX_PORT_TRIES = 50;
 
-export interface HostedMachine extends ServedMachine {
+export interface HostedMachine extends ServedMachine, ProcessControl {
   state(): Omit<MachineState, 'pages'>;
-  /** The address of a node of this machine that runs. */
-  findNode(): HostPort | undefined;
+  /** The nodes that can take the requests of clients, the best first. */
+  findNodes(): readonly HostPort[];
 }
 
 /** The port of a parent process. It serves the page also while all nodes of the machine are down. */
 export class MachineServer {
-  readonly address: HostPort;
-  readonly #server: Server;
+  #address: HostPort;
+  #server: Server | undefined;
+  #isClosed = false;
   readonly #sockets = new WebSocketServer({
     ...webSocketSettings,
     maxPayload: MAX_MACHINE_FRAME_BYTES,
@@ -49,37 +51,44 @@ export class MachineServer {
   #rules: CallerRules = { token: createSecret(), tls: undefined };
 
   private constructor(address: HostPort, limits: ServerLimits) {
-    this.address = address;
+    this.#address = address;
     this.#limits = limits;
     this.#limiter = new ConnectionLimiter(limits.connections);
-    this.#server = createLimitedServer({
-      tls: undefined,
-      requestMs: limits.requestMs,
-      limiter: this.#limiter,
-      getRules: () => this.#rules,
-      onRequest: (request, response) => this.#answer(request, response),
-      onWebSocket: (request, socket, head) => this.#upgrade(request, socket, head),
-      onFailure: (error) => process.emitWarning(`A request for a WebSocket failed: ${String(error)}`),
-    }).on('clientError', refuseMalformed);
     refuseMalformedUpgrades(this.#sockets);
   }
 
   /** If `mayMove`, it takes the next free port instead of a busy one. */
   static async listen(
-    { host, port: first }: HostPort,
+    address: HostPort,
     mayMove: boolean,
     limits: ServerLimits = defaultLimits,
   ): Promise<MachineServer> {
+    const created = new MachineServer(address, limits);
+    await created.listenAt(address.host, mayMove);
+    return created;
+  }
+
+  /** Ends all connections at the address before. If it rejects, nothing has changed. */
+  async listenAt(host: string, mayMove: boolean): Promise<void> {
+    const first = this.#address.port;
     for (let port = first; ; port += 1) {
-      const created = new MachineServer({ host, port }, limits);
+      const server = this.#createServer();
       try {
-        await once(created.#server.listen(port, host, LISTEN_BACKLOG), 'listening');
-        return created;
+        await once(server.listen(port, host, LISTEN_BACKLOG), 'listening');
       } catch (error) {
         if (mayMove && codeOf(error) === 'EADDRINUSE' && port < first + MAX_PORT_TRIES) continue;
         throw new MachineStartError('invalid', describeListenError(error, { host, port }));
       }
+      this.#closePort();
+      this.#server = server;
+      this.#address = { host, port };
+      if (this.#isClosed) this.#closePort();
+      return;
     }
+  }
+
+  get address(): HostPort {
+    return this.#address;
   }
 
   get hasPage(): boolean {
@@ -104,7 +113,24 @@ export class MachineServer {
 
   close(): void {
     this.serve(undefined);
-    this.#server.close().closeAllConnections();
+    this.#isClosed = true;
+    this.#closePort();
+  }
+
+  #createServer(): Server {
+    return createLimitedServer({
+      tls: undefined,
+      requestMs: this.#limits.requestMs,
+      limiter: this.#limiter,
+      getRules: () => this.#rules,
+      onRequest: (request, response) => this.#answer(request, response),
+      onWebSocket: (request, socket, head) => this.#upgrade(request, socket, head),
+      onFailure: (error) => process.emitWarning(`A request for a WebSocket failed: ${String(error)}`),
+    }).on('clientError', refuseMalformed);
+  }
+
+  #closePort(): void {
+    this.#server?.close().closeAllConnections();
     for (const socket of this.#upgraded) socket.destroy();
   }
 
@@ -112,16 +138,15 @@ export class MachineServer {
     const isRead = request.method === 'GET' || request.method === 'HEAD';
     if (isRead && this.#handlePage?.(request, response) === true) return;
     const isPublic = publicRoutes.has(request.url?.split('?')[0] ?? '');
-    if (!isPublic && checkCaller(request, this.#rules) === undefined && !this.#limiter.take(request, response)) {
+    const isClient = !isPublic && checkCaller(request, this.#rules) === undefined;
+    if (isClient && !this.#limiter.take(request, response)) {
       response.setHeader('connection', 'close');
       return respondWithProblem(response, tooManyConnections(this.#limits.connections));
     }
-    try {
-      proxyRequest(request, response, this.#machine?.findNode());
-    } catch {
-      // Node.js receives some targets and headers that it refuses to send.
-      response.destroy();
-    }
+    const machine = this.#machine;
+    if (isClient && machine !== undefined && answerProcessRoute(request, response, machine)) return;
+    // Node.js receives some targets and headers that it refuses to send.
+    proxyRequest(request, response, machine?.findNodes() ?? []).catch(() => response.destroy());
   }
 
   #upgrade(request: IncomingMessage, socket: Duplex, head: Buffer): void {
@@ -131,7 +156,8 @@ export class MachineServer {
     this.#upgraded.add(socket.once('close', () => this.#upgraded.delete(socket)));
     if (request.url !== MACHINE_PATH) {
       // Only the node can check the caller, so its limits apply once it has answered.
-      return proxyUpgrade(request, socket, head, machine.findNode(), () => this.#limiter.exempt(request));
+      const exempt = (): void => this.#limiter.exempt(request);
+      return void proxyUpgrade(request, socket, head, machine.findNodes(), exempt).catch(() => socket.destroy());
     }
     this.#sockets.handleUpgrade(request, socket, head, (opened) => {
       const liftByteLimit = limitStrangerBytes(opened, socket);

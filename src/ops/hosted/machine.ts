@@ -21,12 +21,14 @@ import type { NodeId } from '../../raft/types.ts';
 import { formatHostPort, type HostPort, parseHostPort } from '../../server/config/addresses.ts';
 import { mayDial } from '../../attach/hosted/address-scope.ts';
 import { HttpClient } from '../../server/net/http-client.ts';
-import type { SupervisionVerb } from '../../server/node/supervised-process.ts';
+import type { SupervisedNode, SupervisionVerb } from '../../server/node/supervised-process.ts';
 import { describeSilentTab } from '../../server/node/tab-directory.ts';
 import { NODE_RUNTIME_OPTIONS, Supervisor } from '../supervisor/supervisor.ts';
+import { type AddressNews, AddressWatch } from './address-watch.ts';
 import { joinsOnly, type MachineFolder, MachineStartError, nameCluster, type SavedMachine } from './machine-folder.ts';
 import type { HostedMachine, MachineServer } from './machine-server.ts';
 import type { Caller } from './machine-session.ts';
+import { NodeOutput } from './node-output.ts';
 import { choosePort, NODE_PORT_OFFSET } from './node-ports.ts';
 import { isSigned, nextVersion, signPart } from './signatures.ts';
 
@@ -37,7 +39,21 @@ const CHECK_MS = 1_000;
 /** The requests that only the host answers. */
 export type HostRequest = Exclude<MachineRequest, { readonly type: 'control' | 'sync' }>;
 
-export interface MachineOptions {
+type ProcessVerb = Exclude<SupervisionVerb, 'start'>;
+
+/** What has happened to a machine, or to one of its nodes. */
+export type MachineNews = AddressNews | { readonly type: 'process'; readonly verb: ProcessVerb; readonly node: NodeId };
+
+/** The options that a command passes through to its machine. */
+export interface CommandOptions {
+  /** The parts of the address that the person has chosen. A move keeps them. */
+  readonly fixed?: { readonly host: boolean; readonly port: boolean };
+  readonly onNews?: (news: MachineNews, machine: Machine) => void;
+  /** It listens at a new address, and so do those of its nodes that run. */
+  readonly onMoved?: (machine: Machine, folder: string) => Promise<void>;
+}
+
+export interface MachineOptions extends CommandOptions {
   readonly folder: MachineFolder;
   readonly saved: SavedMachine;
   readonly server: MachineServer;
@@ -63,10 +79,15 @@ export class Machine implements HostedMachine {
   readonly mesh: MachineMesh;
   readonly #options: MachineOptions;
   readonly #supervisor: Supervisor;
+  readonly #addressWatch: AddressWatch;
+  /** The nodes that were paused during a move. Their processes still listen at the old address. */
+  readonly #leftBehind = new Set<NodeId>();
+  /** The last move or change of a process. It never rejects. */
+  #lastChange: Promise<unknown> = Promise.resolve();
   #saved: SavedMachine;
   /** Undefined until its nodes have started. */
   #checkTimer: NodeJS.Timeout | undefined;
-  /** Its nodes that knew a leader when they were last asked. A removed or isolated node cannot serve clients. */
+  /** The nodes that knew a leader when they were last asked. A removed or isolated node cannot serve clients. */
   #ready: readonly NodeId[] = [];
   #hasMetHost = false;
   #isStopped = false;
@@ -83,15 +104,19 @@ export class Machine implements HostedMachine {
       '--supervised',
       '--hosted',
     ];
+    const outputs = new Map(saved.nodes.map((node) => [node, new NodeOutput()]));
+    this.#addressWatch = this.#createAddressWatch();
     this.#supervisor = new Supervisor({
       argsOf: (node) => [...serveArgs, `--id=${node}`, ...(joinsOnly(this.#saved) ? ['--join'] : [])],
       unset: ['WHITEWATER_TOKEN', 'WHITEWATER_PEER_SECRET'],
-      control: (verb, node) => this.#route(verb, node),
+      control: (verb, node) => this.changeProcess(verb, node),
       hosting: () => ({
         addresses: listMachines(this.roster).flatMap(({ nodes }) => nodes),
         isSlowMotion: this.roster.slowMotion.isOn,
       }),
-      onOutput: (_node, text) => onNote(text.trimEnd()),
+      onOutput: (node, text) => {
+        for (const sentence of outputs.get(node)?.take(text) ?? []) onNote(sentence);
+      },
       onEnded: (node, how) => onNote(`${node} ended (${how}). Revive it on the page.`),
     });
     this.#supervisor.subscribe(() => server.sendState());
@@ -153,13 +178,16 @@ export class Machine implements HostedMachine {
     this.#options.server.serve(this);
     this.#checkTimer = setInterval(() => void Promise.all([this.#limitDisks(), this.#findReadyNodes()]), CHECK_MS);
     this.#connect();
+    this.#addressWatch.start();
   }
 
   async stop(): Promise<void> {
     this.#isStopped = true;
     clearInterval(this.#checkTimer);
     this.mesh.close();
+    this.#addressWatch.stop();
     await this.#supervisor.stop();
+    await this.#lastChange;
   }
 
   state(): Omit<MachineState, 'pages'> {
@@ -167,10 +195,15 @@ export class Machine implements HostedMachine {
     return { cluster: nameCluster(this.secret), machine: this.#saved.id, roster: this.roster, processes };
   }
 
-  findNode(): HostPort | undefined {
-    const all = this.#supervisor.states().filter(({ status }) => status === 'up');
-    const running = all.find(({ node }) => this.#ready.includes(node)) ?? all[0];
-    return parseHostPort(this.place?.nodes.find(({ id }) => id === running?.node)?.address ?? '');
+  listProcesses(): readonly SupervisedNode[] {
+    return this.#supervisor.states();
+  }
+
+  findNodes(): readonly HostPort[] {
+    const rank = (id: NodeId): number => Number(!this.#ready.includes(id));
+    return this.#groupRunningNodes()
+      .flatMap((nodes) => nodes.sort((one, other) => rank(one.id) - rank(other.id)))
+      .flatMap(({ address }) => parseHostPort(address) ?? []);
   }
 
   async handle(request: MachineRequest, caller: Caller): Promise<unknown> {
@@ -213,7 +246,44 @@ export class Machine implements HostedMachine {
     this.mesh.setAddresses(addresses.filter((address) => address !== own && mayDial(server.address.host, address)));
   }
 
-  /** Finds free ports for these nodes, which are down, and signs the new place of the machine. */
+  #createAddressWatch(): AddressWatch {
+    const { server, fixed, onNews } = this.#options;
+    return new AddressWatch({
+      isFixed: fixed?.host === true,
+      getHost: () => server.address.host,
+      isAlone: () =>
+        this.mesh.connections.length > 0 && this.mesh.connections.every(({ state }) => state === undefined),
+      move: (host) => this.#inTurn(() => this.#move(host)),
+      onNews: (news) => onNews?.(news, this),
+    });
+  }
+
+  /** Otherwise a move could start a node that was killed meanwhile. */
+  #inTurn(change: () => Promise<void>): Promise<void> {
+    const done = this.#lastChange.then(change);
+    this.#lastChange = done.catch(() => undefined);
+    return done;
+  }
+
+  /** A node opens its port only at its start, so those that run are restarted. Killed and paused ones stay so. */
+  async #move(host: string): Promise<void> {
+    const { server, folder, fixed, onNote, onMoved } = this.#options;
+    if (host !== server.address.host) await server.listenAt(host, fixed?.port !== true);
+    // These connections come from the old address. Each new one tells the new place.
+    this.mesh.close();
+    await this.#placeNodes(this.#saved.nodes);
+    const restarts = this.#supervisor.states().map(async ({ node, status }) => {
+      if (status === 'paused') this.#leftBehind.add(node);
+      if (status !== 'up' || this.#isStopped) return;
+      await this.#supervisor.restart(node).catch((error: unknown) => {
+        if (!this.#isStopped) onNote(`${node} did not start at ${host}. ${errorMessage(error)} Revive it on the page.`);
+      });
+    });
+    await Promise.all(restarts);
+    if (!this.#isStopped) await onMoved?.(this, folder.path);
+  }
+
+  /** Finds free ports for the next start of these nodes, and signs the new place of the machine. */
   async #placeNodes(starting: readonly NodeId[]): Promise<void> {
     const { server, name } = this.#options;
     const { host, port } = server.address;
@@ -239,8 +309,7 @@ export class Machine implements HostedMachine {
     await this.save();
   }
 
-  /** A request that came through one of its nodes can be for another machine. */
-  async #route(verb: SupervisionVerb, node: NodeId): Promise<void> {
+  async changeProcess(verb: SupervisionVerb, node: NodeId): Promise<void> {
     const owner = findMachineOf(this.roster, node);
     const isTab = owner === undefined && findGuest(this.roster.list, node)?.state === 'member';
     if (isTab) throw new Error(describeSilentTab(node));
@@ -253,7 +322,12 @@ export class Machine implements HostedMachine {
     await connection.request({ type: 'control', verb, node });
   }
 
-  async #control(verb: Exclude<SupervisionVerb, 'start'>, node: NodeId): Promise<void> {
+  async #control(verb: ProcessVerb, node: NodeId): Promise<void> {
+    await this.#inTurn(() => this.#changeOwnProcess(verb, node));
+    this.#options.onNews?.({ type: 'process', verb, node }, this);
+  }
+
+  async #changeOwnProcess(verb: ProcessVerb, node: NodeId): Promise<void> {
     if (!this.#saved.nodes.includes(node)) throw new Error(`${node} does not run on this machine.`);
     const isDown = this.#supervisor.states().some((state) => state.node === node && state.status === 'down');
     if (isDown && (verb === 'revive' || verb === 'restart')) {
@@ -261,12 +335,25 @@ export class Machine implements HostedMachine {
       // Another program may have taken its port meanwhile.
       await this.#placeNodes([node]);
     }
-    await this.#supervisor[verb](node);
+    const isLeftBehind = verb !== 'pause' && (verb !== 'revive' || isDown) && this.#leftBehind.delete(node);
+    await this.#supervisor[isLeftBehind && verb === 'resume' ? 'restart' : verb](node);
+  }
+
+  /** Its own nodes, then those of the others. Requests contain the secret, so only machines count that have proved it. */
+  #groupRunningNodes(): readonly [own: Place['nodes'], others: Place['nodes']] {
+    const { host } = this.#options.server.address;
+    const listRunning = (place: Place | undefined, processes: MachineState['processes'] = []): Place['nodes'] =>
+      place?.nodes.filter(({ id }) => processes.some(({ node, status }) => node === id && status === 'up')) ?? [];
+    const others = listMachines(this.roster)
+      .filter(({ id }) => id !== this.#saved.id && findGuest(this.roster.list, id)?.state === 'member')
+      .flatMap((place) => listRunning(place, this.mesh.find(place.id)?.state?.processes))
+      .filter(({ address }) => mayDial(host, address));
+    return [listRunning(this.place, this.state().processes), others];
   }
 
   async #findReadyNodes(): Promise<void> {
-    const running = this.#supervisor.states().flatMap(({ node, status }) => (status === 'up' ? [node] : []));
-    const nodes = this.place?.nodes.filter(({ id }) => running.length > 1 && running.includes(id)) ?? [];
+    const choice = this.#groupRunningNodes().find((group) => group.length > 0) ?? [];
+    const nodes = choice.length > 1 ? choice : [];
     const answers = await Promise.all(
       nodes.map(({ address }) =>
         new HttpClient({ urls: [`http://${address}`], timeoutMs: CHECK_MS, keepAlive: false })

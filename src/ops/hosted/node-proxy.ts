@@ -1,39 +1,63 @@
+import { once } from 'node:events';
 import { type IncomingMessage, request as sendRequest, type ServerResponse } from 'node:http';
-import { connect } from 'node:net';
+import { connect, type Socket } from 'node:net';
 import { type Duplex, pipeline } from 'node:stream';
 import type { HostPort } from '../../server/config/addresses.ts';
 import { Problem, refuseUpgrade, respondWithProblem } from '../../server/net/problem.ts';
 
-// The address in an invitation is that of a parent process. It passes the HTTP API on to one of its own nodes, which checks the token.
+// The address in an invitation is that of a parent process. It passes the HTTP API on to a node, which checks the token.
+// It tries the next node only while it has no connection, and so has sent nothing. Thus no request reaches two nodes.
+
+const CONNECT_TIMEOUT_MS = 2_000;
+const MAX_TRIES = 4;
 
 const noNode = (): Problem =>
-  new Problem('not-executed', 'No node runs on this machine. Revive one on the page, or ask another machine.');
+  new Problem('not-executed', 'This machine reaches no node that runs. Revive or resume one on the page.');
 
-export function proxyRequest(request: IncomingMessage, response: ServerResponse, node: HostPort | undefined): void {
-  if (node === undefined) return respondWithProblem(response, noNode());
+/** Undefined if no node accepts a connection, or if the client has left meanwhile. */
+async function connectToFirst(nodes: readonly HostPort[], client: Duplex): Promise<Socket | undefined> {
+  for (const node of nodes.slice(0, MAX_TRIES)) {
+    const socket = connect({ ...node, noDelay: true });
+    const timer = setTimeout(() => socket.destroy(new Error('The node does not answer.')), CONNECT_TIMEOUT_MS);
+    await once(socket, 'connect').catch(() => socket.destroy());
+    clearTimeout(timer);
+    if (client.destroyed) return void socket.destroy();
+    if (!socket.destroyed) return socket;
+  }
+  return undefined;
+}
+
+export async function proxyRequest(
+  request: IncomingMessage,
+  response: ServerResponse,
+  nodes: readonly HostPort[],
+): Promise<void> {
+  const onward = await connectToFirst(nodes, request.socket);
+  if (onward === undefined) return respondWithProblem(response, noNode());
+  onward.on('error', () => onward.destroy());
+  response.on('close', () => onward.destroy());
   const { method, url: path } = request;
   // The answer repeats this header, which then decides whether the client's connection stays open.
   const headers = { ...request.headers, connection: response.shouldKeepAlive ? 'keep-alive' : 'close' };
-  const sent = sendRequest({ ...node, method, path, headers, agent: false }, (answer) => {
+  const sent = sendRequest({ method, path, headers, createConnection: () => onward }, (answer) => {
     response.writeHead(answer.statusCode ?? 502, answer.headers).flushHeaders();
     // With the many listeners of `pipeline`, Node.js would warn of a leak.
     answer.on('error', () => response.destroy()).pipe(response);
   });
   // The node may have executed the request, so the client must get no answer that says otherwise.
   sent.on('error', () => response.destroy());
-  response.on('close', () => sent.destroy());
   request.pipe(sent);
 }
 
-export function proxyUpgrade(
+export async function proxyUpgrade(
   request: IncomingMessage,
   socket: Duplex,
   head: Buffer,
-  node: HostPort | undefined,
+  nodes: readonly HostPort[],
   onAnswer: () => void,
-): void {
-  if (node === undefined) return refuseUpgrade(socket, noNode());
-  const onward = connect({ ...node, noDelay: true });
+): Promise<void> {
+  const onward = await connectToFirst(nodes, socket);
+  if (onward === undefined) return refuseUpgrade(socket, noNode());
   const headers = request.rawHeaders.map((text, at) => (at % 2 === 0 ? `${text}: ` : `${text}\r\n`)).join('');
   onward.write(`${request.method} ${request.url ?? '/'} HTTP/1.1\r\n${headers}\r\n`, 'latin1');
   onward.write(head);

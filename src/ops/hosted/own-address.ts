@@ -59,6 +59,12 @@ export function chooseNetwork(
   return { host: chosen.host, note: `Using ${chosen.host} (${chosen.name}). ${doubts.join(' ')}` };
 }
 
+/** The network to which a machine may move without asking: a private one, on the adapter that it had at first, or else on a real one. */
+export function chooseNextNetwork(networks: readonly Network[], firstAdapter: string | undefined): Network | undefined {
+  const local = networks.filter(({ host }) => scopeOf(host) === 'private');
+  return local.find(({ name }) => name === firstAdapter) ?? local.find((network) => !isVirtual(network));
+}
+
 export function describePublic(host: string): string {
   return `This machine’s address ${host} is public, so the whole internet may reach it; to use it anyway, add --address ${host}.`;
 }

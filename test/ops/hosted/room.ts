@@ -54,6 +54,18 @@ export class Room {
     return Object.fromEntries(members.map(({ node, role }) => [node, role]));
   }
 
+  get secret(): string {
+    return this.invitation.replace(/.*=/, '');
+  }
+
+  /** Resolves when the `host` or `join` of that machine has printed the text. */
+  async waitForText(machine: string, text: string): Promise<void> {
+    await eventually(`${machine} prints ${text}`, () => {
+      const { out = '', note = '' } = this.commands.get(machine) ?? {};
+      return (out + note).includes(text) || undefined;
+    });
+  }
+
   /** Repeats a command until it succeeds, because an election may be in progress. */
   runUntilDone(machine: string, ...args: readonly string[]): Promise<string> {
     return eventually(`${args.join(' ')} succeeds`, async () => {

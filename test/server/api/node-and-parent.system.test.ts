@@ -39,7 +39,9 @@ async function startParent(limits: Limits = {}): Promise<Served> {
     hostSecret: undefined,
     handle: () => expect.unreachable(),
     state: () => expect.unreachable(),
-    findNode: () => ({ host, port: node.port }),
+    listProcesses: () => expect.unreachable(),
+    changeProcess: () => expect.unreachable(),
+    findNodes: () => [{ host, port: node.port }],
   });
   return { port, read: node.read };
 }

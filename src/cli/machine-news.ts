@@ -1,0 +1,43 @@
+import { listed } from '../base/text.ts';
+import type { MachineNews } from '../ops/hosted/machine.ts';
+
+const processWords = {
+  kill: 'was killed. Revive it on the page.',
+  revive: 'runs again.',
+  restart: 'was restarted.',
+  pause: 'is paused. Resume it on the page.',
+  resume: 'runs again.',
+};
+
+/** What the terminal of `whitewater host` or `whitewater join` says about its own machine. */
+export function describeMachineNews(news: MachineNews, isHost: boolean): string {
+  switch (news.type) {
+    case 'process':
+      return `${news.node} ${processWords[news.verb]}`;
+    case 'address-gone':
+      return describeLostAddress(news);
+    case 'address-back':
+      return `This machine has its address ${news.host} again.`;
+    case 'move-failed':
+      return `This machine cannot move to ${news.host}, and keeps trying. ${news.reason}`;
+    case 'alone': {
+      const advice = isHost
+        ? 'If they have new addresses too, they must join again with the new invitation.'
+        : 'If the host has a new address too, press Ctrl-C and join with its new invitation.';
+      return `From ${news.host}, this machine reaches none of the others. Check that they are in this network. ${advice}`;
+    }
+  }
+}
+
+function describeLostAddress({
+  host,
+  isFixed,
+  others,
+}: Extract<MachineNews, { readonly type: 'address-gone' }>): string {
+  const state = isFixed
+    ? `This machine has lost the address ${host} that --address names, and waits for it to return.`
+    : `This machine has lost its address ${host}, and waits for a local network.`;
+  if (others.length === 0) return state;
+  const addresses = listed(others.map((other) => `${other.host} (${other.name})`));
+  return `${state} It has ${addresses}. To move, press Ctrl-C and start again with the new --address.`;
+}
