@@ -25,6 +25,8 @@ export interface Recording {
   readonly isPartial: boolean;
   readonly remark?: string;
   readonly examFailure?: RecordedFailure;
+  /** The name of each node's device, in a cluster of `whitewater host`. */
+  readonly deviceNames?: Readonly<Record<string, string>>;
   /** In parts. */
   readonly events: Iterable<readonly TimelineEvent[]>;
 }

@@ -162,6 +162,8 @@ export interface OpenedFile {
   readonly remark?: string;
   /** Set if the file ends with a failure of the exam. */
   readonly examFailure?: RecordedFailure;
+  /** The name of each node's device, in a cluster of `whitewater host`. */
+  readonly deviceNames?: Readonly<Record<string, string>>;
 }
 
 /** True if the cluster plays a run of our own nodes, which can be saved, linked and replayed anywhere. */
@@ -182,6 +184,8 @@ export interface BusyProgress {
 
 /** A cluster of real processes, seen from this page. */
 export interface RealTime {
+  /** The devices of a hosted cluster by node, with those that have left since the page attached. */
+  readonly deviceNames?: Readonly<Record<NodeId, string>> | undefined;
   /** The address to which the page attached, and the name of the cluster. */
   readonly address: string;
   readonly cluster: string;

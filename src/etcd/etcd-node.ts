@@ -151,7 +151,7 @@ export class EtcdNode implements AttachableNode {
 
   /** Tells pages that another member answers no longer. Asks this one often for a while, because the cluster may elect a leader. */
   handleLossOf(node: NodeId): void {
-    this.reportAction({ type: 'crash', node, reason: `${node} does not answer.` });
+    this.reportAction({ type: 'crash', node, reason: `${node} does not answer.`, isUnreachable: true });
     this.#changedMs = performance.now();
     if (this.#isWatching) void this.#askStatus();
   }

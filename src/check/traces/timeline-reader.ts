@@ -102,6 +102,7 @@ const headerSchema: v.GenericSchema<unknown, TimelineHeader> = v.object(
     state: v.exactOptional(v.array(eventSchema, 'must be a list')),
     omits: v.exactOptional(v.picklist(['heartbeats', 'events'], 'must be "heartbeats" or "events"')),
     termHues: v.exactOptional(v.array(v.tuple([moment, hue]), 'must be a list')),
+    deviceNames: v.exactOptional(v.record(v.string(), anyText, 'must be an object')),
     remark: v.exactOptional(anyText),
     examFailure: v.exactOptional(failureSchema),
     invariants: v.exactOptional(v.array(anyText, 'must be a list')),
@@ -140,8 +141,9 @@ function readEvents(text: string): Trace {
     origin,
     seed: drawn,
     config,
-    events,
+    events: origin === 'real' ? events.map(markLostContact) : events,
     names: {},
+    ...(header.deviceNames && { deviceNames: header.deviceNames }),
     invariants: invariantsWithout(omits).filter((name) => invariants?.includes(name) ?? true),
     isPartial: header.isPartial === true || firstIndex > 0 || omits === 'events',
     ...(termHues && { termHues }),
@@ -158,6 +160,13 @@ function inferOrigin({ seed: drawn, config, invariants }: TimelineHeader, events
   if (invariants !== undefined) return 'program';
   const isUnsimulated = drawn === 0 && config.network.latency.meanMs === 0 && config.disk.meanMs === 0;
   return isUnsimulated && events.some(({ event }) => event.type === 'state-report') ? 'real' : 'simulator';
+}
+
+/** Earlier releases wrote lost contact as a plain crash. So no crash in the file of a real cluster proves that its node stopped. */
+function markLostContact(read: TimelineEvent): TimelineEvent {
+  const { event } = read;
+  if (event.type !== 'action' || event.action.type !== 'crash') return read;
+  return { ...read, event: { ...event, action: { ...event.action, isUnreachable: true } } };
 }
 
 function versionOf(value: unknown): unknown {

@@ -30,6 +30,8 @@ export interface Trace {
   readonly remark?: string;
   /** Set if the events end with a failure of the exam. */
   readonly examFailure?: RecordedFailure;
+  /** The name of each node's device, in a cluster of `whitewater host`. */
+  readonly deviceNames?: Readonly<Record<string, string>>;
   /** The hues that terms had in the run, if these events do not suffice to find them. */
   readonly termHues?: readonly (readonly [term: number, hue: number])[];
 }

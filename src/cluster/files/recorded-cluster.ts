@@ -114,7 +114,7 @@ export class RecordedCluster extends ClusterBase implements ClusterControl {
   }
 
   protected get clockStatus(): ClockStatus {
-    const { format, hasOpenTimeUnit, origin, names, isPartial, remark, examFailure } = this.#trace;
+    const { format, hasOpenTimeUnit, origin, names, isPartial, remark, examFailure, deviceNames } = this.#trace;
     const invariants: readonly InvariantName[] = this.#trace.invariants;
     return {
       nowUs: this.#timeline.view.atUs,
@@ -133,6 +133,7 @@ export class RecordedCluster extends ClusterBase implements ClusterControl {
         ...(hasOpenTimeUnit && { hasOpenTimeUnit }),
         ...remarkOf(examFailure && describeRecordedFailure(examFailure), remark),
         ...(examFailure && { examFailure }),
+        ...(deviceNames && { deviceNames }),
       },
     };
   }

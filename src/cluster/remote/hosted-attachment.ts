@@ -30,6 +30,8 @@ interface HostedAttachmentOptions {
 
 /** Makes a page follow the roster of a hosted cluster, and gives its tab a seat there. */
 export class HostedAttachment {
+  /** It only grows, because the timeline also tells of nodes that have left. */
+  readonly deviceNames: Record<NodeId, string> = {};
   readonly #options: HostedAttachmentOptions;
   readonly #cluster: string;
   #isSlowMotion = false;
@@ -106,6 +108,7 @@ export class HostedAttachment {
     const { link, nodes, member } = this.#options;
     nodes.setPlaces(link.dialledNodes);
     nodes.updateProcesses(processes);
+    for (const [id, { name }] of Object.entries(link.status.devices)) this.deviceNames[id] = name;
     const { isOn } = link.roster.slowMotion;
     if (isOn === this.#isSlowMotion) return;
     this.#isSlowMotion = isOn;

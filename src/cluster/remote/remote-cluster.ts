@@ -325,7 +325,7 @@ export class RemoteCluster extends ClusterBase implements AttachedCluster {
         rates: this.#rates.rates(shownUs),
         ...(member?.node !== undefined && { member: member.node }),
         unsupported: introduction.unsupported,
-        ...(hosted && { hosted }),
+        ...(hosted && { hosted, deviceNames: this.#attached.hosted?.deviceNames }),
       },
     };
   }

@@ -10,6 +10,7 @@ import { changeWorld, initialWorld, nodeIds, withoutMachine, type World } from '
 import { ClusterError, type RealNode, TokenError } from '../cluster-control.ts';
 import type { NodeAddress, NodeFrame, PageFrame, UnsupportedCommands } from '../../attach/attach-protocol.ts';
 import { MemberEventRelay } from '../../attach/event-feed.ts';
+import { LifeSigns } from './life-signs.ts';
 import { NameClaim } from './name-claim.ts';
 import { type ContentFrame, NodeConnection } from './node-connection.ts';
 import type { OpenSocket } from '../../attach/page-socket.ts';
@@ -82,6 +83,7 @@ export class RemoteNodes {
   /** The node in this page. */
   #member: NodeId | undefined;
   #memberKey: string | undefined;
+  readonly #lifeSigns = new LifeSigns();
   readonly #nameClaim = new NameClaim();
   readonly #eventRelay: MemberEventRelay;
   /** Nodes in other tabs that report events. */
@@ -300,6 +302,7 @@ export class RemoteNodes {
     this.#endCommandsOf(node);
     // The supervisor may report the reason soon, and the page may reconnect at once.
     const judge = (waitsLeft: number): void => {
+      this.#loseUnrelayedTabs();
       if (this.#isClosed || this.isConnected(node) || this.world?.machines[node]?.status === 'down') return;
       if (waitsLeft > 0 && this.#options.hasParent?.(node) === true) {
         setTimeout(() => judge(waitsLeft - 1), DISCONNECT_GRACE_MS);
@@ -434,7 +437,8 @@ export class RemoteNodes {
   updateProcesses(processes: Frame<'processes'>['processes']): void {
     for (const { node, status } of processes) {
       const known = this.world?.machines[node]?.status;
-      if (known === undefined || known === status) continue;
+      // A node that was only unreachable is now known to be down.
+      if (known === undefined || (known === status && status !== 'down')) continue;
       if (status === 'down') this.recordAction({ type: 'kill', node });
       else if (status === 'paused') this.recordAction({ type: 'pause', node });
       else if (known === 'paused') this.recordAction({ type: 'resume', node });
@@ -459,6 +463,7 @@ export class RemoteNodes {
       const stream = isRelayed ? actor : node;
       const converted = streams.get(stream) ?? [];
       if (isRelayed && converted.length === 0) this.#addActiveTab(actor, node);
+      if (event.type === 'message-received') this.#noteLifeSign(event.from, toPageTime(atUs));
       if (event.type === 'configuration-changed') this.#updateConfiguration(actor, event.configuration);
       if (event.type === 'state-report') this.#updateConfiguration(actor, event.report.configuration);
       converted.push({ atUs: toPageTime(atUs), actor, event: mapMoments(event, toPageTime) });
@@ -521,6 +526,25 @@ export class RemoteNodes {
     const askForReport = (): void => void this.send(relay, { type: 'report-state' });
     if (restored === undefined) askForReport();
     else void restored.then(askForReport);
+  }
+
+  /** The news of other tabs comes through the nodes on machines, so it ends with the last connection. */
+  #loseUnrelayedTabs(): void {
+    if (this.#isClosed || this.#connectedNodes().length > 0) return;
+    for (const node of this.#activeTabs) {
+      if (this.world?.machines[node]?.status !== 'up') continue;
+      this.#activeTabs.delete(node);
+      const reason = `This page reaches no node that passes on the news of ${node}.`;
+      this.recordAction({ type: 'crash', node, reason, isUnreachable: true });
+    }
+  }
+
+  #noteLifeSign(node: NodeId, atUs: number): void {
+    const machine = this.world?.machines[node];
+    if (machine?.status !== 'down' || machine.failure !== undefined) return this.#lifeSigns.forget(node);
+    if (!this.#lifeSigns.add(node, atUs)) return;
+    const reason = `${node} runs again, but this page cannot reach it.`;
+    this.recordAction({ type: 'crash', node, reason, isUnreachable: true });
   }
 
   /** Hides nodes in tabs that no connected node has in its configuration any more. */

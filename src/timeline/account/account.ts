@@ -13,7 +13,7 @@ import { findQuorumLoss, type QuorumLoss } from './quorum-loss.ts';
 import { tally } from '../view/quorum.ts';
 import type { Situation } from './situation.ts';
 import { findUnrest, type Unrest } from './unrest.ts';
-import { findUnseen, type Unseen } from './unseen.ts';
+import { findUnseen, isOffline, isUnseen, type Offline, type Unseen } from './unseen.ts';
 import { findViolation, type Violation } from './violation.ts';
 
 /**
@@ -32,7 +32,7 @@ export interface Account {
 /** Nodes that exchange no message with the others. */
 export interface Side {
   readonly nodes: readonly NodeId[];
-  /** Its running voters. */
+  /** Its voters that run, or may run unseen. */
   readonly voters: Tallies;
   readonly progress: Progress;
 }
@@ -44,7 +44,8 @@ export type Problem =
   | OldMessages
   | SnapshotLoop
   | Unrest
-  | Unseen;
+  | Unseen
+  | Offline;
 
 export function accountOf(situation: Situation): Account {
   const violation = findViolation(situation);
@@ -67,7 +68,11 @@ export function judgeSides(situation: Situation): readonly Side[] {
 function judgeSide(situation: Situation, nodes: readonly NodeId[]): Side {
   const { view } = situation;
   const running = new Set(runningAmong(view, nodes).map(({ id }) => id));
-  const voters = tally(situation, presentConfiguration(view), (id) => running.has(id));
+  const voters = tally(
+    situation,
+    presentConfiguration(view),
+    (id) => running.has(id) || (nodes.includes(id) && isUnseen(situation, id)),
+  );
   return { nodes, voters, progress: judgeProgress(situation, nodes) };
 }
 
@@ -78,10 +83,15 @@ export function isStandstill(problem: Problem | undefined): boolean {
 
 function findProblem(situation: Situation, leaders: readonly Leader[], sides: readonly Side[]): Problem | undefined {
   const { view, config, nowUs, measured, origin } = situation;
+  if (isOffline(situation)) return { type: 'offline' };
   if (presentConfiguration(view).voters.length === 0) return undefined;
   const working = leaders.find(({ state }) => state === 'working');
   // The other problems follow from the settings and the rules of our own nodes.
   if (origin === 'program') return working === undefined ? findLostQuorum(situation) : undefined;
+  // That state holds whether or not the nodes out of sight run.
+  if (origin === 'real' && working === undefined && view.leadership.state === 'no-quorum') {
+    return findLostQuorum(situation);
+  }
   const unseen = working === undefined ? findUnseen(situation) : undefined;
   if (unseen !== undefined) return unseen;
   const causes = sides.map(({ progress }) => (progress.type === 'cannot' ? progress.cause : undefined));

@@ -4,6 +4,8 @@ import type { NodeView } from '../view/view.ts';
 import { canTalk, runningAmong } from './network.ts';
 import { formQuorum } from '../view/quorum.ts';
 import type { Situation } from './situation.ts';
+import { isOutOfSight } from '../view/contact.ts';
+import { isRecent } from './unseen.ts';
 
 /** A node that believes that it leads. */
 export interface Leader {
@@ -11,12 +13,13 @@ export interface Leader {
   readonly term: number;
   /**
    * `working`: a quorum accepts its entries. `old`: another node was elected in a later term. `stuck`: it reaches no quorum.
-   * `outvoted`: it reaches one, but too many of those nodes are in a later term.
+   * `outvoted`: it reaches one, but too many of those nodes are in a later term. `unconfirmed`: its quorum depends on real nodes
+   * that are out of sight, and neither a commit nor their answers have proved it lately.
    */
-  readonly state: 'working' | 'old' | 'stuck' | 'outvoted' | 'paused';
+  readonly state: 'working' | 'old' | 'stuck' | 'outvoted' | 'paused' | 'unconfirmed';
 }
 
-type Facts = Pick<Situation, 'view' | 'config'>;
+type Facts = Pick<Situation, 'view' | 'config'> & { readonly nowUs?: number };
 
 /** Returns all leaders, the one of the highest term first. */
 export function findLeaders(situation: Facts): readonly Leader[] {
@@ -42,5 +45,15 @@ function judgeLeader(situation: Facts, { id, term, configuration }: NodeView): L
   const following = reached.filter((node) => node.term <= term);
   if (formQuorum(situation, configuration, following)) return 'working';
   if (isOld) return 'old';
+  const hidden = nodesOf(view).filter(
+    (node) => isOutOfSight(view, node.id) && node.term <= term && canTalk(view.world, id, node.id),
+  );
+  if (formQuorum(situation, configuration, [...following, ...hidden])) {
+    const answering = hidden.filter(({ silence }) => isRecent(situation, silence?.answer, id));
+    const isProven =
+      isRecent(situation, view.leadership.proof, id) ||
+      formQuorum(situation, configuration, [...following, ...answering]);
+    return isProven ? 'working' : 'unconfirmed';
+  }
   return formQuorum(situation, configuration, reached) ? 'outvoted' : 'stuck';
 }

@@ -1,6 +1,7 @@
 import { isByMachine } from '../run/action.ts';
 import { type ActionMark, firstWhere } from '../view/outline.ts';
 import type { Situation } from './situation.ts';
+import type { NodeId } from '../../raft/types.ts';
 
 type Facts = Pick<Situation, 'timeline' | 'view'>;
 
@@ -45,4 +46,16 @@ export function isReloadAt({ timeline }: Pick<Facts, 'timeline'>, atUs: number):
     automatic.some((action) => action.type === 'power-failure' && action.clients) &&
     automatic.some(({ type }) => type === 'power-return')
   );
+}
+
+/** Returns true if the node led its present term before it was last paused or lost. False if those events are dropped. */
+export function hasKeptLead(situation: Facts, id: NodeId): boolean {
+  const { timeline, view } = situation;
+  const absence = timeline.outline.actions
+    .slice(0, countActions(situation))
+    .filter(({ action }) => (action.type === 'pause' || action.type === 'crash') && action.node === id)
+    .at(-1);
+  if (absence === undefined || absence.index <= timeline.first) return false;
+  const before = timeline.viewAfter(absence.index - 1).nodes[id];
+  return before?.role === 'leader' && before.term === view.nodes[id]?.term;
 }

@@ -167,7 +167,7 @@ function canGetMajority(situation: Situation, leader: NodeView, { index, term }:
     const node = view.nodes[id];
     if (node === undefined) return false;
     if (id === leader.id || isUnseen(situation, id) || (leader.progress[id]?.matchIndex ?? 0) >= index) return true;
-    if (isRunning(view, node) && canTalk(view.world, leader.id, id)) return true;
+    if ((isRunning(view, node) || isUnseen(situation, id)) && canTalk(view.world, leader.id, id)) return true;
     if (isLinkCut(view.world, id, leader.id)) return false;
     const isUnderWay = ({ from, to, delivery, message }: MessageView): boolean => {
       const [sender, receiver] = message.type === 'append-entries' ? [leader.id, id] : [id, leader.id];
@@ -192,6 +192,7 @@ function findDelay(situation: Situation, { operation, client, node, attempts }: 
     needsMajority &&
     attempts > 1 &&
     problem?.type !== 'unseen' &&
+    problem?.type !== 'offline' &&
     !leaders.some(({ state }) => state === 'working')
   ) {
     return 'no-leader';

@@ -3,6 +3,7 @@ import type { Origin } from '../events/origin.ts';
 import type { RunConfig } from '../run/run.ts';
 import type { Timeline } from '../timeline.ts';
 import type { View } from '../view/view.ts';
+import type { NodeId } from '../../raft/types.ts';
 
 /** The facts from which the account of one moment follows. */
 export interface Situation {
@@ -15,6 +16,8 @@ export interface Situation {
   readonly origin: Origin;
   /** The round trips that a real cluster has measured. */
   readonly measured?: RoundTrips | undefined;
+  /** Of a page that is attached to a real cluster: its own node, and whether it reaches the parent process of any other. */
+  readonly page?: { readonly member: NodeId | undefined; readonly reachesMachine: boolean } | undefined;
 }
 
 export function hasBrokenRules({ config }: Pick<Situation, 'config'>): boolean {

@@ -1,5 +1,7 @@
 import type { NodeId } from '../../raft/types.ts';
+import { isOutOfSight } from '../view/contact.ts';
 import { isUnreported, presentConfiguration } from '../view/membership.ts';
+import type { Sighting } from '../view/view.ts';
 import { runningAmong } from './network.ts';
 import { findQuorumLoss, type QuorumLoss } from './quorum-loss.ts';
 import type { Situation } from './situation.ts';
@@ -8,28 +10,54 @@ import type { Situation } from './situation.ts';
 export interface Unseen {
   readonly type: 'unseen';
   readonly nodes: readonly NodeId[];
-  /** The node that a visible voter takes for the leader. */
+  /** The one of them that a visible voter takes for the leader. */
   readonly leader: NodeId | undefined;
   /** Set if there is no such node, and the visible voters are too few. */
   readonly loss: QuorumLoss | undefined;
+}
+
+/** The page hears no other device. The likeliest cause is its own network. */
+export interface Offline {
+  readonly type: 'offline';
 }
 
 /** Returns true for a real node that has not reported yet, or that the page cannot reach. It may well be running. */
 export function isUnseen({ view, origin }: Pick<Situation, 'view' | 'origin'>, id: NodeId): boolean {
   const machine = view.world.machines[id];
   if (origin !== 'real' || machine === undefined) return false;
-  return machine.status === 'down' ? machine.failure !== undefined : isUnreported(view, presentConfiguration(view), id);
+  return isOutOfSight(view, id) || (machine.status !== 'down' && isUnreported(view, presentConfiguration(view), id));
 }
 
-/** Call it while no visible leader has a visible majority. Undefined if the visible nodes are about to elect one. */
+export function isOffline({ view: { world }, origin, page }: Situation): boolean {
+  if (origin !== 'real' || page?.reachesMachine === true) return false;
+  const others = world.nodes.flatMap((id) => (id === page?.member ? [] : (world.machines[id] ?? [])));
+  return others.every(({ status }) => status !== 'up') && others.some(({ isUnreachable }) => isUnreachable === true);
+}
+
+/** A sighting counts for an election timeout, as with check quorum. It counts at least this long, because events arrive in batches. */
+const MIN_SIGHTING_MS = 2_000;
+
+/** Returns true if the sighting is of that leader, and new enough to speak for the present. */
+export function isRecent(
+  { view, nowUs = view.atUs }: Pick<Situation, 'view'> & { readonly nowUs?: number },
+  sighting: Sighting | undefined,
+  leader: NodeId,
+): boolean {
+  const lastsMs = Math.max(MIN_SIGHTING_MS, view.world.newTiming.electionTimeoutMs.max);
+  return sighting?.leader === leader && nowUs - sighting.atUs <= lastsMs * 1_000;
+}
+
+/** Call it while no leader is known to work. Undefined if the visible nodes are about to elect one. */
 export function findUnseen(situation: Situation): Unseen | undefined {
   const { view } = situation;
-  const { voters } = presentConfiguration(view);
+  const configuration = presentConfiguration(view);
+  const voters = [...new Set([...configuration.voters, ...configuration.outgoing])];
   const nodes = voters.filter((id) => isUnseen(situation, id));
   if (nodes.length === 0) return undefined;
   const witness = runningAmong(view, voters).find(
     ({ role, leader = '' }) => role === 'follower' && nodes.includes(leader),
   );
   const loss = witness === undefined ? findQuorumLoss(situation) : undefined;
-  return (witness ?? loss) === undefined ? undefined : { type: 'unseen', nodes, leader: witness?.leader, loss };
+  const isUnknown = (witness ?? loss) !== undefined || view.leadership.state === 'unknown';
+  return isUnknown ? { type: 'unseen', nodes, leader: witness?.leader, loss } : undefined;
 }

@@ -34,6 +34,8 @@ export interface TimelineHeader {
   readonly remark?: string;
   /** Set if the timeline ends with a failure of the exam. `remark` then says the same in words. */
   readonly examFailure?: RecordedFailure;
+  /** The name of each node's device, in a cluster of `whitewater host`. */
+  readonly deviceNames?: Readonly<Record<string, string>>;
   /** The invariants that the events suffice to check. Left out: all. */
   readonly invariants?: readonly string[];
 }
@@ -41,7 +43,7 @@ export interface TimelineHeader {
 /** A header, then one event per line. */
 export function* writeNdjson(excerpt: Excerpt, pieces: Iterable<readonly Row[]>): Generator<string, void, void> {
   const { seed, config, firstIndex, dropped, filter, before, events, termHues } = excerpt;
-  const { origin, invariants, isPartial = false, examFailure } = excerpt.provenance;
+  const { origin, invariants, isPartial = false, examFailure, deviceNames } = excerpt.provenance;
   const hasFailure = examFailure !== undefined && (events.at(-1)?.atUs ?? -1) >= examFailure.atUs;
   const omits = filter.actors !== undefined || filter.kinds !== undefined ? 'events' : 'heartbeats';
   const header: TimelineHeader = {
@@ -52,6 +54,7 @@ export function* writeNdjson(excerpt: Excerpt, pieces: Iterable<readonly Row[]>)
     firstIndex,
     dropped,
     origin,
+    ...(deviceNames && { deviceNames }),
     ...(isPartial && { isPartial }),
     ...(invariants && { invariants }),
     ...(hasFailure && { remark: describeRecordedFailure(examFailure), examFailure }),
@@ -77,8 +80,9 @@ function openingEvents({ world, nodes }: View, config: RunConfig, atUs: number):
   const configured = new Set(nodeIds(config.nodes));
   for (const node of world.nodes) if (!configured.has(node)) act({ type: 'start-node', node });
   for (const node of world.nodes) {
-    const status = world.machines[node]?.status;
-    if (status === 'down') act({ type: 'kill', node });
+    const { status, isUnreachable, failure: reason = '' } = world.machines[node] ?? {};
+    if (isUnreachable === true) act({ type: 'crash', node, reason, isUnreachable });
+    else if (status === 'down') act({ type: 'kill', node });
     if (status === 'paused') act({ type: 'pause', node });
   }
   if (!isSameData(world.regions, config.regions)) act({ type: 'set-regions', regions: world.regions });

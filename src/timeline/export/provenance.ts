@@ -13,6 +13,8 @@ export interface Provenance {
   readonly isPartial?: boolean | undefined;
   /** Set if the events end with a failure of the exam. */
   readonly examFailure?: RecordedFailure | undefined;
+  /** The name of each node's device, in a cluster of `whitewater host`. */
+  readonly deviceNames?: Readonly<Record<string, string>> | undefined;
 }
 
 /** A page does not hear of all clients of a real cluster, and a program answers no reads. */

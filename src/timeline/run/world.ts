@@ -77,6 +77,8 @@ export interface Machine {
   readonly clock: NodeClock;
   /** Why it is down, if the real machine failed. */
   readonly failure: string | undefined;
+  /** Set if it is `down` only for the page, which has lost contact with it. */
+  readonly isUnreachable?: true;
 }
 
 export const noDelay: Delay = { meanMs: 0, spreadMs: 0 };
@@ -230,7 +232,7 @@ export function changeWorld(world: World, action: Action, atUs: number): World {
       return withMachine(world, action.node, stopped);
     case 'crash':
       return withMachine(world, action.node, (machine) =>
-        machine.status === 'down' && machine.failure === action.reason ? machine : crashed(machine, action.reason),
+        machine.status === 'down' && machine.failure === action.reason ? machine : crashed(machine, action),
       );
     case 'revive':
       return withMachine(world, action.node, (machine) => revived(machine, atUs));
@@ -451,19 +453,24 @@ function diskOf({ drive, diskId, disks, damage, copied }: Machine): Partial<Mach
 }
 
 function stopped(machine: Machine): Machine {
-  return machine.status === 'down' ? machine : { ...machine, status: 'down', failure: undefined };
+  const { isUnreachable = false, ...rest } = machine;
+  return machine.status === 'down' && !isUnreachable ? machine : { ...rest, status: 'down', failure: undefined };
 }
 
 /** An injected write failure (`fail-next`) happens only once. */
-function crashed(machine: Machine, failure: string): Machine {
-  return { ...machine, status: 'down', failure, writes: machine.writes === 'fail-next' ? 'kept' : machine.writes };
+function crashed(
+  { isUnreachable: _, ...machine }: Machine,
+  { reason, isUnreachable }: Extract<Action, { readonly type: 'crash' }>,
+): Machine {
+  const writes = machine.writes === 'fail-next' ? 'kept' : machine.writes;
+  return { ...machine, status: 'down', failure: reason, writes, ...(isUnreachable && { isUnreachable }) };
 }
 
 function revived(machine: Machine, atUs: number): Machine {
   return machine.status === 'down' ? started(machine, atUs) : machine;
 }
 
-function started(machine: Machine, atUs: number): Machine {
+function started({ isUnreachable: _, ...machine }: Machine, atUs: number): Machine {
   const { copied } = machine;
   return {
     ...machine,

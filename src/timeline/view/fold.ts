@@ -31,6 +31,7 @@ import { noTermHues } from './term-hues.ts';
 import { changeWorld, initialWorld, withoutMachine, type World } from '../run/world.ts';
 import { workingLeader } from './membership.ts';
 import { findLeadership } from './leadership.ts';
+import { foldContact } from './contact.ts';
 
 /**
  * Finished messages are removed after that many events. Events count, not calls, so that batches make no difference.
@@ -70,6 +71,7 @@ export function fold(view: View, events: readonly TimelineEvent[]): View {
     draft.eventCount += 1;
     const { world } = draft;
     foldEvent(draft, event);
+    foldContact(draft, event);
     foldLeadership(draft, event, world);
     if (draft.eventCount % SWEEP_EVERY === 0) sweepMessages(draft);
   }
@@ -192,6 +194,7 @@ export const leadershipEvents: ReadonlySet<TimelineEvent['event']['type']> = new
   'state-report',
   'became-leader',
   'became-follower',
+  'leader-known',
   'became-pre-candidate',
   'became-candidate',
   'transfer-started',
@@ -219,7 +222,7 @@ function foldLeadership(draft: Draft, { actor, event }: TimelineEvent, before: W
 function updateState(draft: Draft, event: TimelineEvent['event']): void {
   const { leadership, traffic, atUs } = draft;
   const state = findLeadership(draft);
-  const isWritable = state === 'leader' && workingLeader(draft)?.transferTo === undefined;
+  const isWritable = state === 'unknown' || (state === 'leader' && workingLeader(draft)?.transferTo === undefined);
   const wasWritable = leadership.lostUs === undefined;
   if (state === leadership.state && isWritable === wasWritable) return;
   if (wasWritable && hasCommitted(draft)) draft.traffic = { ...traffic, failed: 0 };
@@ -227,7 +230,7 @@ function updateState(draft: Draft, event: TimelineEvent['event']): void {
   const endedUs = leadership.state === 'no-quorum' ? atUs - leadership.sinceUs : 0;
   const noQuorumUs = (leadership.noQuorumUs ?? 0) + endedUs;
   const elected = draft.leaderChanges.at(-1);
-  if (isWritable && elected !== undefined && elected.electedUs < fromUs) {
+  if (isWritable && state === 'leader' && elected !== undefined && elected.electedUs < fromUs) {
     const { pending: waiting, failed } = traffic;
     const outage = {
       fromUs,
@@ -244,7 +247,7 @@ function updateState(draft: Draft, event: TimelineEvent['event']): void {
     state,
     sinceUs: state === leadership.state ? leadership.sinceUs : atUs,
     lostUs: isWritable ? undefined : fromUs,
-    leaderlessUs: state === 'leader' ? undefined : leaderlessUs,
+    leaderlessUs: state === 'leader' || state === 'unknown' ? undefined : leaderlessUs,
   };
 }
 

@@ -1,23 +1,38 @@
 import type { NodeId } from '../../raft/types.ts';
+import { isOutOfSight } from './contact.ts';
 import { findConfiguration, obstacleOf, workingLeader } from './membership.ts';
 import { isQuorum, rulesIn, tallyVoters } from './quorum.ts';
 import type { Leadership, View } from './view.ts';
 
-/** Whether a leader reaches its quorum. If not: whether any node does, and whether such a node campaigns. */
+/**
+ * Whether a leader reaches its quorum. If not: whether any node does, and whether such a node campaigns.
+ *
+ * A real node that is out of sight may run or not, so each answer must hold either way. `leader` counts only the nodes in sight. The
+ * states without a leader count the others as running. Between them is `unknown`: a leader has its quorum if those nodes run. That
+ * leader is in sight, or it is one of them, and then only its own followers in sight count for it.
+ */
 export function findLeadership(view: Pick<View, 'nodes' | 'world' | 'sabotages'>): Leadership['state'] {
   const configuration = findConfiguration(view);
   if (configuration.voters.length === 0) return 'waiting';
-  const answers = (id: NodeId, asker: NodeId): boolean => obstacleOf(view, configuration, id, asker) === undefined;
-  const reachesQuorum = (asker: NodeId, maxTerm = Infinity): boolean =>
-    isQuorum(
-      tallyVoters(rulesIn(view), configuration, (id) => answers(id, asker) && (view.nodes[id]?.term ?? 0) <= maxTerm),
-    );
+  const isHidden = (id: NodeId): boolean => isOutOfSight(view, id);
+  const mayAnswer = (id: NodeId, asker: NodeId): boolean => {
+    const obstacle = obstacleOf(view, configuration, id, asker);
+    return obstacle === undefined || (obstacle === 'unreachable' && isHidden(id));
+  };
+  const reachesQuorum = (asker: NodeId, counts: (id: NodeId) => boolean = () => true): boolean =>
+    isQuorum(tallyVoters(rulesIn(view), configuration, (id) => mayAnswer(id, asker) && counts(id)));
   const leader = workingLeader(view);
-  // Nodes in a higher term reject its entries.
-  if (leader !== undefined && reachesQuorum(leader.id, leader.term)) return 'leader';
+  if (leader !== undefined) {
+    // Nodes in a higher term reject its entries.
+    const accepts = (id: NodeId): boolean => (view.nodes[id]?.term ?? 0) <= leader.term;
+    if (reachesQuorum(leader.id, (id) => accepts(id) && !isHidden(id))) return 'leader';
+    if (reachesQuorum(leader.id, accepts)) return 'unknown';
+  }
   const electable = [...configuration.outgoing, ...configuration.voters].filter(
-    (id) => answers(id, id) && reachesQuorum(id),
+    (id) => mayAnswer(id, id) && reachesQuorum(id),
   );
   if (electable.length === 0) return 'no-quorum';
+  const mayLead = (one: NodeId): boolean => reachesQuorum(one, (id) => isHidden(id) || view.nodes[id]?.leader === one);
+  if (electable.some((id) => isHidden(id) && mayLead(id))) return 'unknown';
   return electable.some((id) => view.nodes[id]?.role.endsWith('candidate')) ? 'electing' : 'waiting';
 }

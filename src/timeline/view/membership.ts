@@ -62,8 +62,8 @@ export function findConfiguration(view: Pick<View, 'nodes' | 'world'>): Configur
   return best?.configuration ?? configurationOf([]);
 }
 
-/** Why a member cannot take part in decisions at the moment. */
-export type Obstacle = 'down' | 'paused' | 'halted' | 'lost-disk' | 'cut-off' | 'total-loss';
+/** Why a member cannot take part in decisions at the moment. `unreachable`: it may, but the page cannot tell. */
+export type Obstacle = 'down' | 'unreachable' | 'paused' | 'halted' | 'lost-disk' | 'cut-off' | 'total-loss';
 
 /** Returns the reason why `id` does not answer `asker`. Undefined if it answers. */
 export function obstacleOf(
@@ -72,13 +72,14 @@ export function obstacleOf(
   id: NodeId,
   asker: NodeId,
 ): Obstacle | undefined {
-  const status = view.world.machines[id]?.status;
-  if (status === 'down' || status === 'paused') return status;
+  const { status, isUnreachable = false } = view.world.machines[id] ?? {};
+  if ((status === 'down' && !isUnreachable) || status === 'paused') return status;
   if (view.nodes[id]?.halted !== undefined) return 'halted';
   if (hasOtherDisk(view, configuration, id)) return 'lost-disk';
   const isCut = view.world.cuts.has(linkKey(asker, id)) || view.world.cuts.has(linkKey(id, asker));
   if (isCut) return 'cut-off';
-  return losesAll(view.world, asker, id) || losesAll(view.world, id, asker) ? 'total-loss' : undefined;
+  if (losesAll(view.world, asker, id) || losesAll(view.world, id, asker)) return 'total-loss';
+  return isUnreachable ? 'unreachable' : undefined;
 }
 
 /** How many of the silent voters a majority needs. */

@@ -58,10 +58,12 @@ export const MAX_COMMITTED_SPANS = 400;
 
 /**
  * Whether a leader can commit, the election timers run (`waiting`), a candidate can win, or no node reaches a majority; and since
- * when.
+ * when. `unknown`: that depends on real nodes that are out of sight. It is no outage, so the moments below treat it as `leader`.
  */
 export interface Leadership {
-  readonly state: 'leader' | 'waiting' | 'electing' | 'no-quorum';
+  readonly state: 'leader' | 'waiting' | 'electing' | 'no-quorum' | 'unknown';
+  /** In the state `unknown`: the last commit of a leader. It proves a majority at that moment. */
+  readonly proof?: Sighting | undefined;
   readonly sinceUs: number;
   /** When a leader last accepted writes, or 0. Undefined while one does. A leader refuses them during a transfer (thesis 3.10). */
   readonly lostUs: number | undefined;
@@ -69,6 +71,12 @@ export interface Leadership {
   readonly leaderlessUs: number | undefined;
   /** How long the state was `no-quorum` since `lostUs`, before `sinceUs`. Absent if it never was. */
   readonly noQuorumUs?: number;
+}
+
+/** A moment at which a leader in sight had news of nodes that are out of sight. */
+export interface Sighting {
+  readonly leader: NodeId;
+  readonly atUs: number;
 }
 
 /**
@@ -206,6 +214,8 @@ export interface NodeView {
       }
     | undefined;
   readonly halted: string | undefined;
+  /** Since when the page lacks the events of this real node, and its last answer to a leader since then. */
+  readonly silence?: { readonly sinceUs: number; readonly answer?: Sighting } | undefined;
   /** The name of its disk. Undefined for its first disk. */
   readonly diskId: DiskId | undefined;
   /** The node knows that it was removed from the cluster. */

@@ -7,7 +7,7 @@ import { listHeldBack, listYielded } from '../../timeline/account/election-cause
 import type { Leader } from '../../timeline/account/leaders.ts';
 import { canTalk } from '../../timeline/account/network.ts';
 import { isQuorum, tally } from '../../timeline/view/quorum.ts';
-import { findLastAction, wasLastChangeRefused } from '../../timeline/account/recent-actions.ts';
+import { findLastAction, hasKeptLead, wasLastChangeRefused } from '../../timeline/account/recent-actions.ts';
 import type { Situation } from '../../timeline/account/situation.ts';
 import { describeAction, explainAction } from '../../timeline/describe/describe-action.ts';
 import { shownDelay } from '../../timeline/describe/words.ts';
@@ -16,10 +16,11 @@ import { linksAmong } from '../../timeline/run/links.ts';
 import { hasOtherDisk, membershipIn, presentConfiguration } from '../../timeline/view/membership.ts';
 import { entryAt, lastIndexOf, type NodeView } from '../../timeline/view/view.ts';
 import type { HostedStatus } from '../../cluster/cluster-control.ts';
-import { namesIn } from './devices.ts';
+import { type NameNode, namesIn } from './devices.ts';
 import { NO_CAMPAIGN } from './election-news.ts';
 import { UNREACHABLE_MEANING } from './event-words.ts';
 import { always, type CaptionText, cite, nameNodes, type News, verbFor } from './news.ts';
+import { isRecent } from '../../timeline/account/unseen.ts';
 
 /** Tells what the last action means for a cluster that has a leader. */
 export function tellAction(situation: Situation, leader: Leader, hosted: HostedStatus | undefined): News | undefined {
@@ -27,11 +28,14 @@ export function tellAction(situation: Situation, leader: Leader, hosted: HostedS
   if (last === undefined) return undefined;
   const { action, atUs } = last;
   if ('node' in action && situation.view.world.machines[action.node] === undefined) return undefined;
-  if (action.type === 'crash' && situation.origin === 'real') {
-    const text = `${namesIn(hosted)(action.node)} is unreachable, but ${nameQuorum(situation)} are enough to go on.`;
+  const name = namesIn(hosted);
+  if (action.type === 'crash' && action.isUnreachable === true) {
+    const text = isRecent(situation, situation.view.nodes[action.node]?.silence?.answer, leader.id)
+      ? `This page cannot reach ${name(action.node)}, but it still answers the leader.`
+      : `${name(action.node)} is unreachable, but ${explainHarmless(situation, action.node)}.`;
     return { atUs, text, why: [action.reason, UNREACHABLE_MEANING] };
   }
-  const told = (hosted && tellHosted(situation, action, hosted)) ?? tellEffect(situation, action, leader.id);
+  const told = (hosted && tellHosted(situation, action, hosted)) ?? tellEffect(situation, action, leader.id, name);
   return {
     ...told,
     atUs,
@@ -56,18 +60,25 @@ function tellHosted(situation: Situation, action: Action, hosted: HostedStatus):
   return { text: `Slow motion: each message takes ${shownDelay(latency)}, and the timeouts are longer.`, why: [] };
 }
 
-function tellEffect(situation: Situation, action: Action, leader: NodeId): CaptionText | undefined {
+/** Says why the cluster goes on without a node. */
+function explainHarmless(situation: Situation, id: NodeId): string {
+  const membership = membershipIn(presentConfiguration(situation.view), id);
+  if (membership === 'outsider') return 'it is not a member';
+  return membership === 'learner' ? 'a learner has no vote' : `${nameQuorum(situation)} are enough to go on`;
+}
+
+function tellEffect(situation: Situation, action: Action, leader: NodeId, name: NameNode): CaptionText | undefined {
   const { world } = situation.view;
   switch (action.type) {
     case 'kill':
     case 'pause': {
-      const text = `${action.node} is ${world.machines[action.node]?.status}, but ${nameQuorum(situation)} are enough to go on.`;
+      const text = `${name(action.node)} is ${world.machines[action.node]?.status}, but ${explainHarmless(situation, action.node)}.`;
       return world.machines[action.node]?.status === 'up' ? undefined : { text, why: cite('commit-majority') };
     }
     case 'revive':
     case 'restart':
     case 'resume':
-      return tellReturn(situation, action.node, leader);
+      return tellReturn(situation, action.node, leader, name);
     case 'split':
     case 'isolate':
       return tellCut(situation, leader);
@@ -122,31 +133,37 @@ function nameQuorum(situation: Situation): string {
     .join(' and ');
 }
 
-function tellReturn({ view, origin }: Situation, id: NodeId, leader: NodeId): CaptionText | undefined {
+function tellReturn(situation: Situation, id: NodeId, leader: NodeId, name: NameNode): CaptionText | undefined {
+  const { view, origin } = situation;
   const node = view.nodes[id];
   if (node?.halted !== undefined) {
-    return { text: `${id} refuses to start, because it cannot trust its state.`, why: [node.halted] };
+    return { text: `${name(id)} refuses to start, because it cannot trust its state.`, why: [node.halted] };
   }
   if (node === undefined || view.world.machines[id]?.status !== 'up') return undefined;
-  if (id === leader) return { text: `${id} is back, and still leads.`, why: [] };
-  const configuration = presentConfiguration(view);
-  if (!membersOf(configuration).includes(id)) return { text: `${id} is back, but is not a member.`, why: [] };
-  if (hasOtherDisk(view, configuration, id)) {
-    return { text: `${id} is back with another disk, so it does not count.`, why: [] };
+  if (id === leader) {
+    return {
+      text: `${name(id)} is back, and ${hasKeptLead(situation, id) ? 'still leads' : `leads term ${node.term}`}.`,
+      why: [],
+    };
   }
-  if (!canTalk(view.world, id, leader)) return { text: `${id} is back, but cut off from the leader.`, why: [] };
+  const configuration = presentConfiguration(view);
+  if (!membersOf(configuration).includes(id)) return { text: `${name(id)} is back, but is not a member.`, why: [] };
+  if (hasOtherDisk(view, configuration, id)) {
+    return { text: `${name(id)} is back with another disk, so it does not count.`, why: [] };
+  }
+  if (!canTalk(view.world, id, leader)) return { text: `${name(id)} is back, but cut off from the leader.`, why: [] };
   const lacksCommits = node.commitIndex < (view.nodes[leader]?.commitIndex ?? 0);
   // Another author's program need not tell which leader a node follows.
   if (origin === 'program' && node.leader === undefined && !lacksCommits) {
     return {
-      text: `${id} is back${node.commitIndex > 0 ? ', and has committed as much as the leader' : ''}.`,
+      text: `${name(id)} is back${node.commitIndex > 0 ? ', and has committed as much as the leader' : ''}.`,
       why: [],
     };
   }
   const isBehind = node.leader !== leader || lacksCommits;
-  const state = isBehind ? 'waits for the leader to send what it missed' : `has caught up with ${leader}`;
+  const state = isBehind ? 'waits for the leader to send what it missed' : `has caught up with ${name(leader)}`;
   return {
-    text: `${id} is back, and ${view.world.load === undefined ? state : 'receives the log again'}.`,
+    text: `${name(id)} is back, and ${view.world.load === undefined ? state : 'receives the log again'}.`,
     why: cite('next-index-back-off'),
   };
 }

@@ -37,21 +37,24 @@ export function captionOf(narrated: Narrated): CaptionText {
   if (violation !== undefined) return tellViolation(violation);
   const step = tellStep(narrated);
   if (step !== undefined) return step;
-  if (presentConfiguration(view).voters.length === 0) {
+  if (presentConfiguration(view).voters.length === 0 && problem?.type !== 'offline') {
     const lost = 'No running node knows the members, because its disk is new.';
     return { text: hasLostMembers(view) ? lost : 'The nodes start, and read their disks.', why: [] };
   }
   const hosted = clock.real?.hosted;
   const name = namesIn(hosted);
   const loss = findMissingMajority(problem);
-  const absences = hosted && loss ? listAbsences(view, hosted, loss) : [];
-  if (loss !== undefined && absences.some(({ remedy }) => remedy === 'open-tab' || remedy === 'reach-machine')) {
-    return { text: `This page reaches no majority: ${describeReturns(loss, name)}`, why: cite('majority') };
+  const absences = hosted && loss && problem?.type === 'no-quorum' ? listAbsences(hosted, loss) : [];
+  if (
+    loss !== undefined &&
+    absences.some(({ remedy }) => ['open-tab', 'reach-machine', 'start-machine'].includes(remedy))
+  ) {
+    return { text: `Too few voters run: ${describeReturns(loss, name)}`, why: cite('majority') };
   }
   const isManual = view.world.manualElections === true;
   const reloadUs = findReload(situation);
   const isAfterReload = reloadUs !== undefined && (view.requests.last()?.submittedUs ?? -1) < reloadUs;
-  const trouble = problem && tellProblem(situation, problem, challenge === undefined);
+  const trouble = problem && tellProblem(situation, problem, challenge === undefined, name);
   const leader = leaders.find(({ state }) => state === 'working');
   if (trouble !== undefined && problem?.type !== 'snapshot-loop') {
     return isAfterReload ? { ...trouble, why: [RELOAD, ...trouble.why] } : trouble;

@@ -4,7 +4,6 @@ import type { ClockStatus, Device, HostedStatus } from '../../cluster/cluster-co
 import type { NodeId } from '../../raft/types.ts';
 import type { Problem } from '../../timeline/account/account.ts';
 import type { QuorumLoss } from '../../timeline/account/quorum-loss.ts';
-import type { View } from '../../timeline/view/view.ts';
 import type { Narrated } from './narrated.ts';
 import { shortenMiddle } from './shorten.ts';
 
@@ -38,19 +37,16 @@ export function countDevices({ devices }: Pick<HostedStatus, 'devices'>, nodes: 
 }
 
 /** Returns true for a real node with which the page has lost contact. It may well be running. */
-export function isUnreachable({ view, clock: { real } }: Pick<Narrated, 'view' | 'clock'>, id: NodeId): boolean {
-  const machine = view.world.machines[id];
-  return real !== undefined && real.member !== id && machine?.status === 'down' && machine.failure !== undefined;
+export function isUnreachable({ view }: Pick<Narrated, 'view'>, id: NodeId): boolean {
+  return view.world.machines[id]?.isUnreachable === true;
 }
 
 /** `for 6 s`. Undefined unless the node is unreachable. */
 export function describeSilence(narrated: Narrated, id: NodeId): string | undefined {
   if (!isUnreachable(narrated, id)) return undefined;
-  const { timeline, view, shownUs } = narrated;
-  const loss = timeline.outline.actions
-    .filter(({ index, action }) => index < view.eventCount && action.type === 'crash' && action.node === id)
-    .at(-1);
-  const seconds = Math.max(1, Math.floor((shownUs - (loss?.atUs ?? 0)) / 1_000_000));
+  const { view, shownUs } = narrated;
+  const sinceUs = view.nodes[id]?.silence?.sinceUs ?? shownUs;
+  const seconds = Math.max(1, Math.floor((shownUs - sinceUs) / 1_000_000));
   if (seconds < 100) return `for ${seconds} s`;
   return seconds < 6_000 ? `for ${Math.floor(seconds / 60)} min` : `for ${Math.floor(seconds / 3_600)} h`;
 }
@@ -65,15 +61,16 @@ export function findMissingMajority(problem: Problem | undefined): QuorumLoss | 
 /** A voter that does not count, and what brings it back. */
 export interface Absence {
   readonly id: NodeId;
-  readonly remedy: 'open-tab' | 'reach-machine' | 'revive' | 'resume' | 'other';
+  readonly remedy: 'open-tab' | 'reach-machine' | 'start-machine' | 'revive' | 'resume' | 'other';
 }
 
-export function listAbsences(view: View, { devices }: Pick<HostedStatus, 'devices'>, loss: QuorumLoss): Absence[] {
+export function listAbsences({ devices }: Pick<HostedStatus, 'devices'>, loss: QuorumLoss): Absence[] {
   return [...loss.obstacles].map(([id, obstacle]) => {
     const device = devices[id];
-    const isSilent = view.world.machines[id]?.failure !== undefined;
-    if (device?.kind === 'tab' && isSilent) return { id, remedy: 'open-tab' };
-    if (isSilent || (device?.kind === 'machine' && !device.isReachable)) return { id, remedy: 'reach-machine' };
+    if (obstacle === 'unreachable') return { id, remedy: device?.kind === 'tab' ? 'open-tab' : 'reach-machine' };
+    if (device?.kind === 'machine' && !device.isReachable) {
+      return { id, remedy: obstacle === 'down' ? 'start-machine' : 'reach-machine' };
+    }
     return { id, remedy: obstacle === 'down' ? 'revive' : obstacle === 'paused' ? 'resume' : 'other' };
   });
 }

@@ -170,7 +170,9 @@ export function tellElection(situation: Situation, leaders: readonly Leader[], n
   }
   const isSame = view.leaderChanges.at(-2)?.leader === leader;
   const cause = change.noQuorumUs === undefined ? (isSame ? 'The election' : 'The change of leader') : 'A lost quorum';
-  const text = `${cause} stopped all writes for ${durationOf(committedUs - lostUs)}.`;
+  // The page does not see when a leader that is out of sight stops.
+  const bound = view.world.nodes.some((id) => isUnseen(situation, id)) ? 'at least ' : '';
+  const text = `${cause} stopped all writes for ${bound}${durationOf(committedUs - lostUs)}.`;
   return { atUs, text, why, change, holds: always };
 }
 

@@ -46,10 +46,12 @@ function describeState(narrated: Narrated): HeadlineText {
   const account = accountOf(situation);
   const { violation, problem, leaders } = account;
   if (violation !== undefined) return say(...nameViolation(violation), true);
-  if (presentConfiguration(view).voters.length === 0) return say(hasLostMembers(view) ? 'No members' : 'Starting');
+  if (presentConfiguration(view).voters.length === 0 && problem?.type !== 'offline') {
+    return say(hasLostMembers(view) ? 'No members' : 'Starting');
+  }
   const name = namesIn(clock.real?.hosted);
-  const named = problem && nameProblem(problem);
-  if (named !== undefined) return say(...named, problem?.type !== 'unseen' || problem.loss !== undefined);
+  const named = problem && nameProblem(problem, name);
+  if (named !== undefined) return say(...named, problem?.type !== 'unseen' && problem?.type !== 'offline');
   const leader = leaders.find(({ state }) => state === 'working');
   return leader === undefined
     ? describeLeaderless(situation, account, name)
@@ -92,6 +94,9 @@ function describeLeader(
       title,
       `Joint: it needs ${neededIn(reach)} of ${reach.voters} old and ${neededIn(incoming)} of ${incoming.voters} new voters.`,
     );
+  }
+  if (view.leadership.state === 'unknown') {
+    return say(title, `Term ${term}, with a majority. This page sees ${reach.count} of ${reach.voters} voters.`);
   }
   const wait = region === undefined ? undefined : describeWait(view, id);
   return say(

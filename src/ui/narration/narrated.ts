@@ -11,5 +11,10 @@ export function situationOf({ timeline, view, config, shownUs, clock }: Narrated
   let origin: Origin = file?.origin ?? 'simulator';
   if (real !== undefined) origin = 'real';
   if (program !== undefined) origin = 'program';
-  return { timeline, view, config, nowUs: shownUs, origin, measured: measuredRoundTrips(real) };
+  const devices = Object.values(real?.hosted?.devices ?? {});
+  const page = real && {
+    member: real.member,
+    reachesMachine: devices.some((one) => one.kind === 'machine' && one.isReachable),
+  };
+  return { timeline, view, config, nowUs: shownUs, origin, page, measured: measuredRoundTrips(real) };
 }

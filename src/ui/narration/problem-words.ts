@@ -10,9 +10,11 @@ import { describeSnapshotLoop, summarizeSnapshotLoop } from '../../timeline/anal
 import { describeRemedy, spellRemedy } from '../../timeline/analysis/timing-warnings.ts';
 import type { Obstacle } from '../../timeline/view/membership.ts';
 import { type CaptionText, cite, nameNodes, verbFor } from './news.ts';
+import type { NameNode } from './devices.ts';
+import { UNREACHABLE_MEANING } from './event-words.ts';
 
 /** Returns the title and the detail of the headline. Undefined for a problem that leaves the title to the leader or the election. */
-export function nameProblem(problem: Problem): readonly [title: string, detail: string] | undefined {
+export function nameProblem(problem: Problem, name: NameNode): readonly [title: string, detail: string] | undefined {
   switch (problem.type) {
     case 'no-quorum':
       return ['No quorum', `${capitalize(countVoters(problem))}.`];
@@ -30,12 +32,16 @@ export function nameProblem(problem: Problem): readonly [title: string, detail: 
       return ['No stable leader', `${nameDisruptors(problem.disruptors)}.`];
     case 'unseen': {
       const { leader, loss } = problem;
-      if (loss === undefined) return [`No news from ${leader}`, 'Other nodes take it for the leader.'];
+      if (leader !== undefined) return [`No news from ${name(leader)}`, 'Other nodes take it for the leader.'];
+      if (loss?.counted !== 'running')
+        return ['Majority unknown', `No news from ${nameNodes(problem.nodes.map(name), 2)}.`];
       return [
-        'No quorum in reach',
+        'Majority unknown',
         `This page reaches ${loss.tally.count} of ${loss.tally.voters} voters, ${neededIn(loss.tally)} needed.`,
       ];
     }
+    case 'offline':
+      return ['No news from the cluster', 'This device may be offline.'];
     case 'old-messages':
     case 'snapshot-loop':
       return undefined;
@@ -60,6 +66,7 @@ function countVoters(loss: QuorumLoss): string {
   const { counted, tally, set } = loss;
   const voters = `${tally.count} of ${tally.voters} ${set === undefined ? '' : `${set} `}${tally.voters === 1 ? 'voter' : 'voters'}`;
   const needed = `${neededIn(tally)} needed`;
+  if (nodesWith(loss, 'unreachable').length > 0) return `${voters} in reach, ${needed}`;
   if (isByLoss(loss)) return `100 % loss: ${voters} in reach, ${needed}`;
   if (counted === 'connected') return `no node reaches more than ${voters}, ${needed}`;
   // A node that lost its disk may run, but does not count.
@@ -67,7 +74,7 @@ function countVoters(loss: QuorumLoss): string {
 }
 
 /** A challenge asks for harm, so it gets no advice. */
-export function tellProblem(situation: Situation, problem: Problem, givesAdvice: boolean): CaptionText {
+export function tellProblem(situation: Situation, problem: Problem, givesAdvice: boolean, name: NameNode): CaptionText {
   const advise = (cause: string, advice: () => string, otherwise = ''): string => {
     const steps = givesAdvice ? advice() : '';
     return steps === '' ? `${cause}${otherwise}.` : `${cause}: ${steps}.`;
@@ -136,10 +143,15 @@ export function tellProblem(situation: Situation, problem: Problem, givesAdvice:
       const effect =
         loss === undefined ? 'so it cannot tell whether writes commit.' : 'so it cannot tell whether a majority runs.';
       return {
-        text: `This page gets no news from ${nameNodes(nodes)}, ${effect}`,
-        why: ['A node that does not answer can be down, or only cut off from this page.', ...cite('majority')],
+        text: `This page gets no news from ${nameNodes(nodes.map(name), 3)}, ${effect}`,
+        why: [UNREACHABLE_MEANING, ...cite('majority')],
       };
     }
+    case 'offline':
+      return {
+        text: 'This page has lost contact with the cluster, which may still be working.',
+        why: [UNREACHABLE_MEANING],
+      };
     case 'old-messages':
       return { text: summarizeOldMessages(problem), why: [describeOldMessages(problem), ...cite('election-timeout')] };
     case 'snapshot-loop':
@@ -154,6 +166,7 @@ function nameCause(loss: QuorumLoss): string {
 
 const obstacleWords: Readonly<Record<Obstacle, string>> = {
   down: 'down',
+  unreachable: 'unreachable for this page',
   paused: 'paused',
   halted: 'halted',
   'cut-off': 'cut off',
@@ -176,7 +189,8 @@ function tellRemedy({ view }: Situation, remedy: Remedy | undefined): string {
   const steps = [...(healsCuts ? ['heal the cut'] : []), ...(endsLoss ? ['set the loss to 0 %'] : [])];
   if (nodes.length === 0) return listed(steps);
   const paused = nodes.filter((id) => view.world.machines[id]?.status === 'paused');
-  const verb = paused.length === 0 ? 'revive' : paused.length === nodes.length ? 'resume' : 'bring back';
+  const areSeen = nodes.every((id) => view.world.machines[id]?.isUnreachable !== true);
+  const verb = paused.length === 0 && areSeen ? 'revive' : paused.length === nodes.length ? 'resume' : 'bring back';
   const rest = steps.length === 0 ? '' : `, and ${listed(steps)}`;
   const stopped = view.world.nodes.filter((id) => view.world.machines[id]?.status !== 'up');
   // A count alone would not say which of the stopped nodes are meant.

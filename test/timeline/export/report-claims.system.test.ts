@@ -21,8 +21,8 @@ function markdownOf(run: Run, provenance: Provenance, filter: ExportFilter): str
   return [...pieces].map(({ text }) => text).join('');
 }
 
-function crashOf(reason: string): Run {
-  const actions = [{ atUs: 600_000, action: { type: 'crash', node: 'n4', reason } } as const];
+function crashOf(reason: string, mark: { readonly isUnreachable?: true } = {}): Run {
+  const actions = [{ atUs: 600_000, action: { type: 'crash', node: 'n4', reason, ...mark } } as const];
   return { ...runOf('wait 800ms'), actions };
 }
 
@@ -61,9 +61,13 @@ it('a report names a loss of messages that the run has from its start', () => {
 });
 
 it('a report does not say that a real node was down, if the page lost it before the start', () => {
-  const text = markdownOf(crashOf('Silent.'), { origin: 'real' }, { fromUs: 700_000, kinds: [] });
+  const text = markdownOf(
+    crashOf('Silent.', { isUnreachable: true }),
+    { origin: 'real' },
+    { fromUs: 700_000, kinds: [] },
+  );
   expect(text).toContain('n4, unreachable');
-  expect(text).not.toMatch(/\bdown\b|stopped/);
+  expect(text).not.toMatch(/\bdown\b|(?<!no node that )stopped/);
 });
 
 it('a report claims no more about a calm real cluster than the page saw', () => {

@@ -68,7 +68,10 @@ it('does not say that a real leader crashed or that writes stopped, if the page 
   const { timeline } = reportOn({
     ...drawRun(1),
     config: defaultRunConfig,
-    actions: ['n1', 'n2', 'n3'].map((node) => ({ atUs: 900_000, action: { type: 'crash', node, reason: 'Silent.' } })),
+    actions: ['n1', 'n2', 'n3'].map((node) => ({
+      atUs: 900_000,
+      action: { type: 'crash', node, reason: 'Silent.', isUnreachable: true },
+    })),
     untilUs: 1_500_000,
   });
   const pieces = exportTimeline(timeline, {
@@ -79,6 +82,6 @@ it('does not say that a real leader crashed or that writes stopped, if the page 
   });
   const text = [...pieces].map((piece) => piece.text).join('');
   expect(text).toContain('n1, n2 and n3 were unreachable');
-  expect(text).toContain('The page saw no working leader');
+  expect(text).toContain('The page saw none.');
   expect(text).not.toMatch(/crash|Writes stopped|could commit/);
 });

@@ -231,7 +231,7 @@ describe('Of a real cluster, the page', () => {
         ({
           atUs,
           actor: 'cluster',
-          event: { type: 'action', action: { type: 'crash', node, reason: 'Silent.' } },
+          event: { type: 'action', action: { type: 'crash', node, reason: 'Silent.', isUnreachable: true } },
         }) as const,
     );
     return real(narrateEvents([...timeline.slice(), ...losses], config, atUs));
@@ -245,7 +245,7 @@ describe('Of a real cluster, the page', () => {
 
   it('does not know that unreachable nodes are down', () => {
     expect(wordsOf(lose(after('wait 100ms'), 'n3', 'n4', 'n5'))).toMatchObject({
-      headline: 'No quorum in reach: This page reaches 2 of 5 voters, 3 needed.',
+      headline: 'Majority unknown: This page reaches 2 of 5 voters, 3 needed.',
       caption: 'This page gets no news from n3, n4 and n5, so it cannot tell whether a majority runs.',
     });
   });

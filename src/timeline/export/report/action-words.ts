@@ -73,12 +73,12 @@ const faultNames: Readonly<Record<Fault, string>> = {
   'clock-jump': 'a clock jumped',
 };
 
-export function wordsOf({ action, before, atUs }: NotedAction): ActionWords {
+export function wordsOf({ action, before, atUs }: NotedAction, name = (id: NodeId): string => id): ActionWords {
   const kind = findFault(action, before.world);
   const fault = kind && faultNames[kind];
   const say = (clause: string | undefined): ActionWords => ({ clause, fault });
   const onNode = (node: NodeId, present: string, faultOfMany: string): ActionWords => ({
-    clause: `${node} ${present}`,
+    clause: `${name(node)} ${present}`,
     fault,
     victim: { node, isLeader: node === workingLeader(before)?.id, faultOfMany },
   });
@@ -93,14 +93,14 @@ export function wordsOf({ action, before, atUs }: NotedAction): ActionWords {
       return onNode(action.node, 'is cut off', 'were cut off');
     case 'crash':
       return action.isUnreachable === true
-        ? { ...onNode(action.node, 'becomes unreachable', 'became unreachable'), fault: 'became unreachable' }
+        ? { clause: `${name(action.node)} becomes unreachable`, fault: undefined }
         : onNode(action.node, 'crashes', 'crashed');
     case 'revive':
-      return say(`${action.node} returns`);
+      return say(`${name(action.node)} returns`);
     case 'time-out-now':
-      return say(`${action.node} times out`);
+      return say(`${name(action.node)} times out`);
     case 'resume':
-      return say(`${action.node} resumes`);
+      return say(`${name(action.node)} resumes`);
     case 'power-failure':
       return action.region === undefined
         ? say('The power fails')
@@ -115,7 +115,7 @@ export function wordsOf({ action, before, atUs }: NotedAction): ActionWords {
       if (action.type === 'heal') return say(undefined);
       const sides = [...sidesOf(world)].sort((one, other) => one.length - other.length);
       const [smallest = []] = sides;
-      const apart = `${listed(smallest)} ${smallest.length === 1 ? 'is' : 'are'} split off`;
+      const apart = `${listed(smallest.map(name))} ${smallest.length === 1 ? 'is' : 'are'} split off`;
       return sides.length > 1
         ? {
             clause: sides.length === 2 ? apart : `The network splits into ${sides.length} parts`,
@@ -126,7 +126,7 @@ export function wordsOf({ action, before, atUs }: NotedAction): ActionWords {
     case 'damage-disk':
       return say(`The disk of ${action.node} is damaged`);
     case 'empty-disk':
-      return say(`${action.node} loses its disk`);
+      return say(`${name(action.node)} loses its disk`);
     case 'swap-disks':
       return say(`The disks of ${listed([action.node, action.with])} are swapped`);
     case 'set-load':

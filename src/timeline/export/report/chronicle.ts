@@ -58,7 +58,13 @@ export interface NotedRequest extends Stretch {
   outcome: RequestOutcome | undefined;
 }
 
-/** A time in which a node did not run. */
+/** A time in which the page saw too few nodes to tell whether a leader had a majority. */
+export interface BlindSpot extends Stretch {
+  /** The entries that a leader in sight committed meanwhile. */
+  commits?: number;
+}
+
+/** A time in which a node did not run, or the page did not reach it. */
 export interface Stop extends Stretch {
   readonly node: NodeId;
   readonly state: 'down' | 'unreachable' | 'paused' | 'halted';
@@ -80,6 +86,7 @@ export interface Chronicle {
   readonly requests: NotedRequest[];
   /** The times in which no leader could commit a new write. The wait for the first leader is one of them. */
   readonly outages: Outage[];
+  readonly blindSpots: BlindSpot[];
   readonly stops: Stop[];
   /** The times in which any link was cut. */
   readonly partitions: Stretch[];
@@ -118,7 +125,6 @@ export class ChronicleWriter {
   readonly #cutter: EpisodeCutter;
   readonly #openRequests = new Map<string, NotedRequest>();
   readonly #openStops = new Map<NodeId, Stop>();
-  readonly #unreachable = new Set<NodeId>();
   /** The commands that a leader appended during each outage. */
   readonly #appendedDuring = new WeakMap<Outage, Set<string>>();
   /** The last index of the newest leader's log when it was elected. */
@@ -135,6 +141,7 @@ export class ChronicleWriter {
       candidacies: [],
       requests: [],
       outages: [],
+      blindSpots: [],
       stops: [],
       partitions: [],
       repairs: [],
@@ -144,8 +151,7 @@ export class ChronicleWriter {
       heartbeats: 0,
     };
     const start = { index: firstIndex, atUs: fromUs };
-    // The view does not say why a real node is silent.
-    if (this.#origin === 'real') for (const node of before.world.nodes) this.#unreachable.add(node);
+    follow(this.chronicle.blindSpots, before.leadership.state === 'unknown', start);
     this.#followWorld(before, start);
     if (this.#hasOutage(before)) {
       const isFirstWait = (before.leadership.lostUs ?? before.leaderChanges.at(-1)?.lostUs) === 0;
@@ -164,12 +170,15 @@ export class ChronicleWriter {
   }
 
   see(row: Row, isQuiet: boolean): void {
-    const { outages } = this.chronicle;
+    const { outages, blindSpots } = this.chronicle;
     const { atUs, actor, event } = row.event;
     const noted = { index: row.index, atUs };
     const hadOutage = isOpen(outages);
     if (!isQuiet) this.#note(row, noted);
-    if (canChangeOutage(event, hadOutage)) follow(outages, this.#hasOutage(row.after), noted);
+    if (canChangeOutage(event, hadOutage)) {
+      follow(outages, this.#hasOutage(row.after), noted);
+      follow(blindSpots, row.after.leadership.state === 'unknown', noted);
+    }
     this.#cutter.see(row, { isQuiet, hadOutage, hasOutage: isOpen(outages), hasLoad: this.#hasLoad });
     if (event.type === 'became-candidate' || event.type === 'became-pre-candidate') {
       const isPreVote = event.type === 'became-pre-candidate';
@@ -184,7 +193,7 @@ export class ChronicleWriter {
       takeWhere<{ readonly index: number }>(list, (one) => one.index < index);
     }
     const isOver = ({ end }: Stretch): boolean => end !== undefined && end.index < index;
-    for (const list of [requests, stops, partitions]) takeWhere<Stretch>(list, isOver);
+    for (const list of [requests, stops, partitions, this.chronicle.blindSpots]) takeWhere<Stretch>(list, isOver);
     // The last outage goes on if another one begins at the moment of its end.
     outages.splice(0, outages.length - 2);
   }
@@ -214,11 +223,7 @@ export class ChronicleWriter {
     switch (event.type) {
       case 'action': {
         if (event.action.type === 'request') return;
-        // A page cannot tell a real node that has crashed from one that it does not reach. Older files do not mark that.
-        const isSilent = event.action.type === 'crash' && this.#origin === 'real';
-        const action = isSilent ? { ...event.action, isUnreachable: true as const } : event.action;
-        if (action.type === 'crash' && action.isUnreachable === true) this.#unreachable.add(action.node);
-        chronicle.actions.push({ ...noted, action, before: row.before });
+        chronicle.actions.push({ ...noted, action: event.action, before: row.before });
         this.#followWorld(row.after, noted);
         return;
       }
@@ -235,6 +240,12 @@ export class ChronicleWriter {
         if (after.leaderChanges.at(-1)?.leader === actor) this.#electedAfter = event.lastIndex;
         const inOrder = after.world.nodes.filter((id) => voters.includes(id));
         chronicle.elections.push({ ...noted, leader: actor, term: event.term, voters: inOrder });
+        return;
+      }
+      case 'commit-advanced': {
+        const spot = chronicle.blindSpots.at(-1);
+        if (spot === undefined || spot.end !== undefined || event.rule !== 'commit-majority') return;
+        spot.commits = (spot.commits ?? 0) + event.commitIndex - event.from;
         return;
       }
       case 'entries-truncated': {
@@ -333,8 +344,7 @@ export class ChronicleWriter {
 
   #stateOf({ world, nodes }: View, node: NodeId): Stop['state'] | undefined {
     const status = world.machines[node]?.status;
-    if (status === 'down') return this.#unreachable.has(node) ? 'unreachable' : 'down';
-    this.#unreachable.delete(node);
+    if (status === 'down') return world.machines[node]?.isUnreachable === true ? 'unreachable' : 'down';
     if (status === 'paused') return status;
     return nodes[node]?.halted === undefined ? undefined : 'halted';
   }

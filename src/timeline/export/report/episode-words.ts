@@ -10,7 +10,7 @@ import type { Excerpt } from '../excerpt.ts';
 import { commandOf, labelOf, wordsOf } from './action-words.ts';
 import { type Election, lengthOf, type NotedAction, type NotedRequest } from './chronicle.ts';
 import { type Episode, MAX_NAMED_REQUESTS } from './episodes.ts';
-import { inOrder, listedFew, nameLeaderless, nameRequest, stopsWrites } from './fact-words.ts';
+import { inOrder, listedFew, listNodes, nameLeaderless, nameNode, nameRequest, stopsWrites } from './fact-words.ts';
 import { isByMachine } from '../../run/action.ts';
 
 export interface EpisodeWords {
@@ -41,6 +41,7 @@ export function tellEpisode(episode: Episode, context: EpisodeContext): EpisodeW
     [1, tellFirstCandidate(episode, context)],
     [episode.elections.length > 0 ? 9 : 5, tellElections(episode, context)],
     [8, context.knowsRoles ? tellOutage(episode, context) : undefined],
+    [8, tellBlindSpot(episode, context)],
     [6, tellRepairs(episode)],
     [7, tellRequests(episode, context)],
     [2, tellCopies(episode, context)],
@@ -63,7 +64,7 @@ function titleOf(episode: Episode, context: EpisodeContext): string {
   const [first] = actions;
   const outcome = violations.length > 0 ? 'safety is violated' : nameOutcome(episode, context);
   if (first !== undefined) {
-    const clause = nameActions(actions);
+    const clause = nameActions(actions, context);
     if (clause === undefined) {
       // A new node is started first, and then added.
       const named = actions.filter(({ action }) => action.type !== 'start-node');
@@ -89,14 +90,17 @@ function nameStart({ firstIndex }: Episode, { provenance: { origin, isPartial } 
 }
 
 /** `n1 and n2 are killed`. Undefined if only their commands name the actions. */
-function nameActions(actions: readonly NotedAction[]): string | undefined {
+function nameActions(actions: readonly NotedAction[], context: EpisodeContext): string | undefined {
   const [first] = actions;
-  if (first !== undefined && actions.length === 1) return wordsOf(first).clause;
+  if (first !== undefined && actions.length === 1) return wordsOf(first, (id) => nameNode(context, id)).clause;
   if (isReload(actions)) return 'The page reloads';
   const nodes = actions.flatMap(({ action }) => ('node' in action ? [action.node] : []));
   const areAll = (type: string): boolean => actions.every(({ action }) => action.type === type);
-  if (areAll('kill') && new Set(nodes).size === nodes.length) return `${listedFew(inOrder(nodes), 4)} are killed`;
-  if (areAll('revive') && new Set(nodes).size === nodes.length) return `${listedFew(inOrder(nodes), 4)} return`;
+  if (areAll('kill') && new Set(nodes).size === nodes.length) return `${listNodes(context, nodes, 4)} are killed`;
+  if (areAll('revive') && new Set(nodes).size === nodes.length) return `${listNodes(context, nodes, 4)} return`;
+  if (actions.every(({ action }) => action.type === 'crash' && action.isUnreachable === true)) {
+    return `The page loses contact with ${listNodes(context, nodes, 4)}`;
+  }
   const isPowerCycle = actions.map(({ action }) => action.type).join() === 'power-failure,power-return';
   return isPowerCycle && actions.every(({ action }) => isByMachine(action)) ? 'The power fails and returns' : undefined;
 }
@@ -109,18 +113,17 @@ function nameOutcome(
   if (elections.length > 2) return `${countOf(elections.length)} leaders are elected`;
   if (last === undefined) {
     if (outages.length === 0 || after.leadership.lostUs === undefined) return undefined;
-    if (after.leadership.state === 'no-quorum') {
-      return provenance.origin === 'real' ? 'no majority is in reach' : 'no majority is left';
-    }
+    if (after.leadership.state === 'no-quorum') return 'no majority is left';
     if (after.leadership.state === 'leader' || candidacies.length === 0) return undefined;
     return isOngoing ? 'an election begins' : 'no node wins an election';
   }
   const previous = elections.at(-2)?.leader ?? before.leaderChanges.at(-1)?.leader ?? workingLeader(before)?.id;
+  const winner = nameNode({ provenance }, last.leader);
   if (previous === undefined) {
     const knowsStart = provenance.origin !== 'real' && provenance.isPartial !== true;
-    return `${last.leader} wins ${knowsStart ? 'the first' : 'an'} election`;
+    return `${winner} wins ${knowsStart ? 'the first' : 'an'} election`;
   }
-  return previous === last.leader ? `${last.leader} is elected again` : `${last.leader} takes over`;
+  return previous === last.leader ? `${winner} is elected again` : `${winner} takes over`;
 }
 
 function nameCount({ counts: { all, reads } }: Episode): string {
@@ -168,7 +171,8 @@ function tellActions({ actions }: Episode, { provenance }: EpisodeContext): stri
   if (action.type === 'revive') return `${action.node} started again as a follower.`;
   const leader = workingLeader(before);
   const stopsLeader = (action.type === 'kill' || action.type === 'pause') && action.node === leader?.id;
-  if (stopsLeader) return `${leader.id} was the leader of term ${leader.term}, so the heartbeats stopped.`;
+  if (stopsLeader)
+    return `${nameNode({ provenance }, leader.id)} was the leader of term ${leader.term}, so the heartbeats stopped.`;
   if (action.type === 'kill') return `${action.node} lost all state that was not on its disk.`;
   if (action.type === 'pause') return `${action.node} stopped handling messages and timers.`;
   if (action.type === 'isolate') return `All links of ${action.node} were cut in both directions.`;
@@ -251,6 +255,15 @@ function tellOutage({ outages, endIndex, after, before }: Episode, context: Epis
   return later.length === 1
     ? `${subject} for ${total}.`
     : `${subject} during ${pluralize(later.length, 'outage')}, of ${total} in total.`;
+}
+
+function tellBlindSpot({ after: { leadership }, fromUs }: Episode, context: EpisodeContext): string | undefined {
+  const { state, proof } = leadership;
+  if (state !== 'unknown') return undefined;
+  if (proof !== undefined && proof.atUs >= fromUs) {
+    return `${nameNode(context, proof.leader)} still committed, with voters that the page did not reach.`;
+  }
+  return `The leader or its majority ${context.isOngoing ? 'is' : 'was'} out of the page’s sight.`;
 }
 
 function tellOngoingOutage({ leadership: { state } }: View, context: EpisodeContext): string | undefined {
@@ -372,18 +385,21 @@ function tellLeader(
   const leader = workingLeader(after);
   if (leader === undefined || after.leadership.state !== 'leader') return undefined;
   if (outages.length === 0 && workingLeader(before)?.term === leader.term) {
-    return `${leader.id} stayed the leader of term ${leader.term}.`;
+    return `${nameNode({ provenance }, leader.id)} stayed the leader of term ${leader.term}.`;
   }
   const [elected] = elections;
   const isFirst = elected !== undefined && before.leaderChanges.length === 0 && provenance.origin === 'simulator';
   if (isFirst) return `The cluster had its first leader after ${durationOf(elected.atUs)}.`;
-  if (isOngoing) return `${leader.id} is the leader of term ${leader.term}.`;
-  return `At the end, ${leader.id} was the leader of term ${leader.term}.`;
+  if (isOngoing) return `${nameNode({ provenance }, leader.id)} is the leader of term ${leader.term}.`;
+  return `At the end, ${nameNode({ provenance }, leader.id)} was the leader of term ${leader.term}.`;
 }
 
 function tellRunning({ after }: Episode, { provenance, isOngoing }: EpisodeContext): string {
   const { nodes } = after.world;
   const count = runningAmong(after, nodes).length;
+  if (nodes.some((id) => after.world.machines[id]?.isUnreachable === true)) {
+    return `The page ${isOngoing ? 'sees' : 'saw'} ${count} of ${pluralize(nodes.length, 'node')} run.`;
+  }
   const present = count === 1 ? ['runs', 'seems to run'] : ['run', 'seem to run'];
   const [known, assumed] = isOngoing ? present : ['ran', 'seemed to run'];
   return `${count} of ${pluralize(nodes.length, 'node')} ${provenance.origin === 'simulator' ? known : assumed}.`;

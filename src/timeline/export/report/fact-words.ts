@@ -1,5 +1,5 @@
 import type { Operation } from '../../../kv/command.ts';
-import { countOf, listed, shown } from '../../../base/text.ts';
+import { countOf, listed, oneLine, shown } from '../../../base/text.ts';
 import type { NodeId } from '../../../raft/types.ts';
 import { hasBrokenRules } from '../../account/situation.ts';
 import type { Excerpt } from '../excerpt.ts';
@@ -50,4 +50,18 @@ export function nameQuorum(excerpt: Source): string {
 /** `n2` before `n10`. */
 export function inOrder(nodes: Iterable<NodeId>): readonly NodeId[] {
   return [...new Set(nodes)].sort((one, other) => one.localeCompare(other, 'en', { numeric: true }));
+}
+
+/** `n2 (lab-07)`. The id stays, because the events and the diagram use it, and two devices can have one name. */
+export function nameNode({ provenance }: Pick<Source, 'provenance'>, id: NodeId): string {
+  const device = provenance.deviceNames?.[id];
+  return typeof device === 'string' ? `${id} (${oneLine(device)})` : id;
+}
+
+/** Lists nodes in their order, and counts those beyond `most`. */
+export function listNodes(source: Pick<Source, 'provenance'>, ids: readonly NodeId[], most: number): string {
+  return listedFew(
+    inOrder(ids).map((id) => nameNode(source, id)),
+    most,
+  );
 }

@@ -52,8 +52,7 @@ export function findFinalLogs(view: View, { provenance, config }: Excerpt): Fina
           : index <= commitIndex;
       return { term: entry.term, text: oneLine(textOf(entry, node, firstVoters), MAX_CELL_LENGTH), isCommitted };
     });
-    // A page cannot tell whether a real node that does not answer is down.
-    const isSilent = state === 'down' && provenance.origin === 'real';
+    const isSilent = view.world.machines[node.id]?.isUnreachable === true;
     return {
       node: node.id,
       state: isSilent ? 'unreachable' : state,

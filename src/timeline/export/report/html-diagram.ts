@@ -41,8 +41,8 @@ export function drawDiagram(report: Report, excerpt: Excerpt): string {
       stops
         .filter(({ state, start }) => state !== 'paused' && (start.index > excerpt.firstIndex || start.index === 0))
         .map(
-          ({ node, start }) =>
-            `<text class="stop" x="${scale(start.atUs)}%" y="${middleOf(names.indexOf(node))}">×</text>`,
+          ({ node, start, state }) =>
+            `<text class="stop" x="${scale(start.atUs)}%" y="${middleOf(names.indexOf(node))}">${state === 'unreachable' ? '?' : '×'}</text>`,
         ),
     ),
     ...drawStretches(
@@ -56,7 +56,10 @@ export function drawDiagram(report: Report, excerpt: Excerpt): string {
   const markers = Object.entries(markerWidths).map(([name, width]) => drawMarkers(report, scale, name, width));
   const legend = [
     '<span><em class="leads"></em>leader</span><span><em></em>running, in the colour of its term</span>',
-    stops.some(({ state }) => state !== 'paused') ? '<span><em class="stop">×</em>stopped</span>' : '',
+    stops.some(({ state }) => state === 'unreachable') ? '<span><em class="stop">?</em>unreachable</span>' : '',
+    stops.some(({ state }) => state === 'down' || state === 'halted')
+      ? '<span><em class="stop">×</em>stopped</span>'
+      : '',
     stops.some(({ state }) => state === 'paused') ? '<span><em class="paused"></em>paused</span>' : '',
     outages.length > 0 ? '<span><em class="outage"></em>outage</span>' : '',
   ];

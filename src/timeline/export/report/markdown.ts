@@ -5,6 +5,7 @@ import type { Stretch } from './chronicle.ts';
 import { findFinalLogs, type LogRow } from './final-logs.ts';
 import { createReport, type Report, type ToldEpisode } from './report.ts';
 import { laterOutages } from './summary-words.ts';
+import { nameNode } from './fact-words.ts';
 
 /** GitHub takes no longer issue or comment. */
 export const MAX_MARKDOWN_LENGTH = 65_536;
@@ -97,7 +98,11 @@ function writeEpisode({ title, time, sentences, after }: ToldEpisode, number: nu
   const logs = findFinalLogs(after, excerpt);
   if (logs === undefined) return story;
   const { indexes, rows } = logs;
-  const table = [['Log', ...indexes], ['---', ...indexes.map(() => '---')], ...rows.map(cellsOf)];
+  const table = [
+    ['Log', ...indexes],
+    ['---', ...indexes.map(() => '---')],
+    ...rows.map((row) => cellsOf({ ...row, node: nameNode(excerpt, row.node) })),
+  ];
   return `${story}${table.map((cells) => `| ${cells.join(' | ')} |\n`).join('')}\n`;
 }
 
@@ -160,7 +165,9 @@ function drawGantt({ chronicle, episodes }: Report, excerpt: Excerpt): string {
         ...all
           .filter(({ role, status }) => role === 'leader' && status === 'up')
           .map((span) => ({ ...span, name: `leads term ${span.term}`, tag: 'active, ' })),
-        ...chronicle.stops.filter((stop) => stop.node === node).map((stop) => barOf(stop.state, 'crit, done, ', stop)),
+        ...chronicle.stops
+          .filter((stop) => stop.node === node)
+          .map((stop) => barOf(stop.state, stop.state === 'unreachable' ? 'done, ' : 'crit, done, ', stop)),
       ]),
     ),
     ...section(

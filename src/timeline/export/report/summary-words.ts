@@ -4,16 +4,7 @@ import type { Excerpt } from '../excerpt.ts';
 import { hasAllRequests } from '../provenance.ts';
 import { type ActionWords, commandOf, wordsOf } from './action-words.ts';
 import { type Chronicle, lengthOf, type NotedRequest, type Stop, type Stretch } from './chronicle.ts';
-import {
-  inOrder,
-  listedFew,
-  momentOf,
-  nameLeaderless,
-  nameQuorum,
-  nameRequest,
-  stopsWrites,
-  timesOf,
-} from './fact-words.ts';
+import { listNodes, momentOf, nameLeaderless, nameQuorum, nameRequest, stopsWrites, timesOf } from './fact-words.ts';
 import type { WriteFates } from './write-fates.ts';
 
 /** The first screen of a report: what failed, for how long, and whether a write was lost. */
@@ -23,7 +14,7 @@ export interface Summary {
 }
 
 export interface SummaryFact {
-  readonly subject: 'Faults' | 'Outages' | 'Writes' | 'Checks';
+  readonly subject: 'Devices' | 'Faults' | 'Contact' | 'Outages' | 'Writes' | 'Checks';
   readonly text: string;
   /** It tells of a broken promise of Raft. */
   readonly isBroken: boolean;
@@ -31,10 +22,16 @@ export interface SummaryFact {
 
 export function summarize(chronicle: Chronicle, fates: WriteFates, excerpt: Excerpt): Summary {
   const isBroken = excerpt.violations.length > 0 || excerpt.provenance.examFailure !== undefined;
+  const named = excerpt.nodes.filter((id) => excerpt.provenance.deviceNames?.[id] !== undefined);
+  const contact = tellContact(chronicle, excerpt);
   return {
     title: titleOf(chronicle, fates, excerpt, isBroken),
     facts: [
+      ...(named.length === 0
+        ? []
+        : [{ subject: 'Devices', text: `${listNodes(excerpt, named, Infinity)}.`, isBroken: false } as const]),
       { subject: 'Faults', text: tellFaults(chronicle, excerpt) + tellLoss(excerpt), isBroken: false },
+      ...(contact === undefined ? [] : [{ subject: 'Contact', text: contact, isBroken: false } as const]),
       { subject: 'Outages', text: tellOutages(chronicle, excerpt), isBroken: false },
       { subject: 'Writes', text: tellWrites(fates, excerpt), isBroken: fates.lost.length > 0 },
       { subject: 'Checks', text: tellChecks(chronicle, excerpt), isBroken },
@@ -75,7 +72,7 @@ function nameResult(
 /** At most two clauses. */
 function nameFaults({ actions }: Chronicle): readonly string[] {
   const byFault = new Map<string, ActionWords[]>();
-  for (const words of actions.map(wordsOf)) {
+  for (const words of actions.map((action) => wordsOf(action))) {
     if (words.fault === undefined) continue;
     const same = byFault.get(words.fault) ?? [];
     same.push(words);
@@ -103,7 +100,9 @@ function nameFaults({ actions }: Chronicle): readonly string[] {
 /** Returns the first clause of the title for a run without an injected fault. */
 function nameCalm(chronicle: Chronicle, { knowsRoles, provenance }: Excerpt): string {
   const { stops, partitions, elections } = chronicle;
-  if (stops.length > 0) return nameStops(stops);
+  const known = stops.filter((stop) => !isLostContact(stop));
+  if (known.length > 0) return nameStops(known);
+  if (stops.length > 0) return `the page lost contact with ${countNodes(stops)}`;
   if (partitions.length > 0) return 'links were cut';
   if (!knowsRoles) return 'nodes exchanged messages';
   if (elections.length > 1) return `${countOf(elections.length)} leaders were elected`;
@@ -122,7 +121,7 @@ function nameStops(stops: readonly Stop[]): string {
   const count = new Set(stops.map(({ node }) => node)).size;
   const [nodes, were] = count === 1 ? ['a node', 'was'] : [`${count} nodes`, 'were'];
   if (stops.every(({ state }) => state === 'halted')) return `${nodes} halted`;
-  return `${nodes} ${were} ${stops.some(({ state }) => state === 'unreachable') ? 'unreachable' : 'stopped'}`;
+  return `${nodes} ${were} stopped`;
 }
 
 function tellStretches(stretches: readonly Stretch[], endUs: number): string {
@@ -137,7 +136,17 @@ function tellStretches(stretches: readonly Stretch[], endUs: number): string {
 const MAX_NAMED = 3;
 const MAX_COMMAND_LENGTH = 60;
 
-function tellFaults({ stops, partitions, actions }: Chronicle, { toUs, provenance }: Excerpt): string {
+function isLostContact({ state }: Stop): boolean {
+  return state === 'unreachable';
+}
+
+function countNodes(stops: readonly Stop[]): string {
+  return pluralize(new Set(stops.map(({ node }) => node)).size, 'node');
+}
+
+/** `verb` is for the sentence that only counts them. */
+function tellStops(stops: readonly Stop[], verb: string, excerpt: Excerpt): string[] {
+  const { toUs } = excerpt;
   const byNode = new Map<string, Stop[]>();
   for (const stop of stops) {
     const key = `${stop.node} ${stop.state}`;
@@ -152,14 +161,31 @@ function tellFaults({ stops, partitions, actions }: Chronicle, { toUs, provenanc
     alike.set(rest, [...(alike.get(rest) ?? []), first.node]);
   }
   const stopped = [...alike].map(
-    ([rest, nodes]) => `${listedFew(inOrder(nodes), 5)} ${nodes.length === 1 ? 'was' : 'were'} ${rest}.`,
+    ([rest, nodes]) => `${listNodes(excerpt, nodes, 5)} ${nodes.length === 1 ? 'was' : 'were'} ${rest}.`,
   );
-  const nodes = [...new Set(stops.map(({ node }) => node))];
   const longestUs = stops.reduce((most, one) => Math.max(most, lengthOf(one, toUs)), 0);
-  const sentences =
-    stopped.length <= MAX_NAMED
-      ? stopped
-      : [`${pluralize(nodes.length, 'node')} stopped ${timesOf(stops.length)}, for ${durationOf(longestUs)} at most.`];
+  if (stopped.length <= MAX_NAMED) return stopped;
+  return [`${countNodes(stops)} ${verb} ${timesOf(stops.length)}, for ${durationOf(longestUs)} at most.`];
+}
+
+/** Undefined if the page reached all running nodes all the time. */
+function tellContact({ stops, blindSpots }: Chronicle, excerpt: Excerpt): string | undefined {
+  const losses = stops.filter(isLostContact);
+  if (losses.length === 0) return undefined;
+  const commits = blindSpots.reduce((sum, spot) => sum + (spot.commits ?? 0), 0);
+  const sentences = [
+    ...tellStops(losses, 'became unreachable', excerpt),
+    'An unreachable node may have kept running, and the page itself may have been offline.',
+    blindSpots.length > 0 && `The leader or its majority was out of sight ${tellStretches(blindSpots, excerpt.toUs)}.`,
+    commits > 0 && `Meanwhile a leader committed ${pluralize(commits, 'entry', 'entries')}, so it had a majority then.`,
+  ];
+  return sentences.filter((sentence) => sentence !== false).join(' ');
+}
+
+function tellFaults({ stops: all, partitions, actions }: Chronicle, excerpt: Excerpt): string {
+  const { toUs, provenance } = excerpt;
+  const stops = all.filter((stop) => !isLostContact(stop));
+  const sentences = tellStops(stops, 'stopped', excerpt);
   if (partitions.length > 0) sentences.push(`Links were cut ${tellStretches(partitions, toUs)}.`);
   const others = actions.filter(
     (one) =>
@@ -210,6 +236,7 @@ function tellOutages(chronicle: Chronicle, excerpt: Excerpt): string {
     first?.end && origin === 'simulator' ? `The first leader was ready at ${momentOf(first.end.atUs)}. ` : '';
   const view = origin === 'real' ? 'As far as the events show, ' : '';
   if (later.length === 0) {
+    if (chronicle.blindSpots.length > 0) return 'The page saw none. It can have missed one while it had lost contact.';
     const quorum = nameQuorum(excerpt);
     const kept = start === '' ? `a leader kept its ${quorum} once there was one.` : `it kept its ${quorum}.`;
     return start + capitalize(view + (first === undefined ? `a leader had a ${quorum} all the time.` : kept));

@@ -1,4 +1,4 @@
-import { TriangleAlert } from 'lucide-react';
+import { TriangleAlert, WifiOff } from 'lucide-react';
 import { useStore } from 'zustand';
 import type { HostedStatus } from '../../../cluster/cluster-control.ts';
 import { accountOf } from '../../../timeline/account/account.ts';
@@ -38,19 +38,35 @@ export function Trouble({ hosted }: { readonly hosted: HostedStatus }) {
     );
   }
   const { view } = playground.liveTimeline;
-  const loss = findMissingMajority(accountOf(situationOf({ ...playground, view })).problem);
+  const { problem } = accountOf(situationOf({ ...playground, view, shownUs: playground.clock.nowUs }));
+  if (problem?.type === 'offline') {
+    return (
+      <GuideCard
+        className="hosted-trouble"
+        icon={WifiOff}
+        title="This device may be offline"
+        data-majority="offline"
+        role="status"
+      >
+        <p>It reaches no machine of the cluster. Check its network. The page reconnects by itself.</p>
+      </GuideCard>
+    );
+  }
+  const loss = findMissingMajority(problem);
   if (loss === undefined) return null;
   const name = namesIn(hosted);
+  const isKnown = problem?.type === 'no-quorum';
   return (
     <GuideCard
       className="hosted-trouble"
       icon={TriangleAlert}
-      title={`No majority. ${describeReturns(loss, name)}`}
-      aria-label="No majority"
+      title={`${isKnown ? 'No majority.' : 'Majority unknown. If writes fail,'} ${describeReturns(loss, name)}`}
+      aria-label={isKnown ? 'No majority' : 'Majority unknown'}
+      data-majority={isKnown ? 'none' : 'unknown'}
       tools={hosted.isHost && <StartOverButton />}
     >
       <ul>
-        {listAbsences(view, hosted, loss).map(({ id, remedy }) => (
+        {listAbsences(hosted, loss).map(({ id, remedy }) => (
           <li key={id}>
             <b>{name(id)}:</b> {remedyWords[remedy]}
           </li>

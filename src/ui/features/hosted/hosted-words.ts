@@ -3,7 +3,8 @@ import { pluralize } from '../../../base/text.ts';
 import type { HostedStatus } from '../../../cluster/cluster-control.ts';
 import { type Configuration, membersOf, type NodeId } from '../../../raft/types.ts';
 import { canTalk } from '../../../timeline/account/network.ts';
-import type { View } from '../../../timeline/view/view.ts';
+import type { Situation } from '../../../timeline/account/situation.ts';
+import { isOffline, isUnseen } from '../../../timeline/account/unseen.ts';
 import type { Absence, NameNode } from '../../narration/devices.ts';
 import { membershipNow } from '../../narration/node-status.ts';
 
@@ -45,18 +46,25 @@ export function explainNoJoins({ hasEnded, isHostReachable, isClosed }: HostedSt
 export const remedyWords: Readonly<Record<Absence['remedy'], string>> = {
   'open-tab': 'Its tab is closed or asleep. Open the same address again, in the same browser.',
   'reach-machine': 'It is unreachable. Check its network, or run its whitewater command again.',
+  'start-machine': 'Its node is down. Run its whitewater command again.',
   revive: 'Its node is down. Revive it.',
   resume: 'Its node is paused. Resume it.',
   other: 'Its node cannot vote. Point at it on the stage for the reason.',
 };
 
 /** Tells the owner of a node what that node does and believes. */
-export function describeOwnNode(view: View, id: NodeId, name: NameNode): readonly [title: string, detail: string] {
+export function describeOwnNode(
+  situation: Situation,
+  id: NodeId,
+  name: NameNode,
+): readonly [title: string, detail: string] {
+  const { view } = situation;
   const [node, machine] = [view.nodes[id], view.world.machines[id]];
   if (node === undefined || machine === undefined) return ['Your node starts', 'It reads its disk.'];
   if (node.halted !== undefined) return ['Your node has halted', node.halted];
   if (machine.status === 'down') return ['Your node is down', machine.failure ?? 'Its log is still on its disk.'];
   if (machine.status === 'paused') return ['Your node is paused', 'Messages to it wait.'];
+  if (isOffline(situation)) return ['You hear no other node', 'Your node keeps its log, and waits.'];
   const membership = membershipNow(view, id);
   if (membership === 'removed') return ['You were removed', 'Your node is no longer a member.'];
   if (membership === 'outsider' || membership === 'starting') return ['You are joining', 'The leader adds your node.'];
@@ -68,6 +76,15 @@ export function describeOwnNode(view: View, id: NodeId, name: NameNode): readonl
   if (role === 'leader') return ['You are the leader', `You won the election for term ${term}.`];
   if (role === 'candidate') return ['You ask for votes', `You are a candidate in term ${term}.`];
   if (role === 'pre-candidate') return ['You hear no leader', 'You ask whether the others would vote for you.'];
+  // A learner has no election timer, so it remembers a leader that is long gone.
+  const status = leader === undefined ? undefined : view.world.machines[leader]?.status;
+  if (leader !== undefined && (status !== 'up' || view.nodes[leader]?.role !== 'leader')) {
+    const known = status === 'up' ? 'It no longer leads.' : `It is ${status ?? 'gone'}.`;
+    return [
+      `Your last leader was ${name(leader)}`,
+      isUnseen(situation, leader) ? 'This page has no news from it.' : known,
+    ];
+  }
   const title = leader === undefined ? 'You know no leader' : `You follow ${name(leader)}`;
   if (leader !== undefined && !canTalk(view.world, id, leader)) return [title, 'But your link to it is cut.'];
   if (membership === 'learner' || membership === 'joining') return [title, 'You are a learner, so you have no vote.'];

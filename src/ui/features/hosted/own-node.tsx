@@ -17,6 +17,7 @@ import { Button } from '../../widgets/button.tsx';
 import { useBoxSize } from '../../widgets/use-box-size.ts';
 import { describeOwnNode, warnOfPromotion } from './hosted-words.ts';
 import { LargeNode } from './large-node.tsx';
+import { situationOf } from '../../narration/narrated.ts';
 
 interface OwnNodeProps {
   readonly hosted: HostedStatus;
@@ -27,8 +28,8 @@ interface OwnNodeProps {
 /** The node that runs in this tab: its state, its log, and the actions on it. */
 export function OwnNode({ hosted, children }: OwnNodeProps) {
   const id = usePlayground(({ clock }) => clock.real?.member);
-  const [title, detail] = useThrottledSelector(({ view }) =>
-    id === undefined ? '' : describeOwnNode(view, id, namesIn(hosted)).join('\n'),
+  const [title, detail] = useThrottledSelector((playground) =>
+    id === undefined ? '' : describeOwnNode(situationOf(playground), id, namesIn(hosted)).join('\n'),
   ).split('\n');
   if (id === undefined) return null;
   return (

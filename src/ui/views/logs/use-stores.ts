@@ -21,8 +21,7 @@ export function useStores(form: 'list' | 'table'): {
   // Under load the rows of a table would change places faster than a person can read them.
   const changed = form === 'list' || view.world.load === undefined ? view.applied?.changedKeys : undefined;
   const rows = useMemo(() => ({ ...sorted, keys: moveToFront(sorted.keys, changed) }), [sorted, changed]);
-  const isReal = usePlayground(({ clock }) => clock.real !== undefined);
-  const unreachable = view.world.nodes.filter((id) => isReal && view.world.machines[id]?.failure !== undefined);
+  const unreachable = view.world.nodes.filter((id) => view.world.machines[id]?.isUnreachable === true);
   const isTold = rows.keys.length > 0 || hasStorage;
   const summary = untold ?? (isTold ? summarizeStores(rows, view, unreachable) : 'This file does not tell the keys.');
   return { view, rows, summary };

@@ -11,6 +11,7 @@ import { itemOfKey } from '../../../../src/ui/views/actions/action-list.ts';
 import { Stage } from '../../../../src/ui/views/stage/stage.tsx';
 import { act } from '../../act.ts';
 import { drawScreen, type TestScreen } from '../../screen.tsx';
+import { situationOf } from '../../../../src/ui/narration/narrated.ts';
 
 const hosted: HostedStatus = {
   devices: {
@@ -72,7 +73,9 @@ describe('the screen of a hosted cluster', () => {
       unsupported: {},
       hosted: { ...hosted, ...changes },
     };
-    const crashes = lost.map((node) => ({ type: 'crash', node, reason: 'It is silent.' }) as const);
+    const crashes = lost.map(
+      (node) => ({ type: 'crash', node, reason: 'It is silent.', isUnreachable: true }) as const,
+    );
     liveTimeline.append(
       crashes.map((action) => ({ atUs: shownUs, actor: 'cluster', event: { type: 'action', action } })),
     );
@@ -97,7 +100,9 @@ describe('the screen of a hosted cluster', () => {
     await showHosted([]);
     const name = hosted.devices[leader]?.name;
     expect(headlineOf(now()).title).toBe(`${name} is the leader`);
-    expect(describeOwnNode(now().view, leader === 'n4' ? 'n5' : 'n4', namesIn(hosted))[0]).toBe(`You follow ${name}`);
+    expect(describeOwnNode(situationOf(now()), leader === 'n4' ? 'n5' : 'n4', namesIn(hosted))[0]).toBe(
+      `You follow ${name}`,
+    );
   });
 
   it('calls a silent node unreachable, and does not offer to revive it', async () => {
@@ -110,11 +115,19 @@ describe('the screen of a hosted cluster', () => {
     await act(() => screen.control.transfer('n1'));
     await screen.playTo(1_500);
     await showHosted(['n3', 'n4', 'n5']);
-    expect(captionOf(now()).text).toContain('raspberrypi, Blue phone or Red phone must return.');
+    expect(captionOf(now()).text).toContain('no news from raspberrypi, Blue phone and Red phone');
     const card = await screen.until(() => screen.text('.hosted-trouble'));
+    expect(card).toContain('Majority unknown. If writes fail, raspberrypi, Blue phone or Red phone must return.');
     expect(card).toContain('Blue phone: Its tab is closed or asleep.');
     expect(card).toContain('Start over');
     expect(card).not.toMatch(/revive/i);
+  });
+
+  it('says that this device may be offline if it reaches no machine', async () => {
+    await showHosted(['n1', 'n2', 'n3', 'n4', 'n5'], { devices: {} });
+    const card = await screen.until(() => screen.text('.hosted-trouble'));
+    expect(card).toContain('This device may be offline');
+    expect(card).not.toMatch(/majority|Start over|command/i);
   });
 
   it('tells a guest that the host has started a new cluster', async () => {
