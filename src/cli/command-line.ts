@@ -1,6 +1,7 @@
 import { Command, CommanderError } from 'commander';
 import { type AddCommand, EXIT, type Terminal } from './terminal.ts';
 import { formatExamples } from './help-examples.ts';
+import { cleanForTerminal } from './control-characters.ts';
 import { helpText } from './help-text.ts';
 import { addCheckCommand } from './commands/check/check-command.ts';
 import { addAttachCommand } from './commands/attach/attach-command.ts';
@@ -97,7 +98,12 @@ export function createProgram(version: string, terminal: Terminal, exit: (code: 
       subcommandTerm: (command) => `${command.name()} ${command.usage().replace(/^\[options\] ?/, '')}`.trimEnd(),
     })
     .exitOverride()
-    .configureOutput({ writeOut: terminal.out, writeErr: terminal.note });
+    .configureOutput({
+      writeOut: terminal.out,
+      writeErr: terminal.note,
+      // It repeats invalid arguments, and a pipe can end at a terminal too.
+      outputError: (text, write) => write(cleanForTerminal(text)),
+    });
   for (const [heading, group] of Object.entries(commandGroups)) {
     program.commandsGroup(heading);
     for (const add of group) add(program, terminal, exit, version);

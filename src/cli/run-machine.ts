@@ -1,8 +1,7 @@
 import { hostname } from 'node:os';
 import { join, resolve } from 'node:path';
-import { formatInvitation, parseInvitation, TRUST_WARNING } from '../attach/hosted/invitation.ts';
+import { formatInvitation, TRUST_WARNING } from '../attach/hosted/invitation.ts';
 import { cleanName, findGuest, type Roster } from '../attach/hosted/roster.ts';
-import { decodeText } from '../base/decode-text.ts';
 import { errorMessage } from '../base/errors.ts';
 import { GuestMachine } from '../ops/hosted/guest.ts';
 import { Host } from '../ops/hosted/host.ts';
@@ -12,13 +11,13 @@ import { MembersClient } from '../ops/hosted/members-client.ts';
 import { chooseNetwork, listNetworks } from '../ops/hosted/own-address.ts';
 import { parseHostPort } from '../server/config/addresses.ts';
 import { codeOf, describeFolderError } from '../server/system/system-errors.ts';
+import { createPageOpener, describeHostPage, type HostPageFlags } from './host-page.ts';
 import { LocalTokens, stateFolder } from './local-tokens.ts';
 import { describeMachineNews } from './machine-news.ts';
-import { openBrowser } from './open-browser.ts';
 import { drawQrCode } from './qr-code.ts';
+import { readInvitation } from './read-invitation.ts';
 import { onStopSignal } from './signals.ts';
 import { EXIT, type OutputOptions, printResult, reportError, type Terminal } from './terminal.ts';
-import { readTypedLine } from './standard-input.ts';
 
 interface MachineFlags extends OutputOptions {
   readonly name?: string;
@@ -27,15 +26,12 @@ interface MachineFlags extends OutputOptions {
   readonly data?: string;
 }
 
-export interface HostFlags extends MachineFlags {
+export interface HostFlags extends MachineFlags, HostPageFlags {
   readonly nodes?: number;
-  /** False with `--no-open`. */
-  readonly open: boolean;
 }
 
 export type JoinFlags = MachineFlags;
 
-const MAX_INVITATION_BYTES = 4_096;
 const TWO_VOTERS = 'The cluster has 2 voters and needs both. With a third, it survives the loss of one.';
 
 /** `whitewater host`. Resolves to the exit code. */
@@ -45,7 +41,8 @@ export async function runHost(flags: HostFlags, release: string, terminal: Termi
   if (chosen.note !== undefined) terminal.note(`${chosen.note}\n`);
   const session = new MachineRun(flags, terminal);
   let members: MembersClient | undefined;
-  const host = new Host({
+  const openPage = createPageOpener(flags, () => host.codes.create());
+  const host: Host = new Host({
     ...session.options,
     name: flags.name ?? nameThisMachine(),
     host: chosen.host,
@@ -54,13 +51,14 @@ export async function runHost(flags: HostFlags, release: string, terminal: Termi
     onMoved: async (machine, folder) => {
       await session.tellMove(machine);
       printInvitation(terminal, flags, machine, folder);
+      openPage(machine);
     },
     onRoster: (roster, before) => {
       if (printArrivals(terminal, flags, roster, before)) void warnOfTwoVoters(members, terminal);
     },
     onStarted: async (machine, folder) => {
-      const page = printInvitation(terminal, flags, machine, folder);
-      if (members === undefined && flags.open && process.stdout.isTTY) openBrowser(page);
+      printInvitation(terminal, flags, machine, folder);
+      openPage(machine);
       members = new MembersClient(machine, chosen.host);
       await session.saveToken(machine);
     },
@@ -72,8 +70,13 @@ export async function runHost(flags: HostFlags, release: string, terminal: Termi
 }
 
 /** `whitewater join`. Resolves to the exit code. */
-export async function runJoin(text: string, flags: JoinFlags, release: string, terminal: Terminal): Promise<number> {
-  const invitation = parseInvitation(text === '-' ? await readInvitation(terminal) : text);
+export async function runJoin(
+  words: readonly string[],
+  flags: JoinFlags,
+  release: string,
+  terminal: Terminal,
+): Promise<number> {
+  const invitation = await readInvitation(words, terminal);
   if ('error' in invitation) return reportError(terminal, flags, invitation.error, EXIT.invalid);
   const session = new MachineRun(flags, terminal);
   const guest = new GuestMachine({
@@ -168,13 +171,12 @@ class MachineRun {
   }
 }
 
-/** Returns the address of the host's own page. */
 function printInvitation(
   terminal: Terminal,
   flags: HostFlags,
   { place, secret, hostSecret }: Machine,
   folder: string,
-): string {
+): void {
   const invited = { address: place?.address ?? '', secret };
   const [invitation, page] = [formatInvitation(invited), formatInvitation(invited, hostSecret)];
   const lines = [
@@ -187,12 +189,11 @@ function printInvitation(
     '',
     TRUST_WARNING,
     '',
-    `Your own page can also stop joins and start over. Do not share it:\n  ${page}`,
+    describeHostPage(flags, page),
     `Data: ${folder}. Press Ctrl-C to stop.`,
   ];
   const nodes = place?.nodes.map(({ id, address }) => ({ node: id, url: `http://${address}` }));
   printResult(terminal, flags, { type: 'hosting', invitation, page, nodes, folder }, `${lines.join('\n')}\n`);
-  return page;
 }
 
 /** Returns true if a device has joined. */
@@ -212,12 +213,6 @@ async function warnOfTwoVoters(client: MembersClient | undefined, terminal: Term
   if (roles.filter((role) => role === 'voter').length === 2 && !roles.includes('joining')) {
     terminal.note(`${TWO_VOTERS}\n`);
   }
-}
-
-async function readInvitation(terminal: Terminal): Promise<string> {
-  if (!process.stdin.isTTY) return decodeText(await terminal.readInput(MAX_INVITATION_BYTES)).text;
-  terminal.note('Paste the invitation, then press Enter.\n');
-  return readTypedLine();
 }
 
 function nameThisMachine(): string {

@@ -2,19 +2,7 @@ import { randomUUID } from 'node:crypto';
 import { openSync, unlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { createInterface } from 'node:readline';
 import { errorMessage } from '../base/errors.ts';
-
-/** Reads the first line that is not blank. It does not wait for the end of the input, whose key differs between systems. */
-export async function readTypedLine(): Promise<string> {
-  const lines = createInterface({ input: process.stdin });
-  try {
-    for await (const line of lines) if (line.trim() !== '') return line;
-    return '';
-  } finally {
-    lines.close();
-  }
-}
 
 /**
  * Copies standard input to a temporary file, because a pipe can be read only once and can hold more than the memory. Resolves to its

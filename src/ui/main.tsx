@@ -10,6 +10,7 @@ import { createRoot } from 'react-dom/client';
 import {
   type AttachedCluster,
   type ClusterControl,
+  ClusterError,
   hasRun,
   type RunControl,
   TokenError,
@@ -46,7 +47,16 @@ startPlaces();
 const isWatching = document.querySelector(`meta[name="${WATCH_PAGE_MARK}"]`) !== null;
 if (isWatching && location.hash === '') openPlace('build');
 
-const reactRoot = createRoot(root, { onUncaughtError: showFailure });
+const reactRoot = createRoot(root, { onUncaughtError: fail });
+
+function fail(error: unknown): void {
+  showFailure(error);
+  if (isHostedPage()) offerStartOver();
+}
+
+function offerStartOver(): void {
+  import('./features/hosted/offer-start-over.ts').then((part) => part.offerStartOver()).catch(reportError);
+}
 
 interface StartOptions {
   readonly real?: AttachedCluster;
@@ -158,6 +168,8 @@ async function startHosted(): Promise<void> {
     real = await attachFromPage(servedAddress());
   } catch (error) {
     showSentence(error instanceof Error ? error.message : String(error));
+    // A ClusterError is about the invitation or the network, which a new cluster does not mend.
+    if (!(error instanceof ClusterError)) offerStartOver();
     // Another invitation differs only behind the #.
     addEventListener('hashchange', () => location.reload());
     return;
@@ -217,4 +229,4 @@ async function startPage(): Promise<void> {
   else start(createWorkerCluster());
 }
 
-startPage().catch(showFailure);
+startPage().catch(fail);

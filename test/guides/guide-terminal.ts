@@ -87,7 +87,6 @@ export class GuideTerminal {
       ' --address 127.0.0.1',
       unlessGiven('--port', NODE_PORT + count),
       unlessGiven('--name', verb === 'host' ? 'lectern' : `laptop-${count}`),
-      verb === 'host' ? ' --no-open' : '',
     ].join('');
   }
 

@@ -9,7 +9,7 @@ export interface Invitation {
 /** 128 random bits in hexadecimal. */
 export const SECRET_LENGTH = 32;
 
-/** Browsers send nothing behind the `#` to a server. `hostSecret` makes it the address of the host's own page. */
+/** Browsers send nothing behind the `#` to a server. `hostSecret`, or a code for it, makes it the address of the host's own page. */
 export function formatInvitation({ address, secret }: Invitation, hostSecret?: string): string {
   return `http://${address}/#join=${secret}${hostSecret === undefined ? '' : `&host=${hostSecret}`}`;
 }

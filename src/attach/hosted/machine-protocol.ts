@@ -24,6 +24,8 @@ const requestSchema = v.variant('type', [
   v.object({ type: v.literal('admit-tab'), name: deviceName }),
   /** Makes the running node of an admitted tab a learner. */
   v.object({ type: v.literal('enrol-tab'), node: nodeName, key: short }),
+  /** Exchanges the code in the address that `whitewater host` opens for the secret of the host. */
+  v.object({ type: v.literal('redeem-code'), code: short }),
   // These two need the secret of the host.
   v.object({ type: v.literal('close-joins'), isClosed: yesOrNo }),
   v.object({ type: v.literal('start-over') }),

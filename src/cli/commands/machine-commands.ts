@@ -27,7 +27,7 @@ Exit codes:
   2  invalid option, address, folder or port`;
 
 const joinHelp = `
-Put the invitation in quotes. With - it is read from standard input, so that other users of this machine cannot see it.
+Put the invitation in quotes. It may have other text around it. With - it is read from standard input, so that other users of this machine cannot see it.
 
 The node catches up and becomes a voter. The same command later brings back the same node, also from a new address and without the host. ${ports}
 
@@ -45,13 +45,16 @@ export const addMachineCommands: AddCommand = (program, terminal, exit, version)
     .command('host')
     .description('Start a cluster for experiments that other machines and phones can join')
     .option('--nodes <count>', 'number of nodes on this machine (default: 1)', parseUpTo(MAX_HOSTED_NODES))
-    .option('--no-open', 'do not open the browser');
+    .option('--no-open', 'do not open the browser; implies --show-secret')
+    .option('--show-secret', 'print the link to your own page, with its secret');
   addMachineOptions(host, hostHelp).action(async (flags: HostFlags) => {
     const { runHost } = await import('../run-machine.ts');
     exit(await runHost(flags, version, terminal));
   });
-  const join = program.command('join <invitation>').description('Add a node on this machine to the cluster of a host');
-  addMachineOptions(join, joinHelp).action(async (invitation: string, flags: JoinFlags) => {
+  const join = program
+    .command('join <invitation...>')
+    .description('Add a node on this machine to the cluster of a host');
+  addMachineOptions(join, joinHelp).action(async (invitation: readonly string[], flags: JoinFlags) => {
     const { runJoin } = await import('../run-machine.ts');
     exit(await runJoin(invitation, flags, version, terminal));
   });

@@ -2,7 +2,7 @@ import { type AttachedCluster, ClusterError } from '../cluster-control.ts';
 import { pageFrames } from '../run/clock.ts';
 import { attachAddress, createNonce } from '../../attach/attach-protocol.ts';
 import { HostedLink } from './hosted-link.ts';
-import { browserSeats, readHostedAccess } from './hosted-page.ts';
+import { browserSeats, findHostedAccess } from './hosted-page.ts';
 import { isHostedPage, readPageToken, savePageToken, servedAddress } from './served-page.ts';
 import { RemoteCluster } from './remote-cluster.ts';
 import { TabMember } from './tab-member.ts';
@@ -13,7 +13,7 @@ export async function attachFromPage(text: string, token?: string): Promise<Atta
   const parsed = attachAddress(text);
   if ('error' in parsed) throw new ClusterError(parsed.error);
   const { address } = parsed;
-  const access = isHostedPage() && address === servedAddress() ? readHostedAccess() : undefined;
+  const access = isHostedPage() && address === servedAddress() ? await findHostedAccess() : undefined;
   const openSocket = (url: string): WebSocket => new WebSocket(url);
   const knownToken = access?.secret ?? token ?? parsed.token ?? readPageToken(address);
   const cluster = await RemoteCluster.attach({

@@ -12,21 +12,14 @@ export function isHostedPage(): boolean {
   return document.querySelector(`meta[name="${HOSTED_PAGE_MARK}"]`) !== null;
 }
 
-/** These are in local storage, so that a closed tab returns through the bare address. */
-export const INVITATION_KEY = 'whitewater.invitation';
-export const HOST_SECRET_KEY = 'whitewater.host-secret';
+/** In session storage: the part behind the `#` of the invitation that this tab has opened, until it has been checked. */
+export const OPENED_INVITATION_KEY = 'whitewater.opened-invitation';
 
 /** Moves the secrets behind `#join=` into the storage. Returns false if there are none. */
 function takeInvitationFromAddress(): boolean {
-  const fields = new URLSearchParams(location.hash.slice(1));
-  const [secret, hostSecret] = [fields.get('join'), fields.get('host')];
-  if (secret === null) return false;
+  if (!/^#join(?:\\|%5C)?(?:=|%3D)/i.test(location.hash)) return false;
+  writeItem('sessionStorage', OPENED_INVITATION_KEY, location.hash);
   history.replaceState(history.state, '', `${location.pathname}${location.search}`);
-  // The host may open its own invitation in the same browser.
-  if (hostSecret !== null || secret !== readItem('localStorage', INVITATION_KEY)) {
-    writeItem('localStorage', HOST_SECRET_KEY, hostSecret ?? '');
-  }
-  writeItem('localStorage', INVITATION_KEY, secret);
   return true;
 }
 

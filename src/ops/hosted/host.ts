@@ -7,6 +7,7 @@ import { readIfPresent } from '../../server/system/files.ts';
 import { nodeIds } from '../../timeline/run/world.ts';
 import { DEFAULT_PORT } from '../supervisor/cluster-folder.ts';
 import { Admission } from './admission.ts';
+import { HostCodes } from './host-codes.ts';
 import {
   createSecret,
   MachineFolder,
@@ -42,6 +43,7 @@ interface RunningCluster {
 
 /** The machine of `whitewater host`. */
 export class Host {
+  readonly codes = new HostCodes();
   readonly #options: HostOptions;
   #server: MachineServer | undefined;
   #running: RunningCluster | undefined;
@@ -134,6 +136,10 @@ export class Host {
     if (request.type === 'admit-tab') return admission.admitTab(request.name, signal);
     if (request.type === 'enrol') return admission.enrol(request.place, request.release, signal);
     if (request.type === 'enrol-tab') return admission.enrolTab(request.node, request.key, signal);
+    if (request.type === 'redeem-code') {
+      this.codes.redeem(request.code);
+      return this.#running?.machine.hostSecret;
+    }
     if (!isHost) throw new Error('Only the host can do that, on the page that whitewater host opens.');
     return request.type === 'close-joins' ? admission.setClosed(request.isClosed) : this.#startOver();
   }

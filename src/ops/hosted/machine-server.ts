@@ -136,6 +136,9 @@ export class MachineServer {
 
   #answer(request: IncomingMessage, response: ServerResponse): void {
     const isRead = request.method === 'GET' || request.method === 'HEAD';
+    // Some chat programs encode the # of an invitation.
+    const [, fragment] = /^\/%23(join[!-~]*)$/i.exec(request.url ?? '') ?? [];
+    if (isRead && fragment !== undefined) return void response.writeHead(302, { location: `/#${fragment}` }).end();
     if (isRead && this.#handlePage?.(request, response) === true) return;
     const isPublic = publicRoutes.has(request.url?.split('?')[0] ?? '');
     const isClient = !isPublic && checkCaller(request, this.#rules) === undefined;

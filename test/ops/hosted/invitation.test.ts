@@ -1,6 +1,8 @@
+import { PassThrough } from 'node:stream';
 import { expect, it } from 'vitest';
 import { CUT_OFF, parseInvitation } from '../../../src/attach/hosted/invitation.ts';
 import { parseUrls } from '../../../src/cli/connection.ts';
+import { askForInvitation } from '../../../src/cli/read-invitation.ts';
 
 const secret = '0123456789abcdef0123456789abcdef';
 const invitation = { address: '192.168.1.20:4101', secret };
@@ -55,6 +57,16 @@ it.each([
   ['Good morning', 'not an invitation'],
 ])('%j is refused', (text, reason) => {
   expect(parseInvitation(text)).toHaveProperty('error', expect.stringContaining(reason));
+});
+
+it.each([
+  [`Hello,\n\njoin us:\n${link}`, invitation],
+  [`${link.slice(0, -9)}\n${link.slice(-9)}`, invitation],
+  [`${link}\n${link.replace('=0', '=1')}\n`, { error: expect.stringContaining('different') as unknown }],
+])('a terminal reads all lines of the paste %j', async (text, expected) => {
+  const input = new PassThrough();
+  const typed = [text, '\n'];
+  expect(await askForInvitation(input, () => void input.write(typed.shift()))).toEqual(expected);
 });
 
 it.each([redirect, `Hello, ${link}`])('--url %j names only the host, because it gets the secret', (url) => {
