@@ -180,15 +180,20 @@ export function outcomeOfOnlyAttempt({ maybeAcceptedBy }: PendingRequest, why: s
     : { type: 'unknown', reason: `It was sent once: ${why}. It may still be applied.` };
 }
 
+export function adviseOnQuota(isFixed = false): string {
+  return isFixed ? 'Delete keys' : 'Delete keys, or raise quotaBytes and the heap';
+}
+
 /** The outcome of a command for which the cluster has no space. Without a limit, disks are nearly full. */
 export function outcomeOfFull(
   request: PendingRequest,
   { quotaBytes, maxKeys }: { readonly quotaBytes?: number; readonly maxKeys?: number },
+  isQuotaFixed = false,
 ): RequestOutcome {
   let why = 'Disks of the cluster are nearly full, so it accepts no writes. Free space on them';
   if (maxKeys !== undefined) why = `The store has reached its limit of ${maxKeys} keys. Delete keys`;
   if (quotaBytes !== undefined) {
-    why = `The store has reached its quota of ${quotaBytes} bytes. Delete keys, or raise quotaBytes and the heap`;
+    why = `The store has reached its quota of ${quotaBytes} bytes. ${adviseOnQuota(isQuotaFixed)}`;
   }
   return request.maybeAcceptedBy.size === 0
     ? { type: 'failed', reason: `${why}.`, isFull: true }

@@ -47,6 +47,8 @@ export interface ClerkConfig {
   readonly retryDelayUs: number;
   /** Nodes forward requests to the leader (thesis 6.2). Default: false. */
   readonly forwarding?: boolean;
+  /** True in a hosted cluster, whose quota nobody can raise. */
+  readonly isQuotaFixed?: boolean | undefined;
   /** The mode of reads that specify none. Default: `log`. */
   readonly readMode?: ClientReadMode;
   /** The clerk must open a session before its first command (thesis 6.3). Default: false. */
@@ -228,7 +230,7 @@ export class Clerk {
         break;
       case 'full':
         this.#selector.setLeader(answeredBy);
-        this.#end(request, outcomeOfFull(request, outcome));
+        this.#end(request, outcomeOfFull(request, outcome, this.#config.isQuotaFixed));
         this.#startQueued(nowUs);
         break;
       case 'transferring':

@@ -9,6 +9,8 @@ interface RemoteClerkOptions {
   readonly name: string;
   readonly nodes: readonly NodeId[];
   readonly config: RunConfig;
+  /** True in a hosted cluster, whose quota nobody can raise. */
+  readonly isQuotaFixed?: boolean | undefined;
   readonly nowUs: () => number;
   /** Returns false if the node is not connected. */
   readonly send: (to: NodeId, messageId: string, message: ClientRequest | ClientRead) => boolean;
@@ -19,7 +21,7 @@ interface RemoteClerkOptions {
 export class RemoteClerk extends RealTimeClerk {
   readonly #emit: (event: EventBody) => void;
 
-  constructor({ name, nodes, config, nowUs, send, emit }: RemoteClerkOptions) {
+  constructor({ name, nodes, config, isQuotaFixed, nowUs, send, emit }: RemoteClerkOptions) {
     const { client, reads, sessions } = config;
     let messageCount = 0;
     super({
@@ -30,6 +32,7 @@ export class RemoteClerk extends RealTimeClerk {
       retryDelayUs: client.retryDelayMs * 1_000,
       // Real nodes always forward requests.
       forwarding: true,
+      isQuotaFixed,
       readMode: reads ?? 'log',
       opensSession: sessions !== undefined,
       nowUs,

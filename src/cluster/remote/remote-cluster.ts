@@ -349,6 +349,7 @@ export class RemoteCluster extends ClusterBase implements AttachedCluster {
         name,
         nodes: this.#nodes.world?.nodes ?? [],
         config,
+        isQuotaFixed: link !== undefined,
         nowUs: sinceUs,
         send: (to, messageId, message) => this.#nodes.send(to, { type: 'request', messageId, message }),
         emit: (event) => {

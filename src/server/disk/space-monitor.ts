@@ -1,6 +1,7 @@
 import { statfs } from 'node:fs/promises';
 import { join } from 'node:path';
 import { byteCount } from '../../base/text.ts';
+import { adviseOnQuota } from '../../kv/clerk-request.ts';
 import { DATABASE } from './node-folder.ts';
 import type { NodeLogger } from '../system/logger.ts';
 import {
@@ -25,6 +26,8 @@ interface DiskSize {
 interface SpaceMonitorOptions {
   readonly folder: string;
   readonly quotaBytes: number;
+  /** True in a hosted cluster, whose quota nobody can raise. */
+  readonly isQuotaFixed?: boolean | undefined;
   readonly storeBytes: () => number;
   /** The size of the node's log and snapshot. Left out: 0. */
   readonly logAndSnapshotBytes?: () => number;
@@ -96,7 +99,7 @@ export class SpaceMonitor {
     const isLarge = storeBytes() >= quotaBytes * QUOTA_WARNING_SHARE;
     if (isLarge && !this.#isStoreLarge) {
       const used = `The store uses ${byteCount(storeBytes())} of its quota of ${byteCount(quotaBytes)}`;
-      logger.warn({}, `${used}. Beyond it the leader refuses writes. Delete keys, or raise quotaBytes and the heap.`);
+      logger.warn({}, `${used}. Beyond it the leader refuses writes. ${adviseOnQuota(this.#options.isQuotaFixed)}.`);
     }
     this.#isStoreLarge = isLarge;
     // Some file systems do not tell.

@@ -227,7 +227,7 @@ interface LocalClientOptions {
 
 /** The client of a process that runs a node. It sends all requests to that node, which forwards commands to the leader. */
 export function localClient(
-  node: Pick<ServedNode, 'id' | 'request' | 'core' | 'store' | 'removal' | 'subscribe'>,
+  node: Pick<ServedNode, 'id' | 'request' | 'core' | 'store' | 'removal' | 'subscribe' | 'isQuotaFixed'>,
   { run, limits }: ClusterConfig,
   { maxQueued = limits.waiting, schedule = (attempt) => attempt() }: LocalClientOptions = {},
 ): AsyncClient {
@@ -245,6 +245,7 @@ export function localClient(
     deadlineUs: run.client.deadlineMs * 1_000,
     retryDelayUs: run.client.retryDelayMs * 1_000,
     forwarding: true,
+    isQuotaFixed: node.isQuotaFixed,
     readMode: run.reads ?? 'follower',
     maxInFlight: limits.waiting,
     maxQueued,

@@ -83,6 +83,7 @@ export class ClusterNode {
   readonly cluster: string;
   /** The configuration with limits that fit into the node's heap. */
   readonly config: ReturnType<typeof withMemoryLimits>;
+  readonly isQuotaFixed: boolean;
   /** Undefined unless faults can be injected. */
   readonly faults: FaultLayer | undefined;
   /** Milliseconds since 1970. */
@@ -123,6 +124,7 @@ export class ClusterNode {
   private constructor(options: ClusterNodeOptions, disk: NodeDisk, peerDisks: PeerDisks) {
     const { id, cluster, members, addresses, peerSecret, tls } = options;
     this.id = id;
+    this.isQuotaFixed = options.hosted !== undefined;
     this.cluster = cluster;
     this.config = withMemoryLimits(options.config, DATA_HEAP_BYTES);
     this.#logger = options.logger ?? silentLogger;
@@ -292,6 +294,7 @@ export class ClusterNode {
     return new SpaceMonitor({
       folder,
       quotaBytes: this.config.quotaBytes,
+      isQuotaFixed: this.isQuotaFixed,
       storeBytes: () => this.store.bytes,
       logAndSnapshotBytes: () => this.#eventLoop.driver.logAndSnapshotBytes,
       countLocalNodes: () => countLocalMembers(this.#ownAddresses, this.peers(), this.core.configuration),

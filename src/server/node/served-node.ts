@@ -25,6 +25,8 @@ export function requireMember(node: ServedNode): void {
 
 export interface ServedNode {
   readonly id: NodeId;
+  /** True in a hosted cluster, whose quota nobody can raise. */
+  readonly isQuotaFixed?: boolean | undefined;
   /** Read-only for the server. */
   readonly core: Pick<RaftNode, 'log' | 'leader'>;
   readonly store: Pick<KvStateMachine, 'freeze' | 'get' | 'keys'>;

@@ -91,6 +91,14 @@ it('the address of a host serves clients after its first node was removed', asyn
   await room.runUntilDone('lectern', 'put', 'a', '1');
 });
 
+it('join reads all its arguments, and repeats no control character of a bad name', async () => {
+  const links = ['0', '1'].map((digit) => `http://127.0.0.1:1/#join=${digit.repeat(32)}`);
+  expect((await room.run('left', 'join', 'Use', ...links)).note).toContain('two different invitations');
+  expect((await room.run('left', 'join', '-', '--name=a\u001b[2J')).note).toContain(
+    String.raw`'a\u001b[2J' is invalid`,
+  );
+});
+
 describe('The host', () => {
   beforeEach(() => room.host());
 
@@ -107,6 +115,17 @@ describe('The host', () => {
     }
     expect(await readdir(join(room.folder, 'left/whitewater/machines'))).toEqual([]);
     expect((await fetch(room.invitation.replace(/#.*/, 'status'))).status).toBe(401);
+  });
+
+  it('does not advise to raise its quota, which it would overwrite', async () => {
+    const [origin, secret] = room.invitation.split('#join=');
+    const request = { method: 'PUT', headers: { authorization: `Bearer ${secret}` }, body: 'x'.repeat(60_000) };
+    let count = 0;
+    const refusal = await eventually('the store is full', async () => {
+      const answers = await Promise.all(Array.from({ length: 20 }, () => fetch(`${origin}kv/k${count++}`, request)));
+      return answers.find(({ status }) => status === 507)?.text();
+    });
+    expect(refusal).toContain('bytes. Delete keys.');
   });
 
   it('refuses another version, a node of no machine, and the twenty-sixth node', async () => {
