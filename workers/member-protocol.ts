@@ -32,5 +32,5 @@ export type FromMember =
   | { readonly type: 'events'; readonly events: readonly TimelineEvent[] }
   | { readonly type: 'answer'; readonly id: number; readonly answer: MemberAnswer }
   | { readonly type: 'stopped' }
-  /** The node failed. */
-  | { readonly type: 'failed'; readonly message: string };
+  /** The node failed. `isDataLost`: its database is empty or corrupt, so it can never start again. */
+  | { readonly type: 'failed'; readonly message: string; readonly isDataLost?: boolean };

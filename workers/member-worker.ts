@@ -1,3 +1,4 @@
+import { StorageError } from '../src/host/ports.ts';
 import { openBrowserStorage } from '../src/storage/browser-storage.ts';
 import type { FromMember, ToMember } from './member-protocol.ts';
 import { MemberRuntime } from './member-runtime.ts';
@@ -15,7 +16,8 @@ async function start(message: Extract<ToMember, { readonly type: 'start' }>): Pr
     runtime = new MemberRuntime(message, storage, await storage.load(hasBegun), post);
     post({ type: 'started' });
   } catch (error) {
-    post({ type: 'failed', message: errorMessage(error) });
+    const isDataLost = error instanceof StorageError && error.reason === 'corrupt';
+    post({ type: 'failed', message: errorMessage(error), isDataLost });
   }
 }
 

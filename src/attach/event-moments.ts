@@ -1,4 +1,4 @@
-import type { EventBody, NodeStateReport } from '../timeline/events/event.ts';
+import type { EventBody, NodeStateReport, TimelineEvent } from '../timeline/events/event.ts';
 
 type Convert = (momentUs: number) => number;
 
@@ -20,6 +20,11 @@ export function mapMoments(event: EventBody, convert: Convert): EventBody {
       if ('dueUs' in event) return { ...event, dueUs: convert(event.dueUs) };
       return event;
   }
+}
+
+/** The same, with the time at which the event happened. */
+export function mapTimes({ atUs, actor, event }: TimelineEvent, convert: Convert): TimelineEvent {
+  return { atUs: convert(atUs), actor, event: mapMoments(event, convert) };
 }
 
 function mapLease(lease: NodeStateReport['lease'], convert: Convert): NodeStateReport['lease'] {

@@ -191,6 +191,8 @@ export interface RealTime {
   readonly cluster: string;
   /** The age of the shown state, in microseconds. */
   readonly behindUs: number;
+  /** Set while the page has no news of the cluster: the time since the last, in microseconds. */
+  readonly pictureAgeUs?: number | undefined;
   readonly nodes: readonly RealNode[];
   /** Committed entries and sent messages per second. */
   readonly rates: { readonly committed: number; readonly messages: number };
@@ -246,6 +248,8 @@ export interface RealNode {
   /** True for a member that another program has started. Its process and its links cannot be changed. */
   readonly isStartedElsewhere?: boolean;
   readonly isConnected: boolean;
+  /** When its last frame arrived, in the time of events. Undefined if none has, and for a node in a tab. */
+  readonly heardUs?: number | undefined;
   readonly roundTripUs: number | undefined;
   /** The round trips that it has measured to its peers. */
   readonly peerRoundTripsMs?: Readonly<Record<NodeId, number>> | undefined;

@@ -2,6 +2,7 @@ import { WebSocket } from 'ws';
 import { parseInvitation } from '../../src/attach/hosted/invitation.ts';
 import type { SeatMemory } from '../../src/cluster/remote/hosted-attachment.ts';
 import { HostedLink, type Seat } from '../../src/cluster/remote/hosted-link.ts';
+import { probeParent } from '../../src/cluster/remote/probe-parent.ts';
 import { RemoteCluster } from '../../src/cluster/remote/remote-cluster.ts';
 import type { MemberFactory } from '../../src/cluster/remote/remote-member.ts';
 import { createMemoryMembers } from './memory-members.ts';
@@ -31,7 +32,7 @@ export async function attachPage(link: string, profile = createProfile()): Promi
     ...profile,
     address: `ws://${invitation.address}`,
     token: invitation.secret,
-    link: await HostedLink.connect({ ...invitation, hostSecret }, openSocket),
+    link: await HostedLink.connect({ ...invitation, hostSecret }, openSocket, probeParent),
     openSocket,
     frames: (callback) => {
       const timer = setInterval(() => callback(performance.now()), 20);

@@ -1,4 +1,4 @@
-import type { MemberFactory } from '../../src/cluster/remote/remote-member.ts';
+import { DataLostError, type MemberFactory } from '../../src/cluster/remote/remote-member.ts';
 import type { NodeStorage } from '../../src/host/ports.ts';
 import { openMemoryStorage } from '../../src/storage/memory-storage.ts';
 import { MemberRuntime } from '../../workers/member-runtime.ts';
@@ -9,7 +9,8 @@ export function createMemoryMembers(): MemberFactory {
   return {
     remembered: () => undefined,
     forget: async (node) => void disks.delete(node),
-    async start(node, cluster, config, ports) {
+    async start(node, cluster, config, ports, how) {
+      if (how?.isReturn === true && !disks.has(node)) throw new DataLostError(`The disk of ${node} is empty.`);
       const disk = disks.get(node) ?? (await openMemoryStorage({ cluster, node }));
       const recovered = await disk.load(disks.has(node));
       disks.set(node, disk);

@@ -1,5 +1,7 @@
 import { createNonce, readFrame } from '../attach-protocol.ts';
-import { OPEN, type OpenSocket, type PageSocket } from '../page-socket.ts';
+import { AwayWatch } from '../away-watch.ts';
+import type { OpenSocket } from '../page-socket.ts';
+import { Redialler } from '../redialler.ts';
 import {
   type CallerFrame,
   MACHINE_PATH,
@@ -11,9 +13,6 @@ import {
   proveSecret,
 } from './machine-protocol.ts';
 
-const PING_MS = 1_000;
-const SILENCE_TIMEOUT_MS = 4_000;
-const RETRY_MS = 700;
 /** A machine that has refused the caller is asked again only this often. */
 const REJECTED_RETRY_MS = 10_000;
 
@@ -27,6 +26,8 @@ export interface MachineConnectionOptions {
   readonly hostSecret?: string | undefined;
   readonly isPage: boolean;
   readonly openSocket: OpenSocket;
+  /** Resolves to whether a parent answers at the address of a lost machine. Without it, every attempt opens a socket. */
+  readonly probe?: ((address: string) => Promise<boolean>) | undefined;
   /** `isFirst` after each new connection. */
   readonly onState: (state: MachineState, isFirst: boolean) => void;
   readonly onLost?: (loss: MachineLoss, address: string) => void;
@@ -54,19 +55,36 @@ export class MachineConnection {
   readonly #options: MachineConnectionOptions;
   readonly #requests = new Map<number, { resolve: (result: unknown) => void; reject: (error: Error) => void }>();
   #settleFirst: (result: MachineState | MachineLoss) => void = () => undefined;
-  #socket: PageSocket | undefined;
+  readonly #dialler: Redialler;
   #nonce = '';
   #expectedProof: string | undefined;
   #isWelcome = false;
   #requestCount = 0;
-  /** Counts pings instead of time, because a page that slept would otherwise blame the machine. */
-  #silentPings = 0;
-  #timer: ReturnType<typeof setTimeout> | undefined;
+  /** Older parents do not. */
+  #answersProbes = true;
 
   constructor(options: MachineConnectionOptions) {
     this.#options = options;
     this.first = new Promise((resolve) => (this.#settleFirst = resolve));
-    this.#open();
+    const { address, isPage, openSocket, probe } = options;
+    this.#dialler = new Redialler({
+      watch: new AwayWatch(),
+      isWorthDialling: () => !this.#answersProbes || (probe?.(address) ?? true),
+      openSocket: () => {
+        this.#nonce = createNonce();
+        this.#expectedProof = undefined;
+        return openSocket(`ws://${address}${MACHINE_PATH}`);
+      },
+      onOpen: () => this.#send({ type: 'hello', version: MACHINE_VERSION, nonce: this.#nonce, isPage }),
+      onMessage: (data) => {
+        const frame = readFrame(parentFrameSchema, data);
+        if (typeof frame === 'string') this.#lose('version');
+        else this.#receive(frame);
+      },
+      ping: () => this.#send({ type: 'ping' }),
+      onLost: () => this.#lose('unreachable'),
+    });
+    this.#dialler.dial();
   }
 
   get address(): string {
@@ -84,41 +102,17 @@ export class MachineConnection {
   }
 
   close(): void {
-    clearTimeout(this.#timer);
-    const socket = this.#socket;
-    this.#socket = undefined;
+    this.#dialler.close();
+    this.#end('unreachable');
+  }
+
+  #end(loss: MachineLoss): void {
     this.#isWelcome = false;
     this.state = undefined;
-    socket?.close();
     const lost = new MachineError(`The connection to the machine at ${this.address} was lost.`, false);
     for (const { reject } of this.#requests.values()) reject(lost);
     this.#requests.clear();
-    this.#settleFirst('unreachable');
-  }
-
-  #open(): void {
-    const socket = this.#options.openSocket(`ws://${this.address}${MACHINE_PATH}`);
-    this.#socket = socket;
-    this.#nonce = createNonce();
-    this.#expectedProof = undefined;
-    this.#silentPings = 0;
-    socket.addEventListener('open', () => {
-      if (this.#socket === socket) {
-        this.#send({ type: 'hello', version: MACHINE_VERSION, nonce: this.#nonce, isPage: this.#options.isPage });
-      }
-    });
-    socket.addEventListener('message', ({ data }) => {
-      if (this.#socket !== socket) return;
-      const frame = readFrame(parentFrameSchema, data);
-      if (typeof frame === 'string') this.#lose('version');
-      else this.#receive(frame);
-    });
-    socket.addEventListener('close', () => {
-      if (this.#socket === socket) this.#lose('unreachable');
-    });
-    // A close event follows each error. Node.js throws without a listener.
-    socket.addEventListener('error', () => undefined);
-    this.#timer = setTimeout(() => this.#ping(), PING_MS);
+    this.#settleFirst(loss);
   }
 
   #receive(frame: ParentFrame): void {
@@ -135,10 +129,12 @@ export class MachineConnection {
       this.isHost = frame.isHost;
     }
     if (!this.#isWelcome) return this.#lose('secret');
-    this.#silentPings = 0;
+    // A state may have waited while this side slept.
+    if (frame.type !== 'state') this.#dialler.confirm();
     if (frame.type === 'state') {
       const isFirst = this.state === undefined;
       this.state = frame.state;
+      if (isFirst) void this.#testProbe();
       this.#settleFirst(frame.state);
       onState(frame.state, isFirst);
     } else if (frame.type === 'done' || frame.type === 'refused') {
@@ -149,23 +145,19 @@ export class MachineConnection {
     }
   }
 
-  #ping(): void {
-    this.#silentPings += 1;
-    if (this.#silentPings * PING_MS > SILENCE_TIMEOUT_MS) return this.#lose('unreachable');
-    if (this.#isWelcome) this.#send({ type: 'ping' });
-    this.#timer = setTimeout(() => this.#ping(), PING_MS);
+  async #testProbe(): Promise<void> {
+    const isAnswered = await this.#options.probe?.(this.address);
+    if (this.#isWelcome) this.#answersProbes = isAnswered === true;
   }
 
   #lose(loss: MachineLoss): void {
-    this.#settleFirst(loss);
-    this.close();
-    const waitMs = loss === 'unreachable' ? RETRY_MS : REJECTED_RETRY_MS;
-    this.#timer = setTimeout(() => this.#open(), waitMs * (0.75 + Math.random() / 2));
+    this.#dialler.retry(loss === 'unreachable' ? undefined : REJECTED_RETRY_MS);
+    this.#end(loss);
     this.#options.onLost?.(loss, this.address);
   }
 
   #send(frame: CallerFrame): void {
-    if (this.#socket?.readyState === OPEN) this.#socket.send(JSON.stringify(frame));
+    this.#dialler.send(frame);
   }
 }
 

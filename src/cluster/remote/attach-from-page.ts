@@ -3,6 +3,7 @@ import { pageFrames } from '../run/clock.ts';
 import { attachAddress, createNonce } from '../../attach/attach-protocol.ts';
 import { HostedLink } from './hosted-link.ts';
 import { browserSeats, findHostedAccess } from './hosted-page.ts';
+import { probeParent } from './probe-parent.ts';
 import { isHostedPage, readPageToken, savePageToken, servedAddress } from './served-page.ts';
 import { RemoteCluster } from './remote-cluster.ts';
 import { TabMember } from './tab-member.ts';
@@ -21,7 +22,7 @@ export async function attachFromPage(text: string, token?: string): Promise<Atta
     token: knownToken,
     frames: pageFrames,
     openSocket,
-    link: access && (await HostedLink.connect(access, openSocket)),
+    link: access && (await HostedLink.connect(access, openSocket, probeParent)),
     seats: browserSeats,
     nowUs: () => Math.floor((performance.timeOrigin + performance.now()) * 1_000),
     members: TabMember,

@@ -1,18 +1,29 @@
 const MAX_SAMPLES = 16;
+/** Browsers round their clocks, and clocks drift. */
+const TOLERANCE_US = 5_000;
 
 interface Sample {
   readonly roundTripUs: number;
   readonly aheadUs: number;
 }
 
-/** Estimates how far a node's clock is ahead of the page's, from the fastest of the last round trips. */
+/**
+ * Estimates how far a node's clock is ahead of the page's, from the fastest of the last round trips. Each sample is right within half
+ * of its round trip. If two cannot both be right, one of the clocks has stepped, and the older sample is dropped.
+ */
 export class ClockOffset {
   #samples: readonly Sample[] = [];
 
   /** The node's clock showed `nodeUs` between `sentUs` and `receivedUs` of the page's clock. */
   addSample(sentUs: number, nodeUs: number, receivedUs: number): void {
     const sample = { roundTripUs: receivedUs - sentUs, aheadUs: nodeUs - (sentUs + receivedUs) / 2 };
-    this.#samples = [...this.#samples, sample].slice(-MAX_SAMPLES);
+    const agrees = ({ aheadUs, roundTripUs }: Sample): boolean =>
+      Math.abs(aheadUs - sample.aheadUs) <= (roundTripUs + sample.roundTripUs) / 2 + TOLERANCE_US;
+    this.#samples = [...this.#samples.filter(agrees), sample].slice(-MAX_SAMPLES);
+  }
+
+  clear(): void {
+    this.#samples = [];
   }
 
   /** Undefined before the first sample, like the other values. */

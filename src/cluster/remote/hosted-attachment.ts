@@ -5,7 +5,7 @@ import { listed } from '../../base/text.ts';
 import { paceOf } from '../../host/hosted-config.ts';
 import type { NodeId } from '../../raft/types.ts';
 import type { HostedLink, Seat } from './hosted-link.ts';
-import type { RemoteMember } from './remote-member.ts';
+import { DataLostError, type RemoteMember } from './remote-member.ts';
 import { NameTakenError } from './name-claim.ts';
 import type { RemoteNodes } from './remote-nodes.ts';
 
@@ -26,6 +26,8 @@ interface HostedAttachmentOptions {
   readonly member: RemoteMember | undefined;
   readonly seats: SeatMemory | undefined;
   readonly onProblem: (message: string) => void;
+  /** These nodes of this browser can never run again. */
+  readonly onDataLost: (nodes: readonly NodeId[]) => void;
 }
 
 /** Makes a page follow the roster of a hosted cluster, and gives its tab a seat there. */
@@ -64,6 +66,10 @@ export class HostedAttachment {
     return seat.node;
   }
 
+  get hasSeat(): boolean {
+    return this.#seats.length > 0;
+  }
+
   forget(node: NodeId): void {
     this.#options.seats?.write(
       this.#cluster,
@@ -73,22 +79,24 @@ export class HostedAttachment {
 
   /** Runs a node of this browser that no other tab runs. Resolves after the first attempt; the others follow by themselves. */
   async returnToSeat(attemptsLeft = RETURN_ATTEMPTS): Promise<void> {
-    const { member, onProblem } = this.#options;
+    const { member, onProblem, onDataLost } = this.#options;
+    const isSettled = (): boolean => member === undefined || member.isStarted || this.#isClosed;
+    const lost: NodeId[] = [];
+    let failure: string | undefined;
     for (const seat of this.#seats) {
-      if (member === undefined || member.isStarted || this.#isClosed) return;
+      if (isSettled()) break;
       try {
-        await member.takeSeat(seat, true);
-        return;
+        await member?.takeSeat(seat, true);
       } catch (error) {
-        if (error instanceof NameTakenError) continue;
-        onProblem(errorMessage(error));
-        return;
+        if (error instanceof DataLostError) lost.push(seat.node);
+        else if (!(error instanceof NameTakenError)) failure = errorMessage(error);
       }
     }
+    if (lost.length > 0) onDataLost(lost);
     const taken = this.#seats.map(({ node }) => node);
-    if (taken.length === 0) return;
+    if (isSettled() || taken.length === 0) return;
     if (attemptsLeft === 0) {
-      onProblem(`This browser runs ${listed(taken)} in another tab, so this tab only watches.`);
+      onProblem(failure ?? `This browser runs ${listed(taken)} in another tab, so this tab only watches.`);
       return;
     }
     this.#timer = setTimeout(() => void this.returnToSeat(attemptsLeft - 1), RETURN_INTERVAL_MS);

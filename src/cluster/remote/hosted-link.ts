@@ -1,7 +1,12 @@
 import * as v from 'valibot';
 import { machineIpOf, mayDial } from '../../attach/hosted/address-scope.ts';
 import { formatInvitation, type Invitation, JOINS_ONLY } from '../../attach/hosted/invitation.ts';
-import { describeLoss, type MachineConnection, MachineError } from '../../attach/hosted/machine-connection.ts';
+import {
+  describeLoss,
+  type MachineConnection,
+  type MachineConnectionOptions,
+  MachineError,
+} from '../../attach/hosted/machine-connection.ts';
 import { MachineMesh } from '../../attach/hosted/machine-mesh.ts';
 import {
   admittedTabSchema,
@@ -54,12 +59,13 @@ export class HostedLink {
   /** Where the machine that has served the page was then. */
   #origin: Place | undefined;
 
-  private constructor(access: HostedAccess, openSocket: OpenSocket) {
+  private constructor(access: HostedAccess, openSocket: OpenSocket, probe: MachineConnectionOptions['probe']) {
     this.#access = access;
     this.#mesh = new MachineMesh({
       secret: access.secret,
       hostSecretFor: (address) => (address === this.#toDialled(this.#hostAddress) ? access.hostSecret : undefined),
       isPage: true,
+      probe,
       openSocket,
       onState: (state) => this.#takeState(state),
       onLost: (loss, address) => {
@@ -71,8 +77,12 @@ export class HostedLink {
   }
 
   /** Rejects with a {@link ClusterError} if the machine at that address does not accept the secret. */
-  static async connect(access: HostedAccess, openSocket: OpenSocket): Promise<HostedLink> {
-    const link = new HostedLink(access, openSocket);
+  static async connect(
+    access: HostedAccess,
+    openSocket: OpenSocket,
+    probe?: MachineConnectionOptions['probe'],
+  ): Promise<HostedLink> {
+    const link = new HostedLink(access, openSocket, probe);
     const first = (await link.#mesh.connections[0]?.first) ?? 'unreachable';
     if (typeof first !== 'string') return link;
     link.close();

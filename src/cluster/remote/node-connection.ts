@@ -12,19 +12,21 @@ import {
   TOKEN_PLACE,
   versionConflict,
 } from '../../attach/attach-protocol.ts';
-import { OPEN, type OpenSocket, type PageSocket } from '../../attach/page-socket.ts';
+import { type AwayWatch, SILENCE_LIMIT_MS } from '../../attach/away-watch.ts';
+import type { OpenSocket } from '../../attach/page-socket.ts';
+import { Redialler, type SocketLoss } from '../../attach/redialler.ts';
 import { tokenFor, type TokenSource } from '../../attach/token-source.ts';
 import { ClockOffset } from './clock-offset.ts';
 
-/** Milliseconds between pings. The first ones come faster, so that the clock offset is known soon. */
-const PING_MS = 1_000;
+/** The first pings come fast, so that the clock offset is known soon. */
 const FIRST_PINGS = 5;
 const FIRST_PING_MS = 60;
-/** After this time without any frame, a node counts as unreachable, milliseconds. */
-const SILENCE_TIMEOUT_MS = 4_000;
-/** The backoff before a new round of attempts, milliseconds. */
-const MIN_BACKOFF_MS = 200;
-const MAX_BACKOFF_MS = 3_000;
+
+const lossClauses: Readonly<Record<SocketLoss, string>> = {
+  unopened: 'nothing accepts the connection',
+  closed: 'the connection was lost',
+  silent: `it has been silent for ${SILENCE_LIMIT_MS / 1_000} s`,
+};
 
 /** A frame that concerns more than the connection. */
 export type ContentFrame = Exclude<NodeFrame, { readonly type: 'pong' | 'rejected' | 'turned-away' | 'challenge' }>;
@@ -38,18 +40,25 @@ export interface NodeConnectionOptions {
   /** Whether other nodes of the cluster have proved that they know the token. Then this one has to prove it too. */
   readonly requiresProof: () => boolean;
   readonly openSocket: OpenSocket;
+  readonly watch: AwayWatch;
+  /** False while the node is known or likely not to run. */
+  readonly isWorthDialling: () => boolean;
   /** The page's clock, microseconds since 1970. */
   readonly nowUs: () => number;
   readonly onFrame: (frame: ContentFrame) => void;
+  /** A frame has arrived, and the page has all events before it. */
+  readonly onCurrent: () => void;
   /** The connection was lost or could not be opened. `reason` is a clause. */
   readonly onLost: (reason: string) => void;
   /** The node refuses this page for good. `reason` is a sentence. `needsToken`: the node has asked for a token and got no valid one. */
   readonly onRejected: (reason: string, needsToken: boolean) => void;
+  /** One side could not use a frame of the other, so the connection starts anew. `reason` is a sentence. */
+  readonly onBadFrame: (reason: string) => void;
   /** Whether the node is known to be paused, which explains its silence. */
   readonly isPaused: () => boolean;
 }
 
-/** A page's connection to one node. It reconnects with exponential backoff until it is closed. */
+/** A page's connection to one node. It reconnects until it is closed or refused. */
 export class NodeConnection {
   readonly clock = new ClockOffset();
   /** Undefined until the node has sent its name. */
@@ -58,6 +67,8 @@ export class NodeConnection {
   attachedUs = 0;
   /** When it last lost the node after that. Infinity if it never has. */
   lostUs = Infinity;
+  /** When its last frame arrived, on the same clock. */
+  heardUs: number | undefined;
   /** Events that the node did not send because there were too many. */
   dropped = 0;
   /** The round trips that the node has measured to its peers. */
@@ -66,26 +77,51 @@ export class NodeConnection {
   #addresses: readonly [string, ...string[]];
   /** The index of the current address. */
   #current = 0;
-  #socket: PageSocket | undefined;
+  /** The next attempt takes the next address. */
+  #hasFailed = false;
+  readonly #dialler: Redialler;
+  readonly #unsubscribe: () => void;
   #isAttached = false;
   /** The page's random text, and the proof that the node has to send. */
   #nonce = '';
   #expectedProof: string | undefined;
   /** Events from before the first pong. Their times cannot be converted yet. */
   #earlyFrames: ContentFrame[] = [];
-  #lastFrameUs = 0;
-  #lastPingUs = 0;
   #pingCount = 0;
   readonly #pingedUs = new Map<number, number>();
   #pingTimer: ReturnType<typeof setTimeout> | undefined;
-  #retryTimer: ReturnType<typeof setTimeout> | undefined;
-  #failures = 0;
-  #isClosed = false;
+  /** The last handshake was refused. */
+  #wasRefused = false;
+  #lastBadFrame: string | undefined;
 
   constructor(options: NodeConnectionOptions) {
     this.#options = options;
     this.#addresses = options.addresses;
-    this.#open();
+    const { watch, isWorthDialling, isPaused } = options;
+    this.#dialler = new Redialler({
+      watch,
+      isWorthDialling,
+      isPaused,
+      openSocket: () => {
+        if (this.#hasFailed) this.#current = (this.#current + 1) % this.#addresses.length;
+        this.#hasFailed = false;
+        this.#nonce = createNonce();
+        this.#expectedProof = undefined;
+        return options.openSocket(`${this.address}${ATTACH_PATH}`);
+      },
+      onOpen: () => {
+        const hello = { type: 'hello', protocol: ATTACH_PROTOCOL, version: ATTACH_VERSION } as const;
+        this.#dialler.send({ ...hello, nonce: this.#nonce } satisfies PageFrame);
+      },
+      onMessage: (data) => {
+        this.#receive(data);
+        if (this.isReady) options.onCurrent();
+      },
+      ping: () => this.#ping(),
+      onLost: (loss) => this.#retry(lossClauses[loss]),
+    });
+    this.#unsubscribe = watch.subscribe(() => this.#wake());
+    this.#dialler.dial();
   }
 
   get address(): string {
@@ -96,69 +132,45 @@ export class NodeConnection {
     this.#addresses = [...this.#addresses, ...addresses.filter((address) => !this.#addresses.includes(address))];
   }
 
+  get isAttached(): boolean {
+    return this.#isAttached;
+  }
+
   get isReady(): boolean {
     return this.#isAttached && this.clock.aheadUs !== undefined && this.#earlyFrames.length === 0;
   }
 
   /** Returns false if the node is not connected. */
   send(frame: PageFrame): boolean {
-    if (!this.#isAttached || this.#socket?.readyState !== OPEN) return false;
-    this.#socket.send(JSON.stringify(frame));
-    return true;
+    return this.#isAttached && this.#dialler.send(frame);
   }
 
   /** Ends the backoff. */
   retryNow(): void {
-    if (this.#retryTimer === undefined) return;
-    clearTimeout(this.#retryTimer);
-    this.#retryTimer = undefined;
-    this.#current = 0;
-    this.#open();
+    if (this.#hasFailed) this.#current = 0;
+    this.#hasFailed = false;
+    this.#dialler.hurry();
   }
 
   close(): void {
-    this.#isClosed = true;
-    clearTimeout(this.#retryTimer);
-    this.#disconnect();
+    this.#unsubscribe();
+    this.#detach();
+    this.#dialler.close();
   }
 
-  #open(): void {
-    const socket = this.#options.openSocket(`${this.address}${ATTACH_PATH}`);
-    this.#socket = socket;
-    this.#nonce = createNonce();
-    this.#expectedProof = undefined;
-    this.#lastFrameUs = this.#options.nowUs();
-    const isCurrent = (): boolean => this.#socket === socket;
-    socket.addEventListener('open', () => {
-      if (!isCurrent()) return;
-      const hello = { type: 'hello', protocol: ATTACH_PROTOCOL, version: ATTACH_VERSION } as const;
-      socket.send(JSON.stringify({ ...hello, nonce: this.#nonce } satisfies PageFrame));
-    });
-    socket.addEventListener('message', ({ data }) => {
-      if (isCurrent()) this.#receive(data);
-    });
-    socket.addEventListener('close', () => {
-      if (isCurrent()) this.#retry(this.#isAttached ? 'the connection was lost' : 'nothing accepts the connection');
-    });
-    // A close event follows each error. Node.js throws without a listener.
-    socket.addEventListener('error', () => undefined);
-    this.#schedulePing();
+  /** The events that have waited are old, and their times may be wrong. A new connection begins with the present state. */
+  #wake(): void {
+    if (!this.#isAttached || this.#options.isPaused()) return;
+    this.#detach();
+    this.#dialler.dial();
+    this.#options.onLost('the page was asleep or busy');
   }
 
   #receive(data: unknown): void {
-    // Until the page is attached, the time runs from the start of the connection, so that a stranger cannot keep it open.
-    if (this.#isAttached) this.#lastFrameUs = this.#options.nowUs();
+    if (this.#isAttached) this.#hear();
     const frame = readFrame(nodeFrameSchema, data);
-    if (typeof frame === 'string') {
-      return this.#reject(
-        this.#isAttached
-          ? `The node sent a frame that this page cannot read: ${frame}`
-          : `The server at ${this.address} is not a Whitewater node, or a version that this page cannot read.`,
-      );
-    }
-    if (frame.type === 'rejected') {
-      return this.#reject(frame.reason, !this.#isAttached && this.#expectedProof !== undefined);
-    }
+    if (typeof frame === 'string') return this.#handleUnreadable(frame);
+    if (frame.type === 'rejected') return this.#handleRefusal(frame.reason);
     if (frame.type === 'turned-away') return this.#reject(versionConflict(ATTACH_VERSION, 1));
     if (frame.type === 'pong') return this.#handlePong(frame);
     if (frame.type === 'challenge') return this.#prove(frame);
@@ -168,19 +180,44 @@ export class NodeConnection {
         return this.#retry('the program at its address does not know the token');
       }
       this.#isAttached = true;
-      this.#lastFrameUs = this.#options.nowUs();
-      this.attachedUs = this.#lastFrameUs;
-      this.#failures = 0;
+      this.#hear();
+      this.attachedUs = this.#options.nowUs();
+      this.#wasRefused = false;
+      this.clock.clear();
       this.node = frame.node;
       this.#pingCount = 0;
       this.#ping();
     }
     if (!this.#isAttached) return this.#retry('the program at its address is not a node');
-    // Browsers slow down the timers of a hidden tab, and a node takes a silent tab for asleep.
-    if (this.#lastFrameUs - this.#lastPingUs > 2 * PING_MS * 1_000) this.#ping();
     if (frame.type === 'events') this.dropped += frame.dropped ?? 0;
     if (frame.type === 'events' && this.clock.aheadUs === undefined) this.#earlyFrames.push(frame);
     else this.#options.onFrame(frame);
+  }
+
+  #hear(): void {
+    this.#dialler.confirm();
+    this.heardUs = this.#options.nowUs();
+  }
+
+  #handleUnreadable(fault: string): void {
+    if (this.#isAttached) return this.#handleBadFrame(`The node sent a frame that this page cannot read: ${fault}`);
+    const isNodeKnown = (this.node ?? this.#options.expected) !== undefined;
+    if (isNodeKnown) return this.#retry('the program at its address is not a node of this version');
+    this.#reject(`The server at ${this.address} is not a Whitewater node, or a version that this page cannot read.`);
+  }
+
+  /** Older nodes refuse a slow handshake with the same frame as a wrong token or version. Only those are refused again, and at once. */
+  #handleRefusal(reason: string): void {
+    if (this.#isAttached) return this.#handleBadFrame(reason);
+    if (this.#wasRefused && !this.#dialler.isOverdue) return this.#reject(reason, this.#expectedProof !== undefined);
+    this.#wasRefused = true;
+    this.#dialler.dial();
+  }
+
+  #handleBadFrame(reason: string): void {
+    this.#retry('a frame could not be read');
+    if (reason !== this.#lastBadFrame) this.#options.onBadFrame(reason);
+    this.#lastBadFrame = reason;
   }
 
   /** Proves the token only to the right node, because a stopped node's port may belong to another program. */
@@ -195,9 +232,7 @@ export class NodeConnection {
     }
     const attempt = { node, pageNonce: this.#nonce, nodeNonce };
     this.#expectedProof = proveToken(token, 'node', attempt);
-    this.#socket?.send(
-      JSON.stringify({ type: 'proof', proof: proveToken(token, 'page', attempt) } satisfies PageFrame),
-    );
+    this.#dialler.send({ type: 'proof', proof: proveToken(token, 'page', attempt) } satisfies PageFrame);
   }
 
   #handlePong({ id, atUs, roundTripsMs }: Extract<NodeFrame, { readonly type: 'pong' }>): void {
@@ -211,58 +246,36 @@ export class NodeConnection {
     for (const frame of frames) this.#options.onFrame(frame);
   }
 
-  #schedulePing(): void {
-    clearTimeout(this.#pingTimer);
-    const isFirst = this.#isAttached && this.#pingCount < FIRST_PINGS;
-    if (!this.#isClosed) this.#pingTimer = setTimeout(() => this.#ping(), isFirst ? FIRST_PING_MS : PING_MS);
-  }
-
   #ping(): void {
-    const nowUs = this.#options.nowUs();
-    if (nowUs - this.#lastFrameUs > SILENCE_TIMEOUT_MS * 1_000 && !this.#options.isPaused()) {
-      return this.#retry(`it has been silent for ${SILENCE_TIMEOUT_MS / 1_000} s`);
-    }
     this.#pingCount += 1;
-    this.#lastPingUs = nowUs;
     // Pongs may never come, so their number is bounded.
     if (this.#pingedUs.size > FIRST_PINGS * 4) this.#pingedUs.clear();
-    if (this.send({ type: 'ping', id: this.#pingCount })) this.#pingedUs.set(this.#pingCount, nowUs);
-    this.#schedulePing();
+    this.#pingedUs.set(this.#pingCount, this.#options.nowUs());
+    this.send({ type: 'ping', id: this.#pingCount });
+    clearTimeout(this.#pingTimer);
+    if (this.#pingCount < FIRST_PINGS) this.#pingTimer = setTimeout(() => this.#ping(), FIRST_PING_MS);
   }
 
+  /** Only {@link retryNow} dials again, when a new process of the node has started. */
   #reject(reason: string, needsToken = false): void {
-    this.close();
+    this.#detach();
+    this.#dialler.hangUp();
     this.#options.onRejected(reason, needsToken);
   }
 
-  #disconnect(): void {
+  #detach(): void {
     clearTimeout(this.#pingTimer);
-    const socket = this.#socket;
-    this.#socket = undefined;
     if (this.#isAttached) this.lostUs = this.#options.nowUs();
     this.#isAttached = false;
     this.#earlyFrames = [];
     this.#pingedUs.clear();
-    socket?.close();
   }
 
   #retry(reason: string): void {
-    this.#disconnect();
-    if (this.#isClosed) return;
-    this.#retryTimer = setTimeout(() => {
-      this.#retryTimer = undefined;
-      this.#current = (this.#current + 1) % this.#addresses.length;
-      this.#open();
-    }, this.#backoffMs());
+    this.#detach();
+    this.#hasFailed = true;
+    // There is no backoff until all addresses have been tried.
+    this.#dialler.retry(this.#current < this.#addresses.length - 1 ? 0 : undefined);
     this.#options.onLost(reason);
-  }
-
-  /** Zero until all addresses have been tried. */
-  #backoffMs(): number {
-    if (this.#current < this.#addresses.length - 1) return 0;
-    const backoffMs = Math.min(MAX_BACKOFF_MS, MIN_BACKOFF_MS * 2 ** this.#failures);
-    this.#failures = Math.min(this.#failures + 1, 10);
-    // Random, so that pages do not reconnect at the same moment.
-    return backoffMs * (0.75 + Math.random() / 2);
   }
 }

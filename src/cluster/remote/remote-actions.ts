@@ -118,6 +118,7 @@ export class RemoteActionDispatcher {
   /** Any node passes the action to the supervisor. A node other than the target survives to answer. */
   async #controlProcess(action: Extract<Action, { readonly node: NodeId }>): Promise<void> {
     if (isProcessAction(action)) {
+      if (action.type === 'resume') this.#nodes.sendHeldCuts(action.node);
       // The tab or the machine reports the result.
       if (this.#nodes.isInTab(action.node)) return this.#execute(action.node, action);
       if ((await this.#shortcuts.hosted?.control(action)) === true) return;
@@ -166,9 +167,14 @@ export class RemoteActionDispatcher {
   ): readonly Promise<void>[] {
     const world = this.#world();
     return [...new Set(links.map(({ from }) => from))].map(async (sender) => {
-      const action = actionFor(links.filter(({ from }) => from === sender));
-      if (world.machines[sender]?.status === 'down') this.#nodes.recordAction(action);
-      else await this.#execute(sender, action);
+      const own = links.filter(({ from }) => from === sender);
+      const action = actionFor(own);
+      const status = world.machines[sender]?.status;
+      const isPaused = status === 'paused' && this.#nodes.isConnected(sender);
+      if (status === 'down') this.#nodes.recordAction(action);
+      else if (isPaused && (action.type === 'cut' || action.type === 'heal')) {
+        this.#nodes.changePausedLinks(sender, action.type, own);
+      } else await this.#execute(sender, action);
     });
   }
 

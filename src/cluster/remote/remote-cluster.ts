@@ -1,5 +1,6 @@
 import type { Operation } from '../../kv/command.ts';
-import type { NodeId } from '../../raft/types.ts';
+import { membersOf, type NodeId } from '../../raft/types.ts';
+import { presentConfiguration } from '../../timeline/view/membership.ts';
 import type { Action } from '../../timeline/run/action.ts';
 import type { ActorId, TimelineEvent } from '../../timeline/events/event.ts';
 import { type Breakpoint, describeBreakpoint } from '../../timeline/analysis/breakpoint.ts';
@@ -27,7 +28,8 @@ import type { FrameSource } from '../run/clock.ts';
 import { CLOSED, ClusterBase, requirePossible } from '../run/cluster-base.ts';
 import type { OpenSocket } from '../../attach/page-socket.ts';
 import { CANNOT_BE_REPLACED, RemoteActionDispatcher, unsupportedReason } from './remote-actions.ts';
-import { type MemberFactory, RemoteMember } from './remote-member.ts';
+import { listed } from '../../base/text.ts';
+import { DataLostError, type MemberFactory, RemoteMember } from './remote-member.ts';
 import { type ClusterIntroduction, RemoteNodes } from './remote-nodes.ts';
 import { RateMeter, RemoteView } from './remote-view.ts';
 import { errorMessage } from '../../base/errors.ts';
@@ -41,6 +43,8 @@ const NO_RUN = 'A real cluster has no run that could be replayed. Save its timel
 /** How long and how often a refused membership change is tried again, in milliseconds. */
 const RETRY_FOR_MS = 3_000;
 const RETRY_EVERY_MS = 150;
+/** The same for the removal of a node that has just lost its data, which may have been the leader. */
+const ELECTION_WAIT_MS = 20_000;
 /** So often it is tried even if that takes longer, because a busy machine can answer late. */
 const MIN_ATTEMPTS = 5;
 
@@ -143,14 +147,13 @@ export class RemoteCluster extends ClusterBase implements AttachedCluster {
     const member = this.#requireMember();
     const seated = await this.#attached.hosted?.join(member, name);
     if (seated !== undefined) {
-      if (voter) await retried(() => this.promote(seated));
+      if (voter) await retried(() => this.#add('add-voter', seated));
       return seated;
     }
     this.#requireLeader();
     const node = await member.start();
     try {
-      const change = { type: voter ? 'add-voter' : 'add-learner', node } as const;
-      await retried(() => this.#dispatcher.act({ type: 'change-membership', from: this.#requireLeader(), change }));
+      await retried(() => this.#add(voter ? 'add-voter' : 'add-learner', node));
     } catch (error) {
       await member.forget();
       throw error;
@@ -321,6 +324,7 @@ export class RemoteCluster extends ClusterBase implements AttachedCluster {
         address: this.#options.address,
         cluster: introduction.cluster,
         behindUs,
+        pictureAgeUs: this.#nodes.measurePictureAgeUs(),
         nodes: this.#nodes.status(),
         rates: this.#rates.rates(shownUs),
         ...(member?.node !== undefined && { member: member.node }),
@@ -369,13 +373,15 @@ export class RemoteCluster extends ClusterBase implements AttachedCluster {
         factory: members,
         random,
         onFailure,
+        onDataLost: (node) => void this.#replaceLost([node], true),
         isHosted: link !== undefined,
       });
     const onProblem = (message: string): void => {
       this.#problem = message;
       onFailure(message);
     };
-    const hosted = link && new HostedAttachment({ link, nodes: this.#nodes, member, seats, onProblem });
+    const onDataLost = (lost: readonly NodeId[]): void => void this.#replaceLost(lost);
+    const hosted = link && new HostedAttachment({ link, nodes: this.#nodes, member, seats, onDataLost, onProblem });
     this.#attachment = { introduction, timeline, view, clerk, load, member, hosted };
     for (const [stream, events] of this.#early) view.merge.add(stream, events);
     this.#early = [];
@@ -394,8 +400,41 @@ export class RemoteCluster extends ClusterBase implements AttachedCluster {
     try {
       await member.start(node);
     } catch (error) {
-      this.#problem = errorMessage(error);
+      if (error instanceof DataLostError) void this.#replaceLost([node]);
+      else this.#problem = errorMessage(error);
     }
+  }
+
+  /** Removes nodes of this browser whose data is gone. The tab joins as a new learner, unless it can return to another seat. */
+  async #replaceLost(lost: readonly NodeId[], wasRunning = false): Promise<void> {
+    const { member, hosted } = this.#attached;
+    const name = this.#options.link?.status.devices[lost[0] ?? '']?.name;
+    const news = [`The browser has lost the data of ${listed(lost)}.`];
+    for (const node of lost) hosted?.forget(node);
+    for (const node of lost) {
+      await retried(() => this.#removeIfMember(node), ELECTION_WAIT_MS).catch((error: unknown) =>
+        news.push(`${node} could not be removed. ${errorMessage(error)}`),
+      );
+    }
+    try {
+      if (member?.isStarted === false && (wasRunning || hosted?.hasSeat !== true)) {
+        news.push(`This tab has joined again as ${await this.join(false, name)}.`);
+      }
+    } catch (error) {
+      news.push(`This tab could not join as a new node. ${errorMessage(error)}`);
+    }
+    this.notify('problem', news.join(' '));
+  }
+
+  async #removeIfMember(node: NodeId): Promise<void> {
+    if (this.#isClosed) return;
+    this.#requireLeader();
+    if (membersOf(presentConfiguration(this.catchUp())).includes(node)) await this.removeNode(node);
+  }
+
+  /** A new voter is a learner until it has caught up. */
+  #add(type: 'add-voter' | 'add-learner', node: NodeId): Promise<void> {
+    return this.#dispatcher.act({ type: 'change-membership', from: this.#requireLeader(), change: { type, node } });
   }
 
   #takeEvents(stream: string, events: readonly TimelineEvent[]): void {
@@ -463,8 +502,8 @@ export class RemoteCluster extends ClusterBase implements AttachedCluster {
 }
 
 /** Tries again while the leader refuses, because it makes one membership change at a time. */
-async function retried(work: () => Promise<void>): Promise<void> {
-  const until = performance.now() + RETRY_FOR_MS;
+async function retried(work: () => Promise<void>, forMs = RETRY_FOR_MS): Promise<void> {
+  const until = performance.now() + forMs;
   for (let attempts = 1; ; attempts += 1) {
     try {
       await work();

@@ -28,6 +28,12 @@ const MAX_NAME_DRAWS = 5;
 /** How long a reloaded page tries to get its old name back, and how often, milliseconds. */
 const RECLAIM_TIMEOUT_MS = 5_000;
 const RECLAIM_INTERVAL_MS = 250;
+/** A node that has failed starts again after this time, which doubles while it keeps failing, milliseconds. */
+const MIN_RESTART_MS = 250;
+const MAX_RESTART_MS = 30_000;
+
+/** The database of a node that has run before is empty or corrupt. It may have forgotten a vote, so it must never run again. */
+export class DataLostError extends ClusterError {}
 
 export interface MemberPorts {
   readonly onSend: (envelope: NodeEnvelope) => void;
@@ -66,6 +72,8 @@ export interface RemoteMemberOptions {
   readonly factory: MemberFactory;
   readonly isHosted?: boolean;
   readonly onFailure: (message: string) => void;
+  /** The node could not start again, and is forgotten. */
+  readonly onDataLost?: (node: NodeId) => void;
   /** Returns a number from 0 to below 1. Default: `Math.random`. */
   readonly random?: (() => number) | undefined;
 }
@@ -83,6 +91,8 @@ export class RemoteMember {
   #acting: Promise<unknown> = Promise.resolve();
   #isPaused = false;
   #isSlowMotion = false;
+  #restartTimer: ReturnType<typeof setTimeout> | undefined;
+  #restartMs = MIN_RESTART_MS;
 
   constructor(options: RemoteMemberOptions) {
     this.#options = options;
@@ -156,7 +166,9 @@ export class RemoteMember {
   }
 
   async #run(node: NodeId, how: MemberStart | undefined): Promise<void> {
-    const { nodes, introduction, factory, onFailure } = this.#options;
+    const { nodes, introduction, factory } = this.#options;
+    const startedMs = performance.now();
+    let member: PageMember | undefined;
     let hasReported = false;
     const ports: MemberPorts = {
       onSend: (envelope) => nodes.sendFromMember(envelope),
@@ -166,15 +178,58 @@ export class RemoteMember {
         nodes.addMemberEvents(node, events);
       },
       onFailure: (message) => {
-        onFailure(message);
         nodes.recordAction({ type: 'crash', node, reason: message });
+        if (member === undefined || member !== this.#member) return;
+        if (performance.now() - startedMs > MAX_RESTART_MS) this.#restartMs = MIN_RESTART_MS;
+        this.#handleFailure(member, message);
       },
     };
-    const member = await factory.start(node, this.#cluster, introduction.config, ports, how);
+    try {
+      member = await factory.start(node, this.#cluster, introduction.config, ports, how);
+    } catch (error) {
+      // A database that cannot be deleted does no harm, because no node has that name again.
+      if (error instanceof DataLostError) factory.forget(node, this.#cluster).catch(() => undefined);
+      throw error;
+    }
+    clearTimeout(this.#restartTimer);
     this.#member = member;
     this.#isPaused = false;
     member.setSlowMotion(this.#isSlowMotion);
     for (const action of this.#listCuts(node)) await member.ask({ type: 'action', action });
+  }
+
+  /** Phones close the databases of tabs in the background. A new worker opens a new connection. */
+  #handleFailure(member: PageMember, message: string): void {
+    this.#member = undefined;
+    this.#options.nodes.announce({ type: 'kill', node: member.node });
+    this.#acting = Promise.allSettled([this.#acting, member.stop()]);
+    this.#scheduleRestart(member.node, message);
+  }
+
+  #scheduleRestart(node: NodeId, failure: string): void {
+    // It is reported once, and only if the first restart has not helped.
+    if (this.#restartMs === 2 * MIN_RESTART_MS) this.#options.onFailure(failure);
+    const restart = async (): Promise<void> => {
+      const result = await this.#answer({ type: 'action', action: { type: 'revive', node } });
+      const isDown = this.#node === node && this.#member === undefined;
+      if (result.type === 'refused' && isDown) this.#scheduleRestart(node, result.reason);
+    };
+    clearTimeout(this.#restartTimer);
+    this.#restartTimer = setTimeout(() => void restart(), this.#restartMs);
+    this.#restartMs = Math.min(MAX_RESTART_MS, 2 * this.#restartMs);
+  }
+
+  async #runAgain(node: NodeId): Promise<void> {
+    try {
+      await this.#run(node, { isReturn: true });
+    } catch (error) {
+      if (!(error instanceof DataLostError)) throw error;
+      clearTimeout(this.#restartTimer);
+      this.#node = undefined;
+      this.#options.nodes.part();
+      this.#options.onDataLost?.(node);
+      throw new ClusterError(`The browser has lost the data of ${node}, so its tab joins as a new node.`);
+    }
   }
 
   /** Another page has attached, or has missed events. */
@@ -215,7 +270,7 @@ export class RemoteMember {
       await member.stop();
       this.#record({ type: 'kill', node });
     } else if (!isStart) return this.#askNode(node, request);
-    if (isStart) await this.#run(node, { isReturn: true });
+    if (isStart) await this.#runAgain(node);
     return { type: 'done' };
   }
 
@@ -271,6 +326,7 @@ export class RemoteMember {
   async stop(): Promise<void> {
     // Otherwise the new node would continue without its page.
     await Promise.all([this.#starting, this.#acting]);
+    clearTimeout(this.#restartTimer);
     const member = this.#member;
     this.#member = undefined;
     this.#node = undefined;

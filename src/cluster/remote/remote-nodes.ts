@@ -17,7 +17,9 @@ import type { OpenSocket } from '../../attach/page-socket.ts';
 import { describeLostTab, type TabRequest, type TabResult } from '../../attach/tab-requests.ts';
 import type { TokenSource } from '../../attach/token-source.ts';
 import { errorMessage } from '../../base/errors.ts';
-import { mapMoments } from '../../attach/event-moments.ts';
+import { AwayWatch } from '../../attach/away-watch.ts';
+import { HeldCuts } from './held-cuts.ts';
+import { mapTimes } from '../../attach/event-moments.ts';
 
 type Frame<Type extends NodeFrame['type']> = Extract<NodeFrame, { readonly type: Type }>;
 
@@ -30,6 +32,10 @@ const CONNECT_TIMEOUT_MS = 1_500;
 const POLL_MS = 10;
 /** A node that has refused a tab with a key may still be connected to its earlier page. */
 const REJOIN_MS = 1_000;
+/** A node answers a ping each second. Without any news for this long, the picture is not live, milliseconds. */
+const STALE_MS = 2_500;
+/** A worker that has started after a sleep has another clock than its page. A smaller difference is taken for a delay. */
+const MAX_WORKER_LAG_US = 1_000_000;
 
 export interface RemoteNodesOptions {
   /** `ws://host:port` of any node. */
@@ -47,6 +53,8 @@ export interface RemoteNodesOptions {
   readonly onReply: (from: NodeId, reply: Frame<'reply'>) => void;
   readonly onNodesChanged: () => void;
   readonly onProblem: (message: string) => void;
+  /** The page itself has slept or stalled. The times are those of events. They are close together if the page's clock stood still. */
+  readonly onAway?: (absence: { readonly fromUs: number; readonly untilUs: number }) => void;
 }
 
 /** The first node's report about its cluster. */
@@ -73,6 +81,12 @@ export class RemoteNodes {
   /** Answers the requests of other pages and of commands for the node in this page. */
   onTabRequest: (request: TabRequest) => Promise<TabResult> = () => Promise.resolve({ type: 'done' });
   readonly #options: RemoteNodesOptions;
+  readonly #watch = new AwayWatch();
+  /** When the picture was last known to be current, on the clock of the watch. */
+  #currentMs = this.#watch.check();
+  /** What their parent processes last said about the nodes. */
+  readonly #processes = new Map<NodeId, Frame<'processes'>['processes'][number]['status']>();
+  readonly #heldCuts = new HeldCuts();
   readonly #firstConnection: NodeConnection | undefined;
   readonly #connections = new Map<NodeId, NodeConnection>();
   readonly #configurations = new Map<NodeId, Configuration>();
@@ -84,10 +98,14 @@ export class RemoteNodes {
   #member: NodeId | undefined;
   #memberKey: string | undefined;
   readonly #lifeSigns = new LifeSigns();
+  /** Until the nodes have accepted its name, another tab may run that node. */
+  #isClaiming = false;
   readonly #nameClaim = new NameClaim();
   readonly #eventRelay: MemberEventRelay;
   /** Nodes in other tabs that report events. */
   readonly #activeTabs = new Set<NodeId>();
+  /** The node that passes on the events of each, until the page loses that node. */
+  readonly #relays = new Map<NodeId, NodeId>();
   /** Nodes in other tabs that a configuration has named. */
   readonly #knownTabs = new Set<NodeId>();
   readonly #commands = new Map<number, { resolve: () => void; reject: (error: Error) => void; node: NodeId }>();
@@ -116,6 +134,7 @@ export class RemoteNodes {
       send: (node, frame) => this.send(node, frame),
       requestStateReport: () => this.onStateReportRequest(),
     });
+    this.#watch.subscribe((countedMs) => this.#handleWake(countedMs));
     const { hosted } = options;
     this.#firstConnection = hosted === undefined ? this.#connect([options.address], undefined) : undefined;
     if (hosted === undefined) return;
@@ -135,6 +154,7 @@ export class RemoteNodes {
         isRemoved: this.#removed.has(id),
         isStartedElsewhere: this.#startedElsewhere.has(id),
         isConnected: connection?.isReady ?? (id === this.#member || this.#activeTabs.has(id)),
+        heardUs: connection?.heardUs === undefined ? undefined : connection.heardUs - this.startedUs,
         roundTripUs: connection?.clock.roundTripUs,
         peerRoundTripsMs: connection?.peerRoundTripsMs,
         clockAheadUs: connection?.clock.aheadUs,
@@ -142,6 +162,19 @@ export class RemoteNodes {
         dropped: connection?.dropped ?? 0,
       };
     });
+  }
+
+  /** How long ago the page last had news of the cluster, sleep included. Undefined while the picture is live. */
+  measurePictureAgeUs(): number | undefined {
+    const nowMs = this.#watch.check();
+    const nodes = [...this.#connections.keys()];
+    // While no node runs, a parent that says so is all the news there is.
+    const isKnownIdle =
+      nodes.every((id) => this.world?.machines[id]?.status !== 'up') &&
+      nodes.some((id) => this.#processes.get(id) !== 'up' && this.#options.hasParent?.(id) === true);
+    if (isKnownIdle) this.#currentMs = nowMs;
+    const ageMs = nowMs - this.#currentMs;
+    return ageMs > STALE_MS ? Math.round(ageMs * 1_000) : undefined;
   }
 
   isConnected(node: NodeId): boolean {
@@ -170,6 +203,22 @@ export class RemoteNodes {
 
   listCutsFrom(node: NodeId): readonly DirectedLink[] {
     return linksOfKeys([...(this.world?.cuts ?? [])]).filter(({ from }) => from === node);
+  }
+
+  /** Cuts or heals links of a paused node, which cannot answer. It gets a heal at once, and a cut when it resumes. */
+  changePausedLinks(node: NodeId, type: 'cut' | 'heal', links: readonly DirectedLink[]): void {
+    this.recordAction({ type, links });
+    if (type === 'cut') return this.#heldCuts.add(links);
+    this.#heldCuts.drop(links);
+    // If the connection ends first, the next one reports the node's cuts.
+    this.execute(node, { type, links }).catch(() => undefined);
+  }
+
+  /** Call when a paused node resumes, or just before. */
+  sendHeldCuts(node: NodeId): void {
+    const links = this.#heldCuts.takeFrom(node);
+    // If the connection ends first, the next one restores them.
+    if (links.length > 0) this.execute(node, { type: 'cut', links }).catch(() => undefined);
   }
 
   /** Any connected node, if possible not `excluded`. */
@@ -216,13 +265,17 @@ export class RemoteNodes {
   /** Announces the node in this page. Rejects with a NameTakenError if another node has its name. */
   async join(node: NodeId, key?: string): Promise<void> {
     this.#memberKey = key;
+    this.#isClaiming = true;
     this.#announceMember(node);
     try {
       await this.#nameClaim.waitForReplies(node, this.#connectedNodes());
     } catch (error) {
       this.part();
       throw error;
+    } finally {
+      this.#isClaiming = false;
     }
+    this.#activeTabs.delete(node);
     this.#addNodes([node]);
   }
 
@@ -244,8 +297,11 @@ export class RemoteNodes {
     this.#eventRelay.add([{ atUs: this.#options.nowUs(), actor: 'cluster', event: { type: 'action', action } }]);
   }
 
-  /** Takes events of the node in this page. Their times are the page's. */
-  addMemberEvents(node: NodeId, events: readonly TimelineEvent[]): void {
+  /** Takes events of the node in this page. Their times are those of its worker. */
+  addMemberEvents(node: NodeId, reported: readonly TimelineEvent[]): void {
+    const lagUs = this.#options.nowUs() - (reported.at(-1)?.atUs ?? 0);
+    const isSameClock = Math.abs(lagUs) < MAX_WORKER_LAG_US;
+    const events = isSameClock ? reported : reported.map((timed) => mapTimes(timed, (momentUs) => momentUs + lagUs));
     this.#addEvents(node, events);
     this.#eventRelay.add(events);
   }
@@ -268,6 +324,8 @@ export class RemoteNodes {
 
   #connect(addresses: readonly [string, ...string[]], expected: NodeId | undefined): NodeConnection {
     const { token, openSocket, nowUs } = this.#options;
+    const report = (reason: string): void =>
+      this.#options.onProblem(`${expected ?? connection.node ?? connection.address}: ${reason}`);
     const connection: NodeConnection = new NodeConnection({
       addresses,
       token,
@@ -275,6 +333,10 @@ export class RemoteNodes {
       requiresProof: () => this.#hasProof,
       openSocket,
       nowUs,
+      watch: this.#watch,
+      isWorthDialling: () => this.#mayRun(connection.node ?? expected ?? ''),
+      onCurrent: () => (this.#currentMs = this.#watch.check()),
+      onBadFrame: report,
       onFrame: (frame) => {
         if (!this.#isClosed) this.#handleFrame(connection, expected, frame);
       },
@@ -284,11 +346,45 @@ export class RemoteNodes {
         // Its host has started over, which the parent process tells.
         else if (needsToken && this.#options.hosted !== undefined) {
           this.#handleLoss(connection, expected, 'another cluster runs there');
-        } else this.#options.onProblem(`${expected ?? connection.node ?? connection.address}: ${reason}`);
+        } else {
+          report(reason);
+          this.#handleLoss(connection, expected, 'it refuses this page');
+        }
       },
-      isPaused: () => this.world?.machines[connection.node ?? expected ?? '']?.status === 'paused',
+      isPaused: () => this.#isKnownPaused(connection.node ?? expected ?? ''),
     });
     return connection;
+  }
+
+  /** In a hosted cluster, a node ends with its parent. Elsewhere, other nodes pass on what the parent says. */
+  #mayRun(node: NodeId): boolean {
+    const { hosted, hasParent } = this.#options;
+    const isDown = this.#processes.get(node) === 'down';
+    return hosted === undefined ? !isDown || this.findConnected() === undefined : !isDown && hasParent?.(node) === true;
+  }
+
+  #isKnownPaused(node: NodeId): boolean {
+    return this.world?.machines[node]?.status === 'paused' && this.#mayRun(node);
+  }
+
+  #handleWake(countedMs: number): void {
+    const untilUs = this.#nowUs();
+    if (!this.#isClosed)
+      this.#options.onAway?.({ fromUs: Math.max(0, untilUs - Math.round(countedMs * 1_000)), untilUs });
+  }
+
+  /** The page will not be told if a tab behind a lost node closes. A tab that still runs soon reports again. */
+  #doubtTabsBehind(relay: NodeId): void {
+    for (const [node, through] of this.#relays) {
+      if (through !== relay) continue;
+      this.#relays.delete(node);
+      setTimeout(() => {
+        const isSilent = !this.#relays.has(node) && this.world?.machines[node]?.status === 'up';
+        if (this.#isClosed || !isSilent || !this.#activeTabs.delete(node)) return;
+        const reason = `${node} cannot be reached by this page: no node passes on its events.`;
+        this.recordAction({ type: 'crash', node, reason, isUnreachable: true });
+      }, STALE_MS);
+    }
   }
 
   #handleLoss(connection: NodeConnection, expected: NodeId | undefined, reason: string): void {
@@ -300,10 +396,16 @@ export class RemoteNodes {
     }
     if (node === undefined) return;
     this.#endCommandsOf(node);
+    this.#doubtTabsBehind(node);
     // The supervisor may report the reason soon, and the page may reconnect at once.
     const judge = (waitsLeft: number): void => {
       this.#loseUnrelayedTabs();
       if (this.#isClosed || this.isConnected(node) || this.world?.machines[node]?.status === 'down') return;
+      // If this connection is lost too, that is judged anew.
+      if (connection.isAttached) return;
+      if (this.#isKnownPaused(node) && this.#options.hosted !== undefined) {
+        return void setTimeout(() => judge(waitsLeft), DISCONNECT_GRACE_MS);
+      }
       if (waitsLeft > 0 && this.#options.hasParent?.(node) === true) {
         setTimeout(() => judge(waitsLeft - 1), DISCONNECT_GRACE_MS);
       } else {
@@ -395,6 +497,7 @@ export class RemoteNodes {
 
   /** A restarted process has forgotten which of its links were cut. A page that lost all nodes, as in a sleep, may have missed a heal. */
   #restoreCuts(node: NodeId, { lostUs }: NodeConnection): void {
+    this.#heldCuts.takeFrom(node);
     const links = this.listCutsFrom(node);
     if (links.length === 0) return;
     const hasKeptWatch = [...this.#connections].some(
@@ -437,24 +540,30 @@ export class RemoteNodes {
   updateProcesses(processes: Frame<'processes'>['processes']): void {
     for (const { node, status } of processes) {
       const known = this.world?.machines[node]?.status;
+      this.#processes.set(node, status);
+      // It counts as up when it is connected.
+      if (status === 'up') this.#connections.get(node)?.retryNow();
+      if (status === 'up') this.sendHeldCuts(node);
       // A node that was only unreachable is now known to be down.
       if (known === undefined || (known === status && status !== 'down')) continue;
+      // The page had lost its machine.
+      if (known === 'down' && status === 'paused') this.recordAction({ type: 'revive', node });
       if (status === 'down') this.recordAction({ type: 'kill', node });
       else if (status === 'paused') this.recordAction({ type: 'pause', node });
       else if (known === 'paused') this.recordAction({ type: 'resume', node });
-      // The process was started. It counts as up when it is connected.
-      else this.#connections.get(node)?.retryNow();
     }
   }
 
   /**
    * Converts the events' times and sorts them by node. A node may report its own events and those of nodes in tabs. No event is earlier
    * than the connection: if this page notices a crash while a state report is on its way, the report is the newer of the two.
+   * No event is later than its arrival, because after a step of a clock it would hold up all others.
    */
   #addEvents(node: NodeId, events: readonly TimelineEvent[], connection?: NodeConnection): void {
     const { attachedUs = 0, clock: { aheadUs = 0 } = {} } = connection ?? {};
     const toPageTime = (momentUs: number): number =>
       Math.max(0, Math.round(Math.max(momentUs - aheadUs, attachedUs) - this.startedUs));
+    const arrivedUs = this.#options.nowUs();
     const streams = new Map<string, TimelineEvent[]>();
     for (const { atUs, actor, event } of events) {
       const isRelayed = actor !== node && actor !== 'cluster';
@@ -463,10 +572,11 @@ export class RemoteNodes {
       const stream = isRelayed ? actor : node;
       const converted = streams.get(stream) ?? [];
       if (isRelayed && converted.length === 0) this.#addActiveTab(actor, node);
-      if (event.type === 'message-received') this.#noteLifeSign(event.from, toPageTime(atUs));
+      const excessUs = Math.max(0, atUs - aheadUs - arrivedUs);
+      if (event.type === 'message-received') this.#noteLifeSign(event.from, toPageTime(atUs - excessUs));
       if (event.type === 'configuration-changed') this.#updateConfiguration(actor, event.configuration);
       if (event.type === 'state-report') this.#updateConfiguration(actor, event.report.configuration);
-      converted.push({ atUs: toPageTime(atUs), actor, event: mapMoments(event, toPageTime) });
+      converted.push(mapTimes({ atUs, actor, event }, (momentUs) => toPageTime(momentUs - excessUs)));
       streams.set(stream, converted);
     }
     for (const [stream, converted] of streams) this.#options.onEvents(stream, converted);
@@ -482,7 +592,15 @@ export class RemoteNodes {
     this.world = changeWorld(before, event.action, this.#nowUs());
     if (action.type === 'crash' && this.#activeTabs.delete(action.node)) this.#removeFormerTabs();
     if (action.type === 'pause' && this.#isInOtherTab(action.node)) this.#activeTabs.add(action.node);
-    return this.world !== before;
+    const hasChanged = this.world !== before;
+    if (hasChanged && action.type === 'heal') this.#healHeldCuts(action.links ?? []);
+    return hasChanged;
+  }
+
+  /** Another page cannot heal a cut that only this page knows, so that ends with the cut in the opposite direction. */
+  #healHeldCuts(healed: readonly DirectedLink[]): void {
+    const links = this.#heldCuts.drop(healed.map(({ from, to }) => ({ from: to, to: from })));
+    if (links.length > 0) this.recordAction({ type: 'heal', links });
   }
 
   #updateConfiguration(node: NodeId, configuration: Configuration): void {
@@ -510,10 +628,11 @@ export class RemoteNodes {
 
   /** A node without an address runs in a tab, if tabs can run nodes. Otherwise its address follows. */
   #isInOtherTab(node: NodeId): boolean {
-    return this.#hasTabs && node !== this.#member && !this.#connections.has(node);
+    return this.#hasTabs && (node !== this.#member || this.#isClaiming) && !this.#connections.has(node);
   }
 
   #addActiveTab(node: NodeId, relay: NodeId): void {
+    this.#relays.set(node, relay);
     if (this.#activeTabs.has(node)) return;
     this.#activeTabs.add(node);
     this.#addNodes([node]);

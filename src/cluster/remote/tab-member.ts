@@ -1,7 +1,7 @@
 import type { TabRequest } from '../../attach/tab-requests.ts';
 import { takeDatabaseLock } from '../browser/database-lock.ts';
 import { NameTakenError } from './name-claim.ts';
-import type { MemberPorts, MemberStart } from './remote-member.ts';
+import { DataLostError, type MemberPorts, type MemberStart } from './remote-member.ts';
 import type { FromMember, MemberAnswer, ToMember } from '../../../workers/member-protocol.ts';
 import type { NodeEnvelope } from '../../host/node-event-loop.ts';
 import type { NodeId } from '../../raft/types.ts';
@@ -37,7 +37,7 @@ export class TabMember {
     this.#stopped = new Promise((resolve) => {
       worker.addEventListener('error', () => resolve());
       worker.addEventListener('message', ({ data }: MessageEvent<FromMember>) => {
-        if (data.type === 'stopped') resolve();
+        if (data.type === 'stopped' || data.type === 'failed') resolve();
       });
     });
   }
@@ -115,15 +115,17 @@ export class TabMember {
   /** Also reports a failure to start to `ports`, like later failures. */
   #start(message: ToMember, ports: MemberPorts): Promise<void> {
     return new Promise((resolve, reject) => {
-      const fail = (reason: string): void => {
-        reject(new ClusterError(reason));
+      const fail = (reason: string, isDataLost = false): void => {
+        reject(new (isDataLost ? DataLostError : ClusterError)(reason));
+        for (const answer of this.#requests.values()) answer({ type: 'refused', reason });
+        this.#requests.clear();
         ports.onFailure(reason);
       };
       this.#worker.addEventListener('error', (error) => fail(`${this.node} stopped: ${error.message}`));
       this.#worker.addEventListener('message', ({ data }: MessageEvent<FromMember>) => {
         if (data.type === 'send') ports.onSend(data.envelope);
         else if (data.type === 'events') ports.onEvents(data.events);
-        else if (data.type === 'failed') fail(data.message);
+        else if (data.type === 'failed') fail(data.message, data.isDataLost);
         else if (data.type === 'started') resolve();
         else if (data.type === 'answer') {
           this.#requests.get(data.id)?.(data.answer);

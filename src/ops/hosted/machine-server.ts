@@ -11,7 +11,7 @@ import { formatHostPort, type HostPort } from '../../server/config/addresses.ts'
 import { defaultLimits, type ServerLimits } from '../../server/config/cluster-config.ts';
 import { LISTEN_BACKLOG } from '../../server/config/limits.ts';
 import { ConnectionLimiter } from '../../server/net/connection-limiter.ts';
-import { refuseMalformed, respondWithProblem, tooManyConnections } from '../../server/net/problem.ts';
+import { defaultHeaders, refuseMalformed, respondWithProblem, tooManyConnections } from '../../server/net/problem.ts';
 import { limitStrangerBytes, StrangerSockets } from '../../server/net/stranger-sockets.ts';
 import { refuseMalformedUpgrades, webSocketSettings } from '../../server/net/web-sockets.ts';
 import { builtPageFolder } from '../../server/system/installation.ts';
@@ -135,6 +135,10 @@ export class MachineServer {
   }
 
   #answer(request: IncomingMessage, response: ServerResponse): void {
+    if (request.method === 'HEAD' && request.url === MACHINE_PATH) {
+      // The pages of other machines ask this before they open a socket again.
+      return void response.writeHead(204, { ...defaultHeaders, 'access-control-allow-origin': '*' }).end();
+    }
     const isRead = request.method === 'GET' || request.method === 'HEAD';
     // Some chat programs encode the # of an invitation.
     const [, fragment] = /^\/%23(join[!-~]*)$/i.exec(request.url ?? '') ?? [];

@@ -101,7 +101,7 @@ export class AttachedPage {
       unreadBytes: () => socket.bufferedAmount,
       maxUnreadBytes: () => this.#maxUnreadBytes * FEED_PART,
     });
-    this.#helloTimer = setTimeout(() => this.#reject('The page did not send hello in time.'), ATTACH_TIMEOUT_MS);
+    this.#helloTimer = setTimeout(() => this.#putOff(), ATTACH_TIMEOUT_MS);
     readFrames(socket, (data, isBinary) => {
       try {
         this.#receive(data, isBinary);
@@ -206,10 +206,7 @@ export class AttachedPage {
   /** `proof`: that this node knows the token. */
   #attach(proof?: string): void {
     const { node, supervision } = this.#options;
-    if (!this.#admit()) {
-      this.#socket.close(TRY_AGAIN_LATER);
-      return this.close();
-    }
+    if (!this.#admit()) return this.#putOff();
     clearTimeout(this.#helloTimer);
     this.#isAttached = true;
     const nodes = node.peers();
@@ -395,6 +392,11 @@ export class AttachedPage {
 
   #event(event: EventBody): TimelineEvent {
     return { atUs: this.#node.nowUs(), actor: this.#node.id, event };
+  }
+
+  #putOff(): void {
+    this.#socket.close(TRY_AGAIN_LATER);
+    this.close();
   }
 
   #reject(reason: string, frame: NodeFrame = { type: 'rejected', reason }): void {

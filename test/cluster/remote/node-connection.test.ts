@@ -1,5 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { NodeConnection, type NodeConnectionOptions } from '../../../src/cluster/remote/node-connection.ts';
+import { AwayWatch } from '../../../src/attach/away-watch.ts';
 import { proveToken } from '../../../src/attach/attach-protocol.ts';
 import { defaultRunConfig } from '../../../src/timeline/run/run.ts';
 import { FakeSocket } from './fake-socket.ts';
@@ -31,6 +32,10 @@ describe('The connection of a page to a node', () => {
       },
       nowUs: () => performance.now() * 1_000,
       onFrame: vi.fn(),
+      watch: new AwayWatch(),
+      isWorthDialling: () => true,
+      onCurrent: vi.fn(),
+      onBadFrame: vi.fn(),
       onLost,
       onRejected,
       isPaused: () => false,
@@ -129,12 +134,12 @@ describe('The connection of a page to a node', () => {
     expect(challenge('n1')).toHaveLength(1);
     expect(onLost).toHaveBeenLastCalledWith('n1 answers at its address');
     for (const proof of [{}, { proof: 'guessed' }]) {
-      vi.advanceTimersByTime(5_000);
+      vi.advanceTimersByTime(2_000);
       expect(challenge('n2')).toHaveLength(2);
       opened.at(-1)?.socket.emit('message', JSON.stringify({ ...welcome, ...proof }));
       expect(onLost).toHaveBeenLastCalledWith('the program at its address does not know the token');
     }
-    vi.advanceTimersByTime(5_000);
+    vi.advanceTimersByTime(2_000);
     opened.at(-1)?.socket.emit('message', JSON.stringify(welcome));
     expect(onLost).toHaveBeenCalledTimes(4);
     expect(connection.node).toBeUndefined();

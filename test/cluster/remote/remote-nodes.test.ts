@@ -68,6 +68,7 @@ describe('A page that is attached to nodes', () => {
     await vi.advanceTimersByTimeAsync(2);
     opened[1]?.socket.welcome('n1', [n1]);
     opened[1]?.socket.receive(late);
+    await vi.advanceTimersByTimeAsync(0);
     const { nodes } = await cluster.status();
     expect(nodes).toMatchObject([{ status: 'up', role: 'leader', leader: 'n1', commitIndex: report.commitIndex }]);
     const events = await cluster.events();

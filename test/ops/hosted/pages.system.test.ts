@@ -111,6 +111,7 @@ describe('A tab', () => {
     expect(nodeOf(await watcher.status(), id)?.membership).toBe('learner');
     const second = await open(room.invitation, profile);
     expect((await second.status()).clock.real?.member).toBeUndefined();
+    await eventuallyStatus(second, 'the second tab sees the node', (now) => nodeOf(now, id)?.store['tab'] === '1');
     await close(second);
     await close(first);
     await waitUntil(watcher, id, 'down');
@@ -119,6 +120,22 @@ describe('A tab', () => {
     await eventuallyStatus(third, 'the node is back', ({ clock }) => clock.real?.member === id);
     await waitUntil(watcher, id, 'up');
     await third.leave();
+  });
+
+  it('drops a seat whose data is gone, and returns to its next one', async () => {
+    const profile = createProfile();
+    const [first, second] = [await open(room.invitation, profile), await open(room.invitation, profile)];
+    const [lost, kept] = [await first.join(false), await second.join(false)];
+    await Promise.all([first, second].map(close));
+    await profile.members.forget(lost, '');
+    const page = await open(room.invitation, profile);
+    await eventuallyStatus(
+      page,
+      'only the node with data is left',
+      ({ clock, configuration }) => clock.real?.member === kept && configuration.learners.join() === kept,
+    );
+    expect(profile.seats.read('')).toMatchObject([{ node: kept }]);
+    await page.leave();
   });
 
   it('is killed, revived, paused and cut off from another page', async () => {

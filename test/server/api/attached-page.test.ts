@@ -86,7 +86,7 @@ describe('A page that is attached to a node', () => {
 describe('A page that does not send hello', () => {
   afterEach(() => void vi.useRealTimers());
 
-  it('is refused after five seconds', () => {
+  it('is told to try again after five seconds', () => {
     vi.useFakeTimers();
     const close = vi.fn();
     const sent: string[] = [];
@@ -102,12 +102,9 @@ describe('A page that does not send hello', () => {
     vi.advanceTimersByTime(4_999);
     expect(sent).toEqual([]);
     vi.advanceTimersByTime(1);
-    expect(sent.map(String)).toEqual([
-      JSON.stringify({ type: 'rejected', reason: 'The page did not send hello in time.' }),
-    ]);
-    expect(close).toHaveBeenCalledWith(1008);
+    expect(close).toHaveBeenCalledWith(1013);
     page.sendEvents([{ atUs: 1, actor: 'n1', event: { type: 'timer-set', deadlineUs: 1 } }]);
     vi.advanceTimersByTime(1_000);
-    expect(sent).toHaveLength(1);
+    expect(sent).toEqual([]);
   });
 });

@@ -42,6 +42,9 @@ export function clockPhrase(clock: ClockStatus, isRewound: boolean): string {
   if (busy !== undefined) return progress === undefined ? `${busy}…` : `${busy}: ${Math.round(progress.share * 100)} %`;
   if (isRewound) return 'showing a past state';
   if (real !== undefined) {
+    if (real.pictureAgeUs !== undefined) {
+      return `no contact; this picture is ${describeAge(Math.max(real.pictureAgeUs, real.behindUs))} old`;
+    }
     if (!playing) return 'view paused; the cluster keeps running';
     const behind = Math.round(real.behindUs / 1_000_000);
     return speed < 1 ? `slow motion, ${behind} s behind the cluster` : 'live, in real time';
@@ -53,4 +56,10 @@ export function clockPhrase(clock: ClockStatus, isRewound: boolean): string {
   }
   if (!playing) return 'paused';
   return pace < MIN_PACE ? `slower than chosen: this machine reaches ${Number((pace * speed).toPrecision(1))}×` : '';
+}
+
+function describeAge(ageUs: number): string {
+  const seconds = Math.round(ageUs / 1_000_000);
+  if (seconds < 120) return `${seconds} s`;
+  return seconds < 7_200 ? `${Math.floor(seconds / 60)} min` : `${Math.floor(seconds / 3_600)} h`;
 }

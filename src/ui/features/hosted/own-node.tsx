@@ -145,7 +145,8 @@ function MemberButtons({ id, hosted }: { readonly id: NodeId; readonly hosted: H
   const warningId = useId();
   const membership = usePlayground(({ view }) => membershipNow(view, id));
   const warning = usePlayground(({ view }) => warnOfPromotion(hosted, presentConfiguration(view).voters));
-  const promotion = { type: 'membership', change: { type: 'promote', node: id } } as const;
+  // The leader then promotes the node once it has caught up. `promote` needs that at this very moment.
+  const promotion = { type: 'add-node', node: id, voter: true } as const;
   return (
     <div className="own-membership">
       {membership === 'learner' && (

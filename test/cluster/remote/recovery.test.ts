@@ -1,0 +1,201 @@
+import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import type { NodeFrame, PageFrame } from '../../../src/attach/attach-protocol.ts';
+import { MachineConnection } from '../../../src/attach/hosted/machine-connection.ts';
+import type { ClockStatus } from '../../../src/cluster/cluster-control.ts';
+import { RemoteCluster } from '../../../src/cluster/remote/remote-cluster.ts';
+import { configurationOf } from '../../../src/raft/types.ts';
+import type { Action } from '../../../src/timeline/run/action.ts';
+import { defaultRunConfig } from '../../../src/timeline/run/run.ts';
+import type { Timeline } from '../../../src/timeline/timeline.ts';
+import { clockPhrase } from '../../../src/ui/features/clock/clock-phrase.ts';
+import { eventBodies } from '../../timeline/samples.ts';
+import { FakeSocket } from './fake-socket.ts';
+
+const nowUs = (): number => 1e12 + Math.round(performance.now() * 1_000);
+const pass = (milliseconds: number): Promise<unknown> => vi.advanceTimersByTimeAsync(milliseconds);
+/** As on a phone: the time of day goes on, while `performance.now()` and the timers stand still. */
+const sleep = (milliseconds: number): unknown => vi.setSystemTime(Date.now() + milliseconds);
+
+class FakeNode {
+  readonly id: string;
+  term = 1;
+  aheadUs = 0;
+  isReachable = true;
+  dials = 0;
+  /** The reasons for which it refuses the next handshakes. */
+  refusals: string[] = [];
+  readonly commands: Action[] = [];
+  socket: FakeSocket | undefined;
+
+  constructor(id: string) {
+    this.id = id;
+  }
+
+  accept(): FakeSocket {
+    const socket = new FakeSocket();
+    this.socket = socket;
+    this.dials += 1;
+    socket.send = (text) =>
+      void setTimeout(() => this.socket === socket && this.#answer(JSON.parse(text) as PageFrame), 1);
+    setTimeout(() => socket.emit(this.isReachable ? 'open' : 'close'), 1);
+    return socket;
+  }
+
+  send(frame: NodeFrame): void {
+    if (this.isReachable) this.socket?.emit('message', JSON.stringify(frame));
+  }
+
+  report(term = this.term): void {
+    const report = { ...eventBodies['state-report'][0].report, term, configuration: configurationOf(['n1', 'n2']) };
+    this.send({
+      type: 'events',
+      events: [{ atUs: nowUs() + this.aheadUs, actor: this.id, event: { type: 'state-report', report } }],
+    });
+  }
+
+  #answer(frame: PageFrame): void {
+    if (frame.type === 'ping') this.send({ type: 'pong', id: frame.id, atUs: nowUs() + this.aheadUs });
+    if (frame.type === 'command') this.commands.push(frame.action);
+    if (frame.type !== 'hello') return;
+    const reason = this.refusals.shift();
+    if (reason !== undefined) return this.send({ type: 'rejected', reason });
+    const nodes = ['n1', 'n2'].map((id) => ({ id, addresses: [`${id}:1`] }));
+    this.send({ type: 'welcome', cluster: 'c', node: this.id, nodes, config: defaultRunConfig, unsupported: {} });
+    this.report();
+  }
+}
+
+beforeEach(() => void vi.useFakeTimers());
+afterEach(() => void vi.useRealTimers());
+
+describe('A page', () => {
+  let n1: FakeNode;
+  let n2: FakeNode;
+  let page: RemoteCluster;
+  // What the screen gets. `status()` would also show the events that are held up.
+  let timeline: Pick<Timeline, 'view'>;
+  let clock: ClockStatus;
+  const shownTerms = (): unknown => ['n1', 'n2'].map((id) => timeline.view.nodes[id]?.term);
+  const tellOfN2 = (status: 'up' | 'paused' | 'down'): void =>
+    n1.send({ type: 'processes', processes: [{ node: 'n2', status }] });
+
+  beforeEach(() => void ([n1, n2] = [new FakeNode('n1'), new FakeNode('n2')]));
+  afterEach(() => page.dispose());
+
+  async function attach(): Promise<void> {
+    const attaching = RemoteCluster.attach({
+      address: 'ws://n1:1',
+      openSocket: (url) => (url.includes('n1') ? n1 : n2).accept(),
+      frames: (callback) => {
+        const timer = setInterval(() => callback(performance.now()), 100);
+        return () => clearInterval(timer);
+      },
+      nowUs,
+      clientName: 'page',
+    });
+    [page] = await Promise.all([attaching, pass(2_000)]);
+    page.subscribe((update) => {
+      if (update.type === 'started') ({ timeline } = update);
+      if ('clock' in update) ({ clock } = update);
+    });
+  }
+
+  it.each([600e6, -600e6])('follows a node whose clock steps by %d µs', async (stepUs) => {
+    await attach();
+    n2.aheadUs = stepUs;
+    n2.report(2);
+    await pass(300);
+    expect(shownTerms()).toEqual([1, 2]);
+    await pass(1_500);
+    expect(clock.real?.nodes[1]?.clockAheadUs).toBeCloseTo(stepUs, -4);
+  });
+
+  it('shows the present at once after a sleep in which its connections have died unnoticed', async () => {
+    await attach();
+    sleep(70_000);
+    for (const node of [n1, n2]) Object.assign(node, { term: 2, aheadUs: 70e6, socket: undefined });
+    await pass(500);
+    expect([shownTerms(), clockPhrase(clock, false)]).toEqual([[2, 2], 'live, in real time']);
+  });
+
+  it('says how old its picture is while it hears no node, sleep included', async () => {
+    await attach();
+    n1.report();
+    for (const node of [n1, n2]) node.isReachable = false;
+    await pass(14_000);
+    expect(clockPhrase(clock, false)).toBe('no contact; this picture is 14 s old');
+    sleep(600_000);
+    await pass(100);
+    expect(clockPhrase(clock, false)).toBe('no contact; this picture is 10 min old');
+    n2.isReachable = true;
+    await pass(1_500);
+    expect(clockPhrase(clock, false)).toBe('live, in real time');
+  });
+
+  it('dials again when older nodes refuse a slow handshake', async () => {
+    for (const node of [n1, n2]) node.refusals = ['The page did not send hello in time.'];
+    await attach();
+    expect(shownTerms()).toEqual([1, 1]);
+  });
+
+  it('dials again when a node refuses a later frame', async () => {
+    await attach();
+    n2.term = 2;
+    n2.send({ type: 'rejected', reason: 'n2 failed to handle a frame.' });
+    await pass(1_000);
+    expect(shownTerms()).toEqual([1, 2]);
+  });
+
+  it('gives up a node that keeps refusing it, and does not show that node as running', async () => {
+    n2.refusals = Array.from({ length: 9 }, () => 'The token is wrong.');
+    await attach();
+    await pass(10_000);
+    expect([n2.dials, timeline.view.world.machines['n2']?.status]).toEqual([2, 'down']);
+  });
+
+  it('does not dial a node while its parent says that it is down', async () => {
+    await attach();
+    n2.isReachable = false;
+    n2.socket?.close();
+    tellOfN2('down');
+    await pass(20_000);
+    Object.assign(n2, { isReachable: true, term: 2 });
+    tellOfN2('up');
+    await pass(300);
+    expect([n2.dials, shownTerms()]).toEqual([2, [1, 2]]);
+  });
+
+  it.each([
+    ['when it resumes', false, ['cut']],
+    ['not after a heal', true, ['heal']],
+  ])('cuts a link of a paused node %s', async (_title, isHealed, commands) => {
+    await attach();
+    tellOfN2('paused');
+    await page.act({ type: 'cut', links: [{ from: 'n2', to: 'n1' }] });
+    if (isHealed) await page.heal();
+    await pass(10_000);
+    tellOfN2('up');
+    await pass(100);
+    expect(n2.commands.map(({ type }) => type)).toEqual(commands);
+    expect((await page.status()).cuts).toHaveLength(isHealed ? 0 : 1);
+  });
+});
+
+it('a lost parent gets no new socket until it answers a probe', async () => {
+  const parent = new FakeNode('n1');
+  parent.isReachable = false;
+  const connection = new MachineConnection({
+    address: 'n1:1',
+    secret: '',
+    isPage: true,
+    openSocket: () => parent.accept(),
+    probe: async () => parent.isReachable,
+    onState: () => undefined,
+  });
+  await pass(60_000);
+  expect(parent.dials).toBe(1);
+  parent.isReachable = true;
+  await pass(1_500);
+  expect(parent.dials).toBe(2);
+  connection.close();
+});
