@@ -1,21 +1,24 @@
 import { hostname } from 'node:os';
-import { join, resolve } from 'node:path';
+import { resolve } from 'node:path';
+import { TWO_VOTERS } from '../attach/hosted/attendance.ts';
 import { formatInvitation, TRUST_WARNING } from '../attach/hosted/invitation.ts';
 import { cleanName, findGuest, type Roster } from '../attach/hosted/roster.ts';
 import { errorMessage } from '../base/errors.ts';
-import { GuestMachine } from '../ops/hosted/guest.ts';
+import { GuestMachine, type Joined } from '../ops/hosted/guest.ts';
 import { Host } from '../ops/hosted/host.ts';
+import { answerLeave } from '../ops/hosted/leave.ts';
 import { MachineStartError } from '../ops/hosted/machine-folder.ts';
 import type { Machine, MachineNews } from '../ops/hosted/machine.ts';
 import { MembersClient } from '../ops/hosted/members-client.ts';
 import { chooseNetwork, listNetworks } from '../ops/hosted/own-address.ts';
-import { parseHostPort } from '../server/config/addresses.ts';
 import { codeOf, describeFolderError } from '../server/system/system-errors.ts';
 import { createPageOpener, describeHostPage, type HostPageFlags } from './host-page.ts';
-import { LocalTokens, stateFolder } from './local-tokens.ts';
+import { LocalTokens } from './local-tokens.ts';
 import { describeMachineNews } from './machine-news.ts';
+import { describeDepartures, tellAttendance } from './member-news.ts';
 import { drawQrCode } from './qr-code.ts';
 import { readInvitation } from './read-invitation.ts';
+import { defaultData, describeKeptSeat } from './run-leave.ts';
 import { onStopSignal } from './signals.ts';
 import { EXIT, type OutputOptions, printResult, reportError, type Terminal } from './terminal.ts';
 
@@ -28,11 +31,10 @@ interface MachineFlags extends OutputOptions {
 
 export interface HostFlags extends MachineFlags, HostPageFlags {
   readonly nodes?: number;
+  readonly new?: boolean;
 }
 
 export type JoinFlags = MachineFlags;
-
-const TWO_VOTERS = 'The cluster has 2 voters and needs both. With a third, it survives the loss of one.';
 
 /** `whitewater host`. Resolves to the exit code. */
 export async function runHost(flags: HostFlags, release: string, terminal: Terminal): Promise<number> {
@@ -40,11 +42,12 @@ export async function runHost(flags: HostFlags, release: string, terminal: Termi
   if ('error' in chosen) return reportError(terminal, flags, chosen.error, EXIT.invalid);
   if (chosen.note !== undefined) terminal.note(`${chosen.note}\n`);
   const session = new MachineRun(flags, terminal);
-  let members: MembersClient | undefined;
   const openPage = createPageOpener(flags, () => host.codes.create());
   const host: Host = new Host({
     ...session.options,
-    name: flags.name ?? nameThisMachine(),
+    name: flags.name,
+    defaultName: nameThisMachine(),
+    isNew: flags.new === true,
     host: chosen.host,
     nodes: flags.nodes,
     release,
@@ -54,12 +57,13 @@ export async function runHost(flags: HostFlags, release: string, terminal: Termi
       openPage(machine);
     },
     onRoster: (roster, before) => {
-      if (printArrivals(terminal, flags, roster, before)) void warnOfTwoVoters(members, terminal);
+      printArrivals(terminal, flags, roster, before);
+      for (const text of describeDepartures(roster, before)) session.options.onNote(text);
     },
-    onStarted: async (machine, folder) => {
+    onStarted: async (machine, folder, isContinued) => {
       printInvitation(terminal, flags, machine, folder);
       openPage(machine);
-      members = new MembersClient(machine, chosen.host);
+      tellAttendance(machine, isContinued, session.options.onNote);
       await session.saveToken(machine);
     },
   });
@@ -88,10 +92,21 @@ export async function runJoin(
     host: flags.address,
     onMoved: (machine) => session.tellMove(machine),
     release,
+    handleLeave: async (machine, key, caller) => {
+      const removal = await answerLeave(machine, key, caller);
+      // The answer has to reach the caller first.
+      if (removal.type === 'removed') {
+        if (caller.signal.aborted) session.end();
+        else caller.signal.addEventListener('abort', () => session.end());
+      }
+      return removal;
+    },
   });
+  let joined: Joined | undefined;
   const start = async (): Promise<void> => {
     terminal.progress(`Joining the cluster at ${invitation.address} …`);
-    const { machine, folder, isNew } = await guest.start();
+    joined = await guest.start();
+    const { machine, folder, isNew } = joined;
     const { id: node = '', name = '', address = '', nodes: [own] = [] } = machine.place ?? {};
     const page = formatInvitation({ address, secret: machine.secret });
     await session.saveToken(machine);
@@ -103,9 +118,12 @@ export async function runJoin(
     ];
     const url = `http://${own?.address ?? address}`;
     printResult(terminal, flags, { type: 'joined', node, name, isNew, url, page, folder }, `${lines.join('\n')}\n`);
-    await warnOfTwoVoters(new MembersClient(machine, parseHostPort(address)?.host ?? ''), terminal);
+    await warnOfTwoVoters(new MembersClient(machine), terminal);
   };
-  return session.run(start, () => guest.stop());
+  return session.run(start, async () => {
+    await guest.stop();
+    if (joined !== undefined) terminal.note(await describeKeptSeat({ ...joined, saved: joined.machine.saved }));
+  });
 }
 
 /** The parts that both commands share, from the start to Ctrl-C. */
@@ -113,13 +131,14 @@ class MachineRun {
   readonly options;
   readonly #flags: MachineFlags;
   readonly #terminal: Terminal;
+  readonly #signals = onStopSignal();
   readonly #tokens = new LocalTokens();
 
   constructor(flags: MachineFlags, terminal: Terminal) {
     this.#flags = flags;
     this.#terminal = terminal;
     this.options = {
-      data: flags.data === undefined ? join(stateFolder(), 'machines') : resolve(flags.data),
+      data: flags.data === undefined ? defaultData() : resolve(flags.data),
       port: flags.port,
       fixed: { host: flags.address !== undefined, port: flags.port !== undefined },
       onNews: (news: MachineNews, { hostSecret }: Machine): void =>
@@ -130,7 +149,7 @@ class MachineRun {
   }
 
   async run(start: () => Promise<void>, stop: () => Promise<void>): Promise<number> {
-    const { stopped } = onStopSignal();
+    const { stopped } = this.#signals;
     try {
       await Promise.race([stopped, start()]);
       await stopped;
@@ -157,6 +176,11 @@ class MachineRun {
       machine.hostSecret === undefined ? `The page on this machine: ${page}` : 'New devices need the new invitation.';
     const text = `This machine has moved to its new address ${address}.\n${next}\n`;
     printResult(this.#terminal, this.#flags, { type: 'moved', address, page, nodes }, text);
+  }
+
+  /** Ends the command as Ctrl-C does. */
+  end(): void {
+    this.#signals.stop();
   }
 
   /** Lets the other commands of this user find the cluster. */
@@ -196,8 +220,7 @@ function printInvitation(
   printResult(terminal, flags, { type: 'hosting', invitation, page, nodes, folder }, `${lines.join('\n')}\n`);
 }
 
-/** Returns true if a device has joined. */
-function printArrivals(terminal: Terminal, flags: OutputOptions, { list }: Roster, before: Roster): boolean {
+function printArrivals(terminal: Terminal, flags: OutputOptions, { list }: Roster, before: Roster): void {
   const arrived = list.guests.filter(
     ({ id, state }) => state === 'member' && findGuest(before.list, id)?.state !== 'member',
   );
@@ -205,11 +228,10 @@ function printArrivals(terminal: Terminal, flags: OutputOptions, { list }: Roste
     const role = publicKey === undefined ? 'learner' : 'voter';
     printResult(terminal, flags, { type: 'joined', node, name, role }, `${name} has joined as ${node}, a ${role}.\n`);
   }
-  return arrived.some(({ publicKey }) => publicKey !== undefined);
 }
 
-async function warnOfTwoVoters(client: MembersClient | undefined, terminal: Terminal): Promise<void> {
-  const roles = [...((await client?.read())?.roles.values() ?? [])];
+async function warnOfTwoVoters(client: MembersClient, terminal: Terminal): Promise<void> {
+  const roles = [...((await client.read())?.roles.values() ?? [])];
   if (roles.filter((role) => role === 'voter').length === 2 && !roles.includes('joining')) {
     terminal.note(`${TWO_VOTERS}\n`);
   }

@@ -68,6 +68,8 @@ export type MembershipRefusal =
   | 'not-connected'
   /** The node belongs to another cluster. Only the host can tell. */
   | 'other-cluster'
+  /** In a cluster between machines, the roster does not let the node join. */
+  | 'not-admitted'
   /** Node names are empty, repeated or too many. */
   | 'not-understood';
 

@@ -149,6 +149,7 @@ describe('The help', () => {
     'play',
     'host',
     'join',
+    'leave',
     'cluster',
     'init',
     'serve',

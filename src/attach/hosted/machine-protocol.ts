@@ -3,6 +3,7 @@ import { anyText, whole, yesOrNo } from '../../timeline/events/message-schema.ts
 import { processVerbs } from '../../timeline/run/action.ts';
 import { nodeName } from '../../timeline/run/run-schema.ts';
 import { proveToken } from '../attach-protocol.ts';
+import { attendanceSchema } from './attendance.ts';
 import { base64, deviceName, placeSchema, rosterSchema } from './roster.ts';
 
 // The protocol of the parent process on a machine of a hosted cluster: docs/reference/machine-protocol.md.
@@ -17,6 +18,8 @@ const requestSchema = v.variant('type', [
   /** For a node of that machine. */
   v.object({ type: v.literal('control'), verb: v.picklist(processVerbs), node: nodeName }),
   v.object({ type: v.literal('sync'), roster: rosterSchema }),
+  /** From `whitewater leave` to the `join` on its own machine. */
+  v.object({ type: v.literal('leave'), key: short }),
   // Only the host answers the others.
   v.object({ type: v.literal('admit-machine'), name: deviceName, publicKey: base64, release: short }),
   /** Makes the running node of an admitted machine a voter. */
@@ -26,8 +29,9 @@ const requestSchema = v.variant('type', [
   v.object({ type: v.literal('enrol-tab'), node: nodeName, key: short }),
   /** Exchanges the code in the address that `whitewater host` opens for the secret of the host. */
   v.object({ type: v.literal('redeem-code'), code: short }),
-  // These two need the secret of the host.
+  // These need the secret of the host.
   v.object({ type: v.literal('close-joins'), isClosed: yesOrNo }),
+  v.object({ type: v.literal('remove-absent'), nodes: v.array(nodeName) }),
   v.object({ type: v.literal('start-over') }),
 ]);
 export type MachineRequest = v.InferOutput<typeof requestSchema>;
@@ -46,6 +50,7 @@ const stateSchema = v.object({
   machine: nodeName,
   roster: rosterSchema,
   processes: v.array(v.object({ node: nodeName, status: v.picklist(['up', 'paused', 'down']) })),
+  attendance: v.optional(attendanceSchema),
   /** The pages that are connected to this machine. */
   pages: whole,
 });

@@ -59,7 +59,7 @@ const guestSchema = v.object({
   name: storedName,
   /** A tab has none. */
   publicKey: v.exactOptional(base64),
-  /** `left`: its join has failed. */
+  /** How its last join went: `left` if it has failed. {@link hasLeft} says whether it is a member now. */
   state: v.picklist(['joining', 'member', 'left']),
 });
 export type Guest = v.InferOutput<typeof guestSchema>;
@@ -73,10 +73,14 @@ const guestListSchema = v.object({
 });
 export type GuestList = v.InferOutput<typeof guestListSchema>;
 
+const memberIds = v.pipe(v.array(nodeName), v.maxLength(MAX_GUESTS));
+
 export const rosterSchema = v.object({
   list: guestListSchema,
   places: v.pipe(v.array(placeSchema), v.maxLength(MAX_GUESTS)),
   slowMotion: v.object({ isOn: yesOrNo, version: whole }),
+  /** The latest committed Raft configuration that a machine has seen, with its log index. */
+  members: v.optional(v.object({ index: whole, voters: memberIds, learners: memberIds })),
 });
 export type Roster = v.InferOutput<typeof rosterSchema>;
 
@@ -148,12 +152,39 @@ export function mergeRosters(own: Roster, other: Roster, isSigned: SignatureChec
     canBeFollowed(other.slowMotion) && rank(other.slowMotion) > rank(own.slowMotion)
       ? other.slowMotion
       : own.slowMotion;
-  return hasNews || slowMotion !== own.slowMotion ? { list, places: [...places.values()], slowMotion } : own;
+  const members = (other.members?.index ?? -1) > (own.members?.index ?? -1) ? other.members : own.members;
+  hasNews ||= slowMotion !== own.slowMotion || members !== own.members;
+  return hasNews ? { list, places: [...places.values()], slowMotion, members } : own;
+}
+
+/** Undefined until a machine has seen a committed configuration. */
+export function isMember({ members }: Roster, node: NodeId): boolean | undefined {
+  return members && (members.voters.includes(node) || members.learners.includes(node));
+}
+
+/** Returns true for a device that is neither a member nor joining. The host stays even without a node, because it admits others. */
+export function hasLeft(roster: Roster, id: NodeId): boolean {
+  const state = findGuest(roster.list, id)?.state;
+  if (id === HOST_ID || state === 'joining') return false;
+  return !(isMember(roster, id) ?? state !== 'left');
 }
 
 /** The machines that have not left. */
-export function listMachines({ list, places }: Roster): readonly Place[] {
-  return places.filter(({ id }) => findGuest(list, id)?.state !== 'left');
+export function listMachines(roster: Roster): readonly Place[] {
+  return roster.places.filter(({ id }) => !hasLeft(roster, id));
+}
+
+/** The nodes that a leader may add. After the host has stopped further joins, those that have left are not among them. */
+export function listAdmitted(roster: Roster): NodeId[] {
+  const { guests, isClosed } = roster.list;
+  const ofHost = roster.places.find(({ id }) => id === HOST_ID)?.nodes ?? [];
+  return [...ofHost, ...guests.filter(({ id }) => !isClosed || !hasLeft(roster, id))].map(({ id }) => id);
+}
+
+/** `lab-07 (n3)`. */
+export function nameMember({ list, places }: Roster, node: NodeId): string {
+  const device = places.find(({ nodes }) => nodes.some(({ id }) => id === node)) ?? findGuest(list, node);
+  return device === undefined ? node : `${device.name} (${node})`;
 }
 
 export function findMachineOf(roster: Roster, node: NodeId): Place | undefined {

@@ -5,6 +5,7 @@ import { DEFAULT_PORT } from '../../ops/supervisor/cluster-folder.ts';
 import { MAX_PORT, parseHostPort } from '../../server/config/addresses.ts';
 import { helpText } from '../help-text.ts';
 import { parseUpTo } from '../option-parsers.ts';
+import type { LeaveFlags } from '../run-leave.ts';
 import type { HostFlags, JoinFlags } from '../run-machine.ts';
 import type { AddCommand } from '../terminal.ts';
 
@@ -15,7 +16,7 @@ It prints an invitation as a link, as a QR code and as a line for whitewater joi
 
 The cluster is for experiments. Anyone with the invitation can write to, join and break it, and its traffic is not encrypted.
 
-${ports} The next start continues the same cluster, with the same secret. To get a new one, choose Start over on your page.
+${ports} The next start continues the same cluster, with the same secret. To get a new one, add --new, or choose Start over on your page.
 
 Output with --json, one line per event:
   {"type":"hosting","invitation":"…","page":"…","nodes":[…],"folder":"…"}    page: the host's own
@@ -34,17 +35,32 @@ The node catches up and becomes a voter. The same command later brings back the 
 Output with --json: {"type":"joined","node":"n2","name":"…","isNew":true, "url":"…","page":"…","folder":"…"}. On failure: {"error":"…"}.
 
 Exit codes:
-  0  stopped by Ctrl-C
+  0  stopped by Ctrl-C or by whitewater leave
   1  the host has refused: an old invitation, another version, a full cluster, or it cannot reach this machine
   2  invalid invitation, option, address, folder or port
   5  the host does not answer`;
 
-/** `whitewater host` and `whitewater join`: a cluster between machines. */
+const leaveHelp = `
+Ctrl-C only stops a node, and the cluster still counts it as a voter. This command removes it, and keeps its folder. It ends a running whitewater join, or else starts the node for a moment.
+
+Leaving needs a majority. Without one, the command says who must return. It leaves the cluster that this machine used last. The host cannot leave.
+
+Output with --json: {"type":"left","node":"n2","folder":"…"}. On failure: {"error":"…"}.
+
+Exit codes:
+  0  the node has left, now or earlier
+  1  refused: this machine is the host, or its node is the last voter
+  2  invalid option, or the folder has no node, or several
+  3  the outcome is unknown
+  5  no majority`;
+
+/** `whitewater host`, `join` and `leave`: a cluster between machines. */
 export const addMachineCommands: AddCommand = (program, terminal, exit, version) => {
   const host = program
     .command('host')
     .description('Start a cluster for experiments that other machines and phones can join')
     .option('--nodes <count>', 'number of nodes on this machine (default: 1)', parseUpTo(MAX_HOSTED_NODES))
+    .option('--new', 'start a new cluster, and keep the folder of the old one')
     .option('--no-open', 'do not open the browser; implies --show-secret')
     .option('--show-secret', 'print the link to your own page, with its secret');
   addMachineOptions(host, hostHelp).action(async (flags: HostFlags) => {
@@ -58,6 +74,16 @@ export const addMachineCommands: AddCommand = (program, terminal, exit, version)
     const { runJoin } = await import('../run-machine.ts');
     exit(await runJoin(invitation, flags, version, terminal));
   });
+  program
+    .command('leave')
+    .description('Remove the node of this machine from the cluster that it has joined')
+    .option('--data <folder>', 'the --data of whitewater join, or the folder that it has printed')
+    .option('--json', 'print the result as JSON')
+    .addHelpText('after', helpText(leaveHelp))
+    .action(async (flags: LeaveFlags) => {
+      const { runLeave } = await import('../run-leave.ts');
+      exit(await runLeave(flags, terminal));
+    });
 };
 
 function addMachineOptions(command: Command, help: string): Command {

@@ -3,6 +3,8 @@ import {
   findGuest,
   type Guest,
   type GuestList,
+  hasLeft,
+  isMember,
   MAX_GUESTS,
   MAX_HOSTED_NODES,
   type Place,
@@ -34,14 +36,14 @@ export class Admission {
   readonly #members: MembersClient;
   readonly #ownHost: string;
   readonly #release: string;
-  /** The guests whose joins go on, each until its signal aborts. */
-  readonly #joins = new Map<NodeId, AbortSignal>();
+  /** The guests whose joins go on, each while its function returns true. */
+  readonly #joins = new Map<NodeId, () => boolean>();
   readonly #stopped = new AbortController();
 
   /** `release` names the version of this program. */
   constructor(machine: Machine, ownHost: string, release: string) {
     this.#machine = machine;
-    this.#members = new MembersClient(machine, ownHost);
+    this.#members = new MembersClient(machine);
     this.#ownHost = ownHost;
     this.#release = release;
     void this.#keepSweeping();
@@ -72,7 +74,8 @@ export class Admission {
       throw new Error(`The host does not know this machine as ${id}. Use another --data to join as a new node.`);
     }
     this.#machine.merge({ ...this.#machine.roster, places: [place] });
-    if (guest.state === 'member' && (await this.#members.read())?.roles.has(id) !== false) return;
+    const hasSeat = guest.state !== 'joining' && !hasLeft(this.#machine.roster, id);
+    if (hasSeat && (await this.#members.read())?.roles.has(id) !== false) return;
     if (guest.state !== 'joining') this.#requireRoom(await this.#readTakenIds());
     await this.#join(id, 'voter', signal, () => this.#requireReachable(place, node.address));
   }
@@ -110,7 +113,7 @@ export class Admission {
       throw new Error(`${MAX_GUESTS} devices have joined this cluster, so the host has to start over.`);
     }
     const id = `n${1 + Math.max(...[...this.#machine.saved.nodes, ...guests.map((guest) => guest.id)].map(numberOf))}`;
-    this.#joins.set(id, AbortSignal.any([signal, AbortSignal.timeout(MAX_JOIN_MS)]));
+    this.#beginJoin(id, signal);
     // Saved before the answer, so that no id is given twice.
     await this.#changeList({ guests: [...guests, { id, ...device, state: 'joining' }] });
     return id;
@@ -152,26 +155,36 @@ export class Admission {
     );
   }
 
+  /** Returns a function that tells whether the join may go on: its caller is connected, and its time is not up. */
+  #beginJoin(id: NodeId, signal: AbortSignal): () => boolean {
+    const untilMs = performance.now() + MAX_JOIN_MS;
+    const goesOn = (): boolean => !signal.aborted && !this.#stopped.signal.aborted && performance.now() < untilMs;
+    this.#joins.set(id, goesOn);
+    return goesOn;
+  }
+
   async #join(id: NodeId, role: 'voter' | 'learner', signal: AbortSignal, check: () => Promise<void>): Promise<void> {
-    const ended = new AbortController();
-    const going = AbortSignal.any([signal, ended.signal, this.#stopped.signal, AbortSignal.timeout(MAX_JOIN_MS)]);
-    this.#joins.set(id, going);
+    const goesOn = this.#beginJoin(id, signal);
     try {
       await this.#setState(id, 'joining');
       await check();
-      await this.#addMember(id, role, going);
+      await this.#addMember(id, role, goesOn);
       await this.#setState(id, 'member');
     } finally {
-      ended.abort();
+      if (this.#joins.get(id) === goesOn) this.#joins.delete(id);
     }
   }
 
-  async #addMember(id: NodeId, role: 'voter' | 'learner', signal: AbortSignal): Promise<void> {
+  async #addMember(id: NodeId, role: 'voter' | 'learner', goesOn: () => boolean): Promise<void> {
     let progressMs = performance.now();
-    while (!signal.aborted) {
+    while (goesOn()) {
       const members = await this.#members.read();
       const present = members?.roles.get(id);
-      if (present === role || present === 'voter') return;
+      if (present === role || present === 'voter') {
+        // Otherwise the roster would say for a moment that the new member has left.
+        await this.#machine.members.refresh();
+        if (isMember(this.#machine.roster, id) === true) return;
+      }
       const refusal = present === undefined ? await this.#members.add(id, role) : undefined;
       if (members?.hasLeader === true && refusal?.isBusy !== false) progressMs = performance.now();
       if (performance.now() - progressMs > MAX_REFUSED_MS) {
@@ -196,16 +209,18 @@ export class Admission {
   }
 
   #isJoining(id: NodeId): boolean {
-    return this.#joins.get(id)?.aborted === false;
+    return this.#joins.get(id)?.() === true;
   }
 
-  /** A node that has got its vote stays, because the cluster may need it for a majority. Only a leader knows that a node is no member. */
+  /** A node that has got its vote stays, because the cluster may need it for a majority. */
   async #settle(id: NodeId): Promise<void> {
     const members = await this.#members.read();
-    if (members?.hasLeader !== true || this.#isJoining(id)) return;
+    if (members === undefined || this.#isJoining(id)) return;
     const role = members.roles.get(id);
-    if (role === undefined || role === 'voter') await this.#setState(id, role === undefined ? 'left' : 'member');
-    else await this.#members.remove(id);
+    // Without a leader this can be wrong. The configuration then overrules it.
+    if (role === undefined) await this.#setState(id, 'left');
+    else if (role === 'voter' && isMember(this.#machine.roster, id) === true) await this.#setState(id, 'member');
+    else if (role !== 'voter' && members.hasLeader) await this.#members.remove(id);
   }
 
   async #setState(id: NodeId, state: Guest['state']): Promise<void> {

@@ -4,7 +4,7 @@ import * as v from 'valibot';
 import type { Invitation } from '../../attach/hosted/invitation.ts';
 import { describeLoss, MachineConnection, MachineError } from '../../attach/hosted/machine-connection.ts';
 import { admittedMachineSchema, type MachineRequest } from '../../attach/hosted/machine-protocol.ts';
-import { findGuest, HOST_ID, listMachines, type Place } from '../../attach/hosted/roster.ts';
+import { findGuest, hasLeft, HOST_ID, listMachines, type Place } from '../../attach/hosted/roster.ts';
 import { parseHostPort } from '../../server/config/addresses.ts';
 import { mayDial, scopeOf } from '../../attach/hosted/address-scope.ts';
 import { DEFAULT_PORT } from '../supervisor/cluster-folder.ts';
@@ -19,7 +19,8 @@ import { createMachineKey } from './signatures.ts';
 /** So many nodes of one cluster can join from one machine without `--data`. */
 const MAX_DEFAULT_FOLDERS = 25;
 
-export interface GuestOptions extends CommandOptions, Pick<MachineOptions, 'program' | 'onNote' | 'onRoster'> {
+export interface GuestOptions
+  extends CommandOptions, Pick<MachineOptions, 'program' | 'onNote' | 'onRoster' | 'handleLeave'> {
   readonly invitation: Invitation;
   readonly data: string;
   /** If true, a second command with the same invitation gets the next folder, and so another node. */
@@ -67,7 +68,10 @@ export class GuestMachine {
     this.#folder = folder;
     const found = await readMachine(folder.path);
     const place = findOwnPlace(found);
-    const isNew = found === undefined || findGuest(found.roster.list, found.id)?.state !== 'member';
+    const isNew =
+      found === undefined ||
+      findGuest(found.roster.list, found.id)?.state === 'joining' ||
+      hasLeft(found.roster, found.id);
     const host = await this.#chooseHost();
     const server = await MachineServer.listen(
       { host, port: port ?? parseHostPort(place?.address ?? '')?.port ?? DEFAULT_PORT },

@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { HOST_ID, type Roster } from '../../attach/hosted/roster.ts';
+import { HOST_ID, type Place, type Roster } from '../../attach/hosted/roster.ts';
 import { errorMessage } from '../../base/errors.ts';
 import { parseHostPort } from '../../server/config/addresses.ts';
 import { makeFolder, replaceFile } from '../../server/system/durable-writes.ts';
@@ -10,6 +10,7 @@ import { Admission } from './admission.ts';
 import { HostCodes } from './host-codes.ts';
 import {
   createSecret,
+  joinsOnly,
   MachineFolder,
   MachineStartError,
   nameCluster,
@@ -19,12 +20,18 @@ import {
 import { MachineServer } from './machine-server.ts';
 import type { Caller } from './machine-session.ts';
 import { type CommandOptions, type HostRequest, Machine, type MachineOptions } from './machine.ts';
+import { removeAbsent } from './removal.ts';
 import { createMachineKey, signPart } from './signatures.ts';
 
 /** The file that names the folder of the cluster that runs. The folders of earlier ones stay beside it. */
 const CURRENT_FILE = 'current';
 
-export interface HostOptions extends CommandOptions, Pick<MachineOptions, 'name' | 'program' | 'onNote' | 'onRoster'> {
+export interface HostOptions extends CommandOptions, Pick<MachineOptions, 'program' | 'onNote' | 'onRoster'> {
+  /** Undefined: as before, or `defaultName`. */
+  readonly name: string | undefined;
+  readonly defaultName: string;
+  /** Starts a new cluster even if the data folder has one. */
+  readonly isNew: boolean;
   readonly data: string;
   readonly host: string;
   /** Undefined: as before, or the default. */
@@ -32,7 +39,7 @@ export interface HostOptions extends CommandOptions, Pick<MachineOptions, 'name'
   readonly nodes: number | undefined;
   readonly release: string;
   /** Called when the nodes of a cluster listen, also after a start-over. */
-  readonly onStarted: (machine: Machine, folder: string) => Promise<void>;
+  readonly onStarted: (machine: Machine, folder: string, isContinued: boolean) => Promise<void>;
 }
 
 interface RunningCluster {
@@ -45,6 +52,7 @@ interface RunningCluster {
 export class Host {
   readonly codes = new HostCodes();
   readonly #options: HostOptions;
+  #name: string;
   #server: MachineServer | undefined;
   #running: RunningCluster | undefined;
   /** The start or the start-over in progress. It never rejects. */
@@ -52,6 +60,7 @@ export class Host {
 
   constructor(options: HostOptions) {
     this.#options = options;
+    this.#name = options.name ?? options.defaultName;
   }
 
   /** Continues the cluster in the data folder, or creates one. Rejects with a {@link MachineStartError}. */
@@ -62,44 +71,50 @@ export class Host {
   }
 
   async #start(): Promise<void> {
-    const { data, nodes } = this.#options;
+    const { data, nodes, isNew, onNote } = this.#options;
     await makeFolder(data);
     const current = (await readIfPresent(join(data, CURRENT_FILE)))?.trim();
-    const created = createCluster(this.#options.name, nodes ?? 1);
-    const folder = await lock(join(data, current ?? nameCluster(created.secret)));
-    const { server, saved } = await this.#prepare(folder, current === undefined ? created : undefined).catch(
-      async (error: unknown) => {
-        await folder.close();
-        throw error;
-      },
-    );
-    this.#server = server;
-    await this.#run(server, folder, saved);
+    // Also for a new cluster, which must not take the data folder from a host that runs.
+    const earlier = current === undefined ? undefined : await lock(join(data, current));
+    try {
+      if (earlier !== undefined && !isNew) {
+        const saved = await this.#readCluster(earlier);
+        await this.#run(await this.#listen(saved), earlier, saved, true);
+        return;
+      }
+      // A damaged folder is a reason to start anew.
+      const before = earlier && (await readMachine(earlier.path).catch(() => undefined));
+      const server = await this.#listen(before);
+      if (earlier !== undefined && before !== undefined) onNote(describeStartOver(earlier));
+      const saved = createCluster(this.#name, nodes ?? 1);
+      await this.#run(server, await lock(join(data, nameCluster(saved.secret))), saved);
+    } finally {
+      if (this.#running?.folder !== earlier) await earlier?.close();
+    }
   }
 
-  /** Reads the cluster in the folder, unless it is newly `created`, and opens its port. */
-  async #prepare(
-    folder: MachineFolder,
-    created: SavedMachine | undefined,
-  ): Promise<{ readonly server: MachineServer; readonly saved: SavedMachine }> {
-    const { data, host, port, nodes } = this.#options;
-    const saved = created ?? (await readMachine(folder.path));
+  async #readCluster({ path }: MachineFolder): Promise<SavedMachine> {
+    const { data, nodes } = this.#options;
+    const saved = await readMachine(path);
     if (saved?.hostSecret === undefined) {
-      throw new MachineStartError(
-        'invalid',
-        `${folder.path} has no cluster of a host. Delete ${join(data, CURRENT_FILE)} to start a new one.`,
-      );
+      throw new MachineStartError('invalid', `${path} has no cluster of a host. Add --new to start a new one.`);
     }
     if (nodes !== undefined && nodes !== saved.nodes.length) {
       const problem = `The cluster in ${data} has ${saved.nodes.length} of its nodes on this machine`;
-      throw new MachineStartError('invalid', `${problem}, so omit --nodes, or choose another --data.`);
+      throw new MachineStartError('invalid', `${problem}, so omit --nodes, or add --new.`);
     }
-    const known = parseHostPort(saved.roster.places.find(({ id }) => id === HOST_ID)?.address ?? '')?.port;
-    const server = await MachineServer.listen(
-      { host, port: port ?? known ?? DEFAULT_PORT },
-      (port ?? known) === undefined,
-    );
-    return { server, saved };
+    // Nodes that have lost their data may create the cluster again, and its indexes then start at 0.
+    return joinsOnly(saved) ? saved : { ...saved, roster: { ...saved.roster, members: undefined } };
+  }
+
+  /** Takes the name and the port of last time, unless the options have others. */
+  async #listen(before: SavedMachine | undefined): Promise<MachineServer> {
+    const { host, name } = this.#options;
+    const place: Place | undefined = before?.roster.places.find(({ id }) => id === HOST_ID);
+    const port = this.#options.port ?? parseHostPort(place?.address ?? '')?.port;
+    this.#name = name ?? place?.name ?? this.#name;
+    this.#server = await MachineServer.listen({ host, port: port ?? DEFAULT_PORT }, port === undefined);
+    return this.#server;
   }
 
   async stop(): Promise<void> {
@@ -108,17 +123,17 @@ export class Host {
     await this.#stopCluster();
   }
 
-  async #run(server: MachineServer, folder: MachineFolder, saved: SavedMachine): Promise<void> {
+  async #run(server: MachineServer, folder: MachineFolder, saved: SavedMachine, isContinued = false): Promise<void> {
     const { data, host, release, onStarted } = this.#options;
     const handleAsHost = (request: HostRequest, caller: Caller): Promise<unknown> =>
-      this.#handle(admission, request, caller);
-    const machine = new Machine({ ...this.#options, folder, saved, server, handleAsHost });
+      this.#handle({ folder, machine, admission }, request, caller);
+    const machine = new Machine({ ...this.#options, name: this.#name, folder, saved, server, handleAsHost });
     const admission = new Admission(machine, host, release);
     this.#running = { folder, machine, admission };
     await folder.write(saved);
     await replaceFile(join(data, CURRENT_FILE), `${nameCluster(saved.secret)}\n`);
     await machine.start();
-    await onStarted(machine, folder.path);
+    await onStarted(machine, folder.path, isContinued);
   }
 
   async #stopCluster(): Promise<void> {
@@ -129,7 +144,11 @@ export class Host {
     await running?.folder.close();
   }
 
-  async #handle(admission: Admission, request: HostRequest, { isHost, signal }: Caller): Promise<unknown> {
+  async #handle(
+    { machine, admission }: RunningCluster,
+    request: HostRequest,
+    { isHost, signal }: Caller,
+  ): Promise<unknown> {
     if (request.type === 'admit-machine') {
       return admission.admitMachine(request.name, request.publicKey, request.release, signal);
     }
@@ -141,22 +160,23 @@ export class Host {
       return this.#running?.machine.hostSecret;
     }
     if (!isHost) throw new Error('Only the host can do that, on the page that whitewater host opens.');
+    if (request.type === 'remove-absent') return removeAbsent(machine, request.nodes);
     return request.type === 'close-joins' ? admission.setClosed(request.isClosed) : this.#startOver();
   }
 
   /** Answers first, because the new cluster ends the caller's session. */
   #startOver(): Pick<SavedMachine, 'secret' | 'hostSecret'> {
-    const { data, name, onNote } = this.#options;
+    const { data, onNote } = this.#options;
     const [server, before] = [this.#server, this.#running];
     if (server === undefined || before === undefined || this.#change !== undefined) {
       throw new Error('The host is starting over already.');
     }
-    const saved = createCluster(name, before.machine.saved.nodes.length);
+    const saved = createCluster(this.#name, before.machine.saved.nodes.length);
     const replace = async (): Promise<void> => {
       const folder = await lock(join(data, nameCluster(saved.secret)));
       server.serve(undefined);
       await this.#stopCluster();
-      onNote(`The host starts over. The data of the old cluster stays in ${before.folder.path}.`);
+      onNote(describeStartOver(before.folder));
       await this.#run(server, folder, saved);
     };
     this.#change = replace()
@@ -164,6 +184,10 @@ export class Host {
       .finally(() => (this.#change = undefined));
     return { secret: saved.secret, hostSecret: saved.hostSecret };
   }
+}
+
+function describeStartOver({ path }: MachineFolder): string {
+  return `The host starts over. The data of the old cluster stays in ${path}.`;
 }
 
 async function lock(path: string): Promise<MachineFolder> {

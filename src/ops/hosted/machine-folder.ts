@@ -1,5 +1,5 @@
 import { hash, randomBytes } from 'node:crypto';
-import { readdir, rm, rmdir, stat } from 'node:fs/promises';
+import { readdir, rm, rmdir, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import * as v from 'valibot';
 import { stringify } from 'yaml';
@@ -10,9 +10,9 @@ import type { NodeId } from '../../raft/types.ts';
 import { makeFolder, replaceFile } from '../../server/system/durable-writes.ts';
 import { readIfPresent } from '../../server/system/files.ts';
 import { describeLockHolder, findLockHolder, lockFolder } from '../../server/system/locks.ts';
-import { describePidLock, needsPidLock, takePidLock } from './pid-lock.ts';
+import { describePidLock, findPidHolder, needsPidLock, takePidLock } from './pid-lock.ts';
 
-const MACHINE_FILE = 'machine.json';
+export const MACHINE_FILE = 'machine.json';
 const PID_FILE = 'parent.pid';
 
 const savedSchema = v.object({
@@ -66,17 +66,22 @@ export class MachineFolder {
   /** Returns a sentence if another process uses the folder. */
   static async lock(path: string): Promise<MachineFolder | string> {
     await makeFolder(path);
+    const pidFile = join(path, PID_FILE);
     // Only these locks reach into other network namespaces.
     for (const name of (await readdir(path)).filter((one) => /^n\d+$/.test(one))) {
       const holder = await findLockHolder(join(path, name, 'disk', 'LOCK'));
-      if (holder !== undefined) return describeLockHolder(`The data of ${name} in ${path}`, holder);
+      if (holder === undefined) continue;
+      const parent = await findPidHolder(pidFile);
+      return parent === undefined
+        ? describeLockHolder(`The data of ${name} in ${path}`, holder)
+        : describeUser(path, parent);
     }
-    const pidFile = join(path, PID_FILE);
     if (needsPidLock() && !(await takePidLock(pidFile))) return describePidLock(pidFile);
     const release = await lockFolder(path);
-    return release === undefined
-      ? `Another whitewater command uses ${path}. End it, or choose another --data.`
-      : new MachineFolder(path, release);
+    if (release === undefined) return describeUser(path, await findPidHolder(pidFile));
+    // On Linux it is no lock, and only tells a second command which one runs.
+    if (!needsPidLock()) await writeFile(pidFile, String(process.pid), { mode: 0o600 });
+    return new MachineFolder(path, release);
   }
 
   get configPath(): string {
@@ -118,6 +123,11 @@ export class MachineFolder {
     );
     return sizes.reduce((sum, size) => sum + size, 0);
   }
+}
+
+function describeUser(path: string, pid: number | undefined): string {
+  const which = pid === undefined ? '' : `, as process ${pid}`;
+  return `Another whitewater command uses ${path}${which}. End it, or choose another --data.`;
 }
 
 /** Undefined if the folder is new. */

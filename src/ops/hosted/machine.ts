@@ -9,6 +9,8 @@ import {
   findGuest,
   findMachineOf,
   HOST_ID,
+  hasLeft,
+  listAdmitted,
   listMachines,
   mergeRosters,
   type Place,
@@ -28,6 +30,7 @@ import { type AddressNews, AddressWatch } from './address-watch.ts';
 import { joinsOnly, type MachineFolder, MachineStartError, nameCluster, type SavedMachine } from './machine-folder.ts';
 import type { HostedMachine, MachineServer } from './machine-server.ts';
 import type { Caller } from './machine-session.ts';
+import { MembersWatch } from './members-watch.ts';
 import { NodeOutput } from './node-output.ts';
 import { choosePort, NODE_PORT_OFFSET } from './node-ports.ts';
 import { isSigned, nextVersion, signPart } from './signatures.ts';
@@ -37,7 +40,7 @@ const MAX_NODE_BYTES = 256 * 1_048_576;
 const CHECK_MS = 1_000;
 
 /** The requests that only the host answers. */
-export type HostRequest = Exclude<MachineRequest, { readonly type: 'control' | 'sync' }>;
+export type HostRequest = Exclude<MachineRequest, { readonly type: 'control' | 'sync' | 'leave' }>;
 
 type ProcessVerb = Exclude<SupervisionVerb, 'start'>;
 
@@ -63,6 +66,7 @@ export interface MachineOptions extends CommandOptions {
   /** A sentence for the person at this machine. */
   readonly onNote: (text: string) => void;
   readonly onRoster?: (roster: Roster, before: Roster) => void;
+  readonly handleLeave?: (machine: Machine, key: string, caller: Caller) => Promise<unknown>;
   readonly handleAsHost?: (request: HostRequest, caller: Caller) => Promise<unknown>;
   /** The address of the host in the invitation. The roster may have an older one. */
   readonly seed?: string;
@@ -77,6 +81,7 @@ export function openMachineSocket(url: string): PageSocket {
 /** The parent process on one machine of a hosted cluster. It starts and signals its own nodes, and keeps the roster. */
 export class Machine implements HostedMachine {
   readonly mesh: MachineMesh;
+  readonly members: MembersWatch = new MembersWatch(this, () => this.#options.server.sendState());
   readonly #options: MachineOptions;
   readonly #supervisor: Supervisor;
   readonly #addressWatch: AddressWatch;
@@ -112,6 +117,7 @@ export class Machine implements HostedMachine {
       control: (verb, node) => this.changeProcess(verb, node),
       hosting: () => ({
         addresses: listMachines(this.roster).flatMap(({ nodes }) => nodes),
+        admitted: listAdmitted(this.roster),
         isSlowMotion: this.roster.slowMotion.isOn,
       }),
       onOutput: (node, text) => {
@@ -179,11 +185,13 @@ export class Machine implements HostedMachine {
     this.#checkTimer = setInterval(() => void Promise.all([this.#limitDisks(), this.#findReadyNodes()]), CHECK_MS);
     this.#connect();
     this.#addressWatch.start();
+    void this.members.run();
   }
 
   async stop(): Promise<void> {
     this.#isStopped = true;
     clearInterval(this.#checkTimer);
+    this.members.stop();
     this.mesh.close();
     this.#addressWatch.stop();
     await this.#supervisor.stop();
@@ -192,7 +200,8 @@ export class Machine implements HostedMachine {
 
   state(): Omit<MachineState, 'pages'> {
     const processes = this.#supervisor.states().map(({ node, status }) => ({ node, status }));
-    return { cluster: nameCluster(this.secret), machine: this.#saved.id, roster: this.roster, processes };
+    const { attendance } = this.members;
+    return { cluster: nameCluster(this.secret), machine: this.#saved.id, roster: this.roster, processes, attendance };
   }
 
   listProcesses(): readonly SupervisedNode[] {
@@ -209,10 +218,15 @@ export class Machine implements HostedMachine {
   async handle(request: MachineRequest, caller: Caller): Promise<unknown> {
     if (request.type === 'control') return this.#control(request.verb, request.node);
     if (request.type === 'sync') {
-      this.merge(request.roster);
+      // The members have no signature, so they count only from the machines that this one has dialled.
+      this.merge({ ...request.roster, members: undefined });
       return undefined;
     }
-    const { handleAsHost } = this.#options;
+    const { handleAsHost, handleLeave } = this.#options;
+    if (request.type === 'leave') {
+      if (handleLeave === undefined) throw new Error('The host cannot leave.');
+      return handleLeave(this, request.key, caller);
+    }
     if (handleAsHost === undefined) throw new Error('This machine is not the host. Use the invitation of the host.');
     return handleAsHost(request, caller);
   }
@@ -310,6 +324,10 @@ export class Machine implements HostedMachine {
   }
 
   async changeProcess(verb: SupervisionVerb, node: NodeId): Promise<void> {
+    if (findGuest(this.roster.list, node) !== undefined && hasLeft(this.roster, node)) {
+      if (verb === 'start') return;
+      throw new Error(`${node} is no longer a member. Its device can join again.`);
+    }
     const owner = findMachineOf(this.roster, node);
     const isTab = owner === undefined && findGuest(this.roster.list, node)?.state === 'member';
     if (isTab) throw new Error(describeSilentTab(node));

@@ -2,7 +2,9 @@ import * as v from 'valibot';
 import { listMachines } from '../../attach/hosted/roster.ts';
 import type { NodeId } from '../../raft/types.ts';
 import { mayDial } from '../../attach/hosted/address-scope.ts';
+import { parseHostPort } from '../../server/config/addresses.ts';
 import { HttpClient, type HttpRequest, type HttpResponse } from '../../server/net/http-client.ts';
+import { problemUri } from '../../server/net/problem.ts';
 import type { Machine } from './machine.ts';
 
 const TIMEOUT_MS = 4_000;
@@ -11,7 +13,7 @@ const membersSchema = v.object({
   leader: v.nullable(v.string()),
   members: v.array(v.object({ node: v.string(), role: v.string() })),
 });
-const problemSchema = v.object({ detail: v.string(), reason: v.optional(v.string()) });
+const problemSchema = v.object({ type: v.string(), detail: v.string(), reason: v.optional(v.string()) });
 
 export interface Members {
   readonly hasLeader: boolean;
@@ -23,22 +25,23 @@ export interface Members {
 export interface ChangeRefusal {
   readonly detail: string;
   readonly isBusy: boolean;
+  readonly isNoMember: boolean;
+  /** The leader may have begun the change all the same. */
+  readonly isUncertain: boolean;
 }
 
 /** Reads and changes the members through the HTTP API of any node of the cluster, those of this machine first. */
 export class MembersClient {
   readonly #machine: Machine;
-  readonly #ownHost: string;
 
-  constructor(machine: Machine, ownHost: string) {
+  constructor(machine: Machine) {
     this.#machine = machine;
-    this.#ownHost = ownHost;
   }
 
   /** Undefined if no node answers. */
   async read(): Promise<Members | undefined> {
     const response = await this.#send({ method: 'GET', path: '/members' });
-    const parsed = parse(membersSchema, response);
+    const parsed = parseBody(membersSchema, response);
     return (
       parsed && {
         hasLeader: parsed.leader !== null,
@@ -58,12 +61,18 @@ export class MembersClient {
   async #change(request: HttpRequest): Promise<ChangeRefusal | undefined> {
     const response = await this.#send(request);
     if (response?.status === 202) return undefined;
-    const { detail = 'No node of the cluster answers.', reason } = parse(problemSchema, response) ?? {};
-    return { detail, isBusy: reason === 'change-pending' };
+    const { detail = 'No node of the cluster answers.', reason, type } = parseBody(problemSchema, response) ?? {};
+    return {
+      detail,
+      isBusy: reason === 'change-pending',
+      isNoMember: type === problemUri('no-such-member'),
+      isUncertain: type === undefined || type === problemUri('outcome-unknown'),
+    };
   }
 
   async #send(request: HttpRequest): Promise<HttpResponse | undefined> {
-    const { roster, secret, mesh, saved } = this.#machine;
+    const { roster, secret, mesh, saved, place } = this.#machine;
+    const ownHost = parseHostPort(place?.address ?? '')?.host ?? '';
     // The request contains the secret, so it goes only to nodes whose parents have proved it and say that they run.
     const states = [this.#machine.state(), ...mesh.connections.flatMap(({ state }) => state ?? [])];
     const running = states.flatMap(({ processes }) =>
@@ -71,10 +80,10 @@ export class MembersClient {
     );
     const urls = listMachines(roster)
       .filter(
-        ({ id }) => id === saved.id || roster.list.guests.some((guest) => guest.id === id && guest.state === 'member'),
+        ({ id }) => id === saved.id || roster.list.guests.some((guest) => guest.id === id && guest.state !== 'joining'),
       )
       .flatMap(({ nodes }) => nodes)
-      .filter(({ id, address }) => running.includes(id) && mayDial(this.#ownHost, address))
+      .filter(({ id, address }) => running.includes(id) && mayDial(ownHost, address))
       .map(({ address }) => `http://${address}`);
     const client = new HttpClient({
       urls,
@@ -90,7 +99,8 @@ export class MembersClient {
   }
 }
 
-function parse<Output>(
+/** Undefined without a response that fits the schema. */
+export function parseBody<Output>(
   schema: v.GenericSchema<unknown, Output>,
   response: HttpResponse | undefined,
 ): Output | undefined {

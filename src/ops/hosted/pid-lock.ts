@@ -30,6 +30,12 @@ export async function describePidLock(path: string): Promise<string> {
     : `${dirname(path)} is locked. If another whitewater command runs, ${advice}. Otherwise delete ${path}.`;
 }
 
+/** The id in the file, if a process with that id runs. */
+export async function findPidHolder(path: string): Promise<number | undefined> {
+  const pid = Number(await readFile(path, 'utf8').catch(() => ''));
+  return pid > 0 && (await isHeld(path)) ? pid : undefined;
+}
+
 async function isHeld(path: string): Promise<boolean> {
   try {
     // After a restart of the machine, another process can have that id.

@@ -476,6 +476,11 @@ export class ClusterNode {
     });
   }
 
+  /** Makes the node refuse to add any other members. */
+  admitOnly(nodes: readonly NodeId[]): void {
+    this.#commands.admitted = nodes;
+  }
+
   setPace(pace: Pace): void {
     this.#pace = pace;
     this.#eventLoop.push({ type: 'set-timing', timing: raftTimingOf(pace.timing) });

@@ -2,7 +2,7 @@ import { Pacer } from '../../attach/hosted/pacer.ts';
 import type { ClusterNode } from './cluster-node.ts';
 import type { SupervisedProcess } from './supervised-process.ts';
 
-/** Makes a node of a hosted cluster follow its parent process: the addresses of the other nodes, and slow motion. */
+/** Makes a node of a hosted cluster follow its parent process: the addresses of the other nodes, who may join, and slow motion. */
 export function followParent(node: ClusterNode, parent: SupervisedProcess): () => void {
   const pacer = new Pacer((pace) => node.setPace(pace));
   const follow = (): void => {
@@ -12,6 +12,7 @@ export function followParent(node: ClusterNode, parent: SupervisedProcess): () =
       // A connected node has told its address itself.
       if (node.transport.findNode(id) === undefined) node.setAddresses(id, [address]);
     }
+    node.admitOnly(hosting.admitted);
     pacer.set(hosting.isSlowMotion);
   };
   follow();

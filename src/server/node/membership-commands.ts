@@ -14,6 +14,8 @@ const CONNECT_POLL_MS = 5;
 
 /** Checks membership changes and leadership transfers against the node's connections, and passes them to its core. */
 export class MembershipCommands {
+  /** The nodes that may become members. Undefined: all. */
+  admitted: readonly NodeId[] | undefined;
   readonly #id: NodeId;
   readonly #transport: Transport;
   readonly #eventLoop: () => NodeEventLoop;
@@ -57,6 +59,7 @@ export class MembershipCommands {
     const isLeaving = change.type === 'remove' || change.type === 'demote';
     if (isForLeader && !isLeaving) {
       const others = nodesIn(change).filter((node) => node !== this.#id);
+      if (this.#addsStranger(change)) return 'not-admitted';
       const isForeign = await Promise.all(others.map((node) => this.#transport.contact(node)));
       if (isForeign.includes(true)) return 'other-cluster';
       const absent = await this.#waitForNewNodes(change);
@@ -67,6 +70,12 @@ export class MembershipCommands {
     // The names of disks enter the log, so they come from handshakes only, never from the caller.
     const { disks: _disks, ...wanted } = change;
     return describeNodes(wanted, find);
+  }
+
+  #addsStranger(change: MembershipChange): boolean {
+    if (this.admitted === undefined || change.type === 'promote' || change.type === 'replace') return false;
+    const allowed = new Set([...this.admitted, ...membersOf(this.#core.configuration)]);
+    return nodesIn(change).some((node) => !allowed.has(node));
   }
 
   async transfer(to: NodeId): Promise<TransferResult> {

@@ -37,6 +37,8 @@ export interface NodeStatus {
   readonly leader: NodeId | undefined;
   readonly votedFor: NodeId | undefined;
   readonly configuration: Configuration;
+  /** The configuration is committed once `commitIndex` has reached this. */
+  readonly configurationIndex: number;
   readonly commitIndex: number;
   readonly lastApplied: number;
   readonly lastIndex: number;
@@ -97,13 +99,14 @@ export function statusOf(
   | 'failure'
 > {
   const { role, term, leader, votedFor, configuration, commitIndex, lastApplied, lastIndex, durableIndex } = core;
-  const { snapshot } = core;
+  const { snapshot, configurationIndex } = core;
   return {
     role,
     term,
     leader,
     votedFor,
     configuration,
+    configurationIndex,
     commitIndex,
     lastApplied,
     lastIndex,

@@ -48,6 +48,8 @@ export const childMessageSchema = v.variant('type', [
 /** The news that the parent of a hosted cluster has for its nodes. */
 const hostingSchema = v.object({
   addresses: v.array(v.object({ id: node, address: v.string() })),
+  /** The nodes that may become members. */
+  admitted: v.array(node),
   isSlowMotion: v.boolean(),
 });
 export type Hosting = v.InferOutput<typeof hostingSchema>;

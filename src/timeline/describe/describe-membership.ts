@@ -69,6 +69,7 @@ export function describeMembershipRefusal(
     'voter-behind': 'a majority would need a voter that is still receiving a snapshot; wait until it has caught up',
     'not-connected': `${isSet ? 'a new voter' : subject} is not connected; start it with whitewater serve --join first`,
     'other-cluster': `${subject} belongs to another cluster; start it with an empty data folder first`,
+    'not-admitted': `the host has not admitted ${isSet ? 'a new voter' : subject}, or has stopped further joins`,
     'not-understood': 'a name is empty or appears twice, or there are too many',
   };
   return reasons[reason];

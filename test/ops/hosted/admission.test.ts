@@ -50,6 +50,11 @@ function startHost(guests: readonly Guest[], { status = 200, hasParent = true } 
     merge(other: Roster): void {
       saved.roster = mergeRosters(saved.roster, other, isSigned);
     },
+    members: {
+      async refresh(): Promise<void> {
+        saved.roster = { ...saved.roster, members: { index: 1, voters: [...roles.keys()], learners: [] } };
+      },
+    },
     save: () => Promise.resolve(),
     mesh: { find: () => (hasParent ? {} : undefined) },
   };
@@ -140,6 +145,25 @@ describe('A host that has stopped further joins', () => {
     await Promise.all([admission.enrol(placeOf(), RELEASE, signal), admission.enrolTab('n3', keyOf('n3'), signal)]);
     await admission.enrol(placeOf({ version: 2 }), RELEASE, signal);
     expect(Object.fromEntries(roles)).toEqual({ n1: 'voter', n2: 'voter', n3: 'learner' });
+  });
+});
+
+describe('The host gives up a join', () => {
+  it('after 60 s in which the node has not caught up', async () => {
+    const { admission, roles } = startHost([{ ...laptop, state: 'joining' }]);
+    roles.set('n2', 'joining');
+    let nowMs = 0;
+    vi.spyOn(performance, 'now').mockImplementation(() => (nowMs += 5_000));
+    await expect(admission.enrol(placeOf(), RELEASE, signal)).rejects.toThrow('within 60 s');
+  });
+
+  it('of a tab that stays idle, also without a leader', async () => {
+    const { admission, machine, roles } = startHost([]);
+    vi.spyOn(MembersClient.prototype, 'read').mockResolvedValue({ hasLeader: false, roles });
+    await admission.admitTab('idle', signal);
+    const laterMs = performance.now() + 60_000;
+    vi.spyOn(performance, 'now').mockReturnValue(laterMs);
+    await vi.waitFor(() => expect(machine.roster.list.guests[1]?.state).toBe('left'), 10_000);
   });
 });
 

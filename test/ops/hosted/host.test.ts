@@ -18,6 +18,8 @@ it('A first host on a busy port leaves no folder of a cluster', async () => {
     port: (other.address() as AddressInfo).port,
     nodes: undefined,
     name: 'lectern',
+    defaultName: 'machine',
+    isNew: false,
     program: '',
     release: '',
     onNote: () => undefined,
