@@ -107,6 +107,15 @@ describe('A parent process', () => {
     expectRejection('frame');
   });
 
+  it('refuses a place with an invalid address, and names it', () => {
+    serve();
+    socket.receive({ type: 'proof', proof: proveSecret(secret, 'page', greet()) });
+    const places = [{ id: 'n2', name: 'lab', address: '10.0.0.2:99999', nodes: [], version: 1, signature: '' }];
+    socket.receive({ ...request, request: { type: 'sync', roster: { ...roster, places } } });
+    expect(socket.sent.at(-1)).toHaveProperty('reason', expect.stringContaining('n2 cannot be at 10.0.0.2:99999'));
+    expect(handle).not.toHaveBeenCalled();
+  });
+
   it('refuses the seventeenth request in progress', () => {
     serve();
     socket.receive({ type: 'proof', proof: proveSecret(secret, 'page', greet()) });
