@@ -257,8 +257,9 @@ export class RemoteCluster extends ClusterBase implements AttachedCluster {
 
   // --- What ClusterBase needs ----------------------------------------------------------------------------------------
 
-  /** A real cluster cannot pause, so nothing has to wait. */
+  /** A real cluster cannot pause, so a command waits only for a page that has just woken. */
   protected async exclusive<Value>(work: () => Promise<Value>): Promise<Value> {
+    if (this.#nodes.isWaking) await this.#nodes.waitForConnections();
     this.#requireOpen();
     return work();
   }

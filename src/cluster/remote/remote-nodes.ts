@@ -30,6 +30,8 @@ const MAX_PARENT_WAITS = 10;
 /** How long to wait for connections, and how often to check, milliseconds. */
 const CONNECT_TIMEOUT_MS = 1_500;
 const POLL_MS = 10;
+/** A page that wakes renews its connections within this time. */
+const AFTER_WAKE_US = 3_000_000;
 /** A node that has refused a tab with a key may still be connected to its earlier page. */
 const REJOIN_MS = 1_000;
 /** A node answers a ping each second. Without any news for this long, the picture is not live, milliseconds. */
@@ -53,8 +55,6 @@ export interface RemoteNodesOptions {
   readonly onReply: (from: NodeId, reply: Frame<'reply'>) => void;
   readonly onNodesChanged: () => void;
   readonly onProblem: (message: string) => void;
-  /** The page itself has slept or stalled. The times are those of events. They are close together if the page's clock stood still. */
-  readonly onAway?: (absence: { readonly fromUs: number; readonly untilUs: number }) => void;
 }
 
 /** The first node's report about its cluster. */
@@ -97,6 +97,9 @@ export class RemoteNodes {
   /** The node in this page. */
   #member: NodeId | undefined;
   #memberKey: string | undefined;
+  /** When the page itself last slept or stalled. */
+  #absence: { readonly fromUs: number; readonly untilUs: number } | undefined;
+  readonly #lastEventUs = new Map<NodeId, number>();
   readonly #lifeSigns = new LifeSigns();
   /** Until the nodes have accepted its name, another tab may run that node. */
   #isClaiming = false;
@@ -177,6 +180,11 @@ export class RemoteNodes {
     return ageMs > STALE_MS ? Math.round(ageMs * 1_000) : undefined;
   }
 
+  /** True while the page renews its connections after a sleep or a stall. */
+  get isWaking(): boolean {
+    return this.#absence !== undefined && this.#nowUs() - this.#absence.untilUs <= AFTER_WAKE_US;
+  }
+
   isConnected(node: NodeId): boolean {
     return this.#connections.get(node)?.isReady ?? false;
   }
@@ -246,8 +254,12 @@ export class RemoteNodes {
 
   /** Waits until each node is connected or down, for at most {@link CONNECT_TIMEOUT_MS}. */
   async waitForConnections(nodes = this.world?.nodes ?? []): Promise<void> {
-    const isConnecting = (id: NodeId): boolean =>
-      !this.isConnected(id) && (this.world?.machines[id]?.status ?? 'down') !== 'down' && this.#connections.has(id);
+    const isConnecting = (id: NodeId): boolean => {
+      const { status = 'down', isUnreachable = false } = this.world?.machines[id] ?? {};
+      return (
+        !this.isConnected(id) && this.#connections.has(id) && (status !== 'down' || (isUnreachable && this.isWaking))
+      );
+    };
     const untilUs = this.#options.nowUs() + CONNECT_TIMEOUT_MS * 1_000;
     while (!this.#isClosed && nodes.some(isConnecting) && this.#options.nowUs() < untilUs) {
       await new Promise((resolve) => setTimeout(resolve, POLL_MS));
@@ -255,9 +267,8 @@ export class RemoteNodes {
   }
 
   /** Applies an action of the world to the timeline, unless it would change nothing. */
-  recordAction(action: Action): void {
+  recordAction(action: Action, atUs: number = this.#nowUs()): void {
     if (this.world === undefined || !validateAction(this.world, action).possible) return;
-    const atUs = this.#nowUs();
     this.world = changeWorld(this.world, action, atUs);
     this.#options.onEvents('cluster', [{ atUs, actor: 'cluster', event: { type: 'action', action } }]);
   }
@@ -369,8 +380,18 @@ export class RemoteNodes {
 
   #handleWake(countedMs: number): void {
     const untilUs = this.#nowUs();
-    if (!this.#isClosed)
-      this.#options.onAway?.({ fromUs: Math.max(0, untilUs - Math.round(countedMs * 1_000)), untilUs });
+    this.#absence = { fromUs: Math.max(0, untilUs - Math.round(countedMs * 1_000)), untilUs };
+  }
+
+  /** A connection that has not survived the page's sleep leaves a gap in the events, even if the page reconnects at once. */
+  #recordGap(node: NodeId): void {
+    const absence = this.#absence;
+    if (absence === undefined || !this.isWaking) return;
+    const lastUs = this.#lastEventUs.get(node);
+    if (lastUs === undefined || this.world?.machines[node]?.status !== 'up') return;
+    const reason = `This page was asleep or busy, and lost its connection to ${node}.`;
+    const sinceUs = Math.max(absence.fromUs, lastUs + 1);
+    this.recordAction({ type: 'crash', node, reason, isUnreachable: true }, sinceUs);
   }
 
   /** The page will not be told if a tab behind a lost node closes. A tab that still runs soon reports again. */
@@ -397,9 +418,9 @@ export class RemoteNodes {
     if (node === undefined) return;
     this.#endCommandsOf(node);
     this.#doubtTabsBehind(node);
+    this.#recordGap(node);
     // The supervisor may report the reason soon, and the page may reconnect at once.
     const judge = (waitsLeft: number): void => {
-      this.#loseUnrelayedTabs();
       if (this.#isClosed || this.isConnected(node) || this.world?.machines[node]?.status === 'down') return;
       // If this connection is lost too, that is judged anew.
       if (connection.isAttached) return;
@@ -578,6 +599,7 @@ export class RemoteNodes {
       if (event.type === 'state-report') this.#updateConfiguration(actor, event.report.configuration);
       converted.push(mapTimes({ atUs, actor, event }, (momentUs) => toPageTime(momentUs - excessUs)));
       streams.set(stream, converted);
+      this.#lastEventUs.set(stream, toPageTime(atUs));
     }
     for (const [stream, converted] of streams) this.#options.onEvents(stream, converted);
   }
@@ -645,17 +667,6 @@ export class RemoteNodes {
     const askForReport = (): void => void this.send(relay, { type: 'report-state' });
     if (restored === undefined) askForReport();
     else void restored.then(askForReport);
-  }
-
-  /** The news of other tabs comes through the nodes on machines, so it ends with the last connection. */
-  #loseUnrelayedTabs(): void {
-    if (this.#isClosed || this.#connectedNodes().length > 0) return;
-    for (const node of this.#activeTabs) {
-      if (this.world?.machines[node]?.status !== 'up') continue;
-      this.#activeTabs.delete(node);
-      const reason = `This page reaches no node that passes on the news of ${node}.`;
-      this.recordAction({ type: 'crash', node, reason, isUnreachable: true });
-    }
   }
 
   #noteLifeSign(node: NodeId, atUs: number): void {

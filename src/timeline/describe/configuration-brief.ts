@@ -22,10 +22,27 @@ export function configurationBrief(entry: ConfigurationEntry, source: EntrySourc
   return brief;
 }
 
-function findPrevious({ index }: Entry, { base, log, firstVoters }: EntrySource): Configuration | undefined {
+function findPrevious(
+  { index, configuration }: ConfigurationEntry,
+  { base, log, firstVoters }: EntrySource,
+): Configuration | undefined {
   const previous = log.findLast((entry) => entry.type === 'configuration' && entry.index < index);
   if (previous?.type === 'configuration') return previous.configuration;
-  return base.index === 0 && firstVoters !== undefined ? configurationOf(nodeIds(firstVoters)) : undefined;
+  if (base.index > 0) return undefined;
+  return firstVoters === undefined ? withoutNewLearner(configuration) : configurationOf(nodeIds(firstVoters));
+}
+
+/** The learner in a log's first change is new if it waits for its vote, or if it lacks the named disk that each founder has. */
+function withoutNewLearner(first: Configuration): Configuration | undefined {
+  const {
+    voters,
+    learners: [learner, another],
+    joining = [],
+    disks = {},
+  } = first;
+  if (learner === undefined || another !== undefined) return undefined;
+  const isNew = joining.includes(learner) || (voters.every((id) => id in disks) && !(learner in disks));
+  return isNew ? { ...first, learners: [] } : undefined;
 }
 
 function nameChange(after: Configuration, before: Configuration | undefined): string {

@@ -41,14 +41,14 @@ export function isUnreachable({ view }: Pick<Narrated, 'view'>, id: NodeId): boo
   return view.world.machines[id]?.isUnreachable === true;
 }
 
-/** `for 6 s`. Undefined unless the node is unreachable. */
+/** `6 s`. Undefined unless the node is unreachable. */
 export function describeSilence(narrated: Narrated, id: NodeId): string | undefined {
   if (!isUnreachable(narrated, id)) return undefined;
   const { view, shownUs } = narrated;
   const sinceUs = view.nodes[id]?.silence?.sinceUs ?? shownUs;
   const seconds = Math.max(1, Math.floor((shownUs - sinceUs) / 1_000_000));
-  if (seconds < 100) return `for ${seconds} s`;
-  return seconds < 6_000 ? `for ${Math.floor(seconds / 60)} min` : `for ${Math.floor(seconds / 3_600)} h`;
+  if (seconds < 100) return `${seconds} s`;
+  return seconds < 6_000 ? `${Math.floor(seconds / 60)} min` : `${Math.floor(seconds / 3_600)} h`;
 }
 
 /** Undefined unless too few voters run, as far as the page can tell. */

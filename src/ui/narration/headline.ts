@@ -96,7 +96,7 @@ function describeLeader(
     );
   }
   if (view.leadership.state === 'unknown') {
-    return say(title, `Term ${term}, with a majority. This page sees ${reach.count} of ${reach.voters} voters.`);
+    return say(title, `Term ${term}, with a majority partly out of sight.`);
   }
   const wait = region === undefined ? undefined : describeWait(view, id);
   return say(

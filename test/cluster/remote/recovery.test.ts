@@ -118,6 +118,31 @@ describe('A page', () => {
     expect([shownTerms(), clockPhrase(clock, false)]).toEqual([[2, 2], 'live, in real time']);
   });
 
+  it('records a sleep that has ended its connections as lost contact', async () => {
+    await attach();
+    sleep(70_000);
+    for (const node of [n1, n2]) Object.assign(node, { aheadUs: 70e6, socket: undefined });
+    await pass(500);
+    const actions = (await page.events()).flatMap(({ event }) => (event.type === 'action' ? event.action : []));
+    expect(actions.filter((action) => 'node' in action && action.node === 'n2')).toMatchObject([
+      { isUnreachable: true },
+      { type: 'revive' },
+    ]);
+  });
+
+  it('no longer calls a node down that another node keeps hearing from', async () => {
+    await attach();
+    n2.isReachable = false;
+    n2.socket?.close();
+    tellOfN2('down');
+    for (const messageId of ['a', 'b', 'c', 'd']) {
+      const event = { type: 'message-received', messageId, from: 'n2', messageType: 'append-entries-reply' } as const;
+      n1.send({ type: 'events', events: [{ atUs: nowUs(), actor: 'n1', event }] });
+      await pass(1_000);
+    }
+    expect(timeline.view.world.machines['n2']?.isUnreachable).toBe(true);
+  });
+
   it('says how old its picture is while it hears no node, sleep included', async () => {
     await attach();
     n1.report();

@@ -174,6 +174,7 @@ describe('The export of a page that has lost a voter', () => {
     expect(text).toMatch(/Faults:\*\* n3 \(lab-12\) was down for the last [\d.]+ m?s\.\n/);
     expect(text).toMatch(/Contact:\*\* n2 .* was unreachable .* a leader committed 2 entries/);
     expect(text).toContain('Outages:** The page saw none.');
+    expect(text).not.toContain('had that entry');
   });
 
   it.each([

@@ -25,6 +25,9 @@ export function commandOf({ action, before }: NotedAction): string {
 export function labelOf(noted: NotedAction): string {
   const { action } = noted;
   if (action.type === 'crash') return `${action.node} ${action.isUnreachable === true ? 'unreachable' : 'crashes'}`;
+  if (action.type === 'revive' && noted.before.world.machines[action.node]?.isUnreachable === true) {
+    return `${action.node} answers`;
+  }
   return shortLabels[action.type] ?? capitalize(commandOf(noted));
 }
 

@@ -12,6 +12,7 @@ import { type Election, lengthOf, type NotedAction, type NotedRequest } from './
 import { type Episode, MAX_NAMED_REQUESTS } from './episodes.ts';
 import { inOrder, listedFew, listNodes, nameLeaderless, nameNode, nameRequest, stopsWrites } from './fact-words.ts';
 import { isByMachine } from '../../run/action.ts';
+import { isOutOfSight } from '../../view/contact.ts';
 
 export interface EpisodeWords {
   readonly title: string;
@@ -84,8 +85,9 @@ function titleOf(episode: Episode, context: EpisodeContext): string {
 }
 
 /** Other nodes than those of the simulator can have run long before their first event. */
-function nameStart({ firstIndex }: Episode, { provenance: { origin, isPartial } }: EpisodeContext): string {
-  if (firstIndex > 0) return 'The cluster runs';
+function nameStart({ firstIndex, outages }: Episode, { provenance: { origin, isPartial } }: EpisodeContext): string {
+  if (firstIndex > 0)
+    return origin === 'real' && outages.length > 0 ? 'The cluster loses its leader' : 'The cluster runs';
   return origin === 'simulator' && isPartial !== true ? 'The nodes start' : 'The recording begins';
 }
 
@@ -337,6 +339,7 @@ function tellCopies(episode: Episode, { isOngoing }: EpisodeContext): string | u
   const { index } = request.outcome;
   const term = episode.after.committed.find(({ from, to }) => from <= index && index <= to)?.term;
   const nodes = nodesOf(episode.after);
+  if (nodes.some(({ id }) => isOutOfSight(episode.after, id))) return undefined;
   const count = nodes.filter((node) => index <= node.base.index || termAt(node, index) === term).length;
   if (term === undefined || count === 0 || nodes.length === 1) return undefined;
   const holders = `${count === nodes.length ? 'all' : `${count} of`} ${nodes.length} nodes`;
@@ -349,6 +352,8 @@ function findCaughtUp({ before, after }: Episode): ReadonlyMap<NodeId, number> {
   const caughtUp = new Map<NodeId, number>();
   if (last === undefined) return caughtUp;
   for (const { id, ...node } of nodesOf(before)) {
+    // Only the page may have missed those entries.
+    if (isOutOfSight(before, id)) continue;
     const wasAway = before.world.machines[id]?.status !== 'up' || before.world.cuts.size > 0;
     const missed = last.to - lastIndexOf(node);
     if (wasAway && missed > 0 && (after.nodes[id]?.commitIndex ?? 0) >= last.to) caughtUp.set(id, missed);

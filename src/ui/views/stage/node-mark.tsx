@@ -108,7 +108,7 @@ export const NodeMark = memo(function NodeMark({ scene, place, isTabStop, isPick
           ? id
           : silence === undefined
             ? nodeLabel(node, machine, membership, hide)
-            : `${id}, unreachable ${silence}`) +
+            : `${id}, unreachable for ${silence}`) +
           (device === undefined ? '' : `, on ${device.name}`) +
           (votes.length === 0 ? '' : `, ${describeTallies(votes, unit)}`) +
           (trouble === undefined || hide.includes('commits') ? '' : ', cannot commit new writes')}
@@ -147,14 +147,14 @@ export const NodeMark = memo(function NodeMark({ scene, place, isTabStop, isPick
           place={place}
           name={device?.name ?? id}
           kind={device?.kind ?? 'machine'}
-          state={silence !== undefined && scene.labels === 'device' ? `${state} ${silence}` : state}
+          state={silence !== undefined && scene.labels === 'device' ? `${state}, ${silence}` : state}
         />
       ) : (
         <NodeLabel
           scene={scene}
           place={place}
           word={state}
-          silence={silence}
+          silence={silence && `for ${silence}`}
           // The disk of a dead node does not hold its commit index.
           commit={status === 'down' || hide.includes('commits') ? undefined : node.commitIndex}
         />

@@ -18,7 +18,8 @@ const labelSizes = {
   role: { width: 70, height: 18 },
   'small-role': { width: 60, height: 14 },
   none: { width: 0, height: 0 },
-  device: { width: 132, height: 36 },
+  // The longest state is "Unreachable, 88 min".
+  device: { width: 144, height: 36 },
   'small-device': { width: 92, height: 31 },
   'device-name': { width: 72, height: 15 },
 };

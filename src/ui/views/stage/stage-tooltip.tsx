@@ -122,7 +122,7 @@ function explain(target: NonNullable<Target>, playground: Playground): readonly 
       const title = device === undefined ? node.id : `${node.id} on ${device.name}`;
       const silence = describeSilence(playground, node.id);
       if (silence !== undefined) {
-        return [title, `Unreachable ${silence}.`, machine?.failure ?? '', 'This page cannot tell whether it runs.'];
+        return [title, `Unreachable for ${silence}.`, machine?.failure ?? '', 'This page cannot tell whether it runs.'];
       }
       const facts = nodeFacts(node, machine, shownUs, presentConfiguration(view), rulesIn(config), {
         hasStorage: tellsStorage(playground),

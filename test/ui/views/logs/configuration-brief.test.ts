@@ -45,3 +45,7 @@ test('a cell counts the members if the configuration before it is unknown, and s
   expect(briefsOf([{ learners: ['n4'] }, { voters: four }])).toEqual(['voters: 3 + 1', 'promote n4']);
   expect(briefsOf([{}], 4, 20)).toEqual(['voters: 3']);
 });
+
+test.each([{ joining: ['n2'] }, { disks: { n1: 'a' } }])('names the first learner of a real cluster: %j', (mark) => {
+  expect(briefsOf([{ voters: ['n1'], learners: ['n2'], ...mark }])).toEqual(['add n2']);
+});
