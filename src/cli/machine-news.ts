@@ -1,5 +1,8 @@
 import { listed } from '../base/text.ts';
+import type { Joined } from '../ops/hosted/guest.ts';
 import type { MachineNews } from '../ops/hosted/machine.ts';
+import type { StandingChange } from '../ops/hosted/node-standing.ts';
+import type { NodeId } from '../raft/types.ts';
 
 const processWords = {
   kill: 'was killed. Revive it on the page.',
@@ -40,4 +43,25 @@ function describeLostAddress({
   if (others.length === 0) return state;
   const addresses = listed(others.map((other) => `${other.host} (${other.name})`));
   return `${state} It has ${addresses}. To move, press Ctrl-C and start again with the new --address.`;
+}
+
+export function describeStanding({ node, standing, before }: StandingChange, isHost: boolean): string {
+  switch (standing) {
+    case 'leader':
+      return `${node} is the leader now.`;
+    case 'member':
+      return before === 'leader' ? `${node} no longer leads.` : `${node} is a member again.`;
+    case 'empty':
+      return `${node} has lost its data, so it neither votes nor counts. While the others have a majority, whitewater member replace ${node} re-admits it.`;
+    case 'removed':
+      return `${node} was removed from the cluster. To bring it back, ${isHost ? `run whitewater member add ${node}` : 'restart this command'}.`;
+  }
+}
+
+/** The first line of `whitewater join`. */
+export function describeArrival({ isNew, isOldCluster, standing }: Joined, name: string, node: NodeId): string {
+  if (isNew) return `${name} has joined as ${node}, and votes.`;
+  if (isOldCluster) return `${name} runs ${node} in the old cluster, without the host.`;
+  if (standing === 'empty' || standing === 'removed') return `${name} runs ${node}, but ${node} does not count.`;
+  return `${name} is back as ${node}.`;
 }

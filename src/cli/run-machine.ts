@@ -10,11 +10,12 @@ import { answerLeave } from '../ops/hosted/leave.ts';
 import { MachineStartError } from '../ops/hosted/machine-folder.ts';
 import type { Machine, MachineNews } from '../ops/hosted/machine.ts';
 import { MembersClient } from '../ops/hosted/members-client.ts';
+import { watchStandings } from '../ops/hosted/node-standing.ts';
 import { chooseNetwork, listNetworks } from '../ops/hosted/own-address.ts';
 import { codeOf, describeFolderError } from '../server/system/system-errors.ts';
 import { createPageOpener, describeHostPage, type HostPageFlags } from './host-page.ts';
 import { LocalTokens } from './local-tokens.ts';
-import { describeMachineNews } from './machine-news.ts';
+import { describeArrival, describeMachineNews, describeStanding } from './machine-news.ts';
 import { describeDepartures, tellAttendance } from './member-news.ts';
 import { drawQrCode } from './qr-code.ts';
 import { readInvitation } from './read-invitation.ts';
@@ -63,6 +64,7 @@ export async function runHost(flags: HostFlags, release: string, terminal: Termi
     onStarted: async (machine, folder, isContinued) => {
       printInvitation(terminal, flags, machine, folder);
       openPage(machine);
+      session.tellStandings(machine);
       tellAttendance(machine, isContinued, session.options.onNote);
       await session.saveToken(machine);
     },
@@ -106,18 +108,10 @@ export async function runJoin(
   const start = async (): Promise<void> => {
     terminal.progress(`Joining the cluster at ${invitation.address} …`);
     joined = await guest.start();
-    const { machine, folder, isNew } = joined;
-    const { id: node = '', name = '', address = '', nodes: [own] = [] } = machine.place ?? {};
-    const page = formatInvitation({ address, secret: machine.secret });
+    const { machine } = joined;
     await session.saveToken(machine);
-    const lines = [
-      isNew ? `${name} has joined as ${node}, and votes.` : `${name} is back as ${node}.`,
-      `The page on this machine: ${page}`,
-      TRUST_WARNING,
-      `Data: ${folder}. Press Ctrl-C to stop. The same command brings ${node} back.`,
-    ];
-    const url = `http://${own?.address ?? address}`;
-    printResult(terminal, flags, { type: 'joined', node, name, isNew, url, page, folder }, `${lines.join('\n')}\n`);
+    printJoined(terminal, flags, joined);
+    session.tellStandings(machine);
     await warnOfTwoVoters(new MembersClient(machine), terminal);
   };
   return session.run(start, async () => {
@@ -165,6 +159,12 @@ class MachineRun {
       await stop();
       await this.#tokens.clear();
     }
+  }
+
+  tellStandings(machine: Machine): void {
+    watchStandings(machine, (change) =>
+      this.options.onNote(describeStanding(change, machine.hostSecret !== undefined)),
+    );
   }
 
   async tellMove(machine: Machine): Promise<void> {
@@ -218,6 +218,31 @@ function printInvitation(
   ];
   const nodes = place?.nodes.map(({ id, address }) => ({ node: id, url: `http://${address}` }));
   printResult(terminal, flags, { type: 'hosting', invitation, page, nodes, folder }, `${lines.join('\n')}\n`);
+}
+
+function printJoined(terminal: Terminal, flags: OutputOptions, joined: Joined): void {
+  const { machine, folder, isNew, isOldCluster, standing } = joined;
+  const { id: node = '', name = '', address = '', nodes: [own] = [] } = machine.place ?? {};
+  const page = formatInvitation({ address, secret: machine.secret });
+  const lines = [
+    describeArrival(joined, name, node),
+    `The page on this machine: ${page}`,
+    TRUST_WARNING,
+    `Data: ${folder}. Press Ctrl-C to stop. The same command brings ${node} back.`,
+  ];
+  const url = `http://${own?.address ?? address}`;
+  const fact = {
+    type: 'joined',
+    node,
+    name,
+    isNew,
+    url,
+    page,
+    folder,
+    isOldCluster,
+    hasLostData: standing === 'empty',
+  };
+  printResult(terminal, flags, fact, `${lines.join('\n')}\n`);
 }
 
 function printArrivals(terminal: Terminal, flags: OutputOptions, { list }: Roster, before: Roster): void {

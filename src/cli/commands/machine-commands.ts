@@ -21,6 +21,7 @@ ${ports} The next start continues the same cluster, with the same secret. To get
 Output with --json, one line per event:
   {"type":"hosting","invitation":"…","page":"…","nodes":[…],"folder":"…"}    page: the host's own
   {"type":"joined","node":"n2","name":"…","role":"voter"}
+  {"type":"moved","address":"…","page":"…","nodes":[…]}    hosting follows again
   {"error":"…"}
 
 Exit codes:
@@ -32,7 +33,7 @@ Put the invitation in quotes. It may have other text around it. With - it is rea
 
 The node catches up and becomes a voter. The same command later brings back the same node, also from a new address and without the host. ${ports}
 
-Output with --json: {"type":"joined","node":"n2","name":"…","isNew":true, "url":"…","page":"…","folder":"…"}. On failure: {"error":"…"}.
+Output with --json: {"type":"joined","node":"n2","name":"…","isNew":true, "url":"…","page":"…","folder":"…", "isOldCluster":false,"hasLostData":false}. At each new address: {"type":"moved","address":"…","page":"…","nodes":[…]}. On failure: {"error":"…"}.
 
 Exit codes:
   0  stopped by Ctrl-C or by whitewater leave

@@ -2,7 +2,12 @@ import { isIP } from 'node:net';
 import { join } from 'node:path';
 import * as v from 'valibot';
 import type { Invitation } from '../../attach/hosted/invitation.ts';
-import { describeLoss, MachineConnection, MachineError } from '../../attach/hosted/machine-connection.ts';
+import {
+  describeLoss,
+  MachineConnection,
+  MachineError,
+  type MachineLoss,
+} from '../../attach/hosted/machine-connection.ts';
 import { admittedMachineSchema, type MachineRequest } from '../../attach/hosted/machine-protocol.ts';
 import { findGuest, hasLeft, HOST_ID, listMachines, type Place } from '../../attach/hosted/roster.ts';
 import { parseHostPort } from '../../server/config/addresses.ts';
@@ -12,6 +17,7 @@ import { MachineFolder, MachineStartError, nameCluster, readMachine, type SavedM
 import { MachineServer } from './machine-server.ts';
 import { type CommandOptions, Machine, type MachineOptions, openMachineSocket } from './machine.ts';
 import { describeSettings } from './network-settings.ts';
+import { findStanding, type Standing } from './node-standing.ts';
 import { chooseNetwork, describePublic, findSourceAddress, listNetworks } from './own-address.ts';
 import { needsPidLock } from './pid-lock.ts';
 import { createMachineKey } from './signatures.ts';
@@ -38,6 +44,9 @@ export interface Joined {
   readonly folder: string;
   /** False if the node was a member before. */
   readonly isNew: boolean;
+  /** The host has started over, and the node is with the machines that have gone on without it. */
+  readonly isOldCluster: boolean;
+  readonly standing: Standing | undefined;
 }
 
 /** The machine of `whitewater join`. */
@@ -95,9 +104,10 @@ export class GuestMachine {
     this.#machine = machine;
     await machine.start();
     if (isNew) await this.#enrol(connection, machine);
-    else await this.#return(connection, machine);
+    const isOldCluster = !isNew && (await this.#return(connection, machine)) === 'secret';
     connection.close();
-    return { machine, folder: folder.path, isNew };
+    await machine.members.refresh();
+    return { machine, folder: folder.path, isNew, isOldCluster, standing: findStanding(machine, saved.id) };
   }
 
   async stop(): Promise<void> {
@@ -195,8 +205,8 @@ export class GuestMachine {
     if (connection.state !== undefined) machine.merge(connection.state.roster);
   }
 
-  /** The host takes the node back if it was removed meanwhile. */
-  async #return(connection: MachineConnection, machine: Machine): Promise<void> {
+  /** The host takes the node back if it was removed meanwhile. Returns why the node is without the host, if it is. */
+  async #return(connection: MachineConnection, machine: Machine): Promise<MachineLoss | undefined> {
     const answers = machine.mesh.connections.map(({ first }) => first);
     const isAnswer = (first: Awaited<MachineConnection['first']>): boolean => typeof first !== 'string';
     const first = await connection.first;
@@ -205,17 +215,26 @@ export class GuestMachine {
       const ignoreLoss = (error: unknown): void => {
         if (!(error instanceof MachineStartError && error.kind === 'unreachable')) throw error;
       };
-      return first.machine === HOST_ID ? this.#enrol(connection, machine).catch(ignoreLoss) : undefined;
+      if (first.machine === HOST_ID) await this.#enrol(connection, machine).catch(ignoreLoss);
+      return undefined;
     }
     const { address } = connection;
     // The host has started over, but the other machines may have gone on without it.
     if (first !== 'unreachable' && !(await Promise.all(answers)).some(isAnswer)) {
       throw new MachineStartError('refused', describeLoss(first, address));
     }
-    this.#options.onNote(
-      `The host at ${address} does not answer, so this node looks for the members that it remembers.`,
-    );
+    // The host has moved since the invitation, and another machine may have its old address.
+    if (machine.mesh.find(HOST_ID) !== undefined) return undefined;
+    this.#options.onNote(describeMissingHost(first, address));
+    return first;
   }
+}
+
+function describeMissingHost(loss: MachineLoss, address: string): string {
+  if (loss === 'version') return describeLoss(loss, address);
+  return loss === 'secret'
+    ? `The host at ${address} runs a new cluster, and this node is in the old one. To take part, press Ctrl-C and join with the new invitation.`
+    : `The host at ${address} does not answer, so this node looks for the members that it remembers.`;
 }
 
 function findOwnPlace(saved: SavedMachine | undefined): Place | undefined {

@@ -21,7 +21,7 @@ import { errorMessage } from '../../base/errors.ts';
 import { byteCount } from '../../base/text.ts';
 import type { NodeId } from '../../raft/types.ts';
 import { formatHostPort, type HostPort, parseHostPort } from '../../server/config/addresses.ts';
-import { mayDial } from '../../attach/hosted/address-scope.ts';
+import { mayDial, scopeOf } from '../../attach/hosted/address-scope.ts';
 import { HttpClient } from '../../server/net/http-client.ts';
 import type { SupervisedNode, SupervisionVerb } from '../../server/node/supervised-process.ts';
 import { describeSilentTab } from '../../server/node/tab-directory.ts';
@@ -33,6 +33,7 @@ import type { Caller } from './machine-session.ts';
 import { MembersWatch } from './members-watch.ts';
 import { NodeOutput } from './node-output.ts';
 import { choosePort, NODE_PORT_OFFSET } from './node-ports.ts';
+import { findStanding } from './node-standing.ts';
 import { isSigned, nextVersion, signPart } from './signatures.ts';
 
 /** The leader keeps the store within a sixteenth of this. A parent does not rely on that, because another machine may lead. */
@@ -263,7 +264,7 @@ export class Machine implements HostedMachine {
   #createAddressWatch(): AddressWatch {
     const { server, fixed, onNews } = this.#options;
     return new AddressWatch({
-      isFixed: fixed?.host === true,
+      isFixed: fixed?.host === true || scopeOf(server.address.host) === 'loopback',
       getHost: () => server.address.host,
       isAlone: () =>
         this.mesh.connections.length > 0 && this.mesh.connections.every(({ state }) => state === undefined),
@@ -357,8 +358,11 @@ export class Machine implements HostedMachine {
     await this.#supervisor[isLeftBehind && verb === 'resume' ? 'restart' : verb](node);
   }
 
-  /** Its own nodes, then those of the others. Requests contain the secret, so only machines count that have proved it. */
-  #groupRunningNodes(): readonly [own: Place['nodes'], others: Place['nodes']] {
+  /**
+   * Its own nodes, then those of the others. Requests contain the secret, so only machines count that have proved it.
+   * An own node without data or seat comes last, because it would refuse the command that re-admits it.
+   */
+  #groupRunningNodes(): readonly Place['nodes'][] {
     const { host } = this.#options.server.address;
     const listRunning = (place: Place | undefined, processes: MachineState['processes'] = []): Place['nodes'] =>
       place?.nodes.filter(({ id }) => processes.some(({ node, status }) => node === id && status === 'up')) ?? [];
@@ -366,7 +370,9 @@ export class Machine implements HostedMachine {
       .filter(({ id }) => id !== this.#saved.id && findGuest(this.roster.list, id)?.state === 'member')
       .flatMap((place) => listRunning(place, this.mesh.find(place.id)?.state?.processes))
       .filter(({ address }) => mayDial(host, address));
-    return [listRunning(this.place, this.state().processes), others];
+    const own = listRunning(this.place, this.state().processes);
+    const excluded = own.filter(({ id }) => ['empty', 'removed'].includes(findStanding(this, id) ?? ''));
+    return [own.filter((node) => !excluded.includes(node)), others, excluded];
   }
 
   async #findReadyNodes(): Promise<void> {
