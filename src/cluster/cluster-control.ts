@@ -1,3 +1,4 @@
+import type { Attendance } from '../attach/hosted/attendance.ts';
 import type { RequestOutcome } from '../kv/client-message.ts';
 import type { Operation } from '../kv/command.ts';
 import type { InvariantName } from '../check/invariants/invariant-catalog.ts';
@@ -217,6 +218,8 @@ export interface HostedStatus {
   /** The host has stopped further joins. */
   readonly isClosed: boolean;
   readonly isSlowMotion: boolean;
+  /** Who is missing, as the host sees it. Undefined while that is unknown. */
+  readonly attendance?: Attendance | undefined;
   /** The open pages, those with a node included. */
   readonly pages: number;
 }
@@ -233,6 +236,8 @@ export interface HostedControl {
   setSlowMotion(isOn: boolean): Promise<void>;
   /** Stops further joins, or allows them again. Only for the host. */
   setClosed(isClosed: boolean): Promise<void>;
+  /** Removes these nodes, as long as they are absent. Only for the host. */
+  removeAbsent(nodes: readonly NodeId[]): Promise<void>;
   /** Makes the host replace the cluster with a new one. Resolves to the address of the host's page for it. Only for the host. */
   startOver(): Promise<string>;
 }

@@ -1,4 +1,4 @@
-import { cleanName } from '../../attach/hosted/roster.ts';
+import { cleanName, hasLeft } from '../../attach/hosted/roster.ts';
 import type { MachineState } from '../../attach/hosted/machine-protocol.ts';
 import { errorMessage } from '../../base/errors.ts';
 import { listed } from '../../base/text.ts';
@@ -114,6 +114,7 @@ export class HostedAttachment {
 
   #follow({ processes }: MachineState): void {
     const { link, nodes, member } = this.#options;
+    nodes.setDeparted(link.roster.places.map(({ id }) => id).filter((id) => hasLeft(link.roster, id)));
     nodes.setPlaces(link.dialledNodes);
     nodes.updateProcesses(processes);
     for (const [id, { name }] of Object.entries(link.status.devices)) this.deviceNames[id] = name;

@@ -17,6 +17,7 @@ import {
 import {
   cleanName,
   findMachineOf,
+  hasLeft,
   HOST_ID,
   listMachines,
   mergeRosters,
@@ -152,6 +153,10 @@ export class HostedLink {
     await this.#askHost({ type: 'close-joins', isClosed });
   }
 
+  async removeAbsent(nodes: readonly NodeId[]): Promise<void> {
+    await this.#askHost({ type: 'remove-absent', nodes: [...nodes] });
+  }
+
   /** Resolves to the access to the new cluster. */
   async startOver(): Promise<HostedAccess> {
     return { address: this.#hostAddress, ...v.parse(startedOverSchema, await this.#askHost({ type: 'start-over' })) };
@@ -205,7 +210,7 @@ export class HostedLink {
     const { roster } = this;
     const devices: Record<NodeId, Device> = {};
     for (const { id, name, publicKey } of roster.list.guests) {
-      if (publicKey === undefined) devices[id] = { name: cleanName(name) || id, kind: 'tab' };
+      if (publicKey === undefined && !hasLeft(roster, id)) devices[id] = { name: cleanName(name) || id, kind: 'tab' };
     }
     for (const { id, name, nodes } of listMachines(roster)) {
       for (const node of nodes) {
@@ -226,6 +231,7 @@ export class HostedLink {
       hasEnded: this.#hasEnded && host === undefined,
       isClosed: roster.list.isClosed,
       isSlowMotion: roster.slowMotion.isOn,
+      attendance: host?.state?.attendance,
       pages: Math.max(1, ...this.states.map(({ pages }) => pages)),
     };
   }

@@ -177,6 +177,7 @@ export class RemoteCluster extends ClusterBase implements AttachedCluster {
     return {
       setSlowMotion: (isOn) => link.setSlowMotion(isOn),
       setClosed: (isClosed) => link.setClosed(isClosed),
+      removeAbsent: (nodes) => link.removeAbsent(nodes),
       startOver: async () => {
         const access = await link.startOver();
         return formatInvitation(access, access.hostSecret);

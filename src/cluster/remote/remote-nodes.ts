@@ -93,6 +93,7 @@ export class RemoteNodes {
   readonly #facts = new Map<NodeId, readonly string[]>();
   /** Removed members that have ended for good. */
   readonly #removed = new Set<NodeId>();
+  #departed: readonly NodeId[] = [];
   readonly #startedElsewhere = new Set<NodeId>();
   /** The node in this page. */
   #member: NodeId | undefined;
@@ -194,6 +195,12 @@ export class RemoteNodes {
     return node === this.#member || this.#isInOtherTab(node);
   }
 
+  /** Hides the machines that have left a hosted cluster, even if a node that lags behind still lists them. */
+  setDeparted(nodes: readonly NodeId[]): void {
+    this.#departed = nodes;
+    for (const node of nodes) this.#hide(node);
+  }
+
   /** Connects to the nodes of a hosted cluster's machines, and drops those that are no longer among them. */
   setPlaces(places: readonly { readonly id: NodeId; readonly address: string }[]): void {
     for (const [id, connection] of this.#connections) {
@@ -202,7 +209,7 @@ export class RemoteNodes {
       connection.close();
       this.#connections.delete(id);
       this.#endCommandsOf(id);
-      // Its machine has started it at another address, or has failed to join.
+      // Its machine has started it at another address.
       this.recordAction({ type: 'kill', node: id });
     }
     this.#addAddresses(places.map(({ id, address }) => ({ id, addresses: [address] })));
@@ -637,7 +644,8 @@ export class RemoteNodes {
   /** Shows new nodes, whether or not they can be reached. */
   #addNodes(nodes: readonly NodeId[]): void {
     for (const node of nodes) {
-      if (this.world === undefined || this.world.machines[node] !== undefined) continue;
+      if (this.world === undefined || this.world.machines[node] !== undefined || this.#departed.includes(node))
+        continue;
       this.recordAction({ type: 'start-node', node });
       // An open tab reports events soon.
       setTimeout(() => {
@@ -689,11 +697,16 @@ export class RemoteNodes {
       // A new node reports events before it becomes a member.
       const isJoining = this.#activeTabs.has(node) && !this.#knownTabs.has(node);
       if (isMember || isJoining) continue;
-      this.#activeTabs.delete(node);
-      this.#knownTabs.delete(node);
-      this.world = withoutMachine(this.world, node);
-      this.#options.onEvents('cluster', [{ atUs: this.#nowUs(), actor: node, event: { type: 'node-left' } }]);
+      this.#hide(node);
     }
+  }
+
+  #hide(node: NodeId): void {
+    if (this.world?.machines[node] === undefined) return;
+    this.#activeTabs.delete(node);
+    this.#knownTabs.delete(node);
+    this.world = withoutMachine(this.world, node);
+    this.#options.onEvents('cluster', [{ atUs: this.#nowUs(), actor: node, event: { type: 'node-left' } }]);
   }
 
   #announceMember(node: NodeId | undefined): void {

@@ -23,7 +23,7 @@ const statusSchema = v.object({
   configuration: v.object({ voters: ids, outgoing: ids, learners: ids }),
   configurationIndex: v.number(),
   commitIndex: v.number(),
-  peers: v.array(v.object({ id: v.string(), connected: v.boolean() })),
+  connectedMembers: ids,
 });
 type OwnStatus = v.InferOutput<typeof statusSchema>;
 
@@ -105,10 +105,9 @@ export class MembersWatch {
     if (statuses.length === 0 && !voters.every(isMachine)) return undefined;
     const states = [this.#machine.state(), ...mesh.connections.flatMap(({ state }) => state ?? [])];
     const processes = states.flatMap((state) => state.processes);
-    const peers = statuses.flatMap((status) => status.peers);
+    const connected = new Set(statuses.flatMap((status) => status.connectedMembers));
     const statusOf = (id: NodeId): string =>
-      processes.find(({ node }) => node === id)?.status ??
-      (peers.some((peer) => peer.id === id && peer.connected) ? 'up' : 'absent');
+      processes.find(({ node }) => node === id)?.status ?? (connected.has(id) ? 'up' : 'absent');
     return {
       voters,
       missing: voters.filter((id) => statusOf(id) !== 'up'),

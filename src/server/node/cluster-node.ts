@@ -423,6 +423,7 @@ export class ClusterNode {
       clusterId,
       disk,
       waiting: this.#admission.waiting,
+      connectedMembers: membersOf(this.core.configuration).filter((one) => this.transport.findNode(one) !== undefined),
       removed: this.removal,
       startedMs,
       ...statusOf(this.#eventLoop.driver, links),

@@ -58,6 +58,8 @@ export interface NodeStatus {
   readonly proposals: number;
   readonly transferTo: NodeId | undefined;
   readonly peers: readonly PeerStatus[];
+  /** The other members to which it is connected. Unlike `peers`, this includes nodes in tabs. */
+  readonly connectedMembers: readonly NodeId[];
   /** Counts of the node's work since it started. */
   readonly counts: Readonly<NodeEventLoop['counts'] & NodeCounter['counts']>;
   readonly failure: NodeFailure | undefined;
@@ -95,6 +97,7 @@ export function statusOf(
   | 'quotaBytes'
   | 'freeDiskBytes'
   | 'pendingRequests'
+  | 'connectedMembers'
   | 'counts'
   | 'failure'
 > {

@@ -6,6 +6,7 @@ import { describeReturns, findMissingMajority, listAbsences, namesIn } from '../
 import { situationOf } from '../../narration/narrated.ts';
 import { useThrottledSelector } from '../../state/hooks.ts';
 import { GuideCard } from '../../widgets/guide-card.tsx';
+import { AttendanceCard } from './attendance-card.tsx';
 import { hostedScreen, useHosted } from './hosted-state.ts';
 import { HAS_ENDED, remedyWords } from './hosted-words.ts';
 import { OwnNode } from './own-node.tsx';
@@ -14,10 +15,12 @@ import { StartOverButton } from './start-over-button.tsx';
 /** The trouble of a hosted cluster, and the node of this tab. */
 export function HostedCard({ showsNode }: { readonly showsNode: boolean }) {
   const hosted = useHosted();
+  const { isInviting } = useStore(hostedScreen);
   if (hosted === undefined) return null;
   return (
     <>
       <Trouble hosted={hosted} />
+      {hosted.isHost && !isInviting && <AttendanceCard hosted={hosted} />}
       {showsNode && <OwnNode hosted={hosted} />}
     </>
   );

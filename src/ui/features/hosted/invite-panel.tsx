@@ -8,6 +8,7 @@ import { useActions, usePlayground } from '../../state/hooks.ts';
 import { IconButton } from '../../widgets/button.tsx';
 import { Checkbox } from '../../widgets/checkbox.tsx';
 import { countDevices } from '../../narration/devices.ts';
+import { AttendanceCard } from './attendance-card.tsx';
 import { hostedScreen, useHosted } from './hosted-state.ts';
 import { countParticipants, explainNoJoins } from './hosted-words.ts';
 import { InvitationCode } from './invitation-code.tsx';
@@ -37,7 +38,8 @@ function OpenPanel({ hosted }: { readonly hosted: HostedStatus }) {
     countParticipants(hosted, presentConfiguration(view), (id) => view.world.machines[id]?.failure === undefined),
   );
   const hasTwoVoters = usePlayground(({ liveTimeline }) => presentConfiguration(liveTimeline.view).voters.length === 2);
-  const { invitation, isHost, isClosed, hasEnded } = hosted;
+  const { invitation, isHost, isClosed, hasEnded, attendance } = hosted;
+  const isAnyoneMissing = attendance !== undefined && attendance.missing.length + attendance.absent.length > 0;
   const obstacle = isStartingOver ? 'The new cluster starts…' : explainNoJoins(hosted);
   return (
     <section className="invite-panel" aria-label="Join this cluster">
@@ -45,6 +47,7 @@ function OpenPanel({ hosted }: { readonly hosted: HostedStatus }) {
         <h2>Join this cluster</h2>
         <IconButton icon={X} label="Close the invitation" onClick={close} />
       </div>
+      {isHost && isAnyoneMissing && <AttendanceCard hosted={hosted} />}
       <p className={obstacle === undefined ? 'note' : 'hosted-warning'} role="status">
         {obstacle ?? 'With a phone or a browser on this network:'}
       </p>

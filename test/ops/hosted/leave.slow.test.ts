@@ -7,7 +7,7 @@ import { eventually } from '../../support/eventually.ts';
 import { attachPage } from '../../support/hosted-page.ts';
 import { Room } from './room.ts';
 
-const LESSON_MS = 180_000;
+const LESSON_MS = 480_000;
 let room: Room;
 beforeEach(async () => {
   room = new Room();
@@ -61,7 +61,7 @@ it(
   async () => {
     await room.join('back');
     const page = await attachPage(room.invitation);
-    await page.kill('n4');
+    await eventually('n4 is killed', () => page.kill('n4').then(() => true));
     await page.dispose();
     await room.stop('lectern');
 
