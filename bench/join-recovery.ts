@@ -41,7 +41,7 @@ export async function measureRecovery(machines: Machines, report: Report): Promi
     else firefox = await launchFirefox(VIEWPORT);
     await firefox?.open(machines.invitation);
     const tabs = Object.entries<Tab>({ Chromium: page, ...(firefox && { Firefox: firefox }) });
-    for (const [, tab] of tabs) await timeUntilShown(tab, 'n5', '[data-status=running]');
+    for (const [, tab] of tabs) await timeUntilShown(tab, 'n5', ':not([data-status=down])');
 
     await machines.ask('n4', 'POST', '/processes/n4/kill');
     await machines.stop('n5');
@@ -61,7 +61,7 @@ export async function measureRecovery(machines: Machines, report: Report): Promi
       const back = timeUntil(`${node} answers`, async () => (await machines.readStatus(node)) !== undefined);
       const shown = tabs.map(async ([name, tab]) => {
         await back;
-        const timeMs = await timeUntilShown(tab, node, '[data-status=running]');
+        const timeMs = await timeUntilShown(tab, node, ':not([data-status=down])');
         reportTime(report, `from the return of ${what} to the screen, ${name}`, timeMs, RETURN_LIMIT_MS);
       });
       await Promise.all([bringBack(), ...shown]);
@@ -90,7 +90,7 @@ async function timeWaking(machines: Machines, browser: Browser, tab: Tab): Promi
   } finally {
     for (const { id } of processInfo) process.kill(id, 'SIGCONT');
   }
-  return timeUntilShown(tab, 'n2', '[data-role=leader][data-status=running]');
+  return timeUntilShown(tab, 'n2', '[data-status=leader]');
 }
 
 async function makeLeader(machines: Machines, node: string): Promise<void> {
@@ -101,10 +101,14 @@ async function makeLeader(machines: Machines, node: string): Promise<void> {
 }
 
 /** It reads the screen, because `whitewater.status()` makes the page catch up. */
-function timeUntilShown(tab: Tab, node: string, state: string): Promise<number> {
+async function timeUntilShown(tab: Tab, node: string, state: string): Promise<number> {
   const isShown = `document.querySelector('.stage [data-node=${node}]${state}') !== null &&
     document.querySelector('.clock-state')?.textContent.startsWith('Live')`;
-  return timeUntil(`the page shows ${node} as ${state}`, async () => (await tab.evaluate(isShown)) === true);
+  try {
+    return await timeUntil(`the page shows ${node} as ${state}`, async () => (await tab.evaluate(isShown)) === true);
+  } catch (cause) {
+    throw new Error(`The page says: ${String(await tab.evaluate('document.body.innerText'))}`, { cause });
+  }
 }
 
 async function timeUntil(what: string, isDone: () => Promise<boolean>): Promise<number> {

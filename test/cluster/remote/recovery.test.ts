@@ -2,7 +2,7 @@ import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import type { NodeFrame, PageFrame } from '../../../src/attach/attach-protocol.ts';
 import { MachineConnection } from '../../../src/attach/hosted/machine-connection.ts';
 import type { ClockStatus } from '../../../src/cluster/cluster-control.ts';
-import { RemoteCluster } from '../../../src/cluster/remote/remote-cluster.ts';
+import { RemoteCluster, type RemoteClusterOptions } from '../../../src/cluster/remote/remote-cluster.ts';
 import { configurationOf } from '../../../src/raft/types.ts';
 import type { Action } from '../../../src/timeline/run/action.ts';
 import { defaultRunConfig } from '../../../src/timeline/run/run.ts';
@@ -45,17 +45,25 @@ class FakeNode {
     if (this.isReachable) this.socket?.emit('message', JSON.stringify(frame));
   }
 
-  report(term = this.term): void {
-    const report = { ...eventBodies['state-report'][0].report, term, configuration: configurationOf(['n1', 'n2']) };
+  report(term = this.term, actor = this.id): void {
+    const report = {
+      ...eventBodies['state-report'][0].report,
+      term,
+      configuration: configurationOf(['n1', 'n2', 'n130']),
+    };
     this.send({
       type: 'events',
-      events: [{ atUs: nowUs() + this.aheadUs, actor: this.id, event: { type: 'state-report', report } }],
+      events: [{ atUs: nowUs() + this.aheadUs, actor, event: { type: 'state-report', report } }],
     });
   }
 
   #answer(frame: PageFrame): void {
     if (frame.type === 'ping') this.send({ type: 'pong', id: frame.id, atUs: nowUs() + this.aheadUs });
     if (frame.type === 'command') this.commands.push(frame.action);
+    if (frame.type === 'join' && this.id === 'n1') {
+      this.report(7, frame.node);
+      this.send({ type: 'join-refused', node: frame.node, reason: 'Another page runs that node already.' });
+    }
     if (frame.type !== 'hello') return;
     const reason = this.refusals.shift();
     if (reason !== undefined) return this.send({ type: 'rejected', reason });
@@ -82,7 +90,7 @@ describe('A page', () => {
   beforeEach(() => void ([n1, n2] = [new FakeNode('n1'), new FakeNode('n2')]));
   afterEach(() => page.dispose());
 
-  async function attach(): Promise<void> {
+  async function attach(more: Partial<RemoteClusterOptions> = {}): Promise<void> {
     const attaching = RemoteCluster.attach({
       address: 'ws://n1:1',
       openSocket: (url) => (url.includes('n1') ? n1 : n2).accept(),
@@ -92,8 +100,9 @@ describe('A page', () => {
       },
       nowUs,
       clientName: 'page',
+      ...more,
     });
-    [page] = await Promise.all([attaching, pass(2_000)]);
+    [page] = await Promise.all([attaching, pass(6_000)]);
     page.subscribe((update) => {
       if (update.type === 'started') ({ timeline } = update);
       if ('clock' in update) ({ clock } = update);
@@ -188,6 +197,11 @@ describe('A page', () => {
     tellOfN2('up');
     await pass(300);
     expect([n2.dials, shownTerms()]).toEqual([2, [1, 2]]);
+  });
+
+  it('shows the state of a node in another tab that arrives while it asks for the same name', async () => {
+    await attach({ members: { remembered: () => 'n130', start: vi.fn(), forget: vi.fn() } });
+    expect(timeline.view.nodes['n130']?.term).toBe(7);
   });
 
   it.each([
