@@ -253,8 +253,6 @@ export interface RealNode {
   /** True for a member that another program has started. Its process and its links cannot be changed. */
   readonly isStartedElsewhere?: boolean;
   readonly isConnected: boolean;
-  /** When its last frame arrived, in the time of events. Undefined if none has, and for a node in a tab. */
-  readonly heardUs?: number | undefined;
   readonly roundTripUs: number | undefined;
   /** The round trips that it has measured to its peers. */
   readonly peerRoundTripsMs?: Readonly<Record<NodeId, number>> | undefined;

@@ -67,8 +67,6 @@ export class NodeConnection {
   attachedUs = 0;
   /** When it last lost the node after that. Infinity if it never has. */
   lostUs = Infinity;
-  /** When its last frame arrived, on the same clock. */
-  heardUs: number | undefined;
   /** Events that the node did not send because there were too many. */
   dropped = 0;
   /** The round trips that the node has measured to its peers. */
@@ -167,7 +165,7 @@ export class NodeConnection {
   }
 
   #receive(data: unknown): void {
-    if (this.#isAttached) this.#hear();
+    if (this.#isAttached) this.#dialler.confirm();
     const frame = readFrame(nodeFrameSchema, data);
     if (typeof frame === 'string') return this.#handleUnreadable(frame);
     if (frame.type === 'rejected') return this.#handleRefusal(frame.reason);
@@ -180,7 +178,7 @@ export class NodeConnection {
         return this.#retry('the program at its address does not know the token');
       }
       this.#isAttached = true;
-      this.#hear();
+      this.#dialler.confirm();
       this.attachedUs = this.#options.nowUs();
       this.#wasRefused = false;
       this.clock.clear();
@@ -192,11 +190,6 @@ export class NodeConnection {
     if (frame.type === 'events') this.dropped += frame.dropped ?? 0;
     if (frame.type === 'events' && this.clock.aheadUs === undefined) this.#earlyFrames.push(frame);
     else this.#options.onFrame(frame);
-  }
-
-  #hear(): void {
-    this.#dialler.confirm();
-    this.heardUs = this.#options.nowUs();
   }
 
   #handleUnreadable(fault: string): void {

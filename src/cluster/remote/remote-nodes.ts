@@ -158,7 +158,6 @@ export class RemoteNodes {
         isRemoved: this.#removed.has(id),
         isStartedElsewhere: this.#startedElsewhere.has(id),
         isConnected: connection?.isReady ?? (id === this.#member || this.#activeTabs.has(id)),
-        heardUs: connection?.heardUs === undefined ? undefined : connection.heardUs - this.startedUs,
         roundTripUs: connection?.clock.roundTripUs,
         peerRoundTripsMs: connection?.peerRoundTripsMs,
         clockAheadUs: connection?.clock.aheadUs,
