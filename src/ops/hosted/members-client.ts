@@ -1,11 +1,13 @@
 import * as v from 'valibot';
-import { listMachines } from '../../attach/hosted/roster.ts';
+import type { MachineMesh } from '../../attach/hosted/machine-mesh.ts';
+import type { MachineState } from '../../attach/hosted/machine-protocol.ts';
+import { listMachines, type Place, type Roster } from '../../attach/hosted/roster.ts';
 import type { NodeId } from '../../raft/types.ts';
 import { mayDial } from '../../attach/hosted/address-scope.ts';
 import { parseHostPort } from '../../server/config/addresses.ts';
 import { HttpClient, type HttpRequest, type HttpResponse } from '../../server/net/http-client.ts';
 import { problemUri } from '../../server/net/problem.ts';
-import type { Machine } from './machine.ts';
+import type { SavedMachine } from './machine-folder.ts';
 
 const TIMEOUT_MS = 4_000;
 
@@ -14,6 +16,17 @@ const membersSchema = v.object({
   members: v.array(v.object({ node: v.string(), role: v.string() })),
 });
 const problemSchema = v.object({ type: v.string(), detail: v.string(), reason: v.optional(v.string()) });
+
+/** What a parent process knows of its cluster. */
+export interface MemberMachine {
+  readonly saved: SavedMachine;
+  readonly roster: Roster;
+  readonly secret: string;
+  readonly place: Place | undefined;
+  readonly mesh: MachineMesh;
+  state(): Pick<MachineState, 'processes'>;
+  merge(other: Roster): void;
+}
 
 export interface Members {
   readonly hasLeader: boolean;
@@ -32,9 +45,9 @@ export interface ChangeRefusal {
 
 /** Reads and changes the members through the HTTP API of any node of the cluster, those of this machine first. */
 export class MembersClient {
-  readonly #machine: Machine;
+  readonly #machine: MemberMachine;
 
-  constructor(machine: Machine) {
+  constructor(machine: MemberMachine) {
     this.#machine = machine;
   }
 

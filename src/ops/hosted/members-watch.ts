@@ -5,8 +5,7 @@ import type { Attendance } from '../../attach/hosted/attendance.ts';
 import { findMachineOf } from '../../attach/hosted/roster.ts';
 import type { NodeId } from '../../raft/types.ts';
 import { HttpClient } from '../../server/net/http-client.ts';
-import type { Machine } from './machine.ts';
-import { parseBody } from './members-client.ts';
+import { type MemberMachine, parseBody } from './members-client.ts';
 
 const POLL_MS = 400;
 const TIMEOUT_MS = 2_000;
@@ -39,12 +38,12 @@ export class MembersWatch {
   own: ReadonlyMap<NodeId, OwnStatus> = new Map();
   /** Undefined while it is unknown. */
   attendance: Attendance | undefined;
-  readonly #machine: Machine;
+  readonly #machine: MemberMachine;
   readonly #onAttendance: () => void;
   readonly #listeners = new Set<() => void>();
   readonly #stopped = new AbortController();
 
-  constructor(machine: Machine, onAttendance: () => void) {
+  constructor(machine: MemberMachine, onAttendance: () => void) {
     this.#machine = machine;
     this.#onAttendance = onAttendance;
   }
