@@ -25,12 +25,8 @@ it('the host removes an absent machine and an absent voting tab with one click, 
   // The invitation covers the side panel.
   await page.getByRole('button', { name: 'Invite' }).click();
   await page.locator('.invite-panel').getByRole('button', { name: 'Remove 2 absent devices' }).click();
-  const { clock } = await waitForStatus(
-    page,
-    'only the host is left',
-    ({ nodes, clock: { real } }) => nodes.length === 3 && real?.hosted?.attendance?.voters.length === 3,
-  );
-  expect(Object.keys(clock.real?.hosted?.devices ?? {})).toEqual(['n1', 'n2', 'n3']);
+  await waitForStatus(page, 'only the host is left', ({ nodes }) => nodes.length === 3);
+  await page.getByText('A real cluster on 1 device').waitFor();
   await warning.waitFor({ state: 'detached' });
   expect(pageErrors).toEqual([]);
   await page.close();

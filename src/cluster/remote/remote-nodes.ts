@@ -643,8 +643,8 @@ export class RemoteNodes {
   /** Shows new nodes, whether or not they can be reached. */
   #addNodes(nodes: readonly NodeId[]): void {
     for (const node of nodes) {
-      if (this.world === undefined || this.world.machines[node] !== undefined || this.#departed.includes(node))
-        continue;
+      if (this.world === undefined || this.world.machines[node] !== undefined) continue;
+      if (this.#departed.includes(node)) continue;
       this.recordAction({ type: 'start-node', node });
       // An open tab reports events soon.
       setTimeout(() => {
