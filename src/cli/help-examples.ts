@@ -10,6 +10,7 @@ const examples: Readonly<Record<string, readonly Example[]>> = {
   ],
   'whitewater play': [['Open the playground on another port', 'whitewater play --port 5174']],
   'whitewater host': [['Start three nodes here, and print the invitation', 'whitewater host --nodes 3']],
+  'whitewater leave': [['Leave the cluster that this machine has joined', 'whitewater leave']],
   'whitewater join': [
     ['Join with the link that whitewater host printed', 'whitewater join "http://192.168.1.20:4101/#join=SECRET"'],
   ],

@@ -18,7 +18,7 @@ import { builtPageFolder } from '../../server/system/installation.ts';
 import { codeOf } from '../../server/system/system-errors.ts';
 import { createSecret, MachineStartError } from './machine-folder.ts';
 import { MachineSession, type ServedMachine } from './machine-session.ts';
-import { proxyRequest, proxyUpgrade } from './node-proxy.ts';
+import { proxyRequest, proxyUpgrade, type Reach, reachOf } from './node-proxy.ts';
 import { answerProcessRoute, type ProcessControl } from './process-routes.ts';
 
 /** Without `--port`, so many ports are tried in turn. */
@@ -27,7 +27,7 @@ const MAX_PORT_TRIES = 50;
 export interface HostedMachine extends ServedMachine, ProcessControl {
   state(): Omit<MachineState, 'pages'>;
   /** The nodes that can take the requests of clients, the best first. */
-  findNodes(): readonly HostPort[];
+  findNodes(reach: Reach): readonly HostPort[];
 }
 
 /** The port of a parent process. It serves the page also while all nodes of the machine are down. */
@@ -153,7 +153,7 @@ export class MachineServer {
     const machine = this.#machine;
     if (isClient && machine !== undefined && answerProcessRoute(request, response, machine)) return;
     // Node.js receives some targets and headers that it refuses to send.
-    proxyRequest(request, response, machine?.findNodes() ?? []).catch(() => response.destroy());
+    proxyRequest(request, response, machine?.findNodes(reachOf(request)) ?? []).catch(() => response.destroy());
   }
 
   #upgrade(request: IncomingMessage, socket: Duplex, head: Buffer): void {
@@ -164,7 +164,8 @@ export class MachineServer {
     if (request.url !== MACHINE_PATH) {
       // Only the node can check the caller, so its limits apply once it has answered.
       const exempt = (): void => this.#limiter.exempt(request);
-      return void proxyUpgrade(request, socket, head, machine.findNodes(), exempt).catch(() => socket.destroy());
+      const nodes = machine.findNodes(reachOf(request));
+      return void proxyUpgrade(request, socket, head, nodes, exempt).catch(() => socket.destroy());
     }
     this.#sockets.handleUpgrade(request, socket, head, (opened) => {
       const liftByteLimit = limitStrangerBytes(opened, socket);

@@ -33,6 +33,7 @@ import type { Caller } from './machine-session.ts';
 import { MembersWatch } from './members-watch.ts';
 import { NodeOutput } from './node-output.ts';
 import { choosePort, NODE_PORT_OFFSET } from './node-ports.ts';
+import type { Reach } from './node-proxy.ts';
 import { findStanding } from './node-standing.ts';
 import { isSigned, nextVersion, signPart } from './signatures.ts';
 
@@ -209,10 +210,11 @@ export class Machine implements HostedMachine {
     return this.#supervisor.states();
   }
 
-  findNodes(): readonly HostPort[] {
+  findNodes(reach: Reach): readonly HostPort[] {
     const rank = (id: NodeId): number => Number(!this.#ready.includes(id));
     return this.#groupRunningNodes()
       .flatMap((nodes) => nodes.sort((one, other) => rank(one.id) - rank(other.id)))
+      .filter(({ id }) => reach === 'cluster' || this.#saved.nodes.includes(id))
       .flatMap(({ address }) => parseHostPort(address) ?? []);
   }
 

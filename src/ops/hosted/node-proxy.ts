@@ -11,8 +11,20 @@ import { Problem, refuseUpgrade, respondWithProblem } from '../../server/net/pro
 const CONNECT_TIMEOUT_MS = 2_000;
 const MAX_TRIES = 4;
 
-const noNode = (): Problem =>
-  new Problem('not-executed', 'This machine reaches no node that runs. Revive or resume one on the page.');
+/** These are about the node that answers. With another machine's answer, a monitor would call a dead node healthy. */
+const NODE_ROUTES = new Set(['/health', '/ready', '/status', '/metrics', '/log', '/events', '/snapshot']);
+
+/** Whose nodes may answer a request. */
+export type Reach = 'machine' | 'cluster';
+
+export function reachOf({ url = '' }: IncomingMessage): Reach {
+  return NODE_ROUTES.has(url.split('?')[0] ?? '') ? 'machine' : 'cluster';
+}
+
+function noNode(request: IncomingMessage): Problem {
+  const state = reachOf(request) === 'machine' ? 'No node runs on this machine' : 'This machine reaches no node that runs';
+  return new Problem('not-executed', `${state}. Revive or resume one on the page.`);
+}
 
 /** Undefined if no node accepts a connection, or if the client has left meanwhile. */
 async function connectToFirst(nodes: readonly HostPort[], client: Duplex): Promise<Socket | undefined> {
@@ -33,7 +45,7 @@ export async function proxyRequest(
   nodes: readonly HostPort[],
 ): Promise<void> {
   const onward = await connectToFirst(nodes, request.socket);
-  if (onward === undefined) return respondWithProblem(response, noNode());
+  if (onward === undefined) return respondWithProblem(response, noNode(request));
   onward.on('error', () => onward.destroy());
   response.on('close', () => onward.destroy());
   const { method, url: path } = request;
@@ -57,7 +69,7 @@ export async function proxyUpgrade(
   onAnswer: () => void,
 ): Promise<void> {
   const onward = await connectToFirst(nodes, socket);
-  if (onward === undefined) return refuseUpgrade(socket, noNode());
+  if (onward === undefined) return refuseUpgrade(socket, noNode(request));
   const headers = request.rawHeaders.map((text, at) => (at % 2 === 0 ? `${text}: ` : `${text}\r\n`)).join('');
   onward.write(`${request.method} ${request.url ?? '/'} HTTP/1.1\r\n${headers}\r\n`, 'latin1');
   onward.write(head);

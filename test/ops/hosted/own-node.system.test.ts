@@ -29,6 +29,11 @@ it('commands work on a machine whose node is killed or paused, and its terminal 
   for (const [stop, start, news] of cases.slice(0, process.platform === 'win32' ? 1 : 2)) {
     expect(await post(page, `/processes/n3/${stop}`)).toBe(200);
     await room.waitForText('left', news);
+    for (const path of ['/health', '/ready', '/status', '/metrics', '/log?from=1']) {
+      const headers = { authorization: `Bearer ${room.secret}` };
+      expect((await fetch(new URL(path, String(page)), { headers })).status, path).toBe(503);
+    }
+    expect(await post(page, '/snapshot')).toBe(503);
     await room.runUntilDone('left', 'put', 'last', stop);
     expect(await room.runUntilDone('left', 'get', 'last')).toBe(`${stop}\n`);
     expect(await room.runUntilDone('left', 'status')).toMatch(/^n3 +unreachable/m);
