@@ -197,7 +197,10 @@ export class HostedLink {
   #takeState(state: MachineState): void {
     if (this.#known === undefined) this.#origin = state.roster.places.find(({ id }) => id === state.machine);
     const known = this.#known ?? state;
-    const roster = mergeRosters(known.roster, state.roster, isSigned);
+    const merged = mergeRosters(known.roster, state.roster, isSigned);
+    // The members have no signature. A page cannot check them against a log, but the host does.
+    const ofHost = this.#known && this.#find(HOST_ID)?.state?.roster.members;
+    const roster = { ...merged, members: ofHost ?? merged.members };
     this.#known = { cluster: known.cluster, roster };
     this.#status = undefined;
     // The host can start over also when a guest has removed its nodes.

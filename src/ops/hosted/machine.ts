@@ -238,7 +238,8 @@ export class Machine implements HostedMachine {
   merge(other: Roster): void {
     const { folder, server, onNote, onRoster } = this.#options;
     const before = this.roster;
-    const roster = mergeRosters(before, other, isSigned);
+    const { dispute } = this.members;
+    const roster = mergeRosters(dispute.dropRefuted(before), dispute.dropRefuted(other), isSigned);
     if (roster === before || this.#isStopped) return;
     this.#saved = { ...this.#saved, roster };
     folder

@@ -6,6 +6,7 @@ import { findMachineOf } from '../../attach/hosted/roster.ts';
 import type { NodeId } from '../../raft/types.ts';
 import { HttpClient } from '../../server/net/http-client.ts';
 import { type MemberMachine, parseBody } from './members-client.ts';
+import { MembersDispute } from './members-dispute.ts';
 
 const POLL_MS = 400;
 const TIMEOUT_MS = 2_000;
@@ -38,6 +39,7 @@ export class MembersWatch {
   own: ReadonlyMap<NodeId, OwnStatus> = new Map();
   /** Undefined while it is unknown. */
   attendance: Attendance | undefined;
+  readonly dispute = new MembersDispute();
   readonly #machine: MemberMachine;
   readonly #onAttendance: () => void;
   readonly #listeners = new Set<() => void>();
@@ -81,11 +83,14 @@ export class MembersWatch {
     if (this.isStopped) return;
     const statuses = await this.#askOwnNodes();
     this.own = new Map(statuses.map((status) => [status.id, status]));
+    const furthest = Math.max(...statuses.map(({ commitIndex }) => commitIndex));
     for (const { configuration, configurationIndex: index, commitIndex } of statuses) {
       const { roster } = this.#machine;
       const voters = [...new Set([...configuration.voters, ...configuration.outgoing])];
       const members = { index, voters, learners: configuration.learners };
-      if (index <= commitIndex && voters.length > 0) this.#machine.merge({ ...roster, members });
+      if (index > commitIndex || voters.length === 0) continue;
+      if (commitIndex === furthest) this.dispute.compare(members, commitIndex, roster.members);
+      this.#machine.merge({ ...roster, members });
     }
   }
 

@@ -22,7 +22,8 @@ export function reachOf({ url = '' }: IncomingMessage): Reach {
 }
 
 function noNode(request: IncomingMessage): Problem {
-  const state = reachOf(request) === 'machine' ? 'No node runs on this machine' : 'This machine reaches no node that runs';
+  const state =
+    reachOf(request) === 'machine' ? 'No node runs on this machine' : 'This machine reaches no node that runs';
   return new Problem('not-executed', `${state}. Revive or resume one on the page.`);
 }
 

@@ -100,6 +100,14 @@ describe('The host’s page', () => {
     expect(link.states.flatMap(({ processes }) => processes)).toEqual([]);
   });
 
+  it('takes the members from the host while it reaches the host', async () => {
+    const { link, tell } = await openHostPage();
+    tell(HOST, { roster: { ...roster, members: { index: 5, voters: ['n1', 'n2'], learners: [] } } });
+    tell(GUEST, { roster: { ...roster, members: { index: Number.MAX_SAFE_INTEGER, voters: [], learners: [] } } });
+    expect(Object.keys(link.status.devices)).toEqual(['n1', 'n2']);
+    expect(link.status.isHost).toBe(true);
+  });
+
   it('follows the host to an address that it has signed, and not to a guest with its id', async () => {
     const { link, tell, greet, socketOf } = await openHostPage();
     const moved = '10.0.0.3:4101';
