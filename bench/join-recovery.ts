@@ -47,13 +47,14 @@ export async function measureRecovery(machines: Machines, report: Report): Promi
     await machines.stop('n5');
     const absence = delay(ABSENCE_MS);
     if (process.platform === 'win32') console.error('The sleep is left out, because Windows has no SIGSTOP.');
-    else
+    else {
       reportTime(
         report,
         'from waking to the new leader, Chromium',
         await timeWaking(machines, chromium, page),
         WAKE_LIMIT_MS,
       );
+    }
     await absence;
 
     const measureReturn = async (node: string, what: string, bringBack: () => Promise<unknown>): Promise<void> => {

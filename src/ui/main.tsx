@@ -55,7 +55,7 @@ function fail(error: unknown): void {
 }
 
 function offerStartOver(): void {
-  import('./features/hosted/offer-start-over.ts').then((part) => part.offerStartOver()).catch(reportError);
+  import('./shell/offer-start-over.ts').then((part) => part.offerStartOver()).catch(reportError);
 }
 
 interface StartOptions {

@@ -19,11 +19,13 @@ describe('A roster', () => {
   );
 
   it('takes nothing from its own copy, so that machines do not pass it on for ever', () => {
-    expect(mergeRosters(roster, structuredClone(roster))).toBe(roster);
+    expect(mergeRosters(roster, structuredClone(roster), () => true)).toBe(roster);
   });
 
   it('takes slow motion only if it is newer', () => {
-    expect(mergeRosters(roster, { ...roster, slowMotion: { isOn: true, version: 0 } })).toBe(roster);
-    expect(mergeRosters(roster, { ...roster, slowMotion: { isOn: true, version: 2 } }).slowMotion.isOn).toBe(true);
+    expect(mergeRosters(roster, { ...roster, slowMotion: { isOn: true, version: 0 } }, () => true)).toBe(roster);
+    expect(
+      mergeRosters(roster, { ...roster, slowMotion: { isOn: true, version: 2 } }, () => true).slowMotion.isOn,
+    ).toBe(true);
   });
 });

@@ -45,8 +45,9 @@ export function parseInvitation(text: string): Invitation | { readonly error: st
   });
   if (found.length === 0) return { error: NO_ADDRESS };
   const whole = found.find(({ secret }) => isSecret(secret));
-  if (whole === undefined)
+  if (whole === undefined) {
     return { error: found.some(({ secret }) => secret.length > SECRET_LENGTH) ? TOO_LONG : CUT_OFF };
+  }
   const isOne = found.every(({ address, secret }) => address === whole.address && whole.secret.startsWith(secret));
   return isOne ? whole : { error: SEVERAL };
 }

@@ -63,7 +63,8 @@ export class MembersWatch {
   async run(): Promise<void> {
     const { signal } = this.#stopped;
     let recent: readonly (Attendance | undefined)[] = [];
-    for (await this.refresh(); !signal.aborted; await this.refresh()) {
+    await this.refresh();
+    while (!signal.aborted) {
       const found = this.takeAttendance();
       recent = [...recent, found].slice(-STEADY_POLLS);
       const isSteady = recent.filter((one) => isDeepStrictEqual(one, found)).length === STEADY_POLLS;
@@ -71,6 +72,7 @@ export class MembersWatch {
       const kept = isDeepStrictEqual(found?.voters, this.attendance?.voters) ? this.attendance : undefined;
       this.#tell(isSteady ? found : kept);
       await delay(POLL_MS, undefined, { signal }).catch(() => undefined);
+      await this.refresh();
     }
   }
 

@@ -458,10 +458,8 @@ function stopped(machine: Machine): Machine {
 }
 
 /** An injected write failure (`fail-next`) happens only once. */
-function crashed(
-  { isUnreachable: _, ...machine }: Machine,
-  { reason, isUnreachable }: Extract<Action, { readonly type: 'crash' }>,
-): Machine {
+function crashed(before: Machine, { reason, isUnreachable }: Extract<Action, { readonly type: 'crash' }>): Machine {
+  const { isUnreachable: _, ...machine } = before;
   const writes = machine.writes === 'fail-next' ? 'kept' : machine.writes;
   return { ...machine, status: 'down', failure: reason, writes, ...(isUnreachable && { isUnreachable }) };
 }
@@ -470,7 +468,8 @@ function revived(machine: Machine, atUs: number): Machine {
   return machine.status === 'down' ? started(machine, atUs) : machine;
 }
 
-function started({ isUnreachable: _, ...machine }: Machine, atUs: number): Machine {
+function started(before: Machine, atUs: number): Machine {
+  const { isUnreachable: _, ...machine } = before;
   const { copied } = machine;
   return {
     ...machine,

@@ -33,8 +33,9 @@ export function nameProblem(problem: Problem, name: NameNode): readonly [title: 
     case 'unseen': {
       const { leader, loss } = problem;
       if (leader !== undefined) return [`No news from ${name(leader)}`, 'Other nodes take it for the leader.'];
-      if (loss?.counted !== 'running')
+      if (loss?.counted !== 'running') {
         return ['Majority unknown', `No news from ${nameNodes(problem.nodes.map(name), 2)}.`];
+      }
       return [
         'Majority unknown',
         `This page reaches ${loss.tally.count} of ${loss.tally.voters} voters, ${neededIn(loss.tally)} needed.`,

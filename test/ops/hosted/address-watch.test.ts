@@ -8,9 +8,10 @@ afterEach(() => void vi.useRealTimers());
 type Adapters = Readonly<Record<string, string>>;
 
 function setAdapters(adapters: Adapters): void {
-  const entries = Object.entries(adapters).map(
-    ([name, address]) => [name, [{ address, family: 'IPv4', internal: false } as NetworkInterfaceInfo]] as const,
-  );
+  const entries = Object.entries(adapters).map(([name, address]): [string, NetworkInterfaceInfo[]] => [
+    name,
+    [{ address, family: 'IPv4', internal: false } as NetworkInterfaceInfo],
+  ]);
   vi.mocked(networkInterfaces).mockReturnValue(Object.fromEntries(entries));
 }
 

@@ -70,5 +70,5 @@ it.each([
 });
 
 it.each([redirect, `Hello, ${link}`])('--url %j names only the host, because it gets the secret', (url) => {
-  expect(parseUrls({ url } as Parameters<typeof parseUrls>[0])).toEqual([`http://${invitation.address}`]);
+  expect(parseUrls({ url })).toEqual([`http://${invitation.address}`]);
 });

@@ -19,7 +19,9 @@ afterEach(() => room.end());
 
 const dataOf = (machine: string): string => join(room.folder, machine, 'whitewater', 'machines');
 const hostSays = (text: string): Promise<true> =>
-  eventually(`the host says ${text}`, () => room.commands.get('lectern')?.note.includes(text) || undefined);
+  eventually(`the host says ${text}`, () =>
+    room.commands.get('lectern')?.note.includes(text) === true ? true : undefined,
+  );
 
 it(
   'a machine leaves as the leader, joins again, and leaves after Ctrl-C',
@@ -28,12 +30,15 @@ it(
     await room.runUntilDone('left', 'transfer', 'n2');
     expect(await room.run('left', 'leave')).toMatchObject({
       code: 0,
-      out: expect.stringContaining('left (n2) has left'),
+      out: expect.stringContaining('left (n2) has left') as unknown,
     });
     expect(await room.commands.get('left')?.ended).toMatchObject({ code: 0 });
     await hostSays('left (n2) is no longer a member.');
     expect(await room.readRoles('lectern')).toEqual({ n1: 'voter', n3: 'voter' });
-    expect(await room.run('left', 'leave')).toMatchObject({ code: 0, out: expect.stringContaining('already') });
+    expect(await room.run('left', 'leave')).toMatchObject({
+      code: 0,
+      out: expect.stringContaining('already') as unknown,
+    });
 
     expect(await room.join('left')).toBe('n2');
     expect(await room.readRoles('lectern')).toEqual({ n1: 'voter', n2: 'voter', n3: 'voter' });
@@ -47,10 +52,13 @@ it(
     }
     expect(await room.readRoles('lectern')).toEqual({ n1: 'voter' });
     expect(await room.runUntilDone('lectern', 'get', 'a')).toMatch(/^1/);
-    expect(await room.run('lectern', 'leave')).toMatchObject({ code: 1, note: expect.stringContaining('is the host') });
+    expect(await room.run('lectern', 'leave')).toMatchObject({
+      code: 1,
+      note: expect.stringContaining('is the host') as unknown,
+    });
     expect(await room.run('stranger', 'leave')).toMatchObject({
       code: 2,
-      note: expect.stringContaining('has no node'),
+      note: expect.stringContaining('has no node') as unknown,
     });
   },
   LESSON_MS,
@@ -101,7 +109,10 @@ it(
     expect(room.invitation).not.toBe(invitation);
     expect(await listSeats(dataOf('lectern'))).toHaveLength(2);
     expect(await room.join('right')).toBe('n2');
-    expect(await room.run('right', 'leave')).toMatchObject({ code: 0, out: expect.stringContaining('(n2)') });
+    expect(await room.run('right', 'leave')).toMatchObject({
+      code: 0,
+      out: expect.stringContaining('(n2)') as unknown,
+    });
   },
   LESSON_MS,
 );

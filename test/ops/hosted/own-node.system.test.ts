@@ -45,7 +45,10 @@ it('commands work on a machine whose node is killed or paused, and its terminal 
 it('the only node of a cluster is revived over HTTP', async () => {
   await room.host();
   expect(await post(room.invitation, '/processes/n1/kill')).toBe(200);
-  expect(await room.run('lectern', 'get', 'a')).toMatchObject({ code: 5, note: expect.stringContaining('Revive') });
+  expect(await room.run('lectern', 'get', 'a')).toMatchObject({
+    code: 5,
+    note: expect.stringContaining('Revive') as unknown,
+  });
   expect(await post(room.invitation, '/processes/n1/revive')).toBe(200);
   await room.waitForText('lectern', 'n1 is the leader');
 });

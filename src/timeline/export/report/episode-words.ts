@@ -86,8 +86,9 @@ function titleOf(episode: Episode, context: EpisodeContext): string {
 
 /** Other nodes than those of the simulator can have run long before their first event. */
 function nameStart({ firstIndex, outages }: Episode, { provenance: { origin, isPartial } }: EpisodeContext): string {
-  if (firstIndex > 0)
+  if (firstIndex > 0) {
     return origin === 'real' && outages.length > 0 ? 'The cluster loses its leader' : 'The cluster runs';
+  }
   return origin === 'simulator' && isPartial !== true ? 'The nodes start' : 'The recording begins';
 }
 
@@ -173,8 +174,9 @@ function tellActions({ actions }: Episode, { provenance }: EpisodeContext): stri
   if (action.type === 'revive') return `${action.node} started again as a follower.`;
   const leader = workingLeader(before);
   const stopsLeader = (action.type === 'kill' || action.type === 'pause') && action.node === leader?.id;
-  if (stopsLeader)
+  if (stopsLeader) {
     return `${nameNode({ provenance }, leader.id)} was the leader of term ${leader.term}, so the heartbeats stopped.`;
+  }
   if (action.type === 'kill') return `${action.node} lost all state that was not on its disk.`;
   if (action.type === 'pause') return `${action.node} stopped handling messages and timers.`;
   if (action.type === 'isolate') return `All links of ${action.node} were cut in both directions.`;
