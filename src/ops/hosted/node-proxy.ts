@@ -46,7 +46,10 @@ export async function proxyRequest(
   nodes: readonly HostPort[],
 ): Promise<void> {
   const onward = await connectToFirst(nodes, request.socket);
-  if (onward === undefined) return respondWithProblem(response, noNode(request));
+  if (onward === undefined) {
+    respondWithProblem(response, noNode(request));
+    return;
+  }
   onward.on('error', () => onward.destroy());
   response.on('close', () => onward.destroy());
   const { method, url: path } = request;
@@ -70,7 +73,10 @@ export async function proxyUpgrade(
   onAnswer: () => void,
 ): Promise<void> {
   const onward = await connectToFirst(nodes, socket);
-  if (onward === undefined) return refuseUpgrade(socket, noNode(request));
+  if (onward === undefined) {
+    refuseUpgrade(socket, noNode(request));
+    return;
+  }
   const headers = request.rawHeaders.map((text, at) => (at % 2 === 0 ? `${text}: ` : `${text}\r\n`)).join('');
   onward.write(`${request.method} ${request.url ?? '/'} HTTP/1.1\r\n${headers}\r\n`, 'latin1');
   onward.write(head);
