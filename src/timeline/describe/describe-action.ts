@@ -163,6 +163,8 @@ const effects: { readonly [Type in Action['type']]: (action: ActionByType[Type])
       : 'The machine that runs the node failed, so the node stopped.',
 };
 
+export const CONTACT_MEANING = 'The page reaches the node again. It may have restarted, or run all the time.';
+
 export function explainAction(action: Action): string {
   return explainTyped(action.type, action);
 }

@@ -1,5 +1,6 @@
 import { ruleCatalog, type RuleId } from '../../raft/rule-catalog.ts';
-import { explainAction } from './describe-action.ts';
+import { regainsContact } from '../run/world.ts';
+import { CONTACT_MEANING, explainAction } from './describe-action.ts';
 import type { AnyMessage, EventBody, TimelineEvent } from '../events/event.ts';
 import { textOf, textsByKind } from './event-texts.ts';
 import type { Reader } from './point-of-view.ts';
@@ -49,7 +50,10 @@ export function describe({ atUs, actor, event }: TimelineEvent, context?: View, 
     const { section, text: why } = ruleCatalog[event.rule];
     return { text, why, rule: event.rule, section, kind, noise };
   }
-  if (event.type === 'action') return { text, why: explainAction(event.action), kind, noise };
+  if (event.type === 'action') {
+const why = regainsContact(event.action, context?.world) ? CONTACT_MEANING : explainAction(event.action);
+return { text, why, kind, noise };
+}
   const why = reasonOf(event);
   return { text, ...(why !== undefined && { why }), kind, noise };
 }

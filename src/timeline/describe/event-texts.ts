@@ -13,6 +13,7 @@ import {
 import type { ActorId, EventBody } from '../events/event.ts';
 import type { View } from '../view/view.ts';
 import { isByMachine } from '../run/action.ts';
+import { regainsContact } from '../run/world.ts';
 import { nameOf, possessiveOf, type Reader, subjectDoes } from './point-of-view.ts';
 import { entryRange } from './words.ts';
 import { byteCount, capitalize, countOf, milliseconds, oneLine, pluralize, shown } from '../../base/text.ts';
@@ -185,6 +186,7 @@ const fault = {
     if (action.type === 'request') {
       return `${subjectDoes(action.client, 'request', reader)}: ${describeOperation(action.operation)}`;
     }
+    if ('node' in action && regainsContact(action, before?.world)) return `${action.node} answers again`;
     const text = describeAction(action, before);
     return reader === undefined || isByMachine(action) ? capitalize(text) : `You ${text}`;
   },

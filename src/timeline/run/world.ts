@@ -596,3 +596,8 @@ function clockWithDrift(clock: NodeClock, driftPpm: number, atUs: number): NodeC
 function clockAhead(clock: NodeClock, byUs: number, atUs: number): NodeClock {
   return { driftPpm: clock.driftPpm, sinceUs: atUs, readsUs: clockReading(clock, atUs) + byUs };
 }
+
+/** True if the action only records that a page hears a real node again. That node may have run all the time. */
+export function regainsContact(action: Action, before: World | undefined): boolean {
+  return action.type === 'revive' && before?.machines[action.node]?.isUnreachable === true;
+}

@@ -3,7 +3,7 @@ import type { Action } from '../run/action.ts';
 import type { TimelineEvent } from '../events/event.ts';
 import type { RunConfig } from '../run/run.ts';
 import type { Mutable } from './view.ts';
-import { changeWorld, initialWorld, type Machine, withoutMachine, type World } from '../run/world.ts';
+import { changeWorld, initialWorld, type Machine, regainsContact, withoutMachine, type World } from '../run/world.ts';
 import { actionTraits, findDataLoss, findFault } from '../run/action-traits.ts';
 
 /** The role of a node from `fromUs` to `toUs`, which is Infinity for the present role. A node that is down is a follower. */
@@ -42,6 +42,8 @@ export interface OutlineMark {
 export interface ActionMark extends OutlineMark {
   readonly action: Action;
   readonly isFault: boolean;
+  /** Nobody revived the node: the page hears it again. */
+  readonly isContact?: true;
   /** The size of the cluster at that moment. */
   readonly nodes: number;
 }
@@ -190,7 +192,8 @@ export class Outline {
 
   #act(action: Action, atUs: number, index: number): void {
     const isFault = findFault(action, this.#world) !== undefined;
-    this.#actions.push({ atUs, index, action, nodes: this.#world.nodes.length, isFault });
+    const isContact = regainsContact(action, this.#world);
+    this.#actions.push({ atUs, index, action, nodes: this.#world.nodes.length, isFault, ...(isContact && { isContact }) });
     if (!actionTraits[action.type].isModelled) this.#firstUnmodelled = Math.min(this.#firstUnmodelled, index);
     if (findDataLoss(action) === 'silent') this.#firstLie = Math.min(this.#firstLie, index);
     if (this.#actions.length > MAX_OUTLINE_SPANS) this.#actions = this.#actions.slice(MAX_OUTLINE_SPANS / 2);

@@ -9,7 +9,7 @@ import { canTalk } from '../../timeline/account/network.ts';
 import { isQuorum, tally } from '../../timeline/view/quorum.ts';
 import { findLastAction, hasKeptLead, wasLastChangeRefused } from '../../timeline/account/recent-actions.ts';
 import type { Situation } from '../../timeline/account/situation.ts';
-import { describeAction, explainAction } from '../../timeline/describe/describe-action.ts';
+import { CONTACT_MEANING, describeAction, explainAction } from '../../timeline/describe/describe-action.ts';
 import { shownDelay } from '../../timeline/describe/words.ts';
 import type { Action } from '../../timeline/run/action.ts';
 import { linksAmong } from '../../timeline/run/links.ts';
@@ -36,6 +36,10 @@ export function tellAction(situation: Situation, leader: Leader, hosted: HostedS
     return { atUs, text, why: [action.reason, UNREACHABLE_MEANING] };
   }
   const told = (hosted && tellHosted(situation, action, hosted)) ?? tellEffect(situation, action, leader.id, name);
+  if (action.type === 'revive' && last.isContact === true) {
+const text = told?.text ?? `${name(action.node)} answers again.`;
+return { ...told, atUs, text, why: [CONTACT_MEANING, ...(told?.why ?? [])] };
+}
   return {
     ...told,
     atUs,

@@ -102,15 +102,15 @@ function Done({ before, after }: { readonly before: View; readonly after: View }
   const timeline = usePlayground(({ liveTimeline }) => liveTimeline);
   const isReal = usePlayground(({ clock }) => clock.real !== undefined);
   const done = timeline.outline.actions.filter(({ index }) => index >= before.eventCount && index < after.eventCount);
-  const crashes = done.filter(({ action }) => action.type === 'crash');
-  const own = done.filter(({ action }) => action.type !== 'crash');
+  const observed = done.filter(({ action, isContact }) => action.type === 'crash' || isContact === true);
+  const own = done.filter(({ action, isContact }) => action.type !== 'crash' && isContact !== true);
   const more = own.length - MAX_LISTED;
   const names = own.slice(-MAX_LISTED).map(({ action }) => describeAction(action));
   return (
     <>
       {own.length > 0 && <p>{`You: ${more > 0 ? `${countOf(more)} actions, then ` : ''}${names.join(', then ')}.`}</p>}
-      {crashes.slice(-MAX_LISTED).map(({ index, action }) => (
-        <p key={index}>{`${capitalize(describeActionOnScreen(action, isReal))}.`}</p>
+      {observed.slice(-MAX_LISTED).map(({ index, action, isContact }) => (
+        <p key={index}>{isContact === true && 'node' in action ? `${action.node} answers again.` : `${capitalize(describeActionOnScreen(action, isReal))}.`}</p>
       ))}
     </>
   );

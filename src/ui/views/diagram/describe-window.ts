@@ -37,7 +37,7 @@ export function summarizeWindow(
   const actions = outline.actions.filter(({ atUs }) => atUs >= fromUs && atUs <= untilUs);
   const named = actions
     .slice(0, MAX_NAMED)
-    .map(({ action, atUs }) => `${describeMarkedAction(action)} at ${secondsOf(atUs)} s.`);
+    .map((mark) => `${describeMarkedAction(mark)} at ${secondsOf(mark.atUs)} s.`);
   return [
     `From ${secondsOf(fromUs)} s to ${secondsOf(untilUs)} s.`,
     knowsRoles && (leaders.length === 0 ? 'No leader.' : `${pluralize(leaders.length, 'leader')}: ${listed(names)}.`),

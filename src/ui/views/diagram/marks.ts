@@ -9,11 +9,12 @@ import { capitalize, pluralize } from '../../../base/text.ts';
 export type Mark = ViolationMark | ActionMark | WriteMark;
 
 /** In the order in which a label names them. */
-const kinds = ['violation', 'action', 'crash', 'write'] as const;
+const kinds = ['violation', 'action', 'crash', 'lost contact', 'reconnection', 'write'] as const;
 
 export function kindOfMark(mark: Mark): (typeof kinds)[number] {
-  if ('action' in mark) return mark.action.type === 'crash' ? 'crash' : 'action';
-  return 'description' in mark ? 'violation' : 'write';
+  if (!('action' in mark)) return 'description' in mark ? 'violation' : 'write';
+  if (mark.action.type === 'crash') return mark.action.isUnreachable === true ? 'lost contact' : 'crash';
+  return mark.isContact === true ? 'reconnection' : 'action';
 }
 
 /** True for a fault and for a violation. */
@@ -43,10 +44,14 @@ export function nameMarks(
     const same = marks.filter((mark) => kindOfMark(mark) === kind);
     const [first] = same;
     if (first === undefined) return [];
-    const name = same.length === 1 ? nameMark(first) : nameAsOne(same.filter((mark) => 'action' in mark));
+    const name = same.length === 1 ? nameMark(first) : nameActions(same);
     const count = pluralize(same.length, kind, kind === 'crash' ? 'crashes' : undefined);
     return [{ name: name ?? count, first, isCount: name === undefined }];
   });
+}
+
+function nameActions(marks: readonly Mark[]): string | undefined {
+  return nameAsOne(marks.filter((mark) => 'action' in mark).filter(({ isContact }) => isContact !== true));
 }
 
 /** The short name on a label. */
@@ -62,11 +67,12 @@ export function nameMark(mark: Mark): string {
   }
   if (action.type === 'heal' && action.links === undefined) return 'Heal';
   if (action.type === 'set-load') return action.load === undefined ? 'Stop the load' : 'Start a load';
-  return nameAsOne([mark]) ?? describeMarkedAction(action);
+  return nameActions([mark]) ?? describeMarkedAction(mark);
 }
 
 /** The words for a crash also hold for a real node, which may only be out of the page's reach. */
-export function describeMarkedAction(action: ActionMark['action']): string {
+export function describeMarkedAction({ action, isContact }: Pick<ActionMark, 'action' | 'isContact'>): string {
+  if (action.type === 'revive' && isContact === true) return `${action.node} answers again`;
   // The election timers may have been stopped, and then none runs out.
   if (action.type === 'time-out-now') return `Start election on ${action.node}`;
   return action.type === 'crash' ? `${action.node} stops answering` : capitalize(describeAction(action));
@@ -74,6 +80,6 @@ export function describeMarkedAction(action: ActionMark['action']): string {
 
 /** The full name in a list of marks. */
 export function describeMark(mark: Mark): string {
-  if ('action' in mark) return describeMarkedAction(mark.action);
+  if ('action' in mark) return describeMarkedAction(mark);
   return 'text' in mark ? `Write: ${mark.text}` : `Violation: ${mark.description}`;
 }

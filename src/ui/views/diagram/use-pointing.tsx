@@ -91,8 +91,8 @@ function explainMark(pointed: Pointed, index: number, x: number, y: number): Rea
       {violation !== undefined && <strong className="broken">{violation.description}</strong>}
       {request !== undefined && <strong>{request}</strong>}
       {event}
-      {actions.slice(0, MAX_LISTED).map(({ index: key, action, atUs }) => (
-        <span key={key}>{`${describeMarkedAction(action)} at ${secondsOf(atUs)} s.`}</span>
+      {actions.slice(0, MAX_LISTED).map((mark) => (
+        <span key={mark.index}>{`${describeMarkedAction(mark)} at ${secondsOf(mark.atUs)} s.`}</span>
       ))}
       {actions.length > MAX_LISTED && <span>{`And ${countOf(actions.length - MAX_LISTED)} more.`}</span>}
     </>

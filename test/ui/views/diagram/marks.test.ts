@@ -17,3 +17,17 @@ it.each([
   timeline.append([{ atUs: 0, actor: 'world', event: { type: 'action', action: { type: 'split', groups } } }]);
   expect(timeline.outline.actions.map(nameMark)).toEqual([name]);
 });
+
+it('calls lost and regained contact neither a crash nor a revival', () => {
+  const timeline = new Timeline({ ...defaultRunConfig, nodes: 3 });
+  const actions = [
+    { type: 'crash', node: 'n1', reason: 'No answer.', isUnreachable: true },
+    { type: 'crash', node: 'n2', reason: 'No answer.', isUnreachable: true },
+    { type: 'kill', node: 'n3' },
+    ...['n1', 'n2', 'n3'].map((node) => ({ type: 'revive', node }) as const),
+  ] as const;
+  timeline.append(actions.map((action) => ({ atUs: 0, actor: 'world', event: { type: 'action', action } })));
+  const marks = timeline.outline.actions;
+  expect(marks.slice(3).map(nameMark)).toEqual(['n1 answers again', 'n2 answers again', 'Revive n3']);
+  expect(nameMarks(marks).map(({ name }) => name)).toEqual(['2 actions', '2 lost contacts', '2 reconnections']);
+});
