@@ -51,9 +51,9 @@ export function describe({ atUs, actor, event }: TimelineEvent, context?: View, 
     return { text, why, rule: event.rule, section, kind, noise };
   }
   if (event.type === 'action') {
-const why = regainsContact(event.action, context?.world) ? CONTACT_MEANING : explainAction(event.action);
-return { text, why, kind, noise };
-}
+    const why = regainsContact(event.action, context?.world) ? CONTACT_MEANING : explainAction(event.action);
+    return { text, why, kind, noise };
+  }
   const why = reasonOf(event);
   return { text, ...(why !== undefined && { why }), kind, noise };
 }

@@ -193,7 +193,14 @@ export class Outline {
   #act(action: Action, atUs: number, index: number): void {
     const isFault = findFault(action, this.#world) !== undefined;
     const isContact = regainsContact(action, this.#world);
-    this.#actions.push({ atUs, index, action, nodes: this.#world.nodes.length, isFault, ...(isContact && { isContact }) });
+    this.#actions.push({
+      atUs,
+      index,
+      action,
+      nodes: this.#world.nodes.length,
+      isFault,
+      ...(isContact && { isContact }),
+    });
     if (!actionTraits[action.type].isModelled) this.#firstUnmodelled = Math.min(this.#firstUnmodelled, index);
     if (findDataLoss(action) === 'silent') this.#firstLie = Math.min(this.#firstLie, index);
     if (this.#actions.length > MAX_OUTLINE_SPANS) this.#actions = this.#actions.slice(MAX_OUTLINE_SPANS / 2);

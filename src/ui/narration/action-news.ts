@@ -37,9 +37,9 @@ export function tellAction(situation: Situation, leader: Leader, hosted: HostedS
   }
   const told = (hosted && tellHosted(situation, action, hosted)) ?? tellEffect(situation, action, leader.id, name);
   if (action.type === 'revive' && last.isContact === true) {
-const text = told?.text ?? `${name(action.node)} answers again.`;
-return { ...told, atUs, text, why: [CONTACT_MEANING, ...(told?.why ?? [])] };
-}
+    const text = told?.text ?? `${name(action.node)} answers again.`;
+    return { ...told, atUs, text, why: [CONTACT_MEANING, ...(told?.why ?? [])] };
+  }
   return {
     ...told,
     atUs,

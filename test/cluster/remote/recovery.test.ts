@@ -157,10 +157,10 @@ describe('A page', () => {
     n1.report();
     for (const node of [n1, n2]) node.isReachable = false;
     await pass(14_000);
-    expect(clockPhrase(clock, false)).toBe('no contact; this picture is 14 s old');
+    expect(clockPhrase(clock, false)).toBe('picture 14 s old');
     sleep(600_000);
     await pass(100);
-    expect(clockPhrase(clock, false)).toBe('no contact; this picture is 10 min old');
+    expect(clockPhrase(clock, false)).toBe('picture 10 min old');
     n2.isReachable = true;
     await pass(1_500);
     expect(clockPhrase(clock, false)).toBe('live, in real time');

@@ -110,7 +110,11 @@ function Done({ before, after }: { readonly before: View; readonly after: View }
     <>
       {own.length > 0 && <p>{`You: ${more > 0 ? `${countOf(more)} actions, then ` : ''}${names.join(', then ')}.`}</p>}
       {observed.slice(-MAX_LISTED).map(({ index, action, isContact }) => (
-        <p key={index}>{isContact === true && 'node' in action ? `${action.node} answers again.` : `${capitalize(describeActionOnScreen(action, isReal))}.`}</p>
+        <p key={index}>
+          {isContact === true && 'node' in action
+            ? `${action.node} answers again.`
+            : `${capitalize(describeActionOnScreen(action, isReal))}.`}
+        </p>
       ))}
     </>
   );

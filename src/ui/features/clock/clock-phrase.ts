@@ -43,7 +43,7 @@ export function clockPhrase(clock: ClockStatus, isRewound: boolean): string {
   if (isRewound) return 'showing a past state';
   if (real !== undefined) {
     if (real.pictureAgeUs !== undefined) {
-      return `no contact; this picture is ${describeAge(Math.max(real.pictureAgeUs, real.behindUs))} old`;
+      return `picture ${describeAge(Math.max(real.pictureAgeUs, real.behindUs))} old`;
     }
     if (!playing) return 'view paused; the cluster keeps running';
     const behind = Math.round(real.behindUs / 1_000_000);
