@@ -37,8 +37,10 @@ export function tellAction(situation: Situation, leader: Leader, hosted: HostedS
   }
   const told = (hosted && tellHosted(situation, action, hosted)) ?? tellEffect(situation, action, leader.id, name);
   if (action.type === 'revive' && last.isContact === true) {
-    const text = told?.text ?? `${name(action.node)} answers again.`;
-    return { ...told, atUs, text, why: [CONTACT_MEANING, ...(told?.why ?? [])] };
+    // A follower may never have been behind, so it is not said to catch up.
+    const isFollowing = action.node !== leader.id && situation.view.nodes[action.node]?.leader === leader.id;
+    const news = (isFollowing ? undefined : told) ?? { text: `This page hears ${name(action.node)} again.`, why: [] };
+    return { ...news, atUs, why: [CONTACT_MEANING, ...news.why] };
   }
   return {
     ...told,

@@ -85,3 +85,16 @@ it('does not say that a real leader crashed or that writes stopped, if the page 
   expect(text).toContain('The page saw none.');
   expect(text).not.toMatch(/crash|Writes stopped|could commit/);
 });
+
+it('does not call a real node new when the page first learns of it', () => {
+  const { timeline } = reportOn({
+    ...drawRun(1),
+    config: { ...defaultRunConfig, nodes: 3 },
+    actions: [{ atUs: 900_000, action: { type: 'start-node', node: 'n4' } }],
+    untilUs: 1_500_000,
+  });
+  const pieces = exportTimeline(timeline, { format: 'markdown', seed: 1, provenance: { origin: 'real' } });
+  const text = [...pieces].map((piece) => piece.text).join('');
+  expect(text).toContain('The page learns of n4');
+  expect(text).not.toContain('not a member yet');
+});

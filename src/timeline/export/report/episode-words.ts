@@ -77,7 +77,8 @@ function titleOf(episode: Episode, context: EpisodeContext): string {
     const isWinner = first.action.type === 'time-out-now' && first.action.node === elections.at(-1)?.leader;
     if (outcome !== undefined && isWinner && violations.length === 0) return outcome;
     if (outcome !== undefined) return `${clause}, and ${outcome}`;
-    const hasCaughtUp = actions.length === 1 && 'node' in first.action && findCaughtUp(episode).has(first.action.node);
+    const isSubject = actions.length === 1 && first.action.type !== 'start-node';
+    const hasCaughtUp = isSubject && 'node' in first.action && findCaughtUp(episode).has(first.action.node);
     return hasCaughtUp ? `${clause} and catches up` : clause;
   }
   if (outcome !== undefined && (elections.length > 0 || requests.length === 0)) return capitalize(outcome);
@@ -92,8 +93,16 @@ function nameStart({ firstIndex, outages }: Episode, { provenance: { origin, isP
   return origin === 'simulator' && isPartial !== true ? 'The nodes start' : 'The recording begins';
 }
 
+/** A page records the start of a real node when it first learns of it. That node can have been a member for long. */
+function listDiscovered(actions: readonly NotedAction[], { origin }: EpisodeContext['provenance']): readonly NodeId[] {
+  const nodes = actions.flatMap(({ action }) => (action.type === 'start-node' ? [action.node] : []));
+  return origin === 'real' && nodes.length === actions.length ? nodes : [];
+}
+
 /** `n1 and n2 are killed`. Undefined if only their commands name the actions. */
 function nameActions(actions: readonly NotedAction[], context: EpisodeContext): string | undefined {
+  const discovered = listDiscovered(actions, context.provenance);
+  if (discovered.length > 0) return `The page learns of ${listNodes(context, discovered, 4)}`;
   const [first] = actions;
   if (first !== undefined && actions.length === 1) return wordsOf(first, (id) => nameNode(context, id)).clause;
   if (isReload(actions)) return 'The page reloads';
@@ -158,7 +167,7 @@ function labelEpisode(episode: Episode): string {
 
 function tellActions({ actions }: Episode, { provenance }: EpisodeContext): string | undefined {
   const [first] = actions;
-  if (first === undefined) return undefined;
+  if (first === undefined || listDiscovered(actions, provenance).length > 0) return undefined;
   if (isReload(actions)) return 'The running nodes lost power, and started again from their disks.';
   if (actions.length > 1) {
     const commands = actions.slice(0, 4).map((one) => oneLine(commandOf(one), MAX_TITLE_COMMAND_LENGTH));
