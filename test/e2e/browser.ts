@@ -62,11 +62,15 @@ afterEach(async () => {
   contexts.clear();
 });
 
-afterAll(async () => {
+afterAll(() => closeBrowser());
+
+/** The next page starts a new browser. */
+export async function closeBrowser(): Promise<void> {
   const browser = launched;
   launched = undefined;
+  contexts.clear();
   await (await browser)?.close();
-});
+}
 
 type StorageState = Awaited<ReturnType<BrowserContext['storageState']>>;
 

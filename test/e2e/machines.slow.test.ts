@@ -1,12 +1,9 @@
-import { writeFile } from 'node:fs/promises';
-import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
-import { findChromium } from '../../scripts/chromium.mjs';
 import { Room } from '../ops/hosted/room.ts';
 import { NetworkNamespaces, whyNoNamespaces } from '../server/process/network-namespaces.ts';
 import { installPackage } from '../support/installed-package.ts';
 import { walkThroughLesson } from './machines-path.ts';
-import { quoteForSh } from '../support/platform.ts';
+import { prefixBrowser } from './prefixed-browser.ts';
 
 /** The namespace of each machine. The browser has its own, so that its pages are no secure context, as in a real room. */
 const spaces: Readonly<Record<string, string>> = { lectern: 'n1', 'lab-07': 'n2', 'lab-12': 'n3', browser: 'n4' };
@@ -21,15 +18,7 @@ describe.skipIf(whyNoNamespaces() !== undefined)('In network namespaces, with th
     const launcherOf = (machine: string) =>
       [...network.prefixOf(spaces[machine] ?? ''), process.execPath, command] as const;
     for (const room of rooms) room.launcherOf = launcherOf;
-    const browser = join(rooms[0].folder, 'browser');
-    await writeFile(
-      browser,
-      `#!/bin/sh\nexec ${network.prefixOf('n4').join(' ')} ${quoteForSh(findChromium() ?? '')} "$@"\n`,
-      {
-        mode: 0o700,
-      },
-    );
-    vi.stubEnv('CHROMIUM', browser);
+    await prefixBrowser(network.prefixOf('n4'), rooms[0].folder);
   });
   afterAll(async () => {
     vi.unstubAllEnvs();

@@ -33,9 +33,9 @@ export class FakeClocks {
     };
   }
 
-  /** Moves the clock ahead by that many seconds. */
+  /** Sets the clock that many seconds ahead of the machine's, or behind it. */
   jump(id: NodeId, seconds: number): void {
-    this.#write(id, `+${seconds}`);
+    this.#write(id, seconds < 0 ? `${seconds}` : `+${seconds}`);
   }
 
   end(): void {

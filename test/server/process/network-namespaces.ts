@@ -1,11 +1,12 @@
 import { execFileSync } from 'node:child_process';
 import type { NodeId } from '../../../src/raft/types.ts';
+import { codeOf } from '../../../src/server/system/system-errors.ts';
 
 /** An unused MAC address. */
 const UNUSED_MAC = '02:00:00:00:00:ff';
 
-function runIp(...args: readonly string[]): void {
-  execFileSync('ip', args, { stdio: 'pipe' });
+function runIp(...args: readonly string[]): string {
+  return execFileSync('ip', args, { stdio: 'pipe', encoding: 'utf8' });
 }
 
 /** Why this machine cannot create network namespaces; undefined if it can. */
@@ -32,6 +33,7 @@ export class NetworkNamespaces {
   readonly #ids: readonly NodeId[];
   readonly #networks: readonly number[];
   readonly #prefix = `ww${process.pid}`;
+  readonly #moved = new Map<NodeId, string>();
 
   constructor(ids: readonly NodeId[], networks = 1) {
     this.#ids = ids;
@@ -47,7 +49,7 @@ export class NetworkNamespaces {
   }
 
   addressOf(id: NodeId, network = 0): string {
-    return `10.77.${network}.${id.slice(1)}`;
+    return (network === 0 ? this.#moved.get(id) : undefined) ?? `10.77.${network}.${id.slice(1)}`;
   }
 
   /** One address in each network. */
@@ -60,6 +62,29 @@ export class NetworkNamespaces {
     return ['ip', 'netns', 'exec', this.#nameOf(id)];
   }
 
+  /** The ids of the processes that were started in the node's namespace, and of their children. */
+  listProcesses(id: NodeId): readonly number[] {
+    return (runIp('netns', 'pids', this.#nameOf(id)).match(/\d+/g) ?? []).map(Number);
+  }
+
+  /** Sends the signal to all processes in the node's namespace, except `spared`. */
+  signal(id: NodeId, signal: NodeJS.Signals, spared?: number): void {
+    for (const pid of this.listProcesses(id).filter((one) => one !== spared)) {
+      try {
+        process.kill(pid, signal);
+      } catch (error) {
+        if (codeOf(error) !== 'ESRCH') throw error;
+      }
+    }
+  }
+
+  /** Replaces the node's address in the first network with the one that ends in `lastByte`. */
+  move(id: NodeId, lastByte: number): void {
+    runIp('-n', this.#nameOf(id), 'address', 'delete', `${this.addressOf(id)}/24`, 'dev', 'eth0');
+    this.#moved.set(id, `10.77.0.${lastByte}`);
+    runIp('-n', this.#nameOf(id), 'address', 'add', `${this.addressOf(id)}/24`, 'dev', 'eth0');
+  }
+
   /** Lets only nodes of the same group reach each other over that network. */
   split(groups: readonly (readonly NodeId[])[], network = 0): void {
     for (const [at, group] of groups.entries()) {
@@ -67,9 +92,11 @@ export class NetworkNamespaces {
     }
   }
 
-  /** Cuts these nodes off from each other, but not from the others. */
+  /** Cuts these nodes off from each other, but not from the others. It ends an earlier isolation. */
   isolate(ids: readonly NodeId[]): void {
-    for (const id of ids) this.#inHub('link', 'set', `to-${id}-0`, 'type', 'bridge_slave', 'isolated', 'on');
+    for (const id of this.#ids) {
+      this.#inHub('link', 'set', `to-${id}-0`, 'type', 'bridge_slave', 'isolated', ids.includes(id) ? 'on' : 'off');
+    }
   }
 
   /** Drops all packets in that network silently. */
