@@ -40,5 +40,5 @@ export const tabResultSchema = v.variant('type', [
 export type TabResult = v.InferOutput<typeof tabResultSchema>;
 
 export function describeLostTab(node: NodeId): string {
-  return `The tab that ran ${node} was closed or is asleep.`;
+  return `The tab that ran ${node} is closed, asleep or offline.`;
 }

@@ -162,6 +162,12 @@ async function startServed(): Promise<void> {
 
 /** Shows the cluster of `whitewater host` that serves this page, or why the invitation does not work. */
 async function startHosted(): Promise<void> {
+  // A guest's events can keep the whole page too busy to respond, so this one connects to no guest.
+  if (new URLSearchParams(location.search).has('start-over')) {
+    showSentence('This page shows no cluster. In the host’s browser, it offers to start over.');
+    offerStartOver();
+    return;
+  }
   const { attachFromPage } = await import('../cluster/remote/attach-from-page.ts');
   let real: AttachedCluster;
   try {

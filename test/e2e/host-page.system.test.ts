@@ -72,6 +72,14 @@ it('the host keeps its page and Start over, and shows its secret only on request
   await page.reload();
   await page.getByText('Whitewater stopped because of an error').waitFor();
   await startOver();
+
+  await page.goto(new URL('/health', link).href);
+  const dialled = new Set<string>();
+  page.on('websocket', (socket) => dialled.add(socket.url()));
+  await page.goto(new URL('/?start-over', link).href);
+  await page.getByRole('button', { name: 'Start over' }).waitFor();
+  expect([...dialled]).toEqual([`ws://${new URL(link).host}/machine`]);
+  await startOver();
   await page.close();
   for (const secret of secrets) expect(host.out + host.note).not.toContain(secret);
 

@@ -7,11 +7,11 @@ export async function offerStartOver(): Promise<void> {
   const button = Object.assign(document.createElement('button'), { className: 'button', textContent: 'Start over' });
   const offer = Object.assign(document.createElement('p'), { className: 'start-message', role: 'status' });
   offer.style.marginTop = '1em';
-  offer.append('If a reload does not help, start a new cluster. ', button);
+  offer.append('If the cluster’s page keeps failing, start a new cluster. ', button);
   button.addEventListener('click', () => {
     offer.replaceChildren('The new cluster starts…');
     startOverAlone().then(
-      () => location.reload(),
+      () => location.replace(location.pathname),
       (error: unknown) => offer.replaceChildren(`${errorMessage(error)} `, button),
     );
   });

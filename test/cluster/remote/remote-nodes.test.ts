@@ -106,7 +106,7 @@ describe('A page that is attached to nodes', () => {
         event.type === 'action' && event.action.type === 'crash' ? event.action.reason : [],
       );
     };
-    expect(await crashesWith({ unsupported: {} })).toEqual(['The tab that ran n2 was closed or is asleep.']);
+    expect(await crashesWith({ unsupported: {} })).toEqual(['The tab that ran n2 is closed, asleep or offline.']);
     const unsupported = { others: { join: 'A page cannot run a member.' } };
     expect(await crashesWith({ unsupported })).toEqual([]);
     // The tab has joined before the nodes were restarted without faults.

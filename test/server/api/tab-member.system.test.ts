@@ -117,7 +117,7 @@ describe('A node in a browser tab', () => {
     await own.dispose();
     for (const page of [other, late]) {
       const closed = await eventuallyStatus(page, 'the node is down', (now) => findNode(now, node)?.status === 'down');
-      expect(findNode(closed, node)?.failure).toBe(`The tab that ran ${node} was closed or is asleep.`);
+      expect(findNode(closed, node)?.failure).toBe(`The tab that ran ${node} is closed, asleep or offline.`);
     }
     const last = await nodes.attach('n2');
     await eventuallyStatus(last, 'a new page shows that it is down', (now) => findNode(now, node)?.status === 'down');
