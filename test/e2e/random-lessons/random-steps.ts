@@ -41,11 +41,12 @@ export function drawSteps(seed: number, count: number): readonly Step[] {
   let state = firstState;
   while (steps.length < count || !hasMajority(state) || state.page !== 'on') {
     const seconds = pick(random, CLOCK_STEPS_S);
+    const before = state;
     const choices = [
       ...machines.flatMap((one) => [
-        ...listMemberChanges(state, one),
-        ...listFaults(state, one, seconds),
-        ...listReturns(state, one),
+        ...listMemberChanges(before, one),
+        ...listFaults(before, one, seconds),
+        ...listReturns(before, one),
       ]),
       ...listPageSteps(state, seconds),
       restartEverything(state),
