@@ -78,7 +78,8 @@ describe('The npm package', () => {
     expect(Object.keys(optionalDependencies)).toEqual(['classic-level']);
     const licenses = await readFile(join(installed, 'dist-node/licenses.md'), 'utf8');
     for (const name of ['fastify', 'pino', 'ws', 'yaml']) expect(licenses).toContain(`## ${name} - `);
-    for (const section of licenses.split(/^(?=## )/m).slice(1)) expect(section).toMatch(/copyright/i);
+    // The text of a licence can have headings of its own.
+    for (const section of licenses.split(/^(?=## \S+ - \d)/m).slice(1)) expect(section).toMatch(/copyright/i);
     // npm installs those of the lock file that are not for development.
     const lock = JSON.parse(await readFile(join(root, 'package-lock.json'), 'utf8')) as LockFile;
     const packages = Object.entries(lock.packages).filter(([path, one]) => path !== '' && one.dev !== true);
