@@ -123,7 +123,7 @@ export class Redialler {
     const { watch, onOpen, onMessage, onLost } = this.#options;
     this.#socket = socket;
     const isCurrent = (): boolean => {
-      // What has waited during an absence can arrive before the next tick.
+      // Frames that were queued during an absence can arrive before the next tick.
       if (this.#socket === socket) watch.check();
       return this.#socket === socket;
     };

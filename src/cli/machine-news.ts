@@ -12,7 +12,7 @@ const processWords = {
   resume: 'runs again.',
 };
 
-/** What the terminal of `whitewater host` or `whitewater join` says about its own machine. */
+/** The messages of `whitewater host` or `whitewater join` about its own machine. */
 export function describeMachineNews(news: MachineNews, isHost: boolean): string {
   switch (news.type) {
     case 'process':

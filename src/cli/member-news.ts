@@ -10,7 +10,7 @@ import {
 import { HOST_ID, isMember, nameMember, type Roster } from '../attach/hosted/roster.ts';
 import type { Machine } from '../ops/hosted/machine.ts';
 
-// What the host's terminal says about the members. These are notes, so that the lines of `--json` stay as they are.
+// The host's terminal messages about the members. These are notes, so that the lines of `--json` stay as they are.
 
 const CONTINUES =
   'This continues an earlier cluster, with its members and data. To start over, press Ctrl-C and add --new.';

@@ -1,7 +1,7 @@
 // Arguments that mean the same in bash, PowerShell and cmd.
 
 const PLAIN = /^[\p{L}\d_./:+-]+$/u;
-/** What one of the shells still interprets between double quotes. */
+/** The characters that one of the shells still interprets between double quotes. */
 const SPECIAL_IN_QUOTES = /["“”„$`!%]|\\\\|\\$/;
 
 /** Quotes an argument of a command that we print. If no form suits all shells, it is that of bash: add {@link describeOtherShells}. */

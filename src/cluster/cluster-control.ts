@@ -218,7 +218,7 @@ export interface HostedStatus {
   /** The host has stopped further joins. */
   readonly isClosed: boolean;
   readonly isSlowMotion: boolean;
-  /** Who is missing, as the host sees it. Undefined while that is unknown. */
+  /** The absent members, as the host sees them. Undefined while that is unknown. */
   readonly attendance?: Attendance | undefined;
   /** The open pages, those with a node included. */
   readonly pages: number;

@@ -47,7 +47,7 @@ export interface ClerkConfig {
   readonly retryDelayUs: number;
   /** Nodes forward requests to the leader (thesis 6.2). Default: false. */
   readonly forwarding?: boolean;
-  /** True in a hosted cluster, whose quota nobody can raise. */
+  /** True in a hosted cluster, whose quota is fixed. */
   readonly isQuotaFixed?: boolean | undefined;
   /** The mode of reads that specify none. Default: `log`. */
   readonly readMode?: ClientReadMode;

@@ -84,7 +84,7 @@ export const rosterSchema = v.object({
 });
 export type Roster = v.InferOutput<typeof rosterSchema>;
 
-/** Returns a sentence if no roster may hold the place, whoever has signed it. */
+/** Returns a sentence if no roster may hold the place, even with a valid signature. */
 export function findPlaceFault(place: Place): string | undefined {
   const { id, nodes } = place;
   const invalid = [place, ...nodes].find((one) => machineIpOf(one.address) === undefined);

@@ -9,7 +9,7 @@ interface RemoteClerkOptions {
   readonly name: string;
   readonly nodes: readonly NodeId[];
   readonly config: RunConfig;
-  /** True in a hosted cluster, whose quota nobody can raise. */
+  /** True in a hosted cluster, whose quota is fixed. */
   readonly isQuotaFixed?: boolean | undefined;
   readonly nowUs: () => number;
   /** Returns false if the node is not connected. */

@@ -84,7 +84,7 @@ export class RemoteNodes {
   readonly #watch = new AwayWatch();
   /** When the picture was last known to be current, on the clock of the watch. */
   #currentMs = this.#watch.check();
-  /** What their parent processes last said about the nodes. */
+  /** The last status of each node, as its parent process reported it. */
   readonly #processes = new Map<NodeId, Frame<'processes'>['processes'][number]['status']>();
   readonly #heldCuts = new HeldCuts();
   readonly #firstConnection: NodeConnection | undefined;

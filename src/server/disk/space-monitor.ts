@@ -26,7 +26,7 @@ interface DiskSize {
 interface SpaceMonitorOptions {
   readonly folder: string;
   readonly quotaBytes: number;
-  /** True in a hosted cluster, whose quota nobody can raise. */
+  /** True in a hosted cluster, whose quota is fixed. */
   readonly isQuotaFixed?: boolean | undefined;
   readonly storeBytes: () => number;
   /** The size of the node's log and snapshot. Left out: 0. */

@@ -25,7 +25,7 @@ export function requireMember(node: ServedNode): void {
 
 export interface ServedNode {
   readonly id: NodeId;
-  /** True in a hosted cluster, whose quota nobody can raise. */
+  /** True in a hosted cluster, whose quota is fixed. */
   readonly isQuotaFixed?: boolean | undefined;
   /** Read-only for the server. */
   readonly core: Pick<RaftNode, 'log' | 'leader'>;
