@@ -2,6 +2,7 @@ import { mkdir, readdir, readFile, rename, rm, utimes, writeFile } from 'node:fs
 import nodePath from 'node:path';
 import { keepByteOrderMarks } from './byte-order-mark.mjs';
 import { lastModifiedMs } from './last-modified.mjs';
+import { libraryModules } from './library-modules.mjs';
 import { completeLicenses } from './licenses.mjs';
 import { root } from './root.mjs';
 
@@ -11,7 +12,13 @@ const bundle = `${folder}/whitewater.mjs`;
 const sourceList = `${folder}/sources.json`;
 
 /** Files that influence the bundle but are not part of it. */
-const buildFiles = ['scripts/byte-order-mark.mjs', 'scripts/node-bundle.mjs', 'package-lock.json', 'package.json'];
+const buildFiles = [
+  'scripts/byte-order-mark.mjs',
+  'scripts/library-modules.mjs',
+  'scripts/node-bundle.mjs',
+  'package-lock.json',
+  'package.json',
+];
 
 /** Returns whether the command is built from the current sources. */
 export async function isBundleFresh() {
@@ -98,26 +105,38 @@ export async function bundleFile(entry) {
   return chunk;
 }
 
-/** The module that programs import. Its public signatures use only types that it declares itself. */
-const storeModule = 'src/server/raft-store.ts';
-
-/** Returns the type declarations of `storeModule`. */
+/** Returns the type declarations of the library as one file. */
 async function storeDeclarations() {
+  const parts = await Promise.all(Object.values(libraryModules).map(declarationsOf));
+  // Programs that are compiled for older versions of JavaScript do not know `Symbol.asyncDispose`.
+  return `/// <reference lib="esnext.disposable" />\n${parts.join('')}export {};\n`;
+}
+
+/** @param {string} path */
+async function declarationsOf(path) {
   const { default: ts } = await import('typescript');
-  const source = await readFile(root + storeModule, 'utf8');
+  const source = await readFile(root + path, 'utf8');
   const { outputText, diagnostics = [] } = ts.transpileDeclaration(source, {
-    fileName: 'raft-store.ts',
-    compilerOptions: { isolatedDeclarations: true, target: ts.ScriptTarget.ES2022 },
+    fileName: nodePath.basename(path),
+    compilerOptions: { isolatedDeclarations: true, stripInternal: true, target: ts.ScriptTarget.ES2022 },
   });
   const [problem] = diagnostics;
   if (problem !== undefined) throw new Error(ts.flattenDiagnosticMessageText(problem.messageText, '\n'));
-  if (/^import /m.test(outputText)) {
-    throw new Error(`${storeModule} uses types of other modules in its public signatures.`);
-  }
-  // TypeScript 6 declares methods with a symbol as name twice, first as properties.
-  const declarations = outputText.replace(/(?:\n {4}\/\*\*.*\*\/)?\n {4}\[Symbol\.asyncDispose\]: .*;/, '');
-  // Programs that are compiled for older versions of JavaScript do not know `Symbol.asyncDispose`.
-  return `/// <reference lib="esnext.disposable" />\n${declarations}`;
+  const names = Object.values(libraryModules).map((one) => nodePath.basename(one));
+  const declarations = outputText.replaceAll(
+    /^(?:import|export) .* from '(.*)';\r?\n/gm,
+    (_line, /** @type {string} */ from) => {
+      if (names.includes(nodePath.basename(from))) return '';
+      throw new Error(`${path} uses types of ${from} in its public signatures.`);
+    },
+  );
+  return (
+    declarations
+      // The package does not export the base class.
+      .replace('export declare abstract class', 'declare abstract class')
+      // TypeScript 6 declares methods with a symbol as name twice, first as properties.
+      .replace(/(?:\n {4}\/\*\*.*\*\/)?\n {4}\[Symbol\.asyncDispose\]: .*;/, '')
+  );
 }
 
 /**
@@ -142,7 +161,7 @@ export async function buildBundle() {
   const startedAt = new Date();
   const { chunks, licenses } = await buildChunks({
     whitewater: `${root}src/cli/main.ts`,
-    'raft-store': root + storeModule,
+    'raft-store': root + libraryModules.store,
     'exam-thread': `${root}src/exam/node/exam-thread.ts`,
     'node-thread': `${root}src/exam/node/node-thread.ts`,
   });

@@ -40,6 +40,10 @@ export class RealTimeClerk {
     this.#apply(this.#clerk.handleReply(this.#options.nowUs(), from, reply));
   }
 
+  handleDisconnected(node: NodeId): void {
+    this.#apply(this.#clerk.handleDisconnected(this.#options.nowUs(), node));
+  }
+
   setNodes(nodes: readonly NodeId[]): void {
     this.#clerk.setNodes(nodes);
   }

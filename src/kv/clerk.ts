@@ -127,7 +127,7 @@ export class Clerk {
     return this.#pending.size;
   }
 
-  /** Replaces the list of nodes. It must still contain all earlier ones. */
+  /** Replaces the list of nodes. The last known leader is still asked, even if it is not among them. */
   setNodes(nodes: readonly NodeId[]): void {
     this.#selector.setNodes(nodes);
   }
@@ -187,6 +187,19 @@ export class Clerk {
     if (request?.progress.type !== 'asked') return;
     const { node, untilUs, mayRepeat } = request.progress;
     request.progress = { type: 'asked', node, untilUs, mayRepeat, isUnreachable: true };
+  }
+
+  /** Tells the clerk that no answer of the node will come, because there is no connection. Its requests need not wait for their timeout. */
+  handleDisconnected(nowUs: number, node: NodeId): readonly ClerkEffect[] {
+    this.#selector.onRefusal(node);
+    const asked = [...this.#pending.values()].filter(
+      ({ progress }) => progress.type === 'asked' && progress.node === node,
+    );
+    for (const request of asked) {
+      if (unreachableNode(request.progress) === undefined) suspectAcceptance(request, node, 'did not answer');
+      this.#wait(nowUs, request, unreachableClause(node));
+    }
+    return this.#takeEffects();
   }
 
   /** Handles a node's answer. Answers to earlier attempts change nothing, unless they say that the request was applied. */
@@ -469,7 +482,7 @@ class NodeSelector {
     this.#nodes = requireNodes(nodes);
   }
 
-  /** The list must still contain all earlier nodes. Throws a RangeError if it is empty. */
+  /** Throws a RangeError if the list is empty. */
   setNodes(nodes: readonly NodeId[]): void {
     this.#nodes = requireNodes(nodes);
   }

@@ -2,8 +2,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { pino } from 'pino';
 import * as v from 'valibot';
 import type { RequestOutcome } from '../kv/client-message.ts';
-import { type Operation, READ_MODES } from '../kv/command.ts';
-import { checkOperation } from '../kv/limits.ts';
+import type { Operation } from '../kv/command.ts';
 import type { MembershipRefusal } from '../raft/membership-change.ts';
 import { type AsyncClient, localClient } from './node/async-client.ts';
 import { HttpClient, type HttpRequest, NoResponseError } from './net/http-client.ts';
@@ -11,14 +10,19 @@ import type { ClusterConfig } from './config/cluster-config.ts';
 import { buildConfig, checkExposure } from './config/read-config.ts';
 import { KeyLister, LISTER_BUSY_MESSAGE } from './node/key-lister.ts';
 import { explainFailure } from './node/node-status.ts';
-import { checkWriteOptions } from './node/unsupported-options.ts';
+import { invalidOption, RaftStoreError } from './library/store-error.ts';
+import { type CheckedRange, StoreMethods } from './library/store-methods.ts';
 import { NodeServer } from './node-server.ts';
 import { errorMessage } from '../base/errors.ts';
 import { copyText } from './node/copy-text.ts';
 import { readTlsFiles, type TlsCredentials } from './config/tls-files.ts';
 import { formatHostPort } from './config/addresses.ts';
 
-// Programs get only the declarations of this file, so its public signatures must not use types of other modules.
+export { RaftClient, type RaftClientOptions } from './library/raft-client.ts';
+export { RaftStoreError, type RaftStoreErrorCode, type RaftStoreOutcome } from './library/store-error.ts';
+export type { ReadMode } from './library/store-methods.ts';
+
+// Programs import this file. Public signatures may use only the types of the files in scripts/library-modules.mjs.
 
 /** Options of {@link RaftStore.start}. Times are in milliseconds. */
 export interface RaftStoreOptions {
@@ -74,19 +78,6 @@ export interface RaftStoreOptions {
   };
 }
 
-/** Read consistency. All modes except `stale` are linearizable. Default: `follower`. */
-export type ReadMode =
-  /** The read is an entry of the log, like a write. */
-  | 'log'
-  /** The leader answers after a majority has confirmed that it still leads. */
-  | 'read-index'
-  /** The leader answers alone while it holds a lease. Without a lease it is the same as `read-index`. */
-  | 'lease'
-  /** This node asks the leader for its commit index, and answers when it has applied the log up to there. */
-  | 'follower'
-  /** This node answers alone, so the value can be out of date. */
-  | 'stale';
-
 /** The listeners of {@link RaftStore.on}, by event. */
 export interface RaftStoreEvents {
   /** This node knows a new leader, or none (undefined). */
@@ -100,70 +91,6 @@ export interface RaftStoreEvents {
   /** The node stopped itself and cannot continue. Await `close()` before you exit, because it may still be saving its data. */
   readonly failure: (message: string) => void;
 }
-
-/** Says whether an operation that failed may have been executed. */
-export type RaftStoreOutcome =
-  /** It was not executed. */
-  | 'not-executed'
-  /** There was no answer in time. It may have been executed. */
-  | 'unknown'
-  /** The store or the leader refused it. Nothing was changed. */
-  | 'refused';
-
-/** The reason of a {@link RaftStoreError}. */
-export type RaftStoreErrorCode =
-  /** An option of {@link RaftStore.start} is invalid. */
-  | 'WHITEWATER_INVALID_OPTION'
-  /** The data folder or an address of the node cannot be used. */
-  | 'WHITEWATER_START_FAILED'
-  /** An argument is invalid, or a key or value is too long. */
-  | 'WHITEWATER_INVALID_ARGUMENT'
-  /** The store was closed. */
-  | 'WHITEWATER_CLOSED'
-  /** The node stopped itself, for example because its disk failed. */
-  | 'WHITEWATER_STOPPED'
-  /** The store has reached its quota, or no majority of the nodes has space on its disks. Reads and deletes still work. */
-  | 'WHITEWATER_NO_SPACE'
-  /** No node accepted the operation before its deadline. */
-  | 'WHITEWATER_UNAVAILABLE'
-  /** There was no answer before the deadline. */
-  | 'WHITEWATER_TIMEOUT'
-  /** The store or the leader refused the operation. */
-  | 'WHITEWATER_REFUSED';
-
-/** An operation or the start of a store failed. */
-export class RaftStoreError extends Error {
-  /** Always `RaftStoreError`. */
-  override readonly name = 'RaftStoreError';
-  /** Why it failed. Compare this and not the message, whose wording can change. */
-  readonly code: RaftStoreErrorCode;
-  /** Whether the operation may have been executed. Repeat an append only if this is not `unknown`. */
-  readonly outcome: RaftStoreOutcome;
-
-  /** Creates an error, for example in a mock of the store. `reason` is its code or its outcome. `not-taken` means `not-executed`. */
-  constructor(
-    reason: RaftStoreErrorCode | RaftStoreOutcome | 'not-taken',
-    message: string,
-    options?: { readonly cause: unknown },
-  ) {
-    super(message, options);
-    this.code = toErrorCode(reason);
-    this.outcome = outcomes[this.code] ?? 'not-executed';
-  }
-}
-
-function toErrorCode(reason: ConstructorParameters<typeof RaftStoreError>[0]): RaftStoreErrorCode {
-  if (reason === 'not-executed' || reason === 'not-taken') return 'WHITEWATER_UNAVAILABLE';
-  if (reason === 'unknown') return 'WHITEWATER_TIMEOUT';
-  return reason === 'refused' ? 'WHITEWATER_REFUSED' : reason;
-}
-
-/** All other errors leave the operation unexecuted. */
-const outcomes: { readonly [Code in RaftStoreErrorCode]?: RaftStoreOutcome } = {
-  WHITEWATER_INVALID_ARGUMENT: 'refused',
-  WHITEWATER_REFUSED: 'refused',
-  WHITEWATER_TIMEOUT: 'unknown',
-};
 
 const configurationSchema = v.object({
   voters: v.array(v.string()),
@@ -198,7 +125,7 @@ const temporaryRefusals: ReadonlySet<unknown> = new Set<MembershipRefusal>([
  * The node shares the event loop with the program. If the program blocks it for an election timeout, the other nodes elect a new leader.
  * Checking and copying long values takes time too, so start at most about 10 MB of writes in one turn.
  */
-export class RaftStore {
+export class RaftStore extends StoreMethods {
   readonly #server: NodeServer;
   readonly #client: AsyncClient;
   readonly #config: ClusterConfig;
@@ -218,6 +145,7 @@ export class RaftStore {
   #closed: Promise<void> | undefined;
 
   private constructor(server: NodeServer, config: ClusterConfig, tls: TlsCredentials | undefined) {
+    super();
     this.#server = server;
     this.#config = config;
     this.#tls = tls;
@@ -284,72 +212,6 @@ export class RaftStore {
     return this.#end === undefined ? this.#server.node.leader : undefined;
   }
 
-  /** Reads a key. Resolves to undefined if it is absent. `mode` is the consistency of this read. Default: `follower`. */
-  async get(key: string, mode?: ReadMode): Promise<string | undefined> {
-    const { result } = await this.#submit({ type: 'get', key, ...(mode && { mode }) });
-    // Other reads need a leader, so only a stale one gets an answer from a node outside the cluster.
-    const exclusion = mode === 'stale' ? this.#server.node.exclusion : undefined;
-    if (exclusion !== undefined) throw new RaftStoreError('WHITEWATER_UNAVAILABLE', exclusion);
-    return result.type === 'ok' ? result.value : undefined;
-  }
-
-  /**
-   * Sets a key. Resolves when a majority of the nodes has the value on disk. Keys do not expire, and every write rejects
-   * options of etcd or Consul such as `{ ttl }` or `{ prevExist }`.
-   */
-  async set(key: string, value: string): Promise<void> {
-    await this.#submit({ type: 'set', key, value }, arguments[2]);
-  }
-
-  /** Deletes a key. Does nothing if it is absent. */
-  async delete(key: string): Promise<void> {
-    await this.#submit({ type: 'delete', key }, arguments[1]);
-  }
-
-  /**
-   * Lists keys in the order of their UTF-16 code units: those that start with `prefix` and come after `after`, at most `limit`. Default:
-   * all keys. The list is linearizable. Each call visits all keys, over several turns of the event loop. Set a limit if there are very many
-   * keys, because sorting them blocks the node. Rejects with `WHITEWATER_UNAVAILABLE` if earlier calls delay it for more than 5 s.
-   */
-  async keys(
-    range: { readonly prefix?: string; readonly after?: string; readonly limit?: number } = {},
-  ): Promise<readonly string[]> {
-    const given: unknown = range;
-    if (typeof given !== 'object' || given === null || Array.isArray(given)) {
-      const found = Array.isArray(given) ? 'a list' : describeValue(given);
-      throw invalidArgument(`The range must be an object such as { prefix: 'a' }, but is ${found}.`);
-    }
-    const { prefix = '', after = '', limit = Infinity } = range;
-    const invalid = [prefix, after].find((text: unknown) => typeof text !== 'string');
-    if (invalid !== undefined) throw invalidArgument(`A prefix must be a string, but is ${describeValue(invalid)}.`);
-    if (!(limit >= 1)) throw invalidArgument(`The limit must be a number from 1, but is ${describeValue(limit)}.`);
-    // This node answers the read when its own store is recent enough, so the list is too.
-    await this.#submit({ type: 'get', key: '-', mode: 'follower' });
-    const keys = await this.#lister.list({ prefix, after, limit: Math.floor(limit) });
-    if (keys === undefined) throw new RaftStoreError('WHITEWATER_UNAVAILABLE', LISTER_BUSY_MESSAGE);
-    return keys;
-  }
-
-  /**
-   * Appends to the value of the key. Returns the new value. A nearly full store keeps no long value for a retry, so after a change of
-   * leader this can reject with `WHITEWATER_TIMEOUT` although it has appended. Read the key before you repeat it.
-   */
-  async append(key: string, value: string): Promise<string> {
-    const { result } = await this.#submit({ type: 'append', key, value }, arguments[2]);
-    if (result.type === 'ok' && result.value !== undefined) return result.value;
-    // A store with very large sessions answers a retry without the value.
-    throw new RaftStoreError(
-      'WHITEWATER_TIMEOUT',
-      'The text was appended, but the answer with the new value was lost.',
-    );
-  }
-
-  /** Sets the key if it has the expected value, or if `expected` is undefined and the key is absent. Returns true if it did. */
-  async cas(key: string, expected: string | undefined, value: string): Promise<boolean> {
-    const { result } = await this.#submit({ type: 'compare-and-set', key, expected, value }, arguments[3]);
-    return result.type === 'ok';
-  }
-
   /**
    * Adds this node to the cluster. Resolves when the leader has started the change. Changes nothing if the node has joined with that role
    * before. Waits up to `client.deadlineMs` for a leader, and for the end of another change.
@@ -364,7 +226,7 @@ export class RaftStore {
     // A node that was removed refuses operations until the leader has contacted it.
     const deadlineMs = performance.now() + this.#config.run.client.deadlineMs;
     while (this.#server.node.removal !== undefined && performance.now() < deadlineMs) {
-      this.#requireOpen();
+      this.requireOpen();
       await delay(PEER_POLL_MS);
     }
   }
@@ -417,34 +279,25 @@ export class RaftStore {
     });
   }
 
-  /** `extra` is an argument beyond the signature of a write, which a program in JavaScript can pass. */
-  async #submit(
-    operation: Operation,
-    extra?: unknown,
-  ): Promise<Extract<RequestOutcome, { readonly type: 'committed' }>> {
-    this.#requireOpen();
-    const invalid =
-      checkArguments(operation) ??
-      checkOperation(operation) ??
-      checkWriteOptions(extra, operation.type === 'delete', 'cas(key, expected, value)');
-    if (invalid !== undefined) throw invalidArgument(invalid);
-    const { removal } = this.#server.node;
-    const outcome: RequestOutcome =
-      removal === undefined ? await this.#client.submit(copyOperation(operation)) : { type: 'failed', reason: removal };
-    if (outcome.type === 'failed') {
-      // A refusal can come at once. A caller that retries without a pause would then block the event loop, and so the node.
-      await delay(0);
-      throw new RaftStoreError(
-        outcome.isFull === true ? 'WHITEWATER_NO_SPACE' : 'WHITEWATER_UNAVAILABLE',
-        removal ?? explainFailure(this.#server.node.status(), outcome.reason),
-      );
-    }
-    if (outcome.type === 'unknown') {
-      throw new RaftStoreError('WHITEWATER_TIMEOUT', explainFailure(this.#server.node.status(), outcome.reason));
-    }
-    const { result } = outcome;
-    if (result.type !== 'refused' && result.type !== 'expired') return outcome;
-    throw new RaftStoreError('WHITEWATER_REFUSED', result.message);
+  /** @internal */
+  protected async execute(operation: Operation): Promise<RequestOutcome> {
+    const { node } = this.#server;
+    const { removal } = node;
+    if (removal !== undefined) return { type: 'failed', reason: removal };
+    const outcome = await this.#client.submit(copyOperation(operation));
+    if (outcome.type !== 'committed') return { ...outcome, reason: explainFailure(node.status(), outcome.reason) };
+    // Other reads need a leader, so only a stale one gets an answer from a node outside the cluster.
+    const exclusion = operation.type === 'get' && operation.mode === 'stale' ? node.exclusion : undefined;
+    return exclusion === undefined ? outcome : { type: 'failed', reason: exclusion };
+  }
+
+  /** @internal */
+  protected async list(range: CheckedRange): Promise<readonly string[]> {
+    // This node answers the read when its own store is recent enough, so the list is too.
+    await this.get('-', 'follower');
+    const keys = await this.#lister.list(range);
+    if (keys === undefined) throw new RaftStoreError('WHITEWATER_UNAVAILABLE', LISTER_BUSY_MESSAGE);
+    return keys;
   }
 
   #reportLeader(): void {
@@ -455,7 +308,8 @@ export class RaftStore {
     this.#emit('leader', (listener) => listener(leader, term));
   }
 
-  #requireOpen(): void {
+  /** @internal */
+  protected requireOpen(): void {
     // A new error has the stack of the caller.
     if (this.#end !== undefined) throw new RaftStoreError(this.#end.code, this.#end.message);
   }
@@ -469,7 +323,7 @@ export class RaftStore {
     };
     if (!hasRole()) return false;
     // The members may have changed while this node was down. After a linearizable read its configuration is current.
-    return this.#submit({ type: 'get', key: '-', mode: 'follower' }).then(hasRole, () => false);
+    return this.get('-', 'follower').then(hasRole, () => false);
   }
 
   /** The leader also answers that nothing changes if this node has another disk, or if a voter asks to be a learner. */
@@ -510,7 +364,7 @@ export class RaftStore {
     request: HttpRequest,
     deadlineMs: number,
   ): Promise<{ readonly status: number; readonly answer: (field: string) => unknown }> {
-    this.#requireOpen();
+    this.requireOpen();
     const scheme = this.#tls === undefined ? 'http' : 'https';
     const urls = (await this.#findPeers(deadlineMs)).map((address) => `${scheme}://${address}`);
     const { token } = this.#config;
@@ -553,35 +407,6 @@ export class RaftStore {
       }
     }
   }
-}
-
-const readModes: ReadonlySet<unknown> = new Set<ReadMode>(READ_MODES);
-
-/** Checks the types of the arguments, because programs in JavaScript have no compiler that does. */
-function checkArguments(operation: Operation): string | undefined {
-  for (const [name, value] of Object.entries<unknown>(operation)) {
-    if (name === 'mode') {
-      if (!readModes.has(value)) {
-        return `The read mode must be one of ${[...readModes].join(', ')}, but is ${describeValue(value)}.`;
-      }
-    } else if (typeof value !== 'string' && !(name === 'expected' && value === undefined)) {
-      return `The ${name} must be a string, but is ${describeValue(value)}.`;
-    }
-  }
-  return undefined;
-}
-
-function invalidOption(message: string): RaftStoreError {
-  return new RaftStoreError('WHITEWATER_INVALID_OPTION', message);
-}
-
-function invalidArgument(message: string): RaftStoreError {
-  return new RaftStoreError('WHITEWATER_INVALID_ARGUMENT', message);
-}
-
-function describeValue(value: unknown): string {
-  if (typeof value === 'string') return JSON.stringify(value.slice(0, 40));
-  return typeof value === 'object' && value !== null ? 'an object' : String(value).slice(0, 40);
 }
 
 /** Throws a {@link RaftStoreError} if an option is invalid. */

@@ -3,22 +3,37 @@ import { fileURLToPath } from 'node:url';
 import { format, resolveConfig } from 'prettier';
 import ts from 'typescript';
 import { expect, it } from 'vitest';
+import { libraryModules } from '../../scripts/library-modules.mjs';
 
-// Generates the reference of the library from the comments of its entry file. `npm run docs` updates the page.
+// Generates the reference of the library from the comments of its files. `npm run docs` updates the pages.
 
 const pathOf = (name: string): string => fileURLToPath(new URL(`../../${name}`, import.meta.url));
-const file = pathOf('src/server/raft-store.ts');
-const source = ts.createSourceFile(file, readFileSync(file, 'utf8'), ts.ScriptTarget.Latest, true);
+const [store, client, methods, error] = [
+  exportsOf(libraryModules.store),
+  exportsOf(libraryModules.client),
+  exportsOf(libraryModules.methods),
+  exportsOf(libraryModules.error),
+];
 
-it('docs/library/raft-store.md describes every export and public member', async () => {
-  const path = pathOf('docs/library/raft-store.md');
-  const exported = source.statements.filter((statement) => hasModifier(statement, ts.SyntaxKind.ExportKeyword));
-  // The class is what a reader looks for first.
-  const isStore = (statement: ts.Statement): boolean =>
-    ts.isClassDeclaration(statement) && statement.name?.text === 'RaftStore';
-  const sections = [...exported.filter(isStore), ...exported.filter((one) => !isStore(one))].map(describeExport);
+/** The class comes first, because a reader looks for it first. */
+function exportsOf(name: string): readonly ts.Statement[] {
+  const source = ts.createSourceFile(name, readFileSync(pathOf(name), 'utf8'), ts.ScriptTarget.Latest, true);
+  return source.statements
+    .filter(
+      (statement) =>
+        hasModifier(statement, ts.SyntaxKind.ExportKeyword) && !commentOf(statement).startsWith('@internal'),
+    )
+    .sort((one, other) => Number(ts.isClassDeclaration(other)) - Number(ts.isClassDeclaration(one)));
+}
+
+it.each([
+  ['raft-store', [...store.slice(0, 1), ...methods, ...store.slice(1), ...error]],
+  ['raft-client', client],
+])('docs/library/%s.md describes every export and public member', async (page, exported) => {
+  const path = pathOf(`docs/library/${page}.md`);
+  const sections = exported.map(describeExport);
   const written = readFileSync(path, 'utf8').replace(
-    /(<!-- generated: raft-store -->\n).*(<!-- end -->)/s,
+    /(<!-- generated: raft-\w+ -->\n).*(<!-- end -->)/s,
     (_, start: string, end: string) => `${start}\n${sections.join('\n\n')}\n\n${end}`,
   );
   await expect(await format(written, { ...(await resolveConfig(path)), parser: 'markdown' })).toMatchFileSnapshot(path);
@@ -26,7 +41,7 @@ it('docs/library/raft-store.md describes every export and public member', async 
 
 function describeExport(statement: ts.Statement): string {
   const section = (name: ts.Node | undefined, body: string): string =>
-    `## ${name?.getText() ?? ''}\n\n${commentOf(statement)}\n\n${body}`;
+    `## ${hasModifier(statement, ts.SyntaxKind.AbstractKeyword) ? 'Reads and writes' : (name?.getText() ?? '')}\n\n${commentOf(statement)}\n\n${body}`;
   if (ts.isClassDeclaration(statement)) {
     return section(statement.name, statement.members.filter(isPublic).map(describeMember).join('\n\n'));
   }
@@ -50,13 +65,18 @@ function hasModifier(node: ts.Node, kind: ts.SyntaxKind): boolean {
 }
 
 function isPublic(member: ts.ClassElement): boolean {
-  return !(member.name && ts.isPrivateIdentifier(member.name)) && !hasModifier(member, ts.SyntaxKind.PrivateKeyword);
+  return (
+    !(member.name && ts.isPrivateIdentifier(member.name)) &&
+    !hasModifier(member, ts.SyntaxKind.PrivateKeyword) &&
+    !hasModifier(member, ts.SyntaxKind.ProtectedKeyword)
+  );
 }
 
 function describeMember(member: ts.ClassElement): string {
   const body = ts.isFunctionLike(member) && 'body' in member ? member.body : undefined;
-  const signature = source.text
-    .slice(member.getStart(), body?.getStart() ?? member.getEnd())
+  const signature = member
+    .getSourceFile()
+    .text.slice(member.getStart(), body?.getStart() ?? member.getEnd())
     .replace(/^(static )?(async |override )?/, '$1')
     .replace(/^get (\w+)\(\)/, 'readonly $1')
     .replaceAll('\n  ', '\n')
@@ -82,7 +102,7 @@ function listFields(members: readonly ts.TypeElement[], prefix = ''): readonly (
 /** Throws if the node has no doc comment, because the page shows it. */
 function commentOf(node: ts.Node): string {
   const comment = /\/\*\*((?:(?!\/\*\*).)*)\*\/\s*$/s.exec(
-    source.text.slice(node.getFullStart(), node.getStart()),
+    node.getSourceFile().text.slice(node.getFullStart(), node.getStart()),
   )?.[1];
   if (comment === undefined) {
     throw new Error(`This needs a doc comment: ${node.parent.getText().slice(0, 40)}, ${node.getText()}`);

@@ -32,7 +32,7 @@ export async function readTlsFiles(
 }
 
 /** With an empty `ca`, Node.js would trust all public authorities. It also ignores a damaged certificate in it, and all later ones. */
-function checkCertificates(pem: string): string | undefined {
+export function checkCertificates(pem: string): string | undefined {
   const blocks = splitCertificates(pem);
   if (blocks.length === 0) return 'contains no certificate in PEM format';
   const damagedAt = blocks.findIndex((block) => !isCertificate(block));
@@ -57,7 +57,7 @@ function isCertificate(pem: string): boolean {
 }
 
 /** `createSecureContext` accepts a key of another type than that of the certificate, and every handshake then fails (Node.js 20.20). */
-function checkKey({ cert, key }: TlsCredentials, certPath: string): string | undefined {
+export function checkKey({ cert, key }: Omit<TlsCredentials, 'ca'>, certPath: string): string | undefined {
   try {
     const isMatch = new X509Certificate(cert).checkPrivateKey(createPrivateKey({ key, passphrase: '' }));
     return isMatch ? undefined : `is not the key of ${certPath}`;

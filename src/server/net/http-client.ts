@@ -11,6 +11,8 @@ export interface HttpClientOptions {
   readonly urls: readonly string[];
   readonly token?: TokenSource;
   readonly tls?: Partial<TlsCredentials> | undefined;
+  /** What stands before `ca`, `cert` and `key` in advice. Default: `--`. */
+  readonly tlsPrefix?: string;
   /** Time limit for the start of a response, and then for each further part, milliseconds. Default: 10,000. */
   readonly timeoutMs?: number | undefined;
   /**
@@ -187,7 +189,9 @@ export class HttpClient {
     watchConnecting(sent, CONNECT_TIMEOUT_MS);
     const ended = new Promise<void>((resolve, reject) => {
       if (idleMs > 0) sent.setTimeout(idleMs, () => sent.destroy(new Error(`timeout after ${idleMs} ms`)));
-      sent.on('error', (error) => reject(new NoResponseError(describeFailure(url, error), true)));
+      sent.on('error', (error) =>
+        reject(new NoResponseError(describeFailure(url, error, this.#options.tlsPrefix), true)),
+      );
       sent.on('response', (response) => {
         if (response.statusCode !== 200) {
           response.resume();
@@ -260,7 +264,7 @@ export class HttpClient {
       const hasConnected = watchConnecting(sent, Math.min(CONNECT_TIMEOUT_MS, timeoutMs));
       const fail = (error: Error): void => {
         clearTimeout(timer);
-        reject(new NoResponseError(describeFailure(url, error), !hasConnected()));
+        reject(new NoResponseError(describeFailure(url, error, this.#options.tlsPrefix), !hasConnected()));
       };
       sent.on('error', fail);
       if (onDisconnected !== undefined) {
@@ -306,13 +310,13 @@ function isRefusal({ status, body }: HttpResponse, type: string): boolean {
   return status === 503 && body.includes(`"type":"${type}"`);
 }
 
-function describeFailure(url: string, error: Error & { readonly code?: string }): string {
+function describeFailure(url: string, error: Error & { readonly code?: string }, tlsPrefix = '--'): string {
   const code = error.code ?? error.message;
   if (/^UNABLE_TO_|SELF_SIGNED/.test(code)) {
-    return `${url} has a certificate of an unknown authority (${code}). Name its CA certificate with --ca.`;
+    return `${url} has a certificate of an unknown authority (${code}). Name its CA certificate with ${tlsPrefix}ca.`;
   }
   if (/ALERT_(CERTIFICATE_REQUIRED|BAD_CERTIFICATE)/.test(code)) {
-    return `${url} accepts only clients with a certificate (${code}). Name it with --cert and --key.`;
+    return `${url} accepts only clients with a certificate (${code}). Name it with ${tlsPrefix}cert and ${tlsPrefix}key.`;
   }
   return `${url} does not respond (${code}).`;
 }

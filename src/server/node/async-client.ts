@@ -51,6 +51,8 @@ const TOO_MUCH_DATA = 'Too much data waits for the cluster. Try again later.';
 interface AsyncClientOptions extends Omit<RealTimeClerkOptions, 'nowUs' | 'onEvent' | 'send' | 'opensSession'> {
   /** Must pass replies, if any come, to {@link AsyncClient.handleReply}. */
   readonly send: (to: NodeId, message: ClientRequest | ClientRead) => void;
+  /** A message to a node for which this returns false is not sent. Default: always true. */
+  readonly canSend?: (to: NodeId) => boolean;
   /** Returns the characters in the current value of the key. Default: 0. */
   readonly valueLength?: (key: string) => number;
 }
@@ -81,6 +83,7 @@ export class AsyncClient {
       ...options,
       nowUs: () => performance.now() * 1_000,
       send: (to, message) => {
+        if (options.canSend?.(to) === false) return false;
         const request = this.#pending.get(message.requestId);
         if (request !== undefined) request.sentTo = to;
         options.send(to, message);
@@ -154,6 +157,14 @@ export class AsyncClient {
   handleReply(from: NodeId, reply: ClientReply): void {
     // After `close`, a reply would make a clerk send queued writes that have ended as not executed.
     this.#pending.get(reply.requestId)?.clerk.handleReply(from, reply);
+  }
+
+  handleDisconnected(node: NodeId): void {
+    for (const clerk of Object.values(this.#clerks)) clerk.handleDisconnected(node);
+  }
+
+  setNodes(nodes: readonly NodeId[]): void {
+    for (const clerk of Object.values(this.#clerks)) clerk.setNodes(nodes);
   }
 
   /** Answers all waiting callers with `reason`. The clerks keep retrying, so each write may still happen. */
@@ -264,7 +275,7 @@ export function localClient(
 }
 
 /** Only a leader answers `read-index` and `lease`. A follower can answer `follower`: it asks the leader for a read index. */
-function asAnswerableBy(message: ClientRequest | ClientRead, isLeader: boolean): ClientRequest | ClientRead {
+export function asAnswerableBy(message: ClientRequest | ClientRead, isLeader: boolean): ClientRequest | ClientRead {
   if (isLeader || message.type !== 'client-read') return message;
   const isForLeader = message.mode === 'read-index' || message.mode === 'lease';
   return isForLeader ? { ...message, mode: 'follower' } : message;

@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pino } from 'pino';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { SocketClient } from '../../support/socket-client.ts';
+import { RaftClient } from '../../../src/server/raft-store.ts';
 import { parseConfig } from '../../../src/server/config/read-config.ts';
 import { NodeServer } from '../../../src/server/node-server.ts';
 import { eventually } from '../../support/eventually.ts';
@@ -58,9 +58,9 @@ describe('A node with several addresses', () => {
       const url = `http://${host}:${port}`;
       const written = await fetch(`${url}/kv/${host}`, { method: 'PUT', body: 'v', headers: { connection: 'close' } });
       expect(written.status).toBe(204);
-      const client = new SocketClient({ nodes: new Map([['n1', url]]) });
-      expect(await client.submit({ type: 'get', key: host })).toMatchObject({ result: { value: 'v' } });
-      client.close();
+      const client = await RaftClient.connect({ endpoints: url, client: { deadlineMs: 120_000 } });
+      expect(await client.get(host)).toBe('v');
+      await client.close();
     }
     let closed = 0;
     const sockets = Array.from({ length: 6 }, (_, at) =>

@@ -14,10 +14,9 @@ import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { WebSocket } from 'ws';
 import { HttpClient } from '../../../src/server/net/http-client.ts';
 import { buildConfig } from '../../../src/server/config/read-config.ts';
-import { RaftStore } from '../../../src/server/raft-store.ts';
+import { RaftClient, RaftStore } from '../../../src/server/raft-store.ts';
 import { NodeServer } from '../../../src/server/node-server.ts';
 import { reservePorts } from '../../support/free-ports.ts';
-import { SocketClient } from '../../support/socket-client.ts';
 import { type RunningServer, startServer } from './running-server.ts';
 import { hasSecondLoopback } from '../../support/platform.ts';
 
@@ -269,14 +268,31 @@ describe('A node with TLS and no token', () => {
     }
   });
 
-  it('serves HttpClient and SocketClient', async () => {
+  it('serves HttpClient and RaftClient', async () => {
     const tls = { ...own, ca: own.cert };
     const http = new HttpClient({ urls: [node.url], tls });
     expect(await http.send({ method: 'PUT', path: '/kv/x', body: '1' })).toMatchObject({ status: 204 });
     http.close();
-    const socket = new SocketClient({ nodes: new Map([['n1', node.url]]), tls });
-    expect(await socket.submit({ type: 'get', key: 'x' })).toMatchObject({ result: { type: 'ok', value: '1' } });
-    socket.close();
+    const client = await RaftClient.connect({
+      endpoints: `127.0.0.1:${node.port}`,
+      tls,
+      client: { deadlineMs: 120_000 },
+    });
+    expect(await client.get('x')).toBe('1');
+    expect(await client.keys({ prefix: 'x' })).toContain('x');
+    await client.close();
+  });
+
+  it('refuses a RaftClient without a certificate, and is refused by one with another authority', async () => {
+    const endpoints = `wss://127.0.0.1:${node.port}`;
+    await expect(
+      RaftClient.connect({ endpoints, tls: { ca: Buffer.from(own.cert) }, client: { deadlineMs: 120_000 } }),
+    ).rejects.toMatchObject({ code: 'WHITEWATER_UNAUTHORIZED' });
+    const options = { endpoints, tls: { ...own, ca: foreign.cert }, client: { deadlineMs: 300 } };
+    await vi.waitFor(
+      () => expect(RaftClient.connect(options)).rejects.toThrow('Name its CA certificate with tls.ca.'),
+      60_000,
+    );
   });
 });
 

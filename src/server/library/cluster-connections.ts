@@ -1,0 +1,180 @@
+import { setTimeout as delay } from 'node:timers/promises';
+import { errorMessage } from '../../base/errors.ts';
+import type { ClientReply } from '../../kv/client-message.ts';
+import type { NodeId } from '../../raft/types.ts';
+import type { ClientSettings } from './client-options.ts';
+import { Endpoint } from './endpoint.ts';
+import { KnownMembers, statusSchema } from './known-members.ts';
+import { NodeSocket } from './node-socket.ts';
+import { RaftStoreError, type RaftStoreErrorCode } from './store-error.ts';
+
+/** The time between two rounds of visits, and the same while something is missing. */
+const ROUND_MS = 1_000;
+const HURRIED_ROUND_MS = 100;
+const STATUS_TIMEOUT_MS = 3_000;
+
+interface ConnectionListener {
+  readonly onReply: (from: NodeId, reply: ClientReply) => void;
+  readonly onConnected: () => void;
+  readonly onDisconnected: (node: NodeId) => void;
+}
+
+/**
+ * Keeps one socket open to each member of a cluster. Each round visits the addresses of the members without a socket, and one member
+ * that has one. A visit reads `/status`, which names the node, its cluster and the members. So no request goes to a node of another
+ * cluster, and an idle client learns of new members too. The given endpoints are never forgotten, because a name can get a new node.
+ */
+export class ClusterConnections {
+  listener: ConnectionListener | undefined;
+  readonly #settings: ClientSettings;
+  readonly #members = new KnownMembers();
+  readonly #endpoints = new Map<string, Endpoint>();
+  readonly #connected = new Map<NodeId, Endpoint>();
+  readonly #timer = setInterval(() => this.#startRound(), ROUND_MS);
+  #hurryTimer: NodeJS.Timeout | undefined;
+  #rounds = 0;
+
+  constructor(settings: ClientSettings) {
+    this.#settings = settings;
+  }
+
+  /** The connected nodes, the leader first. */
+  get nodes(): readonly NodeId[] {
+    const { leader } = this.#members;
+    return [...this.#connected.keys()].sort((one, other) => Number(other === leader) - Number(one === leader));
+  }
+
+  /** No node is connected, and at least one refuses the credentials. */
+  get isDenied(): boolean {
+    return this.#connected.size === 0 && this.#findProblem('WHITEWATER_UNAUTHORIZED') !== undefined;
+  }
+
+  /** A sentence for each address whose node is not connected. */
+  get problems(): readonly string[] {
+    return this.#missing().map(({ url, problem }) => problem?.message ?? `${url} has not answered.`);
+  }
+
+  /** Undefined if the node is not connected. */
+  endpointOf(node: NodeId): Endpoint | undefined {
+    return this.#connected.get(node);
+  }
+
+  /** Resolves when a member is connected. All endpoints get the time of an attempt, because one may belong to another cluster. */
+  async open(): Promise<void> {
+    const { urls, attemptTimeoutMs, deadlineMs } = this.#settings;
+    const endMs = performance.now() + deadlineMs;
+    this.#updateEndpoints();
+    const visits = urls.flatMap((url) => this.#endpoints.get(url)?.visit ?? []);
+    await Promise.race([Promise.all(visits), delay(Math.min(attemptTimeoutMs, deadlineMs), undefined, { ref: false })]);
+    for (;;) {
+      const foreign = this.#findProblem('WHITEWATER_INVALID_OPTION', urls);
+      if (foreign !== undefined) throw foreign;
+      if (this.#connected.size > 0) return;
+      if (this.isDenied || performance.now() >= endMs) {
+        const code = this.isDenied ? 'WHITEWATER_UNAUTHORIZED' : 'WHITEWATER_UNAVAILABLE';
+        throw new RaftStoreError(code, ['Cannot connect to the cluster.', ...this.problems].join(' '));
+      }
+      this.hurry();
+      await delay(HURRIED_ROUND_MS);
+    }
+  }
+
+  /** Starts a round soon. */
+  hurry(): void {
+    this.#hurryTimer ??= setTimeout(() => {
+      this.#hurryTimer = undefined;
+      this.#startRound();
+    }, HURRIED_ROUND_MS).unref();
+  }
+
+  close(): void {
+    this.listener = undefined;
+    clearInterval(this.#timer);
+    for (const endpoint of this.#endpoints.values()) endpoint.close();
+    this.#endpoints.clear();
+    this.#connected.clear();
+  }
+
+  #findProblem(
+    code: RaftStoreErrorCode,
+    urls: readonly string[] = [...this.#endpoints.keys()],
+  ): RaftStoreError | undefined {
+    return urls.map((url) => this.#endpoints.get(url)?.problem).find((problem) => problem?.code === code);
+  }
+
+  #missing(): readonly Endpoint[] {
+    return [...this.#endpoints.values()].filter(({ node }) => node === undefined || !this.#connected.has(node));
+  }
+
+  #startRound(): void {
+    const connected = [...this.#connected.values()].filter(({ visit }) => visit === undefined);
+    const next = connected[this.#rounds++ % connected.length];
+    if (next !== undefined) this.#startVisit(next);
+    for (const endpoint of this.#missing()) this.#startVisit(endpoint);
+  }
+
+  #startVisit(endpoint: Endpoint): void {
+    endpoint.visit ??= this.#visit(endpoint)
+      .catch((cause: unknown) => {
+        const message = `${endpoint.url} opens no WebSocket (${errorMessage(cause)}).`;
+        endpoint.problem =
+          cause instanceof RaftStoreError ? cause : new RaftStoreError('WHITEWATER_UNAVAILABLE', message);
+      })
+      .finally(() => (endpoint.visit = undefined));
+  }
+
+  async #visit(endpoint: Endpoint): Promise<void> {
+    const status = await endpoint.get(
+      '/status',
+      statusSchema,
+      Math.max(STATUS_TIMEOUT_MS, this.#settings.attemptTimeoutMs),
+    );
+    if (endpoint.isClosed) return;
+    this.#members.learn(endpoint.url, status);
+    this.#updateEndpoints();
+    if (typeof status.removed === 'string' || !this.#members.has(status.id)) {
+      endpoint.socket?.close();
+      throw new RaftStoreError('WHITEWATER_UNAVAILABLE', `${status.id} at ${endpoint.url} is not a member.`);
+    }
+    if (endpoint.socket === undefined) await this.#connect(endpoint, status.id);
+    endpoint.problem = undefined;
+  }
+
+  async #connect(endpoint: Endpoint, node: NodeId): Promise<void> {
+    endpoint.node = node;
+    const isNeeded = (): boolean => !endpoint.isClosed && !this.#connected.has(node);
+    if (!isNeeded()) return;
+    const socket = new NodeSocket(endpoint.url, this.#settings, (reply) => this.listener?.onReply(node, reply));
+    endpoint.socket = socket;
+    void socket.closed.then(() => this.#onClosed(endpoint, node));
+    await socket.opened;
+    // Another address of the same node may have been quicker.
+    if (!isNeeded()) return socket.close();
+    this.#connected.set(node, endpoint);
+    this.listener?.onConnected();
+  }
+
+  #onClosed(endpoint: Endpoint, node: NodeId): void {
+    endpoint.socket = undefined;
+    if (this.#connected.get(node) !== endpoint) return;
+    this.#connected.delete(node);
+    this.listener?.onDisconnected(node);
+    this.hurry();
+  }
+
+  #updateEndpoints(): void {
+    for (const [node, { socket }] of this.#connected) if (!this.#members.has(node)) socket?.close();
+    const urls = new Set([...this.#settings.urls, ...this.#members.urls]);
+    for (const [url, endpoint] of this.#endpoints) {
+      if (urls.has(url) || endpoint.socket !== undefined) continue;
+      endpoint.close();
+      this.#endpoints.delete(url);
+    }
+    for (const url of urls) {
+      if (this.#endpoints.has(url)) continue;
+      const endpoint = new Endpoint(url, this.#settings);
+      this.#endpoints.set(url, endpoint);
+      this.#startVisit(endpoint);
+    }
+  }
+}

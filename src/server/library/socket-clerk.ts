@@ -1,0 +1,60 @@
+import { randomBytes } from 'node:crypto';
+import { SESSION_WINDOW } from '../../kv/limits.ts';
+import type { NodeId } from '../../raft/types.ts';
+import { asAnswerableBy, AsyncClient } from '../node/async-client.ts';
+import type { ClientSettings } from './client-options.ts';
+import type { ClusterConnections } from './cluster-connections.ts';
+
+/** The most requests of each kind that wait for their first attempt. */
+const MAX_QUEUED = 10_000;
+
+/**
+ * Runs the clerk over open connections. It chooses only among the connected nodes. The leader may not be one of them, for example
+ * behind a tunnel to one follower. That follower then stands in for it: it forwards writes, and gets reads in the mode `follower`.
+ */
+export function createSocketClerk(connections: ClusterConnections, settings: ClientSettings): AsyncClient {
+  const standIns = new Set<NodeId>();
+  const isOutOfReach = (node: NodeId | undefined): boolean =>
+    node !== undefined && connections.endpointOf(node) === undefined;
+  const clerk = new AsyncClient({
+    // Every command carries the name, so it is short.
+    client: `c-${randomBytes(12).toString('base64url')}`,
+    nodes: connections.nodes,
+    attemptTimeoutUs: settings.attemptTimeoutMs * 1_000,
+    deadlineUs: settings.deadlineMs * 1_000,
+    retryDelayUs: settings.retryDelayMs * 1_000,
+    forwarding: true,
+    readMode: 'read-index',
+    maxInFlight: SESSION_WINDOW,
+    maxQueued: MAX_QUEUED,
+    canSend: (to) => {
+      const socket = connections.endpointOf(to)?.socket;
+      if (socket === undefined) connections.hurry();
+      return socket?.canSend === true;
+    },
+    send: (to, message) => connections.endpointOf(to)?.socket?.send(asAnswerableBy(message, !standIns.has(to))),
+  });
+  let nodes = connections.nodes;
+  connections.listener = {
+    onReply: (from, reply) => {
+      const { outcome, answeredBy } = reply;
+      // Behind a load balancer, the socket can lead to another node than the status did. The leader then seems to name itself.
+      if (outcome.type === 'not-leader' && (outcome.leader === from || isOutOfReach(outcome.leader)))
+        standIns.add(from);
+      clerk.handleReply(from, isOutOfReach(answeredBy) ? { ...reply, answeredBy: from } : reply);
+    },
+    onConnected: () => {
+      // While no node was connected, requests have waited for the last one.
+      if (connections.nodes.length === 1) for (const node of nodes) clerk.handleDisconnected(node);
+      nodes = connections.nodes;
+      clerk.setNodes(nodes);
+      standIns.clear();
+    },
+    onDisconnected: (node) => {
+      if (connections.nodes.length > 0) nodes = connections.nodes;
+      clerk.setNodes(nodes);
+      clerk.handleDisconnected(node);
+    },
+  };
+  return clerk;
+}

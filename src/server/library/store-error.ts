@@ -1,0 +1,75 @@
+/** Says whether an operation that failed may have been executed. */
+export type RaftStoreOutcome =
+  /** It was not executed. */
+  | 'not-executed'
+  /** There was no answer in time. It may have been executed. */
+  | 'unknown'
+  /** The store or the leader refused it. Nothing was changed. */
+  | 'refused';
+
+/** The reason of a {@link RaftStoreError}. */
+export type RaftStoreErrorCode =
+  /** An option of {@link RaftStore.start} or {@link RaftClient.connect} is invalid. */
+  | 'WHITEWATER_INVALID_OPTION'
+  /** The data folder or an address of the node cannot be used. */
+  | 'WHITEWATER_START_FAILED'
+  /** An argument is invalid, or a key or value is too long. */
+  | 'WHITEWATER_INVALID_ARGUMENT'
+  /** The nodes refuse the token or the certificate of a {@link RaftClient}. */
+  | 'WHITEWATER_UNAUTHORIZED'
+  /** The store or the client was closed. */
+  | 'WHITEWATER_CLOSED'
+  /** The node stopped itself, for example because its disk failed. */
+  | 'WHITEWATER_STOPPED'
+  /** The store has reached its quota, or no majority of the nodes has space on its disks. Reads and deletes still work. */
+  | 'WHITEWATER_NO_SPACE'
+  /** No node accepted the operation before its deadline, or too many operations wait. */
+  | 'WHITEWATER_UNAVAILABLE'
+  /** There was no answer before the deadline. */
+  | 'WHITEWATER_TIMEOUT'
+  /** The store or the leader refused the operation. */
+  | 'WHITEWATER_REFUSED';
+
+/** An operation, the start of a store or the connection of a client failed. */
+export class RaftStoreError extends Error {
+  /** Always `RaftStoreError`. */
+  override readonly name = 'RaftStoreError';
+  /** Why it failed. Compare this and not the message, whose wording can change. */
+  readonly code: RaftStoreErrorCode;
+  /** Whether the operation may have been executed. Repeat an append only if this is not `unknown`. */
+  readonly outcome: RaftStoreOutcome;
+
+  /** Creates an error, for example in a mock of the store. `reason` is its code or its outcome. `not-taken` means `not-executed`. */
+  constructor(
+    reason: RaftStoreErrorCode | RaftStoreOutcome | 'not-taken',
+    message: string,
+    options?: { readonly cause: unknown },
+  ) {
+    super(message, options);
+    this.code = toErrorCode(reason);
+    this.outcome = outcomes[this.code] ?? 'not-executed';
+  }
+}
+
+function toErrorCode(reason: ConstructorParameters<typeof RaftStoreError>[0]): RaftStoreErrorCode {
+  if (reason === 'not-executed' || reason === 'not-taken') return 'WHITEWATER_UNAVAILABLE';
+  if (reason === 'unknown') return 'WHITEWATER_TIMEOUT';
+  return reason === 'refused' ? 'WHITEWATER_REFUSED' : reason;
+}
+
+/** All other errors leave the operation unexecuted. */
+const outcomes: { readonly [Code in RaftStoreErrorCode]?: RaftStoreOutcome } = {
+  WHITEWATER_INVALID_ARGUMENT: 'refused',
+  WHITEWATER_REFUSED: 'refused',
+  WHITEWATER_TIMEOUT: 'unknown',
+};
+
+/** @internal */
+export function invalidOption(message: string): RaftStoreError {
+  return new RaftStoreError('WHITEWATER_INVALID_OPTION', message);
+}
+
+/** @internal */
+export function invalidArgument(message: string): RaftStoreError {
+  return new RaftStoreError('WHITEWATER_INVALID_ARGUMENT', message);
+}
