@@ -1,13 +1,11 @@
 import type { Operation } from '../../kv/command.ts';
 import { membersOf, type NodeId } from '../../raft/types.ts';
-import { presentConfiguration } from '../../timeline/view/membership.ts';
 import type { Action } from '../../timeline/run/action.ts';
 import type { ActorId, TimelineEvent } from '../../timeline/events/event.ts';
 import { type Breakpoint, describeBreakpoint } from '../../timeline/analysis/breakpoint.ts';
 import type { Run } from '../../timeline/run/run.ts';
 import { Timeline } from '../../timeline/timeline.ts';
 import { inverseOf } from '../../timeline/run/inverse.ts';
-import { leaderOf } from '../../timeline/view/selectors.ts';
 import type { View } from '../../timeline/view/view.ts';
 import type { World } from '../../timeline/run/world.ts';
 import {
@@ -19,7 +17,6 @@ import {
   type HostedControl,
   type HostedStatus,
   momentOf,
-  NO_LEADER_TO_CHANGE,
 } from '../cluster-control.ts';
 import { parseBreakpoints } from '../parse-breakpoints.ts';
 import { statusOf } from '../cluster-status.ts';
@@ -37,16 +34,12 @@ import { RemoteLoad } from './remote-load.ts';
 import { formatInvitation } from '../../attach/hosted/invitation.ts';
 import { HostedAttachment, type SeatMemory } from './hosted-attachment.ts';
 import type { HostedLink } from './hosted-link.ts';
+import { commitChange, UncommittedError } from './commit-change.ts';
 import { RemoteClerk } from './remote-clerk.ts';
 
 const NO_RUN = 'A real cluster has no run that could be replayed. Save its timeline instead.';
-/** How long and how often a refused membership change is tried again, in milliseconds. */
-const RETRY_FOR_MS = 3_000;
-const RETRY_EVERY_MS = 150;
-/** The same for the removal of a node that has just lost its data, which may have been the leader. */
+/** A node that has just lost its data may have been the leader, so its removal waits this long for another one, milliseconds. */
 const ELECTION_WAIT_MS = 20_000;
-/** So often it is tried even if that takes longer, because a busy machine can answer late. */
-const MIN_ATTEMPTS = 5;
 
 export interface RemoteClusterOptions {
   /** `ws://host:port` of any of its nodes, or `wss://`. */
@@ -147,15 +140,14 @@ export class RemoteCluster extends ClusterBase implements AttachedCluster {
     const member = this.#requireMember();
     const seated = await this.#attached.hosted?.join(member, name);
     if (seated !== undefined) {
-      if (voter) await retried(() => this.#add('add-voter', seated));
+      if (voter) await this.#add('add-voter', seated);
       return seated;
     }
-    this.#requireLeader();
     const node = await member.start();
     try {
-      await retried(() => this.#add(voter ? 'add-voter' : 'add-learner', node));
+      await this.#add(voter ? 'add-voter' : 'add-learner', node);
     } catch (error) {
-      await member.forget();
+      if (!(error instanceof UncommittedError) && !this.#isClosed) await member.forget();
       throw error;
     }
     return node;
@@ -165,8 +157,8 @@ export class RemoteCluster extends ClusterBase implements AttachedCluster {
     const member = this.#requireMember();
     const { node } = member;
     if (node === undefined) throw new ClusterError('This page is not a member of the cluster.');
-    await retried(() => this.removeNode(node));
-    await member.end(() => this.catchUp());
+    await this.#remove(node);
+    await member.forget();
     this.#attached.hosted?.forget(node);
     this.emitClock();
   }
@@ -414,7 +406,7 @@ export class RemoteCluster extends ClusterBase implements AttachedCluster {
     const news = [`The browser has lost the data of ${listed(lost)}.`];
     for (const node of lost) hosted?.forget(node);
     for (const node of lost) {
-      await retried(() => this.#removeIfMember(node), ELECTION_WAIT_MS).catch((error: unknown) =>
+      await this.#remove(node, ELECTION_WAIT_MS).catch((error: unknown) =>
         news.push(`${node} could not be removed. ${errorMessage(error)}`),
       );
     }
@@ -428,15 +420,25 @@ export class RemoteCluster extends ClusterBase implements AttachedCluster {
     this.notify('problem', news.join(' '));
   }
 
-  async #removeIfMember(node: NodeId): Promise<void> {
-    if (this.#isClosed) return;
-    this.#requireLeader();
-    if (membersOf(presentConfiguration(this.catchUp())).includes(node)) await this.removeNode(node);
+  #remove(node: NodeId, refusedForMs?: number): Promise<void> {
+    return commitChange({
+      name: `The removal of ${node}`,
+      view: () => this.catchUp(),
+      isMade: (configuration, leader) => leader !== node && !membersOf(configuration).includes(node),
+      request: () => this.removeNode(node),
+      refusedForMs,
+    });
   }
 
   /** A new voter is a learner until it has caught up. */
   #add(type: 'add-voter' | 'add-learner', node: NodeId): Promise<void> {
-    return this.#dispatcher.act({ type: 'change-membership', from: this.#requireLeader(), change: { type, node } });
+    return commitChange({
+      name: `The addition of ${node}`,
+      view: () => this.catchUp(),
+      isMade: ({ voters, joining = [], learners }) =>
+        [...voters, ...joining, ...(type === 'add-learner' ? learners : [])].includes(node),
+      request: (from) => this.#dispatcher.act({ type: 'change-membership', from, change: { type, node } }),
+    });
   }
 
   #takeEvents(stream: string, events: readonly TimelineEvent[]): void {
@@ -482,12 +484,6 @@ export class RemoteCluster extends ClusterBase implements AttachedCluster {
     return member;
   }
 
-  #requireLeader(): NodeId {
-    const leader = leaderOf(this.catchUp());
-    if (leader === undefined) throw new ClusterError(NO_LEADER_TO_CHANGE);
-    return leader;
-  }
-
   get #attached(): Attachment {
     if (this.#attachment === undefined) throw new ClusterError('No node has introduced its cluster yet.');
     return this.#attachment;
@@ -500,19 +496,5 @@ export class RemoteCluster extends ClusterBase implements AttachedCluster {
 
   #requireOpen(): void {
     if (this.#isClosed) throw new ClusterError(CLOSED);
-  }
-}
-
-/** Tries again while the leader refuses, because it makes one membership change at a time. */
-async function retried(work: () => Promise<void>, forMs = RETRY_FOR_MS): Promise<void> {
-  const until = performance.now() + forMs;
-  for (let attempts = 1; ; attempts += 1) {
-    try {
-      await work();
-      return;
-    } catch (error) {
-      if (performance.now() > until && attempts >= MIN_ATTEMPTS) throw error;
-    }
-    await new Promise((resolve) => setTimeout(resolve, RETRY_EVERY_MS * (0.5 + Math.random())));
   }
 }

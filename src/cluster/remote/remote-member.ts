@@ -1,9 +1,6 @@
 import type { NodeEnvelope } from '../../host/node-event-loop.ts';
-import { membersOf, type NodeId } from '../../raft/types.ts';
-import { presentConfiguration } from '../../timeline/view/membership.ts';
+import type { NodeId } from '../../raft/types.ts';
 import type { RunConfig } from '../../timeline/run/run.ts';
-import { leaderOf } from '../../timeline/view/selectors.ts';
-import { lastIndexOf, type View } from '../../timeline/view/view.ts';
 import { ClusterError } from '../cluster-control.ts';
 import type { MemberAnswer } from '../../../workers/member-protocol.ts';
 import type { TabRequest, TabResult } from '../../attach/tab-requests.ts';
@@ -18,9 +15,6 @@ import type { Seat } from './hosted-link.ts';
 import { NameTakenError } from './name-claim.ts';
 import type { ClusterIntroduction, RemoteNodes } from './remote-nodes.ts';
 
-/** How long the cluster may take to remove a member, and how often to check, milliseconds. */
-const REMOVAL_TIMEOUT_MS = 8_000;
-const POLL_MS = 50;
 /** Names are drawn from n100 to n999, so that two pages seldom draw the same. */
 const MIN_NAME_NUMBER = 100;
 const NAME_COUNT = 900;
@@ -297,20 +291,6 @@ export class RemoteMember {
     this.#options.nodes.announce(action);
   }
 
-  /** Waits until the removal of the member is committed, then forgets the node. */
-  async end(view: () => View): Promise<void> {
-    const node = this.#node;
-    if (node === undefined) throw new ClusterError('This page is not a member.');
-    const untilMs = performance.now() + REMOVAL_TIMEOUT_MS;
-    while (!isRemoved(view(), node)) {
-      if (performance.now() > untilMs) {
-        throw new ClusterError(`The removal of ${node} is not committed yet. Try again when a majority is up.`);
-      }
-      await wait(POLL_MS);
-    }
-    await this.forget();
-  }
-
   /** Stops the node and deletes its data. */
   async forget(): Promise<void> {
     const { nodes, factory } = this.#options;
@@ -369,12 +349,4 @@ function refuse(reason: string): Extract<TabResult, { readonly type: 'refused' }
 
 function wait(milliseconds: number): Promise<void> {
   return new Promise((resolve) => setTimeout(resolve, milliseconds));
-}
-
-/** Returns true if a leader has committed a configuration without the node. */
-function isRemoved(view: View, node: NodeId): boolean {
-  const leader = leaderOf(view);
-  const state = leader === undefined ? undefined : view.nodes[leader];
-  if (state === undefined || leader === node) return false;
-  return !membersOf(presentConfiguration(view)).includes(node) && state.commitIndex === lastIndexOf(state);
 }

@@ -1,4 +1,5 @@
 import { afterEach, describe, expect, it } from 'vitest';
+import { WebSocket } from 'ws';
 import type { ClusterStatus, NodeStatus } from '../../../src/cluster/cluster-control.ts';
 import type { MemberFactory, PageMember } from '../../../src/cluster/remote/remote-member.ts';
 import { eventuallyStatus } from '../../support/eventually.ts';
@@ -69,6 +70,42 @@ describe('A node in a browser tab', () => {
       await eventuallyStatus(page, 'the page shows neither node', (now) => idsOf(now) === 'n1 n2 n3');
     }
     expect([...first.forgotten, ...second.forgotten].sort()).toEqual([a, b].sort());
+  });
+
+  it('joins and leaves although the leader that accepts the change is deposed before it commits', async () => {
+    await nodes.startAll();
+    let isArmed = false;
+    let restarted = Promise.resolve();
+    // The node says that it has started the change, and stops before any follower has it.
+    const openSocket = (url: string): WebSocket => {
+      const socket = new WebSocket(url);
+      const send = socket.send.bind(socket);
+      socket.send = (text: string) => {
+        const { id, action } = JSON.parse(text) as { id: number; action?: { type: string; from: string } };
+        if (!isArmed || action?.type !== 'change-membership') return send(text);
+        isArmed = false;
+        socket.emit('message', Buffer.from(JSON.stringify({ type: 'command-done', id })), false);
+        restarted = nodes.stop(action.from).then(() => nodes.start(action.from));
+      };
+      return socket;
+    };
+    const page = await nodes.attach('n1', undefined, { members: new SilentMembers(), openSocket });
+    const countHolders = (node: string): number =>
+      [...nodes.nodes.nodes.values()].filter(({ core }) => core.configuration.learners.includes(node)).length;
+    const arm = async (): Promise<void> => {
+      await restarted;
+      await eventuallyStatus(page, 'all nodes follow a leader', (now) =>
+        ['n1', 'n2', 'n3'].every((id) => now.leader !== undefined && findNode(now, id)?.status === 'up'),
+      );
+      isArmed = true;
+    };
+    await arm();
+    const node = await page.join(false);
+    expect([isArmed, countHolders(node) >= 2]).toEqual([false, true]);
+    await arm();
+    await page.leave();
+    expect([isArmed, countHolders(node) <= 1]).toEqual([false, true]);
+    await restarted;
   });
 
   it('gives its name back if the cluster does not add it', async () => {
