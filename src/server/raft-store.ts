@@ -82,9 +82,15 @@ export interface RaftStoreOptions {
 export interface RaftStoreEvents {
   /** This node knows a new leader, or none (undefined). */
   readonly leader: (leader: string | undefined, term: number) => void;
-  /** A key changed in this node's store. `value` is undefined if it was deleted. */
+  /**
+   * A key changed in this node's store. `value` is undefined if it was deleted. A restarted node reports each key of its snapshot, and
+   * then the changes of its log again, so old values come first.
+   */
   readonly change: (key: string, value: string | undefined, index: number) => void;
-  /** A snapshot of the leader replaced this node's store, because the node was far behind. Any key may have changed without a `change`. */
+  /**
+   * A snapshot replaced this node's store: its own after a restart, or the leader's because the node was far behind. After the leader's,
+   * any key may have changed without a `change`.
+   */
   readonly restore: (index: number) => void;
   /** Something needs attention, such as a nearly full store, or a peer with another secret. `whitewater serve` logs the same messages. */
   readonly warning: (message: string) => void;
@@ -140,6 +146,8 @@ export class RaftStore extends StoreMethods {
   readonly #lister: KeyLister;
   readonly #unsubscribe: () => void;
   #leader: string | undefined;
+  /** Entries up to this index are part of the state that listeners learn at the start, and get no events of their own. */
+  #startIndex = 0;
   /** Why the store accepts no more operations. */
   #end: RaftStoreError | undefined;
   #closed: Promise<void> | undefined;
@@ -151,10 +159,16 @@ export class RaftStore extends StoreMethods {
     this.#tls = tls;
     this.#client = localClient(server.node, config);
     this.#lister = new KeyLister(server.node);
+    if (server.node.store.lastApplied > 0) {
+      this.#startIndex = Infinity;
+      // The caller adds its listeners first.
+      setImmediate(() => this.#reportStartState());
+    }
     this.#unsubscribe = server.node.subscribe((events) => {
       for (const { event } of events) {
-        if (event.type === 'store-restored') this.#emit('restore', (listener) => listener(event.index));
-        if (event.type !== 'applied' || event.change === undefined) continue;
+        if (event.type === 'store-restored' && event.index > this.#startIndex)
+          this.#emit('restore', (listener) => listener(event.index));
+        if (event.type !== 'applied' || event.change === undefined || event.entry.index <= this.#startIndex) continue;
         const { key, value } = event.change;
         this.#emit('change', (listener) => listener(key, value, event.entry.index));
       }
@@ -207,7 +221,7 @@ export class RaftStore extends StoreMethods {
     return this.#server.node.id;
   }
 
-  /** The leader that this node knows. Undefined once the store is closed or has stopped itself. */
+  /** The leader that this node knows. Undefined once the store is closed or has stopped itself. It is no lock: two nodes can each name themselves. */
   get leader(): string | undefined {
     return this.#end === undefined ? this.#server.node.leader : undefined;
   }
@@ -238,7 +252,7 @@ export class RaftStore extends StoreMethods {
 
   /**
    * Adds a listener for an event. Returns a function that removes it. An error that a listener throws becomes an uncaught exception;
-   * the node continues. Throws a RangeError if the event is unknown.
+   * the node continues. Throws a RangeError if the event is unknown. To miss no event, add listeners right after `start`, before any other `await`.
    */
   on<Name extends keyof RaftStoreEvents>(name: Name, listener: RaftStoreEvents[Name]): () => void {
     if (!Object.hasOwn(this.#listeners, name)) {
@@ -298,6 +312,17 @@ export class RaftStore extends StoreMethods {
     const keys = await this.#lister.list(range);
     if (keys === undefined) throw new RaftStoreError('WHITEWATER_UNAVAILABLE', LISTER_BUSY_MESSAGE);
     return keys;
+  }
+
+  /** The node has loaded its snapshot before anyone could listen. */
+  #reportStartState(): void {
+    if (this.#end !== undefined) return;
+    const { store } = this.#server.node;
+    const index = store.lastApplied;
+    this.#startIndex = index;
+    this.#emit('restore', (listener) => listener(index));
+    if (this.#listeners.change.size === 0) return;
+    for (const [key, value] of store.entries()) this.#emit('change', (listener) => listener(key, value, index));
   }
 
   #reportLeader(): void {

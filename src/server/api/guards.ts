@@ -46,7 +46,11 @@ export function addGuards(
       return;
     }
     const path = request.url.split('?')[0] ?? '';
-    return sendProblem(reply, new Problem('no-such-route', `There is no ${request.method} ${path.slice(0, 200)}.`));
+    const hint = /^\/kv\/.*\//.test(path) ? ' Write a slash in a key as %2F.' : '';
+    return sendProblem(
+      reply,
+      new Problem('no-such-route', `There is no ${request.method} ${path.slice(0, 200)}.${hint}`),
+    );
   });
   app.setErrorHandler((error: FastifyError | Problem, request, reply) => {
     const problem = error instanceof Problem ? error : toProblem(error);
