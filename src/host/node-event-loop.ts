@@ -85,6 +85,7 @@ export class NodeEventLoop {
   /** Turns so far, and the inputs that they handled. */
   readonly counts = { turns: 0, inputs: 0 };
   readonly #options: EventLoopOptions;
+  readonly #messageIdPrefix: string;
   #messageCount = 0;
   #inputs: { readonly input: DriverInput; readonly messageId: string | undefined }[] = [];
   #tasks: Task[] = [];
@@ -99,6 +100,7 @@ export class NodeEventLoop {
 
   constructor(options: EventLoopOptions) {
     this.#options = options;
+    this.#messageIdPrefix = `${options.id}.${options.startedMs}.`;
     const { id, members, disks, disk, seed, recovered, nowUs, emit } = options;
     const config = { ...options.config, ...realNodeSettings };
     this.driver = new NodeDriver(
@@ -263,9 +265,9 @@ export class NodeEventLoop {
   }
 
   #send(nowUs: number, to: ActorId, message: LinkMessage): void {
-    const { id: from, startedMs, send, emit } = this.#options;
+    const { id: from, send, emit } = this.#options;
     this.#messageCount += 1;
-    const messageId = `${from}.${startedMs}.${this.#messageCount}`;
+    const messageId = `${this.#messageIdPrefix}${this.#messageCount}`;
     const delivery = send({ messageId, from, to, message });
     if (delivery === undefined) return;
     const summary = summarizeMessage(message);

@@ -79,7 +79,9 @@ export class ProposalTracker {
 
   accepted({ proposalId, index, term }: Accepted): void {
     const proposing = this.#proposing.get(proposalId);
-    if (proposing !== undefined) this.#pending.add(index, { term, ...proposing.requester });
+    if (proposing === undefined) return;
+    const { requestId, from, forwardedFor, commandKey, isAppend } = proposing.requester;
+    this.#pending.add(index, { term, requestId, from, forwardedFor, commandKey, isAppend });
   }
 
   refused(nowUs: number, refusal: Refused): void {

@@ -38,6 +38,8 @@ export class ReadTracker {
   readonly #unconfirmed = new TransientMap<number, PendingRead>();
   /** Reads that wait for the store. */
   #ready: { readonly asked: PendingRead; readonly index: number; readonly via: ReadVia }[] = [];
+  /** The request ids of the reads that wait for a read index or for the store. */
+  readonly #waiting = new TransientMap<string, true>();
   /** Reads of long values that the store may answer, by request id. They hold no value, because it may be replaced meanwhile. */
   readonly #deferred = new TransientMap<string, { readonly asked: PendingRead; readonly via: ReadVia }>();
   #count = 0;
@@ -59,12 +61,13 @@ export class ReadTracker {
       return undefined;
     }
     // A retry of a read that waits here: one answer serves both.
-    if (this.#isWaiting(requestId)) return undefined;
-    if (this.#unconfirmed.size + this.#ready.length >= MAX_WAITING_READS) {
+    if (this.#waiting.has(requestId)) return undefined;
+    if (this.#waiting.size >= MAX_WAITING_READS) {
       this.#ports.reply(nowUs, client, requestId, { type: 'busy' });
       return undefined;
     }
     this.#count += 1;
+    this.#waiting.set(requestId, true);
     this.#unconfirmed.set(this.#count, { client, read });
     return { type: 'read', readId: this.#count, mode };
   }
@@ -81,6 +84,7 @@ export class ReadTracker {
     if (asked === undefined) return;
     this.#unconfirmed.delete(readId);
     const { client, read } = asked;
+    this.#waiting.delete(read.requestId);
     const outcome =
       reason === 'too-many-pending' ? ({ type: 'busy' } as const) : ({ type: 'not-leader', leader } as const);
     this.#ports.reply(nowUs, client, read.requestId, outcome);
@@ -93,7 +97,10 @@ export class ReadTracker {
     const due = this.#ready.filter(({ index }) => this.#ports.mayAnswer(index, lastApplied));
     if (due.length === 0) return;
     this.#ready = this.#ready.filter(({ index }) => !this.#ports.mayAnswer(index, lastApplied));
-    for (const { asked, via } of due) this.#answerOrDefer(nowUs, asked, via);
+    for (const { asked, via } of due) {
+      this.#waiting.delete(asked.read.requestId);
+      this.#answerOrDefer(nowUs, asked, via);
+    }
   }
 
   /** Answers the oldest reads of long values. A later state of the store is still linearizable, because the clients still wait. */
@@ -131,10 +138,5 @@ export class ReadTracker {
     const result: OperationResult = { type: 'ok', value };
     this.#ports.emit(nowUs, { type: 'read-answered', requestId, key, value, index, via });
     this.#ports.reply(nowUs, client, requestId, { type: 'read', index, result, via });
-  }
-
-  #isWaiting(requestId: string): boolean {
-    for (const { read } of this.#unconfirmed.values()) if (read.requestId === requestId) return true;
-    return this.#ready.some(({ asked }) => asked.read.requestId === requestId);
   }
 }

@@ -212,11 +212,11 @@ export class Clerk {
       const { index, result } = outcome;
       this.#seenIndex = Math.max(this.#seenIndex, index);
       if (needsLeader(request)) this.#selector.setLeader(answeredBy);
-      const via = outcome.type === 'read' ? { via: outcome.via } : {};
       if (request === this.#opening) this.#onSessionOpened(index);
       // The caller that chose the number may have sent the command before, even through another clerk.
       else if (result.type === 'expired' && request.ownNumber === undefined) this.#onSessionExpired(request);
-      else this.#end(request, { type: 'committed', index, result, ...via });
+      else if (outcome.type === 'read') this.#end(request, { type: 'committed', index, result, via: outcome.via });
+      else this.#end(request, { type: 'committed', index, result });
       this.#startQueued(nowUs);
       return this.#takeEffects();
     }
@@ -354,8 +354,12 @@ export class Clerk {
     }
     const client = this.#nameCommand(nowUs);
     const firstUnanswered = this.#firstUnanswered(sequence);
-    const session = this.#session === undefined ? {} : { session: this.#session };
-    const command = { client, ...session, sequence, firstUnanswered, operation: loggedOperation(operation) };
+    const session = this.#session;
+    const logged = loggedOperation(operation);
+    const command =
+      session === undefined
+        ? { client, sequence, firstUnanswered, operation: logged }
+        : { client, session, sequence, firstUnanswered, operation: logged };
     return { type: 'client-request', requestId, command };
   }
 

@@ -23,4 +23,10 @@ it(`accepts ${MAX_WAITING_READS} waiting reads, answers further ones with busy, 
   reads.ready({ type: 'read-ready', readId: 1, index: 1, via: 'read-index' });
   expect(read('still too many')).toBeUndefined();
   expect(replies).toHaveLength(2);
+
+  // An answered read and a refused one give up their places and their ids.
+  reads.ready({ type: 'read-ready', readId: 2, index: 0, via: 'read-index' });
+  reads.answerReady(0);
+  reads.refused(0, { type: 'read-refused', readId: 3, reason: 'not-leader', leader: undefined });
+  expect(['r1', 'r2', 'r3'].map((id) => read(id)?.type)).toEqual([undefined, 'read', 'read']);
 });

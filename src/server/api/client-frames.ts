@@ -1,16 +1,14 @@
 import { parseLinkMessage } from '../../host/link-message.ts';
-import type { ClientRead, ClientReply, ClientRequest } from '../../kv/client-message.ts';
 import { MAX_CLIENT_FRAME_MESSAGES } from '../config/limits.ts';
 import { packr } from '../peers/frame.ts';
 import { estimateMessageBytes } from '../peers/peer-link.ts';
+import { type ClientMessage, expandMessage, flattenMessage } from './flat-messages.ts';
 
 /**
  * A frame is sent when its estimated size reaches this. The estimate counts characters, which have up to three bytes, so this is
  * well below `MAX_CLIENT_FRAME_BYTES`. It counts 128 bytes for each message, so a frame has at most 512 of them.
  */
 const TARGET_FRAME_BYTES = 65_536;
-
-export type ClientMessage = ClientRequest | ClientRead | ClientReply;
 
 /** Decodes a list of messages in MessagePack. `problem` is a clause such as "it is not a list". Never throws. */
 export function decodeClientFrame(data: Uint8Array): readonly ClientMessage[] | { readonly problem: string } {
@@ -27,7 +25,7 @@ export function decodeClientFrame(data: Uint8Array): readonly ClientMessage[] | 
   }
   const messages: ClientMessage[] = [];
   for (const item of value) {
-    const message = parseLinkMessage(item);
+    const message = parseLinkMessage(expandMessage(item));
     switch (message?.type) {
       case 'client-request':
       case 'client-read':
@@ -59,7 +57,8 @@ function hasExtension(data: Uint8Array): boolean {
     if (format < 0xc4 || format > 0xdf) continue;
     const size = format === 0xd4 && data[at] === 0 ? 2 : (lengthBytes[format] ?? contentBytes[format]);
     if (size === undefined) return true;
-    const length = format in lengthBytes ? data.subarray(at, at + size).reduce((sum, byte) => sum * 256 + byte, 0) : 0;
+    let length = 0;
+    if (format in lengthBytes) for (let byte = 0; byte < size; byte++) length = length * 256 + (data[at + byte] ?? 0);
     at += size + length;
   }
   return false;
@@ -67,12 +66,17 @@ function hasExtension(data: Uint8Array): boolean {
 
 /** Collects the messages of one turn of the event loop, and sends them in as few frames as possible. */
 export class ClientFrames {
+  /** The receiver reads flat messages. */
+  isFlat = false;
   readonly #send: (frame: Buffer) => void;
+  readonly #defer: (flush: () => void) => void;
   #messages: ClientMessage[] = [];
   #estimatedBytes = 0;
   #isScheduled = false;
 
-  constructor(send: (frame: Buffer) => void) {
+  /** `defer` calls back when no further messages are expected. */
+  constructor(send: (frame: Buffer) => void, defer: (flush: () => void) => void = setImmediate) {
+    this.#defer = defer;
     this.#send = send;
   }
 
@@ -82,7 +86,7 @@ export class ClientFrames {
     if (this.#estimatedBytes >= TARGET_FRAME_BYTES) this.#flush();
     if (this.#isScheduled) return;
     this.#isScheduled = true;
-    setImmediate(() => {
+    this.#defer(() => {
       this.#isScheduled = false;
       this.#flush();
     });
@@ -93,6 +97,6 @@ export class ClientFrames {
     if (messages.length === 0) return;
     this.#messages = [];
     this.#estimatedBytes = 0;
-    this.#send(packr.pack(messages));
+    this.#send(packr.pack(this.isFlat ? messages.map(flattenMessage) : messages));
   }
 }

@@ -16,6 +16,10 @@ import {
 import { POLICY_VIOLATION, readFrames, refuseMalformedUpgrades, webSocketSettings } from '../net/web-sockets.ts';
 import type { UpgradeHandler } from './http-server.ts';
 import { ClientFrames, decodeClientFrame } from './client-frames.ts';
+import { FLAT_HEADER } from './flat-messages.ts';
+import { TransientMap } from '../../base/transient-map.ts';
+import { withoutValue } from '../node/own-clients.ts';
+
 /** If all clients together have more unread bytes, the next client above the high-water mark is disconnected. */
 const MAX_TOTAL_UNREAD_BYTES = Math.min(MAX_TOTAL_UNREAD_CLIENT_BYTES, DATA_HEAP_BYTES / 4);
 
@@ -32,22 +36,25 @@ export class ClientSockets {
     this.#node = node;
     this.#rules = rules;
     refuseMalformedUpgrades(this.#server);
+    this.#server.on('headers', (headers) => headers.push(`${FLAT_HEADER}: 1`));
   }
 
   readonly handleUpgrade: UpgradeHandler = (request, socket, head, takePlace) => {
     const problem = checkCaller(request, this.#rules) ?? takePlace();
     if (problem !== undefined) return refuseUpgrade(socket, problem);
-    this.#server.handleUpgrade(request, socket, head, (accepted) => this.#serve(accepted));
+    this.#server.handleUpgrade(request, socket, head, (accepted) =>
+      this.#serve(accepted, FLAT_HEADER in request.headers),
+    );
   };
 
   close(): void {
     for (const socket of this.#server.clients) socket.terminate();
   }
 
-  #serve(socket: WebSocket): void {
+  #serve(socket: WebSocket, isFlat: boolean): void {
     socket.binaryType = 'nodebuffer';
     /** By request id, the oldest first. */
-    const pending = new Map<string, { readonly cancel: () => void; readonly sinceMs: number }>();
+    const pending = new TransientMap<string, { readonly cancel: () => void; readonly sinceMs: number }>();
     const dropExpired = (): void => {
       for (const [requestId, { cancel, sinceMs }] of pending) {
         if (pending.size < MAX_CLIENT_REQUESTS || performance.now() - sinceMs < MAX_CLIENT_REQUEST_MS) return;
@@ -56,21 +63,23 @@ export class ClientSockets {
       }
     };
     const requester = crypto.randomUUID().slice(0, 13);
-    const frames = new ClientFrames((frame) => this.#send(socket, frame, updateReading));
+    // The node delivers the replies of a turn together. They must not wait for its next turn.
+    const frames = new ClientFrames(
+      (frame) => this.#send(socket, frame, updateReading),
+      (flush) => process.nextTick(flush),
+    );
+    frames.isFlat = isFlat;
     const handle = (message: ClientRequest | ClientRead): void => {
       const { requestId } = message;
-      const reply = { type: 'client-reply', requestId } as const;
+      const omitsValue = isFlat && isSet(message);
       const forget = (): void => void pending.delete(requestId);
       // A retry replaces the earlier attempt.
       forget();
       if (pending.size >= MAX_CLIENT_REQUESTS) dropExpired();
-      if (pending.size >= MAX_CLIENT_REQUESTS) {
-        frames.add({ ...reply, outcome: { type: 'busy' } });
-        return;
-      }
+      if (pending.size >= MAX_CLIENT_REQUESTS) return frames.add(replyOf(requestId, { type: 'busy' }, undefined));
       const onReply = (outcome: ClientReply['outcome'], answeredBy: NodeId | undefined): void => {
         forget();
-        frames.add({ ...reply, outcome, ...(answeredBy && { answeredBy }) });
+        frames.add(replyOf(requestId, omitsValue ? withoutValue(outcome) : outcome, answeredBy));
       };
       const cancel = this.#node.request(message, onReply, requester, forget);
       pending.set(requestId, { cancel, sinceMs: performance.now() });
@@ -105,4 +114,13 @@ export class ClientSockets {
     for (const { bufferedAmount } of this.#server.clients) bytes += bufferedAmount;
     return bytes;
   }
+}
+
+function isSet(message: ClientRequest | ClientRead): boolean {
+  return 'command' in message && 'operation' in message.command && message.command.operation.type === 'set';
+}
+
+function replyOf(requestId: string, outcome: ClientReply['outcome'], answeredBy: NodeId | undefined): ClientReply {
+  const type = 'client-reply';
+  return answeredBy === undefined ? { type, requestId, outcome } : { type, requestId, outcome, answeredBy };
 }

@@ -2,6 +2,7 @@ import { once } from 'node:events';
 import { WebSocket } from 'ws';
 import type { ClientRead, ClientReply, ClientRequest } from '../../kv/client-message.ts';
 import { ClientFrames, decodeClientFrame } from '../api/client-frames.ts';
+import { FLAT_HEADER } from '../api/flat-messages.ts';
 import { MAX_CLIENT_FRAME_BYTES } from '../config/limits.ts';
 import { lookupHost } from '../net/host-resolver.ts';
 import type { ClientSettings } from './client-options.ts';
@@ -24,10 +25,12 @@ export class NodeSocket {
   constructor(url: string, { token, tls }: ClientSettings, onReply: (reply: ClientReply) => void) {
     const options = {
       ...tls,
-      headers: token === undefined ? {} : { authorization: `Bearer ${token}` },
+      headers: { [FLAT_HEADER]: '1', ...(token !== undefined && { authorization: `Bearer ${token}` }) },
       lookup: lookupHost,
       maxPayload: MAX_CLIENT_FRAME_BYTES,
       perMessageDeflate: false,
+      // As between peers: with zeros, no byte has to be masked.
+      generateMask: (mask: Buffer) => mask.fill(0),
     };
     const socket = new WebSocket(`${url.replace(/^http/, 'ws')}/client`, options);
     this.#socket = socket;
@@ -35,6 +38,7 @@ export class NodeSocket {
     this.opened = once(socket, 'open');
     const timer = setInterval(() => this.#ping(), PING_INTERVAL_MS);
     this.closed = new Promise((resolve) => socket.once('close', resolve)).finally(() => clearInterval(timer));
+    socket.once('upgrade', ({ headers }) => (this.#frames.isFlat = FLAT_HEADER in headers));
     socket.on('error', () => socket.terminate());
     socket.on('pong', () => (this.#unansweredPings = 0));
     socket.on('message', (data: Buffer) => {

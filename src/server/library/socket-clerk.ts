@@ -17,8 +17,10 @@ export function createSocketClerk(connections: ClusterConnections, settings: Cli
   const isOutOfReach = (node: NodeId | undefined): boolean =>
     node !== undefined && connections.endpointOf(node) === undefined;
   const clerk = new AsyncClient({
-    // Every command carries the name, so it is short.
-    client: `c-${randomBytes(12).toString('base64url')}`,
+    // Every command carries the name, and msgpackr decodes texts of up to 15 characters fastest.
+    client: randomBytes(11).toString('base64url'),
+    // A node keeps the ids of each socket apart.
+    requestIdPrefix: 'r',
     nodes: connections.nodes,
     attemptTimeoutUs: settings.attemptTimeoutMs * 1_000,
     deadlineUs: settings.deadlineMs * 1_000,

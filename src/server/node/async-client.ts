@@ -53,13 +53,15 @@ interface AsyncClientOptions extends Omit<RealTimeClerkOptions, 'nowUs' | 'onEve
   readonly send: (to: NodeId, message: ClientRequest | ClientRead) => void;
   /** A message to a node for which this returns false is not sent. Default: always true. */
   readonly canSend?: (to: NodeId) => boolean;
+  /** The start of each request id. Default: the name of the client, which makes the ids unique in the cluster. */
+  readonly requestIdPrefix?: string;
   /** Returns the characters in the current value of the key. Default: 0. */
   readonly valueLength?: (key: string) => number;
 }
 
 /** A clerk in real time whose requests are promises. */
 export class AsyncClient {
-  readonly #name: string;
+  readonly #requestIdPrefix: string;
   /**
    * Each kind of request has its own queue, because writes and reads that wait for a majority must not hold back stale reads. Each size has
    * its own session too, because a command that a node keeps refusing blocks the window of its session.
@@ -76,7 +78,7 @@ export class AsyncClient {
   #endIdleWait = (): void => undefined;
 
   constructor(options: AsyncClientOptions) {
-    this.#name = options.client;
+    this.#requestIdPrefix = options.requestIdPrefix ?? `${options.client}-`;
     this.#readMode = options.readMode ?? 'log';
     this.#valueLength = options.valueLength ?? (() => 0);
     const clerkOptions: RealTimeClerkOptions = {
@@ -219,7 +221,7 @@ export class AsyncClient {
 
   #createRequestId(): string {
     this.#requestCount += 1;
-    return `${this.#name}-${this.#requestCount}`;
+    return `${this.#requestIdPrefix}${this.#requestCount}`;
   }
 
   #classify(operation: Operation): RequestKind {

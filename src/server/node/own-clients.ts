@@ -1,4 +1,5 @@
 import type { NodeEnvelope } from '../../host/node-event-loop.ts';
+import type { ClientReply } from '../../kv/client-message.ts';
 import { parseCommand } from '../../kv/parse-command.ts';
 import type { ReadonlyLog } from '../../raft/log.ts';
 
@@ -14,5 +15,11 @@ export function omitUnusedValue(envelope: NodeEnvelope, log: Pick<ReadonlyLog, '
   const command = entry?.type === 'command' ? parseCommand(entry.command) : undefined;
   const isWritten = command?.operation.type === 'set' || command?.operation.type === 'compare-and-set';
   if (!isWritten || !command.client.startsWith(OWN_CLIENT_PREFIX)) return envelope;
-  return { ...envelope, message: { ...message, outcome: { ...outcome, result: { type: 'ok', value: undefined } } } };
+  return { ...envelope, message: { ...message, outcome: withoutValue(outcome) } };
+}
+
+/** Leaves out the value of a command that has succeeded. */
+export function withoutValue(outcome: ClientReply['outcome']): ClientReply['outcome'] {
+  if (outcome.type !== 'applied' || outcome.result.type !== 'ok') return outcome;
+  return { type: 'applied', index: outcome.index, result: { type: 'ok', value: undefined } };
 }
