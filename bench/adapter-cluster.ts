@@ -1,6 +1,8 @@
 import { spawn, type ChildProcess } from 'node:child_process';
 import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
 import * as v from 'valibot';
+import type { RaftClient, RaftClientOptions } from '../src/server/raft-store.ts';
 import { findFreePorts } from '../src/server/net/free-ports.ts';
 
 const readySchema = v.object({ leader: v.string() });
@@ -78,6 +80,19 @@ export async function withCluster(
   } finally {
     await cluster.end();
   }
+}
+
+/** Connects the client of the built package for the work. The start of a cluster has built it. */
+export async function withClient<Result>(
+  endpoints: readonly string[],
+  work: (client: RaftClient) => Promise<Result>,
+  retries: RaftClientOptions['client'] = {},
+): Promise<Result> {
+  const library: { readonly RaftClient: typeof RaftClient } = await import(
+    pathToFileURL('dist-node/raft-store.mjs').href
+  );
+  const client = await library.RaftClient.connect({ endpoints, token: TOKEN, client: retries });
+  return work(client).finally(() => client.close());
 }
 
 /** Waits until a node knows the leader. */

@@ -4,30 +4,16 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import * as v from 'valibot';
 import { findEtcd } from '../scripts/etcd.mjs';
-import { AUTHORIZED, type BenchCluster, findLeader, stop, TOKEN, withCluster } from './adapter-cluster.ts';
-import { isRead, measureLoad, type RequestSender } from './adapter-load.ts';
-import { buildGoProgram, type GoProgram } from './go-program.ts';
+import { AUTHORIZED, type BenchCluster, findLeader, stop, withCluster } from './adapter-cluster.ts';
+import { compareRates, type Servers, sumMetric } from './adapter-rates.ts';
+import { buildGoProgram } from './go-program.ts';
 import { LeanGrpc } from './lean-grpc.ts';
 import { type FetchHeaders, LeanHttp, recordFetchHeaders } from './lean-http.ts';
-import { type Report, reportRange } from './report.ts';
+import type { Report } from './report.ts';
 import { findFreePorts } from '../src/server/net/free-ports.ts';
 
 const VALUE = 'v'.repeat(256);
-/** Both systems take turns this often, because other processes use the machine too. */
-const ROUNDS = 5;
 const CLIENTS = 64;
-
-interface Load {
-  readonly title: string;
-  readonly clients: number;
-  readonly hasReads: boolean;
-}
-
-const LOADS: readonly Load[] = [
-  { title: `durable writes, ${CLIENTS} clients`, clients: CLIENTS, hasReads: false },
-  { title: 'durable writes, 1 client', clients: 1, hasReads: false },
-  { title: `90 % reads, ${CLIENTS} clients`, clients: CLIENTS, hasReads: true },
-];
 
 /** The writes before memory is compared, and their keys. */
 const MEMORY_WRITES = Number(process.env['ADAPTER_WRITES'] ?? 300_000);
@@ -42,20 +28,15 @@ const LARGE_CLIENTS = 8;
 const AFTER_LARGE_MS = 5_000;
 
 /** A cluster of three under the same load as the other one. */
-interface Contestant {
-  readonly name: string;
-  readonly findLeaderUrl: () => Promise<string>;
+interface Contestant extends Servers {
   /** Returns a function that connects to the current leader. On a busy machine another node may lead in each round. */
   readonly connectToLeader: () => Promise<() => Connection>;
-  /** The names and values of Prometheus metrics, of each node. */
-  readonly readMetrics: () => Promise<readonly ReadonlyMap<string, number>[]>;
   /** The metric that grows with each election. */
   readonly electionMetric: string;
 }
 
 interface Connection {
   readonly put: (key: string, value: string) => Promise<void>;
-  readonly get: (key: string) => Promise<void>;
   readonly close: () => void;
 }
 
@@ -83,77 +64,13 @@ export async function benchBesideEtcd(report: Report, seconds: number, hasOnlyRa
       // First, so that the rates are those of servers that have run for a while. V8 still compiles code after 50,000 writes.
       if (hasOnlyRates) for (const one of pair) await writeAll(one, WARM_UP_WRITES);
       else await compareMemory(report, pair);
-      for (const load of LOADS) {
-        await compareRates(report, pair, `${load.title} in ${goLoad ? 'Go' : 'Node.js'}`, (one) =>
-          goLoad ? loadFromGo(goLoad, one, load, seconds) : loadFromHere(one, load, seconds),
-        );
-      }
+      if (goLoad !== undefined) await compareRates(report, pair, goLoad, seconds);
       if (hasOnlyRates) return;
       for (const one of pair) await measureLargeValues(report, one, one.name === 'etcd' ? etcd : undefined);
     });
   } finally {
     await etcd.end();
   }
-}
-
-/** The two systems take turns. Each ratio is from two neighbouring turns. */
-async function compareRates(
-  report: Report,
-  [own, etcd]: readonly [Contestant, Contestant],
-  title: string,
-  measure: (one: Contestant) => Promise<number>,
-): Promise<void> {
-  const turns: (readonly [ours: number, theirs: number])[] = [];
-  for (let round = 0; round < ROUNDS; round++) turns.push([await measure(own), await measure(etcd)]);
-  reportRange(
-    report,
-    `${title}, Whitewater over HTTP`,
-    turns.map(([ours]) => ours),
-    'a second',
-  );
-  reportRange(
-    report,
-    `${title}, etcd over gRPC`,
-    turns.map(([, theirs]) => theirs),
-    'a second',
-  );
-  reportRange(
-    report,
-    `${title}, Whitewater / etcd`,
-    turns.map(([ours, theirs]) => ours / theirs),
-    'times',
-  );
-}
-
-async function loadFromGo(
-  program: GoProgram,
-  one: Contestant,
-  { clients, hasReads }: Load,
-  seconds: number,
-): Promise<number> {
-  const flags = {
-    url: await one.findLeaderUrl(),
-    etcd: one.name === 'etcd',
-    token: TOKEN,
-    clients,
-    reads: hasReads,
-    length: `${seconds}s`,
-  };
-  const [perSecond = Number.NaN] = await program(...Object.entries(flags).map(([name, value]) => `-${name}=${value}`));
-  return perSecond;
-}
-
-/** Each client has a connection of its own. That costs etcd more than the shared connection of its Go client. */
-async function loadFromHere(one: Contestant, { clients, hasReads }: Load, seconds: number): Promise<number> {
-  const connections = Array.from({ length: clients }, await one.connectToLeader());
-  const senders = connections.map(({ put, get }, at): RequestSender => (count) => {
-    // Each read finds the value of the write before it.
-    const key = `key-${at}-${(hasReads ? Math.floor(count / 10) : count) % 100}`;
-    return hasReads && isRead(count) ? get(key) : put(key, VALUE);
-  });
-  const { perSecond } = await measureLoad(senders, seconds);
-  for (const connection of connections) connection.close();
-  return perSecond;
 }
 
 async function writeAll({ connectToLeader }: Contestant, writes: number): Promise<void> {
@@ -171,12 +88,10 @@ async function compareMemory(report: Report, pair: readonly [Contestant, Contest
   const sizes: number[] = [];
   const title = `memory after ${MEMORY_WRITES.toLocaleString('en-US')} writes`;
   for (const one of pair) {
-    const { name, readMetrics } = one;
     await writeAll(one, MEMORY_WRITES);
-    const bytes = (await readMetrics()).map((metrics) => metrics.get('process_resident_memory_bytes') ?? Number.NaN);
-    const sum = bytes.reduce((total, size) => total + size, 0);
+    const sum = await sumMetric(one, 'process_resident_memory_bytes');
     sizes.push(sum);
-    report(`${title}, ${name}, 3 nodes`, Math.round(sum / 1e6), 'MB');
+    report(`${title}, ${one.name}, 3 nodes`, Math.round(sum / 1e6), 'MB');
   }
   const [ours = Number.NaN, theirs = Number.NaN] = sizes;
   report(`${title}, Whitewater / etcd`, Number((ours / theirs).toFixed(2)), 'times');
@@ -237,21 +152,17 @@ function connectHttp(url: string, headers: FetchHeaders): Connection {
       const status = await http.send('PUT', `/kv/${key}`, value);
       if (status !== 204) throw new Error(`A write ended with status ${status}.`);
     },
-    get: async (key) => {
-      const status = await http.send('GET', `/kv/${key}`);
-      if (status !== 200) throw new Error(`A read ended with status ${status}.`);
-    },
     close: () => http.close(),
   };
 }
 
 function connectGrpc(url: string): Connection {
   const grpc = new LeanGrpc(url);
-  return { put: (key, value) => grpc.put(key, value), get: (key) => grpc.get(key), close: () => grpc.close() };
+  return { put: (key, value) => grpc.put(key, value), close: () => grpc.close() };
 }
 
 /** Connects to etcd's gateway for JSON. */
-function connectGateway({ urls }: BenchCluster, headers: FetchHeaders): Omit<Connection, 'get'> {
+function connectGateway({ urls }: BenchCluster, headers: FetchHeaders): Connection {
   const [url = ''] = urls.values();
   const http = new LeanHttp(url, headers);
   const base64 = (text: string): string => Buffer.from(text).toString('base64');

@@ -1,6 +1,6 @@
 import * as v from 'valibot';
-import { SocketClient } from '../test/support/socket-client.ts';
-import { AUTHORIZED, findLeader, TOKEN, withCluster, type BenchCluster } from './adapter-cluster.ts';
+import type { RaftClient } from '../src/server/raft-store.ts';
+import { AUTHORIZED, findLeader, withClient, withCluster } from './adapter-cluster.ts';
 import type { Report } from './report.ts';
 
 const KEYS = 100_000;
@@ -32,11 +32,11 @@ export function benchSnapshot(report: Report): Promise<void> {
       await fetch(`${url}/processes/${follower}/${verb}`, { method: 'POST', headers: AUTHORIZED });
     };
     await control('kill');
-    await fillStore(cluster);
+    await withClient([url], fillStore, { attemptTimeoutMs: 10_000, deadlineMs: 60_000 });
     const { term, commitIndex } = await statusOf(url);
     const measure = async (what: string, until: () => Promise<boolean>): Promise<void> => {
       const startedMs = performance.now();
-      const longestMs = await measureLongestWrite(cluster, until);
+      const longestMs = await withClient([url], (client) => measureLongestWrite(client, until), { deadlineMs: 60_000 });
       report(`${what}, duration`, Math.round(performance.now() - startedMs), 'ms');
       report(`${what}, longest latency of a write`, Math.round(longestMs), 'ms');
       report(`${what}, longest latency / ${LIMIT_MS} ms`, Number((longestMs / LIMIT_MS).toFixed(2)), 'times');
@@ -60,32 +60,26 @@ async function statusOf(url: string): Promise<v.InferOutput<typeof statusSchema>
   return v.parse(statusSchema, await (await fetch(`${url}/status`, { headers: AUTHORIZED })).json());
 }
 
-async function fillStore({ urls }: BenchCluster): Promise<void> {
-  const client = new SocketClient({ nodes: urls, token: TOKEN, attemptTimeoutMs: 10_000, deadlineMs: 60_000 });
+async function fillStore(client: RaftClient): Promise<void> {
   for (let from = 0; from < KEYS; from += CONCURRENT_WRITES) {
     const keys = Array.from({ length: CONCURRENT_WRITES }, (_, at) => `key-${from + at}`);
-    const outcomes = await Promise.all(keys.map((key) => client.submit({ type: 'set', key, value: VALUE })));
-    const missed = outcomes.find(({ type }) => type !== 'committed');
-    if (missed !== undefined) throw new Error(`A write ended as ${missed.type}.`);
+    await Promise.all(keys.map((key) => client.set(key, VALUE)));
   }
-  client.close();
 }
 
 /** Writes sequentially until the condition holds. Returns the longest latency, milliseconds. */
-async function measureLongestWrite({ urls }: BenchCluster, until: () => Promise<boolean>): Promise<number> {
-  const client = new SocketClient({ nodes: urls, token: TOKEN });
+async function measureLongestWrite(client: RaftClient, until: () => Promise<boolean>): Promise<number> {
   const over = new AbortController();
   let longestMs = 0;
   const writing = (async () => {
     while (!over.signal.aborted) {
       const begunMs = performance.now();
-      await client.submit({ type: 'set', key: 'key-0', value: VALUE });
+      await client.set('key-0', VALUE);
       longestMs = Math.max(longestMs, performance.now() - begunMs);
     }
   })();
   while (!(await until())) await new Promise((resolve) => setTimeout(resolve, 20));
   over.abort();
   await writing;
-  client.close();
   return longestMs;
 }

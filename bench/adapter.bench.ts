@@ -3,9 +3,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { ClusterNode } from '../src/server/node/cluster-node.ts';
 import { NodeDisk } from '../src/server/disk/node-disk.ts';
-import { SocketClient } from '../test/support/socket-client.ts';
-import type { Operation } from '../src/kv/command.ts';
-import { AUTHORIZED, type BenchCluster, findLeader, TOKEN, withCluster } from './adapter-cluster.ts';
+import type { RaftClient } from '../src/server/raft-store.ts';
+import { AUTHORIZED, type BenchCluster, findLeader, withClient, withCluster } from './adapter-cluster.ts';
 import { benchBesideEtcd } from './adapter-etcd.ts';
 import { benchFailover } from './adapter-failover.ts';
 import { benchSnapshot } from './adapter-snapshot.ts';
@@ -66,7 +65,7 @@ function benchLoad(report: Report): Promise<void> {
         const http = await loadHttp(url, clients, reads);
         reportLoad(report, `${mix}, HTTP, ${clients} clients`, http);
         const socket = await loadSocket(cluster, clients, reads);
-        reportLoad(report, `${mix}, WebSocket, ${clients} clients`, socket);
+        reportLoad(report, `${mix}, RaftClient, ${clients} clients`, socket);
       }
     }
   });
@@ -85,21 +84,14 @@ async function loadHttp(url: string, clients: number, reads: (round: number) => 
   return result;
 }
 
-async function loadSocket(
-  { urls }: BenchCluster,
-  clients: number,
-  reads: (round: number) => boolean,
-): Promise<LoadResult> {
-  const client = new SocketClient({ nodes: urls, token: TOKEN });
-  const senders = Array.from({ length: clients }, (_, at): RequestSender => async (round) => {
-    const key = `key-${at}-${round % 100}`;
-    const operation: Operation = reads(round) ? { type: 'get', key } : { type: 'set', key, value: VALUE };
-    const outcome = await client.submit(operation);
-    if (outcome.type !== 'committed') throw new Error(outcome.reason);
+function loadSocket({ urls }: BenchCluster, clients: number, reads: (round: number) => boolean): Promise<LoadResult> {
+  return withClient([...urls.values()], (client) => {
+    const senders = Array.from({ length: clients }, (_, at): RequestSender => async (round) => {
+      const key = `key-${at}-${round % 100}`;
+      await (reads(round) ? client.get(key) : client.set(key, VALUE));
+    });
+    return measureLoad(senders, SECONDS);
   });
-  const result = await measureLoad(senders, SECONDS);
-  client.close();
-  return result;
 }
 
 /** The numbers of writes in ten requests. */
@@ -110,7 +102,7 @@ async function benchSizes(report: Report): Promise<void> {
     await withCluster(nodes, async (cluster) => {
       for (const writes of WRITES_OF_TEN) {
         const { perSecond, p50, p99 } = await loadSocket(cluster, 64, (round) => round % 10 >= writes);
-        const name = `${nodes} nodes, ${100 - 10 * writes} % reads, WebSocket, 64 clients`;
+        const name = `${nodes} nodes, ${100 - 10 * writes} % reads, RaftClient, 64 clients`;
         report(name, Math.round(perSecond), 'a second');
         report(`${name}, p50`, Number(p50.toFixed(2)), 'ms');
         report(`${name}, p99`, Number(p99.toFixed(2)), 'ms');
@@ -120,23 +112,18 @@ async function benchSizes(report: Report): Promise<void> {
 }
 
 function benchKeys(report: Report): Promise<void> {
-  return withCluster(3, async ({ urls }) => {
-    const client = new SocketClient({ nodes: urls, token: TOKEN, attemptTimeoutMs: 10_000, deadlineMs: 60_000 });
-    const measureAll = async (operationOf: (at: number) => Operation): Promise<number> => {
-      const startedMs = performance.now();
-      const outcomes = await Promise.all(Array.from({ length: 10_000 }, (_, at) => client.submit(operationOf(at))));
-      const missed = outcomes.find(({ type }) => type !== 'committed');
-      if (missed !== undefined && missed.type !== 'committed') throw new Error(missed.reason);
-      return Math.round(performance.now() - startedMs);
-    };
-    report(
-      '10,000 concurrent writes',
-      await measureAll((at) => ({ type: 'set', key: `key-${at}`, value: VALUE })),
-      'ms',
-    );
-    report('10,000 concurrent reads', await measureAll((at) => ({ type: 'get', key: `key-${at}` })), 'ms');
-    client.close();
-  });
+  const measureAll = async (kind: string, send: (key: string) => Promise<unknown>): Promise<void> => {
+    const startedMs = performance.now();
+    await Promise.all(Array.from({ length: 10_000 }, (_, at) => send(`key-${at}`)));
+    report(`10,000 concurrent ${kind}`, Math.round(performance.now() - startedMs), 'ms');
+  };
+  const measure = async (client: RaftClient): Promise<void> => {
+    await measureAll('writes', (key) => client.set(key, VALUE));
+    await measureAll('reads', (key) => client.get(key));
+  };
+  return withCluster(3, ({ urls }) =>
+    withClient([...urls.values()], measure, { attemptTimeoutMs: 10_000, deadlineMs: 60_000 }),
+  );
 }
 
 /** Measures the time from the start of a node with ENTRIES entries on its disk until it has applied them all. */

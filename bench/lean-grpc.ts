@@ -22,12 +22,11 @@ const NEWEST_HEADER = 0xbe;
 
 /** Headers that the server adds to that table. */
 const PUT = `\x44${textOf('/etcdserverpb.KV/Put')}`;
-const RANGE = `\x44${textOf('/etcdserverpb.KV/Range')}`;
 const CONTENT_TYPE = `\x5f${textOf('application/grpc')}`;
 const TRAILERS = `\x40${textOf('te')}${textOf('trailers')}`;
 
 /**
- * A minimal gRPC client for etcd's `Put` and `Range` with one connection and one request at a time, so that the benchmark measures the server and
+ * A minimal gRPC client for etcd's `Put` with one connection and one request at a time, so that the benchmark measures the server and
  * not the client. Keys and values must be ASCII, and requests smaller than the window of the server, which is 64 KiB. Like the HTTP
  * client it works with texts, one character a byte: they take less time than many small buffers.
  */
@@ -55,11 +54,6 @@ export class LeanGrpc {
   /** Resolves when etcd has committed the write. */
   put(key: string, value: string): Promise<void> {
     return this.#call(PUT, fieldOf(1, key) + fieldOf(2, value));
-  }
-
-  /** Resolves when etcd has answered a linearizable read. */
-  get(key: string): Promise<void> {
-    return this.#call(RANGE, fieldOf(1, key));
   }
 
   close(): void {

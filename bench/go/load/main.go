@@ -1,4 +1,5 @@
-// Loads a leader as a Go program would: etcd through its own client, and Whitewater through net/http. It prints the requests a second.
+// Loads a leader as a Go program would: etcd through its own client, and Whitewater through net/http.
+// It prints the requests a second, the 99th percentile of their latency in milliseconds, and all requests with those of the warm-up.
 package main
 
 import (
@@ -8,7 +9,9 @@ import (
 	"io"
 	"log"
 	"net/http"
+	"sort"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -16,13 +19,14 @@ import (
 )
 
 var (
-	url      = flag.String("url", "", "the address of the leader")
-	isEtcd   = flag.Bool("etcd", false, "the leader is a member of etcd")
-	token    = flag.String("token", "", "the token of Whitewater")
-	clients  = flag.Int("clients", 1, "the number of requests at a time")
-	hasReads = flag.Bool("reads", false, "nine of ten requests are reads")
-	length   = flag.Duration("length", time.Second, "the time to measure, after a warm-up of a tenth")
-	value    = strings.Repeat("v", 256)
+	url         = flag.String("url", "", "the address of the leader")
+	isEtcd      = flag.Bool("etcd", false, "the leader is a member of etcd")
+	token       = flag.String("token", "", "the token of Whitewater")
+	clients     = flag.Int("clients", 1, "the number of requests at a time")
+	connections = flag.Int("connections", 1, "the number of connections that the clients share")
+	hasReads    = flag.Bool("reads", false, "nine of ten requests are reads")
+	length      = flag.Duration("length", time.Second, "the time to measure, after a warm-up of a tenth")
+	value       = strings.Repeat("v", 256)
 )
 
 type sender func(key string, isRead bool)
@@ -33,27 +37,55 @@ func main() {
 	if *isEtcd {
 		connect = connectEtcd
 	}
-	send := connect()
-	var done atomic.Int64
-	for client := 0; client < *clients; client++ {
+	senders := make([]sender, *connections)
+	for at := range senders {
+		senders[at] = connect()
+		// The first request opens the connection.
+		senders[at]("key", false)
+	}
+	var requests atomic.Int64
+	var running sync.WaitGroup
+	latencies := make([][]float64, *clients)
+	start := time.Now().Add(*length / 10)
+	for client := range latencies {
+		running.Add(1)
 		go func(client int) {
-			for count, writes := 0, 0; ; count++ {
-				isRead := *hasReads && count%10 != 0
-				if !isRead {
-					writes++
-				}
-				send(fmt.Sprintf("key-%d-%d", client, writes%100), isRead)
-				done.Add(1)
-			}
+			defer running.Done()
+			latencies[client] = runClient(client, senders[client%len(senders)], start, &requests)
 		}(client)
 	}
-	time.Sleep(*length / 10)
-	before, began := done.Load(), time.Now()
-	time.Sleep(*length)
-	fmt.Println(float64(done.Load()-before) / time.Since(began).Seconds())
+	running.Wait()
+	var all []float64
+	for _, some := range latencies {
+		all = append(all, some...)
+	}
+	if len(all) == 0 {
+		log.Fatal("No request started after the warm-up.")
+	}
+	sort.Float64s(all)
+	fmt.Println(float64(len(all))/length.Seconds(), all[len(all)*99/100], requests.Load()+int64(len(senders)))
 }
 
-// All goroutines share one client, and with it one connection.
+// Sends one request at a time. Returns the latencies of those after the start, in milliseconds.
+func runClient(client int, send sender, start time.Time, requests *atomic.Int64) (latencies []float64) {
+	for count, writes := 0, 0; ; count++ {
+		before := time.Now()
+		if before.Sub(start) > *length {
+			return latencies
+		}
+		isRead := *hasReads && count%10 != 0
+		if !isRead {
+			writes++
+		}
+		send(fmt.Sprintf("key-%d-%d", client, writes%100), isRead)
+		requests.Add(1)
+		if before.After(start) {
+			latencies = append(latencies, time.Since(before).Seconds()*1000)
+		}
+	}
+}
+
+// A client of etcd has one connection for each endpoint. Its reads are linearizable.
 func connectEtcd() sender {
 	client := must(clientv3.New(clientv3.Config{Endpoints: []string{*url}}))
 	return func(key string, isRead bool) {
@@ -66,7 +98,7 @@ func connectEtcd() sender {
 }
 
 func connectHTTP() sender {
-	client := &http.Client{Transport: &http.Transport{MaxIdleConnsPerHost: *clients}}
+	client := &http.Client{Transport: &http.Transport{MaxConnsPerHost: 1}}
 	return func(key string, isRead bool) {
 		method, body := http.MethodPut, value
 		if isRead {
