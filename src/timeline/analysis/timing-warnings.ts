@@ -235,7 +235,18 @@ export function findTimingWarnings(config: RunConfig): readonly string[] {
   const warnings = findWorldWarnings(initialWorld(config), config);
   const rare = config.nodes === 1 ? undefined : warnOfRareHeartbeats(config);
   if (rare === undefined) return warnings;
-  return [`${rare} Set the heartbeat interval to ${inMs(Math.ceil(config.electionTimeoutMs.min / 10))}.`, ...warnings];
+  return [`${rare} ${adviseOnRareHeartbeats(config)}`, ...warnings];
+}
+
+function adviseOnRareHeartbeats(config: RunConfig): string {
+  const { min } = config.electionTimeoutMs;
+  if (min > 1) return `Set the heartbeat interval to ${inMs(Math.ceil(min / 10))}.`;
+  // No timer is shorter than a millisecond, so only a longer timeout helps.
+  const world = initialWorld(config);
+  const { electionTimeoutMs } = fitTiming(
+    Math.max(config.heartbeatMs, findLongestMs(world.nodes, roundTripsOf(world))),
+  );
+  return describeRemedy({ electionTimeoutMs });
 }
 
 /** Undefined if a heartbeat leaves before the shortest election timeout ends. */

@@ -104,3 +104,15 @@ test('a new cluster whose heartbeats are rarer than its timeout gets the warning
     'The election timeout (from 150 ms) is not longer than the heartbeat interval (150 ms): followers start elections while the leader runs. Set the heartbeat interval to 15 ms.',
   ]);
 });
+
+test.each([
+  [1, 150, 300],
+  [100, 400, 800],
+])(
+  'a timeout from 1 ms with heartbeats every %i ms is advised to grow, because no heartbeat is shorter',
+  (heartbeatMs, min, max) => {
+    const [warning] = findTimingWarnings(apart(4, { heartbeatMs, electionTimeoutMs: { min: 1, max: 5 } }));
+    expect(warning).toContain(`while the leader runs. Set the election timeout to ${min}–${max} ms.`);
+    expect(findTimingWarnings(apart(4, { heartbeatMs, electionTimeoutMs: { min, max } }))).toEqual([]);
+  },
+);
