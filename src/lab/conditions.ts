@@ -3,7 +3,7 @@ import { listed } from '../base/text.ts';
 import { findTimingWarnings } from '../timeline/analysis/timing-warnings.ts';
 import { type ExperimentName, experiments, type LabSettings, ownFailover, rangeName } from './experiments.ts';
 import { failoverConfig } from './failover.ts';
-import { loadSettings } from './load.ts';
+import { loadSettings, SLOWNESS } from './load.ts';
 import { regionsConfig } from './regions-config.ts';
 
 /** Says what all rows of an experiment have in common, including the times that the lab chose. */
@@ -25,6 +25,7 @@ export function describeConditions(name: ExperimentName, settings: LabSettings):
     name === 'reads' &&
       first?.type === 'load' &&
       `lease ${loadSettings({ ...first.settings, reads: 'lease' }).leases?.durationMs} ms`,
+    name === 'stragglers' && `slow nodes need ${SLOWNESS} times as long for a message`,
     'simulated',
   ];
   const source = regions !== undefined && regions.table === undefined ? ` Round trips: ${TABLE_SOURCE}.` : '';

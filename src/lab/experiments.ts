@@ -80,6 +80,7 @@ function loadCase(series: string, x: number, settings: LabSettings, change: Part
       reads: 'log',
       handlingMs: 0.02,
       stragglers: 0,
+      hasSlowLeader: false,
       batching: true,
       ...change,
     },
@@ -91,6 +92,13 @@ const readModes: readonly (readonly [string, ClientReadMode])[] = [
   ['read index', 'read-index'],
   ['lease', 'lease'],
   ['follower', 'follower'],
+];
+
+const slowNodes: readonly (readonly [string, (nodes: number) => Partial<LoadSettings>])[] = [
+  ['none slow', () => ({})],
+  ['one slow', () => ({ stragglers: 1 })],
+  ['a majority slow', (nodes) => ({ stragglers: (nodes + 1) / 2 })],
+  ['the leader slow', () => ({ hasSlowLeader: true })],
 ];
 
 export function ownFailover({ ownTimeoutMs, ownHeartbeatMs, ownLeaseMs, ...machines }: LabSettings): FailoverSettings {
@@ -164,10 +172,11 @@ export const experiments = {
   size: {
     title: 'Cluster size',
     question: 'What do more nodes cost?',
+    remark: 'One node is the baseline without consensus: it syncs each write to its disk, and waits for no other node.',
     xTitle: 'nodes',
     cases: (settings) =>
       readShares.flatMap((readShare) =>
-        clusterSizes.map((nodes) =>
+        [1, ...clusterSizes].map((nodes) =>
           loadCase(`${readShare * 100} % reads`, nodes, settings, { nodes, readShare, reads: 'read-index' }),
         ),
       ),
@@ -185,15 +194,13 @@ export const experiments = {
       ),
   },
   stragglers: {
-    title: 'Slow followers',
-    question: 'How many slow followers does a cluster tolerate?',
+    title: 'Slow nodes',
+    question: 'What do slow followers cost, and what does a slow leader cost?',
+    remark: 'In the rows "one slow" and "a majority slow", the slow nodes are followers.',
     xTitle: 'nodes',
     cases: (settings) =>
-      (['none', 'one', 'a majority'] as const).flatMap((name) =>
-        clusterSizes.map((nodes) => {
-          const stragglers = { none: 0, one: 1, 'a majority': (nodes + 1) / 2 }[name];
-          return loadCase(`${name} slow`, nodes, settings, { nodes, stragglers });
-        }),
+      slowNodes.flatMap(([name, slowOf]) =>
+        clusterSizes.map((nodes) => loadCase(name, nodes, settings, { nodes, ...slowOf(nodes) })),
       ),
   },
   batching: {

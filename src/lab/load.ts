@@ -1,4 +1,5 @@
 import type { ClientReadMode } from '../kv/command.ts';
+import type { NodeId } from '../raft/types.ts';
 import { fitTiming } from '../timeline/run/fit-timing.ts';
 import { microseconds } from '../timeline/run/links.ts';
 import { type Run, RUN_VERSION, type RunConfig } from '../timeline/run/run.ts';
@@ -21,6 +22,8 @@ export interface LoadSettings extends LabMachines {
   readonly handlingMs: number;
   /** The number of followers that need {@link SLOWNESS} times as long. */
   readonly stragglers: number;
+  /** The leader needs {@link SLOWNESS} times as long. */
+  readonly hasSlowLeader: boolean;
   /** False: each message carries one entry. */
   readonly batching: boolean;
 }
@@ -29,7 +32,7 @@ export interface LoadSettings extends LabMachines {
 export const INTERVAL_MS = 1;
 
 /** How many times as long a straggler needs for each message. */
-const SLOWNESS = 50;
+export const SLOWNESS = 50;
 
 /** A phase lasts until it has reached all of these, so that its length follows the latency and the disks. */
 interface Phase {
@@ -53,6 +56,17 @@ export interface LoadResult {
   /** The latency of half of them, and of 99 %, virtual milliseconds. Infinity if none succeeded. */
   readonly p50Ms: number;
   readonly p99Ms: number;
+  /** Only the simulator measures it. */
+  readonly leaderWork?: LeaderWork;
+  /** The node that led at the start lost its role. */
+  readonly hasLostLeader?: boolean;
+}
+
+export interface LeaderWork {
+  /** The messages that the leader handled for each request that succeeded. */
+  readonly messages: number;
+  /** The share of the time that it spent on them, 0 to 1. */
+  readonly busyShare: number;
 }
 
 /** `latenciesMs` are those of the requests that succeeded within `tookMs`. */
@@ -97,6 +111,7 @@ function play(
   const handling = { meanMs: handlingMs, spreadMs: 0 };
   simulator.act({ type: 'set-handling', nodes: undefined, delay: handling });
   const slow = simulator.world.nodes.filter((node) => node !== leader).slice(0, Math.min(stragglers, nodes - 1));
+  if (settings.hasSlowLeader) slow.push(leader);
   if (slow.length > 0) {
     simulator.act({ type: 'set-handling', nodes: slow, delay: { meanMs: handlingMs * SLOWNESS, spreadMs: 0 } });
   }
@@ -104,8 +119,9 @@ function play(
   simulator.advance(simulator.nowUs + microseconds(2 * broadcastMs(settings)));
   simulator.act({ type: 'set-load', load: { clients, intervalMs: INTERVAL_MS, readShare, maxPending: 1 } });
   const pending: Pending = new Map();
-  playPhase(simulator, settings, warmUp, pending);
-  return { simulator, result: playPhase(simulator, settings, measurement, pending) };
+  const warm = playPhase(simulator, settings, warmUp, pending, leader);
+  const result = playPhase(simulator, settings, measurement, pending, leader);
+  return { simulator, result: { ...result, hasLostLeader: warm.hasLostLeader || result.hasLostLeader } };
 }
 
 /** The requests without an outcome, by their id. */
@@ -114,18 +130,23 @@ type Pending = Map<string, { readonly atUs: number; readonly isWrite: boolean }>
 /** Also ends on a cluster that answers nothing, because requests fail at their deadline. */
 function playPhase(
   simulator: Simulator,
-  { clients, readShare }: LoadSettings,
+  { clients, readShare, handlingMs, hasSlowLeader }: LoadSettings,
   phase: Phase,
   pending: Pending,
-): LoadResult {
+  leader: NodeId,
+): Required<LoadResult> {
   const fromUs = simulator.nowUs;
   const requests = Math.max(phase.requests, phase.requestsPerClient * clients);
   const latenciesMs: number[] = [];
   let missingWrites = readShare < 1 ? phase.writesPerClient * clients : 0;
   let failed = 0;
+  let handled = 0;
+  let hasLostLeader = false;
   while (simulator.nowUs < fromUs + phase.ms * 1_000 || latenciesMs.length + failed < requests || missingWrites > 0) {
     simulator.advance(simulator.nextDueUs() + 1_000);
-    for (const { atUs, event } of simulator.takeEvents()) {
+    for (const { atUs, actor, event } of simulator.takeEvents()) {
+      if (actor === leader && event.type === 'message-received') handled += 1;
+      if (actor === leader && event.type === 'became-follower') hasLostLeader = true;
       if (event.type === 'request-submitted') {
         pending.set(event.requestId, { atUs, isWrite: event.operation.type !== 'get' });
       }
@@ -137,7 +158,10 @@ function playPhase(
       else failed += 1;
     }
   }
-  return loadResultOf(latenciesMs, failed, (simulator.nowUs - fromUs) / 1_000);
+  const tookMs = (simulator.nowUs - fromUs) / 1_000;
+  const busyMs = handled * handlingMs * (hasSlowLeader ? SLOWNESS : 1);
+  const leaderWork = { messages: handled / latenciesMs.length, busyShare: busyMs / tookMs };
+  return { ...loadResultOf(latenciesMs, failed, tookMs), leaderWork, hasLostLeader };
 }
 
 /** The settings of nodes under load, with timeouts that fit the machines. */

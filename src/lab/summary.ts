@@ -1,7 +1,7 @@
 import type { LabCase, LabSample } from './experiments.ts';
 import { electionSettings, leaderLimitUs } from './failover.ts';
 import { type ElectionRate, rateOf } from './needless-elections.ts';
-import { INTERVAL_MS, quantile } from './load.ts';
+import { INTERVAL_MS, type LeaderWork, quantile } from './load.ts';
 import { csvCellOf } from '../base/csv-cell.ts';
 import { listed } from '../base/text.ts';
 
@@ -30,6 +30,11 @@ export type Summary =
       readonly perSecond: number;
       readonly p50Ms: number;
       readonly p99Ms: number;
+      readonly slowFollowers: number;
+      /** In the seed with the median throughput. */
+      readonly leaderWork: LeaderWork | undefined;
+      /** In any seed. */
+      readonly hasLostLeader: boolean;
     };
 
 export function summarize(one: LabCase, samples: readonly LabSample[]): Summary {
@@ -49,6 +54,7 @@ export function summarize(one: LabCase, samples: readonly LabSample[]): Summary 
   const loads = samples.filter((sample) => sample.type === 'load');
   const medianOf = (field: 'perSecond' | 'p50Ms' | 'p99Ms'): number =>
     quantile(sorted(loads.map((sample) => sample[field])), 0.5) ?? Number.NaN;
+  const perSecond = medianOf('perSecond');
   return {
     type: 'load',
     series,
@@ -56,9 +62,12 @@ export function summarize(one: LabCase, samples: readonly LabSample[]): Summary 
     seeds: loads.length,
     requests: loads.reduce((sum, { requests }) => sum + requests, 0),
     failed: loads.reduce((sum, { failed }) => sum + failed, 0),
-    perSecond: medianOf('perSecond'),
+    perSecond,
     p50Ms: medianOf('p50Ms'),
     p99Ms: medianOf('p99Ms'),
+    slowFollowers: one.settings.stragglers,
+    leaderWork: loads.find((load) => load.perSecond === perSecond)?.leaderWork,
+    hasLostLeader: loads.some(({ hasLostLeader }) => hasLostLeader === true),
   };
 }
 
@@ -79,6 +88,7 @@ export function noteOf(summary: Summary): string {
     if (seeds === 0) return 'not measured';
     if (requests < MIN_VALUES * seeds) notes.push(`too few requests (${Math.floor(requests / seeds)} a cluster)`);
     if (p99Ms < INTERVAL_MS) notes.push('the clients limit the throughput');
+    if (summary.hasLostLeader) notes.push('the leader lost its role under the load');
     if (failed > 0) notes.push(`times leave out failed requests (${failed})`);
   } else {
     const {
@@ -147,6 +157,34 @@ export function explainDashes(summaries: readonly Summary[], nodes: number): str
     `With ${listed(names)} no leader was elected. ` +
     'Elections fail if the timeout runs out before the votes are stored and returned (§5.6).'
   );
+}
+
+/** A leader that is busy for this share of the time limits the throughput. */
+const BUSY_SHARE = 0.8;
+/** Seeds alone change the throughput by less than this factor. */
+const MIN_GAIN = 1.05;
+
+/**
+ * Says why a row with slow followers is faster than the first row of its size, which has none. Undefined unless the leader's work shows it.
+ *
+ * A write costs the leader one message from the client and one reply from each follower. A slow follower falls behind and replies seldom.
+ * If the leader's time is the limit and the other followers are a majority, the replies that it is spared make room for more writes.
+ */
+export function explainGain(summaries: readonly Summary[]): string | undefined {
+  const loads = summaries.filter((one) => one.type === 'load');
+  for (const { x, slowFollowers, perSecond, leaderWork } of loads) {
+    const plain = loads.find((one) => one.x === x);
+    if (slowFollowers === 0 || leaderWork === undefined || plain?.leaderWork === undefined) continue;
+    const { messages, busyShare } = plain.leaderWork;
+    const gain = Math.min(perSecond / plain.perSecond, messages / leaderWork.messages);
+    if (busyShare < BUSY_SHARE || gain < MIN_GAIN) continue;
+    return (
+      `${x} nodes are faster with a slow follower, because the leader is the bottleneck. ` +
+      `With none slow, it is busy ${Math.round(busyShare * 100)} % of the time and handles ${messages.toFixed(1)} messages for each request. ` +
+      `A slow follower falls behind and replies less often, which leaves ${leaderWork.messages.toFixed(1)}.`
+    );
+  }
+  return undefined;
 }
 
 function shown(value: number | undefined): string {

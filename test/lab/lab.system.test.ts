@@ -7,7 +7,7 @@ import {
   playSample,
   runOfSample,
 } from '../../src/lab/experiments.ts';
-import { explainDashes, noteOf, summarize } from '../../src/lab/summary.ts';
+import { explainDashes, explainGain, noteOf, summarize } from '../../src/lab/summary.ts';
 import { loadResultOf } from '../../src/lab/load.ts';
 import { playTenure, rateOf } from '../../src/lab/needless-elections.ts';
 import { playRun } from '../../src/sim/simulator.ts';
@@ -99,7 +99,12 @@ describe('The lab', () => {
   });
 });
 
-function measureLoad(name: 'reads' | 'size' | 'batching', settings: LabSettings, series: string, x: number) {
+function measureLoad(
+  name: 'reads' | 'size' | 'batching' | 'stragglers',
+  settings: LabSettings,
+  series: string,
+  x: number,
+) {
   const cases = experiments[name].cases(settings);
   const { summary } = measure(
     cases.find((one) => one.series === series && one.type === 'load' && one.x === x),
@@ -114,6 +119,31 @@ function expectNear(value: number, expected: number): void {
 }
 
 const apart = (latencyMs: number, syncMs = 0.2): LabSettings => ({ nodes: 3, latencyMs, syncMs });
+
+describe('The work of the leader', () => {
+  const near = settingsOf('stragglers');
+  const compare = (settings: LabSettings) =>
+    ['none slow', 'one slow'].map((series) => measureLoad('stragglers', settings, series, 5));
+
+  it('explains the gain from a slow follower, which is gone if the leader has time to spare', () => {
+    expect(explainGain(compare(near))).toMatch(/^5 nodes are faster .* 5\.0 messages .* leaves 4\.1\.$/);
+    const distant = compare(apart(2));
+    expectNear(distant[1]?.perSecond ?? 0, distant[0]?.perSecond ?? 0);
+    expect(explainGain(distant)).toBeUndefined();
+  });
+
+  it('limits a slow leader of three nodes to one write in three messages of 1 ms', () => {
+    const summary = measureLoad('stragglers', near, 'the leader slow', 3);
+    expectNear(summary.perSecond, 1_000 / 3);
+    expect(noteOf(summary)).toBe('');
+  });
+
+  it('is one message and one round trip for a write to a single node', () => {
+    const { p50Ms, leaderWork } = measureLoad('size', apart(20), '0 % reads', 1);
+    expectNear(p50Ms, 40);
+    expectNear(leaderWork?.messages ?? 0, 1);
+  });
+});
 
 describe('The lab with distant nodes or slow disks', () => {
   it.each([35, 110])(

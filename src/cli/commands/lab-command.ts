@@ -14,7 +14,7 @@ import {
   settingsOf,
   withRegions,
 } from '../../lab/experiments.ts';
-import { csvOf, explainDashes, hasStalls, jsonLinesOf, summarize, tableOf } from '../../lab/summary.ts';
+import { csvOf, explainDashes, explainGain, hasStalls, jsonLinesOf, summarize, tableOf } from '../../lab/summary.ts';
 import { type AddCommand, EXIT, reportError, type Terminal } from '../terminal.ts';
 import { environmentVariables } from '../../server/config/read-config.ts';
 import { onStopSignal } from '../signals.ts';
@@ -53,7 +53,7 @@ ${regionsHelp}
 
 With --real, the nodes are processes on this machine. A leader's process is killed, and the time ends when another node reports the next leader. 20 crashes or one
 load per row are the default. The network and the disks are those of this machine. With --latency each message takes that much longer, and with --sync each write
-takes at least that time. The disk of a slow follower needs ${SLOW_SYNC_MS} ms more for a write.
+takes at least that time. The disk of a slow node needs ${SLOW_SYNC_MS} ms more for a write.
 
 With --json, each line is one row of the table: {"series","crashes","median ms",…}.
 
@@ -186,12 +186,13 @@ async function runLab(name: ExperimentName, flags: LabFlags, terminal: Terminal)
   if (flags.csv === true) terminal.out(csvOf(table));
   else if (flags.json === true) terminal.out(jsonLinesOf(table, fieldsOfReading(reading)));
   else {
-    const added = `${settings.latencyMs} ms one way, ${settings.syncMs} ms for a disk sync`;
+    const slowness = name === 'stragglers' ? `, ${SLOW_SYNC_MS} ms for a disk sync of a slow node` : '';
+    const added = `${settings.latencyMs} ms one way, ${settings.syncMs} ms for a disk sync${slowness}`;
     terminal.note(isReal ? `Processes on this machine. Added: ${added}.\n` : `${describeConditions(name, settings)}\n`);
     terminal.out(formatTable(table));
     if (remark !== undefined) terminal.note(`${remark}\n`);
-    const dashes = explainDashes(summaries, settings.nodes);
-    if (dashes !== undefined) terminal.note(`${dashes}\n`);
+    const reason = explainDashes(summaries, settings.nodes) ?? explainGain(summaries);
+    if (reason !== undefined) terminal.note(`${reason}\n`);
     if (hasStalls(summaries)) {
       terminal.note(`${STALL_MODEL}\nWhere none was seen, the upper bound has a confidence of 95 %.\n`);
     }

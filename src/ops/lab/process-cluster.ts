@@ -2,6 +2,7 @@ import { randomUUID } from 'node:crypto';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { stringify } from 'yaml';
 import type { ClusterFile } from '../../server/config/cluster-config.ts';
 import { HttpClient } from '../../server/net/http-client.ts';
@@ -15,7 +16,7 @@ import { nodeIds } from '../../timeline/run/world.ts';
 import { Supervisor } from '../supervisor/supervisor.ts';
 import { findFreePorts } from '../../server/net/free-ports.ts';
 
-/** How much longer the disk of a slow follower needs for a write, milliseconds. */
+/** How much longer the disk of a slow node needs for a write, milliseconds. */
 export const SLOW_SYNC_MS = 100;
 
 /** How long a cluster is under load before and during the measurement at least, milliseconds. */
@@ -25,6 +26,7 @@ const MEASURED_MS = 2_000;
 const WARM_BROADCASTS = 4;
 const MEASURED_BROADCASTS = 20;
 const KEYS = 100;
+const SLOW_LEADER = 'n1';
 /** How long an answer may take beyond the time of an election, milliseconds. */
 const ANSWER_MS = 30_000;
 
@@ -100,7 +102,7 @@ class ProcessCluster {
     };
     const limitMs = leaderLimitUs(config) / 1_000;
     const { max } = config.electionTimeoutMs;
-    // With long election timeouts, slow nodes stay followers.
+    // With long election timeouts, slow nodes lead only after a transfer.
     const slow = {
       disk: { meanMs: syncMs + SLOW_SYNC_MS, spreadMs: 0 },
       electionTimeoutMs: { min: 2 * max, max: 3 * max },
@@ -108,7 +110,9 @@ class ProcessCluster {
     const folder = await mkdtemp(join(tmpdir(), 'whitewater-lab-'));
     await writeFile(join(folder, 'cluster.yml'), stringify(config));
     await writeFile(join(folder, 'slow.yml'), stringify({ ...config, ...slow }));
-    const cluster = new ProcessCluster(folder, new Set(names.slice(nodes - stragglers)), limitMs);
+    const slowNodes = new Set(names.slice(nodes - stragglers));
+    if (one.type === 'load' && one.settings.hasSlowLeader) slowNodes.add(SLOW_LEADER);
+    const cluster = new ProcessCluster(folder, slowNodes, limitMs);
     try {
       await Promise.all(
         names.map(async (node) => {
@@ -138,7 +142,8 @@ class ProcessCluster {
   /** Each client sends its next request when it has the answer to the last one. Resolves to undefined without a leader, or if `signal` aborts. */
   async measureLoad(settings: LoadSettings, signal: AbortSignal): Promise<LoadResult | undefined> {
     const { clients, readShare, reads } = settings;
-    const leader = this.#clients.get((await this.#leaderOtherThan('')) ?? '');
+    const leaderId = await (settings.hasSlowLeader ? this.#transferTo(SLOW_LEADER, signal) : this.#leaderOtherThan(''));
+    const leader = this.#clients.get(leaderId ?? '');
     if (leader === undefined) return undefined;
     const readers = reads === 'follower' ? [...this.#clients.values()] : [leader];
     const measuredMs = Math.max(MEASURED_MS, MEASURED_BROADCASTS * broadcastMs(settings));
@@ -165,13 +170,32 @@ class ProcessCluster {
       }
     };
     await Promise.all(Array.from({ length: clients }, (_, first) => run(first)));
-    return signal.aborted ? undefined : loadResultOf(latenciesMs, failed, measuredMs);
+    if (signal.aborted) return undefined;
+    const hasLostLeader = (await this.#leaderOtherThan('')) !== leaderId;
+    return { ...loadResultOf(latenciesMs, failed, measuredMs), hasLostLeader };
   }
 
   async stop(): Promise<void> {
     for (const client of this.#clients.values()) client.close();
     await this.#supervisor.stop();
     await rm(this.#folder, { recursive: true, force: true });
+  }
+
+  /** Resolves to that node once it leads, or to undefined if it does not in time. */
+  async #transferTo(to: string, signal: AbortSignal): Promise<string | undefined> {
+    const untilMs = performance.now() + this.#leaderLimitMs;
+    while (performance.now() < untilMs && !signal.aborted) {
+      const leader = await this.#leaderOtherThan('');
+      if (leader === undefined || leader === to) return leader;
+      const request = { method: 'POST', path: '/transfer', body: JSON.stringify({ to }) };
+      // The next turn repeats a transfer that failed.
+      await this.#clients
+        .get(leader)
+        ?.send(request)
+        .catch(() => undefined);
+      await sleep(SLOW_SYNC_MS);
+    }
+    return undefined;
   }
 
   /**

@@ -5,6 +5,7 @@ import { type Experiment, experiments, type LabSample, runOfSample, stretchOfPap
 import {
   csvOf,
   explainDashes,
+  explainGain,
   figuresOf,
   hasStalls,
   noteOf,
@@ -59,6 +60,7 @@ export function Results({ session }: { readonly session: LabSession }) {
     });
   };
   const table = tableOf(summaries, experiment.xTitle);
+  const gain = explainGain(summaries);
   const save = (format: 'svg' | 'png'): void => {
     const svg = plot.current?.querySelector('svg');
     if (svg === null || svg === undefined || plot.current === null) return;
@@ -128,6 +130,7 @@ export function Results({ session }: { readonly session: LabSession }) {
         )}
       </div>
       {experiment.remark !== undefined && <p className="note">{experiment.remark}</p>}
+      {gain !== undefined && <p className="note">{gain}</p>}
       {name === 'thesis' && !hasPublishedTimes && (
         <p className="note">
           The timeouts are {stretchOfPaper(settings)} times those of the paper, because these machines are slower.
