@@ -138,7 +138,7 @@ const ownFiles: readonly OwnFile[] = [
     isAmbiguous: true,
     signature: [/^(?:(?:NO-OP|OPEN-SESSION|UNKNOWN|(?:CONFIGURATION|SET|GET|DELETE|APPEND|CAS) .*) \d+\n)+.*$/],
   },
-  { ...DUMP, signature: [/^\d+ \d+ (?:n\d+|none)\s*$/] },
+  { ...DUMP, signature: [/^\d+ \d+ (?:n\d+|none)(?:\n# .*)*\s*$/] },
   {
     ...EXAM_RESULT,
     isAmbiguous: true,

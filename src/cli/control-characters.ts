@@ -1,3 +1,5 @@
+import { escapeControls } from '../base/escape-controls.ts';
+
 /** They mark styled text until it is cleaned. They are random, so that no stored text contains them. */
 const [dimStart, dimEnd] = [crypto.randomUUID(), crypto.randomUUID()];
 const [blackStart, blackEnd] = [crypto.randomUUID(), crypto.randomUUID()];
@@ -15,22 +17,12 @@ export function markBlackOnWhite(text: string): string {
   return blackStart + text + blackEnd;
 }
 
-/** Replaces control characters with escape sequences such as \n, so that text stays on its line. */
-export function escapeControls(text: string): string {
-  return text.replace(/\p{Cc}/gu, escapeCharacter);
-}
-
 /** Replaces what could control a terminal, such as stored escape codes. Keeps line ends and tabs. */
 export function cleanForTerminal(text: string): string {
   return text
-    .replace(/[^\P{Cc}\n\t]/gu, escapeCharacter)
+    .replace(/[^\P{Cc}\n\t]/gu, escapeControls)
     .replaceAll(dimStart, '\u001b[2m')
     .replaceAll(dimEnd, '\u001b[22m')
     .replaceAll(blackStart, BLACK_ON_WHITE)
     .replaceAll(blackEnd, '\u001b[39;49m');
-}
-
-function escapeCharacter(character: string): string {
-  const escaped = JSON.stringify(character).slice(1, -1);
-  return escaped === character ? `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}` : escaped;
 }

@@ -59,7 +59,10 @@ const examples: Readonly<Record<string, readonly Example[]>> = {
   'whitewater attach': [
     ['Watch the etcd on this machine, with its log', 'whitewater attach --etcd http://127.0.0.1:2379 --journal etcd'],
   ],
-  'whitewater dump': [['Write the files to the folder my-dump', 'whitewater dump my-dump']],
+  'whitewater dump': [
+    ['Write the files to the folder my-dump', 'whitewater dump my-dump'],
+    ['Read the folder of a stopped node', 'whitewater dump --data data/n1'],
+  ],
   'whitewater backup': [['Save all keys to store.backup', 'whitewater backup store.backup']],
   'whitewater restore': [['Create a data folder from a backup', 'whitewater restore store.backup --into new-data']],
   'whitewater recover': [

@@ -1,5 +1,3 @@
-import { mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import type { NodeId } from '../raft/types.ts';
 import { readBackup } from '../server/disk/backup-file.ts';
@@ -9,20 +7,13 @@ import { isPresent } from '../server/system/files.ts';
 import { EXIT, type OutputOptions, printResult, reportError, type Terminal } from './terminal.ts';
 import { loadLevel } from '../server/disk/load-level.ts';
 import { buildStore, type Choice, compareLogs, estimateLosses } from '../ops/recovery/compare-logs.ts';
-import {
-  findNodeFolders,
-  type FoundDisk,
-  isOutOfSpace,
-  type LeftOut,
-  nameOf,
-  readDisk,
-  selectDisks,
-} from '../ops/recovery/read-disks.ts';
+import { findNodeFolders, isOutOfSpace, nameOf, selectDisks } from '../ops/recovery/read-disks.ts';
 import { describeSurvey, reportOf, type Survey } from '../ops/recovery/report.ts';
 import { listed, pluralize } from '../base/text.ts';
 import { errorMessage } from '../base/errors.ts';
 import { describeFolderError, isSystemError } from '../server/system/system-errors.ts';
 import { DATABASE } from '../server/disk/node-folder.ts';
+import { readDataFolders } from './read-data-folders.ts';
 import { withDraft } from './signals.ts';
 import {
   createCluster,
@@ -141,7 +132,7 @@ async function surveyFolders(
   from: string | undefined,
   terminal: Terminal,
 ): Promise<Survey> {
-  const { found, leftOut } = await readDisks(folders, terminal);
+  const { found, leftOut } = await readDataFolders(folders, terminal);
   if (found.length === 0) {
     const reasons = leftOut.map(({ folder, reason }) => `${folder}: ${reason}`);
     throw new CommandError(['No folder can be used.', ...reasons].join('\n'), EXIT.no);
@@ -157,34 +148,6 @@ async function surveyFolders(
     leftOut: [...leftOut, ...others],
     hasOtherClusters: others.length > 0,
   };
-}
-
-async function readDisks(
-  folders: readonly string[],
-  terminal: Terminal,
-): Promise<{ readonly found: readonly FoundDisk[]; readonly leftOut: readonly LeftOut[] }> {
-  const found: FoundDisk[] = [];
-  const leftOut: LeftOut[] = [];
-  const scratch = await mkdtemp(join(tmpdir(), 'whitewater-recover-')).catch((error: unknown) => {
-    throw new CommandError(describeFolderError(tmpdir(), error), EXIT.invalid);
-  });
-  try {
-    await withDraft(terminal, scratch, 'Interrupted. Nothing was changed.', async () => {
-      for (const folder of folders) {
-        terminal.progress(`Reading ${folder} …`);
-        const read = await readDisk(folder, join(scratch, 'copy'));
-        if ('reason' in read) leftOut.push(read);
-        else found.push(read);
-      }
-    });
-  } catch (error) {
-    if (!isOutOfSpace(error)) throw error;
-    const problem = `The disk of ${tmpdir()} has no space for a copy of the folders.`;
-    throw new CommandError(`${problem} Set TMPDIR to a folder on a larger disk.`, EXIT.invalid);
-  } finally {
-    await rm(scratch, { recursive: true, force: true });
-  }
-  return { found, leftOut };
 }
 
 /** The disk to continue with: the best one, or the one in the folder `from`. */

@@ -1,6 +1,6 @@
 import type { Page } from 'playwright-core';
 import { afterAll, expect, it } from 'vitest';
-import { formatNames } from '../../src/timeline/export/formats.ts';
+import { clusterFormatNames } from '../../src/timeline/export/formats.ts';
 import { Room } from '../ops/hosted/room.ts';
 import { openPage } from './browser.ts';
 import { openAndCountBytes } from './fetched-bytes.ts';
@@ -11,8 +11,8 @@ afterAll(() => room.end());
 
 async function exportEverything(page: Page): Promise<void> {
   const files = new Set<string>();
-  for (const format of formatNames) files.add(await saveExport(page, format));
-  expect(files.size).toBe(formatNames.length);
+  for (const format of clusterFormatNames) files.add(await saveExport(page, format));
+  expect(files.size).toBe(clusterFormatNames.length);
   for (const [format, mark] of Object.entries({ PNG: 'PNG', SVG: 'data:font/woff2' })) {
     const dialog = await openShare(page, 'Picture');
     await dialog.getByRole('radio', { name: format }).click();

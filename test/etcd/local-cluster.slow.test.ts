@@ -13,7 +13,7 @@ import { WatchedEtcdCluster } from '../../src/etcd/watched-cluster.ts';
 import { reservePorts } from '../support/free-ports.ts';
 import { ClusterError, type ClusterStatus } from '../../src/cluster/cluster-control.ts';
 import type { RemoteCluster } from '../../src/cluster/remote/remote-cluster.ts';
-import { exportTimeline, formatNames } from '../../src/timeline/export/formats.ts';
+import { exportTimeline, clusterFormatNames } from '../../src/timeline/export/formats.ts';
 import type { Timeline } from '../../src/timeline/timeline.ts';
 import { eventually, eventuallyStatus } from '../support/eventually.ts';
 import { expectSameVerdictAfterFailover } from '../support/real-failover.ts';
@@ -171,7 +171,7 @@ describe('A cluster of etcd on this machine', () => {
     stop();
     const [timeline] = timelines;
     if (timeline === undefined) throw new Error('The page has no timeline.');
-    for (const format of formatNames) {
+    for (const format of clusterFormatNames) {
       const text = [
         ...exportTimeline(timeline, { format, seed: 0, filter: format === 'knossos' ? { key: 'exported' } : {} }),
       ]

@@ -1,6 +1,5 @@
 import { join } from 'node:path';
 import type { NodeId } from '../../raft/types.ts';
-import { describe } from '../../timeline/describe/describe.ts';
 import type { TimelineEvent } from '../../timeline/events/event.ts';
 import { eventSchema } from '../../timeline/events/event-schema.ts';
 import { exportRealHtml } from '../../timeline/export/remembered-events.ts';
@@ -18,12 +17,11 @@ import {
   withClient,
   withMember,
 } from '../connection.ts';
-import { parseCommand, parseOpenSession } from '../../kv/parse-command.ts';
 import { upgradeEvent } from '../../timeline/input/run-version-1.ts';
-import { describeFolderError, isSystemError } from '../../server/system/system-errors.ts';
-import { restrictDataFolder, writePrivateFile } from '../../server/system/permissions.ts';
-import { makeFolder } from '../../server/system/durable-writes.ts';
-import { escapeControls } from '../control-characters.ts';
+import { restrictDataFolder } from '../../server/system/permissions.ts';
+import { formatEvents, formatLog, formatMetadata, type LogEntry } from '../../timeline/export/dump-files.ts';
+import { writeFiles } from '../write-files.ts';
+import { Option } from 'commander';
 import * as v from 'valibot';
 
 /** A node that sends no events for this long counts as frozen, milliseconds. */
@@ -37,17 +35,37 @@ Writes a folder for each node, and log.html with the recent events of all nodes 
 
 A node keeps its last 10,000 events since its start, and its log since the last snapshot. If a node is unreachable, the others
 are still written, and the exit code is 5.
+
+With --data, it writes logs.txt and metadata.txt of stopped nodes, and does not change their folders. No disk holds the commit index, so the
+commit length is a lower bound: the index of the snapshot. If a folder is in use or damaged, the others are still written, and the exit code is 1.
+The JSON then has "leftOut" in place of "html", and each node also has "firstIndex", "commitIndexAtLeast" and "damage".
 `;
 const json = '{"dumped":[{"node":"n1","folder":"…","entries":7},…],"html":"…/log.html"}.';
+
+interface DumpFlags extends ConnectionFlags {
+  readonly data?: string;
+}
 
 /** `whitewater dump`: writes logs, states and events of all nodes to files. */
 export const addDumpCommand: AddCommand = (program, terminal, exit) => {
   const command = program
     .command('dump')
     .description('Write logs, states and recent events of all nodes to files')
-    .argument('[folder]', 'where to write', 'whitewater-dump');
-  addConnectionOptions(command, json, help).action(async (folder: string, flags: ConnectionFlags) => {
-    exit(await withClient(flags, terminal, (client) => dumpCluster(client, folder, flags, terminal)));
+    .argument('[folder]', 'where to write', 'whitewater-dump')
+    .addOption(
+      new Option('--data <folder>', 'read the data folder of a stopped node or cluster').conflicts(['url', 'config']),
+    );
+  addConnectionOptions(command, json, help).action(async (folder: string, flags: DumpFlags) => {
+    if (flags.data !== undefined) {
+      // Other commands start faster without the code of the disk.
+      const { dumpStopped } = await import('../dump-stopped.ts');
+      exit(await dumpStopped(flags.data, folder, flags, terminal));
+      return;
+    }
+    const code = await withClient(flags, terminal, (client) => dumpCluster(client, folder, flags, terminal));
+    if (code === EXIT.unavailable && flags.json !== true)
+      terminal.note('To dump a stopped node, name its data folder with --data.\n');
+    exit(code);
   });
 };
 
@@ -137,25 +155,10 @@ async function fetchLog(
 
 function writeDump(folder: string, { status, entries, events }: NodeDump): Promise<void> {
   return writeFiles(folder, {
-    'logs.txt': joinLines(entries.map(formatEntry)),
-    'metadata.txt': `${status.commitIndex} ${status.term} ${status.votedFor ?? 'none'}\n`,
-    'dump.txt': joinLines(events.map((event) => escapeControls(describe(event).text))),
+    'logs.txt': formatLog(entries),
+    'metadata.txt': formatMetadata(status),
+    'dump.txt': formatEvents(events),
   });
-}
-
-/** Writes texts by file name. Throws a CommandError if the folder is not writable. */
-async function writeFiles(folder: string, files: Readonly<Record<string, string | Iterable<string>>>): Promise<void> {
-  try {
-    await makeFolder(folder);
-    await Promise.all(Object.entries(files).map(([name, text]) => writePrivateFile(join(folder, name), text)));
-  } catch (error) {
-    if (!isSystemError(error)) throw error;
-    throw new CommandError(describeFolderError(folder, error), EXIT.invalid);
-  }
-}
-
-function joinLines(lines: readonly string[]): string {
-  return lines.map((line) => `${line}\n`).join('');
 }
 
 const entrySchema = v.variant('type', [
@@ -169,43 +172,6 @@ const entrySchema = v.variant('type', [
   }),
 ]);
 const logSchema = v.object({ entries: v.array(entrySchema) });
-
-type LogEntry = v.InferOutput<typeof entrySchema>;
-
-/** A line of logs.txt: the operation, then the term. */
-function formatEntry(entry: LogEntry): string {
-  switch (entry.type) {
-    case 'no-op':
-      return `NO-OP ${entry.term}`;
-    case 'configuration': {
-      const { voters, learners } = entry.configuration;
-      return `CONFIGURATION ${[...voters, ...learners.map((node) => `${node}(learner)`)].join(',')} ${entry.term}`;
-    }
-    case 'command':
-      return `${formatCommand(entry.command)} ${entry.term}`;
-  }
-}
-
-function formatCommand(value: unknown): string {
-  const operation = parseCommand(value)?.operation;
-  switch (operation?.type) {
-    case 'set':
-      return `SET ${escapeLine(operation.key)} ${escapeLine(operation.value)}`;
-    case 'get':
-    case 'delete':
-      return `${operation.type.toUpperCase()} ${escapeLine(operation.key)}`;
-    case 'append':
-      return `APPEND ${escapeLine(operation.key)} ${escapeLine(operation.value)}`;
-    case 'compare-and-set':
-      return `CAS ${[operation.key, operation.expected ?? 'none', operation.value].map(escapeLine).join(' ')}`;
-    case undefined:
-      return parseOpenSession(value) === undefined ? 'UNKNOWN' : 'OPEN-SESSION';
-  }
-}
-
-function escapeLine(text: string): string {
-  return escapeControls(text.replaceAll('\\', '\\\\'));
-}
 
 /** Also reads the events of timeline version 1, which have other names. */
 const sentEventSchema = v.pipe(v.unknown(), v.transform(upgradeEvent), eventSchema);

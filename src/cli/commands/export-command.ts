@@ -1,12 +1,12 @@
 import { writeFile } from 'node:fs/promises';
 import { InvalidArgumentError, Option } from 'commander';
 import { type EventKind, eventKinds } from '../../timeline/describe/describe.ts';
-import { type FormatName, formatNames, formatOf, prepareExport } from '../../timeline/export/formats.ts';
+import { describeSize, type FormatName, formatNames, formatOf, prepareExport } from '../../timeline/export/formats.ts';
 import { Timeline } from '../../timeline/timeline.ts';
 import type { ReadOptions } from '../../check/traces/trace.ts';
 import { readInputFile, recordingOf, timeUnitOption } from '../recording.ts';
 import { type AddCommand, EXIT, type OutputOptions, printResult, reportError, type Terminal } from '../terminal.ts';
-import { byteCount, listed, pluralize } from '../../base/text.ts';
+import { listed, pluralize } from '../../base/text.ts';
 import { errorMessage } from '../../base/errors.ts';
 import { openPrivateFile } from '../../server/system/permissions.ts';
 import { checkTimeline } from '../../check/check-timeline.ts';
@@ -28,6 +28,7 @@ interface ExportFlags extends OutputOptions, ReadOptions {
   readonly kinds?: readonly EventKind[];
   readonly heartbeats?: boolean;
   readonly key?: string;
+  readonly node?: string;
   readonly playground: string;
 }
 
@@ -55,6 +56,7 @@ export const addExportCommand: AddCommand = (program, terminal, exit) => {
     .option('--heartbeats', 'include heartbeats and timers (default: if they suit the format)')
     .option('--no-heartbeats', 'leave them out')
     .option('--key <key>', 'key for the format knossos (default: that with the most requests and no append)')
+    .option('--node <name>', 'node for the formats logs, metadata and dump (default: the first)')
     .option(
       '--playground <url>',
       'page that the link in a report opens',
@@ -77,13 +79,26 @@ const refusals = {
   unknown: 'The file is neither a run, a timeline, a Raft trace nor a ShiViz log.',
 } as const;
 
-async function exportFile(file: string, flags: ExportFlags, terminal: Terminal): Promise<number> {
-  const { format, output, from, to, actors, kinds, heartbeats, key } = flags;
-  const fail = (message: string): number => reportError(terminal, flags, message, EXIT.invalid);
-  if (flags.json === true && output === undefined) {
-    return fail('--json needs --output, because the export itself goes to standard output.');
+/** Says which option does not go with the others. */
+function findConflict({ format, json, output, key, node, actors, from, kinds }: ExportFlags): string | undefined {
+  const { hasOneKey = false, hasOneNode = false, isState = false } = formatOf(format);
+  if (json === true && output === undefined) {
+    return '--json needs --output, because the export itself goes to standard output.';
   }
-  if (key !== undefined && formatOf(format).hasOneKey !== true) return fail('--key needs --format knossos.');
+  if (key !== undefined && !hasOneKey) return '--key needs --format knossos.';
+  if (node !== undefined && !hasOneNode) return '--node needs --format logs, metadata or dump.';
+  if (actors !== undefined && hasOneNode) return `--format ${format} takes --node in place of --actors.`;
+  if ((from ?? kinds) !== undefined && isState) {
+    return `--format ${format} is the state at the time of --to, so it takes neither --from nor --kinds.`;
+  }
+  return undefined;
+}
+
+async function exportFile(file: string, flags: ExportFlags, terminal: Terminal): Promise<number> {
+  const { format, output, from, to, actors, kinds, heartbeats, key, node } = flags;
+  const fail = (message: string): number => reportError(terminal, flags, message, EXIT.invalid);
+  const conflict = findConflict(flags);
+  if (conflict !== undefined) return fail(conflict);
   const read = await readInputFile(file, flags, terminal);
   if (read.type === 'error') return fail(read.error);
   if ('text' in read) return fail(refusals[read.type]);
@@ -97,7 +112,7 @@ async function exportFile(file: string, flags: ExportFlags, terminal: Terminal):
     timeline.append(part);
     if (toUs !== undefined && (part.at(-1)?.atUs ?? 0) > toUs) break;
   }
-  const filter = { fromUs: from === undefined ? undefined : from * 1_000, toUs, actors, kinds, heartbeats, key };
+  const filter = { fromUs: from === undefined ? undefined : from * 1_000, toUs, actors, kinds, heartbeats, key, node };
   const run = read.type === 'run' ? read.run.run : undefined;
   const prepared = prepareExport(timeline, {
     format,
@@ -138,7 +153,7 @@ async function exportFile(file: string, flags: ExportFlags, terminal: Terminal):
       terminal,
       flags,
       { events, bytes, output, note: recording.remark },
-      `${output}: ${pluralize(events, 'event')}, ${byteCount(bytes)}\n`,
+      `${output}: ${describeSize(format, events, bytes)}\n`,
     );
   }
   const { slowFrom = Infinity } = formatOf(format);

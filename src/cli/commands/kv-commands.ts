@@ -15,7 +15,7 @@ import {
   withClient,
 } from '../connection.ts';
 import { parsePositiveInteger } from '../option-parsers.ts';
-import { escapeControls } from '../control-characters.ts';
+import { escapeControls } from '../../base/escape-controls.ts';
 
 interface RequestFlags extends ConnectionFlags {
   /** Called with the log index at which the request was executed. */

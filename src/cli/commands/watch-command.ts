@@ -15,7 +15,7 @@ import {
   withClient,
 } from '../connection.ts';
 import { onStopSignal } from '../signals.ts';
-import { escapeControls } from '../control-characters.ts';
+import { escapeControls } from '../../base/escape-controls.ts';
 
 interface WatchFlags extends ConnectionFlags {
   readonly all?: true;

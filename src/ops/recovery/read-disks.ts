@@ -1,4 +1,4 @@
-import { constants, copyFile, mkdir, readdir, realpath, rm, stat } from 'node:fs/promises';
+import { chmod, constants, copyFile, mkdir, readdir, realpath, rm, stat } from 'node:fs/promises';
 import { basename, join, resolve } from 'node:path';
 import { type Recovered, StorageError } from '../../host/ports.ts';
 import { readSnapshot } from '../../kv/store-snapshot.ts';
@@ -35,6 +35,11 @@ export interface LeftOut {
   readonly isInUse?: true;
 }
 
+export interface ReadDiskOptions {
+  /** A node without entries still has a term and a vote. */
+  readonly allowsEmptyLog?: boolean;
+}
+
 /**
  * Finds the folders of nodes: a path is one itself, or it has folders such as n1 in it. Returns each folder once. Rejects with an
  * error whose message names a path that cannot be read.
@@ -63,7 +68,11 @@ export async function findNodeFolders(paths: readonly string[]): Promise<readonl
  * it opens it. The copy is in the folder `scratch`, which must not exist, and is deleted at the end. Rejects if there is no space for the
  * copy, see {@link isOutOfSpace}.
  */
-export async function readDisk(folder: string, scratch: string): Promise<FoundDisk | LeftOut> {
+export async function readDisk(
+  folder: string,
+  scratch: string,
+  options: ReadDiskOptions = {},
+): Promise<FoundDisk | LeftOut> {
   const holder = await findLockHolder(join(folder, DATABASE, 'LOCK'));
   if (holder !== undefined) return { folder, reason: describeLockHolder('It', holder), isInUse: true };
   const database = await stat(join(folder, DATABASE)).catch(() => undefined);
@@ -75,7 +84,7 @@ export async function readDisk(folder: string, scratch: string): Promise<FoundDi
     try {
       const copy = join(scratch, 'copy');
       await copyDisk(folder, copy);
-      return await readCopy(folder, copy);
+      return await readCopy(folder, copy, options);
     } finally {
       await lock.close();
     }
@@ -93,7 +102,11 @@ export function isOutOfSpace(error: unknown): boolean {
   return toStorageError('', 'read', error).reason === 'full';
 }
 
-async function readCopy(folder: string, copy: string): Promise<FoundDisk | LeftOut> {
+async function readCopy(
+  folder: string,
+  copy: string,
+  { allowsEmptyLog = false }: ReadDiskOptions,
+): Promise<FoundDisk | LeftOut> {
   const decoded = await readDiskOwner(join(copy, DATABASE));
   // Without an owner, opening the disk explains what is wrong with it.
   const owner = decoded?.type === 'ok' ? decoded.value : { cluster: '', node: basename(folder) };
@@ -102,7 +115,8 @@ async function readCopy(folder: string, copy: string): Promise<FoundDisk | LeftO
   const { recovered, damage } = loaded;
   const { snapshot, entries } = recovered;
   const { node, disk, clusterId } = owner;
-  if (snapshot === undefined && entries.length === 0) {
+  const isEmpty = snapshot === undefined && entries.length === 0;
+  if (isEmpty && !(allowsEmptyLog && decoded?.type === 'ok')) {
     const isUnused = disk !== undefined && clusterId === undefined;
     return { folder, reason: isUnused ? 'It belongs to no cluster yet.' : 'Its log is empty.' };
   }
@@ -164,6 +178,8 @@ async function copyDisk(from: string, to: string): Promise<void> {
   }
   for (const name of names) {
     await copyFile(join(from, name), join(to, name), constants.COPYFILE_FICLONE);
+    // The copy of a read-only file is read-only, and opening a disk writes to it. Some file systems have no modes.
+    await chmod(join(to, name), 0o600).catch(() => undefined);
   }
 }
 

@@ -21,6 +21,8 @@ export interface ExportFilter {
   readonly heartbeats?: boolean | undefined;
   /** Only the beginnings and ends of the requests for this key. */
   readonly key?: string | undefined;
+  /** The node of a format that describes one. Left out: the first. */
+  readonly node?: NodeId | undefined;
 }
 
 /** The coverage of the checks of a timeline. Their violations are in its outline. */
@@ -70,6 +72,8 @@ export interface Excerpt extends ExportContext {
   readonly dropped: number;
   /** The view before the first event. */
   readonly before: View;
+  /** The view after the last event. */
+  readonly after: View;
   /** The hues of all terms of the run. */
   readonly termHues: TermHues;
   readonly filter: ExportFilter;
@@ -102,6 +106,7 @@ export function excerptOf(timeline: Timeline, filter: ExportFilter, context: Exp
     firstIndex,
     dropped: timeline.dropped,
     before,
+    after: timeline.viewAfter(firstIndex + events.length - 1),
     termHues: view.termHues,
     filter,
   };

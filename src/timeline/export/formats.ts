@@ -15,13 +15,14 @@ import {
 } from './excerpt.ts';
 import { writeHistory, writeRegisterHistory } from './history.ts';
 import { writeNdjson } from './ndjson.ts';
+import { chooseNode, describeNodeState, writeNodeEvents, writeNodeLog, writeNodeMetadata } from './node-files.ts';
 import { writeRaftTrace } from './raft-trace.ts';
 import { chooseRegisterKey } from './register-key.ts';
 import { writeHtmlReport } from './report/html.ts';
 import { describeLongRun, writeMarkdownReport } from './report/markdown.ts';
 import type { ActorId } from '../events/event.ts';
 import { summarizeMessage } from '../describe/describe-message.ts';
-import { pluralize } from '../../base/text.ts';
+import { byteCount, pluralize } from '../../base/text.ts';
 
 interface ExportFormat {
   /** What the file contains. */
@@ -43,6 +44,10 @@ interface ExportFormat {
   readonly isHistory?: true;
   /** Contains the requests of only one key. */
   readonly hasOneKey?: true;
+  /** A file of `whitewater dump`, which describes one node. */
+  readonly hasOneNode?: true;
+  /** Contains the state at the chosen end, and no events. */
+  readonly isState?: true;
   /** With more events, the tool that opens the file takes very long. */
   readonly slowFrom?: number;
 }
@@ -137,6 +142,36 @@ const exportFormats = {
     mediaType: 'application/x-ndjson',
     write: writeRaftTrace,
   },
+  logs: {
+    subject: 'Node log',
+    encoding: 'logs.txt',
+    hint: 'One entry and its term per line, as in whitewater dump.',
+    extension: 'logs.txt',
+    mediaType: 'text/plain',
+    write: writeNodeLog,
+    hasOneNode: true,
+    isState: true,
+  },
+  metadata: {
+    subject: 'Node state',
+    encoding: 'metadata.txt',
+    hint: 'Commit length, term and vote, as in whitewater dump.',
+    extension: 'metadata.txt',
+    mediaType: 'text/plain',
+    write: writeNodeMetadata,
+    hasOneNode: true,
+    isState: true,
+  },
+  dump: {
+    subject: 'Node events',
+    encoding: 'dump.txt',
+    hint: 'One event per line, as in whitewater dump.',
+    extension: 'dump.txt',
+    mediaType: 'text/plain',
+    write: writeNodeEvents,
+    hasOneNode: true,
+    heartbeats: true,
+  },
 } as const satisfies Readonly<Record<string, ExportFormat>>;
 
 export type FormatName = keyof typeof exportFormats;
@@ -144,6 +179,9 @@ export type FormatName = keyof typeof exportFormats;
 export const formatNames: readonly FormatName[] = Object.keys(exportFormats).filter(
   (name): name is FormatName => name in exportFormats,
 );
+
+/** The formats that describe all nodes. Every timeline has them. */
+export const clusterFormatNames = formatNames.filter((name) => formatOf(name).hasOneNode !== true);
 
 export function formatOf(name: FormatName): ExportFormat {
   return exportFormats[name];
@@ -177,6 +215,7 @@ export function prepareExport(timeline: Timeline, { format, filter = {}, ...cont
       : { ...filter, kinds: filter.kinds ?? kinds, heartbeats: filter.heartbeats ?? heartbeats },
     context,
   );
+  if (formatOf(format).hasOneNode === true) return prepareNodeFile(excerpt, formatOf(format));
   if (!hasOneKey) {
     const losesFailure = excerpt.provenance.examFailure !== undefined && format !== 'ndjson' && !isReport;
     const remark = losesFailure ? LOST_FAILURE : format === 'markdown' ? describeLongRun(excerpt) : undefined;
@@ -186,6 +225,22 @@ export function prepareExport(timeline: Timeline, { format, filter = {}, ...cont
   if ('error' in choice) return choice;
   const { key, remark } = choice;
   return { pieces: writePieces({ ...excerpt, filter: { ...excerpt.filter, key } }, write), remark };
+}
+
+function prepareNodeFile(excerpt: Excerpt, { write, isState }: ExportFormat): PreparedExport {
+  const choice = chooseNode(excerpt);
+  if ('error' in choice) return choice;
+  const { node } = choice;
+  const which = excerpt.dropped > 0 ? 'recent events' : 'events';
+  return {
+    pieces: writePieces({ ...excerpt, filter: { ...excerpt.filter, node, actors: [node] } }, write),
+    remark: isState === true ? describeNodeState(excerpt.after, node) : `These are the ${which} of ${node}.`,
+  };
+}
+
+/** The size of a file, for people. */
+export function describeSize(format: FormatName, events: number, bytes: number): string {
+  return formatOf(format).isState === true ? byteCount(bytes) : `${pluralize(events, 'event')}, ${byteCount(bytes)}`;
 }
 
 /** The export of a timeline in pieces. Throws if the format cannot express the chosen events. */

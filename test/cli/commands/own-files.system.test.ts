@@ -77,6 +77,9 @@ const expected: Readonly<Record<FormatName, readonly [what: string, isChecked: b
   jepsen: ['a history', true],
   knossos: ['a history', true],
   raft: ['a Raft trace', true],
+  logs: ['a file of whitewater dump', false],
+  metadata: ['a file of whitewater dump', false],
+  dump: ['a file of whitewater dump', false],
 };
 
 test.each(formatNames)('recognises the export %s, also as Windows saves it', async (format) => {
@@ -140,6 +143,7 @@ test.each<readonly [string, string | Uint8Array]>([
   ['a file of whitewater dump', 'n2 receives a heartbeat from n1\nn2 matches n1 up to index 4\n'],
   ['a file of whitewater dump', 'NO-OP 1\nSET name Sam 1\n'],
   ['a file of whitewater dump', '2 1 n1\n'],
+  ['a file of whitewater dump', '0 1 n1\n# No disk holds the commit index.\n'],
   ['a result of the exam', 'Elections   1 passed\n\n1 passed, 0 failed\n'],
   ['a result of the exam', '{"type":"result","id":"votes-once","stage":"elections","title":"Votes once"}\n'],
   ['a mapping', '{\n  "fields": { "term": "epoch" }\n}'],

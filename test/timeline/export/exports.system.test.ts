@@ -15,7 +15,7 @@ import type { ExportFilter } from '../../../src/timeline/export/excerpt.ts';
 import {
   exportTimeline,
   type FormatName,
-  formatNames,
+  clusterFormatNames,
   formatOf,
   MAX_MERMAID_CHARACTERS,
   prepareExport,
@@ -73,7 +73,7 @@ function read(text: string): Trace {
 const asJson = (value: unknown): unknown => JSON.parse(JSON.stringify(value));
 
 describe('Every export', () => {
-  it.each(formatNames)('comes in pieces and counts its events: %s', (format) => {
+  it.each(clusterFormatNames)('comes in pieces and counts its events: %s', (format) => {
     const many = timelineOf(
       Array.from({ length: 2_500 }, (_, atUs) => ({ ...(sampleEvents[0] as TimelineEvent), atUs })),
     );

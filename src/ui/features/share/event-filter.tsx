@@ -6,6 +6,7 @@ import { type FormatName, formatOf } from '../../../timeline/export/formats.ts';
 import { Button } from '../../widgets/button.tsx';
 import { Checkbox } from '../../widgets/checkbox.tsx';
 import { NumberField, numbersOf } from '../../widgets/number-field.tsx';
+import { Select } from '../../widgets/select.tsx';
 
 /** Microseconds have to stay exact. */
 const MAX_TIME_MS = Number.MAX_SAFE_INTEGER / 1_000;
@@ -21,7 +22,15 @@ interface EventFilterProps {
 /** The time, the kinds of events, the nodes or the key to export. */
 export function EventFilter({ format, nodes, filter, onChange }: EventFilterProps) {
   const [isOpen, setOpen] = useState(false);
-  const { kinds, heartbeats = false, isHistory = false, hasOneKey = false } = formatOf(format);
+  const {
+    kinds,
+    heartbeats = false,
+    isHistory = false,
+    hasOneKey = false,
+    hasOneNode = false,
+    isState = false,
+  } = formatOf(format);
+  const hasOnlyEnd = isHistory || isState;
   const keyId = useId();
   const readTimes = ({ currentTarget }: SyntheticEvent): void => {
     const form = currentTarget.closest('form');
@@ -34,8 +43,16 @@ export function EventFilter({ format, nodes, filter, onChange }: EventFilterProp
   return (
     <>
       <div className="share-options">
+        {hasOneNode && (
+          <Select
+            label="Node"
+            choices={nodes.map((value) => ({ value, label: `Node ${value}` }))}
+            value={filter.node ?? nodes[0] ?? ''}
+            onChange={(node) => onChange({ ...filter, node })}
+          />
+        )}
         <Button icon={SlidersHorizontal} aria-expanded={isOpen} onClick={() => setOpen(!isOpen)}>
-          {isHistory ? 'Choose the end' : 'Choose time, events and nodes'}
+          {hasOnlyEnd ? 'Choose the end' : hasOneNode ? 'Choose time and events' : 'Choose time, events and nodes'}
         </Button>
         {hasOneKey && (
           <div className="share-option">
@@ -51,7 +68,7 @@ export function EventFilter({ format, nodes, filter, onChange }: EventFilterProp
             />
           </div>
         )}
-        {!isHistory && (
+        {!hasOnlyEnd && (
           <Checkbox
             checked={filter.heartbeats ?? heartbeats}
             onChange={(isChecked) => onChange({ ...filter, heartbeats: isChecked })}
@@ -62,10 +79,10 @@ export function EventFilter({ format, nodes, filter, onChange }: EventFilterProp
       </div>
       <div className="event-choice" hidden={!isOpen}>
         <div className="share-option" onInput={readTimes}>
-          {!isHistory && <NumberField name="from" label="From (ms)" placeholder="start" {...time} />}
+          {!hasOnlyEnd && <NumberField name="from" label="From (ms)" placeholder="start" {...time} />}
           <NumberField name="to" label="To (ms)" placeholder="end" {...time} />
         </div>
-        {!isHistory && (
+        {!hasOnlyEnd && (
           <>
             <Checkboxes
               legend="Events"
@@ -73,12 +90,14 @@ export function EventFilter({ format, nodes, filter, onChange }: EventFilterProp
               chosen={filter.kinds ?? kinds}
               onChange={(next) => onChange({ ...filter, kinds: next ?? (kinds && allKinds) })}
             />
-            <Checkboxes
-              legend="Of"
-              choices={['cluster', ...nodes, 'clients'].map((id) => ({ id, label: id }))}
-              chosen={filter.actors}
-              onChange={(actors) => onChange({ ...filter, actors })}
-            />
+            {!hasOneNode && (
+              <Checkboxes
+                legend="Of"
+                choices={['cluster', ...nodes, 'clients'].map((id) => ({ id, label: id }))}
+                chosen={filter.actors}
+                onChange={(actors) => onChange({ ...filter, actors })}
+              />
+            )}
           </>
         )}
       </div>

@@ -1,7 +1,15 @@
 import { Download } from 'lucide-react';
 import { RadioGroup } from 'radix-ui';
 import { type MouseEvent, useState } from 'react';
-import { type FormatName, formatNames, formatOf } from '../../../timeline/export/formats.ts';
+import { provenanceOf } from '../../../check/run-checker.ts';
+import { hasNodeFiles } from '../../../timeline/export/node-files.ts';
+import {
+  clusterFormatNames,
+  describeSize,
+  type FormatName,
+  formatNames,
+  formatOf,
+} from '../../../timeline/export/formats.ts';
 import { TOO_LONG } from '../../state/runs/copy-link.ts';
 import { download } from '../../widgets/download.ts';
 import { EventFilter } from './event-filter.tsx';
@@ -9,22 +17,23 @@ import { SectionForm, type SectionProps } from './section.tsx';
 import { PREVIEW_LENGTH, TextPreview } from './text-preview.tsx';
 import { type ExportOptions, useExport } from './use-export.ts';
 import { useLink } from './use-link.ts';
-import { byteCount, pluralize } from '../../../base/text.ts';
 
 /** A person reads the first two, and Whitewater opens the third again. The others need another tool. */
 const mainFormats: readonly FormatName[] = ['html', 'markdown', 'ndjson'];
-const allFormats = [...new Set([...mainFormats, ...formatNames])];
 
 /** Exports chosen events of the timeline, for people or for other tools. */
 export function EventsSection({ playground }: SectionProps) {
   const [options, setOptions] = useState<ExportOptions>({ format: 'html', filter: {} });
   const [showsAll, setShowsAll] = useState(false);
   const { format, filter } = options;
-  const { extension, mediaType, hint, slowFrom = Infinity, isReport = false } = formatOf(format);
+  const { extension, mediaType, hint, slowFrom = Infinity, isReport = false, hasOneNode = false } = formatOf(format);
   const linked = useLink(playground);
   const { events, bytes, start, pieces, remark, problem } = useExport(playground, options, linked);
-  const name = `whitewater-${playground.seed}.${extension}`;
-  const size = `${pluralize(events, 'event')}, ${byteCount(bytes)}${pieces === undefined ? ' so far…' : '.'}`;
+  const { nodes } = playground.view.world;
+  const offered = hasNodeFiles(provenanceOf(playground.clock)) ? formatNames : clusterFormatNames;
+  const allFormats = [...new Set([...mainFormats, ...offered])];
+  const name = `whitewater-${playground.seed}${hasOneNode ? `-${filter.node ?? nodes[0]}` : ''}.${extension}`;
+  const size = `${describeSize(format, events, bytes)}${pieces === undefined ? ' so far…' : '.'}`;
   const warning = events > slowFrom ? ' The tool can take very long to open that many. Choose a shorter time.' : '';
   const lacksLink = isReport && linked.problem === TOO_LONG;
   const note = remark ?? (lacksLink ? 'The run is too long for a link, so the report has none.' : undefined);
@@ -32,6 +41,8 @@ export function EventsSection({ playground }: SectionProps) {
     download(name, mediaType, file);
     return `Saved as ${name}.`;
   };
+  const choose = (next: FormatName): void =>
+    setOptions({ format: next, filter: formatOf(next).hasOneNode === true ? { node: filter.node } : {} });
   const showAll = ({ currentTarget }: MouseEvent<HTMLElement>): void => {
     // The button leaves, so the focus moves to the chosen format.
     currentTarget.parentElement?.focus();
@@ -39,7 +50,7 @@ export function EventsSection({ playground }: SectionProps) {
   };
   return (
     <SectionForm
-      action="Save timeline"
+      action={hasOneNode ? 'Save file' : 'Save timeline'}
       icon={Download}
       perform={pieces && (() => save(pieces))}
       subject={options}
@@ -49,7 +60,7 @@ export function EventsSection({ playground }: SectionProps) {
         className="export-formats"
         aria-label="Format"
         value={format}
-        onValueChange={(next) => setOptions({ format: next as FormatName, filter: {} })}
+        onValueChange={(next) => choose(next as FormatName)}
       >
         {(showsAll ? allFormats : mainFormats).map((one) => (
           <FormatChoice key={one} format={one} />
@@ -71,7 +82,7 @@ export function EventsSection({ playground }: SectionProps) {
       <EventFilter
         key={format}
         format={format}
-        nodes={playground.view.world.nodes}
+        nodes={nodes}
         filter={filter}
         onChange={(next) => setOptions({ format, filter: next })}
       />
