@@ -89,7 +89,7 @@ describe('The npm package', () => {
   });
 
   it('has types for a program with "module": "commonjs", whose compiler ignores exports', async () => {
-    const program = `import { RaftStore } from 'whitewater';\nexport const read = (store: RaftStore) => store.get('x');\n`;
+    const program = `import { RaftClient, RaftStore } from 'whitewater';\nexport const read = (store: RaftStore | RaftClient) => store.get('x');\n`;
     await writeFile(join(folder, 'common.ts'), program);
     // node10 is the resolution that "module": "commonjs" implies up to TypeScript 5.
     const options = { module: 'commonjs', moduleResolution: 'node10', ignoreDeprecations: '6.0', target: 'es2022' };
@@ -110,6 +110,8 @@ describe('The npm package', () => {
     const options = '{ id: "n1", nodes: { n1: "127.0.0.1:1" }, folder: "data" }';
     const right = [
       `import { RaftStore, RaftStoreError, type RaftStoreOptions } from 'whitewater';`,
+      `import { RaftClient, type RaftClientOptions } from 'whitewater';`,
+      `export const add = async (to: RaftClientOptions): Promise<string> => (await RaftClient.connect(to)).append('x', 'y');`,
       `export const options: RaftStoreOptions = ${options};`,
       `export async function use(store: RaftStore): Promise<boolean> {`,
       `  store.on('leader', (leader: string | undefined, term: number) => void [leader, term]);`,
@@ -124,7 +126,9 @@ describe('The npm package', () => {
       `}`,
     ];
     const wrong = [
-      `import { RaftStore } from 'whitewater';`,
+      `import { RaftClient, RaftStore } from 'whitewater';`,
+      `// @ts-expect-error endpoints are needed`,
+      `export const connect = () => RaftClient.connect({ token: 'x' });`,
       `// @ts-expect-error there is no such event`,
       `export const listen = (store: RaftStore) => store.on('lead', () => undefined);`,
       `// @ts-expect-error a value is a text`,

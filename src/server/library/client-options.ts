@@ -1,5 +1,6 @@
 import { readFile } from 'node:fs/promises';
 import * as v from 'valibot';
+import { splitFragment } from '../../attach/token-source.ts';
 import { decodeText } from '../../base/decode-text.ts';
 import { faultOf } from '../../timeline/run/run-schema.ts';
 import { parseHostPort } from '../config/addresses.ts';
@@ -52,12 +53,21 @@ export async function readClientOptions(options: unknown): Promise<ClientSetting
   const texts = [endpoints].flat().flatMap((text) => text.match(/[^\s,]+/g) ?? []);
   if (texts.length === 0) throw invalidOption('endpoints needs at least one address, such as 127.0.0.1:4101.');
   const scheme = tls !== undefined || texts.some((text) => /^(?:https|wss):\/\//i.test(text)) ? 'https' : 'http';
-  const urls = [...new Set(texts.map((text) => readEndpoint(text, scheme)))];
-  return { urls, scheme, token: readToken(token), tls: await readTls(tls ?? {}), ...client };
+  const urls = [...new Set(texts.map((text) => readEndpoint(text.replace(/#.*/, ''), scheme)))];
+  const printed = texts
+    .map((text) => splitFragment(text.replace(/^[^#]*/, '')).token)
+    .find((part) => part !== undefined);
+  return {
+    urls,
+    scheme,
+    token: readToken(token) ?? readToken(printed),
+    tls: await readTls(tls ?? {}),
+    ...client,
+  };
 }
 
 function readEndpoint(text: string, scheme: ClientSettings['scheme']): string {
-  if (/[@?#]/.test(text)) throw invalidOption('An endpoint cannot contain @, ? or #. Give the secret as token.');
+  if (/[@?]/.test(text)) throw invalidOption('An endpoint cannot have a user or a query. Give the secret as token.');
   const isBare = parseHostPort(text.replace(/\/$/, '')) !== undefined;
   const whole = isBare ? `${scheme}://${text}` : text.replace(/^ws/i, 'http');
   if (!/^https?:\/\//i.test(whole) || !URL.canParse(whole)) {

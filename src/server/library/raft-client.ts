@@ -16,7 +16,7 @@ import { type CheckedRange, StoreMethods } from './store-methods.ts';
 export interface RaftClientOptions {
   /** Addresses of nodes, as a list or separated by commas: `host:port`, or URLs with `http`, `https`, `ws` or `wss`. One that works is enough. */
   readonly endpoints: string | readonly string[];
-  /** The `token` of the cluster. */
+  /** The `token` of the cluster. Default: the one in an endpoint that ends with `#token=TOKEN`, as `whitewater cluster` prints it. */
   readonly token?: string | undefined;
   /** Turns TLS on for all connections, as does an endpoint with `https` or `wss`. Each field is the path or the content of a PEM file. */
   readonly tls?: {
