@@ -1,6 +1,7 @@
-import { type BigIntStats, statSync } from 'node:fs';
+import { type BigIntStats, existsSync, statSync } from 'node:fs';
 import { readdir, readFile, stat } from 'node:fs/promises';
-import { join } from 'node:path';
+import { platform } from 'node:os';
+import { join, sep } from 'node:path';
 import { isMissingFile, isSystemError } from '../system/system-errors.ts';
 import { DATABASE, MARKER } from './node-folder.ts';
 
@@ -9,6 +10,8 @@ export const WHOLE_FOLDER = '.';
 
 const CURRENT = join(DATABASE, 'CURRENT');
 const LEVEL_LOG = /^\d+\.log$/;
+/** The coarsest clock of a file system has ticked after this long, milliseconds. */
+const FILE_CLOCK_TICK_MS = 2_100;
 
 /** The files that an open database uses at the moment. */
 interface UsedFiles {
@@ -24,6 +27,7 @@ interface UsedFiles {
  */
 export class DiskFiles {
   readonly #folder: string;
+  readonly #databaseFolder: string;
   readonly #database: UsedFiles;
   /** The inode of each file when it was first seen, by its path in the folder. */
   #inodes = new Map<string, bigint>();
@@ -31,9 +35,12 @@ export class DiskFiles {
   readonly #current: string;
   /** LevelDB's latest log. LevelDB deletes it only after it has created a later one. */
   #log = '0.log';
+  /** The folder of the database since its last change. `isVerified`: the journal was in it a whole tick later. */
+  #listing: { readonly stats: BigIntStats; readonly sinceMs: number; isVerified: boolean } | undefined;
 
   private constructor(folder: string, database: UsedFiles, current: string) {
     this.#folder = folder;
+    this.#databaseFolder = join(folder, DATABASE);
     this.#database = database;
     this.#current = current;
   }
@@ -45,16 +52,40 @@ export class DiskFiles {
     return files;
   }
 
-  /** Checks only the journal. Synchronous, because it follows each write and takes a few microseconds. */
+  /**
+   * Checks only the journal. Synchronous, because it follows each write and takes a few microseconds.
+   *
+   * It avoids `stat` of those files. Since Linux 6.13, that gives the next write a new time, and its sync may then write the inode too.
+   * Replacing a file changes the time of its folder, unless the folder has changed in the same tick of the clock. So inodes that
+   * were right a whole tick after the last change stay right until the next one.
+   */
   hasJournal(): boolean {
+    if (platform() === 'linux') this.#updateListing();
+    const listing = this.#listing;
+    let isVerified = listing !== undefined && performance.now() - listing.sinceMs > FILE_CLOCK_TICK_MS;
     for (const [name, inode] of this.#database.listJournalFiles()) {
+      const path = `${this.#databaseFolder}${sep}${name}`;
+      if (listing?.isVerified === true && existsSync(path)) continue;
       try {
-        if (statSync(join(this.#folder, DATABASE, name), { bigint: true }).ino !== inode) return false;
+        if (statSync(path, { bigint: true }).ino !== inode) return false;
       } catch (error) {
         if (isGone(error)) return false;
+        isVerified = false;
       }
     }
+    if (listing !== undefined) listing.isVerified = isVerified;
     return true;
+  }
+
+  #updateListing(): void {
+    try {
+      const stats = statSync(this.#databaseFolder, { bigint: true });
+      const known = this.#listing?.stats;
+      if (known?.ino === stats.ino && known.ctimeNs === stats.ctimeNs) return;
+      this.#listing = { stats, sinceMs: performance.now(), isVerified: false };
+    } catch {
+      this.#listing = undefined;
+    }
   }
 
   /** The paths in the folder that no longer lead to their files. A missing folder precedes its files. */
@@ -66,9 +97,7 @@ export class DiskFiles {
   }
 
   async #compare(): Promise<readonly string[]> {
-    const found = await readdir(join(this.#folder, DATABASE)).catch((error: unknown) =>
-      isGone(error) ? [] : undefined,
-    );
+    const found = await readdir(this.#databaseFolder).catch((error: unknown) => (isGone(error) ? [] : undefined));
     for (const name of found ?? []) {
       if (LEVEL_LOG.test(name) && Number.parseInt(name, 10) > Number.parseInt(this.#log, 10)) this.#log = name;
     }
