@@ -29,8 +29,6 @@ export class NodeSocket {
       lookup: lookupHost,
       maxPayload: MAX_CLIENT_FRAME_BYTES,
       perMessageDeflate: false,
-      // As between peers: with zeros, no byte has to be masked.
-      generateMask: (mask: Buffer) => mask.fill(0),
     };
     const socket = new WebSocket(`${url.replace(/^http/, 'ws')}/client`, options);
     this.#socket = socket;
