@@ -34,7 +34,7 @@ const MAX_STATES = 200_000;
 interface State {
   readonly lengths: readonly number[];
   /** For each node, the term after which it must still lead a silent term, to append the entry with which it wins later. */
-  readonly debts: readonly (number | undefined)[];
+  readonly mustLeadAfter: readonly (number | undefined)[];
 }
 
 /** A step whose term is not yet known if it is silent. */
@@ -72,7 +72,7 @@ export class BackwardSearch {
   /** Yields the plans that end in the logs. One without `needsVanishedEntry` is a history. */
   *plans(): Generator<readonly PlannedStep[], void, void> {
     const { maxTerm, maxSilentTerms } = this.#options;
-    const state = { lengths: this.#logs.map(({ length }) => length), debts: this.#logs.map(() => undefined) };
+    const state = { lengths: this.#logs.map(({ length }) => length), mustLeadAfter: this.#logs.map(() => undefined) };
     const room = maxTerm - (this.#terms.at(-1) ?? 0);
     for (const undone of this.#undo(state, this.#terms.length - 1, room, maxSilentTerms)) {
       let term = 0;
@@ -84,13 +84,13 @@ export class BackwardSearch {
   *#undo(state: State, place: number, room: number, silentLeft: number): Generator<readonly Undone[], void, void> {
     const term = this.#terms[place];
     if (term === undefined) {
-      // All logs are empty, and a debt is always to a term with entries.
+      // All logs are empty, and `mustLeadAfter` always names a term with entries.
       yield [];
       return;
     }
-    // Each silent term empties a log, or lowers a debt to another term.
+    // Each silent term empties a log, or lowers a term of `mustLeadAfter`.
     const usable = Math.min(room, silentLeft, this.#logs.length * (this.#terms.length + 2));
-    const key = `${place} ${usable} ${silentLeft} ${state.lengths.join()} ${state.debts.join()}`;
+    const key = `${place} ${usable} ${silentLeft} ${state.lengths.join()} ${state.mustLeadAfter.join()}`;
     if (this.#deadEnds.has(key) || this.hasGivenUp) return;
     let hasPlan = false;
     const written = this.#undoWriting(state, term);
@@ -113,8 +113,8 @@ export class BackwardSearch {
     if (this.#deadEnds.size > MAX_STATES) this.hasGivenUp = true;
   }
 
-  #undoWriting({ lengths, debts }: State, term: number): { state: State; step: Undone } | undefined {
-    if (debts.some((debt) => debt !== undefined && debt >= term)) return undefined;
+  #undoWriting({ lengths, mustLeadAfter }: State, term: number): { state: State; step: Undone } | undefined {
+    if (mustLeadAfter.some((afterTerm) => afterTerm !== undefined && afterTerm >= term)) return undefined;
     const ranks = this.#ranksOf(lengths);
     const leader = ranks.indexOf(Math.max(...ranks));
     const before = this.#logs[leader]?.indexOf(term) ?? 0;
@@ -123,7 +123,10 @@ export class BackwardSearch {
     const newer = this.#findNewer(earlier, leader);
     if (newer.length <= this.#minority) {
       const appends = (lengths[leader] ?? 0) - before;
-      return { state: { lengths: earlier, debts }, step: { term, leader, appends, copies, needsVanishedEntry: false } };
+      return {
+        state: { lengths: earlier, mustLeadAfter },
+        step: { term, leader, appends, copies, needsVanishedEntry: false },
+      };
     }
     const known = this.lostElection;
     if (known === undefined || term < known.term || (term === known.term && newer.length < known.newer.length)) {
@@ -133,7 +136,7 @@ export class BackwardSearch {
     return undefined;
   }
 
-  #undoCopying({ lengths, debts }: State, leader: number): { state: State; step: Undone } | undefined {
+  #undoCopying({ lengths, mustLeadAfter }: State, leader: number): { state: State; step: Undone } | undefined {
     const length = lengths[leader] ?? 0;
     // A node with a longer log on the same path can do all that this one can.
     const isOutdone = lengths.some((other, node) => other > length && (this.#shared[leader]?.[node] ?? 0) >= length);
@@ -147,10 +150,10 @@ export class BackwardSearch {
     }
     // The vanished entry must be newer than the logs of enough voters.
     const lastTerms = newer.map((node) => this.#logs[node]?.[(earlier[node] ?? 0) - 1] ?? 0);
-    const debt = lastTerms.sort((one, other) => other - one)[this.#minority];
-    if (debt === debts[leader] && copies.every((count) => count === 0)) return undefined;
-    if (debts[leader] === undefined && copies.every((count) => count === 0)) return undefined;
-    const state = { lengths: earlier, debts: replaceAt(debts, leader, debt) };
+    const afterTerm = lastTerms.sort((one, other) => other - one)[this.#minority];
+    if (afterTerm === mustLeadAfter[leader] && copies.every((count) => count === 0)) return undefined;
+    if (mustLeadAfter[leader] === undefined && copies.every((count) => count === 0)) return undefined;
+    const state = { lengths: earlier, mustLeadAfter: replaceAt(mustLeadAfter, leader, afterTerm) };
     return { state, step: { leader, appends: 0, copies, needsVanishedEntry } };
   }
 

@@ -69,27 +69,27 @@ class OwnNode {
     const raft = this.#raft;
     // The step in which the node halted was answered, so that the exam could judge what led to it.
     if (raft.halted !== undefined) throw new ProgramError('program-fails', `has halted with "${raft.halted}"`);
-    const deeds: object[] = [];
+    const outputs: object[] = [];
     let inputs: readonly Input[] | undefined = inputsOf(input);
-    while (inputs !== undefined) inputs = this.#playTurn(input, inputs, deeds);
+    while (inputs !== undefined) inputs = this.#playTurn(input, inputs, outputs);
     const { term, role, votedFor, commitIndex, log, deadlineUs } = raft;
     const entries = log.slice(log.base.index + 1, log.lastIndex);
     return {
-      do: deeds,
+      do: outputs,
       wakeAt: deadlineUs === Infinity ? null : deadlineUs / 1_000,
       state: { term, role, vote: votedFor ?? null, commit: commitIndex, log: entries, snapshot: log.base },
     };
   }
 
-  /** Adds the effects of one turn to `deeds`. Messages that need no disk leave before the save. Returns the inputs of the next turn. */
-  #playTurn(cause: ProgramInput, inputs: readonly Input[], deeds: object[]): readonly Input[] | undefined {
+  /** Adds the effects of one turn to `outputs`. Messages that need no disk leave before the save. Returns the inputs of the next turn. */
+  #playTurn(cause: ProgramInput, inputs: readonly Input[], outputs: object[]): readonly Input[] | undefined {
     const afterSave: object[] = [];
     for (const effect of this.#raft.step(cause.now * 1_000, inputs)) {
       if (effect.type === 'persist') {
         this.#disk = written(this.#disk, effect);
         this.#unsaved = effect.sequence;
       } else if (effect.type === 'send') {
-        (effect.afterSequence === 0 ? deeds : afterSave).push({
+        (effect.afterSequence === 0 ? outputs : afterSave).push({
           send: { to: effect.to, body: bodyOf(effect.message) },
         });
       } else if (effect.type === 'restore') {
@@ -100,15 +100,15 @@ class OwnNode {
         }
       }
     }
-    const canWait = this.#raft.role === 'leader' && !('wake' in cause) && !afterSave.some((deed) => 'send' in deed);
+    const canWait = this.#raft.role === 'leader' && !('wake' in cause) && !afterSave.some((output) => 'send' in output);
     const sequence = this.#savesLate && canWait ? undefined : this.#unsaved;
     if (sequence === undefined) {
-      deeds.push(...afterSave);
+      outputs.push(...afterSave);
       return undefined;
     }
     const { snapshot } = this.#disk;
-    deeds.push({ save: { ...this.#disk, snapshot: snapshot && { ...snapshot, data: textOf(snapshot.data) } } });
-    deeds.push(...afterSave);
+    outputs.push({ save: { ...this.#disk, snapshot: snapshot && { ...snapshot, data: textOf(snapshot.data) } } });
+    outputs.push(...afterSave);
     this.#unsaved = undefined;
     return [{ type: 'persisted', sequence }];
   }

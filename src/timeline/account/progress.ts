@@ -239,7 +239,7 @@ function canOutlastRivals({ situation, nodes }: Group, winners: readonly NodeVie
   return deaf.length === 0;
 }
 
-/** A message that is due after many timeouts holds up an ordered link, and shows that the past is not over. */
+/** Returns true if a message is due only after many timeouts. It holds up an ordered link, even if the fault that delayed it has ended. */
 export function hasLateMessages(situation: Situation, nodes: readonly NodeView[]): boolean {
   const [first] = nodes;
   const limitUs = situation.nowUs + MAX_WAIT * timesOf(situation, first?.id ?? '').maxMs * 1_000;
@@ -300,11 +300,11 @@ function mayGetOldVotes(situation: Situation, nodes: readonly NodeView[]): boole
           isUpToDate(situation, node, voter) &&
           canPass(view.world, node.id, voter.id)),
     );
-    const isLucky = voters.some(
+    const hasOldVote = voters.some(
       (voter) =>
         !canTalk(view.world, node.id, voter.id) || !nodes.includes(voter) || !isUpToDate(situation, node, voter),
     );
-    return isLucky && formQuorum(situation, node.configuration, voters);
+    return hasOldVote && formQuorum(situation, node.configuration, voters);
   });
 }
 

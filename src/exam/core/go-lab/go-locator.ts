@@ -5,7 +5,8 @@ import type { GoNode, GoStep } from './go-node.ts';
 const MAX_INPUTS = 20_000;
 
 /** Without encoded bytes and long numbers. They can be readings of the clock, which differ by microseconds in the twin. */
-const deedsOf = ({ effects }: GoStep): string => effects.join().replaceAll(/"(?:gob|state)":"[^"]*"|\d{12,}/g, '');
+const comparableEffects = ({ effects }: GoStep): string =>
+  effects.join().replaceAll(/"(?:gob|state)":"[^"]*"|\d{12,}/g, '');
 
 /**
  * Finds the places in the code for the steps of one start of a node.
@@ -33,7 +34,8 @@ export class GoLocator {
   locate(step: GoStep): GoStep {
     for (let tries = 0; tries < 2 && Math.max(this.#inputs.length, this.#replayed) < MAX_INPUTS; tries += 1) {
       const twin = this.#catchUp();
-      if (twin !== undefined && deedsOf(twin) === deedsOf(step)) return { ...step, places: twin.places, at: twin.at };
+      if (twin !== undefined && comparableEffects(twin) === comparableEffects(step))
+        return { ...step, places: twin.places, at: twin.at };
       this.#replayed += this.#inputs.length;
       [this.#twin, this.#taken] = [undefined, 0];
     }

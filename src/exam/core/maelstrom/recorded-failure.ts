@@ -46,16 +46,16 @@ export function explainRecording(
     text: what,
   }));
   const remarks = [...recording.remarks, ...requests.flatMap(tellRequest)];
-  // Deeds are joined only between two remarks, so that no entry is told before its request.
+  // Sentences are joined only between two remarks, so that no entry is told before its request.
   const bordersUs = [-1, ...remarks.map(({ atUs }) => atUs).sort((one, other) => one - other)];
-  const deeds = bordersUs.flatMap((fromUs, place) =>
+  const sentences = bordersUs.flatMap((fromUs, place) =>
     tellSteps(
       config,
       events.filter(({ atUs }) => atUs > fromUs && atUs <= (bordersUs[place + 1] ?? Infinity)),
       [],
     ),
   );
-  const told = [...deeds, ...remarks];
+  const told = [...sentences, ...remarks];
   const steps = [...told.filter(({ atUs }) => atUs <= (verdicts.at(-1)?.atUs ?? 0)), ...verdicts].sort(
     (one, other) => one.atUs - other.atUs,
   );

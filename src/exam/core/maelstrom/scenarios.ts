@@ -136,9 +136,9 @@ export const scenarios: Readonly<Record<string, RealTimeScenario>> = {
       // The old leader hears of the new term from a reply, if it gets one.
       const appends = cluster.hold(is('append', undefined, old), `AppendEntries to ${old} is lost for a while.`);
       cluster.connect(cluster.nodes);
-      const news = next(cluster.delivered, ({ to, rpc }) => to === old && rpc.term > term);
-      if ((await cluster.waitFor(news, answerMs(cluster))) === undefined) appends.end();
-      await until(cluster, news, `${old} got no message of a later term`);
+      const higherTerm = next(cluster.delivered, ({ to, rpc }) => to === old && rpc.term > term);
+      if ((await cluster.waitFor(higherTerm, answerMs(cluster))) === undefined) appends.end();
+      await until(cluster, higherTerm, `${old} got no message of a later term`);
       await react(cluster, old);
     },
   },
@@ -204,14 +204,14 @@ export const scenarios: Readonly<Record<string, RealTimeScenario>> = {
     play: async (cluster) => {
       const { old, leader, one } = await divergeLogs(cluster);
       // The old leader hears of the new term, but gets none of its entries. Heartbeats keep the voter from starting an election.
-      const news = next(cluster.sent, (sent) => sent.from === old && asksForVotes(sent));
+      const voteRequest = next(cluster.sent, (sent) => sent.from === old && asksForVotes(sent));
       const entries = cluster.hold(is('append', leader, old), `AppendEntries from ${leader} to ${old} is lost.`);
       cluster.hold(
         (sent) => sent.to === leader && sent.from === old,
         `All messages from ${old} to ${leader} are lost.`,
       );
       cluster.connect(cluster.nodes);
-      await until(cluster, news, `${old} did not ask for votes`);
+      await until(cluster, voteRequest, `${old} did not ask for votes`);
       cluster.hold(is('append', one), `AppendEntries from ${one} is lost.`);
       await ask(cluster, old, one);
       entries.end();

@@ -102,9 +102,9 @@ export interface EncodingFlaw {
   readonly field: string;
 }
 
-export type ProgramEffect = Located & Deed;
+export type ProgramEffect = Located & Effect;
 
-type Deed =
+type Effect =
   | Proposed
   | EncodingFlaw
   | { readonly type: 'save'; readonly disk: unknown }
@@ -179,11 +179,11 @@ function placeIn(value: unknown): string | undefined {
 }
 
 function readLocatedEffect(effect: unknown, nodes: readonly NodeId[]): ProgramEffect {
-  const [deed, at] = [readEffect(effect, nodes), placeIn(effect)];
-  return at === undefined ? deed : { at, ...deed };
+  const [read, at] = [readEffect(effect, nodes), placeIn(effect)];
+  return at === undefined ? read : { at, ...read };
 }
 
-function readEffect(effect: unknown, nodes: readonly NodeId[]): Deed {
+function readEffect(effect: unknown, nodes: readonly NodeId[]): Effect {
   const { save, send, apply, restore, note, compact, ignore, erase, proposed, flaw, field } = isRecord(effect)
     ? effect
     : {};
@@ -217,7 +217,7 @@ function readEffect(effect: unknown, nodes: readonly NodeId[]): Deed {
   throw nonsense(`asks for ${quoted(effect)}, which is no save, send, apply, restore or note`);
 }
 
-function indexOf({ index }: Readonly<Record<string, unknown>>, deed: string): number {
+function indexOf({ index }: Readonly<Record<string, unknown>>, action: string): number {
   if (typeof index === 'number' && Number.isSafeInteger(index)) return index;
-  throw nonsense(`${deed} with ${quoted(index)} as its index`);
+  throw nonsense(`${action} with ${quoted(index)} as its index`);
 }

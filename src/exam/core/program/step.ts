@@ -46,9 +46,9 @@ export interface Send extends Located {
   readonly flight?: { readonly messageId: string; readonly dueUs: number } | undefined;
 }
 
-export type StepOutput = Located & Deed;
+export type StepOutput = Located & Effect;
 
-type Deed =
+type Effect =
   | Send
   | Proposed
   | EncodingFlaw

@@ -10,8 +10,8 @@ import { changeWorld, initialWorld, MAX_DRIFT_PPM, type World } from '../../../t
 import { lastIndexIn, nameRpc, type Rpc } from '../program/rpc.ts';
 import { sendsOf, type Step } from '../program/step.ts';
 import type { Finding } from '../rules/exam-rules.ts';
-import { addDeed, type Deed, sentenceOf } from './deeds.ts';
-import { originDeeds, precedes, serviceDeeds } from './step-deeds.ts';
+import { addSentence, type Sentence, formatSentence } from './sentences.ts';
+import { originSentences, precedes, serviceSentences } from './step-sentences.ts';
 
 /** One thing that happens on the way to a failure. */
 export interface FailureStep {
@@ -36,21 +36,22 @@ export function tellSteps(
   );
   /** The links of the messages that are held back. */
   const late = new Map<string, string>();
-  const deeds: Deed[] = [];
+  const sentences: Sentence[] = [];
   let hasToldClocks = false;
   let world = initialWorld(config);
-  const waiting = [...originDeeds(steps, origin), ...(isPartial === true ? steps.flatMap(serviceDeeds) : [])].sort(
-    (one, other) => one.step.atUs - other.step.atUs,
-  );
+  const waiting = [
+    ...originSentences(steps, origin),
+    ...(isPartial === true ? steps.flatMap(serviceSentences) : []),
+  ].sort((one, other) => one.step.atUs - other.step.atUs);
   for (const timed of events) {
     for (; waiting[0] !== undefined && precedes(waiting[0].step, timed); waiting.shift()) {
-      addDeed(deeds, waiting[0].deed);
+      addSentence(sentences, waiting[0].sentence);
     }
     const { atUs, event } = timed;
-    let deed = isPartial === true && event.type !== 'became-leader' ? undefined : deedOf(timed);
+    let sentence = isPartial === true && event.type !== 'became-leader' ? undefined : sentenceOf(timed);
     if (event.type === 'action') {
       world = changeWorld(world, event.action, atUs);
-      deed = deedOfAction(atUs, event.action, world, [...late.values()]);
+      sentence = sentenceOfAction(atUs, event.action, world, [...late.values()]);
     }
     if (
       event.type === 'action' &&
@@ -59,7 +60,7 @@ export function tellSteps(
       !hasToldClocks
     ) {
       hasToldClocks = true;
-      deed = { atUs, nodes: [], rest: 'From here on, the exam holds clocks to choose who times out.' };
+      sentence = { atUs, nodes: [], rest: 'From here on, the exam holds clocks to choose who times out.' };
     }
     if (event.type === 'action' && event.action.type === 'crash') {
       const { node } = event.action;
@@ -67,7 +68,12 @@ export function tellSteps(
         .filter((step) => step.isCutShort && step.node === node && step.atUs === atUs - 1)
         .flatMap(sendsOf);
       if (sent !== undefined) {
-        addDeed(deeds, { atUs, nodes: [node], verb: ['sends', 'send'], rest: `${nameRpc(sent.rpc)} to ${sent.to}` });
+        addSentence(sentences, {
+          atUs,
+          nodes: [node],
+          verb: ['sends', 'send'],
+          rest: `${nameRpc(sent.rpc)} to ${sent.to}`,
+        });
       }
     }
     if (event.type === 'action' && event.action.type === 'change-message') {
@@ -76,7 +82,7 @@ export function tellSteps(
       const isQuiet = rpc === undefined || (rpc.kind === 'append' && rpc.entries.length === 0);
       if (change.type === 'delay') late.set(messageId, linkKey(from, to));
       const fate = { drop: 'loses', delay: 'holds back', duplicate: 'repeats' }[change.type];
-      deed = isQuiet
+      sentence = isQuiet
         ? undefined
         : {
             atUs,
@@ -90,20 +96,20 @@ export function tellSteps(
     if (event.type === 'message-received') late.delete(event.messageId);
     if (message !== undefined) {
       const rest = `${describeRpc(message.rpc)} from ${message.from}, ${durationOf(atUs - message.sentUs)} late`;
-      deed = { atUs, nodes: [message.to], verb: ['gets', 'get'], rest };
+      sentence = { atUs, nodes: [message.to], verb: ['gets', 'get'], rest };
     }
-    if (deed !== undefined) addDeed(deeds, deed);
+    if (sentence !== undefined) addSentence(sentences, sentence);
   }
-  for (const { deed } of waiting) addDeed(deeds, deed);
-  return deeds.map((deed) => ({
-    atUs: deed.atUs,
-    text: sentenceOf(deed),
-    ...(deed.nodes[0] !== undefined && { node: deed.nodes[0] }),
+  for (const { sentence } of waiting) addSentence(sentences, sentence);
+  return sentences.map((sentence) => ({
+    atUs: sentence.atUs,
+    text: formatSentence(sentence),
+    ...(sentence.nodes[0] !== undefined && { node: sentence.nodes[0] }),
   }));
 }
 
-function deedOf({ atUs, actor, event }: TimelineEvent): Deed | undefined {
-  const does = (one: string, many: string, rest: string, range?: Deed['range']): Deed => ({
+function sentenceOf({ atUs, actor, event }: TimelineEvent): Sentence | undefined {
+  const does = (one: string, many: string, rest: string, range?: Sentence['range']): Sentence => ({
     atUs,
     nodes: [actor],
     verb: [one, many],
@@ -140,20 +146,25 @@ function deedOf({ atUs, actor, event }: TimelineEvent): Deed | undefined {
   }
 }
 
-function deedOfAction(atUs: number, action: Action, world: World, holding: readonly string[]): Deed | undefined {
-  const says = (rest: string, topic?: string): Deed => ({
+function sentenceOfAction(
+  atUs: number,
+  action: Action,
+  world: World,
+  holding: readonly string[],
+): Sentence | undefined {
+  const says = (rest: string, topic?: string): Sentence => ({
     atUs,
     nodes: [],
     rest,
     ...(topic !== undefined && { topic }),
   });
-  const does = (node: NodeId, one: string, many: string, rest = ''): Deed => ({
+  const does = (node: NodeId, one: string, many: string, rest = ''): Sentence => ({
     atUs,
     nodes: [node],
     verb: [one, many],
     rest,
   });
-  const plain = (): Deed => says(`${capitalize(describeAction(action))}.`);
+  const plain = (): Sentence => says(`${capitalize(describeAction(action))}.`);
   switch (action.type) {
     case 'request':
     case 'snapshot':

@@ -5,7 +5,7 @@ import { quoted } from '../program/protocol.ts';
 import { rpcIn, sendsOf, snapshotIn, type Step, type StepOutput } from '../program/step.ts';
 import type { ExamRuleId, Finding } from './exam-rules.ts';
 import { ancestorAt, type KnownEntry, nameEntry } from './known-entries.ts';
-import { type Case, checkNotStale, finding, promiseEntry, judge } from './node-record.ts';
+import { type StepContext, checkNotStale, finding, promiseEntry, judge } from './node-record.ts';
 
 /** The rules of commits, and of what the service gets. */
 export class CommitRules {
@@ -21,8 +21,8 @@ export class CommitRules {
   }
 
   /** The node treats the entry at that index as committed. */
-  checkCommit(one: Case, index: number): Finding | undefined {
-    const { step, record, entries } = one;
+  checkCommit(context: StepContext, index: number): Finding | undefined {
+    const { step, record, entries } = context;
     if (index <= record.life.commit) return undefined;
     record.life.commit = index;
     const { log } = step.reported;
@@ -34,135 +34,139 @@ export class CommitRules {
     const isOther = term !== undefined && term !== safe?.term;
     if (safe !== undefined && !isOther && !isPastEnd) {
       const others = entries.holdersOf(safe).filter((node) => node !== step.node);
-      if (isLeader && others.length < entries.majority) promiseEntry(one, safe);
+      if (isLeader && others.length < entries.majority) promiseEntry(context, safe);
       if (isLeader && others.length + 1 < entries.majority) {
-        judge(one, 'commits-on-half', `commits ${nameEntry(safe)}, which only half of the nodes have.`);
+        judge(context, 'commits-on-half', `commits ${nameEntry(safe)}, which only half of the nodes have.`);
       }
       return undefined;
     }
     const own = term === undefined ? undefined : entries.at({ index, term });
     const name = own === undefined ? `entry ${index}` : nameEntry(own);
-    if (isLeader) return describeEarlyCommit(one, own, name);
+    if (isLeader) return describeEarlyCommit(context, own, name);
     const fault = isPastEnd
       ? `its log ends at index ${endOf(log).index}`
       : safe === undefined
         ? 'no leader has committed it'
         : `the leader has committed ${nameEntry(safe)}`;
-    return record.life.gap ?? finding(one, followerRuleOf(one), `commits ${name}, but ${fault}.`);
+    return record.life.gap ?? finding(context, followerRuleOf(context), `commits ${name}, but ${fault}.`);
   }
 
   checkApply(
-    one: Case,
+    context: StepContext,
     { index, command, skipsNothing }: Extract<StepOutput, { readonly type: 'apply' }>,
   ): Finding | undefined {
-    const { step, record } = one;
+    const { step, record } = context;
     const { applied } = record.life;
     if (index <= applied) {
       return finding(
-        one,
+        context,
         'applies-out-of-order',
         `applies entry ${index} ${index === applied ? 'again' : `after entry ${applied}`}.`,
       );
     }
-    const early = this.checkCommit(one, index);
+    const early = this.checkCommit(context, index);
     if (early !== undefined) return early;
     record.life.applied = index;
     // A node may keep its no-ops from the service.
     for (let skipped = applied + 1; skipped < index; skipped += 1) {
-      const missed = this.#commandAt(one, skipped);
+      const missed = this.#commandAt(context, skipped);
       if (missed === undefined && skipsNothing !== true) continue;
-      if (missed === undefined && this.#isNoOp(one, skipped, index)) {
-        judge(one, 'no-op-in-lab', `keeps entry ${skipped}, which has no command of Start, from its service.`);
+      if (missed === undefined && this.#isNoOp(context, skipped, index)) {
+        judge(context, 'no-op-in-lab', `keeps entry ${skipped}, which has no command of Start, from its service.`);
         continue;
       }
       const what = `applies entry ${index}, but its service has not got entry ${skipped}${missed === undefined ? '' : `, ${missed}`}.`;
-      if (skipped > record.snapshotIndex) return finding(one, 'applies-out-of-order', what);
+      if (skipped > record.snapshotIndex) return finding(context, 'applies-out-of-order', what);
       // The service that takes no gaps is that of the Go lab. It reads the saved snapshot itself at each start.
       return skipsNothing === true && record.snapshotIndex === record.life.earlierSnapshotIndex
-        ? finding(one, 'snapshot-not-saved', `${what} The snapshot with that entry was not saved before the restart.`)
-        : finding(one, 'snapshot-not-restored', what);
+        ? finding(
+            context,
+            'snapshot-not-saved',
+            `${what} The snapshot with that entry was not saved before the restart.`,
+          )
+        : finding(context, 'snapshot-not-restored', what);
     }
-    const [expected, first] = [this.#commandAt(one, index), this.#applied.get(index)];
+    const [expected, first] = [this.#commandAt(context, index), this.#applied.get(index)];
     if (first === undefined) this.#applied.set(index, { command, node: step.node });
     const isWrong = expected === undefined ? first !== undefined && this.#proposed.has(command) : command !== expected;
     if (!isWrong) return undefined;
     const right = `${first === undefined ? 'the committed entry has' : `${first.node} has applied`} ${expected ?? 'no command'}`;
-    const isOwnEntry = this.#isUncommittedEntry(one, index, command);
+    const isOwnEntry = this.#isUncommittedEntry(context, index, command);
     if (isOwnEntry && record.life.gap !== undefined) return record.life.gap;
     const rule = !isOwnEntry
       ? 'applies-other-command'
       : record.entry.index >= index
         ? 'keeps-conflict'
-        : followerRuleOf(one);
-    return finding(one, rule, `applies ${shown(command ?? 'nothing')} at index ${index}, but ${right} there.`);
+        : followerRuleOf(context);
+    return finding(context, rule, `applies ${shown(command ?? 'nothing')} at index ${index}, but ${right} there.`);
   }
 
-  checkRestore(one: Case, index: number, data: unknown): Finding | undefined {
-    const { step, record, entries } = one;
+  checkRestore(context: StepContext, index: number, data: unknown): Finding | undefined {
+    const { step, record, entries } = context;
     const rpc = rpcIn(step);
     // Some programs begin with an empty snapshot.
     if (index === 0) return undefined;
     const stale =
       rpc?.kind === 'snapshot' && rpc.last.index === index
-        ? checkNotStale(one, rpc.term, 'stale-snapshot', 'installs a snapshot')
+        ? checkNotStale(context, rpc.term, 'stale-snapshot', 'installs a snapshot')
         : undefined;
     if (stale !== undefined) return stale;
     if (typeof data !== 'string' || !this.#snapshots.has(`${index}/${data}`)) {
       return finding(
-        one,
+        context,
         'wrong-snapshot-data',
         `restores ${quoted(data)} as the snapshot up to entry ${index}, which no service has made.`,
       );
     }
     if (index < record.life.applied) {
       const what = `resets its service to entry ${index}, although it has applied entry ${record.life.applied}.`;
-      return finding(one, 'snapshot-goes-back', what);
+      return finding(context, 'snapshot-goes-back', what);
     }
     record.life.applied = index;
     if (rpc?.kind === 'snapshot' && rpc.last.index === index) {
       record.installed = { ...rpc.last, step };
-      if (sendsOf(step).length > 0) promiseEntry(one, entries.at(rpc.last), true);
+      if (sendsOf(step).length > 0) promiseEntry(context, entries.at(rpc.last), true);
     }
     return undefined;
   }
 
   /** The write that is committed at that index. Undefined for a no-op, and if it is unknown. */
-  #commandAt({ entries }: Case, index: number): string | undefined {
+  #commandAt({ entries }: StepContext, index: number): string | undefined {
     const commands = [this.#applied.get(index)?.command, entries.committableAt(index)?.command];
     return commands.find((command) => this.#proposed.has(command));
   }
 
   /** For an entry without a known write. It is a no-op only if messages show the write of the `applied` entry, and so can be read. */
-  #isNoOp({ entries }: Case, index: number, applied: number): boolean {
+  #isNoOp({ entries }: StepContext, index: number, applied: number): boolean {
     return (
       entries.committableAt(index)?.parent !== undefined && this.#proposed.has(entries.committableAt(applied)?.command)
     );
   }
 
   /** Returns true if some leader has sent the command at that index. */
-  #isUncommittedEntry({ entries }: Case, index: number, command: string | undefined): boolean {
+  #isUncommittedEntry({ entries }: StepContext, index: number, command: string | undefined): boolean {
     return [...entries.leaders.values()].some(
       ({ last }) => command !== undefined && ancestorAt(last, index)?.command === command,
     );
   }
 }
 
-function followerRuleOf({ record }: Case): ExamRuleId {
+function followerRuleOf({ record }: StepContext): ExamRuleId {
   return record.life.hasHeardLeader ? 'commit-past-message' : 'commit-at-start';
 }
 
-function describeEarlyCommit(one: Case, own: KnownEntry | undefined, name: string): Finding {
-  const { step, entries } = one;
+function describeEarlyCommit(context: StepContext, own: KnownEntry | undefined, name: string): Finding {
+  const { step, entries } = context;
   const holders = own === undefined ? [step.node] : entries.holdersOf(own);
   if (own !== undefined && own.term < step.after.term && holders.length >= entries.safeCopies) {
     const what = `commits ${name} in term ${step.after.term}, before an entry of its own term has a majority`;
     return finding(
-      one,
+      context,
       'figure-8',
       what,
       'A node with an entry of a later term at that index could still be elected, and overwrite it.',
     );
   }
   const what = `commits ${name}, but only ${listed(holders)} ${holders.length === 1 ? 'has' : 'have'} it`;
-  return finding(one, 'commit-without-majority', what, `It needs ${entries.majority} nodes.`);
+  return finding(context, 'commit-without-majority', what, `It needs ${entries.majority} nodes.`);
 }

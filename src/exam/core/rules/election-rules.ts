@@ -6,7 +6,7 @@ import { rpcIn, type Send, sendsOf } from '../program/step.ts';
 import type { Finding } from './exam-rules.ts';
 import { isNewer, nameEntry } from './known-entries.ts';
 import {
-  type Case,
+  type StepContext,
   checkLostTerm,
   checkNotStale,
   finding,
@@ -35,42 +35,42 @@ export class ElectionRules {
   }
 
   /** Checks the term and the vote that a node reports. */
-  checkState(one: Case): Finding | undefined {
-    const { step, record } = one;
+  checkState(context: StepContext): Finding | undefined {
+    const { step, record } = context;
     const { term, role } = step.reported;
     if (term === undefined) return undefined;
     if (term < record.life.term && term >= step.before.term) {
       const rpc = rpcIn(step);
       const isAccepted = (rpc?.kind === 'append' || rpc?.kind === 'vote') && rpc.term === record.life.term;
-      const deed = isAccepted ? `accepts ${nameRpc(rpc)} of` : 'has acted in';
+      const action = isAccepted ? `accepts ${nameRpc(rpc)} of` : 'has acted in';
       return finding(
-        one,
+        context,
         'ignores-higher-term',
-        `stays in term ${term}, although it ${deed} term ${record.life.term}.`,
+        `stays in term ${term}, although it ${action} term ${record.life.term}.`,
       );
     }
     if (term < record.life.term) {
-      return finding(one, 'term-goes-back', `goes back from term ${record.life.term} to term ${term}.`);
+      return finding(context, 'term-goes-back', `goes back from term ${record.life.term} to term ${term}.`);
     }
     const lost =
       term < record.term
-        ? checkLostTerm(one, term, `restarts in term ${term}, but it was in term ${record.term}.`)
+        ? checkLostTerm(context, term, `restarts in term ${term}, but it was in term ${record.term}.`)
         : undefined;
-    const found = lost ?? (step.input.type === 'start' ? checkSavedVote(one, term) : undefined);
+    const found = lost ?? (step.input.type === 'start' ? checkSavedVote(context, term) : undefined);
     if (found !== undefined) return found;
     record.life.term = term;
-    watchVote(one, term);
+    watchVote(context, term);
     const accepted = sendsOf(step).find(
       ({ rpc, request }) => rpc.kind === 'append-reply' && rpc.isSuccess && request?.term === term,
     );
     if (accepted !== undefined && role === 'candidate') {
-      judge(one, 'candidate-ignores-leader', `stays a candidate, although ${accepted.to} leads term ${term}.`);
+      judge(context, 'candidate-ignores-leader', `stays a candidate, although ${accepted.to} leads term ${term}.`);
     }
-    this.checkNews(one, term);
+    this.checkHigherTerm(context, term);
     return undefined;
   }
 
-  noteRequest({ step: { node, input } }: Case): void {
+  noteRequest({ step: { node, input } }: StepContext): void {
     if (input.type !== 'message' || input.rpc.kind !== 'vote') return;
     const key = `${node}/${input.from}`;
     this.#asked.set(key, (this.#asked.get(key) ?? new Set<number>()).add(input.rpc.term));
@@ -85,53 +85,53 @@ export class ElectionRules {
   }
 
   /** Notes a term that the node must adopt. RequestVote is left out, because a node that has a leader may ignore it (§6). */
-  noteNews({ step, record: { life } }: Case): void {
+  noteHigherTerm({ step, record: { life } }: StepContext): void {
     const rpc = rpcIn(step);
     life.heardTerm = Math.max(life.heardTerm, rpc?.term ?? 0);
-    if (rpc === undefined || step.input.type !== 'message' || rpc.term <= (life.news?.term ?? 0)) return;
+    if (rpc === undefined || step.input.type !== 'message' || rpc.term <= (life.higherTerm?.term ?? 0)) return;
     // A node may drop the replies to requests of its earlier terms.
     const isAwaited =
       step.input.requestTerm === life.campaign?.term &&
       step.input.requestTerm === step.before.term &&
       step.before.role === (rpc.kind === 'vote-reply' ? 'candidate' : 'leader');
     if (rpc.kind === 'append' || rpc.kind === 'snapshot' || (isAwaited && rpc.kind !== 'pre-vote-reply')) {
-      life.news = { term: rpc.term, from: step.input.from, step };
+      life.higherTerm = { term: rpc.term, from: step.input.from, step };
     }
   }
 
   /** The node reports that term, or sends a request in it. A thread may send or repeat a request of a term that the node has left. */
-  checkNews(one: Case, term: number): void {
+  checkHigherTerm(context: StepContext, term: number): void {
     const {
       step,
       record: { life },
-    } = one;
-    const { news } = life;
-    if (news === undefined || step.clockMs < news.step.clockMs + this.#graceMs) return;
-    if (Math.max(term, life.term, step.reported.term ?? 0) >= news.term) return;
-    const what = `stays in term ${term}, although ${news.from} has told it of term ${news.term}.`;
-    one.warn(causedIn(finding(one, 'keeps-old-term', what), news.step, news.step.at));
+    } = context;
+    const { higherTerm } = life;
+    if (higherTerm === undefined || step.clockMs < higherTerm.step.clockMs + this.#graceMs) return;
+    if (Math.max(term, life.term, step.reported.term ?? 0) >= higherTerm.term) return;
+    const what = `stays in term ${term}, although ${higherTerm.from} has told it of term ${higherTerm.term}.`;
+    context.warn(causedIn(finding(context, 'keeps-old-term', what), higherTerm.step, higherTerm.step.at));
   }
 
-  checkCampaign(one: Case, rpc: RpcOf<'vote'>): Finding | undefined {
+  checkCampaign(context: StepContext, rpc: RpcOf<'vote'>): Finding | undefined {
     const { term, last } = rpc;
-    const { step, record, entries } = one;
+    const { step, record, entries } = context;
     if (term < record.life.term || term === record.life.campaign?.term) return undefined;
-    const found = checkNotStale(one, term, 'term-goes-back', 'starts an election');
+    const found = checkNotStale(context, term, 'term-goes-back', 'starts an election');
     const { candidate = step.node } = record.votes.get(term) ?? {};
     if (candidate !== step.node) {
-      judge(one, 'asks-after-voting', `asks for votes in term ${term}, in which it has voted for ${candidate}.`);
+      judge(context, 'asks-after-voting', `asks for votes in term ${term}, in which it has voted for ${candidate}.`);
     }
     record.life.term = term;
     record.life.campaign = { term, last: last && entries.at(last) };
     // The winner can have changed the log since the request was built.
     return (
-      found ?? (record.life.hasHeardLeader && record.leaderTerm >= term ? undefined : this.checkLastEntry(one, rpc))
+      found ?? (record.life.hasHeardLeader && record.leaderTerm >= term ? undefined : this.checkLastEntry(context, rpc))
     );
   }
 
   /** Checks the end of its log that a node names when it asks for votes. */
-  checkLastEntry(one: Case, rpc: RpcOf<'vote' | 'pre-vote'>): Finding | undefined {
-    const { step, record, entries } = one;
+  checkLastEntry(context: StepContext, rpc: RpcOf<'vote' | 'pre-vote'>): Finding | undefined {
+    const { step, record, entries } = context;
     const { last } = rpc;
     const {
       installed,
@@ -142,36 +142,42 @@ export class ElectionRules {
     const own = step.reported.log && endOf(step.reported.log);
     const says = `its ${nameRpc(rpc)} names ${nameEntry(last)} as its last`;
     const isIntact =
-      own === undefined ? record.threats.length === 0 || seemsToKeepEntry(one) : !isNewer(record.entry, own);
-    const keepsOlder = installed !== undefined && isLeftOver(one, last);
+      own === undefined
+        ? record.possibleTruncations.length === 0 || seemsToKeepEntry(context)
+        : !isNewer(record.entry, own);
+    const keepsOlder = installed !== undefined && isLeftOver(context, last);
     if (isIntact && !keepsOlder && isNewer(own ?? record.entry, last)) {
       if (rpc.kind === 'vote') record.life.campaign = { term: rpc.term, last: entries.at(own ?? record.entry) };
-      return judge(one, 'understates-log', `has taken ${nameEntry(own ?? record.entry)} into its log, but ${says}.`);
+      return judge(
+        context,
+        'understates-log',
+        `has taken ${nameEntry(own ?? record.entry)} into its log, but ${says}.`,
+      );
     }
     if (own !== undefined && (own.index !== last.index || own.term !== last.term)) {
-      return finding(one, 'wrong-last-entry', `has ${nameEntry(own)} at the end of its log, but ${says}.`);
+      return finding(context, 'wrong-last-entry', `has ${nameEntry(own)} at the end of its log, but ${says}.`);
     }
     if (!entries.mayHave(step.node, last)) {
-      return finding(one, 'wrong-last-entry', `never had that entry, but ${says}.`);
+      return finding(context, 'wrong-last-entry', `never had that entry, but ${says}.`);
     }
     if (keepsOlder) {
       const what = `keeps older entries after a snapshot that ends with ${nameEntry(installed)}`;
-      const kept = finding(one, 'snapshot-keeps-conflict', what, `${capitalize(says)}.`);
-      one.warn(causedIn(kept, installed.step, installed.step.at));
+      const kept = finding(context, 'snapshot-keeps-conflict', what, `${capitalize(says)}.`);
+      context.warn(causedIn(kept, installed.step, installed.step.at));
       return undefined;
     }
-    return last.index < record.entry.index || isNewer(record.entry, last) ? lostEntry(one, says) : undefined;
+    return last.index < record.entry.index || isNewer(record.entry, last) ? lostEntry(context, says) : undefined;
   }
 
   /** A candidate has promised its own vote once it answers a request, because Figure 2 asks for the save only then. */
-  noteReply(one: Case): Finding | undefined {
-    const { campaign } = one.record.life;
-    if (campaign === undefined || one.step.isCutShort || one.record.votes.has(campaign.term)) return undefined;
-    return checkVote(one, campaign.term, one.step.node);
+  noteReply(context: StepContext): Finding | undefined {
+    const { campaign } = context.record.life;
+    if (campaign === undefined || context.step.isCutShort || context.record.votes.has(campaign.term)) return undefined;
+    return checkVote(context, campaign.term, context.step.node);
   }
 
-  checkGrant(one: Case, { to, rpc, request }: Send): Finding | undefined {
-    const { step, record } = one;
+  checkGrant(context: StepContext, { to, rpc, request }: Send): Finding | undefined {
+    const { step, record } = context;
     const { term } = request ?? rpc;
     if (request === undefined && term === 0) {
       this.#noteGrantWithoutTerm(step.node, to);
@@ -182,35 +188,35 @@ export class ElectionRules {
     if (request !== undefined && rpc.term > record.life.before.term) {
       record.life.before = { ...record.life.before, term: rpc.term };
     }
-    const stale = request && checkNotStale(one, term, 'stale-vote', `votes for ${to}, a candidate`);
+    const stale = request && checkNotStale(context, term, 'stale-vote', `votes for ${to}, a candidate`);
     if (stale?.rule === 'stale-vote' && rpc.term > term) {
       const counted = causedIn({ ...stale, what: `${stale.what} ${to} counts that vote, and leads.` }, step, step.at);
       for (const countedIn of [term, rpc.term]) this.#outdated.set(`${countedIn}/${to}`, counted);
-      one.warn({ ...stale, rule: 'outdated-vote' });
+      context.warn({ ...stale, rule: 'outdated-vote' });
       return undefined;
     }
-    const found = stale ?? checkVote(one, term, to);
+    const found = stale ?? checkVote(context, term, to);
     if (found !== undefined) return found;
     const grants = this.#grants.get(`${term}/${to}`) ?? new Set();
-    const changesNothing = grants.has(step.node) || knownWinner(one, term) === to;
+    const changesNothing = grants.has(step.node) || knownWinner(context, term) === to;
     this.#grants.set(`${term}/${to}`, grants.add(step.node));
-    promiseTerm(one, term);
+    promiseTerm(context, term);
     const last = request?.kind === 'vote' ? request.last : undefined;
     const own = step.reported.log === undefined ? record.entry : endOf(step.reported.log);
     if (last === undefined || changesNothing || !isNewer(own, last)) return undefined;
-    const drawn = one.drawn.log && endOf(one.drawn.log);
-    if (drawn !== undefined && isLeftOver(one, drawn) && !isNewer(drawn, last)) return undefined;
+    const drawn = context.drawn.log && endOf(context.drawn.log);
+    if (drawn !== undefined && isLeftOver(context, drawn) && !isNewer(drawn, last)) return undefined;
     const has =
       step.reported.log === undefined ? `has taken ${nameEntry(own)} into its log` : `has ${nameEntry(own)} itself`;
     const what = `votes for ${to}, whose log ${last.index === 0 ? 'is empty' : `ends with ${nameEntry(last)}`}, although it ${has}.`;
     const isLost =
-      step.reported.log === undefined && record.suspect !== 'drops-matching-entries' && !seemsToKeepEntry(one);
-    return finding(one, isLost ? record.suspect : 'vote-for-older-log', what);
+      step.reported.log === undefined && record.suspect !== 'drops-matching-entries' && !seemsToKeepEntry(context);
+    return finding(context, isLost ? record.suspect : 'vote-for-older-log', what);
   }
 
   /** The node acts as the leader of that term. */
-  checkLeader(one: Case, term: number): Finding | undefined {
-    const { step, record, entries } = one;
+  checkLeader(context: StepContext, term: number): Finding | undefined {
+    const { step, record, entries } = context;
     const known = entries.leaders.get(term)?.node;
     if (known === step.node) return undefined;
     const { campaign, heardTerm } = record.life;
@@ -218,12 +224,12 @@ export class ElectionRules {
       const what = `leads term ${term}, in which it was no candidate`;
       return heardTerm < term
         ? finding(
-            one,
+            context,
             'leads-without-majority',
             what,
             `It has raised its term since it asked for votes in term ${campaign.term}.`,
           )
-        : finding(one, 'ignores-higher-term', what, 'It has adopted that term, but has not become a follower.');
+        : finding(context, 'ignores-higher-term', what, 'It has adopted that term, but has not become a follower.');
     }
     const voters = [...(this.#grants.get(`${term}/${step.node}`) ?? [])].filter((voter) => voter !== step.node);
     if (voters.length + 1 < entries.majority) {
@@ -231,15 +237,15 @@ export class ElectionRules {
       if (outdated !== undefined) return outdated;
       const votes = `${pluralize(voters.length + 1, 'vote')} (${listed(['its own', ...voters])})`;
       return finding(
-        one,
+        context,
         'leads-without-majority',
         `leads term ${term} with ${votes}`,
         `It needs ${entries.majority}.`,
       );
     }
-    if (known !== undefined) return finding(one, 'two-leaders', `and ${known} both lead term ${term}.`);
+    if (known !== undefined) return finding(context, 'two-leaders', `and ${known} both lead term ${term}.`);
     entries.leaders.set(term, { node: step.node, last: campaign?.last ?? entries.root });
-    promiseTerm(one, term);
-    return checkVote(one, term, step.node);
+    promiseTerm(context, term);
+    return checkVote(context, term, step.node);
   }
 }

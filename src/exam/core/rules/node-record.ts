@@ -21,7 +21,7 @@ export interface NodeRecord {
   /** The likeliest reason, if it turns out to lack that entry. */
   suspect: ExamRuleId;
   /** The steps that can have cut its log since it last showed that entry: restarts, snapshots and late messages. */
-  threats: Step[];
+  possibleTruncations: Step[];
   /** Some programs answer each heartbeat with false. */
   hasAcceptedHeartbeat: boolean;
   /** The last index of a snapshot that it was given. */
@@ -48,7 +48,7 @@ export interface Life {
   /** Its last candidacy. */
   campaign: { readonly term: number; readonly last: KnownEntry | undefined } | undefined;
   /** The highest term that it must adopt, and the step in which that arrived. */
-  news: { readonly term: number; readonly from: NodeId; readonly step: Step } | undefined;
+  higherTerm: { readonly term: number; readonly from: NodeId; readonly step: Step } | undefined;
   /** The highest term in a message to it. */
   heardTerm: number;
   hasHeardLeader: boolean;
@@ -69,7 +69,7 @@ export function newLife(start?: Step, earlier?: Life): Life {
     term: 0,
     before: { term: 0, promised: 0 },
     campaign: undefined,
-    news: undefined,
+    higherTerm: undefined,
     heardTerm: 0,
     hasHeardLeader: false,
     heardMs: -Infinity,
@@ -80,7 +80,7 @@ export function newLife(start?: Step, earlier?: Life): Life {
 }
 
 /** All that a rule needs to judge a step. */
-export interface Case {
+export interface StepContext {
   readonly step: Step;
   readonly record: NodeRecord;
   readonly entries: KnownEntries;
@@ -91,26 +91,26 @@ export interface Case {
 }
 
 /** `what` continues the name of the node. If `details` follow, it has no full stop. */
-export function finding({ step: { node } }: Case, rule: ExamRuleId, what: string, details?: string): Finding {
+export function finding({ step: { node } }: StepContext, rule: ExamRuleId, what: string, details?: string): Finding {
   const first = `${node} ${what}`;
   return { rule, node, ...(details === undefined ? { what: first } : inSentences(first, details)) };
 }
 
 /** Returns the failure. If breaking the rule is safe, notes a warning and returns nothing. */
-export function judge(one: Case, rule: ExamRuleId, what: string): Finding | undefined {
-  const found = finding(one, rule, what);
+export function judge(context: StepContext, rule: ExamRuleId, what: string): Finding | undefined {
+  const found = finding(context, rule, what);
   if (examRules[rule].kind !== 'warning') return found;
-  one.warn(found);
+  context.warn(found);
   return undefined;
 }
 
-export function noteUnsaved({ record, step }: Case): void {
+export function noteUnsaved({ record, step }: StepContext): void {
   const isInHandler = step.input.type === 'message' && !step.input.rpc.kind.endsWith('-reply');
   const isSaved = !step.isCutShort && step.outputs.some(({ type }) => type === 'save');
   if (isInHandler && !isSaved) record.life.unsaved = step;
 }
 
-export function seemsToKeepEntry({ drawn: { log }, record: { entry } }: Case): boolean {
+export function seemsToKeepEntry({ drawn: { log }, record: { entry } }: StepContext): boolean {
   return log !== undefined && entryAt(log, entry.index)?.term === entry.term;
 }
 
@@ -118,7 +118,7 @@ export function seemsToKeepEntry({ drawn: { log }, record: { entry } }: Case): b
  * A log with that end has kept conflicting entries after a snapshot. The node then votes and campaigns as if it had not got the snapshot.
  * That is safe, because a majority had the entries of the snapshot before.
  */
-export function isLeftOver({ record: { installed, entry } }: Case, last: LogPlace): boolean {
+export function isLeftOver({ record: { installed, entry } }: StepContext, last: LogPlace): boolean {
   return (
     installed !== undefined &&
     entry.index <= installed.index &&
@@ -128,46 +128,51 @@ export function isLeftOver({ record: { installed, entry } }: Case, last: LogPlac
 }
 
 /** The rule that a node breaks if a restart has undone a promise. */
-export function lostInRestart({ record }: Case, rule: ExamRuleId): ExamRuleId {
+export function lostInRestart({ record }: StepContext, rule: ExamRuleId): ExamRuleId {
   return record.hasAnsweredUnsaved ? 'answers-before-saving' : rule;
 }
 
-export function promiseEntry(one: Case, entry: KnownEntry, isSnapshot = false): void {
-  const { record, step } = one;
+export function promiseEntry(context: StepContext, entry: KnownEntry, isSnapshot = false): void {
+  const { record, step } = context;
   if (entry.index < record.entry.index) return;
   if (entry !== record.entry) {
     record.hasAnsweredUnsaved = step.isCutShort;
-    noteUnsaved(one);
+    noteUnsaved(context);
   }
   record.entry = entry;
-  record.threats = [];
+  record.possibleTruncations = [];
   record.suspect = isSnapshot ? 'snapshot-not-saved' : 'drops-matching-entries';
 }
 
 /** `sign` continues "…, but": how the loss shows. */
-export function lostEntry(one: Case, sign: string): Finding {
-  const { entry, suspect } = one.record;
-  return finding(one, suspect, `has lost ${nameEntry(entry)}, on which the cluster relies: ${sign}.`);
+export function lostEntry(context: StepContext, sign: string): Finding {
+  const { entry, suspect } = context.record;
+  return finding(context, suspect, `has lost ${nameEntry(entry)}, on which the cluster relies: ${sign}.`);
 }
 
 /** The finding if the node accepts a request of that term although it has been in a later one. */
-export function checkNotStale(one: Case, term: number, rule: ExamRuleId, deed: string): Finding | undefined {
-  const { term: present, promised } = one.record.life.before;
-  if (term < present) return judge(one, rule, `${deed} of term ${term}, although it is in term ${present}.`);
+export function checkNotStale(
+  context: StepContext,
+  term: number,
+  rule: ExamRuleId,
+  action: string,
+): Finding | undefined {
+  const { term: present, promised } = context.record.life.before;
+  if (term < present) return judge(context, rule, `${action} of term ${term}, although it is in term ${present}.`);
   if (term >= promised) return undefined;
-  const what = `${deed} of term ${term}, although it was in term ${promised} before its restart.`;
-  return checkLostTerm(one, term, what);
+  const what = `${action} of term ${term}, although it was in term ${promised} before its restart.`;
+  return checkLostTerm(context, term, what);
 }
 
 /** A restart has put the node back into that term. */
-export function checkLostTerm(one: Case, term: number, what: string): Finding | undefined {
-  const { record } = one;
-  if (term < record.bindingTerm) return finding(one, lostInRestart(one, 'term-not-saved'), what);
+export function checkLostTerm(context: StepContext, term: number, what: string): Finding | undefined {
+  const { record } = context;
+  if (term < record.bindingTerm) return finding(context, lostInRestart(context, 'term-not-saved'), what);
   record.term = term;
-  return judge(one, 'term-saved-late', what);
+  return judge(context, 'term-saved-late', what);
 }
 
-export function promiseTerm({ record, step }: Case, term: number, isBinding = true): void {
+export function promiseTerm({ record, step }: StepContext, term: number, isBinding = true): void {
   if (isBinding) record.bindingTerm = Math.max(record.bindingTerm, term);
   if (term > record.term) record.hasAnsweredUnsaved = step.isCutShort;
   record.term = Math.max(record.term, term);

@@ -1,6 +1,6 @@
 import { rpcIn, type Step, type StepOutput } from '../program/step.ts';
 import type { ExamRuleId, Finding } from './exam-rules.ts';
-import type { Case } from './node-record.ts';
+import type { StepContext } from './node-record.ts';
 
 // Says where a mistake is: in the program, and among the steps.
 
@@ -25,7 +25,7 @@ const lossesInRestart: ReadonlySet<ExamRuleId> = new Set([
 ]);
 
 /** Locates a finding that a step, or one of its outputs, shows. The message that shows a loss is not to blame for it. */
-export function locate(found: Finding, { step, record }: Case, output: StepOutput | undefined): Finding {
+export function locate(found: Finding, { step, record }: StepContext, output: StepOutput | undefined): Finding {
   // A no-op shows when it is due, long after it was appended.
   if (found.rule === 'no-op-in-lab') return found;
   if (lossesInRestart.has(found.rule)) {
@@ -33,10 +33,10 @@ export function locate(found: Finding, { step, record }: Case, output: StepOutpu
     return start === undefined ? found : causedIn(found, start, unsavedBeforeStart?.at);
   }
   if (found.rule === 'drops-matching-entries' || found.rule === 'snapshot-drops-entries') {
-    const { threats } = record;
-    const first = step.reported.log === undefined ? threats[0] : (threats[0] ?? step);
+    const { possibleTruncations } = record;
+    const first = step.reported.log === undefined ? possibleTruncations[0] : (possibleTruncations[0] ?? step);
     if (first === undefined) return found;
-    return causedIn(found, first, threats.every(({ at }) => at === first.at) ? first.at : undefined);
+    return causedIn(found, first, possibleTruncations.every(({ at }) => at === first.at) ? first.at : undefined);
   }
   const messageId = output?.type === 'send' ? output.flight?.messageId : undefined;
   const marked = messageId === undefined ? found : { ...found, clues: { ...found.clues, messageId } };

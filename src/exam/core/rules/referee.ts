@@ -6,7 +6,7 @@ import { ElectionRules } from './election-rules.ts';
 import type { Finding } from './exam-rules.ts';
 import { KnownEntries } from './known-entries.ts';
 import { checkAppend, checkAppendReply, checkLog, noteInput } from './log-rules.ts';
-import { type Case, finding, newLife, type NodeRecord } from './node-record.ts';
+import { type StepContext, finding, newLife, type NodeRecord } from './node-record.ts';
 import { locate } from './places.ts';
 import { ProposalRules } from './proposal-rules.ts';
 
@@ -20,10 +20,10 @@ export class Referee {
   readonly #elections: ElectionRules;
   readonly #commits = new CommitRules();
   readonly #proposals = new ProposalRules();
-  readonly #warn: Case['warn'];
+  readonly #warn: StepContext['warn'];
 
   /** `warn` gets each safe departure, also a repeated one. `see` returns only failures. */
-  constructor(nodes: readonly NodeId[], graceMs: number, warn: Case['warn'] = () => undefined) {
+  constructor(nodes: readonly NodeId[], graceMs: number, warn: StepContext['warn'] = () => undefined) {
     this.#warn = warn;
     this.#entries = new KnownEntries(nodes);
     this.#elections = new ElectionRules(graceMs);
@@ -33,8 +33,8 @@ export class Referee {
     const record = this.#recordOf(step.node);
     /** The output that is being judged. */
     let judged: StepOutput | undefined;
-    const warn = (warning: Finding): void => this.#warn(locate(warning, one, judged));
-    const one: Case = { step, record, entries: this.#entries, drawn, warn };
+    const warn = (warning: Finding): void => this.#warn(locate(warning, context, judged));
+    const context: StepContext = { step, record, entries: this.#entries, drawn, warn };
     const checkOutputs = (check: (output: StepOutput) => Finding | undefined): Finding | undefined => {
       for (judged of step.outputs) {
         const found = check(judged);
@@ -43,61 +43,62 @@ export class Referee {
       judged = undefined;
       return undefined;
     };
-    this.#noteInput(one);
+    this.#noteInput(context);
     const { role, commit = 0 } = step.reported;
     const found =
-      checkOutputs((output) => (output.type === 'send' ? this.#checkSend(one, output) : undefined)) ??
-      this.#elections.checkState(one) ??
-      (role === 'leader' ? this.#elections.checkLeader(one, step.after.term) : undefined) ??
-      checkOutputs((output) => this.#checkService(one, output)) ??
-      checkLog(one) ??
-      this.#commits.checkCommit(one, commit);
-    return found === undefined ? this.#proposals.see(step) : locate(found, one, judged);
+      checkOutputs((output) => (output.type === 'send' ? this.#checkSend(context, output) : undefined)) ??
+      this.#elections.checkState(context) ??
+      (role === 'leader' ? this.#elections.checkLeader(context, step.after.term) : undefined) ??
+      checkOutputs((output) => this.#checkService(context, output)) ??
+      checkLog(context) ??
+      this.#commits.checkCommit(context, commit);
+    return found === undefined ? this.#proposals.see(step) : locate(found, context, judged);
   }
 
-  #noteInput(one: Case): void {
-    const { step, record } = one;
+  #noteInput(context: StepContext): void {
+    const { step, record } = context;
     if (step.input.type === 'start') record.life = newLife(step, record.life);
     if (step.outputs.some(({ type }) => type === 'save')) record.life.unsaved = undefined;
     record.life.before = { term: record.life.term, promised: record.term };
-    noteInput(one);
+    noteInput(context);
     this.#commits.noteInput(step);
-    this.#elections.noteRequest(one);
-    this.#elections.noteNews(one);
+    this.#elections.noteRequest(context);
+    this.#elections.noteHigherTerm(context);
   }
 
-  #checkSend(one: Case, send: Send): Finding | undefined {
+  #checkSend(context: StepContext, send: Send): Finding | undefined {
     const { rpc } = send;
     const elections = this.#elections;
-    if (rpc.kind === 'vote' || rpc.kind === 'append' || rpc.kind === 'snapshot') elections.checkNews(one, rpc.term);
+    if (rpc.kind === 'vote' || rpc.kind === 'append' || rpc.kind === 'snapshot')
+      elections.checkHigherTerm(context, rpc.term);
     switch (rpc.kind) {
       case 'vote':
-        return elections.checkCampaign(one, { ...rpc, kind: 'vote' });
+        return elections.checkCampaign(context, { ...rpc, kind: 'vote' });
       case 'pre-vote':
-        return elections.checkLastEntry(one, { ...rpc, kind: 'pre-vote' });
+        return elections.checkLastEntry(context, { ...rpc, kind: 'pre-vote' });
       case 'vote-reply':
-        return elections.noteReply(one) ?? (rpc.isGranted ? elections.checkGrant(one, send) : undefined);
+        return elections.noteReply(context) ?? (rpc.isGranted ? elections.checkGrant(context, send) : undefined);
       case 'append':
         return (
-          elections.checkLeader(one, rpc.term) ??
-          checkAppend(one, rpc) ??
-          this.#commits.checkCommit(one, rpc.commit ?? 0)
+          elections.checkLeader(context, rpc.term) ??
+          checkAppend(context, rpc) ??
+          this.#commits.checkCommit(context, rpc.commit ?? 0)
         );
       case 'append-reply':
-        return elections.noteReply(one) ?? checkAppendReply(one, send, rpc);
+        return elections.noteReply(context) ?? checkAppendReply(context, send, rpc);
       case 'snapshot':
-        return elections.checkLeader(one, rpc.term);
+        return elections.checkLeader(context, rpc.term);
       default:
         return undefined;
     }
   }
 
-  #checkService(one: Case, output: StepOutput): Finding | undefined {
+  #checkService(context: StepContext, output: StepOutput): Finding | undefined {
     if (output.type === 'erase') {
-      return finding(one, 'snapshot-erased', 'saves its state, and erases its snapshot with that save.');
+      return finding(context, 'snapshot-erased', 'saves its state, and erases its snapshot with that save.');
     }
-    if (output.type === 'apply') return this.#commits.checkApply(one, output);
-    return output.type === 'restore' ? this.#commits.checkRestore(one, output.index, output.data) : undefined;
+    if (output.type === 'apply') return this.#commits.checkApply(context, output);
+    return output.type === 'restore' ? this.#commits.checkRestore(context, output.index, output.data) : undefined;
   }
 
   #recordOf(node: NodeId): NodeRecord {
@@ -108,7 +109,7 @@ export class Referee {
       votes: new Map(),
       entry: this.#entries.root,
       suspect: 'drops-matching-entries',
-      threats: [],
+      possibleTruncations: [],
       hasAcceptedHeartbeat: false,
       snapshotIndex: 0,
       hasAnsweredUnsaved: false,

@@ -1,26 +1,26 @@
 import type { NodeId } from '../../../raft/types.ts';
 import type { Finding } from './exam-rules.ts';
-import { type Case, finding, lostInRestart, noteUnsaved, judge } from './node-record.ts';
+import { type StepContext, finding, lostInRestart, noteUnsaved, judge } from './node-record.ts';
 import { causedIn } from './places.ts';
 
 // The rule of one vote in a term. A vote that can elect no one any more may be forgotten without harm.
 
 /** The winner of that term, if it has reached the node. */
-export function knownWinner({ record, entries }: Case, term: number): NodeId | undefined {
+export function knownWinner({ record, entries }: StepContext, term: number): NodeId | undefined {
   return record.leaderTerm >= term ? entries.leaders.get(term)?.node : undefined;
 }
 
 /** The node grants its vote, or counts it for itself. */
-export function checkVote(one: Case, term: number, candidate: NodeId): Finding | undefined {
-  const { record, step } = one;
+export function checkVote(context: StepContext, term: number, candidate: NodeId): Finding | undefined {
+  const { record, step } = context;
   const earlier = record.votes.get(term);
   if (earlier?.candidate === candidate) return undefined;
   // Many programs keep the leader in votedFor, and so grant its late request.
-  if (candidate !== step.node && knownWinner(one, term) === candidate) return undefined;
+  if (candidate !== step.node && knownWinner(context, term) === candidate) return undefined;
   record.votes.set(term, { candidate, life: record.life, step });
   if (earlier === undefined) {
     record.hasAnsweredUnsaved = step.isCutShort;
-    if (candidate !== step.node) noteUnsaved(one);
+    if (candidate !== step.node) noteUnsaved(context);
     return undefined;
   }
   const [first, second] = [earlier.candidate, candidate].map((id) => (id === step.node ? 'itself' : id));
@@ -35,17 +35,18 @@ export function checkVote(one: Case, term: number, candidate: NodeId): Finding |
     // A node that keeps its vote and ignores it has had no wrong state.
     return shown === undefined ? causedIn(found, earlier.step) : found;
   };
-  if (candidate !== step.node && isSpent(one, term, earlier.candidate)) {
-    one.warn(trace(finding(one, 'forgets-spent-vote', what)));
+  if (candidate !== step.node && isSpent(context, term, earlier.candidate)) {
+    context.warn(trace(finding(context, 'forgets-spent-vote', what)));
     return undefined;
   }
-  if (hasRestarted && shown?.clearedIn === undefined) return finding(one, lostInRestart(one, 'vote-not-saved'), what);
+  if (hasRestarted && shown?.clearedIn === undefined)
+    return finding(context, lostInRestart(context, 'vote-not-saved'), what);
   const twice = candidate === step.node ? `votes for ${first} in term ${term}, and also counts its own vote.` : what;
-  return trace(finding(one, 'votes-twice', twice));
+  return trace(finding(context, 'votes-twice', twice));
 }
 
 /** Follows the vote in the state of a node. That only explains a finding, so a drawn vote is good enough. */
-export function watchVote({ step, record, drawn }: Case, term: number): void {
+export function watchVote({ step, record, drawn }: StepContext, term: number): void {
   const state = 'vote' in step.reported ? step.reported : drawn;
   if (!('vote' in state)) return;
   const { shownVote } = record;
@@ -59,26 +60,26 @@ export function watchVote({ step, record, drawn }: Case, term: number): void {
 }
 
 /** Checks the vote that a node reports at its start. */
-export function checkSavedVote(one: Case, term: number): Finding | undefined {
-  const { step, record } = one;
+export function checkSavedVote(context: StepContext, term: number): Finding | undefined {
+  const { step, record } = context;
   const earlier = record.votes.get(term);
   if (earlier === undefined) return undefined;
   const { candidate } = earlier;
   // A vote that the restart has brought back was saved, so a second one has another cause.
-  if ((step.reported.vote ?? one.drawn.vote) === candidate) {
+  if ((step.reported.vote ?? context.drawn.vote) === candidate) {
     record.votes.set(term, { ...earlier, life: record.life });
   }
   if (!('vote' in step.reported)) return undefined;
   const { vote } = step.after;
-  if (vote === candidate || (vote !== undefined && vote === knownWinner(one, term))) return undefined;
+  if (vote === candidate || (vote !== undefined && vote === knownWinner(context, term))) return undefined;
   const what = `restarts without its vote for ${candidate === step.node ? 'itself' : candidate} in term ${term}.`;
-  if (isSpent(one, term, candidate)) return judge(one, 'forgets-spent-vote', what);
-  return finding(one, lostInRestart(one, 'vote-not-saved'), what);
+  if (isSpent(context, term, candidate)) return judge(context, 'forgets-spent-vote', what);
+  return finding(context, lostInRestart(context, 'vote-not-saved'), what);
 }
 
 /** Another node has won, or the node may have given up its own candidacy. If it leads after all, that is its second vote. */
-function isSpent(one: Case, term: number, candidate: NodeId): boolean {
-  const { step, entries } = one;
+function isSpent(context: StepContext, term: number, candidate: NodeId): boolean {
+  const { step, entries } = context;
   if (entries.leaders.get(term)?.node === candidate) return false;
-  return knownWinner(one, term) !== undefined || (candidate === step.node && step.reported.role !== 'candidate');
+  return knownWinner(context, term) !== undefined || (candidate === step.node && step.reported.role !== 'candidate');
 }

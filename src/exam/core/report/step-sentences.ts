@@ -1,22 +1,22 @@
 import type { TimelineEvent } from '../../../timeline/events/event.ts';
 import { describeInput, type Step } from '../program/step.ts';
 import type { Finding } from '../rules/exam-rules.ts';
-import type { Deed } from './deeds.ts';
+import type { Sentence } from './sentences.ts';
 
-// Deeds that only the steps of the nodes show, and not the events of the timeline.
+// Sentences about what only the steps of the nodes show, and not the events of the timeline.
 
-export interface StepDeed {
+export interface StepSentence {
   readonly step: Step;
-  readonly deed: Deed;
+  readonly sentence: Sentence;
 }
 
 /** What the service of a node gives and gets. Nothing else is known of its log if the messages cannot be read. */
-export function serviceDeeds(step: Step): readonly StepDeed[] {
+export function serviceSentences(step: Step): readonly StepSentence[] {
   const { atUs, node, input, outputs } = step;
-  const does = (one: string, many: string, rest: string, more?: Partial<Deed>): readonly StepDeed[] => [
-    { step, deed: { atUs, nodes: [node], verb: [one, many], rest, ...more } },
+  const does = (one: string, many: string, rest: string, more?: Partial<Sentence>): readonly StepSentence[] => [
+    { step, sentence: { atUs, nodes: [node], verb: [one, many], rest, ...more } },
   ];
-  const compacts = (index: number): readonly StepDeed[] => does('takes', 'take', `a snapshot up to entry ${index}`);
+  const compacts = (index: number): readonly StepSentence[] => does('takes', 'take', `a snapshot up to entry ${index}`);
   return [
     ...(input.type === 'propose' ? does('gets', 'get', `the write ${input.command}`) : []),
     ...(input.type === 'snapshot' ? compacts(input.index) : []),
@@ -29,7 +29,7 @@ export function serviceDeeds(step: Step): readonly StepDeed[] {
 }
 
 /** The step at which the state went wrong. The last step needs no such sentence, because the finding tells it. */
-export function originDeeds(steps: readonly Step[], origin: Finding['origin']): readonly StepDeed[] {
+export function originSentences(steps: readonly Step[], origin: Finding['origin']): readonly StepSentence[] {
   const possible = steps.filter(({ node, atUs }) => node === origin?.node && atUs === origin.atUs);
   const [step] = possible;
   if (step === undefined || possible.at(-1) === steps.at(-1)) return [];
@@ -38,7 +38,7 @@ export function originDeeds(steps: readonly Step[], origin: Finding['origin']): 
     possible.length === 1
       ? `${describeInput(node, input)}, the node's state goes wrong${at === undefined ? '' : ` (${at})`}.`
       : `The state of ${node} goes wrong here.`;
-  return [{ step, deed: { atUs, nodes: [node], rest } }];
+  return [{ step, sentence: { atUs, nodes: [node], rest } }];
 }
 
 /** Returns true if the step has begun before that event. */

@@ -2,50 +2,50 @@ import { listed } from '../../../base/text.ts';
 import type { NodeId } from '../../../raft/types.ts';
 import { entryRange } from '../../../timeline/describe/words.ts';
 
-/** A sentence whose subjects can be joined with those of the next one: "n2 and n3 store entry 1". */
-export interface Deed {
+/** A sentence of a report whose subjects can be joined with those of the next one: "n2 and n3 store entry 1". */
+export interface Sentence {
   readonly atUs: number;
   readonly nodes: readonly NodeId[];
   /** Follows the verb. Without a verb it is the whole sentence. */
   readonly rest: string;
   readonly verb?: readonly [one: string, many: string];
-  /** A later deed with the same topic replaces this one, if nothing happens in between. */
+  /** A later sentence with the same topic replaces this one, if nothing happens in between. */
   readonly topic?: string;
   readonly range?: readonly [from: number, to: number];
-  /** Deeds of one kind do not cause each other, unless they have a node in common. */
+  /** Sentences of one kind do not cause each other, unless they have a node in common. */
   readonly independentAmong?: 'followers' | 'messages';
 }
 
-/** Joins the deed with an earlier one if it can. It never moves before a deed that may have caused it. */
-export function addDeed(deeds: Deed[], deed: Deed): void {
-  if (deed.topic !== undefined && deeds.at(-1)?.topic === deed.topic) deeds.pop();
-  for (let place = deeds.length - 1; place >= 0; place -= 1) {
-    const other = deeds[place];
+/** Joins the sentence with an earlier one if it can. It never moves before a sentence that may have caused it. */
+export function addSentence(sentences: Sentence[], sentence: Sentence): void {
+  if (sentence.topic !== undefined && sentences.at(-1)?.topic === sentence.topic) sentences.pop();
+  for (let place = sentences.length - 1; place >= 0; place -= 1) {
+    const other = sentences[place];
     if (other === undefined) break;
-    const joined = join(other, deed);
+    const joined = join(other, sentence);
     if (joined !== undefined) {
-      const later = deeds.splice(place).slice(1);
-      addDeed(deeds, joined);
-      deeds.push(...later);
+      const later = sentences.splice(place).slice(1);
+      addSentence(sentences, joined);
+      sentences.push(...later);
       return;
     }
     if (
-      deed.independentAmong === undefined ||
-      deed.independentAmong !== other.independentAmong ||
-      shareNode(other, deed)
+      sentence.independentAmong === undefined ||
+      sentence.independentAmong !== other.independentAmong ||
+      shareNode(other, sentence)
     ) {
       break;
     }
   }
-  deeds.push(deed);
+  sentences.push(sentence);
 }
 
-function shareNode(one: Deed, other: Deed): boolean {
+function shareNode(one: Sentence, other: Sentence): boolean {
   return one.nodes.some((node) => other.nodes.includes(node));
 }
 
 /** Other nodes do exactly the same, or the same nodes go on with the next entries. */
-function join(first: Deed, next: Deed): Deed | undefined {
+function join(first: Sentence, next: Sentence): Sentence | undefined {
   if (first.verb?.[0] !== next.verb?.[0] || first.rest !== next.rest) return undefined;
   if (String(first.range) === String(next.range) && !shareNode(first, next)) {
     return { ...first, nodes: [...first.nodes, ...next.nodes].sort() };
@@ -54,7 +54,7 @@ function join(first: Deed, next: Deed): Deed | undefined {
   return String(first.nodes) === String(next.nodes) ? { ...first, range: [first.range[0], next.range[1]] } : undefined;
 }
 
-export function sentenceOf({ nodes, verb, rest, range }: Deed): string {
+export function formatSentence({ nodes, verb, rest, range }: Sentence): string {
   if (verb === undefined) return rest;
   const object = range === undefined ? rest : `${entryRange(...range)}${rest}`;
   return `${listed(nodes)} ${verb[nodes.length === 1 ? 0 : 1]}${object === '' ? '' : ' '}${object}.`;
