@@ -88,7 +88,7 @@ describe('The recipes of the manual, on three nodes', () => {
     expect(await eventually('the settings arrive', () => seen[0])).toBe(3);
     await editOnAll();
     await eventually('the edits arrive', () => seen.find((count) => count === 6));
-    expect(seen).toEqual(seen.toSorted((one, other) => one - other));
+    expect(seen).toEqual([...seen].sort((one, other) => one - other));
   });
 });
 
