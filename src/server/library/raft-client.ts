@@ -5,6 +5,7 @@ import { fits } from '../../base/utf8.ts';
 import type { RequestOutcome } from '../../kv/client-message.ts';
 import { MAX_KEY_BYTES, type Operation } from '../../kv/command.ts';
 import { MAX_LISTED_KEYS } from '../config/limits.ts';
+import { NoResponseError } from '../net/http-client.ts';
 import type { AsyncClient } from '../node/async-client.ts';
 import { type ClientSettings, readClientOptions } from './client-options.ts';
 import { ClusterConnections } from './cluster-connections.ts';
@@ -132,7 +133,9 @@ export class RaftClient extends StoreMethods {
         if (endpoint === undefined) this.#connections.hurry();
         else return await endpoint.get(path, pageSchema, Math.min(attemptTimeoutMs * (attempt + 1), leftMs()));
       } catch (error) {
-        problem = errorMessage(error);
+        // A node without a majority is silent until its own deadline, although it works.
+        const isSilent = error instanceof Error && error.cause instanceof NoResponseError && !error.cause.wasNeverSent;
+        problem = isSilent ? 'A list needs a leader and a majority.' : errorMessage(error);
       }
       await delay(Math.min(retryDelayMs, leftMs()));
     }
