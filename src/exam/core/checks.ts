@@ -1,3 +1,4 @@
+import { replayAfterCompaction } from './scenarios/after-compaction.ts';
 import { crashScenarios } from './scenarios/crashes.ts';
 import { electionScenarios } from './scenarios/elections.ts';
 import { replicationScenarios } from './scenarios/replication.ts';
@@ -23,5 +24,6 @@ export const checks: readonly Check[] = [
   ...inStage('replication', replicationScenarios),
   ...inStage('crashes', crashScenarios),
   ...inStage('snapshots', snapshotScenarios),
+  ...inStage('snapshots', replayAfterCompaction([...electionScenarios, ...replicationScenarios, ...crashScenarios])),
   { id: 'random-faults', title: 'Survives random faults', stage: 'random', scenario: undefined },
 ];

@@ -43,7 +43,7 @@ const failure = v.object({
 });
 
 const runs = { runs: v.exactOptional(count), plannedRuns: v.exactOptional(count) };
-const brokenRule = { rule, what: text, clues, failure: v.optional(failure) };
+const brokenRule = { rule, what: text, clues, failure: v.optional(failure), attempts: v.optional(text) };
 const why = v.exactOptional(v.picklist(['not-applicable', 'not-judged']));
 
 export const outcomeSchema: v.GenericSchema<unknown, Outcome> = v.variant('type', [

@@ -154,7 +154,7 @@ export class ExamPlay {
     return this.nodes.every((node) => sends.some(({ from, rpc }) => from === node && rpc.kind === 'vote'));
   }
 
-  /** Notes a safe departure from the paper. The play goes on, so that a warning hides no failure. */
+  /** Notes a departure from the paper. The play goes on, so that a warning hides no failure. */
   warn(finding: Finding): void {
     if (finding.rule === this.#options.endingWarning) this.#find(finding);
     if (!this.warnings.some(({ rule }) => rule === finding.rule)) this.warnings.push({ ...finding, atUs: this.nowUs });

@@ -1,7 +1,20 @@
+// The exam, from a program to one outcome for each check.
+//
+// First it studies the program without judging it: its fields, its timeouts and the stages that it has begun. Each check
+// then plays a fresh cluster. A scenario only does what a network, a clock or a crash can do, and never forges a message.
+// So a rule that breaks in any play is the program's fault, even if the scenario has missed its aim. A pass needs more:
+// the scenario has reached its situation, and the cluster has recovered. A warning is followed up first, and becomes a
+// failure if that does harm. Shrinking takes long, so only the first failure of each rule is shrunk and explained.
+//
+// Example: a node never checks votedFor. In votes-once, n1 and n3 ask for votes in one term, and a node votes twice. The
+// exam plays that run again to see that it repeats, shrinks it, and reports it. keeps-its-vote then fails at the same
+// rule, and gets only a sentence. If the program saves nothing, the checks of crashes are "not begun", and do not run.
+
 import { type Check, checks } from './checks.ts';
 import { Director, NotApplicable } from './director.ts';
 import type { ExamPlay } from './exam-play.ts';
 import { explainTrial } from './explain-trial.ts';
+import { followUpWarning } from './follow-up-warning.ts';
 import type { Gap } from './partial/gap.ts';
 import { type Played, playRandomRuns, playScenario, type RunCount } from './play-check.ts';
 import type { Mapping } from './program/dialect.ts';
@@ -36,6 +49,8 @@ interface BrokenRule {
   readonly what: string;
   readonly clues?: Clues | undefined;
   readonly failure?: ExamFailure | undefined;
+  /** For a warning: how the exam has tried in vain to turn it into harm. Undefined if it has not tried. */
+  readonly attempts?: string | undefined;
 }
 
 export type Outcome =
@@ -126,7 +141,7 @@ class CheckRunner {
   readonly #limit: Limit;
   readonly #explained: Set<ExamRuleId>;
   #lastFailure: Finding | undefined;
-  /** Those of the present check. */
+  /** The warnings of the present check. */
   readonly #warnings: BrokenRule[] = [];
 
   constructor(study: Study, options: ExamOptions, limit: Limit) {
@@ -148,7 +163,7 @@ class CheckRunner {
       }
       const otherWarnings = this.#warnings.splice(0).filter(({ rule }) => !this.#explained.has(rule));
       yield { type: 'result', id: check.id, outcome, ...(otherWarnings.length > 0 && { otherWarnings }) };
-      // Each further one would take seconds.
+      // A program that hangs or floods would do so in each further check, for seconds.
       if (this.#lastFailure?.isCostly === true || this.#lastFailure?.rule === 'program-floods') return;
     }
   }
@@ -183,7 +198,10 @@ class CheckRunner {
     return this.#warn(played) ?? outcomeOf(played, this.#options);
   }
 
-  /** An error before the scenarios is a failure, too. It waits for a check that it keeps from running, or for the last one. */
+  /**
+   * Reports an error that the program made during the study, unless a check has failed already. The study has no line in
+   * the report. So the error goes to the first check that cannot run because of it, or else to the last check.
+   */
   #failStudy(): Outcome | undefined {
     const { director } = this.#study;
     const { subject, run } = director;
@@ -198,16 +216,23 @@ class CheckRunner {
     return { type: 'failed', ...this.#explain(finding, () => trial) };
   }
 
-  /** A scenario that is not reached has not passed, so its outcome is not a warning. */
+  /** Fails if a follow-up turns a warning into harm. A scenario that is not reached has not passed, so its outcome is not a warning. */
   #warn({ warnings, count, trial }: Played): Outcome | undefined {
     const all = [...warnings];
-    this.#warnings.push(...all.map(([rule, { what }]) => ({ rule, what })));
+    const attempts = new Map<ExamRuleId, string>();
+    for (const [rule, warning] of all) {
+      const harm = followUpWarning(rule, warning);
+      if (harm.type === 'found') return this.#fail(harm.trial);
+      if (harm.type === 'not-found') attempts.set(rule, harm.attempts);
+    }
+    this.#warnings.push(...all.map(([rule, { what }]) => ({ rule, what, attempts: attempts.get(rule) })));
     const shown = all.find(([rule]) => !this.#explained.has(rule)) ?? all[0];
     if (shown === undefined || trial.missing !== undefined) return undefined;
     const [rule, { what, plan }] = shown;
     return {
       type: 'warned',
       ...count,
+      attempts: attempts.get(rule),
       ...this.#explain({ rule, what }, () => runTrial({ ...plan, endingWarning: rule })),
     };
   }
@@ -235,7 +260,7 @@ function missingStage({ has }: Subject, { stage, scenario }: Check): Stage | und
   return needed.find((one) => !has[one]);
 }
 
-/** The nodes by themselves, and then with a write. So a person sees how far a stage has got that has not begun. */
+/** The picture for a check that cannot run yet. It shows what the nodes do so far: first left alone, and then with a write. */
 function pictureFirstSteps(subject: Subject, seed: number): Picture {
   const director = new Director({ subject, seed, config: scenarioConfig(subject, 3), isJudged: false });
   untilEnded(() => {

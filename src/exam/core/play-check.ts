@@ -1,3 +1,5 @@
+import type { NodeId } from '../../raft/types.ts';
+import type { Run } from '../../timeline/run/run.ts';
 import { STOPPED_PPM } from '../../timeline/run/world.ts';
 import type { Check } from './checks.ts';
 import { type Director, NotApplicable } from './director.ts';
@@ -14,11 +16,19 @@ export interface RunCount {
   readonly plannedRuns?: number;
 }
 
+/** The first departure from a rule, with the trial that shows it. */
+export interface Warning {
+  readonly what: string;
+  readonly node: NodeId;
+  readonly atUs: number;
+  readonly plan: TrialPlan;
+  readonly run: Run;
+}
+
 export interface Played {
   /** The one that has failed, if any. */
   readonly trial: Trial;
-  /** For each warning, its words and the first trial that shows it. */
-  readonly warnings: ReadonlyMap<ExamRuleId, { readonly what: string; readonly plan: TrialPlan }>;
+  readonly warnings: ReadonlyMap<ExamRuleId, Warning>;
   readonly count?: RunCount;
 }
 
@@ -26,7 +36,9 @@ export interface Played {
 const slowDrifts = [-900_000, -750_000];
 
 function warningsOf({ director, plan }: Trial): Played['warnings'] {
-  return new Map(director.play.warnings.map(({ rule, what }) => [rule, { what, plan }]));
+  return new Map(
+    director.play.warnings.map(({ rule, what, node, atUs }) => [rule, { what, node, atUs, plan, run: director.run }]),
+  );
 }
 
 /** Undefined if the scenario needs messages that cannot be read. */

@@ -26,6 +26,47 @@ const locksTwiceToCampaign: Edits[number] = [
 export const mistakes: readonly Mistake[] = [
   secondVote,
   {
+    name: 'an ignored reply to a snapshot, which the next election hides',
+    scenario: 'sends-a-snapshot',
+    rule: 'never-sends-snapshot',
+    edits: [
+      ['if rf.follow(args.Term) &&', 'rf.observe(args.Term)\nif args.Term == rf.currentTerm &&'],
+      ['rf.confirm(peer, args.LastIncludedIndex)', ''],
+    ],
+  },
+  {
+    name: 'a vote that a leader clears when it gives up',
+    scenario: 'keeps-its-vote',
+    rule: 'votes-twice',
+    edits: [
+      ['deadline    time.Time', 'deadline, answeredAt time.Time'],
+      ['func Make(', 'func (rf *Raft) noteAnswer() { rf.answeredAt = time.Now() }\n$&'],
+      ['rf.role = leader', '$&\nrf.noteAnswer()'],
+      ['if reply.Success {', 'rf.noteAnswer()\n$&'],
+      [
+        'if !rf.leads(term) {',
+        'if rf.leads(term) && time.Since(rf.answeredAt) > 2*electionTimeout { rf.role, rf.votedFor = follower, nobody; rf.resetTimer() }\n$&',
+      ],
+    ],
+  },
+  {
+    name: 'old entries that stay after a replaced one',
+    scenario: 'drops-entries-after-a-conflict',
+    rule: 'keeps-conflict',
+    edits: [
+      [
+        'if index > rf.lastIndex() || rf.at(index).Term != entry.Term {',
+        'if index <= rf.lastIndex() { rf.log[index-rf.base] = entry; rf.persist() } else {',
+      ],
+    ],
+  },
+  {
+    name: 'a search for the start of a term that passes the snapshot',
+    scenario: 'repairs-a-conflict-after-compaction',
+    rule: 'program-fails',
+    edits: [['for index > rf.base+1 &&', 'for index > 1 &&']],
+  },
+  {
     name: 'a vote for a shorter log',
     scenario: 'refuses-a-shorter-log',
     rule: 'vote-for-older-log',

@@ -27,7 +27,7 @@ interface TestFlags extends WatchFlags, MaelstromFlags {
 
 const help = `
 The exam runs your Raft on a simulated network. Targeted scenarios come first, in four stages, and then random faults. A failure names the
-rule of the paper that it breaks, and comes with the shortest run that shows it. Each failure is marked as unsafe or stuck. A safe departure from the paper
+rule of the paper that it breaks, and comes with the shortest run that shows it. Each failure is marked as unsafe or stuck. A departure from the paper that did no harm
 is a warning, and its check passes. See docs/build/exam.md.
 
 PowerShell removes a bare --. With quotes, "--" works in every shell.

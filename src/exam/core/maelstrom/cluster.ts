@@ -47,7 +47,7 @@ export class Cluster {
   readonly sent: Message[] = [];
   readonly delivered: Message[] = [];
   finding: (Finding & { readonly atUs: number }) | undefined;
-  /** The first safe departure from the paper. */
+  /** The first departure from the paper. */
   warning: Cluster['finding'];
   /** A node has written to a name such as n0, which no node has. */
   hasStrayName = false;

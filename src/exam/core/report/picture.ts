@@ -90,7 +90,7 @@ function shortened(steps: readonly FailureStep[], originUs: number | undefined):
 
 /** A warning is only a remark of the file, so that no reader takes it for a violation. */
 function describeWarning({ what, requirement, source, caveat }: RecordedFailure): string {
-  return `The exam warns of a safe departure from the paper: ${what} ${requirement} (${source})${caveat === undefined ? '' : ` ${caveat}`}`;
+  return `The exam warns of a departure from the paper: ${what} ${requirement} (${source})${caveat === undefined ? '' : ` ${caveat}`}`;
 }
 
 function recordFailure({ rule, what, node, errorUs = 0 }: Finding, { events, caveat }: Pictured): RecordedFailure {

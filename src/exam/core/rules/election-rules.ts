@@ -204,11 +204,14 @@ export class ElectionRules {
     const last = request?.kind === 'vote' ? request.last : undefined;
     const own = step.reported.log === undefined ? record.entry : endOf(step.reported.log);
     if (last === undefined || changesNothing || !isNewer(own, last)) return undefined;
-    const drawn = context.drawn.log && endOf(context.drawn.log);
+    const drawn = context.drawn.log === undefined ? record.life.campaign?.last : endOf(context.drawn.log);
     if (drawn !== undefined && isLeftOver(context, drawn) && !isNewer(drawn, last)) return undefined;
     const has =
       step.reported.log === undefined ? `has taken ${nameEntry(own)} into its log` : `has ${nameEntry(own)} itself`;
     const what = `votes for ${to}, whose log ${last.index === 0 ? 'is empty' : `ends with ${nameEntry(last)}`}, although it ${has}.`;
+    const keepsTail = context.drawn.log?.entries.some((entry) => entry.index > own.index && entry.term < own.term);
+    if (keepsTail === true)
+      return finding(context, 'keeps-conflict', `${what} Entries of an earlier term still follow that one.`);
     const isLost =
       step.reported.log === undefined && record.suspect !== 'drops-matching-entries' && !seemsToKeepEntry(context);
     return finding(context, isLost ? record.suspect : 'vote-for-older-log', what);

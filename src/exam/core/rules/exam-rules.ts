@@ -2,7 +2,7 @@ import type { Clues } from './clues.ts';
 
 /**
  * The worst first. `unsafe`: a committed write can be lost or changed. `stuck`: a node or the cluster stops working.
- * `warning`: a safe departure from the paper, which does not fail the exam.
+ * `warning`: a departure from the paper that has done no harm in the run, and does not fail the exam. Its text never calls it safe.
  */
 export const resultKinds = ['unsafe', 'stuck', 'warning'] as const;
 
@@ -39,7 +39,7 @@ export const examRules = {
   'keeps-old-term': {
     kind: 'warning',
     source: 'Figure 2, All Servers, rule 2',
-    rule: 'A node adopts each higher term that it sees. Ignoring the message is safe, but an outdated leader or candidate stays longer.',
+    rule: 'A node adopts each higher term that it sees. If it ignores the message, an outdated leader or candidate stays longer.',
     cause: 'The code that reads a reply does not compare the terms, or has stopped waiting for replies.',
   },
   'term-goes-back': {
@@ -57,7 +57,7 @@ export const examRules = {
   'outdated-vote': {
     kind: 'warning',
     source: 'Figure 2, RequestVote, rule 1',
-    rule: 'A node refuses its vote to a candidate of an earlier term. Granting it is safe only if the candidate sees the later term in the reply, and does not count it.',
+    rule: 'A node refuses its vote to a candidate of an earlier term. Granting it does harm if the candidate counts it.',
     cause: 'The handler of RequestVote does not return when term < currentTerm.',
   },
   'votes-twice': {
@@ -69,20 +69,21 @@ export const examRules = {
   'forgets-spent-vote': {
     kind: 'warning',
     source: 'Figure 2, RequestVote, rule 2',
-    rule: 'A node keeps its vote until the term ends. Forgetting it is safe only if that vote can no longer elect anyone.',
+    rule: 'A node keeps its vote until the term ends. Forgetting it does harm if that vote can still elect a node.',
     cause: 'A candidate clears votedFor when it becomes a follower in the same term, or does not save its own vote.',
   },
   'asks-after-voting': {
     kind: 'warning',
     source: 'Figure 2, Candidates, rule 1',
-    rule: 'A node asks for votes only in a term in which it has voted for itself. Asking is safe as long as it does not lead that term.',
+    rule: 'A node asks for votes only in a term in which it has voted for itself. Asking does harm if it then leads that term.',
     cause: 'A thread of an earlier election reads currentTerm again when it sends.',
   },
   'vote-for-older-log': {
     kind: 'unsafe',
     source: 'Figure 2, RequestVote, rule 2, and §5.4.1',
     rule: 'A node votes only for a log that is at least as up to date as its own. The last term decides first, then the length.',
-    cause: 'The comparison is missing, or uses only the lengths or only the last terms.',
+    cause:
+      'The comparison is missing, or uses only the lengths or only the last terms. Or the voter is wrong about its own last entry, after a snapshot or a conflict.',
   },
   'wrong-last-entry': {
     kind: 'unsafe',
@@ -93,7 +94,7 @@ export const examRules = {
   'understates-log': {
     kind: 'warning',
     source: 'Figure 2, RequestVote, arguments',
-    rule: 'lastLogIndex and lastLogTerm name the last entry of the candidate’s log. Naming an older one is safe, but can cost votes.',
+    rule: 'lastLogIndex and lastLogTerm name the last entry of the candidate’s log. Naming an older one can cost votes, and does harm if the node also judges candidates by it.',
     cause: 'The request uses commitIndex, an earlier copy of the values, or a length without the snapshot.',
   },
   'leads-without-majority': {
@@ -111,13 +112,13 @@ export const examRules = {
   'leads-after-restart': {
     kind: 'warning',
     source: '§5.2',
-    rule: 'A node starts as a follower. Going on as the leader is safe only if it has saved each entry before sending it.',
+    rule: 'A node starts as a follower. Going on as the leader does harm unless it has saved each entry before sending it.',
     cause: 'The role is part of the saved state.',
   },
   'candidate-ignores-leader': {
     kind: 'warning',
     source: 'Figure 2, Candidates, rule 3',
-    rule: 'A candidate that gets AppendEntries from the leader of its term becomes a follower. Staying a candidate is safe, but can cost another election.',
+    rule: 'A candidate that gets AppendEntries from the leader of its term becomes a follower. Staying a candidate can cost another election.',
     cause: 'The role changes only if the term is higher, not if it is equal.',
   },
   'no-heartbeats': {
@@ -135,14 +136,14 @@ export const examRules = {
   'needless-election': {
     kind: 'warning',
     source: 'Figure 2, Followers, rule 2, and §5.6',
-    rule: 'No node starts an election while the leader is healthy. A rare one is safe, but interrupts the service.',
+    rule: 'No node starts an election while the leader is healthy. Even a rare one interrupts the service.',
     cause:
       'The interval of heartbeats is close to the shortest election timeout, or a timer that has ended is not cleared.',
   },
   'timer-reset-by-refusal': {
     kind: 'warning',
     source: 'Figure 2, Followers, rule 2',
-    rule: 'Only AppendEntries from the current leader and a granted vote restart the election timer. More restarts are safe, but can delay an election.',
+    rule: 'Only AppendEntries from the current leader and a granted vote restart the election timer. More restarts can delay an election.',
     cause:
       'Every RequestVote or every higher term restarts the timer. The Raft library of etcd also restarts it at each higher term.',
   },
@@ -191,7 +192,7 @@ export const examRules = {
   'unchecked-heartbeat': {
     kind: 'warning',
     source: 'Figure 2, AppendEntries, rule 2',
-    rule: 'A node checks prevLogIndex and prevLogTerm in a heartbeat, too. Skipping that is safe only if no commit rests on the heartbeat.',
+    rule: 'A node checks prevLogIndex and prevLogTerm in a heartbeat, too. Skipping that does harm if a commit rests on the heartbeat.',
     cause: 'The handler returns early when there are no entries.',
   },
   'accepts-gap': {
@@ -204,7 +205,8 @@ export const examRules = {
     kind: 'unsafe',
     source: 'Figure 2, AppendEntries, rule 3',
     rule: 'A follower deletes an entry that conflicts with a new one, and all that follow it.',
-    cause: 'New entries are skipped if their index exists, without a comparison of the terms.',
+    cause:
+      'New entries are skipped if their index exists, without a comparison of the terms. Or the entries after a replaced one stay.',
   },
   'drops-matching-entries': {
     kind: 'unsafe',
@@ -258,7 +260,7 @@ export const examRules = {
   'commits-on-half': {
     kind: 'warning',
     source: 'Figure 2, Leaders, rule 4',
-    rule: 'A leader commits an entry only if a majority has it. Exactly half is safe as long as an election needs more than half.',
+    rule: 'A leader commits an entry only if a majority has it. Exactly half does harm if half can also elect a leader.',
     cause: 'The median of matchIndex is taken from the wrong side, or the count is one too high.',
   },
   'figure-8': {
@@ -300,7 +302,7 @@ export const examRules = {
   'applies-again': {
     kind: 'warning',
     source: 'Figure 2, All Servers, rule 1',
-    rule: 'A node applies each committed entry once. A repeat is safe only if the service skips it, as the Go lab allows until 2021.',
+    rule: 'A node applies each committed entry once. A repeat does harm unless the service skips it, as the Go lab allows until 2021.',
     cause: 'lastApplied is not increased, or two goroutines apply entries.',
   },
   'applies-other-command': {
@@ -330,7 +332,7 @@ export const examRules = {
   'term-saved-late': {
     kind: 'warning',
     source: PERSISTENT,
-    rule: 'currentTerm is on the disk before a node answers. Losing a term is safe only if the node has neither voted nor taken entries in it.',
+    rule: 'currentTerm is on the disk before a node answers. Losing a term does harm if the node has voted or taken entries in it.',
     cause: 'The node does not save when only its term changes.',
   },
   'vote-not-saved': {
@@ -360,7 +362,7 @@ export const examRules = {
   'stale-snapshot': {
     kind: 'warning',
     source: 'Figure 13, rule 1',
-    rule: 'A node ignores InstallSnapshot of an earlier term. Installing it is safe, because a snapshot has only committed entries.',
+    rule: 'A node ignores InstallSnapshot of an earlier term. Installing it does harm if the node loses later entries by it.',
     cause: 'The handler of InstallSnapshot does not return when term < currentTerm.',
   },
   'wrong-snapshot-data': {
@@ -397,7 +399,7 @@ export const examRules = {
   'snapshot-keeps-conflict': {
     kind: 'warning',
     source: 'Figure 13, rule 7',
-    rule: 'If the log lacks the last entry of a snapshot, the whole log is discarded. Keeping the later entries is safe only if the node never commits them.',
+    rule: 'If the log lacks the last entry of a snapshot, the whole log is discarded. Keeping the later entries does harm if the node commits them.',
     cause: 'The entries after lastIncludedIndex stay without a comparison of the terms.',
   },
   'snapshot-not-restored': {
@@ -503,6 +505,14 @@ export const examRules = {
 } as const satisfies Readonly<Record<string, ExamRule>>;
 
 export type ExamRuleId = keyof typeof examRules;
+
+export type WarningId = {
+  [Id in ExamRuleId]: (typeof examRules)[Id]['kind'] extends 'warning' ? Id : never;
+}[ExamRuleId];
+
+export function isWarning(rule: ExamRuleId): rule is WarningId {
+  return examRules[rule].kind === 'warning';
+}
 
 /** A broken rule. */
 export interface Finding {

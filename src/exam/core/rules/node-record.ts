@@ -86,7 +86,7 @@ export interface StepContext {
   readonly entries: KnownEntries;
   /** A guess at the state of a node that reports none. It can clear the node, but never convict it. */
   readonly drawn: DrawnState;
-  /** Notes a safe departure. The rule then goes on with its records. */
+  /** Notes a departure. The rule then goes on with its records. */
   readonly warn: (warning: Finding) => void;
 }
 
@@ -96,7 +96,7 @@ export function finding({ step: { node } }: StepContext, rule: ExamRuleId, what:
   return { rule, node, ...(details === undefined ? { what: first } : inSentences(first, details)) };
 }
 
-/** Returns the failure. If breaking the rule is safe, notes a warning and returns nothing. */
+/** Returns the failure. If the rule is only a warning, notes it and returns nothing. */
 export function judge(context: StepContext, rule: ExamRuleId, what: string): Finding | undefined {
   const found = finding(context, rule, what);
   if (examRules[rule].kind !== 'warning') return found;

@@ -22,7 +22,7 @@ export class Referee {
   readonly #proposals = new ProposalRules();
   readonly #warn: StepContext['warn'];
 
-  /** `warn` gets each safe departure, also a repeated one. `see` returns only failures. */
+  /** `warn` gets each departure, also a repeated one. `see` returns only failures. */
   constructor(nodes: readonly NodeId[], graceMs: number, warn: StepContext['warn'] = () => undefined) {
     this.#warn = warn;
     this.#entries = new KnownEntries(nodes);

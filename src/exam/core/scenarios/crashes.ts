@@ -17,6 +17,7 @@ import {
   until,
   writeAlone,
 } from './moves.ts';
+import { untilRepaired } from './repair.ts';
 import { divergeLogs } from './replication.ts';
 import type { Scenario } from './scenario.ts';
 
@@ -148,9 +149,11 @@ export const crashScenarios: readonly Scenario[] = [
     aim: 'log-not-saved',
     nodes: 3,
     needsWrites: true,
+    afterCompaction: 'n1-leads',
     play: (director) => {
       divergeLogs(director, 1, 2, 2);
       director.connect(director.nodes);
+      untilRepaired(director, 'n2', 'n1');
       settle(director);
       restart(director, 'n1');
       settle(director);

@@ -10,6 +10,7 @@ import {
   exchange,
   forgetLeader,
   is,
+  lead,
   need,
   receives,
   sends,
@@ -40,6 +41,21 @@ function untilLeads(director: Director, node: NodeId): void {
   exchange(director);
 }
 
+/** Cuts the leader off until it steps down, if it ever does. A node that reports no role shows that only by its silence. */
+function letLeaderGiveUp(director: Director, leader: NodeId): void {
+  const { play, subject } = director;
+  const limitMs = 3 * subject.electionMs;
+  director.connect();
+  director.runClocks(leader);
+  if (play.machineOf(leader).reportsRole) {
+    director.waitFor(({ node, after }) => node === leader && after.role !== 'leader', limitMs);
+    return;
+  }
+  for (const endUs = play.nowUs + 1_000 * limitMs; play.nowUs < endUs;) {
+    if (!director.waitFor(sends(is('append', leader)), 2 * subject.heartbeatMs)) return;
+  }
+}
+
 export const electionScenarios: readonly Scenario[] = [
   {
     id: 'elects-a-leader',
@@ -66,8 +82,9 @@ export const electionScenarios: readonly Scenario[] = [
     section: '§5.2',
     aim: 'refuses-vote',
     nodes: 3,
+    afterCompaction: 'n1-leads',
     play: (director) => {
-      elect(director, 'n1');
+      lead(director, 'n1');
       director.connect(['n2', 'n3']);
       expectProgress(director, ['n2', 'n3'], false);
     },
@@ -108,6 +125,7 @@ export const electionScenarios: readonly Scenario[] = [
     section: '§5.2',
     aim: 'votes-twice',
     nodes: 3,
+    afterCompaction: 'no-leader',
     play: (director) => {
       const requests = campaignTogether(director, ['n1', 'n3']);
       director.release([...requests('n1', 'n2', 'n3'), ...requests('n3', 'n2'), ...requests('n3', 'n1')]);
@@ -135,13 +153,8 @@ export const electionScenarios: readonly Scenario[] = [
       }
       director.release(requests('n5', 'n2', 'n4'));
       exchange(director);
-      const mayForget =
-        usesPreVote(director) || director.play.warnings.some(({ rule }) => rule === 'forgets-spent-vote');
-      if (!mayForget) return;
-      // Forgetting its own vote is unsafe for a leader that steps down because it has lost its majority.
-      director.connect();
-      director.runClocks('n1');
-      director.waitFor(({ node, after }) => node === 'n1' && after.role !== 'leader', 3 * director.subject.electionMs);
+      // A leader that steps down because it has lost its majority must keep its own vote, too.
+      letLeaderGiveUp(director, 'n1');
       director.release(requests('n5', 'n1'));
     },
   },
@@ -230,8 +243,9 @@ export const electionScenarios: readonly Scenario[] = [
     section: '§5.1',
     aim: 'stale-append',
     nodes: 3,
+    afterCompaction: 'n1-leads',
     play: (director) => {
-      elect(director, 'n1');
+      lead(director, 'n1');
       // n3 only votes, so the term is its only reason to refuse n1.
       const appends = director.drop(is('append', 'n2'));
       elect(director, 'n2', ['n3']);

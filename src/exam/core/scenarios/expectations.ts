@@ -7,7 +7,7 @@ import { explainStall } from '../rules/stall.ts';
 
 // The goals of a cluster. These judge only while all clocks of the nodes concerned run.
 
-/** How many election timeouts a healthy majority gets. Split votes that often in a row are no chance. */
+/** How many election timeouts a healthy majority gets. With random timeouts, so many split votes in a row are too unlikely to be bad luck. */
 const PATIENCE = 40;
 
 export function endFaults(director: Director): void {

@@ -3,6 +3,7 @@ import type { NodeId } from '../../../raft/types.ts';
 import { type Director, type MessageFilter, NotReached } from '../director.ts';
 import { lastIndexIn, type Rpc } from '../program/rpc.ts';
 import { sendsOf, type Step } from '../program/step.ts';
+import type { Subject } from '../subject.ts';
 
 // The parts of scenarios. A move that cannot succeed throws `NotReached`.
 
@@ -58,8 +59,13 @@ export function need(isReached: boolean, missing: string): void {
 /** A node may wait for the reply to a lost request before it sends the next one. In the Go lab that takes 2.5 s. */
 const LOST_CALL_MS = 3_000;
 
+/** How long a move waits for one event. */
+export function patienceMsOf({ electionMs }: Subject): number {
+  return Math.max(LOST_CALL_MS, 5 * electionMs);
+}
+
 export function until(director: Director, isMet: (step: Step) => boolean, missing: string): void {
-  need(director.waitFor(isMet, Math.max(LOST_CALL_MS, 5 * director.subject.electionMs)), missing);
+  need(director.waitFor(isMet, patienceMsOf(director.subject)), missing);
 }
 
 /** Lets a few messages go back and forth. */
@@ -119,6 +125,13 @@ export function elect(director: Director, node: NodeId, voters: readonly NodeId[
     }
   }
   exchange(director);
+}
+
+/** Like {@link elect}, but a node that leads already keeps its term. So its entries continue the term of a snapshot. */
+export function lead(director: Director, node: NodeId, voters: readonly NodeId[] = director.nodes): void {
+  if (director.stateOf(node).role !== 'leader') return elect(director, node, voters);
+  director.connect([node, ...voters.filter((voter) => voter !== node)]);
+  director.runClocks(node);
 }
 
 export function writeMany(director: Director, node: NodeId, count: number): readonly string[] {

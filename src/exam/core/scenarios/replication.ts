@@ -2,6 +2,7 @@ import { inSentences } from '../rules/clues.ts';
 import { type Director, type Interception, type MessageFilter, NotApplicable } from '../director.ts';
 import { endOf, holds } from '../program/node-state.ts';
 import { logStart } from '../program/rpc.ts';
+import { compactAgain } from './compaction.ts';
 import { expectProgress } from './expectations.ts';
 import {
   applies,
@@ -13,6 +14,7 @@ import {
   exchange,
   forgetLeader,
   is,
+  lead,
   need,
   receives,
   sends,
@@ -24,6 +26,7 @@ import {
   writeAlone,
   writeMany,
 } from './moves.ts';
+import { expectRepair, untilRepaired } from './repair.ts';
 import type { Scenario } from './scenario.ts';
 
 /** More entries than a small batch has. */
@@ -35,7 +38,7 @@ function carriesEntryAfter(term: number): MessageFilter {
 
 /** n1 has entries of term 1 that were never committed. n2 leads, and has committed others in their place. */
 export function divergeLogs(director: Director, shared: number, stale: number, fresh: number): void {
-  elect(director, 'n1');
+  lead(director, 'n1');
   commit(director, 'n1', shared);
   writeAlone(director, 'n1', stale);
   elect(director, 'n2', ['n3']);
@@ -81,6 +84,7 @@ function askAfterPreVote(director: Director): void {
   director.connect(['n1', 'n2']);
   director.runClocks('n1');
   commit(director, 'n1', 1);
+  compactAgain(director, 'n1', 'n2');
   forgetLeader(director, 'n2');
   director.release(requests.messages);
   exchange(director);
@@ -96,8 +100,7 @@ export const replicationScenarios: readonly Scenario[] = [
     play: (director) => {
       elect(director, 'n1');
       director.write('n2');
-      writeMany(director, 'n1', 3);
-      settle(director);
+      commit(director, 'n1', 3);
     },
   },
   {
@@ -133,12 +136,14 @@ export const replicationScenarios: readonly Scenario[] = [
     section: '§5.3',
     aim: 'never-backs-off',
     nodes: 3,
+    afterCompaction: 'n1-leads',
     play: (director) => {
-      elect(director, 'n1', ['n2']);
+      lead(director, 'n1', ['n2']);
       commit(director, 'n1', MANY);
       elect(director, 'n2', ['n1']);
       director.connect(director.nodes);
       until(director, receives(is('append', 'n2', 'n3')), 'n2 sent nothing to n3');
+      expectRepair(director, 'n2', 'n3');
     },
   },
   {
@@ -147,12 +152,14 @@ export const replicationScenarios: readonly Scenario[] = [
     section: '§5.4.1',
     aim: 'vote-for-older-log',
     nodes: 3,
+    afterCompaction: 'n1-leads',
     play: (director) => {
-      elect(director, 'n1');
+      lead(director, 'n1');
       commit(director, 'n1', 1);
       if (usesPreVote(director)) return askAfterPreVote(director);
       director.connect(['n1', 'n2']);
       commit(director, 'n1', 1);
+      compactAgain(director, 'n1', 'n2');
       ask(director, 'n3', 'n2');
     },
   },
@@ -162,8 +169,10 @@ export const replicationScenarios: readonly Scenario[] = [
     section: '§5.4.1',
     aim: 'vote-for-older-log',
     nodes: 3,
+    afterCompaction: 'n1-leads',
     play: (director) => {
       divergeLogs(director, 1, 4, 1);
+      compactAgain(director, 'n2', 'n3');
       const { term } = director.stateOf('n2');
       const steps = director.watch();
       ask(director, 'n1', 'n3');
@@ -221,6 +230,7 @@ export const replicationScenarios: readonly Scenario[] = [
     section: '§5.3',
     aim: 'keeps-conflict',
     nodes: 3,
+    afterCompaction: 'n1-leads',
     play: (director) => {
       divergeLogs(director, 1, 5, 2);
       // The new leader begins at the end of its log, where n1 has an entry of another term.
@@ -228,6 +238,24 @@ export const replicationScenarios: readonly Scenario[] = [
       director.connect(director.nodes);
       until(director, receives(is('append', 'n3', 'n1')), 'n3 sent nothing to n1');
       settle(director);
+      expectRepair(director, 'n3', 'n1');
+    },
+  },
+  {
+    id: 'drops-entries-after-a-conflict',
+    title: 'Deletes all entries after a conflict',
+    section: '§5.3',
+    aim: 'keeps-conflict',
+    nodes: 3,
+    afterCompaction: 'n1-leads',
+    play: (director) => {
+      divergeLogs(director, 1, 6, 1);
+      director.connect(['n1', 'n2']);
+      untilRepaired(director, 'n2', 'n1');
+      commit(director, 'n2', 1);
+      // n3 lacks that committed entry. If the log of n1 still ends with old entries, that of n3 looks newer.
+      forgetLeader(director, 'n1');
+      ask(director, 'n3', 'n1');
     },
   },
   {
@@ -236,8 +264,9 @@ export const replicationScenarios: readonly Scenario[] = [
     section: '§5.3',
     aim: 'drops-matching-entries',
     nodes: 3,
+    afterCompaction: 'n1-leads',
     play: (director) => {
-      elect(director, 'n1', ['n2']);
+      lead(director, 'n1', ['n2']);
       const deliver = delayFirstEntries(director, 'n2');
       // n2 does not know yet that the entries are committed, which could protect them.
       until(director, applies('n1', director.write('n1')), 'n1 did not commit a write');
@@ -252,8 +281,9 @@ export const replicationScenarios: readonly Scenario[] = [
     section: '§5.3',
     aim: 'appends-wrongly',
     nodes: 3,
+    afterCompaction: 'n1-leads',
     play: (director) => {
-      elect(director, 'n1');
+      lead(director, 'n1');
       director.repeat(carriesEntries('n1', 'n2'));
       commit(director, 'n1', 1);
       commit(director, 'n1', 1);
@@ -332,8 +362,9 @@ export const replicationScenarios: readonly Scenario[] = [
     section: '§5.3',
     aim: 'leader-rewrites-log',
     nodes: 3,
+    afterCompaction: 'n1-leads',
     play: (director) => {
-      elect(director, 'n1', ['n2']);
+      lead(director, 'n1', ['n2']);
       settle(director);
       director.write('n1');
       until(director, receives(carriesEntries('n1', 'n2')), 'n1 sent no entries');
@@ -350,8 +381,9 @@ export const replicationScenarios: readonly Scenario[] = [
     section: '§5.4.2',
     aim: 'figure-8',
     nodes: 5,
+    afterCompaction: 'n1-leads',
     play: (director) => {
-      elect(director, 'n1');
+      lead(director, 'n1');
       settle(director);
       director.connect(['n1', 'n2']);
       const shared = endOf(director.stateOf('n3').log).index;

@@ -12,5 +12,7 @@ export interface Scenario {
   readonly nodes: number;
   /** It belongs to a later stage than replication, and needs that too. */
   readonly needsWrites?: true;
+  /** It is also played after a snapshot on all nodes, from that start. With `n1-leads` its script must open with `lead`. */
+  readonly afterCompaction?: 'n1-leads' | 'no-leader';
   readonly play: (director: Director) => void;
 }

@@ -2,7 +2,6 @@ import type { NodeId } from '../../../raft/types.ts';
 import type { Director, MessageFilter } from '../director.ts';
 import { lastIndexIn } from '../program/rpc.ts';
 import type { Send, Step } from '../program/step.ts';
-import { expectProgress } from './expectations.ts';
 import {
   applies,
   carriesEntries,
@@ -18,6 +17,7 @@ import {
   showLogs,
   until,
 } from './moves.ts';
+import { expectRepair } from './repair.ts';
 import { delayFirstEntries, divergeLogs } from './replication.ts';
 import type { Scenario } from './scenario.ts';
 
@@ -70,7 +70,8 @@ export const snapshotScenarios: readonly Scenario[] = [
       leaveBehind(director);
       const steps = director.watch();
       director.repeat(is('snapshot'));
-      expectProgress(director, director.nodes, true);
+      settle(director);
+      expectRepair(director, 'n1', 'n3');
       need(steps().some(receives(is('snapshot'))), 'n1 sent no snapshot');
     },
   },
@@ -97,6 +98,7 @@ export const snapshotScenarios: readonly Scenario[] = [
       until(director, receives(isNewer), 'n1 sent no newer snapshot');
       director.release(old.messages);
       settle(director);
+      expectRepair(director, 'n1', 'n3');
     },
   },
   {
@@ -251,6 +253,13 @@ export const snapshotScenarios: readonly Scenario[] = [
       commit(director, 'n1', 1);
       deliver();
       settle(director);
+      // Without replies, most leaders repeat their entries. Those then begin inside the snapshot of n2, and end after it.
+      const replies = director.drop(is('append-reply', 'n2'));
+      commit(director, 'n1', 2);
+      takeSnapshot(director, 'n2');
+      commit(director, 'n1', 1);
+      replies.end();
+      expectRepair(director, 'n1', 'n2');
     },
   },
 ];

@@ -7,7 +7,7 @@ import type { Verdict } from './verdict.ts';
 const meanings: Readonly<Record<ResultKind, string>> = {
   unsafe: 'A committed write can be lost or changed.',
   stuck: 'A node or the cluster stops working.',
-  warning: 'A safe departure from the paper.',
+  warning: 'A departure from the paper that did no harm in these runs.',
 };
 
 interface VerdictWordsProps {
