@@ -2,7 +2,6 @@ import type { Program } from '../src/exam/core/program/protocol.ts';
 import { OwnNodes } from '../test/exam/own-nodes.ts';
 import { aimed, example, listOf, outcomesOf, programOf } from '../test/exam/subjects.ts';
 import { measureCommand, reportWithLimit, type Usage } from './exam-command.ts';
-import { measureBuildPage } from './exam-page.ts';
 import { median, type Report } from './report.ts';
 
 const EXAMPLE = 'examples/raft.ts';
@@ -22,7 +21,6 @@ export async function run(report: Report): Promise<void> {
   reportWithLimit(report, 'first verdict', firstSeconds, MAX_FIRST_VERDICT_SECONDS, 's');
   reportWithLimit(report, 'peak memory', Math.max(...usages.map(({ peakMb }) => peakMb)), MAX_MB, 'MB');
   compareWithOwnNodes(report);
-  await measureBuildPage(report);
 }
 
 /** The command cannot load our nodes, so both run in this process. Scenarios that ours do not reach are left out. */

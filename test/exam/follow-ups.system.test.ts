@@ -3,8 +3,9 @@ import type { Outcome } from '../../src/exam/core/exam.ts';
 import { examRules } from '../../src/exam/core/rules/exam-rules.ts';
 import { edited, type Edits, outcomesOf, programOf } from './subjects.ts';
 
+/** There is no time for shrinking. */
 function outcomeIn(id: string, edits: Edits): Outcome | undefined {
-  return outcomesOf(programOf(edited(edits)), { checks: [id] })[id];
+  return outcomesOf(programOf(edited(edits)), { checks: [id], budgetMs: -1 })[id];
 }
 
 const namesEmptyLog: Edits[number] = [

@@ -44,6 +44,7 @@ function describeCause(
   const words = clues?.details === undefined || what.includes(clues.details) ? what : `${what} ${clues.details}`;
   const requirement = `The rule (${source}): ${rule}`;
   const others = [
+    ...(outcome.attempts === undefined ? [] : [outcome.attempts]),
     ...samePlace.map((one) => `The same place breaks ${one.rule}: ${one.what}`),
     ...(ids.length > 1 ? [`Seen in ${listed(named)}.`] : []),
   ];

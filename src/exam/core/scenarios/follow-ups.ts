@@ -16,6 +16,8 @@ const othersOf = ({ nodes }: Director, node: NodeId): readonly NodeId[] => nodes
 const askForItsVote: FollowUp = {
   attempt: 'made other nodes ask this one for its vote',
   play: (director, node) => {
+    // A leader would repair the log of the node before the next candidate asks.
+    director.drop(({ rpc }) => rpc.kind === 'append' || rpc.kind === 'snapshot');
     const askers = othersOf(director, node).filter((candidate) => {
       try {
         director.connect();

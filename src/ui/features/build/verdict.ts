@@ -116,7 +116,8 @@ export function verdictOf(exam: ExamState, focus: Check | undefined, outcome: Ou
         title,
         text: details === undefined ? rule : `${details} ${rule}`,
         source,
-        remark: `${outcome.type === 'warned' ? 'This does not fail the exam. ' : ''}The usual cause: ${slip === undefined ? cause : slipCauses[slip]}`,
+        remark:
+          `${outcome.type === 'warned' ? 'This does not fail the exam. ' : ''}The usual cause: ${slip === undefined ? cause : slipCauses[slip]} ${outcome.attempts ?? ''}`.trimEnd(),
         pictured: focus.id,
       };
     }

@@ -10,7 +10,7 @@ const MAX_KEY_MS = 100;
 const [WRONG, RIGHT] = ['isCurrent && isUpToDate', 'isCurrent && isFree && isUpToDate'];
 
 /** Measures the editor of Build: the time from the last key to a verdict, and the time of a key while the exam runs. */
-export function measureBuildPage(report: Report): Promise<void> {
+export function run(report: Report): Promise<void> {
   return withBuiltSite(async (browser, url) => {
     const page = await (await browser.newContext({ viewport: { width: 1440, height: 900 } })).newPage();
     page.setDefaultTimeout(180_000);
