@@ -1,4 +1,4 @@
-import { aimed } from '../test/exam/subjects.ts';
+import { aimedAtLabs } from '../test/exam/subjects.ts';
 import { measureCommand, reportWithLimit } from './exam-command.ts';
 import type { Report } from './report.ts';
 
@@ -11,8 +11,8 @@ const MAX_MB = 1_000;
 /** Measures the aimed scenarios of `whitewater test FOLDER` against their limits. It needs Go on the PATH or in `GO`. */
 export async function run(report: Report): Promise<void> {
   // Builds the command, and fills the cache of Go.
-  await measureCommand(SUBJECT, aimed.slice(0, 1));
-  const { seconds, firstVerdictSeconds, peakMb } = await measureCommand(SUBJECT, aimed, NOT_REACHED);
+  await measureCommand(SUBJECT, aimedAtLabs.slice(0, 1));
+  const { seconds, firstVerdictSeconds, peakMb } = await measureCommand(SUBJECT, aimedAtLabs, NOT_REACHED);
   reportWithLimit(report, 'all aimed scenarios', seconds, MAX_SECONDS, 's');
   report('first verdict', firstVerdictSeconds, 's');
   reportWithLimit(report, 'peak memory', peakMb, MAX_MB, 'MB');

@@ -37,7 +37,10 @@ export function programOf(source: string): Program {
   });
 }
 
-export const aimed = checks.filter(({ scenario }) => scenario !== undefined).map(({ id }) => id);
+export const aimedAtLabs = checks.filter(({ scenario }) => scenario !== undefined).map(({ id }) => id);
+export const holdingService = checks.filter(({ scenario }) => scenario?.holdsService).map(({ id }) => id);
+/** The scenarios that apply to any program. */
+export const aimed = aimedAtLabs.filter((id) => !holdingService.includes(id));
 
 /** The outcomes by the ids of the checks. The clock stands still, so no time limit ends anything. */
 export function outcomesOf(program: Program, options: Partial<ExamOptions> = {}): Record<string, Outcome> {

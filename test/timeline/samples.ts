@@ -315,6 +315,10 @@ export const actions: Each<Action> = {
     { type: 'set-timing', nodes: ['n3'], electionTimeoutMs: { min: 1_000, max: 2_000 } },
     { type: 'set-timing', nodes: ['n3'], heartbeatMs: 20 },
   ],
+  'set-service': [
+    { type: 'set-service', node: 'n2', holdAfter: 1 },
+    { type: 'set-service', node: 'n2' },
+  ],
   'set-elections': [
     { type: 'set-elections', isManual: true },
     { type: 'set-elections', isManual: false },

@@ -57,7 +57,7 @@ export class ProgramCluster extends EngineCluster {
     this.start(options);
   }
 
-  /** Replays a run of the exam up to the end of that moment. The clocks that the exam has slowed or stopped then run normally. */
+  /** Replays a run of the exam up to the end of that moment. The clocks that the exam has slowed or stopped then run normally, and held services read on. */
   async continueFrom({ seed, config, actions }: Run, atUs: number): Promise<void> {
     const untilUs = Math.round(atUs) + 1;
     const earlier = actions.filter((timed) => timed.atUs < untilUs);
@@ -65,6 +65,8 @@ export class ProgramCluster extends EngineCluster {
     const nodes = world.nodes.filter((node) => (world.machines[node]?.clock.driftPpm ?? 0) < 0);
     const last: TimedAction[] =
       nodes.length === 0 ? [] : [{ atUs: untilUs, action: { type: 'set-clock', nodes, driftPpm: 0 } }];
+    const held = new Set(earlier.flatMap(({ action }) => (action.type === 'set-service' ? [action.node] : [])));
+    for (const node of held) last.push({ atUs: untilUs, action: { type: 'set-service', node } });
     await this.replaceRun(seed, config, { untilUs, actions: [...earlier, ...last] }, untilUs);
   }
 

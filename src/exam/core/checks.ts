@@ -3,6 +3,7 @@ import { crashScenarios } from './scenarios/crashes.ts';
 import { electionScenarios } from './scenarios/elections.ts';
 import { replicationScenarios } from './scenarios/replication.ts';
 import type { Scenario } from './scenarios/scenario.ts';
+import { slowApplyScenarios, slowSnapshotScenarios } from './scenarios/slow-service.ts';
 import { snapshotScenarios } from './scenarios/snapshots.ts';
 import type { Stage } from './subject.ts';
 
@@ -22,8 +23,10 @@ function inStage(stage: Stage, scenarios: readonly Scenario[]): readonly Check[]
 export const checks: readonly Check[] = [
   ...inStage('elections', electionScenarios),
   ...inStage('replication', replicationScenarios),
+  ...inStage('replication', slowApplyScenarios),
   ...inStage('crashes', crashScenarios),
   ...inStage('snapshots', snapshotScenarios),
   ...inStage('snapshots', replayAfterCompaction([...electionScenarios, ...replicationScenarios, ...crashScenarios])),
+  ...inStage('snapshots', slowSnapshotScenarios),
   { id: 'random-faults', title: 'Survives random faults', stage: 'random', scenario: undefined },
 ];

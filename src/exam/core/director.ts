@@ -44,6 +44,8 @@ export class Director {
   #rules: { readonly filter: MessageFilter; readonly handle: (message: Send) => void }[] = [];
   /** Links that should be cut, but carry a held message, which a cut would lose. */
   #blocked = new Set<string>();
+  /** The nodes whose service is held or may be soon. */
+  readonly #slowServices = new Set<NodeId>();
   #seenSteps = 0;
   #writes = 0;
 
@@ -89,6 +91,10 @@ export class Director {
   act(action: Action): void {
     this.#recorded.push({ atUs: this.play.nowUs, actions: [action] });
     if (action.type === 'request') this.#writes = Math.max(this.#writes, Number(action.requestId.slice(1)));
+    if (action.type === 'set-service') {
+      if (action.holdAfter === undefined) this.#slowServices.delete(action.node);
+      else this.#slowServices.add(action.node);
+    }
     this.play.act(action);
     this.#intercept();
   }
@@ -195,6 +201,10 @@ export class Director {
       this.play.act(changeOf(message, { type: 'delay', byMs: byMs - HELD_MS }));
       this.#playUntil(dueUs + 1);
     }
+  }
+
+  releaseServices(): void {
+    for (const node of this.#slowServices) this.act({ type: 'set-service', node });
   }
 
   /** Ends all rules for messages. Those that are still held are lost. */

@@ -95,6 +95,8 @@ const MAX_START_PRINTS = 6;
 
 const CUT_SHORT = 'The program fails before it shows this stage.';
 
+const NO_SERVICE = 'The service of this program takes each entry at once.';
+
 const NEEDS_MESSAGES = 'The scenario must read the messages.';
 
 /** A failure does not repeat. The message says where the answers differ. */
@@ -185,6 +187,11 @@ class CheckRunner {
           ...(isUnknown && { why: 'not-judged' }),
           ...(picturesAll === true && { picture: pictureFirstSteps(subject, seed) }),
         }
+      );
+    }
+    if (check.scenario?.holdsService === true && subject.canHoldService !== true) {
+      return (
+        (isLast ? this.#failStudy() : undefined) ?? { type: 'not-reached', why: 'not-applicable', reason: NO_SERVICE }
       );
     }
     yield { type: 'running', id: check.id };

@@ -14,6 +14,8 @@ export interface Subject {
   readonly reportsLog: boolean;
   /** Its messages cannot be read, so only what its service sees is judged. */
   readonly isPartial: boolean;
+  /** Its service has a thread of its own, as in the Go lab. */
+  readonly canHoldService?: boolean;
   /** The parts of Raft that it has begun. */
   readonly has: Readonly<Record<Stage, boolean>>;
 }

@@ -86,6 +86,7 @@ export function survey(program: Program, mapping: Mapping, layout: Layout): Surv
   const subject = {
     ...learned,
     reportsLog,
+    canHoldService: director.play.machineOf('n1').service !== undefined,
     dialect: new Dialect(mapping, { ...shiftsOf(rpcs, steps), omitted }, layout),
   };
   const appliers = director.nodes.filter((node) => steps.some(applies(node, 'x=1'))).length;

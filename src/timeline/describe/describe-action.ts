@@ -49,6 +49,10 @@ const commands: {
     const name = `${message === undefined ? 'a message' : nameMessage(message)} from ${from} to ${to}`;
     return change.type === 'delay' ? `delay ${name} by ${countOf(change.byMs)} ms` : `${change.type} ${name}`;
   },
+  'set-service': ({ node, holdAfter }) =>
+    holdAfter === undefined
+      ? `release the service of ${node}`
+      : `let the service of ${node} read only ${holdAfter} more`,
   'set-disk': describeDisk,
   'damage-disk': ({ node, damage }) => describeDamage(node, damage),
   'empty-disk': ({ node }) => `replace the disk of ${node} by an empty one`,
@@ -132,6 +136,7 @@ const effects: { readonly [Type in Action['type']]: (action: ActionByType[Type])
       ? 'The links no longer go down by themselves.'
       : 'The links go down and up periodically. A message sent or due while a link is down is lost.',
   'change-message': ({ change }) => messageEffects[change.type],
+  'set-service': () => 'A held service takes no entries or snapshots from its node.',
   'set-disk': explainDisk,
   'damage-disk': ({ damage }) => damageEffects[damage.type],
   'empty-disk': () =>

@@ -166,6 +166,8 @@ function reasonAgainst(world: World, action: Action, view: View | undefined): st
   switch (action.type) {
     case 'request':
       return undefined;
+    case 'set-service':
+      return 'Only the exam can hold a service.';
     case 'time-out-now':
       return cannotTimeOut(world, action.node, view);
     case 'transfer':
@@ -354,6 +356,7 @@ type TriedAction = Exclude<
       | 'time-out-now'
       | 'transfer'
       | 'snapshot'
+      | 'set-service'
       | 'start-node'
       | 'change-membership'
       | 'change-message'

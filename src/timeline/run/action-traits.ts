@@ -88,6 +88,11 @@ export const actionTraits: { readonly [Type in Action['type']]: Traits<ActionByT
     isModelled: true,
   },
   'jump-clock': { fault: ({ byMs }) => (byMs > 0 ? 'clock-jump' : undefined), dataLoss: none, isModelled: true },
+  'set-service': {
+    fault: ({ holdAfter }) => (holdAfter === undefined ? undefined : 'slow-node'),
+    dataLoss: none,
+    isModelled: false,
+  },
   revive: { fault: none, dataLoss: none, isModelled: true },
   resume: { fault: none, dataLoss: none, isModelled: true },
   'power-return': { fault: none, dataLoss: none, isModelled: true },

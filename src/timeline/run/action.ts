@@ -79,6 +79,8 @@ export type Action =
   | { readonly type: 'transfer'; readonly from: NodeId; readonly to: NodeId }
   /** The node takes a snapshot of its applied state and compacts its log (§7). */
   | { readonly type: 'snapshot'; readonly node: NodeId }
+  /** Only in the exam: the node's service reads on. With `holdAfter`, it is held after so many more entries or snapshots. */
+  | { readonly type: 'set-service'; readonly node: NodeId; readonly holdAfter?: number }
   /** Starts a machine with a new name. It is not a member until a leader adds it. */
   | { readonly type: 'start-node'; readonly node: NodeId }
   /** `from`, if it is the leader, changes the membership (§6). */

@@ -59,6 +59,7 @@ export function inverseOf(world: World, action: Action, atUs: number): readonly 
     case 'time-out-now':
     case 'transfer':
     case 'snapshot':
+    case 'set-service':
     case 'request':
     case 'damage-disk':
     case 'copy-disk':

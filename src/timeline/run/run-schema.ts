@@ -318,6 +318,7 @@ export const actionSchema: v.GenericSchema<unknown, Action> = v.variant(
       heartbeatMs: v.exactOptional(timeout),
       leaseMs: v.exactOptional(timeout),
     }),
+    strictOf('set-service', { node, holdAfter: v.exactOptional(wholeWithin(1, 1_000)) }),
     strictOf('set-elections', { isManual: yesOrNo }),
     strictOf('set-clock', { nodes: maybe(nodes), driftPpm: wholeWithin(STOPPED_PPM, MAX_DRIFT_PPM) }),
     strictOf('jump-clock', { nodes: maybe(nodes), byMs: numberWithin(0.001, MAX_JUMP_MS) }),

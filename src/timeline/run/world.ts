@@ -314,6 +314,7 @@ export function changeWorld(world: World, action: Action, atUs: number): World {
     case 'time-out-now':
     case 'transfer':
     case 'snapshot':
+    case 'set-service':
     case 'change-membership':
     case 'request':
       return world;

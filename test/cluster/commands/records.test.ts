@@ -167,6 +167,7 @@ describe('moves', () => {
       'restore-copy': [[{ type: 'restore-copy', node }, 'restore']],
       'set-handling': [[{ type: 'set-handling', nodes, delay: { meanMs: 1, spreadMs: 0 } }, 'slow']],
       'set-timing': [[{ type: 'set-timing', nodes, heartbeatMs: 5 }, 'timing']],
+      'set-service': [[{ type: 'set-service', node }]],
       'set-elections': [[{ type: 'set-elections', isManual: true }, 'timing']],
       'set-clock': [[{ type: 'set-clock', nodes, driftPpm: 1 }, 'drift']],
       'jump-clock': [[{ type: 'jump-clock', nodes, byMs: 1 }, 'jump']],

@@ -162,6 +162,24 @@ export const legalLabs: readonly LegalLab[] = [
     passes: [WRITE],
   },
   {
+    name: 'a file that it finds by runtime.Caller',
+    files: {
+      ...subjectWith(),
+      'raft1/name.txt': 'beside',
+      'settings/name.txt': 'above',
+      'raft1/settings.go': `package raft
+        import ("os"; "path/filepath"; "runtime")
+        func init() {
+          _, source, _, _ := runtime.Caller(0)
+          folder, _ := filepath.Abs(filepath.Dir(source))
+          beside, _ := os.ReadFile(filepath.Join(filepath.Dir(source), "name.txt"))
+          above, _ := os.ReadFile(folder + "/../settings/name.txt")
+          if string(beside) != "beside" || string(above) != "above" { panic("no content") }
+        }`,
+    },
+    passes: [WRITE],
+  },
+  {
     name: 'a bare heartbeat',
     files: subjectWith([
       [

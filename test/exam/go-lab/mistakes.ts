@@ -2,7 +2,7 @@ import type { ExamRuleId } from '../../../src/exam/core/rules/exam-rules.ts';
 import type { Edits } from '../subjects.ts';
 import { hiddenNoOps } from './legal-labs.ts';
 
-interface Mistake {
+export interface Mistake {
   readonly name: string;
   readonly scenario: string;
   readonly rule: ExamRuleId;

@@ -1,5 +1,5 @@
 import { beforeEach, expect, it } from 'vitest';
-import { aimed, type Edits, listOf } from '../subjects.ts';
+import { aimedAtLabs, type Edits, listOf } from '../subjects.ts';
 import { hasGo, NO_GO, subjectWith } from './labs.ts';
 import { examineLab } from './outcomes.ts';
 
@@ -43,6 +43,6 @@ const styles: Readonly<Record<string, Edits>> = {
 };
 
 it.each(Object.entries(styles))('a lab fails nothing if it %s', async (_, edits) => {
-  const outcomes = await examineLab(subjectWith(edits), [...aimed, 'random-faults']);
+  const outcomes = await examineLab(subjectWith(edits), [...aimedAtLabs, 'random-faults']);
   expect(listOf(outcomes, 'failed')).toEqual([]);
 });

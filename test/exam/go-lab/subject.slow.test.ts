@@ -1,7 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
 import { beforeEach, expect, it } from 'vitest';
-import { aimed, type Edits, listOf } from '../subjects.ts';
+import { aimedAtLabs, type Edits, listOf } from '../subjects.ts';
 import { type Files, go, hasGo, NO_GO, SUBJECT, subjectWith } from './labs.ts';
 import { secondVote } from './mistakes.ts';
 import { examineLab } from './outcomes.ts';
@@ -11,12 +11,12 @@ const STAND_INS = 'src/exam/node/go-lab/go';
 beforeEach(({ skip }) => skip(!hasGo(), NO_GO));
 
 it('finds no mistake in the subject', async () => {
-  const outcomes = await examineLab(subjectWith(), aimed);
+  const outcomes = await examineLab(subjectWith(), aimedAtLabs);
   expect(listOf(outcomes, 'failed')).toEqual([]);
   expect(listOf(outcomes, 'not-begun')).toEqual([]);
   // The leader repairs the log with a single message.
   expect(listOf(outcomes, 'not-reached')).toEqual(['commits-only-confirmed']);
-  expect(Object.keys(outcomes)).toEqual(aimed);
+  expect(Object.keys(outcomes)).toEqual(aimedAtLabs);
 });
 
 it('gives the same outcomes whatever the private fields are called', async () => {

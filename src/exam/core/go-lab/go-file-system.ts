@@ -1,4 +1,4 @@
-import type { LabFacts } from './lab-facts.ts';
+import { LAB_ROOT, type LabFacts } from './lab-facts.ts';
 
 export interface FileListener {
   readonly onWrite: (bytes: Uint8Array) => void;
@@ -51,7 +51,7 @@ function resolveIn(folder: string, path: string): string {
  * The part of Node's `fs` that Go calls. It reads the copies in `data`, and never reaches a disk.
  * Whatever is written to a file is a print, so a program can keep its own log file.
  */
-export function createFileSystem({ folder, data }: LabFacts, { onWrite, onUnavailable }: FileListener): object {
+export function createFileSystem({ module, folder, data }: LabFacts, { onWrite, onUnavailable }: FileListener): object {
   const opened = new Map<number, { readonly path: string; position: number }>();
   /** A folder ends with a slash. */
   const paths = new Set([`${folder}/`, '/tmp/', ...Object.keys(data)]);
@@ -59,6 +59,12 @@ export function createFileSystem({ folder, data }: LabFacts, { onWrite, onUnavai
   const below = (path: string): string[] =>
     [...paths].filter((one) => one.startsWith(`${path}/`)).map((one) => one.slice(path.length + 1));
   const exists = (path: string): boolean => paths.has(path) || below(path).length > 0;
+  // `runtime.Caller` gives `6.5840/raft1/raft.go`, which looks like a path below the working folder.
+  const sources = resolveIn(folder, module);
+  const resolve = (given: string): string => {
+    const path = resolveIn(folder, given);
+    return `${path}/`.startsWith(`${sources}/`) && !exists(path) ? LAB_ROOT + path.slice(sources.length) : path;
+  };
   const statusOf = (path: string): object => {
     const isFolder = below(path).length > 0;
     return {
@@ -69,7 +75,7 @@ export function createFileSystem({ folder, data }: LabFacts, { onWrite, onUnavai
     };
   };
   const stat = (given: string, done: Done): unknown => {
-    const path = resolveIn(folder, given);
+    const path = resolve(given);
     return exists(path) ? done(null, statusOf(path)) : done(missing);
   };
   return {
@@ -84,7 +90,7 @@ export function createFileSystem({ folder, data }: LabFacts, { onWrite, onUnavai
       done(null, length);
     },
     open: (given: string, flags: number, _mode: number, done: Done) => {
-      const path = resolveIn(folder, given);
+      const path = resolve(given);
       if (flags === O_WRITE) paths.add(path);
       else if (!exists(path) || data[path] === null) {
         onUnavailable(given, data[path] === null);
@@ -107,11 +113,11 @@ export function createFileSystem({ folder, data }: LabFacts, { onWrite, onUnavai
       return done(null, part.length);
     },
     mkdir: (given: string, _mode: number, done: Done) => {
-      paths.add(`${resolveIn(folder, given)}/`);
+      paths.add(`${resolve(given)}/`);
       done(null);
     },
     readdir: (given: string, done: Done) => {
-      const names = below(resolveIn(folder, given)).map((path) => path.split('/')[0]);
+      const names = below(resolve(given)).map((path) => path.split('/')[0]);
       done(
         null,
         [...new Set(names)].filter((name) => name !== ''),

@@ -27,12 +27,44 @@ export interface GoStep {
   readonly prints: readonly string[];
 }
 
+interface OpenCall {
+  readonly name: string;
+  readonly sinceMs: number;
+  /** The state as JSON, once the call has taken long. */
+  waits?: string;
+}
+
 function textOf(value: unknown, name: string): string {
   const text = isRecord(value) ? value[name] : undefined;
   return typeof text === 'string' ? text : '';
 }
 
 const peerOf = (node: NodeId): number => Number(node.slice(1)) - 1;
+
+function passInput(instance: GoInstance, input: ProgramInput): void {
+  if ('start' in input) {
+    const { id, nodes, seed, disk } = input.start;
+    const hasPlaceholder = isRecord(disk) && disk['hasPlaceholder'] === true;
+    instance.call(
+      'start',
+      nodes.length,
+      peerOf(id),
+      seed.toString(36),
+      textOf(disk, 'state'),
+      textOf(disk, 'snapshot'),
+      textOf(disk, 'others'),
+      hasPlaceholder,
+    );
+  } else if ('message' in input) {
+    const { from, body } = input.message;
+    const [answered, gob] = [textOf(body, 'answers'), textOf(body, 'gob')];
+    if (answered === '') instance.call('request', peerOf(from), textOf(body, 'type'), textOf(body, 'call'), gob);
+    else instance.call('reply', answered, gob);
+  } else if ('propose' in input) instance.call('propose', input.propose);
+  else if ('snapshot' in input) instance.call('snapshot', input.snapshot.index, input.snapshot.data);
+  else if ('service' in input) instance.call('service', input.service.holdAfter ?? 0);
+  else instance.wake();
+}
 
 /** A call into a node that takes this long by its clock is reported as blocked. */
 const BLOCKED_MS = 50;
@@ -61,8 +93,10 @@ export class GoNode {
   #stacks = '';
   #hasSnapshot = false;
   #probedMs = 0;
-  /** The calls into the node that have not returned, the oldest first. `waits` is the state as JSON, once one has taken long. */
-  readonly #calls: { readonly name: string; readonly sinceMs: number; waits?: string }[] = [];
+  #areSavesSlow = false;
+  #isServiceHeld = false;
+  /** The calls into the node that have not returned, the oldest first. */
+  #calls: OpenCall[] = [];
 
   constructor(runtime: GoRuntime, files: FileNames) {
     this.#runtime = runtime;
@@ -78,13 +112,18 @@ export class GoNode {
     if (instance.exitCode !== undefined) throw this.#explainExit(instance.exitCode);
     // Only the last save counts, because a node may save its state and its snapshot one after the other.
     if (hadSnapshot && !this.#hasSnapshot) this.#effects.push('"erase":true');
-    const [oldest] = this.#calls;
+    const oldest = this.#oldestCall;
     const waits = oldest?.waits;
     const state = waits ?? this.#state ?? 'null';
     // A node whose goroutines all wait has no timer, but needs one more step to say where.
     const needsStep = instance.wakeAtMs === Infinity && oldest !== undefined && waits === undefined;
     const wakeAtMs = needsStep ? oldest.sinceMs + BLOCKED_MS : instance.wakeAtMs;
     return { effects: this.#effects, places: this.#places, at: this.#at, wakeAtMs, state, prints: this.#prints };
+  }
+
+  /** A node may block while its service is held, so no call counts then. */
+  get #oldestCall(): OpenCall | undefined {
+    return this.#isServiceHeld ? undefined : this.#calls[0];
   }
 
   #explainExit(code: number): Error {
@@ -135,27 +174,9 @@ export class GoNode {
     this.#instance = instance;
     instance.nowMs = input.now;
     if (isLocating !== this.#isLocating) instance.call('locate', (this.#isLocating = isLocating));
-    if ('start' in input) {
-      const { id, nodes, seed, disk } = input.start;
-      const hasPlaceholder = isRecord(disk) && disk['hasPlaceholder'] === true;
-      instance.call(
-        'start',
-        nodes.length,
-        peerOf(id),
-        seed.toString(36),
-        textOf(disk, 'state'),
-        textOf(disk, 'snapshot'),
-        textOf(disk, 'others'),
-        hasPlaceholder,
-      );
-    } else if ('message' in input) {
-      const { from, body } = input.message;
-      const [answered, gob] = [textOf(body, 'answers'), textOf(body, 'gob')];
-      if (answered === '') instance.call('request', peerOf(from), textOf(body, 'type'), textOf(body, 'call'), gob);
-      else instance.call('reply', answered, gob);
-    } else if ('propose' in input) instance.call('propose', input.propose);
-    else if ('snapshot' in input) instance.call('snapshot', input.snapshot.index, input.snapshot.data);
-    else instance.wake();
+    const isSlow = input.slowSaves === true;
+    if (isSlow !== this.#areSavesSlow) instance.call('slow-saves', (this.#areSavesSlow = isSlow));
+    passInput(instance, input);
     // Most steps are those of goroutines that poll and find nothing to do.
     const isPolling = 'wake' in input && this.#effects.length === 0 && instance.wakeAtMs < Infinity;
     if (!isPolling || input.now >= this.#probedMs + PROBE_MS) {
@@ -163,7 +184,7 @@ export class GoNode {
       this.#probedMs = input.now;
       instance.call('probe');
     }
-    const [oldest] = this.#calls;
+    const oldest = this.#oldestCall;
     if (oldest !== undefined && oldest.waits === undefined && input.now >= oldest.sinceMs + BLOCKED_MS) {
       instance.call('stacks');
       const { text, place, isSending } = describeWaits(this.#stacks, this.#files);
@@ -177,6 +198,7 @@ export class GoNode {
   readonly #take = (kind: string, places: string, value: string): void => {
     const at = places === '' ? undefined : findPlace(places, this.#files, this.#runtime.facts.wrappers);
     if (kind === 'save') this.#hasSnapshot = !value.includes('"snapshot":""');
+    if (kind === 'service') this.#noteService(value === '"held"');
     if (kind === 'state') this.#state = value;
     else if (kind === 'stacks') this.#stacks = value;
     else if (kind === 'handler') this.#at ??= at;
@@ -188,6 +210,12 @@ export class GoNode {
       this.#calls.splice(this.#calls.map(({ name }) => name).lastIndexOf(value), 1);
     } else this.#add(`"${kind}":${value}`, at);
   };
+
+  /** The time of the open calls begins again. */
+  #noteService(isHeld: boolean): void {
+    this.#isServiceHeld = isHeld;
+    this.#calls = this.#calls.map(({ name }) => ({ name, sinceMs: this.#instance?.nowMs ?? 0 }));
+  }
 
   #add(effect: string, at: string | undefined): void {
     if (at !== undefined) this.#places[this.#effects.length] = at;

@@ -8,6 +8,8 @@ export const LAB_ROOT = '/lab';
 export interface LabFacts {
   /** The places in the binary that only pass a call on, as in `sendRequestVote`. */
   readonly wrappers: readonly string[];
+  /** The name of the module. In the binary, the path of each of its source files begins with it. */
+  readonly module: string;
   /** The folder of the Raft package, in which `go test` runs. */
   readonly folder: string;
   /** The files that a node can read, by their absolute paths, with a character for each byte. Null: too large. */

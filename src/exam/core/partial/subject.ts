@@ -16,6 +16,7 @@ export function partialSubject(
   const apply = outputs.some((output) => output.type === 'apply' && output.index === 0) ? 1 : 0;
   return {
     ...director.subject,
+    canHoldService: director.play.machineOf('n1').service !== undefined,
     dialect: new Dialect(mapping, { ...noShifts, apply }, opaqueLayout),
     has: { elections: true, replication, crashes, snapshots: replication && hasCompacted, random: true },
   };

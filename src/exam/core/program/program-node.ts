@@ -45,6 +45,8 @@ export class ProgramMachine {
   /** The node has sent a reply in a later step than that of its request, so it is not certain which request a reply answers. */
   answersLate = false;
   hasSnapshot = false;
+  /** Undefined unless the node has threads, and one of them is its service. */
+  service: 'reading' | 'held' | undefined;
   /** It says at least whether it leads. */
   reportsRole = false;
   /** The state at its last save. */
@@ -83,6 +85,16 @@ function appliesSharedEntry(effect: ProgramEffect, { shifts }: Dialect): boolean
   return effect.index + shifts.apply < 1 && parseWrite(commandOf(effect.command))?.key !== 'x';
 }
 
+/**
+ * A failing disk stops the node at the last save of the step, because the most has happened by then.
+ * If a message has overtaken a slow save, it stops at that one. Returns -1 without a save.
+ */
+function findFailingSave(effects: readonly ProgramEffect[], areSavesSlow: boolean): number {
+  const types = effects.map(({ type }) => type);
+  const overtaken = areSavesSlow && types.includes('send') ? types.indexOf('save', types.indexOf('send')) : -1;
+  return overtaken === -1 ? types.lastIndexOf('save') : overtaken;
+}
+
 /** Runs one start of a node of another program in the simulator. It also plays the service to which the node applies its entries. */
 export class ProgramNode implements SimulatedNode {
   readonly id: NodeId;
@@ -102,6 +114,8 @@ export class ProgramNode implements SimulatedNode {
   /** A failed save or step, which stops the node a moment later. So the events of the step precede the crash, also in a replay. */
   #failing: SimulatedNode['failure'];
   #lastFlight: Send['flight'];
+  /** It waits here while the node is paused. */
+  #serviceChange: { readonly holdAfter: number | undefined } | undefined;
   /** The index is in the program's numbering. */
   #service: { readonly index: number; readonly command: string | undefined } | undefined;
 
@@ -143,12 +157,25 @@ export class ProgramNode implements SimulatedNode {
       const leases = { heldUntilUs: undefined, promisedUntilUs: undefined, waitUntilUs: undefined };
       this.#emit(atUs, { type: 'clock-changed', deadlineUs: Math.max(atUs, this.#deadlineUs), ...leases });
     }
+    if (
+      action.type === 'set-service' &&
+      action.node === this.id &&
+      this.#isStarted &&
+      this.#ports.machine.service !== undefined
+    ) {
+      this.#serviceChange = { holdAfter: action.holdAfter };
+    }
     if (!this.#isStarted || this.#isPaused || this.#failing !== undefined) return;
     if (action.type === 'request' && action.operation.type === 'set') {
       const { node, key, value } = action.operation;
       const isMeant = node === undefined ? this.#ports.machine.state.role === 'leader' : node === this.id;
       const command = formatWrite(key, value);
       if (isMeant) this.#rest = this.#step(atUs, { type: 'propose', command }, { propose: command });
+    }
+    const service = this.#serviceChange;
+    if (service !== undefined && (action.type === 'set-service' || action.type === 'resume')) {
+      this.#serviceChange = undefined;
+      this.#rest = this.#step(atUs, { type: 'service' }, { service });
     }
     if (action.type === 'snapshot' && action.node === this.id && this.#service !== undefined) {
       const { index, command } = this.#service;
@@ -216,6 +243,11 @@ export class ProgramNode implements SimulatedNode {
     return this.#world.machines[this.id]?.status === 'paused';
   }
 
+  /** Before a save that will crash the node, its other threads get their turn. */
+  get #areSavesSlow(): boolean {
+    return this.#ports.machine.service !== undefined && this.#world.machines[this.id]?.writes !== 'kept';
+  }
+
   get #clock(): NodeClock {
     return this.#world.machines[this.id]?.clock ?? trueClock;
   }
@@ -242,8 +274,9 @@ export class ProgramNode implements SimulatedNode {
   /** Passes the event to the program. If the answer comes later, returns the function that waits for it and executes it. */
   #step(atUs: number, input: StepInput, event: ProgramEvent): Rest | undefined {
     const head = { atUs, clockMs: Math.floor(clockReading(this.#clock, atUs) / 1_000), input };
+    const saves = this.#areSavesSlow && { slowSaves: true };
     try {
-      const output = this.#ports.program.step(this.id, JSON.stringify({ now: head.clockMs, ...event }));
+      const output = this.#ports.program.step(this.id, JSON.stringify({ now: head.clockMs, ...event, ...saves }));
       if (output instanceof Promise) return this.#restOf(head, output);
       this.#take(head, output);
     } catch (error) {
@@ -286,9 +319,9 @@ export class ProgramNode implements SimulatedNode {
     const { atUs, clockMs } = head;
     // A message that does not reach the node's Raft proves nothing about it.
     const input: StepInput = effects.some(({ type }) => type === 'ignore') ? { type: 'wake' } : head.input;
-    // A failing disk stops the node at the last save of the step, because the most has happened by then.
+    const wasServiceHeld = machine.service === 'held' && input.type !== 'start';
     const error = injectedWriteError(this.id, this.#world.machines[this.id]?.writes ?? 'kept');
-    const failedAt = error === undefined ? -1 : effects.map(({ type }) => type).lastIndexOf('save');
+    const failedAt = error === undefined ? -1 : findFailingSave(effects, this.#areSavesSlow);
     const done = (failedAt === -1 ? effects : effects.slice(0, failedAt))
       .filter((effect) => effect.type !== 'note' && effect.type !== 'ignore')
       .filter((effect) => !appliesSharedEntry(effect, dialect));
@@ -301,7 +334,7 @@ export class ProgramNode implements SimulatedNode {
     const reported = failedAt === -1 ? readState(state, dialect, machine.hasSnapshot) : {};
     const partial = { node: this.id, before: machine.state, outputs, ...head, input };
     const after = failedAt === -1 ? withReport(inferState(partial), reported, state?.['leads']) : machine.state;
-    const step: Step = { at, after, reported, isCutShort: failedAt !== -1, ...partial };
+    const step: Step = { at, after, reported, isCutShort: failedAt !== -1, wasServiceHeld, ...partial };
     machine.state = after;
     machine.reportsRole ||= reported.role !== undefined || typeof state?.['leads'] === 'boolean';
     if (failedAt === -1 && outputs.some(({ type }) => type === 'save')) machine.saved = after;
@@ -357,6 +390,9 @@ export class ProgramNode implements SimulatedNode {
           this.#numbering === undefined ? { skipsNothing: effect.skipsNothing } : { serviceIndex: effect.index };
         return { type: 'apply', index: this.#logIndexOf(effect.index), command, ...own };
       }
+      case 'service':
+        machine.service = effect.isHeld ? 'held' : 'reading';
+        return effect;
       case 'erase':
       case 'flaw':
         return effect;

@@ -62,8 +62,8 @@ export class StandInError extends Error {
   override readonly name = 'StandInError';
 }
 
-/** `now` is the clock of the node, in whole milliseconds. */
-export type ProgramInput = { readonly now: number } & ProgramEvent;
+/** `now` is the clock of the node, in whole milliseconds. Only a node that reports a {@link ServiceStatus} gets `slowSaves` and `service`. */
+export type ProgramInput = { readonly now: number; readonly slowSaves?: true } & ProgramEvent;
 
 export type ProgramEvent =
   | {
@@ -76,6 +76,7 @@ export type ProgramEvent =
     }
   | { readonly message: { readonly from: NodeId; readonly body: unknown } }
   | { readonly wake: true }
+  | { readonly service: { readonly holdAfter: number | undefined } }
   | { readonly propose: string }
   | { readonly snapshot: { readonly index: number; readonly data: string } };
 
@@ -93,6 +94,12 @@ export interface Proposed {
   readonly isLeader: boolean;
 }
 
+/** The node has a service in a thread of its own, which the exam can hold. */
+export interface ServiceStatus {
+  readonly type: 'service';
+  readonly isHeld: boolean;
+}
+
 const encodingFlaws = ['unexported-field', 'reused-reply', 'applies-again'] as const;
 
 /** The encoding of the Go lab does not carry a value as its author expects. `field` is like `RequestVoteReply.voteGranted`. */
@@ -107,6 +114,7 @@ export type ProgramEffect = Located & Effect;
 type Effect =
   | Proposed
   | EncodingFlaw
+  | ServiceStatus
   | { readonly type: 'save'; readonly disk: unknown }
   | { readonly type: 'send'; readonly to: NodeId; readonly body: unknown }
   | { readonly type: 'apply'; readonly index: number; readonly command: unknown; readonly skipsNothing: boolean }
@@ -184,7 +192,7 @@ function readLocatedEffect(effect: unknown, nodes: readonly NodeId[]): ProgramEf
 }
 
 function readEffect(effect: unknown, nodes: readonly NodeId[]): Effect {
-  const { save, send, apply, restore, note, compact, ignore, erase, proposed, flaw, field } = isRecord(effect)
+  const { save, send, apply, restore, note, compact, ignore, erase, proposed, flaw, field, service } = isRecord(effect)
     ? effect
     : {};
   if (isRecord(send)) {
@@ -214,6 +222,7 @@ function readEffect(effect: unknown, nodes: readonly NodeId[]): Effect {
   }
   if (typeof note === 'string') return { type: 'note', text: note };
   if (save !== undefined) return { type: 'save', disk: save };
+  if (service === 'reading' || service === 'held') return { type: 'service', isHeld: service === 'held' };
   throw nonsense(`asks for ${quoted(effect)}, which is no save, send, apply, restore or note`);
 }
 

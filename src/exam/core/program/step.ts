@@ -1,6 +1,6 @@
 import type { NodeId } from '../../../raft/types.ts';
 import type { NodeState } from './node-state.ts';
-import type { EncodingFlaw, Located, Proposed } from './protocol.ts';
+import type { EncodingFlaw, Located, Proposed, ServiceStatus } from './protocol.ts';
 import { nameRpc, type Rpc } from './rpc.ts';
 
 /** One step of a node, as the exam understands it. The first entry has index 1. Its `at` is the handler of the input. */
@@ -18,10 +18,12 @@ export interface Step extends Located {
   readonly reported: Partial<NodeState>;
   /** The node crashed while it saved. */
   readonly isCutShort: boolean;
+  /** Its service was held when the step began, so the node may have been unable to act on its inputs. */
+  readonly wasServiceHeld?: boolean;
 }
 
 export type StepInput =
-  | { readonly type: 'start' | 'wake' }
+  | { readonly type: 'start' | 'wake' | 'service' }
   | {
       readonly type: 'message';
       readonly from: NodeId;
@@ -52,6 +54,7 @@ type Effect =
   | Send
   | Proposed
   | EncodingFlaw
+  | ServiceStatus
   | { readonly type: 'save' }
   /** The last save has removed the snapshot from the disk. */
   | { readonly type: 'erase' }
@@ -91,6 +94,8 @@ export function describeInput(node: NodeId, input: StepInput): string {
       return `When ${node} starts`;
     case 'wake':
       return `When the timer of ${node} ends`;
+    case 'service':
+      return `When the service of ${node} is released`;
     case 'message':
       return `When ${node} gets ${nameRpc(input.rpc)} from ${input.from}`;
     case 'propose':

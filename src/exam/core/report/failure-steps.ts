@@ -11,6 +11,7 @@ import { lastIndexIn, nameRpc, type Rpc } from '../program/rpc.ts';
 import { sendsOf, type Step } from '../program/step.ts';
 import type { Finding } from '../rules/exam-rules.ts';
 import { addSentence, type Sentence, formatSentence } from './sentences.ts';
+import { holdSentences } from './hold-sentences.ts';
 import { originSentences, precedes, serviceSentences } from './step-sentences.ts';
 
 /** One thing that happens on the way to a failure. */
@@ -42,9 +43,10 @@ export function tellSteps(
   const waiting = [
     ...originSentences(steps, origin),
     ...(isPartial === true ? steps.flatMap(serviceSentences) : []),
+    ...holdSentences(steps),
   ].sort((one, other) => one.step.atUs - other.step.atUs);
   for (const timed of events) {
-    for (; waiting[0] !== undefined && precedes(waiting[0].step, timed); waiting.shift()) {
+    for (; waiting[0] !== undefined && precedes(waiting[0], timed); waiting.shift()) {
       addSentence(sentences, waiting[0].sentence);
     }
     const { atUs, event } = timed;
@@ -169,6 +171,7 @@ function sentenceOfAction(
     case 'request':
     case 'snapshot':
     case 'set-disk':
+    case 'set-service':
     case 'change-message':
       return undefined;
     case 'kill':

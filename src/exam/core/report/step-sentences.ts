@@ -8,6 +8,8 @@ import type { Sentence } from './sentences.ts';
 export interface StepSentence {
   readonly step: Step;
   readonly sentence: Sentence;
+  /** It follows the events of the step. */
+  readonly isAtEnd?: boolean;
 }
 
 /** What the service of a node gives and gets. Nothing else is known of its log if the messages cannot be read. */
@@ -41,10 +43,11 @@ export function originSentences(steps: readonly Step[], origin: Finding['origin'
   return [{ step, sentence: { atUs, nodes: [node], rest } }];
 }
 
-/** Returns true if the step has begun before that event. */
-export function precedes({ atUs, node, input }: Step, timed: TimelineEvent): boolean {
+/** Returns true if the sentence comes before that event. */
+export function precedes({ step: { atUs, node, input }, isAtEnd }: StepSentence, timed: TimelineEvent): boolean {
   const { event, actor } = timed;
   if (timed.atUs !== atUs) return timed.atUs > atUs;
+  if (isAtEnd === true) return false;
   if (event.type !== 'action') return actor === node && event.type !== 'message-received';
   return event.action.type === 'kill' && event.action.node === node && input.type !== 'start';
 }

@@ -297,7 +297,8 @@ export const examRules = {
     kind: 'unsafe',
     source: 'Figure 2, All Servers, rule 1',
     rule: 'A node applies each committed entry once, in the order of the log. After a restart it begins again.',
-    cause: 'lastApplied is set to commitIndex in one go, is not increased, or is saved.',
+    cause:
+      'lastApplied is set to commitIndex in one go, is not increased, or is saved. With threads: two of them apply at once, or a snapshot overtakes a batch.',
   },
   'applies-again': {
     kind: 'warning',
@@ -351,7 +352,7 @@ export const examRules = {
     kind: 'unsafe',
     source: PERSISTENT,
     rule: 'A node saves first and answers afterwards, because it can crash in between.',
-    cause: 'The send comes before the save.',
+    cause: 'The send comes before the save, or another thread saves and the reply does not wait for it.',
   },
   'commit-at-start': {
     kind: 'unsafe',
@@ -394,7 +395,8 @@ export const examRules = {
     kind: 'unsafe',
     source: 'Figure 13, rules 5 and 6',
     rule: 'A snapshot that ends before the last applied entry changes nothing.',
-    cause: 'A late InstallSnapshot is installed without a look at commitIndex.',
+    cause:
+      'A late InstallSnapshot is installed without a look at commitIndex. With threads: later entries reach the service first.',
   },
   'snapshot-keeps-conflict': {
     kind: 'warning',

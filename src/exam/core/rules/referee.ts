@@ -64,6 +64,9 @@ export class Referee {
     this.#commits.noteInput(step);
     this.#elections.noteRequest(context);
     this.#elections.noteHigherTerm(context);
+    // A node may block while its service is held, so the delivery of a term does not show that it has seen that term.
+    if (step.wasServiceHeld === true || step.outputs.some(({ type }) => type === 'service'))
+      record.life.higherTerm = undefined;
   }
 
   #checkSend(context: StepContext, send: Send): Finding | undefined {

@@ -28,6 +28,7 @@ export function endFaults(director: Director): void {
     const status = director.play.world.machines[node]?.status;
     if (status !== 'up') director.act({ type: status === 'down' ? 'revive' : 'resume', node });
   }
+  director.releaseServices();
 }
 
 /** These nodes are a majority, and reach each other. */

@@ -2,8 +2,9 @@ import { isRecord } from '../../../base/guards.ts';
 import { createRandom } from '../../../raft/random.ts';
 import { drawFaultRates, type FaultRates } from '../../../sim/fuzz/draw-config.ts';
 import { drawFaults } from '../../../sim/fuzz/draw-run.ts';
-import { drawInteger, pick } from '../../../sim/fuzz/draw.ts';
+import { drawInteger, pick, pickSome } from '../../../sim/fuzz/draw.ts';
 import { at, type FaultName } from '../../../sim/fuzz/faults.ts';
+import type { NodeId } from '../../../raft/types.ts';
 import type { TimedAction } from '../../../timeline/run/action.ts';
 import { MAX_DELAY_MS } from '../../../timeline/run/run-schema.ts';
 import { defaultRunConfig, type Run, RUN_VERSION } from '../../../timeline/run/run.ts';
@@ -29,7 +30,7 @@ const withDisk: readonly FaultName[] = ['crash', 'restart', 'power-failure', 'fa
 const DRAWN_FOR_MS = defaultRunConfig.electionTimeoutMs.max;
 
 /** Draws a run with the faults of our own fuzzer, as far as the program has begun their stages. Its times are scaled to the program's. */
-export function drawRandomRun(seed: number, { has, electionMs }: Subject): Run {
+export function drawRandomRun(seed: number, { has, electionMs, canHoldService }: Subject): Run {
   const random = createRandom(seed, 'exam');
   const names = new Set<string>([...anyProgram, ...(has.crashes ? withDisk : [])]);
   const rates: FaultRates = {
@@ -45,6 +46,8 @@ export function drawRandomRun(seed: number, { has, electionMs }: Subject): Run {
     actions.push(at(atMs, { type: 'request', client: 'c1', requestId: `r${count}`, operation }));
     atMs += drawInteger(random, 1, 250);
   }
+  if (canHoldService === true && has.replication)
+    actions.push(...drawHolds(seed, nodeIds(config.nodes), endMs, has.snapshots));
   const scale = electionMs / DRAWN_FOR_MS;
   return {
     format: 'whitewater-run',
@@ -56,6 +59,21 @@ export function drawRandomRun(seed: number, { has, electionMs }: Subject): Run {
       .sort((one, other) => one.atUs - other.atUs),
     untilUs: Math.round(endMs * 1_000 * scale),
   };
+}
+
+/** Holds the services of some nodes again and again, briefly or for several election timeouts. Some holds end with a late snapshot. */
+function drawHolds(seed: number, nodes: readonly NodeId[], endMs: number, hasSnapshots: boolean): TimedAction[] {
+  const random = createRandom(seed, 'exam', 'service');
+  const actions: TimedAction[] = [];
+  for (const node of pickSome(random, nodes, 0, 3)) {
+    for (let atMs = drawInteger(random, 200, 1_000); atMs < endMs; atMs += drawInteger(random, 1, 600)) {
+      actions.push(at(atMs, { type: 'set-service', node, holdAfter: drawInteger(random, 1, 3) }));
+      atMs = Math.min(endMs, atMs + drawInteger(random, 1, pick(random, [1, 5]) * DRAWN_FOR_MS));
+      if (hasSnapshots && pick(random, [true, false])) actions.push(at(atMs, { type: 'snapshot', node }));
+      actions.push(at(atMs, { type: 'set-service', node }));
+    }
+  }
+  return actions;
 }
 
 /** A copy in which all fields in milliseconds are scaled. */

@@ -14,5 +14,7 @@ export interface Scenario {
   readonly needsWrites?: true;
   /** It is also played after a snapshot on all nodes, from that start. With `n1-leads` its script must open with `lead`. */
   readonly afterCompaction?: 'n1-leads' | 'no-leader';
+  /** It applies only to a program whose service the exam can hold. */
+  readonly holdsService?: true;
   readonly play: (director: Director) => void;
 }

@@ -87,7 +87,7 @@ export function collectSources(given: string, { missing, version }: Needs): LabS
     names,
     paths: [...own.keys(), ...files.filter(({ isNamed }) => isNamed).map(({ path }) => path)],
     main,
-    facts: { wrappers, folder: posix.join(LAB_ROOT, lab.raft), data },
+    facts: { wrappers, module: lab.name, folder: posix.join(LAB_ROOT, lab.raft), data },
   };
 }
 

@@ -7,7 +7,7 @@ export function hasUsablePersister(text: string): boolean {
   return /\bPersister\s+struct\s*\{[^}]*\[\]byte/.test(codeOf(text));
 }
 
-/** Lets each method that writes to a field of the Persister report that at its end. */
+/** Lets each method that writes to a field of the Persister report its start and its end. */
 export function reportSaves(text: string): string {
   return declarationsOf(text)
     .map((one) => {
@@ -15,7 +15,7 @@ export function reportSaves(text: string): string {
         /^\s*func\s*\(\s*(\w+)\s*\*\s*Persister\s*\)[^]*?(?<!(?:interface|struct)\s*)\{/.exec(one.code) ?? [];
       const writes = head !== undefined && new RegExp(String.raw`\b${self}\.\w+\s*=(?!=)`).test(one.code);
       return writes
-        ? `${one.text.slice(0, head.length)}defer whitewaterSaved(${self});${one.text.slice(head.length)}`
+        ? `${one.text.slice(0, head.length)}defer whitewaterSaved(whitewaterSaving(${self}));${one.text.slice(head.length)}`
         : one.text;
     })
     .join('');
@@ -26,7 +26,7 @@ export function observerFor(texts: readonly string[]): string {
   const hasMaker = texts.some((text) => /\bfunc MakePersister\(\) \*Persister\b/.test(codeOf(text)));
   return `package raft
 import whitewaterBridge "lab/whitewater/bridge"
-var whitewaterSaved = whitewaterBridge.Saved
+var whitewaterSaving, whitewaterSaved = whitewaterBridge.Saving, whitewaterBridge.Saved
 func init() { whitewaterBridge.AddPersister(func() interface{} { return ${hasMaker ? 'MakePersister()' : 'new(Persister)'} }) }
 `;
 }

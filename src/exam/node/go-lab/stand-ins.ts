@@ -15,6 +15,7 @@ import json from './go/whitewater/bridge/json.go?raw';
 import loops from './go/whitewater/bridge/loops.go?raw';
 import places from './go/whitewater/bridge/places.go?raw';
 import rpc from './go/whitewater/bridge/rpc.go?raw';
+import hold from './go/whitewater/service/hold.go?raw';
 import methods from './go/whitewater/service/methods.go?raw';
 import picture from './go/whitewater/service/picture.go?raw';
 import service from './go/whitewater/service/service.go?raw';
@@ -32,7 +33,7 @@ export const standIns: Packages = new Map(
     labrpc: { labrpc },
     tester1: { tester },
     'whitewater/bridge': { bridge, decode, disk, flaws, json, loops, places, rpc },
-    'whitewater/service': { methods, picture, service, snapshots, watch },
+    'whitewater/service': { hold, methods, picture, service, snapshots, watch },
   }),
 );
 

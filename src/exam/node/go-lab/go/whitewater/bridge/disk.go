@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"encoding/gob"
 	"reflect"
+	"runtime"
 	"strconv"
 	"strings"
 	"unsafe"
@@ -15,6 +16,8 @@ var Disk struct {
 	State, Snapshot, Others []byte
 	// The log of a new node has one entry. Only the picture needs this.
 	HasPlaceholder bool
+	// The other goroutines run before each save.
+	IsSlow bool
 
 	persister       interface{}
 	state, snapshot *[]byte
@@ -90,6 +93,18 @@ func encodeOthers() []byte {
 
 // clone returns nil for no bytes, which is what a new Persister has.
 func clone(data []byte) []byte { return append([]byte(nil), data...) }
+
+// turnsBeforeSave is enough for a reply to pass through a chain of goroutines.
+const turnsBeforeSave = 16
+
+// Saving is called at the start of each method that writes to a Persister, and returns its argument.
+// With one thread, a goroutine that wakes a handler and then saves would always save before the reply leaves.
+func Saving(persister interface{}) interface{} {
+	for turn := 0; Disk.IsSlow && turn < turnsBeforeSave; turn++ {
+		runtime.Gosched()
+	}
+	return persister
+}
 
 // Saved is called at the end of each method that writes to a Persister.
 func Saved(persister interface{}) {

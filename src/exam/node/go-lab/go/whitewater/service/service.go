@@ -22,6 +22,8 @@ type service struct {
 	literals []interface{}
 	// The last index that the service has got, and that of its newest snapshot.
 	lastIndex, snapshotIndex int
+	// The index of the newest snapshot that it has taken from applyCh.
+	installedIndex int
 	// The last command that was applied, for the data of a snapshot.
 	command string
 	// The next entry gets a snapshot, too.
@@ -32,6 +34,7 @@ type service struct {
 	applied map[int]string
 	repeat  sync.Once
 	watch
+	hold
 }
 
 // Run takes the inputs of the exam for ever. makeNode is the lab's Make.
@@ -51,6 +54,7 @@ func (s *service) take(makeNode reflect.Value, input string, args []js.Value) {
 		bridge.Life = args[2].String()
 		bridge.Disk.State, bridge.Disk.Snapshot = bridge.Unpack(args[3].String()), bridge.Unpack(args[4].String())
 		bridge.Disk.Others, bridge.Disk.HasPlaceholder = bridge.Unpack(args[5].String()), args[6].Bool()
+		bridge.Do("service", `"reading"`)
 		go s.start(makeNode, args[0].Int(), args[1].Int())
 	case "request":
 		peer, method, id, data := args[0].Int(), args[1].String(), args[2].String(), bridge.Unpack(args[3].String())
@@ -63,18 +67,11 @@ func (s *service) take(makeNode reflect.Value, input string, args []js.Value) {
 		bridge.IsLocating = args[0].Bool()
 	case "snapshot":
 		index, data := args[0].Int(), []byte(args[1].String())
-		go s.call("Snapshot", func() {
-			// The course's tester never takes two snapshots of the same entry.
-			if !s.hasSnapshots || index <= s.snapshotIndex {
-				return
-			}
-			s.snapshotIndex = index
-			s.handleIn("Snapshot")
-			s.invoke("Snapshot", index, data)
-			bridge.NoticeSave()
-			saved, _ := savedSnapshot()
-			s.isSnapshotDue = saved > 0
-		})
+		s.startSnapshot(func() { s.call("Snapshot", func() { s.snapshot(index, data) }) })
+	case "service":
+		s.readOn(args[0].Int())
+	case "slow-saves":
+		bridge.Disk.IsSlow = args[0].Bool()
 	case "probe":
 		s.probe()
 	case "stacks":
@@ -180,6 +177,7 @@ func (s *service) receive(applied reflect.Value) {
 		default:
 			bridge.Do("note", `"The service ignores a message on applyCh that has neither CommandValid nor SnapshotValid."`)
 		}
+		s.waitIfHeld()
 	}
 }
 
@@ -191,7 +189,8 @@ func (s *service) apply(index int, command reflect.Value) {
 	}
 	encoded := bridge.JSON(command)
 	// Until 2021 the course's tester accepts an entry again, and leaves it to the service to skip it. 2022 has the same interface.
-	if s.applied[index] == encoded && (!s.hasSnapshots || s.accepts("CondInstallSnapshot", 0, 0, []byte{})) {
+	isKnown := s.applied[index] == encoded || 0 < index && index <= s.installedIndex
+	if isKnown && (!s.hasSnapshots || s.accepts("CondInstallSnapshot", 0, 0, []byte{})) {
 		s.repeat.Do(func() { bridge.Do("flaw", `"applies-again","field":"CommandIndex"`) })
 		return
 	}
@@ -210,6 +209,19 @@ func (s *service) apply(index int, command reflect.Value) {
 	}
 }
 
+func (s *service) snapshot(index int, data []byte) {
+	// The course's tester never takes two snapshots of the same entry.
+	if !s.hasSnapshots || index <= s.snapshotIndex {
+		return
+	}
+	s.snapshotIndex = index
+	s.handleIn("Snapshot")
+	s.invoke("Snapshot", index, data)
+	bridge.NoticeSave()
+	saved, _ := savedSnapshot()
+	s.isSnapshotDue = saved > 0
+}
+
 // install asks the node first in the years that have CondInstallSnapshot.
 func (s *service) install(term, index int, data []byte) {
 	var agreement []reflect.Value
@@ -217,6 +229,7 @@ func (s *service) install(term, index int, data []byte) {
 		s.track("CondInstallSnapshot", func() { agreement = s.invoke("CondInstallSnapshot", term, index, data) })
 	}
 	if agreement == nil || agreement[0].Bool() {
+		s.installedIndex = index
 		s.restore(index, data)
 	}
 }

@@ -1,0 +1,131 @@
+import type { NodeId } from '../../../raft/types.ts';
+import type { Director } from '../director.ts';
+import { carriesEntries, commit, elect, is, need, receives, restart, settle, until, writeMany } from './moves.ts';
+import type { Scenario } from './scenario.ts';
+
+// The service of a node is held between two entries, while the cluster goes on.
+//
+// A correct node may block for that whole time, for example if it sends on applyCh under its lock. So these scripts wait
+// only for messages to arrive at such a node, and never for its answers. n1 and n2 are the majority that makes progress.
+// The referee judges what the service gets, and the recovery after the release shows whether the node still works.
+
+function awaitHold(director: Director, node: NodeId): void {
+  const isHeld = (): boolean => director.play.machineOf(node).service === 'held';
+  if (!isHeld()) until(director, isHeld, `${node} gave nothing to its service`);
+}
+
+/** n1 commits writes while n3 is cut off. The clock of n3 stands, so that it starts no election. */
+function commitWithoutFollower(director: Director, count: number): void {
+  director.runClocks('n1');
+  director.connect(['n1', 'n2']);
+  commit(director, 'n1', count);
+  director.connect(director.nodes);
+}
+
+/** n3 learns of that many committed entries at once, and its service is held after the first. */
+function holdInBatch(director: Director, count: number): void {
+  elect(director, 'n1');
+  commitWithoutFollower(director, count);
+  director.act({ type: 'set-service', node: 'n3', holdAfter: 1 });
+  until(director, receives(carriesEntries('n1', 'n3')), 'n1 sent no entries to n3');
+  // An applier that polls needs its clock.
+  director.runClocks('n1', 'n3');
+  awaitHold(director, 'n3');
+}
+
+/** n3 gets a snapshot that ends after all of its entries. */
+function sendNewSnapshot(director: Director): void {
+  commitWithoutFollower(director, 2);
+  director.act({ type: 'snapshot', node: 'n1' });
+  until(director, receives(is('snapshot', 'n1', 'n3')), 'n1 sent no snapshot');
+  director.runClocks('n1', 'n3');
+  director.wait(director.subject.heartbeatMs);
+}
+
+function release(director: Director): void {
+  director.releaseServices();
+  settle(director);
+}
+
+export const slowApplyScenarios: readonly Scenario[] = [
+  {
+    id: 'waits-for-its-service',
+    title: 'Applies in order to a slow service',
+    section: 'Figure 2',
+    aim: 'applies-out-of-order',
+    nodes: 3,
+    holdsService: true,
+    play: (director) => {
+      holdInBatch(director, 4);
+      commit(director, 'n1', 2);
+      director.act({ type: 'set-service', node: 'n1', holdAfter: 1 });
+      writeMany(director, 'n1', 4);
+      awaitHold(director, 'n1');
+      director.write('n1');
+      director.runClocks(...director.nodes);
+      director.wait(3 * director.subject.electionMs);
+    },
+  },
+];
+
+export const slowSnapshotScenarios: readonly Scenario[] = [
+  {
+    id: 'ignores-a-late-snapshot-call',
+    title: 'Ignores a late snapshot of its own service',
+    section: '§7',
+    aim: 'program-fails',
+    nodes: 3,
+    holdsService: true,
+    play: (director) => {
+      holdInBatch(director, 1);
+      sendNewSnapshot(director);
+      director.act({ type: 'snapshot', node: 'n3' });
+      release(director);
+      // The late call may have replaced only the snapshot on the disk.
+      if (director.subject.has.crashes) restart(director, 'n3');
+    },
+  },
+  {
+    id: 'installs-during-a-batch',
+    title: 'Installs a snapshot while it applies entries',
+    section: 'Figure 13',
+    aim: 'applies-out-of-order',
+    nodes: 3,
+    holdsService: true,
+    play: (director) => {
+      holdInBatch(director, 4);
+      sendNewSnapshot(director);
+      commit(director, 'n1', 2);
+      release(director);
+    },
+  },
+  {
+    id: 'installs-while-a-snapshot-waits',
+    title: 'Installs a snapshot while another waits for the service',
+    section: 'Figure 13',
+    aim: 'snapshot-not-restored',
+    nodes: 3,
+    holdsService: true,
+    play: (director) => {
+      holdInBatch(director, 1);
+      sendNewSnapshot(director);
+      sendNewSnapshot(director);
+      release(director);
+    },
+  },
+  {
+    id: 'restarts-while-a-snapshot-waits',
+    title: 'Restarts while a snapshot waits for the service',
+    section: 'Figure 13',
+    aim: 'snapshot-not-saved',
+    nodes: 3,
+    holdsService: true,
+    play: (director) => {
+      need(director.subject.has.crashes, 'no node saves anything, so none can restart');
+      holdInBatch(director, 2);
+      sendNewSnapshot(director);
+      commit(director, 'n1', 1);
+      restart(director, 'n3');
+    },
+  },
+];

@@ -1,0 +1,46 @@
+import { beforeEach, expect, it } from 'vitest';
+import { LabBuilder } from '../../../src/exam/node/go-lab/build-lab.ts';
+import { loadGoProgram } from '../../../src/exam/node/go-lab/node-host.ts';
+import type { Program } from '../../../src/exam/core/program/protocol.ts';
+import { type Edits, example, holdingService, listOf, outcomesOf, programOf } from '../subjects.ts';
+import { hasGo, NO_GO, subjectWith, writeFolder } from './labs.ts';
+import { patientLabs, staleSnapshotCall } from './slow-service.ts';
+
+beforeEach(({ skip }) => skip(!hasGo(), NO_GO));
+
+async function load(edits: Edits): Promise<Program> {
+  return loadGoProgram(await new LabBuilder(writeFolder(subjectWith(edits))).build(new AbortController().signal));
+}
+
+it.each(Object.entries(patientLabs))('accuses no lab that %s', async (_, edits) => {
+  const checks = [...holdingService, 'saves-before-it-votes', 'saves-before-it-acknowledges', 'random-faults'];
+  const outcomes = outcomesOf(await load(edits), { checks, randomRuns: 8, explained: ['applies-again'] });
+  const isFine = (id: string): boolean => {
+    const outcome = outcomes[id];
+    return outcome?.type === 'passed' || (outcome?.type === 'warned' && outcome.rule === 'applies-again');
+  };
+  expect(checks.filter(isFine), listOf(outcomes, 'failed').join()).toEqual(checks);
+});
+
+it('tells the hold in the steps of a shrunk failure', async () => {
+  const { edits, scenario } = staleSnapshotCall;
+  const outcome = outcomesOf(await load(edits), { checks: [scenario] })[scenario];
+  const steps = outcome?.type === 'failed' ? outcome.failure?.steps : undefined;
+  expect(steps?.map(({ text }) => text).join(' ')).toMatch(
+    /n3 stores? entr.* The service of n3 is held after entry 1\..* n3 installs a snapshot/,
+  );
+});
+
+it('finds a late Snapshot in random runs', async () => {
+  const outcomes = outcomesOf(await load(staleSnapshotCall.edits), {
+    checks: ['random-faults'],
+    randomRuns: 60,
+    explained: ['program-fails'],
+  });
+  expect(listOf(outcomes, 'failed').join()).toContain('from its service');
+});
+
+it('holds no service of a program without threads', () => {
+  const outcomes = outcomesOf(programOf(example), { checks: holdingService });
+  expect(Object.values(outcomes)).toMatchObject(holdingService.map(() => ({ why: 'not-applicable' })));
+});
