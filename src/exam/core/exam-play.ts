@@ -72,7 +72,7 @@ export class ExamPlay {
   readonly #machines = new Map<NodeId, ProgramMachine>();
   readonly #numbering = new ServiceNumbering();
   readonly #simulator: Simulator;
-  readonly #referee: Pick<Referee, 'see'>;
+  readonly #referee: Referee | ServiceReferee;
   readonly #lab = new LabRules((warning) => this.warn(warning));
   readonly #invariants: InvariantChecker;
   #areLogsReported = true;
@@ -113,6 +113,11 @@ export class ExamPlay {
 
   get world(): World {
     return this.#simulator.world;
+  }
+
+  /** As in {@link Referee}. */
+  explainUnjudged(rule: ExamRuleId): string | undefined {
+    return this.#referee instanceof Referee ? this.#referee.explainUnjudged(rule) : undefined;
   }
 
   machineOf(node: NodeId): ProgramMachine {

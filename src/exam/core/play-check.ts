@@ -5,6 +5,7 @@ import type { Check } from './checks.ts';
 import { type Director, NotApplicable } from './director.ts';
 import { PlayTooLong } from './exam-play.ts';
 import { addressWrites, partialScenarios } from './partial/scenarios.ts';
+import { StandInError } from './program/protocol.ts';
 import type { ExamRuleId } from './rules/exam-rules.ts';
 import { drawRandomRun } from './scenarios/random-faults.ts';
 import { scenarioConfig, type Subject } from './subject.ts';
@@ -51,14 +52,20 @@ export function playScenario(subject: Subject, { id, stage, scenario }: Check, s
   const recovery = stage !== 'elections' && subject.has.replication ? 'write' : 'leader';
   const attempt = (idlePpm: number): Trial =>
     runTrial({ subject, seed, config, isJudged: true, playFaults, recovery, idlePpm });
-  const isFinal = ({ missing, director }: Trial): boolean =>
-    missing === undefined || missing instanceof NotApplicable || director.play.finding !== undefined;
+  const explainUnjudged = ({ missing, director: { play } }: Trial): string | undefined =>
+    missing === undefined && play.finding === undefined ? scenario && play.explainUnjudged(scenario.aim) : undefined;
+  const isFinal = (played: Trial): boolean =>
+    played.missing === undefined
+      ? explainUnjudged(played) === undefined
+      : played.missing instanceof NotApplicable || played.director.play.finding !== undefined;
   // The first attempt says best what was missing.
   let trial = attempt(STOPPED_PPM);
   for (const idlePpm of slowDrifts) {
     const next = isFinal(trial) ? trial : attempt(idlePpm);
     if (isFinal(next)) trial = next;
   }
+  const unjudged = explainUnjudged(trial);
+  if (unjudged !== undefined) throw new StandInError(unjudged);
   return { trial, warnings: warningsOf(trial) };
 }
 

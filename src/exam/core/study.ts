@@ -39,7 +39,7 @@ export function studyProgram(program: Program, mapping: Mapping): Study {
   };
   // Another try would only wait for the same end.
   if (finding !== undefined && (steps.length === 0 || finding.isCostly === true)) return probed;
-  const surveyed = surveyWithLayout(program, mapping, samples);
+  const surveyed = surveyWithLayout(partial, mapping, samples);
   const difference = differenceOnRepeat(program, surveyed.director.play.exchanges);
   const { subject } = surveyed;
   const notes = [describeLayout(subject.dialect.layout), describeSharedEntries(subject), ...surveyed.notes].filter(
@@ -58,13 +58,13 @@ export function studyProgram(program: Program, mapping: Mapping): Study {
 }
 
 /** If the service counts differently from the log, the first inference has expected wrong indexes, and is repeated. */
-function surveyWithLayout(program: Program, mapping: Mapping, samples: Samples): Survey {
+function surveyWithLayout({ program, electionMs }: Subject, mapping: Mapping, samples: Samples): Survey {
   const named = new Dialect(mapping, noShifts);
-  const first = survey(program, mapping, inferLayout(samples, named));
+  const first = survey(program, mapping, inferLayout(samples, named), electionMs);
   const logIndexes = findLogIndexes(samples, first.subject.dialect);
   if (logIndexes === undefined) return first;
   for (const [write, index] of logIndexes) write.index = index;
-  return survey(program, mapping, { ...inferLayout(samples, named), hidesNoOps: true });
+  return survey(program, mapping, { ...inferLayout(samples, named), hidesNoOps: true }, electionMs);
 }
 
 function describeSharedEntries({ dialect }: Subject): string | undefined {

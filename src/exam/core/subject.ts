@@ -54,6 +54,9 @@ export function scenarioConfig(subject: Pick<Subject, 'electionMs'>, nodes: numb
 /** A node that does not ask for votes within this time never does. */
 export const MAX_ELECTION_MS = 60_000;
 
+/** The wait for a second campaign. A program in its first stage may never begin one. */
+export const SECOND_CAMPAIGN_MS = 15_000;
+
 /** The scale of all runs follows from the survey. So its seed is fixed, and the seed of a run is enough to repeat that run. */
 export const SURVEY_SEED = 1;
 

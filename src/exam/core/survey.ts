@@ -10,8 +10,15 @@ import { describeUnread } from './program/node-state.ts';
 import { type Program, readAnswer, StandInError } from './program/protocol.ts';
 import { MARGIN, readRpc, shapeOf } from './program/rpc.ts';
 import { sendsOf, type Step } from './program/step.ts';
-import { applies, asksForVotes, elect, is, receives, restart, sends } from './scenarios/moves.ts';
-import { MAX_ELECTION_MS, scenarioConfig, type Subject, SURVEY_SEED, unknownSubject } from './subject.ts';
+import { applies, asksForVotes, elect, is, receives, restart, sends, startsElection } from './scenarios/moves.ts';
+import {
+  MAX_ELECTION_MS,
+  scenarioConfig,
+  SECOND_CAMPAIGN_MS,
+  type Subject,
+  SURVEY_SEED,
+  unknownSubject,
+} from './subject.ts';
 import { untilEnded } from './trial.ts';
 
 /** A node that sends so many other messages first never asks for votes. Waiting longer would fill the play. */
@@ -32,8 +39,11 @@ export interface Survey {
   readonly isLeaderless?: boolean;
 }
 
-/** Watches a program without judging it, to learn its timeouts, its numbering and the stages that it has begun. */
-export function survey(program: Program, mapping: Mapping, layout: Layout): Survey {
+/**
+ * Watches a program without judging it, to learn its timeouts, its numbering and the stages that it has begun. `probedMs` is the time
+ * between two campaigns in the probe.
+ */
+export function survey(program: Program, mapping: Mapping, layout: Layout, probedMs: number): Survey {
   const margins = { log: MARGIN, vote: MARGIN, apply: MARGIN };
   const dialect = new Dialect(mapping, margins, layout);
   const assumed = unknownSubject(program, dialect);
@@ -50,8 +60,14 @@ export function survey(program: Program, mapping: Mapping, layout: Layout): Surv
   let reaching: keyof typeof has = 'elections';
   let isLeaderless = false;
   try {
-    learned.electionMs = measureTimeouts(director, director.nodes);
+    const firstMs = Math.max(assumed.electionMs, measureTimeouts(director, director.nodes, MAX_ELECTION_MS) ?? 0);
     const hasCandidates = steps.some(asksForVotes);
+    // A timer that starts at zero ends at once. Then only the time between two campaigns shows the timeout.
+    const startsEarly = hasCandidates && (firstMs === assumed.electionMs || probedMs > 1.5 * firstMs);
+    const secondMs = startsEarly
+      ? measureTimeouts(director, director.nodes, Math.max(probedMs, SECOND_CAMPAIGN_MS))
+      : 0;
+    learned.electionMs = Math.max(firstMs, secondMs ?? 0);
     // A node that deadlocks has begun the stage. Its scenarios will name the deadlock.
     const isBlocked = (node: NodeId): boolean => director.play.machineOf(node).blocked !== undefined;
     has.elections = hasCandidates || director.nodes.some(isBlocked);
@@ -67,7 +83,9 @@ export function survey(program: Program, mapping: Mapping, layout: Layout): Surv
       has.snapshots =
         has.replication && !isBlocked(leader) && (compacts(director, leader, followers) || isBlocked(leader));
       director.runClocks(...director.nodes);
-      learned.electionMs = Math.max(learned.electionMs, measureTimeouts(director, followers));
+      // Followers show it best, because a candidate may also wait for its lost requests.
+      const followerMs = measureTimeouts(director, followers, 20 * learned.electionMs);
+      learned.electionMs = Math.max(firstMs, followerMs ?? learned.electionMs);
     }
   } catch (error) {
     // The scenarios of that stage will meet the same error.
@@ -131,20 +149,21 @@ function restartAll(director: Director): void {
   }
 }
 
-/** Cuts all nodes off, and returns a little more than the longest time until one of these asks for votes. */
-function measureTimeouts(director: Director, nodes: readonly NodeId[]): number {
+/** Cuts all nodes off, and returns a little more than the longest time until one of these begins a campaign, if any does. */
+function measureTimeouts(director: Director, nodes: readonly NodeId[], limitMs: number): number | undefined {
+  const isCampaign = startsElection(director);
   const fromUs = director.play.nowUs;
   const waiting = new Set(nodes);
-  let longestMs = director.subject.electionMs / 1.25;
+  let longestMs = 0;
   let messages = 0;
   director.connect();
   const isLast = (step: Step): boolean => {
     messages += sendsOf(step).length;
-    if (asksForVotes(step) && waiting.delete(step.node)) longestMs = Math.max(longestMs, (step.atUs - fromUs) / 1_000);
+    if (isCampaign(step) && waiting.delete(step.node)) longestMs = Math.max(longestMs, (step.atUs - fromUs) / 1_000);
     return waiting.size === 0 || messages > MAX_UNANSWERED;
   };
-  director.waitFor(isLast, fromUs === 0 ? MAX_ELECTION_MS : 20 * director.subject.electionMs);
-  return Math.ceil(1.25 * longestMs);
+  director.waitFor(isLast, limitMs);
+  return waiting.size === nodes.length ? undefined : Math.ceil(1.25 * longestMs);
 }
 
 /** Lets the nodes elect one by themselves. If they cannot, or keep changing it, only the clock of n1 runs. */

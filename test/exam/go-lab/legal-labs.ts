@@ -74,6 +74,24 @@ export const legalLabs: readonly LegalLab[] = [
     passes: [CRASH],
   },
   {
+    name: 'a late vote that has the term from before its request',
+    files: subjectWith([
+      [
+        'reply *RequestVoteReply) {\n\trf.mu.Lock()\n\tdefer rf.mu.Unlock()\n\trf.observe(args.Term)\n\treply.Term = rf.currentTerm',
+        'reply *RequestVoteReply) {\ndefer time.Sleep(2 * time.Millisecond)\nrf.mu.Lock()\ndefer rf.mu.Unlock()\nreply.Term = rf.currentTerm\nrf.observe(args.Term)',
+      ],
+    ]),
+    passes: ['retries-an-election', 'replaces-a-leader'],
+  },
+  {
+    name: 'a long timeout, and a campaign at each start',
+    files: subjectWith([
+      ['= 300 * time.Millisecond', '= 1200 * time.Millisecond'],
+      ['rf.resetTimer()\n\tgo rf.ticker()', 'go rf.ticker()'],
+    ]),
+    passes: ['votes-once', WRITE, CRASH, SNAPSHOT],
+  },
+  {
     name: 'private fields of the persister',
     files: withOwnPersister([
       ['RaftStateSize() == 0', 'saves == 0'],

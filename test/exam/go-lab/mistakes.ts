@@ -73,6 +73,15 @@ export const mistakes: readonly Mistake[] = [
     edits: [[' && args.LastLogIndex >= rf.lastIndex()', '']],
   },
   {
+    name: 'a cut log in a node whose first reply is late',
+    scenario: 'keeps-entries-that-agree',
+    rule: 'drops-matching-entries',
+    edits: [
+      ['\trf.readPersist()', '\ttime.Sleep(3 * time.Millisecond)\n\trf.readPersist()'],
+      ['rf.at(index).Term != entry.Term {', 'rf.at(index).Term != entry.Term || index > rf.commitIndex {'],
+    ],
+  },
+  {
     name: 'a vote that is not saved',
     scenario: 'remembers-its-vote',
     rule: 'vote-not-saved',

@@ -40,6 +40,19 @@ describe('a correct Maelstrom node', () => {
     expect(mapped.outcomes).toEqual({ 'catches-up': { type: 'passed' } });
   });
 
+  it('may have its term beside an inner object with the arguments', async () => {
+    const rewrite = {
+      output: (line: string) =>
+        line.replace(
+          /("type":"(?:request_vote|append_entries)\w*","term":\d+),(.*?)((?:,"in_reply_to":\d+)?,"msg_id":\d+\}\})$/,
+          '$1,"args":{$2},"end":null$3',
+        ),
+      input: (line: string) => line.replace('"args":{', '').replace('},"end":null', ''),
+    };
+    const { outcomes } = await examineVirtually({ rewrite }, { checks: ['catches-up'] });
+    expect(outcomes).toEqual({ 'catches-up': { type: 'passed' } });
+  });
+
   it('may write an entry as a list that ends with its term', async () => {
     const rewrite = {
       output: (line: string) => line.replaceAll(/\{"term":(\d+),"op":(\{[^}]*\})\}/g, '[0,$2,$1]'),

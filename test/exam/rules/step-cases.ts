@@ -92,7 +92,7 @@ const electionCases: readonly StepCase[] = [
   {
     rule: 'votes-twice',
     mistake: 'a candidate votes for its rival',
-    after: [sends('n2', 'n3', vote(1))],
+    after: [sends('n2', 'n3', vote(1), { term: 1, vote: 'n2' })],
     wrong: accepts('n2', 'n1', vote(1), { role: 'candidate' }),
     right: refuses('n2', 'n1', vote(1)),
   },

@@ -21,7 +21,24 @@ const hints: Partial<Record<FieldName, RegExp>> = {
   success: /succ|ok|accept/i,
 };
 
-/** Finds the fields of one type of object by their values. Each name gets at most one job. */
+/** A hint for the next try can also differ between yes and no. So the more usual a value is as a yes, the better its field fits. */
+const answerFits = { true: 1, false: 0.9, text: 0.7, number: 0.5 };
+
+function fitAsYes(value: unknown): number {
+  if (typeof value === 'boolean') return value ? answerFits.true : answerFits.false;
+  return typeof value === 'number' ? answerFits.number : answerFits.text;
+}
+
+/**
+ * Finds the fields of one type of object by their values.
+ *
+ * The caller knows which value a field of the paper must have had in each object. The fit of a name is the share of the objects in which
+ * it has that value. For example, a node sends `{"E":4,"N":1}` in term 4 and `{"E":5,"N":1}` in term 5. As the term, `E` has fit 1 and `N`
+ * has fit 0.
+ *
+ * A wrong field would accuse a correct program, while an unknown one only makes the exam partial. So a tie that no name decides leaves
+ * the field unknown. Each name gets at most one job, so callers ask for the surest fields first.
+ */
 export class FieldFinder {
   readonly #objects: readonly Args[];
   readonly #dialect: Dialect;
@@ -126,10 +143,9 @@ export class FieldFinder {
       if (value === undefined || others.length > 0 || valuesOf(name, no).includes(value)) return 0;
       if (!isPossible(name, value)) return 0;
       if (no.length === 0) return value === true || name === named ? 1 : 0;
-      // A hint for the next try can also differ between yes and no, so the plainest kind of value wins.
-      return value === true ? 1 : typeof value === 'number' ? 0.5 : value === false ? 0.9 : 0.7;
+      return fitAsYes(value);
     };
-    const name = this.find(field, fitOf, 0.5);
+    const name = this.find(field, fitOf, answerFits.number);
     if (name === undefined || fitOf(name) === 0) return void this.#found.delete(field);
     const values = { yes: valuesOf(name, yes), no: valuesOf(name, no) };
     if (values.yes[0] !== true) this.#found.set(field, { field, name, values });

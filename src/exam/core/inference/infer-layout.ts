@@ -16,7 +16,16 @@ const anyNumbering = { distances: [0, -1, 1] };
 /** A thread can send a request a moment after its node has moved on. */
 const mostly = { minFit: 0.6 };
 
-/** Finds each field of Figures 2 and 13 by the values that it must have had in the probe. `dialect` knows only the names. */
+/**
+ * Finds each field of Figures 2 and 13 by the values that it must have had in the probe. `dialect` knows only the names.
+ *
+ * The exam knows some facts without reading a message: the commands that it wrote, the indexes at which they were applied, and who could
+ * reach whom. Figure 2 turns these into values. For example, `x=7` was applied at index 7. A list that begins with `x=7` is then
+ * `entries`, and the number 6 beside it is `prevLogIndex`. If that number is one lower in all messages, the log counts from 0.
+ *
+ * Each RPC builds on the earlier ones. RequestVote gives the terms of nodes that report none. AppendEntries gives the numbering, which
+ * InstallSnapshot may share. Replies come last, because the right answer depends on the request.
+ */
 export function inferLayout(samples: Samples, dialect: Dialect): Layout {
   return new Inference(samples, dialect).run();
 }

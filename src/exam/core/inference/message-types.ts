@@ -14,7 +14,15 @@ export interface MessageType {
 
 type RequestKind = Exclude<MessageKind, `${string}-reply`>;
 
-/** Finds the RPC of each type of message from the moments at which it is sent. Types with no clear part in Raft are left out. */
+/**
+ * Finds the RPC of each type of message from the moments at which it is sent. Types with no clear part in Raft are left out.
+ *
+ * A known name decides. Otherwise the phase of the probe does, because each phase leaves a node few reasons to send. A node that is
+ * alone asks for votes. A steady leader sends AppendEntries. Only a node that has compacted its log sends InstallSnapshot. A type that
+ * only ever follows a message from its receiver is a reply, so the requests are classified first.
+ *
+ * For example, lone nodes send `Ping`, and `Pong` only goes to a node whose `Ping` has arrived. They are RequestVote and its reply.
+ */
 export function classifyMessages(messages: readonly Sample[], dialect: Dialect): readonly MessageType[] {
   const types = [...new Set(messages.map(({ key }) => key))].flatMap((key) => {
     const samples = messages.filter((sample) => sample.key === key);

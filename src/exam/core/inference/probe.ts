@@ -6,7 +6,7 @@ import { Dialect, type Mapping, noShifts } from '../program/dialect.ts';
 import { opaqueLayout } from '../program/layout.ts';
 import type { Program } from '../program/protocol.ts';
 import { sendsOf, type Step } from '../program/step.ts';
-import { MAX_ELECTION_MS, scenarioConfig, SURVEY_SEED, unknownSubject } from '../subject.ts';
+import { MAX_ELECTION_MS, scenarioConfig, SECOND_CAMPAIGN_MS, SURVEY_SEED, unknownSubject } from '../subject.ts';
 
 /**
  * The probe plays one history without reading a message. It is made so that the exam knows the right value of each field, and so that no
@@ -100,22 +100,32 @@ export function playProbe(program: Program, mapping: Mapping, hasSnapshot = true
   return { director, phases, hasCompacted, failed: play.finding && director };
 }
 
-/** Waits for the first message of each node, and a few timeouts more. Returns a little more than the longest silence of a node. */
+/** Waits for two campaigns, and a few timeouts more. Returns a little more than the longest time before or between campaigns. */
 function campaignAlone(director: Director): number {
-  const sentUs = new Map<NodeId, number>();
+  const campaigns = new Map<NodeId, Step>();
   let [longestUs, messages] = [director.subject.electionMs * 800, 0];
+  const repeaters = new Set<NodeId>();
   const isTooMuch = (step: Step): boolean => {
     // A greeting at the start says nothing about timeouts.
     if (sendsOf(step).length === 0 || step.input.type === 'start') return false;
-    longestUs = Math.max(longestUs, step.atUs - (sentUs.get(step.node) ?? 0));
-    sentUs.set(step.node, step.atUs);
+    const last = campaigns.get(step.node);
+    const isRetry = last !== undefined && last.after.term > last.before.term && last.after.term === step.after.term;
+    if (!isRetry) {
+      longestUs = Math.max(longestUs, step.atUs - (last?.atUs ?? 0));
+      campaigns.set(step.node, step);
+      if (last !== undefined) repeaters.add(step.node);
+    }
     messages += sendsOf(step).length;
     return messages > MAX_LONE_MESSAGES;
   };
   director.connect();
-  director.waitFor((step) => isTooMuch(step) || sentUs.size === director.nodes.length, MAX_ELECTION_MS);
-  if (sentUs.size === 0 || director.waitFor(isTooMuch, (3 * longestUs) / 1_000)) {
+  director.waitFor((step) => isTooMuch(step) || campaigns.size === director.nodes.length, MAX_ELECTION_MS);
+  if (campaigns.size === 0 || director.waitFor(isTooMuch, (3 * longestUs) / 1_000)) {
     throw new NotReached('The nodes do not ask for votes');
+  }
+  // The first timer can be much shorter than the later ones.
+  if (repeaters.size === 0 && director.waitFor((step) => isTooMuch(step) || repeaters.size > 0, SECOND_CAMPAIGN_MS)) {
+    director.waitFor(isTooMuch, (3 * longestUs) / 1_000);
   }
   return Math.ceil(longestUs / 800);
 }

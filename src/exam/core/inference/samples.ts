@@ -1,4 +1,5 @@
 import type { NodeId } from '../../../raft/types.ts';
+import { answeredIdOf, requestIdOf } from '../program/open-requests.ts';
 import { unwrap, type Unwrapped } from '../program/rpc.ts';
 import { sendsOf, snapshotIn } from '../program/step.ts';
 import type { Phase, Probe } from './probe.ts';
@@ -43,7 +44,7 @@ export interface Sample extends Unwrapped {
   /** The reported term of its sender has risen in this step. */
   readonly isNewTerm: boolean;
   readonly writes: readonly Write[];
-  /** The last message from its receiver, unless the sender has sent one back since. A reply answers that. */
+  /** The request whose id it names. Without an id, the last message from its receiver, unless the sender has sent one back since. */
   readonly after: Sample | undefined;
   /** The last write that its sender had before `after` arrived. */
   readonly had: Write | undefined;
@@ -87,6 +88,8 @@ export function collectSamples({ director, phases }: Probe): Samples {
     if (input.type === 'message') {
       const after = flying.get(input.messageId);
       unanswered.set(`${node}/${input.from}`, { after, had: received });
+      const id = requestIdOf(input.body);
+      if (id !== undefined) unanswered.set(`${node}/${input.from}/${id}`, { after, had: received });
       received = after?.writes.at(-1) ?? received;
     }
     for (const output of step.outputs) {
@@ -104,7 +107,8 @@ export function collectSamples({ director, phases }: Probe): Samples {
     senders.set(node, sender);
     for (const { to, body, flight } of sendsOf(step)) {
       const { phase = 'alone', sender: staged } = phases.filter(({ from }) => from <= place).at(-1) ?? {};
-      const { after, had } = unanswered.get(`${node}/${to}`) ?? {};
+      const { after, had } =
+        unanswered.get(`${node}/${to}/${answeredIdOf(body) ?? ''}`) ?? unanswered.get(`${node}/${to}`) ?? {};
       const unwrapped = unwrap(body, director.subject.dialect);
       const moment = { atUs, phase, isStaged: staged === node, isNewTerm: (term ?? 0) > (before.term ?? Infinity) };
       const sample = {

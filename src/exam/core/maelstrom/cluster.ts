@@ -4,7 +4,7 @@ import { linkKey, linksAmong } from '../../../timeline/run/links.ts';
 import { nodeIds } from '../../../timeline/run/world.ts';
 import { NotReached } from '../director.ts';
 import { PlayEnded } from '../exam-play.ts';
-import type { Finding } from '../rules/exam-rules.ts';
+import type { ExamRuleId, Finding } from '../rules/exam-rules.ts';
 import { Clients } from './clients.ts';
 import { type Envelope, type Message, type MessageFilter, othersThan, parseEnvelope } from './envelope.ts';
 import type { Host, HostedNode } from './host.ts';
@@ -83,6 +83,11 @@ export class Cluster {
       this.warning ??= { ...warning, atUs: this.recording.tick() };
     });
     if (!traits.areMessagesJudged) this.#referee.stopJudging();
+  }
+
+  /** Returns a sentence if the messages so far cannot show whether the nodes follow that rule. */
+  explainUnjudged(rule: ExamRuleId): string | undefined {
+    return this.#referee.explainUnjudged(rule);
   }
 
   /** It keeps nodes that answer each other at once from taking the whole processor. */

@@ -151,7 +151,7 @@ class RealTimeExam {
       counts.started += 1;
       this.#onEvent({ type: 'running', id: random.id });
       const faults = { canPause: this.#host.canPause, canRestart };
-      const result = await this.#play(randomSize(seed), seed, async (cluster) => {
+      const result = await this.#play(randomSize(seed), seed, undefined, async (cluster) => {
         await start(cluster, cluster.nodes);
         await playRandomFaults(cluster, seed, faults);
       });
@@ -176,12 +176,12 @@ class RealTimeExam {
     return { type: 'not-begun', reason: NOT_UNDERSTOOD, why: 'not-judged' };
   }
 
-  async #playScenario({ id }: Check): Promise<Outcome> {
+  async #playScenario({ id, scenario: simulated }: Check): Promise<Outcome> {
     const scenario = scenarios[id];
     const lastTryMs = this.#host.nowMs() + RETRY_MS;
     this.#onEvent({ type: 'running', id });
     for (let attempt = 1; ; attempt += 1) {
-      const result = await this.#play(scenario?.nodes ?? 3, this.#options.seed, async (cluster) => {
+      const result = await this.#play(scenario?.nodes ?? 3, this.#options.seed, simulated?.aim, async (cluster) => {
         scenario?.prepare?.(cluster);
         await start(cluster, cluster.nodes);
         await scenario?.play(cluster);
@@ -196,7 +196,12 @@ class RealTimeExam {
     }
   }
 
-  async #play(size: number, seed: number, play: (cluster: Cluster) => Promise<void>): Promise<Outcome> {
+  async #play(
+    size: number,
+    seed: number,
+    aim: ExamRuleId | undefined,
+    play: (cluster: Cluster) => Promise<void>,
+  ): Promise<Outcome> {
     this.#clusters += 1;
     const cluster = new Cluster(this.#host, `run${this.#clusters}`, size, this.#survey.traits);
     let missing: string | undefined;
@@ -215,6 +220,8 @@ class RealTimeExam {
     if (failure !== undefined) return resultOf('failed', failure);
     if (seen === 'unknown') missing ??= 'the answers to the clients were too many to check';
     if (missing !== undefined) return { type: 'not-reached', reason: `${missing}.` };
+    const unjudged = aim && cluster.explainUnjudged(aim);
+    if (unjudged !== undefined) return { type: 'not-reached', why: 'not-judged', reason: unjudged };
     const warning = explainRecording(cluster, seed, undefined, cluster.warning);
     return warning === undefined ? { type: 'passed' } : resultOf('warned', warning);
   }

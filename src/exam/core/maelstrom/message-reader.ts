@@ -7,6 +7,15 @@ import { commandIn, logStart, readRpc, type Rpc, shapeOf } from '../program/rpc.
 import { formatWrite } from '../program/service-data.ts';
 import type { Body } from './envelope.ts';
 
+// Reads the messages of Maelstrom nodes, so that the first entry has index 1.
+//
+// These nodes do not tell the exam what they apply, so their numbering must follow from the messages. The survey begins with empty logs.
+// So the lowest value of each index field stands for "no entry", and each field is shifted to make that 0. For example, the first entry
+// travels with prevLogIndex -1 and leaderCommit 0. The log then counts from 0 and is shifted by 1. leaderCommit counts entries, so
+// `commitExcess` takes that shift back.
+//
+// The survey ends with an election, whose requests must name the last entry that was sent. If they do not, that field is not read.
+
 /** The names and the numbering of a node's messages. */
 export interface Numbering {
   readonly dialect: Dialect;
@@ -49,7 +58,7 @@ export function learnNumbering(mapping: Mapping, bodies: readonly Body[]): Numbe
     dialect: new Dialect(mapping, { log: MARGIN - start, vote: MARGIN - voteStart, apply: 0, omitted }),
     commitExcess: Math.max(0, (lowest(appends.flatMap(({ commit }) => commit ?? [])) ?? 0) - start),
     termPlace,
-    // If no last entry follows the log, the field may mean something else.
+    // If the highest lastLogIndex is not the end of the log, the field may mean something else.
     knowsLastEntry: indexes.length === 0 || (highest(lasts) ?? 0) - voteStart === (highest(indexes) ?? 0) - start,
   };
 }
@@ -100,7 +109,7 @@ function readKnown(body: Body, dialect: Dialect): Rpc | undefined {
     const rpc = readRpc(body, dialect);
     if (rpc.kind === 'other') return shapeOf(body, dialect).kind === 'other' ? rpc : undefined;
     if (rpc.kind !== 'append' || rpc.prev !== undefined) return rpc;
-    // A redirect has a term and a leader, too.
+    // A redirect has a term and a leader, too. Only the name tells it from a bare heartbeat.
     const { name = 'a message' } = shapeOf(body, dialect);
     return /append|heartbeat/.test(dialect.typeOf(name)) ? rpc : { kind: 'other', term: rpc.term, name };
   } catch (error) {

@@ -1,38 +1,22 @@
 import type { NodeId } from '../../../raft/types.ts';
 import { firstState } from '../program/node-state.ts';
+import { OpenRequests } from '../program/open-requests.ts';
 import type { Rpc } from '../program/rpc.ts';
 import type { Send, Step, StepInput } from '../program/step.ts';
-import type { Finding } from '../rules/exam-rules.ts';
+import type { ExamRuleId, Finding } from '../rules/exam-rules.ts';
 import { Referee } from '../rules/referee.ts';
 import type { Message } from './envelope.ts';
-import { OpenRequests } from './open-requests.ts';
-
-/** The output of a node so far. */
-interface Shown {
-  /** The highest term in any message. */
-  readonly term: number;
-  /** The highest term in which it has acknowledged entries. */
-  readonly ackTerm: number;
-  readonly acks: number;
-}
-
-/** A request, and what its receiver had written when it was delivered. Only that is sure to precede the answer. */
-interface Delivered {
-  readonly rpc: Rpc;
-  readonly before: Shown;
-}
 
 interface Watched {
-  shown: Shown;
-  readonly open: OpenRequests<Delivered>;
-  /** Of the highest term that was delivered. */
-  newestAppend: Message | undefined;
+  /** The highest term in which it has acknowledged entries. */
+  ackTerm: number;
+  readonly open: OpenRequests;
 }
 
 /**
  * Gives {@link Referee} those facts about nodes in real time that are certain. A delivered message may be unread, and a node with threads
- * may write its messages in another order than it decides on them. So a delivery only widens what a node may know, and a reply is tied
- * to its request only if nothing that the node wrote in between could matter.
+ * may write its messages in another order than it decides on them. So a delivery only widens what a node may know, and each message
+ * that it writes is a step of its own.
  */
 export class MessageReferee {
   readonly #referee: Referee;
@@ -53,40 +37,29 @@ export class MessageReferee {
     this.#see(node, { type: 'start' });
   }
 
-  deliver(message: Message): void {
-    const { id, from, to, rpc } = message;
-    const watched = this.#watched(to);
-    if (rpc.kind === 'vote' || rpc.kind === 'pre-vote' || rpc.kind === 'append') {
-      watched.open.add(message, { rpc, before: watched.shown });
-    }
-    const isFromLeader = rpc.kind === 'append' || rpc.kind === 'snapshot';
-    if (isFromLeader && rpc.term >= (watched.newestAppend?.rpc.term ?? 0)) watched.newestAppend = message;
+  deliver({ id, from, to, rpc, body }: Message): void {
+    this.#watched(to).open.add(from, rpc, body);
     this.#see(to, { type: 'message', from, rpc, messageId: id, requestTerm: undefined });
   }
 
-  /** Also returns the request that a reply is likely to answer. That is for the picture. */
+  /** Also returns the request that a reply is likely to answer. That is for the picture, and for steering scenarios. */
   send(message: Omit<Message, 'request'>): { readonly finding: Finding | undefined; readonly likely: Rpc | undefined } {
-    const { from, to, rpc } = message;
+    const { from, to } = message;
     const watched = this.#watched(from);
-    const { shown, newestAppend } = watched;
-    const { possible = [], likely } = rpc.kind.endsWith('-reply') ? watched.open.answer(message) : {};
-    const certain = certainPart(rpc, possible, shown);
-    if (certain === undefined) this.stopJudging();
-    const finding = certain && this.#see(from, { type: 'wake' }, { type: 'send', from, to, ...certain });
-    const isAck = rpc.kind === 'append-reply' && rpc.isSuccess;
-    if (!['pre-vote', 'pre-vote-reply', 'other'].includes(rpc.kind)) {
-      watched.shown = {
-        term: Math.max(shown.term, rpc.term),
-        ackTerm: isAck ? Math.max(shown.ackTerm, rpc.term) : shown.ackTerm,
-        acks: shown.acks + Number(isAck),
-      };
+    const likely = watched.open.guess(message);
+    const [pairing = { rpc: message.rpc, request: undefined }] = watched.open.pair([message]);
+    const rpc = certainPart(pairing.rpc, watched);
+    const finding = this.#see(from, { type: 'wake' }, { type: 'send', from, to, ...pairing, rpc });
+    if (rpc.kind === 'append-reply' && rpc.isSuccess) {
+      watched.ackTerm = Math.max(watched.ackTerm, rpc.term, likely?.term ?? 0);
     }
-    if (isAck && newestAppend !== undefined && newestAppend.rpc.term > (likely?.rpc.term ?? 0)) {
-      // The node can still read the message of the newer leader, and overwrite what it has just acknowledged.
-      const { id: messageId, ...again } = newestAppend;
-      this.#see(from, { type: 'message', from: again.from, rpc: again.rpc, messageId, requestTerm: undefined });
-    }
-    return { finding, likely: likely?.rpc };
+    return { finding, likely };
+  }
+
+  /** As in {@link Referee}. */
+  explainUnjudged(rule: ExamRuleId): string | undefined {
+    if (rule === 'not-linearizable') return undefined;
+    return this.#isBlind ? 'A message of the nodes is not understood.' : this.#referee.explainUnjudged(rule);
   }
 
   #see(node: NodeId, input: StepInput, send?: Send): Finding | undefined {
@@ -109,36 +82,13 @@ export class MessageReferee {
   }
 
   #watched(node: NodeId): Watched {
-    const watched = this.#nodes.get(node) ?? {
-      shown: { term: 0, ackTerm: 0, acks: 0 },
-      open: new OpenRequests(),
-      newestAppend: undefined,
-    };
+    const watched = this.#nodes.get(node) ?? { ackTerm: 0, open: new OpenRequests() };
     this.#nodes.set(node, watched);
     return watched;
   }
 }
 
-/** The message without all that could mislead. Undefined for a vote whose term is unknown. */
-function certainPart(rpc: Rpc, possible: readonly Delivered[], now: Shown): Pick<Send, 'rpc' | 'request'> | undefined {
-  const only = possible.length === 1 ? possible[0] : undefined;
-  const isTermKnown = only !== undefined && (only.before.term > only.rpc.term || now.term <= only.rpc.term);
-  const isLogKnown = only?.before.acks === now.acks;
-  switch (rpc.kind) {
-    case 'vote':
-      return { rpc: now.ackTerm >= rpc.term ? { ...rpc, last: undefined } : rpc, request: undefined };
-    case 'pre-vote':
-      return { rpc: { ...rpc, last: undefined }, request: undefined };
-    case 'vote-reply':
-      if (isTermKnown && isLogKnown) return { rpc, request: only.rpc };
-      if (only !== undefined) return { rpc: { ...rpc, term: only.rpc.term }, request: undefined };
-      return !rpc.isGranted || possible.some((one) => one.rpc.term === rpc.term)
-        ? { rpc, request: undefined }
-        : undefined;
-    case 'append-reply':
-      if (isTermKnown && (rpc.isSuccess || isLogKnown)) return { rpc, request: only.rpc };
-      return { rpc: { ...rpc, matchIndex: undefined }, request: undefined };
-    default:
-      return { rpc, request: undefined };
-  }
+/** Leaves out the last entry of a request for votes if a leader can have changed the log since the request was built. */
+function certainPart(rpc: Rpc, { ackTerm }: Watched): Rpc {
+  return rpc.kind === 'pre-vote' || (rpc.kind === 'vote' && ackTerm >= rpc.term) ? { ...rpc, last: undefined } : rpc;
 }

@@ -1,6 +1,6 @@
 import type { Entry, LogPlace, NodeId } from '../../../raft/types.ts';
 import { endOf, holds, type Log, type NodeState, termAt } from './node-state.ts';
-import type { RpcOf } from './rpc.ts';
+import { isAccepted, type RpcOf } from './rpc.ts';
 import { rpcIn, type Send, snapshotIn, type Step } from './step.ts';
 
 /** Stands for the command of an entry that no message has shown. */
@@ -10,8 +10,8 @@ const UNKNOWN = '?';
 export function inferState(step: Pick<Step, 'node' | 'input' | 'outputs' | 'before'>): NodeState {
   const rpc = rpcIn(step);
   let state = step.before;
-  const isNews = rpc !== undefined && ['append', 'append-reply', 'snapshot', 'vote-reply'].includes(rpc.kind);
-  if (isNews) state = inTerm(state, rpc.term);
+  const tellsTerm = rpc !== undefined && ['append', 'append-reply', 'snapshot', 'vote-reply'].includes(rpc.kind);
+  if (tellsTerm) state = inTerm(state, rpc.term);
   for (const output of step.outputs) {
     if (output.type === 'send') state = afterSend(step.node, state, output);
     if (output.type === 'apply' || output.type === 'restore') {
@@ -39,8 +39,7 @@ function inTerm(state: NodeState, term: number): NodeState {
 
 function afterSend(node: NodeId, before: NodeState, { to, rpc, request }: Send): NodeState {
   if (rpc.kind === 'pre-vote' || rpc.kind === 'pre-vote-reply' || rpc.kind === 'other') return before;
-  const isAccepted = (rpc.kind === 'vote-reply' && rpc.isGranted) || (rpc.kind === 'append-reply' && rpc.isSuccess);
-  const term = (isAccepted ? request?.term : undefined) ?? rpc.term;
+  const term = (isAccepted(rpc) ? request?.term : undefined) ?? rpc.term;
   const state = inTerm(before, term);
   if (term < state.term) return state;
   switch (rpc.kind) {
@@ -48,7 +47,7 @@ function afterSend(node: NodeId, before: NodeState, { to, rpc, request }: Send):
       if (state.role === 'leader') return state;
       return { ...state, role: 'candidate', vote: node, log: rpc.last ? endingAt(state.log, rpc.last) : state.log };
     case 'vote-reply':
-      return rpc.isGranted ? { ...state, vote: to } : state;
+      return rpc.isGranted && request !== undefined ? { ...state, vote: to } : state;
     case 'append':
       return {
         ...state,

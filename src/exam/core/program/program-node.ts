@@ -20,6 +20,7 @@ import {
 import type { Dialect } from './dialect.ts';
 import { inferState, withReport } from './infer-state.ts';
 import { type DrawnState, firstState, type NodeState, readDrawn, readState } from './node-state.ts';
+import { OpenRequests } from './open-requests.ts';
 import {
   type Answer,
   type ProgramEffect,
@@ -32,7 +33,7 @@ import { commandOf, readRpc, type Rpc, summarizeRpc } from './rpc.ts';
 import { commandOfSnapshot, formatSnapshot, formatWrite, parseWrite } from './service-data.ts';
 import type { ServiceNumbering } from './service-numbering.ts';
 import { type SnapshotKeys, StepEvents } from './step-events.ts';
-import { describeInput, type Send, snapshotIn, type Step, type StepInput, type StepOutput } from './step.ts';
+import { describeInput, type Send, sendsOf, snapshotIn, type Step, type StepInput, type StepOutput } from './step.ts';
 
 /** The most prints of one step on the timeline. */
 const MAX_PRINTS = 50;
@@ -42,8 +43,6 @@ export class ProgramMachine {
   disk: unknown = null;
   state: NodeState = firstState;
   readonly events: StepEvents;
-  /** The node has sent a reply in a later step than that of its request, so it is not certain which request a reply answers. */
-  answersLate = false;
   hasSnapshot = false;
   /** Undefined unless the node has threads, and one of them is its service. */
   service: 'reading' | 'held' | undefined;
@@ -103,6 +102,7 @@ export class ProgramNode implements SimulatedNode {
   readonly #surroundings: NodeSurroundings;
   readonly #inbox = new Inbox();
   readonly #outbox: Outbox;
+  readonly #requests = new OpenRequests();
   #world: World;
   #isStarted = false;
   /** The rest of the step that the last action began. */
@@ -216,7 +216,7 @@ export class ProgramNode implements SimulatedNode {
     const rpc = this.#read(message.body, message.summary.type === 'pre-vote-reply');
     return this.#step(
       nowUs,
-      { type: 'message', from, rpc, messageId, requestTerm: message.requestTerm },
+      { type: 'message', from, rpc, messageId, requestTerm: message.requestTerm, body: message.body },
       { message: { from, body: message.body } },
     );
   }
@@ -325,10 +325,11 @@ export class ProgramNode implements SimulatedNode {
     const done = (failedAt === -1 ? effects : effects.slice(0, failedAt))
       .filter((effect) => effect.type !== 'note' && effect.type !== 'ignore')
       .filter((effect) => !appliesSharedEntry(effect, dialect));
-    const outputs = done.map((effect): StepOutput => {
-      const output = this.#readOutput(input, effect);
+    const unpaired = done.map((effect): StepOutput => {
+      const output = this.#readOutput(effect);
       return effect.at === undefined ? output : { ...output, at: effect.at };
     });
+    const outputs = this.#pair(input, unpaired);
     machine.hasSnapshot ||=
       snapshotIn({ input, outputs }) !== undefined || (input.type === 'message' && input.rpc.kind === 'snapshot');
     const reported = failedAt === -1 ? readState(state, dialect, machine.hasSnapshot) : {};
@@ -367,10 +368,7 @@ export class ProgramNode implements SimulatedNode {
     );
   }
 
-  #readOutput(
-    input: StepInput,
-    effect: Exclude<Answer['effects'][number], { readonly type: 'note' | 'ignore' }>,
-  ): StepOutput {
+  #readOutput(effect: Exclude<Answer['effects'][number], { readonly type: 'note' | 'ignore' }>): StepOutput {
     const { machine } = this.#ports;
     switch (effect.type) {
       case 'save':
@@ -378,9 +376,9 @@ export class ProgramNode implements SimulatedNode {
         return { type: 'save' };
       case 'send': {
         const { to, body } = effect;
-        const rpc = this.#read(body, input.type === 'message' && input.from === to && input.rpc.kind === 'pre-vote');
+        const rpc = readRpc(body, this.#ports.dialect);
         this.#numbering?.noteSend(this.id, rpc);
-        return { type: 'send', from: this.id, to, rpc, body, request: this.#requestOf(input, to, rpc) };
+        return { type: 'send', from: this.id, to, rpc, body, request: undefined };
       }
       case 'apply': {
         const command = commandOf(effect.command);
@@ -406,12 +404,12 @@ export class ProgramNode implements SimulatedNode {
     }
   }
 
-  #requestOf(input: StepInput, to: NodeId, reply: Rpc): Rpc | undefined {
-    const { machine } = this.#ports;
-    if (!reply.kind.endsWith('-reply')) return undefined;
-    const request = input.type === 'message' && input.from === to ? input.rpc : undefined;
-    machine.answersLate ||= request === undefined || request.kind.endsWith('-reply');
-    return !machine.answersLate && `${request?.kind}-reply` === reply.kind ? request : undefined;
+  /** Gives each reply its request. */
+  #pair(input: StepInput, outputs: readonly StepOutput[]): StepOutput[] {
+    const message = input.type === 'message' ? input : undefined;
+    if (message !== undefined) this.#requests.add(message.from, message.rpc, message.body);
+    const pairings = [...this.#requests.pair(sendsOf({ outputs }), message)];
+    return outputs.map((output) => (output.type === 'send' ? { ...output, ...pairings.shift() } : output));
   }
 
   #send(atUs: number, { to, rpc, request }: Send, body: unknown): Send['flight'] {

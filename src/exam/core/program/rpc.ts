@@ -124,6 +124,8 @@ export function unwrap(body: unknown, dialect: Dialect): Unwrapped {
   const args = isRecord(body) ? body : {};
   const fields = dialect.fieldsOf(args);
   const name = nameIn(fields);
+  const split = fields.term === undefined || hasArguments(fields) ? undefined : joinHeader(args, name, dialect);
+  if (split !== undefined) return split;
   const parts = fields.term === undefined ? Object.entries(args) : [];
   for (const [outer, value] of parts) {
     if (!isRecord(value) || Array.isArray(value)) continue;
@@ -132,6 +134,32 @@ export function unwrap(body: unknown, dialect: Dialect): Unwrapped {
     return { fields: inner, name: nameIn(inner) ?? name ?? outer, key: name ?? nameIn(inner) ?? outer, args: value };
   }
   return { fields, name, key: name ?? `{${Object.keys(args).sort().join(', ')}}`, args };
+}
+
+const argumentFields = [
+  'prevLogIndex',
+  'success',
+  'lastLogIndex',
+  'voteGranted',
+  'entries',
+  'lastIncludedIndex',
+] as const;
+
+function hasArguments(fields: Fields): boolean {
+  return argumentFields.some((field) => fields[field] !== undefined);
+}
+
+/** Reads `{"type":"…","term":2,"args":{…}}` as one object. Undefined unless exactly one inner object has arguments. */
+function joinHeader(body: Unwrapped['args'], name: string | undefined, dialect: Dialect): Unwrapped | undefined {
+  const [part, ...others] = Object.entries(body).filter(([, value]) => hasArguments(dialect.fieldsOf(value)));
+  if (part === undefined || others.length > 0 || !isRecord(part[1])) return undefined;
+  // A header that all messages share can have fields that this one leaves unset.
+  const header = Object.entries(body).filter(([outer]) => outer !== part[0]);
+  const set = header.filter(([, value]) => value !== 0 && value !== null);
+  const args = { ...Object.fromEntries(header), ...part[1], ...Object.fromEntries(set) };
+  const key = nameIn(dialect.fieldsOf(part[1])) ?? name;
+  const fields = dialect.fieldsOf(args);
+  return { fields, name: key ?? part[0], key: key ?? `${part[0]}{${Object.keys(args).sort().join(', ')}}`, args };
 }
 
 function nameIn({ type }: Fields): string | undefined {
@@ -223,6 +251,11 @@ export const rpcNames = {
 
 export function nameRpc(rpc: Rpc): string {
   return rpc.kind === 'other' ? rpc.name : rpcNames[rpc.kind];
+}
+
+/** Returns true for a reply that grants a vote or acknowledges entries. */
+export function isAccepted(rpc: Rpc): boolean {
+  return 'isGranted' in rpc ? rpc.isGranted : rpc.kind === 'append-reply' && rpc.isSuccess;
 }
 
 /** The last index that an AppendEntries covers. */

@@ -110,7 +110,8 @@ export class StepEvents {
         rule: 'vote-free',
       });
     }
-    if (rpc?.kind === 'vote-reply' && rpc.term === term && before.role === 'candidate' && !isNewTerm) {
+    const askedTerm = step.input.type === 'message' ? step.input.requestTerm : undefined;
+    if (rpc?.kind === 'vote-reply' && (askedTerm ?? rpc.term) === term && before.role === 'candidate' && !isNewTerm) {
       if (rpc.isGranted) this.#votes.add(from);
       const tally = { votes: this.#votes.size, needed: majorityOf(this.#nodes.length) };
       this.#emit({ type: 'vote-counted', from, granted: rpc.isGranted, ...tally, rule: 'vote-tally' });

@@ -28,6 +28,8 @@ export type StepInput =
       readonly type: 'message';
       readonly from: NodeId;
       readonly rpc: Rpc;
+      /** As the program wrote it. */
+      readonly body?: unknown;
       readonly messageId: string;
       /** The term of the request that this reply answers, if that is certain. */
       readonly requestTerm: number | undefined;
@@ -44,6 +46,8 @@ export interface Send extends Located {
   readonly body?: unknown;
   /** The request that this reply answers, if that is certain. */
   readonly request: Rpc | undefined;
+  /** Without a sure request: those that it can answer. Absent if it can be any that the receiver has sent. */
+  readonly possibleRequests?: readonly Rpc[];
   /** Undefined if the network has lost the message at once. */
   readonly flight?: { readonly messageId: string; readonly dueUs: number } | undefined;
 }

@@ -2,7 +2,9 @@ import { listed, shown } from '../../../base/text.ts';
 import type { NodeId } from '../../../raft/types.ts';
 import { endOf, termAt } from '../program/node-state.ts';
 import { quoted } from '../program/protocol.ts';
+import type { RpcOf } from '../program/rpc.ts';
 import { rpcIn, sendsOf, snapshotIn, type Step, type StepOutput } from '../program/step.ts';
+import { termsBefore, wasStale } from './arrivals.ts';
 import type { ExamRuleId, Finding } from './exam-rules.ts';
 import { ancestorAt, type KnownEntry, nameEntry } from './known-entries.ts';
 import { type StepContext, checkNotStale, finding, promiseEntry, judge } from './node-record.ts';
@@ -106,9 +108,11 @@ export class CommitRules {
     const rpc = rpcIn(step);
     // Some programs begin with an empty snapshot.
     if (index === 0) return undefined;
+    const sources = snapshotsBehind(context, index);
+    const source = sources.at(-1);
     const stale =
-      rpc?.kind === 'snapshot' && rpc.last.index === index
-        ? checkNotStale(context, rpc.term, 'stale-snapshot', 'installs a snapshot')
+      source !== undefined && sources.every((request) => wasStale(context, request))
+        ? checkNotStale(context, source.term, 'stale-snapshot', 'installs a snapshot', termsBefore(context, source))
         : undefined;
     if (stale !== undefined) return stale;
     if (typeof data !== 'string' || !this.#snapshots.has(`${index}/${data}`)) {
@@ -123,9 +127,10 @@ export class CommitRules {
       return finding(context, 'snapshot-goes-back', what);
     }
     record.life.applied = index;
-    if (rpc?.kind === 'snapshot' && rpc.last.index === index) {
-      record.installed = { ...rpc.last, step };
-      if (sendsOf(step).length > 0) promiseEntry(context, entries.at(rpc.last), true);
+    if (source !== undefined) {
+      record.installed = { ...source.last, step };
+      const isAnswered = source === rpc && sendsOf(step).some(({ request }) => request === source);
+      if (isAnswered) promiseEntry(context, entries.at(source.last), true);
     }
     return undefined;
   }
@@ -149,6 +154,15 @@ export class CommitRules {
       ({ last }) => command !== undefined && ancestorAt(last, index)?.command === command,
     );
   }
+}
+
+/** The requests from which a restored snapshot can come. Empty if it can be one that the node had already. */
+function snapshotsBehind({ step, record: { life } }: StepContext, index: number): readonly RpcOf<'snapshot'>[] {
+  const requests = [...life.arrivals.keys()]
+    .filter((rpc) => rpc.kind === 'snapshot')
+    .filter(({ last }) => last.index === index);
+  const isNew = index > Math.max(life.earlierSnapshotIndex, life.applied);
+  return isNew || requests.at(-1) === rpcIn(step) ? requests : [];
 }
 
 function followerRuleOf({ record }: StepContext): ExamRuleId {

@@ -1,8 +1,9 @@
 import { capitalize, listed, pluralize } from '../../../base/text.ts';
-import type { NodeId } from '../../../raft/types.ts';
+import type { LogPlace, NodeId } from '../../../raft/types.ts';
 import { endOf } from '../program/node-state.ts';
-import { nameRpc, type RpcOf } from '../program/rpc.ts';
+import { nameRpc, type Rpc, type RpcOf } from '../program/rpc.ts';
 import { rpcIn, type Send, sendsOf } from '../program/step.ts';
+import { earlierArrival, possibleRequestsOf, termsBefore, wasStale } from './arrivals.ts';
 import type { Finding } from './exam-rules.ts';
 import { isNewer, nameEntry } from './known-entries.ts';
 import {
@@ -12,21 +13,32 @@ import {
   finding,
   isLeftOver,
   lostEntry,
+  noteLogEnd,
   promiseTerm,
   seemsToKeepEntry,
   judge,
 } from './node-record.ts';
 import { causedIn } from './places.ts';
-import { checkSavedVote, checkVote, knownWinner, watchVote } from './vote-rules.ts';
+import { checkSavedVote, checkVote, knownWinner, noteCandidacy, noteUnsureVote, watchVote } from './vote-rules.ts';
 
-/** The rules of terms, votes and leadership. */
+/**
+ * The rules of terms, votes and leadership.
+ *
+ * A term has at most one leader if each node votes once in it, and each leader has a majority (§5.2). That leader has all committed
+ * entries if no node votes for an older log (§5.4.1). So each grant is checked and recorded when it leaves the voter, and the grants are
+ * counted when a node first acts as the leader.
+ *
+ * A grant belongs to the term of its request. For example, n3 is in term 2, gets n1's request of term 3, and fills in its reply before it
+ * adopts that term. The reply says 2, but it is a vote in term 3. A grant without a sure request counts for the candidate in each
+ * possible term, and against the voter in none.
+ */
 export class ElectionRules {
   /** The voters of each `term/candidate`. */
   readonly #grants = new Map<string, Set<NodeId>>();
   /** A vote that a node of a later term has granted, for each `term/candidate`. It is a failure once it is counted. */
   readonly #outdated = new Map<string, Finding>();
-  /** The terms of the requests that have arrived, for each `voter/candidate`. */
-  readonly #asked = new Map<string, Set<number>>();
+  /** The nodes that may have voted for each `term/candidate`, in a reply without a sure request. */
+  readonly #unsureGrants = new Map<string, Set<NodeId>>();
   /** How long a node may wait before it handles an input. */
   readonly #graceMs: number;
 
@@ -70,17 +82,23 @@ export class ElectionRules {
     return undefined;
   }
 
-  noteRequest({ step: { node, input } }: StepContext): void {
-    if (input.type !== 'message' || input.rpc.kind !== 'vote') return;
-    const key = `${node}/${input.from}`;
-    this.#asked.set(key, (this.#asked.get(key) ?? new Set<number>()).add(input.rpc.term));
+  noteVote({ step: { input }, record }: StepContext): void {
+    if (input.type === 'message' && input.rpc.kind === 'vote-reply' && input.rpc.isGranted) {
+      record.life.receivedVotes.add(input.from);
+    }
   }
 
-  /** A grant from a later step, whose term was left at 0, can answer any request of that candidate. */
-  #noteGrantWithoutTerm(voter: NodeId, candidate: NodeId): void {
-    for (const term of this.#asked.get(`${voter}/${candidate}`) ?? []) {
-      const key = `${term}/${candidate}`;
-      this.#grants.set(key, (this.#grants.get(key) ?? new Set<NodeId>()).add(voter));
+  #noteUnsureGrant(context: StepContext, send: Send): void {
+    for (const request of possibleRequestsOf(context, send)) {
+      if (request.kind !== 'vote') continue;
+      const key = `${request.term}/${send.to}`;
+      if (wasStale(context, request)) context.leaveUnjudged('stale-vote');
+      if (this.#grants.get(key)?.has(send.from) === true) continue;
+      this.#unsureGrants.set(key, (this.#unsureGrants.get(key) ?? new Set<NodeId>()).add(send.from));
+      noteUnsureVote(context, request.term, send.to);
+      if (request.last !== undefined && isNewer(lastEntryAtVote(context, request), request.last)) {
+        context.leaveUnjudged('vote-for-older-log');
+      }
     }
   }
 
@@ -122,6 +140,7 @@ export class ElectionRules {
       judge(context, 'asks-after-voting', `asks for votes in term ${term}, in which it has voted for ${candidate}.`);
     }
     record.life.term = term;
+    record.life.receivedVotes.clear();
     record.life.campaign = { term, last: last && entries.at(last) };
     // The winner can have changed the log since the request was built.
     return (
@@ -140,6 +159,7 @@ export class ElectionRules {
     // A pre-vote changes no term, so it can still wait to be sent while a leader changes the log.
     if (last === undefined || (rpc.kind === 'pre-vote' && step.clockMs < heardMs + this.#graceMs)) return undefined;
     const own = step.reported.log && endOf(step.reported.log);
+    noteLogEnd(context, last);
     const says = `its ${nameRpc(rpc)} names ${nameEntry(last)} as its last`;
     const isIntact =
       own === undefined
@@ -170,25 +190,27 @@ export class ElectionRules {
   }
 
   /** A candidate has promised its own vote once it answers a request, because Figure 2 asks for the save only then. */
-  noteReply(context: StepContext): Finding | undefined {
+  noteReply(context: StepContext): void {
     const { campaign } = context.record.life;
-    if (campaign === undefined || context.step.isCutShort || context.record.votes.has(campaign.term)) return undefined;
-    return checkVote(context, campaign.term, context.step.node);
+    if (campaign !== undefined && !context.step.isCutShort) noteCandidacy(context, campaign.term);
   }
 
-  checkGrant(context: StepContext, { to, rpc, request }: Send): Finding | undefined {
+  checkGrant(context: StepContext, send: Send): Finding | undefined {
     const { step, record } = context;
-    const { term } = request ?? rpc;
-    if (request === undefined && term === 0) {
-      this.#noteGrantWithoutTerm(step.node, to);
+    const { to, rpc } = send;
+    const request = send.request ?? onlyVoteRequest(possibleRequestsOf(context, send));
+    if (request === undefined) {
+      this.#noteUnsureGrant(context, send);
       return undefined;
     }
-    record.life.term = Math.max(record.life.term, request === undefined ? 0 : rpc.term);
-    // The reply has the term in which its handler ran.
-    if (request !== undefined && rpc.term > record.life.before.term) {
-      record.life.before = { ...record.life.before, term: rpc.term };
-    }
-    const stale = request && checkNotStale(context, term, 'stale-vote', `votes for ${to}, a candidate`);
+    const { term } = request;
+    record.life.term = Math.max(record.life.term, rpc.term);
+    const before = termsBefore(context, request);
+    // The reply has the term in which its handler ran, unless the node can have reached that term while the reply waited.
+    const arrival = earlierArrival(context, request);
+    const isHandlerTerm = arrival === undefined || (step.reported.term === undefined && arrival.heardTerm >= rpc.term);
+    const terms = isHandlerTerm ? { ...before, term: Math.max(before.term, rpc.term) } : before;
+    const stale = checkNotStale(context, term, 'stale-vote', `votes for ${to}, a candidate`, terms);
     if (stale?.rule === 'stale-vote' && rpc.term > term) {
       const counted = causedIn({ ...stale, what: `${stale.what} ${to} counts that vote, and leads.` }, step, step.at);
       for (const countedIn of [term, rpc.term]) this.#outdated.set(`${countedIn}/${to}`, counted);
@@ -201,8 +223,11 @@ export class ElectionRules {
     const changesNothing = grants.has(step.node) || knownWinner(context, term) === to;
     this.#grants.set(`${term}/${to}`, grants.add(step.node));
     promiseTerm(context, term);
-    const last = request?.kind === 'vote' ? request.last : undefined;
-    const own = step.reported.log === undefined ? record.entry : endOf(step.reported.log);
+    const last = request.kind === 'vote' ? request.last : undefined;
+    const own = lastEntryAtVote(context, request);
+    if (step.reported.log === undefined && !changesNothing && (last?.index ?? Infinity) < record.unsureIndex) {
+      context.leaveUnjudged('vote-for-older-log');
+    }
     if (last === undefined || changesNothing || !isNewer(own, last)) return undefined;
     const drawn = context.drawn.log === undefined ? record.life.campaign?.last : endOf(context.drawn.log);
     if (drawn !== undefined && isLeftOver(context, drawn) && !isNewer(drawn, last)) return undefined;
@@ -234,9 +259,12 @@ export class ElectionRules {
           )
         : finding(context, 'ignores-higher-term', what, 'It has adopted that term, but has not become a follower.');
     }
-    const voters = [...(this.#grants.get(`${term}/${step.node}`) ?? [])].filter((voter) => voter !== step.node);
+    const key = `${term}/${step.node}`;
+    const sure = new Set([step.node, ...(this.#grants.get(key) ?? [])]);
+    const voters = [...new Set([...sure, ...(this.#unsureGrants.get(key) ?? [])])].slice(1);
+    if (sure.size < entries.majority) context.leaveUnjudged('leads-without-majority');
     if (voters.length + 1 < entries.majority) {
-      const outdated = this.#outdated.get(`${term}/${step.node}`);
+      const outdated = this.#outdated.get(key);
       if (outdated !== undefined) return outdated;
       const votes = `${pluralize(voters.length + 1, 'vote')} (${listed(['its own', ...voters])})`;
       return finding(
@@ -249,6 +277,27 @@ export class ElectionRules {
     if (known !== undefined) return finding(context, 'two-leaders', `and ${known} both lead term ${term}.`);
     entries.leaders.set(term, { node: step.node, last: campaign?.last ?? entries.root });
     promiseTerm(context, term);
-    return checkVote(context, term, step.node);
+    const needsOwnVote = Math.min(voters.length, record.life.receivedVotes.size) < entries.majority;
+    if (needsOwnVote) return checkVote(context, term, step.node);
+    noteCandidacy(context, term);
+    return undefined;
   }
+}
+
+/** A candidate asks the same throughout a term, so its first request stands for all. */
+function onlyVoteRequest(requests: readonly Rpc[]): Rpc | undefined {
+  const [first, ...others] = requests.filter(({ kind }) => kind === 'vote' || kind === 'pre-vote');
+  return first?.kind === 'vote' && others.every(({ kind, term }) => kind === 'vote' && term === first.term)
+    ? first
+    : undefined;
+}
+
+/** The last entry that the node had both when the request arrived and now. */
+function lastEntryAtVote(context: StepContext, request: Rpc): LogPlace {
+  const { step, record, entries } = context;
+  const now = step.reported.log === undefined ? record.entry : endOf(step.reported.log);
+  const arrival = earlierArrival(context, request);
+  if (arrival === undefined) return now;
+  const { log } = arrival.step.reported;
+  return entries.commonEntry(entries.at(now), log === undefined ? arrival.entry : entries.at(endOf(log)));
 }

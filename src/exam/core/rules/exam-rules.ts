@@ -70,7 +70,8 @@ export const examRules = {
     kind: 'warning',
     source: 'Figure 2, RequestVote, rule 2',
     rule: 'A node keeps its vote until the term ends. Forgetting it does harm if that vote can still elect a node.',
-    cause: 'A candidate clears votedFor when it becomes a follower in the same term, or does not save its own vote.',
+    cause:
+      'A candidate clears votedFor when it becomes a follower in the same term, or does not record or save its own vote.',
   },
   'asks-after-voting': {
     kind: 'warning',

@@ -1,9 +1,25 @@
 import { inSentences } from './clues.ts';
 import type { LogPlace, NodeId } from '../../../raft/types.ts';
 import { type DrawnState, entryAt } from '../program/node-state.ts';
+import type { Rpc } from '../program/rpc.ts';
 import type { Step } from '../program/step.ts';
 import { type ExamRuleId, examRules, type Finding } from './exam-rules.ts';
 import { type KnownEntries, type KnownEntry, nameEntry } from './known-entries.ts';
+
+interface Vote {
+  readonly candidate: NodeId;
+  readonly life: Life;
+  readonly step: Step;
+  /** The node has only asked for votes. Neither its state nor a win shows that it has voted for itself. */
+  readonly isAssumed: boolean;
+}
+
+/** The facts about a node when a request reached it. */
+export interface Arrival extends Pick<Life, 'before' | 'heardTerm'>, Pick<NodeRecord, 'entry'> {
+  readonly step: Step;
+  /** In {@link Life.requestSteps}. */
+  readonly position: number;
+}
 
 /** The promises of a node to others, which a crash must not undo. */
 export interface NodeRecord {
@@ -13,7 +29,11 @@ export interface NodeRecord {
   bindingTerm: number;
   /** The highest term whose leader has reached it. */
   leaderTerm: number;
-  readonly votes: Map<number, { readonly candidate: NodeId; readonly life: Life; readonly step: Step }>;
+  readonly votes: Map<number, Vote>;
+  /** By term, the candidates that a reply without a sure request may have voted for. */
+  readonly unsureVotes: Map<number, Set<NodeId>>;
+  /** The last index that a reply without a sure request may have acknowledged. */
+  unsureIndex: number;
   /** The first vote that its state has shown in the latest term, and the step that has then cleared or replaced it. */
   shownVote?: { readonly term: number; readonly candidate: NodeId; clearedIn?: Step };
   /** The end of the log that it has acknowledged, as far as no later leader may have overwritten it. */
@@ -36,6 +56,11 @@ export interface NodeRecord {
 /** The facts that a node has shown since its last start. */
 export interface Life {
   readonly start: Step | undefined;
+  /** The steps in which it has got a request. */
+  readonly requestSteps: Step[];
+  readonly arrivals: Map<Rpc, Arrival>;
+  /** The nodes whose votes have reached it since its last candidacy began. */
+  readonly receivedVotes: Set<NodeId>;
   /** A step in which it has voted or acknowledged entries, with no save in it or since. */
   unsaved: Step | undefined;
   readonly unsavedBeforeStart: Step | undefined;
@@ -63,6 +88,9 @@ export interface Life {
 export function newLife(start?: Step, earlier?: Life): Life {
   return {
     start,
+    requestSteps: [],
+    arrivals: new Map(),
+    receivedVotes: new Set(),
     unsaved: undefined,
     unsavedBeforeStart: earlier?.unsaved,
     gap: undefined,
@@ -88,6 +116,8 @@ export interface StepContext {
   readonly drawn: DrawnState;
   /** Notes a departure. The rule then goes on with its records. */
   readonly warn: (warning: Finding) => void;
+  /** Notes that the node may have broken these rules, and that only a sure pair could tell. */
+  readonly leaveUnjudged: (...rules: readonly ExamRuleId[]) => void;
 }
 
 /** `what` continues the name of the node. If `details` follow, it has no full stop. */
@@ -144,6 +174,12 @@ export function promiseEntry(context: StepContext, entry: KnownEntry, isSnapshot
   record.suspect = isSnapshot ? 'snapshot-not-saved' : 'drops-matching-entries';
 }
 
+/** The node shows where its log ends. If it may have acknowledged more, it may have lost entries. */
+export function noteLogEnd({ record, leaveUnjudged }: StepContext, { index }: LogPlace): void {
+  if (index >= record.unsureIndex) return;
+  leaveUnjudged('drops-matching-entries', 'snapshot-drops-entries', 'log-not-saved', 'answers-before-saving');
+}
+
 /** `sign` continues "…, but": how the loss shows. */
 export function lostEntry(context: StepContext, sign: string): Finding {
   const { entry, suspect } = context.record;
@@ -156,8 +192,8 @@ export function checkNotStale(
   term: number,
   rule: ExamRuleId,
   action: string,
+  { term: present, promised }: Life['before'] = context.record.life.before,
 ): Finding | undefined {
-  const { term: present, promised } = context.record.life.before;
   if (term < present) return judge(context, rule, `${action} of term ${term}, although it is in term ${present}.`);
   if (term >= promised) return undefined;
   const what = `${action} of term ${term}, although it was in term ${promised} before its restart.`;

@@ -10,15 +10,42 @@ export function knownWinner({ record, entries }: StepContext, term: number): Nod
   return record.leaderTerm >= term ? entries.leaders.get(term)?.node : undefined;
 }
 
+/** Figure 2 has a candidate vote for itself, but a safe program need not. So that vote is only assumed unless its state shows it. */
+export function noteCandidacy(context: StepContext, term: number): void {
+  const { record, step } = context;
+  if (record.votes.has(term)) return;
+  const isShown = record.shownVote?.term === term && record.shownVote.candidate === step.node;
+  record.votes.set(term, { candidate: step.node, life: record.life, step, isAssumed: !isShown });
+  record.hasAnsweredUnsaved = step.isCutShort;
+}
+
+/** The node may have voted for the candidate in that term. */
+export function noteUnsureVote(context: StepContext, term: number, candidate: NodeId): void {
+  const { unsureVotes } = context.record;
+  unsureVotes.set(term, (unsureVotes.get(term) ?? new Set<NodeId>()).add(candidate));
+  noteUnsureRival(context, term, candidate);
+}
+
+function noteUnsureRival({ record, leaveUnjudged }: StepContext, term: number, candidate: NodeId): void {
+  const unsure = record.unsureVotes.get(term);
+  if (unsure === undefined) return;
+  const candidates = new Set([...unsure, candidate, record.votes.get(term)?.candidate ?? candidate]);
+  if (candidates.size > 1) leaveUnjudged('votes-twice', 'vote-not-saved', 'answers-before-saving');
+}
+
 /** The node grants its vote, or counts it for itself. */
 export function checkVote(context: StepContext, term: number, candidate: NodeId): Finding | undefined {
   const { record, step } = context;
   const earlier = record.votes.get(term);
-  if (earlier?.candidate === candidate) return undefined;
+  noteUnsureRival(context, term, candidate);
+  if (earlier?.candidate === candidate && !earlier.isAssumed) return undefined;
   // Many programs keep the leader in votedFor, and so grant its late request.
   if (candidate !== step.node && knownWinner(context, term) === candidate) return undefined;
-  record.votes.set(term, { candidate, life: record.life, step });
-  if (earlier === undefined) {
+  record.votes.set(term, { candidate, life: record.life, step, isAssumed: false });
+  if (earlier?.isAssumed === true && candidate !== step.node) {
+    judge(context, 'forgets-spent-vote', `asks for votes in term ${term}, and then votes for ${candidate} in it.`);
+  }
+  if (earlier === undefined || earlier.isAssumed) {
     record.hasAnsweredUnsaved = step.isCutShort;
     if (candidate !== step.node) noteUnsaved(context);
     return undefined;
@@ -63,7 +90,7 @@ export function watchVote({ step, record, drawn }: StepContext, term: number): v
 export function checkSavedVote(context: StepContext, term: number): Finding | undefined {
   const { step, record } = context;
   const earlier = record.votes.get(term);
-  if (earlier === undefined) return undefined;
+  if (earlier === undefined || earlier.isAssumed) return undefined;
   const { candidate } = earlier;
   // A vote that the restart has brought back was saved, so a second one has another cause.
   if ((step.reported.vote ?? context.drawn.vote) === candidate) {
