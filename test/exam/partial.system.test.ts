@@ -67,6 +67,21 @@ it('prints a mapping file that gives the full exam once it is completed', () => 
   expect('error' in mapping ? mapping : studyProgram(program, mapping).gap).toBeUndefined();
 });
 
+it.each<[string, Edits]>([
+  ['each message is one string', packed],
+  [
+    'the entries are one string',
+    translated(
+      '({ entries, ...message }) => ({ ...message, text: JSON.stringify(entries) })',
+      '({ text, ...message }) => ({ ...message, entries: text && JSON.parse(text) })',
+    ),
+  ],
+])('offers no mapping file if %s', (_, edits) => {
+  const { gap } = studyProgram(programOf(edited(edits)), {});
+  expect(gap).toBeDefined();
+  expect(gap?.mappingFile).toBeUndefined();
+});
+
 it('judges the other stages in full if only InstallSnapshot cannot be read', () => {
   const checks = ['votes-once', 'figure-8', 'sends-a-snapshot', 'ignores-an-old-snapshot', 'random-faults'];
   const outcomes = outcomesOf(programOf(edited(doubled('lastIncludedTerm'))), { ...options, checks });

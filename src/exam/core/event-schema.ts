@@ -27,7 +27,16 @@ const pictureFields = { steps, prints: steps, timeline: text, run };
 const picture = v.exactOptional(v.object(pictureFields));
 
 const clues = v.optional(
-  v.partial(v.object({ title: text, details: text, slip: v.picklist(slips), place: text, messageId: text })),
+  v.partial(
+    v.object({
+      title: text,
+      details: text,
+      slip: v.picklist(slips),
+      place: text,
+      stack: v.array(text),
+      messageId: text,
+    }),
+  ),
 );
 
 const failure = v.object({

@@ -16,6 +16,7 @@ import { describeInput, sendsOf, type Step } from './program/step.ts';
 import { Traffic } from './program/traffic.ts';
 import type { ExamRuleId, Finding } from './rules/exam-rules.ts';
 import { inSentences } from './rules/clues.ts';
+import { DrawnLogs } from './rules/drawn-logs.ts';
 import { traceToWarning } from './rules/earlier-warnings.ts';
 import { LabRules } from './rules/lab-rules.ts';
 import { placed } from './rules/places.ts';
@@ -68,6 +69,7 @@ export class ExamPlay {
   finding: (Finding & { readonly atUs: number }) | undefined;
   /** The first departure from each rule whose kind is `warning`. */
   readonly warnings: (Finding & { readonly atUs: number })[] = [];
+  readonly drawnLogs = new DrawnLogs();
   readonly #options: PlayOptions;
   readonly #machines = new Map<NodeId, ProgramMachine>();
   readonly #numbering = new ServiceNumbering();
@@ -143,7 +145,9 @@ export class ExamPlay {
     for (const [node, { blocked }] of this.#machines) {
       if (blocked === undefined || blocked.sinceUs + longUs > this.nowUs) continue;
       const words = inSentences(`${node} is deadlocked`, `${blocked.waits}.`);
-      this.#find(placed({ rule: 'deadlock', node, ...words }, blocked.at));
+      this.#find(
+        placed({ rule: 'deadlock', node, ...words, untilUs: blocked.sinceUs, errorUs: blocked.sinceUs }, blocked.at),
+      );
     }
     if (this.finding === undefined && finding.rule === 'split-votes' && this.#allTimeOutAtOnce()) {
       throw new StandInError(
@@ -191,6 +195,7 @@ export class ExamPlay {
     if (this.#size.messages > MAX_MESSAGES || this.#size.length > MAX_LENGTH) this.#endFull(step);
     if (!this.#options.isJudged || this.finding !== undefined) return;
     this.#lab.see(step);
+    this.drawnLogs.see(step, this.machineOf(step.node).drawn.log);
     const found = this.#referee.see(step, this.machineOf(step.node).drawn);
     if (found?.rule === 'leads-without-majority' && this.#mayHaveUnreadVotes(found.node)) {
       throw new StandInError('A node leads, but no message is recognised as the reply to RequestVote.');
@@ -250,7 +255,7 @@ export class ExamPlay {
   }
 
   #find(finding: Finding): void {
-    const traced = traceToWarning(finding, this.warnings, this.#areLogsReported);
+    const traced = traceToWarning(this.drawnLogs.explain(finding), this.warnings, this.#areLogsReported);
     this.finding ??= { ...this.#lab.explain(traced), atUs: this.#simulator.nowUs };
   }
 }

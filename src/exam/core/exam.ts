@@ -97,6 +97,9 @@ const CUT_SHORT = 'The program fails before it shows this stage.';
 
 const NO_SERVICE = 'The service of this program takes each entry at once.';
 
+const NEEDS_INTERFACE =
+  'The exam knows only the interface since 2021: Snapshot(index, data), and SnapshotValid in ApplyMsg.';
+
 const NEEDS_MESSAGES = 'The scenario must read the messages.';
 
 /** A failure does not repeat. The message says where the answers differ. */
@@ -185,6 +188,8 @@ class CheckRunner {
           type: 'not-begun',
           reason,
           ...(isUnknown && { why: 'not-judged' }),
+          ...(missing === 'snapshots' &&
+            this.#study.lacksSnapshotInterface && { why: 'not-applicable', reason: NEEDS_INTERFACE }),
           ...(picturesAll === true && { picture: pictureFirstSteps(subject, seed) }),
         }
       );
@@ -261,6 +266,7 @@ function lastPrintsOf({ events }: ExamPlay): string {
 function missingStage({ has }: Subject, { stage, scenario }: Check): Stage | undefined {
   const needed: readonly Stage[] = [
     'elections',
+    ...(stage === 'snapshots' ? (['replication'] as const) : []),
     stage,
     ...(scenario?.needsWrites === true ? (['replication'] as const) : []),
   ];

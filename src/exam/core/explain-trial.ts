@@ -1,8 +1,10 @@
+import { isRecord } from '../../base/guards.ts';
 import type { Failure } from '../../sim/fuzz/play-checked.ts';
 import { shrink } from '../../sim/fuzz/shrink.ts';
 import type { Run } from '../../timeline/run/run.ts';
 import { firstDifference } from './determinism.ts';
 import { type Program, StandInError } from './program/protocol.ts';
+import { withEffectiveActions } from './report/effective-actions.ts';
 import { describeFailure, type ExamFailure } from './report/failure.ts';
 import type { Finding } from './rules/exam-rules.ts';
 import { replayOf, runTrial, type Trial, type TrialPlan } from './trial.ts';
@@ -26,8 +28,25 @@ export function explainTrial(trial: Trial, shouldStop: () => boolean): ExamFailu
   const shortest = start !== undefined && isCheap ? shortestFailure(start, startPlan, finding, shouldStop) : undefined;
   const located = isCheap ? locate(shortest ?? trial, finding) : undefined;
   // A scenario holds messages by endless delays, so its replay gives the better picture.
-  const { run, play } = (shortest === undefined ? replayed : (located ?? shortest)).director;
-  return describeFailure(plan.subject, run, play, (located ?? shortest)?.director.play.finding ?? finding);
+  const shown = shortest === undefined ? replayed : (located ?? shortest);
+  const { director: pictured } =
+    isCheap && shown.director.play.drawnLogs.isMisnumbered ? withInferredLogs(shown) : shown;
+  const { run, events } = withEffectiveActions(pictured.run, pictured.play.events);
+  const found = (located ?? shortest)?.director.play.finding ?? finding;
+  return describeFailure(plan.subject, run, { events, steps: pictured.play.steps }, found);
+}
+
+/** Plays the run once more without the drawn logs, so that its events have the logs that follow from the messages. */
+function withInferredLogs({ plan, director }: Trial): Trial {
+  const step: Program['step'] = (node, line) => {
+    const output = plan.subject.program.step(node, line);
+    const answer: unknown = JSON.parse(output.answer, (name, value: unknown) =>
+      name === 'drawn' && isRecord(value) ? { ...value, log: undefined } : value,
+    );
+    return { ...output, answer: JSON.stringify(answer) };
+  };
+  const subject = { ...plan.subject, program: { step } };
+  return runTrial({ ...plan, ...replayOf(director.run), subject, isJudged: false, recovery: 'none' });
 }
 
 /** Plays the trial once more, while the program names the places in its code. */

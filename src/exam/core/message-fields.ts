@@ -46,6 +46,8 @@ export interface Observed {
   readonly appliers: number;
   /** An error of the program has ended the survey, so a field may only have had no occasion. */
   readonly isCutShort: boolean;
+  /** No values are inferred, so a result must be true or false. */
+  readonly isReadByNames?: boolean;
 }
 
 /** Something in the messages that the exam cannot read. */
@@ -105,7 +107,7 @@ export function findUnknown(observed: Observed, dialect: Dialect): Unknown | und
     return {
       kind,
       reason: `${subject} has no ${missing}. Its fields are ${listed(names)}.`,
-      fields: [missing, ...more],
+      ...(canName([missing, ...more], spare, observed) && { fields: [missing, ...more] }),
     };
   }
   const others = [...new Set(ofKind('other').map(({ name }) => oneLine(name ?? 'a message')))].slice(0, 3);
@@ -117,8 +119,46 @@ export function findUnknown(observed: Observed, dialect: Dialect): Unknown | und
     return undefined;
   }
   const reason = `No message is recognised as ${rpcNames[unseen]}. The nodes also send ${listed(others)}.`;
-  return { reason, fields: ['term'], types: [typeNames[unseen]] };
+  return { reason, ...(hasNumbers(ofKind('other')) && { fields: ['term'], types: [typeNames[unseen]] }) };
 }
+
+/** A mapping only renames. So it helps only if each missing field has a spare one of its type. */
+function canName(
+  missing: readonly FieldName[],
+  spare: readonly (readonly [string, unknown])[],
+  { isReadByNames }: Observed,
+): boolean {
+  const types = missing.map((field) => typeOf(field).type);
+  return types.every((type) => {
+    const fits = (value: unknown): boolean => {
+      if (type === 'object') return Array.isArray(value);
+      return typeof value === type || (type === 'boolean' && isReadByNames !== true && typeof value !== 'object');
+    };
+    const names = new Set(spare.filter(([name, value]) => !ENVELOPE.test(name) && fits(value)).map(([name]) => name));
+    return names.size >= types.filter((other) => other === type).length;
+  });
+}
+
+/** Returns true if some message has that many numbers that a mapping could name. Each message needs one for its term. */
+export function hasNumbers(shapes: readonly Pick<Shape, 'args'>[], count = 1): boolean {
+  const numbersIn = (value: unknown): number =>
+    Object.entries(isRecord(value) ? value : {}).filter(
+      ([name, one]) => typeof one === 'number' && !ENVELOPE.test(name),
+    ).length;
+  return shapes.some(({ args }) =>
+    [args, ...(isRecord(args) ? Object.values(args) : [])].some(
+      (part) => !Array.isArray(part) && numbersIn(part) >= count,
+    ),
+  );
+}
+
+/** Returns true if some message has a list of objects with a number, which a mapping could name as entries with a term. */
+export function hasEntryList(shapes: readonly Pick<Shape, 'args'>[]): boolean {
+  const values = shapes.flatMap(({ args }) => (isRecord(args) ? Object.values(args) : []));
+  return values.some((list) => Array.isArray(list) && hasNumbers(list.map((entry: unknown) => ({ args: entry }))));
+}
+
+const ENVELOPE = /^(?:from|to|src|dest|msg_id|in_reply_to)$/i;
 
 const typeNames = { 'vote-reply': 'RequestVoteReply', append: 'AppendEntries', 'append-reply': 'AppendEntriesReply' };
 

@@ -10,7 +10,7 @@ import { collectSamples, type Samples } from './inference/samples.ts';
 import { describeGap, type Gap } from './partial/gap.ts';
 import { partialSubject } from './partial/subject.ts';
 import { Dialect, type Mapping, noShifts } from './program/dialect.ts';
-import type { Program } from './program/protocol.ts';
+import { type Program, readAnswer } from './program/protocol.ts';
 import type { Stage, Subject } from './subject.ts';
 import { type Survey, survey } from './survey.ts';
 
@@ -21,17 +21,26 @@ export interface Study extends Pick<Survey, 'isCutShort' | 'notes' | 'hint' | 'i
   /** Its play has a finding if the program has failed. */
   readonly director: Director;
   readonly gap?: Gap;
+  /** The program is a Go lab that the exam cannot ask for a snapshot. */
+  readonly lacksSnapshotInterface: boolean;
   /** Says where two plays with the same inputs have differed. */
   readonly difference?: string | undefined;
 }
+
+/** A node has reported its first state within these. */
+const FIRST_STEPS = 50;
 
 /** The probe shows what the fields of the messages mean. The survey then reads them, and learns the rest. */
 export function studyProgram(program: Program, mapping: Mapping): Study {
   const probe = playProbe(program, mapping);
   const samples = collectSamples(probe);
   const partial = partialSubject(probe, samples, mapping);
-  const { finding, steps } = probe.director.play;
+  const { finding, steps, exchanges, nodes } = probe.director.play;
+  const lacksSnapshotInterface = exchanges
+    .slice(0, Math.min(steps.length, FIRST_STEPS))
+    .some(({ answer }) => readAnswer(answer, nodes).state?.['lacksSnapshotInterface'] === true);
   const probed = {
+    lacksSnapshotInterface,
     subjectIn: () => partial,
     director: probe.failed ?? probe.director,
     isCutShort: finding !== undefined,
@@ -49,7 +58,7 @@ export function studyProgram(program: Program, mapping: Mapping): Study {
   const unknown = unknowns.find(({ kind }) => kind !== 'snapshot') ?? unknowns[0];
   // An error in either play is a failure.
   const director = (surveyed.director.play.finding === undefined ? probe.failed : undefined) ?? surveyed.director;
-  const whole = { ...surveyed, subjectIn: () => subject, director, notes, difference };
+  const whole = { ...surveyed, subjectIn: () => subject, director, notes, difference, lacksSnapshotInterface };
   if (unknown === undefined) return whole;
   const gap = describeGap(unknown, mapping, probe.director.play.machineOf('n1').reportsRole);
   if (unknown.kind !== 'snapshot') return { ...probed, gap, difference };

@@ -32,7 +32,10 @@ export const stages = {
   elections: { title: 'Elections', missing: 'No node asks for votes.' },
   replication: { title: 'Replication', missing: 'No leader appends a write or sends it to its followers.' },
   crashes: { title: 'Crashes', missing: 'No node saves anything.' },
-  snapshots: { title: 'Snapshots', missing: 'A node that gets a snapshot neither saves it nor discards entries.' },
+  snapshots: {
+    title: 'Snapshots',
+    missing: 'The leader was given a snapshot, but was not seen to save it, to send it or to discard entries.',
+  },
   random: { title: 'Random faults', missing: 'No node asks for votes.' },
 } as const;
 

@@ -3,7 +3,7 @@ import type { NodeId } from '../../raft/types.ts';
 import { Director, NotReached } from './director.ts';
 import { type ExamPlay, PlayEnded } from './exam-play.ts';
 import { shiftsOf } from './inference/numbering.ts';
-import { findUnknown, omittedFields, type Unknown } from './message-fields.ts';
+import { findUnknown, hasNumbers, omittedFields, type Unknown } from './message-fields.ts';
 import { Dialect, type Mapping } from './program/dialect.ts';
 import type { Layout } from './program/layout.ts';
 import { describeUnread } from './program/node-state.ts';
@@ -114,7 +114,7 @@ export function survey(program: Program, mapping: Mapping, layout: Layout, probe
   const names = [
     ...new Set(steps.flatMap(sendsOf).flatMap(({ rpc }) => (rpc.kind === 'other' ? [rpc.name] : []))),
   ].slice(0, 3);
-  const hint = `The nodes send ${listed(names)}, without the fields of Figure 2. A mapping file can name them.`;
+  const hint = `The nodes send ${listed(names)}, without the fields of Figure 2.${hasNumbers(shapes) ? ' A mapping file can name them.' : ''}`;
   return {
     subject,
     director,

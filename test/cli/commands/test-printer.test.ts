@@ -44,7 +44,7 @@ it('folds what has passed, and leaves out what cannot apply', () => {
   expect(code).toBe(0);
 });
 
-it('gives one report for each rule or place, the worst first', () => {
+it('gives one report for each rule, also if two share a place, the worst first', () => {
   const { code, out } = print([
     warned,
     failed('program-fails', 'a.ts:2'),
@@ -56,13 +56,19 @@ it('gives one report for each rule or place, the worst first', () => {
   ]);
   expect(out.match(/^(?:FAILED|Warning).*/gm)).toEqual([
     'FAILED, unsafe: votes-twice at a.ts:1',
+    'FAILED, unsafe: stale-vote at a.ts:1',
     'FAILED, stuck: program-fails at a.ts:2',
     'FAILED, stuck: program-fails at a.ts:3',
     'Warning: timer-reset-by-refusal at a.ts:1',
   ]);
-  expect(out).toContain('The same place breaks stale-vote');
   expect(out).toContain('1 passed, 6 failed, 1 warning\n');
   expect(code).toBe(1);
+});
+
+it('prints the calls of a panic below its sentence', () => {
+  const clues = { stack: ['at at a.go:1', 'Start at a.go:9'] };
+  const { out } = print([{ type: 'failed', rule: 'program-fails', what: 'It panics.', clues }]);
+  expect(out).toMatch(/It panics\.\n +in at at a\.go:1\n +in Start at a\.go:9\n/);
 });
 
 it('passes a check with a warning', () => {
@@ -86,7 +92,7 @@ it('offers the steps of a warning, but not with the options that are in use', ()
 
 it('gives a partial exam no verdict, unless it has a failure', () => {
   const gap: Gap = { reason: 'No term.', rules: ['figure-8'], mappingFile: '{"fields":{}}' };
-  expect(print([passed], { gap }).out).toMatch(/No term\.[^]*not judged: figure-8[^]*--mapping[^]*"fields"/);
+  expect(print([passed], { gap }).out).toMatch(/No term\.\n.*1 rule is not judged.*\n.*--mapping.*"fields".*\n\n/);
   expect(print([passed], { gap }).code).toBe(3);
   expect(print([passed, { type: 'not-reached', reason: 'No.', why: 'not-judged' }]).code).toBe(3);
   expect(print([failed('votes-twice')], { gap }).code).toBe(1);

@@ -9,12 +9,13 @@ const call = (name: string, line: number): string =>
 const goroutine = (state: string, ...calls: string[]): string =>
   `goroutine 7 [${state}]:\nruntime.gopark(...)\n\truntime/proc.go:460\n${calls.join('')}created by 6.5840/raft1.Make in goroutine 1\n\t6.5840/raft1/raft.go:99 +0x2\n\n`;
 
-it('gives the innermost line of the person for a panic, and their calls as prints', () => {
+it('gives the innermost line of the person for a panic, and their calls apart from their prints', () => {
   const stack = goroutine('running', call('at', 12), call('AppendEntries', 40));
   expect(describeExit(2, `hello\npanic: runtime error: index out of range [-1]\n\n${stack}`, files)).toEqual({
     message: 'panics with "index out of range [-1]" at src/raft1/raft.go:12',
     place: 'raft.go:12',
-    prints: ['hello', 'in at at src/raft1/raft.go:12', 'in AppendEntries at src/raft1/raft.go:40'],
+    prints: ['hello'],
+    stack: ['at at src/raft1/raft.go:12', 'AppendEntries at src/raft1/raft.go:40'],
   });
 });
 
@@ -40,4 +41,11 @@ it('names the likely holder of a lock before its victims, and each wait once', (
   expect(text.replaceAll('src/raft1/', '')).toBe(
     'applier waits to send on a channel at raft.go:9, GetState, called at raft.go:8, waits for a lock at raft.go:7 and ticker waits for a lock at raft.go:5',
   );
+});
+
+it('names the caller of an accessor that panics or waits', () => {
+  const stack = goroutine('sync.Mutex.Lock', call('at', 12), call('AppendEntries', 40));
+  const wrappers = ['6.5840/raft1/raft.go:12'];
+  expect(describeExit(2, `panic: no\n\n${stack}`, files, wrappers).place).toBe('raft.go:40');
+  expect(describeWaits(stack, files, wrappers).place).toBe('raft.go:40');
 });

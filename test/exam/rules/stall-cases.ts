@@ -1,7 +1,20 @@
 import { logStart, type Rpc } from '../../../src/exam/core/program/rpc.ts';
 import type { ExamRuleId } from '../../../src/exam/core/rules/exam-rules.ts';
 import type { NodeId } from '../../../src/raft/types.ts';
-import { accepts, append, applies, entry, installs, type Move, refuses, sends, snapshot, vote } from './steps.ts';
+import {
+  accepts,
+  append,
+  applies,
+  entry,
+  installs,
+  log,
+  type Move,
+  refuses,
+  reports,
+  sends,
+  snapshot,
+  vote,
+} from './steps.ts';
 
 /** What n1 and n2 keep doing while they should commit `x=1`. n3 is down. */
 interface StallCase {
@@ -69,6 +82,32 @@ export const stallCases: readonly StallCase[] = [
       installs('n2', 'n1', snapshot(term, x), 'with x'),
     ]),
     blamed: 'n1',
+  },
+  {
+    rule: 'refuses-matching-entries',
+    mistake: 'a follower refuses what follows its snapshot, and gets that again',
+    moves: [1, 1].flatMap((term) => [
+      sends('n1', 'n2', snapshot(term, x)),
+      installs('n2', 'n1', snapshot(term, x), 'with x', { commit: 1 }),
+      ...isRefused(append(term, x, [entry(2, 1, 'x=2')])),
+    ]),
+    blamed: 'n2',
+  },
+  {
+    rule: 'never-catches-up',
+    mistake: 'the entries name another term than the snapshot before them',
+    moves: [2, 2].flatMap((term) => [
+      sends('n1', 'n2', snapshot(term, x)),
+      installs('n2', 'n1', snapshot(term, x), 'with x', { commit: 1 }),
+      ...isRefused(append(term, { index: 1, term }, [entry(2, term, 'x=2')])),
+    ]),
+    blamed: 'n2',
+  },
+  {
+    rule: 'no-election',
+    mistake: 'the node with the newer log rightly refuses, but never asks',
+    moves: [reports('n2', { log: log([x]) }), ...[2, 3, 4].flatMap((term) => isRefused(vote(term)))],
+    blamed: 'n2',
   },
   {
     rule: 'never-commits',

@@ -28,11 +28,7 @@ export function describeCauses(causes: readonly Cause[], context: CauseContext):
     .join('');
 }
 
-function describeCause(
-  { kind, id, outcome, otherIds, samePlace }: Cause,
-  context: CauseContext,
-  isFull: boolean,
-): string {
+function describeCause({ kind, id, outcome, otherIds }: Cause, context: CauseContext, isFull: boolean): string {
   const { what, failure, clues } = outcome;
   const { source, rule, cause } = examRules[outcome.rule];
   const heading = `${kind === 'warning' ? 'Warning' : `FAILED, ${kind}`}: ${outcome.rule}${clues?.place === undefined ? '' : ` at ${clues.place}`}`;
@@ -45,9 +41,9 @@ function describeCause(
   const requirement = `The rule (${source}): ${rule}`;
   const others = [
     ...(outcome.attempts === undefined ? [] : [outcome.attempts]),
-    ...samePlace.map((one) => `The same place breaks ${one.rule}: ${one.what}`),
     ...(ids.length > 1 ? [`Seen in ${listed(named)}.`] : []),
   ];
+  const stack = (clues?.stack ?? []).map((call) => `  in ${call}`);
   const mapping =
     context.mapping === undefined
       ? ''
@@ -60,14 +56,16 @@ function describeCause(
   const lines =
     isFull && failure !== undefined
       ? [
-          ...wrapped([words, '', requirement, '', `The usual cause: ${cause}`, '']),
+          ...wrapped([words]),
+          ...stack,
+          ...wrapped(['', requirement, '', `The usual cause: ${cause}`, '']),
           ...linesOfRun(failure),
           '',
           ...wrapped(others),
           ...watch,
           `To ${isRecorded ? 'try it again, add' : 'repeat it, use'} ${options}`,
         ]
-      : [...wrapped([words, requirement, ...others]), ...(isRecorded ? watch : seeSteps)];
+      : [...wrapped([words]), ...stack, ...wrapped([requirement, ...others]), ...(isRecorded ? watch : seeSteps)];
   return `${heading}\n${indented(lines)}`;
 }
 

@@ -71,18 +71,16 @@ export function describePartial(shortfalls: readonly Shortfall[]): string {
   return `The exam is partial\n${indented(shortfalls.map(describeShortfall))}`;
 }
 
+/** At most three lines: what the exam cannot read, what that costs, and what helps. */
 export function describeGap({ reason, rules, mappingFile }: Gap): string {
-  const unjudged = rules.length === 0 ? [] : [`Rules that were not judged: ${rules.join(', ')}.`];
-  const mapping =
-    mappingFile === undefined
-      ? []
-      : [
-          '',
-          'Complete this file, save it as names.json, and add --mapping names.json',
-          '',
-          ...mappingFile.trimEnd().split('\n'),
-        ];
-  return `\nWhat is not judged\n${indented([...wrapped([reason, ...unjudged]), ...mapping])}`;
+  const lines = [reason];
+  if (rules.length > 0)
+    lines.push(`So ${pluralize(rules.length, 'rule is', 'rules are')} not judged. --json has the list.`);
+  if (mappingFile !== undefined) {
+    const file = JSON.stringify(JSON.parse(mappingFile));
+    lines.push(`Save this as names.json, with your name for each ?, and add --mapping names.json: ${file}`);
+  }
+  return `\nWhat is not judged\n${indented(lines)}`;
 }
 
 export function describeTotals(

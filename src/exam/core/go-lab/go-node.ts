@@ -127,7 +127,7 @@ export class GoNode {
   }
 
   #explainExit(code: number): Error {
-    const { message, prints, place } = describeExit(code, this.#written, this.#files);
+    const { message, prints, ...clues } = describeExit(code, this.#written, this.#files, this.#runtime.facts.wrappers);
     if (this.#missingFile !== undefined && !isOutOfRange(this.#written)) {
       return new StandInError(
         `The exam has no file ${oneLine(this.#missingFile)}. A node asks for it, and then ${message}.`,
@@ -135,7 +135,7 @@ export class GoNode {
     }
     const excuse = this.#isMisused ? undefined : explainForeignExit(this.#written, this.#files);
     if (excuse !== undefined) return new StandInError(`${excuse}: a node ${message}.`);
-    return new ProgramError('program-fails', message, prints, false, { place });
+    return new ProgramError('program-fails', message, prints, false, clues);
   }
 
   #clear(): void {
@@ -187,7 +187,7 @@ export class GoNode {
     const oldest = this.#oldestCall;
     if (oldest !== undefined && oldest.waits === undefined && input.now >= oldest.sinceMs + BLOCKED_MS) {
       instance.call('stacks');
-      const { text, place, isSending } = describeWaits(this.#stacks, this.#files);
+      const { text, place, isSending } = describeWaits(this.#stacks, this.#files, this.#runtime.facts.wrappers);
       const isEarly = oldest.name === 'Make' && isSending && this.#readsAfterMake;
       const reason = isEarly ? '. The service reads applyCh only after Make has returned' : '';
       oldest.waits = JSON.stringify({ waits: `${oldest.name} does not return: ${text}${reason}`, waitsAt: place });
@@ -196,7 +196,7 @@ export class GoNode {
   }
 
   readonly #take = (kind: string, places: string, value: string): void => {
-    const at = places === '' ? undefined : findPlace(places, this.#files, this.#runtime.facts.wrappers);
+    const at = places === '' ? undefined : findPlace(places, this.#files, this.#runtime.facts);
     if (kind === 'save') this.#hasSnapshot = !value.includes('"snapshot":""');
     if (kind === 'service') this.#noteService(value === '"held"');
     if (kind === 'state') this.#state = value;

@@ -1,18 +1,26 @@
 import { listed, oneLine } from '../../../base/text.ts';
+import type { Clues } from '../rules/clues.ts';
+import type { LabFacts } from './lab-facts.ts';
 
 // Reads the stacks that Go prints for a panic and for `runtime.Stack`.
 
 /** From the paths in the binary to those of the person's files. */
 export type FileNames = Readonly<Record<string, string>>;
 
+interface Call {
+  readonly name: string;
+  readonly place: string;
+  readonly isWrapper: boolean;
+}
+
 interface Goroutine {
   /** `running`, `sync.Mutex.Lock`, `chan send`, or `busy` in a loop that the exam has paused. */
   readonly state: string;
   /** Its calls in the person's files, the innermost first: `ticker at raft/raft.go:12`. */
-  readonly calls: readonly { readonly name: string; readonly place: string }[];
+  readonly calls: readonly Call[];
 }
 
-function readGoroutines(text: string, files: FileNames): readonly Goroutine[] {
+function readGoroutines(text: string, files: FileNames, wrappers: readonly string[]): readonly Goroutine[] {
   return text
     .split(/^goroutine /m)
     .slice(1)
@@ -21,17 +29,27 @@ function readGoroutines(text: string, files: FileNames): readonly Goroutine[] {
       calls: [...part.matchAll(/^(?!created by)(\S.*)\([^()]*\)\n\t(.*):(\d+)/gm)].flatMap(
         ([, name = '', path = '', line]) =>
           Object.hasOwn(files, path)
-            ? [{ name: name.replace(/^.*\/|\(\*?\w+\)\./g, '').replace(/^\w+\./, ''), place: `${files[path]}:${line}` }]
+            ? [
+                {
+                  name: name.replace(/^.*\/|\(\*?\w+\)\./g, '').replace(/^\w+\./, ''),
+                  place: `${files[path]}:${line}`,
+                  isWrapper: wrappers.includes(`${path}:${line}`),
+                },
+              ]
             : [],
       ),
     }));
 }
 
+const decidingCall = (calls: readonly Call[]): Call | undefined =>
+  calls.find(({ isWrapper }) => !isWrapper) ?? calls[0];
+
 const withoutFolder = (place: string | undefined): string | undefined => place?.replace(/^.*[/\\]/, '');
 
 /** The innermost place of the person, as `raft.go:12`. `places` has one in each line. A wrapper counts only without a caller. */
-export function findPlace(places: string, files: FileNames, wrappers: readonly string[]): string | undefined {
-  const own = places.split('\n').flatMap((place) => {
+export function findPlace(places: string, files: FileNames, { wrappers, stubs }: LabFacts): string | undefined {
+  const own = places.split('\n').flatMap((line) => {
+    const place = stubs[line] ?? line;
     const path = place.slice(0, place.lastIndexOf(':'));
     return Object.hasOwn(files, path) ? [{ place, shown: `${files[path]}${place.slice(path.length)}` }] : [];
   });
@@ -68,7 +86,8 @@ export function describeExit(
   code: number,
   text: string,
   files: FileNames,
-): { readonly message: string; readonly prints: readonly string[]; readonly place?: string | undefined } {
+  wrappers: readonly string[] = [],
+): { readonly message: string; readonly prints: readonly string[] } & Pick<Clues, 'place' | 'stack'> {
   const start = text.search(PANIC);
   const lines = (start === -1 ? text : text.slice(0, start)).split('\n').filter((line) => line.trim() !== '');
   if (start === -1) {
@@ -79,11 +98,14 @@ export function describeExit(
     };
   }
   const reason = /: (.*)/.exec(text.slice(start))?.[1] ?? '';
-  const calls = readGoroutines(text.slice(start), files)[0]?.calls ?? [];
+  const calls = readGoroutines(text.slice(start), files, wrappers)[0]?.calls ?? [];
+  const blamed = decidingCall(calls);
+  const caller = blamed === calls[0] ? '' : `, called at ${blamed?.place}`;
   return {
-    message: `panics with "${reason.replace(/^runtime error: /, '').slice(0, 200)}"${calls[0] === undefined ? '' : ` at ${calls[0].place}`}`,
-    place: withoutFolder(calls[0]?.place),
-    prints: [...lines, ...calls.slice(0, MAX_CALLS).map(({ name, place }) => `in ${name} at ${place}`)],
+    message: `panics with "${reason.replace(/^runtime error: /, '').slice(0, 200)}"${calls[0] === undefined ? '' : ` at ${calls[0].place}${caller}`}`,
+    place: withoutFolder(blamed?.place),
+    prints: lines,
+    ...(calls.length > 1 && { stack: calls.slice(0, MAX_CALLS).map(({ name, place }) => `${name} at ${place}`) }),
   };
 }
 
@@ -103,8 +125,10 @@ const waits: readonly (readonly [state: RegExp, words: string])[] = [
 export function describeWaits(
   text: string,
   files: FileNames,
+  wrappers: readonly string[] = [],
 ): { readonly text: string; readonly place: string | undefined; readonly isSending: boolean } {
-  const all = readGoroutines(text, files).flatMap(({ state, calls: [first, second] }) => {
+  const all = readGoroutines(text, files, wrappers).flatMap(({ state, calls }) => {
+    const [first, second] = calls;
     if (first === undefined) return [];
     const words = waits.find(([pattern]) => pattern.test(state))?.[1] ?? 'for an RPC or a select';
     const caller = second === undefined ? '' : `, called at ${second.place},`;
@@ -113,7 +137,7 @@ export function describeWaits(
     return [
       {
         rank: state === 'busy' ? 1 : rank,
-        place: first.place,
+        place: decidingCall(calls)?.place,
         text: `${first.name}${caller} waits ${words} at ${first.place}`,
       },
     ];

@@ -6,8 +6,10 @@ export const LAB_ROOT = '/lab';
 
 /** What the build has read from the person's folder, beside the code. */
 export interface LabFacts {
-  /** The places in the binary that only pass a call on, as in `sendRequestVote`. */
+  /** The places in the binary that only do what their caller has decided, as in `sendRequestVote` or `termAt`. */
   readonly wrappers: readonly string[];
+  /** From the first line of each handler that only passes its request on, to the place that takes it. */
+  readonly stubs: Readonly<Record<string, string>>;
   /** The name of the module. In the binary, the path of each of its source files begins with it. */
   readonly module: string;
   /** The folder of the Raft package, in which `go test` runs. */

@@ -1,7 +1,7 @@
-import type { Unknown } from '../message-fields.ts';
+import { hasEntryList, hasNumbers, type Unknown } from '../message-fields.ts';
 import type { Dialect } from '../program/dialect.ts';
 import { ProgramError } from '../program/protocol.ts';
-import { commandIn, readRpc, type Rpc } from '../program/rpc.ts';
+import { commandIn, readRpc, type Rpc, unwrap } from '../program/rpc.ts';
 import { sendsOf } from '../program/step.ts';
 import type { Subject } from '../subject.ts';
 import { hasRisingTerms } from './message-types.ts';
@@ -21,12 +21,13 @@ export function findMisreading(subject: Subject, probe: Probe, samples: Samples)
   );
 }
 
-function findUnreadVotes({ has }: Subject, { messages, writes }: Samples): Unknown | undefined {
+function findUnreadVotes({ has, dialect }: Subject, { messages, writes }: Samples): Unknown | undefined {
   const hasLeader =
     messages.some(({ sender }) => sender.leads === true) || writes.some(({ appliers }) => appliers.size > 0);
   if (has.elections || !hasLeader) return undefined;
   const reason = 'The nodes have a leader, but no message is recognised as RequestVote.';
-  return { reason, fields: ['term'], types: ['RequestVote'] };
+  const canMap = hasNumbers(messages.map(({ body }) => unwrap(body, dialect)));
+  return { reason, ...(canMap && { fields: ['term'], types: ['RequestVote'] }) };
 }
 
 function findUnreadSnapshots({ dialect }: Subject, { director }: Probe): Unknown | undefined {
@@ -39,6 +40,15 @@ function findUnreadSnapshots({ dialect }: Subject, { director }: Probe): Unknown
     return undefined;
   }
   const reason = 'A follower gets a snapshot, but no message is recognised as InstallSnapshot.';
+  const unread = steps.flatMap(sendsOf).filter(({ body }) => tryReading(body, dialect)?.kind === 'other');
+  // A snapshot inside AppendEntries has no type of its own to name.
+  if (
+    !hasNumbers(
+      unread.map(({ body }) => unwrap(body, dialect)),
+      3,
+    )
+  )
+    return { kind: 'snapshot', reason };
   return { kind: 'snapshot', reason, fields: ['lastIncludedIndex', 'lastIncludedTerm'], types: ['InstallSnapshot'] };
 }
 
@@ -49,7 +59,13 @@ function findUnreadPreVotes({ dialect }: Subject, { messages }: Samples): Unknow
     ({ sender }) => sender.leads === true && (sender.term ?? 0) > (messages[0]?.sender.term ?? 0),
   );
   if (!hasLaterTerms || hasRisingTerms(messages) || !messages.some(isLoneVote)) return undefined;
-  return { reason: 'The exam cannot tell requests for pre-votes from requests for votes.', fields: ['preVote'] };
+  const hasFlag = messages
+    .filter(isLoneVote)
+    .some(({ body }) => Object.values(unwrap(body, dialect).args).includes(true));
+  return {
+    reason: 'The exam cannot tell requests for pre-votes from requests for votes.',
+    ...(hasFlag && { fields: ['preVote'] }),
+  };
 }
 
 function findUnreadEntries({ dialect }: Subject, { messages, writes }: Samples): Unknown | undefined {
@@ -59,7 +75,8 @@ function findUnreadEntries({ dialect }: Subject, { messages, writes }: Samples):
   const entries = rpcs.flatMap((rpc) => (rpc?.kind === 'append' ? rpc.entries : []));
   if (!entries.some((entry) => commandIn(entry) !== undefined)) {
     const reason = 'The nodes replicate writes, but no message has a list of entries with a term and a command each.';
-    return { reason, fields: ['entries', 'term', 'command'] };
+    const canMap = hasEntryList(messages.map(({ body }) => unwrap(body, dialect)));
+    return { reason, ...(canMap && { fields: ['entries', 'term', 'command'] }) };
   }
   const distances = replicated.flatMap(({ command, index }) =>
     entries.filter((entry) => commandIn(entry) === command).map((entry) => entry.index - index),

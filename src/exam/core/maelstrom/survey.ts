@@ -144,7 +144,7 @@ function explainUnknown(
 ): Unknown | undefined {
   const { dialect } = traits.numbering;
   const shapes = sent.map(({ body }) => shapeOf(body, dialect));
-  const observed = { shapes, appliers: hasServed ? 2 : 0, isCutShort: finding !== undefined };
+  const observed = { shapes, appliers: hasServed ? 2 : 0, isCutShort: finding !== undefined, isReadByNames: true };
   const reason = explainUnknownName(observed, dialect);
   if (reason !== undefined) return { ...findUnknown(observed, dialect), reason };
   const reader = new MessageReader(learned);

@@ -19,6 +19,8 @@ export function expectService(director: Director, nodes: readonly NodeId[], hasW
   const { reportsRole } = play.machineOf(node);
   const lengthUs = PATIENCE * subject.electionMs * 1_000;
   const commands: string[] = [];
+  /** The moments at which a write has had its time. */
+  const retriesUs: number[] = [];
   director.runClocks(...nodes);
   for (const endUs = play.nowUs + lengthUs; play.nowUs < endUs;) {
     director.wait(subject.electionMs / 2);
@@ -27,11 +29,17 @@ export function expectService(director: Director, nodes: readonly NodeId[], hasW
     if (!hasWrites) return;
     commands.push(...leaders.map((leader) => director.write(leader)));
     if (awaitApplied(director, nodes, commands, RETRY)) return;
+    retriesUs.push(play.nowUs);
   }
   const healthy = `${listed(nodes)} reach each other for ${durationOf(lengthUs)}`;
   if (commands.length === 0) play.fail({ rule: 'no-leader', node, what: `${healthy}, but they have no leader.` });
   const behind = nodes.find((one) => !awaitApplied(director, [one], commands, 0)) ?? node;
-  play.fail({ rule: 'no-progress', node: behind, what: `${healthy}, but ${behind} applies no new write.` });
+  play.fail({
+    rule: 'no-progress',
+    node: behind,
+    what: `${healthy}, but ${behind} applies no new write.`,
+    untilUs: retriesUs[1],
+  });
 }
 
 /** The leader is unknown if the nodes report no roles. So every second write of a random run goes to the nodes in turn. */

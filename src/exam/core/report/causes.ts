@@ -3,7 +3,7 @@ import { examRules, type ResultKind, resultKinds } from '../rules/exam-rules.ts'
 
 type Finding = Extract<Outcome, { readonly rule: unknown }>;
 
-/** The failures or warnings that break one rule, or that show at one place in the code. */
+/** The failures or warnings that break one rule. A shared place joins no rules, because one handler can have several bugs. */
 export interface Cause {
   readonly kind: ResultKind;
   /** The check that shows the cause best, and its outcome. */
@@ -11,17 +11,21 @@ export interface Cause {
   readonly outcome: Finding;
   /** The other checks with this cause. */
   readonly otherIds: readonly string[];
-  /** One outcome for each other rule that is broken at the same place. */
-  readonly samePlace: readonly Finding[];
 }
 
 /** Groups the results of checks by their cause, the worst first. */
 export function groupByCause(results: Iterable<readonly [id: string, outcome: Outcome]>): readonly Cause[] {
   const all = [...results].flatMap(([id, outcome]): Cause[] =>
-    'rule' in outcome ? [{ kind: examRules[outcome.rule].kind, id, outcome, otherIds: [], samePlace: [] }] : [],
+    'rule' in outcome ? [{ kind: examRules[outcome.rule].kind, id, outcome, otherIds: [] }] : [],
   );
   all.sort((one, other) => rankOf(one) - rankOf(other));
-  return merge(merge(all, isSameRule), isSamePlace);
+  const merged: Cause[] = [];
+  for (const cause of all) {
+    const known = merged.find(({ outcome }) => isSameRule(outcome, cause.outcome));
+    if (known === undefined) merged.push(cause);
+    else merged[merged.indexOf(known)] = { ...known, otherIds: [...known.otherIds, cause.id] };
+  }
+  return merged;
 }
 
 /** Within a kind, an outcome with its run comes first. */
@@ -33,23 +37,4 @@ function rankOf({ kind, outcome }: Cause): number {
 function isSameRule(one: Finding, other: Finding): boolean {
   const [place, otherPlace] = [one.clues?.place, other.clues?.place];
   return one.rule === other.rule && (place === otherPlace || place === undefined || otherPlace === undefined);
-}
-
-function isSamePlace(one: Finding, other: Finding): boolean {
-  return one.type === other.type && one.clues?.place !== undefined && one.clues.place === other.clues?.place;
-}
-
-function merge(causes: readonly Cause[], isSame: (one: Finding, other: Finding) => boolean): readonly Cause[] {
-  const merged: Cause[] = [];
-  for (const cause of causes) {
-    const { id, outcome, otherIds } = cause;
-    const known = merged.find((one) => isSame(one.outcome, outcome));
-    if (known === undefined) {
-      merged.push(cause);
-      continue;
-    }
-    const samePlace = known.outcome.rule === outcome.rule ? known.samePlace : [...known.samePlace, outcome];
-    merged[merged.indexOf(known)] = { ...known, otherIds: [...known.otherIds, id, ...otherIds], samePlace };
-  }
-  return merged;
 }

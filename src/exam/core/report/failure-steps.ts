@@ -1,15 +1,15 @@
-import { capitalize, durationOf } from '../../../base/text.ts';
+import { capitalize } from '../../../base/text.ts';
 import type { NodeId } from '../../../raft/types.ts';
 import { describeAction } from '../../../timeline/describe/describe-action.ts';
-import { entryRange } from '../../../timeline/describe/words.ts';
 import type { TimelineEvent } from '../../../timeline/events/event.ts';
 import type { Action } from '../../../timeline/run/action.ts';
-import { linkKey, sidesOf } from '../../../timeline/run/links.ts';
+import { sidesOf } from '../../../timeline/run/links.ts';
 import type { RunConfig } from '../../../timeline/run/run.ts';
 import { changeWorld, initialWorld, MAX_DRIFT_PPM, type World } from '../../../timeline/run/world.ts';
-import { lastIndexIn, nameRpc, type Rpc } from '../program/rpc.ts';
+import { nameRpc } from '../program/rpc.ts';
 import { sendsOf, type Step } from '../program/step.ts';
 import type { Finding } from '../rules/exam-rules.ts';
+import { MessageSentences } from './message-sentences.ts';
 import { addSentence, type Sentence, formatSentence } from './sentences.ts';
 import { holdSentences } from './hold-sentences.ts';
 import { originSentences, precedes, serviceSentences } from './step-sentences.ts';
@@ -26,17 +26,9 @@ export function tellSteps(
   config: RunConfig,
   events: readonly TimelineEvent[],
   steps: readonly Step[],
-  { origin, isPartial }: Pick<Finding, 'origin'> & { readonly isPartial?: boolean | undefined } = {},
+  { origin, stuck, isPartial }: Pick<Finding, 'origin' | 'stuck'> & { readonly isPartial?: boolean | undefined } = {},
 ): readonly FailureStep[] {
-  const messages = new Map(
-    steps.flatMap((step) =>
-      sendsOf(step).map(
-        ({ flight, from, to, rpc }) => [flight?.messageId, { from, to, rpc, sentUs: step.atUs }] as const,
-      ),
-    ),
-  );
-  /** The links of the messages that are held back. */
-  const late = new Map<string, string>();
+  const messages = new MessageSentences(steps, stuck);
   const sentences: Sentence[] = [];
   let hasToldClocks = false;
   let world = initialWorld(config);
@@ -45,7 +37,7 @@ export function tellSteps(
     ...(isPartial === true ? steps.flatMap(serviceSentences) : []),
     ...holdSentences(steps),
   ].sort((one, other) => one.step.atUs - other.step.atUs);
-  for (const timed of events) {
+  for (const [place, timed] of events.entries()) {
     for (; waiting[0] !== undefined && precedes(waiting[0], timed); waiting.shift()) {
       addSentence(sentences, waiting[0].sentence);
     }
@@ -53,7 +45,9 @@ export function tellSteps(
     let sentence = isPartial === true && event.type !== 'became-leader' ? undefined : sentenceOf(timed);
     if (event.type === 'action') {
       world = changeWorld(world, event.action, atUs);
-      sentence = sentenceOfAction(atUs, event.action, world, [...late.values()]);
+      // A split spares the links on which a message is held, because a cut would lose it.
+      const blocked = event.action.type === 'cut' ? messages.blockedLinks(events.slice(place + 1)) : [];
+      sentence = sentenceOfAction(atUs, event.action, world, blocked);
     }
     if (
       event.type === 'action' &&
@@ -78,28 +72,7 @@ export function tellSteps(
         });
       }
     }
-    if (event.type === 'action' && event.action.type === 'change-message') {
-      const { messageId, change, from, to } = event.action;
-      const rpc = messages.get(messageId)?.rpc;
-      const isQuiet = rpc === undefined || (rpc.kind === 'append' && rpc.entries.length === 0);
-      if (change.type === 'delay') late.set(messageId, linkKey(from, to));
-      const fate = { drop: 'loses', delay: 'holds back', duplicate: 'repeats' }[change.type];
-      sentence = isQuiet
-        ? undefined
-        : {
-            atUs,
-            nodes: [],
-            rest: `The network ${fate} ${nameRpc(rpc)} from ${from} to ${to}.`,
-            independentAmong: 'messages',
-          };
-    }
-    const message =
-      event.type === 'message-received' && late.has(event.messageId) ? messages.get(event.messageId) : undefined;
-    if (event.type === 'message-received') late.delete(event.messageId);
-    if (message !== undefined) {
-      const rest = `${describeRpc(message.rpc)} from ${message.from}, ${durationOf(atUs - message.sentUs)} late`;
-      sentence = { atUs, nodes: [message.to], verb: ['gets', 'get'], rest };
-    }
+    sentence ??= messages.see(timed);
     if (sentence !== undefined) addSentence(sentences, sentence);
   }
   for (const { sentence } of waiting) addSentence(sentences, sentence);
@@ -152,7 +125,7 @@ function sentenceOfAction(
   atUs: number,
   action: Action,
   world: World,
-  holding: readonly string[],
+  blocked: readonly string[],
 ): Sentence | undefined {
   const says = (rest: string, topic?: string): Sentence => ({
     atUs,
@@ -189,10 +162,8 @@ function sentenceOfAction(
     case 'cut':
     case 'heal':
     case 'isolate': {
-      // A split spares the links on which a message is held, because a cut would lose it.
-      const spared = action.type === 'cut' ? holding : [];
       const back = (key: string): string => key.split('>').reverse().join('>');
-      const closed = new Set([...world.cuts, ...spared, ...spared.map(back)]);
+      const closed = new Set([...world.cuts, ...blocked]);
       const bothWays = new Set([...closed].filter((key) => closed.has(back(key))));
       const sides = sidesOf({ nodes: world.nodes, cuts: bothWays });
       if (world.cuts.size === 0) return says('All nodes reach each other.', 'links');
@@ -205,13 +176,4 @@ function sentenceOfAction(
     default:
       return plain();
   }
-}
-
-function describeRpc(rpc: Rpc): string {
-  if (rpc.kind === 'other') return rpc.name;
-  const name = `${nameRpc(rpc)} of term ${rpc.term}`;
-  const first = rpc.kind === 'append' ? rpc.entries[0] : undefined;
-  return rpc.kind === 'append' && first !== undefined
-    ? `${name} with ${entryRange(first.index, lastIndexIn(rpc))}`
-    : name;
 }

@@ -16,6 +16,9 @@ export interface Sentence {
   readonly independentAmong?: 'followers' | 'messages';
 }
 
+/** A sentence has one time, so its subjects must act at about that time. */
+const MAX_JOINED_US = 50_000;
+
 /** Joins the sentence with an earlier one if it can. It never moves before a sentence that may have caused it. */
 export function addSentence(sentences: Sentence[], sentence: Sentence): void {
   if (sentence.topic !== undefined && sentences.at(-1)?.topic === sentence.topic) sentences.pop();
@@ -48,6 +51,7 @@ function shareNode(one: Sentence, other: Sentence): boolean {
 function join(first: Sentence, next: Sentence): Sentence | undefined {
   if (first.verb?.[0] !== next.verb?.[0] || first.rest !== next.rest) return undefined;
   if (String(first.range) === String(next.range) && !shareNode(first, next)) {
+    if (next.nodes.length > 0 && next.atUs - first.atUs > MAX_JOINED_US) return undefined;
     return { ...first, nodes: [...first.nodes, ...next.nodes].sort() };
   }
   if (first.range === undefined || next.range?.[0] !== first.range[1] + 1) return undefined;

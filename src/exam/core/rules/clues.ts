@@ -12,6 +12,8 @@ export interface Clues {
   readonly slip?: Slip | undefined;
   /** The file and the line in the program: `raft.ts:12`. */
   readonly place?: string | undefined;
+  /** The calls that led to a panic, the innermost first: `termAt at raft/log.go:12`. */
+  readonly stack?: readonly string[] | undefined;
   /** The wrong message, if the network has carried it. */
   readonly messageId?: string | undefined;
 }

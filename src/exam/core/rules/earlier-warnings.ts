@@ -3,6 +3,8 @@ import type { ExamRuleId, Finding } from './exam-rules.ts';
 
 const afterHeartbeat: ReadonlySet<ExamRuleId> = new Set([
   'never-backs-off',
+  'never-catches-up',
+  'refuses-matching-entries',
   'never-replicates',
   'commit-without-majority',
 ]);
@@ -22,7 +24,8 @@ export function traceToWarning(
 ): Finding {
   const warning = warnings.find(({ rule, node }) =>
     rule === 'unchecked-heartbeat'
-      ? afterHeartbeat.has(failure.rule) && node !== failure.node
+      ? afterHeartbeat.has(failure.rule) &&
+        (failure.stuck === undefined ? node !== failure.node : node === failure.stuck.node)
       : rule === 'understates-log' && !areLogsReported && afterLoss.has(failure.rule) && node === failure.node,
   );
   if (warning === undefined) return failure;

@@ -90,7 +90,8 @@ export const examRules = {
     kind: 'unsafe',
     source: 'Figure 2, RequestVote, arguments',
     rule: 'lastLogIndex and lastLogTerm name the last entry of the candidate’s log.',
-    cause: 'lastLogTerm is set to currentTerm, or the snapshot is forgotten when the log is empty.',
+    cause:
+      'lastLogTerm is set to currentTerm, or the snapshot is forgotten when the log is empty. Or AppendEntries has added an entry twice.',
   },
   'understates-log': {
     kind: 'warning',
@@ -280,7 +281,19 @@ export const examRules = {
     kind: 'stuck',
     source: 'Figure 2, Leaders, rule 3',
     rule: 'If AppendEntries fails because the logs differ, the leader lowers nextIndex and tries again.',
-    cause: 'Refusals are ignored, or the follower refuses entries that fit.',
+    cause: 'Refusals are ignored, or the hint in a refusal leads back to the same index.',
+  },
+  'refuses-matching-entries': {
+    kind: 'stuck',
+    source: 'Figure 2, AppendEntries, rule 2, and §7',
+    rule: 'A follower accepts the leader’s entries if it has the one before them, in its log or as the last of its snapshot.',
+    cause: 'The check of prevLogIndex is off by one, or does not know the term at the end of the snapshot.',
+  },
+  'never-catches-up': {
+    kind: 'stuck',
+    source: '§5.3 and §7',
+    rule: 'A leader and a follower find the last entry that they share, or use a snapshot, and go on from there.',
+    cause: 'The two sides read a hint in a refusal differently, or a snapshot is sent or installed wrongly.',
   },
   'never-commits': {
     kind: 'stuck',
@@ -526,6 +539,8 @@ export interface Finding {
   readonly clues?: Clues | undefined;
   /** The step at which the state went wrong. It can be earlier than the one that shows the mistake. */
   readonly origin?: { readonly node: string; readonly atUs: number } | undefined;
+  /** The node that gets no further, which need not be to blame, and its messages that show it. */
+  readonly stuck?: { readonly node: string; readonly messageIds: readonly string[] } | undefined;
   /** The mistake has shown by this moment. The play went on only to see whether it lasts. */
   readonly untilUs?: number | undefined;
   /** The moment of a step that ended with an error. Such a step leaves no event. */

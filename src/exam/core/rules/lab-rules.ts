@@ -16,6 +16,8 @@ const ofVotes: readonly ExamRuleId[] = [
 const ofProgress: readonly ExamRuleId[] = [
   'never-replicates',
   'never-backs-off',
+  'refuses-matching-entries',
+  'never-catches-up',
   'never-commits',
   'never-applies',
   'no-progress',
@@ -56,7 +58,14 @@ const consequences: readonly (readonly [field: RegExp, rules: readonly ExamRuleI
   [/\.\w*(?:index|idx|entr|log|command|cmd)\w*$/i, ofLogs],
   [
     /\.\w*(?:snapshot|included|data)\w*$/i,
-    ['wrong-snapshot-data', 'snapshot-not-saved', 'snapshot-not-restored', 'never-sends-snapshot'],
+    [
+      'wrong-snapshot-data',
+      'snapshot-not-saved',
+      'snapshot-not-restored',
+      'never-sends-snapshot',
+      'never-catches-up',
+      'refuses-matching-entries',
+    ],
   ],
 ];
 

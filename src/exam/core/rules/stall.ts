@@ -1,9 +1,13 @@
 import { listed } from '../../../base/text.ts';
 import type { NodeId } from '../../../raft/types.ts';
-import { commandIn, lastIndexIn, type Rpc } from '../program/rpc.ts';
-import { type Send, sendsOf, type Step } from '../program/step.ts';
+import { endOf } from '../program/node-state.ts';
+import { commandIn, type Rpc } from '../program/rpc.ts';
+import { rpcIn, type Send, sendsOf, type Step } from '../program/step.ts';
 import type { Finding } from './exam-rules.ts';
+import { isNewer } from './known-entries.ts';
 import { placed } from './places.ts';
+import { showStuck } from './stall-evidence.ts';
+import { explainFollower } from './stuck-follower.ts';
 
 export interface Stall {
   /** The steps since the faults ended. */
@@ -35,17 +39,14 @@ export function explainStall(stall: Stall): Finding {
   return explainNoCommit(stall, sends, last.from);
 }
 
-const previousIndexOf = (rpc: Rpc | undefined): number | undefined =>
-  rpc?.kind === 'append' ? rpc.prev?.index : undefined;
-
 const isRequest = ({ kind }: Rpc): boolean => kind === 'vote' || kind === 'pre-vote';
 
 /** The first vote that completes a majority. */
 function decidingVote(sends: readonly Send[], majority: number): Send | undefined {
   const voters = new Map<string, Set<NodeId>>();
-  return sends.find(({ from, to, rpc }) => {
+  return sends.find(({ from, to, rpc, request }) => {
     if (rpc.kind !== 'vote-reply' || !rpc.isGranted) return false;
-    const key = `${rpc.term}/${to}`;
+    const key = `${(request ?? rpc).term}/${to}`;
     const known = (voters.get(key) ?? new Set([to])).add(from);
     voters.set(key, known);
     return known.size >= majority;
@@ -76,7 +77,7 @@ function explainNoLeader({ steps, nodes, majority }: Stall, sends: readonly Send
   const sinceLeader = all.slice(all.map(({ rpc }) => rpc.kind).lastIndexOf('append') + 1);
   const vote = decidingVote(sends, majority) && decidingVote(sinceLeader, majority);
   if (vote !== undefined) {
-    const what = `${vote.to} gets the votes of a majority in term ${vote.rpc.term}, but sends no AppendEntries.`;
+    const what = `${vote.to} gets the votes of a majority in term ${(vote.request ?? vote.rpc).term}, but sends no AppendEntries.`;
     const counted = arrivalOf(steps, vote);
     const place = counted?.reported.role === 'leader' ? undefined : counted?.at;
     return placed({ rule: 'never-leads', node: vote.to, what, untilUs: counted?.atUs }, place);
@@ -94,7 +95,9 @@ function explainNoLeader({ steps, nodes, majority }: Stall, sends: readonly Send
       sinceLeader.find(({ from, to, rpc }) => from === asker && to === node && isRequest(rpc)),
     );
     const hasEverAnswered = sinceLeader.some(({ from, rpc }) => from === node && 'isGranted' in rpc);
-    return placed({ rule: 'no-answer', node, what, untilUs: hasEverAnswered ? undefined : asked?.atUs }, asked?.at);
+    const shown = showStuck(steps, node, asker, hasEverAnswered ? undefined : asked?.atUs);
+    const untilUs = hasEverAnswered ? shown.untilUs : asked?.atUs;
+    return placed({ rule: 'no-answer', node, what, ...shown, untilUs }, asked?.at);
   }
   const real = requests.filter(({ rpc }) => rpc.kind === 'vote');
   const terms = [...new Set(real.map(({ rpc }) => rpc.term))];
@@ -113,91 +116,72 @@ function explainNoLeader({ steps, nodes, majority }: Stall, sends: readonly Send
     const what = `Term after term, several nodes become candidates at the same moment, and each votes for itself.`;
     return { rule: 'split-votes', node: last.from, what, untilUs };
   }
-  const candidates = [...new Set(requests.map(({ from }) => from))].sort();
-  const what = `${listed(candidates)} ${candidates.length === 1 ? 'asks' : 'ask'} for votes again and again, and the others refuse.`;
-  return { rule: 'refuses-vote', node: last.to, what, untilUs };
+  return explainRefusals(steps, nodes, sends);
+}
+
+/** A voter is right to refuse an older log. It must then ask for votes itself. */
+function explainRefusals(steps: readonly Step[], nodes: readonly NodeId[], sends: readonly Send[]): Finding {
+  const candidates = nodes.filter((node) => sends.some(({ from, rpc }) => from === node && isRequest(rpc)));
+  const asking = `${listed(candidates)} ${candidates.length === 1 ? 'asks' : 'ask'} for votes again and again`;
+  const refusals = sends.filter(({ rpc }) => 'isGranted' in rpc && !rpc.isGranted);
+  const wrong = refusals.find((refusal) => isGroundless(refusal, steps));
+  if (wrong !== undefined) {
+    const { from: node, to, at } = wrong;
+    const what = `${asking}. ${node} refuses ${to}, although it has no other vote in that term and no newer log.`;
+    return placed({ rule: 'refuses-vote', node, what, ...showStuck(steps, node, to) }, at);
+  }
+  const passive = refusals.find(({ from }) => !candidates.includes(from));
+  if (passive === undefined) return { rule: 'no-leader', node: candidates[0] ?? '', what: `${asking}, and none wins.` };
+  const { from: node, to } = passive;
+  const what = `${asking}. ${node} refuses, but starts no election itself.`;
+  return { rule: 'no-election', node, what, ...showStuck(steps, node, to) };
+}
+
+function isGroundless(refusal: Send, steps: readonly Step[]): boolean {
+  const own = steps.filter(({ node }) => node === refusal.from);
+  const earlier = own.slice(0, own.findIndex(({ outputs }) => outputs.includes(refusal)) + 1);
+  const asked = earlier
+    .filter(({ input }) => input.type === 'message' && input.from === refusal.to && isRequest(input.rpc))
+    .at(-1);
+  const request = refusal.request ?? (asked && rpcIn(asked));
+  if (asked === undefined || request === undefined || refusal.rpc.term > request.term) return false;
+  const hasVoted = earlier
+    .flatMap(sendsOf)
+    .some(
+      ({ rpc }) => rpc.term === request.term && (rpc.kind === 'vote' || (rpc.kind === 'vote-reply' && rpc.isGranted)),
+    );
+  return (
+    !hasVoted && !('last' in request && request.last !== undefined && isNewer(endOf(asked.before.log), request.last))
+  );
 }
 
 function explainNoCommit({ steps, nodes, majority, commands }: Stall, sends: readonly Send[], leader: NodeId): Finding {
   const isWanted = (command: string | undefined): boolean => command !== undefined && commands.has(command);
-  const hasApplied = (node: NodeId): boolean =>
-    steps.some(
-      (step) =>
-        step.node === node && step.outputs.some((output) => output.type === 'apply' && isWanted(output.command)),
-    );
-  const all = steps.flatMap(sendsOf);
-  const wasSent = (node: NodeId): boolean =>
-    all.some(
-      ({ to, rpc }) => to === node && rpc.kind === 'append' && rpc.entries.some((entry) => isWanted(commandIn(entry))),
-    );
-  const followers = nodes.filter((node) => node !== leader);
-  const troubles = followers
-    .filter((node) => !hasApplied(node))
-    .map((node) => explainFollower(steps, sends, leader, node, wasSent(node)));
-  const trouble = troubles.find((one) => one !== undefined);
-  if (trouble !== undefined) return trouble;
-  const index = Math.max(0, ...sends.map(({ rpc }) => (rpc.kind === 'append' ? lastIndexIn(rpc) : 0)));
-  const commit = Math.max(0, ...sends.map(({ rpc }) => (rpc.kind === 'append' ? (rpc.commit ?? 0) : 0)));
-  if (!hasApplied(leader) && commit < index) {
-    const what = `${listed(nodes)} have entry ${index}, and ${majority} nodes are a majority, but ${leader} never commits it.`;
-    return { rule: 'never-commits', node: leader, what };
+  const own = (node: NodeId): readonly Step[] => steps.filter((step) => step.node === node);
+  const applyOf = (node: NodeId): Step | undefined =>
+    own(node).find(({ outputs }) => outputs.some((output) => output.type === 'apply' && isWanted(output.command)));
+  const behind = nodes.filter((node) => node !== leader && applyOf(node) === undefined);
+  const writeUs = own(leader).find(({ input }) => input.type === 'propose')?.atUs;
+  for (const node of behind) {
+    const found = explainFollower({ steps, sends, leader, node, commands });
+    if (found === undefined) continue;
+    return { ...found, ...showStuck(steps, node, leader, found.rule === 'never-replicates' ? writeUs : undefined) };
   }
-  const late = nodes.find((node) => !hasApplied(node)) ?? leader;
-  return { rule: 'never-applies', node: late, what: `${leader} has committed a write, but ${late} never applies it.` };
-}
-
-function explainFollower(
-  steps: readonly Step[],
-  sends: readonly Send[],
-  leader: NodeId,
-  node: NodeId,
-  wasSent: boolean,
-): Finding | undefined {
-  const requests = sends.filter(({ from, to }) => from === leader && to === node);
-  const replies = sends.filter(({ from, to, rpc }) => from === node && to === leader && !isRequest(rpc));
-  const hasSnapshots = requests.some(({ rpc }) => rpc.kind === 'snapshot');
-  if (requests.length === 0) {
-    return { rule: 'no-heartbeats', node: leader, what: `${leader} leads, but sends nothing to ${node}.` };
+  const appends = own(leader).flatMap((step) =>
+    sendsOf(step).flatMap(({ rpc }) => (rpc.kind === 'append' ? [{ ...rpc, atUs: step.atUs }] : [])),
+  );
+  const [write] = appends.flatMap(({ entries, term, atUs }) =>
+    entries.filter((entry) => entry.term === term && isWanted(commandIn(entry))).map(({ index }) => ({ index, atUs })),
+  );
+  const committed = applyOf(leader) ?? appends.find(({ commit = 0 }) => commit >= (write?.index ?? Infinity));
+  const follower = behind[0] ?? nodes.find((node) => node !== leader) ?? leader;
+  if (committed !== undefined) {
+    const node = applyOf(leader) === undefined ? leader : follower;
+    const what = `${leader} has committed a write, but ${node} never applies it.`;
+    return { rule: 'never-applies', node, what, ...showStuck(steps, follower, leader, committed.atUs) };
   }
-  if (replies.length === 0) {
-    return {
-      rule: 'no-answer',
-      node,
-      what: `${leader} sends ${hasSnapshots ? 'InstallSnapshot' : 'AppendEntries'}, and ${node} never answers.`,
-    };
-  }
-  if (hasSnapshots) {
-    return {
-      rule: 'never-sends-snapshot',
-      node: leader,
-      what: `${leader} sends its snapshot to ${node} again and again, and never gets further.`,
-    };
-  }
-  const refusal = replies.filter(({ rpc }) => rpc.kind === 'append-reply' && !rpc.isSuccess).at(-1);
-  if (refusal !== undefined) {
-    const after = refusal.request?.kind === 'append' ? ` after entry ${refusal.request.prev?.index ?? 0}` : '';
-    const repeats = steps
-      .flatMap(sendsOf)
-      .filter(
-        ({ from, rpc, request }) =>
-          from === node &&
-          rpc.kind === 'append-reply' &&
-          !rpc.isSuccess &&
-          rpc.term === refusal.rpc.term &&
-          previousIndexOf(request) === previousIndexOf(refusal.request),
-      );
-    return {
-      rule: 'never-backs-off',
-      untilUs: thirdArrivalUs(steps, repeats),
-      node: leader,
-      what: `${node} refuses AppendEntries${after} again and again, and ${leader} finds no entry that fits.`,
-    };
-  }
-  return wasSent
-    ? undefined
-    : {
-        rule: 'never-replicates',
-        node: leader,
-        what: `${leader} leads and gets a write, but never sends it to ${node}.`,
-      };
+  if (write === undefined)
+    return { rule: 'no-progress', node: leader, what: `${leader} leads, but applies no new write.` };
+  const what = `${listed(nodes)} have entry ${write.index}, and ${majority} nodes are a majority, but ${leader} never commits it.`;
+  return { rule: 'never-commits', node: leader, what, ...showStuck(steps, follower, leader, write.atUs) };
 }

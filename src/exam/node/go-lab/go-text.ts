@@ -107,15 +107,3 @@ export function literalsOfCall(text: string, name: string): ReadonlyMap<number, 
   }
   return literals;
 }
-
-/** The head, a call, a return and the brace. */
-const MAX_WRAPPER_LINES = 4;
-
-/** The lines of the functions that only pass a call or a save on: `sendRequestVote`, and the methods of `Persister`. */
-export function wrapperLinesOf(text: string): readonly number[] {
-  return declarationsOf(text).flatMap((one) => {
-    const lines = one.code.split('\n').flatMap((code, place) => (code.trim() === '' ? [] : [one.line + place]));
-    const isWrapper = one.code.includes('.Call(') && lines.length <= MAX_WRAPPER_LINES;
-    return isWrapper || namesIn(one)[0]?.startsWith('Persister.') === true ? lines : [];
-  });
-}

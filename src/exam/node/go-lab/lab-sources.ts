@@ -4,11 +4,12 @@ import type { FileNames } from '../../core/go-lab/go-stacks.ts';
 import { LAB_ROOT, type LabFacts } from '../../core/go-lab/lab-facts.ts';
 import { nameOf } from '../script-file.ts';
 import { findRaftPackage, type LabModule, moduleOf, readPackage } from './find-lab.ts';
-import { editImports, literalsOfCall, wrapperLinesOf } from './go-text.ts';
+import { editImports, literalsOfCall } from './go-text.ts';
 import { type DataFile, readData } from './lab-data.ts';
 import { assemblePackage } from './lab-package.ts';
 import { pauseLoops } from './pause-loops.ts';
 import { fallbacks, mainFor, standIns } from './stand-ins.ts';
+import { findWrappers } from './wrappers.ts';
 
 /** A module of its own, with copies of the person's packages beside our stand-ins. */
 export interface LabSources {
@@ -40,7 +41,7 @@ export function collectSources(given: string, { missing, version }: Needs): LabS
   const texts = new Map<string, string>();
   const names: Record<string, string> = {};
   const own = new Map<string, string>();
-  const wrappers: string[] = [];
+  const inBinary = new Map<string, string>();
   const addOurs = (path: string, text: string): unknown => texts.set(path, text.replaceAll('"lab/', `"${lab.name}/`));
   /** The roles of the packages, by their folders. */
   const wanted = new Map([
@@ -66,7 +67,7 @@ export function collectSources(given: string, { missing, version }: Needs): LabS
       const text = editImports(file.text, resolveImport);
       texts.set(inModule, role === 'raft' ? pauseLoops(text, `${lab.name}/whitewater/bridge`) : text);
       for (const key of [inModule, `${lab.name}/${inModule}`]) names[key] = nameOf(file.path);
-      wrappers.push(...wrapperLinesOf(file.text).map((line) => `${lab.name}/${inModule}:${line}`));
+      inBinary.set(`${lab.name}/${inModule}`, file.text);
       own.set(file.path, file.text);
     }
   }
@@ -87,7 +88,7 @@ export function collectSources(given: string, { missing, version }: Needs): LabS
     names,
     paths: [...own.keys(), ...files.filter(({ isNamed }) => isNamed).map(({ path }) => path)],
     main,
-    facts: { wrappers, module: lab.name, folder: posix.join(LAB_ROOT, lab.raft), data },
+    facts: { ...findWrappers(inBinary), module: lab.name, folder: posix.join(LAB_ROOT, lab.raft), data },
   };
 }
 

@@ -97,6 +97,7 @@ export const paperRules: readonly RuleGroup[] = [
         'Send each peer the entries from its `nextIndex` on. `prevLogIndex` and `prevLogTerm` name the entry before them. After a success, raise `nextIndex` and `matchIndex`. If the logs differ, lower `nextIndex` and try again.',
         'never-replicates',
         'never-backs-off',
+        'never-catches-up',
         'wrong-previous-entry',
         'wrong-entry-in-heartbeat',
       ],
@@ -117,6 +118,7 @@ export const paperRules: readonly RuleGroup[] = [
       [
         'Refuse unless your entry at `prevLogIndex` has the term `prevLogTerm`. Index 0 always fits.',
         'accepts-gap',
+        'refuses-matching-entries',
         'unchecked-heartbeat',
       ],
       [

@@ -104,7 +104,7 @@ export function verdictOf(exam: ExamState, focus: Check | undefined, outcome: Ou
     case 'warned':
     case 'failed': {
       const { rule, source, cause } = examRules[outcome.rule];
-      const { title = outcome.what.replace(/\.$/, ''), details, slip, place } = outcome.clues ?? {};
+      const { title = outcome.what.replace(/\.$/, ''), details, slip, place, stack } = outcome.clues ?? {};
       if (outcome.rule === 'program-fails' && details !== undefined) {
         // The cause is known, so the usual one would mislead.
         return { kind: outcome.type, rule: outcome.rule, place, title, text: details, pictured: focus.id };
@@ -114,7 +114,9 @@ export function verdictOf(exam: ExamState, focus: Check | undefined, outcome: Ou
         rule: outcome.rule,
         place,
         title,
-        text: details === undefined ? rule : `${details} ${rule}`,
+        text: [stack && `The calls, the innermost first: ${stack.join(', ')}.`, details, rule]
+          .filter((part) => part !== undefined)
+          .join(' '),
         source,
         remark:
           `${outcome.type === 'warned' ? 'This does not fail the exam. ' : ''}The usual cause: ${slip === undefined ? cause : slipCauses[slip]} ${outcome.attempts ?? ''}`.trimEnd(),

@@ -134,7 +134,11 @@ func (p picture) drawLog(log reflect.Value, base int, hasPlaceholder bool) strin
 	}
 	if count := log.Len(); count > 0 {
 		if last, isKnown := bridge.Whole(field(count-1, p.index)); isKnown && last > base {
-			first = last - count + 1
+			// If the field counts from 0, it moves the first entry after the snapshot into it.
+			numbered := last - count + 1
+			if numbered != first-1 || !isAfterSnapshot(field(base-numbered, p.term), field(base-numbered, p.command)) {
+				first = numbered
+			}
 		}
 	}
 	baseTerm, _ := bridge.Whole(p.at(p.snapshotTerm))
@@ -148,4 +152,15 @@ func (p picture) drawLog(log reflect.Value, base int, hasPlaceholder bool) strin
 		}
 	}
 	return `"snapshot":{"index":` + strconv.Itoa(base) + `,"term":` + strconv.Itoa(baseTerm) + `},"log":[` + strings.Join(entries, ",") + `]`
+}
+
+// isAfterSnapshot returns true if the entry can be neither a placeholder nor the last one in the saved snapshot.
+func isAfterSnapshot(term, command reflect.Value) bool {
+	base, data := savedSnapshot()
+	if base == 0 {
+		number, _ := bridge.Whole(term)
+		return number > 0
+	}
+	write := bridge.JSON(command)
+	return strings.Contains(write, "=") && write != bridge.Quote(strings.Split(string(data), snapshotWords)[0])
 }

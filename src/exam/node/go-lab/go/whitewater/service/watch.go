@@ -10,6 +10,7 @@ import (
 type watch struct {
 	picture   picture
 	isProbing bool
+	hasProbed bool
 }
 
 func (w *watch) track(name string, work func()) {
@@ -30,7 +31,12 @@ func (s *service) probe() {
 		bridge.NoticeSave()
 		base, _ := savedSnapshot()
 		drawn := s.picture.draw(base, bridge.Disk.HasPlaceholder)
-		bridge.Do("state", `{"term":`+term+`,"leads":`+leads+`,"drawn":`+drawn+`}`)
+		limits := ""
+		if !s.hasProbed && !(s.hasSnapshots && s.accepts("Snapshot", 0, []byte{})) {
+			limits = `,"lacksSnapshotInterface":true`
+		}
+		s.hasProbed = true
+		bridge.Do("state", `{"term":`+term+`,"leads":`+leads+`,"drawn":`+drawn+limits+`}`)
 	})
 }
 

@@ -1,0 +1,109 @@
+import type { LogPlace, NodeId } from '../../../raft/types.ts';
+import { termAt } from '../program/node-state.ts';
+import { commandIn, type Rpc } from '../program/rpc.ts';
+import { rpcIn, type Send, sendsOf, type Step } from '../program/step.ts';
+import type { Finding } from './exam-rules.ts';
+import { nameEntry } from './known-entries.ts';
+import { placed } from './places.ts';
+
+/** A leader, and a follower that applies no new write. */
+export interface StuckFollower {
+  readonly leader: NodeId;
+  readonly node: NodeId;
+  /** The steps since the faults ended. */
+  readonly steps: readonly Step[];
+  /** The messages in the later half of those steps. */
+  readonly sends: readonly Send[];
+  /** The new writes. */
+  readonly commands: ReadonlySet<string>;
+}
+
+const isRefusal = ({ rpc }: Send): boolean => rpc.kind === 'append-reply' && !rpc.isSuccess;
+const hasEntries = (rpc: Rpc | undefined): boolean => rpc?.kind === 'append' && rpc.entries.length > 0;
+
+/**
+ * Says why the follower does not get the writes. Undefined if it has them.
+ *
+ * Either side can cause the same loop: a leader also repeats its snapshot if the follower refuses the entries after it. So the follower
+ * is blamed only if it refuses what fits the log that it has shown. The leader is blamed only if it repeats a refused request or an
+ * installed snapshot. Any other loop is described without a culprit.
+ */
+export function explainFollower(stuck: StuckFollower): Finding | undefined {
+  const { steps, sends, leader, node, commands } = stuck;
+  const requests = sends.filter(({ from, to }) => from === leader && to === node).map(({ rpc }) => rpc);
+  const replies = sends.filter(
+    ({ from, to, rpc }) => from === node && to === leader && rpc.kind !== 'vote' && rpc.kind !== 'pre-vote',
+  );
+  if (requests.length === 0) {
+    return { rule: 'no-heartbeats', node: leader, what: `${leader} leads, but sends nothing to ${node}.` };
+  }
+  if (replies.length === 0) {
+    const name = requests.some(({ kind }) => kind === 'snapshot') ? 'InstallSnapshot' : 'AppendEntries';
+    return { rule: 'no-answer', node, what: `${leader} sends ${name}, and ${node} never answers.` };
+  }
+  const hasWrite = (rpc: Rpc | undefined): boolean =>
+    rpc?.kind === 'append' && rpc.entries.some((entry) => commands.has(commandIn(entry) ?? ''));
+  if (replies.some((reply) => hasWrite(reply.request) && !isRefusal(reply))) return undefined;
+  const loop = findWrongRefusal(stuck, replies) ?? explainLoop(stuck, requests, replies);
+  if (loop !== undefined || steps.flatMap(sendsOf).some(({ to, rpc }) => to === node && hasWrite(rpc))) return loop;
+  const what = `${leader} leads and gets a write, but never sends it to ${node}.`;
+  return { rule: 'never-replicates', node: leader, what };
+}
+
+/** Some correct nodes refuse each heartbeat, or a request that begins inside their snapshot. Neither counts. */
+function findWrongRefusal({ steps, node }: StuckFollower, replies: readonly Send[]): Finding | undefined {
+  const own = steps.filter((step) => step.node === node);
+  const refusals = new Set(replies.filter(isRefusal));
+  for (const step of own) {
+    for (const { rpc, request, at } of sendsOf(step).filter((send) => refusals.has(send))) {
+      const prev = request?.kind === 'append' && request.term === rpc.term ? request.prev : undefined;
+      if (prev === undefined || !hasEntries(request)) continue;
+      const { log, commit } = step.before;
+      const isInstalled = commit === prev.index && own.some((other) => isSnapshotUpTo(rpcIn(other), prev));
+      if (!isInstalled && (prev.index < commit || termAt(log, prev.index) !== prev.term)) continue;
+      const proof = isInstalled || log.base.index === prev.index ? 'its snapshot ends with' : 'it has taken';
+      const what =
+        prev.index === 0
+          ? `${node} refuses AppendEntries that begins with the first entry, although that fits every log.`
+          : `${node} refuses AppendEntries that follows ${nameEntry(prev)}, although ${proof} that entry.`;
+      return placed({ rule: 'refuses-matching-entries', node, what }, at ?? step.at);
+    }
+  }
+  return undefined;
+}
+
+function isSnapshotUpTo(rpc: Rpc | undefined, { index, term }: LogPlace): boolean {
+  return rpc?.kind === 'snapshot' && rpc.last.index === index && rpc.last.term === term;
+}
+
+function explainLoop(stuck: StuckFollower, requests: readonly Rpc[], replies: readonly Send[]): Finding | undefined {
+  const { leader, node, steps } = stuck;
+  const snapshots = requests.flatMap((rpc) => (rpc.kind === 'snapshot' ? [rpc.last.index] : []));
+  const isRefusing = replies.some(isRefusal);
+  const unexplained = (sign: string): Finding => ({
+    rule: 'never-catches-up',
+    node,
+    what: `${node} never catches up with ${leader}: ${sign}. The messages do not show which of the two is wrong.`,
+  });
+  if (snapshots.length > 1) {
+    if (isRefusing) return unexplained('it gets a snapshot again and again, and refuses AppendEntries');
+    const index = Math.max(...snapshots);
+    const isCovered = ({ after, outputs }: Step): boolean =>
+      after.commit >= index || outputs.some((output) => output.type === 'restore' && output.index >= index);
+    if (!steps.some((step) => step.node === node && isCovered(step))) {
+      return unexplained('it gets a snapshot again and again, which never reaches its service');
+    }
+    const what = `${leader} sends its snapshot to ${node} again and again, although ${node} has all entries in it.`;
+    return { rule: 'never-sends-snapshot', node: leader, what };
+  }
+  if (!isRefusing) return undefined;
+  const refused = replies.filter(isRefusal).flatMap(({ request }) => request ?? []);
+  const tried = refused.length > 0 ? refused : requests;
+  const [index, other] = new Set(tried.flatMap((rpc) => (rpc.kind === 'append' ? (rpc.prev?.index ?? []) : [])));
+  const takesEntries = replies.some((reply) => hasEntries(reply.request) && !isRefusal(reply));
+  if (index === undefined || index === 0 || other !== undefined || takesEntries) {
+    return unexplained('it refuses AppendEntries again and again');
+  }
+  const what = `${node} refuses AppendEntries after entry ${index} again and again, and ${leader} keeps sending it.`;
+  return { rule: 'never-backs-off', node: leader, what };
+}

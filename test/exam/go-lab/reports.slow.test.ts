@@ -1,0 +1,136 @@
+import { basename } from 'node:path';
+import { beforeEach, expect, it } from 'vitest';
+import { examine, type Outcome } from '../../../src/exam/core/exam.ts';
+import type { ExamRuleId } from '../../../src/exam/core/rules/exam-rules.ts';
+import { LabBuilder } from '../../../src/exam/node/go-lab/build-lab.ts';
+import { loadGoProgram } from '../../../src/exam/node/go-lab/node-host.ts';
+import type { Edits } from '../subjects.ts';
+import { failureOf, storyOf, untrueSteps } from '../untrue-steps.ts';
+import { type Files, hasGo, NO_GO, placeOf, subjectWith, writeFolder } from './labs.ts';
+
+beforeEach(({ skip }) => skip(!hasGo(), NO_GO));
+
+/** The clock counts its readings, so the shrinker gets the same number of tries on any machine. */
+async function outcomeOf(files: Files, check: string, budgetMs = 200): Promise<Outcome | undefined> {
+  const program = loadGoProgram(await new LabBuilder(writeFolder(files)).build(new AbortController().signal));
+  const options = { seed: 1, mapping: {}, checks: [check], randomRuns: 1, budgetMs, explained: [] };
+  let readings = 0;
+  return [...examine(program, options, () => (readings += 1))].find((event) => event.type === 'result')?.outcome;
+}
+
+interface Report {
+  readonly name: string;
+  readonly scenario: string;
+  readonly rule: ExamRuleId;
+  readonly edits: Edits;
+  /** The heading has the line of this text. */
+  readonly at: string;
+  readonly story: RegExp;
+  readonly budgetMs?: number;
+}
+
+const emptiesLog: Edits[number] = ['rf.compact(args.LastIncludedIndex,', 'rf.log = rf.log[:1]\n$&'];
+
+const reports: readonly Report[] = [
+  ...[0, 5].map((first): Report => ({
+    name: `entries that are numbered from ${first}`,
+    scenario: 'keeps-entries-after-a-snapshot',
+    rule: 'snapshot-drops-entries',
+    edits: [
+      emptiesLog,
+      ['\tCommand interface{}', '$&\nIndex int'],
+      ['Entry{rf.currentTerm, command', `$&, rf.lastIndex() + ${first}`],
+    ],
+    at: ') InstallSnapshot(',
+    story: /^(?![^]*n[12] drops)[^]*n1 appends entry 2 of/,
+  })),
+  {
+    name: 'a handler that is a stub',
+    scenario: 'keeps-entries-after-a-snapshot',
+    rule: 'snapshot-drops-entries',
+    edits: [
+      emptiesLog,
+      [
+        'reply *InstallSnapshotReply) {',
+        '$&\ndone := make(chan bool)\ngo func() { rf.install(args, reply); done <- true }()\n<-done\n}\nfunc (rf *Raft) install(args *InstallSnapshotArgs, $&',
+      ],
+    ],
+    at: ') install(',
+    story: /gets InstallSnapshot from n1, the node's state goes wrong/,
+  },
+  {
+    name: 'a late entry that is appended again',
+    scenario: 'keeps-entries-that-agree',
+    rule: 'appends-wrongly',
+    edits: [
+      [
+        'for place, entry :=',
+        'if args.PrevLogIndex+len(args.Entries) < rf.lastIndex() { rf.log = append(rf.log, args.Entries...) }\n$&',
+      ],
+    ],
+    at: ') AppendEntries(',
+    story: /late\.\nWhen n\d gets AppendEntries from n\d, the node's state goes wrong/,
+  },
+  {
+    name: 'a follower that refuses what follows its snapshot',
+    scenario: 'sends-a-snapshot',
+    rule: 'refuses-matching-entries',
+    edits: [
+      [
+        'if args.PrevLogIndex > rf.base &&',
+        'if args.PrevLogIndex == rf.base && args.PrevLogTerm != 0 { reply.ConflictIndex = rf.base; return }\n$&',
+      ],
+      ['rf.confirm(peer, args.LastIncludedIndex)', '$&\nrf.nextIndex[peer] = rf.matchIndex[peer] + 1'],
+    ],
+    at: ') AppendEntries(',
+    story: /(n\d) gets InstallSnapshot[^]*\1 refuses AppendEntries from/,
+  },
+  {
+    name: 'a held message whose receiver changes while the run is shrunk',
+    scenario: 'ignores-an-applied-snapshot',
+    rule: 'snapshot-goes-back',
+    edits: [
+      [
+        'go rf.ticker()',
+        'rf.deadline = time.Now().Add(electionTimeout + time.Duration(me%2*250+me)*time.Millisecond)\n$&',
+      ],
+      [
+        'args.LastIncludedIndex > rf.commitIndex {',
+        'args.LastIncludedIndex > rf.base {\nrf.lastApplied = 0\nrf.committed.Signal()',
+      ],
+    ],
+    at: ') InstallSnapshot(',
+    story: /holds back InstallSnapshot from n\d to (n\d)[^]*\1 gets InstallSnapshot/,
+    budgetMs: 2_000,
+  },
+  {
+    name: 'a panic in an accessor',
+    scenario: 'entries-before-a-snapshot',
+    rule: 'program-fails',
+    edits: [['args.PrevLogIndex > rf.base && ', '']],
+    at: 'rf.at(args.PrevLogIndex).Term',
+    story: /panics .*raft\.go:\d+, called at .*replication\.go/,
+  },
+];
+
+it.each(reports)(
+  'gives the rule, the line and true steps for $name',
+  async ({ scenario, rule, edits, at, story, budgetMs }) => {
+    const files = subjectWith(edits);
+    const failure = failureOf(await outcomeOf(files, scenario, budgetMs));
+    expect([failure.rule, failure.clues?.place]).toEqual([rule, basename(placeOf(files, at))]);
+    expect(storyOf(failure)).toMatch(story);
+    expect(untrueSteps(failure)).toEqual([]);
+    expect(failure.prints).toEqual([]);
+  },
+);
+
+it('says that it cannot ask for a snapshot if the lab has its own interface', async () => {
+  const files = subjectWith([
+    ['raftapi.Raft', '*Raft'],
+    [') Snapshot(', ') Compact('],
+  ]);
+  const outcome = await outcomeOf(files, 'sends-a-snapshot');
+  expect(outcome).toMatchObject({ why: 'not-applicable' });
+  expect(JSON.stringify(outcome)).toContain('only the interface since 2021');
+});
