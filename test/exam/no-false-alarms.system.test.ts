@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { scaled } from '../support/scale.ts';
 import { aimed, edited, example, listOf, outcomesOf, programOf, withoutState } from './subjects.ts';
-import { departures, noOp, variations } from './variations.ts';
+import { departures, lateReplies, noOp, variations } from './variations.ts';
 
 const checks = [...aimed, 'random-faults'];
 
@@ -45,6 +45,23 @@ it.each(['commits-only-confirmed', 'figure-8'])(
     expect(outcomesOf(program, { checks: [id] })[id]).toMatchObject({ type: 'not-reached', why: 'not-applicable' });
   },
 );
+
+describe.each([
+  ['with', true],
+  ['without', false],
+])('Replies that overtake each other break no rule, %s ids', (_ids, hasIds) => {
+  for (const [name, state] of [
+    ['with reported state', []],
+    ['without it', withoutState],
+  ] as const) {
+    it(name, { tags: ['slow'] }, () => {
+      const program = programOf(edited([...lateReplies(hasIds), ...state]));
+      const outcomes = outcomesOf(program, { checks, randomRuns: scaled(12) });
+      expect([...listOf(outcomes, 'failed'), ...listOf(outcomes, 'warned')]).toEqual([]);
+      expect(listOf(outcomes, 'passed')).toContain('random-faults');
+    });
+  }
+});
 
 // A goroutine whose sleep has ended runs in the same step as a handler.
 it('a node may install a snapshot and start an election in one step', () => {

@@ -76,6 +76,32 @@ const batched: Edits = [
   ],
 ];
 
+/** Each reply waits for up to 40 ms, so replies overtake each other. */
+export function lateReplies(hasIds: boolean): Edits {
+  return [
+    [
+      'this.host = host;',
+      `this.real = host; this.outbox = []; this.ids = Math.floor(host.random() * 1e9);
+    const send = (to, message) => message.type.endsWith('Reply')
+      ? this.outbox.push({ at: Date.now() + 40 * host.random(), to, message: { ...message, in_reply_to: this.asker } })
+      : host.send(to, { ...message, msg_id: ${hasIds ? 'this.ids++' : 'undefined'} });
+    this.host = { ...host, send, setTimer: (ms) => { this.dueAt = Date.now() + ms; } };
+    host.setTimer(10);`,
+    ],
+    ['// All servers, rule 2.', 'this.asker = message.msg_id;'],
+    [
+      'onTimer(): void {',
+      `onTimer(): void {
+    if (Date.now() >= this.dueAt) this.onTimeout();
+    for (const { at, to, message } of this.outbox) if (at <= Date.now()) this.real.send(to, message);
+    this.outbox = this.outbox.filter(({ at }) => at > Date.now());
+    this.real.setTimer(10);
+  }
+  onTimeout(): void {`,
+    ],
+  ];
+}
+
 /** Figure 13 with all of its rules: a snapshot travels in chunks of five characters, and each is acknowledged. */
 export const chunked: Edits = [
   [

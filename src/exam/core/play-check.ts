@@ -7,6 +7,7 @@ import { PlayTooLong } from './exam-play.ts';
 import { addressWrites, partialScenarios } from './partial/scenarios.ts';
 import { StandInError } from './program/protocol.ts';
 import type { ExamRuleId } from './rules/exam-rules.ts';
+import { asksForVotes } from './scenarios/moves.ts';
 import { drawRandomRun } from './scenarios/random-faults.ts';
 import { scenarioConfig, type Subject } from './subject.ts';
 import { replayOf, runTrial, type Trial, type TrialPlan } from './trial.ts';
@@ -36,6 +37,16 @@ export interface Played {
 /** Some programs do nothing without their timer. So a scenario that is not reached is tried again with slow clocks in place of stopped ones. */
 const slowDrifts = [-900_000, -750_000];
 
+/** No clock can hold back a campaign at the start. If its requests are lost, all nodes begin the scenario in one term. */
+function afterLoneStart(playFaults: TrialPlan['playFaults']): TrialPlan['playFaults'] {
+  return (director) => {
+    director.connect();
+    director.wait(1);
+    director.connect(director.nodes);
+    playFaults(director);
+  };
+}
+
 function warningsOf({ director, plan }: Trial): Played['warnings'] {
   return new Map(
     director.play.warnings.map(({ rule, what, node, atUs }) => [rule, { what, node, atUs, plan, run: director.run }]),
@@ -50,8 +61,8 @@ export function playScenario(subject: Subject, { id, stage, scenario }: Check, s
   if (playFaults === undefined) return undefined;
   const config = scenarioConfig(subject, subject.isPartial ? 3 : (scenario?.nodes ?? 3));
   const recovery = stage !== 'elections' && subject.has.replication ? 'write' : 'leader';
-  const attempt = (idlePpm: number): Trial =>
-    runTrial({ subject, seed, config, isJudged: true, playFaults, recovery, idlePpm });
+  const attempt = (idlePpm: number, play = playFaults): Trial =>
+    runTrial({ subject, seed, config, isJudged: true, playFaults: play, recovery, idlePpm });
   const explainUnjudged = ({ missing, director: { play } }: Trial): string | undefined =>
     missing === undefined && play.finding === undefined ? scenario && play.explainUnjudged(scenario.aim) : undefined;
   const isFinal = (played: Trial): boolean =>
@@ -60,8 +71,10 @@ export function playScenario(subject: Subject, { id, stage, scenario }: Check, s
       : played.missing instanceof NotApplicable || played.director.play.finding !== undefined;
   // The first attempt says best what was missing.
   let trial = attempt(STOPPED_PPM);
-  for (const idlePpm of slowDrifts) {
-    const next = isFinal(trial) ? trial : attempt(idlePpm);
+  const campaignsAtStart = trial.director.play.steps.some((step) => step.atUs === 0 && asksForVotes(step));
+  const play = campaignsAtStart ? afterLoneStart(playFaults) : playFaults;
+  for (const idlePpm of campaignsAtStart ? [STOPPED_PPM, ...slowDrifts] : slowDrifts) {
+    const next = isFinal(trial) ? trial : attempt(idlePpm, play);
     if (isFinal(next)) trial = next;
   }
   const unjudged = explainUnjudged(trial);
