@@ -14,9 +14,9 @@ export function reportWithLimit(report: Report, name: string, value: number, lim
 
 /**
  * Measures `whitewater test`, with the start of Node.js. A script or a Go lab runs in threads of the command, so the memory of that
- * process is all, apart from the compiler of Go. All scenarios must pass, except for a number that are not reached.
+ * process is all, apart from the compiler of Go. All scenarios must pass, except for those that do not apply to the program.
  */
-export async function measureCommand(program: string, scenarios: readonly string[], notReached = 0): Promise<Usage> {
+export async function measureCommand(program: string, scenarios: readonly string[]): Promise<Usage> {
   // Prints the peak memory in kilobytes as the last line. `resourceUsage` has that of this process, if it was larger before the start.
   const probe = `import { readFileSync } from 'node:fs';
     import { isMainThread } from 'node:worker_threads';
@@ -33,7 +33,8 @@ export async function measureCommand(program: string, scenarios: readonly string
     output += text;
   });
   const code = await new Promise((resolve) => child.on('close', resolve));
-  if (code !== 0 || firstVerdictMs === undefined || !output.includes(`"passed":${scenarios.length - notReached},`)) {
+  const notApplicable = output.split('"why":"not-applicable"').length - 1;
+  if (code !== 0 || firstVerdictMs === undefined || !output.includes(`"passed":${scenarios.length - notApplicable},`)) {
     throw new Error(`${program} did not pass all scenarios: ${output}`);
   }
   return {

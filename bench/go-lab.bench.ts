@@ -3,8 +3,6 @@ import { measureCommand, reportWithLimit } from './exam-command.ts';
 import type { Report } from './report.ts';
 
 const SUBJECT = 'test/exam/go-lab/subject';
-/** As in test/exam/go-lab/subject.slow.test.ts. */
-const NOT_REACHED = 1;
 const MAX_SECONDS = 60;
 const MAX_MB = 1_000;
 
@@ -12,7 +10,7 @@ const MAX_MB = 1_000;
 export async function run(report: Report): Promise<void> {
   // Builds the command, and fills the cache of Go.
   await measureCommand(SUBJECT, aimedAtLabs.slice(0, 1));
-  const { seconds, firstVerdictSeconds, peakMb } = await measureCommand(SUBJECT, aimedAtLabs, NOT_REACHED);
+  const { seconds, firstVerdictSeconds, peakMb } = await measureCommand(SUBJECT, aimedAtLabs);
   reportWithLimit(report, 'all aimed scenarios', seconds, MAX_SECONDS, 's');
   report('first verdict', firstVerdictSeconds, 's');
   reportWithLimit(report, 'peak memory', peakMb, MAX_MB, 'MB');

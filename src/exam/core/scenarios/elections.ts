@@ -41,19 +41,24 @@ function untilLeads(director: Director, node: NodeId): void {
   exchange(director);
 }
 
-/** Cuts the leader off until it steps down, if it ever does. A node that reports no role shows that only by its silence. */
-function letLeaderGiveUp(director: Director, leader: NodeId): void {
+/**
+ * Cuts the leader off, and delivers a request of its own term when it seems to have stepped down. That must happen before
+ * it campaigns again. Some programs report their role late or never, so the first request comes when the heartbeats stop.
+ * A silent leader may also just wait for replies, so the second one comes when its role has changed.
+ */
+function askAfterGivingUp(director: Director, leader: NodeId, first: readonly Send[], second: readonly Send[]): void {
   const { play, subject } = director;
-  const limitMs = 3 * subject.electionMs;
+  const endUs = play.nowUs + 3_000 * subject.electionMs;
+  const hasGivenUp = (): boolean => director.stateOf(leader).role !== 'leader';
+  const beats = sends(is('append', leader));
   director.connect();
   director.runClocks(leader);
-  if (play.machineOf(leader).reportsRole) {
-    director.waitFor(({ node, after }) => node === leader && after.role !== 'leader', limitMs);
-    return;
+  while (play.nowUs < endUs && !hasGivenUp()) {
+    if (!director.waitFor((step) => beats(step) || hasGivenUp(), 2 * subject.heartbeatMs)) break;
   }
-  for (const endUs = play.nowUs + 1_000 * limitMs; play.nowUs < endUs;) {
-    if (!director.waitFor(sends(is('append', leader)), 2 * subject.heartbeatMs)) return;
-  }
+  director.release(first);
+  if (!hasGivenUp() && play.nowUs < endUs) director.waitFor(hasGivenUp, (endUs - play.nowUs) / 1_000);
+  director.release(second);
 }
 
 export const electionScenarios: readonly Scenario[] = [
@@ -154,8 +159,7 @@ export const electionScenarios: readonly Scenario[] = [
       director.release(requests('n5', 'n2', 'n4'));
       exchange(director);
       // A leader that steps down because it has lost its majority must keep its own vote, too.
-      letLeaderGiveUp(director, 'n1');
-      director.release(requests('n5', 'n1'));
+      askAfterGivingUp(director, 'n1', requests('n5', 'n1'), requests('n4', 'n1'));
     },
   },
   {
