@@ -1,8 +1,7 @@
-import { isRecord } from '../../../base/guards.ts';
 import { listed } from '../../../base/text.ts';
 import { NotReached } from '../director.ts';
 import { PlayEnded } from '../exam-play.ts';
-import { explainUnknownName, findUnknown, type Unknown } from '../message-fields.ts';
+import { explainUnknownName, findUnknown, hasEntryList, hasNumbers, type Unknown } from '../message-fields.ts';
 import type { Mapping } from '../program/dialect.ts';
 import { nameRpc, shapeOf } from '../program/rpc.ts';
 import { CannotExamine, Cluster, type Traits } from './cluster.ts';
@@ -129,14 +128,6 @@ async function measureTimeouts(cluster: Cluster): Promise<number | undefined> {
   return known.length === 0 ? undefined : Math.ceil(Math.max(MIN_ELECTION_MS, 1.4 * Math.max(...known)));
 }
 
-/** Returns true if the object has a field that a mapping file could name as the term. */
-function hasNamedNumber(object: unknown): boolean {
-  if (!isRecord(object) || Array.isArray(object)) return false;
-  return Object.entries(object).some(
-    ([name, value]) => typeof value === 'number' && name !== 'msg_id' && name !== 'in_reply_to',
-  );
-}
-
 function explainUnknown(
   { sent, traits, finding }: Cluster,
   learned: Numbering,
@@ -150,8 +141,7 @@ function explainUnknown(
   const reader = new MessageReader(learned);
   const unread = sent.find(({ body }) => shapeOf(body, dialect).kind === 'append' && reader.read(body) === undefined);
   if (unread !== undefined || learned.termPlace === undefined) {
-    const entries = unread && shapeOf(unread.body, dialect).fields.entries;
-    if (!Array.isArray(entries) || !entries.some(hasNamedNumber)) {
+    if (unread === undefined || !hasEntryList([shapeOf(unread.body, dialect)])) {
       return { reason: 'The entries of AppendEntries cannot be read. They must be a list, and each needs a term.' };
     }
     return {
@@ -162,7 +152,7 @@ function explainUnknown(
   if (sent.some(asksForVotes) || (sent.length === 0 && !hasServed)) return undefined;
   if (sent.length === 0) return { reason: 'The nodes serve writes without a message to each other.' };
   const names = [...new Set(sent.map(({ rpc }) => nameRpc(rpc)))].slice(0, 4);
-  if (!sent.some(({ body }) => [body, ...Object.values(body)].some(hasNamedNumber))) {
+  if (!hasNumbers(shapes)) {
     return { reason: `The nodes send ${listed(names)}, without a number that could be the term.` };
   }
   return {
