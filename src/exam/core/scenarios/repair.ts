@@ -60,6 +60,8 @@ export function expectRepair(director: Director, leader: NodeId, follower: NodeI
   const isAnswer = receives(({ from, to }) => from === follower && to === leader);
   need(later.filter(isAnswer).length >= FUTILE_ANSWERS && !later.some(accepts(leader, follower, 0)), replaced);
   const majority = majorityOf(nodes.length);
-  const stall = explainStall({ steps, nodes: [leader, follower], commands: new Set([command]), majority });
+  // These include what the follower has done once its clock ran.
+  const inTerm = watched().filter(({ after }) => after.term <= term);
+  const stall = explainStall({ steps: inTerm, nodes: [leader, follower], commands: new Set([command]), majority });
   director.play.fail({ ...stall, untilUs: stall.untilUs ?? later[0]?.atUs });
 }
