@@ -2,7 +2,8 @@ import type { TimelineEvent } from '../../../timeline/events/event.ts';
 import { TIMELINE_VERSION, type TimelineHeader } from '../../../timeline/export/ndjson.ts';
 import { describeRecordedFailure, type RecordedFailure } from '../../../timeline/describe/recorded-failure.ts';
 import type { Run } from '../../../timeline/run/run.ts';
-import { type ExamPlay, invariantsOf } from '../exam-play.ts';
+import { invariantsOf } from '../exam-play.ts';
+import type { Step } from '../program/step.ts';
 import { examRules, type Finding } from '../rules/exam-rules.ts';
 import type { Subject } from '../subject.ts';
 import { type FailureStep, tellSteps } from './failure-steps.ts';
@@ -24,7 +25,11 @@ const LAST_STEPS = 15;
 const MAX_PRINTS = 12;
 
 /** As much of a play as its picture needs. `caveat` goes with the failure into its timeline. */
-export type Pictured = Pick<ExamPlay, 'events' | 'steps'> & { readonly caveat?: string };
+export interface Pictured {
+  readonly events: readonly TimelineEvent[];
+  readonly steps: readonly Step[];
+  readonly caveat?: string;
+}
 
 export type PicturedSubject = Pick<Subject, 'reportsLog'> & Partial<Pick<Subject, 'isPartial'>>;
 
