@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { examRules, type ExamRuleId } from '../../src/exam/core/rules/exam-rules.ts';
 import { mistakes } from './mistakes.ts';
 import { aimed, edited, type Edits, outcomeFor, outcomesOf, programOf, withoutState } from './subjects.ts';
-import { noOp, preVote } from './variations.ts';
+import { lateReplies, noOp, preVote } from './variations.ts';
 
 /** No failure is shrunk. */
 const explained = Object.keys(examRules) as ExamRuleId[];
@@ -18,6 +18,14 @@ describe('A single mistake in the example is caught by its scenario, which names
 
 it('a second vote after a restart is not blamed on the disk if the first one was saved', () =>
   expectRule([['isCurrent && isFree &&', 'isCurrent &&']], 'remembers-its-vote', 'votes-twice'));
+
+it.each([true, false])('a reply that waits for a held clock still shows the mistake (ids: %s)', (hasIds) =>
+  expectRule(
+    [['if (term < this.currentTerm) return this.refuse(leader, 0);', ''], ...lateReplies(hasIds), ...withoutState],
+    'refuses-an-old-leader',
+    'stale-append',
+  ),
+);
 
 describe('The messages alone show the mistake', () => {
   it.each(mistakes.filter(({ unreported }) => unreported !== null))('$name', ({ edits, scenario, rule, unreported }) =>

@@ -2,6 +2,7 @@ import type { Run } from '../../timeline/run/run.ts';
 import { Director, NotReached } from './director.ts';
 import { PlayEnded, type PlayOptions } from './exam-play.ts';
 import { expectService } from './partial/scenarios.ts';
+import { answersLate } from './program/step.ts';
 import { endFaults, expectProgress } from './scenarios/expectations.ts';
 
 /** All that is needed to play a trial, or to play it again. */
@@ -39,6 +40,8 @@ export function runTrial(plan: TrialPlan): Trial {
     faults = director.run;
     endFaults(director);
     (plan.subject.isPartial ? expectService : expectProgress)(director, director.nodes, plan.recovery === 'write');
+    // A reply that a held clock has kept back can be the one that shows the mistake.
+    if (director.play.steps.some(answersLate)) director.wait(plan.subject.electionMs / 2);
   });
   return { plan, director, missing, faults };
 }

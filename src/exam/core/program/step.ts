@@ -91,6 +91,13 @@ export function rpcIn({ input }: Pick<Step, 'input'>): Rpc | undefined {
   return input.type === 'message' ? input.rpc : undefined;
 }
 
+/** Returns true if the step sends a reply that may be to an earlier input. */
+export function answersLate(step: Step): boolean {
+  return sendsOf(step).some(
+    ({ rpc, request }) => rpc.kind.endsWith('-reply') && (request === undefined || request !== rpcIn(step)),
+  );
+}
+
 /** Begins a sentence: "When n2 starts". */
 export function describeInput(node: NodeId, input: StepInput): string {
   switch (input.type) {

@@ -95,11 +95,15 @@ export class CommitRules {
     const right = `${first === undefined ? 'the committed entry has' : `${first.node} has applied`} ${expected ?? 'no command'}`;
     const isOwnEntry = this.#isUncommittedEntry(context, index, command);
     if (isOwnEntry && record.life.gap !== undefined) return record.life.gap;
-    const rule = !isOwnEntry
-      ? 'applies-other-command'
-      : record.entry.index >= index
-        ? 'keeps-conflict'
-        : followerRuleOf(context);
+    // The right entry has arrived, and no reply has shown yet whether the node accepted it.
+    const isUnanswered =
+      record.entry.index < index && context.entries.committableAt(index)?.receivers.has(step.node) === true;
+    const rule =
+      !isOwnEntry || isUnanswered
+        ? 'applies-other-command'
+        : record.entry.index >= index
+          ? 'keeps-conflict'
+          : followerRuleOf(context);
     return finding(context, rule, `applies ${shown(command ?? 'nothing')} at index ${index}, but ${right} there.`);
   }
 

@@ -89,7 +89,13 @@ export class ElectionRules {
   }
 
   #noteUnsureGrant(context: StepContext, send: Send): void {
-    for (const request of possibleRequestsOf(context, send)) {
+    const possible = possibleRequestsOf(context, send).filter(({ kind }) => kind === 'vote' || kind === 'pre-vote');
+    if (possible.length > 0 && possible.every(({ kind }) => kind === 'vote')) {
+      // Whichever request it answers, the node has reached these terms.
+      promiseTerm(context, Math.min(...possible.map(({ term }) => term)));
+      context.record.life.term = Math.max(context.record.life.term, send.rpc.term);
+    }
+    for (const request of possible) {
       if (request.kind !== 'vote') continue;
       const key = `${request.term}/${send.to}`;
       if (wasStale(context, request)) context.leaveUnjudged('stale-vote');

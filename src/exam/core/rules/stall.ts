@@ -45,8 +45,8 @@ const isRequest = ({ kind }: Rpc): boolean => kind === 'vote' || kind === 'pre-v
 function decidingVote(sends: readonly Send[], majority: number): Send | undefined {
   const voters = new Map<string, Set<NodeId>>();
   return sends.find(({ from, to, rpc, request }) => {
-    if (rpc.kind !== 'vote-reply' || !rpc.isGranted) return false;
-    const key = `${(request ?? rpc).term}/${to}`;
+    if (rpc.kind !== 'vote-reply' || !rpc.isGranted || request === undefined) return false;
+    const key = `${request.term}/${to}`;
     const known = (voters.get(key) ?? new Set([to])).add(from);
     voters.set(key, known);
     return known.size >= majority;
@@ -77,7 +77,7 @@ function explainNoLeader({ steps, nodes, majority }: Stall, sends: readonly Send
   const sinceLeader = all.slice(all.map(({ rpc }) => rpc.kind).lastIndexOf('append') + 1);
   const vote = decidingVote(sends, majority) && decidingVote(sinceLeader, majority);
   if (vote !== undefined) {
-    const what = `${vote.to} gets the votes of a majority in term ${(vote.request ?? vote.rpc).term}, but sends no AppendEntries.`;
+    const what = `${vote.to} gets votes that make a majority with its own in term ${(vote.request ?? vote.rpc).term}, but sends no AppendEntries.`;
     const counted = arrivalOf(steps, vote);
     const place = counted?.reported.role === 'leader' ? undefined : counted?.at;
     return placed({ rule: 'never-leads', node: vote.to, what, untilUs: counted?.atUs }, place);
@@ -113,7 +113,7 @@ function explainNoLeader({ steps, nodes, majority }: Stall, sends: readonly Send
   const candidatesOf = (term: number): number =>
     new Set(real.filter(({ rpc }) => rpc.term === term).map(({ from }) => from)).size;
   if (terms.filter((term) => candidatesOf(term) > 1).length > terms.length / 2) {
-    const what = `Term after term, several nodes become candidates at the same moment, and each votes for itself.`;
+    const what = `Term after term, several nodes become candidates at the same moment, and none wins.`;
     return { rule: 'split-votes', node: last.from, what, untilUs };
   }
   return explainRefusals(steps, nodes, sends);
@@ -137,19 +137,21 @@ function explainRefusals(steps: readonly Step[], nodes: readonly NodeId[], sends
   return { rule: 'no-election', node, what, ...showStuck(steps, node, to) };
 }
 
+function mayGrantIn({ rpc, request, possibleRequests }: Send, term: number): boolean {
+  const possible = request === undefined ? possibleRequests : [request];
+  return rpc.kind === 'vote-reply' && rpc.isGranted && (possible?.some((asked) => asked.term === term) ?? true);
+}
+
 function isGroundless(refusal: Send, steps: readonly Step[]): boolean {
   const own = steps.filter(({ node }) => node === refusal.from);
   const earlier = own.slice(0, own.findIndex(({ outputs }) => outputs.includes(refusal)) + 1);
-  const asked = earlier
-    .filter(({ input }) => input.type === 'message' && input.from === refusal.to && isRequest(input.rpc))
-    .at(-1);
-  const request = refusal.request ?? (asked && rpcIn(asked));
+  const { request } = refusal;
+  const asked = earlier.filter((step) => rpcIn(step) === request).at(-1);
   if (asked === undefined || request === undefined || refusal.rpc.term > request.term) return false;
-  const hasVoted = earlier
-    .flatMap(sendsOf)
-    .some(
-      ({ rpc }) => rpc.term === request.term && (rpc.kind === 'vote' || (rpc.kind === 'vote-reply' && rpc.isGranted)),
-    );
+  // A grant can leave after the refusal that it has caused.
+  const hasVoted =
+    earlier.flatMap(sendsOf).some(({ rpc }) => rpc.kind === 'vote' && rpc.term === request.term) ||
+    own.flatMap(sendsOf).some((send) => mayGrantIn(send, request.term));
   return (
     !hasVoted && !('last' in request && request.last !== undefined && isNewer(endOf(asked.before.log), request.last))
   );

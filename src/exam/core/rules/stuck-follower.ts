@@ -58,7 +58,10 @@ function findWrongRefusal({ steps, node }: StuckFollower, replies: readonly Send
     for (const { rpc, request, at } of sendsOf(step).filter((send) => refusals.has(send))) {
       const prev = request?.kind === 'append' && request.term === rpc.term ? request.prev : undefined;
       if (prev === undefined || !hasEntries(request)) continue;
-      const { log, commit } = step.before;
+      // A late refusal can date from the arrival of its request.
+      const arrival = rpcIn(step) === request ? step : own.find((other) => rpcIn(other) === request);
+      if (arrival === undefined) continue;
+      const { log, commit } = arrival.before;
       const isInstalled = commit === prev.index && own.some((other) => isSnapshotUpTo(rpcIn(other), prev));
       if (!isInstalled && (prev.index < commit || termAt(log, prev.index) !== prev.term)) continue;
       const proof = isInstalled || log.base.index === prev.index ? 'its snapshot ends with' : 'it has taken';

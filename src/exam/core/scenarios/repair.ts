@@ -3,24 +3,24 @@ import type { NodeId } from '../../../raft/types.ts';
 import type { Director } from '../director.ts';
 import { endOf } from '../program/node-state.ts';
 import { lastIndexIn, type Rpc } from '../program/rpc.ts';
-import type { Step } from '../program/step.ts';
+import { type Send, sendsOf, type Step } from '../program/step.ts';
 import { explainStall } from '../rules/stall.ts';
 import { expectProgress } from './expectations.ts';
-import { applies, need, patienceMsOf, receives, sends, until } from './moves.ts';
+import { applies, need, patienceMsOf, receives, until } from './moves.ts';
 
 /** A leader that gets this many answers without an accepted AppendEntries goes round in a circle. */
 const FUTILE_ANSWERS = 5;
 
-/** Matches the steps in which the follower accepts AppendEntries that reaches that index. It must see all steps in order. */
+/** Matches the steps in which the follower accepts AppendEntries that reaches that index. */
 function accepts(leader: NodeId, follower: NodeId, index: number): (step: Step) => boolean {
-  const succeeds = sends(({ to, rpc }) => to === leader && rpc.kind === 'append-reply' && rpc.isSuccess);
-  let request: Rpc | undefined;
-  return (step) => {
-    const { node, input } = step;
-    if (node !== follower) return false;
-    if (input.type === 'message' && input.from === leader) request = input.rpc;
-    return request?.kind === 'append' && lastIndexIn(request) >= index && succeeds(step);
+  const reaches = (request: Rpc): boolean => request.kind === 'append' && lastIndexIn(request) >= index;
+  const proves = ({ to, rpc, request, possibleRequests }: Send): boolean => {
+    if (to !== leader || rpc.kind !== 'append-reply' || !rpc.isSuccess) return false;
+    if (request !== undefined) return reaches(request);
+    const isNamed = (rpc.matchIndex ?? -1) >= index;
+    return isNamed ? (possibleRequests?.some(reaches) ?? true) : (possibleRequests?.every(reaches) ?? false);
   };
+  return (step) => step.node === follower && sendsOf(step).some(proves);
 }
 
 /** Plays until the follower has acknowledged the leader's whole log. It adds no write, which could hide a faulty repair. */
