@@ -146,6 +146,18 @@ export const mistakes: readonly Mistake[] = [
   mistake('a commit on two nodes', 'no-commit-in-a-minority', 'commit-without-majority', [
     ['this.isMajority(copies)', 'copies >= 2'],
   ]),
+  mistake('a commit that is always one entry behind', 'commits-a-write', 'never-commits', [
+    ['success ? matchIndex : 0', 'success ? matchIndex - 1 : 0'],
+  ]),
+  mistake('a hint from the term of the next entry', 'repairs-several-terms', 'never-backs-off', [
+    ['this.firstIndexOfTermAt(prevLogIndex)', 'this.firstIndexOfTermAt(prevLogIndex + 1)'],
+  ]),
+  mistake('votes only for a log of the same length', 'elects-a-longer-log', 'refuses-vote', [
+    ['lastLogIndex >= this.lastIndex()', 'lastLogIndex === this.lastIndex()'],
+  ]),
+  mistake('a commitIndex that goes back', 'ignores-an-old-commit-index', 'commit-past-message', [
+    ['if (index <= this.commitIndex) return;', ''],
+  ]),
   mistake('no step back after a refusal', 'catches-up', 'never-backs-off', [
     ['Math.min(before, retryIndex)', 'before'],
   ]),

@@ -5,6 +5,7 @@ import { replicationScenarios } from './scenarios/replication.ts';
 import type { Scenario } from './scenarios/scenario.ts';
 import { slowApplyScenarios, slowSnapshotScenarios } from './scenarios/slow-service.ts';
 import { snapshotScenarios } from './scenarios/snapshots.ts';
+import { unequalLogScenarios } from './scenarios/unequal-logs.ts';
 import type { Stage } from './subject.ts';
 
 /** One line of the exam: an aimed scenario, or the random runs. */
@@ -23,6 +24,7 @@ function inStage(stage: Stage, scenarios: readonly Scenario[]): readonly Check[]
 export const checks: readonly Check[] = [
   ...inStage('elections', electionScenarios),
   ...inStage('replication', replicationScenarios),
+  ...inStage('replication', unequalLogScenarios),
   ...inStage('replication', slowApplyScenarios),
   ...inStage('crashes', crashScenarios),
   ...inStage('snapshots', snapshotScenarios),

@@ -2,6 +2,7 @@ import { majorityOf } from '../../../base/majority.ts';
 import type { NodeId } from '../../../raft/types.ts';
 import { notLate } from '../../../timeline/run/links.ts';
 import type { Director } from '../director.ts';
+import { commandIn } from '../program/rpc.ts';
 import type { Step } from '../program/step.ts';
 import { explainStall } from '../rules/stall.ts';
 
@@ -29,6 +30,19 @@ export function endFaults(director: Director): void {
     if (status !== 'up') director.act({ type: status === 'down' ? 'revive' : 'resume', node });
   }
   director.releaseServices();
+}
+
+/**
+ * A leader must get an entry of its term to all services without a further write, which would hide a commit that is always one entry
+ * behind. A new write is due only if the earlier ones were refused, belong to an earlier term (§5.4.2), or travel in a snapshot.
+ */
+function hasPendingWrite(director: Director, leader: NodeId, commands: ReadonlySet<string>): boolean {
+  const { term, log } = director.stateOf(leader);
+  const pending = log.entries.filter((entry) => entry.term === term && commands.has(commandIn(entry) ?? '')).at(-1);
+  if (pending === undefined) return false;
+  return !director.play.steps.some(({ outputs }) =>
+    outputs.some((output) => output.type === 'restore' && output.index >= pending.index),
+  );
 }
 
 /** These nodes are a majority, and reach each other. */
@@ -61,9 +75,9 @@ export function expectProgress(director: Director, nodes: readonly NodeId[], has
   while (play.nowUs < endUs) {
     const isMet = director.waitFor(isDone, 4 * electionMs);
     if (isMet && (!hasWrites || commands.size > 0)) return;
-    // A write can be lost with its leader, so there is a new one now and then.
     const leader = leaderOf() ?? nodes.find((node) => director.stateOf(node).role === 'leader');
-    if (hasWrites && leader !== undefined) commands.add(director.write(leader));
+    if (!hasWrites || leader === undefined) continue;
+    if (!hasPendingWrite(director, leader, commands)) commands.add(director.write(leader));
   }
   play.fail(explainStall({ steps: steps(), nodes, commands, majority: majorityOf(director.nodes.length) }));
 }
