@@ -121,6 +121,7 @@ function inputsOf(input: ProgramInput): readonly Input[] {
   if ('message' in input) {
     return [{ type: 'message', from: input.message.from, message: input.message.body as Message }];
   }
+  if (!('snapshot' in input)) return [];
   return [{ type: 'snapshot-taken', index: input.snapshot.index, data: Buffer.from(input.snapshot.data) }];
 }
 

@@ -297,7 +297,11 @@ describe('An action', () => {
     types.add('restore-copy');
     const placed = after(...actions['set-regions']);
     if (actions.move.every((move) => validateAction(placed, move).possible)) types.add('move');
-    expect([...types, 'power-return'].sort()).toEqual(Object.keys(actions).sort());
+    expect(validateAction(placed, { type: 'set-service', node: 'n1' })).toEqual({
+      possible: false,
+      reason: 'Only the exam can hold a service.',
+    });
+    expect([...types, 'power-return', 'set-service'].sort()).toEqual(Object.keys(actions).sort());
     expect(validateAction(broken, { type: 'power-return', nodes: ['n3'] })).toEqual({ possible: true });
     const bothDown = after({ type: 'kill', node: 'n3' }, { type: 'kill', node: 'n4' });
     expect(validateAction(bothDown, { type: 'swap-disks', node: 'n3', with: 'n4' })).toEqual({ possible: true });

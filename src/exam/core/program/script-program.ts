@@ -104,7 +104,7 @@ class ScriptNode {
     else if ('message' in input) this.#handle('onMessage', input.message.from, input.message.body);
     else if ('wake' in input) this.#handle('onTimer');
     else if ('propose' in input) this.#handle('onPropose', input.propose);
-    else this.#handle('onSnapshot', input.snapshot.index, input.snapshot.data);
+    else if ('snapshot' in input) this.#handle('onSnapshot', input.snapshot.index, input.snapshot.data);
     const rest = JSON.stringify({
       wakeAt: this.#wakeAtMs,
       state: this.#call('state') ?? null,

@@ -318,7 +318,7 @@ export const examRules = {
     kind: 'warning',
     source: 'Figure 2, All Servers, rule 1',
     rule: 'A node applies each committed entry once. A repeat does harm unless the service skips it, as the Go lab allows until 2021.',
-    cause: 'lastApplied is not increased, or two goroutines apply entries.',
+    cause: 'lastApplied is not increased, two goroutines apply entries, or a snapshot overtakes a batch.',
   },
   'applies-other-command': {
     kind: 'unsafe',
