@@ -8,6 +8,7 @@ import { expect, it } from 'vitest';
 import { checks } from '../../src/exam/core/checks.ts';
 import { runWhitewater } from '../cli/run-whitewater.ts';
 import { etcdGoPath } from '../support/etcd-sources.ts';
+import { holdingService } from './subjects.ts';
 
 const source = 'examples/etcd-raft/main.go';
 const go = process.env['GO'] ?? 'go';
@@ -15,6 +16,7 @@ const go = process.env['GO'] ?? 'go';
 const notReached = [
   // The first AppendEntries that the follower accepts already replaces its conflicting entries.
   'commits-only-confirmed',
+  ...holdingService,
 ];
 
 const lineSchema = v.object({ id: v.optional(v.string()), outcome: v.optional(v.string()) });

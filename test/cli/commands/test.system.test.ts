@@ -186,7 +186,8 @@ describe('whitewater test', () => {
       `let node, last, now; ${'code' in stripped ? stripped.code : ''}`,
     );
     const result = await exam('--json', '--only', 'snapshots', ...program.args);
-    expect(linesOf(result).at(-1)).toMatchObject({ failed: 0, notReached: 0, notBegun: 0, notRun: 0 });
+    const notReached = checks.filter(({ stage, scenario }) => stage === 'snapshots' && scenario?.holdsService).length;
+    expect(linesOf(result).at(-1)).toMatchObject({ failed: 0, notReached, notBegun: 0, notRun: 0 });
     expect(result.code).toBe(0);
     await expectNoneLeft(program);
   });
