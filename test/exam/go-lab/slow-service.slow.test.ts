@@ -37,7 +37,7 @@ it('finds a late Snapshot in random runs', async () => {
     randomRuns: 60,
     explained: ['program-fails'],
   });
-  expect(listOf(outcomes, 'failed').join()).toContain('from its service');
+  expect(listOf(outcomes, 'failed').join()).toMatch(/service.*index out of range.*snapshot\.go/);
 });
 
 it('holds no service of a program without threads', () => {
