@@ -56,3 +56,8 @@ describe.each([
     expect(typesOf([...edits, ...state], id)).toEqual(['failed']);
   });
 });
+
+it('a node that saves nothing yet is not restarted after compaction', () => {
+  const edits: Edits = [['this.host.save({ currentTerm, votedFor, log, snapshot });', '']];
+  expect(typesOf(edits, 'remembers-a-repair-after-compaction')).toEqual(['not-reached']);
+});

@@ -1,5 +1,5 @@
 import type { NodeId } from '../../../raft/types.ts';
-import type { Director } from '../director.ts';
+import { type Director, NotApplicable } from '../director.ts';
 import {
   applies,
   campaign,
@@ -151,6 +151,8 @@ export const crashScenarios: readonly Scenario[] = [
     needsWrites: true,
     afterCompaction: 'n1-leads',
     play: (director) => {
+      // Its replay after compaction belongs to another stage.
+      if (!director.subject.has.crashes) throw new NotApplicable('no node saves anything, so none can restart');
       divergeLogs(director, 1, 2, 2);
       director.connect(director.nodes);
       untilRepaired(director, 'n2', 'n1');
