@@ -169,7 +169,7 @@ const folders = {
 
 /** The order of the parts of a folder. Each part imports only those before it, and no file that is not in a part. */
 const layers = {
-  'src/server': ['system/', 'config/', 'disk/', 'net/', 'peers/', 'node/', 'api/'],
+  'src/server': ['system/', 'config/', 'disk/', 'net/', 'peers/', 'node/', 'api/', 'library/'],
   'src/timeline': [
     'regions/',
     'run/',

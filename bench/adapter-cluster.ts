@@ -88,11 +88,14 @@ export async function withClient<Result>(
   work: (client: RaftClient) => Promise<Result>,
   retries: RaftClientOptions['client'] = {},
 ): Promise<Result> {
-  const library: { readonly RaftClient: typeof RaftClient } = await import(
-    pathToFileURL('dist-node/raft-store.mjs').href
-  );
+  const url = pathToFileURL('dist-node/raft-store.mjs').href;
+  const library = (await import(url)) as { readonly RaftClient: typeof RaftClient };
   const client = await library.RaftClient.connect({ endpoints, token: TOKEN, client: retries });
-  return work(client).finally(() => client.close());
+  try {
+    return await work(client);
+  } finally {
+    await client.close();
+  }
 }
 
 /** Waits until a node knows the leader. */

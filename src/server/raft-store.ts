@@ -166,8 +166,9 @@ export class RaftStore extends StoreMethods {
     }
     this.#unsubscribe = server.node.subscribe((events) => {
       for (const { event } of events) {
-        if (event.type === 'store-restored' && event.index > this.#startIndex)
+        if (event.type === 'store-restored' && event.index > this.#startIndex) {
           this.#emit('restore', (listener) => listener(event.index));
+        }
         if (event.type !== 'applied' || event.change === undefined || event.entry.index <= this.#startIndex) continue;
         const { key, value } = event.change;
         this.#emit('change', (listener) => listener(key, value, event.entry.index));

@@ -46,7 +46,14 @@ export function untrueSteps({ steps, timeline }: ExamFailure): readonly string[]
             fates.some((fate) => fate.atUs === atUs && fate.change.type === changes[verb] && fate.to === to),
         ),
     ],
-    [/^(n\d) gets .* from (n\d)/, ([to, from], atUs) => events.some((one) => one.atUs === atUs && one.actor === to && one.event.type === 'message-received' && one.event.from === from)],
+    [
+      /^(n\d) gets .* from (n\d)/,
+      ([to, from], atUs) =>
+        events.some(
+          (one) =>
+            one.atUs === atUs && one.actor === to && one.event.type === 'message-received' && one.event.from === from,
+        ),
+    ],
     [
       /^(n\d) (accepts|refuses) (?:AppendEntries from|to vote for) (n\d)/,
       ([from, verb, to], atUs) =>

@@ -55,17 +55,19 @@ afterAll(async () => {
 describe('The recipes of the manual, on three nodes', () => {
   it('run each job once, although every node restarts and one is late', async () => {
     const done: number[] = [];
+    const runOnAll = (run: number) => onAll((store) => recipes.runOnce(store, 'job', run, () => done.push(run)));
     for (const run of [0, 1, 2, 3, 4, 5]) {
       if (run % 2 === 1) await restart(run % 3);
-      await onAll((store) => recipes.runOnce(store, 'job', run, () => done.push(run)));
+      await runOnAll(run);
     }
     await recipes.runOnce(stores[0], 'job', 4, () => done.push(4));
     expect(done).toEqual([0, 1, 2, 3, 4, 5]);
   });
 
   it('give a lock to one node at a time, with rising numbers', async () => {
+    const lockOnAll = () => onAll((store) => recipes.tryLock(store, 'lock', HOUR_MS));
     for (const fence of [1, 2, 3]) {
-      const locks = (await onAll((store) => recipes.tryLock(store, 'lock', HOUR_MS))).filter(Boolean);
+      const locks = (await lockOnAll()).filter(Boolean);
       expect(locks).toMatchObject([{ fence }]);
       expect(await locks[0]?.release()).toBe(true);
     }

@@ -63,8 +63,9 @@ export const addDumpCommand: AddCommand = (program, terminal, exit) => {
       return;
     }
     const code = await withClient(flags, terminal, (client) => dumpCluster(client, folder, flags, terminal));
-    if (code === EXIT.unavailable && flags.json !== true)
+    if (code === EXIT.unavailable && flags.json !== true) {
       terminal.note('To dump a stopped node, name its data folder with --data.\n');
+    }
     exit(code);
   });
 };

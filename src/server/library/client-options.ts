@@ -74,8 +74,9 @@ function readEndpoint(text: string, scheme: ClientSettings['scheme']): string {
     throw invalidOption(`The endpoint ${text} must be host:port, or a URL with http, https, ws or wss.`);
   }
   const { protocol, origin, pathname } = new URL(whole);
-  if (protocol !== `${scheme}:`)
+  if (protocol !== `${scheme}:`) {
     throw invalidOption(`The endpoint ${text} has no TLS, but tls or another endpoint asks for it.`);
+  }
   return origin + pathname.replace(/(?:\/client)?\/?$/, '');
 }
 
@@ -88,8 +89,9 @@ function readToken(token: unknown = ''): string | undefined {
 }
 
 async function readTls(given: v.InferOutput<typeof tlsSchema>): Promise<Partial<TlsCredentials>> {
-  if ((given.cert === undefined) !== (given.key === undefined))
+  if ((given.cert === undefined) !== (given.key === undefined)) {
     throw invalidOption('tls needs both cert and key, or neither.');
+  }
   const tls: { ca?: string; cert?: string; key?: string } = {};
   for (const name of ['ca', 'cert', 'key'] as const) {
     const source = given[name];

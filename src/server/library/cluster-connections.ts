@@ -90,6 +90,7 @@ export class ClusterConnections {
   close(): void {
     this.listener = undefined;
     clearInterval(this.#timer);
+    clearTimeout(this.#hurryTimer);
     for (const endpoint of this.#endpoints.values()) endpoint.close();
     this.#endpoints.clear();
     this.#connected.clear();
@@ -149,7 +150,7 @@ export class ClusterConnections {
     void socket.closed.then(() => this.#onClosed(endpoint, node));
     await socket.opened;
     // Another address of the same node may have been quicker.
-    if (!isNeeded()) return socket.close();
+    if (!isNeeded()) return void socket.close();
     this.#connected.set(node, endpoint);
     this.listener?.onConnected();
   }

@@ -97,8 +97,9 @@ export class RaftClient extends StoreMethods {
   protected override errorOf(outcome: Exclude<RequestOutcome, { readonly type: 'committed' }>): RaftStoreError {
     const reason = [outcome.reason, ...this.#connections.problems].join(' ');
     // A write that may have happened stays unknown, whatever the nodes say now.
-    if (outcome.type === 'failed' && this.#connections.isDenied)
+    if (outcome.type === 'failed' && this.#connections.isDenied) {
       return new RaftStoreError('WHITEWATER_UNAUTHORIZED', reason);
+    }
     return super.errorOf({ ...outcome, reason });
   }
 

@@ -41,8 +41,9 @@ export function createSocketClerk(connections: ClusterConnections, settings: Cli
     onReply: (from, reply) => {
       const { outcome, answeredBy } = reply;
       // Behind a load balancer, the socket can lead to another node than the status did. The leader then seems to name itself.
-      if (outcome.type === 'not-leader' && (outcome.leader === from || isOutOfReach(outcome.leader)))
+      if (outcome.type === 'not-leader' && (outcome.leader === from || isOutOfReach(outcome.leader))) {
         standIns.add(from);
+      }
       clerk.handleReply(from, isOutOfReach(answeredBy) ? { ...reply, answeredBy: from } : reply);
     },
     onConnected: () => {

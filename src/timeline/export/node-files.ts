@@ -22,8 +22,9 @@ export function chooseNode({
   if (!hasNodeFiles(provenance)) {
     return { error: 'This format needs a whole simulated run. For real nodes of Whitewater, use whitewater dump.' };
   }
-  if (dropped > 0 && after.atUs > (filter.toUs ?? Infinity))
+  if (dropped > 0 && after.atUs > (filter.toUs ?? Infinity)) {
     return { error: 'The timeline no longer has that time. Choose a later end.' };
+  }
   const { nodes } = after.world;
   const { node = nodes[0] ?? '' } = filter;
   return nodes.includes(node)

@@ -95,7 +95,8 @@ test('reads a read-only folder', async () => {
   await (await openDisk(2)).close();
   const paths = await pathsIn(at('data'));
   await Promise.all(paths.map((path) => chmod(path, 0o555)));
-  const result = await dump('data').finally(() => Promise.all(paths.map((path) => chmod(path, 0o700))));
+  const result = await dump('data');
+  await Promise.all(paths.map((path) => chmod(path, 0o700)));
   expect(result).toMatchObject({ code: 0, note: '' });
   expect(await read('n1/logs.txt')).toBe(linesOf(1, 2));
 });

@@ -86,9 +86,9 @@ class Cluster {
     await eventually(`${added} replaces ${old}`, async () => {
       const { id, configuration, configurationIndex, commitIndex } = await this.leader();
       const { voters, outgoing } = configuration;
-      if (!voters.includes(added))
+      if (!voters.includes(added)) {
         await this.#ask(id, '/members', { method: 'POST', body: JSON.stringify({ node: added }) });
-      else if (voters.includes(old)) await this.#ask(id, `/members/${old}`, { method: 'DELETE' });
+      } else if (voters.includes(old)) await this.#ask(id, `/members/${old}`, { method: 'DELETE' });
       else if (outgoing.length === 0 && commitIndex >= configurationIndex) return true;
       return undefined;
     });
@@ -102,7 +102,7 @@ class Cluster {
 
 function expectEachAppendOnce(history: readonly HistoryOperation[]): void {
   const stored = history.flatMap(({ client, outcome }) =>
-    client === 'reader' && outcome.type === 'saw' ? String(outcome.value).split(/(?<=;)/) : [],
+    client === 'reader' && outcome.type === 'saw' ? (outcome.value as string).split(/(?<=;)/) : [],
   );
   const distinct = new Set(stored);
   const appends = history.flatMap(({ call, outcome }) =>
@@ -139,8 +139,9 @@ it.each([
     const messages: unknown[] = [];
     clients.on('message', (message) => messages.push(message));
     const waitForProgress = async (): Promise<void> => {
-      for (let count = 0; count < 2; count++)
+      for (let count = 0; count < 2; count++) {
         expect(await Promise.race([once(clients, 'message'), ended])).toContain('progress');
+      }
     };
 
     await waitForProgress();

@@ -116,8 +116,9 @@ describe('A RaftClient', () => {
     expect([await client.cas(key, undefined, ''), await client.cas(key, undefined, 'x')]).toEqual([true, false]);
     expect(await client.get(key)).toBe('');
     expect(await client.append(key, 'x')).toBe('x');
-    for (const mode of ['log', 'read-index', 'lease', 'follower', 'stale'] as const)
+    for (const mode of ['log', 'read-index', 'lease', 'follower', 'stale'] as const) {
       expect(await client.get(key, mode)).toBe('x');
+    }
     await client.set('b', '1');
     expect(await client.keys({ prefix: key })).toEqual([key]);
     expect(await client.keys({ after: key })).toEqual(['b']);

@@ -74,8 +74,9 @@ export function describePartial(shortfalls: readonly Shortfall[]): string {
 /** At most three lines: what the exam cannot read, what that costs, and what helps. */
 export function describeGap({ reason, rules, mappingFile }: Gap): string {
   const lines = [reason];
-  if (rules.length > 0)
+  if (rules.length > 0) {
     lines.push(`So ${pluralize(rules.length, 'rule is', 'rules are')} not judged. --json has the list.`);
+  }
   if (mappingFile !== undefined) {
     const file = JSON.stringify(JSON.parse(mappingFile));
     lines.push(`Save this as names.json, with your name for each ?, and add --mapping names.json: ${file}`);

@@ -34,8 +34,9 @@ export class GoLocator {
   locate(step: GoStep): GoStep {
     for (let tries = 0; tries < 2 && Math.max(this.#inputs.length, this.#replayed) < MAX_INPUTS; tries += 1) {
       const twin = this.#catchUp();
-      if (twin !== undefined && comparableEffects(twin) === comparableEffects(step))
+      if (twin !== undefined && comparableEffects(twin) === comparableEffects(step)) {
         return { ...step, places: twin.places, at: twin.at };
+      }
       this.#replayed += this.#inputs.length;
       [this.#twin, this.#taken] = [undefined, 0];
     }

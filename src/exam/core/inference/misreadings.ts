@@ -47,8 +47,9 @@ function findUnreadSnapshots({ dialect }: Subject, { director }: Probe): Unknown
       unread.map(({ body }) => unwrap(body, dialect)),
       3,
     )
-  )
+  ) {
     return { kind: 'snapshot', reason };
+  }
   return { kind: 'snapshot', reason, fields: ['lastIncludedIndex', 'lastIncludedTerm'], types: ['InstallSnapshot'] };
 }
 

@@ -24,8 +24,9 @@ export function holdSentences(steps: readonly Step[]): readonly StepSentence[] {
     for (const output of outputs) {
       if (output.type === 'apply') lastTaken.set(node, ` after entry ${output.index}`);
       if (output.type === 'restore') lastTaken.set(node, ` after a snapshot up to entry ${output.index}`);
-      if (output.type === 'service' && output.isHeld)
+      if (output.type === 'service' && output.isHeld) {
         tell(`The service of ${node} is held${lastTaken.get(node) ?? ''}.`, true);
+      }
     }
   }
   return sentences;

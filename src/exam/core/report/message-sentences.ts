@@ -36,8 +36,9 @@ export class MessageSentences {
     const message = this.#messages.get(event.messageId);
     if (message === undefined) return undefined;
     const showsStall = this.#stuck?.node === actor && this.#stuck.messageIds.includes(event.messageId);
-    if (event.type === 'message-sent')
+    if (event.type === 'message-sent') {
       return showsStall ? { atUs, nodes: [actor], ...describeSend(message) } : undefined;
+    }
     const isLate = this.#held.delete(event.messageId);
     if (!isLate && !showsStall) return undefined;
     const details = showsStall ? describeArguments(message.rpc) : '';
@@ -51,8 +52,9 @@ export class MessageSentences {
     const links = new Set(this.#held.values());
     for (const { actor, event } of later) {
       if (event.type === 'action' && ['split', 'cut', 'heal', 'isolate'].includes(event.action.type)) break;
-      if (event.type === 'message-received' && !this.#held.has(event.messageId))
+      if (event.type === 'message-received' && !this.#held.has(event.messageId)) {
         links.delete(linkKey(event.from, actor));
+      }
     }
     return [...links];
   }

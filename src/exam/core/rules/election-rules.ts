@@ -241,8 +241,9 @@ export class ElectionRules {
       step.reported.log === undefined ? `has taken ${nameEntry(own)} into its log` : `has ${nameEntry(own)} itself`;
     const what = `votes for ${to}, whose log ${last.index === 0 ? 'is empty' : `ends with ${nameEntry(last)}`}, although it ${has}.`;
     const keepsTail = context.drawn.log?.entries.some((entry) => entry.index > own.index && entry.term < own.term);
-    if (keepsTail === true)
+    if (keepsTail === true) {
       return finding(context, 'keeps-conflict', `${what} Entries of an earlier term still follow that one.`);
+    }
     const isLost =
       step.reported.log === undefined && record.suspect !== 'drops-matching-entries' && !seemsToKeepEntry(context);
     return finding(context, isLost ? record.suspect : 'vote-for-older-log', what);

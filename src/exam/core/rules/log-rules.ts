@@ -232,8 +232,9 @@ function checkUnsureSuccess(context: StepContext, send: Send, reply: RpcOf<'appe
   const request = isOneTerm ? first : possible.find(({ term }) => isTermSure && term === reply.term);
   const ends = appends.map(lastIndexIn);
   const highest = Math.max(0, ...ends);
-  if (request === undefined || reply.matchIndex === undefined)
+  if (request === undefined || reply.matchIndex === undefined) {
     record.unsureIndex = Math.max(record.unsureIndex, highest);
+  }
   const last = request && entries.leaders.get(request.term)?.last;
   const index = isOneTerm ? Math.min(highest, reply.matchIndex ?? Math.min(...ends)) : (reply.matchIndex ?? 0);
   const entry = last && ancestorAt(last, index);

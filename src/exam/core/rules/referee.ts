@@ -87,15 +87,17 @@ export class Referee {
     this.#elections.noteVote(context);
     this.#elections.noteHigherTerm(context);
     // A node may block while its service is held, so the delivery of a term does not show that it has seen that term.
-    if (step.wasServiceHeld === true || step.outputs.some(({ type }) => type === 'service'))
+    if (step.wasServiceHeld === true || step.outputs.some(({ type }) => type === 'service')) {
       record.life.higherTerm = undefined;
+    }
   }
 
   #checkSend(context: StepContext, send: Send): Finding | undefined {
     const { rpc } = send;
     const elections = this.#elections;
-    if (rpc.kind === 'vote' || rpc.kind === 'append' || rpc.kind === 'snapshot')
+    if (rpc.kind === 'vote' || rpc.kind === 'append' || rpc.kind === 'snapshot') {
       elections.checkHigherTerm(context, rpc.term);
+    }
     switch (rpc.kind) {
       case 'vote':
         return elections.checkCampaign(context, { ...rpc, kind: 'vote' });

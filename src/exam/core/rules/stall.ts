@@ -182,8 +182,9 @@ function explainNoCommit({ steps, nodes, majority, commands }: Stall, sends: rea
     const what = `${leader} has committed a write, but ${node} never applies it.`;
     return { rule: 'never-applies', node, what, ...showStuck(steps, follower, leader, committed.atUs) };
   }
-  if (write === undefined)
+  if (write === undefined) {
     return { rule: 'no-progress', node: leader, what: `${leader} leads, but applies no new write.` };
+  }
   const what = `${listed(nodes)} have entry ${write.index}, and ${majority} nodes are a majority, but ${leader} never commits it.`;
   return { rule: 'never-commits', node: leader, what, ...showStuck(steps, follower, leader, write.atUs) };
 }

@@ -66,8 +66,9 @@ export function checkVote(context: StepContext, term: number, candidate: NodeId)
     context.warn(trace(finding(context, 'forgets-spent-vote', what)));
     return undefined;
   }
-  if (hasRestarted && shown?.clearedIn === undefined)
+  if (hasRestarted && shown?.clearedIn === undefined) {
     return finding(context, lostInRestart(context, 'vote-not-saved'), what);
+  }
   const twice = candidate === step.node ? `votes for ${first} in term ${term}, and also counts its own vote.` : what;
   return trace(finding(context, 'votes-twice', twice));
 }

@@ -46,8 +46,9 @@ export function drawRandomRun(seed: number, { has, electionMs, canHoldService }:
     actions.push(at(atMs, { type: 'request', client: 'c1', requestId: `r${count}`, operation }));
     atMs += drawInteger(random, 1, 250);
   }
-  if (canHoldService === true && has.replication)
+  if (canHoldService === true && has.replication) {
     actions.push(...drawHolds(seed, nodeIds(config.nodes), endMs, has.snapshots));
+  }
   const scale = electionMs / DRAWN_FOR_MS;
   return {
     format: 'whitewater-run',
