@@ -98,6 +98,8 @@ export async function openPage(options: OpenPageOptions = {}): Promise<OpenedPag
   // The machine may be busy.
   context.setDefaultTimeout(180_000);
   const page = await context.newPage();
+  // By default a browser remembers 250 loaded files, and the page has more parts.
+  await page.addInitScript('performance.setResourceTimingBufferSize(5_000)');
   const consoleErrors: string[] = [];
   const pageErrors: string[] = [];
   page.on('console', (message) => {

@@ -40,7 +40,6 @@ export async function walkThroughLesson(room: Room, loseHost: () => unknown, fin
   const { page, pageErrors } = await openPlayground({
     path: room.hostPage,
     viewport: LAPTOP,
-    initScript: 'performance.setResourceTimingBufferSize(5_000)',
   });
   const [left] = await Promise.all([room.join('lab-07'), room.join('lab-12')]);
   await waitForStatus(

@@ -112,8 +112,6 @@ export async function reloadPage(page: Page): Promise<void> {
 
 /** Runs in the page. Returns true if the page has loaded all its lazy parts. */
 async function hasAllParts(hostedMark: string): Promise<true | undefined> {
-  // By default a browser remembers 250 loaded files.
-  performance.setResourceTimingBufferSize(5_000);
   const list = await fetch(
     document.querySelector(`meta[name="${hostedMark}"]`) === null ? 'parts.json' : 'lesson-parts.json',
   );
