@@ -23,6 +23,11 @@ describe.each([
       ['> this.lastTerm();', '> (this.log.at(-1)?.term ?? 0);'],
     ],
     ['a voter’s length lacks the snapshot', 'refuses-a-shorter-log', ['>= this.lastIndex()', '>= this.log.length']],
+    [
+      'it saves no vote beside a snapshot',
+      'remembers-its-vote',
+      ['save({ currentTerm, votedFor,', 'save({ currentTerm, votedFor: snapshot.index > 0 ? null : votedFor,'],
+    ],
     ['it cuts its log without the offset', 'repairs-a-conflict', [cut, 'this.log.splice(index - 1);']],
     [
       'it compares terms without the offset',

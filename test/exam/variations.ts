@@ -161,17 +161,29 @@ export const variations: readonly Variation[] = [
   {
     name: 'pre-vote and leader stickiness',
     edits: preVote,
-    notReached: ['keeps-its-vote-when-behind', 'remembers-its-candidacy'],
+    notReached: [
+      'keeps-its-vote-when-behind',
+      'remembers-its-candidacy',
+      'keeps-its-vote-when-behind-after-compaction',
+    ],
   },
   {
     name: 'pre-vote and no reported state',
     edits: [...preVote, ...withoutState],
-    notReached: ['keeps-its-vote-when-behind', 'remembers-its-candidacy'],
+    notReached: [
+      'keeps-its-vote-when-behind',
+      'remembers-its-candidacy',
+      'keeps-its-vote-when-behind-after-compaction',
+    ],
   },
   {
     name: 'pre-vote and messages in batches',
     edits: [...preVote, ...batched],
-    notReached: ['keeps-its-vote-when-behind', 'remembers-its-candidacy'],
+    notReached: [
+      'keeps-its-vote-when-behind',
+      'remembers-its-candidacy',
+      'keeps-its-vote-when-behind-after-compaction',
+    ],
   },
   { name: 'messages without their zeros', edits: withoutZeros },
   { name: 'messages without their zeros, and no reported state', edits: [...withoutZeros, ...withoutState] },

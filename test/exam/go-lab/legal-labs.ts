@@ -89,7 +89,7 @@ export const legalLabs: readonly LegalLab[] = [
       ['= 300 * time.Millisecond', '= 1200 * time.Millisecond'],
       ['rf.resetTimer()\n\tgo rf.ticker()', 'go rf.ticker()'],
     ]),
-    passes: ['votes-once', WRITE, CRASH, SNAPSHOT],
+    passes: ['votes-once', 'remembers-its-vote', 'saves-before-it-votes', WRITE, CRASH, SNAPSHOT],
   },
   {
     name: 'private fields of the persister',

@@ -24,6 +24,9 @@ import type { Scenario } from './scenario.ts';
 /** n1 asks only n2 for its vote. Returns the term. */
 function askOneVoter(director: Director): number {
   director.drop(is('vote', 'n1', ['n3', 'n4', 'n5']));
+  // Some nodes campaign as soon as they restart. n4 must not learn a term from that.
+  director.drop(is('vote', 'n2', 'n4'));
+  director.drop(is('append', 'n2', 'n4'));
   return campaign(director, 'n1');
 }
 
@@ -43,6 +46,7 @@ export const crashScenarios: readonly Scenario[] = [
     section: 'Figure 2',
     aim: 'term-not-saved',
     nodes: 5,
+    afterCompaction: 'no-leader',
     play: (director) => {
       elect(director, 'n1');
       elect(director, 'n2', ['n4', 'n5']);
@@ -62,6 +66,7 @@ export const crashScenarios: readonly Scenario[] = [
     section: 'Figure 2',
     aim: 'vote-not-saved',
     nodes: 5,
+    afterCompaction: 'no-leader',
     play: (director) => {
       const term = askOneVoter(director);
       until(director, sends(is('vote-reply', 'n2')), 'n2 did not answer n1');

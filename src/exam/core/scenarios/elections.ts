@@ -168,6 +168,7 @@ export const electionScenarios: readonly Scenario[] = [
     section: '§5.2',
     aim: 'votes-twice',
     nodes: 5,
+    afterCompaction: 'no-leader',
     play: (director) => {
       // Only n1 gets a no-op of n3. So n2 and n4 refuse that of n1, and their logs give them no reason to refuse n5.
       const appends = director.drop(is('append', 'n3', ['n2', 'n4', 'n5']));

@@ -187,6 +187,7 @@ export const replicationScenarios: readonly Scenario[] = [
     section: '§5.1',
     aim: 'ignores-higher-term',
     nodes: 3,
+    afterCompaction: 'no-leader',
     play: (director) => {
       const requests = director.drop(is('vote', 'n3'));
       for (let round = 0; round < 4; round += 1) campaign(director, 'n3');
