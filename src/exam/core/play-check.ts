@@ -2,10 +2,9 @@ import type { NodeId } from '../../raft/types.ts';
 import type { Run } from '../../timeline/run/run.ts';
 import { STOPPED_PPM } from '../../timeline/run/world.ts';
 import type { Check } from './checks.ts';
-import { type Director, NotApplicable } from './director.ts';
+import { type Director, NotApplicable, NotReached } from './director.ts';
 import { PlayTooLong } from './exam-play.ts';
 import { addressWrites, partialScenarios } from './partial/scenarios.ts';
-import { StandInError } from './program/protocol.ts';
 import type { ExamRuleId } from './rules/exam-rules.ts';
 import { asksForVotes } from './scenarios/moves.ts';
 import { drawRandomRun } from './scenarios/random-faults.ts';
@@ -78,7 +77,7 @@ export function playScenario(subject: Subject, { id, stage, scenario }: Check, s
     if (isFinal(next)) trial = next;
   }
   const unjudged = explainUnjudged(trial);
-  if (unjudged !== undefined) throw new StandInError(unjudged);
+  if (unjudged !== undefined) trial = { ...trial, missing: new NotReached(unjudged) };
   return { trial, warnings: warningsOf(trial) };
 }
 

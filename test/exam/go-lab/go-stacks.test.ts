@@ -9,12 +9,12 @@ const call = (name: string, line: number): string =>
 const goroutine = (state: string, ...calls: string[]): string =>
   `goroutine 7 [${state}]:\nruntime.gopark(...)\n\truntime/proc.go:460\n${calls.join('')}created by 6.5840/raft1.Make in goroutine 1\n\t6.5840/raft1/raft.go:99 +0x2\n\n`;
 
-it('gives the innermost line of the person for a panic, and their calls apart from their prints', () => {
+it('gives the innermost line of the person for a panic, and their calls both as a stack and as prints', () => {
   const stack = goroutine('running', call('at', 12), call('AppendEntries', 40));
   expect(describeExit(2, `hello\npanic: runtime error: index out of range [-1]\n\n${stack}`, files)).toEqual({
     message: 'panics with "index out of range [-1]" at src/raft1/raft.go:12',
     place: 'raft.go:12',
-    prints: ['hello'],
+    prints: ['hello', 'in at at src/raft1/raft.go:12', 'in AppendEntries at src/raft1/raft.go:40'],
     stack: ['at at src/raft1/raft.go:12', 'AppendEntries at src/raft1/raft.go:40'],
   });
 });

@@ -121,7 +121,7 @@ it.each(reports)(
     expect([failure.rule, failure.clues?.place]).toEqual([rule, basename(placeOf(files, at))]);
     expect(storyOf(failure)).toMatch(story);
     expect(untrueSteps(failure)).toEqual([]);
-    expect(failure.prints).toEqual([]);
+    expect(failure.prints.map(({ text }) => text)).toEqual((failure.clues?.stack ?? []).map((call) => `in ${call}`));
   },
 );
 

@@ -1,6 +1,7 @@
 import { listed, pluralize, secondsOf } from '../../../base/text.ts';
 import type { Cause } from '../../../exam/core/report/causes.ts';
 import type { ExamFailure } from '../../../exam/core/report/failure.ts';
+import { formatCall } from '../../../exam/core/rules/clues.ts';
 import { examRules } from '../../../exam/core/rules/exam-rules.ts';
 import { indented, wrapped } from './exam-text.ts';
 import { describeOtherShells, quoteWord } from '../../shell-words.ts';
@@ -43,7 +44,7 @@ function describeCause({ kind, id, outcome, otherIds }: Cause, context: CauseCon
     ...(outcome.attempts === undefined ? [] : [outcome.attempts]),
     ...(ids.length > 1 ? [`Seen in ${listed(named)}.`] : []),
   ];
-  const stack = (clues?.stack ?? []).map((call) => `  in ${call}`);
+  const stack = (clues?.stack ?? []).map((call) => `  ${formatCall(call)}`);
   const mapping =
     context.mapping === undefined
       ? ''
@@ -69,7 +70,10 @@ function describeCause({ kind, id, outcome, otherIds }: Cause, context: CauseCon
   return `${heading}\n${indented(lines)}`;
 }
 
-function linesOfRun({ steps, prints, nodes, isRecorded }: ExamFailure): readonly string[] {
+function linesOfRun({ steps, prints: output, nodes, isRecorded, clues }: ExamFailure): readonly string[] {
+  // The calls of a panic are shown above the run.
+  const calls = new Set(clues?.stack?.map(formatCall));
+  const prints = output.filter(({ text }) => !calls.has(text));
   return [
     isRecorded === true
       ? `The recorded run, with ${nodes} nodes. Their logs are inferred from their messages:`

@@ -1,5 +1,5 @@
 import { listed, oneLine } from '../../../base/text.ts';
-import type { Clues } from '../rules/clues.ts';
+import { type Clues, formatCall } from '../rules/clues.ts';
 import type { LabFacts } from './lab-facts.ts';
 
 // Reads the stacks that Go prints for a panic and for `runtime.Stack`.
@@ -99,13 +99,14 @@ export function describeExit(
   }
   const reason = /: (.*)/.exec(text.slice(start))?.[1] ?? '';
   const calls = readGoroutines(text.slice(start), files, wrappers)[0]?.calls ?? [];
+  const stack = calls.slice(0, MAX_CALLS).map(({ name, place }) => `${name} at ${place}`);
   const blamed = decidingCall(calls);
   const caller = blamed === calls[0] ? '' : `, called at ${blamed?.place}`;
   return {
     message: `panics with "${reason.replace(/^runtime error: /, '').slice(0, 200)}"${calls[0] === undefined ? '' : ` at ${calls[0].place}${caller}`}`,
     place: withoutFolder(blamed?.place),
-    prints: lines,
-    ...(calls.length > 1 && { stack: calls.slice(0, MAX_CALLS).map(({ name, place }) => `${name} at ${place}`) }),
+    prints: [...lines, ...stack.map(formatCall)],
+    ...(stack.length > 0 && { stack }),
   };
 }
 

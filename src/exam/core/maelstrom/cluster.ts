@@ -85,9 +85,13 @@ export class Cluster {
     if (!traits.areMessagesJudged) this.#referee.stopJudging();
   }
 
-  /** Returns a sentence if the messages so far cannot show whether the nodes follow that rule. */
+  /** Returns the reason if the messages so far cannot show whether the nodes follow that rule. */
   explainUnjudged(rule: ExamRuleId): string | undefined {
     return this.#referee.explainUnjudged(rule);
+  }
+
+  isBlindTo(rule: ExamRuleId): boolean {
+    return this.#referee.isBlindTo(rule);
   }
 
   /** It keeps nodes that answer each other at once from taking the whole processor. */

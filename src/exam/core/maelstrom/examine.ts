@@ -219,9 +219,11 @@ class RealTimeExam {
     const failure = explainRecording(cluster, seed, seen === 'unknown' ? undefined : seen);
     if (failure !== undefined) return resultOf('failed', failure);
     if (seen === 'unknown') missing ??= 'the answers to the clients were too many to check';
+    if (missing === undefined && aim !== undefined && cluster.isBlindTo(aim)) {
+      return { type: 'not-reached', why: 'not-judged', reason: 'A message of the nodes is not understood.' };
+    }
+    missing ??= aim && cluster.explainUnjudged(aim);
     if (missing !== undefined) return { type: 'not-reached', reason: `${missing}.` };
-    const unjudged = aim && cluster.explainUnjudged(aim);
-    if (unjudged !== undefined) return { type: 'not-reached', why: 'not-judged', reason: unjudged };
     const warning = explainRecording(cluster, seed, undefined, cluster.warning);
     return warning === undefined ? { type: 'passed' } : resultOf('warned', warning);
   }

@@ -58,8 +58,12 @@ export class MessageReferee {
 
   /** As in {@link Referee}. */
   explainUnjudged(rule: ExamRuleId): string | undefined {
-    if (rule === 'not-linearizable') return undefined;
-    return this.#isBlind ? 'A message of the nodes is not understood.' : this.#referee.explainUnjudged(rule);
+    return this.#referee.explainUnjudged(rule);
+  }
+
+  /** Returns true if the rule needs the messages, and one was not understood. */
+  isBlindTo(rule: ExamRuleId): boolean {
+    return this.#isBlind && rule !== 'not-linearizable';
   }
 
   #see(node: NodeId, input: StepInput, send?: Send): Finding | undefined {

@@ -22,3 +22,8 @@ export interface Clues {
 export function inSentences(title: string, details: string): { readonly what: string; readonly clues: Clues } {
   return { what: `${title}. ${details}`, clues: { title, details } };
 }
+
+/** A call of `stack` as a line of log output. */
+export function formatCall(call: string): string {
+  return `in ${call}`;
+}

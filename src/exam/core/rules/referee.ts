@@ -69,10 +69,10 @@ export class Referee {
     return found === undefined ? this.#proposals.see(step) : locate(found, context, judged);
   }
 
-  /** Returns a sentence if the steps so far cannot show whether the nodes follow that rule. */
+  /** Returns the reason if the steps so far cannot show whether the nodes follow that rule. */
   explainUnjudged(rule: ExamRuleId): string | undefined {
     return this.#unjudged.has(rule)
-      ? 'A node had several open requests from one sender, and the exam cannot tell which of them it accepted.'
+      ? 'a node had several open requests from one sender, and the exam cannot tell which of them it accepted'
       : undefined;
   }
 
