@@ -39,7 +39,7 @@ const combinations: readonly { name: string; edits: Edits; elsewhere: readonly s
     {
       name: 'a no-op',
       edits: noOp,
-      elsewhere: ['a vote that a heartbeat clears'],
+      elsewhere: ['a candidate that does not note its own vote', 'a vote that a heartbeat clears'],
       // The no-op makes a leader refuse its rivals. Its save makes up for the other two, before the node acknowledges or leads.
       hidden: [
         'a vote that a leader clears when it gives up',
