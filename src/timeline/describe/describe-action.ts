@@ -52,7 +52,7 @@ const commands: {
   'set-service': ({ node, holdAfter }) =>
     holdAfter === undefined
       ? `release the service of ${node}`
-      : `let the service of ${node} read only ${holdAfter} more`,
+      : `hold the service of ${node} after ${pluralize(holdAfter, 'more entry or snapshot', 'more entries or snapshots')}`,
   'set-disk': describeDisk,
   'damage-disk': ({ node, damage }) => describeDamage(node, damage),
   'empty-disk': ({ node }) => `replace the disk of ${node} by an empty one`,
@@ -165,7 +165,7 @@ const effects: { readonly [Type in Action['type']]: (action: ActionByType[Type])
   crash: ({ isUnreachable }) =>
     isUnreachable === true
       ? 'The node does not answer. It may be down, or only cut off from this page.'
-      : 'The machine that runs the node failed, so the node stopped.',
+      : 'The program of the node or its machine failed, so the node stopped.',
 };
 
 export const CONTACT_MEANING = 'The page reaches the node again. It may have restarted, or run all the time.';

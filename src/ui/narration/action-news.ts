@@ -22,6 +22,9 @@ import { UNREACHABLE_MEANING } from './event-words.ts';
 import { always, type CaptionText, cite, nameNodes, type News, verbFor } from './news.ts';
 import { isRecent } from '../../timeline/account/unseen.ts';
 
+/** A longer reason for a crash, such as a panic, would cover the nodes on a phone. */
+const MAX_REASON_LENGTH = 60;
+
 /** Tells what the last action means for a cluster that has a leader. */
 export function tellAction(situation: Situation, leader: Leader, hosted: HostedStatus | undefined): News | undefined {
   const last = findLastAction(situation);
@@ -81,6 +84,9 @@ function tellEffect(situation: Situation, action: Action, leader: NodeId, name: 
       const text = `${name(action.node)} is ${world.machines[action.node]?.status}, but ${explainHarmless(situation, action.node)}.`;
       return world.machines[action.node]?.status === 'up' ? undefined : { text, why: cite('commit-majority') };
     }
+    case 'crash':
+      if (action.reason.length <= MAX_REASON_LENGTH) return undefined;
+      return { text: `${name(action.node)} stopped with an error.`, why: [action.reason] };
     case 'revive':
     case 'restart':
     case 'resume':

@@ -263,7 +263,7 @@ it('describeAction gives a short command', () => {
     'set the election timeout of all nodes to 200–400 ms and the heartbeat interval of all nodes to 40 ms',
     'set the election timeout of n3 to 1,000–2,000 ms',
     'set the heartbeat interval of n3 to 20 ms',
-    'let the service of n2 read only 1 more',
+    'hold the service of n2 after 1 more entry or snapshot',
     'release the service of n2',
     'stop the election timers',
     'start the election timers',

@@ -51,7 +51,10 @@ export function Checklist({ session, current }: ChecklistProps) {
                         onClick={() => session.pick(check.id)}
                       >
                         <Icon size={17} role="img" aria-label={`${label}:`} />
-                        <span>{check.title}</span>
+                        <span>
+                          {check.title}
+                          {mark === 'not-applicable' && <small aria-hidden="true">{label}</small>}
+                        </span>
                         <small>{check.scenario?.section.replace('Figure', 'Fig.')}</small>
                       </button>
                       {check.id === opened && <p className="note">{hintOf(check).text}</p>}
@@ -72,15 +75,15 @@ function StageCount({ exam, checks }: { readonly exam: ExamState; readonly check
   const isRandom = checks[0]?.stage === 'random';
   const run = isRandom ? exam.running?.run : undefined;
   if (run !== undefined) return <small>run {run}</small>;
-  if (count('not-begun') === checks.length) return <small>not begun</small>;
-  if (count('not-judged') === checks.length) return <small>not judged</small>;
+  const applicable = checks.length - count('not-applicable');
+  if (applicable === 0) return <small>does not apply</small>;
+  if (count('not-begun') === applicable) return <small>not begun</small>;
+  if (count('not-judged') === applicable) return <small>not judged</small>;
   if (exam.isEnded && count('waiting') === checks.length) return <small>not run</small>;
   const passed = count('passed') + count('warned');
   const runs = describeRuns(exam.outcomes.get('random-faults')) ?? 'passed';
   const random = count('failed') > 0 ? 'failed' : passed > 0 ? runs : exam.isEnded ? 'not run' : 'waiting';
   return (
-    <small data-broken={count('failed') > 0 ? '' : undefined}>
-      {isRandom ? random : `${passed} of ${checks.length - count('not-applicable')}`}
-    </small>
+    <small data-broken={count('failed') > 0 ? '' : undefined}>{isRandom ? random : `${passed} of ${applicable}`}</small>
   );
 }

@@ -19,7 +19,7 @@ interface VerdictWordsProps {
 }
 
 export function VerdictWords({ verdict, showsPlace, onCite }: VerdictWordsProps) {
-  const { title, text, source, remark, rule, place } = verdict;
+  const { title, text, source, remark, rule, place, stack } = verdict;
   const kind = rule && examRules[rule].kind;
   return (
     <div className="verdict-words" role="status" data-mark={verdict.kind}>
@@ -40,6 +40,7 @@ export function VerdictWords({ verdict, showsPlace, onCite }: VerdictWordsProps)
           <Source source={source} />
         )}
       </p>
+      {stack && <pre className="verdict-stack">{stack.map((call) => `in ${call}`).join('\n')}</pre>}
       <p className="note">
         {showsPlace && place !== undefined && (
           <>

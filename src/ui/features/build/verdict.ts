@@ -20,6 +20,8 @@ export interface Verdict {
   readonly rule?: ExamRuleId;
   /** The file and the line that the exam blames: `raft.ts:12`. */
   readonly place?: string | undefined;
+  /** The calls that led to a panic, the innermost first. */
+  readonly stack?: readonly string[] | undefined;
   /** The check whose run is shown below. */
   readonly pictured?: string | undefined;
 }
@@ -45,7 +47,7 @@ const slipCauses: Readonly<Record<Slip, string>> = {
 const openWords = {
   'not-begun': ['Not begun', ''],
   'not-reached': ['Not reached', ' So this proves nothing.'],
-  'not-applicable': ['Does not apply', ' It is left out of the count.'],
+  'not-applicable': ['Does not apply', ' This scenario is left out of the count.'],
   'not-judged': ['Not judged', ''],
 } as const;
 
@@ -69,6 +71,12 @@ function describeRandomFaults(outcome: Outcome | undefined): string {
   return 'plannedRuns' in outcome
     ? ` and under random faults. The exam completed ${runs}`
     : ` and in ${runs} with random faults`;
+}
+
+function describeLeftOut(count: number): string {
+  return count === 0
+    ? ''
+    : ` ${pluralize(count, 'other scenario does', 'other scenarios do')} not apply to this program.`;
 }
 
 /** The rule at which a check aims. */
@@ -114,9 +122,8 @@ export function verdictOf(exam: ExamState, focus: Check | undefined, outcome: Ou
         rule: outcome.rule,
         place,
         title,
-        text: [stack && `The calls, the innermost first: ${stack.join(', ')}.`, details, rule]
-          .filter((part) => part !== undefined)
-          .join(' '),
+        stack,
+        text: [details, rule].filter((part) => part !== undefined).join(' '),
         source,
         remark:
           `${outcome.type === 'warned' ? 'This does not fail the exam. ' : ''}The usual cause: ${slip === undefined ? cause : slipCauses[slip]} ${outcome.attempts ?? ''}`.trimEnd(),
@@ -187,7 +194,7 @@ function summarize(exam: ExamState): Verdict {
   return {
     kind: 'complete',
     title: warnings === 0 ? title : `${title}, with ${pluralize(warnings, 'warning')}`,
-    text: `${warnings === 0 ? 'All rules hold' : 'Nothing is unsafe or stuck'} in ${scenarios}${describeRandomFaults(outcomes.get('random-faults'))}.`,
+    text: `${warnings === 0 ? 'All rules hold' : 'Nothing is unsafe or stuck'} in ${scenarios}${describeRandomFaults(outcomes.get('random-faults'))}.${describeLeftOut(having('not-applicable').length)}`,
     pictured,
     ...remark,
   };

@@ -32,7 +32,7 @@ it('leaves out a scenario that does not apply, and says how many random runs had
   });
   const { text, remark } = summaryOf(exam);
   expect(text).toBe(
-    `All rules hold in ${checks.length - 2} scenarios and under random faults. The exam completed 43 of 200 runs.`,
+    `All rules hold in ${checks.length - 2} scenarios and under random faults. The exam completed 43 of 200 runs. 1 other scenario does not apply to this program.`,
   );
   expect(remark).toBeUndefined();
   expect(isRepaired(exam)).toBe(true);
@@ -47,6 +47,12 @@ it('names no usual cause for a program that fails for a known one', () => {
   } as const;
   const { text, remark } = verdictOf(noExam, checks[0], failed);
   expect([text, remark]).toEqual(['Do it at once.', undefined]);
+});
+
+it('keeps the call stack of a panic apart from the rule', () => {
+  const stack = ['entry at a.go:1', 'Start at a.go:9'];
+  const failed = { type: 'failed', rule: 'program-fails', what: 'n1 panics.', clues: { stack } } as const;
+  expect(verdictOf(noExam, checks[0], failed)).toMatchObject({ stack, text: examRules['program-fails'].rule });
 });
 
 it('never calls a partial exam passed', () => {

@@ -102,6 +102,12 @@ describe('The headline and the caption', () => {
     expect(caption()).toMatch(/^The failed transfer to n\d stopped all writes for \d+ ms, but the leader stayed\.$/);
   });
 
+  it('keep a long reason for a crash out of the caption', async () => {
+    const reason = 'When it gets a snapshot from its service, it panics with "index out of range" at raft.go:128.';
+    await perform(() => screen.control.act({ type: 'crash', node: others[0], reason }));
+    expect(caption()).toBe(`${others[0]} stopped with an error.`);
+  });
+
   it('promise no repair to a node that is still cut off, and advise all the steps that a quorum needs', async () => {
     await perform(() => screen.control.isolate(others[0]));
     await perform(() => screen.control.restart(others[0]));
