@@ -21,7 +21,12 @@ describe('Our own nodes fail nothing', () => {
 
   it('with pre-vote', () => {
     // These need a candidate that a pre-vote would stop.
-    expectNoFailure({ preVote: true }, [...neverReached, 'keeps-its-vote-when-behind', 'remembers-its-candidacy']);
+    expectNoFailure({ preVote: true }, [
+      ...neverReached,
+      'keeps-its-vote-when-behind',
+      'remembers-its-candidacy',
+      'keeps-its-vote-when-behind-after-compaction',
+    ]);
   });
 
   it('with one entry for each append, and a leader that saves late', { tags: ['slow'] }, () => {
