@@ -69,6 +69,16 @@ export const hiddenNoOps: Edits = [
 
 export const legalLabs: readonly LegalLab[] = [
   {
+    name: 'a forward hint inside a snapshot',
+    files: subjectWith([
+      [
+        'if args.PrevLogIndex > rf.base &&',
+        'if args.PrevLogIndex < rf.base { reply.ConflictIndex = rf.base + 1; return }\n$&',
+      ],
+    ]),
+    passes: ['entries-before-a-snapshot', 'catches-up-after-compaction'],
+  },
+  {
     name: 'a persister that returns nil',
     files: withOwnPersister([['RaftStateSize() == 0', 'ReadRaftState() == nil']]),
     passes: [CRASH],

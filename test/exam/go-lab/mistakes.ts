@@ -24,6 +24,18 @@ const locksTwiceToCampaign: Edits[number] = [
 ];
 
 export const mistakes: readonly Mistake[] = [
+  ...['1', 'rf.base'].map((hint): Mistake => ({
+    name: `the hint ${hint} inside a snapshot`,
+    scenario: 'entries-before-a-snapshot',
+    rule: 'stuck-inside-snapshot',
+    edits: [
+      [
+        'if args.PrevLogIndex > rf.base &&',
+        `if args.PrevLogIndex < rf.base { reply.ConflictIndex = ${hint}; return }\n$&`,
+      ],
+      ['reply.ConflictIndex\n\t\trf.replicate(peer)', 'reply.ConflictIndex'],
+    ],
+  })),
   secondVote,
   {
     name: 'an ignored reply to a snapshot, which the next election hides',

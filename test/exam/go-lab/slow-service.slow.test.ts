@@ -4,7 +4,7 @@ import { loadGoProgram } from '../../../src/exam/node/go-lab/node-host.ts';
 import type { Program } from '../../../src/exam/core/program/protocol.ts';
 import { type Edits, example, holdingService, listOf, outcomesOf, programOf } from '../subjects.ts';
 import { hasGo, NO_GO, subjectWith, writeFolder } from './labs.ts';
-import { patientLabs, staleSnapshotCall } from './slow-service.ts';
+import { patientLabs, staleSnapshotCall, timingMistakes } from './slow-service.ts';
 
 beforeEach(({ skip }) => skip(!hasGo(), NO_GO));
 
@@ -29,6 +29,15 @@ it('tells the hold in the steps of a shrunk failure', async () => {
   expect(steps?.map(({ text }) => text).join(' ')).toMatch(
     /n3 stores? entr.* The service of n3 is held after entry 1\..* n3 installs a snapshot/,
   );
+});
+
+it('says that an entry comes after a snapshot', async () => {
+  const edits = timingMistakes.find(({ name }) => name === 'a snapshot that overtakes a batch')?.edits ?? [];
+  const outcomes = outcomesOf(await load(edits), {
+    checks: ['installs-during-a-batch'],
+    explained: ['applies-out-of-order'],
+  });
+  expect(listOf(outcomes, 'failed').join()).toContain('applies entry 3 after a snapshot up to entry 6.');
 });
 
 it('finds a late Snapshot in random runs', async () => {

@@ -94,6 +94,16 @@ export const stallCases: readonly StallCase[] = [
     blamed: 'n2',
   },
   {
+    rule: 'stuck-inside-snapshot',
+    mistake: 'the leader repeats entries that begin inside the snapshot of the follower',
+    moves: [
+      installs('n2', 'n1', snapshot(1, entry(2, 1, 'x=2')), 'with x', { commit: 2 }),
+      ...isRefused(append(1, x)),
+      ...isRefused(append(1, x)),
+    ],
+    blamed: 'n2',
+  },
+  {
     rule: 'never-catches-up',
     mistake: 'the entries name another term than the snapshot before them',
     moves: [2, 2].flatMap((term) => [

@@ -233,6 +233,13 @@ const logCases: readonly StepCase[] = [
     right: sends('n2', 'n3', append(2, logStart, [x])),
   },
   {
+    rule: 'wrong-previous-entry',
+    mistake: 'a leader gives its own term to the entry before an old one',
+    after: [...n2HasX, ...n2HasY, ...elected('n2', 2, 'n3', y)],
+    wrong: sends('n2', 'n3', append(2, z, [y])),
+    right: sends('n2', 'n3', append(2, x, [y])),
+  },
+  {
     rule: 'logs-differ',
     mistake: 'a new leader has another command in an entry of an earlier term',
     after: [...n2HasX, ...elected('n2', 2, 'n3', x)],

@@ -58,12 +58,13 @@ export class CommitRules {
     { index, command, skipsNothing }: Extract<StepOutput, { readonly type: 'apply' }>,
   ): Finding | undefined {
     const { step, record } = context;
-    const { applied } = record.life;
+    const { applied, restored } = record.life;
     if (index <= applied) {
+      const when = index === applied ? 'again' : `after entry ${applied}`;
       return finding(
         context,
         'applies-out-of-order',
-        `applies entry ${index} ${index === applied ? 'again' : `after entry ${applied}`}.`,
+        `applies entry ${index} ${applied === restored ? `after a snapshot up to entry ${applied}` : when}.`,
       );
     }
     const early = this.checkCommit(context, index);
@@ -131,6 +132,7 @@ export class CommitRules {
       return finding(context, 'snapshot-goes-back', what);
     }
     record.life.applied = index;
+    record.life.restored = index;
     if (source !== undefined) {
       record.installed = { ...source.last, step };
       const isAnswered = source === rpc && sendsOf(step).some(({ request }) => request === source);

@@ -238,7 +238,7 @@ export const examRules = {
     kind: 'unsafe',
     source: 'Figure 2, AppendEntries, arguments',
     rule: 'prevLogIndex and prevLogTerm name the entry of the leader’s log just before the new ones.',
-    cause: 'prevLogTerm is set to currentTerm, or an index is off by one.',
+    cause: 'prevLogTerm or the last term of a snapshot is set to currentTerm, or an index is off by one.',
   },
   'wrong-entry-in-heartbeat': {
     kind: 'warning',
@@ -288,6 +288,13 @@ export const examRules = {
     source: 'Figure 2, AppendEntries, rule 2, and §7',
     rule: 'A follower accepts the leader’s entries if it has the one before them, in its log or as the last of its snapshot.',
     cause: 'The check of prevLogIndex is off by one, or does not know the term at the end of the snapshot.',
+  },
+  'stuck-inside-snapshot': {
+    kind: 'stuck',
+    source: '§5.3 and §7',
+    rule: 'The entries in a snapshot are committed, so they match those of the leader. The follower skips them, or the leader raises nextIndex past them.',
+    cause:
+      'The follower refuses a prevLogIndex before the end of its snapshot, and the leader then goes back or stays.',
   },
   'never-catches-up': {
     kind: 'stuck',

@@ -128,17 +128,21 @@ export function checkAppend(context: StepContext, { prev, entries: sent, term }:
     return finding(context, 'leader-rewrites-log', what);
   }
   const changed = entries.add(prev, sent);
-  if (changed !== undefined) {
-    const rule = changed.term === term ? 'leader-rewrites-log' : 'logs-differ';
-    return finding(
-      context,
-      rule,
-      `sends ${nameEntry(changed)}, which had another command or followed another entry before.`,
-    );
-  }
+  if (changed !== undefined) return explainChange(context, changed, entries.at(prev), term);
   const last = entries.at(sent.at(-1) ?? prev);
   if (isNewer(last, leader.last)) leader.last = last;
   return undefined;
+}
+
+/** The leader of that term sends an entry otherwise than before. If no message has ever carried `prev`, the leader has misnamed it. */
+function explainChange(context: StepContext, changed: KnownEntry, prev: KnownEntry, term: number): Finding {
+  const { parent } = changed;
+  if (parent?.index === prev.index && parent !== prev && prev.parent === undefined) {
+    const what = `sends prevLogTerm ${prev.term} with ${nameEntry(changed)}, which followed ${nameEntry(parent)} before.`;
+    return finding(context, 'wrong-previous-entry', what);
+  }
+  const what = `sends ${nameEntry(changed)}, which had another command or followed another entry before.`;
+  return finding(context, changed.term === term ? 'leader-rewrites-log' : 'logs-differ', what);
 }
 
 /** Checks the reply of a follower to AppendEntries. */

@@ -83,6 +83,8 @@ export interface Life {
   earlierSnapshotIndex: number;
   commit: number;
   applied: number;
+  /** The last index of the latest snapshot that its service has restored. */
+  restored?: number;
 }
 
 export function newLife(start?: Step, earlier?: Life): Life {

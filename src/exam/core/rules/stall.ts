@@ -12,6 +12,8 @@ import { explainFollower } from './stuck-follower.ts';
 export interface Stall {
   /** The steps since the faults ended. */
   readonly steps: readonly Step[];
+  /** All steps of the run, if it began before those. */
+  readonly history?: readonly Step[];
   /** The nodes that run and reach each other. */
   readonly nodes: readonly NodeId[];
   readonly majority: number;
@@ -157,7 +159,8 @@ function isGroundless(refusal: Send, steps: readonly Step[]): boolean {
   );
 }
 
-function explainNoCommit({ steps, nodes, majority, commands }: Stall, sends: readonly Send[], leader: NodeId): Finding {
+function explainNoCommit(stall: Stall, sends: readonly Send[], leader: NodeId): Finding {
+  const { steps, history = steps, nodes, majority, commands } = stall;
   const isWanted = (command: string | undefined): boolean => command !== undefined && commands.has(command);
   const own = (node: NodeId): readonly Step[] => steps.filter((step) => step.node === node);
   const applyOf = (node: NodeId): Step | undefined =>
@@ -165,7 +168,7 @@ function explainNoCommit({ steps, nodes, majority, commands }: Stall, sends: rea
   const behind = nodes.filter((node) => node !== leader && applyOf(node) === undefined);
   const writeUs = own(leader).find(({ input }) => input.type === 'propose')?.atUs;
   for (const node of behind) {
-    const found = explainFollower({ steps, sends, leader, node, commands });
+    const found = explainFollower({ steps, history, sends, leader, node, commands });
     if (found === undefined) continue;
     return { ...found, ...showStuck(steps, node, leader, found.rule === 'never-replicates' ? writeUs : undefined) };
   }

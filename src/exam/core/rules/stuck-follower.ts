@@ -1,7 +1,7 @@
 import type { LogPlace, NodeId } from '../../../raft/types.ts';
 import { termAt } from '../program/node-state.ts';
 import { commandIn, type Rpc } from '../program/rpc.ts';
-import { rpcIn, type Send, sendsOf, type Step } from '../program/step.ts';
+import { rpcIn, type Send, sendsOf, snapshotIn, type Step } from '../program/step.ts';
 import type { Finding } from './exam-rules.ts';
 import { nameEntry } from './known-entries.ts';
 import { placed } from './places.ts';
@@ -10,6 +10,8 @@ import { placed } from './places.ts';
 export interface StuckFollower {
   readonly leader: NodeId;
   readonly node: NodeId;
+  /** All steps of the run. */
+  readonly history: readonly Step[];
   /** The steps since the faults ended. */
   readonly steps: readonly Step[];
   /** The messages in the later half of those steps. */
@@ -44,7 +46,8 @@ export function explainFollower(stuck: StuckFollower): Finding | undefined {
   const hasWrite = (rpc: Rpc | undefined): boolean =>
     rpc?.kind === 'append' && rpc.entries.some((entry) => commands.has(commandIn(entry) ?? ''));
   if (replies.some((reply) => hasWrite(reply.request) && !isRefusal(reply))) return undefined;
-  const loop = findWrongRefusal(stuck, replies) ?? explainLoop(stuck, requests, replies);
+  const loop =
+    findWrongRefusal(stuck, replies) ?? findLoopInSnapshot(stuck, replies) ?? explainLoop(stuck, requests, replies);
   if (loop !== undefined || steps.flatMap(sendsOf).some(({ to, rpc }) => to === node && hasWrite(rpc))) return loop;
   const what = `${leader} leads and gets a write, but never sends it to ${node}.`;
   return { rule: 'never-replicates', node: leader, what };
@@ -73,6 +76,30 @@ function findWrongRefusal({ steps, node }: StuckFollower, replies: readonly Send
     }
   }
   return undefined;
+}
+
+/** Going back cannot end this loop. Either side can end it by going forward, so the finding names no line. */
+function findLoopInSnapshot({ history, leader, node }: StuckFollower, replies: readonly Send[]): Finding | undefined {
+  const refusals = replies.filter(isRefusal);
+  const [first] = refusals;
+  if (first === undefined || replies.some((reply) => hasEntries(reply.request) && !isRefusal(reply))) return undefined;
+  const own = history.filter((step) => step.node === node);
+  const end = own
+    .slice(
+      0,
+      own.findIndex(({ outputs }) => outputs.includes(first)),
+    )
+    .reduce(snapshotEndAfter, 0);
+  const isInside = ({ request }: Send): boolean => request?.kind === 'append' && (request.prev?.index ?? end) < end;
+  if (!refusals.every(isInside)) return undefined;
+  const what = `${node} has a snapshot up to entry ${end}, and refuses AppendEntries whose prevLogIndex is lower. ${leader} keeps sending such requests.`;
+  return { rule: 'stuck-inside-snapshot', node, what };
+}
+
+function snapshotEndAfter(end: number, step: Step): number {
+  const restored = step.outputs.flatMap((output) => (output.type === 'restore' ? [output.index] : []));
+  const kept = step.input.type === 'start' ? 0 : end;
+  return step.reported.log?.base.index ?? Math.max(kept, snapshotIn(step)?.index ?? 0, ...restored);
 }
 
 function isSnapshotUpTo(rpc: Rpc | undefined, { index, term }: LogPlace): boolean {

@@ -79,5 +79,7 @@ export function expectProgress(director: Director, nodes: readonly NodeId[], has
     if (!hasWrites || leader === undefined) continue;
     if (!hasPendingWrite(director, leader, commands)) commands.add(director.write(leader));
   }
-  play.fail(explainStall({ steps: steps(), nodes, commands, majority: majorityOf(director.nodes.length) }));
+  play.fail(
+    explainStall({ steps: steps(), history: play.steps, nodes, commands, majority: majorityOf(director.nodes.length) }),
+  );
 }

@@ -62,6 +62,12 @@ export function expectRepair(director: Director, leader: NodeId, follower: NodeI
   const majority = majorityOf(nodes.length);
   // These include what the follower has done once its clock ran.
   const inTerm = watched().filter(({ after }) => after.term <= term);
-  const stall = explainStall({ steps: inTerm, nodes: [leader, follower], commands: new Set([command]), majority });
+  const stall = explainStall({
+    steps: inTerm,
+    history: director.play.steps,
+    nodes: [leader, follower],
+    commands: new Set([command]),
+    majority,
+  });
   director.play.fail({ ...stall, untilUs: stall.untilUs ?? later[0]?.atUs });
 }

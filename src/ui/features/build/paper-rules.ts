@@ -157,6 +157,7 @@ export const paperRules: readonly RuleGroup[] = [
     rules: [],
     remarks: [
       ['A leader sends its snapshot to a peer that needs discarded entries.', 'never-sends-snapshot'],
+      ['Entries inside your snapshot always match. Skip them, and take those that follow.', 'stuck-inside-snapshot'],
       [
         'Install no snapshot from a leader of a lower term, and none that ends before your last applied entry.',
         'stale-snapshot',
