@@ -66,3 +66,12 @@ it('a node that saves nothing yet is not restarted after compaction', () => {
   const edits: Edits = [['this.host.save({ currentTerm, votedFor, log, snapshot });', '']];
   expect(typesOf(edits, 'remembers-a-repair-after-compaction')).toEqual(['not-reached']);
 });
+
+it('the steps do not say that a node drops the tail that it wrongly keeps', { tags: ['slow'] }, () => {
+  const id = 'drops-entries-after-a-conflict';
+  const source = edited([[`${cut} this.log.push(entry);`, 'this.log[index - this.snapshot.index - 1] = entry;']]);
+  const outcome = outcomesOf(programOf(source), { checks: [id] })[id];
+  const story = outcome?.type === 'failed' ? outcome.failure?.steps.map(({ text }) => text).join(' ') : '';
+  expect(story).toMatch(/replaces entry \d, but not entr/);
+  expect(story).not.toContain('drops');
+});

@@ -1,6 +1,7 @@
 import { capitalize } from '../../../base/text.ts';
 import type { NodeId } from '../../../raft/types.ts';
 import { describeAction } from '../../../timeline/describe/describe-action.ts';
+import { entryRange } from '../../../timeline/describe/words.ts';
 import type { TimelineEvent } from '../../../timeline/events/event.ts';
 import type { Action } from '../../../timeline/run/action.ts';
 import { sidesOf } from '../../../timeline/run/links.ts';
@@ -42,7 +43,7 @@ export function tellSteps(
       addSentence(sentences, waiting[0].sentence);
     }
     const { atUs, event } = timed;
-    let sentence = isPartial === true && event.type !== 'became-leader' ? undefined : sentenceOf(timed);
+    let sentence = isPartial === true && event.type !== 'became-leader' ? undefined : sentenceAt(events, place);
     if (event.type === 'action') {
       world = changeWorld(world, event.action, atUs);
       // A split spares the links on which a message is held, because a cut would lose it.
@@ -81,6 +82,23 @@ export function tellSteps(
     text: formatSentence(sentence),
     ...(sentence.nodes[0] !== undefined && { node: sentence.nodes[0] }),
   }));
+}
+
+function sentenceAt(events: readonly TimelineEvent[], place: number): Sentence | undefined {
+  const timed = events[place];
+  if (timed === undefined || keptTail(events[place - 1], timed) !== undefined) return undefined;
+  return keptTail(timed, events[place + 1]) ?? sentenceOf(timed);
+}
+
+/** Events can change only the end of a log. So for an entry that is overwritten in place, they drop its tail and append it again. */
+function keptTail(cut: TimelineEvent | undefined, next: TimelineEvent | undefined): Sentence | undefined {
+  if (cut?.event.type !== 'entries-truncated' || next?.event.type !== 'entries-appended') return undefined;
+  const { fromIndex, lastIndex } = cut.event;
+  const { entries } = next.event;
+  const older = entries.find(({ term }, place) => term < (entries[place - 1]?.term ?? 0));
+  if (older === undefined || cut.actor !== next.actor || entries.at(-1)?.index !== lastIndex) return undefined;
+  const rest = `${entryRange(fromIndex, older.index - 1)}, but not ${entryRange(older.index, lastIndex)}`;
+  return { atUs: cut.atUs, nodes: [cut.actor], verb: ['replaces', 'replace'], rest };
 }
 
 function sentenceOf({ atUs, actor, event }: TimelineEvent): Sentence | undefined {
