@@ -370,6 +370,26 @@ const snapshotCases: readonly StepCase[] = [
     right: installs('n3', 'n1', snapshot(1, x), 'with x'),
   },
   {
+    rule: 'wrong-snapshot-term',
+    mistake: 'a node knows the last index of its snapshot, but not the term',
+    after: [...n2HasX, ...n1CompactsX, installs('n3', 'n1', snapshot(1, x), 'with x'), restarts('n3', {})],
+    wrong: sends('n3', 'n2', vote(2, { index: 1, term: 0 })),
+    right: sends('n3', 'n2', vote(2, x)),
+  },
+  {
+    rule: 'appends-wrongly',
+    mistake: 'a follower acknowledges entries that begin inside its snapshot, and stores none',
+    after: [
+      ...n2HasX,
+      ...n1CompactsX,
+      ...yIsSent,
+      installs('n3', 'n1', snapshot(1, x), 'with x'),
+      accepts('n3', 'n1', append(1, logStart, [x, y])),
+    ],
+    wrong: refuses('n3', 'n1', append(1, y, [entry(3, 1, 'x=2')])),
+    right: accepts('n3', 'n1', append(1, y)),
+  },
+  {
     rule: 'snapshot-not-saved',
     mistake: 'a node restarts without a snapshot that it has acknowledged',
     after: [...n2HasX, ...n1CompactsX, installs('n3', 'n1', snapshot(1, x), 'with x')],

@@ -12,7 +12,7 @@ import {
   checkNotStale,
   finding,
   isLeftOver,
-  lostEntry,
+  checkPromisedEnd,
   noteLogEnd,
   promiseTerm,
   seemsToKeepEntry,
@@ -192,7 +192,7 @@ export class ElectionRules {
       context.warn(causedIn(kept, installed.step, installed.step.at));
       return undefined;
     }
-    return last.index < record.entry.index || isNewer(record.entry, last) ? lostEntry(context, says) : undefined;
+    return checkPromisedEnd(context, last, says);
   }
 
   /** A candidate has promised its own vote once it answers a request, because Figure 2 asks for the save only then. */

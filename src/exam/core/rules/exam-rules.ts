@@ -220,7 +220,8 @@ export const examRules = {
     kind: 'unsafe',
     source: 'Figure 2, AppendEntries, rule 4',
     rule: 'A follower appends exactly those new entries that are not in its log yet, each at its index.',
-    cause: 'Entries are added at the end without a look at their index, so a repeated message adds them twice.',
+    cause:
+      'Entries are added at the end without a look at their index, so a repeated message adds them twice. Or a request that begins inside the snapshot is skipped as a whole.',
   },
   'commit-past-message': {
     kind: 'unsafe',
@@ -386,6 +387,13 @@ export const examRules = {
     source: 'Figure 13, rule 1',
     rule: 'A node ignores InstallSnapshot of an earlier term. Installing it does harm if the node loses later entries by it.',
     cause: 'The handler of InstallSnapshot does not return when term < currentTerm.',
+  },
+  'wrong-snapshot-term': {
+    kind: 'unsafe',
+    source: '§7',
+    rule: 'A node keeps the index and the term of the last entry in its snapshot. They are the end of its log until another entry follows.',
+    cause:
+      'That term is not set when a snapshot is taken or installed, is not saved, or is not used when the log is empty.',
   },
   'wrong-snapshot-data': {
     kind: 'unsafe',

@@ -28,6 +28,7 @@ const ofLogs: readonly ExamRuleId[] = [
   'refuses-vote',
   'vote-for-older-log',
   'wrong-last-entry',
+  'wrong-snapshot-term',
   'wrong-previous-entry',
   'accepts-gap',
   'drops-matching-entries',
@@ -61,6 +62,7 @@ const consequences: readonly (readonly [field: RegExp, rules: readonly ExamRuleI
     /\.\w*(?:snapshot|included|data)\w*$/i,
     [
       'wrong-snapshot-data',
+      'wrong-snapshot-term',
       'snapshot-not-saved',
       'snapshot-not-restored',
       'never-sends-snapshot',

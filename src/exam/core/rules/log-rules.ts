@@ -207,7 +207,10 @@ function promiseAcknowledged(context: StepContext, request: Rpc, entry: KnownEnt
   }
   // A late reply does not show that the node still has the entry, so the suspects of an earlier promise remain.
   if (kept.index < record.entry.index || (kept === record.entry && request !== rpcIn(context.step))) return;
+  const isUnconfirmed = kept !== record.entry || record.isAcrossSnapshot === true;
+  const beginsInside = request.kind === 'append' && (request.prev?.index ?? Infinity) < record.snapshotIndex;
   promiseEntry(context, kept);
+  record.isAcrossSnapshot = isUnconfirmed && beginsInside && kept.index > record.snapshotIndex;
   record.possibleTruncations.push(...truncationsSince(context, request, kept.index));
 }
 

@@ -4,7 +4,7 @@ import { type DrawnState, entryAt } from '../program/node-state.ts';
 import type { Rpc } from '../program/rpc.ts';
 import type { Step } from '../program/step.ts';
 import { type ExamRuleId, examRules, type Finding } from './exam-rules.ts';
-import { type KnownEntries, type KnownEntry, nameEntry } from './known-entries.ts';
+import { isNewer, type KnownEntries, type KnownEntry, nameEntry } from './known-entries.ts';
 
 interface Vote {
   readonly candidate: NodeId;
@@ -42,6 +42,8 @@ export interface NodeRecord {
   suspect: ExamRuleId;
   /** The steps that can have cut its log since it last showed that entry: restarts, snapshots and late messages. */
   possibleTruncations: Step[];
+  /** It has acknowledged that entry only for requests that begin inside its snapshot. */
+  isAcrossSnapshot?: boolean;
   /** Some programs answer each heartbeat with false. */
   hasAcceptedHeartbeat: boolean;
   /** The last index of a snapshot that it was given. */
@@ -172,6 +174,7 @@ export function promiseEntry(context: StepContext, entry: KnownEntry, isSnapshot
     noteUnsaved(context);
   }
   record.entry = entry;
+  record.isAcrossSnapshot = false;
   record.possibleTruncations = [];
   record.suspect = isSnapshot ? 'snapshot-not-saved' : 'drops-matching-entries';
 }
@@ -184,8 +187,26 @@ export function noteLogEnd({ record, leaveUnjudged }: StepContext, { index }: Lo
 
 /** `sign` continues "…, but": how the loss shows. */
 export function lostEntry(context: StepContext, sign: string): Finding {
-  const { entry, suspect } = context.record;
+  const { entry, suspect, isAcrossSnapshot, possibleTruncations } = context.record;
+  if (isAcrossSnapshot === true && possibleTruncations.length === 0 && context.step.reported.log === undefined) {
+    const what = `has acknowledged ${nameEntry(entry)} in a request that begins inside its snapshot, but lacks that entry: ${sign}.`;
+    return finding(context, 'appends-wrongly', what);
+  }
   return finding(context, suspect, `has lost ${nameEntry(entry)}, on which the cluster relies: ${sign}.`);
+}
+
+/** The node names the end of its log. With the index of its snapshot and a term that no entry there had, it has lost only the term. */
+export function checkPromisedEnd(context: StepContext, last: LogPlace, sign: string): Finding | undefined {
+  const { record, entries, step } = context;
+  const { entry, snapshotIndex } = record;
+  if (last.index >= entry.index && !isNewer(entry, last)) return undefined;
+  const mayExist = entries.at(last).parent !== undefined || entries.leaders.get(last.term)?.node === step.node;
+  if (mayExist || last.index !== entry.index || last.index !== snapshotIndex) return lostEntry(context, sign);
+  return finding(
+    context,
+    'wrong-snapshot-term',
+    `was given a snapshot that ends with ${nameEntry(entry)}, but ${sign}.`,
+  );
 }
 
 /** The finding if the node accepts a request of that term although it has been in a later one. */

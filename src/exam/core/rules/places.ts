@@ -28,6 +28,8 @@ const lossesInRestart: ReadonlySet<ExamRuleId> = new Set([
 export function locate(found: Finding, { step, record }: StepContext, output: StepOutput | undefined): Finding {
   // A no-op shows when it is due, long after it was appended.
   if (found.rule === 'no-op-in-lab') return found;
+  // The term can be lost where it is set, saved, read or used.
+  if (found.rule === 'wrong-snapshot-term') return found;
   if (lossesInRestart.has(found.rule)) {
     const { start, unsavedBeforeStart } = record.life;
     return start === undefined ? found : causedIn(found, start, unsavedBeforeStart?.at);

@@ -173,6 +173,7 @@ export const paperRules: readonly RuleGroup[] = [
         'snapshot-drops-entries',
         'snapshot-keeps-conflict',
       ],
+      ['Keep the index and the term of the last entry in your snapshot.', 'wrong-snapshot-term'],
       ['Give the whole snapshot to the service, also after a restart.', 'snapshot-not-restored', 'wrong-snapshot-data'],
     ],
   },
