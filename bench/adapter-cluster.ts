@@ -89,6 +89,7 @@ export async function withClient<Result>(
   retries: RaftClientOptions['client'] = {},
 ): Promise<Result> {
   const url = pathToFileURL('dist-node/raft-store.mjs').href;
+  // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- The bundle is built from the source of this type.
   const library = (await import(url)) as { readonly RaftClient: typeof RaftClient };
   const client = await library.RaftClient.connect({ endpoints, token: TOKEN, client: retries });
   try {

@@ -150,7 +150,10 @@ export class ClusterConnections {
     void socket.closed.then(() => this.#onClosed(endpoint, node));
     await socket.opened;
     // Another address of the same node may have been quicker.
-    if (!isNeeded()) return void socket.close();
+    if (!isNeeded()) {
+      socket.close();
+      return;
+    }
     this.#connected.set(node, endpoint);
     this.listener?.onConnected();
   }
