@@ -193,6 +193,7 @@ describe('A request whose target is a whole URL', () => {
     expect((await send(open, 'http://evil.example/health')).type).toBe('urn:whitewater:problem:forbidden-host');
     expect((await send(open, `${open.url}?x`, {}, 'POST')).detail).toBe('There is no POST /.');
     expect((await send(open, '//localhost/health')).detail).toBe('There is no GET //localhost/health.');
+    expect((await send(open, '/kv/config/b')).detail).toContain('Write a slash in a key as %2F.');
   });
 
   it('is refused unless it has a short and plain host', async () => {
