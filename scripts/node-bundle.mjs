@@ -69,6 +69,8 @@ async function buildChunks(input) {
       minify: false,
       rolldownOptions: {
         input,
+        // Paths in comments are relative to it. Builds from different folders would otherwise delete each other's chunks.
+        cwd: root,
         external,
         // Each node keeps the whole text in memory.
         output: {
