@@ -239,7 +239,7 @@ export class ElectionRules {
     if (drawn !== undefined && isLeftOver(context, drawn) && !isNewer(drawn, last)) return undefined;
     const has =
       step.reported.log === undefined ? `has taken ${nameEntry(own)} into its log` : `has ${nameEntry(own)} itself`;
-    const what = `votes for ${to}, whose log ${last.index === 0 ? 'is empty' : `ends with ${nameEntry(last)}`}, although it ${has}.`;
+    const what = `votes for ${to}, whose request says that its log ${last.index === 0 ? 'is empty' : `ends with ${nameEntry(last)}`}, although it ${has}.`;
     const keepsTail = context.drawn.log?.entries.some((entry) => entry.index > own.index && entry.term < own.term);
     if (keepsTail === true) {
       return finding(context, 'keeps-conflict', `${what} Entries of an earlier term still follow that one.`);
