@@ -5,7 +5,7 @@ import { invalidOption, RaftStoreError } from './store-error.ts';
 
 const texts = v.array(v.string());
 
-/** What a client reads of `/status`. */
+/** The fields of `/status` that a client reads. */
 export const statusSchema = v.object({
   id: v.string(),
   clusterId: v.nullish(v.string()),
@@ -18,7 +18,7 @@ export const statusSchema = v.object({
 });
 
 /**
- * What a client knows about its cluster. The first node that answers fixes the cluster. The members are those of the node that has
+ * The members and the leader, as a client knows them. The first node that answers fixes the cluster. The members are those of the node that has
  * committed the most, so a node that lags or is cut off cannot bring back an old list.
  */
 export class KnownMembers {

@@ -11,7 +11,7 @@ export interface HttpClientOptions {
   readonly urls: readonly string[];
   readonly token?: TokenSource;
   readonly tls?: Partial<TlsCredentials> | undefined;
-  /** What stands before `ca`, `cert` and `key` in advice. Default: `--`. */
+  /** The prefix of `ca`, `cert` and `key` in advice. Default: `--`. */
   readonly tlsPrefix?: string;
   /** Time limit for the start of a response, and then for each further part, milliseconds. Default: 10,000. */
   readonly timeoutMs?: number | undefined;
