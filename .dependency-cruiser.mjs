@@ -31,7 +31,7 @@ const folders = {
     folders: ['src/check', 'src/storage', 'src/host', 'src/timeline', 'src/kv', 'src/raft'],
     packages: [],
   },
-  'src/positions': { folders: simulator, packages: [] },
+  'src/typed-logs': { folders: simulator, packages: [] },
   'src/lab': { folders: simulator, packages: [] },
   'src/exam/core': {
     folders: ['src/sim', 'src/check', 'src/host', 'src/timeline', 'src/kv', 'src/raft'],
@@ -49,7 +49,7 @@ const folders = {
       'src/exam/sandbox',
       'src/exam/core',
       'src/lab',
-      'src/positions',
+      'src/typed-logs',
       ...simulator,
     ],
     packages: ['comlink'],
@@ -58,7 +58,7 @@ const folders = {
     folders: ['workers', 'src/attach', ...simulator],
     packages: ['@noble/ed25519', '@noble/hashes', 'comlink', 'idb-keyval', 'valibot'],
   },
-  'src/learn': { folders: ['src/cluster', 'src/yaml', 'src/positions', ...simulator], packages: ['valibot', 'yaml'] },
+  'src/learn': { folders: ['src/cluster', 'src/yaml', 'src/typed-logs', ...simulator], packages: ['valibot', 'yaml'] },
   'src/exam/browser': {
     folders: ['src/cluster', 'workers', 'src/exam/sandbox', 'src/exam/core', 'src/attach', ...simulator],
     packages: ['valibot'],
@@ -66,7 +66,7 @@ const folders = {
   'src/ui': {
     folders: [
       'src/learn',
-      'src/positions',
+      'src/typed-logs',
       'src/lab',
       'src/exam/browser',
       'src/exam/core',
@@ -154,7 +154,7 @@ const folders = {
       'src/exam/core',
       'src/server',
       'src/learn',
-      'src/positions',
+      'src/typed-logs',
       'src/lab',
       'src/cluster',
       'src/yaml',

@@ -1,6 +1,6 @@
-import { runOfHistory, runOfLoss } from '../src/positions/history-run.ts';
-import type { History } from '../src/positions/history.ts';
-import type { EntryPlace, Position } from '../src/positions/position.ts';
+import { runOfHistory, runOfLoss } from '../src/typed-logs/history-run.ts';
+import type { History } from '../src/typed-logs/history.ts';
+import type { EntryPlace, Position } from '../src/typed-logs/position.ts';
 import { exposeJob } from './job.ts';
 
 interface RunTask {

@@ -1,12 +1,12 @@
 import { writeFile } from 'node:fs/promises';
 import { decodeSpreadsheet } from '../../base/decode-text.ts';
 import { errorMessage } from '../../base/errors.ts';
-import { type Analysis, analyze } from '../../positions/analyze.ts';
-import { type Answer, ASSUMPTIONS, tellAnalysis, type ToldAnalysis } from '../../positions/answer-words.ts';
-import { runOfHistory } from '../../positions/history-run.ts';
-import { MAX_NODES, MAX_TERM, type Position } from '../../positions/position.ts';
-import { printLogs } from '../../positions/print-logs.ts';
-import { readLogs } from '../../positions/read-logs.ts';
+import { type Analysis, analyze } from '../../typed-logs/analyze.ts';
+import { type Answer, ASSUMPTIONS, tellAnalysis, type ToldAnalysis } from '../../typed-logs/answer-words.ts';
+import { runOfHistory } from '../../typed-logs/history-run.ts';
+import { MAX_NODES, MAX_TERM, type Position } from '../../typed-logs/position.ts';
+import { printLogs } from '../../typed-logs/print-logs.ts';
+import { readLogs } from '../../typed-logs/read-logs.ts';
 import { formatRun } from '../../timeline/input/run-file.ts';
 import { helpText } from '../help-text.ts';
 import { parseUpTo } from '../option-parsers.ts';

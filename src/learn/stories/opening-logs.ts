@@ -1,7 +1,7 @@
-import { analyze } from '../../positions/analyze.ts';
-import { tellAnalysis } from '../../positions/answer-words.ts';
-import { runOfHistory } from '../../positions/history-run.ts';
-import { readLogs } from '../../positions/read-logs.ts';
+import { analyze } from '../../typed-logs/analyze.ts';
+import { tellAnalysis } from '../../typed-logs/answer-words.ts';
+import { runOfHistory } from '../../typed-logs/history-run.ts';
+import { readLogs } from '../../typed-logs/read-logs.ts';
 import type { Run } from '../../timeline/run/run.ts';
 
 /** Returns the run that leads to the `logs` of a story or a challenge, or why there is none. */

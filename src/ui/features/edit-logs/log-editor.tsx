@@ -1,10 +1,10 @@
 import { ArrowRight, Grid3x3, Plus, TextAlignStart, Undo2, X } from 'lucide-react';
 import { useEffect, useEffectEvent, useMemo, useRef, useState } from 'react';
 import { flushSync } from 'react-dom';
-import { ASSUMPTIONS } from '../../../positions/answer-words.ts';
-import { findLimit, type Position } from '../../../positions/position.ts';
-import { printLogs } from '../../../positions/print-logs.ts';
-import { readLogs } from '../../../positions/read-logs.ts';
+import { ASSUMPTIONS } from '../../../typed-logs/answer-words.ts';
+import { findLimit, type Position } from '../../../typed-logs/position.ts';
+import { printLogs } from '../../../typed-logs/print-logs.ts';
+import { readLogs } from '../../../typed-logs/read-logs.ts';
 import { useIsPhone } from '../../state/phone.ts';
 import { openPlace, useTypedLogs } from '../../state/places.ts';
 import { Button, IconButton } from '../../widgets/button.tsx';

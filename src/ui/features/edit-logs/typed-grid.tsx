@@ -1,6 +1,6 @@
 import { type CSSProperties, useId, useRef, useState } from 'react';
 import { listed } from '../../../base/text.ts';
-import { MAX_ENTRIES, type Position } from '../../../positions/position.ts';
+import { MAX_ENTRIES, type Position } from '../../../typed-logs/position.ts';
 import { noTermHues, termColor } from '../../../timeline/view/term-hues.ts';
 import { useIsPhone } from '../../state/phone.ts';
 import { MajorityMark } from '../../widgets/majority-mark.tsx';

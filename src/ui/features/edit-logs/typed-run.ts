@@ -1,6 +1,6 @@
 import * as v from 'valibot';
 import { encodeLink } from '../../../cluster/run/run-link.ts';
-import type { HistoryLine } from '../../../positions/answer-words.ts';
+import type { HistoryLine } from '../../../typed-logs/answer-words.ts';
 import type { Run } from '../../../timeline/run/run.ts';
 import type { PlaygroundContextValue } from '../../state/hooks.ts';
 import { openPlace } from '../../state/places.ts';

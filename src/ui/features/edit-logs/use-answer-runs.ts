@@ -1,8 +1,8 @@
 import { useEffect, useRef, useState } from 'react';
 import { listed } from '../../../base/text.ts';
 import { runJob } from '../../../cluster/jobs/run-jobs.ts';
-import { tellAnalysis, tellLoss } from '../../../positions/answer-words.ts';
-import type { EntryPlace, Position } from '../../../positions/position.ts';
+import { tellAnalysis, tellLoss } from '../../../typed-logs/answer-words.ts';
+import type { EntryPlace, Position } from '../../../typed-logs/position.ts';
 import type { Run } from '../../../timeline/run/run.ts';
 import { useActions, usePlaygroundStore } from '../../state/hooks.ts';
 import { termAt } from './marks.ts';

@@ -1,7 +1,7 @@
 import { parseChallenge } from '../../../learn/challenges/challenge.ts';
 import { course, ladder } from '../../../learn/library.ts';
 import { parseStory } from '../../../learn/stories/story.ts';
-import { examples } from '../../../positions/examples.ts';
+import { examples } from '../../../typed-logs/examples.ts';
 import { sabotageNames } from '../../../raft/rules.ts';
 import { sabotageCatalog } from '../../../raft/sabotage.ts';
 import { requestOpen } from '../../state/open-requests.ts';

@@ -2,8 +2,8 @@
 import { act } from 'react';
 import { createRoot } from 'react-dom/client';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
-import { analyze } from '../../../../src/positions/analyze.ts';
-import type { Log, Position } from '../../../../src/positions/position.ts';
+import { analyze } from '../../../../src/typed-logs/analyze.ts';
+import type { Log, Position } from '../../../../src/typed-logs/position.ts';
 import { useAnswers } from '../../../../src/ui/features/edit-logs/use-answers.ts';
 
 const signals = vi.hoisted((): AbortSignal[] => []);

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { examples } from '../../src/positions/examples.ts';
+import { examples } from '../../src/typed-logs/examples.ts';
 import { runInProcess } from '../cli/run-in-process.ts';
 
 async function ask(logs: string, ...flags: readonly string[]): Promise<Record<string, unknown>> {

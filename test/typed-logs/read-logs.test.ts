@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { examples } from '../../src/positions/examples.ts';
-import { printLogs } from '../../src/positions/print-logs.ts';
-import { readLogs } from '../../src/positions/read-logs.ts';
+import { examples } from '../../src/typed-logs/examples.ts';
+import { printLogs } from '../../src/typed-logs/print-logs.ts';
+import { readLogs } from '../../src/typed-logs/read-logs.ts';
 
 /** The position in one line, and its notes. */
 function read(text: string, nodes?: number): readonly string[] {

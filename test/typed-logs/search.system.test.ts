@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { endsIn, playHistory } from '../../src/positions/history.ts';
-import { beginsWith } from '../../src/positions/position.ts';
-import { findPossibility } from '../../src/positions/possibility.ts';
-import { countSafe, findLoss } from '../../src/positions/safety.ts';
+import { endsIn, playHistory } from '../../src/typed-logs/history.ts';
+import { beginsWith } from '../../src/typed-logs/position.ts';
+import { findPossibility } from '../../src/typed-logs/possibility.ts';
+import { countSafe, findLoss } from '../../src/typed-logs/safety.ts';
 import { createRandom } from '../../src/raft/random.ts';
 import { allPositions, canLead, enumerate, keyOf, numbersOf } from './enumerate.ts';
 import { drawLogs } from './random-position.ts';

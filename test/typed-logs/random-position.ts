@@ -1,4 +1,4 @@
-import { beginsWith, type Log } from '../../src/positions/position.ts';
+import { beginsWith, type Log } from '../../src/typed-logs/position.ts';
 import { below, between, chance, type Random } from '../../src/raft/random.ts';
 
 /** Logs whose terms rise and that obey Log Matching. Each term continues some earlier entry, and each node has some path. */
