@@ -14,6 +14,12 @@ export interface PositionNode {
   readonly log: Log | undefined;
   /** It cannot vote in the next election. */
   readonly isDown: boolean;
+  /** It leads its current term. It may not have heard of a later term, so several nodes can lead. */
+  readonly isLeader?: boolean;
+  /** Its current term, if that is given. */
+  readonly term?: number;
+  /** The highest index that it knows to be committed, if that is given. */
+  readonly commitIndex?: number;
 }
 
 /** An entry of the log of a node. Indexes count from 1. */
@@ -40,8 +46,18 @@ export function findLimit({ nodes }: Position): string | undefined {
     const term = log.find((one) => !Number.isInteger(one) || one < 1 || one > MAX_TERM);
     if (term !== undefined) return `The log of ${name} has the term ${term}, but terms go from 1 to ${MAX_TERM}.`;
   }
+  for (const { name, term = 0, commitIndex = 0 } of nodes) {
+    if (!isUpTo(term, MAX_TERM)) return `${name} is in term ${term}, but a current term goes from 0 to ${MAX_TERM}.`;
+    if (!isUpTo(commitIndex, MAX_ENTRIES)) {
+      return `${name} has the commit index ${commitIndex}, but a commit index goes from 0 to ${MAX_ENTRIES}.`;
+    }
+  }
   const { length } = termsOf(nodes.map(({ log = [] }) => log));
   return length > MAX_TERMS ? `The logs have ${length} different terms, and the limit is ${MAX_TERMS}.` : undefined;
+}
+
+function isUpTo(value: number, highest: number): boolean {
+  return Number.isInteger(value) && value >= 0 && value <= highest;
 }
 
 /** The different terms of all entries, in rising order. */
