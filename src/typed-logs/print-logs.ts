@@ -1,8 +1,17 @@
-import type { Log, Position } from './position.ts';
+import type { Log, Position, PositionNode } from './position.ts';
 
 /** Writes a position as `readLogs` reads it. */
 export function printLogs({ nodes }: Position): string {
-  return nodes.map(({ name, log, isDown }) => `${name}: ${printLog(log)}${isDown ? ' down' : ''}`).join('\n');
+  return nodes.map(printNode).join('\n');
+}
+
+function printNode({ name, log, isDown, isLeader, term, commitIndex }: PositionNode): string {
+  const facts = [
+    ...(isLeader === true ? ['leader'] : []),
+    ...(term === undefined ? [] : [`term ${term}`]),
+    ...(commitIndex === undefined ? [] : [`commit ${commitIndex}`]),
+  ];
+  return `${name}${facts.length > 0 ? ` (${facts.join(', ')})` : ''}: ${printLog(log)}${isDown ? ' down' : ''}`;
 }
 
 function printLog(log: Log | undefined): string {

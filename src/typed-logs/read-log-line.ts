@@ -1,87 +1,97 @@
 import { oneLine, shown } from '../base/text.ts';
+import { type Entries, NO_ENTRY, readEntries } from './read-entries.ts';
+import { type Facts, readFacts, splitFacts } from './read-facts.ts';
 
-/** One node as a line names it. */
-export interface LogLine {
+export interface Named {
   readonly name: string | undefined;
-  /** The digits of each entry. Undefined for a log that is unknown. */
-  readonly numbers: readonly string[] | undefined;
-  /** The numbers stand in a list or in cells, so each is one term. */
-  readonly isList: boolean;
-  readonly isDown: boolean;
-  /** Nothing follows the name, not even a mark for an empty log. */
-  readonly isBare: boolean;
+  /** What sets the name apart: `(a)` or `a)`, `a:` or `a =`, `a,`, or nothing. */
+  readonly mark: 'bracket' | 'colon' | 'cell' | 'none';
 }
 
+/** One node as a line names it. */
+export interface LogLine extends Named, Entries {
+  readonly facts: readonly Facts[];
+  /** No log follows the name, not even a mark for an empty one. */
+  readonly isBare: boolean;
+  /** Words in brackets after the log. */
+  readonly remark: string | undefined;
+}
+
+export type ReadLine = LogLine | (Named & { readonly error: string });
+
 const MAX_NAME_LENGTH = 24;
-const GAP = 'a log has no gaps, but this one has an empty cell before an entry.';
-const GROUPS =
-  'the numbers are in several groups, which could be logs or entries. Write one line for each node, with only the terms of its entries.';
 
 /** A name that needs no colon after it. */
 export const PLAIN_NAME =
   /^(?:(?:server|node|follower|replica|peer) ?(?:\d+|[a-z])|[a-z]\d*|leader|follower)(?=$|[\s,;[])/i;
-const MARKED_NAME = /^(?:\(([^()]+)\)\s*[:=]?|([^:=[\t]+?)\s*(?:[:=]|->|→)|(\w+)[).](?=\s)|([^\t]*\p{L}[^\t]*)(?=\t))/u;
-const DOWN = /\(?\b(?:down|crashed|dead|offline)\b\)?/i;
+const MARKED_NAMES = [
+  ['bracket', /^\(([^()]+)\)\s*[:=]?/],
+  ['colon', /^([^:=[\t]+?)\s*(?:[:=]|->|→)/],
+  ['bracket', /^(\w+)[).](?=\s|$)/],
+  ['cell', /^([^\t]*\p{L}[^\t]*)(?=\t)/u],
+] as const;
+const FIRST_CELL = /^\p{L}[^,;[]*(?=[,;])/u;
+/** The start of a log without a name: `T1 T2`, `<1,1,add>`, `(1,1,add)`, `(1) (2)`, `1 2 term=4`, and all of `(1, 2)` and `1.`. */
+const NO_NAME =
+  /^(?:t\d+[\s,;]+t\d|[<⟨] *\d+ *,|\( *\d+ *, *\d+ *, *'?\p{L}|\([^\p{L}()]+\)[\s,;]*(?:$|\(\d+[,)])|\d[\d ,]* (?:term|current|commit)|\d+[.)]$)/iu;
+const DOWN = /\((?:down|crashed|dead|offline)\)|\b(?:down|crashed|dead|offline)\b(?![^()]*\))/i;
+const REMARK = /(?<=[\d\]?-]) +\((?!t\d|empty\)|none\))(\p{L}[^()]*)\)[\s,;]*$/iu;
 /** Labels of lines that stand beside logs on a slide. */
 const NOT_A_NODE =
   /^(?:(?:log|commit|next|match)?[ _]?index(?:es)?|indices|idx|commit(?:ted)?|current[ _]?term|last[ _]?applied|voted[ _]?for)$/i;
-const NO_ENTRY = /^(?:[-–—∅_]+|empty|none)$/i;
 
-/** Reads a line such as `n1: 1 2 4`, `S1 = [1, 2, 4]` or `(a) 1,2,4 down`. Tabs separate the cells of a table. */
-export function readLogLine(line: string): LogLine | { readonly error: string } {
-  const isDown = DOWN.test(line);
+export function isPlainName(text: string): boolean {
+  return PLAIN_NAME.exec(text)?.[0] === text;
+}
+
+/** Reads a line such as `n1: 1 2 4`, `S1 (leader) = [1, 2, 4]` or `(a) 1,2,4 down`. Tabs separate the cells of a table. */
+export function readLogLine(line: string): ReadLine {
+  const facts: Facts[] = DOWN.test(line) ? [{ isDown: true }] : [];
   const text = line
     .replace(DOWN, '')
     // `1*3` must not become 13.
     .replaceAll(/(?<![\d"“”`*])["“”`*]+|["“”`*]+(?![\d"“”`*])/g, '')
-    .replace(/^ *[-•] +(?=[^-\s])/, '')
+    .replaceAll(/(?<=\S)(?<!^ *[-•](?= +\(.*\).*\d)) *\(([^()]+)\)/g, (whole, inside: string) => {
+      const found = readFacts(inside);
+      facts.push(...(found ?? []));
+      return found === undefined ? whole : '';
+    })
+    .replace(/^ *[-•] +(?=[^-\s])(?!\([^()]*\)\s*$)/, '')
     .replace(/^ +/, '');
-  const { name, rest } = splitName(text);
-  if (name !== undefined && name.length > MAX_NAME_LENGTH) {
-    return { error: `the name ${shown(name)} has more than ${MAX_NAME_LENGTH} characters.` };
+  const { rest, ...named } = splitName(text);
+  const { name = '' } = named;
+  if (name.length > MAX_NAME_LENGTH) {
+    return { ...named, error: `the name ${shown(name)} has more than ${MAX_NAME_LENGTH} characters.` };
   }
-  if (name !== undefined && NOT_A_NODE.test(name)) {
-    return { error: `${shown(name)} is not a node. Leave out this line, and write only the logs.` };
+  if (NOT_A_NODE.test(name)) {
+    return { ...named, error: `${shown(name)} is not a node. Leave out this line, and write only the logs.` };
   }
-  const body = rest.replace(/^ *[\t,;]?/, '').replace(/[\s,;.]+$/, '');
-  const cells = body.split(/[\t,;]/);
-  const lastCell = cells.map((cell) => /\d/.test(cell)).lastIndexOf(true);
-  if (cells.slice(0, Math.max(0, lastCell)).some((cell) => cell.trim() === '')) return { error: GAP };
-  const words = body.split(/[\s,;[\]()]+/).filter((word) => word !== '');
-  const known = { name, isDown, isList: /\[|\t.*\t/.test(rest), isBare: body === '' && !isDown };
-  if (words.length === 1 && (words[0] === '?' || words[0] === 'unknown')) return { ...known, numbers: undefined };
-  const count = words.map((word) => NO_ENTRY.test(word)).lastIndexOf(false) + 1;
-  const wrong = words.slice(0, count).find((word) => !/^\d+$/.test(word));
-  if (wrong === undefined) return hasGroups(body) ? { error: GROUPS } : { ...known, numbers: words.slice(0, count) };
-  return NO_ENTRY.test(wrong)
-    ? { error: GAP }
-    : {
-        error: `${shown(wrong)} is not a term. Write a colon after the name, and each term as a number, such as “n1: 1 1 2”.`,
-      };
+  const after = splitFacts(rest.replace(REMARK, '').replace(/^ *log *[:=]?(?= *[[\d])/i, ''));
+  const entries = readEntries(after.before);
+  if ('error' in entries) return { ...named, ...entries };
+  const isBare = /^[\s,;.]*$/.test(after.before);
+  return { ...named, ...entries, facts: [...facts, ...after.facts], isBare, remark: REMARK.exec(rest)?.[1] };
 }
 
-/** Returns true for `1 2; 1` and `(1,1) (2,1)`: one separator parts the numbers, and another joins some of them. */
-function hasGroups(body: string): boolean {
-  return [/[\t;]/, /[\t,;]/, /[\])][\s,;]*[[(]/].some((separator) => {
-    const counts = body.split(separator).flatMap((group) => group.match(/\d+/g)?.length ?? []);
-    return counts.length > 1 && counts.some((count) => count > 1);
-  });
-}
-
-function splitName(text: string): { readonly name: string | undefined; readonly rest: string } {
-  const marked = MARKED_NAME.exec(text);
-  const name = marked
-    ?.slice(1)
-    .find((group?: string) => group !== undefined)
-    ?.trim();
-  // `(1, 2)` and `(1) (2)` have no name.
-  const isLog =
-    marked?.[1] !== undefined &&
-    /^[\s,;]*(?:$|\(\d+[,)])/.test(text.slice(marked[0].length)) &&
-    !/\p{L}/u.test(marked[1]);
-  if (marked !== null && name !== undefined && !isLog && !NO_ENTRY.test(name)) {
-    return { name: /^\d+$/.test(name) ? `n${name}` : oneLine(name), rest: text.slice(marked[0].length) };
-  }
+function splitName(text: string): Named & { readonly rest: string } {
+  if (NO_NAME.test(text)) return { name: undefined, mark: 'none', rest: text };
   const [plain] = PLAIN_NAME.exec(text) ?? [];
-  return { name: plain, rest: text.slice(plain?.length ?? 0) };
+  const rest = text.slice(plain?.length ?? 0);
+  // In `S1 1 2 term=4`, the sign belongs to the fact.
+  const { before, facts } = splitFacts(rest);
+  const hasMark = plain === undefined || facts.length === 0 || !/^[\d\s,;]*\d[\s,;]*$/.test(before);
+  for (const [mark, pattern] of hasMark ? MARKED_NAMES : []) {
+    const [whole = '', found] = pattern.exec(text) ?? [];
+    const name = found?.trim();
+    if (name !== undefined && !NO_ENTRY.test(name)) {
+      return { name: /^\d+$/.test(name) ? `n${name}` : oneLine(name), mark, rest: text.slice(whole.length) };
+    }
+  }
+  const [cell] = FIRST_CELL.exec(text) ?? [];
+  // In `n1 1,2,4`, the first cell has a name and a term.
+  const hasTerm =
+    (plain !== undefined && /^ +(?:[(<⟨]?t?\d|[-?]|empty|none|unknown)/i.test(rest)) || /\d +\d/.test(cell ?? '');
+  if (cell === undefined || hasTerm || NO_ENTRY.test(cell) || cell === 'unknown')
+    return { name: plain, mark: 'none', rest };
+  return { name: oneLine(cell.trim()), mark: 'cell', rest: text.slice(cell.length) };
 }

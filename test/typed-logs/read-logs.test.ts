@@ -10,10 +10,13 @@ function read(text: string, nodes?: number): readonly string[] {
 }
 
 const INDEXES = 'Line 1 was read as a row of indexes.';
-const TITLE = 'Line 1 was read as a title.';
+const TITLE: unknown = expect.stringMatching(/^Line 1, “.+”, was left out as a (?:heading|remark)\.$/);
+const LEADER: unknown = expect.stringMatching(
+  /is only a name here\. To say that the node leads, write “.+ \(leader\)”/,
+);
 
 describe('Logs are read', () => {
-  it.each([
+  it.each<[string, ...unknown[]]>([
     ['n1: 1 2 4\nn2: -\nn3: 1 3 down\n', 'n1: 1 2 4 | n2: - | n3: 1 3 down'],
     ['1 2 4\r\n\r\n1 2\r\n-', 'n1: 1 2 4 | n2: 1 2 | n3: -'],
     [
@@ -26,7 +29,7 @@ describe('Logs are read', () => {
     ['a) 1 2\nb) 1', 'a: 1 2 | b: 1'],
     ['1. 1 2\n2. 1', 'n1: 1 2 | n2: 1'],
     ['Server 1 1 2\nServer 2 1', 'Server 1: 1 2 | Server 2: 1'],
-    ['leader for term 8: 1 1 4\na 1 1\nb:', 'leader for term 8: 1 1 4 | a: 1 1 | b: -'],
+    ['leader for term 8: 1 1 4\na 1 1\nb:', 'leader for term 8: 1 1 4 | a: 1 1 | b: -', LEADER],
     ['- **n1**: 1 2\n- **n2**: 1', 'n1: 1 2 | n2: 1'],
     ['n1\t1\t2\t\nn2\t1\t\t\nn3\t\t\t', 'n1: 1 2 | n2: 1 | n3: -'],
     ['1\t1\t2\n1\t\t', 'n1: 1 1 2 | n2: 1'],
@@ -69,6 +72,28 @@ describe('Logs are read', () => {
     expect(read(text)).toEqual(expected);
   });
 
+  it.each<[string, string, ...RegExp[]]>([
+    ['Leader: T1 T1 T2\nA: 1', 'Leader: 1 1 2 | A: 1', /write “Leader \(leader\)”/],
+    ['T1: 1 2\nT2: 1', 'T1: 1 2 | T2: 1'],
+    ['Old leader;1;2\nFollower 1;1', 'Old leader: 1 2 | Follower 1: 1', /only a name/],
+    ['A: 1 term 2\nB: 1 <- leader', 'A (term 2): 1 | B (leader): 1'],
+    ['S1 1 2 term=4\nS2 1', 'S1 (term 4): 1 2 | S2: 1'],
+    ['S1 (follower, term 2): 1', 'S1 (term 2): 1', /do not use that S1 is a follower/],
+    ['S1: 1 (was down) \nS2: 1 # not the leader', 'S1: 1 | S2: 1', /“was down”/, /“not the leader”/],
+    ['term: 4\nn1: 1 2\nn2: 1', 'n1: 1 2 | n2: 1', /^Line 1, “term: 4”, was left out, because it names no node/],
+    ['leader: n2\nterm: 4\n1 | 1', 'n1: 1 | n2 (leader, term 4): 1', /^Line 2.* about the leader, n2/],
+    ['Nodes: 3\nn1: 1 2\nn2: 1', 'n1: 1 2 | n2: 1 | n3: ?'],
+    ['round: 4\nn1: 1\nn2: 1', 'round: 4 | n1: 1 | n2: 1', /^Line 1 was read as a node named round/],
+    ['(a)\n(b) 1\n(c)', 'a: - | b: 1 | c: -'],
+    ['S1:\n  term: 3\n  log: 1 2\nS2:\n  log: 1\n  commit: 1', 'S1 (term 3): 1 2 | S2 (commit 1): 1'],
+    ['10 11 <- slot\nS1 (commit 10): 3 3', 'S1 (commit 1): 3 3', /index 10 is entry 1/, /commit index 10 is 1/],
+    ['node,1,2,votes\nS1,1,2,3', 'S1: 1 2', /column “votes”/, /row of indexes/],
+    ['{"leader":"a","logs":{"a":[{"term":2,"op":"x"}]}}', 'a (leader): 2', /field “op”/],
+    ['n1: 1\nn2: 1\nWho can win?', 'n1: 1 | n2: 1', /^Line 3, “Who can win\?”, was left out/],
+  ])('with their facts, and a note on all that is left out: %j', (text, logs, ...notes) => {
+    expect(read(text)).toEqual([logs, ...notes.map((note): unknown => expect.stringMatching(note))]);
+  });
+
   it('with unknown logs for further nodes', () => {
     expect(read('n1: 1 2\nn3: 1', 4)).toEqual(['n1: 1 2 | n3: 1 | n4: ? | n5: ?']);
     expect(read('1 | 1 | 1', 2)).toEqual(['There are 3 logs, but only 2 nodes.']);
@@ -97,12 +122,36 @@ it.each([
   ['[1, 2], [1], [1]', /^Line 1: the numbers are in several groups/],
   ['(1,1) (2,1)\n(1,1)', /^Line 1: the numbers are in several groups/],
   ['1 2 | 1 2\n1 | 1', /^Line 1: the numbers are in several groups/],
-  ['| node | term | log |\n|-|-|-|\n| n1 | 3 | 1 2 |', /^Line 3: the numbers are in several groups/],
   ['| index | n1 | n2 |\n|-|-|-|\n| 1 | 1 | 1 |\n| 2 | 3 | |', /^Line 1: the nodes are the columns/],
   ['a b c\n1 1 1\n2 2 3', /^Line 1: the nodes are the columns/],
   ['n1: 1 1\nn2: 1\nindex: 1 2', /^Line 3: index is not a node/],
-  ['n1: 1 1\nn2: 1\ncommitIndex = 1', /^Line 3: commitIndex is not a node/],
-  ['current term: 3\nn1: 1 1', /^Line 1: "current term" is not a node/],
+  ['n1: 1 1\nn2: 1\ncommitIndex = 1 1', /^Line 3: commitIndex is not a node/],
+  ['term: 3 3\nn1: 1 1\nn2: 1', /^Line 1: “term” could be a log or the terms of the nodes/],
+  ['S1: 3 or 3 3 or 3 4\nS2: 3 or 3 or 3', /^Line 1: “or” joins several cases/],
+  ['S1: 3   S1: 3 3\nS2: 3 or S2: 3', /^Line 2: “or” joins several cases/],
+  ['Node 2 log: index 21\nNode 3 log: index 55', /^Line 1: an index or a length does not say which terms/],
+  ['{"n1": 21, "n2": 5}', /^Line 1: “n1” has a number in place of a list/],
+  ['{"matchIndex": {"n1": 21, "n2": 5}}', /^Line 1: an index or a length/],
+  ['[\n[\n1,\n2\n],\n[\n1', /^Line 7: the JSON has an error or ends too early/],
+  ['{"a": [1],\n"a": [2]}', /^Line 2: the JSON has “a” twice/],
+  ['[[1.2], [1]]', /^Line 1: “1.2” is not a term/],
+  ['S1:\n1 2\n1', /^Line 1: several logs follow “S1:”/],
+  ['S1: 1\n(b)\nS2: 1', /^Line 2: “b” could be a heading or a node/],
+  ['alpha:\nbeta: 1\ngamma: 1', /^Line 1: “alpha” could be a heading or a node/],
+  ['alpha 1,2\nbeta 1,2', /^Line 1: the number in “alpha 1” could be a term/],
+  ['Server 1: x\nServer 2: 1', /^Line 1: x is not a term/],
+  ['alpha;1;x\nbeta;1', /^Line 1: x is not a term/],
+  ['A: term 2\nB: 1', /^Line 1: this could be an entry or the current term/],
+  ['leader: S9\nS1: 1', /^Line 1: no node is named “S9”/],
+  ['S1 (term 2): 1\nS1 is in term 3', /^Line 2: one node has two current terms, 2 and 3/],
+  ['nodes: 2\n1 | 1 | 1', /^Line 1: there are 3 logs, but only 2 nodes/],
+  ['node,1,2,commit\nS1,1,1', /^Line 2: the row has 3 cells, but the head has 4/],
+  ['Node Term Log\nS1 3 1 2', /^Line 1: spaces do not show where a column ends/],
+  ['node,index,term\nS1,1,1', /^Line 1: this table has a row for each entry/],
+  ['1.1 1.2\n1.1 2.1', /^Line 2: index and term have another order/],
+  ['2.5 2.6', /^Line 1: each entry has two numbers/],
+  [`${'ab\n'.repeat(6_600)}n1: 1`, /^Line 101: the text has more than 100 lines/],
+  ['1'.repeat(2_001), /^Line 1: the line has more than 2000 characters/],
   ['n1: 1*3 2', /^Line 1: "1\*3" is not a term/],
   ['a: 1\na: 2', /^Line 2: an earlier line already has a node named a/],
   ['1\n'.repeat(10), /^Line 10: there are 10 nodes, and the limit is 9/],

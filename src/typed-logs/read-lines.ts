@@ -1,0 +1,241 @@
+import { readColumns } from './read-columns.ts';
+import { fieldOf, readStatement, type Statement } from './read-facts.ts';
+import {
+  checkEmptyLog,
+  firstIndexOf,
+  hasIndexLabel,
+  isHeading,
+  isInSeries,
+  isNodeName,
+  namesColumns,
+} from './read-headings.ts';
+import { isPlainName, type LogLine, type ReadLine, readLogLine } from './read-log-line.ts';
+import { COMMENT, readRows, type Row } from './read-rows.ts';
+import { quote, type Reading, refuse } from './reading.ts';
+
+/** A row, and what it says if it is a log or a statement. */
+interface Line extends Row {
+  readonly read: ReadLine;
+  readonly statement?: Statement | undefined;
+}
+
+/** Below such a head, a number in the first cell names a node. */
+const NODE_COLUMN = /^[ "*]*(?:nodes?|servers?|names?|replicas?|id)[ "*]*[\t,;]/i;
+
+/**
+ * Reads each line as a log, a statement, or something that a note names as left out, and refuses any other. If `reading` has
+ * nodes already, the lines stand above them.
+ */
+export function readLines(texts: readonly string[], reading: Reading): void {
+  const rows = readColumns(readRows(texts), reading.notes).filter((row) => {
+    const isComment =
+      COMMENT.test(row.text) && !row.isHead && !(hasIndexLabel(row) && firstIndexOf(row.text) !== undefined);
+    if (isComment) leaveOut(row, 'remark', reading);
+    return !isComment;
+  });
+  const all = joinNames(findStatements(readEach(rows), reading.nodes));
+  for (const one of all) {
+    if (one.statement === undefined) continue;
+    const { statement, line, text, facts } = one;
+    const more = statement.type === 'facts' ? { facts: [...statement.facts, ...facts] } : {};
+    reading.statements.push({ ...statement, ...more, line, text });
+    noteRemark(line, one.remark, reading);
+  }
+  const lines = skipHeadings(
+    all.filter(({ statement }) => statement === undefined),
+    reading,
+  );
+  if (reading.nodes.length > 0 && lines[0] !== undefined) {
+    refuse(lines[0].line, 'this is no heading, and JSON follows it. Write all logs in one way.');
+  }
+  const logs = logsIn(lines);
+  for (const [place, one] of lines.entries()) {
+    const isLast = place > 0 && lines.slice(place).every(({ read }) => 'error' in read);
+    const isSentence = /\p{L}+ \p{L}+ \p{L}/u.test(one.text) && !isNodeName(one.read) && !isInSeries(one.read, logs);
+    if ((isLast && isSentence && isHeading(one, one.read, logs)) || COMMENT.test(one.text))
+      leaveOut(one, 'remark', reading);
+    else addNode(one, logs, reading);
+  }
+}
+
+function readEach(rows: readonly Row[]): readonly Line[] {
+  const head = rows.findIndex(({ text }) => NODE_COLUMN.test(text));
+  // A lone `T1` is a log, unless it can be the name of a log of plain numbers.
+  const hasPrefix =
+    rows.some(({ text }) => /\bt\d+[\s,;]+t\d/i.test(text)) ||
+    rows.every(({ text }) => !/^[\s[]*\d|^\s*t\d+\W+\d/i.test(text));
+  return rows.map((row, place) => {
+    const text = head >= 0 && place > head ? row.text.replace(/^[ "]*(\d+)[ "]*(?=[\t,;]|$)/, 'n$1') : row.text;
+    return { ...row, read: readLogLine(hasPrefix ? text.replace(/^ *t(\d+)(?=[\s,;]*(?:$|\(|down))/i, '[$1]') : text) };
+  });
+}
+
+/** The lines that certainly have a log. */
+function logsIn(lines: readonly Line[]): readonly LogLine[] {
+  return lines.flatMap(({ read, isHead }) => ('error' in read || read.isBare || isHead ? [] : [read]));
+}
+
+function findStatements(lines: readonly Line[], known: readonly LogLine[]): readonly Line[] {
+  return lines.map((one, place) => {
+    const isLog = !('error' in one.read);
+    const others = lines.flatMap((other, at) => {
+      const read = hasOnlyLog(lines[at + 1]) ? labelOf(other) : undefined;
+      return at === place ? [] : [...logsIn([other]), ...(read === undefined ? [] : [read])];
+    });
+    const names = new Set([...others, ...known].map(({ name }) => name?.toLowerCase()));
+    const isLabel = hasOnlyLog(lines[place + 1]) && /[():]/.test(one.text);
+    // `n3 down` is an empty log, unless another line has the log of n3.
+    const canBeNode = isLog && (isLabel || !/^[^():]*[ .](?:leads|current|leader|term|commit)/i.test(one.text));
+    const isName = (name: string): boolean =>
+      names.has(name.toLowerCase()) || (!canBeNode && isPlainName(name) && !/^leader$/i.test(name));
+    return one.isHead ? one : { ...one, statement: readStatement(one.text, isName) };
+  });
+}
+
+/** Returns true for `1 2` and `log: 1 2`. */
+function hasOnlyLog(one: Line | undefined): boolean {
+  if (one === undefined || 'error' in one.read || one.statement !== undefined) return false;
+  const { name, isBare } = one.read;
+  return name === undefined ? !hasIndexLabel({ ...one, text: one.text.trim() }) : !isBare && fieldOf(name) === 'log';
+}
+
+/** Reads a line that has only a name. */
+function labelOf({ read, text, statement, isHead }: Line): LogLine | undefined {
+  const label =
+    'error' in read && /^[\s*]*\p{L}[^:=]*(?:\(.*\))?$/u.test(text) && !/\d[\s,;]+\d/.test(text)
+      ? readLogLine(`${text}:`)
+      : read;
+  return 'error' in label || !label.isBare || label.name === undefined || statement !== undefined || isHead
+    ? undefined
+    : label;
+}
+
+/**
+ * Joins each name on a line of its own with the log below it, and with the facts that stand between them or are indented. One
+ * label above all logs is a heading instead, unless only a node has such a name.
+ */
+function joinNames(lines: readonly Line[]): readonly Line[] {
+  const isLoose = (one: Line | undefined): boolean =>
+    one?.statement?.type === 'facts' && one.statement.name === undefined;
+  const blocks = lines.flatMap((first, start) => {
+    const label = labelOf(first);
+    let end = start + 1;
+    while (isLoose(lines[end])) end += 1;
+    const log = lines[end];
+    if (label === undefined || log === undefined || !hasOnlyLog(log)) return [];
+    while (isLoose(lines[end + 1]) && /^\s/.test(lines[end + 1]?.text ?? '')) end += 1;
+    return [{ first, label, log, parts: lines.slice(start, end + 1), next: lines[end + 1] }];
+  });
+  const names = [...logsIn(lines), ...blocks.map(({ label }) => label)];
+  const isName = ({ label, log }: (typeof blocks)[number], place: number): boolean =>
+    place > 0 ||
+    isNodeName(label) ||
+    isInSeries(label, names) ||
+    (blocks.length > 1 &&
+      !isAboveSeries(
+        log,
+        blocks.slice(1).map((one) => one.label),
+      ));
+  const named = blocks.filter(isName);
+  return lines.flatMap((one) => {
+    const block = named.find(({ parts }) => parts.includes(one));
+    if (block === undefined) return [one];
+    const { first, label, log, parts, next } = block;
+    if (hasOnlyLog(next))
+      refuse(
+        first.line,
+        `several logs follow ${quote(first.text)}. Give each log its own name, and write one case at a time.`,
+      );
+    if (one !== log) return [];
+    const facts = parts.flatMap(({ facts: own, statement }) => [
+      ...own,
+      ...(statement?.type === 'facts' ? statement.facts : []),
+    ]);
+    const remark = parts.flatMap((part) => part.remark ?? []).join(', ');
+    const read = { ...log.read, name: label.name, mark: 'colon' as const };
+    return [{ ...log, text: `${label.name}: ${log.text}`, read, remark, facts: [...label.facts, ...facts] }];
+  });
+}
+
+/** Returns true for a row of indexes between a heading and names such as `S1` and `S2`. */
+function isAboveSeries({ text }: Line, labels: readonly LogLine[]): boolean {
+  return /\d\D+\d/.test(text) && firstIndexOf(text) !== undefined && labels.every((label) => isInSeries(label, labels));
+}
+
+/** Returns the lines from the first log on. */
+function skipHeadings(lines: readonly Line[], reading: Reading): readonly Line[] {
+  let isInTable = false;
+  for (const [place, one] of lines.entries()) {
+    const { line, text, read } = one;
+    const below = lines.slice(place + 1);
+    if (
+      reading.nodes.length === 0 &&
+      (below[0]?.line ?? line) === line &&
+      !('error' in read && below.some((row) => row.line > line))
+    )
+      return lines.slice(place);
+    const isLog = !('error' in read);
+    const hasTerms = isLog && (read.name !== undefined || below.every((row) => !/^\s*\d/.test(row.text)));
+    if (!hasTerms && namesColumns(text))
+      refuse(line, 'the nodes are the columns here, but each node needs a line, such as “n1: 1 1 2”.');
+    const first = firstIndexOf(text);
+    const hasFacts = one.facts.length > 0 || (isLog && read.facts.length > 0);
+    const isOnlyUnnamed = isLog && read.name === undefined && !hasFacts && areNamed(below);
+    if (first !== undefined && (hasIndexLabel(one) || isOnlyUnnamed)) {
+      reading.notes.push(
+        `Line ${line} was read as a row of indexes.${first === 1 ? '' : ` Its index ${first} is entry 1 here.`}`,
+      );
+      reading.firstIndex = first;
+    } else if (
+      one.isHead ||
+      (!(isInTable && isLog && read.mark === 'cell') && isHeading(one, read, [...logsIn(below), ...reading.nodes]))
+    ) {
+      leaveOut(one, 'heading', reading);
+    } else return lines.slice(place);
+    isInTable ||= hasIndexLabel(one);
+  }
+  return [];
+}
+
+function areNamed(lines: readonly Line[]): boolean {
+  const logs = lines.filter(({ read }) => !('error' in read));
+  return logs.length > 0 && logs.every(({ read }) => read.name !== undefined);
+}
+
+function addNode({ line, text, read, facts, remark }: Line, logs: readonly LogLine[], reading: Reading): void {
+  if ('error' in read) refuse(line, read.error);
+  const { name = '', mark } = read;
+  if (read.isBare) checkEmptyLog(line, read, logs);
+  if (read.isBare && /[:=] *term/i.test(text.replace(/\(.*\)/, ''))) {
+    refuse(
+      line,
+      `this could be an entry or the current term. Write “${name} (term 4): 1 2”, with “-” for an empty log.`,
+    );
+  }
+  if (/^terms?$/i.test(name) && logs.length > 1) {
+    refuse(
+      line,
+      `${quote(name)} could be a log or the terms of the nodes. Write a node's term as in “n1 (term 4): 1 2”.`,
+    );
+  }
+  if (
+    mark === 'cell' &&
+    / \d+$/.test(name) &&
+    text.includes(`${name},`) &&
+    !isPlainName(name) &&
+    !isInSeries(read, logs)
+  ) {
+    refuse(line, `the number in ${quote(name)} could be a term or a part of the name. Write a colon after the name.`);
+  }
+  noteRemark(line, read.remark, reading);
+  noteRemark(line, remark, reading);
+  reading.nodes.push({ ...read, line, facts: [...read.facts, ...facts] });
+}
+
+function noteRemark(line: number, remark: string | undefined, { notes }: Reading): void {
+  if (remark !== undefined && remark !== '') notes.push(`The remark ${quote(remark)} in line ${line} was left out.`);
+}
+
+function leaveOut({ line, text }: Row, kind: 'heading' | 'remark', { notes }: Reading): void {
+  notes.push(`Line ${line}, ${quote(text)}, was left out as a ${kind}.`);
+}
