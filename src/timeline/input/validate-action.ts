@@ -310,14 +310,19 @@ function describeLostDisks(view: View, { reason, missing }: RefusedChange): stri
 export function findMembershipRefusal(view: View, leader: NodeId, change: MembershipChange): RefusedChange | undefined {
   const node = view.nodes[leader];
   const known = describeNodes(change, (id) => runningMachine(view.world, id));
-  return node && refusalOf(membershipStatus(node, view), known);
+  return node && refusalOf(membershipStatus(node, view, change), known);
 }
 
 /**
  * The state that decides whether a node may change the membership. The leader judges by how long a peer has been silent. A
- * view does not show that, but it shows why a peer cannot answer.
+ * view does not show that, but it shows why a peer cannot answer. With `force`, the silence of a learner is left to the
+ * leader, which may not have noticed it yet.
  */
-function membershipStatus(node: NodeView, view: Pick<View, 'nodes' | 'world'>): MembershipStatus {
+function membershipStatus(
+  node: NodeView,
+  view: Pick<View, 'nodes' | 'world'>,
+  { force }: MembershipChange,
+): MembershipStatus {
   const { log, commitIndex, progress, configuration } = node;
   return {
     id: node.id,
@@ -331,7 +336,8 @@ function membershipStatus(node: NodeView, view: Pick<View, 'nodes' | 'world'>): 
     commitTerm: tellsLog(node) ? termAt(node, commitIndex) : node.term,
     peer: (id) => {
       const peer = progress[id];
-      const isSilent = obstacleOf(view, configuration, id, node.id) !== undefined;
+      const isLeftToLeader = force === true && configuration.learners.includes(id);
+      const isSilent = !isLeftToLeader && obstacleOf(view, configuration, id, node.id) !== undefined;
       return peer && { matchIndex: peer.matchIndex, silentUs: isSilent ? Infinity : 0 };
     },
     timeoutUs: 1,

@@ -87,6 +87,21 @@ describe('A membership change', () => {
     expect((await cluster.status()).leader).toBe(leader);
   });
 
+  it('promotes a learner that is cut off only with force, and only until the leader misses its answers', async () => {
+    const { cluster } = await createSettledCluster();
+    await cluster.addNode({ voter: false });
+    await advanceBy(cluster);
+    await cluster.isolate('n4');
+    await advanceBy(cluster);
+    expect(await refusal(cluster.promote('n4', { force: true }))).toContain('does not answer');
+    await cluster.heal();
+    await advanceBy(cluster);
+    await cluster.isolate('n4');
+    expect(await refusal(cluster.promote('n4'))).toContain('does not answer');
+    await cluster.promote('n4', { force: true });
+    expect(memberships(await advanceBy(cluster))).toContain('n4 voter');
+  });
+
   it('can remove the leader, which steps down for another one', async () => {
     const { cluster, leader } = await createSettledCluster();
     await cluster.removeNode(leader);
