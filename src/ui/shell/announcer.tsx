@@ -1,6 +1,6 @@
 import { useEffect, useState } from 'react';
-import { describe } from '../../timeline/describe/describe.ts';
 import type { TimelineEvent } from '../../timeline/events/event.ts';
+import { tellAloud } from '../narration/announcement.ts';
 import { headlineOf } from '../narration/headline.ts';
 import { usePlaygroundStore } from '../state/hooks.ts';
 import { useChapter } from '../state/places.ts';
@@ -33,7 +33,7 @@ export function Announcer() {
         if (event !== undefined && isImportant(event)) events.unshift(event);
       }
       next = timeline.length;
-      const sentences = events.map((event) => `${describe(event).text}.`);
+      const sentences = events.map((event) => tellAloud(event, timeline.view));
       const { title, detail, isBroken } = headlineOf(store.getState());
       if (isBroken && title !== spokenTitle) sentences.push(`${title}. ${detail}`);
       spokenTitle = title;
