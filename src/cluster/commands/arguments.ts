@@ -15,6 +15,8 @@ export interface Arguments {
   readonly words: readonly Word[];
   readonly nodes: readonly NodeId[];
   readonly leader: NodeId | undefined;
+  /** Other names of n1, n2 and so on. */
+  readonly names?: readonly string[];
   /** Undefined where regions are not known. */
   readonly world: World | undefined;
   /** Collects the words that have no effect, see {@link passOver}. */
@@ -88,14 +90,21 @@ export function parseNode(given: Arguments): NodeId {
   return findNode(given, word.text);
 }
 
-/** Finds the node that is written `3`, `n3` or `leader`. */
-export function findNode({ nodes, leader }: Arguments, text: string): NodeId {
+/** Finds the one node with that other name: `a` for `(a)`. `3` and `n3` always mean the node that the stage calls n3. */
+export function findNamedNode(names: readonly string[], text: string): NodeId | undefined {
+  const [key = '', ...keys] = [text, ...names].map((name) => name.toLowerCase().replace(/[\s()]/g, ''));
+  const place = keys.indexOf(key);
+  return place < 0 || place !== keys.lastIndexOf(key) || /^(?:n?\d+|leader)$/.test(key) ? undefined : `n${place + 1}`;
+}
+
+/** Finds the node that is written `3`, `n3`, `leader` or with its other name. */
+export function findNode({ nodes, leader, names = [] }: Arguments, text: string): NodeId {
   const lower = text.toLowerCase();
   if (lower === 'leader') {
     if (leader === undefined) throw new CommandParseError('There is no leader now. Type the number of a node instead.');
     return leader;
   }
-  const id = /^\d+$/.test(lower) ? `n${Number(lower)}` : lower;
+  const id = /^\d+$/.test(lower) ? `n${Number(lower)}` : (findNamedNode(names, text) ?? lower);
   if (nodes.includes(id)) return id;
   const [only] = nodes;
   const which = nodes.length === 1 ? `the only node is ${only}` : `the nodes are ${only} to ${nodes.at(-1)}`;

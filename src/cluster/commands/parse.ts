@@ -1,5 +1,7 @@
 import type { NodeId } from '../../raft/types.ts';
 import type { World } from '../../timeline/run/world.ts';
+import { leaderOf } from '../../timeline/view/selectors.ts';
+import type { View } from '../../timeline/view/view.ts';
 import { type Arguments, CommandParseError, splitWords, truncate, type Word } from './arguments.ts';
 import { describeUnknownCommand, findCommandOfLine } from './catalog.ts';
 import type { Command } from './command.ts';
@@ -10,6 +12,11 @@ export type ParsedLine = { readonly command: Command } | { readonly error: strin
 /** Parses a typed line: `x=5`, `kill 3`, `split 1 2 | 3 4 5`. A node is written `3`, `n3` or `leader`. */
 export function parseCommandLine(text: string, nodes: readonly NodeId[], leader?: NodeId, world?: World): ParsedLine {
   return parseLine(text, { nodes, leader, world, ignored: [] });
+}
+
+/** As {@link parseCommandLine}, for the cluster of a view. `names` are other names of n1, n2 and so on. */
+export function parseLineInView(text: string, view: View, names: readonly string[]): ParsedLine {
+  return parseLine(text, { nodes: view.world.nodes, leader: leaderOf(view), world: view.world, names, ignored: [] });
 }
 
 /** As {@link parseCommandLine}, with a `note` on words that have no effect, such as `on 1` in `get x on 1 on 2`. */

@@ -1,17 +1,18 @@
 import { closestWord } from '../../base/closest-word.ts';
-import { leaderOf } from '../../timeline/view/selectors.ts';
 import type { View } from '../../timeline/view/view.ts';
-import { isOn, quoteWord, splitWords, truncate, type Word } from './arguments.ts';
+import { findNamedNode, isOn, quoteWord, splitWords, truncate, type Word } from './arguments.ts';
 import { findCommand, findCommandOfLine, listVerbs } from './catalog.ts';
 import { actionCommand } from './command.ts';
 import { describeMissingMessage, findMessageAction, messageLineHelp, parseMessageLine } from './message-change.ts';
-import { parseCommandLine, type ParsedLine } from './parse.ts';
+import { parseLineInView, type ParsedLine } from './parse.ts';
 
 interface Prompt {
   /** The verbs that only this prompt has. */
   readonly ownVerbs: readonly string[];
   /** Left out: the keys are unknown. */
   readonly hasKey?: (key: string) => boolean;
+  /** Other names of n1, n2 and so on. */
+  readonly names?: readonly string[];
 }
 
 /**
@@ -30,7 +31,7 @@ export function parseTypedLine<Parsed extends ParsedLine>(
   const [first, second] = split.words;
   if (first === undefined) return parsed;
   if (second !== undefined) {
-    const write = quoteRestOfLine(line, split.words);
+    const write = quoteRestOfLine(line, split.words, prompt);
     return write === undefined ? (refuseSpacedKey(line, first, prompt) ?? parsed) : parse(write);
   }
   const read = `get ${quoteWord(first.text)}`;
@@ -66,14 +67,17 @@ export function describeOptionInText(line: string): string | undefined {
 }
 
 /** Returns an assignment with its value in quotes, or undefined for any other line. */
-function quoteRestOfLine(line: string, words: readonly Word[]): string | undefined {
+function quoteRestOfLine(line: string, words: readonly Word[], { names = [] }: Prompt): string | undefined {
   const equals = words.findIndex(({ text, quoted }) => text === '=' && !quoted);
   const isAssignment =
     findCommandOfLine(words)?.words[1] === words[equals] && findCommandOfLine(words)?.record.name === 'set';
   const rest = words.slice(equals + 1);
   const [on, node] = rest.slice(-2);
   // A word that can only mean a node stays one, so that `x=1 on 9` is still an error among five nodes.
-  const hasNode = on !== undefined && isOn(on) && /^(?:n?\d+|leader)$/i.test(node?.text ?? '');
+  const hasNode =
+    on !== undefined &&
+    isOn(on) &&
+    /^(?:n?\d+|leader)$/i.test(findNamedNode(names, node?.text ?? '') ?? node?.text ?? '');
   const [start, more] = hasNode ? rest.slice(0, -2) : rest;
   if (!isAssignment || start === undefined || more === undefined) return undefined;
   const end = hasNode ? on.start : line.length;
@@ -81,12 +85,15 @@ function quoteRestOfLine(line: string, words: readonly Word[]): string | undefin
 }
 
 /** Parses a line of the write box, which also knows the keys and the messages in flight. */
-export function parseBoxLine(line: string, view: View): ParsedLine {
-  const parsed = parseTypedLine(line, (text) => parseCommandLine(text, view.world.nodes, leaderOf(view), view.world), {
+export function parseBoxLine(line: string, view: View, names: readonly string[] = []): ParsedLine {
+  const parsed = parseTypedLine(line, (text) => parseLineInView(text, view, names), {
+    names,
     ownVerbs: ['delay'],
     hasKey: (key) => Object.values(view.nodes).some(({ store }) => store.has(key)),
   });
-  return 'command' in parsed ? parsed : (parseChangeOfMessage(line.trim().toLowerCase(), view) ?? parsed);
+  if ('command' in parsed) return parsed;
+  const withIds = line.replace(/[^\s>]+/g, (word) => findNamedNode(names, word) ?? word);
+  return parseChangeOfMessage(withIds.trim().toLowerCase(), view) ?? parsed;
 }
 
 /** Returns undefined if the line is not about one message. `drop` and `duplicate` also take a percentage. */

@@ -142,3 +142,26 @@ describe('A number in a command', () => {
     });
   });
 });
+
+describe('The names of typed logs', () => {
+  it.each([
+    ['timeout S2', 'timeout 3'],
+    ['kill s0 S1', 'kill 1 2'],
+    ['revive S1', 'revive 2'],
+    ['heal S1', 'heal 2'],
+    ['cut S0>a', 'cut 1>4'],
+    ['split S0 S1 | S2 (a) server5', 'split 1 2 | 3 4 5'],
+    ['S1=S2 on S0', 'S1=S2 on 1'],
+    ['x = two words on S0', 'x = two words on 1'],
+  ])('make “%s” mean “%s”', (line, plain) => {
+    expect(parseBoxLine(plain, empty)).toHaveProperty('command');
+    expect(parseBoxLine(line, empty, ['S0', 'S1', 'S2', '(a)', 'Server 5'])).toEqual(parseBoxLine(plain, empty));
+  });
+
+  it.each(['timeout n2', 'timeout 0', 'timeout a', 'timeout leader'])(
+    'do not change “%s”, which would be ambiguous',
+    (line) => {
+      expect(parseBoxLine(line, empty, ['n2', '0', 'a', 'A', 'Leader'])).toEqual(parseBoxLine(line, empty));
+    },
+  );
+});

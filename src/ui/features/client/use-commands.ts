@@ -4,6 +4,7 @@ import { nameOf } from '../../../cluster/commands/print.ts';
 import { describeOptionInText, parseBoxLine } from '../../../cluster/commands/typed-line.ts';
 import { isSameData } from '../../../timeline/run/world.ts';
 import { useActions, useControl, usePlayground, usePlaygroundStore } from '../../state/hooks.ts';
+import { recallTypedNames } from '../../state/runs/typed-run-memory.ts';
 import { chosenSpeedOf } from '../../state/playback.ts';
 import { runOnPage } from '../../state/run-on-page.ts';
 import type { Playground } from '../../state/store.ts';
@@ -72,7 +73,7 @@ export function useCommands(onRun: (command: Command) => void): Commands {
 
   const runLine = (line: string): boolean => {
     const { view } = store.getState();
-    const parsed = parseBoxLine(line, view);
+    const parsed = parseBoxLine(line, view, recallTypedNames(store.getState()));
     latest.current += 1;
     const mine = latest.current;
     setAnswer('error' in parsed ? { tone: 'problem', text: parsed.error } : undefined);

@@ -1,7 +1,7 @@
 import { useRef, useState } from 'react';
-import { parseCommandLine } from '../../../cluster/commands/parse.ts';
-import { leaderOf } from '../../../timeline/view/selectors.ts';
+import { parseLineInView } from '../../../cluster/commands/parse.ts';
 import { usePlaygroundStore } from '../../state/hooks.ts';
+import { recallTypedNames } from '../../state/runs/typed-run-memory.ts';
 import { type Suggestion, suggestCompletions, suggestStarters } from './suggestions.ts';
 
 export const MAX_HISTORY = 100;
@@ -42,7 +42,7 @@ export function useLineEditing(runLine: (line: string) => boolean): LineEditing 
   const complete = (text: string): readonly Suggestion[] => suggestCompletions(text, store.getState());
   const parses = (text: string): boolean => {
     const { view } = store.getState();
-    return 'command' in parseCommandLine(text, view.world.nodes, leaderOf(view), view.world);
+    return 'command' in parseLineInView(text, view, recallTypedNames(store.getState()));
   };
   const close = (): void => setEditing((now) => ({ ...now, suggestions: [], chosen: undefined }));
   const run = (text: string): void => {

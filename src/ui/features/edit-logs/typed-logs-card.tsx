@@ -4,7 +4,7 @@ import { usePlayground } from '../../state/hooks.ts';
 import { openLogs } from '../../state/places.ts';
 import { Button } from '../../widgets/button.tsx';
 import { GuideCard } from '../../widgets/guide-card.tsx';
-import { recallTypedRun } from './typed-run.ts';
+import { recallTypedRun } from '../../state/runs/typed-run-memory.ts';
 import './typed-logs-card.css';
 
 /** Says which answer the run in Play shows, and leads back to its logs. */

@@ -1,4 +1,3 @@
-import * as v from 'valibot';
 import { encodeLink } from '../../../cluster/run/run-link.ts';
 import type { HistoryLine } from '../../../typed-logs/answer-words.ts';
 import type { Run } from '../../../timeline/run/run.ts';
@@ -6,7 +5,7 @@ import type { PlaygroundContextValue } from '../../state/hooks.ts';
 import { openPlace } from '../../state/places.ts';
 import { showBeside } from '../../state/runs/links.ts';
 import { savedRunsOf } from '../../state/runs/saved-runs.ts';
-import { recall, remember } from '../../widgets/memory.ts';
+import { remember } from '../../widgets/memory.ts';
 import { releaseClock } from './use-held-clock.ts';
 
 /** An answer as a run. */
@@ -19,6 +18,8 @@ interface TypedRun {
   readonly lines: readonly HistoryLine[];
   /** The typed logs, for the way back. */
   readonly text: string;
+  /** The names of the nodes in those logs. Commands accept them. */
+  readonly names: readonly string[];
   /** The run plays from this moment, and pauses at its end. Without it the cluster continues from the end. */
   readonly fromUs: number | undefined;
 }
@@ -34,14 +35,18 @@ export async function showTypedRun(
   typed: TypedRun,
 ): Promise<void> {
   const { store, actions } = page;
-  const { run, title, lead, lines, text, fromUs } = typed;
+  const { run, title, lead, lines, text, names, fromUs } = typed;
   const link = `#${(await encodeLink(run)) ?? ''}`;
   await releaseClock(store.getState().control);
   await actions.outOfSight(async () => {
     const control = await showBeside(page, run, TITLE);
     // As for the run of a link, a person's changes are then saved when they leave it.
     remember('link-run', link, 'sessionStorage');
-    remember('typed-run', JSON.stringify({ link, title, lead, lines, text, untilUs: run.untilUs }), 'sessionStorage');
+    remember(
+      'typed-run',
+      JSON.stringify({ link, title, lead, lines, text, names, untilUs: run.untilUs }),
+      'sessionStorage',
+    );
     await control.advanceTo(run.untilUs / 1_000);
     savedRunsOf(store, actions).startAnew();
   });
@@ -52,23 +57,4 @@ export async function showTypedRun(
     actions.playback.watch({ fromUs, untilUs: run.untilUs, speed });
   }
   openPlace('play');
-}
-
-const keptSchema = v.pipe(
-  v.string(),
-  v.parseJson(),
-  v.object({
-    link: v.string(),
-    title: v.string(),
-    lead: v.string(),
-    lines: v.optional(v.array(v.object({ term: v.number(), text: v.string() })), []),
-    text: v.string(),
-    untilUs: v.optional(v.number()),
-  }),
-);
-
-/** Describes the run in Play if it comes from typed logs, also after a reload. */
-export function recallTypedRun(): v.InferOutput<typeof keptSchema> | undefined {
-  const kept = v.safeParse(keptSchema, recall('typed-run', 'sessionStorage'));
-  return kept.success && kept.output.link === recall('link-run', 'sessionStorage') ? kept.output : undefined;
 }

@@ -47,6 +47,7 @@ export function useAnswerRuns(text: string, analyzed: Analyzed | undefined): Ans
       await showTypedRun(page, {
         run,
         text,
+        names: position.nodes.map(({ name }) => name),
         title,
         lead: lead + tellNames(position),
         lines: wanted.type === 'history' ? tellAnalysis(withRunNames(position), analysis).possible.history : [],
@@ -80,7 +81,7 @@ function tellRun(position: Position, wanted: AnswerRun): { readonly title: strin
     ? { title: 'How it happens', lead: 'The run starts with empty logs, and pauses at yours.' }
     : {
         title: 'A cluster with your logs',
-        lead: 'It continues from your logs. Click a node to start an election.',
+        lead: 'Click a node to start an election. Leaders send one entry per append, and add no no-op.',
       };
 }
 
