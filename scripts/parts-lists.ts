@@ -12,7 +12,7 @@ const OUTSIDE_LESSON: readonly RegExp[] = [
   /\/src\/ui\/features\/(?:learn|build|lab|edit-logs|new-cluster|latency)\//,
   /\/src\/ui\/features\/inspect\/(?!real-card)/,
   /\/src\/(?:learn|exam)\//,
-  /\/palette\/(?:answers|manual-topics)\.ts$/,
+  /\/palette\/(?:answers|definitions|manual-search)\.ts$/,
   // Simulated clusters, links and files.
   /\/src\/(?:host|storage|cluster\/(?:workers|files))\//,
   /\/cluster\/run\/(?:restore|older-events)\.ts$/,

@@ -1,4 +1,4 @@
-import type { ManualTopic } from '../../src/ui/features/palette/manual-topics.ts';
+import type { ManualTopic } from '../../src/ui/features/palette/manual-search.ts';
 import type { Passage } from '../../src/ui/manual/search-index.ts';
 import { type Entry, listEntries } from './contents.ts';
 import { type Assets, renderPage } from './layout.ts';

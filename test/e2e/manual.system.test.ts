@@ -109,7 +109,7 @@ it('each place opens its guide in a new tab', async () => {
   }
 });
 
-it('Search loads the list of pages on demand, and a page follows the theme of the playground', async () => {
+it('Search loads the manual on demand, and a page follows the theme of the playground', async () => {
   const { page } = await openPage({ path: site });
   await page.getByRole('button', { name: 'Search' }).click();
   const loaded = await page.evaluate(() => performance.getEntriesByType('resource').map(({ name }) => name));

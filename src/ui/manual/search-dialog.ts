@@ -1,16 +1,17 @@
 import { createElement, findElement } from './elements.ts';
-import { createSearch, type Hit, type Search } from './search-index.ts';
+import { createSearch, type Hit, type Search, titleOf } from './search-index.ts';
 
 async function loadSearch(root: string): Promise<Search> {
   const response = await fetch(`${root}manual/passages.json`);
   return createSearch(await response.json());
 }
 
-function renderHit({ address, page, heading, excerpt }: Hit, root: string): HTMLElement {
+function renderHit(hit: Hit, root: string): HTMLElement {
+  const { address, excerpt } = hit;
   return createElement(
     'a',
     { href: root + address },
-    createElement('strong', {}, page === heading ? page : `${page} › ${heading}`),
+    createElement('strong', {}, titleOf(hit)),
     createElement('span', {}, ...excerpt.map((part, at) => (at % 2 === 0 ? part : createElement('mark', {}, part)))),
   );
 }

@@ -36,7 +36,12 @@ function boostOf({ address, heading, text }: Passage, phrase: RegExp | undefined
   return (address.startsWith('manual/guides/') ? 1.5 : 1) * (hasPhrase ? PHRASE_BOOST : 1);
 }
 
-export function createSearch(json: unknown): Search {
+export function titleOf({ page, heading }: Passage): string {
+  return page === heading ? page : `${page} › ${heading}`;
+}
+
+/** Builds the index in small steps, so that the page keeps responding to keys. */
+export async function createSearch(json: unknown): Promise<Search> {
   const passages = v.parse(v.array(passageSchema), json);
   const byAddress = new Map(passages.map((passage) => [passage.address, passage]));
   const index = new MiniSearch<Passage>({
@@ -51,7 +56,7 @@ export function createSearch(json: unknown): Search {
       boost: { heading: 3, page: 1.5 },
     },
   });
-  index.addAll(passages);
+  await index.addAllAsync(passages, { chunkSize: 50 });
   return (question) => {
     const exact = index.search(question);
     const found = exact.length > 0 ? exact : index.search(question, { fuzzy: 0.25 });

@@ -5,6 +5,8 @@ import { useActions, usePlaygroundStore } from '../../state/hooks.ts';
 import { describeLoadFailure } from '../../state/load-failure.ts';
 import { openPlace } from '../../state/places.ts';
 import { glossary } from '../../widgets/explained-text.tsx';
+import type { Definition } from './definitions.ts';
+import { namesTopic } from './match-topics.ts';
 import { findItems, type PaletteItem, paletteItems } from './palette-items.ts';
 import { useCloseOnBack } from '../../widgets/use-close-on-back.ts';
 import './palette.css';
@@ -16,7 +18,7 @@ interface CommandPaletteProps {
   readonly takeTyped: () => string;
 }
 
-/** Finds every action by name, and the chapters, challenges, examples, rules and pages of the manual on a topic. */
+/** Finds every action by name, and the chapters, challenges, examples, rules and passages of the manual on a topic. */
 export function CommandPalette({ isOpen, setOpen, takeTyped }: CommandPaletteProps) {
   useCloseOnBack(isOpen, () => setOpen(false));
   return (
@@ -39,6 +41,7 @@ interface PaletteProps {
 
 interface AnswerSearch {
   readonly find: (text: string) => readonly PaletteItem[];
+  readonly define?: (text: string) => Definition | undefined;
 }
 
 /** The course is large, so it loads only when the palette opens. Undefined until then. */
@@ -46,8 +49,8 @@ function useAnswerSearch(): AnswerSearch | undefined {
   const actions = useActions();
   const [search, setSearch] = useState<AnswerSearch>();
   useEffect(() => {
-    import('./answers.ts').then(
-      ({ findAnswers }) => setSearch({ find: findAnswers }),
+    Promise.all([import('./answers.ts'), import('./definitions.ts')]).then(
+      ([{ findAnswers }, { findDefinition }]) => setSearch({ find: findAnswers, define: findDefinition }),
       () => {
         actions.notify('problem', describeLoadFailure('The search of the course'));
         setSearch({ find: () => [] });
@@ -57,13 +60,13 @@ function useAnswerSearch(): AnswerSearch | undefined {
   return search;
 }
 
-/** The list of the manual's pages loads when a person begins to type. */
-function usePageSearch(isNeeded: boolean): AnswerSearch | 'failed' | undefined {
+/** The text of the manual loads when a person has typed enough to search it. */
+function useManualSearch(isNeeded: boolean): AnswerSearch | 'failed' | undefined {
   const [search, setSearch] = useState<AnswerSearch | 'failed'>();
   useEffect(() => {
     if (!isNeeded) return;
-    import('./manual-topics.ts')
-      .then(({ loadPageSearch }) => loadPageSearch())
+    import('./manual-search.ts')
+      .then(({ loadManualSearch }) => loadManualSearch())
       .then(
         (find) => setSearch({ find }),
         () => setSearch('failed'),
@@ -81,10 +84,12 @@ function Palette({ close, takeTyped }: PaletteProps) {
   // The list does not change while the palette is open. An action that has become impossible reports that when chosen.
   const [items] = useState(() => paletteItems(store.getState()));
   const search = useAnswerSearch();
-  const pages = usePageSearch(text !== '');
-  const answers = [search, pages].flatMap((source) => (typeof source === 'object' ? source.find(text) : []));
+  const manual = useManualSearch(namesTopic(text));
+  const isLoading = search === undefined || (manual === undefined && namesTopic(text));
+  const answers = [search, manual].flatMap((source) => (typeof source === 'object' ? source.find(text) : []));
   const found = findItems(text, items, store.getState(), answers);
-  const term = glossary.find(({ forms }) => new RegExp(`^(?:${forms})$`, 'i').test(text.trim()));
+  const term =
+    glossary.find(({ forms }) => new RegExp(`^(?:${forms})$`, 'i').test(text.trim())) ?? search?.define?.(text);
 
   const choose = (item: PaletteItem | undefined): void => {
     if (item === undefined || item.reason !== undefined) return;
@@ -126,7 +131,7 @@ function Palette({ close, takeTyped }: PaletteProps) {
         onKeyDown={onKeyDown}
       />
       {term !== undefined && (
-        <p className="palette-none">
+        <p className="palette-none" role="status">
           <strong>{term.name}</strong> {term.meaning}
         </p>
       )}
@@ -135,7 +140,7 @@ function Palette({ close, takeTyped }: PaletteProps) {
           <button
             type="button"
             tabIndex={-1}
-            key={`${item.group} ${item.label}`}
+            key={`${index} ${item.label}`}
             id={`${list}-${index}`}
             role="option"
             aria-selected={index === position}
@@ -147,18 +152,24 @@ function Palette({ close, takeTyped }: PaletteProps) {
           >
             <span className="palette-label one-line">{item.label}</span>
             <span className="palette-note note one-line">{item.reason ?? item.group}</span>
+            {item.excerpt !== undefined && <Excerpt parts={item.excerpt} />}
           </button>
         ))}
       </div>
-      {found.length === 0 && term === undefined && search !== undefined && (
+      {found.length === 0 && term === undefined && (
         <p className="palette-none">
-          Nothing has that name. Try kill, x=5, split brain or figure 8.{' '}
-          <a href={`manual/index.html?${new URLSearchParams({ search: text })}`} target="_blank" rel="noreferrer">
-            Search the manual’s text
-          </a>
+          {isLoading ? 'Searching…' : 'Nothing was found. Try kill, x=5, split brain or figure 8.'}
         </p>
       )}
-      {pages === 'failed' && <p className="palette-none">The pages of the manual could not be loaded.</p>}
+      {manual === 'failed' && <p className="palette-none">The manual could not be loaded, so it was not searched.</p>}
     </>
+  );
+}
+
+function Excerpt({ parts }: { readonly parts: readonly string[] }) {
+  return (
+    <span className="palette-excerpt note">
+      {parts.map((part, at) => (at % 2 === 0 ? part : <mark key={parts.slice(0, at).join('')}>{part}</mark>))}
+    </span>
   );
 }

@@ -9,7 +9,7 @@ export interface Topic {
 
 /** The words of a question that name no topic. */
 const fillers: ReadonlySet<string> = new Set(
-  'a an and are can do does for happen happens how i if in is it of on raft the to what when who why with work works'.split(
+  'a an and are can do does for happen happens how i if in is it mean of on raft rpc rpcs the to versus vs what when who why with work works'.split(
     ' ',
   ),
 );
@@ -18,9 +18,13 @@ const fillers: ReadonlySet<string> = new Set(
 const MIN_LETTERS = 3;
 
 /** Lower case, without punctuation, fillers and plurals: `Why stale-reads?` gives `stale` and `read`. */
-function splitTerms(text: string): readonly string[] {
+export function splitTerms(text: string): readonly string[] {
   const words = text.toLowerCase().match(/\p{L}+|\d+/gu) ?? [];
   return words.filter((word) => !fillers.has(word)).map((word) => (word.length > 3 ? word.replace(/s$/, '') : word));
+}
+
+export function namesTopic(question: string): boolean {
+  return splitTerms(question).join('').length >= MIN_LETTERS;
 }
 
 /** A term may be the start of a word, because the person is still typing. A number must be the whole word. */
@@ -31,11 +35,13 @@ function hasAll(terms: readonly string[], text: string): boolean {
 
 /** Returns the topics that have all terms of the question: first in the title, then in one keyword, then anywhere. */
 export function matchTopics<One extends Topic>(question: string, topics: readonly One[]): readonly One[] {
+  if (!namesTopic(question)) return [];
   const terms = splitTerms(question);
-  if (terms.join('').length < MIN_LETTERS) return [];
   const matches = [
     ...topics.filter(({ title }) => hasAll(terms, title)),
-    ...topics.filter(({ keywords }) => keywords.some((keyword) => hasAll(terms, keyword))),
+    ...topics.filter(({ keywords }) =>
+      keywords.some((keyword) => hasAll(terms, keyword) || hasAll([terms.join('')], keyword)),
+    ),
     ...topics.filter(({ title, keywords, text }) => hasAll(terms, [title, ...keywords, text].join(' '))),
   ];
   return [...new Set(matches)];

@@ -9,16 +9,16 @@ import {
 import { hasRun } from '../../../cluster/cluster-control.ts';
 import type { Command } from '../../../cluster/commands/command.ts';
 import { reviveAll } from '../../../cluster/commands/several-nodes.ts';
-import { parseCommandLine } from '../../../cluster/commands/parse.ts';
+import { parseCommandLine, parseLineInView } from '../../../cluster/commands/parse.ts';
 import { defaultLoad } from '../../../timeline/run/load.ts';
 import { validateAction } from '../../../timeline/input/validate-action.ts';
-import { leaderOf } from '../../../timeline/view/selectors.ts';
 import type { View } from '../../../timeline/view/view.ts';
 import { openPlace, type PlaceId } from '../../state/places.ts';
 import { presentingStore, setPresenting } from '../../state/presenting.ts';
 import { copyLink } from '../../state/runs/copy-link.ts';
 import { openSample, sampleTraces, saveRun } from '../../state/runs/files.ts';
 import { returnToOwnCluster } from '../../state/runs/own-cluster.ts';
+import { recallTypedNames } from '../../state/runs/typed-run-memory.ts';
 import { jumpKinds } from '../../state/clock-keys.ts';
 import type {
   PlaybackActions,
@@ -47,6 +47,8 @@ export interface PaletteItem {
   readonly keepsPlace?: boolean;
   /** Other names under which people look for it. */
   readonly keywords?: readonly string[] | undefined;
+  /** The text around a match. The parts at odd positions are the words that match. */
+  readonly excerpt?: readonly string[];
 }
 
 /** The parts of the page that the commands of the palette use. */
@@ -82,24 +84,37 @@ const screenItems: readonly (PaletteItem & { readonly programLimit?: string })[]
   placeItem('Go to Play: the live cluster', 'play'),
   placeItem('Go to Learn: the course and challenges', 'learn'),
   placeItem('Go to Build: write your own Raft', 'build'),
-  placeItem('Go to Lab: measure elections, throughput and latency', 'lab'),
+  { ...placeItem('Go to Lab: measure elections, throughput and latency', 'lab'), keywords: ['stragglers'] },
   placeItem('Go to Inspect: files, traces and logs of broken clusters', 'inspect'),
   {
     ...requestItem('New cluster…', 'Run', 'new-cluster'),
     keywords: ['without the no-op', 'noop'],
     programLimit: FIXED_CLUSTER,
   },
-  requestItem('Network: latency, loss, duplication…', 'Network', 'network'),
-  { ...requestItem('Disks: write latency, message delay…', 'Cluster', 'disk'), programLimit: NO_DELAYS },
+  {
+    ...requestItem('Network: latency, loss, duplication…', 'Network', 'network'),
+    keywords: ['out of order', 'reordering'],
+  },
+  {
+    ...requestItem('Disks: write latency, message delay…', 'Cluster', 'disk'),
+    keywords: ['slow disks'],
+    programLimit: NO_DELAYS,
+  },
   { ...requestItem('Timeouts: elections, heartbeats, lease…', 'Cluster', 'timing'), programLimit: OWN_TIMEOUTS },
   { ...requestItem('Load: steady requests, with a graph…', 'Client', 'load'), programLimit: ONLY_WRITES },
   requestItem('Share and export…', 'Run', 'export'),
-  requestItem('Export events…', 'Run', 'export-events'),
+  {
+    ...requestItem('Export events…', 'Run', 'export-events'),
+    keywords: ['log.html', 'logs.txt', 'metadata.txt', 'dump.txt'],
+  },
   { ...requestItem('Record as a story…', 'Run', 'record-story'), programLimit: NO_PROGRAM_RUN },
   requestItem('Open file…', 'Run', 'open-run'),
   requestItem('Save picture or animation…', 'Run', 'picture'),
   requestItem('Saved runs and branches', 'Run', 'runs'),
-  requestItem('Edit logs: can this happen, who can win, what is safe?', 'Run', 'edit-logs'),
+  {
+    ...requestItem('Edit logs: can this happen, who can win, what is safe?', 'Run', 'edit-logs'),
+    keywords: ['who can become leader?'],
+  },
   requestItem('Leader changes and outages', 'Run', 'leader-changes'),
   requestItem('Legend of the stage', 'Run', 'legend'),
   { ...requestItem('Fuzz for bugs…', 'Checks', 'fuzz'), programLimit: FIXED_CLUSTER },
@@ -296,6 +311,7 @@ const labelsBeforeNode: Readonly<Record<string, string>> = {
 
 const actionKeywords: Readonly<Partial<Record<ActionItem['action']['type'], readonly string[]>>> = {
   split: ['network partition'],
+  'damage-disk': ['corrupt'],
   'empty-disk': ['wipe', 'erase'],
   'set-elections': ['manual elections'],
 };
@@ -335,12 +351,12 @@ function commandItem(group: string, label: string, command: Command, reason?: st
 export function findItems(
   text: string,
   items: readonly PaletteItem[],
-  { view }: Playground,
+  { view, opened }: Playground,
   answers: readonly PaletteItem[] = [],
 ): readonly PaletteItem[] {
   const search = text.trim().toLowerCase().replace(/\s+/g, ' ');
   if (search === '') return items.filter(({ reason }) => reason === undefined).slice(0, MAX_LISTED);
-  const parsed = parseCommandLine(text, view.world.nodes, leaderOf(view), view.world);
+  const parsed = parseLineInView(text, view, recallTypedNames({ opened }));
   const typed = 'command' in parsed ? typedItem(text.trim(), parsed.command, view) : [];
   const found = items.filter((item) => {
     const name = [item.label, item.group, ...(item.keywords ?? [])].join(' ').toLowerCase();

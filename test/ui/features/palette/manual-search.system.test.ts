@@ -1,0 +1,44 @@
+import { afterEach, expect, it, vi } from 'vitest';
+import { createManualFiles } from '../../../../scripts/manual/files.ts';
+import { loadManualSearch } from '../../../../src/ui/features/palette/manual-search.ts';
+
+const files = createManualFiles({ script: 'manual.js', style: 'manual.css' }, '# Licenses');
+const serve = async (address: string): Promise<Response> => new Response(String(files.get(address)));
+
+afterEach(() => void vi.unstubAllGlobals());
+
+// This test comes first, because a loaded manual is kept.
+it('fails without the manual, tries again, and then needs the server no more', async () => {
+  const offline = (): Promise<never> => Promise.reject(new TypeError('Failed to fetch'));
+  for (const broken of [offline, async () => new Response('Not found', { status: 404 })]) {
+    vi.stubGlobal('fetch', broken);
+    await expect(loadManualSearch()).rejects.toBeInstanceOf(Error);
+  }
+  vi.stubGlobal('fetch', serve);
+  const find = await loadManualSearch();
+  vi.stubGlobal('fetch', offline);
+  expect(await loadManualSearch()).toBe(find);
+});
+
+it.each([
+  ['one-way', 'Which command causes which fault?'],
+  ['asymmetric partition', 'Which command causes which fault?'],
+  ['out of order', 'Which command causes which fault?'],
+  ['corrupt', 'Which command causes which fault?'],
+  ['slow disk', 'Which command causes which fault?'],
+  ['straggler', 'The lab'],
+  ['snapshot loop', 'slow links or disks'],
+  ['joint consensus', 'Membership and snapshots'],
+  ['log.html', 'dump'],
+  ['Byzantine', 'What does it not do?'],
+  ['Paxos', 'What does it not do?'],
+  ['sharding', 'What does it not do?'],
+])('finds for “%s” the passage “%s”', async (question, title) => {
+  vi.stubGlobal('fetch', serve);
+  const find = await loadManualSearch();
+  expect(
+    find(question)
+      .map(({ label }) => label)
+      .join('\n'),
+  ).toContain(title);
+});
