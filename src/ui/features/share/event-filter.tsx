@@ -1,5 +1,5 @@
 import { SlidersHorizontal } from 'lucide-react';
-import { type SyntheticEvent, useId, useState } from 'react';
+import { type SyntheticEvent, useEffect, useId, useRef, useState } from 'react';
 import { eventKinds } from '../../../timeline/describe/describe.ts';
 import type { ExportFilter } from '../../../timeline/export/excerpt.ts';
 import { type FormatName, formatOf } from '../../../timeline/export/formats.ts';
@@ -31,6 +31,10 @@ export function EventFilter({ format, nodes, filter, onChange }: EventFilterProp
     isState = false,
   } = formatOf(format);
   const hasOnlyEnd = isHistory || isState;
+  const choices = useRef<HTMLDivElement>(null);
+  useEffect(() => {
+    if (isOpen) choices.current?.scrollIntoView({ block: 'nearest' });
+  }, [isOpen]);
   const keyId = useId();
   const readTimes = ({ currentTarget }: SyntheticEvent): void => {
     const form = currentTarget.closest('form');
@@ -77,7 +81,7 @@ export function EventFilter({ format, nodes, filter, onChange }: EventFilterProp
           </Checkbox>
         )}
       </div>
-      <div className="event-choice" hidden={!isOpen}>
+      <div ref={choices} className="event-choice" hidden={!isOpen}>
         <div className="share-option" onInput={readTimes}>
           {!hasOnlyEnd && <NumberField name="from" label="From (ms)" placeholder="start" {...time} />}
           <NumberField name="to" label="To (ms)" placeholder="end" {...time} />
