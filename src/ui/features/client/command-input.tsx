@@ -2,8 +2,9 @@ import { CornerDownLeft } from 'lucide-react';
 import { type KeyboardEvent, useEffect, useEffectEvent, useId, useRef } from 'react';
 import { findCommand } from '../../../cluster/commands/catalog.ts';
 import { parseBoxLine } from '../../../cluster/commands/typed-line.ts';
-import type { View } from '../../../timeline/view/view.ts';
 import { usePlayground, usePlaygroundStore } from '../../state/hooks.ts';
+import { recallTypedNames } from '../../state/runs/typed-run-memory.ts';
+import type { Playground } from '../../state/store.ts';
 import { Button } from '../../widgets/button.tsx';
 import type { Suggestion } from './suggestions.ts';
 import { type LineEditing, useLineEditing } from './use-line-editing.ts';
@@ -82,7 +83,7 @@ export function CommandInput({ runLine }: { readonly runLine: (line: string) => 
         onBlur={editing.close}
       />
       <Button look="primary" onClick={submit}>
-        {nameButton(line, store.getState().view)}
+        {nameButton(line, store.getState())}
       </Button>
       <SuggestionList id={list} suggestions={suggestions} chosen={chosen} onTake={take} />
     </div>
@@ -90,8 +91,8 @@ export function CommandInput({ runLine }: { readonly runLine: (line: string) => 
 }
 
 /** Names what the line will do. A key can have the name of a command. */
-function nameButton(line: string, view: View): 'Write' | 'Read' | 'Run' {
-  const parsed = parseBoxLine(line, view);
+function nameButton(line: string, playground: Playground): 'Write' | 'Read' | 'Run' {
+  const parsed = parseBoxLine(line, playground.view, recallTypedNames(playground));
   const command = 'command' in parsed ? parsed.command : undefined;
   if (command?.type === 'operation' && command.operation.type === 'get') return 'Read';
   if (command?.type === 'action') return 'Run';

@@ -81,7 +81,7 @@ function tellRun(position: Position, wanted: AnswerRun): { readonly title: strin
     ? { title: 'How it happens', lead: 'The run starts with empty logs, and pauses at yours.' }
     : {
         title: 'A cluster with your logs',
-        lead: 'Click a node to start an election. Leaders send one entry per append, and add no no-op.',
+        lead: 'Click a node to start an election. Leaders send one entry per append.',
       };
 }
 
