@@ -182,7 +182,7 @@ const layers = {
     'account/',
     'export/',
   ],
-  'src/ui': ['widgets/', 'state/', 'narration/', 'views/', 'features/', 'shell/', 'manual/'],
+  'src/ui': ['widgets/', 'manual/', 'state/', 'narration/', 'views/', 'features/', 'shell/'],
 };
 
 const patternOf = (/** @type {string} */ name) => `^${name}/`;

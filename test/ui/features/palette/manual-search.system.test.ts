@@ -21,11 +21,11 @@ it('fails without the manual, tries again, and then needs the server no more', a
 });
 
 it.each([
-  ['one-way', 'Which command causes which fault?'],
-  ['asymmetric partition', 'Which command causes which fault?'],
-  ['out of order', 'Which command causes which fault?'],
-  ['corrupt', 'Which command causes which fault?'],
-  ['slow disk', 'Which command causes which fault?'],
+  ['one-way', 'One-way links'],
+  ['asymmetric partition', 'One-way links'],
+  ['out of order', 'One-way links'],
+  ['corrupt', 'Slow disks'],
+  ['slow disk', 'Slow disks'],
   ['straggler', 'The lab'],
   ['snapshot loop', 'slow links or disks'],
   ['joint consensus', 'Membership and snapshots'],
@@ -38,6 +38,7 @@ it.each([
   const find = await loadManualSearch();
   expect(
     find(question)
+      .slice(0, 5)
       .map(({ label }) => label)
       .join('\n'),
   ).toContain(title);
