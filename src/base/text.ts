@@ -24,6 +24,11 @@ export function oneLine(text: string, maxLength = MAX_LINE): string {
   return line.length > maxLength ? `${line.slice(0, maxLength)}…` : line;
 }
 
+/** The whole text, for a format in which a line break ends a record. */
+export function withoutBreaks(text: string): string {
+  return text.replaceAll(/[\n\r\u2028\u2029]+/g, ' ');
+}
+
 /** Formats a count with thousands separators: `12,345`, `1,000.5`. Indexes, terms and seeds are names and have none. */
 export function countOf(count: number): string {
   const [whole = '', ...fraction] = String(count).split('.');

@@ -13,6 +13,17 @@ it('a story starts from typed logs', () => {
   expect(tryStory(parseStory(head(FIGURE_8) + steps))).toHaveProperty('run.config.nodes', 5);
 });
 
+it.each([
+  '\n  n1: 1 2\n  n2: [1, 2]\n  n3: 1',
+  '\n  1 2\n  1 2\n  1',
+  '>\n  1 2\n  1 2\n  1',
+  '>\n  n1: 1 2\n  n2: 1 2\n  n3: 1',
+  '1 2 | 1\n  2 | 1',
+])('logs need no block of YAML: %j', (logs) => {
+  const story = parseStory(`${head(logs)}steps:\n  - say: Look.\n    check: [entries 2 on n2, entries 1 on n3]\n`);
+  expect(tryStory(story)).toHaveProperty('run.config.nodes', 3);
+});
+
 it('a challenge starts from typed logs, and their history costs no move', () => {
   const challenge = parseChallenge(`${head(FIGURE_8)}goal: n5 leads\nsolution: timeout 5\n`);
   expect(trySolution(challenge)).toMatchObject({ moves: 1 });
@@ -20,6 +31,7 @@ it('a challenge starts from typed logs, and their history costs no move', () => 
 
 it.each([
   [head('1 | 2 | 3'), /^Raft cannot produce these logs\. The leader of term 3/],
+  [head('[1, 2]'), /“logs: \|”/],
   [head('1 x'), /^logs cannot be read\. Line 1: x is not a term/],
   [head('"a: 1"'), /^logs must name its nodes n1, n2/],
   [`${head('1 | 1')}config: { nodes: 2 }\n`, /^A file with logs has no config/],

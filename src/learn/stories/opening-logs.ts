@@ -1,11 +1,16 @@
+import { isRecord } from '../../base/guards.ts';
 import { analyze } from '../../typed-logs/analyze.ts';
 import { tellAnalysis } from '../../typed-logs/answer-words.ts';
 import { runOfHistory } from '../../typed-logs/history-run.ts';
 import { readLogs } from '../../typed-logs/read-logs.ts';
 import type { Run } from '../../timeline/run/run.ts';
+import type { YamlFile } from '../../yaml/yaml-file.ts';
 
 /** Returns the run that leads to the `logs` of a story or a challenge, or why there is none. */
-export function openWithLogs(text: string, seed: number): Run | { readonly error: string } {
+export function openWithLogs(file: YamlFile, logs: unknown, seed: number): Run | { readonly error: string } {
+  const text = typeof logs === 'string' ? unfold(file, logs) : linesOfMap(logs);
+  if (text === undefined)
+    return { error: 'logs must have one line for each node. Write “logs: |”, and lines such as “n1: 1 2” below it.' };
   const read = readLogs(text);
   if ('error' in read) return { error: `logs cannot be read. ${read.error}` };
   const { position } = read;
@@ -18,4 +23,23 @@ export function openWithLogs(text: string, seed: number): Run | { readonly error
   if (possibility.type === 'possible') return runOfHistory(position, possibility.history, seed);
   const { headline, possible } = tellAnalysis(position, analysis);
   return { error: `${headline}. ${possible.sentences.join(' ')}` };
+}
+
+/** Without `|`, YAML joins the lines of a text. If nothing else parts the logs, this restores the lines of the file. */
+function unfold(file: YamlFile, text: string): string {
+  if (/[\n|:]|^\[\s*\[/.test(text.trim())) return text;
+  const words = file.linesOf(['logs'], text.replaceAll(' ', '\n'));
+  return words.map((word, place) => word.text + (words[place + 1]?.line === word.line ? ' ' : '\n')).join('');
+}
+
+/** Without `|`, lines such as `n1: 1 2` are a map of YAML. Returns undefined for any other value. */
+function linesOfMap(logs: unknown): string | undefined {
+  if (!isRecord(logs) || Array.isArray(logs)) return undefined;
+  const lines = Object.entries(logs).map(([name, log]) => {
+    if (typeof log === 'string' || log === null) return `${name}: ${log ?? '-'}`;
+    return Array.isArray(log) && log.every((term) => typeof term === 'string')
+      ? `${name}: [${log.join(', ')}]`
+      : undefined;
+  });
+  return lines.includes(undefined) ? undefined : lines.join('\n');
 }

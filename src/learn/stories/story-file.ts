@@ -71,7 +71,7 @@ export const sharedFields = {
   seed,
   config: v.optional(settings, {}),
   labels: v.optional(labels, {}),
-  logs: v.exactOptional(v.string('must be a string with one log per line')),
+  logs: v.exactOptional(v.unknown()),
   start: v.optional(lines),
 };
 
@@ -125,10 +125,10 @@ export function readStoryFile<Fields>(
 function withLogs<Fields>(read: StoryFile<Fields>): StoryFile<Fields> {
   const { file } = read;
   const [logs, given] = [valueAt(file, ['logs']), v.safeParse(seed, valueAt(file, ['seed']))];
-  if (typeof logs !== 'string') return read;
+  if (logs === undefined) return read;
   const opening =
     valueAt(file, ['config']) === undefined
-      ? openWithLogs(logs, given.success ? given.output : 0)
+      ? openWithLogs(file, logs, given.success ? given.output : 0)
       : { error: 'A file with logs has no config, because the logs decide the settings of the cluster.' };
   if (!('error' in opening)) {
     return { ...read, world: initialWorld(opening.config), fromLogs: { opening, config: opening.config } };

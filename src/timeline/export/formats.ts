@@ -22,7 +22,7 @@ import { writeHtmlReport } from './report/html.ts';
 import { describeLongRun, writeMarkdownReport } from './report/markdown.ts';
 import type { ActorId } from '../events/event.ts';
 import { summarizeMessage } from '../describe/describe-message.ts';
-import { byteCount, pluralize } from '../../base/text.ts';
+import { byteCount, pluralize, withoutBreaks } from '../../base/text.ts';
 
 interface ExportFormat {
   /** What the file contains. */
@@ -310,7 +310,7 @@ function* writeMermaid(excerpt: Excerpt, pieces: Iterable<readonly Row[]>): Gene
 
 /** Writes all characters as entities that end a statement, begin markup or a formula, or are eaten at the start of a text. */
 function escapeMermaid(text: string): string {
-  return text.replaceAll(/[#;<>&$\\%{}]|^(?:no)?wrap:/g, (found) =>
+  return withoutBreaks(text).replaceAll(/[#;<>&$\\%{}]|^(?:no)?wrap:/g, (found) =>
     found.length > 1 ? found.replace(':', '#58;') : `#${found.charCodeAt(0)};`,
   );
 }
@@ -356,5 +356,5 @@ function latestOf(one: Clock, other: Clock): Clock {
  * ShiViz would take a text that looks like the second line of an event for such a line. A second space prevents that.
  */
 function textOf(row: Row): string {
-  return describeRow(row).text.replace(/^(\S*) \{/, '$1  {');
+  return withoutBreaks(describeRow(row).text).replace(/^(\S*) \{/, '$1  {');
 }

@@ -1,4 +1,4 @@
-import { pluralize } from '../../../base/text.ts';
+import { pluralize, withoutBreaks } from '../../../base/text.ts';
 import { writeRunComment } from '../../input/report-run.ts';
 import { describeRow, type Excerpt, type Row } from '../excerpt.ts';
 import type { Stretch } from './chronicle.ts';
@@ -113,10 +113,6 @@ function cellsOf({ node, state, cells }: LogRow): readonly string[] {
     return cell.isCommitted ? `**${text}**` : text;
   });
   return [escapeMarkdown(state === undefined ? node : `${node}, ${state}`), ...entries];
-}
-
-function withoutBreaks(text: string): string {
-  return text.replaceAll(/[\n\r]+/g, ' ');
 }
 
 /** Keys and values stay text: no markup, formula, emoji, link or mention. */
