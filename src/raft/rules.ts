@@ -217,6 +217,7 @@ const brokenRules = {
     countsVote: (role, _currentTerm, _replyTerm, isCounted) => role === 'candidate' && !isCounted,
   },
   'half-is-majority': { majoritySize: (members) => Math.ceil(members / 2) },
+  'votes-for-everyone': { checkVote: (votedFor, candidate) => (votedFor === candidate ? 'vote-repeat' : 'vote-free') },
   'vote-not-on-disk': { voteToPersist: () => undefined },
   'term-not-on-disk': { termToPersist: (_currentTerm, lastTerm) => lastTerm },
   'old-leader-obeyed': {
@@ -231,6 +232,7 @@ const brokenRules = {
   'undurable-entries-counted': { ownMatchIndex: (_durableIndex, lastIndex) => lastIndex },
   'commit-past-log': { followerCommitIndex: (leaderCommit) => leaderCommit },
   'log-committed-at-start': { commitIndexAtStart: (_snapshotIndex, lastIndex) => lastIndex },
+  'joint-consensus-skipped': { needsJoint: () => false },
   'one-majority-in-joint': { jointQuorumIndex: (incoming) => incoming },
   'removed-leader-leaves-at-once': { stepsDownWhenRemoved: () => true },
   'learner-counted': { countsInQuorum: () => true },

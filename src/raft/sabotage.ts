@@ -201,6 +201,12 @@ export const sabotageCatalog: Readonly<Record<SabotageName, Sabotage>> = {
     kind: 'elections',
     needs: ['even-nodes'],
   },
+  'votes-for-everyone': {
+    description: 'A node votes for every candidate whose log is up to date, even if it has already voted in that term.',
+    section: '§5.2',
+    kind: 'elections',
+    needs: ['elections'],
+  },
   'vote-not-on-disk': {
     description: 'A node writes its term to disk, but not its vote.',
     section: 'Figure 2',
@@ -262,6 +268,12 @@ export const sabotageCatalog: Readonly<Record<SabotageName, Sabotage>> = {
     section: 'Figure 2',
     kind: 'replication',
     needs: ['restarts', 'elections'],
+  },
+  'joint-consensus-skipped': {
+    description: 'A leader changes several members at once, without joint consensus.',
+    section: 'Figure 10',
+    kind: 'membership',
+    needs: ['membership', 'joint'],
   },
   'one-majority-in-joint': {
     description: 'In a joint configuration, a majority of the new voters decides alone.',

@@ -33,5 +33,17 @@ it('closes the sheet of a phone to show the harm of a broken rule', async () => 
     .first()
     .click();
   await page.locator('.harm-card').waitFor();
-  await expect.poll(() => page.locator('.caption').isVisible()).toBe(true);
+  await page.locator('.play[data-sheet=closed]').waitFor();
+});
+
+it('lets only the card narrate a demonstration, until a person continues it', async () => {
+  const { page } = await openPage({ path: '#rule=joint-consensus-skipped', viewport: { width: 1366, height: 650 } });
+  await page.getByRole('button', { name: 'Continue from here' }).waitFor();
+  await page.locator('.harm-outcome').click();
+  await page.getByText(/^(Counts as a majority \(the bug\)|Majority \(bug\))$/).waitFor();
+  expect(await page.locator('.caption, .past-mark, .clock-live, [data-condition=elections]').count()).toBe(0);
+  expect(await page.locator('.undo').getAttribute('aria-label')).toBe('Nothing to undo');
+  await page.getByRole('button', { name: 'Continue from here' }).click();
+  await page.locator('.caption').waitFor();
+  await page.getByText('Timers stopped', { exact: true }).first().waitFor();
 });

@@ -50,6 +50,7 @@ const catches: readonly (readonly [SabotageName, scenario: string, ExamRuleId, O
   ['votes-counted-twice', 'counts-a-vote-once', 'leads-without-majority'],
   ['old-votes-counted', 'ignores-old-votes', 'leads-without-majority'],
   ['half-is-majority', 'needs-a-majority', 'leads-without-majority'],
+  ['votes-for-everyone', 'votes-once', 'votes-twice'],
   ['vote-not-on-disk', 'remembers-its-vote', 'vote-not-saved'],
   ['term-not-on-disk', 'remembers-its-vote', 'term-not-saved'],
   ['old-leader-obeyed', 'refuses-an-old-leader', 'stale-append'],

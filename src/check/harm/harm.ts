@@ -1,12 +1,28 @@
 import type { Operation, OperationResult } from '../../kv/command.ts';
 import type { SabotageName } from '../../raft/rules.ts';
-import type { NodeId } from '../../raft/types.ts';
+import type { Entry, NodeId } from '../../raft/types.ts';
 import type { Run } from '../../timeline/run/run.ts';
+import type { InvariantName } from '../invariants/invariant-catalog.ts';
 
 /** A request of a client. */
 export interface ClientRequest {
   readonly client: string;
   readonly operation: Operation;
+}
+
+/** An entry that a node has applied. `operation` is what its command asks of the store. */
+export interface AppliedEntry {
+  readonly node: NodeId;
+  readonly entry: Entry;
+  readonly operation: Operation | undefined;
+}
+
+/** The healed cluster misses its goal until the run ends. `elections` is the number of leaders that it elects meanwhile. */
+export interface Stall {
+  readonly type: 'stall';
+  readonly goal: 'write' | 'read' | 'transfer';
+  readonly forUs: number;
+  readonly elections: number;
 }
 
 /** Damage that matters to the users of a cluster. Unlike some invariants, it never just restates a broken rule. */
@@ -42,22 +58,27 @@ export type HarmFacts =
       readonly result: OperationResult;
       readonly after: (ClientRequest & { readonly requestId: string }) | undefined;
     }
-  /** The healed cluster misses its goal until the run ends. `elections` is the number of leaders that it elects meanwhile. */
+  /** Two state machines get different entries at `index`. At least one of the entries is a command. */
   | {
-      readonly type: 'stall';
-      readonly goal: 'write' | 'read' | 'transfer';
-      readonly forUs: number;
-      readonly elections: number;
-      /** The nodes that have stopped themselves at an impossible state, and have not started since. */
-      readonly halted: readonly NodeId[];
-    };
+      readonly type: 'different-commands';
+      readonly index: number;
+      readonly applied: readonly [AppliedEntry, AppliedEntry];
+    }
+  /** The cluster stalls, but "a stall" would suggest that it has stayed safe. `description` is that of the first violation. */
+  | {
+      readonly type: 'failed-check';
+      readonly invariant: InvariantName;
+      readonly description: string;
+      readonly stall: Stall;
+    }
+  | Stall;
 
 /** `atUs` is the virtual moment at which the harm shows. */
 export type Harm = HarmFacts & { readonly atUs: number };
 
 /** The outcome of a run. */
 export interface RunResult {
-  /** The first harm. */
+  /** The worst harm. */
   readonly harm: Harm | undefined;
   /** False if the search for an order of the requests reached its limit, so that a wrong answer cannot be ruled out. */
   readonly isDecided: boolean;
@@ -73,6 +94,8 @@ export interface RunResult {
 export interface HarmComparison {
   readonly name: SabotageName;
   readonly run: Run;
+  /** False for a run that the fuzzer has found, which has no steps to tell. */
+  readonly isScripted: boolean;
   readonly harm: Harm;
   readonly withRule: RunResult;
 }

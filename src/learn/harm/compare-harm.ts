@@ -1,4 +1,5 @@
 import { loadHarmRun } from './harm-runs.ts';
+import { harmScripts } from './scripts.ts';
 import type { HarmComparison } from '../../check/harm/harm.ts';
 import { withRules } from '../../check/harm/with-rules.ts';
 import type { SabotageName } from '../../raft/rules.ts';
@@ -8,5 +9,5 @@ import { findHarm } from '../../sim/harm/find-harm.ts';
 export async function compareHarm(name: SabotageName): Promise<HarmComparison | undefined> {
   const run = await loadHarmRun(name);
   const harm = run && findHarm(run).harm;
-  return run && harm && { name, run, harm, withRule: findHarm(withRules(run)) };
+  return run && harm && { name, run, isScripted: name in harmScripts, harm, withRule: findHarm(withRules(run)) };
 }

@@ -61,6 +61,12 @@ export const delay = (from: NodeId, to: NodeId, meanMs: number): Action => ({
   links: [{ from, to }],
   quality: { latency: { meanMs, spreadMs: 0 } },
 });
+/** With `chance` 1, a copy of each message arrives `meanMs` later. */
+export const repeatLate = (from: NodeId, to: NodeId, chance: 0 | 1, meanMs: number): Action => ({
+  type: 'set-links',
+  links: [{ from, to }],
+  quality: { replay: { chance, delay: { meanMs, spreadMs: 0 } } },
+});
 export const setDisk = (node: NodeId, meanMs: number): Action => ({
   type: 'set-disk',
   nodes: [node],

@@ -10,6 +10,7 @@ import {
   mute,
   read,
   remove,
+  repeatLate,
   request,
   restart,
   type ScriptStep,
@@ -21,12 +22,12 @@ import {
 
 const firstElection: ScriptStep = [10, 'n1 starts the first election.', timeOut('n1')];
 
-/** n2 is asked for its vote in term 1 twice. In between it gets the chance to forget. */
-function askTwice(between: ScriptStep): readonly ScriptStep[] {
+/** n2 is asked for its vote in term 1 twice. In between it can get the chance to forget. */
+function askTwice(...between: ScriptStep[]): readonly ScriptStep[] {
   return [
     [10, 'n3 is cut off. n1 asks n2 for its vote in term 1.', isolate('n3'), timeOut('n1')],
     [40, 'From now on the messages of n1 are lost, so n2 gets no entry.', mute('n1', 'n2')],
-    between,
+    ...between,
     [250, 'n3 reaches n2, and also asks for its vote in term 1.', split(['n1'], ['n2', 'n3']), timeOut('n3')],
   ];
 }
@@ -304,6 +305,116 @@ export const harmScripts: Readonly<Partial<Record<SabotageName, HarmScript>>> = 
       [850, 'n1 starts an election for term 4.', timeOut('n1')],
     ],
     untilMs: 1_050,
+  },
+  'commit-past-message': {
+    title: 'A follower commits too far',
+    config: { noOp: false, maxEntriesPerAppend: 1, pipelining: false },
+    steps: [
+      firstElection,
+      [150, 'A client writes a=1 on n1, as entry 1.', write('c1', 'a', '1', 'n1')],
+      [300, 'n1 is cut off, and gets x=1 as entry 2.', isolate('n1'), write('c2', 'x', '1', 'n1')],
+      [450, 'n2 starts an election for term 2.', timeOut('n2')],
+      [600, 'A client writes x=2 on n2, also as entry 2.', write('c3', 'x', '2', 'n2')],
+      [
+        750,
+        'n2 crashes, and n3 reaches n1. n3 starts an election.',
+        kill('n2'),
+        split(['n1', 'n3'], ['n2']),
+        timeOut('n3'),
+      ],
+      [820, 'n3 repairs the log of n1, one entry at a time. Each message has commit index 2.'],
+    ],
+    untilMs: 890,
+  },
+  'log-committed-at-start': {
+    title: 'A restart commits the whole log',
+    config: { noOp: false },
+    steps: [
+      firstElection,
+      [150, 'n1 is cut off, and gets x=1 as entry 1.', isolate('n1'), write('c1', 'x', '1', 'n1')],
+      [300, 'n1 restarts. No other node has x=1.', restart('n1')],
+      [450, 'n2 starts an election for term 2.', timeOut('n2')],
+      [600, 'A client writes x=2 on n2, also as entry 1.', write('c2', 'x', '2', 'n2')],
+    ],
+    untilMs: 800,
+  },
+  'old-leader-obeyed': {
+    title: 'A follower obeys an old leader',
+    config: { client: patientClient },
+    steps: [
+      firstElection,
+      [150, 'n1 is cut off. n2 starts an election for term 2.', isolate('n1'), timeOut('n2')],
+      [300, 'A client writes x=2 on n2.', write('c1', 'x', '2', 'n2')],
+      [450, 'n2 crashes, and n3 restarts.', kill('n2'), restart('n3')],
+      [600, 'The network heals. n1 still leads term 1, and sends y=1 to n3.', heal, write('c2', 'y', '1', 'n1')],
+      [750, 'n1 starts an election for term 3.', timeOut('n1')],
+    ],
+    untilMs: 950,
+  },
+  'removes-what-agrees': {
+    title: 'A late message cuts the log short',
+    config: { orderedLinks: false, client: patientClient },
+    steps: [
+      [10, 'n3 is cut off. n1 starts the first election.', isolate('n3'), timeOut('n1')],
+      [130, 'The replies of n2 now take 400 ms.', delay('n2', 'n1', 400)],
+      [
+        250,
+        'A client writes x=1. The network holds back a copy of the message to n2.',
+        repeatLate('n1', 'n2', 1, 300),
+        write('c1', 'x', '1', 'n1'),
+      ],
+      [
+        400,
+        'A client writes y=2. n2 saves it, and replies.',
+        repeatLate('n1', 'n2', 0, 0),
+        write('c2', 'y', '2', 'n1'),
+      ],
+      [550, 'The old copy reaches n2. It has x=1, but not y=2.'],
+      [750, 'The reply of n2 to y=2 reaches n1.'],
+      [
+        900,
+        'n1 is cut off. n2 reaches n3, and starts an election.',
+        split(['n1'], ['n2', 'n3']),
+        // On a slower link a heartbeat would repeat the entries, and n3 would halt at them.
+        delay('n2', 'n3', 10),
+        delay('n3', 'n2', 10),
+        timeOut('n2'),
+      ],
+    ],
+    untilMs: 1_100,
+  },
+  'votes-for-everyone': {
+    title: 'A node votes for everyone',
+    config: {},
+    steps: askTwice(),
+    untilMs: 400,
+  },
+  'joint-consensus-skipped': {
+    title: 'No joint consensus (Figure 10)',
+    config: {},
+    steps: [
+      firstElection,
+      [
+        150,
+        'n4 and n5 start. They are not members yet.',
+        { type: 'start-node', node: 'n4' },
+        { type: 'start-node', node: 'n5' },
+      ],
+      [
+        300,
+        'n2 and n3 are cut off. n1 adds n4 and n5 in one change.',
+        split(['n2', 'n3'], ['n1', 'n4', 'n5']),
+        {
+          type: 'change-membership',
+          from: 'n1',
+          change: { type: 'set-voters', voters: ['n1', 'n2', 'n3', 'n4', 'n5'], autoLeave: true },
+        },
+      ],
+      [450, 'n1 restarts, so the cluster has no leader.', restart('n1')],
+      [550, 'n1 starts an election for term 2. Its side has 3 of the 5 new voters.', timeOut('n1')],
+      [700, 'n2 starts an election for term 2. Its side has 2 of the 3 old voters.', timeOut('n2')],
+    ],
+    untilMs: 850,
   },
   'two-changes-at-once': {
     title: 'Two membership changes overlap',

@@ -1,5 +1,7 @@
-import type { ClientRequest, Harm, HarmFacts, RunResult } from '../../check/harm/harm.ts';
-import { type EventOf, TrackedCluster } from '../../check/invariants/tracked-cluster.ts';
+import type { AppliedEntry, ClientRequest, Harm, HarmFacts, RunResult, Stall } from '../../check/harm/harm.ts';
+import type { Violation } from '../../check/invariants/invariant-catalog.ts';
+import { InvariantChecker } from '../../check/invariants/invariant-checker.ts';
+import { type EventOf, isSameEntry, TrackedCluster } from '../../check/invariants/tracked-cluster.ts';
 import { LinearizabilityChecker } from '../../check/linearizability/linearizability-checker.ts';
 import type { KvCommand, OperationResult } from '../../kv/command.ts';
 import { parseCommand } from '../../kv/parse-command.ts';
@@ -10,7 +12,11 @@ import { SEARCH_LIMITS } from '../fuzz/play-checked.ts';
 import { goalOf, ProgressChecker } from '../fuzz/progress.ts';
 import { playInParts } from '../simulator.ts';
 
-/** Plays a run past all violated invariants, up to its first harm, its progress goal or its end. */
+/**
+ * Plays a run past all violated invariants, and returns its worst harm. A wrong answer, a second leader, and a lost or repeated write
+ * rank first. Different commands at one index often lead to one of these, so the run goes on after them. A stall ranks last, because
+ * a node that notices a safety bug halts, and so makes it look like a liveness bug.
+ */
 export function findHarm(run: Run): RunResult {
   const watcher = new HarmWatcher(run);
   for (const events of playInParts(run)) {
@@ -51,7 +57,9 @@ class HarmWatcher {
   /** The index at which each command first changed a store. */
   readonly #effects = new Map<string, number>();
   readonly #leaders: { readonly node: NodeId; readonly term: number; readonly atUs: number }[] = [];
-  readonly #halted = new Set<NodeId>();
+  /** The entry that was last applied at each index. */
+  readonly #applied = new Map<number, AppliedEntry>();
+  #differentCommands: Harm | undefined;
   #latestLeader: { readonly node: NodeId; readonly term: number } | undefined;
   #index = 0;
   #harm: Harm | undefined;
@@ -87,7 +95,7 @@ class HarmWatcher {
     const verdict = this.#history.verdict();
     const wrongAnswer = verdict.type === 'not-linearizable' ? this.#findWrongAnswer() : undefined;
     return {
-      harm: wrongAnswer ?? this.#harm ?? this.#findStall(),
+      harm: wrongAnswer ?? this.#harm ?? this.#differentCommands ?? this.#findStall(),
       isDecided: verdict.type === 'linearizable' || wrongAnswer !== undefined,
       results: new Map([...this.#requests].flatMap(([id, { result }]) => (result === undefined ? [] : [[id, result]]))),
       leaders: this.#leaders.map(({ node, term }) => ({ node, term })),
@@ -116,17 +124,12 @@ class HarmWatcher {
         }
         return undefined;
       }
-      case 'halted':
-        this.#halted.add(actor);
-        return undefined;
-      case 'started':
-        this.#halted.delete(actor);
-        return undefined;
       case 'request-ended':
         return this.#checkAnswer(event, atUs);
       case 'commit-advanced':
         return actor === this.#latestLeader?.node ? this.#findLostWrite() : undefined;
       case 'applied':
+        this.#differentCommands ??= this.#compareApplied(actor, event.entry, atUs);
         return this.#checkEffect(actor, event);
       default:
         return undefined;
@@ -166,6 +169,16 @@ class HarmWatcher {
       }
     }
     return undefined;
+  }
+
+  #compareApplied(node: NodeId, entry: Entry, atUs: number): Harm | undefined {
+    const own = { node, entry, operation: commandOf(entry)?.operation };
+    const other = this.#applied.get(entry.index) ?? own;
+    this.#applied.set(entry.index, own);
+    if (other.node === node || isSameEntry(other.entry, entry)) return undefined;
+    // Two no-ops, or a command and its retry in a later term, leave the stores alike.
+    if (JSON.stringify(other.operation) === JSON.stringify(own.operation)) return undefined;
+    return { type: 'different-commands', index: entry.index, applied: [other, own], atUs };
   }
 
   #checkEffect(node: NodeId, { entry, change, isDuplicate }: EventOf<'applied'>): HarmFacts | undefined {
@@ -211,8 +224,20 @@ class HarmWatcher {
     const { goal, fromUs } = this.#goal;
     const { untilUs } = this.#run;
     const elections = this.#leaders.filter(({ atUs }) => atUs >= fromUs).length;
-    return { type: 'stall', goal, forUs: untilUs - fromUs, elections, halted: [...this.#halted].sort(), atUs: untilUs };
+    const stall: Stall = { type: 'stall', goal, forUs: untilUs - fromUs, elections };
+    const violation = findFirstViolation(this.#run);
+    if (violation === undefined) return { ...stall, atUs: untilUs };
+    const { invariant, description, events } = violation;
+    return { type: 'failed-check', invariant, description, stall, atUs: events.at(-1)?.event.atUs ?? untilUs };
   }
+}
+
+function findFirstViolation(run: Run): Violation | undefined {
+  const checker = new InvariantChecker(run.config);
+  for (const events of playInParts(run)) {
+    if (events.some((event) => checker.see(event) !== undefined)) break;
+  }
+  return checker.violation;
 }
 
 function commandOf(entry: Entry): KvCommand | undefined {

@@ -39,8 +39,9 @@ function check(run: Run): Failure | undefined {
   try {
     const { harm } = findHarm(run);
     if (harm === undefined || findHarm(withRules(run)).harm !== undefined) return undefined;
-    const kind = harm.type === 'stall' ? 'progress' : 'invariant';
-    return { kind, name: harm.type, description: harm.type, atUs: harm.atUs, events: 0 };
+    const stalls = harm.type === 'stall' || harm.type === 'failed-check';
+    const atUs = stalls ? run.untilUs : harm.atUs;
+    return { kind: stalls ? 'progress' : 'invariant', name: harm.type, description: harm.type, atUs, events: 0 };
   } catch {
     // A broken rule can make a node throw. The page could not play such a run.
     return undefined;
@@ -49,7 +50,7 @@ function check(run: Run): Failure | undefined {
 
 /** Begins a stall as early as possible, and ends it early: the search has shown that it outlasts the fuzzer's bound. */
 function shortenStall(found: Run): Run {
-  if (findHarm(found).harm?.type !== 'stall') return found;
+  if (check(found)?.kind !== 'progress') return found;
   const run =
     [10_000, 100_000, 300_000, 1_000_000, 2_000_000]
       .map((waitUs) => healAfter(found, waitUs))

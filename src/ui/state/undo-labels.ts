@@ -1,9 +1,12 @@
 import { capitalize } from '../../base/text.ts';
 import { nameAction } from '../../timeline/describe/name-action.ts';
+import { isDemonstration } from './demonstration.ts';
 import type { Playground } from './store.ts';
 
 /** Names what Undo does, if there is anything to undo. A real cluster cannot go back, so there it names the inverse action. */
-export function describeUndo({ clock, challenge, view }: Playground): string | undefined {
+export function describeUndo(playground: Playground): string | undefined {
+  const { clock, challenge, view } = playground;
+  if (isDemonstration(playground)) return undefined;
   if (challenge !== undefined) return challenge.lastMove && 'Undo move';
   if (clock.real !== undefined) {
     return clock.inverse && capitalize(clock.inverse.map((action) => nameAction(action)).join(', '));

@@ -1,3 +1,4 @@
+import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { hasHarmRun, loadHarmRun } from '../../../src/learn/harm/harm-runs.ts';
 import type { Harm } from '../../../src/check/harm/harm.ts';
@@ -7,7 +8,7 @@ import { InvariantChecker, MAX_VIOLATIONS_OF_ONE } from '../../../src/check/inva
 import { type SabotageName, sabotageNames } from '../../../src/raft/rules.ts';
 import { findHarm } from '../../../src/sim/harm/find-harm.ts';
 import { playInParts } from '../../../src/sim/simulator.ts';
-import { checkRun } from '../../../src/timeline/input/run-file.ts';
+import { checkRun, parseRun } from '../../../src/timeline/input/run-file.ts';
 import type { Run } from '../../../src/timeline/run/run.ts';
 
 const twoLeaders = { type: 'two-leaders', term: 1, leaders: ['n1', 'n3'] } as const;
@@ -17,6 +18,7 @@ const missedWrite = {
   result: { value: undefined },
   after: { operation: { value: '1' } },
 } as const;
+const applies = (node: string, value: string) => ({ node, operation: { key: 'x', value } });
 const lost = (value: string, leader: string) =>
   ({ type: 'lost-write', write: { operation: { key: 'x', value } }, leader }) as const;
 
@@ -51,19 +53,21 @@ const harms: Readonly<Partial<Record<SabotageName, Pick<Harm, 'type'> & Readonly
     request: { operation: { key: 'x', value: '1' } },
     result: { value: '2' },
   },
+  'commit-past-message': { type: 'different-commands', index: 2, applied: [applies('n3', '2'), applies('n1', '1')] },
+  'log-committed-at-start': { type: 'different-commands', index: 1, applied: [applies('n1', '1'), applies('n2', '2')] },
+  'old-leader-obeyed': lost('2', 'n1'),
+  'removes-what-agrees': { type: 'lost-write', write: { operation: { key: 'y' } }, leader: 'n2' },
+  'votes-for-everyone': twoLeaders,
+  'joint-consensus-skipped': { type: 'two-leaders', term: 2, leaders: ['n1', 'n2'] },
   // Found by the fuzzer
   'born-membership-at-restart': { type: 'stall' },
-  'commit-past-log': { type: 'stall' },
-  'commit-past-message': { type: 'stall' },
+  'commit-past-log': { type: 'failed-check', invariant: 'no-halt', atUs: 375_561 },
   'compacts-past-applied': { type: 'applied-twice' },
   'learner-counted': { type: 'two-leaders' },
-  'log-committed-at-start': { type: 'stall' },
   'new-leader-drops-tail': { type: 'lost-write' },
   'no-op-left-out': { type: 'stall' },
-  'old-leader-obeyed': { type: 'stall' },
   'old-snapshot-wipes-log': { type: 'stall' },
   'one-majority-in-joint': { type: 'two-leaders' },
-  'removes-what-agrees': { type: 'stall' },
   'sessions-not-in-snapshot': { type: 'applied-twice' },
   'stale-membership-after-snapshot': { type: 'stall' },
   'stale-term-unanswered': { type: 'stall' },
@@ -90,7 +94,12 @@ describe.each(sabotageNames.filter(hasHarmRun))('The run of %s', (name) => {
     expect(checkRun(JSON.parse(JSON.stringify(run)))).not.toHaveProperty('error');
     expect(run.config.sabotages).toEqual([name]);
     expect(findHarm(run).harm).toMatchObject(harms[name] ?? { type: 'not listed' });
-    expect(() => violationsOf(run)).not.toThrow();
+  });
+
+  it('is not called a stall if a safety check fails in it', async () => {
+    const run = await runOf(name);
+    const violations = violationsOf(run);
+    expect(findHarm(run).harm?.type === 'stall' ? violations : []).toEqual([]);
   });
 
   it('does no harm and violates no invariant with the rule in place', async () => {
@@ -104,6 +113,19 @@ it('each listed harm has its run, and each classic rule a script', () => {
   expect(new Set(sabotageNames.filter(hasHarmRun))).toEqual(new Set(Object.keys(harms)));
   expect(classicRules.filter((name) => name in harmScripts)).toHaveLength(5);
 });
+
+it('different commands rank above the halt and the stall that follow them', () => {
+  const read = parseRun(readFileSync(new URL('diverges-and-stalls.run.json', import.meta.url), 'utf8'));
+  expect('run' in read && findHarm(read.run)).toMatchObject({
+    harm: { type: 'different-commands', index: 2, atUs: 1_328_961 },
+    recoveryUs: undefined,
+  });
+});
+
+it.each(['commit-past-message', 'log-committed-at-start', 'old-leader-obeyed', 'removes-what-agrees'] as const)(
+  'no halt distracts from the harm of %s',
+  async (name) => expect(violationsOf(await runOf(name))).not.toContain('no-halt'),
+);
 
 it('a removed leader that steps down at once is still elected again and again after a minute', async () => {
   const { harm } = findHarm({ ...(await runOf('removed-leader-leaves-at-once')), untilUs: 60_000_000 });

@@ -47,7 +47,7 @@ describe('With a broken rule', () => {
       headline: 'Both sides have committed entry 2: n1 and n3 have different entries there, which Raft forbids.',
       request: 'was committed.',
       caption: 'n1 and n3 have committed different entries at index 2.',
-      islands: ['Has a quorum', 'Has a quorum'],
+      islands: ['Counts as a majority (the bug)', 'Counts as a majority (the bug)'],
     });
   });
 });

@@ -1,5 +1,5 @@
-import { durationOf, listed, pluralize, shown } from '../../../base/text.ts';
-import type { ClientRequest, Harm, RunResult } from '../../../check/harm/harm.ts';
+import { durationOf, pluralize, shown } from '../../../base/text.ts';
+import type { AppliedEntry, ClientRequest, Harm, RunResult, Stall } from '../../../check/harm/harm.ts';
 import type { OperationResult } from '../../../kv/command.ts';
 import { assertUnreachable } from '../../../raft/types.ts';
 import { describeResult } from '../../../timeline/describe/describe-message.ts';
@@ -55,17 +55,30 @@ export function describeHarm(harm: Harm): HarmWords {
         text: `${describeAnswer(request, result)}${earlier}. No order of the requests explains that.`,
       };
     }
-    case 'stall': {
-      const elections = harm.elections < 2 ? '' : ` It elects a leader ${pluralize(harm.elections, 'time')}.`;
-      const halted = harm.halted.length === 0 ? '' : ` ${listed(harm.halted)} halted in a state that Raft rules out.`;
+    case 'different-commands':
       return {
-        title: 'The cluster stalls',
-        text: `The network is healthy, but ${missedGoals[harm.goal]} in ${durationOf(harm.forUs)}.${halted}${elections}`,
+        title: 'Two nodes apply different commands',
+        text: `At index ${harm.index}, ${harm.applied.map(describeApplied).join(' and ')}.`,
       };
-    }
+    case 'failed-check':
+      return {
+        title: harm.invariant === 'no-halt' ? 'A node reaches a state that Raft rules out' : 'A safety check fails',
+        text: `${harm.description} ${describeStall(harm.stall)}`,
+      };
+    case 'stall':
+      return { title: 'The cluster stalls', text: describeStall(harm) };
     default:
       return assertUnreachable(harm);
   }
+}
+
+function describeApplied({ node, entry, operation }: AppliedEntry): string {
+  return `${node} applies ${operation === undefined ? `a ${entry.type} entry` : nameOf({ operation })}`;
+}
+
+function describeStall({ goal, forUs, elections }: Stall): string {
+  const leaders = elections < 2 ? '' : ` It elects a leader ${pluralize(elections, 'time')}.`;
+  return `The network is healthy, but ${missedGoals[goal]} in ${durationOf(forUs)}.${leaders}`;
 }
 
 /** Tells what becomes of the same term or request if the rule is in place. */
@@ -103,14 +116,22 @@ function describeAbsence(harm: Harm, { leaders, results, recoveryUs }: RunResult
         ? `${answer}. One order of the requests explains all answers.`
         : `${answer}. That is correct, because ${nameOf(after)} is not acknowledged.`;
     }
+    case 'different-commands':
+      return `No two nodes apply different commands at index ${harm.index}, or at any other.`;
+    case 'failed-check':
+      return describeRecovery(harm.stall, recoveryUs);
     case 'stall':
-      return `${reachedGoals[harm.goal]} ${durationOf(recoveryUs ?? 0)} after the network heals.`;
+      return describeRecovery(harm, recoveryUs);
     default:
       return assertUnreachable(harm);
   }
 }
 
-function nameOf({ operation }: ClientRequest): string {
+function describeRecovery({ goal }: Stall, recoveryUs = 0): string {
+  return `${reachedGoals[goal]} ${durationOf(recoveryUs)} after the network heals.`;
+}
+
+function nameOf({ operation }: Pick<ClientRequest, 'operation'>): string {
   const name = chipLabel(operation);
   return operation.type === 'set' ? name : `“${name}”`;
 }

@@ -2,6 +2,7 @@ import type { ClockStatus } from '../../../cluster/cluster-control.ts';
 import { describeBreakpoint, findBreakpoint } from '../../../timeline/analysis/breakpoint.ts';
 import { chipLabel } from '../../narration/followed-writes.ts';
 import { nameNodes } from '../../narration/news.ts';
+import { isDemonstration } from '../../state/demonstration.ts';
 import type { Playground } from '../../state/store.ts';
 
 /** Says what Auto has slowed down for. Undefined at the usual speed. */
@@ -21,8 +22,10 @@ export function slowdownPhrase({ clock, playback, challenge }: Playground): stri
 }
 
 /** Describes what the screen shows in one short phrase, which is empty while the cluster runs as chosen. */
-export function statePhrase({ clock, playback, replayedShare, liveTimeline }: Playground): string {
+export function statePhrase(playground: Playground): string {
+  const { clock, playback, replayedShare, liveTimeline } = playground;
   if (replayedShare !== undefined) return `playing the run again up to there: ${Math.round(replayedShare * 100)} %`;
+  if (playback !== undefined && isDemonstration(playground)) return playback.isPlaying ? '' : 'paused';
   if (playback?.isPlaying === true) return 'playing the past';
   if (playback === undefined && !clock.playing && clock.busy === undefined) {
     // At a breakpoint its event is the last one, and the clock stands one microsecond after it.

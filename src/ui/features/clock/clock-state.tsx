@@ -2,6 +2,7 @@ import { GitBranch, Scan } from 'lucide-react';
 import { memo } from 'react';
 import { useStore } from 'zustand';
 import { hasRun, isSimulated } from '../../../cluster/cluster-control.ts';
+import { isDemonstration } from '../../state/demonstration.ts';
 import { useActions, useControl, usePlayground, usePlaygroundStore } from '../../state/hooks.ts';
 import { useRunDiagram } from '../../views/diagram/run-diagram.ts';
 import { defaultWindow, isPartial, RECENT_US, wholeRun } from '../../views/diagram/time-window.ts';
@@ -38,12 +39,14 @@ export const ClockState = memo(function ClockState() {
 function StateButton() {
   const control = useControl();
   const actions = useActions();
+  const isPrepared = usePlayground(isDemonstration);
   const isRewound = usePlayground(({ playback }) => playback !== undefined);
   const isReplaying = usePlayground(({ replayedShare }) => replayedShare !== undefined);
   const canStop = usePlayground(({ clock }) => clock.progress?.canStop === true);
   const replayEndUs = usePlayground(({ clock }) => (clock.busy === undefined ? clock.replay?.untilUs : undefined));
   if (isReplaying) return <Button onClick={actions.playback.stopReplay}>Stop</Button>;
   if (canStop) return <Button onClick={() => actions.attempt(() => control.pause())}>Stop</Button>;
+  if (isPrepared) return null;
   if (isRewound) {
     return (
       <Button className="clock-live" onClick={() => actions.rewind(undefined)}>

@@ -100,6 +100,8 @@ export const ruleKeywords: Keywords<SabotageName> = {
   'lease-ignores-drift': ['stale read', 'clock skew'],
   'change-before-commit': ['single-server membership change bug', 'configuration change'],
   'two-changes-at-once': ['membership change', 'configuration change', 'disjoint majorities'],
-  'one-majority-in-joint': ['joint consensus', 'figure 10'],
+  'one-majority-in-joint': ['joint consensus'],
+  'joint-consensus-skipped': ['figure 10', 'disjoint majorities', 'add two nodes'],
+  'votes-for-everyone': ['double vote', 'one vote per term'],
   'retry-applied-twice': ['exactly once', 'duplicate request', 'idempotent', 'client session'],
 };

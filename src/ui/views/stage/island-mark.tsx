@@ -1,10 +1,10 @@
-import { describeSide, type SideText } from '../../narration/side-words.ts';
+import { describeSide, FALSE_MAJORITY, type SideText } from '../../narration/side-words.ts';
 import { useThrottledSelector } from '../../state/hooks.ts';
 import type { Island } from './geometry.ts';
 import { titleBox } from './layout.ts';
 import { selectTurn, WORD_INTERVAL_MS } from './word-pace.ts';
 
-const strongVerdicts: ReadonlySet<SideText['verdict']> = new Set(['Can commit', 'Majority', 'Has a quorum']);
+const strongVerdicts: ReadonlySet<SideText['verdict']> = new Set(['Can commit', 'Majority', FALSE_MAJORITY]);
 
 /** One side of a partition, and whether it can commit new writes. */
 export function IslandMark({ island, isGuided }: { readonly island: Island; readonly isGuided: boolean }) {
@@ -20,8 +20,9 @@ export function IslandMark({ island, isGuided }: { readonly island: Island; read
     WORD_INTERVAL_MS,
     selectTurn,
   );
+  const title = verdict === FALSE_MAJORITY && width <= 280 ? 'Majority (bug)' : verdict;
   // A narrow island has its verdict on two lines.
-  const lines = width > 68 && width <= 108 ? verdict.split(/ (?=\S+$)/) : [width > 108 ? verdict : count];
+  const lines = width > 68 && width <= 108 ? title.split(/ (?=\S+$)/) : [width > 108 ? title : count];
   return (
     <g className="island" data-majority={strongVerdicts.has(verdict) ? '' : undefined}>
       <rect x={x} y={y} width={width} height={height} rx={Math.min(24, width / 4, height / 4)} />

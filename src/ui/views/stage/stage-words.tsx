@@ -2,6 +2,7 @@ import { X } from 'lucide-react';
 import { Popover } from 'radix-ui';
 import { type ReactNode, useRef, useState } from 'react';
 import { isSimulated, loadChunk } from '../../../cluster/cluster-control.ts';
+import { isDemonstration } from '../../state/demonstration.ts';
 import { useActions, usePlayground, usePlaygroundStore, useThrottledSelector } from '../../state/hooks.ts';
 import type { Deposal } from '../../../timeline/account/election-causes.ts';
 import { lazyPart } from '../../state/lazy-part.tsx';
@@ -25,6 +26,7 @@ export function Headline() {
     WORD_INTERVAL_MS,
     selectTurn,
   ).split('\n');
+  const isPrepared = usePlayground(isDemonstration);
   const isPast = usePlayground(
     ({ playback, clock }) => playback !== undefined && (isSimulated(clock) || clock.real !== undefined),
   );
@@ -32,7 +34,7 @@ export function Headline() {
     <>
       <h2 data-broken={isBroken === 'true' ? '' : undefined}>{title}</h2>
       <p>
-        {isPast && <span className="past-mark">Past</span>}
+        {isPast && !isPrepared && <span className="past-mark">Past</span>}
         {detail}
       </p>
     </>

@@ -1,4 +1,5 @@
 import { type CSSProperties, type ReactNode, useMemo, useRef, useState } from 'react';
+import { isToldByCard } from '../../state/demonstration.ts';
 import { usePlayground } from '../../state/hooks.ts';
 import { lazyPart } from '../../state/lazy-part.tsx';
 import type { Scene } from './geometry.ts';
@@ -54,7 +55,8 @@ export function Stage({
   const shape = stageShapeOf(size.width, size.height);
   const presentingScale = useTypeScale();
   const conditions = useLinkConditions();
-  const hasManualElections = usePlayground(({ view }) => view.world.manualElections === true);
+  const isTold = usePlayground(isToldByCard);
+  const hasManualElections = usePlayground(({ view }) => view.world.manualElections === true) && !isTold;
   const hasChips = !isGuided && (conditions.length > 0 || hasManualElections);
   const hasDevices = usePlayground(({ clock }) => clock.real?.hosted !== undefined);
   const isMap = usePlayground(({ view }) => prefersMap && (hasTools || view.world.regions !== undefined));
@@ -109,7 +111,7 @@ export function Stage({
       {hasChips && (
         <ConditionChips isNeeded conditions={conditions} hasManualElections={hasManualElections} canEnd={hasTools} />
       )}
-      {!isGuided && cutting === undefined && (
+      {!isGuided && !isTold && cutting === undefined && (
         <div className="caption">
           <Caption canOpenRuns={hasTools} />
         </div>
