@@ -44,7 +44,8 @@ function readHead({ line, text, isHead }: Row, below: readonly Row[]): Head | un
   const [first = '', ...others] = labels;
   const hasLabel = fields.slice(1).some((field) => field !== undefined && field !== 'leader' && field !== 'down');
   const isFirstLabel = fields[0] === 'name' || /^(?:(?:log )?index|#)?$/i.test(first);
-  if (!isHead && !isFirstLabel && (!hasLabel || isPlainName(first))) return undefined;
+  if (!isHead && !isFirstLabel && (!hasLabel || isPlainName(first) || (text.includes(', ') && !hasNumbers)))
+    return undefined;
   if (first === '' && !isHead && !hasLabel) return undefined;
   if (others.filter(isPlainName).length >= 2 && !hasLabel) return undefined;
   if (hasNumbers && labels.some((label) => /^(?:log ?)?index$/i.test(label)) && fields.includes('name')) {

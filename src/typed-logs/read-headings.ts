@@ -7,10 +7,11 @@ const INDEX_WORD = /(?:log )?(?:index(?:es)?|indices|idx|entry|entries|slots?|po
 /** The head of a table, whose first cell is empty or names the column of the nodes. */
 const INDEX_CELLS = /^[ "]*(?:nodes?|servers?|names?|logs?|replicas?|id)?[ "]*[\t,;]/i;
 const HEADING_WORD =
-  /^(?:q ?\d+\w?|(?:question|exercise|problem|part|task|figure|fig|case|example|scenario|exam|quiz|homework|marks|points|logs|state|raft|cluster|nodes|servers|notes?|answer|quorum|majority)\b.*)$/i;
+  /^(?:q ?\d+\w?|(?:title|before|after|question|exercise|problem|part|task|figure|fig|case|example|scenario|exam|quiz|homework|marks|points|logs|state|raft|cluster|nodes|servers|notes?|answer|quorum|majority)\b.*)$/i;
 const MARKS = /[([]\d+ (?:marks?|points?|pts?)[)\]]/i;
 /** Names that no heading has. */
-const NODE_NAME = /^(?:(?:server|node|replica|peer) ?(?:\d+|[a-z])|[ns]\d+|(?:\w+ )?(?:leader|follower)(?: ?\w)?)$/i;
+const NODE_NAME =
+  /^(?:(?:server|node|replica|peer)(?!s) ?(?:\d+|[a-z])|[ns]\d+|(?:\w+ )?(?:leader|follower)(?: ?\w)?)$/i;
 
 /** Names such as `S1` and `S2`, or `(a)` and `(b)`, have the same shape. */
 function shapeOf({ name = '', mark }: Named): string {
@@ -69,7 +70,8 @@ export function isHeading({ text, line }: Row, read: ReadLine, logs: readonly Lo
   if (MARKS.test(text) && !/\d[\s,;]+\d/.test(text)) return true;
   const isSeries = isInSeries(read, logs);
   if ('error' in read) {
-    if (read.error === ONLY_LENGTH || (read.mark !== 'none' && (isSeries || isNodeName(read)))) return false;
+    const isSentence = read.mark === 'none' && /\p{L}{3}/u.test(text.replace(read.name ?? '', ''));
+    if (read.error === ONLY_LENGTH || (!isSentence && (isSeries || isNodeName(read)))) return false;
     return isProse(text, read);
   }
   const { name, mark, numbers = [] } = read;
@@ -79,7 +81,7 @@ export function isHeading({ text, line }: Row, read: ReadLine, logs: readonly Lo
     return numbers.length === 1 && ((HEADING_WORD.test(name) && !isPlainName(name)) || isSentence);
   }
   if (HEADING_WORD.test(name) || mark === 'bracket') return true;
-  if (read.facts.length > 0 && !name.includes(' ')) return false;
+  if ((read.facts.length > 0 || logs.length === 0) && !name.includes(' ')) return false;
   if (isPlainName(name) || (!name.includes(' ') && hasFreeNames(logs))) refuseLabel(line, name);
   return true;
 }

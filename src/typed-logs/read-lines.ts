@@ -63,7 +63,7 @@ function readEach(rows: readonly Row[]): readonly Line[] {
   // A lone `T1` is a log, unless it can be the name of a log of plain numbers.
   const hasPrefix =
     rows.some(({ text }) => /\bt\d+[\s,;]+t\d/i.test(text)) ||
-    rows.every(({ text }) => !/^[\s[]*\d|^\s*t\d+\W+\d/i.test(text));
+    rows.every(({ text }) => !/^[\s[]*\d(?!.*[a-z])|^\s*t\d+\W+\d/i.test(text));
   return rows.map((row, place) => {
     const text = head >= 0 && place > head ? row.text.replace(/^[ "]*(\d+)[ "]*(?=[\t,;]|$)/, 'n$1') : row.text;
     return { ...row, read: readLogLine(hasPrefix ? text.replace(/^ *t(\d+)(?=[\s,;]*(?:$|\(|down))/i, '[$1]') : text) };
@@ -123,6 +123,7 @@ function joinNames(lines: readonly Line[]): readonly Line[] {
     while (isLoose(lines[end])) end += 1;
     const log = lines[end];
     if (label === undefined || log === undefined || !hasOnlyLog(log)) return [];
+    if (log.line === first.line || isAmongUnnamed(label, lines.slice(0, start), lines[end + 1])) return [];
     while (isLoose(lines[end + 1]) && /^\s/.test(lines[end + 1]?.text ?? '')) end += 1;
     return [{ first, label, log, parts: lines.slice(start, end + 1), next: lines[end + 1] }];
   });
@@ -155,6 +156,13 @@ function joinNames(lines: readonly Line[]): readonly Line[] {
     const read = { ...log.read, name: label.name, mark: 'colon' as const };
     return [{ ...log, text: `${label.name}: ${log.text}`, read, remark, facts: [...label.facts, ...facts] }];
   });
+}
+
+/** In the lines `1`, `n2` and `1 2`, n2 has the name of its place among logs without names. So its log is empty. */
+function isAmongUnnamed({ name, facts }: LogLine, above: readonly Line[], next: Line | undefined): boolean {
+  const nodes = above.filter(({ read, statement }) => !('error' in read) && statement === undefined);
+  if (name !== `n${nodes.length + 1}`) return false;
+  return nodes.length > 0 ? hasOnlyLog(nodes[0]) : facts.some(({ isDown }) => isDown === true) && hasOnlyLog(next);
 }
 
 /** Returns true for a row of indexes between a heading and names such as `S1` and `S2`. */

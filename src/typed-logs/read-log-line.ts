@@ -30,7 +30,7 @@ const MARKED_NAMES = [
   ['bracket', /^(\w+)[).](?=\s|$)/],
   ['cell', /^([^\t]*\p{L}[^\t]*)(?=\t)/u],
 ] as const;
-const FIRST_CELL = /^\p{L}[^,;[]*(?=[,;])/u;
+const FIRST_CELL = /^\p{L}(?:[^,;[(<⟨{]|\([^,;()]*\))*(?=[,;])/u;
 /** The start of a log without a name: `T1 T2`, `<1,1,add>`, `(1,1,add)`, `(1) (2)`, `1 2 term=4`, and all of `(1, 2)` and `1.`. */
 const NO_NAME =
   /^(?:t\d+[\s,;]+t\d|[<⟨] *\d+ *,|\( *\d+ *, *\d+ *, *'?\p{L}|\([^\p{L}()]+\)[\s,;]*(?:$|\(\d+[,)])|\d[\d ,]* (?:term|current|commit)|\d+[.)]$)/iu;
@@ -51,8 +51,8 @@ export function readLogLine(line: string): ReadLine {
     .replace(DOWN, '')
     // `1*3` must not become 13.
     .replaceAll(/(?<![\d"“”`*])["“”`*]+|["“”`*]+(?![\d"“”`*])/g, '')
-    .replaceAll(/(?<=\S)(?<!^ *[-•](?= +\(.*\).*\d)) *\(([^()]+)\)/g, (whole, inside: string) => {
-      const found = readFacts(inside);
+    .replaceAll(/(?<=\S) *\(([^()]+)\)/g, (whole, inside: string, at: number, all: string) => {
+      const found = canBeFacts(all.slice(0, at), all.slice(at + whole.length)) ? readFacts(inside) : undefined;
       facts.push(...(found ?? []));
       return found === undefined ? whole : '';
     })
@@ -71,6 +71,11 @@ export function readLogLine(line: string): ReadLine {
   if ('error' in entries) return { ...named, ...entries };
   const isBare = /^[\s,;.]*$/.test(after.before);
   return { ...named, ...entries, facts: [...facts, ...after.facts], isBare, remark: REMARK.exec(rest)?.[1] };
+}
+
+/** Brackets hold a name in `- (leader) 1 2`, and belong to an entry in `n1: 1 (term 1) 2`. */
+function canBeFacts(before: string, after: string): boolean {
+  return !/^[\s,;:=[]*\d/.test(after) || !/^ *[-•]$|(?:^|[:=])[\d\s,;[]*\d$/.test(before);
 }
 
 function splitName(text: string): Named & { readonly rest: string } {

@@ -74,6 +74,9 @@ describe('Logs are read', () => {
 
   it.each<[string, string, ...RegExp[]]>([
     ['Leader: T1 T1 T2\nA: 1', 'Leader: 1 1 2 | A: 1', /write “Leader \(leader\)”/],
+    ['1\nn2:\n1', 'n1: 1 | n2: - | n3: 1'],
+    ['a:\nb:', 'a: - | b: -'],
+    ['Servers:\n1 2\n1', 'n1: 1 2 | n2: 1', /“Servers:”/],
     ['T1: 1 2\nT2: 1', 'T1: 1 2 | T2: 1'],
     ['Old leader;1;2\nFollower 1;1', 'Old leader: 1 2 | Follower 1: 1', /only a name/],
     ['A: 1 term 2\nB: 1 <- leader', 'A (term 2): 1 | B (leader): 1'],
@@ -140,6 +143,9 @@ it.each([
   ['alpha:\nbeta: 1\ngamma: 1', /^Line 1: “alpha” could be a heading or a node/],
   ['alpha 1,2\nbeta 1,2', /^Line 1: the number in “alpha 1” could be a term/],
   ['Server 1: x\nServer 2: 1', /^Line 1: x is not a term/],
+  ['Server 1 x\nServer 2 1', /^Line 1: x is not a term/],
+  ['A(1,2)\nB(1,2)', /^Line 1: A is not a term/],
+  ['S1: 1 (term 1) 2 (term 1)', /^Line 1: /],
   ['alpha;1;x\nbeta;1', /^Line 1: x is not a term/],
   ['A: term 2\nB: 1', /^Line 1: this could be an entry or the current term/],
   ['leader: S9\nS1: 1', /^Line 1: no node is named “S9”/],

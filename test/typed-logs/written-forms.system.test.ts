@@ -156,6 +156,6 @@ it.each(Object.entries(forms))(
       expect('error' in read ? read.error : read.position.nodes, text).toEqual(nodes);
       for (const heading of headings) expect('notes' in read && read.notes.join(' '), text).toContain(`“${heading}”`);
     });
-    fc.assert(property, { seed: 1, numRuns: 50 });
+    fc.assert(property, { seed: 1, numRuns: 100 });
   },
 );
