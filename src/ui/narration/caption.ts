@@ -8,6 +8,7 @@ import { describeReturns, findMissingMajority, listAbsences, namesIn } from './d
 import { NO_CAMPAIGN, tellElection, tellInterruption, tellLeaderless } from './election-news.ts';
 import { type Narrated, situationOf } from './narrated.ts';
 import { type CaptionText, cite, type News } from './news.ts';
+import { tellOwnTermWait } from './own-term-words.ts';
 import { tellProblem } from './problem-words.ts';
 import { tellOverwrite, tellRequest } from './request-news.ts';
 import { tellStep } from './step-news.ts';
@@ -70,6 +71,7 @@ export function captionOf(narrated: Narrated): CaptionText {
     overwrite && tellOverwrite(situation, overwrite),
     isLatestLost ? undefined : tellRequest(situation),
     tellAction(situation, leader, hosted),
+    tellOwnTermWait(situation),
     trouble && problem.type === 'snapshot-loop' ? { ...trouble, atUs: problem.installedUs } : undefined,
   ];
   const latest = all.reduce(

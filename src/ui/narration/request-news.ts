@@ -1,5 +1,6 @@
 import { capitalize, listed, pluralize, shown } from '../../base/text.ts';
 import type { ClientReadMode } from '../../kv/command.ts';
+import { inFlightLimit } from '../../raft/config.ts';
 import { isCommitted } from '../../timeline/account/copies.ts';
 import type { Overwrite } from '../../timeline/account/overwrite.ts';
 import { findRedirect } from '../../timeline/account/redirect.ts';
@@ -46,7 +47,8 @@ export function tellRequest(situation: Situation): News | undefined {
   const { operation, outcome, submittedUs, endedUs: atUs = submittedUs } = request;
   if (isFlooded(view)) {
     const text = 'Requests arrive faster than one can follow.';
-    return { atUs: submittedUs, text, why: cite('pipelining', 'commit-majority') };
+    const pipelining = inFlightLimit(situation.config) > 1 && situation.origin !== 'program' ? cite('pipelining') : [];
+    return { atUs: submittedUs, text, why: [...pipelining, ...cite('commit-majority')] };
   }
   if (outcome?.type === 'failed') {
     const why = [capitalize(outcome.reason).replace(/\.?$/, '.')];

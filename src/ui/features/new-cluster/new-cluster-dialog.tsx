@@ -1,4 +1,4 @@
-import { Dices } from 'lucide-react';
+import { Check, Dices } from 'lucide-react';
 import { type SyntheticEvent, useState } from 'react';
 import { Button } from '../../widgets/button.tsx';
 import {
@@ -146,6 +146,9 @@ export function switchesOf(config: RunConfig): readonly Switch[] {
   return switchGroups.flatMap(([, switches]) => switches.filter(isOn));
 }
 
+/** The settings nearest to Figure 2 of the paper. docs/play/figure-2.md lists the differences that remain. */
+const paperConfig: RunConfig = { ...newClusterConfig, noOp: false, pipelining: false };
+
 const limits = [
   ['maxInflightBytes', 'In flight to one follower'],
   ['maxBytesPerAppend', 'In one append'],
@@ -191,6 +194,13 @@ function NewClusterForm({ request, close }: { readonly request: FormRequest; rea
   );
   const { sabotages = [] } = config;
   const [keepsSabotages, setKeepsSabotages] = useState(true);
+  // Each choice empties the fields of the size limits anew.
+  const [paperChoices, setPaperChoices] = useState(0);
+  const choosePaper = (): void => {
+    setSwitches(switchesOf(paperConfig));
+    setKeepsSabotages(false);
+    setPaperChoices(paperChoices + 1);
+  };
   const draft = draftConfig(defaults, switches);
   const place = (next: Regions | undefined): void => {
     setDefaults(next === undefined ? newClusterConfig : configForRegions(next));
@@ -246,7 +256,7 @@ function NewClusterForm({ request, close }: { readonly request: FormRequest; rea
             step={1}
           />
         </div>
-        <SizeLimits config={config} />
+        <SizeLimits key={paperChoices} config={paperChoices > 0 ? paperConfig : config} />
         {sabotages.length > 0 && (
           <Checkbox checked={keepsSabotages} onChange={setKeepsSabotages}>
             {`Keep the rules that are broken on purpose: ${sabotages.join(', ')}`}
@@ -255,6 +265,7 @@ function NewClusterForm({ request, close }: { readonly request: FormRequest; rea
         <ChecksNote close={close} />
       </div>
       <div>
+        <PaperChoice selected={switches} onChoose={choosePaper} />
         <SwitchList selected={switches} onChange={setSwitches} />
       </div>
       <div className="form-buttons">
@@ -267,6 +278,22 @@ function NewClusterForm({ request, close }: { readonly request: FormRequest; rea
         </Button>
       </div>
     </form>
+  );
+}
+
+/** The tick shows the effect on a phone, where the switches are out of sight. */
+function PaperChoice({ selected, onChoose }: { readonly selected: readonly Switch[]; readonly onChoose: () => void }) {
+  const wanted = switchesOf(paperConfig);
+  const isChosen = selected.length === wanted.length && wanted.every((one) => selected.includes(one));
+  return (
+    <div className="new-cluster-paper">
+      <Button {...(isChosen && { icon: Check })} onClick={onChoose}>
+        Nearest to the paper
+      </Button>
+      <a href="manual/play/figure-2.html" target="_blank" rel="noreferrer">
+        Differences from Figure 2
+      </a>
+    </div>
   );
 }
 

@@ -1,5 +1,6 @@
 import { leaderOf, operationOf } from '../../../timeline/view/selectors.ts';
 import { useThrottledSelector } from '../../state/hooks.ts';
+import { noteOwnTermWait } from '../../narration/own-term-words.ts';
 import { tellsStorage } from '../../state/tells-storage.ts';
 import { describeConfiguration } from '../../../timeline/describe/describe-membership.ts';
 import { describeOperation } from '../../../timeline/describe/describe-message.ts';
@@ -31,7 +32,7 @@ export function PlaceDetails({ place: { node, index }, foldedFrom }: PlaceDetail
     if (foldedFrom !== undefined) return explainFold(view.nodes[node], foldedFrom, index).join('\n');
     const lines =
       index === 0 ? explainProgress(view, config, node) : explainPlace(view, node, index, tellsStorage(playground));
-    return lines.join('\n');
+    return [...lines, ...noteOwnTermWait(playground, node, index === 0 ? undefined : index)].join('\n');
   });
   const [head, ...rest] = words.split('\n');
   return (

@@ -14,6 +14,7 @@ import { tellsStorage } from '../../state/tells-storage.ts';
 import { diskSpeedFacts, linkFacts, nodeFacts } from './node-facts.ts';
 import type { Pointed } from './stage-pointer.ts';
 import { membershipNow, nodeLabel } from '../../narration/node-status.ts';
+import { noteOwnTermWait } from '../../narration/own-term-words.ts';
 import { describeChance } from '../../narration/side-words.ts';
 import { describeSilence, findDevice, isUnreachable } from '../../narration/devices.ts';
 import { nameMessage } from './pointed-messages.ts';
@@ -128,7 +129,13 @@ function explain(target: NonNullable<Target>, playground: Playground): readonly 
         hasStorage: tellsStorage(playground),
         isTimerStopped: view.world.manualElections === true,
       });
-      return [title, ...facts, ...describeChance(playground, node.id), ...diskSpeedFacts(node.id, view.world)];
+      return [
+        title,
+        ...facts,
+        ...noteOwnTermWait(playground, node.id),
+        ...describeChance(playground, node.id),
+        ...diskSpeedFacts(node.id, view.world),
+      ];
     }
     case 'message': {
       const found = view.messages.get(target.messageId);

@@ -8,6 +8,7 @@ import type { Deposal } from '../../../timeline/account/election-causes.ts';
 import { lazyPart } from '../../state/lazy-part.tsx';
 import { Button, IconButton } from '../../widgets/button.tsx';
 import { captionOf } from '../../narration/caption.ts';
+import type { Narrated } from '../../narration/narrated.ts';
 import type { CaptionText } from '../../narration/news.ts';
 import { headlineOf } from '../../narration/headline.ts';
 import { keepMovedFocus } from '../../widgets/keep-moved-focus.ts';
@@ -60,6 +61,7 @@ const NO_STAGE = { current: { getBoundingClientRect: () => new DOMRect() } };
 
 interface Asked extends WhyPlace {
   readonly caption: CaptionText;
+  readonly moment: Narrated;
   readonly stage: { readonly current: Element };
 }
 
@@ -76,10 +78,12 @@ export function Caption({ canOpenRuns = false }: CaptionProps) {
   const [asked, setAsked] = useState<Asked>();
   const ask = (): void => {
     const stage = line.current?.closest('.stage-area') ?? document.body;
+    const moment = store.getState();
     // The reasons can grow while the sentence stays.
-    const latest = captionOf(store.getState());
+    const latest = captionOf(moment);
     setAsked({
       caption: latest.text === caption.text ? latest : caption,
+      moment,
       stage: { current: stage },
       ...placeWhy(stage.getBoundingClientRect(), innerWidth, innerHeight),
     });
@@ -110,7 +114,7 @@ export function Caption({ canOpenRuns = false }: CaptionProps) {
             onCloseAutoFocus={keepMovedFocus}
           >
             <IconButton className="why-close" icon={X} label="Close" onClick={close} />
-            <Why isNeeded caption={asked.caption} onDone={close} />
+            <Why isNeeded caption={asked.caption} moment={asked.moment} onDone={close} />
           </Popover.Content>
         </Popover.Portal>
       )}

@@ -1,20 +1,27 @@
+import { useMemo } from 'react';
 import { useActions, usePlayground } from '../../state/hooks.ts';
 import { Button } from '../../widgets/button.tsx';
 import { ExplainedText } from '../../widgets/explained-text.tsx';
 import { LeaderChangeCost, stretchOf } from '../events/leader-change.tsx';
 import type { CaptionText } from '../../narration/news.ts';
+import type { Narrated } from '../../narration/narrated.ts';
+import { explainDepartures, explainOwnTermWait } from '../../narration/why-words.ts';
 import { writeLineFor } from './use-node-keys.ts';
 
 interface WhyProps {
   readonly caption: CaptionText;
+  /** The playground at the click. */
+  readonly moment: Narrated;
   /** Called when a person has chosen something that the explanation would cover. */
   readonly onDone: () => void;
 }
 
 /** The exact rules behind a caption, with their sections of the paper. */
-export function Why({ caption: { text, why, change, oldLeader, deposal }, onDone }: WhyProps) {
+export function Why({ caption: { text, why, change, oldLeader, deposal }, moment, onDone }: WhyProps) {
   const actions = useActions();
   const timeline = usePlayground((playground) => playground.timeline);
+  const reasons = [...why, ...explainOwnTermWait(moment)];
+  const departures = useMemo(() => explainDepartures(moment), [moment]);
   const offer = (label: string, accept: () => void) => (
     <Button
       onClick={() => {
@@ -28,12 +35,19 @@ export function Why({ caption: { text, why, change, oldLeader, deposal }, onDone
   return (
     <>
       <h2>{text}</h2>
-      {why.length === 0 && <p>No rule of Raft decides this.</p>}
-      {why.map((reason) => (
+      {reasons.length + departures.length === 0 && <p>No rule of Raft decides this.</p>}
+      {[...reasons, ...departures].map((reason) => (
         <p key={reason}>
           <ExplainedText text={reason} />
         </p>
       ))}
+      {departures.length > 0 && (
+        <p>
+          <a href="manual/play/figure-2.html" target="_blank" rel="noreferrer">
+            All differences from Figure 2
+          </a>
+        </p>
+      )}
       {change !== undefined && change.lostUs > 0 && deposal === undefined && (
         <p className="why-cost">
           <LeaderChangeCost timeline={timeline} change={change} />

@@ -42,6 +42,28 @@ test('the dialog starts a cluster with the present switches, size limits and bro
   expect(started.config).toEqual({ ...newClusterConfig, nodes: 3, ...config });
 });
 
+test('one choice sets what is nearest to the paper, and drops other switches, size limits and broken rules', async () => {
+  screen = await drawScreen(<NewClusterDialog />);
+  const drawn = screen;
+  const config = { preVote: true, maxInflightBytes: 900, sabotages: ['figure-8'] as const };
+  await act(() => drawn.control.reset({ nodes: 3, config }));
+  await drawn.frame();
+  await act(async () => drawn.playground.actions.show('new-cluster'));
+  const choice = await drawn.until(() => document.querySelector<HTMLButtonElement>('.new-cluster-paper button'));
+  const before = drawn.playground.store.getState().timeline;
+  await act(async () => choice.click());
+  await act(async () => {
+    choice.form?.dispatchEvent(new Event('submit', { bubbles: true, cancelable: true }));
+  });
+  await drawn.until(() => (drawn.playground.store.getState().timeline === before ? undefined : true));
+  expect(drawn.playground.store.getState().config).toEqual({
+    ...newClusterConfig,
+    nodes: 3,
+    noOp: false,
+    pipelining: false,
+  });
+});
+
 test('the dialog offers the timeouts that were last set for all nodes', async () => {
   screen = await drawScreen(<NewClusterDialog />);
   const drawn = screen;
