@@ -1,4 +1,4 @@
-import { runOfHistory, runOfLoss } from '../src/typed-logs/history-run.ts';
+import { runOfLoss, stageHistory } from '../src/typed-logs/history-run.ts';
 import type { History } from '../src/typed-logs/history.ts';
 import type { EntryPlace, Position } from '../src/typed-logs/position.ts';
 import { exposeJob } from './job.ts';
@@ -12,6 +12,6 @@ interface RunTask {
 
 exposeJob(({ position, history, lost }: RunTask) =>
   lost === undefined
-    ? { run: runOfHistory(position, history), fromUs: 0 }
+    ? { ...stageHistory(position, history), fromUs: 0 }
     : runOfLoss(position, history, lost.node, lost.index),
 );

@@ -1,6 +1,7 @@
 import { majorityOf } from '../base/majority.ts';
+import { findFactPossibility } from './fact-possibility.ts';
 import { type History, playHistory, emptyLogs, votersOf } from './history.ts';
-import { logsOf, type Position } from './position.ts';
+import { hasFacts, logsOf, type Position } from './position.ts';
 import { findPossibility, type Possibility } from './possibility.ts';
 import { countSafe, findLoss } from './safety.ts';
 
@@ -22,10 +23,12 @@ export interface Chance {
 /** The position must be within the limits of `findLimit`. Without `maxTerm`, its history can use any later terms. */
 export function analyze(position: Position, { maxTerm }: { readonly maxTerm?: number | undefined } = {}): Analysis {
   const { nodes } = position;
-  const possibility = findPossibility(
-    nodes.map(({ log }) => log),
-    maxTerm,
-  );
+  const possibility = hasFacts(position)
+    ? findFactPossibility(position, maxTerm)
+    : findPossibility(
+        nodes.map(({ log }) => log),
+        maxTerm,
+      );
   if (possibility.type !== 'possible' || nodes.some(({ log }) => log === undefined)) return { possibility };
   const logs = logsOf(position);
   const chances = nodes.map(({ isDown }, candidate) => {
@@ -38,5 +41,6 @@ export function analyze(position: Position, { maxTerm }: { readonly maxTerm?: nu
 /** Returns the terms after `history` in which an entry of that node is lost. Undefined if it is safe. */
 export function lossAfter(position: Position, history: History, node: number, index: number): History | undefined {
   const logs = playHistory(emptyLogs(position.nodes.length), history)?.at(-1) ?? [];
-  return findLoss(logs, logs[node]?.slice(0, index) ?? [], (history.at(-1)?.term ?? 0) + 1);
+  const lastTerm = Math.max(history.at(-1)?.term ?? 0, ...position.nodes.map(({ term = 0 }) => term));
+  return findLoss(logs, logs[node]?.slice(0, index) ?? [], lastTerm + 1);
 }

@@ -1,8 +1,19 @@
 import { majorityOf } from '../base/majority.ts';
 import { listed, pluralize } from '../base/text.ts';
 import type { Analysis, Chance } from './analyze.ts';
-import { emptyLogs, type History, playHistory, type Step, votersOf } from './history.ts';
-import { beginsWith, countShared, type EntryPlace, type Log, logsOf, type Position, termsOf } from './position.ts';
+import { nameFacts, tellAbsent, tellFactFlaw, tellFacts } from './fact-words.ts';
+import { emptyLogs, type History, playHistory, type Step, votersIn, votersOf } from './history.ts';
+import {
+  beginsWith,
+  countShared,
+  type EntryPlace,
+  hasFacts,
+  type Log,
+  logsOf,
+  nameNodes,
+  type Position,
+  termsOf,
+} from './position.ts';
 import type { Possibility, Reason } from './possibility.ts';
 import { findLoss } from './safety.ts';
 
@@ -23,6 +34,8 @@ export interface HistoryLine {
 export interface ToldAnalysis {
   readonly headline: string;
   readonly possible: Answer & { readonly history: readonly HistoryLine[] };
+  /** For a "no" that further nodes could change, because a quiz often shows only some logs of a cluster. */
+  readonly sizeHint: string | undefined;
   /** Undefined where the analysis has no answer. */
   readonly winners: Answer | undefined;
   /** `unsafe` is the entry that the sentences name: of those that are not safe, the one with the most copies. */
@@ -31,25 +44,48 @@ export interface ToldAnalysis {
 
 export function tellAnalysis(position: Position, { possibility, chances, safe }: Analysis): ToldAnalysis {
   const unsafe = safe === undefined ? undefined : findMostCopied(logsOf(position), safe);
+  const ofLogs = ({ title, sentences }: Omit<Answer, 'question'>): Omit<Answer, 'question'> => ({
+    title,
+    sentences: hasFacts(position)
+      ? [...sentences, `This answer is about new terms, and does not use ${nameFacts(position, 'or')}.`]
+      : sentences,
+  });
   return {
+    sizeHint:
+      possibility.type === 'impossible' && dependsOnSize(possibility.reason)
+        ? `This answer is for a cluster of ${pluralize(position.nodes.length, 'node')}. If yours has more, add them, and mark their logs as unknown.`
+        : undefined,
     headline: headlineOf(position, possibility, safe, unsafe),
     possible: { question: 'Can this happen?', ...tellPossibility(position, possibility) },
-    winners: chances && { question: 'Who can win the next election?', ...tellWinners(position, chances) },
+    winners: chances && { question: 'Who can win the next election?', ...ofLogs(tellWinners(position, chances)) },
     safe:
       safe === undefined
         ? undefined
-        : { question: 'Which entries are safe?', ...tellSafe(position, safe, unsafe), unsafe },
+        : { question: 'Which entries are safe?', ...ofLogs(tellSafe(position, safe, unsafe)), unsafe },
   };
+}
+
+function dependsOnSize(reason: Reason): boolean {
+  if (reason.type === 'not-newest-leader') return reason.cases.some((one) => dependsOnSize(one.reason));
+  if (reason.type !== 'fact') return reason.type === 'too-few-votes';
+  const { flaw } = reason;
+  return flaw.type === 'term-on-minority' || (flaw.type === 'not-committed' && flaw.obstacle.type === 'minority');
 }
 
 function headlineOf(
   position: Position,
-  { type }: Possibility,
+  possibility: Possibility,
   safe: number | undefined,
   unsafe: EntryPlace | undefined,
 ): string {
-  if (type === 'impossible') return 'Raft cannot produce these logs';
-  if (type === 'undecided') return 'Whether Raft can produce these logs is undecided';
+  const subject = hasFacts(position) ? 'this state' : 'these logs';
+  if (possibility.type === 'impossible') {
+    const { reason } = possibility;
+    return reason.type === 'not-newest-leader'
+      ? `${nameNodes(position, [reason.node])} cannot be the newest leader`
+      : `Raft cannot produce ${subject}`;
+  }
+  if (possibility.type === 'undecided') return `Whether Raft can produce ${subject} is undecided`;
   const logs = logsOf(position);
   if (unsafe !== undefined && countCopies(logs, unsafe) >= majorityOf(logs.length)) {
     return `Entry ${unsafe.index} is on a majority, and can still be lost`;
@@ -65,23 +101,23 @@ function nameEntries(from: number, to: number, one = 'entry', many = 'entries'):
   return from === to ? `${one} ${from}` : `${many} ${from} ${to === from + 1 ? 'and' : 'to'} ${to}`;
 }
 
-function nameNodes({ nodes }: Position, places: readonly number[], word: 'and' | 'or' = 'and'): string {
-  return listed(
-    places.map((place) => nodes[place]?.name ?? ''),
-    word,
-  );
-}
-
 function tellPossibility(position: Position, possibility: Possibility): Omit<ToldAnalysis['possible'], 'question'> {
   switch (possibility.type) {
     case 'possible': {
       const { history } = possibility;
       if (history.length === 0) {
-        return { title: 'Yes', sentences: ['Every cluster starts with empty logs.'], history: [] };
+        return {
+          title: 'Yes',
+          sentences: ['Every cluster starts with empty logs.', ...tellFacts(position, history)],
+          history: [],
+        };
       }
       const lines = tellSteps(position, emptyLogs(position.nodes.length), history);
       const hasGaps = history.at(-1)?.term !== history.length;
-      const sentences = hasGaps ? ['In the other terms, no election succeeds.'] : [];
+      const sentences = [
+        ...(hasGaps ? ['In the other terms, no election succeeds.'] : []),
+        ...tellFacts(position, history),
+      ];
       return { title: `Yes, with ${pluralize(history.length, 'election')}`, sentences, history: lines };
     }
     case 'impossible':
@@ -90,7 +126,9 @@ function tellPossibility(position: Position, possibility: Possibility): Omit<Tol
       return {
         title: 'Undecided',
         sentences: [
-          'The search found no history, and no proof that there is none. A history would need entries that all nodes have lost again.',
+          hasFacts(position)
+            ? `The search found no history with ${nameFacts(position)}, and no proof that there is none. State only the logs to get the answers for them.`
+            : 'The search found no history, and no proof that there is none. A history would need entries that all nodes have lost again.',
         ],
         history: [],
       };
@@ -102,6 +140,10 @@ function tellReason(position: Position, reason: Reason): readonly string[] {
   const name = ({ node }: EntryPlace): string => nameNodes(position, [node]);
   const termOf = ({ node, index }: EntryPlace): number => logs[node]?.[index - 1] ?? 0;
   switch (reason.type) {
+    case 'fact':
+      return tellFactFlaw(position, reason.flaw);
+    case 'not-newest-leader':
+      return tellNotNewest(position, reason);
     case 'term-falls': {
       const [first, second] = reason.causes;
       return [
@@ -130,19 +172,42 @@ function tellReason(position: Position, reason: Reason): readonly string[] {
       ];
     }
     case 'too-few-votes': {
-      const { term, entry, newer, maxTerm } = reason;
+      const { term, entry, newer, absent, maxTerm } = reason;
       const before = { ...entry, index: entry.index - 1 };
       const log =
         before.index === 0 ? 'an empty log' : `a log that ended with entry ${before.index} of term ${termOf(before)}`;
       const entries = newer.map((one) => `entry ${one.index} of ${name(one)}`);
       return [
         `The leader of term ${term} was elected with ${log}, and needed ${pluralize(majorityOf(logs.length), 'vote')}.`,
-        `By then at least ${newer.length} of the ${logs.length} nodes must have had a newer log, to account for ${listed(entries)}.`,
-        'A node does not vote for a log that is behind its own (§5.4.1).',
+        ...(absent.length === 0 ? [] : [tellAbsent(position, absent, term)]),
+        ...(newer.length === 0
+          ? []
+          : [
+              `By then at least ${newer.length} of the ${logs.length} nodes must have had a newer log, to account for ${listed(entries)}.`,
+              'A node does not vote for a log that is behind its own (§5.4.1).',
+            ]),
         ...(maxTerm === undefined ? [] : [`This proof assumes that no term is above ${maxTerm}.`]),
       ];
     }
   }
+}
+
+function tellNotNewest(
+  position: Position,
+  { node, cases, deposedTerm }: Extract<Reason, { type: 'not-newest-leader' }>,
+): readonly string[] {
+  const name = nameNodes(position, [node]);
+  const supposed = cases.map(({ term, reason }) => {
+    const told = tellReason(position, reason.type === 'too-few-votes' ? { ...reason, maxTerm: undefined } : reason);
+    return `Suppose that it leads term ${term}. ${told.join(' ')}`;
+  });
+  return [
+    `${name} cannot be the newest leader, in any allowed term.`,
+    ...supposed,
+    deposedTerm === undefined
+      ? 'To ask about a deposed leader, give its term.'
+      : `It can be a deposed leader that has not heard of a later term. To see how, write “${name} (leader, term ${deposedTerm})”.`,
+  ];
 }
 
 /** One line for each step. The steps must be possible. */
@@ -151,29 +216,35 @@ function tellSteps(position: Position, start: readonly Log[], history: History):
   return history.map((step, place) => ({ term: step.term, text: tellStep(position, step, moments[place] ?? []) }));
 }
 
-function tellStep(position: Position, { term, leader, appends, copies }: Step, logs: readonly Log[]): string {
-  const voters = votersOf(logs, leader).filter((node) => node !== leader);
+function tellStep(position: Position, step: Step, logs: readonly Log[]): string {
+  const { term, leader, appends, copies, commits } = step;
+  const voters = votersIn(logs, step).filter((node) => node !== leader);
   const before = logs[leader] ?? [];
   const own = [...before, ...Array.from({ length: appends }, () => term)];
-  const wins = voters.length === logs.length - 1 ? 'wins' : `wins with ${nameNodes(position, voters)}`;
+  const wins =
+    voters.length === 0
+      ? 'wins with its own vote'
+      : `wins with the ${voters.length === 1 ? 'vote' : 'votes'} of ${nameNodes(position, voters)}`;
   const appended = appends === 0 ? '' : `, and appends ${nameEntries(before.length + 1, own.length)}`;
   const receivers = new Map<string, number[]>();
   const overwritten: number[] = [];
   for (const [node, log] of logs.entries()) {
     const [shared, count] = [countShared(log, own), copies[node] ?? 0];
     if (node === leader || count <= shared) continue;
-    const isAppended = appends > 0 && shared === before.length && count === own.length;
-    const entries = isAppended ? (appends === 1 ? 'it' : 'them') : nameEntries(shared + 1, count);
+    const entries = nameEntries(shared + 1, count);
     receivers.set(entries, [...(receivers.get(entries) ?? []), node]);
     if (log.length > shared) overwritten.push(node);
   }
   const copied = [...receivers].map(([entries, nodes]) => {
-    return `${entries} to ${nodes.length === logs.length - 1 && nodes.length > 1 ? 'all others' : nameNodes(position, nodes)}`;
+    const isAppended = receivers.size === 1 && entries === nameEntries(before.length + 1, own.length);
+    return `${isAppended ? (appends === 1 ? 'it' : 'them') : entries} to ${nodes.length === logs.length - 1 && nodes.length > 1 ? 'all others' : nameNodes(position, nodes)}`;
   });
-  const copying = copied.length > 0 ? ` It copies ${copied.join('; ')}.` : logs.length > 1 ? ' It copies nothing.' : '';
+  const copying =
+    copied.length > 0 ? ` It copies ${copied.join(', and ')}.` : logs.length > 1 ? ' It copies nothing.' : '';
   const overwriting =
     overwritten.length === 0 ? '' : ` That overwrites entries of ${nameNodes(position, overwritten)}.`;
-  return `${nameNodes(position, [leader])} ${wins}${appended}.${copying}${overwriting}`;
+  const committing = commits === undefined ? '' : ` It commits up to entry ${commits}.`;
+  return `${nameNodes(position, [leader])} ${wins}${appended}.${copying}${overwriting}${committing}`;
 }
 
 function tellWinners(position: Position, chances: readonly Chance[]): Omit<Answer, 'question'> {

@@ -1,5 +1,5 @@
 import { majorityOf } from '../base/majority.ts';
-import type { Step } from './history.ts';
+import { absentIn, type Step } from './history.ts';
 import { countShared, type EntryPlace, type Log, rankOf, replaceAt, termsOf } from './position.ts';
 
 // docs/internals/decisions/log-search.md proves that this search misses no history.
@@ -17,6 +17,14 @@ export interface LostElection {
   readonly entry: EntryPlace;
   /** The last entry of each log that was more up to date than the candidate's. */
   readonly newer: readonly EntryPlace[];
+  /** The nodes that never reach the term. */
+  readonly absent: readonly number[];
+}
+
+/** For each node, where it is known: its current term, and the term that it leads. */
+export interface NodeTerms {
+  readonly terms: readonly (number | undefined)[];
+  readonly leads: readonly (number | undefined)[];
 }
 
 export interface SearchOptions {
@@ -25,6 +33,7 @@ export interface SearchOptions {
   /** The most leaders that leave no entry. */
   readonly maxSilentTerms: number;
   readonly allowsVanishedEntries: boolean;
+  readonly facts?: NodeTerms | undefined;
 }
 
 /** The search gives up after this many states, which take less than a second and 100 MB. */
@@ -90,7 +99,8 @@ export class BackwardSearch {
     }
     // Each silent term empties a log, or lowers a term of `mustLeadAfter`.
     const usable = Math.min(room, silentLeft, this.#logs.length * (this.#terms.length + 2));
-    const key = `${place} ${usable} ${silentLeft} ${state.lengths.join()} ${state.mustLeadAfter.join()}`;
+    const absent = this.#absentIn(term + room);
+    const key = `${place} ${absent.length > 0 ? -room : usable} ${silentLeft} ${state.lengths.join()} ${state.mustLeadAfter.join()}`;
     if (this.#deadEnds.has(key) || this.hasGivenUp) return;
     let hasPlan = false;
     const written = this.#undoWriting(state, term);
@@ -101,8 +111,14 @@ export class BackwardSearch {
         yield [...earlier, written.step];
       }
     }
-    for (const leader of usable > 0 ? this.#logs.keys() : []) {
-      const copied = this.#undoCopying(state, leader);
+    // Without a leader in the terms down to the current term of an absent node, that node can take part.
+    const lower = absent.reduce((most, node) => Math.max(most, (this.#options.facts?.terms[node] ?? 0) - term), 0);
+    for (const earlier of usable > 0 && lower > 0 ? this.#undo(state, place, lower, silentLeft) : []) {
+      hasPlan = true;
+      yield earlier;
+    }
+    for (const leader of usable > 0 && absent.length <= this.#minority ? this.#logs.keys() : []) {
+      const copied = this.#undoCopying(state, leader, absent);
       if (copied === undefined) continue;
       for (const earlier of this.#undo(copied.state, place, room - 1, silentLeft - 1)) {
         hasPlan = true;
@@ -116,12 +132,14 @@ export class BackwardSearch {
   #undoWriting({ lengths, mustLeadAfter }: State, term: number): { state: State; step: Undone } | undefined {
     if (mustLeadAfter.some((afterTerm) => afterTerm !== undefined && afterTerm >= term)) return undefined;
     const ranks = this.#ranksOf(lengths);
-    const leader = ranks.indexOf(Math.max(...ranks));
+    const stated = this.#options.facts?.leads.indexOf(term) ?? -1;
+    const leader = stated !== -1 && this.#finals[stated] !== undefined ? stated : ranks.indexOf(Math.max(...ranks));
+    const absent = this.#absentIn(term);
     const before = this.#logs[leader]?.indexOf(term) ?? 0;
-    const copies = this.#copiesOf(lengths, leader);
+    const copies = this.#copiesOf(lengths, leader, absent);
     const earlier = lengths.map((length, node) => (node === leader ? before : length - (copies[node] ?? 0)));
-    const newer = this.#findNewer(earlier, leader);
-    if (newer.length <= this.#minority) {
+    const newer = this.#findNewer(earlier, leader, absent);
+    if (newer.length + absent.length <= this.#minority) {
       const appends = (lengths[leader] ?? 0) - before;
       return {
         state: { lengths: earlier, mustLeadAfter },
@@ -131,26 +149,32 @@ export class BackwardSearch {
     const known = this.lostElection;
     if (known === undefined || term < known.term || (term === known.term && newer.length < known.newer.length)) {
       const places = newer.map((node) => ({ node, index: earlier[node] ?? 0 }));
-      this.lostElection = { term, entry: { node: leader, index: before + 1 }, newer: places };
+      this.lostElection = { term, entry: { node: leader, index: before + 1 }, newer: places, absent };
     }
     return undefined;
   }
 
-  #undoCopying({ lengths, mustLeadAfter }: State, leader: number): { state: State; step: Undone } | undefined {
+  #undoCopying(
+    { lengths, mustLeadAfter }: State,
+    leader: number,
+    absent: readonly number[],
+  ): { state: State; step: Undone } | undefined {
     const length = lengths[leader] ?? 0;
     // A node with a longer log on the same path can do all that this one can.
-    const isOutdone = lengths.some((other, node) => other > length && (this.#shared[leader]?.[node] ?? 0) >= length);
-    if (length === 0 || isOutdone) return undefined;
-    const copies = this.#copiesOf(lengths, leader);
+    const isOutdone = lengths.some(
+      (other, node) => other > length && (this.#shared[leader]?.[node] ?? 0) >= length && !absent.includes(node),
+    );
+    if (length === 0 || isOutdone || absent.includes(leader)) return undefined;
+    const copies = this.#copiesOf(lengths, leader, absent);
     const earlier = lengths.map((one, node) => one - (copies[node] ?? 0));
-    const newer = this.#findNewer(earlier, leader);
-    const needsVanishedEntry = newer.length > this.#minority;
+    const newer = this.#findNewer(earlier, leader, absent);
+    const needsVanishedEntry = newer.length + absent.length > this.#minority;
     if (needsVanishedEntry && !(this.#options.allowsVanishedEntries && this.#hasOverwritable(lengths))) {
       return undefined;
     }
     // The vanished entry must be newer than the logs of enough voters.
     const lastTerms = newer.map((node) => this.#logs[node]?.[(earlier[node] ?? 0) - 1] ?? 0);
-    const afterTerm = lastTerms.sort((one, other) => other - one)[this.#minority];
+    const afterTerm = lastTerms.sort((one, other) => other - one)[this.#minority - absent.length];
     if (afterTerm === mustLeadAfter[leader] && copies.every((count) => count === 0)) return undefined;
     if (mustLeadAfter[leader] === undefined && copies.every((count) => count === 0)) return undefined;
     const state = { lengths: earlier, mustLeadAfter: replaceAt(mustLeadAfter, leader, afterTerm) };
@@ -163,19 +187,28 @@ export class BackwardSearch {
   }
 
   /** The lengths of the other logs that are a beginning of the leader's, and 0 for all others. */
-  #copiesOf(lengths: readonly number[], leader: number): readonly number[] {
+  #copiesOf(lengths: readonly number[], leader: number, absent: readonly number[]): readonly number[] {
     const own = lengths[leader] ?? 0;
     return lengths.map((length, node) =>
-      node !== leader && length <= Math.min(own, this.#shared[leader]?.[node] ?? 0) ? length : 0,
+      node !== leader && length <= Math.min(own, this.#shared[leader]?.[node] ?? 0) && !absent.includes(node)
+        ? length
+        : 0,
     );
+  }
+
+  #absentIn(term: number): readonly number[] {
+    const { facts } = this.#options;
+    return facts === undefined ? [] : absentIn(term, facts.terms);
   }
 
   #ranksOf(lengths: readonly number[]): readonly number[] {
     return this.#logs.map((log, node) => rankOf(log, lengths[node]));
   }
 
-  #findNewer(lengths: readonly number[], candidate: number): readonly number[] {
+  #findNewer(lengths: readonly number[], candidate: number, absent: readonly number[]): readonly number[] {
     const ranks = this.#ranksOf(lengths);
-    return ranks.flatMap((rank, node) => (rank > (ranks[candidate] ?? 0) ? [node] : []));
+    return ranks
+      .map((_, node) => node)
+      .filter((node) => (ranks[node] ?? 0) > (ranks[candidate] ?? 0) && !absent.includes(node));
   }
 }

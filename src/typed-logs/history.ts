@@ -9,6 +9,10 @@ export interface Step {
   readonly appends: number;
   /** For each node, the number of first entries of the leader's log that reach it. */
   readonly copies: readonly number[];
+  /** The nodes that never reach this term. They neither vote nor get entries. */
+  readonly absent?: readonly number[];
+  /** The leader commits the entries up to this index. Only the commits that a position needs are told. */
+  readonly commits?: number;
 }
 
 export type History = readonly Step[];
@@ -16,11 +20,22 @@ export type History = readonly Step[];
 /** The nodes whose logs allow them to vote for the candidate, itself included. */
 export function votersOf(logs: readonly Log[], candidate: number): readonly number[] {
   const rank = rankOf(logs[candidate] ?? []);
-  return logs.flatMap((log, node) => (rankOf(log) <= rank ? [node] : []));
+  return logs.map((_, node) => node).filter((node) => rankOf(logs[node] ?? []) <= rank);
 }
 
 export function canBeElected(logs: readonly Log[], candidate: number): boolean {
   return votersOf(logs, candidate).length >= majorityOf(logs.length);
+}
+
+/** The nodes whose current terms are known, and below that term. */
+export function absentIn(term: number, currentTerms: readonly (number | undefined)[]): readonly number[] {
+  return currentTerms.flatMap((current = Infinity, node) => (current < term ? [node] : []));
+}
+
+/** The nodes that vote for the leader of the step, itself included. */
+export function votersIn(logs: readonly Log[], { leader, absent }: Step): readonly number[] {
+  const voters = votersOf(logs, leader);
+  return absent === undefined ? voters : voters.filter((node) => !absent.includes(node));
 }
 
 /** Returns the logs after the step, whether or not its leader can be elected. */
@@ -33,12 +48,13 @@ export function applyStep(logs: readonly Log[], { term, leader, appends, copies 
   });
 }
 
-/** Returns the logs before each step and after the last one. Undefined if a leader lacks votes. */
+/** Returns the logs before each step and after the last one. Undefined if a leader lacks votes, or an absent node takes part. */
 export function playHistory(start: readonly Log[], history: History): readonly (readonly Log[])[] | undefined {
   const moments = [start];
   let logs = start;
   for (const step of history) {
-    if (!canBeElected(logs, step.leader)) return undefined;
+    if (votersIn(logs, step).length < majorityOf(logs.length)) return undefined;
+    if (step.absent?.some((node) => node === step.leader || step.copies[node] !== 0) === true) return undefined;
     logs = applyStep(logs, step);
     moments.push(logs);
   }

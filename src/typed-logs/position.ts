@@ -1,4 +1,4 @@
-import { countOf } from '../base/text.ts';
+import { countOf, listed } from '../base/text.ts';
 
 /** The terms of the entries of one log, from index 1. */
 export type Log = readonly number[];
@@ -14,7 +14,7 @@ export interface PositionNode {
   readonly log: Log | undefined;
   /** It cannot vote in the next election. */
   readonly isDown: boolean;
-  /** It leads its current term. It may not have heard of a later term, so several nodes can lead. */
+  /** It leads its current term. It may not have heard of a later term, so several nodes can lead. The only leader is the newest one, unless it has a `term`. */
   readonly isLeader?: boolean;
   /** Its current term, if that is given. */
   readonly term?: number;
@@ -58,6 +58,20 @@ export function findLimit({ nodes }: Position): string | undefined {
 
 function isUpTo(value: number, highest: number): boolean {
   return Number.isInteger(value) && value >= 0 && value <= highest;
+}
+
+/** True if the position says more than the logs and who is down. */
+export function hasFacts({ nodes }: Position): boolean {
+  return nodes.some(
+    ({ isLeader = false, term, commitIndex }) => isLeader || term !== undefined || commitIndex !== undefined,
+  );
+}
+
+export function nameNodes({ nodes }: Position, places: readonly number[], word: 'and' | 'or' = 'and'): string {
+  return listed(
+    places.map((place) => nodes[place]?.name ?? ''),
+    word,
+  );
 }
 
 /** The different terms of all entries, in rising order. */

@@ -1,7 +1,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { analyze } from '../../src/typed-logs/analyze.ts';
-import { runOfHistory, runOfLoss } from '../../src/typed-logs/history-run.ts';
+import { runOfHistory, runOfLoss, stageHistory } from '../../src/typed-logs/history-run.ts';
 import { positionAt } from '../../src/typed-logs/moment-position.ts';
 import { beginsWith, countShared, type Log, logsOf, type Position } from '../../src/typed-logs/position.ts';
 import { findPossibility } from '../../src/typed-logs/possibility.ts';
@@ -14,7 +14,7 @@ import { formatRun, parseRun } from '../../src/timeline/input/run-file.ts';
 import type { Run } from '../../src/timeline/run/run.ts';
 import { Timeline } from '../../src/timeline/timeline.ts';
 import { nodesOf } from '../../src/timeline/view/selectors.ts';
-import { drawLogs } from './random-position.ts';
+import { drawLogs, drawState } from './random-position.ts';
 
 const positionOf = (logs: readonly Log[]): Position => ({
   nodes: logs.map((log, node) => ({ name: `n${node + 1}`, log, isDown: false })),
@@ -93,8 +93,18 @@ it('an entry that is not safe is lost on real nodes', () => {
   }
 });
 
+function withFacts({ nodes }: Position, view: Timeline['view']): Position {
+  const facts = nodesOf(view).map(({ role, term, commitIndex }) => ({
+    isLeader: role === 'leader',
+    term,
+    commitIndex,
+  }));
+  return { nodes: nodes.map((node, place) => ({ ...node, ...facts[place] })) };
+}
+
 it('no position that the fuzzer reaches within the assumptions is impossible, and no safe entry is lost later', () => {
   const seen = new Set<string>();
+  const states = new Map<string, Position>();
   for (let seed = 1; seed <= 24; seed += 1) {
     const drawn = drawRun(seed, { nodes: 3 + (seed % 4) });
     const untilUs = Math.min(drawn.untilUs, 5_000_000);
@@ -108,16 +118,27 @@ it('no position that the fuzzer reaches within the assumptions is impossible, an
     });
     const timeline = new Timeline(drawn.config);
     let safeLog: Log = [];
+    let lastFacts = '';
+    let checkedActions = 0;
+    const unplayed = new Timeline(drawn.config);
     for (const event of playRun({ ...drawn, actions, untilUs })) {
       timeline.append([event]);
-      if (!/^entries-appended$|^durable$/.test(event.event.type)) continue;
-      const moment = positionAt(timeline, timeline.view, drawn.config);
+      const nodes = nodesOf(timeline.view);
+      const told = nodes.map(({ role, term, commitIndex }) => `${term}${role}${commitIndex}`).join();
+      const isSame = told === lastFacts;
+      lastFacts = told;
+      if (isSame && !/^entries-appended$|^durable$/.test(event.event.type)) continue;
+      // Only an action breaks an assumption, and the look at all actions is slow.
+      const hasActed = timeline.outline.actions.length > checkedActions;
+      checkedActions = timeline.outline.actions.length;
+      const moment = positionAt(hasActed ? timeline : unplayed, timeline.view, drawn.config);
       if ('error' in moment || moment.broken !== undefined) break;
       const logs = logsOf(moment.position);
       const key = logs.map((log) => log.join(' ')).join(' | ');
       if (!seen.has(key)) expect(findPossibility(logs).type, `seed ${seed}: ${key}`).toBe('possible');
       seen.add(key);
-      const nodes = nodesOf(timeline.view);
+      const state = withFacts(moment.position, timeline.view);
+      states.set(JSON.stringify(state), state);
       for (const [place, { role }] of nodes.entries()) {
         const isNewest = role === 'leader' && nodes.every(({ term }) => term <= (nodes[place]?.term ?? 0));
         if (isNewest) expect(countShared(logs[place] ?? [], safeLog), `seed ${seed}: ${key}`).toBe(safeLog.length);
@@ -132,6 +153,37 @@ it('no position that the fuzzer reaches within the assumptions is impossible, an
     }
   }
   expect(seen.size).toBeGreaterThan(200);
+  // The same holds with the leaders, terms and commit indexes of these moments, deposed leaders included.
+  const all = [...states.values()];
+  expect(all.length).toBeGreaterThan(1_000);
+  expect(all.some(({ nodes }) => nodes.filter(({ isLeader = false }) => isLeader).length > 1)).toBe(true);
+  expect(all.filter((state) => analyze(state).possibility.type !== 'possible').map(printLogs)).toEqual([]);
+});
+
+it('a run ends with the leaders and terms of a position, and names each commit index that it misses', () => {
+  const random = createRandom(5);
+  for (let count = 0; count < 80; count += 1) {
+    const position = drawState(random, 1 + (count % 5));
+    const { possibility } = analyze(position);
+    if (possibility.type !== 'possible') continue;
+    const { run, differences } = stageHistory(position, possibility.history);
+    const { view } = replay(run);
+    const reached = nodesOf(view).map(({ log, role, term, commitIndex }) => ({
+      log: log.map((entry) => entry.term).toArray(),
+      isLeader: role === 'leader',
+      term,
+      commitIndex,
+    }));
+    const wanted = position.nodes.map(
+      ({ log, isLeader, term }) => JSON.parse(JSON.stringify({ log, isLeader, term })) as object,
+    );
+    expect(reached, printLogs(position)).toMatchObject(wanted);
+    const missed = position.nodes.filter(
+      ({ commitIndex }, node) => commitIndex !== undefined && commitIndex !== reached[node]?.commitIndex,
+    );
+    expect(differences).toHaveLength(missed.length);
+    expect(view.world.cuts.size).toBe(0);
+  }
 });
 
 const CASES = new URL('../../../shared/cases/logs.ndjson', import.meta.url);

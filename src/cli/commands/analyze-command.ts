@@ -3,7 +3,7 @@ import { decodeSpreadsheet } from '../../base/decode-text.ts';
 import { errorMessage } from '../../base/errors.ts';
 import { type Analysis, analyze } from '../../typed-logs/analyze.ts';
 import { type Answer, ASSUMPTIONS, tellAnalysis, type ToldAnalysis } from '../../typed-logs/answer-words.ts';
-import { runOfHistory } from '../../typed-logs/history-run.ts';
+import { stageHistory } from '../../typed-logs/history-run.ts';
 import { MAX_NODES, MAX_TERM, type Position } from '../../typed-logs/position.ts';
 import { printLogs } from '../../typed-logs/print-logs.ts';
 import { readLogs } from '../../typed-logs/read-logs.ts';
@@ -20,9 +20,9 @@ interface AnalyzeFlags extends OutputOptions {
 }
 
 const help = `
-The file has a line for each node, with the terms of its entries. "-" is an empty log, and "down" marks a node that cannot vote.
+The file has a line for each node, with the terms of its entries. "-" is an empty log, and "down" marks a node that cannot vote. "S1 (leader, term 4, commit 2): 1 1 4" also says who leads, its current term and its commit index.
 
-With --json, the result has possible (true, false or null), reason, canWin (names) and safe (the last safe index).
+With --json, the result has possible (true, false or null), reason, canWin (names), safe (the last safe index), logs (as they were read) and notes.
 
 Exit codes:
   0  the logs are possible
@@ -53,14 +53,21 @@ async function analyzeFile(file: string, flags: AnalyzeFlags, terminal: Terminal
   const bytes = await readInputBytes(file, terminal);
   const read = 'error' in bytes ? bytes : readLogs(decodeSpreadsheet(bytes), flags);
   if ('error' in read) return fail(read.error);
-  const { position, notes } = read;
-  for (const note of notes) terminal.note(`Note: ${note}\n`);
+  const { position } = read;
+  const notes: string[] = [];
+  const addNote = (note: string): void => {
+    notes.push(note);
+    terminal.note(`Note: ${note}\n`);
+  };
+  for (const note of read.notes) addNote(note);
   const analysis = analyze(position, flags);
   const { possibility } = analysis;
   const { out } = flags;
   if (out !== undefined && possibility.type === 'possible') {
     try {
-      await writeFile(out, formatRun(runOfHistory(position, possibility.history)));
+      const { run, differences } = stageHistory(position, possibility.history);
+      await writeFile(out, formatRun(run));
+      for (const difference of differences) addNote(difference);
     } catch (error) {
       return fail(`Cannot write ${out}: ${errorMessage(error)}`);
     }
@@ -71,21 +78,28 @@ async function analyzeFile(file: string, flags: AnalyzeFlags, terminal: Terminal
   return exitCodes[possibility.type];
 }
 
-function resultOf({ nodes }: Position, { possibility, chances, safe }: Analysis, { possible }: ToldAnalysis): object {
+function resultOf({ nodes }: Position, { possibility, chances, safe }: Analysis, told: ToldAnalysis): object {
+  const { possible } = told;
   const history = possible.history.map(({ term, text }) => `Term ${term}: ${text}`);
   return {
     possible: possibility.type === 'undecided' ? null : possibility.type === 'possible',
-    reason: [...history, ...possible.sentences].join(' '),
+    reason: [...history, ...possible.sentences, ...hintsOf(told)].join(' '),
     canWin:
       chances === undefined ? null : nodes.filter((_, node) => chances[node]?.canWin === true).map(({ name }) => name),
     safe: safe ?? null,
+    logs: Object.fromEntries(nodes.map(({ name, log }) => [name, log ?? null])),
   };
 }
 
-function printAnswers(position: Position, { possible, winners, safe }: ToldAnalysis): string {
+function hintsOf({ sizeHint }: ToldAnalysis): readonly string[] {
+  return sizeHint === undefined ? [] : [`${sizeHint} The option --nodes does that.`];
+}
+
+function printAnswers(position: Position, told: ToldAnalysis): string {
+  const { possible, winners, safe } = told;
   const print = ({ question, title, sentences }: Answer, first: readonly string[] = []): string =>
     [`${question} ${title}.`, ...[...first, ...sentences].map((line) => `  ${line}`)].join('\n');
   const history = possible.history.map(({ term, text }) => `Term ${term}: ${text}`);
   const answers = [winners, safe].flatMap((answer) => (answer === undefined ? [] : [print(answer)]));
-  return `${[printLogs(position), print(possible, history), ...answers, ASSUMPTIONS].join('\n\n')}\n`;
+  return `${[printLogs(position), print(possible, history), ...hintsOf(told), ...answers, ASSUMPTIONS].join('\n\n')}\n`;
 }

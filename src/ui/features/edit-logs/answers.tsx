@@ -1,6 +1,5 @@
 import { Play } from 'lucide-react';
 import { type ReactNode, useState } from 'react';
-import { pluralize } from '../../../base/text.ts';
 import { type Answer, type HistoryLine, tellLoss, type ToldAnalysis } from '../../../typed-logs/answer-words.ts';
 import type { EntryPlace } from '../../../typed-logs/position.ts';
 import { noTermHues, termColor } from '../../../timeline/view/term-hues.ts';
@@ -22,7 +21,7 @@ interface AnswersProps {
 
 export function Answers({
   analyzed,
-  told: { possible, winners, safe },
+  told: { possible, sizeHint, winners, safe },
   isImpossible,
   chosen,
   onChoose,
@@ -32,10 +31,7 @@ export function Answers({
   const unsafe = listUnsafe(analyzed);
   // The first sentence of the last answer is about one entry.
   const sentences = chosen && [tellLoss(position, chosen.node, chosen.index), ...(safe?.sentences.slice(1) ?? [])];
-  // A quiz often shows only some logs of a cluster, and the other nodes could give the missing votes.
   const { possibility } = analyzed.analysis;
-  const dependsOnSize =
-    isImpossible && possibility.type === 'impossible' && possibility.reason.type === 'too-few-votes';
   return (
     <>
       <Section
@@ -54,11 +50,7 @@ export function Answers({
           )
         }
       />
-      {dependsOnSize && (
-        <p className="note">
-          {`This answer is for a cluster of ${pluralize(position.nodes.length, 'node')}. If yours has more, add them, and mark their logs as unknown.`}
-        </p>
-      )}
+      {isImpossible && sizeHint !== undefined && <p className="note">{sizeHint}</p>}
       {winners && <Section answer={winners} />}
       {safe && (
         <Section answer={{ ...safe, sentences: sentences ?? safe.sentences }}>

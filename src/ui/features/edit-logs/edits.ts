@@ -29,5 +29,9 @@ export function addNode({ nodes }: Position): Position {
 export function removeNode({ nodes }: Position, node: number): Position {
   const rest = nodes.filter((_, place) => place !== node);
   const isNumbered = nodes.every(({ name }, place) => name === `n${place + 1}`);
-  return { nodes: isNumbered ? rest.map(({ log, isDown }, place) => ({ name: `n${place + 1}`, log, isDown })) : rest };
+  return { nodes: isNumbered ? rest.map(numberNode) : rest };
+}
+
+function numberNode(node: PositionNode, place: number): PositionNode {
+  return { ...node, name: `n${place + 1}` };
 }

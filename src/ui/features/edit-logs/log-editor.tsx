@@ -56,8 +56,8 @@ export function LogEditor() {
   const caveat = analyzed?.analysis.possibility.type === 'possible' ? origin?.broken : undefined;
   const notes = caveat ?? ('error' in read ? '' : read.notes.join(' '));
   const usage = isText
-    ? 'One line for each node, such as “n1: 1 1 2”. “-” is an empty log, “?” an unknown one, and “down” marks a stopped node.'
-    : `Type the term of each entry, or paste logs. ${isPhone ? 'Tap' : 'Click'} a name to mark it as down or unknown.`;
+    ? 'One line for each node, such as “n1: 1 1 2” or “n1 (leader, term 2, commit 1): 1 1 2”. “-” is an empty log, “?” an unknown one, and “down” marks a stopped node.'
+    : `Type the term of each entry, or paste logs. ${isPhone ? 'Tap' : 'Click'} a name to mark it as leader, down or unknown.`;
   const headline = position === undefined ? 'These logs cannot be read' : (told?.headline ?? 'Edit logs');
 
   return (

@@ -1,4 +1,4 @@
-import { CircleHelp, Eraser, type LucideIcon, Power, Trash2 } from 'lucide-react';
+import { CircleHelp, Crown, Eraser, type LucideIcon, Power, Trash2 } from 'lucide-react';
 import { DropdownMenu } from 'radix-ui';
 import type { Position } from '../../../typed-logs/position.ts';
 import { changeNode, removeNode } from './edits.ts';
@@ -12,7 +12,7 @@ interface NodeMenuProps {
 
 /** The name of a node, which opens the actions on it. */
 export function NodeMenu({ position, node, onChange, onArrowRight }: NodeMenuProps) {
-  const { name = '', log, isDown = false } = position.nodes[node] ?? {};
+  const { name = '', log, isDown = false, isLeader = false } = position.nodes[node] ?? {};
   const item = (Icon: LucideIcon, label: string, next: () => Position, isDisabled = false) => (
     <DropdownMenu.Item className="menu-item" disabled={isDisabled} onSelect={() => onChange(next())}>
       <span className="menu-item-label">
@@ -26,7 +26,7 @@ export function NodeMenu({ position, node, onChange, onArrowRight }: NodeMenuPro
       <DropdownMenu.Trigger
         className="typed-name"
         aria-label={isDown ? `${name}, down` : name}
-        title={`${name}: mark as down, clear or remove`}
+        title={`${name}: mark as down or leader, clear or remove`}
         onKeyDown={(event) => {
           if (event.key !== 'ArrowRight') return;
           event.preventDefault();
@@ -38,6 +38,9 @@ export function NodeMenu({ position, node, onChange, onArrowRight }: NodeMenuPro
       <DropdownMenu.Portal container={document.querySelector('main')}>
         <DropdownMenu.Content className="menu" align="start" sideOffset={4} collisionPadding={8}>
           {item(Power, isDown ? 'Mark as up' : 'Mark as down', () => changeNode(position, node, { isDown: !isDown }))}
+          {item(Crown, isLeader ? 'Remove leader mark' : 'Mark as leader', () =>
+            changeNode(position, node, { isLeader: !isLeader }),
+          )}
           {item(Eraser, 'Clear log', () => changeNode(position, node, { log: [] }), log?.length === 0)}
           {item(
             CircleHelp,

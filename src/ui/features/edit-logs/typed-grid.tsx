@@ -1,6 +1,6 @@
 import { type CSSProperties, useId, useRef, useState } from 'react';
 import { listed } from '../../../base/text.ts';
-import { MAX_ENTRIES, type Position } from '../../../typed-logs/position.ts';
+import { MAX_ENTRIES, type Position, type PositionNode } from '../../../typed-logs/position.ts';
 import { noTermHues, termColor } from '../../../timeline/view/term-hues.ts';
 import { useIsPhone } from '../../state/phone.ts';
 import { MajorityMark } from '../../widgets/majority-mark.tsx';
@@ -22,6 +22,8 @@ interface TypedGridProps {
 
 /** Short logs leave room to type, so that the cells keep their size. */
 const MIN_COLUMNS = 6;
+/** The height of the line below a log that has the facts about its node. */
+const FACTS_PX = 20;
 
 const markWords: Readonly<Record<EntryMark, string>> = {
   safe: 'safe',
@@ -40,7 +42,9 @@ export function TypedGrid({ position, marks, onChange, onSelect }: TypedGridProp
   const [active, setActive] = useState<Cell>({ node: 0, index: 1 });
   const { nodes } = position;
   const logs = nodes.map(({ log = [] }) => log);
-  const layout = layOutGrid(width, isPhone ? Infinity : height, {
+  const facts = nodes.map(labelFacts);
+  const factsPx = FACTS_PX * facts.filter((label) => label !== '').length;
+  const layout = layOutGrid(width, isPhone ? Infinity : height - factsPx, {
     nodes: nodes.length,
     columns: Math.min(MAX_ENTRIES, Math.max(MIN_COLUMNS, ...logs.map(({ length }) => length + 1))),
     nameLetters: Math.max(...nodes.map(({ name }) => name.length)),
@@ -54,6 +58,7 @@ export function TypedGrid({ position, marks, onChange, onSelect }: TypedGridProp
     '--font': `${layout.fontPx}px`,
     '--names': `${layout.namesPx}px`,
     '--votes': `${layout.votesPx}px`,
+    '--facts': `${FACTS_PX}px`,
     '--safe': marks.safe,
   } as CSSProperties;
 
@@ -128,6 +133,11 @@ export function TypedGrid({ position, marks, onChange, onSelect }: TypedGridProp
               </div>
               {Array.from({ length: count }, (_, place) => drawCell({ node, index: place + 1 }, place + 1 === tabStop))}
               <Votes position={position} node={node} chance={marks.chances?.[node]} hasVerdict={layout.hasVerdicts} />
+              {facts[node] !== '' && (
+                <div role="gridcell" className="typed-facts">
+                  {facts[node]}
+                </div>
+              )}
             </div>
           );
         })}
@@ -140,6 +150,15 @@ export function TypedGrid({ position, marks, onChange, onSelect }: TypedGridProp
       </p>
     </div>
   );
+}
+
+function labelFacts({ name, isLeader = false, term, commitIndex }: PositionNode): string {
+  const facts = [
+    ...(isLeader ? ['leader'] : []),
+    ...(term === undefined ? [] : [`term ${term}`]),
+    ...(commitIndex === undefined ? [] : [`commit index ${commitIndex}`]),
+  ];
+  return facts.length === 0 ? '' : `${name}: ${facts.join(', ')}`;
 }
 
 interface VotesProps {

@@ -3,7 +3,7 @@ import { listed } from '../../../base/text.ts';
 import { runJob } from '../../../cluster/jobs/run-jobs.ts';
 import { tellAnalysis, tellLoss } from '../../../typed-logs/answer-words.ts';
 import type { EntryPlace, Position } from '../../../typed-logs/position.ts';
-import type { Run } from '../../../timeline/run/run.ts';
+import type { StagedRun } from '../../../typed-logs/fact-run.ts';
 import { useActions, usePlaygroundStore } from '../../state/hooks.ts';
 import { termAt } from './marks.ts';
 import { showTypedRun } from './typed-run.ts';
@@ -38,7 +38,7 @@ export function useAnswerRuns(text: string, analyzed: Analyzed | undefined): Ans
     const { signal } = job.current;
     const task = { position, history, lost: wanted.type === 'loss' ? wanted.entry : undefined };
     try {
-      const { run, fromUs } = await runJob<never, { run: Run; fromUs: number }>(task, {
+      const { run, fromUs, differences } = await runJob<never, StagedRun & { fromUs: number }>(task, {
         subject: 'The run',
         startWorker,
         signal,
@@ -49,7 +49,7 @@ export function useAnswerRuns(text: string, analyzed: Analyzed | undefined): Ans
         text,
         names: position.nodes.map(({ name }) => name),
         title,
-        lead: lead + tellNames(position),
+        lead: [lead + tellNames(position), ...differences].join(' '),
         lines: wanted.type === 'history' ? tellAnalysis(withRunNames(position), analysis).possible.history : [],
         fromUs: wanted.type === 'continue' ? undefined : fromUs,
       });
