@@ -26,7 +26,7 @@ it.each([
   ['out of order', 'One-way links'],
   ['corrupt', 'Slow disks'],
   ['slow disk', 'Slow disks'],
-  ['straggler', 'The lab'],
+  ['straggler', 'stragglers'],
   ['snapshot loop', 'slow links or disks'],
   ['joint consensus', 'Membership and snapshots'],
   ['log.html', 'dump'],
