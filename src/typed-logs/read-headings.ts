@@ -7,7 +7,7 @@ const INDEX_WORD = /(?:log )?(?:index(?:es)?|indices|idx|entry|entries|slots?|po
 /** The head of a table, whose first cell is empty or names the column of the nodes. */
 const INDEX_CELLS = /^[ "]*(?:nodes?|servers?|names?|logs?|replicas?|id)?[ "]*[\t,;]/i;
 const HEADING_WORD =
-  /^(?:q ?\d+\w?|(?:title|before|after|question|exercise|problem|part|task|figure|fig|case|example|scenario|exam|quiz|homework|marks|points|logs|state|raft|cluster|nodes|servers|notes?|answer|quorum|majority)\b.*)$/i;
+  /^(?:q ?\d+\w?|(?:sep|title|before|after|question|exercise|problem|part|task|figure|fig|case|example|scenario|exam|quiz|homework|marks|points|logs|state|raft|cluster|nodes|servers|notes?|answer|quorum|majority)\b.*)$/i;
 const MARKS = /[([]\d+ (?:marks?|points?|pts?)[)\]]/i;
 /** Names that no heading has. */
 const NODE_NAME =

@@ -213,6 +213,9 @@ function areNamed(lines: readonly Line[]): boolean {
 function addNode({ line, text, read, facts, remark }: Line, logs: readonly LogLine[], reading: Reading): void {
   if ('error' in read) refuse(line, read.error);
   const { name = '', mark } = read;
+  if (mark === 'cell' && /^(?:total|sum)$/i.test(name)) {
+    refuse(line, `${quote(name)} is not a node. Leave out this line.`);
+  }
   if (read.isBare) checkEmptyLog(line, read, logs);
   if (read.isBare && /[:=] *term/i.test(text.replace(/\(.*\)/, ''))) {
     refuse(

@@ -21,6 +21,9 @@ export function readLogs(text: string, { nodes: count }: { readonly nodes?: numb
   const lines = text
     .replaceAll(/[\u200b\ufeff]/g, '')
     .replaceAll(/[^\S\t\r\n]/g, ' ')
+    .replaceAll(/[０-９：，]/g, (wide) => wide.normalize('NFKC'))
+    // Programs write `2.0` in a column that has empty cells.
+    .replaceAll(/\.(?<=[,;\t|] ?\d+\.)0+(?= ?(?:[,;\t|]|$))/gm, '')
     .split(/\r\n?|\n/)
     .map((line) => (/^\s*```\w*\s*$/.test(line) ? '' : line));
   const reading: Reading = { nodes: [], statements: [], notes: [], firstIndex: 1 };
