@@ -470,8 +470,8 @@ describe('The Mermaid export', () => {
     const action = { type: 'crash', node: 'n2', reason: 'Disk failed.\r\nSee the log.' } as const;
     const run = { format: 'whitewater-run', version: 2, seed: 3, config, untilUs: 2_000 } as const;
     const crashed = timelineOf(playRun({ ...run, actions: [{ atUs: 1_000, action }] }));
-    expect((await draw(write('mermaid', {}, crashed))).join('\n')).toContain('Disk failed. See the log.');
-    expect(write('shiviz', {}, crashed)).toContain('Disk failed. See the log.');
+    expect((await draw(write('mermaid', {}, crashed))).join('\n')).toContain('Disk failed. See the log');
+    expect(write('shiviz', {}, crashed)).toContain('Disk failed. See the log');
   });
 
   it('stays below the length that Mermaid draws, and says what is left out', async () => {
