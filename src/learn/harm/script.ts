@@ -44,6 +44,7 @@ export const heal: Action = { type: 'heal', links: undefined };
 export const timeOut = (node: NodeId): Action => ({ type: 'time-out-now', node });
 export const kill = (node: NodeId): Action => ({ type: 'kill', node });
 export const restart = (node: NodeId): Action => ({ type: 'restart', node });
+export const snapshot = (node: NodeId): Action => ({ type: 'snapshot', node });
 export const isolate = (node: NodeId): Action => ({ type: 'isolate', node });
 /** Cuts one direction only, so that replies still arrive. */
 export const mute = (from: NodeId, ...others: NodeId[]): Action => ({

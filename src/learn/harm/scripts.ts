@@ -1,4 +1,5 @@
 import type { SabotageName } from '../../raft/rules.ts';
+import type { Action } from '../../timeline/run/action.ts';
 import { defaultRunConfig } from '../../timeline/run/run.ts';
 import {
   burst,
@@ -15,6 +16,7 @@ import {
   restart,
   type ScriptStep,
   setDisk,
+  snapshot,
   split,
   timeOut,
   write,
@@ -57,6 +59,32 @@ const replaceLeader: ScriptStep = [
   'n1 is cut off. n2 starts an election for term 2.',
   isolate('n1'),
   timeOut('n2'),
+];
+
+const startTwo: ScriptStep = [
+  150,
+  'n4 and n5 start. They are not members yet.',
+  { type: 'start-node', node: 'n4' },
+  { type: 'start-node', node: 'n5' },
+];
+const addTwo: Action = {
+  type: 'change-membership',
+  from: 'n1',
+  change: { type: 'set-voters', voters: ['n1', 'n2', 'n3', 'n4', 'n5'], autoLeave: true },
+};
+
+const snapshotConfig: HarmScript['config'] = { snapshot: { keepEntries: 0 }, client: patientClient };
+
+/** The cluster has grown to five voters. If n3 still counts three, the vote of n2 elects it. */
+const electInMinority: readonly ScriptStep[] = [
+  [
+    900,
+    'n2 and n3 are cut off. n1 restarts, so the cluster has no leader.',
+    split(['n2', 'n3'], ['n1', 'n4', 'n5']),
+    restart('n1'),
+  ],
+  [1_050, 'n1 starts an election for term 2. Its side has 3 of the 5 voters.', timeOut('n1')],
+  [1_200, 'n3 starts an election for term 2. Its side has 2 of the first 3 voters.', timeOut('n3')],
 ];
 
 /** The staged scenes. For the other rules, the fuzzer has searched for runs. */
@@ -394,27 +422,64 @@ export const harmScripts: Readonly<Partial<Record<SabotageName, HarmScript>>> = 
     config: {},
     steps: [
       firstElection,
-      [
-        150,
-        'n4 and n5 start. They are not members yet.',
-        { type: 'start-node', node: 'n4' },
-        { type: 'start-node', node: 'n5' },
-      ],
-      [
-        300,
-        'n2 and n3 are cut off. n1 adds n4 and n5 in one change.',
-        split(['n2', 'n3'], ['n1', 'n4', 'n5']),
-        {
-          type: 'change-membership',
-          from: 'n1',
-          change: { type: 'set-voters', voters: ['n1', 'n2', 'n3', 'n4', 'n5'], autoLeave: true },
-        },
-      ],
+      startTwo,
+      [300, 'n2 and n3 are cut off. n1 adds n4 and n5 in one change.', split(['n2', 'n3'], ['n1', 'n4', 'n5']), addTwo],
       [450, 'n1 restarts, so the cluster has no leader.', restart('n1')],
       [550, 'n1 starts an election for term 2. Its side has 3 of the 5 new voters.', timeOut('n1')],
       [700, 'n2 starts an election for term 2. Its side has 2 of the 3 old voters.', timeOut('n2')],
     ],
     untilMs: 850,
+  },
+  'born-membership-at-restart': {
+    title: 'A restart forgets the new members',
+    config: snapshotConfig,
+    steps: [
+      firstElection,
+      startTwo,
+      [300, 'n1 adds n4 and n5.', addTwo],
+      [550, 'n3 replaces its log by a snapshot.', snapshot('n3')],
+      [700, 'n3 restarts from its snapshot.', restart('n3')],
+      ...electInMinority,
+    ],
+    untilMs: 1_400,
+  },
+  'stale-membership-after-snapshot': {
+    title: 'A follower ignores the members in a snapshot',
+    config: snapshotConfig,
+    steps: [
+      firstElection,
+      startTwo,
+      [300, 'n3 is cut off. n1 adds n4 and n5.', isolate('n3'), addTwo],
+      [550, 'n1 replaces its log by a snapshot.', snapshot('n1')],
+      [700, 'The network heals, so n1 sends its snapshot to n3.', heal],
+      ...electInMinority,
+    ],
+    untilMs: 1_400,
+  },
+  'old-snapshot-wipes-log': {
+    title: 'A late snapshot replaces a newer log',
+    config: { ...snapshotConfig, orderedLinks: false },
+    steps: [
+      [10, 'n2 is cut off. n1 starts the first election.', isolate('n2'), timeOut('n1')],
+      [150, 'n1 replaces its log by a snapshot.', snapshot('n1')],
+      [
+        300,
+        'n1 reaches only n2, and sends its snapshot. The network holds back a copy.',
+        split(['n1', 'n2'], ['n3']),
+        repeatLate('n1', 'n2', 1, 400),
+      ],
+      [
+        500,
+        'A client writes x=1. The replies of n2 now take 400 ms.',
+        repeatLate('n1', 'n2', 0, 0),
+        delay('n2', 'n1', 400),
+        write('c1', 'x', '1', 'n1'),
+      ],
+      [700, 'The old copy of the snapshot reaches n2. It lacks x=1.'],
+      [1_000, 'n1 is cut off. n2 reaches n3, and starts an election.', split(['n1'], ['n2', 'n3']), timeOut('n2')],
+      [1_200, 'A client reads x on n2.', read('c2', 'x', 'n2')],
+    ],
+    untilMs: 1_400,
   },
   'two-changes-at-once': {
     title: 'Two membership changes overlap',

@@ -6,6 +6,7 @@ import { classicRules, harmScripts } from '../../../src/learn/harm/scripts.ts';
 import { withRules } from '../../../src/check/harm/with-rules.ts';
 import { InvariantChecker, MAX_VIOLATIONS_OF_ONE } from '../../../src/check/invariants/invariant-checker.ts';
 import { type SabotageName, sabotageNames } from '../../../src/raft/rules.ts';
+import { sabotageCatalog } from '../../../src/raft/sabotage.ts';
 import { findHarm } from '../../../src/sim/harm/find-harm.ts';
 import { playInParts } from '../../../src/sim/simulator.ts';
 import { checkRun, parseRun } from '../../../src/timeline/input/run-file.ts';
@@ -59,17 +60,17 @@ const harms: Readonly<Partial<Record<SabotageName, Pick<Harm, 'type'> & Readonly
   'removes-what-agrees': { type: 'lost-write', write: { operation: { key: 'y' } }, leader: 'n2' },
   'votes-for-everyone': twoLeaders,
   'joint-consensus-skipped': { type: 'two-leaders', term: 2, leaders: ['n1', 'n2'] },
+  'born-membership-at-restart': { ...twoLeaders, term: 2 },
+  'stale-membership-after-snapshot': { ...twoLeaders, term: 2 },
+  'old-snapshot-wipes-log': missedWrite,
   // Found by the fuzzer
-  'born-membership-at-restart': { type: 'stall' },
   'commit-past-log': { type: 'failed-check', invariant: 'no-halt', atUs: 375_561 },
   'compacts-past-applied': { type: 'applied-twice' },
   'learner-counted': { type: 'two-leaders' },
   'new-leader-drops-tail': { type: 'lost-write' },
   'no-op-left-out': { type: 'stall' },
-  'old-snapshot-wipes-log': { type: 'stall' },
   'one-majority-in-joint': { type: 'two-leaders' },
   'sessions-not-in-snapshot': { type: 'applied-twice' },
-  'stale-membership-after-snapshot': { type: 'stall' },
   'stale-term-unanswered': { type: 'stall' },
   'timeout-now-asks-first': { type: 'stall' },
   'transfer-outlives-term': { type: 'stall' },
@@ -112,6 +113,11 @@ describe.each(sabotageNames.filter(hasHarmRun))('The run of %s', (name) => {
 it('each listed harm has its run, and each classic rule a script', () => {
   expect(new Set(sabotageNames.filter(hasHarmRun))).toEqual(new Set(Object.keys(harms)));
   expect(classicRules.filter((name) => name in harmScripts)).toHaveLength(5);
+});
+
+it('only the rules that cannot violate an invariant are shown as stalls', () => {
+  const stalls = sabotageNames.filter((name) => harms[name]?.type === 'stall');
+  expect(stalls).toEqual(sabotageNames.filter((name) => sabotageCatalog[name].stalls === true));
 });
 
 it('different commands rank above the halt and the stall that follow them', () => {
