@@ -1,7 +1,7 @@
 import { majorityOf } from '../base/majority.ts';
 import { listed, pluralize } from '../base/text.ts';
 import type { Analysis, Chance } from './analyze.ts';
-import { nameFacts, tellAbsent, tellFactFlaw, tellFacts } from './fact-words.ts';
+import { nameFacts, tellAbsent, tellFactFlaw, tellFacts, tellThreat } from './fact-words.ts';
 import { emptyLogs, type History, playHistory, type Step, votersIn, votersOf } from './history.ts';
 import {
   beginsWith,
@@ -44,10 +44,16 @@ export interface ToldAnalysis {
 
 export function tellAnalysis(position: Position, { possibility, chances, safe }: Analysis): ToldAnalysis {
   const unsafe = safe === undefined ? undefined : findMostCopied(logsOf(position), safe);
-  const ofLogs = ({ title, sentences }: Omit<Answer, 'question'>): Omit<Answer, 'question'> => ({
+  const threat =
+    possibility.type === 'possible' && safe !== undefined ? tellThreat(position, possibility.history, safe) : undefined;
+  const ofLogs = ({ title, sentences }: Omit<Answer, 'question'>, warning?: string): Omit<Answer, 'question'> => ({
     title,
     sentences: hasFacts(position)
-      ? [...sentences, `This answer is about new terms, and does not use ${nameFacts(position, 'or')}.`]
+      ? [
+          ...sentences,
+          `This answer is about new terms, and does not use ${nameFacts(position, 'or')}.`,
+          ...(warning === undefined ? [] : [`${warning}.`]),
+        ]
       : sentences,
   });
   return {
@@ -55,13 +61,13 @@ export function tellAnalysis(position: Position, { possibility, chances, safe }:
       possibility.type === 'impossible' && dependsOnSize(possibility.reason)
         ? `This answer is for a cluster of ${pluralize(position.nodes.length, 'node')}. If yours has more, add them, and mark their logs as unknown.`
         : undefined,
-    headline: headlineOf(position, possibility, safe, unsafe),
+    headline: threat ?? headlineOf(position, possibility, safe, unsafe),
     possible: { question: 'Can this happen?', ...tellPossibility(position, possibility) },
     winners: chances && { question: 'Who can win the next election?', ...ofLogs(tellWinners(position, chances)) },
     safe:
       safe === undefined
         ? undefined
-        : { question: 'Which entries are safe?', ...ofLogs(tellSafe(position, safe, unsafe)), unsafe },
+        : { question: 'Which entries are safe?', ...ofLogs(tellSafe(position, safe, unsafe), threat), unsafe },
   };
 }
 

@@ -2,7 +2,8 @@ import { majorityOf } from '../base/majority.ts';
 import { listed, pluralize } from '../base/text.ts';
 import type { FactFlaw, Obstacle } from './fact-flaws.ts';
 import type { History } from './history.ts';
-import { nameNodes, type Position } from './position.ts';
+import { logsOf, nameNodes, type Position, replaceAt } from './position.ts';
+import { countSafe } from './safety.ts';
 
 /** The kinds of facts that the position states, such as "the leader and the current terms". */
 export function nameFacts({ nodes }: Position, word: 'and' | 'or' = 'and'): string {
@@ -25,7 +26,7 @@ export function tellFacts({ nodes }: Position, history: History): readonly strin
       const isReached = term === 0 || history.some((step) => step.term === term);
       return isReached ? [] : [`${name} reaches term ${term} in an election that nobody wins.`];
     }
-    const led = history.filter(({ leader }) => leader === node).at(-1)?.term;
+    const led = lastTermLed(history, node);
     if (isDown) return [`${name} leads term ${led} until it goes down.`];
     return led === newest
       ? [`${name} still leads term ${led}.`]
@@ -37,6 +38,20 @@ export function tellFacts({ nodes }: Position, history: History): readonly strin
         'Each node learns of the commits up to its commit index. That it learns of no more is not checked.',
       ]
     : sentences;
+}
+
+function lastTermLed(history: History, node: number): number {
+  return history.reduce((last, { leader, term }) => (leader === node ? term : last), 0);
+}
+
+/** A headline about a stated leader that makes a safe entry unsafe as soon as it appends another (Figure 8). */
+export function tellThreat(position: Position, history: History, safe: number): string | undefined {
+  for (const [node, { name, log = [], isLeader = false, isDown }] of position.nodes.entries()) {
+    if (!isLeader || isDown) continue;
+    const left = countSafe(replaceAt(logsOf(position), node, [...log, lastTermLed(history, node)]));
+    if (left < safe) return `Entry ${left + 1} can still be lost if ${name} takes a write`;
+  }
+  return undefined;
 }
 
 export function tellFactFlaw(position: Position, flaw: FactFlaw): readonly string[] {

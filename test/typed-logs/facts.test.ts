@@ -29,6 +29,7 @@ it.each([
   ['a (commit 2): 1 2 4 | b: 1 2 | c: 1 2 | d: 1 | e: 1 3', 1, 'term 3 was elected without it'],
   ['a (commit 3): 1 2 4 | b: 1 2 4 | c: 1 2 4 | d: 1 | e: 1 3', 0, 'It commits up to entry 3'],
   ['a (leader): 1 | b: 1 | c: 1', 0, 'does not use the leader.'],
+  ['a: 1 2 | b: 1 2 | c (leader, term 3): 1', 0, 'Entry 2 can still be lost if c takes a write'],
   ['a: 4 5 5 | b: 4 6 6 6', 1, 'for a cluster of 2 nodes'],
 ])('%s exits with %i', async (text, expected, words) => {
   const { code, out } = await runInProcess(['analyze', '-'], linesOf(text));

@@ -2,7 +2,7 @@ import { useEffect, useRef, useState } from 'react';
 import { listed } from '../../../base/text.ts';
 import { runJob } from '../../../cluster/jobs/run-jobs.ts';
 import { tellAnalysis, tellLoss } from '../../../typed-logs/answer-words.ts';
-import type { EntryPlace, Position } from '../../../typed-logs/position.ts';
+import { type EntryPlace, hasFacts, type Position } from '../../../typed-logs/position.ts';
 import type { StagedRun } from '../../../typed-logs/fact-run.ts';
 import { useActions, usePlaygroundStore } from '../../state/hooks.ts';
 import { termAt } from './marks.ts';
@@ -53,6 +53,8 @@ export function useAnswerRuns(text: string, analyzed: Analyzed | undefined): Ans
         lines: wanted.type === 'history' ? tellAnalysis(withRunNames(position), analysis).possible.history : [],
         fromUs: wanted.type === 'continue' ? undefined : fromUs,
       });
+      // A leader would change the logs before a person has seen them.
+      if (wanted.type === 'continue' && hasFacts(position)) page.actions.playback.pause();
     } catch (error) {
       if (error !== signal.reason) throw error;
     } finally {
@@ -81,7 +83,7 @@ function tellRun(position: Position, wanted: AnswerRun): { readonly title: strin
     ? { title: 'How it happens', lead: 'The run starts with empty logs, and pauses at yours.' }
     : {
         title: 'A cluster with your logs',
-        lead: 'Click a node to start an election. Leaders send one entry per append.',
+        lead: `${hasFacts(position) ? 'It starts paused.' : 'Click a node to start an election.'} Leaders send one entry per append.`,
       };
 }
 
