@@ -52,6 +52,8 @@ export function readStatement(line: string, isName: (text: string) => boolean): 
     /^(?:the )?(?:current )?leader *(?:[:=,;\t]| is ) *([^,;(]+?) *([,;(].*)?$/i.exec(text) ?? [];
   const led = readFacts(`leader ${more}`);
   if (leader !== undefined && led !== undefined && isName(leader)) return { type: 'facts', name: leader, facts: led };
+  const down = /^(?:down|crashed|dead|offline) *[:=] *(.+)$/i.exec(text)?.[1];
+  if (down !== undefined && isName(down)) return { type: 'facts', name: down, facts: [{ isDown: true }] };
   for (const { index, 0: gap } of text.matchAll(/(?:['’]s)?[ .:]+/g)) {
     const name = text.slice(0, index);
     const facts = isName(name) ? readFacts(text.slice(index + gap.length)) : undefined;

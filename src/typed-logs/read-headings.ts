@@ -75,15 +75,23 @@ export function isHeading({ text, line }: Row, read: ReadLine, logs: readonly Lo
     return isProse(text, read);
   }
   const { name, mark, numbers = [] } = read;
+  if (isRoleHeading(read, logs)) return true;
   if (name === undefined || isSeries || isNodeName(read)) return false;
   if (!read.isBare) {
     const isSentence = /^[^,]+, \d+$/.test(text) && logs.every((one) => one === read || one.mark !== 'cell');
-    return numbers.length === 1 && ((HEADING_WORD.test(name) && !isPlainName(name)) || isSentence);
+    const isHostName = /^raft$|^\w+[-.]\p{L}/iu.test(name);
+    return numbers.length === 1 && ((HEADING_WORD.test(name) && !isPlainName(name) && !isHostName) || isSentence);
   }
   if (HEADING_WORD.test(name) || mark === 'bracket') return true;
   if ((read.facts.length > 0 || logs.length === 0) && !name.includes(' ')) return false;
   if (isPlainName(name) || (!name.includes(' ') && hasFreeNames(logs))) refuseLabel(line, name);
   return true;
+}
+
+/** `Stale leader` names no node above logs that have no names, or names such as n1 and S1. */
+export function isRoleHeading({ name = '', isBare, facts, mark }: LogLine, logs: readonly Named[]): boolean {
+  const isLabel = isBare && facts.length === 0 && mark !== 'cell' && /^\w+ (?:leader|follower)$/i.test(name);
+  return isLabel && logs.length > 1 && logs.every((one) => /^(?:[ns]\d+)?$/i.test(one.name ?? ''));
 }
 
 function isProse(text: string, { name = '', mark }: Named): boolean {

@@ -7,6 +7,7 @@ import {
   isHeading,
   isInSeries,
   isNodeName,
+  isRoleHeading,
   namesColumns,
 } from './read-headings.ts';
 import { isPlainName, type LogLine, type ReadLine, readLogLine } from './read-log-line.ts';
@@ -18,6 +19,9 @@ interface Line extends Row {
   readonly read: ReadLine;
   readonly statement?: Statement | undefined;
 }
+
+/** The number after such a name is no log. */
+const VARIABLE = /^(?:quorum|majority|leader[ _]?(?:commit|id)|(?:prev|last)[ _]?(?:log[ _]?)?(?:index|term))$/i;
 
 /** Below such a head, a number in the first cell names a node. */
 const NODE_COLUMN = /^[ "*]*(?:nodes?|servers?|names?|replicas?|id)[ "*]*[\t,;]/i;
@@ -128,9 +132,9 @@ function joinNames(lines: readonly Line[]): readonly Line[] {
     return [{ first, label, log, parts: lines.slice(start, end + 1), next: lines[end + 1] }];
   });
   const names = [...logsIn(lines), ...blocks.map(({ label }) => label)];
-  const isName = ({ label, log }: (typeof blocks)[number], place: number): boolean =>
+  const isName = ({ label, log, next }: (typeof blocks)[number], place: number): boolean =>
     place > 0 ||
-    isNodeName(label) ||
+    (isNodeName(label) && !(blocks.length === 1 && hasOnlyLog(next) && isRoleHeading(label, logsIn(lines)))) ||
     isInSeries(label, names) ||
     (blocks.length > 1 &&
       !isAboveSeries(
@@ -213,7 +217,10 @@ function areNamed(lines: readonly Line[]): boolean {
 function addNode({ line, text, read, facts, remark }: Line, logs: readonly LogLine[], reading: Reading): void {
   if ('error' in read) refuse(line, read.error);
   const { name = '', mark } = read;
-  if (mark === 'cell' && /^(?:total|sum)$/i.test(name)) {
+  if (/^\s*n *= *\d\s*$/i.test(text) && !isInSeries(read, logs)) {
+    refuse(line, `${quote(name)} could be a node or the number of nodes. Write that number as in “nodes: 5”.`);
+  }
+  if ((mark === 'cell' && /^(?:total|sum)$/i.test(name)) || (read.numbers?.length === 1 && VARIABLE.test(name))) {
     refuse(line, `${quote(name)} is not a node. Leave out this line.`);
   }
   if (read.isBare) checkEmptyLog(line, read, logs);

@@ -4,8 +4,8 @@ import { firstIndexOf, isInSeries, isNodeName } from './read-headings.ts';
 import { readJsonLogs } from './read-json-logs.ts';
 import { readLines } from './read-lines.ts';
 import { PLAIN_NAME } from './read-log-line.ts';
-import { type Reading, Refusal, refuse, type TypedNode } from './reading.ts';
-import { withFacts } from './stated-facts.ts';
+import { quote, type Reading, Refusal, refuse, type TypedNode } from './reading.ts';
+import { shortName, withFacts } from './stated-facts.ts';
 
 /** `notes` say what was left out, and how the text was read where it could mean something else. */
 export type ReadLogs = { readonly position: Position; readonly notes: readonly string[] } | { readonly error: string };
@@ -31,6 +31,7 @@ export function readLogs(text: string, { nodes: count }: { readonly nodes?: numb
     readLines(readJsonLogs(lines, reading), reading);
     noteIndexLikeLog(reading.nodes, reading.notes);
     noteOddName(reading);
+    noteLeaderNumber(reading);
     checkPairs(reading);
     const position = { nodes: withFacts(withUnknown(nodesOf(reading), sizeOf(reading, count)), reading) };
     const limit = findLimit(position);
@@ -41,7 +42,19 @@ export function readLogs(text: string, { nodes: count }: { readonly nodes?: numb
   }
 }
 
-function nodesOf({ nodes: lines, notes }: Reading): readonly PositionNode[] {
+/** `Follower (term 2)` and `Follower (term 3)` are two nodes. A name with a number means one node. */
+function numberNamesakes({ nodes, notes }: Reading): readonly TypedNode[] {
+  return nodes.map((one) => {
+    const same = nodes.filter(({ name }) => name === one.name);
+    const kinds = new Set(same.map(({ facts }) => JSON.stringify(facts.filter(({ isDown }) => isDown !== true))));
+    if (one.name === undefined || !/^\D{1,22}$/.test(one.name) || kinds.size === 1) return one;
+    notes.push(`Several nodes are named ${quote(one.name)}, so they were numbered.`);
+    return { ...one, name: `${one.name} ${same.indexOf(one) + 1}` };
+  });
+}
+
+function nodesOf(reading: Reading): readonly PositionNode[] {
+  const [lines, { notes }] = [numberNamesakes(reading), reading];
   const isPacked = arePacked(lines, notes);
   const nodes: PositionNode[] = [];
   for (const { line, name = `n${nodes.length + 1}`, numbers } of lines) {
@@ -97,14 +110,24 @@ function checkPairs({ nodes, notes }: Reading): void {
 
 /** Beside n1 and n2, `round: 4` may be no node. It cannot be refused, because the editor saves a node `alpha` in the same way. */
 function noteOddName({ nodes, notes }: Reading): void {
-  const odd = nodes.filter(
-    (one) => one.name !== undefined && !PLAIN_NAME.test(one.name) && !isNodeName(one) && !isInSeries(one, nodes),
-  );
+  const odd = nodes.filter((one) => one.name !== undefined && !isNodeName(one) && !isInSeries(one, nodes));
   if (nodes.length - odd.length < 2) return;
   for (const { line, name = '', numbers } of odd) {
     if (numbers?.length === 1)
       notes.push(`Line ${line} was read as a node named ${shown(name)}. If it is none, put “#” before it.`);
   }
+}
+
+/** `leader: 2` is a log, but beside S2 it can be meant as a statement. */
+function noteLeaderNumber({ nodes, notes }: Reading): void {
+  const one = nodes.find(
+    ({ name = '', numbers, isList }) => /^leader$/i.test(name) && numbers?.length === 1 && !isList,
+  );
+  const meant = nodes.find(({ name = '' }) => shortName(name) === one?.numbers?.[0]);
+  if (one === undefined || meant === undefined) return;
+  notes.push(
+    `Line ${one.line} was read as a node with one entry. If it says who leads, write “leader: ${meant.name}”.`,
+  );
 }
 
 /** A row of indexes with an unknown label, or without one, looks like a log. */

@@ -14,14 +14,15 @@ export function withFacts(nodes: readonly PositionNode[], reading: Reading): rea
   };
   const stated = reading.statements.filter((one) => one.type === 'facts');
   for (const one of stated) {
-    if (one.name !== undefined) add(findNode(nodes, one.name, one.line), one);
+    if (one.name !== undefined) add(findNode(nodes, one.name, one.line, reading.notes), one);
   }
   const leaders = nodes.filter((_, node) => known[node]?.role === 'leader');
   const loose = stated.filter(({ name }) => name === undefined);
   const keys = loose.flatMap(({ facts }) => facts.flatMap((fact) => Object.keys(fact)));
   // The term and the commit index of a cluster are those of its leader. Other nodes can lag.
-  const leader = leaders.length === 1 && new Set(keys).size === keys.length ? leaders[0] : undefined;
+  const only = leaders.length === 1 && new Set(keys).size === keys.length ? leaders[0] : undefined;
   for (const one of loose) {
+    const leader = only !== undefined && isBelowOther(one, nodes.indexOf(only), reading) ? undefined : only;
     const start = `Line ${one.line}, ${quote(one.text)},`;
     if (leader !== undefined) add(nodes.indexOf(leader), one);
     reading.notes.push(
@@ -35,13 +36,26 @@ export function withFacts(nodes: readonly PositionNode[], reading: Reading): rea
   return result;
 }
 
-function findNode(nodes: readonly PositionNode[], name: string, line: number): number {
+function findNode(nodes: readonly PositionNode[], name: string, line: number, notes: string[]): number {
   const exact = nodes.findIndex((node) => node.name === name);
   const place =
     exact >= 0 ? exact : nodes.findIndex((node) => [name.toLowerCase(), `n${name}`].includes(node.name.toLowerCase()));
-  return place >= 0
-    ? place
-    : refuse(line, `no node is named ${quote(name)}. If its log is unknown, add the line “${name}: ?”.`);
+  if (place >= 0) return place;
+  const alike = nodes.findIndex((node) => shortName(node.name) === shortName(name));
+  if (alike < 0) refuse(line, `no node is named ${quote(name)}. If its log is unknown, add the line “${name}: ?”.`);
+  notes.push(`${quote(name)} in line ${line} was read as ${nodes[alike]?.name}.`);
+  return alike;
+}
+
+/** `Server 2`, `S2` and `n2` are all `2`. */
+export function shortName(name: string): string {
+  return name.replace(/^(?:[ns]|node|server) ?(?=\d+$)/i, '');
+}
+
+/** Between the logs, a line belongs to the node above it rather than to the cluster. */
+function isBelowOther({ line }: Stated, node: number, { nodes }: Reading): boolean {
+  const next = nodes.findIndex((one) => one.line > line);
+  return next > 0 && next - 1 !== node;
 }
 
 function nodeWith(node: PositionNode, { role, ...facts }: Facts, { firstIndex, notes }: Reading): PositionNode {

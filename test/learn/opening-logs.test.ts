@@ -24,6 +24,20 @@ it.each([
   expect(tryStory(story)).toHaveProperty('run.config.nodes', 3);
 });
 
+const runFrom = (logs: string): unknown =>
+  tryStory(parseStory(`${head(JSON.stringify(logs))}steps:\n  - say: Look.\n`));
+
+it.each(['Leader: n3', 'The leader is n2', 'Node 1 is down'])('the heading “%s” changes no opening', (heading) => {
+  expect(runFrom(`${heading}\n1 2 | 1 2 | 1`)).toEqual(runFrom('1 2 | 1 2 | 1'));
+});
+
+it('a leader above the logs counts together with other facts', () => {
+  const run = runFrom('n1: 1 | n2 (leader, term 3): 1');
+  expect(run).not.toEqual(runFrom('1 | 1'));
+  expect(runFrom('leader: n2\nterm: 3\n1 | 1')).toEqual(run);
+  expect(runFrom('leader: n2\nn1: 1 | n2 (term 3): 1')).toEqual(run);
+});
+
 it('a challenge starts from typed logs, and their history costs no move', () => {
   const challenge = parseChallenge(`${head(FIGURE_8)}goal: n5 leads\nsolution: timeout 5\n`);
   expect(trySolution(challenge)).toMatchObject({ moves: 1 });

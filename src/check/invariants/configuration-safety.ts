@@ -88,7 +88,8 @@ export class ConfigurationSafety implements Invariant {
         .map((member) => [member, configuration.disks?.[member]]),
     );
     if (!isQuorum(configuration, holders)) {
-      const description = `${id} commits entry ${index}, but only ${listed(holders)} have it on disk, which is not a quorum of ${shown(configuration)}.`;
+      const who = `${holders.size === 0 ? '' : 'only '}${listed(holders)} ${holders.size > 1 ? 'have' : 'has'}`;
+      const description = `${id} commits entry ${index}, but ${who} it on disk, which is not a quorum of ${shown(configuration)}.`;
       return { description, nodes: [id, ...holders.keys()], entries: [entry] };
     }
     const commit = { term, leader: id, nodes: holders, at };

@@ -2,13 +2,16 @@ import { isRecord } from '../../base/guards.ts';
 import { analyze } from '../../typed-logs/analyze.ts';
 import { tellAnalysis } from '../../typed-logs/answer-words.ts';
 import { runOfHistory } from '../../typed-logs/history-run.ts';
+import { hasFacts } from '../../typed-logs/position.ts';
+import { readStatement } from '../../typed-logs/read-facts.ts';
+import { isPlainName } from '../../typed-logs/read-log-line.ts';
 import { readLogs } from '../../typed-logs/read-logs.ts';
 import type { Run } from '../../timeline/run/run.ts';
 import type { YamlFile } from '../../yaml/yaml-file.ts';
 
 /** Returns the run that leads to the `logs` of a story or a challenge, or why there is none. */
 export function openWithLogs(file: YamlFile, logs: unknown, seed: number): Run | { readonly error: string } {
-  const text = typeof logs === 'string' ? unfold(file, logs) : linesOfMap(logs);
+  const text = typeof logs === 'string' ? withPlainHeadings(unfold(file, logs)) : linesOfMap(logs);
   if (text === undefined)
     return { error: 'logs must have one line for each node. Write “logs: |”, and lines such as “n1: 1 2” below it.' };
   const read = readLogs(text);
@@ -23,6 +26,21 @@ export function openWithLogs(file: YamlFile, logs: unknown, seed: number): Run |
   if (possibility.type === 'possible') return runOfHistory(position, possibility.history, seed);
   const { headline, possible } = tellAnalysis(position, analysis);
   return { error: `${headline}. ${possible.sentences.join(' ')}` };
+}
+
+/**
+ * The steps of a saved story rest on its opening, so a heading such as `Leader: n3` must not change that. It is a fact only in a
+ * text that states others.
+ */
+function withPlainHeadings(text: string): string {
+  if (/(?:term|commit\w*) *[:=] *\d/i.test(text)) return text;
+  const lines = text.split('\n');
+  const first = lines.findIndex((line) => /^[^#/\p{L}]*n?\d/u.test(line));
+  const isHeading = (line: string, place: number): boolean =>
+    place < first && readStatement(line, isPlainName)?.type === 'facts';
+  const plain = lines.map((line, place) => (isHeading(line, place) ? '' : line)).join('\n');
+  const read = readLogs(plain);
+  return 'error' in read || hasFacts(read.position) ? text : plain;
 }
 
 /** Without `|`, YAML joins the lines of a text. If nothing else parts the logs, this restores the lines of the file. */
