@@ -31,7 +31,7 @@ const folders = {
     folders: ['src/check', 'src/storage', 'src/host', 'src/timeline', 'src/kv', 'src/raft'],
     packages: [],
   },
-  'src/typed-logs': { folders: simulator, packages: [] },
+  'src/typed-logs': { folders: simulator, packages: ['@types/d3-dsv', 'd3-dsv'] },
   'src/lab': { folders: simulator, packages: [] },
   'src/exam/core': {
     folders: ['src/sim', 'src/check', 'src/host', 'src/timeline', 'src/kv', 'src/raft'],
