@@ -67,8 +67,9 @@ function findCommitFlaw(position: Position, node: number): FactFlaw | undefined 
   for (const other of nodes.keys()) {
     const theirs = committedOn(position, other);
     const index = countShared(own, theirs) + 1;
-    if (index <= Math.min(own.length, theirs.length))
+    if (index <= Math.min(own.length, theirs.length)) {
       return { type: 'commits-differ', node, entry: { node: other, index } };
+    }
   }
   const obstacle = findObstacle(position, own);
   if (obstacle === undefined || listCommits(position, node).length > 0) return undefined;

@@ -55,8 +55,9 @@ class FactDirector {
     for (const step of history) {
       logs = applyStep(logs, step);
       this.#lead(step, logs, this.#elect(step));
-      if (!logs.every((log, node) => this.#has(node, log) && lastIndexOf(cluster.node(node)) === log.length))
+      if (!logs.every((log, node) => this.#has(node, log) && lastIndexOf(cluster.node(node)) === log.length)) {
         return undefined;
+      }
     }
     for (const node of logs.keys()) this.#settle(node);
     cluster.wait(PAUSE_US / 4);
@@ -105,7 +106,7 @@ class FactDirector {
       connected = connected.filter((node) => !leaving.includes(node));
     };
     const first = own.length - appends;
-    for (let length = first; length <= own.length; length += 1) {
+    const replicate = (length: number): void => {
       release(length);
       const isMuted = this.#settings.pipelining && length > Math.max(first, limit, commits);
       if (isMuted) this.#setLinks('cut', leader, connected, true);
@@ -122,7 +123,8 @@ class FactDirector {
         release(length);
         return connected.length === 0 || !this.#leads(leader) || cluster.nowUs >= endUs;
       });
-    }
+    };
+    for (let length = first; length <= own.length; length += 1) replicate(length);
     this.#setLinks('cut', leader, connected);
     cluster.wait(PAUSE_US / 2);
     cluster.waitForDisks();

@@ -17,10 +17,6 @@ export function stageHistory(position: Position, history: History, seed = SEED):
   return { run: director.run, differences: [] };
 }
 
-export function runOfHistory(position: Position, history: History, seed = SEED): Run {
-  return stageHistory(position, history, seed).run;
-}
-
 /** Continues the run of the history until no log has that entry. `fromUs` is the moment with the logs of the position. */
 export function runOfLoss(
   position: Position,

@@ -13,8 +13,9 @@ interface Head {
 export function readColumns(rows: readonly Row[], notes: string[]): readonly Row[] {
   let head: Head | undefined;
   return rows.map((row, place) => {
-    if (head !== undefined)
+    if (head !== undefined) {
       return row.text.includes(head.separator) && !COMMENT.test(row.text) ? readCells(row, head) : row;
+    }
     head = readHead(row, rows.slice(place + 1));
     if (head === undefined) return row;
     for (const { label, field } of head.columns) {
@@ -44,8 +45,9 @@ function readHead({ line, text, isHead }: Row, below: readonly Row[]): Head | un
   const [first = '', ...others] = labels;
   const hasLabel = fields.slice(1).some((field) => field !== undefined && field !== 'leader' && field !== 'down');
   const isFirstLabel = fields[0] === 'name' || /^(?:(?:log )?index|#)?$/i.test(first);
-  if (!isHead && !isFirstLabel && (!hasLabel || isPlainName(first) || (text.includes(', ') && !hasNumbers)))
+  if (!isHead && !isFirstLabel && (!hasLabel || isPlainName(first) || (text.includes(', ') && !hasNumbers))) {
     return undefined;
+  }
   if (first === '' && !isHead && !hasLabel) return undefined;
   if (others.filter(isPlainName).length >= 2 && !hasLabel) return undefined;
   if (hasNumbers && labels.some((label) => /^(?:log ?)?index$/i.test(label)) && fields.includes('name')) {

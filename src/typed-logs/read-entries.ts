@@ -43,8 +43,9 @@ export function readEntries(text: string): Entries | { readonly error: string } 
 }
 
 function describeWrong(wrong: string, words: readonly string[]): string {
-  if (words.some((word) => /^or$/i.test(word)))
+  if (words.some((word) => /^or$/i.test(word))) {
     return '“or” joins several cases. Write the logs of one case at a time.';
+  }
   if (NO_ENTRY.test(wrong)) return GAP;
   return `${shown(wrong)} is not a term. Write a colon after the name, and each term as a number, such as “n1: 1 1 2”.`;
 }

@@ -112,8 +112,9 @@ export function checkEmptyLog(line: number, read: LogLine, logs: readonly LogLin
   const { name, mark } = read;
   if (name === undefined || isInSeries(read, logs) || isNodeName(read) || mark === 'cell' || logs.length === 0) return;
   if (read.facts.length > 0) return;
-  if (mark !== 'colon' || HEADING_WORD.test(name) || !(isPlainName(name) || hasFreeNames(logs)))
+  if (mark !== 'colon' || HEADING_WORD.test(name) || !(isPlainName(name) || hasFreeNames(logs))) {
     refuseLabel(line, name);
+  }
 }
 
 function refuseLabel(line: number, name: string): never {

@@ -40,8 +40,9 @@ function checkKeys(text: string): void {
     if (token === '{') open.push(new Set());
     if (token === '}') open.pop();
     if (colon === undefined) continue;
-    if (open.at(-1)?.has(key) === true)
+    if (open.at(-1)?.has(key) === true) {
       refuse(text.slice(0, index).split('\n').length, `the JSON has ${quote(key)} twice.`);
+    }
     open.at(-1)?.add(key);
   }
 }
@@ -124,8 +125,9 @@ function writeLog(log: unknown, line: number, source: Source): string {
     for (const [key, value] of Object.entries(entry)) {
       if (/^term$/i.test(key)) term = value;
       else if (!/^index$/i.test(key)) leaveOut(key, source);
-      else if (textOf(value) !== `${place + 1}`)
+      else if (textOf(value) !== `${place + 1}`) {
         refuse(line, `entry ${place + 1} has the index ${quote(textOf(value))}, but a log counts from 1.`);
+      }
     }
     return textOf(term ?? refuse(line, `entry ${place + 1} must be a number, or an object with a field “term”.`));
   });

@@ -56,9 +56,9 @@ export function readLines(texts: readonly string[], reading: Reading): void {
   for (const [place, one] of lines.entries()) {
     const isLast = place > 0 && lines.slice(place).every(({ read }) => 'error' in read);
     const isSentence = /\p{L}+ \p{L}+ \p{L}/u.test(one.text) && !isNodeName(one.read) && !isInSeries(one.read, logs);
-    if ((isLast && isSentence && isHeading(one, one.read, logs)) || COMMENT.test(one.text))
+    if ((isLast && isSentence && isHeading(one, one.read, logs)) || COMMENT.test(one.text)) {
       leaveOut(one, 'remark', reading);
-    else addNode(one, logs, reading);
+    } else addNode(one, logs, reading);
   }
 }
 
@@ -146,11 +146,12 @@ function joinNames(lines: readonly Line[]): readonly Line[] {
     const block = named.find(({ parts }) => parts.includes(one));
     if (block === undefined) return [one];
     const { first, label, log, parts, next } = block;
-    if (hasOnlyLog(next))
+    if (hasOnlyLog(next)) {
       refuse(
         first.line,
         `several logs follow ${quote(first.text)}. Give each log its own name, and write one case at a time.`,
       );
+    }
     if (one !== log) return [];
     const facts = parts.flatMap(({ facts: own, statement }) => [
       ...own,
@@ -184,12 +185,14 @@ function skipHeadings(lines: readonly Line[], reading: Reading): readonly Line[]
       reading.nodes.length === 0 &&
       (below[0]?.line ?? line) === line &&
       !('error' in read && below.some((row) => row.line > line))
-    )
+    ) {
       return lines.slice(place);
+    }
     const isLog = !('error' in read);
     const hasTerms = isLog && (read.name !== undefined || below.every((row) => !/^\s*\d/.test(row.text)));
-    if (!hasTerms && namesColumns(text))
+    if (!hasTerms && namesColumns(text)) {
       refuse(line, 'the nodes are the columns here, but each node needs a line, such as “n1: 1 1 2”.');
+    }
     const first = firstIndexOf(text);
     const hasFacts = one.facts.length > 0 || (isLog && read.facts.length > 0);
     const isOnlyUnnamed = isLog && read.name === undefined && !hasFacts && areNamed(below);

@@ -96,7 +96,8 @@ function splitName(text: string): Named & { readonly rest: string } {
   // In `n1 1,2,4`, the first cell has a name and a term.
   const hasTerm =
     (plain !== undefined && /^ +(?:[(<⟨]?t?\d|[-?]|empty|none|unknown)/i.test(rest)) || /\d +\d/.test(cell ?? '');
-  if (cell === undefined || hasTerm || NO_ENTRY.test(cell) || cell === 'unknown')
+  if (cell === undefined || hasTerm || NO_ENTRY.test(cell) || cell === 'unknown') {
     return { name: plain, mark: 'none', rest };
+  }
   return { name: oneLine(cell.trim()), mark: 'cell', rest: text.slice(cell.length) };
 }

@@ -103,8 +103,9 @@ function checkPairs({ nodes, notes }: Reading): void {
   const [first, ...others] = nodes.filter(({ termPlace }) => termPlace !== undefined);
   if (first === undefined) return;
   const other = others.find(({ termPlace }) => termPlace !== first.termPlace);
-  if (other !== undefined)
+  if (other !== undefined) {
     refuse(other.line, `index and term have another order than in line ${first.line}. Write only the terms.`);
+  }
   notes.push(`The ${first.termPlace} number of each entry was read as its term, and the other as its index.`);
 }
 
@@ -113,8 +114,9 @@ function noteOddName({ nodes, notes }: Reading): void {
   const odd = nodes.filter((one) => one.name !== undefined && !isNodeName(one) && !isInSeries(one, nodes));
   if (nodes.length - odd.length < 2) return;
   for (const { line, name = '', numbers } of odd) {
-    if (numbers?.length === 1)
+    if (numbers?.length === 1) {
       notes.push(`Line ${line} was read as a node named ${shown(name)}. If it is none, put “#” before it.`);
+    }
   }
 }
 

@@ -50,8 +50,9 @@ export function readRows(lines: readonly string[]): readonly Row[] {
     return parts.flatMap(splitRemark).map((part) => ({ ...row, ...part }));
   });
   const extra = rows[MAX_ROWS];
-  if (extra !== undefined)
+  if (extra !== undefined) {
     refuse(extra.line, `the text has more than ${MAX_ROWS} lines or logs. Keep only the logs of one case.`);
+  }
   return rows;
 }
 

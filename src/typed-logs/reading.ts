@@ -39,5 +39,7 @@ export function joinFacts(line: number, all: readonly Facts[]): Facts {
     const [one, other] = new Set(all.flatMap((facts) => facts[key] ?? []));
     if (other !== undefined) refuse(line, `one node has two ${name}, ${one} and ${other}.`);
   }
-  return Object.assign({}, ...all) as Facts;
+  const joined: Facts = {};
+  for (const facts of all) Object.assign(joined, facts);
+  return joined;
 }

@@ -1,7 +1,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { analyze } from '../../src/typed-logs/analyze.ts';
-import { runOfHistory, runOfLoss, stageHistory } from '../../src/typed-logs/history-run.ts';
+import { runOfLoss, stageHistory } from '../../src/typed-logs/history-run.ts';
 import { positionAt } from '../../src/typed-logs/moment-position.ts';
 import { beginsWith, countShared, type Log, logsOf, type Position } from '../../src/typed-logs/position.ts';
 import { findPossibility } from '../../src/typed-logs/possibility.ts';
@@ -32,7 +32,7 @@ function replay(run: Run): Timeline {
 function expectHistoryToEndIn(position: Position): boolean {
   const { possibility, safe = 0 } = analyze(position);
   if (possibility.type !== 'possible') return false;
-  const run = runOfHistory(position, possibility.history);
+  const { run } = stageHistory(position, possibility.history);
   const timeline = replay(run);
   const { view } = timeline;
   const name = printLogs(position);

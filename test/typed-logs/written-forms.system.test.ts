@@ -27,7 +27,7 @@ const NAMES = [
 const HEADINGS = ['(b)', 'Q3', '(b) (4 marks)', 'Figure 7', 'Question 2:', '# 1 2 | 1', '3. Look at these logs.'];
 const REMARKS = ['', ' # was down in term 2', ' // 1 2', ' <- look here'];
 
-function terms({ log }: PositionNode, gap = ' ', write = (term: number, _: number): string => `${term}`): string {
+function terms({ log }: PositionNode, gap = ' ', write: (term: number, place: number) => string = String): string {
   if (log === undefined) return '?';
   const text = log.map((term, place) => write(term, place + 1)).join(gap) || '-';
   return log.length === 1 && /^\d\d$/.test(text) ? `[${text}]` : text;

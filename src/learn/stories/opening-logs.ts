@@ -1,7 +1,7 @@
 import { isRecord } from '../../base/guards.ts';
 import { analyze } from '../../typed-logs/analyze.ts';
 import { tellAnalysis } from '../../typed-logs/answer-words.ts';
-import { runOfHistory } from '../../typed-logs/history-run.ts';
+import { stageHistory } from '../../typed-logs/history-run.ts';
 import { hasFacts } from '../../typed-logs/position.ts';
 import { readStatement } from '../../typed-logs/read-facts.ts';
 import { isPlainName } from '../../typed-logs/read-log-line.ts';
@@ -12,8 +12,9 @@ import type { YamlFile } from '../../yaml/yaml-file.ts';
 /** Returns the run that leads to the `logs` of a story or a challenge, or why there is none. */
 export function openWithLogs(file: YamlFile, logs: unknown, seed: number): Run | { readonly error: string } {
   const text = typeof logs === 'string' ? withPlainHeadings(unfold(file, logs)) : linesOfMap(logs);
-  if (text === undefined)
+  if (text === undefined) {
     return { error: 'logs must have one line for each node. Write “logs: |”, and lines such as “n1: 1 2” below it.' };
+  }
   const read = readLogs(text);
   if ('error' in read) return { error: `logs cannot be read. ${read.error}` };
   const { position } = read;
@@ -23,7 +24,10 @@ export function openWithLogs(file: YamlFile, logs: unknown, seed: number): Run |
   }
   const analysis = analyze(position);
   const { possibility } = analysis;
-  if (possibility.type === 'possible') return runOfHistory(position, possibility.history, seed);
+  if (possibility.type === 'possible') {
+    const { run, differences } = stageHistory(position, possibility.history, seed);
+    return differences.length === 0 ? run : { error: `logs cannot be played exactly. ${differences.join(' ')}` };
+  }
   const { headline, possible } = tellAnalysis(position, analysis);
   return { error: `${headline}. ${possible.sentences.join(' ')}` };
 }

@@ -67,8 +67,9 @@ function judgeRefusal({ timeline }: Situation, index: number): Departure | undef
   if (sent.message.prevLogIndex !== prevLogIndex || sent.message.term !== event.term) return undefined;
   const progress = timeline.viewAfter(sentIndex).nodes[leader]?.progress[follower];
   // A new leader only guesses nextIndex until the first success, as in Figure 2.
-  if (progress?.state !== 'replicate' || progress.matchIndex === 0 || conflictIndex <= progress.matchIndex)
+  if (progress?.state !== 'replicate' || progress.matchIndex === 0 || conflictIndex <= progress.matchIndex) {
     return undefined;
+  }
   const type = sent.message.entries.length > 0 ? 'pipelined-append' : 'early-heartbeat';
   return { type, leader, follower, prevLogIndex, matchIndex: progress.matchIndex };
 }

@@ -17,13 +17,13 @@ export interface OwnTermWait {
   readonly wasCommitted: boolean;
 }
 
-/** Tells whether the working leader's entry at `index` waits. The default is the first entry after its commit index. */
-export function findOwnTermWaitAt(situation: Situation, index?: number): OwnTermWait | undefined {
+/** Tells whether the working leader's entry at an index waits. The default is the first entry after its commit index. */
+export function findOwnTermWaitAt(situation: Situation, wanted?: number): OwnTermWait | undefined {
   const { view, origin } = situation;
   const leader = view.nodes[findLeaders(situation).find(({ state }) => state === 'working')?.id ?? ''];
   // A program need not keep the rule.
   if (leader === undefined || origin === 'program') return undefined;
-  index ??= leader.commitIndex + 1;
+  const index = wanted ?? leader.commitIndex + 1;
   const term = termAt(leader, index);
   if (index <= leader.commitIndex || term === undefined || rulesIn(view).canCommit(term, leader.term)) return undefined;
   const entry = { index, term };

@@ -140,7 +140,7 @@ function Palette({ close, takeTyped }: PaletteProps) {
           <button
             type="button"
             tabIndex={-1}
-            key={`${index} ${item.label}`}
+            key={`${item.group} ${item.label} ${item.excerpt?.join('') ?? ''}`}
             id={`${list}-${index}`}
             role="option"
             aria-selected={index === position}
