@@ -43,7 +43,16 @@ it('lets only the card narrate a demonstration, until a person continues it', as
   await page.getByText(/^(Counts as a majority \(the bug\)|Majority \(bug\))$/).waitFor();
   expect(await page.locator('.caption, .past-mark, .clock-live, [data-condition=elections]').count()).toBe(0);
   expect(await page.locator('.undo').getAttribute('aria-label')).toBe('Nothing to undo');
+  await page.keyboard.press('Control+z');
+  await page.getByText('There is nothing to undo.').first().waitFor();
   await page.getByRole('button', { name: 'Continue from here' }).click();
   await page.locator('.caption').waitFor();
   await page.getByText('Timers stopped', { exact: true }).first().waitFor();
+});
+
+it('lists many notes on typed logs below the answers', async () => {
+  const text = 'Homework\nindex 1 2\nS1 (leader): 1 2\nS2: 1 2 (slow)\nS3: 1\nterm: 2';
+  const { page } = await openPage({ path: `#logs=${encodeURIComponent(text)}` });
+  expect(await page.locator('.editor-hint').textContent()).toContain('notes below the answers');
+  expect(await page.getByRole('region', { name: 'Answers' }).textContent()).toMatch(/Homework.*slow/s);
 });

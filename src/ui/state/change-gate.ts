@@ -1,5 +1,6 @@
 import { type ClusterControl, ClusterError, isSimulated, loadChunk } from '../../cluster/cluster-control.ts';
 import type { Command } from '../../cluster/commands/command.ts';
+import { isDemonstration } from './demonstration.ts';
 import type { InputQueue } from './input-queue.ts';
 import type { PlaygroundActions, PlaygroundStore } from './store.ts';
 
@@ -101,6 +102,10 @@ export function createChangeGate({ store, queue, cluster, actions, savesRuns }: 
       });
     },
     async undo() {
+      if (isDemonstration(store.getState())) {
+        actions.notify('info', 'There is nothing to undo.');
+        return;
+      }
       const { clock, challenge } = store.getState();
       const takeBack = () => (challenge === undefined ? press(() => cluster().takeBack()) : travel(challenge.undo));
       const undone = await (isSimulated(clock)

@@ -13,6 +13,7 @@ import { originOf } from './editor-opener.ts';
 import { addNode } from './edits.ts';
 import { ExamplesMenu } from './examples-menu.tsx';
 import { LogsShareDialog } from './logs-share-dialog.tsx';
+import { ReadingNotes, summarizeNotes } from './reading-notes.tsx';
 import { TypedGrid } from './typed-grid.tsx';
 import { useAnswerRuns } from './use-answer-runs.ts';
 import { useAnswers } from './use-answers.ts';
@@ -54,7 +55,7 @@ export function LogEditor() {
   const problem = 'error' in read ? read.error : refused?.text === text ? refused.limit : origin?.refusal;
   // For logs that cannot happen, the first answer names the broken assumption.
   const caveat = analyzed?.analysis.possibility.type === 'possible' ? origin?.broken : undefined;
-  const notes = caveat ?? ('error' in read ? '' : read.notes.join(' '));
+  const notes = 'error' in read ? [] : read.notes;
   const usage = isText
     ? 'One line for each node, such as “n1: 1 1 2” or “n1 (leader, term 2, commit 1): 1 1 2”. “-” is an empty log, “?” an unknown one, and “down” marks a stopped node.'
     : `Type the term of each entry, or paste logs. ${isPhone ? 'Tap' : 'Click'} a name to mark it as leader, down or unknown.`;
@@ -67,7 +68,7 @@ export function LogEditor() {
           {headline}
         </h2>
         <p className="editor-hint" role="status" data-broken={problem === undefined ? undefined : ''}>
-          {problem ?? (notes || usage)}
+          {problem ?? caveat ?? (summarizeNotes(notes) || usage)}
         </p>
         <div className="editor-tools floating">
           <ExamplesMenu text={text} onChoose={change} />
@@ -130,6 +131,7 @@ export function LogEditor() {
           />
         )}
         {failure !== undefined && <p data-broken="">{failure}</p>}
+        <ReadingNotes notes={notes} />
         <p className="note">{ASSUMPTIONS}</p>
       </section>
       <div role="status" className="editor-wait">

@@ -13,6 +13,7 @@ import { electionWarning } from '../../../timeline/analysis/election-warning.ts'
 import { MAX_BYTES_LIMIT } from '../../../timeline/run/run-schema.ts';
 import { useActions, useControl, usePlayground } from '../../state/hooks.ts';
 import { useReplacingDialog } from '../../state/use-replacing-dialog.ts';
+import { useIsPhone } from '../../state/phone.ts';
 import { openPlace } from '../../state/places.ts';
 import type { ScreenRequest } from '../../state/store.ts';
 import { Checkbox } from '../../widgets/checkbox.tsx';
@@ -201,6 +202,8 @@ function NewClusterForm({ request, close }: { readonly request: FormRequest; rea
     setKeepsSabotages(false);
     setPaperChoices(paperChoices + 1);
   };
+  const isPhone = useIsPhone();
+  const paperChoice = <PaperChoice selected={switches} onChoose={choosePaper} />;
   const draft = draftConfig(defaults, switches);
   const place = (next: Regions | undefined): void => {
     setDefaults(next === undefined ? newClusterConfig : configForRegions(next));
@@ -232,6 +235,7 @@ function NewClusterForm({ request, close }: { readonly request: FormRequest; rea
     <form className="new-cluster" onSubmit={submit}>
       <div>
         <RegionsFields value={regions} onChange={place} isTableWanted={request === 'new-cluster-table'} />
+        {isPhone && paperChoice}
         <div className="fields">
           {regions === undefined && (
             <NumberField name="nodes" label="Nodes (1 to 9)" initial={config.nodes} min={1} max={9} step={1} />
@@ -265,7 +269,7 @@ function NewClusterForm({ request, close }: { readonly request: FormRequest; rea
         <ChecksNote close={close} />
       </div>
       <div>
-        <PaperChoice selected={switches} onChoose={choosePaper} />
+        {!isPhone && paperChoice}
         <SwitchList selected={switches} onChange={setSwitches} />
       </div>
       <div className="form-buttons">

@@ -88,7 +88,7 @@ const screenItems: readonly (PaletteItem & { readonly programLimit?: string })[]
   placeItem('Go to Inspect: files, traces and logs of broken clusters', 'inspect'),
   {
     ...requestItem('New cluster…', 'Run', 'new-cluster'),
-    keywords: ['without the no-op', 'noop'],
+    keywords: ['without the no-op', 'noop', 'nearest to the paper', 'no pipelining'],
     programLimit: FIXED_CLUSTER,
   },
   {

@@ -23,7 +23,7 @@ const SWITCH = { width: 140, height: 56 };
 const HOSTED_TOOLS = { width: 250, height: 60 };
 const TOOLS = { width: 92, height: 204 };
 const TOOL_ICONS = { width: 52, height: 152 };
-const CHIP_ROW_HEIGHT = 24;
+const CHIP_ROW_HEIGHT = { wide: 24, narrow: 32, low: 24 };
 const CAPTION_HEIGHT = { wide: 56, narrow: 40, low: 4 };
 const CLIENT_WIDTH = 64;
 /** Such a stage gains no height by presenting, so it always keeps the room for the large headline and caption. */
@@ -57,7 +57,7 @@ export function roomOf(stageWidth: number, stageHeight: number, parts: StagePart
   });
   const wordScale = hasTools && shape === 'wide' && stageHeight >= TALL_STAGE_HEIGHT ? PRESENTING_SCALE : typeScale;
   const floor = height - (CAPTION_HEIGHT[shape] * wordScale) / zoom;
-  const bottom = floor - (hasChips ? CHIP_ROW_HEIGHT : 0);
+  const bottom = floor - (hasChips ? CHIP_ROW_HEIGHT[shape] : 0);
   if (shape === 'narrow') return { hasDevices, ...narrowRoomOf(width, floor, bottom, isShort(height), hasTools) };
   const headline = scale(shape === 'low' ? { ...HEADLINE, height: 40 } : HEADLINE, wordScale);
   const column = scale(TOOLS, 1);
