@@ -10,6 +10,7 @@ import {
 } from '../../timeline/account/request.ts';
 import { isQuorum } from '../../timeline/view/quorum.ts';
 import { hasBrokenRules, type Situation } from '../../timeline/account/situation.ts';
+import { findViolation } from '../../timeline/account/violation.ts';
 import { atIndex } from '../../timeline/describe/describe-message.ts';
 import type { RequestView } from '../../timeline/view/view.ts';
 
@@ -28,7 +29,9 @@ export function describeProgress(situation: Situation, request: RequestView, isP
     if (stage.isByReload) return 'may or may not happen. The page was reloaded before the reply.';
     if (request.operation.type === 'get') return 'got no answer in time.';
     if (stage.isInNoLog) return 'has an outcome that you cannot know. In fact no log has it.';
-    return `may or may not happen. ${account.entry === undefined ? outcome.reason : 'A log has it, without a commit.'}`;
+    if (account.entry === undefined) return `may or may not happen. ${outcome.reason}`;
+    // After a violation, nodes can disagree on what is committed.
+    return `may or may not happen. A log has it${findViolation(situation) === undefined ? ', without a commit' : ''}.`;
   }
   if (isPaused && waitsForClock(situation, request, stage)) return 'waits, because the clock is paused. Press Play.';
   const isBlocked = stage.type === 'sent' && stage.delay !== undefined;

@@ -49,7 +49,7 @@ export function useAnswerRuns(text: string, analyzed: Analyzed | undefined): Ans
         text,
         names: position.nodes.map(({ name }) => name),
         title,
-        lead: [lead + tellNames(position), ...differences].join(' '),
+        lead: [lead + tellNames(position), ...tellSettings(run), ...differences].join(' '),
         lines: wanted.type === 'history' ? tellAnalysis(withRunNames(position), analysis).possible.history : [],
         fromUs: wanted.type === 'continue' ? undefined : fromUs,
       });
@@ -85,6 +85,15 @@ function tellRun(position: Position, wanted: AnswerRun): { readonly title: strin
         title: 'A cluster with your logs',
         lead: `${hasFacts(position) ? 'It starts paused.' : 'Click a node to start an election.'} Leaders send one entry per append.`,
       };
+}
+
+/** Some commit indexes are reached only with settings that Figure 2 lacks. */
+function tellSettings({ config }: StagedRun['run']): readonly string[] {
+  const used = [
+    ...(config.checkQuorum === true ? ['check quorum'] : []),
+    ...(config.pipelining === false ? [] : ['pipelining']),
+  ];
+  return used.length === 0 ? [] : [`This run uses ${listed(used)}.`];
 }
 
 /** The nodes of a run are always n1, n2 and so on. */
