@@ -205,7 +205,7 @@ function tellNotNewest(
   const name = nameNodes(position, [node]);
   const supposed = cases.map(({ term, reason }) => {
     const told = tellReason(position, reason.type === 'too-few-votes' ? { ...reason, maxTerm: undefined } : reason);
-    return `Suppose that it leads term ${term}. ${told.join(' ')}`;
+    return `Suppose that it leads term ${term}, and no later term has a leader. ${told.join(' ')}`;
   });
   return [
     `${name} cannot be the newest leader, in any allowed term.`,

@@ -21,7 +21,7 @@ export function readColumns(rows: readonly Row[], notes: string[]): readonly Row
     for (const { label, field } of head.columns) {
       if (field === 'unused') notes.push(`The column ${quote(label)} was left out.`);
     }
-    return { ...row, isHead: true, text: keepLog(cellsOf(row.text, head.separator), head) };
+    return { ...row, isHead: true, hasUsedLabels: true, text: keepLog(cellsOf(row.text, head.separator), head) };
   });
 }
 

@@ -205,7 +205,7 @@ function skipHeadings(lines: readonly Line[], reading: Reading): readonly Line[]
       one.isHead ||
       (!(isInTable && isLog && read.mark === 'cell') && isHeading(one, read, [...logsIn(below), ...reading.nodes]))
     ) {
-      leaveOut(one, 'heading', reading);
+      noteHeading(one, reading);
     } else return lines.slice(place);
     isInTable ||= hasIndexLabel(one);
   }
@@ -255,6 +255,11 @@ function addNode({ line, text, read, facts, remark }: Line, logs: readonly LogLi
 
 function noteRemark(line: number, remark: string | undefined, { notes }: Reading): void {
   if (remark !== undefined && remark !== '') notes.push(`The remark ${quote(remark)} in line ${line} was left out.`);
+}
+
+function noteHeading(row: Row, reading: Reading): void {
+  if (row.hasUsedLabels === true) reading.notes.push(`Line ${row.line} was read as the names of the columns.`);
+  else leaveOut(row, 'heading', reading);
 }
 
 function leaveOut({ line, text }: Row, kind: 'heading' | 'remark', { notes }: Reading): void {

@@ -8,6 +8,8 @@ export interface Row {
   readonly text: string;
   /** It is the head of a table. */
   readonly isHead: boolean;
+  /** Its labels have decided how the cells below are read. */
+  readonly hasUsedLabels?: boolean;
   /** What follows `#`, `//` or `<-`, unless that states facts. */
   readonly remark: string | undefined;
   /** The facts of its remark and its columns. */

@@ -185,3 +185,10 @@ it.each([
 ])('a text that is no position gets one sentence: %#', (text, expected) => {
   expect(read(text)).toEqual([expect.stringMatching(expected)]);
 });
+
+describe('The head of a table with facts', () => {
+  it('is not said to be left out', () => {
+    const [, ...notes] = read('| Server | Term | Log |\n| - | - | - |\n| S1 | 2 | 1 2 |\n| S2 | 2 | 1 |');
+    expect(notes).toEqual(['Line 1 was read as the names of the columns.']);
+  });
+});
