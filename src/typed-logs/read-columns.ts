@@ -43,6 +43,10 @@ function readHead({ line, text, isHead }: Row, below: readonly Row[]): Head | un
     return undefined;
   }
   const [first = '', ...others] = labels;
+  // A lone column “State” with numbers holds the logs, and no roles.
+  const hasTerms = ({ text: cells }: Row): boolean =>
+    /^\W*\d/.test(cellsOf(cells, separator)[fields.indexOf('role')] ?? '');
+  if (others.filter((label) => label !== '').length === 1 && below.some(hasTerms)) return undefined;
   const hasLabel = fields.slice(1).some((field) => field !== undefined && field !== 'leader' && field !== 'down');
   const isFirstLabel = fields[0] === 'name' || /^(?:(?:log )?index|#)?$/i.test(first);
   if (!isHead && !isFirstLabel && (!hasLabel || isPlainName(first) || (text.includes(', ') && !hasNumbers))) {

@@ -54,3 +54,10 @@ it.each([
     faults: [{ line: 4, message: expect.stringMatching(message) as unknown }],
   });
 });
+
+it.each(['n1\n1 2\n1 2', 'n1:\n1 2\n1 2', '| Node | State |\n|-|-|\n| n1 | - |\n| n2 | 1 2 |\n| n3 | 1 2 |'])(
+  'a story of version 0.4.0 keeps its opening: %j',
+  (logs) => {
+    expect(runFrom(logs)).toEqual(runFrom('- | 1 2 | 1 2'));
+  },
+);

@@ -15,7 +15,7 @@ export function openWithLogs(file: YamlFile, logs: unknown, seed: number): Run |
   if (text === undefined) {
     return { error: 'logs must have one line for each node. Write “logs: |”, and lines such as “n1: 1 2” below it.' };
   }
-  const read = readLogs(text);
+  const read = readLogs(withEmptyLogs(text));
   if ('error' in read) return { error: `logs cannot be read. ${read.error}` };
   const { position } = read;
   const renamed = position.nodes.find(({ name }, node) => name !== `n${node + 1}`);
@@ -45,6 +45,13 @@ function withPlainHeadings(text: string): string {
   const plain = lines.map((line, place) => (isHeading(line, place) ? '' : line)).join('\n');
   const read = readLogs(plain);
   return 'error' in read || hasFacts(read.position) ? text : plain;
+}
+
+/** A story numbers its nodes in order. So a bare `n1` above several logs without names is an empty log, and not ambiguous. */
+function withEmptyLogs(text: string): string {
+  if (!('error' in readLogs(text))) return text;
+  const filled = text.replaceAll(/^ *(n\d):? *$/gm, '$1: -');
+  return 'error' in readLogs(filled) ? text : filled;
 }
 
 /** Without `|`, YAML joins the lines of a text. If nothing else parts the logs, this restores the lines of the file. */
