@@ -1,5 +1,5 @@
 import { closeSync, openSync, writeSync } from 'node:fs';
-import { crc32c } from '../src/postmortem/binary.ts';
+import { crc32c } from '../src/postmortem/read/disks/binary.ts';
 import { below, createRandom } from '../src/raft/random.ts';
 
 const MB = 1_000_000;

@@ -1,10 +1,10 @@
-import type { EvidenceFile } from '../src/postmortem/evidence.ts';
-import { explain, type Explained } from '../src/postmortem/explain.ts';
-import { describeLeftOut, type LeftOut } from '../src/postmortem/left-out.ts';
-import { readEvidence } from '../src/postmortem/report.ts';
-import { setAsideOwnFiles } from '../src/postmortem/set-aside.ts';
-import { unpack } from '../src/postmortem/unpack.ts';
-import { describeWrappedTable } from '../src/postmortem/wrapped-table.ts';
+import type { EvidenceFile } from '../src/postmortem/model/evidence.ts';
+import { explain, type Explained } from '../src/postmortem/report/explain.ts';
+import { describeLeftOut, type LeftOut } from '../src/postmortem/model/left-out.ts';
+import { readEvidence } from '../src/postmortem/report/report.ts';
+import { setAsideOwnFiles } from '../src/postmortem/read/set-aside.ts';
+import { unpack } from '../src/postmortem/read/unpack.ts';
+import { describeWrappedTable } from '../src/postmortem/read/outputs/wrapped-table.ts';
 import { errorMessage } from '../src/base/errors.ts';
 import { exposeJob } from './job.ts';
 
@@ -14,7 +14,7 @@ export interface DroppedFile {
   readonly file: File;
 }
 
-export type { Explained } from '../src/postmortem/explain.ts';
+export type { Explained } from '../src/postmortem/report/explain.ts';
 
 /** `explained` is undefined if no file is of a known system. */
 export type EvidenceResult = { readonly explained: Explained | undefined } | { readonly error: string };

@@ -1,4 +1,4 @@
-import { bytesIn, type Field, fieldsOf, numberIn } from '../postmortem/binary.ts';
+import { bytesIn, type Field, fieldsOf, numberIn } from '../postmortem/read/disks/binary.ts';
 import { formatKey, formatValue } from './byte-text.ts';
 
 /** A key that an entry has set or deleted. */

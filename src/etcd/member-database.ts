@@ -1,7 +1,7 @@
 import { closeSync, fstatSync, openSync, readFileSync, readSync } from 'node:fs';
-import { bytesIn, fieldsOf, numberIn, viewOf } from '../postmortem/binary.ts';
-import { bigEndian, lastTransactionIn, readBucket } from '../postmortem/bolt.ts';
-import { type EvidenceFile, memoryFile } from '../postmortem/evidence.ts';
+import { bytesIn, fieldsOf, numberIn, viewOf } from '../postmortem/read/disks/binary.ts';
+import { bigEndian, lastTransactionIn, readBucket } from '../postmortem/read/disks/bolt.ts';
+import { type EvidenceFile, memoryFile } from '../postmortem/model/evidence.ts';
 import { isMissingFile } from '../server/system/system-errors.ts';
 import { KeyStore, type StoredKey } from './key-store.ts';
 

@@ -1,5 +1,5 @@
 import { CHECKSUM, ENTRY, recordsOf, SNAPSHOT, STATE, type WalRecord } from '../postmortem/systems/etcd/wal.ts';
-import { bytesIn, crc32c, type Field, fieldsOf, numberIn } from '../postmortem/binary.ts';
+import { bytesIn, crc32c, type Field, fieldsOf, numberIn } from '../postmortem/read/disks/binary.ts';
 import { type Configuration, configurationOf, type Entry, type LogPlace, type NodeId } from '../raft/types.ts';
 import { describeRequest } from './key-store.ts';
 import { closeSync, openSync, readdirSync, readSync } from 'node:fs';

@@ -2,10 +2,10 @@
 import { join } from 'node:path';
 import { expect } from 'vitest';
 import { findFiles, openFiles } from '../../src/cli/evidence-files.ts';
-import type { Destruction, Instruction, Step } from '../../src/postmortem/advice/step.ts';
-import { answerOf } from '../../src/postmortem/describe-diagnosis.ts';
-import { describeEvidence } from '../../src/postmortem/describe-report.ts';
-import { readEvidence, type Report } from '../../src/postmortem/report.ts';
+import type { Destruction, Instruction, Step } from '../../src/postmortem/model/step.ts';
+import { answerOf } from '../../src/postmortem/report/describe-diagnosis.ts';
+import { describeEvidence } from '../../src/postmortem/report/describe-report.ts';
+import { readEvidence, type Report } from '../../src/postmortem/report/report.ts';
 import { eventually } from '../support/eventually.ts';
 import { type EtcdMember, listOf, type OutageCluster, shell } from './outage-cluster.ts';
 

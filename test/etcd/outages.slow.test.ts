@@ -1,7 +1,7 @@
 import { rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { describeEvidence } from '../../src/postmortem/describe-report.ts';
+import { describeEvidence } from '../../src/postmortem/report/describe-report.ts';
 import { eventually } from '../support/eventually.ts';
 import {
   destructionWith,

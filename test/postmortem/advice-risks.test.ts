@@ -1,9 +1,9 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { type Setting, stepsOf } from '../../src/postmortem/advice/guide.ts';
-import type { Instruction, Step } from '../../src/postmortem/advice/step.ts';
-import type { SystemReader } from '../../src/postmortem/evidence.ts';
-import { plain } from '../../src/postmortem/plain.ts';
+import { type Setting, stepsOf } from '../../src/postmortem/model/guide.ts';
+import type { Instruction, Step } from '../../src/postmortem/model/step.ts';
+import type { SystemReader } from '../../src/postmortem/model/evidence.ts';
+import { plain } from '../../src/postmortem/systems/plain.ts';
 import { systems } from '../../src/postmortem/systems/systems.ts';
 
 const DESTRUCTIVE = new RegExp(

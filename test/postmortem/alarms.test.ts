@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
-import { fatalKindOf, findAlarms } from '../../src/postmortem/alarms.ts';
-import { describeEvidence } from '../../src/postmortem/describe-report.ts';
-import { type EvidenceFile, type LogFile, memoryFile } from '../../src/postmortem/evidence.ts';
-import { readLogs } from '../../src/postmortem/read-logs.ts';
-import { readEvidence } from '../../src/postmortem/report.ts';
+import { fatalKindOf, findAlarms } from '../../src/postmortem/read/logs/alarms.ts';
+import { describeEvidence } from '../../src/postmortem/report/describe-report.ts';
+import { type EvidenceFile, type LogFile, memoryFile } from '../../src/postmortem/model/evidence.ts';
+import { readLogs } from '../../src/postmortem/read/read-logs.ts';
+import { readEvidence } from '../../src/postmortem/report/report.ts';
 
 const filesOf = (lines: readonly string[]): readonly EvidenceFile[] => [
   memoryFile('n1.log', Buffer.from(lines.join('\n'))),

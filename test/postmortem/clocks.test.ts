@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { commonTimes, compareClocks } from '../../src/postmortem/clocks.ts';
-import type { LogEvent } from '../../src/postmortem/evidence.ts';
+import { commonTimes, compareClocks } from '../../src/postmortem/facts/clocks.ts';
+import type { LogEvent } from '../../src/postmortem/model/evidence.ts';
 
 /** n1 asks n2 for its vote in term 2, and the request takes 3 ms. */
 const electionAt = (ms: number, aheadMs = 0) =>

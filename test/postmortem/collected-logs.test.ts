@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
-import { memoryFile } from '../../src/postmortem/evidence.ts';
-import { readEvidence } from '../../src/postmortem/report.ts';
-import { summaryOf } from '../../src/postmortem/summary.ts';
-import { describeEvidence } from '../../src/postmortem/describe-report.ts';
+import { memoryFile } from '../../src/postmortem/model/evidence.ts';
+import { readEvidence } from '../../src/postmortem/report/report.ts';
+import { summaryOf } from '../../src/postmortem/report/summary.ts';
+import { describeEvidence } from '../../src/postmortem/report/describe-report.ts';
 
 /** Two members of Consul. Only the place of the message differs between the tools that collect logs. */
 const messages = [

@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
-import { answerOf } from '../../src/postmortem/describe-diagnosis.ts';
-import type { GroupAnswer } from '../../src/postmortem/diagnosis/answer.ts';
-import { memoryFile } from '../../src/postmortem/evidence.ts';
-import { readEvidence } from '../../src/postmortem/report.ts';
+import { answerOf } from '../../src/postmortem/report/describe-diagnosis.ts';
+import type { GroupAnswer } from '../../src/postmortem/model/answer.ts';
+import { memoryFile } from '../../src/postmortem/model/evidence.ts';
+import { readEvidence } from '../../src/postmortem/report/report.ts';
 
 type Lines = readonly string[];
 

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import { describeEvidence } from '../../src/postmortem/describe-report.ts';
-import { memoryFile } from '../../src/postmortem/evidence.ts';
-import { explain as prepareForPage } from '../../src/postmortem/explain.ts';
-import { redact } from '../../src/postmortem/redact.ts';
-import { readEvidence } from '../../src/postmortem/report.ts';
+import { describeEvidence } from '../../src/postmortem/report/describe-report.ts';
+import { memoryFile } from '../../src/postmortem/model/evidence.ts';
+import { explain as prepareForPage } from '../../src/postmortem/report/explain.ts';
+import { redact } from '../../src/postmortem/report/redact.ts';
+import { readEvidence } from '../../src/postmortem/report/report.ts';
 
 function read(lines: readonly string[]) {
   const report = readEvidence([memoryFile('oak.log', new TextEncoder().encode(lines.join('\n')))]);

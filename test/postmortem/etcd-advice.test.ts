@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import { answerOf } from '../../src/postmortem/describe-diagnosis.ts';
-import type { GroupAnswer } from '../../src/postmortem/diagnosis/answer.ts';
-import { memoryFile } from '../../src/postmortem/evidence.ts';
-import { redact } from '../../src/postmortem/redact.ts';
-import { readEvidence, type Report } from '../../src/postmortem/report.ts';
+import { answerOf } from '../../src/postmortem/report/describe-diagnosis.ts';
+import type { GroupAnswer } from '../../src/postmortem/model/answer.ts';
+import { memoryFile } from '../../src/postmortem/model/evidence.ts';
+import { redact } from '../../src/postmortem/report/redact.ts';
+import { readEvidence, type Report } from '../../src/postmortem/report/report.ts';
 
 type Log = readonly string[];
 

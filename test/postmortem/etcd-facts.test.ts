@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import type { Fact } from '../../src/postmortem/facts/fact.ts';
+import type { Fact } from '../../src/postmortem/model/fact.ts';
 import { etcd } from '../../src/postmortem/systems/etcd/etcd.ts';
 
 const { facts: rows = [] } = etcd;

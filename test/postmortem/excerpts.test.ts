@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
-import { type EvidenceFile, memoryFile } from '../../src/postmortem/evidence.ts';
-import { redact } from '../../src/postmortem/redact.ts';
-import { readEvidence } from '../../src/postmortem/report.ts';
-import { describeEvidence } from '../../src/postmortem/describe-report.ts';
+import { type EvidenceFile, memoryFile } from '../../src/postmortem/model/evidence.ts';
+import { redact } from '../../src/postmortem/report/redact.ts';
+import { readEvidence } from '../../src/postmortem/report/report.ts';
+import { describeEvidence } from '../../src/postmortem/report/describe-report.ts';
 
 const fileOf = (text: string): EvidenceFile => memoryFile('pasted.log', new TextEncoder().encode(text));
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { Fact, FactPattern } from '../../src/postmortem/facts/fact.ts';
+import type { Fact, FactPattern } from '../../src/postmortem/model/fact.ts';
 import { systems } from '../../src/postmortem/systems/systems.ts';
 import { otherLines } from './message-lines.ts';
 

@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
-import { describeSteps } from '../../src/postmortem/advice/describe-steps.ts';
-import { stepsOf } from '../../src/postmortem/advice/guide.ts';
-import { answerOf } from '../../src/postmortem/describe-diagnosis.ts';
-import type { GroupAnswer } from '../../src/postmortem/diagnosis/answer.ts';
-import { memoryFile } from '../../src/postmortem/evidence.ts';
-import { readEvidence } from '../../src/postmortem/report.ts';
+import { describeSteps } from '../../src/postmortem/model/describe-steps.ts';
+import { stepsOf } from '../../src/postmortem/model/guide.ts';
+import { answerOf } from '../../src/postmortem/report/describe-diagnosis.ts';
+import type { GroupAnswer } from '../../src/postmortem/model/answer.ts';
+import { memoryFile } from '../../src/postmortem/model/evidence.ts';
+import { readEvidence } from '../../src/postmortem/report/report.ts';
 import { cRaft } from '../../src/postmortem/systems/c-raft/c-raft.ts';
 import { systems } from '../../src/postmortem/systems/systems.ts';
 import { otherLines } from './message-lines.ts';

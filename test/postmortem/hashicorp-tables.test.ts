@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import type { Fact, FactPattern } from '../../src/postmortem/facts/fact.ts';
+import type { Fact, FactPattern } from '../../src/postmortem/model/fact.ts';
 import { facts } from '../../src/postmortem/systems/hashicorp/facts.ts';
 import { messages } from '../../src/postmortem/systems/hashicorp/messages.ts';
 import { hashicorpLines } from './message-lines.ts';

@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
-import { describeEvidence } from '../../src/postmortem/describe-report.ts';
-import { memoryFile } from '../../src/postmortem/evidence.ts';
-import { redact } from '../../src/postmortem/redact.ts';
-import { readEvidence, type Report } from '../../src/postmortem/report.ts';
-import { summaryOf } from '../../src/postmortem/summary.ts';
+import { describeEvidence } from '../../src/postmortem/report/describe-report.ts';
+import { memoryFile } from '../../src/postmortem/model/evidence.ts';
+import { redact } from '../../src/postmortem/report/redact.ts';
+import { readEvidence, type Report } from '../../src/postmortem/report/report.ts';
+import { summaryOf } from '../../src/postmortem/report/summary.ts';
 
 function read(path: string, write: (clock: string, text: string) => string, texts: readonly string[]): Report {
   const lines = texts.map((text, at) => write(`03:04:0${at}.000`, text));

@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
-import { memoryFile } from '../../src/postmortem/evidence.ts';
-import { explain } from '../../src/postmortem/explain.ts';
-import { htmlReport } from '../../src/postmortem/html-report.ts';
-import { readEvidence, type Report } from '../../src/postmortem/report.ts';
+import { memoryFile } from '../../src/postmortem/model/evidence.ts';
+import { explain } from '../../src/postmortem/report/explain.ts';
+import { htmlReport } from '../../src/postmortem/report/html-report.ts';
+import { readEvidence, type Report } from '../../src/postmortem/report/report.ts';
 import { openSample } from './sample-files.ts';
 
 it('writes a page without scripts and links to the network, in which markup in the files stays text', () => {

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import { describeEvidence } from '../../src/postmortem/describe-report.ts';
-import { memoryFile } from '../../src/postmortem/evidence.ts';
-import { readEvidence } from '../../src/postmortem/report.ts';
+import { describeEvidence } from '../../src/postmortem/report/describe-report.ts';
+import { memoryFile } from '../../src/postmortem/model/evidence.ts';
+import { readEvidence } from '../../src/postmortem/report/report.ts';
 
 const kafka = `[2026-01-02 03:04:05,100] INFO [RaftManager id=4] Completed transition to Leader(localId=4, epoch=8) from CandidateState(localId=4, epoch=8, voteStates={4=GRANTED, 5=GRANTED, 6=UNRECORDED})
 [2026-01-02 03:09:05,100] INFO [RaftManager id=4] Did not receive fetch request from the majority of the voters within 3000ms.

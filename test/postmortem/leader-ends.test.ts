@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
-import type { Election } from '../../src/postmortem/evidence.ts';
-import type { Fact } from '../../src/postmortem/facts/fact.ts';
-import { findLeaderEnds } from '../../src/postmortem/history/leader-ends.ts';
-import { plain } from '../../src/postmortem/plain.ts';
+import type { Election } from '../../src/postmortem/model/evidence.ts';
+import type { Fact } from '../../src/postmortem/model/fact.ts';
+import { findLeaderEnds } from '../../src/postmortem/facts/history/leader-ends.ts';
+import { plain } from '../../src/postmortem/systems/plain.ts';
 
 const table: Readonly<Record<string, readonly Fact[]>> = {
   transfers: [{ type: 'hands-over' }],

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import { type LogEvent, memoryFile } from '../../src/postmortem/evidence.ts';
-import { leaderlessTimes } from '../../src/postmortem/history/leaderless-times.ts';
-import { readEvidence } from '../../src/postmortem/report.ts';
+import { type LogEvent, memoryFile } from '../../src/postmortem/model/evidence.ts';
+import { leaderlessTimes } from '../../src/postmortem/facts/history/leaderless-times.ts';
+import { readEvidence } from '../../src/postmortem/report/report.ts';
 
 type Role = 'follower' | 'candidate' | 'leader';
 

@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
-import { type EvidenceFile, memoryFile } from '../../src/postmortem/evidence.ts';
-import { explain } from '../../src/postmortem/explain.ts';
-import { describeLeftOut, type LeftOut, leftOutField } from '../../src/postmortem/left-out.ts';
-import { readEvidence, type Report } from '../../src/postmortem/report.ts';
+import { type EvidenceFile, memoryFile } from '../../src/postmortem/model/evidence.ts';
+import { explain } from '../../src/postmortem/report/explain.ts';
+import { describeLeftOut, type LeftOut, leftOutField } from '../../src/postmortem/model/left-out.ts';
+import { readEvidence, type Report } from '../../src/postmortem/report/report.ts';
 
 const fileOf = (path: string, text: string): EvidenceFile => memoryFile(path, Buffer.from(text));
 const elected = '2026-01-02 03:04:05.000000 I | raft: a1 became leader at term 2\n';

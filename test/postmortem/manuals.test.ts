@@ -1,7 +1,7 @@
 // Values from the manual or the source of each product. No test runs these products.
 import { expect, it } from 'vitest';
-import { describeSteps } from '../../src/postmortem/advice/describe-steps.ts';
-import { type Advice, stepsOf } from '../../src/postmortem/advice/guide.ts';
+import { describeSteps } from '../../src/postmortem/model/describe-steps.ts';
+import { type Advice, stepsOf } from '../../src/postmortem/model/guide.ts';
 import { guide as dqlite } from '../../src/postmortem/systems/c-raft/guide.ts';
 import { etcdGuide as etcd } from '../../src/postmortem/systems/etcd/advice/guide.ts';
 import { guide as hashicorp } from '../../src/postmortem/systems/hashicorp/guide.ts';

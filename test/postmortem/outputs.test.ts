@@ -1,12 +1,12 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import type { Destruction } from '../../src/postmortem/advice/step.ts';
-import { answerOf } from '../../src/postmortem/describe-diagnosis.ts';
-import { describeEvidence } from '../../src/postmortem/describe-report.ts';
-import type { GroupAnswer } from '../../src/postmortem/diagnosis/answer.ts';
-import { memoryFile } from '../../src/postmortem/evidence.ts';
-import { redact } from '../../src/postmortem/redact.ts';
-import { readEvidence, type Report } from '../../src/postmortem/report.ts';
+import type { Destruction } from '../../src/postmortem/model/step.ts';
+import { answerOf } from '../../src/postmortem/report/describe-diagnosis.ts';
+import { describeEvidence } from '../../src/postmortem/report/describe-report.ts';
+import type { GroupAnswer } from '../../src/postmortem/model/answer.ts';
+import { memoryFile } from '../../src/postmortem/model/evidence.ts';
+import { redact } from '../../src/postmortem/report/redact.ts';
+import { readEvidence, type Report } from '../../src/postmortem/report/report.ts';
 
 const tryRead = (...pastes: readonly string[]): Report | undefined =>
   readEvidence(pastes.map((text, at) => memoryFile(`pasted-${at + 1}.log`, new TextEncoder().encode(text))));

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { crc32c } from '../../src/postmortem/binary.ts';
+import { crc32c } from '../../src/postmortem/read/disks/binary.ts';
 import { entriesOf } from '../../src/postmortem/systems/hashicorp/raft-wal.ts';
 
 /** A frame of a segment: its type, its second field, and the content up to a multiple of 8 bytes. */

@@ -1,6 +1,6 @@
 import { fileURLToPath } from 'node:url';
 import { findFiles, openFiles } from '../../src/cli/evidence-files.ts';
-import { type EvidenceFile, memoryFile } from '../../src/postmortem/evidence.ts';
+import { type EvidenceFile, memoryFile } from '../../src/postmortem/model/evidence.ts';
 
 export const fixtures = fileURLToPath(new URL('../fixtures/', import.meta.url));
 

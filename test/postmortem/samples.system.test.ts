@@ -6,17 +6,22 @@ import { gunzipSync } from 'node:zlib';
 import { beforeEach, describe, expect, it, type TestContext } from 'vitest';
 import { InvariantChecker } from '../../src/check/invariants/invariant-checker.ts';
 import { readTrace } from '../../src/check/traces/read-content.ts';
-import { compareClocks } from '../../src/postmortem/clocks.ts';
-import { type EvidenceFile, type MemberEvidence, memoryFile, NAMED_COMMAND } from '../../src/postmortem/evidence.ts';
-import { htmlReport } from '../../src/postmortem/html-report.ts';
-import { redact } from '../../src/postmortem/redact.ts';
-import { type GroupReport, readEvidence, type Report } from '../../src/postmortem/report.ts';
+import { compareClocks } from '../../src/postmortem/facts/clocks.ts';
+import {
+  type EvidenceFile,
+  type MemberEvidence,
+  memoryFile,
+  NAMED_COMMAND,
+} from '../../src/postmortem/model/evidence.ts';
+import { htmlReport } from '../../src/postmortem/report/html-report.ts';
+import { redact } from '../../src/postmortem/report/redact.ts';
+import { type GroupReport, readEvidence, type Report } from '../../src/postmortem/report/report.ts';
 import { hashicorp } from '../../src/postmortem/systems/hashicorp/hashicorp.ts';
-import { traceOf } from '../../src/postmortem/trace.ts';
+import { traceOf } from '../../src/postmortem/report/trace.ts';
 import { createRandom, below } from '../../src/raft/random.ts';
 import { scaled } from '../support/scale.ts';
-import { summaryOf } from '../../src/postmortem/summary.ts';
-import { describeEvidence } from '../../src/postmortem/describe-report.ts';
+import { summaryOf } from '../../src/postmortem/report/summary.ts';
+import { describeEvidence } from '../../src/postmortem/report/describe-report.ts';
 
 /** One sample of each system. The tests on them never skip. */
 const fixtures = fileURLToPath(new URL('../fixtures/', import.meta.url));

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import { LineChooser } from '../../src/postmortem/choose-lines.ts';
-import { memoryFile } from '../../src/postmortem/evidence.ts';
-import { scanLog, type ScannedLog } from '../../src/postmortem/scan-log.ts';
+import { LineChooser } from '../../src/postmortem/read/logs/choose-lines.ts';
+import { memoryFile } from '../../src/postmortem/model/evidence.ts';
+import { scanLog, type ScannedLog } from '../../src/postmortem/read/logs/scan-log.ts';
 import { below, createRandom } from '../../src/raft/random.ts';
 
 const words = ['became ', 'newRaft ', 'leader lost', 'ader lo'];

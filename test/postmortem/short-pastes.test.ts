@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import { describeEvidence } from '../../src/postmortem/describe-report.ts';
-import { memoryFile } from '../../src/postmortem/evidence.ts';
-import { readEvidence } from '../../src/postmortem/report.ts';
+import { describeEvidence } from '../../src/postmortem/report/describe-report.ts';
+import { memoryFile } from '../../src/postmortem/model/evidence.ts';
+import { readEvidence } from '../../src/postmortem/report/report.ts';
 
 function explain(...lines: readonly string[]): string {
   const report = readEvidence([memoryFile('stdin', new TextEncoder().encode(lines.join('\n')))]);

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import type { Step } from '../../src/postmortem/advice/step.ts';
-import { sectionHtml } from '../../src/postmortem/html-answer.ts';
-import { layOutSteps } from '../../src/postmortem/step-layout.ts';
+import type { Step } from '../../src/postmortem/model/step.ts';
+import { sectionHtml } from '../../src/postmortem/report/html-answer.ts';
+import { layOutSteps } from '../../src/postmortem/report/step-layout.ts';
 
 const check = { text: 'Compare the indexes.', commands: ['show-indexes'] };
 const reset: Step = {

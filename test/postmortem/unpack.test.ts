@@ -5,9 +5,9 @@ import { join } from 'node:path';
 import { gzipSync, strToU8, zipSync } from 'fflate';
 import { packTar } from 'modern-tar';
 import { afterAll, expect, it } from 'vitest';
-import { memoryFile } from '../../src/postmortem/evidence.ts';
-import { describeLeftOut } from '../../src/postmortem/left-out.ts';
-import { unpack } from '../../src/postmortem/unpack.ts';
+import { memoryFile } from '../../src/postmortem/model/evidence.ts';
+import { describeLeftOut } from '../../src/postmortem/model/left-out.ts';
+import { unpack } from '../../src/postmortem/read/unpack.ts';
 import { below, createRandom } from '../../src/raft/random.ts';
 import { countOf } from '../../src/base/text.ts';
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { type LogFile, memoryFile } from '../../src/postmortem/evidence.ts';
-import { readLogs } from '../../src/postmortem/read-logs.ts';
+import { type LogFile, memoryFile } from '../../src/postmortem/model/evidence.ts';
+import { readLogs } from '../../src/postmortem/read/read-logs.ts';
 
 function read(lines: readonly string[], paths = ['paste']): readonly LogFile[] {
   const files = paths.map((path) => memoryFile(path, Buffer.from(lines.join('\n'))));

@@ -1,8 +1,8 @@
 import { readdirSync } from 'node:fs';
 import { expect, it } from 'vitest';
-import { describeEvidence } from '../../src/postmortem/describe-report.ts';
-import { type EvidenceFile, memoryFile } from '../../src/postmortem/evidence.ts';
-import { readEvidence } from '../../src/postmortem/report.ts';
+import { describeEvidence } from '../../src/postmortem/report/describe-report.ts';
+import { type EvidenceFile, memoryFile } from '../../src/postmortem/model/evidence.ts';
+import { readEvidence } from '../../src/postmortem/report/report.ts';
 import { exampleLogs } from '../../src/ui/features/inspect/example-logs.ts';
 import { fixtures, openSample } from '../postmortem/sample-files.ts';
 

@@ -1,18 +1,18 @@
 import { countOf } from '../../base/text.ts';
-import { mostUpToDate } from '../compare-disks.ts';
-import type { GroupAnswer } from '../diagnosis/answer.ts';
-import { type Member, nameOf, namesOf } from '../diagnosis/members.ts';
-import { all, type Phrase, say } from '../diagnosis/phrase.ts';
-import { lostMajority } from '../diagnosis/proofs.ts';
-import type { Trouble } from '../diagnosis/trouble.ts';
-import type { Story } from '../diagnosis/story.ts';
-import { type Evidence, type LogFile, type StoredMember, storedMembers, type SystemReader } from '../evidence.ts';
+import { mostUpToDate } from '../diagnosis/disks/compare-disks.ts';
+import type { GroupAnswer } from '../model/answer.ts';
+import { type Member, nameOf, namesOf } from '../facts/members.ts';
+import { all, type Phrase, say } from '../model/phrase.ts';
+import { lostMajority } from '../diagnosis/logs/proofs.ts';
+import type { Trouble } from '../diagnosis/logs/trouble.ts';
+import type { Story } from '../diagnosis/logs/story.ts';
+import { type Evidence, type LogFile, type StoredMember, storedMembers, type SystemReader } from '../model/evidence.ts';
 import type { FactsByLine } from '../facts/read-facts.ts';
-import { copyAbsent, findAbsentSinceFounding } from './copy-absent.ts';
-import { asPhrases, type Plan, planOf } from './describe-steps.ts';
-import { type Advice, type Guide, type Setting, stepsOf } from './guide.ts';
-import { settingOf } from './setting.ts';
-import { look, type Step } from './step.ts';
+import { copyAbsent, findAbsentSinceFounding } from '../diagnosis/copy-absent.ts';
+import { asPhrases, type Plan, planOf } from '../model/describe-steps.ts';
+import { type Advice, type Guide, type Setting, stepsOf } from '../model/guide.ts';
+import { settingOf } from '../facts/setting.ts';
+import { look, type Step } from '../model/step.ts';
 
 /** What advice for a Raft group depends on, besides its diagnosis. */
 export interface Situation {

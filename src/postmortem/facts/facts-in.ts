@@ -1,5 +1,5 @@
-import type { LogFile } from '../evidence.ts';
-import type { Fact, Server } from './fact.ts';
+import type { LogFile } from '../model/evidence.ts';
+import type { Fact, Server } from '../model/fact.ts';
 import type { FactsByLine } from './read-facts.ts';
 
 /** Returns the facts of one type in a log, in their order. */

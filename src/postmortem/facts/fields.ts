@@ -1,4 +1,4 @@
-import type { NetworkReason } from './fact.ts';
+import type { NetworkReason } from '../model/fact.ts';
 
 const fieldPatterns = new Map<string, RegExp>();
 

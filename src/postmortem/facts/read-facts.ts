@@ -1,6 +1,6 @@
-import type { LineFacts, LogFile, LogLine, SystemReader } from '../evidence.ts';
-import type { FactPattern } from './fact.ts';
-import type { KnownMessage } from './known-message.ts';
+import type { LineFacts, LogFile, LogLine, SystemReader } from '../model/evidence.ts';
+import type { FactPattern } from '../model/fact.ts';
+import type { KnownMessage } from '../model/known-message.ts';
 
 export type FactsByLine = ReadonlyMap<LogLine, LineFacts>;
 

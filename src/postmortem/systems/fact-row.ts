@@ -1,4 +1,4 @@
-import type { Fact, FactPattern } from '../facts/fact.ts';
+import type { Fact, FactPattern } from '../model/fact.ts';
 
 /** A row for lines whose words alone tell the facts. */
 export function rowOfWords(words: readonly string[], ...facts: readonly Fact[]): FactPattern {

@@ -1,4 +1,4 @@
-import type { SystemReader } from '../evidence.ts';
+import type { SystemReader } from '../model/evidence.ts';
 import { cRaft } from './c-raft/c-raft.ts';
 import { etcd } from './etcd/etcd.ts';
 import { hashicorp } from './hashicorp/hashicorp.ts';

@@ -3,13 +3,13 @@ import { errorMessage } from '../../../base/errors.ts';
 import { findFiles, openFiles } from '../../evidence-files.ts';
 import { onStopSignal } from '../../signals.ts';
 import { EXIT, type OutputOptions, printResult, reportError, type Terminal } from '../../terminal.ts';
-import { answerOf } from '../../../postmortem/describe-diagnosis.ts';
-import { describeEvidence, nameOfGroup } from '../../../postmortem/describe-report.ts';
-import { explain } from '../../../postmortem/explain.ts';
-import { describeLeftOut, leftOutField } from '../../../postmortem/left-out.ts';
-import { redact } from '../../../postmortem/redact.ts';
-import { readEvidence } from '../../../postmortem/report.ts';
-import { summaryOf } from '../../../postmortem/summary.ts';
+import { answerOf } from '../../../postmortem/report/describe-diagnosis.ts';
+import { describeEvidence, nameOfGroup } from '../../../postmortem/report/describe-report.ts';
+import { explain } from '../../../postmortem/report/explain.ts';
+import { describeLeftOut, leftOutField } from '../../../postmortem/model/left-out.ts';
+import { redact } from '../../../postmortem/report/redact.ts';
+import { readEvidence } from '../../../postmortem/report/report.ts';
+import { summaryOf } from '../../../postmortem/report/summary.ts';
 import { ReportServer } from './report-server.ts';
 
 /** The options of `whitewater open` that apply with `--follow` too. */

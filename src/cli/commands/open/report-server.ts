@@ -1,6 +1,6 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { REPORT_PAGE_MARK } from '../../../attach/served-page-mark.ts';
-import type { Explained } from '../../../postmortem/explain.ts';
+import type { Explained } from '../../../postmortem/report/explain.ts';
 import { matchesToken } from '../../../server/config/token.ts';
 import { TokenPage } from '../../../server/api/token-page.ts';
 

@@ -1,11 +1,11 @@
-import { IF_MAJORITY_LOST } from '../../advice/recoveries.ts';
+import { IF_MAJORITY_LOST } from '../../model/recoveries.ts';
 import { majorityOf } from '../../../base/majority.ts';
-import { groupById } from '../../group-logs.ts';
-import { type Evidence, type EvidenceFiles, labelsOf, type LogFile, type SystemReader } from '../../evidence.ts';
+import { groupById } from '../../read/logs/group-logs.ts';
+import { type Evidence, type EvidenceFiles, labelsOf, type LogFile, type SystemReader } from '../../model/evidence.ts';
 import { ownNamesIn } from '../../facts/facts-in.ts';
 import type { FactsByLine } from '../../facts/read-facts.ts';
-import { listLeaders } from '../../history/list-leaders.ts';
-import { readHistory } from '../../history/read-history.ts';
+import { listLeaders } from '../../facts/history/list-leaders.ts';
+import { readHistory } from '../../facts/history/read-history.ts';
 import { nameServer } from '../fact-row.ts';
 import { dataFolders, type ReadFolder, readFolder } from './disk.ts';
 import { facts as factRows } from './facts.ts';

@@ -1,6 +1,6 @@
 import { entryRange } from '../../../timeline/describe/words.ts';
-import { viewOf } from '../../binary.ts';
-import { damageIn, type EvidenceFile, groupByFolder, type MemberDisk } from '../../evidence.ts';
+import { viewOf } from '../../read/disks/binary.ts';
+import { damageIn, type EvidenceFile, groupByFolder, type MemberDisk } from '../../model/evidence.ts';
 
 // The data folder of canonical/raft (cowsql/raft in Incus). All numbers are little-endian. The indexes of the entries are only in the names
 // of the files.

@@ -1,6 +1,6 @@
 // The folder of the database also holds the identity of its member, so the advice never says to copy all of it.
-import type { Guide, Setting } from '../../advice/guide.ts';
-import { type Destruction, type Instruction, look, type Step } from '../../advice/step.ts';
+import type { Guide, Setting } from '../../model/guide.ts';
+import { type Destruction, type Instruction, look, type Step } from '../../model/step.ts';
 
 export const KEEP_IDENTITY =
   'Do not replace or delete local.db or info.yaml, because each member needs its own. Keep cluster.crt and cluster.key, too.';

@@ -1,5 +1,5 @@
-import { look } from '../../advice/step.ts';
-import type { KnownMessage } from '../../facts/known-message.ts';
+import { look } from '../../model/step.ts';
+import type { KnownMessage } from '../../model/known-message.ts';
 import { KEEP_IDENTITY, repairData } from './guide.ts';
 
 export const messages: readonly KnownMessage[] = [

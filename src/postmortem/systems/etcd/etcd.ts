@@ -11,11 +11,11 @@ import {
   renameMembers,
   type SourceLine,
   type SystemReader,
-} from '../../evidence.ts';
+} from '../../model/evidence.ts';
 import { etcdGuide } from './advice/guide.ts';
 import { ownNamesIn } from '../../facts/facts-in.ts';
-import { listLeaders } from '../../history/list-leaders.ts';
-import { readHistory } from '../../history/read-history.ts';
+import { listLeaders } from '../../facts/history/list-leaders.ts';
+import { readHistory } from '../../facts/history/read-history.ts';
 import { etcdFacts } from './facts.ts';
 import { k3sFacts } from './k3s-facts.ts';
 import { k3sMessages } from './k3s-messages.ts';
@@ -23,7 +23,7 @@ import { etcdMessages } from './messages.ts';
 import { describeRescue, recovery } from './recovery.ts';
 import { isWal, type ReadWal, readWal } from './wal.ts';
 import * as v from 'valibot';
-import { bigEndian, bucketsIn, readBucket } from '../../bolt.ts';
+import { bigEndian, bucketsIn, readBucket } from '../../read/disks/bolt.ts';
 
 /** The names of a member that has only its ID in most lines. */
 interface Known {

@@ -1,4 +1,4 @@
-import type { Fact, FactPattern } from '../../facts/fact.ts';
+import type { Fact, FactPattern } from '../../model/fact.ts';
 import { durationMs, fieldIn, networkReasonIn } from '../../facts/fields.ts';
 
 /** A line of the Raft library. The first group of `pattern` is the member that wrote it, and `read` gets the others. */

@@ -1,4 +1,4 @@
-import type { FactPattern, Server } from '../../facts/fact.ts';
+import type { FactPattern, Server } from '../../model/fact.ts';
 
 /** What k3s and RKE2 say about the etcd that they manage. Their lines about leaders are about Kubernetes leases, not about Raft. */
 export const k3sFacts: readonly FactPattern[] = [

@@ -1,7 +1,7 @@
 import { entryRange } from '../../../timeline/describe/words.ts';
-import type { MemberDisk } from '../../evidence.ts';
-import { IF_MAJORITY_LOST, type Recovery } from '../../advice/recoveries.ts';
-import { change } from '../../advice/step.ts';
+import type { MemberDisk } from '../../model/evidence.ts';
+import { IF_MAJORITY_LOST, type Recovery } from '../../model/recoveries.ts';
+import { change } from '../../model/step.ts';
 import { rebuild } from './advice/repairs.ts';
 
 const rebuilding = rebuild({});

@@ -1,5 +1,5 @@
-import { damageIn, type EvidenceFile, type MemberDisk } from '../../evidence.ts';
-import { bytesIn, crc32c, fieldsOf, numberIn, viewOf } from '../../binary.ts';
+import { damageIn, type EvidenceFile, type MemberDisk } from '../../model/evidence.ts';
+import { bytesIn, crc32c, fieldsOf, numberIn, viewOf } from '../../read/disks/binary.ts';
 
 // The write-ahead log of etcd 3.4 to 3.7 and of Docker Swarm, which encrypts only the data of entries.
 

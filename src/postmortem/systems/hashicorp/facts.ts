@@ -1,4 +1,4 @@
-import type { Fact, FactPattern, Server } from '../../facts/fact.ts';
+import type { Fact, FactPattern, Server } from '../../model/fact.ts';
 import { durationMs, fieldIn, networkReasonIn, numberIn } from '../../facts/fields.ts';
 
 // The library writes free text up to 1.1.1. Later versions write a message with fields, as key=value or as JSON.

@@ -1,5 +1,5 @@
-import type { Guide, Setting } from '../../advice/guide.ts';
-import { type Destruction, type Instruction, look, type Step } from '../../advice/step.ts';
+import type { Guide, Setting } from '../../model/guide.ts';
+import { type Destruction, type Instruction, look, type Step } from '../../model/step.ts';
 
 interface Product {
   readonly listPeers: string;

@@ -1,6 +1,6 @@
 import { Packr } from 'msgpackr';
 import * as v from 'valibot';
-import { bigEndian, bucketsIn, readBucket } from '../../bolt.ts';
+import { bigEndian, bucketsIn, readBucket } from '../../read/disks/bolt.ts';
 import {
   damageIn,
   type Evidence,
@@ -11,11 +11,11 @@ import {
   memoryFile,
   type MemberDisk,
   type SystemReader,
-} from '../../evidence.ts';
+} from '../../model/evidence.ts';
 import { ownNamesIn } from '../../facts/facts-in.ts';
-import { listLeaders } from '../../history/list-leaders.ts';
-import { readHistory } from '../../history/read-history.ts';
-import { fieldsOf, numberIn, viewOf } from '../../binary.ts';
+import { listLeaders } from '../../facts/history/list-leaders.ts';
+import { readHistory } from '../../facts/history/read-history.ts';
+import { fieldsOf, numberIn, viewOf } from '../../read/disks/binary.ts';
 import { facts as factRows } from './facts.ts';
 import { guide } from './guide.ts';
 import { messages } from './messages.ts';

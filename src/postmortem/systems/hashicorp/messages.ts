@@ -1,5 +1,5 @@
-import { change, look } from '../../advice/step.ts';
-import type { KnownMessage } from '../../facts/known-message.ts';
+import { change, look } from '../../model/step.ts';
+import type { KnownMessage } from '../../model/known-message.ts';
 import { changeAddress, listPeers, removePeer, repairData, replaceServer, writePeersFile } from './guide.ts';
 
 /** Messages of hashicorp/raft, Consul, Nomad and Vault that the shared facts do not explain. */

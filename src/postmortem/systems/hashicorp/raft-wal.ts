@@ -1,7 +1,7 @@
 import * as v from 'valibot';
-import { readBucket } from '../../bolt.ts';
-import { crc32c, viewOf } from '../../binary.ts';
-import type { EvidenceFile } from '../../evidence.ts';
+import { readBucket } from '../../read/disks/bolt.ts';
+import { crc32c, viewOf } from '../../read/disks/binary.ts';
+import type { EvidenceFile } from '../../model/evidence.ts';
 
 // The log store raft-wal: a Bolt file that lists the segments, and one file for each segment.
 

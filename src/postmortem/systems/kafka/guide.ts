@@ -1,5 +1,5 @@
-import type { Guide } from '../../advice/guide.ts';
-import { type Destruction, look, type Step } from '../../advice/step.ts';
+import type { Guide } from '../../model/guide.ts';
+import { type Destruction, look, type Step } from '../../model/step.ts';
 
 const manual = 'https://kafka.apache.org/42/operations/kraft';
 const QUORUM = 'kafka-metadata-quorum.sh --bootstrap-server BROKER';

@@ -1,5 +1,5 @@
-import type { SystemReader } from '../../evidence.ts';
-import { readLogsOnly } from '../../history/read-history.ts';
+import type { SystemReader } from '../../model/evidence.ts';
+import { readLogsOnly } from '../../facts/history/read-history.ts';
 import { facts } from './facts.ts';
 import { guide } from './guide.ts';
 import { messages } from './messages.ts';

@@ -1,5 +1,5 @@
-import { change, look } from '../../advice/step.ts';
-import type { KnownMessage } from '../../facts/known-message.ts';
+import { change, look } from '../../model/step.ts';
+import type { KnownMessage } from '../../model/known-message.ts';
 import { describeQuorum, removeController } from './guide.ts';
 
 export const messages: readonly KnownMessage[] = [

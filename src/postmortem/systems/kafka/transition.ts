@@ -1,4 +1,4 @@
-import type { Fact } from '../../facts/fact.ts';
+import type { Fact } from '../../model/fact.ts';
 import { numberIn } from '../../facts/fields.ts';
 
 /** A bare number would read as a count in a sentence. */

@@ -1,6 +1,6 @@
 import * as v from 'valibot';
-import { ByteReader, damageIn, viewOf } from '../../binary.ts';
-import { baseOf, type EvidenceFile, labelOf, type MemberDisk } from '../../evidence.ts';
+import { ByteReader, damageIn, viewOf } from '../../read/disks/binary.ts';
+import { baseOf, type EvidenceFile, labelOf, type MemberDisk } from '../../model/evidence.ts';
 
 // The data folder of JetStream has a folder for each Raft group. All numbers are little-endian. The checksums (HighwayHash) are not compared.
 

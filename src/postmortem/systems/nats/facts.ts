@@ -1,4 +1,4 @@
-import type { FactPattern } from '../../facts/fact.ts';
+import type { FactPattern } from '../../model/fact.ts';
 import { networkReasonIn } from '../../facts/fields.ts';
 import { rowOfPattern, rowOfWords } from '../fact-row.ts';
 import { peerIdOf } from './peer-id.ts';

@@ -1,5 +1,5 @@
-import type { Guide } from '../../advice/guide.ts';
-import { type Destruction, type Instruction, look, type Step } from '../../advice/step.ts';
+import type { Guide } from '../../model/guide.ts';
+import { type Destruction, type Instruction, look, type Step } from '../../model/step.ts';
 
 const manual = 'https://docs.nats.io/jetstream/disaster_recovery';
 const copy: Instruction<string> = { text: 'Copy the store_dir of each remaining server.' };

@@ -6,12 +6,12 @@ import {
   type EvidenceFiles,
   renameMembers,
   type SystemReader,
-} from '../../evidence.ts';
+} from '../../model/evidence.ts';
 import { factsIn, ownNamesIn } from '../../facts/facts-in.ts';
 import type { FactsByLine } from '../../facts/read-facts.ts';
-import { splitByGroup } from '../../group-logs.ts';
-import { listLeaders } from '../../history/list-leaders.ts';
-import { readHistory } from '../../history/read-history.ts';
+import { splitByGroup } from '../../read/logs/group-logs.ts';
+import { listLeaders } from '../../facts/history/list-leaders.ts';
+import { readHistory } from '../../facts/history/read-history.ts';
 import { readDisks } from './disk.ts';
 import { facts as factRows } from './facts.ts';
 import { groupOf, META } from './group.ts';

@@ -1,5 +1,5 @@
-import type { Guide } from '../../advice/guide.ts';
-import { type Destruction, look, type Step } from '../../advice/step.ts';
+import type { Guide } from '../../model/guide.ts';
+import { type Destruction, look, type Step } from '../../model/step.ts';
 
 const manual = 'https://clickhouse.com/docs/guides/oss/deployment-and-scaling/keeper';
 const FOLDERS = 'log_storage_path and snapshot_storage_path';

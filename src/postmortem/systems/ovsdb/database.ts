@@ -1,7 +1,7 @@
 import { sha1 } from '@noble/hashes/legacy.js';
 import { bytesToHex } from '@noble/hashes/utils.js';
 import * as v from 'valibot';
-import { damageIn, type MemberDisk } from '../../evidence.ts';
+import { damageIn, type MemberDisk } from '../../model/evidence.ts';
 
 // The file of a clustered database: records of JSON, each after a line with its length and its SHA-1.
 

@@ -1,4 +1,4 @@
-import type { Fact, FactPattern } from '../../facts/fact.ts';
+import type { Fact, FactPattern } from '../../model/fact.ts';
 import { networkReasonIn } from '../../facts/fields.ts';
 import { rowOfPattern, rowOfWords } from '../fact-row.ts';
 

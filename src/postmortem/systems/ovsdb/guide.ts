@@ -1,5 +1,5 @@
-import type { Guide } from '../../advice/guide.ts';
-import { look, type Step } from '../../advice/step.ts';
+import type { Guide } from '../../model/guide.ts';
+import { look, type Step } from '../../model/step.ts';
 
 const manual = 'https://www.openvswitch.org/support/dist-docs/ovsdb.7.html';
 

@@ -1,4 +1,4 @@
-import { groupById } from '../../group-logs.ts';
+import { groupById } from '../../read/logs/group-logs.ts';
 import {
   type Evidence,
   type EvidenceFiles,
@@ -6,11 +6,11 @@ import {
   labelsOf,
   type LogFile,
   type SystemReader,
-} from '../../evidence.ts';
+} from '../../model/evidence.ts';
 import { factsIn, ownNamesIn } from '../../facts/facts-in.ts';
 import type { FactsByLine } from '../../facts/read-facts.ts';
-import { listLeaders } from '../../history/list-leaders.ts';
-import { readHistory } from '../../history/read-history.ts';
+import { listLeaders } from '../../facts/history/list-leaders.ts';
+import { readHistory } from '../../facts/history/read-history.ts';
 import { isClustered, type ReadDatabase, readDatabase } from './database.ts';
 import { facts as factRows } from './facts.ts';
 import { guide } from './guide.ts';

@@ -1,5 +1,5 @@
-import { IF_MAJORITY_LOST, type Recovery } from '../../advice/recoveries.ts';
-import type { Step } from '../../advice/step.ts';
+import { IF_MAJORITY_LOST, type Recovery } from '../../model/recoveries.ts';
+import type { Step } from '../../model/step.ts';
 
 const removeMember: Step = {
   risk: 'destroys',

@@ -1,4 +1,4 @@
-import { ByteReader } from '../../binary.ts';
+import { ByteReader } from '../../read/disks/binary.ts';
 
 /** A value of Python. Sequences are arrays, and dictionaries are maps. */
 export type Value = string | number | boolean | null | Value[] | Map<Value, Value>;

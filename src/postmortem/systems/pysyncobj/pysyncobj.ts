@@ -1,5 +1,11 @@
-import { type EvidenceFile, labelOf, type MemberDisk, type MemberEvidence, type SystemReader } from '../../evidence.ts';
-import { ByteReader, damageIn } from '../../binary.ts';
+import {
+  type EvidenceFile,
+  labelOf,
+  type MemberDisk,
+  type MemberEvidence,
+  type SystemReader,
+} from '../../model/evidence.ts';
+import { ByteReader, damageIn } from '../../read/disks/binary.ts';
 import { recoveries } from './guide.ts';
 import { readPickle } from './pickle.ts';
 import { crc32 } from '../../../base/crc32.ts';

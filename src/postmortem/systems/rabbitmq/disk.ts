@@ -1,5 +1,5 @@
-import { ByteReader, damageIn, viewOf } from '../../binary.ts';
-import type { EvidenceFile, MemberDisk } from '../../evidence.ts';
+import { ByteReader, damageIn, viewOf } from '../../read/disks/binary.ts';
+import type { EvidenceFile, MemberDisk } from '../../model/evidence.ts';
 import { describeEntry, readTerm, type Term } from './terms.ts';
 import { crc32 } from '../../../base/crc32.ts';
 

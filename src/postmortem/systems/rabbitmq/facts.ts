@@ -1,4 +1,4 @@
-import type { FactPattern } from '../../facts/fact.ts';
+import type { FactPattern } from '../../model/fact.ts';
 import { rowOfPattern, rowOfWords, toNumber } from '../fact-row.ts';
 
 /** The report of a crash names the process of a member after its group. */

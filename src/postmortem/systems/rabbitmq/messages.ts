@@ -1,5 +1,5 @@
-import { change } from '../../advice/step.ts';
-import type { KnownMessage } from '../../facts/known-message.ts';
+import { change } from '../../model/step.ts';
+import type { KnownMessage } from '../../model/known-message.ts';
 import { forgetNode, replaceMember } from './guide.ts';
 
 const KEEP_FILES = 'Do not delete the queue, or single segment or WAL files. They hold confirmed messages.';

@@ -1,4 +1,4 @@
-import { ByteReader } from '../../binary.ts';
+import { ByteReader } from '../../read/disks/binary.ts';
 
 /** A value of Erlang. Atoms, strings and binaries are texts, tuples and lists are arrays. */
 export type Term = string | number | readonly Term[] | ReadonlyMap<Term, Term>;

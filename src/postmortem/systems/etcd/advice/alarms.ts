@@ -1,6 +1,6 @@
 // The ways out of the two alarms of etcd.
-import type { Setting } from '../../../advice/guide.ts';
-import { change, look, type Step } from '../../../advice/step.ts';
+import type { Setting } from '../../../model/guide.ts';
+import { change, look, type Step } from '../../../model/step.ts';
 import { proceduresOf } from './procedures.ts';
 import { replaceMember } from './repairs.ts';
 import { etcdctl, isBefore3x, manualOf } from './tools.ts';

@@ -1,5 +1,5 @@
-import type { Guide } from '../../../advice/guide.ts';
-import { change } from '../../../advice/step.ts';
+import type { Guide } from '../../../model/guide.ts';
+import { change } from '../../../model/step.ts';
 import {
   askLeader,
   changedAddress,

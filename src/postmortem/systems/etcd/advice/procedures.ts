@@ -1,6 +1,6 @@
 // How each product that holds etcd does the same jobs. `repairs.ts` says when, and at what risk.
-import type { Setting } from '../../../advice/guide.ts';
-import type { Instruction } from '../../../advice/step.ts';
+import type { Setting } from '../../../model/guide.ts';
+import type { Instruction } from '../../../model/step.ts';
 import { etcdctl, etcdutlOf, isRancher, manualOf, rancherProgramOf, toolNoteOf } from './tools.ts';
 
 type Job =

@@ -1,6 +1,6 @@
 // Repairs of the members of a cluster.
-import type { Setting } from '../../../advice/guide.ts';
-import { change, type Destruction, look, type Step } from '../../../advice/step.ts';
+import type { Setting } from '../../../model/guide.ts';
+import { change, type Destruction, look, type Step } from '../../../model/step.ts';
 import { proceduresOf } from './procedures.ts';
 import { etcdctl, etcdutlOf, isBefore3x, isRancher, manualOf, toolNoteOf } from './tools.ts';
 

@@ -1,4 +1,4 @@
-import type { Setting } from '../../../advice/guide.ts';
+import type { Setting } from '../../../model/guide.ts';
 
 /** False if the version is unknown. */
 export function isBefore3x({ version }: Setting, minor: number): boolean {

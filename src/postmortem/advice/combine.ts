@@ -1,0 +1,144 @@
+import { planOf } from '../model/describe-steps.ts';
+import { isFirst, type Step } from '../model/step.ts';
+import type { Finding, GroupAnswer } from '../model/answer.ts';
+import { ranks } from '../diagnosis/logs/cluster-state.ts';
+import { type Phrase, say, wordsOf } from '../model/phrase.ts';
+import type { Match } from '../diagnosis/outputs/match-logs.ts';
+import { isNameOf } from './name-members.ts';
+import { isRefuted, replaceSteps, settleSteps } from './settle-steps.ts';
+import type { Survey } from '../facts/survey.ts';
+import { type Context, fetchLog, labelsOf, type Verdict } from '../diagnosis/outputs/verdict.ts';
+
+function stepsOf(
+  { problems: [cause], steps = [] }: Verdict,
+  context: Context,
+  hasLog: boolean,
+): readonly Step<Phrase>[] {
+  const log = cause?.witnesses === undefined || hasLog ? [] : [fetchLog(labelsOf(cause.witnesses), context)];
+  return [...(cause?.steps ?? []), ...log, ...steps];
+}
+
+/** The answer from outputs alone. */
+export function answerFrom(verdict: Verdict, survey: Survey, context: Context): GroupAnswer<Phrase> {
+  const {
+    health,
+    state,
+    more,
+    problems: [cause, ...others],
+    missing,
+    majority,
+  } = verdict;
+  return {
+    group: undefined,
+    health,
+    headline: state.text,
+    state: { ...state, text: say`${state.text}${more}` },
+    cause,
+    ...settleSteps(stepsOf(verdict, context, false), survey, majority),
+    avoid: cause?.avoid,
+    missing: missing ?? (cause?.witnesses && say`The log of ${labelsOf(cause.witnesses)}.`),
+    others,
+  };
+}
+
+const isBad = ({ health }: Pick<Verdict, 'health'>): boolean => health === 'down' || health === 'degraded';
+
+function joinCautions({ avoid: one }: GroupAnswer<Phrase>, { avoid: other }: GroupAnswer<Phrase>): Phrase | undefined {
+  return one !== undefined && other !== undefined && wordsOf(one) !== wordsOf(other)
+    ? say`${one} ${other}`
+    : (one ?? other);
+}
+
+const mismatches: Partial<Record<Match, Phrase>> = {
+  'other-members': say` The output and the log have no member ID in common, so they can be of different clusters.`,
+  behind: say` The output is behind the log: its term or index is lower. It can be older, or of a cluster that was founded again or restored. Find out which members have your data before you change any.`,
+};
+
+/** Neither answer refutes anything in the other. The worse one is told. */
+function keepApart(logged: GroupAnswer<Phrase>, printed: GroupAnswer<Phrase>, reason: Phrase): GroupAnswer<Phrase> {
+  const isOutputWorse = isBad(printed) && ranks[printed.health] < ranks[logged.health];
+  const [first, second] = isOutputWorse ? [printed, logged] : [logged, printed];
+  const source = isOutputWorse ? say`log` : say`output`;
+  return {
+    ...first,
+    group: logged.group,
+    avoid: joinCautions(first, second),
+    state: { ...first.state, text: say`${first.state.text}${reason}` },
+    ...planOf([...logged.steps.filter(isFirst), ...first.steps]),
+    others: [
+      { ...second.state, text: say`By the ${source} alone: ${second.state.text}` },
+      ...(second.cause === undefined ? [] : [second.cause]),
+      ...first.others,
+      ...second.others,
+    ],
+  };
+}
+
+/**
+ * Makes one answer from logs and outputs. Outputs tell the state of the whole cluster, and logs tell causes. An output has no time, so
+ * good news in one of them never cancels bad news in the other.
+ */
+export function combine(
+  logged: GroupAnswer<Phrase>,
+  verdict: Verdict,
+  survey: Survey,
+  context: Context,
+  match: Match,
+): GroupAnswer<Phrase> {
+  const own = answerFrom(verdict, survey, context);
+  const mismatch = mismatches[match];
+  if (mismatch !== undefined && verdict.state.id !== 'separate-clusters') return keepApart(logged, own, mismatch);
+  const { majority, problems } = verdict;
+  const fromLog: Finding<Phrase> = { ...logged.state, text: say`By the log alone: ${logged.state.text}` };
+  if (!isBad(logged) && logged.cause === undefined && (verdict.health !== 'unknown' || problems.length > 0)) {
+    const isOpen = verdict.health === 'healthy' && logged.health !== 'healthy' && logged.state.id !== 'unknown';
+    if (!isOpen) {
+      return {
+        ...own,
+        group: logged.group,
+        others: [...own.others, ...(logged.health === 'healthy' ? [] : [fromLog]), ...logged.others],
+      };
+    }
+  }
+  const [first] = problems;
+  const isOwnCause =
+    logged.cause === undefined || (verdict.health === 'down' && first !== undefined && first.witnesses === undefined);
+  const cause = isOwnCause ? first : logged.cause;
+  const namesAbsent = (text: Phrase): boolean =>
+    majority?.absent.some((member) => text.some((part) => isNameOf(member, part))) === true;
+  // The log is of a server that is down, but that can be one of those that work in the output.
+  const isDisputed = logged.health === 'down' && majority !== undefined && !namesAbsent(logged.headline);
+  const isOwnState =
+    verdict.health === 'down' || (verdict.health === 'degraded' && majority !== undefined && !isDisputed);
+  const kept = replaceSteps(logged.steps, (step) => (isRefuted(step, verdict) ? [] : [step]));
+  const isOutdated = kept.length < logged.steps.length && kept.every(({ risk }) => risk !== 'destroys');
+  const isOwnPlan = (isOwnCause && first !== undefined) || isOutdated || logged.steps.length === 0;
+  const ownSteps = stepsOf(verdict, context, logged.cause !== undefined);
+  const steps = [...[...logged.steps, ...own.steps].filter(isFirst), ...(isOwnPlan ? ownSteps : kept)];
+  const plan = settleSteps(steps, isDisputed ? { ...survey, outputs: [] } : survey, majority);
+  const doubt =
+    isBad(logged) &&
+    majority !== undefined &&
+    say` But the output shows a leader with a majority. It has no time, so run its command again if it is older than the log.`;
+  return {
+    ...logged,
+    health:
+      isOwnState || (!isBad(logged) && isBad(verdict))
+        ? verdict.health
+        : logged.health === 'down' && majority !== undefined
+          ? 'degraded'
+          : logged.health,
+    headline: isOwnState ? own.headline : logged.headline,
+    state: isOwnState ? own.state : { ...logged.state, text: say`${logged.state.text}${doubt}` },
+    cause,
+    ...(plan.steps.length > 0 || !isBad(logged)
+      ? plan
+      : settleSteps([fetchLog(say`each member as it is now`, context)], survey, undefined)),
+    avoid: joinCautions(own, logged),
+    others: [
+      isOwnState ? fromLog : { ...verdict.state, text: say`By the output alone: ${verdict.state.text}` },
+      ...[logged.cause ?? [], problems].flat().filter(({ id }) => id !== cause?.id),
+      ...logged.others,
+    ],
+  };
+}

@@ -1,0 +1,186 @@
+import { canBeSame, nameOf, namesOf } from '../../facts/members.ts';
+import { say } from '../../model/phrase.ts';
+import { inTerm, type State, stateOf, wholeTextOf } from './server-state.ts';
+import { quote, when } from './spots.ts';
+import type { Leadership, Story } from './story.ts';
+
+interface ServerState {
+  readonly story: Story;
+  readonly state: State;
+}
+
+export interface ClusterState {
+  readonly state: State;
+  /** The servers whose logs tell of the end, the one that matters most first. */
+  readonly current: readonly Story[];
+}
+
+const worstFirst = (one: Pick<State, 'health'>, other: Pick<State, 'health'>): number =>
+  ranks[one.health] - ranks[other.health];
+export const ranks = { down: 0, degraded: 1, healthy: 2, unknown: 3 } as const;
+
+/** Terms count more than clocks, which can differ. */
+function newestFirst(one: Leadership, other: Leadership): number {
+  const byTerm = one.term === undefined || other.term === undefined ? 0 : other.term - one.term;
+  return byTerm || other.spot.ms - one.spot.ms || other.spot.order - one.spot.order;
+}
+
+const isBefore = (one: Leadership | undefined, other: Leadership | undefined): boolean =>
+  (one?.term ?? Infinity) < (other?.term ?? 0);
+
+/** A leader without a majority steps down within this time. */
+const LEASE_MS = 10_000;
+/** The most servers whose states are told. */
+const MAX_TOLD = 3;
+/** Only the last leaderships of each log matter for its end. */
+const MAX_COMPARED = 10;
+
+/** Puts the ends of several logs together. They need not end at the same time. */
+export function clusterStateOf(stories: readonly Story[]): ClusterState | undefined {
+  const servers = stories
+    .map((story) => ({ story, state: stateOf(story) }))
+    .sort((one, other) => worstFirst(one.state, other.state) || other.story.end.ms - one.story.end.ms);
+  const [worst] = servers;
+  if (worst === undefined || servers.length === 1) return worst && { state: worst.state, current: stories };
+  const history = historyOf(stories);
+  const [newest] = history;
+  // A log can end before the last election, even that of the winner.
+  const informed = servers.filter(({ story }) => !history.some((other) => isBefore(story.leadership, other)));
+  const leader =
+    informed.find(({ story }) => story.self === newest?.leader) ??
+    servers.find(({ story }) => newest !== undefined && story.leadership === newest);
+  const electedMs = newest?.spot.ms ?? Number.NaN;
+  const troubled = servers.filter(({ story, state }) => {
+    if (state.id === 'fatal' || state.id === 'turned-off') return true;
+    if (state.id === 'restart-loop') return story !== leader?.story || state.leadership === undefined;
+    const hasTrouble = story.leadership === undefined && (state.health === 'down' || state.health === 'degraded');
+    return hasTrouble && !((story.outage?.lines.last ?? story.end).ms <= electedMs);
+  });
+  const stopped = servers.filter(({ state }) => state.id === 'stopped').map(({ story }) => story);
+  const stops =
+    stopped.length > 0 &&
+    say`${namesOf(stopped.map(({ self }) => self))} ${[stopped.length === 1 ? 'was' : 'were']} told to stop.`;
+  const silence = leader && findSilence(leader, servers);
+  if (leader !== undefined && silence === undefined && stillLeads(leader, troubled)) {
+    const before = history.find((other) => other.leader !== newest?.leader);
+    const earlier = before?.leader && say` Before that, ${nameOf(before.leader)} led${inTerm(before)}.`;
+    const often = informed.find(
+      ({ state, story }) => state.id === 'leader-changes' && story.leadership?.leader === newest?.leader,
+    );
+    const gone = stories.filter(
+      ({ self, leadership, end }) =>
+        leadership?.leader === self &&
+        end.ms < electedMs &&
+        self !== newest?.leader &&
+        !stopped.some((story) => story.self === self),
+    );
+    const ended =
+      gone.length > 0 &&
+      say` The log of ${namesOf(gone.map(({ self }) => self))} ends before the last election, and does not tell whether it still runs.`;
+    const state = join(often ?? leader, troubled, say`${earlier}${ended}`, stops);
+    const others = stories.filter(
+      (story) => !(story.end.ms < electedMs) && !stopped.includes(story) && story.outage === undefined,
+    );
+    const isUnsure = gone.length > 0 && state.health === 'healthy';
+    const health = troubled.length > 0 ? 'degraded' : isUnsure ? 'unknown' : state.health;
+    const current = [...new Set([...troubled.map(({ story }) => story), leader.story, ...others])];
+    return { state: { ...state, health }, current };
+  }
+  const last =
+    newest?.leader &&
+    say` The last leader was ${nameOf(newest.leader)}${inTerm(newest)}${when(', from', newest.spot)}.`;
+  const [first, ...rest] = troubled;
+  if (first === undefined && silence !== undefined) {
+    return { state: join(silence, [], undefined, stops), current: stories.filter((story) => !stopped.includes(story)) };
+  }
+  if (first === undefined && stops !== false) {
+    const lines = quote(...stopped.map((story) => story.stopped));
+    // Servers that stop in turn lose each other, which is no trouble.
+    const current = stopped.length === 1 ? stopped : [];
+    return {
+      state: { id: 'stopped', health: 'unknown', basis: 'seen', text: stops, more: say`${last}`, lines },
+      current,
+    };
+  }
+  return {
+    state: join(first ?? leader ?? informed[0] ?? worst, rest, last, stops),
+    current: (first === undefined ? servers : troubled).map(({ story }) => story),
+  };
+}
+
+/** The newest first. What a leader says itself counts more than what others say, who can know it under another name. */
+function historyOf(stories: readonly Story[]): readonly Leadership[] {
+  const recent = stories.flatMap(({ self, leaderships }) =>
+    leaderships.slice(-MAX_COMPARED).map((leadership) => ({ self, leadership })),
+  );
+  const own = recent.filter(({ self, leadership }) => leadership.leader === self).map(({ leadership }) => leadership);
+  const isNews = ({ leader, term, spot }: Leadership): boolean =>
+    leader !== undefined &&
+    !own.some((other) => {
+      if (term !== undefined && other.term !== undefined) return term === other.term;
+      const isNear = Math.abs(spot.ms - other.spot.ms) < LEASE_MS;
+      return isNear && other.leader !== undefined && canBeSame(other.leader, leader);
+    });
+  const heard = recent.map(({ leadership }) => leadership).filter((one) => !own.includes(one) && isNews(one));
+  return [...own, ...heard].sort(newestFirst);
+}
+
+/** Logs that are collected one after the other end within this time. */
+const COLLECTED_MS = 60_000;
+
+/** Returns the state of a leader whose log ends while others go on, unless one of these still follows it. */
+function findSilence({ story, state }: ServerState, servers: readonly ServerState[]): ServerState | undefined {
+  const { self, end } = story;
+  if (state.id !== 'has-leader' || state.leadership?.leader !== self) return undefined;
+  const later = servers.map((server) => server.story).filter((other) => other !== story && other.end.ms >= end.ms);
+  const cutOff = later.filter((other) =>
+    other.brokenLinks().some(({ peer, last }) => peer === self && last.ms >= end.ms),
+  );
+  const isFollowed = later.some(
+    (other) =>
+      !cutOff.includes(other) && other.leadership !== undefined && canBeSame(other.leadership.leader ?? self, self),
+  );
+  const goingOn = later.filter(
+    (other) => other.end.ms - end.ms > COLLECTED_MS || ((other.outage?.lines.first ?? other.started)?.ms ?? 0) > end.ms,
+  );
+  if (cutOff.length === 0 && (isFollowed || goingOn.length === 0)) return undefined;
+  const text = say`${nameOf(self)} was the leader${inTerm(state.leadership)} until its log ends${when(' at', end)}.`;
+  const more =
+    cutOff.length > 0
+      ? say` Its log ends where ${namesOf(cutOff.map((other) => other.self))} lost the connection to it, so it may have stopped.`
+      : say` The lines of ${namesOf(goingOn.map((other) => other.self))} go on, and do not tell whether it still runs.`;
+  return { story, state: { id: 'unknown', health: 'unknown', basis: 'seen', text, more, lines: state.lines } };
+}
+
+/** A leader that is killed logs nothing. So its log must go on after another server has lost it. */
+function stillLeads({ story, state }: ServerState, troubled: readonly ServerState[]): boolean {
+  if (state.leadership === undefined) return false;
+  return troubled.every(({ story: { outage, self, leaderships } }) => {
+    if (outage === undefined) return true;
+    const fromMs = outage.lines.first.ms;
+    if (Number.isNaN(fromMs - story.end.ms)) {
+      const term = outage.campaign?.term ?? leaderships.at(-1)?.term ?? Infinity;
+      if (term < (story.leadership?.term ?? 0)) return true;
+    }
+    return (
+      story.end.ms > Math.min(fromMs + LEASE_MS, outage.lines.last.ms) ||
+      (story.refusals.get(self)?.last.ms ?? 0) >= fromMs
+    );
+  });
+}
+
+function join(
+  { state }: ServerState,
+  others: readonly ServerState[],
+  history: State['text'] | undefined,
+  stops: State['text'] | false,
+): State {
+  const told = others.slice(0, MAX_TOLD - 1).map((other) => other.state);
+  const untold = others.slice(MAX_TOLD - 1).map(({ story }) => story.self);
+  return {
+    ...state,
+    more: say`${state.more}${history}${told.flatMap((other) => say` ${wholeTextOf(other)}`)}${untold.length > 0 && say` There is trouble on ${namesOf(untold)}, too.`}${stops && say` ${stops}`}`,
+    basis: told.some(({ basis }) => basis === 'inferred') ? 'inferred' : state.basis,
+    lines: [...state.lines, ...told.flatMap(({ lines }) => lines.slice(0, 1))],
+  };
+}

@@ -1,0 +1,256 @@
+import { advise, type Situation, situationOf } from '../../advice/advise.ts';
+import { findAlarms } from '../../read/logs/alarms.ts';
+import type { Evidence, LogFile, SystemReader } from '../../model/evidence.ts';
+import type { FactsByLine } from '../../facts/read-facts.ts';
+import { splitByGroup } from '../../read/logs/group-logs.ts';
+import { type Answer, type Finding, type GroupAnswer, type Quote, quotesIn } from '../../model/answer.ts';
+import { clusterStateOf, ranks } from './cluster-state.ts';
+import { findDoubt, withDoubt } from './doubts.ts';
+import { canBeSame, nameOf } from '../../facts/members.ts';
+import { type Phrase, say, wordsOf } from '../../model/phrase.ts';
+import { readStories } from './read-stories.ts';
+import { explainStop } from './restarts.ts';
+import { rules } from './rules.ts';
+import type { Trouble } from './trouble.ts';
+import { type State, wholeTextOf } from './server-state.ts';
+import { quoteLine, when } from './spots.ts';
+import type { Story } from './story.ts';
+
+interface GroupDiagnosis extends GroupAnswer<Phrase> {
+  /** The leader at the end, if the state has one. `label` is its name in the history. A redacted report lacks it. */
+  readonly leader?:
+    | { readonly label: string | undefined; readonly names: readonly string[]; readonly term: number | undefined }
+    | undefined;
+}
+
+export interface Diagnosis extends Answer<Phrase> {
+  readonly groups: readonly GroupDiagnosis[];
+}
+
+const MAX_OTHERS = 5;
+const MAX_WARNINGS = 3;
+
+const keyOf = ({ path, line }: Quote): string => `${path}:${line}`;
+
+/** A group with a leader and a doubt comes before the healthy ones. */
+const rankOf = ({ health, leader }: GroupDiagnosis): number =>
+  health === 'unknown' && leader !== undefined ? ranks.healthy - 0.5 : ranks[health];
+
+/** Applies the rules to the facts of each Raft group. `histories` are the groups that the reader of the system has found. */
+export function diagnose(
+  system: SystemReader,
+  logs: readonly LogFile[],
+  facts: FactsByLine,
+  histories: readonly Evidence[],
+): Diagnosis {
+  const alarms = logs.map((log) => ({
+    path: log.path,
+    ...findAlarms(log, (line) => {
+      const read = facts.get(line);
+      return (
+        read !== undefined &&
+        (read.message !== undefined ||
+          read.facts.some(({ type }) => type !== 'self' && type !== 'peer' && type !== 'knows-id'))
+      );
+    }),
+  }));
+  const fatal = new Set(alarms.flatMap((found) => found.fatal.map(({ line }) => line)));
+  const failures = new Map(alarms.flatMap((found) => [...found.failures]));
+  const situationIn = situationOf(system, logs, facts, histories);
+  const groups = logsByGroup(system, logs, facts, histories)
+    .flatMap(
+      ([group, own]) =>
+        answerFor(
+          system,
+          group,
+          situationIn(group),
+          readStories(
+            own,
+            facts,
+            fatal,
+            histories.find((history) => history.group === group),
+            failures,
+          ),
+        ) ?? [],
+    )
+    .sort((one, other) => rankOf(one) - rankOf(other))
+    // Groups about which nothing is known would all get the same sentence.
+    .filter(({ state, health }, at) => at === 0 || health !== 'unknown' || state.lines.length > 0);
+  const quoted = new Set(quotesIn({ groups, fatalLines: [], warnings: [] }).map(keyOf));
+  const quotesOf = (kind: 'fatal' | 'warnings'): Quote[] =>
+    alarms
+      .flatMap((found) =>
+        found[kind].map(({ line, count, isEstimate }) => ({
+          ...quoteLine(found.path, line, count),
+          ...(isEstimate && { isEstimate }),
+        })),
+      )
+      .filter((line) => !quoted.has(keyOf(line)) || (kind === 'warnings' && line.count > 1));
+  const warnings = quotesOf('warnings').sort((one, other) => other.count - one.count);
+  return { groups, fatalLines: quotesOf('fatal'), warnings: warnings.slice(0, MAX_WARNINGS) };
+}
+
+function logsByGroup(
+  { groupOf }: SystemReader,
+  logs: readonly LogFile[],
+  facts: FactsByLine,
+  histories: readonly Evidence[],
+): readonly (readonly [string | undefined, readonly LogFile[]])[] {
+  if (groupOf !== undefined) {
+    const names = new Set([...facts.keys()].flatMap(({ text }) => groupOf(text) ?? []));
+    const logsOf = splitByGroup(logs, groupOf);
+    return names.size === 0 ? [[undefined, logs]] : [...names].map((name) => [name, logsOf(name)]);
+  }
+  if (histories.length < 2) return [[histories[0]?.group, logs]];
+  // A member that was emptied goes on in the same file, so a log is of the cluster of its last event.
+  const ownerOf = ({ path, lines }: LogFile): Evidence | undefined => {
+    const owners = new Map(
+      histories.flatMap((history) =>
+        history.events.filter((event) => event.path === path).map(({ line }) => [line, history] as const),
+      ),
+    );
+    return lines.flatMap(({ number }) => owners.get(number) ?? []).at(-1);
+  };
+  const owners = logs.map(ownerOf);
+  const clusters = histories.map((history) => [history.group, logs.filter((_, at) => owners[at] === history)] as const);
+  return [...clusters, [undefined, logs.filter((log) => !clusters.some(([, own]) => own.includes(log)))]];
+}
+
+function answerFor(
+  { scope }: SystemReader,
+  group: string | undefined,
+  situation: Situation,
+  stories: readonly Story[],
+): GroupDiagnosis | undefined {
+  const cluster = clusterStateOf(stories);
+  if (cluster === undefined) return undefined;
+  const { current } = cluster;
+  const inOrder = [...new Set([...current, ...stories])];
+  const isAboutCurrent = ({ id, witnesses = [] }: Trouble): boolean =>
+    id.startsWith('refused-') && current.some(({ self, outage }) => outage !== undefined && witnesses.includes(self));
+  const troubles = Object.values(rules).flatMap((rule) =>
+    inOrder.flatMap((story) =>
+      rule(story).map((trouble) =>
+        current.includes(story) || isAboutCurrent(trouble) ? trouble : { ...trouble, isPast: true },
+      ),
+    ),
+  );
+  const lasting = troubles.filter(({ isPast }) => !isPast);
+  const cause = likelyCause(lasting);
+  const hasTrouble = lasting.some(({ weight }) => weight !== 'noise');
+  const hasDamage = cluster.state.health === 'healthy' && situation.disks.some(({ disk }) => disk.danger !== undefined);
+  const known = (hasTrouble || hasDamage) && cluster.state.health !== 'down' ? 'degraded' : cluster.state.health;
+  const doubt = known === 'healthy' ? findDoubt(cluster.state, current) : undefined;
+  const health = doubt === undefined ? known : 'unknown';
+  const stop = cluster.state.id === 'stopped' ? current[0] && explainStop(current[0]) : undefined;
+  const advice = cause ?? lasting.find(({ weight }) => weight === 'symptom') ?? doubt ?? stop;
+  const state = withDoubt(withHeadline(cluster.state, advice), doubt);
+  const headline =
+    health === 'healthy'
+      ? say`The ${[group === undefined ? 'cluster' : 'group']} looks healthy in these lines: ${state.text}`
+      : say`${state.text}${hasDamage && say` But the data files of a member are not safe to start from.`}`;
+  const causeLines = new Set(cause?.lines.map(keyOf));
+  return {
+    group,
+    health,
+    headline,
+    leader: findLeader(state),
+    state: {
+      id: state.id,
+      basis: state.basis,
+      text: say`${headline}${state.more}${scope !== undefined && scope.group === group && state.id !== 'unknown' && say` ${[scope.text]}`}`,
+      lines: state.lines.filter((line) => !causeLines.has(keyOf(line))),
+    },
+    cause,
+    ...advise(situation, { trouble: advice, health, stories }),
+    avoid: advice?.avoid,
+    missing:
+      health === 'healthy' ? missingAfterElection(stories) : (doubt?.missing ?? missingFor(state, cause, stories)),
+    others: otherFindings(state, cause, [
+      // Harmless lines are the question only if nothing else is.
+      ...lasting.filter(({ weight }) => weight !== 'noise' || (!hasTrouble && health !== 'down')),
+      ...troubles.filter(({ isPast, weight }) => isPast && weight === undefined),
+    ]),
+  };
+}
+
+function findLeader({ leadership }: State): GroupDiagnosis['leader'] {
+  if (leadership === undefined) return undefined;
+  const { historyLabel, label, name, host, id, address, alias } = leadership.leader ?? {};
+  const names = [label, name, host, id, address, alias].filter((one) => one !== undefined);
+  return { label: historyLabel, names, term: leadership.term };
+}
+
+/** If the facts tell no state, a known message is the news. */
+function withHeadline(state: State, trouble: Trouble | undefined): State {
+  if (state.id !== 'unknown' || state.lines.length > 0 || trouble === undefined) return state;
+  return trouble.weight === 'symptom'
+    ? { ...state, text: trouble.text, more: [], lines: trouble.lines }
+    : { ...state, text: say`The log ends with a known trouble.`, more: say` ${wholeTextOf(state)}` };
+}
+
+/** A known message has the meaning of a line, and a rule has the names and numbers in it. */
+function likelyCause(lasting: readonly Trouble[]): Trouble | undefined {
+  const [cause, ...rest] = lasting.filter(({ weight }) => weight === undefined);
+  if (cause === undefined) return undefined;
+  const detail = rest.find(
+    ({ id, last, basis }) => id !== cause.id && last.message?.id === cause.id && basis === 'seen',
+  );
+  return detail === undefined ? cause : { ...cause, text: say`${detail.text} ${cause.text}`, lines: detail.lines };
+}
+
+function missingFor(state: State, cause: Trouble | undefined, stories: readonly Story[]): Phrase | undefined {
+  const witness = cause?.witnesses?.find(
+    (member) =>
+      member !== undefined &&
+      !stories.some(({ self }) => self === member || (stories.length > 1 && canBeSame(self, member))),
+  );
+  if (witness !== undefined) return say`The log of ${nameOf(witness)}.`;
+  if (cause !== undefined || state.id === 'stopped' || state.id === 'has-leader') return undefined;
+  return stories.length === 1 && state.health !== 'unknown'
+    ? say`The log of another member, from the same time.`
+    : say`More of the log, from before the trouble to its end.`;
+}
+
+/** A leader that cannot keep its majority has stepped down within this time. */
+const SETTLED_MS = 10_000;
+
+/** An excerpt that ends with an election does not show that the leader lasts. */
+function missingAfterElection([story, ...others]: readonly Story[]): Phrase | undefined {
+  if (story?.leadership?.isStart !== true || others.length > 0) return undefined;
+  return story.end.ms - story.leadership.spot.ms < SETTLED_MS
+    ? say`The lines${when(' after', story.end)}, because the log ends right after the election.`
+    : undefined;
+}
+
+/** Leaves out what only repeats a line or a sentence. */
+function otherFindings(
+  state: State,
+  cause: Trouble | undefined,
+  troubles: readonly Trouble[],
+): readonly Finding<Phrase>[] {
+  const told = new Set([...(cause?.lines.map(keyOf) ?? []), wordsOf(cause?.text ?? []), cause?.last.message?.id]);
+  const others: Finding<Phrase>[] = [];
+  for (const { id, text, basis, lines, isPast, last } of troubles) {
+    const keys = lines.map(keyOf);
+    const isInState =
+      lines === state.lines || (state.id === 'no-majority' && id === 'stepped-down-no-majority' && !isPast);
+    if (
+      isInState ||
+      (id === last.message?.id && told.has(id)) ||
+      told.has(wordsOf(text)) ||
+      keys.every((key) => told.has(key))
+    ) {
+      continue;
+    }
+    for (const key of [...keys, wordsOf(text), last.message?.id]) told.add(key);
+    others.push({
+      id,
+      basis,
+      text: isPast ? say`Earlier${when(', at', last)}: ${text}` : text,
+      lines: lines.slice(0, 1),
+    });
+    if (others.length === MAX_OTHERS) break;
+  }
+  return others;
+}

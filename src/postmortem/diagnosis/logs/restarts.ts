@@ -1,0 +1,106 @@
+// A server in a restart loop can win an election after each start, so the end of its log alone looks healthy.
+
+import { look, type Step } from '../../model/step.ts';
+import { nameOf } from '../../facts/members.ts';
+import { duration, type Phrase, say, times } from '../../model/phrase.ts';
+import type { Trouble } from './trouble.ts';
+import { quote } from './spots.ts';
+import type { Exit, Story } from './story.ts';
+
+const LOOP_EXITS = 3;
+/** Exits that are further apart are not of one series. */
+const MAX_PAUSE_MS = 30 * 60_000;
+/** Twice the longest back-off of kubelet. */
+const MIN_STABLE_MS = 10 * 60_000;
+
+/** Returns the last series of exits, unless the log goes on for much longer than the pauses in it. */
+export function findRecentExits({ exits, end }: Story): readonly Exit[] {
+  const series: Exit[] = [];
+  let stableMs = MIN_STABLE_MS;
+  for (const exit of [...exits].reverse()) {
+    const pauseMs = (series.at(-1) ?? exit).spot.ms - exit.spot.ms || 0;
+    if (pauseMs > MAX_PAUSE_MS) break;
+    stableMs = Math.max(stableMs, 2 * pauseMs);
+    series.push(exit);
+  }
+  return end.ms - (series[0]?.spot ?? end).ms > stableMs ? [] : series.reverse();
+}
+
+export function findLoop(story: Story): readonly Exit[] | undefined {
+  const exits = findRecentExits(story);
+  return exits.length < LOOP_EXITS ? undefined : exits;
+}
+
+/** `was stopped 3 times in 4 minutes by SIGTERM`. */
+export function describeExits(exits: readonly Exit[]): Phrase {
+  const [first] = exits;
+  const spanMs = (exits.at(-1)?.spot.ms ?? 0) - (first?.spot.ms ?? 0);
+  const often = say`${times(exits.length)}${spanMs > 0 && say` in ${duration(spanMs)}`}`;
+  if (exits.every(({ kind }) => kind === 'crash')) return say`crashed ${often}`;
+  if (exits.some(({ kind }) => kind !== 'told')) return say`went down ${often}`;
+  const signal = exits.every((exit) => exit.signal === first?.signal) ? first?.signal : undefined;
+  return say`was stopped ${often}${signal && say` by ${[signal]}`}`;
+}
+
+const findStopper: readonly Step<Phrase>[] = [
+  look(
+    say`Find out what stopped it. In Kubernetes, look in the log of kubelet for a failed liveness or startup probe. Elsewhere, read the log of the service manager.`,
+    say`journalctl -u kubelet | grep -iE 'probe|killing|sandbox'`,
+  ),
+  {
+    ...look(
+      say`If other pods of that node restart too, check that kubelet and the container runtime use the same cgroup driver.`,
+      say`grep cgroupDriver /var/lib/kubelet/config.yaml`,
+      say`containerd config dump | grep SystemdCgroup`,
+    ),
+    manual: 'https://kubernetes.io/docs/setup/production-environment/container-runtimes/#cgroup-drivers',
+  },
+];
+
+export function restartLoop(story: Story): readonly Trouble[] {
+  const exits = findLoop(story) ?? [];
+  const last = exits.at(-1);
+  if (last === undefined) return [];
+  const name = nameOf(story.self);
+  const same = exits.filter(({ kind }) => kind === last.kind);
+  const found = {
+    lines: quote({ first: last.spot, last: last.spot, count: same.length }),
+    last: last.spot,
+    isPast: false,
+    // A probe stops a server because it finds no leader.
+    weight: last.kind !== 'crash' && last.wasLeaderless ? 'symptom' : undefined,
+  } as const;
+  if (last.kind === 'told') {
+    const text = say`${name} did not crash, but was told to stop. That comes from outside the server: from kubelet, systemd, a script or a person.`;
+    const basis = last.signal === undefined ? 'inferred' : 'seen';
+    return [{ ...found, id: 'stopped-from-outside', basis, text, steps: findStopper }];
+  }
+  if (last.kind === 'crash') {
+    const { message } = last.spot;
+    const text = say`${name} starts, and then ends with a fatal error.${message && say` ${[message.meaning]}`}`;
+    const step = look(say`Read the lines before that error, and look for it in the bug reports of your version.`);
+    const advice = message?.steps;
+    const avoid = message?.avoid === undefined ? undefined : [message.avoid];
+    return [
+      { ...found, id: 'crash-loop', basis: 'seen', text, steps: advice === undefined ? [step] : [], advice, avoid },
+    ];
+  }
+  const text = say`${name} starts again without a line about its end. It may have been killed, for example for a lack of memory.`;
+  const step = look(say`Look for kills in the log of the kernel.`, say`journalctl -k | grep -iE 'oom|killed'`);
+  return [{ ...found, id: 'killed', basis: 'inferred', text, steps: [step, ...findStopper] }];
+}
+
+/** One stop can be intended, so it gets steps but is no cause. The log of a container has only one run of a loop. */
+export function explainStop({ stopped, self }: Story): Trouble | undefined {
+  return (
+    stopped && {
+      id: 'stopped-from-outside',
+      basis: 'seen',
+      text: say`${nameOf(self)} was told to stop.`,
+      lines: quote(stopped),
+      steps: findStopper,
+      last: stopped,
+      isPast: false,
+    }
+  );
+}

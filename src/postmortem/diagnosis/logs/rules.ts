@@ -1,0 +1,512 @@
+import { change, look } from '../../model/step.ts';
+import { fatalKindOf } from '../../read/logs/alarms.ts';
+import type { NetworkReason } from '../../model/fact.ts';
+import type { KnownMessage } from '../../model/known-message.ts';
+import { addressOf, nameOf, namesOf } from '../../facts/members.ts';
+import { all, duration, type Phrase, say, times, wordsOf } from '../../model/phrase.ts';
+import { frequentChanges, loopbackPeers, silentPeers, wrongAddress } from './proofs.ts';
+import { restartLoop } from './restarts.ts';
+import { quote, type Run, type Spot, when } from './spots.ts';
+import type { BrokenLink, Story } from './story.ts';
+import { takenAddress } from './taken-address.ts';
+import type { Trouble } from './trouble.ts';
+
+type Rule = (story: Story) => readonly Trouble[];
+
+/** What explains more comes first. */
+export const rules: Readonly<Record<string, Rule>> = {
+  changedAddress,
+  takenAddress,
+  fatalMessages: messages(({ weight, isFatal }) => weight === 'cause' && isFatal === true),
+  otherCauses: messages(({ weight, isFatal }) => weight === 'cause' && isFatal !== true),
+  foundedAgain,
+  loopbackAddresses,
+  noRoom,
+  rejectedLinks: brokenLinks('other-cluster', 'tls'),
+  slowDisk,
+  deposed,
+  refusedVotes,
+  crashed,
+  restartLoop,
+  failedLinks: brokenLinks('dns', 'refused', 'no-route', 'timeout', 'silent', 'closed', 'unknown'),
+  unansweredVotes,
+  rejectedCandidate,
+  slowServer,
+  steppedDown,
+  unexplainedDefeats,
+  lostLeaders,
+  symptoms: messages(({ weight }) => weight === 'symptom'),
+  catchingUp,
+  harmlessMessages: messages(({ weight }) => weight === 'noise'),
+};
+
+function messages(fits: (message: KnownMessage) => boolean): Rule {
+  return (story) =>
+    [...story.messages]
+      .map(([message, run]) => [weighByDuration(story, message, run), run] as const)
+      .filter(([message]) => message.isHidden !== true && fits(message))
+      .map(([message, run]) => {
+        const { id, meaning, steps, avoid, weight, isFatal } = message;
+        const isPast = isOver(story, message, run.last);
+        const isAssumed = message.lastsUntil !== undefined && !isPast && !story.isRecent(run.last);
+        return {
+          id,
+          basis: isAssumed ? 'inferred' : 'seen',
+          text: say`${[meaning]}${isAssumed && say` No later line says that this has ended.`}`,
+          // The first line of a crash often has the details.
+          lines: isFatal === true ? quote(run.first, run.last) : quote(run),
+          steps: [],
+          advice: steps,
+          avoid: avoid === undefined ? undefined : [avoid],
+          last: run.last,
+          isPast,
+          weight: weight === 'cause' ? undefined : weight,
+        };
+      });
+}
+
+function isOver(story: Story, { isFatal, lastsUntil, weight }: KnownMessage, last: Spot): boolean {
+  if (isFatal === true) return story.hasLeaderAfter(last);
+  if (lastsUntil === undefined) return isOvertaken(story, last, weight);
+  return [...story.messages].some(([{ id }, run]) => id === lastsUntil && run.last.order > last.order);
+}
+
+/** Requests that were under way when the leader changed have ended within this time. */
+const LASTING_MS = 2 * 60_000;
+
+function weighByDuration({ leadership }: Story, message: KnownMessage, { first, last, count }: Run): KnownMessage {
+  if (message.ifLasting === undefined || leadership === undefined) return message;
+  const isLasting = count > 2 && last.ms - Math.max(first.ms, leadership.spot.ms) > LASTING_MS;
+  return isLasting ? { ...message, ...message.ifLasting, weight: 'cause' } : message;
+}
+
+/** A cause is over if the server has recovered since. For a symptom, any good news is enough. */
+function isOvertaken(story: Story, last: Spot, weight: KnownMessage['weight']): boolean {
+  if (!story.isRecent(last)) return true;
+  const mended = story.brokenLinks().length > 0 ? [] : [...story.links.values()].map((link) => link.mended);
+  const news =
+    weight === 'cause'
+      ? [story.pastOutage?.to, last.message?.endsWithLeader === true ? story.leaderships.at(-1)?.spot : undefined]
+      : [story.leadership?.spot, ...mended];
+  return frequentChanges(story).length === 0 && news.some((spot) => spot !== undefined && spot.order > last.order);
+}
+
+function changedAddress(story: Story): readonly Trouble[] {
+  const found = wrongAddress(story);
+  if (found === undefined) return [];
+  const { own, listed, spots } = found;
+  return [
+    {
+      id: 'wrong-address',
+      basis: 'seen',
+      text: say`${nameOf(story.self)} has the address ${addressOf(own)}, but the member list holds ${addressOf(listed)} for it.`,
+      lines: quote(...spots),
+      steps: [change(say`Give it ${addressOf(listed)} again, if you can.`)],
+      wayOut: 'changedAddress',
+      last: spots[0],
+      isPast: story.hasLeaderAfter(spots[0]),
+    },
+  ];
+}
+
+function foundedAgain({ refounding, started, self }: Story): readonly Trouble[] {
+  if (refounding === undefined) return [];
+  const { start, election } = refounding;
+  return [
+    {
+      id: 'founded-again',
+      basis: 'inferred',
+      text: say`${nameOf(self)} started with an empty log under its old ID${when(' at', start)}, and members without the old data then elected a leader. So the cluster was founded again, and lacks its earlier writes.`,
+      lines: quote(start, election),
+      steps: [change(say`Unless that was intended, stop the clients, and each member that still has its old data.`)],
+      wayOut: 'foundedAgain',
+      avoid: say`Do not take out or empty a member that fails to follow, because it can be the only one with your data.`,
+      last: election,
+      isPast: election.order < (started?.order ?? 0),
+    },
+  ];
+}
+
+function loopbackAddresses(story: Story): readonly Trouble[] {
+  return [...loopbackPeers(story)].map(([peer, { value, spot }]) => {
+    const isBroken = story.outage !== undefined || story.brokenLinks().some((link) => link.peer === peer);
+    const name = wordsOf(nameOf(peer)) === wordsOf(addressOf(value)) ? say`a member` : nameOf(peer);
+    return {
+      id: 'loopback-peer',
+      basis: 'seen',
+      text: say`${nameOf(story.self)} calls ${name} at ${addressOf(value)}. That is a loopback address, so the call does not leave its own machine.`,
+      lines: quote(spot),
+      steps: [change(say`Give that member an address that the others can reach, and correct it in the member list.`)],
+      last: spot,
+      isPast: !isBroken || !story.isRecent(spot),
+    };
+  });
+}
+
+function noRoom(story: Story): readonly Trouble[] {
+  const name = nameOf(story.self);
+  return [...story.full].map(([what, run]) => ({
+    id: `full-${what}`,
+    basis: 'seen',
+    text:
+      what === 'disk'
+        ? say`A write of ${name} failed because the disk was full.`
+        : say`The data of ${name} has reached its quota.`,
+    lines: quote(run),
+    steps: [
+      change(
+        what === 'disk'
+          ? say`Free space on that disk, then start the server again.`
+          : say`Raise the quota, or find out what fills it.`,
+      ),
+    ],
+    avoid: say`Do not delete files of the Raft log to make room.`,
+    last: run.last,
+    isPast: !story.isRecent(run.last) && story.leadership !== undefined,
+  }));
+}
+
+const crashes = {
+  panic: say`a panic`,
+  assertion: say`a failed assertion`,
+  signal: say`a signal`,
+  'out-of-memory': say`a lack of memory`,
+  exception: say`an exception`,
+  fatal: say`a fatal error`,
+} as const;
+
+function crashed(story: Story): readonly Trouble[] {
+  if (story.crash?.isSure !== true) return [];
+  const { spot } = story.crash;
+  const isKnown = [...story.messages].some(([{ isFatal }, { last }]) => isFatal === true && last.order >= spot.order);
+  if (isKnown) return [];
+  const kind = fatalKindOf(spot.line.text) ?? 'fatal';
+  return [
+    {
+      id: 'crash',
+      basis: 'seen',
+      text: say`The ${[story.groupCrash === spot ? 'member on' : 'process of']} ${nameOf(story.self)} was ended by ${crashes[kind]}.`,
+      lines: quote(spot),
+      steps: [
+        look(
+          kind === 'out-of-memory'
+            ? say`Find out what uses up its memory, and whether its limit is too low.`
+            : say`Keep a copy of its data folder, and look for this line in the bug reports of your version.`,
+        ),
+      ],
+      last: spot,
+      isPast: story.hasLeaderAfter(spot),
+    },
+  ];
+}
+
+const CHECK_PEER = say`check that the server runs, that its Raft port is open, and that its address has not changed.`;
+
+const linkTexts: Readonly<Record<NetworkReason, readonly [why: Phrase, nextStep: Phrase]>> = {
+  refused: [
+    say`: the connection was refused. That usually means that no server runs there`,
+    say`start the server if it still has its data, or find out why it has stopped.`,
+  ],
+  timeout: [
+    say`: the connection timed out. A machine may be down or overloaded, a firewall may be in the way, or an address may have changed`,
+    CHECK_PEER,
+  ],
+  'no-route': [
+    say`: there was no route. A machine may be down, or have another address now`,
+    say`check that the machine is up, and still has the address in the member list.`,
+  ],
+  dns: [
+    say`: the look-up of the name failed`,
+    say`check that the name can be looked up from the other members. The name of a pod or container can be gone while it does not run.`,
+  ],
+  tls: [
+    say`: the TLS handshake failed`,
+    say`check the certificates of both sides: their names and addresses, their dates and their CA.`,
+  ],
+  'other-cluster': [
+    say`: they belong to different clusters`,
+    say`find out which side was started with the data or the settings of another cluster.`,
+  ],
+  closed: [say`: the connection was closed`, CHECK_PEER],
+  silent: [[], CHECK_PEER],
+  unknown: [[], CHECK_PEER],
+};
+
+function targetOf({ peer, address }: BrokenLink): Phrase {
+  if (peer === undefined) return say`a peer`;
+  const name = nameOf(peer);
+  return address === undefined || wordsOf(addressOf(address)) === wordsOf(name)
+    ? name
+    : say`${name} at ${addressOf(address)}`;
+}
+
+function brokenLinks(...reasons: readonly NetworkReason[]): Rule {
+  return (story) => {
+    const broken = new Set(story.brokenLinks());
+    return reasons.flatMap((reason) =>
+      [false, true].flatMap((isPast): readonly Trouble[] => {
+        const links = [...story.links.values()].filter((link) => link.reason === reason && broken.has(link) !== isPast);
+        const latest = [...links].sort((one, other) => other.last.order - one.last.order)[0];
+        if (latest === undefined) return [];
+        const [why, nextStep] = linkTexts[reason];
+        const targets = all(links.map(targetOf));
+        const failed =
+          reason === 'silent'
+            ? say`did not hear from ${targets}${latest.ms !== undefined && say` for ${duration(latest.ms)}`}`
+            : say`could not reach ${targets}${!isPast && why}`;
+        const over =
+          links.every(({ mended }) => mended !== undefined) &&
+          latest.mended &&
+          say` That is over${when(' since', latest.mended)}.`;
+        return [
+          {
+            id: `unreachable-${reason}`,
+            basis: 'seen',
+            text: say`${nameOf(story.self)} ${failed}.${over}`,
+            lines: quote(...links.slice(0, 4).map((link) => ({ ...link, last: link.proof }))),
+            steps: [
+              (reason === 'refused' ? change : look)(
+                say`For ${all(links.map(({ peer }) => (peer === undefined ? say`that peer` : nameOf(peer))))}, ${nextStep}`,
+              ),
+            ],
+            wayOut: reason === 'tls' || reason === 'other-cluster' ? undefined : 'lostPeer',
+            witnesses: links.map(({ peer }) => peer),
+            last: latest.last,
+            isPast,
+          },
+        ];
+      }),
+    );
+  };
+}
+
+function unansweredVotes(story: Story): readonly Trouble[] {
+  const broken = story.brokenLinks();
+  const peers = [...silentPeers(story).keys()].filter((peer) => !broken.some((link) => link.peer === peer));
+  if (story.outage === undefined || peers.length === 0) return [];
+  const { last } = story.outage.lines;
+  return [
+    {
+      id: 'no-answer',
+      basis: 'inferred',
+      text: say`${namesOf(peers)} may be down, or cut off from ${nameOf(story.self)}. A member that still has a leader can also ignore such requests.`,
+      lines: [],
+      steps: [
+        look(
+          say`Check that ${namesOf(peers)} ${[peers.length === 1 ? 'runs' : 'run']}, and can be reached on the Raft port.`,
+        ),
+      ],
+      wayOut: 'lostPeer',
+      witnesses: peers,
+      last,
+      isPast: !story.isRecent(last),
+    },
+  ];
+}
+
+const refusalTexts = {
+  'has-leader': [
+    say`it still had a leader. So the candidate probably does not hear from that leader`,
+    say`Check that the candidate is in the member list, and that the leader can reach it at the address there.`,
+  ],
+  'not-member': [
+    say`the candidate is not a voter in its member list. It may have been removed without learning of it`,
+    say`Look for the candidate in the member list of the leader. If it is missing there, it should not run.`,
+  ],
+  'log-behind': [
+    say`the log of the candidate is behind its own`,
+    say`Check that the members with newer logs run, and can reach the candidate.`,
+  ],
+} as const;
+
+function refusedVotes(story: Story): readonly Trouble[] {
+  return [...story.refusals].flatMap(([peer, run]): readonly Trouble[] => {
+    // Ordinary elections have these.
+    if (run.reason === 'voted' || run.reason === 'old-term') return [];
+    const isSettled =
+      story.hasLeaderAfter(run.last) ||
+      (run.reason === 'log-behind' && story.leadership !== undefined && run.count < 3) ||
+      (run.reason === 'has-leader' &&
+        (story.outage?.lines.first.order ?? 0) > run.last.order &&
+        story.stepDown === undefined);
+    if (isSettled && run.count < 3 && run.reason !== 'not-member') return [];
+    const [why, nextStep] = refusalTexts[run.reason];
+    return [
+      {
+        id: `refused-${run.reason}`,
+        basis: 'seen',
+        text: say`${nameOf(story.self)} refused its vote to ${peer === undefined ? say`a candidate` : nameOf(peer)} ${times(run.count)}, because ${why}.`,
+        lines: quote(run),
+        steps: [look(nextStep)],
+        witnesses: [peer],
+        last: run.last,
+        isPast: (isSettled && frequentChanges(story).length === 0) || !story.isRecent(run.last),
+      },
+    ];
+  });
+}
+
+function rejectedCandidate({ outage, self }: Story): readonly Trouble[] {
+  if (outage === undefined || outage.refusedBy.size === 0) return [];
+  const peers = [...outage.refusedBy.keys()];
+  return [
+    {
+      id: 'votes-refused',
+      basis: 'seen',
+      text: say`${all(peers.map((peer) => (peer === undefined ? say`A peer` : nameOf(peer))))} answered, but refused to vote for ${nameOf(self)}. A server does so if it has a leader or a newer log, or has voted for another.`,
+      lines: quote(...outage.refusedBy.values()),
+      steps: [],
+      wayOut: 'askMembers',
+      witnesses: peers,
+      last: outage.lines.last,
+      isPast: false,
+    },
+  ];
+}
+
+function slowDisk(story: Story): readonly Trouble[] {
+  const run = story.slow.get('disk');
+  if (run === undefined) return [];
+  return [
+    {
+      id: 'slow-disk',
+      basis: 'seen',
+      text: say`The disk of ${nameOf(story.self)} was slow${run.ms > 0 && say`: a write took up to ${duration(run.ms)}`}.`,
+      lines: quote({ ...run, last: run.worst }),
+      steps: [change(say`Find out what else writes to that disk, or move the data folder to a faster one.`)],
+      last: run.last,
+      isPast: !story.isRecent(run.last),
+    },
+  ];
+}
+
+const CHECK_LOAD = say`Check the latency of its disk first, then the load on its CPU.`;
+const slowTexts = [
+  ['heartbeat', say`sent its heartbeats late`, say`, by up to`, CHECK_LOAD],
+  [
+    'network',
+    say`got slow answers from a peer`,
+    say`, after up to`,
+    say`Measure the round trip between the members, and the load on the peer.`,
+  ],
+  ['request', say`was slow to serve requests`, say`, which took up to`, CHECK_LOAD],
+] as const;
+
+function slowServer(story: Story): readonly Trouble[] {
+  return slowTexts.flatMap(([what, did, upTo, nextStep]): readonly Trouble[] => {
+    const run = story.slow.get(what);
+    if (run === undefined) return [];
+    return [
+      {
+        id: `slow-${what}`,
+        basis: 'seen',
+        text: say`${nameOf(story.self)} ${did}${run.ms > 0 && say`${upTo} ${duration(run.ms)}`}.`,
+        lines: quote({ ...run, last: run.worst }),
+        steps: [look(nextStep)],
+        last: run.last,
+        isPast: !story.isRecent(run.last) || (what === 'request' && run.last.order < (story.pastOutage?.to.order ?? 0)),
+        // Without a leader, all requests wait.
+        weight: what === 'request' && story.outage !== undefined ? 'symptom' : undefined,
+      },
+    ];
+  });
+}
+
+function steppedDown(story: Story): readonly Trouble[] {
+  if (story.stepDown === undefined) return [];
+  const { reason, peer, spot } = story.stepDown;
+  if (reason === 'shutdown' || reason === 'unknown') return [];
+  const askOthers = say`Ask another member who leads now.`;
+  const [did, nextStep] = (
+    {
+      'no-majority': [
+        say`did not hear from a majority in time, so it stepped down`,
+        say`Check that the other members run, and that this one can reach them.`,
+      ],
+      'newer-term': [
+        say`was deposed by a newer term${peer && say` of ${nameOf(peer)}`}`,
+        say`Find out why another member began an election. It may have been cut off or restarted.`,
+      ],
+      transfer: [say`handed its leadership over${peer && say` to ${nameOf(peer)}`}`, askOthers],
+      removed: [say`was removed from the cluster`, askOthers],
+    } as const
+  )[reason];
+  return [
+    {
+      id: `stepped-down-${reason}`,
+      basis: 'seen',
+      text: say`${nameOf(story.self)} ${did}.`,
+      lines: quote(spot),
+      steps: [look(nextStep)],
+      witnesses: [peer],
+      last: spot,
+      isPast: story.hasLeaderAfter(spot) && frequentChanges(story).length === 0,
+    },
+  ];
+}
+
+/** A newer term explains a fresh loss of the leadership, unless the leader was slow or cannot win again. */
+function deposed(story: Story): readonly Trouble[] {
+  const isFresh = (story.outage?.rounds ?? 0) < 2 && !story.slow.has('heartbeat');
+  return story.stepDown?.reason === 'newer-term' && isFresh ? steppedDown(story) : [];
+}
+
+function unexplainedDefeats({ outage, self }: Story): readonly Trouble[] {
+  if (outage === undefined || Math.max(outage.rounds - 1, outage.timeouts) < 2) return [];
+  return [
+    {
+      id: 'too-few-votes',
+      basis: 'inferred',
+      text: say`${nameOf(self)} gets too few votes, and no line says why. The others may be down, or refuse it because they have a leader or have removed it.`,
+      lines: [],
+      steps: [],
+      wayOut: 'askMembers',
+      witnesses: [outage.lostLeader],
+      last: outage.lines.last,
+      isPast: outage.hasYielded,
+    },
+  ];
+}
+
+function lostLeaders(story: Story): readonly Trouble[] {
+  const { self, outage, end } = story;
+  const changes = frequentChanges(story);
+  const lost = changes.length > 0 ? changes.map(({ leader }) => leader) : [outage?.lostLeader];
+  const leaders = [...new Set(lost.flatMap((leader) => (leader === undefined || leader === self ? [] : leader)))];
+  if (leaders.length === 0) return [];
+  return [
+    {
+      id: 'lost-leader',
+      basis: 'inferred',
+      text: say`${namesOf(leaders)} may have been slow, stopped or cut off while leading. The reason is not in the log of ${nameOf(self)}.`,
+      lines: [],
+      steps: [
+        look(
+          say`Look for slow writes, late heartbeats and restarts on ${namesOf(leaders)}. If there are none, check the network of ${nameOf(self)}.`,
+        ),
+      ],
+      witnesses: leaders,
+      last: end,
+      isPast: false,
+    },
+  ];
+}
+
+function catchingUp(story: Story): readonly Trouble[] {
+  const run = story.catchingUp;
+  if (run === undefined) return [];
+  return [
+    {
+      id: 'catching-up',
+      basis: 'seen',
+      text: say`${nameOf(run.peer ?? story.self)} was behind, and was sent what it lacked.`,
+      lines: quote(run),
+      steps: [
+        look(say`Wait until it has caught up. If it starts over again and again, check its disk and the network.`),
+      ],
+      last: run.last,
+      isPast: !story.isRecent(run.last),
+      weight: 'noise',
+    },
+  ];
+}

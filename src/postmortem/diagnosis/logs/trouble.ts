@@ -1,0 +1,25 @@
+import type { Advice } from '../../model/guide.ts';
+import type { Step } from '../../model/step.ts';
+import type { Finding } from '../../model/answer.ts';
+import type { Member } from '../../facts/members.ts';
+import type { Phrase } from '../../model/phrase.ts';
+import type { Spot } from './spots.ts';
+
+/** Something that a rule has found in the story of a server. */
+export interface Trouble extends Finding<Phrase> {
+  readonly steps: readonly Step<Phrase>[];
+  /** Steps of the system, which follow those of the rule. */
+  readonly advice?: Advice | undefined;
+  /** The part of the system's guide that follows. */
+  readonly wayOut?: 'askMembers' | 'lostPeer' | 'changedAddress' | 'takenAddress' | 'foundedAgain' | undefined;
+  /** The member that the way out removes. */
+  readonly target?: Phrase;
+  readonly avoid?: Phrase | undefined;
+  /** The servers whose logs would tell more. */
+  readonly witnesses?: readonly (Member | undefined)[];
+  readonly last: Spot;
+  /** Nothing says that it lasts until the end of the log. */
+  readonly isPast: boolean;
+  /** Neither is ever given as a cause. */
+  readonly weight?: 'symptom' | 'noise' | undefined;
+}

@@ -1,0 +1,31 @@
+import type { Advice } from './guide.ts';
+
+/** A warning, error or panic of a system. Its texts are whole sentences, and hold nothing from the line. */
+export interface KnownMessage {
+  readonly id: string;
+  /** The line holds one of these, and matches `pattern`. Of several rows that fit, the first one counts. */
+  readonly words: readonly string[];
+  readonly pattern?: RegExp;
+  readonly meaning: string;
+  readonly steps: Advice;
+  /** Replaces both if the line is repeated for minutes under one leader. It is then a cause. */
+  readonly ifLasting?: { readonly meaning: string; readonly steps: Advice };
+  /** What not to do. */
+  readonly avoid?: string;
+  /** The process ends, or does not start. */
+  readonly isFatal?: boolean;
+  /** The data of the server that wrote it is damaged or incomplete, so no recovery may start from it. */
+  readonly isDataDamaged?: boolean;
+  /** That damage is in the log, so a database beside it can still be restored. */
+  readonly isOnlyLogDamaged?: boolean;
+  /** It tells why there is no leader, so it is over once there is one. */
+  readonly endsWithLeader?: boolean;
+  /** It is logged once, and lasts until the message with this ID. */
+  readonly lastsUntil?: string;
+  /** It only ends another message, so no answer shows it. */
+  readonly isHidden?: boolean;
+  /** A `cause` can be the likely cause of an answer. A `symptom` follows from something else. `noise` is harmless. */
+  readonly weight: 'cause' | 'symptom' | 'noise';
+  /** Other programs write such lines, too, so they do not tell the system. */
+  readonly isGeneric?: boolean;
+}
