@@ -169,6 +169,7 @@ const folders = {
 
 /** The order of the parts of a folder. Each part imports only those before it, and no file that is not in a part. */
 const layers = {
+  'src/postmortem': ['model/', 'read/', 'facts/', 'systems/', 'diagnosis/', 'advice/', 'report/'],
   'src/server': ['system/', 'config/', 'disk/', 'net/', 'peers/', 'node/', 'api/', 'library/'],
   'src/timeline': [
     'regions/',

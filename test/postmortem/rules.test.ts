@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { diagnose } from '../../src/postmortem/diagnosis/logs/diagnose.ts';
+import { answerLogs } from '../../src/postmortem/advice/answer-logs.ts';
 import { wordsOf } from '../../src/postmortem/model/phrase.ts';
 import { readStories } from '../../src/postmortem/diagnosis/logs/read-stories.ts';
 import { rules } from '../../src/postmortem/diagnosis/logs/rules.ts';
@@ -246,7 +246,7 @@ describe('the known messages', () => {
 describe('the likely cause', () => {
   function causeIn(...texts: readonly string[]): string | undefined {
     const logs = [logOf(texts)];
-    return diagnose(etcd, logs, readFacts([etcd], logs).get(etcd) ?? new Map(), []).groups[0]?.cause?.id;
+    return answerLogs(etcd, logs, readFacts([etcd], logs).get(etcd) ?? new Map(), []).groups[0]?.cause?.id;
   }
 
   it('is a full disk if a write has failed for that reason', () => {

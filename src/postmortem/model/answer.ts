@@ -11,6 +11,8 @@ export interface Quote extends SourceLine {
   readonly isEstimate?: boolean;
 }
 
+export const keyOf = ({ path, line }: Quote): string => `${path}:${line}`;
+
 /** A statement with the lines that show it. */
 export interface Finding<Text = string> {
   /** The rule or the known message: `no-majority`. */

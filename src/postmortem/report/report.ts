@@ -1,6 +1,7 @@
 import { fatalKindOf } from '../read/logs/alarms.ts';
 import { quotesIn } from '../model/answer.ts';
-import { diagnose, type Diagnosis } from '../diagnosis/logs/diagnose.ts';
+import { answerLogs } from '../advice/answer-logs.ts';
+import type { Diagnosis } from '../diagnosis/logs/diagnose.ts';
 import type { Evidence, EvidenceFile, EvidenceFiles, LogFile, SystemReader } from '../model/evidence.ts';
 import { type FactsByLine, factWordsOf, readFacts } from '../facts/read-facts.ts';
 import { countByFile, findLeftOut } from '../read/find-left-out.ts';
@@ -66,7 +67,7 @@ export function readEvidence(
       rows.some((row) => row.path === path) &&
       !lines.some((line) => facts.has(line) || line.time !== undefined || fatalKindOf(line.text) !== undefined);
     const serverLogs = logs.filter((log) => !dataPaths.has(log.path) && !isAroundOutput(log));
-    const diagnosis = addOutputs(diagnose(system, serverLogs, facts, groups), own, system, serverLogs, facts);
+    const diagnosis = addOutputs(answerLogs(system, serverLogs, facts, groups), own, system, serverLogs, facts);
     const otherSystems = rest.filter((other) => other.groups.some(hasDisk)).map((other) => other.system);
     const understood = logs.filter(({ lines }) => lines.some((line) => facts.has(line)));
     const used = [...understood, ...quotesIn(diagnosis), ...rows, ...own.unread, ...own.foreign];

@@ -1,22 +1,17 @@
-import { advise, type Situation, situationOf } from '../../advice/advise.ts';
-import { findAlarms } from '../../read/logs/alarms.ts';
-import type { Evidence, LogFile, SystemReader } from '../../model/evidence.ts';
-import type { FactsByLine } from '../../facts/read-facts.ts';
-import { splitByGroup } from '../../read/logs/group-logs.ts';
-import { type Answer, type Finding, type GroupAnswer, type Quote, quotesIn } from '../../model/answer.ts';
-import { clusterStateOf, ranks } from './cluster-state.ts';
+import { type Answer, type Finding, type GroupAnswer, keyOf } from '../../model/answer.ts';
+import type { StoredMember, SystemReader } from '../../model/evidence.ts';
+import { clusterStateOf } from './cluster-state.ts';
 import { findDoubt, withDoubt } from './doubts.ts';
 import { canBeSame, nameOf } from '../../facts/members.ts';
 import { type Phrase, say, wordsOf } from '../../model/phrase.ts';
-import { readStories } from './read-stories.ts';
 import { explainStop } from './restarts.ts';
 import { rules } from './rules.ts';
 import type { Trouble } from './trouble.ts';
 import { type State, wholeTextOf } from './server-state.ts';
-import { quoteLine, when } from './spots.ts';
+import { when } from './spots.ts';
 import type { Story } from './story.ts';
 
-interface GroupDiagnosis extends GroupAnswer<Phrase> {
+export interface GroupDiagnosis extends GroupAnswer<Phrase> {
   /** The leader at the end, if the state has one. `label` is its name in the history. A redacted report lacks it. */
   readonly leader?:
     | { readonly label: string | undefined; readonly names: readonly string[]; readonly term: number | undefined }
@@ -28,100 +23,19 @@ export interface Diagnosis extends Answer<Phrase> {
 }
 
 const MAX_OTHERS = 5;
-const MAX_WARNINGS = 3;
 
-const keyOf = ({ path, line }: Quote): string => `${path}:${line}`;
+interface Findings extends Omit<GroupDiagnosis, 'steps' | 'nextStep'> {
+  /** The trouble that needs advice. */
+  readonly trouble: Trouble | undefined;
+}
 
-/** A group with a leader and a doubt comes before the healthy ones. */
-const rankOf = ({ health, leader }: GroupDiagnosis): number =>
-  health === 'unknown' && leader !== undefined ? ranks.healthy - 0.5 : ranks[health];
-
-/** Applies the rules to the facts of each Raft group. `histories` are the groups that the reader of the system has found. */
+/** Applies the rules to the stories of one Raft group. */
 export function diagnose(
-  system: SystemReader,
-  logs: readonly LogFile[],
-  facts: FactsByLine,
-  histories: readonly Evidence[],
-): Diagnosis {
-  const alarms = logs.map((log) => ({
-    path: log.path,
-    ...findAlarms(log, (line) => {
-      const read = facts.get(line);
-      return (
-        read !== undefined &&
-        (read.message !== undefined ||
-          read.facts.some(({ type }) => type !== 'self' && type !== 'peer' && type !== 'knows-id'))
-      );
-    }),
-  }));
-  const fatal = new Set(alarms.flatMap((found) => found.fatal.map(({ line }) => line)));
-  const failures = new Map(alarms.flatMap((found) => [...found.failures]));
-  const situationIn = situationOf(system, logs, facts, histories);
-  const groups = logsByGroup(system, logs, facts, histories)
-    .flatMap(
-      ([group, own]) =>
-        answerFor(
-          system,
-          group,
-          situationIn(group),
-          readStories(
-            own,
-            facts,
-            fatal,
-            histories.find((history) => history.group === group),
-            failures,
-          ),
-        ) ?? [],
-    )
-    .sort((one, other) => rankOf(one) - rankOf(other))
-    // Groups about which nothing is known would all get the same sentence.
-    .filter(({ state, health }, at) => at === 0 || health !== 'unknown' || state.lines.length > 0);
-  const quoted = new Set(quotesIn({ groups, fatalLines: [], warnings: [] }).map(keyOf));
-  const quotesOf = (kind: 'fatal' | 'warnings'): Quote[] =>
-    alarms
-      .flatMap((found) =>
-        found[kind].map(({ line, count, isEstimate }) => ({
-          ...quoteLine(found.path, line, count),
-          ...(isEstimate && { isEstimate }),
-        })),
-      )
-      .filter((line) => !quoted.has(keyOf(line)) || (kind === 'warnings' && line.count > 1));
-  const warnings = quotesOf('warnings').sort((one, other) => other.count - one.count);
-  return { groups, fatalLines: quotesOf('fatal'), warnings: warnings.slice(0, MAX_WARNINGS) };
-}
-
-function logsByGroup(
-  { groupOf }: SystemReader,
-  logs: readonly LogFile[],
-  facts: FactsByLine,
-  histories: readonly Evidence[],
-): readonly (readonly [string | undefined, readonly LogFile[]])[] {
-  if (groupOf !== undefined) {
-    const names = new Set([...facts.keys()].flatMap(({ text }) => groupOf(text) ?? []));
-    const logsOf = splitByGroup(logs, groupOf);
-    return names.size === 0 ? [[undefined, logs]] : [...names].map((name) => [name, logsOf(name)]);
-  }
-  if (histories.length < 2) return [[histories[0]?.group, logs]];
-  // A member that was emptied goes on in the same file, so a log is of the cluster of its last event.
-  const ownerOf = ({ path, lines }: LogFile): Evidence | undefined => {
-    const owners = new Map(
-      histories.flatMap((history) =>
-        history.events.filter((event) => event.path === path).map(({ line }) => [line, history] as const),
-      ),
-    );
-    return lines.flatMap(({ number }) => owners.get(number) ?? []).at(-1);
-  };
-  const owners = logs.map(ownerOf);
-  const clusters = histories.map((history) => [history.group, logs.filter((_, at) => owners[at] === history)] as const);
-  return [...clusters, [undefined, logs.filter((log) => !clusters.some(([, own]) => own.includes(log)))]];
-}
-
-function answerFor(
   { scope }: SystemReader,
   group: string | undefined,
-  situation: Situation,
+  disks: readonly StoredMember[],
   stories: readonly Story[],
-): GroupDiagnosis | undefined {
+): Findings | undefined {
   const cluster = clusterStateOf(stories);
   if (cluster === undefined) return undefined;
   const { current } = cluster;
@@ -138,7 +52,7 @@ function answerFor(
   const lasting = troubles.filter(({ isPast }) => !isPast);
   const cause = likelyCause(lasting);
   const hasTrouble = lasting.some(({ weight }) => weight !== 'noise');
-  const hasDamage = cluster.state.health === 'healthy' && situation.disks.some(({ disk }) => disk.danger !== undefined);
+  const hasDamage = cluster.state.health === 'healthy' && disks.some(({ disk }) => disk.danger !== undefined);
   const known = (hasTrouble || hasDamage) && cluster.state.health !== 'down' ? 'degraded' : cluster.state.health;
   const doubt = known === 'healthy' ? findDoubt(cluster.state, current) : undefined;
   const health = doubt === undefined ? known : 'unknown';
@@ -162,7 +76,7 @@ function answerFor(
       lines: state.lines.filter((line) => !causeLines.has(keyOf(line))),
     },
     cause,
-    ...advise(situation, { trouble: advice, health, stories }),
+    trouble: advice,
     avoid: advice?.avoid,
     missing:
       health === 'healthy' ? missingAfterElection(stories) : (doubt?.missing ?? missingFor(state, cause, stories)),

@@ -1,0 +1,90 @@
+import { ranks } from '../diagnosis/logs/cluster-state.ts';
+import { diagnose, type Diagnosis, type GroupDiagnosis } from '../diagnosis/logs/diagnose.ts';
+import { readStories } from '../diagnosis/logs/read-stories.ts';
+import { quoteLine } from '../diagnosis/logs/spots.ts';
+import type { FactsByLine } from '../facts/read-facts.ts';
+import { keyOf, type Quote, quotesIn } from '../model/answer.ts';
+import type { Evidence, LogFile, SystemReader } from '../model/evidence.ts';
+import { findAlarms } from '../read/logs/alarms.ts';
+import { splitByGroup } from '../read/logs/group-logs.ts';
+import { advise, situationOf } from './advise.ts';
+
+const MAX_WARNINGS = 3;
+
+/** A group with a leader and a doubt comes before the healthy ones. */
+const rankOf = ({ health, leader }: GroupDiagnosis): number =>
+  health === 'unknown' && leader !== undefined ? ranks.healthy - 0.5 : ranks[health];
+
+/** Diagnoses each Raft group, and adds the advice. `histories` are the groups that the reader of the system has found. */
+export function answerLogs(
+  system: SystemReader,
+  logs: readonly LogFile[],
+  facts: FactsByLine,
+  histories: readonly Evidence[],
+): Diagnosis {
+  const alarms = logs.map((log) => ({
+    path: log.path,
+    ...findAlarms(log, (line) => {
+      const read = facts.get(line);
+      return (
+        read !== undefined &&
+        (read.message !== undefined ||
+          read.facts.some(({ type }) => type !== 'self' && type !== 'peer' && type !== 'knows-id'))
+      );
+    }),
+  }));
+  const fatal = new Set(alarms.flatMap((found) => found.fatal.map(({ line }) => line)));
+  const failures = new Map(alarms.flatMap((found) => [...found.failures]));
+  const situationIn = situationOf(system, logs, facts, histories);
+  const groups = logsByGroup(system, logs, facts, histories)
+    .flatMap(([group, own]): GroupDiagnosis[] => {
+      const history = histories.find((one) => one.group === group);
+      const stories = readStories(own, facts, fatal, history, failures);
+      const situation = situationIn(group);
+      const diagnosed = diagnose(system, group, situation.disks, stories);
+      if (diagnosed === undefined) return [];
+      const { trouble, ...findings } = diagnosed;
+      return [{ ...findings, ...advise(situation, { trouble, health: findings.health, stories }) }];
+    })
+    .sort((one, other) => rankOf(one) - rankOf(other))
+    // Groups about which nothing is known would all get the same sentence.
+    .filter(({ state, health }, at) => at === 0 || health !== 'unknown' || state.lines.length > 0);
+  const quoted = new Set(quotesIn({ groups, fatalLines: [], warnings: [] }).map(keyOf));
+  const quotesOf = (kind: 'fatal' | 'warnings'): Quote[] =>
+    alarms
+      .flatMap((found) =>
+        found[kind].map(({ line, count, isEstimate }) => ({
+          ...quoteLine(found.path, line, count),
+          ...(isEstimate && { isEstimate }),
+        })),
+      )
+      .filter((line) => !quoted.has(keyOf(line)) || (kind === 'warnings' && line.count > 1));
+  const warnings = quotesOf('warnings').sort((one, other) => other.count - one.count);
+  return { groups, fatalLines: quotesOf('fatal'), warnings: warnings.slice(0, MAX_WARNINGS) };
+}
+
+function logsByGroup(
+  { groupOf }: SystemReader,
+  logs: readonly LogFile[],
+  facts: FactsByLine,
+  histories: readonly Evidence[],
+): readonly (readonly [string | undefined, readonly LogFile[]])[] {
+  if (groupOf !== undefined) {
+    const names = new Set([...facts.keys()].flatMap(({ text }) => groupOf(text) ?? []));
+    const logsOf = splitByGroup(logs, groupOf);
+    return names.size === 0 ? [[undefined, logs]] : [...names].map((name) => [name, logsOf(name)]);
+  }
+  if (histories.length < 2) return [[histories[0]?.group, logs]];
+  // A member that was emptied goes on in the same file, so a log is of the cluster of its last event.
+  const ownerOf = ({ path, lines }: LogFile): Evidence | undefined => {
+    const owners = new Map(
+      histories.flatMap((history) =>
+        history.events.filter((event) => event.path === path).map(({ line }) => [line, history] as const),
+      ),
+    );
+    return lines.flatMap(({ number }) => owners.get(number) ?? []).at(-1);
+  };
+  const owners = logs.map(ownerOf);
+  const clusters = histories.map((history) => [history.group, logs.filter((_, at) => owners[at] === history)] as const);
+  return [...clusters, [undefined, logs.filter((log) => !clusters.some(([, own]) => own.includes(log)))]];
+}
