@@ -1,10 +1,10 @@
 import type { Guide, Setting } from '../../model/guide.ts';
-import { type Destruction, type Instruction, look, type Step } from '../../model/step.ts';
+import { change, type Destruction, type Instruction, look, type Step } from '../../model/step.ts';
 
 interface Product {
   readonly listPeers: string;
   /** Shows which servers are alive. The member list does not. */
-  readonly showHealth: string;
+  readonly showHealth: string | readonly string[];
   /** Shows the Raft index of one server, also without a leader. */
   readonly showIndex: string;
   readonly saveSnapshot: string;
@@ -25,7 +25,8 @@ interface Product {
 const products: Readonly<Record<string, Product>> = {
   consul: {
     listPeers: 'consul operator raft list-peers -stale',
-    showHealth: 'consul operator autopilot state',
+    // Consul has `autopilot state` only since 1.9.
+    showHealth: ['consul members', 'consul operator raft list-peers'],
     showIndex: 'consul info',
     saveSnapshot: 'consul snapshot save before.snap',
     removePeer: 'consul operator raft remove-peer -id=ID',
@@ -68,16 +69,39 @@ const sentences = (...texts: readonly (string | undefined)[]): string => texts.f
 const productOf = ({ product = '' }: Setting): Product | undefined => products[product];
 
 /** Lines of the library alone do not tell the product, so the reader then chooses the command. */
-function instruct(setting: Setting, text: string, commandOf: (product: Product) => string): Instruction<string> {
+function instruct(
+  setting: Setting,
+  text: string,
+  commandOf: (product: Product) => string | readonly string[],
+): Instruction<string> {
   const product = productOf(setting);
   return product === undefined
-    ? { text: `${text} Use the line for your product.`, commands: Object.values(products).map(commandOf) }
-    : { text, commands: [commandOf(product)] };
+    ? { text: `${text} Use the line for your product.`, commands: Object.values(products).flatMap(commandOf) }
+    : { text, commands: [product].flatMap(commandOf) };
 }
 
 function manualOf(setting: Setting): { readonly manual?: string } {
   const manual = productOf(setting)?.manual;
   return manual === undefined ? {} : { manual };
+}
+
+/** A sealed server of Vault keeps its Raft port closed, so to its peers it looks like one that is gone. */
+export const unseal: Step = {
+  ...change(
+    'Ask each server of Vault for its status at its API ADDRESS, and unseal each one that is initialized and sealed. Repeat the second command with another key until it is unsealed. With auto-unseal, make its key service work and restart it instead.',
+    'vault status -address=ADDRESS',
+    'vault operator unseal -address=ADDRESS',
+  ),
+  manual: 'https://developer.hashicorp.com/vault/docs/concepts/seal',
+};
+
+const mayBeVault = ({ product = 'vault' }: Setting): boolean => product === 'vault';
+
+function saveSnapshot(setting: Setting, text: string): Instruction<string> {
+  const where = mayBeVault(setting)
+    ? 'In Vault, do that on the active server, because it fails on a standby.'
+    : undefined;
+  return instruct(setting, sentences(text, where), (product) => product.saveSnapshot);
 }
 
 export function listPeers(setting: Setting, text: string): Step {
@@ -89,7 +113,7 @@ export function removePeer(setting: Setting, text: string): Destruction<string> 
     risk: 'destroys',
     ...instruct(setting, `${text} ID is its ID in the member list.`, (product) => product.removePeer),
     ...manualOf(setting),
-    copy: instruct(setting, 'Save a snapshot of the cluster.', ({ saveSnapshot }) => saveSnapshot),
+    copy: saveSnapshot(setting, 'Save a snapshot of the cluster.'),
     requires: {
       fact: 'others-have-majority',
       text: 'The other servers have a leader, and are a majority of the voters.',
@@ -111,11 +135,7 @@ export function replaceServer(setting: Setting, condition: string): Step {
       setting,
       `${condition}, stop the affected server and remove it if it is still listed. Move ${raftData} out of its data folder. ${rejoin}`,
     ),
-    copy: instruct(
-      setting,
-      'Copy the data folder of the affected server, and save a snapshot on another one.',
-      ({ saveSnapshot }) => saveSnapshot,
-    ),
+    copy: saveSnapshot(setting, 'Copy the data folder of the affected server. Save a snapshot on another one.'),
     loses: 'Everything that only that server has is lost.',
   };
 }
@@ -139,7 +159,10 @@ export function writePeersFile(setting: Setting, condition: string): Step {
       text: 'No server leads, and those that you leave out never return with their old data.',
       check: instruct(
         setting,
-        'Ask each remaining server for its leader and its Raft index. The one with the highest index must stay.',
+        sentences(
+          'Ask each remaining server for its leader and its Raft index. The one with the highest index must stay. So must an intact one that shows no index, because it can have the newest data.',
+          mayBeVault(setting) ? 'A sealed server of Vault shows none, so unseal it first.' : undefined,
+        ),
         ({ showIndex }) => showIndex,
       ),
     },
