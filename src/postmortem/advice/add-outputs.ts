@@ -74,7 +74,7 @@ function addErrors(
 ): readonly GroupAnswer<Phrase>[] {
   // The rows tell which member does not answer.
   const hasFailure = outputs.some(({ rows }) => rows.some(({ failure }) => failure !== undefined));
-  const news = errors.filter(({ kind }) => !hasFailure || kind.id !== 'client-no-answer');
+  const news = errors.filter(({ kind }) => !hasFailure || !kind.name.endsWith('-no-answer'));
   const distinct = new Map(news.map((error) => [error.kind, error]));
   const verdicts = [...distinct.values()].map((error) => judgeClientError(error, context)).sort(worstFirst);
   const [worst] = verdicts;

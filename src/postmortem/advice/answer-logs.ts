@@ -1,7 +1,7 @@
 import { ranks } from '../diagnosis/logs/cluster-state.ts';
 import { diagnose, type Diagnosis, type GroupDiagnosis } from '../diagnosis/logs/diagnose.ts';
 import { readStories } from '../diagnosis/logs/read-stories.ts';
-import { quoteLine } from '../diagnosis/logs/spots.ts';
+import { quoteLine } from '../model/quote-line.ts';
 import type { FactsByLine } from '../facts/read-facts.ts';
 import { keyOf, type Quote, quotesIn } from '../model/answer.ts';
 import type { Evidence, LogFile, SystemReader } from '../model/evidence.ts';

@@ -1,4 +1,4 @@
-import { oneLine } from '../../../base/text.ts';
+import { quoteLine } from '../../model/quote-line.ts';
 import type { LogLine } from '../../model/evidence.ts';
 import type { KnownMessage } from '../../model/known-message.ts';
 import type { Quote } from '../../model/answer.ts';
@@ -24,20 +24,6 @@ export interface Run {
 
 export function extend(run: Run | undefined, spot: Spot): Run {
   return { first: run?.first ?? spot, last: spot, count: (run?.count ?? 0) + (run?.last === spot ? 0 : 1) };
-}
-
-/** The error is often at the end of a line of JSON. */
-const MAX_QUOTED = 500;
-
-export function quoteLine(path: string, { number, text }: LogLine, count = 1): Quote {
-  return { path, line: number, text: shorten(text.trim()), count };
-}
-
-/** The last cause of a Java exception is its reason. */
-function shorten(text: string): string {
-  const at = text.length > MAX_QUOTED ? text.lastIndexOf('Caused by: ') : -1;
-  if (at < MAX_QUOTED / 2) return oneLine(text, MAX_QUOTED);
-  return `${oneLine(text.slice(0, at), MAX_QUOTED / 2)} ${oneLine(text.slice(at), MAX_QUOTED / 2)}`;
 }
 
 const MAX_QUOTES = 4;

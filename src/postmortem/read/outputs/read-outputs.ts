@@ -1,7 +1,7 @@
 import type { Quote } from '../../model/answer.ts';
-import { quoteLine } from '../../diagnosis/logs/spots.ts';
+import { quoteLine } from '../../model/quote-line.ts';
 import type { LogLine } from '../../model/evidence.ts';
-import { type ClientError, readClientError } from '../../diagnosis/outputs/client-errors.ts';
+import { type ClientError, readClientError } from './read-client-error.ts';
 import { isMasked } from './masked-rows.ts';
 import { commandIn, commands, failureIn, type Observation, type Output, type Row } from './observation.ts';
 import { type Block, BORDER, readBlock } from './read-blocks.ts';
