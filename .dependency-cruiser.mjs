@@ -170,18 +170,27 @@ const folders = {
 /** The order of the parts of a folder. Each part imports only those before it, and no file that is not in a part. */
 const layers = {
   'src/postmortem': ['model/', 'read/', 'facts/', 'systems/', 'diagnosis/', 'advice/', 'report/'],
-  'src/server': ['system/', 'config/', 'disk/', 'net/', 'peers/', 'node/', 'api/', 'library/'],
+  'src/server': [
+    'system/', // Permissions, locks, durable writes, timers, the logger
+    'config/', // `cluster.yml`, TLS files, and all fixed limits in `src/server/config/limits.ts`
+    'disk/', // The database, its journal and marker, free space, the format of backups
+    'net/', // Listening, connection limits, errors of the API, the HTTP client
+    'peers/', // The WebSockets between nodes
+    'node/', // The running node: identity, membership, status, its own clients
+    'api/', // HTTP routes, guards, metrics, and the sockets of clients and pages
+    'library/', // `RaftClient`, and the methods and errors that it shares with `RaftStore`
+  ],
   'src/timeline': [
-    'regions/',
-    'run/',
-    'events/',
-    'view/',
-    'timeline.ts',
-    'describe/',
-    'input/',
-    'analysis/',
-    'account/',
-    'export/',
+    'regions/', // Cities and their round trips
+    'run/', // Configuration, actions, and the `World` that they change
+    'events/', // The types of events, and their schema
+    'view/', // The fold, and what can be read from a view
+    'timeline.ts', // Stores the events, and finds the view of any moment
+    'describe/', // Events and actions in words
+    'input/', // Reads run files, and validates actions
+    'analysis/', // Causes, changes, and warnings about timing
+    'account/', // The account of a moment: who leads, which side can commit, where a request is
+    'export/', // The formats of exported timelines. `report` cuts a run into episodes, and tells them as HTML or Markdown.
   ],
   'src/ui': ['widgets/', 'manual/', 'state/', 'narration/', 'views/', 'features/', 'shell/'],
 };

@@ -151,7 +151,10 @@ export const defaultRules = {
   isReadConfirmed: (confirmedRound: number, readRound: number): boolean => readRound > 0 && readRound <= confirmedRound,
   /** Thesis 6.4: the state machine must have applied the read index. */
   isReadApplied: (readIndex: number, lastApplied: number): boolean => readIndex <= lastApplied,
-  /** Thesis 6.4.1: a lease starts when the leader sent the round, not when a majority has acknowledged it. */
+  /**
+   * Thesis 6.4.1: a lease starts when the leader sent the round, not when a majority has acknowledged it. The followers'
+   * promises start later, so they outlast it.
+   */
   leaseStartUs: (sentUs: number, _acknowledgedUs: number): number => sentUs,
   /** Thesis 6.4.1: how long a leader uses a lease by its own clock, which may be slow. */
   heldLeaseUs: (durationUs: number, driftPpm: number): number => Math.floor(durationUs * (1 - driftPpm / 1_000_000)),

@@ -12,7 +12,10 @@ export const MAX_EVENTS = 200_000;
 /** The most events of a part. {@link Timeline.viewAfter} may have to fold two parts. */
 const MAX_BLOCK_EVENTS = 4_096;
 
-/** The parts of a short timeline stay as they are, because packing takes longer than folding. */
+/**
+ * Packed events need a twentieth of the memory. The parts of a short timeline stay as they are, because packing takes
+ * longer than folding.
+ */
 const MAX_UNPACKED_BLOCKS = 8;
 
 /** The last parts also stay as they are, because the page still reads their events. */

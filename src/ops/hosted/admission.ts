@@ -30,7 +30,10 @@ const REACH_TIMEOUT_MS = 5_000;
 
 const CLOSED = 'The host has stopped further joins.';
 
-/** The host's part: it gives each new device an id, makes its node a member, and removes what a failed join has left. */
+/**
+ * The host's part: it gives each new device an id, makes its node a member, and removes what a failed join has left.
+ * Only the host gives out ids, so that no two devices get the same one.
+ */
 export class Admission {
   readonly #machine: Machine;
   readonly #members: MembersClient;

@@ -1,3 +1,17 @@
+// A write over HTTP can be held or refused in these places, in this order:
+//
+// 1. http-server.ts, guards.ts, request-body.ts: it is too large, lacks the token, or exceeds the limit for connections.
+// 2. src/server/net/request-scheduler.ts only holds it: its body is long, or new connections wait to be accepted.
+// 3. This file: the node is not a member, or the key or the value is invalid.
+// 4. src/server/node/async-client.ts: the node is stopping, or too much data waits in its own clients.
+// 5. src/kv/clerk.ts: other requests are ahead of it, or the queue is full.
+// 6. src/server/node/cluster-node.ts: too much data of all clients waits on this node.
+// 7. src/host/node-driver.ts, on the leader: its snapshot is behind, too many appends wait, or there is no space.
+// 8. src/host/admission/request-windows.ts: the node has passed on more than the leader has answered.
+// 9. src/raft/proposal.ts: the node does not lead, a transfer runs, or too much is uncommitted.
+//
+// A follower forwards the write after 9, if its window (8) has room. The leader then applies 7 and 9.
+// A write of `RaftStore` enters at 4, and one over a WebSocket at 6. A simulated cluster has 5 and 7 to 9.
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import * as v from 'valibot';
 import type { RequestOutcome } from '../../kv/client-message.ts';

@@ -6,7 +6,10 @@ const REPLY_TIMEOUT_MS = 4_000;
 /** Sends a request to the page of a tab. */
 type Sender = (id: number, request: TabRequest) => void;
 
-/** The tabs that run nodes and are connected to this node, and the requests that wait for their replies. */
+/**
+ * The tabs that run nodes and are connected to this node, and the requests that wait for their replies. A node in a tab has
+ * no address, so any process passes commands on to its page.
+ */
 export class TabDirectory {
   readonly #senders = new Map<NodeId, Sender>();
   readonly #pending = new Map<

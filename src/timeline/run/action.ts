@@ -62,6 +62,16 @@ export type MessageChange = { readonly type: 'drop' } | { readonly type: 'delay'
 /**
  * An action of a user, a script or the fuzzer on the cluster. Runs store actions with their virtual time. If `links` or `nodes`
  * is undefined, the action applies to all of them. `region` beside them only names the region from which they were taken.
+ *
+ * To add a kind of fault:
+ *
+ * 1. Add it here. The compiler then asks for its effect on the `World`, its inverse, the reasons why it is impossible, its
+ *    description, its row in action-traits.ts, and a sample in test/timeline/samples.ts. With the sample,
+ *    event-schema.test.ts fails until run-schema.ts accepts the action.
+ * 2. Let it act where the node reads the `World`, in src/host/simulated: outbox.ts for links, and node-host.ts for disks,
+ *    clocks and slow nodes.
+ * 3. Add its command in src/cluster/commands/records, a menu item in src/ui/views/actions/action-list.ts, and a fault for
+ *    the fuzzer in src/sim/fuzz/faults.ts.
  */
 export type Action =
   | { readonly type: 'kill'; readonly node: NodeId }

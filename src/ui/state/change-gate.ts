@@ -48,6 +48,7 @@ export class RealPastError extends ClusterError {}
 /**
  * Every change that a person makes on the screen passes here. It waits while a run is rebuilt, and happens at the moment shown.
  * Scripts call the cluster itself and always change the present, so that looking at the past does not disturb them.
+ * The store's `RunControl` has no actions, so no view can bypass the gate.
  */
 export function createChangeGate({ store, queue, cluster, actions, savesRuns }: GateOptions): Gate {
   const page = { store, actions, savesRuns };
