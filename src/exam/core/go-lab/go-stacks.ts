@@ -112,9 +112,12 @@ export function describeExit(
 
 const MAX_CALLS = 6;
 
+const LOCKING = /Mutex|semacquire/;
+const SENDING = /^chan send/;
+
 const waits: readonly (readonly [state: RegExp, words: string])[] = [
-  [/Mutex|semacquire/, 'for a lock'],
-  [/^chan send/, 'to send on a channel'],
+  [LOCKING, 'for a lock'],
+  [SENDING, 'to send on a channel'],
   [/^chan receive/, 'to receive from a channel'],
   [/Cond/, 'on a condition'],
   [/WaitGroup/, 'for a WaitGroup'],
@@ -134,7 +137,7 @@ export function describeWaits(
     const words = waits.find(([pattern]) => pattern.test(state))?.[1] ?? 'for an RPC or a select';
     const caller = second === undefined ? '' : `, called at ${second.place},`;
     // A goroutine that waits for a lock below another call of the node may hold that lock itself.
-    const rank = words === 'for a lock' ? (second === undefined ? 2 : 1) : words === 'to send on a channel' ? 0 : 3;
+    const rank = LOCKING.test(state) ? (second === undefined ? 2 : 1) : SENDING.test(state) ? 0 : 3;
     return [
       {
         rank: state === 'busy' ? 1 : rank,
