@@ -63,9 +63,7 @@ const lists: Readonly<Record<string, () => string>> = {
     ),
   'whitewater-commands': () => {
     const program = whitewater();
-    return leafCommands(program)
-      .map((command) => describeCommand(command, connectionOptions(program)))
-      .join('\n');
+    return program.commands.map((command) => describeGroup(command, connectionOptions(program))).join('\n');
   },
   'connection-options': () => optionTable(connectionOptions(whitewater())) + codeBlock(connectionNotes.trim()),
   'http-requests': () =>
@@ -139,48 +137,69 @@ function whitewater(): Command {
   return createProgram('', terminal, ignore);
 }
 
-/** All commands without subcommands of their own, except `help`. */
-function leafCommands(group: Command): readonly Command[] {
-  return group.commands.flatMap((command) => (command.commands.length > 0 ? leafCommands(command) : [command]));
-}
-
 const isConnectionOption = (option: Option): boolean => option.helpGroupHeading === 'Connection:';
 
 function connectionOptions(program: Command): readonly Option[] {
   return program.commands.find((one) => one.name() === 'get')?.options.filter(isConnectionOption) ?? [];
 }
 
-function describeCommand(command: Command, shared: readonly Option[]): string {
-  const parent = command.parent?.parent ? `${command.parent.name()} ` : '';
-  // `attach` connects to etcd, so it has other options under the same heading.
-  const isClient = shared.every(({ flags }) => command.options.some((option) => option.flags === flags));
-  const options = command.options.filter((option) => !option.hidden && !(isClient && isConnectionOption(option)));
+/** The page says these once, where the help says them for each command. */
+const PLAIN_JSON_OPTION = /^print (the result as |events as )?JSON$/i;
+const JSON_FAILURE = /\sOn\sfailure:\s\{"error":"…"\}\./;
+
+/** Returns the paragraphs of the help after the options. */
+function notesOf(command: Command): readonly string[] {
   let help = '';
   const writeOut = (text: string): void => {
     help += text.replace(quoteForSh(commandFile), "'/path/to/whitewater/bin/whitewater.mjs'");
   };
   command.configureOutput({ writeOut, getOutHelpWidth: () => HELP_COLUMNS }).outputHelp();
-  // The part of the help after the options. Its text about the connection is the same for many commands.
-  const notes = help.slice(command.helpInformation().length).replace(`${connectionNotes}\n`, '').trim();
+  const notes = help.slice(command.helpInformation().length).replace(`${connectionNotes}\n`, '');
+  return notes.replace(JSON_FAILURE, '').trim().split('\n\n');
+}
+
+/** Describes a command with its subcommands. A paragraph that several of them have stands once, before them. */
+function describeGroup(group: Command, connection: readonly Option[]): string {
+  if (group.commands.length === 0) return describeCommand(group, connection, new Set());
+  const all = group.commands.flatMap(notesOf);
+  const repeated = new Set(all.filter((note, index) => all.indexOf(note) < index));
+  return [
+    `### whitewater ${group.name()}\n`,
+    `${group.description()}. The subcommands below share these notes:\n`,
+    codeBlock([...repeated].join('\n\n')),
+    ...group.commands.map((command) => describeCommand(command, connection, repeated)),
+  ].join('\n');
+}
+
+function describeCommand(command: Command, connection: readonly Option[], said: ReadonlySet<string>): string {
+  const parent = command.parent?.parent ? `${command.parent.name()} ` : '';
+  // `attach` connects to etcd, so it has other options under the same heading.
+  const isClient = connection.every(({ flags }) => command.options.some((option) => option.flags === flags));
+  const options = command.options.filter(
+    (option) =>
+      !option.hidden && !PLAIN_JSON_OPTION.test(option.description) && !(isClient && isConnectionOption(option)),
+  );
+  const usage = `whitewater ${parent}${command.name()} ${isClient ? '[connection] ' : ''}${command.usage()}`;
+  const notes = notesOf(command)
+    .filter((note) => !said.has(note))
+    .join('\n\n');
   return [
     `### whitewater ${parent}${command.name()}\n`,
     `${command.description()}.\n`,
-    codeBlock(`whitewater ${parent}${command.name()} ${command.usage()}`),
-    options.length === 0 ? '' : optionTable(options),
-    notes === '' ? '' : codeBlock(notes),
-    isClient ? 'Also takes the [connection options](#connection).\n\n' : '',
+    ...(options.length === 0
+      ? [codeBlock(`${usage}\n\n${notes}`)]
+      : [codeBlock(usage), optionTable(options), codeBlock(notes)]),
   ].join('\n');
 }
 
 function optionTable(options: readonly Option[]): string {
-  const rows = options.map((option) => [
-    code(option.flags),
-    sentence(option.description + (option.argChoices ? `: ${option.argChoices.join(', ')}` : '')),
-    typeof option.defaultValue === 'boolean' || option.defaultValue === undefined
-      ? ''
-      : code(String(option.defaultValue)),
-  ]);
-  return table(['Option', 'Meaning', 'Default'], rows);
+  const rows = options.map((option) => {
+    const choices = option.argChoices ? `: ${option.argChoices.join(', ')}` : '';
+    const hasDefault = typeof option.defaultValue !== 'boolean' && option.defaultValue !== undefined;
+    const byDefault = hasDefault ? ` (default: ${code(String(option.defaultValue))})` : '';
+    return [code(option.flags), sentence(option.description + choices + byDefault)];
+  });
+  return table(['Option', 'Meaning'], rows);
 }
 
 /** A setting that the playground has too. `addition` is what holds only for real nodes. */

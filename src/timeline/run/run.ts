@@ -68,9 +68,9 @@ export interface RunConfig extends Timing {
   readonly nodes: number;
   /** Latency, loss and duplication of all links at the start, including those of clients. */
   readonly network: LinkQuality;
-  /** Where the nodes and clients are. Their distances replace `network.latency`. Left out: all links are alike. */
+  /** Where the nodes and clients are. Their distances replace `network.latency`. Left out: none. */
   readonly regions?: Regions;
-  /** Messages of a link arrive in the order in which they were sent, as over TCP. New clusters have it. Left out: they can overtake each other. */
+  /** Messages of a link arrive in the order in which they were sent, as over TCP. New clusters have it. Without it, messages can overtake each other. Left out: `false`. */
   readonly orderedLinks?: boolean;
   /** How long a disk takes for a write. */
   readonly disk: Delay;
@@ -78,19 +78,19 @@ export interface RunConfig extends Timing {
   readonly maxEntriesPerAppend: number;
   /** The limit for uncommitted entries, beyond which a leader refuses commands. */
   readonly maxUncommittedEntries: number;
-  /** No election timer expires by itself: the action `time-out-now` starts an election. The action `set-elections` changes it. Left out: no. */
+  /** No election timer expires by itself: the action `time-out-now` starts an election. The action `set-elections` changes it. Left out: `false`. */
   readonly manualElections?: boolean;
-  /** A new leader appends a no-op (§8). Without one, earlier entries, reads outside the log and membership changes wait for the first write of its term. Left out: yes. */
+  /** A new leader appends a no-op (§8). Without one, earlier entries, reads outside the log and membership changes wait for the first write of its term. Left out: `true`. */
   readonly noOp?: boolean;
-  /** A node runs a pre-vote before it starts an election (thesis 9.6). Left out: no. */
+  /** A node runs a pre-vote before it starts an election (thesis 9.6). Left out: `false`. */
   readonly preVote?: boolean;
-  /** A leader without contact to a majority for an election timeout steps down (thesis 6.2). Left out: no. */
+  /** A leader without contact to a majority for an election timeout steps down (thesis 6.2). Left out: `false`. */
   readonly checkQuorum?: boolean;
-  /** A node that has just heard from a leader ignores vote requests (thesis 4.2.3). Left out: no. */
+  /** A node that has just heard from a leader ignores vote requests (thesis 4.2.3). Left out: `false`. */
   readonly leaderStickiness?: boolean;
-  /** The leader sends further entries before earlier ones are acknowledged (thesis 10.2.2). Left out: yes. */
+  /** The leader sends further entries before earlier ones are acknowledged (thesis 10.2.2). Left out: `true`. */
   readonly pipelining?: boolean;
-  /** The most appends with entries in flight to one follower. Left out: 256. */
+  /** The most appends with entries in flight to one follower. Left out: `256`. */
   readonly maxInflightMessages?: number;
   /** The limit for bytes of entries in flight to one follower. Left out: no limit. */
   readonly maxInflightBytes?: number;
@@ -100,50 +100,50 @@ export interface RunConfig extends Timing {
   readonly maxUncommittedBytes?: number;
   /** The limit for bytes in the store, beyond which a leader refuses writes. Reads and deletes still work. Left out: no limit. */
   readonly quotaBytes?: number;
-  /** A follower that is silent for an election timeout gets one append at a time. Left out: only once its window is full. */
+  /** A follower that is silent for an election timeout gets one append at a time. Otherwise that begins when its window is full. Left out: `false`. */
   readonly probeSilent?: boolean;
-  /** An idle leader sends a new commit index at once. Left out: with the next heartbeat. */
+  /** An idle leader sends a new commit index at once. Otherwise it waits for the next heartbeat. Left out: `false`. */
   readonly eagerCommit?: boolean;
-  /** With `eagerCommit`: how long an idle leader waits for entries that can carry the commit index. Left out: 0. */
+  /** With `eagerCommit`: how long an idle leader waits for entries that can carry the commit index. Left out: `0`. */
   readonly commitDelayMs?: number;
-  /** The bytes in flight, the uncommitted bytes and the forwarded requests are limited by what was acknowledged recently. Left out: no. */
+  /** The bytes in flight, the uncommitted bytes and the forwarded requests are limited by what was acknowledged recently. Left out: `false`. */
   readonly adaptiveWindows?: boolean;
-  /** A learner has caught up if it has the entries that the leader had an election timeout ago (thesis 4.2.1). Left out: it needs all committed entries. */
+  /** A learner has caught up if it has the entries that the leader had an election timeout ago (thesis 4.2.1). Otherwise it needs all committed entries. Left out: `false`. */
   readonly catchUpRounds?: boolean;
-  /** A leader that has committed its own removal transfers its leadership (thesis 4.2.2). Left out: it only steps down. */
+  /** A leader that has committed its own removal transfers its leadership (thesis 4.2.2). Otherwise it only steps down. Left out: `false`. */
   readonly transfersWhenRemoved?: boolean;
-  /** A node ignores TimeoutNow if its election timeout has already passed, as after a pause. Left out: no. */
+  /** A node ignores TimeoutNow if its election timeout has already passed, as after a pause. Left out: `false`. */
   readonly dropsLateTimeoutNow?: boolean;
-  /** A node handles all messages that wait for it, and then its timer, in one turn. Left out: each has its own turn. */
+  /** A node handles all messages that wait for it, and then its timer, in one turn. Otherwise each has its own turn. Left out: `false`. */
   readonly batchesInputs?: boolean;
   /** The most entries that a node applies in one step. The next step comes with the next input, or after the node's handling delay, at least 1 ms. Left out: no limit. */
   readonly maxAppliedPerStep?: number;
   /** The limit for `append` operations that wait on the leader, beyond which it refuses further ones. Left out: no limit. */
   readonly maxPendingAppends?: number;
-  /** A node answers reads of long values last, and only 1 MiB of them in one turn. Left out: no. */
+  /** A node answers reads of long values last, and only 1 MiB of them in one turn. Left out: `false`. */
   readonly defersLongReads?: boolean;
-  /** Leaders write the time into commands, so that the store can forget unused clients. Left out: only with `sessions`. */
+  /** Leaders write the time into commands, so that the store can forget unused clients. With `sessions` they always do. Left out: `false`. */
   readonly writesTime?: boolean;
-  /** A node writes a snapshot to its disk beside the log, and uses it only afterwards. Left out: it uses the snapshot at once. */
+  /** A node writes a snapshot to its disk beside the log, and uses it only afterwards. Otherwise it uses the snapshot at once. Left out: `false`. */
   readonly stagedSnapshots?: boolean;
-  /** While its log outgrows the snapshot in progress, a leader refuses commands and a follower treats appends as heartbeats. Needs `snapshot.everyBytes`. Left out: no. */
+  /** While its log outgrows the snapshot in progress, a leader refuses commands and a follower treats appends as heartbeats. Needs `snapshot.everyBytes`. Left out: `false`. */
   readonly snapshotBackpressure?: boolean;
-  /** Nodes take and accept snapshots of any size. Left out: at most 256 MiB. */
+  /** Nodes take and accept snapshots of any size. Otherwise the limit is 256 MiB. Left out: `false`. */
   readonly unlimitedSnapshots?: boolean;
-  /** A follower forwards client requests to the leader (thesis 6.2). Left out: it refuses them and names the leader. */
+  /** A follower forwards client requests to the leader (thesis 6.2). Otherwise it refuses them and names the leader. Left out: `false`. */
   readonly forwarding?: boolean;
-  /** When and how nodes take snapshots (§7). Left out: only actions start them. */
+  /** When and how nodes take snapshots (§7). Without it, only actions start them. Left out: none. */
   readonly snapshot?: SnapshotConfig;
   /** The default consistency of reads (thesis 6.4). Left out: `log`. */
   readonly reads?: ClientReadMode;
   /**
    * Leaders hold leases (a variant of thesis 6.4.1) that are longer than a heartbeat. `driftPpm` is the most that clocks may drift, in
-   * millionths. Left out: no leases.
+   * millionths. Left out: none.
    */
   readonly leases?: { readonly durationMs: number; readonly driftPpm: number };
   /**
    * Clients open sessions, which expire if they are unused for this time. Leaders write the time into the log, so that a session
-   * expires at the same entry on all replicas (thesis 6.3). Left out: a client's first command starts its session.
+   * expires at the same entry on all replicas (thesis 6.3). Without it, a client's first command starts its session. Left out: none.
    */
   readonly sessions?: { readonly expiryMs: number };
   /** Rules that are broken on purpose on every node. Left out: none. */
