@@ -14,6 +14,8 @@ export interface Choice {
   readonly at: number;
   /** It has one of the `words`. */
   readonly isNeeded: boolean;
+  /** A stack of Go can follow. */
+  readonly isGoCrash: boolean;
   /** How many warnings it stands for. */
   readonly weight: number;
 }
@@ -64,11 +66,17 @@ export class LineChooser {
     const choices = [...this.#find(bytes)].flatMap(([word, places]) => {
       const kind = this.#kinds.get(word);
       const isNeeded = kind === 'needed';
+      const isGoCrash = word === 'panic: ' || word === 'fatal error: ';
       const before = counts.get(word) ?? 0;
       counts.set(word, before + places.length);
       const most = isNeeded || sizeBytes <= UNSAMPLED_BYTES ? Infinity : Math.max(share, SAMPLE_LINES - before);
       isSampled ||= kind === 'frequent' && places.length > most;
-      return sample(places, most).map(([at, count]) => ({ at, isNeeded, weight: kind === 'warning' ? count : 1 }));
+      return sample(places, most).map(([at, count]) => ({
+        at,
+        isNeeded,
+        isGoCrash,
+        weight: kind === 'warning' ? count : 1,
+      }));
     });
     return { choices: choices.sort((one, other) => one.at - other.at), isSampled };
   }

@@ -18,6 +18,8 @@ const MAX_OTHER_LINES = 30_000;
 const SMALL_BYTES = 256 * 1024;
 /** The last lines tell when and how the log ends. */
 const LAST_LINES = 50;
+/** So many lines after a crash of Go tell in which function it was. */
+const GO_STACK_LINES = 12;
 const NEWLINE = 10;
 const SPACE = 32;
 
@@ -137,9 +139,16 @@ class LogScanner {
         at = this.#keep(bytes, at, false);
       }
       at = this.#keepJavaStack(bytes, at, tail);
+      if (choice.isGoCrash) at = this.#keepGoStack(bytes, at, tail);
     }
     this.#pass(bytes, at, tail);
     for (at = Math.max(at, tail); at < bytes.length;) at = this.#keep(bytes, at);
+  }
+
+  #keepGoStack(bytes: Uint8Array, from: number, to: number): number {
+    let at = from;
+    for (let left = GO_STACK_LINES; left > 0 && at < to; left -= 1) at = this.#keep(bytes, at);
+    return at;
   }
 
   /** The reason of an exception is in the lines after the one with the level. Returns where the next record starts. */
@@ -162,13 +171,18 @@ class LogScanner {
   *#mergeByLine(bytes: Uint8Array, choices: readonly Choice[]): Generator<Choice, void, void> {
     let line: Choice | undefined;
     let end = 0;
-    for (const { at, isNeeded, weight } of choices) {
+    for (const { at, isNeeded, isGoCrash, weight } of choices) {
       if (line !== undefined && at < end) {
-        line = { at: line.at, isNeeded: line.isNeeded || isNeeded, weight: Math.max(line.weight, weight) };
+        line = {
+          at: line.at,
+          isNeeded: line.isNeeded || isNeeded,
+          isGoCrash: line.isGoCrash || isGoCrash,
+          weight: Math.max(line.weight, weight),
+        };
         continue;
       }
       if (line !== undefined) yield line;
-      line = { at: this.#findLastEnd(bytes, at), isNeeded, weight };
+      line = { at: this.#findLastEnd(bytes, at), isNeeded, isGoCrash, weight };
       end = this.#findEnd(bytes, at);
     }
     if (line !== undefined) yield line;

@@ -44,7 +44,7 @@ export function attachReasons<Line extends CollectedLine & { readonly heading?: 
 
 function findReader(text: string): PartReader | undefined {
   if (text.startsWith('{')) return undefined;
-  if (/^(?:panic|fatal error): /.test(text)) return readGoPart;
+  if (/^(?:panic|fatal error): /.test(text)) return createGoReader();
   const start = text.slice(0, 160);
   if (ERLANG_REPORT.test(start)) return createErlangReader(text);
   return /\b(?:WARN|ERROR|FATAL) |^Exception in thread /.test(start) ? readJavaPart : undefined;
@@ -58,9 +58,27 @@ export function readJavaPart(text: string): Part | undefined {
   return JAVA_FRAME.test(text) ? 'detail' : undefined;
 }
 
-/** Go indents a nested panic and the further lines of a message. */
-function readGoPart(text: string): Part | undefined {
-  return /^\s+panic: |^\t[^/]|^\[signal SIG/.test(text) ? { reason: text.trim() } : undefined;
+const GO_RUNTIME_FRAME = /^(?:runtime\.|panic\(|bytes\.|internal\/|(?:\s|#011)*\S+\.(?:go|s):\d)/;
+const BOLT_FUNCTION = /^\S+\/b?bolt\.(?:\(\*\w+\))?[\w.]+/;
+
+/**
+ * Go indents a nested panic and the further lines of a message. The first stack is the one that crashed. If it did so in bbolt, that is a
+ * part of the reason.
+ */
+function createGoReader(): PartReader {
+  let place: 'message' | 'stack' | 'end' = 'message';
+  return (text) => {
+    if (place === 'end') return undefined;
+    if (place === 'message') {
+      if (/^\s+panic: |^\t[^/]|^\[signal SIG/.test(text)) return { reason: text.trim() };
+      place = 'stack';
+      return text.startsWith('goroutine ') ? 'detail' : undefined;
+    }
+    if (GO_RUNTIME_FRAME.test(text)) return 'detail';
+    place = 'end';
+    const name = BOLT_FUNCTION.exec(text)?.[0];
+    return name === undefined ? undefined : { reason: `in ${name}` };
+  };
 }
 
 const ERLANG_REPORT =

@@ -1,5 +1,6 @@
 import { change, look } from '../../model/step.ts';
 import type { KnownMessage } from '../../model/known-message.ts';
+import { BAD_HEADER, damagedPages, faultInBolt } from '../bolt-damage.ts';
 import { compareHashes, freeQuota, mendCorruption } from './advice/alarms.ts';
 import {
   askLeader,
@@ -71,34 +72,12 @@ export const etcdMessages: readonly KnownMessage[] = [
     isDataDamaged: true,
     weight: 'cause',
   },
-  {
-    id: 'etcd-database-damaged',
-    words: [
-      'freepages: failed',
-      'invalid freelist page',
-      'invalid page type',
-      'already freed',
-      'self identifies as',
-      'unexpected type/flags',
-      'above high water mark',
-      'cannot free page',
-    ],
-    pattern:
-      /freepages: failed to get all reachable|invalid freelist page|invalid page type: \d|page \d+ already freed|but self identifies as|has unexpected type\/flags|pgid \(\d+\) above high water mark|cannot free page 0/,
-    meaning:
-      'The pages of the bbolt database are damaged. This often follows a power cut, or storage that loses synced writes.',
-    steps: replaceOrRebuild,
-    avoid: KEEP_FILES,
-    isFatal: true,
-    isDataDamaged: true,
-    isGeneric: true,
-    weight: 'cause',
-  },
+  { ...damagedPages, id: 'etcd-database-damaged', steps: replaceOrRebuild, avoid: KEEP_FILES },
+  { ...faultInBolt, id: 'etcd-database-fault', steps: replaceOrRebuild, avoid: KEEP_FILES },
   {
     id: 'etcd-database-unreadable',
     words: ['failed to open database', 'cannot open database at'],
-    pattern:
-      /(?:failed to open database|cannot open database at).*snap\/db.*(?:invalid database|checksum error|file size too small|version mismatch)/,
+    pattern: new RegExp(`(?:failed to open database|cannot open database at).*snap/db.*${BAD_HEADER}`),
     meaning: 'The database member/snap/db has no valid header or is cut short.',
     steps: replaceOrRebuild,
     avoid: KEEP_FILES,

@@ -189,11 +189,12 @@ export const guide: Guide = {
   firstTerm: 2,
   // The products mention each other, and hosts have any name. So only names of loggers and default ports count.
   products: {
-    nomad: /^nomad$|(?:\] +|"@module":")nomad[.:"]|(?:Node at |Address:|\{Voter \S+ )\S+:4647\b/,
+    nomad:
+      /^nomad$|==> Starting Nomad|hashicorp\/nomad\/(?:nomad|command)\b|(?:\] +|"@module":")nomad[.:"]|(?:Node at |Address:|\{Voter \S+ )\S+:4647\b/,
     vault:
-      /^vault$|(?:\] +|"@module":")(?:storage\.raft|ha\.raft|core)[.:"]|storage of type raft|(?:Node at |Address:|\{Voter \S+ )\S+:8201\b/,
+      /^vault$|==> Vault server|hashicorp\/vault\/(?:vault|physical|command)\b|(?:\] +|"@module":")(?:storage\.raft|ha\.raft|core)[.:"]|storage of type raft|(?:Node at |Address:|\{Voter \S+ )\S+:8201\b/,
     consul:
-      /^consul$|(?:\] +|"@module":")(?:agent\.server|consul)[.:"]|server_rejoin_age_max|(?:Node at |Address:|\{Voter \S+ )\S+:8300\b/,
+      /^consul$|==> Starting Consul|start Consul server|hashicorp\/consul\/(?:agent|command)\b|(?:\] +|"@module":")(?:agent\.server|consul)[.:"]|server_rejoin_age_max|(?:Node at |Address:|\{Voter \S+ )\S+:8300\b/,
   },
   askMembers: (setting) => [
     listPeers(

@@ -1,6 +1,19 @@
-import { change, look } from '../../model/step.ts';
+import type { Setting } from '../../model/guide.ts';
+import { BAD_HEADER, damagedPages, faultInBolt } from '../bolt-damage.ts';
+import { change, look, type Step } from '../../model/step.ts';
 import type { KnownMessage } from '../../model/known-message.ts';
 import { changeAddress, listPeers, removePeer, repairData, replaceServer, writePeersFile } from './guide.ts';
+
+const KEEP_FILES = 'Do not delete raft.db or the snapshots alone. They belong together.';
+const KEEP_SNAPSHOTS = 'Do not delete the snapshots. The log no longer has their entries.';
+
+/** A crash of bbolt does not name its file. */
+const repairBolt = (setting: Setting): readonly Step[] => [
+  look(
+    'Continue only if the stack trace names raft. Clients and agents have bbolt files of their own, which are not Raft data.',
+  ),
+  ...repairData(setting),
+];
 
 /** Messages of hashicorp/raft, Consul, Nomad and Vault that the shared facts do not explain. */
 export const messages: readonly KnownMessage[] = [
@@ -147,7 +160,7 @@ export const messages: readonly KnownMessage[] = [
     pattern: /panic: log not found|failed to get last log at index/,
     meaning: 'The server cannot read an entry that it needs. Its log is damaged, or does not continue its snapshot.',
     steps: repairData,
-    avoid: 'Do not delete raft.db or the snapshots alone. They belong together.',
+    avoid: KEEP_FILES,
     isFatal: true,
     isDataDamaged: true,
     weight: 'cause',
@@ -173,6 +186,72 @@ export const messages: readonly KnownMessage[] = [
     weight: 'cause',
   },
   {
+    id: 'store-damaged',
+    words: ['ailed to start Raft', 'storage of type raft'],
+    pattern: new RegExp(BAD_HEADER),
+    meaning:
+      'The server does not start, because raft.db is damaged: it has no valid header, or is cut short. In Vault, the file can also be vault.db.',
+    steps: repairData,
+    avoid: KEEP_FILES,
+    isFatal: true,
+    isDataDamaged: true,
+    weight: 'cause',
+  },
+  { ...damagedPages, id: 'store-pages-damaged', steps: repairBolt, avoid: KEEP_FILES },
+  { ...faultInBolt, id: 'store-fault', steps: repairBolt, avoid: KEEP_FILES },
+  {
+    id: 'raft-store-inaccessible',
+    words: ['ailed to start Raft', 'storage of type raft'],
+    pattern: /raft\.db: (?:permission denied|read-only)/,
+    meaning: 'The server does not start, because it may not write to raft.db.',
+    steps: [look('Check the owner and the mode of that file, and that its volume is writable.')],
+    avoid: 'Do not delete the data folder, because the data is not at fault.',
+    isFatal: true,
+    weight: 'cause',
+  },
+  {
+    id: 'server-metadata-damaged',
+    words: ['reading server metadata'],
+    pattern: /error reading server metadata: (?:unexpected end of JSON|invalid character|(?:unexpected )?EOF)/,
+    meaning:
+      'Consul does not start, because server_metadata.json is empty or damaged. That file only says when the server last ran.',
+    steps: [
+      change(
+        'Move server_metadata.json out of the data folder, check that the disk has room, and start the server. It then skips the check of server_rejoin_age_max once.',
+      ),
+    ],
+    avoid: 'Do not touch the raft folder, because the Raft data is not at fault.',
+    isFatal: true,
+    weight: 'cause',
+  },
+  {
+    id: 'snapshot-refused',
+    words: ['ailed to restore snapshot'],
+    pattern: /object missing primary index|missing value for index/,
+    meaning:
+      'This version cannot restore the snapshot, because it refuses a record in it. That usually follows an upgrade.',
+    steps: [
+      change(
+        'After an upgrade, copy the data folder, and run the earlier version again. Upgrade no other server, because they have the same records.',
+      ),
+      look('Look for this error in the upgrade notes of each version in between.'),
+    ],
+    avoid: KEEP_SNAPSHOTS,
+    isFatal: true,
+    weight: 'cause',
+  },
+  {
+    id: 'snapshot-too-new',
+    words: ['ailed to restore snapshot'],
+    pattern: /Unrecognized (?:msg|snapshot) type/,
+    meaning:
+      'The snapshot has a type of record that this server does not know. A newer version or another edition usually wrote it.',
+    steps: [change('Run the same version and edition as the server that wrote it.')],
+    avoid: KEEP_SNAPSHOTS,
+    isFatal: true,
+    weight: 'cause',
+  },
+  {
     id: 'snapshots-unreadable',
     words: ['any existing snapshots', 'the available snapshots'],
     pattern: /failed to (?:load any existing|restore any of the available) snapshots/,
@@ -180,10 +259,10 @@ export const messages: readonly KnownMessage[] = [
       'The server does not start, because it could restore none of its snapshots. They are damaged, or from a version that it cannot read.',
     steps: (setting) => [
       look('Read the error before this line.'),
-      change('After a downgrade, run the newer version again.'),
+      change('After an upgrade or a downgrade, copy the data folder, and run the version from before again.'),
       ...repairData(setting),
     ],
-    avoid: 'Do not delete the snapshots. The log no longer has their entries.',
+    avoid: KEEP_SNAPSHOTS,
     isFatal: true,
     weight: 'cause',
   },
@@ -192,7 +271,11 @@ export const messages: readonly KnownMessage[] = [
     words: ['ailed to restore snapshot'],
     pattern: /[Ff]ailed to restore snapshot/,
     meaning: 'The server could not load a snapshot into its state.',
-    steps: [look('Read the error in the line, and compare the versions of the servers.')],
+    steps: [
+      look('Read the error in the line, and compare the versions of the servers.'),
+      change('If it began with an upgrade, copy the data folder, and run the earlier version again.'),
+    ],
+    avoid: KEEP_SNAPSHOTS,
     weight: 'cause',
     isGeneric: true,
   },

@@ -1,0 +1,72 @@
+import { describe, expect, it } from 'vitest';
+import { memoryFile } from '../../src/postmortem/model/evidence.ts';
+import { answerOf } from '../../src/postmortem/report/describe-diagnosis.ts';
+import { readEvidence } from '../../src/postmortem/report/report.ts';
+
+function answer(...lines: readonly string[]) {
+  const report = readEvidence([memoryFile('a.log', Buffer.from(lines.join('\n')))]);
+  const group = report && answerOf(report).groups[0];
+  return (
+    group && { ...group, system: report.system.name, destroys: group.steps.some(({ risk }) => risk === 'destroys') }
+  );
+}
+
+const stack = (state: string, ...names: readonly string[]): readonly string[] => [
+  '',
+  `goroutine 7 [${state}]:`,
+  ...names.flatMap((name) => [`${name}(0xc000010000)`, '\t/src/file.go:12 +0x55']),
+];
+const FAULT = ['fatal error: fault', '[signal SIGBUS: bus error code=0x2 addr=0x7f00 pc=0x8f]'];
+const BOLT = 'go.etcd.io/bbolt.(*Tx).forEachPage';
+const ETCD = 'go.etcd.io/etcd/server/v3/mvcc/backend.newBackend';
+const crashOf = (caller: string): readonly string[] => [
+  ...FAULT,
+  ...stack('running', 'runtime.throw', 'runtime.sigpanic', BOLT, caller),
+];
+
+describe('a damaged bolt file', () => {
+  it.each([
+    ['vault', 'Error initializing storage of type raft: invalid database'],
+    [
+      'vault',
+      'Error initializing storage of type raft: failed to create fsm: failed to open bolt file: checksum error',
+    ],
+    ['nomad', '[ERROR] nomad: failed to start Raft: error="invalid database"'],
+    ['consul', '==> Error starting agent: Failed to start Consul server: Failed to start Raft: file size too small'],
+  ])('gets the repair of %s for: %s', (product, line) => {
+    const { cause, steps = [] } = answer(line) ?? {};
+    expect(cause?.id).toBe('store-damaged');
+    expect(steps[1]?.commands).toEqual([expect.stringContaining(`${product} operator raft remove-peer`)]);
+  });
+
+  const filler = Array.from(
+    { length: 4000 },
+    () => '2026-01-02 03:04:05.000000 I | mvcc: store.index: compact 1234567',
+  );
+  it.each([
+    ['alone', crashOf(ETCD)],
+    ['in a journal', crashOf(ETCD).map((line) => `Mar 04 08:12:55 oak etcd[9]: ${line}`)],
+    ['in a large log', [...filler, ...crashOf(ETCD), ...stack('select', ...Array.from({ length: 40 }, () => ETCD))]],
+  ])('is seen in a fault of etcd %s', (_, lines) => {
+    expect(answer(...lines)).toMatchObject({ cause: { id: 'etcd-database-fault' }, destroys: true });
+  });
+
+  it.each([
+    [['Error initializing storage of type raft: failed to open bolt file: timeout']],
+    [['==> Error starting agent: Failed to start Raft: open /data/raft/raft.db: permission denied']],
+    [[...FAULT, ...stack('running', 'runtime.throw', ETCD, BOLT)]],
+    [[...FAULT, ...stack('running', 'runtime.throw'), ...stack('select', BOLT, ETCD)]],
+    [['panic: runtime error: invalid memory address or nil pointer dereference', ...stack('running', BOLT, ETCD)]],
+  ])('is not seen in %j', (lines) => {
+    expect(answer(...lines)?.destroys).not.toBe(true);
+  });
+});
+
+it('keeps the data of a server whose version refuses its snapshot', () => {
+  const found = answer(
+    '[ERROR] agent.server.raft: failed to restore snapshot: id=2-9-1 error="object missing primary index"',
+    '[ERROR] agent: Error starting agent: error="Failed to start Raft: failed to load any existing snapshots"',
+  );
+  expect(found).toMatchObject({ cause: { id: 'snapshot-refused' }, destroys: false });
+  expect(found?.nextStep).toContain('run the earlier version again');
+});
