@@ -37,7 +37,7 @@ it('reads the entries of a segment up to the reserved space', () => {
     ],
     [[7, 3]],
   ]);
-  expect([...entriesOf(bytes, 'x')]).toEqual([
+  expect([...entriesOf(bytes, 'x')]).toMatchObject([
     { index: 5, term: 2, type: 0 },
     { index: 6, term: 2, type: 0 },
     { index: 7, term: 3, type: 0 },

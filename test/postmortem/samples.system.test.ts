@@ -477,7 +477,7 @@ it('does not compare the terms of PySyncObj, because they start again', () => {
   expect(report && describeEvidence(report)).toContain('Recover from a:');
 
   const { members, ...group } = groupOf({ a: { 1: 1, 2: 2 }, b: { 1: 1, 2: 2 }, c: { 1: 1, 2: 1, 3: 1 } });
-  const compared = members.map(({ label, disk }) => ({ label, disk: disk && { ...disk, digestAt: () => undefined } }));
+  const compared = members.map(({ label, disk }) => ({ label, disk: disk && { ...disk, reusesTerms: true } }));
   const text = describeGroups([{ ...group, members: compared }]);
   expect(text).toContain('  c ends at entry 3 of term 1.\n');
   expect(text).toContain('Its own entries 2 to 3 may have been confirmed to clients, too.');

@@ -1,5 +1,5 @@
 import { countOf } from '../../base/text.ts';
-import { mostUpToDate } from '../diagnosis/disks/compare-disks.ts';
+import { hasUnreadLog, mostUpToDate } from '../diagnosis/disks/compare-disks.ts';
 import type { GroupAnswer } from '../model/answer.ts';
 import { type Member, nameOf, namesOf } from '../facts/members.ts';
 import { all, type Phrase, say } from '../model/phrase.ts';
@@ -55,7 +55,7 @@ export function advise(situation: Situation, diagnosed: Diagnosed): Plan {
   const { disks, rivals, guide } = situation;
   const absent = findAbsentSinceFounding(diagnosed.stories, guide.firstTerm);
   // Of two clusters, the one with the longer log need not have the wanted data.
-  const newest = rivals.length > 0 || absent.length > 0 ? [] : mostUpToDate(disks);
+  const newest = rivals.length > 0 || absent.length > 0 || hasUnreadLog(disks) ? [] : mostUpToDate(disks);
   const hint =
     newest.length > 0 && say` Of the data here, that of ${labelsOf(newest)} is the newest without known damage.`;
   const setting = { ...situation.setting, hasIntactData: newest.length > 0 };

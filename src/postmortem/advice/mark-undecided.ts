@@ -1,5 +1,5 @@
 import { isFirst } from '../model/step.ts';
-import { mostUpToDate } from '../diagnosis/disks/compare-disks.ts';
+import { hasUnreadLog, mostUpToDate } from '../diagnosis/disks/compare-disks.ts';
 import type { Diagnosis } from '../diagnosis/logs/diagnose.ts';
 import type { Evidence } from '../model/evidence.ts';
 
@@ -18,6 +18,6 @@ export function markUndecided<Group extends Evidence>(
       .flatMap(({ steps }) => steps.filter(isFirst));
     const absent = copies.flatMap(({ text }) => text.flatMap((part) => (typeof part === 'string' ? [] : part.value)));
     const isUndecided = copies.length > 0 && mostUpToDate(group.members).some(({ label }) => !absent.includes(label));
-    return isUndecided ? { ...group, isUndecided } : group;
+    return isUndecided || hasUnreadLog(group.members) ? { ...group, isUndecided: true } : group;
   });
 }

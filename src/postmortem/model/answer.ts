@@ -46,7 +46,7 @@ export interface GroupAnswer<Text = string> {
 
 /** What the logs say about the state of a cluster. All texts can hold users' text. */
 export interface Answer<Text = string> {
-  /** The worst first. Empty if there are only data files. */
+  /** The worst first. Empty if there are only data files, without damage or a contradiction. */
   readonly groups: readonly GroupAnswer<Text>[];
   /** Those that no finding quotes. */
   readonly fatalLines: readonly Quote[];

@@ -72,8 +72,14 @@ export interface MemberDisk {
   readonly discarded?: number;
   /** Returns the request in an entry, such as `put a`, or `message` for one without a name. Undefined for a no-op. */
   readonly commandAt: (index: number) => string | undefined;
-  /** Returns a text that differs if two entries do. Needed where a term can be used again, so that it does not tell which entry is newer. */
-  readonly digestAt?: (index: number) => string | undefined;
+  /** Returns a value that is equal for all copies of an entry. Undefined if healthy members can store this entry differently. */
+  readonly digestAt?: (index: number) => string | number | undefined;
+  /** The system can use a term again, so terms do not tell which entry is newer. */
+  readonly reusesTerms?: boolean;
+  /** Entries up to this one can be left from before the member installed a snapshot. */
+  readonly snapshotIndex?: number;
+  /** The log can go on after `lastIndex`. By default that is so if there is a `problem`. */
+  readonly isEndUnknown?: boolean;
   /** Why the member must not start with these files. */
   readonly danger?: string;
   /** No recovery may start from these files, however new their log is. `danger` says why. */
@@ -147,6 +153,8 @@ export function storedMembers(members: readonly MemberEvidence[]): readonly Stor
   return members.flatMap(({ label, disk }) => (disk === undefined ? [] : { label, disk }));
 }
 
+export const hasUnknownEnd = ({ isEndUnknown, problem }: MemberDisk): boolean => isEndUnknown ?? problem !== undefined;
+
 /** The facts about one Raft group. */
 export interface Evidence {
   /** The name of the group. Undefined in systems with one group. */
@@ -163,6 +171,10 @@ export interface Evidence {
   readonly events: readonly LogEvent[];
   /** The newest log does not show which member to recover from. See `markUndecided`. */
   readonly isUndecided?: boolean;
+  /** The disks hold different histories. See `findContradiction`. */
+  readonly isContradictory?: boolean;
+  /** One of the products of the guide, if the data files show which. */
+  readonly product?: string | undefined;
 }
 
 /** Reads the logs and data files of one system. `systems.ts` lists all readers. */

@@ -1,7 +1,14 @@
 import { countOf, listed, pluralize } from '../../base/text.ts';
-import { committedBy, isSameEntry, mostUpToDate, withNewestLog } from '../diagnosis/disks/compare-disks.ts';
+import {
+  committedBy,
+  hasUnreadLog,
+  isSameEntry,
+  mostUpToDate,
+  withNewestLog,
+} from '../diagnosis/disks/compare-disks.ts';
 import {
   baseOf,
+  hasUnknownEnd,
   type MemberDisk,
   type MemberEvidence,
   NAMED_COMMAND,
@@ -19,12 +26,24 @@ function describeDangers(members: readonly MemberEvidence[]): readonly string[] 
   );
 }
 
+function describeUnknownEnd(label: string, disk: MemberDisk): string {
+  const known = disk.lastIndex === 0 ? '' : ` Its files can be read up to entry ${entryOf(disk)}.`;
+  return `  The last entry of ${label} is unknown, so it can have the newest log.${known} Keep a copy of its folder.`;
+}
+
 export function describeUndecided(members: readonly MemberEvidence[]): readonly string[] {
+  const reason = hasUnreadLog(members)
+    ? 'A log is missing or cannot be read.'
+    : 'If the cluster was founded again without a member, the newest log can lack your data.';
   return [
-    'The disks do not show which member to recover from. If the cluster was founded again without a member, the newest log can lack your data.',
+    `The disks do not show which member to recover from. ${reason}`,
     ...describeDangers(members),
     ...storedMembers(members).flatMap(({ label, disk }) =>
-      disk.lastIndex === 0 ? [] : [`  ${label} ends at entry ${entryOf(disk)}.`],
+      hasUnknownEnd(disk)
+        ? [describeUnknownEnd(label, disk)]
+        : disk.lastIndex === 0
+          ? []
+          : [`  ${label} ends at entry ${entryOf(disk)}.`],
     ),
   ];
 }
@@ -51,13 +70,16 @@ export function describeRecovery(members: readonly MemberEvidence[]): readonly s
   const snapshotIndex = baseOf(chosen);
   const committed = Math.max(committedBy(members), snapshotIndex);
   return [
-    hasDamage ? describeIntactChoice(labels, first.disk) : describeChoice(labels, chosen, stored.length),
+    hasDamage || stored.some(({ label, disk }) => hasUnknownEnd(disk) && !labels.includes(label))
+      ? describeIntactChoice(labels, first.disk)
+      : describeChoice(labels, chosen, stored.length),
     ...dangers,
     ...(newestLabels.includes(first.label)
       ? []
       : [`  The log of ${listed(newestLabels)} is newer, and ends at entry ${entryOf(chosen)}. Keep a copy of it.`]),
     ...members.flatMap(({ label, disk }) => {
       if (disk === undefined || newestLabels.includes(label)) return [];
+      if (hasUnknownEnd(disk)) return [describeUnknownEnd(label, disk)];
       const isOther = (index: number): boolean =>
         !disk.terms.has(index) || !terms.has(index) || !isSameEntry(disk, chosen, index);
       const base = baseOf(disk);
@@ -80,7 +102,7 @@ export function describeRecovery(members: readonly MemberEvidence[]): readonly s
               `    Its own ${entriesOf(extra, disk.commandAt)} ` +
                 (wasCommitted
                   ? `had been committed, too, so clients may count on ${themOf(extra)}.`
-                  : disk.digestAt !== undefined
+                  : disk.reusesTerms === true
                     ? 'may have been confirmed to clients, too.'
                     : `${extra.length === 1 ? 'was' : 'were'} never committed, so no client was told that ${wereStored(extra)}.`),
             ]),
@@ -109,7 +131,7 @@ function describeIntactChoice(labels: readonly string[], disk: MemberDisk): stri
 }
 
 const isLongerButOlder = (disk: MemberDisk, chosen: MemberDisk): boolean =>
-  disk.lastIndex > chosen.lastIndex && disk.lastTerm < chosen.lastTerm && chosen.digestAt === undefined;
+  disk.lastIndex > chosen.lastIndex && disk.lastTerm < chosen.lastTerm && chosen.reusesTerms !== true;
 
 const entryOf = ({ lastIndex, lastTerm }: MemberDisk): string =>
   `${lastIndex}${lastTerm === 0 ? '' : ` of term ${lastTerm}`}`;
@@ -135,8 +157,9 @@ function describeLoss(
   const [first = 0] = possible;
   const stored = storedMembers(members);
   const holders = stored.filter(({ disk }) => disk.lastIndex >= first && isSameEntry(disk, chosen, first));
+  const unknown = stored.filter(({ disk }) => hasUnknownEnd(disk) && disk.lastIndex < first);
   // With fewer disks, a missing member can complete the majority. Half of them can be one, if a member was removed.
-  const isRare = stored.length > 2 && holders.length * 2 < stored.length;
+  const isRare = stored.length > 2 && (holders.length + unknown.length) * 2 < stored.length;
   const names = `${listed(holders.map((holder) => holder.label))} ${holders.length === 1 ? 'has' : 'have'}`;
   return [
     ...loss(certain, `which had been committed, so clients count on ${themOf(certain)}`),

@@ -33,6 +33,7 @@ export function describeEvidence(report: Report): string {
 
 /** A person who brings data files wants to know how to recover. */
 function lacksRecovery({ groups, diagnosis }: Report): boolean {
+  if (groups.some(({ isContradictory }) => isContradictory === true)) return false;
   return groups.some(hasDisk) && !diagnosis.groups.some(({ steps }) => steps.some(({ risk }) => risk === 'destroys'));
 }
 
@@ -95,7 +96,8 @@ const MAX_EQUAL = 5;
 /** The most groups with details. RabbitMQ has one for each queue. */
 const MAX_DETAILED = 20;
 
-const hasDifference = ({ members }: Evidence): boolean => mostUpToDate(members).length < storedMembers(members).length;
+const hasDifference = ({ members, isUndecided }: Evidence): boolean =>
+  isUndecided === true || mostUpToDate(members).length < storedMembers(members).length;
 
 /** Answers for a group in one line. */
 function summarizeGroup(group: GroupReport): string {
@@ -141,7 +143,7 @@ function describeDifferences(members: readonly MemberEvidence[]): readonly strin
       const { disk: otherDisk } = other;
       const committed = Math.min(disk.commit ?? 0, otherDisk.commit ?? 0);
       // Entries that a snapshot has replaced can be left in the files.
-      const base = Math.max(baseOf(disk), baseOf(otherDisk));
+      const base = Math.max(baseOf(disk), baseOf(otherDisk), disk.snapshotIndex ?? 0, otherDisk.snapshotIndex ?? 0);
       const index = [...disk.terms.keys()].find(
         (at) => at > base && at <= committed && !isSameEntry(disk, otherDisk, at),
       );

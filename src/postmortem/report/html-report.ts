@@ -5,7 +5,7 @@ import { readTrace } from '../../check/traces/read-content.ts';
 import { termStyle } from '../../timeline/export/html-style.ts';
 import { hueOf, noTermHues, type TermHues } from '../../timeline/view/term-hues.ts';
 import { Timeline } from '../../timeline/timeline.ts';
-import { type MemberDisk, storedMembers } from '../model/evidence.ts';
+import { hasUnknownEnd, type MemberDisk, storedMembers } from '../model/evidence.ts';
 import type { GroupReport, Report } from './report.ts';
 import { traceOf } from './trace.ts';
 import { escapeHtml, htmlHead } from '../../base/html.ts';
@@ -114,9 +114,14 @@ function membersHtml(group: GroupReport): string {
   const stored = storedMembers(group.members);
   const isUnknown = stored.length === 1 || group.isUndecided === true;
   const rows = stored.map(({ label, disk }) => {
-    const choice = best.includes(label) ? 'yes' : 'no';
+    const choice = best.includes(label) ? 'yes' : hasUnknownEnd(disk) && disk.isDamaged !== true ? 'unknown' : 'no';
     const { term = 'not stored', lastIndex, lastTerm, commit = 'not stored' } = disk;
-    const cells = [term, `${lastIndex} of term ${lastTerm}`, commit, isUnknown ? 'unknown' : choice];
+    const cells = [
+      term,
+      hasUnknownEnd(disk) ? 'unknown' : `${lastIndex} of term ${lastTerm}`,
+      commit,
+      isUnknown ? 'unknown' : choice,
+    ];
     return `<tr><th scope="row">${escapeHtml(label)}</th>${cells.map((cell) => `<td>${cell}</td>`).join('')}</tr>`;
   });
   if (rows.length === 0) return '';
@@ -152,7 +157,7 @@ function termHuesOf(group: GroupReport): TermHues {
 function entryHtml(disk: MemberDisk, index: number, hues: TermHues): string {
   const term = disk.terms.get(index);
   if (term === undefined) {
-    return `<td class="missing">${index <= disk.lastIndex ? 'in the snapshot' : 'none'}</td>`;
+    return `<td class="missing">${index <= disk.lastIndex ? 'in the snapshot' : hasUnknownEnd(disk) ? 'unknown' : 'none'}</td>`;
   }
   const command = disk.commandAt(index);
   return `<td class="t${hueOf(term, hues) ?? 0}">term ${term}${command === undefined ? '' : ` <small>${escapeHtml(command)}</small>`}</td>`;

@@ -9,7 +9,7 @@ import { splitByGroup } from '../read/logs/group-logs.ts';
 import { findLeaderEnds, type LeaderEnd } from '../facts/history/leader-ends.ts';
 import type { LeftOut } from '../model/left-out.ts';
 import { markDamaged } from '../diagnosis/disks/mark-damaged.ts';
-import { markUndecided } from '../advice/mark-undecided.ts';
+import { addDisks } from '../advice/add-disks.ts';
 import { withOneName } from './one-name.ts';
 import { addOutputs, findProduct, printedBy, systemAskedIn } from '../advice/add-outputs.ts';
 import { plain } from '../systems/plain.ts';
@@ -74,11 +74,11 @@ export function readEvidence(
     const damagedPaths = groups.flatMap(({ members }) => members.flatMap(({ disk }) => disk?.problem?.path ?? []));
     const leftOut = findLeftOut(system, scans, new Set([...dataPaths, ...damagedPaths]), findCitedPaths(groups, used));
     const named = withOneName(groups, diagnosis, { logs, facts });
+    const product = findProduct(own, system, understood);
     return {
       system,
-      product: findProduct(own, system, understood),
-      groups: markUndecided(named.groups, named.diagnosis),
-      diagnosis: named.diagnosis,
+      product,
+      ...addDisks(named.groups, named.diagnosis, system.guide, product),
       otherSystems,
       textAt,
       leftOut: [

@@ -1,4 +1,10 @@
-import { type MemberDisk, type MemberEvidence, type StoredMember, storedMembers } from '../../model/evidence.ts';
+import {
+  hasUnknownEnd,
+  type MemberDisk,
+  type MemberEvidence,
+  type StoredMember,
+  storedMembers,
+} from '../../model/evidence.ts';
 
 /** The members to recover from: those with the newest log among the intact ones, unless a database is ahead of that log. */
 export function mostUpToDate(members: readonly MemberEvidence[]): readonly StoredMember[] {
@@ -19,7 +25,7 @@ export function withNewestLog(members: readonly MemberEvidence[]): readonly Stor
     const most = Math.max(...of.map(({ disk }) => rank(disk)));
     return of.filter(({ disk }) => rank(disk) === most);
   };
-  if (stored.some(({ disk }) => disk.digestAt !== undefined)) {
+  if (stored.some(({ disk }) => disk.reusesTerms === true)) {
     const copied = withoutRivals(stored, (copies) => copies.length * 2 ** 40 + committedBy(copies));
     return highest(({ lastIndex }) => lastIndex, copied);
   }
@@ -50,6 +56,15 @@ function withoutRivals(
   return left;
 }
 
+/** Returns true if a member that may be intact cannot be ranked, because its log is missing or encrypted. */
+export function hasUnreadLog(members: readonly MemberEvidence[]): boolean {
+  const intact = storedMembers(members).filter(({ disk }) => disk.isDamaged !== true);
+  return (
+    intact.length > 1 &&
+    intact.some(({ disk }) => hasUnknownEnd(disk) && disk.terms.size === 0 && (disk.applied ?? 0) === 0)
+  );
+}
+
 export const committedBy = (members: readonly MemberEvidence[]): number =>
   Math.max(0, ...members.flatMap(({ disk }) => [disk?.commit ?? 0, disk?.applied ?? 0]));
 
@@ -57,5 +72,7 @@ export const committedBy = (members: readonly MemberEvidence[]): number =>
 export function isSameEntry(one: MemberDisk, other: MemberDisk, index: number): boolean {
   const [term, otherTerm] = [one.terms.get(index), other.terms.get(index)];
   if (term === undefined || otherTerm === undefined) return true;
-  return term === otherTerm && one.digestAt?.(index) === other.digestAt?.(index);
+  if (term !== otherTerm) return false;
+  const [digest, otherDigest] = [one.digestAt?.(index), other.digestAt?.(index)];
+  return digest === undefined || otherDigest === undefined || digest === otherDigest;
 }

@@ -17,6 +17,7 @@ const MAX_DEPTH = 32;
 interface Meta {
   readonly root: number;
   readonly pageSize: number;
+  readonly pageCount: number;
   readonly transaction: bigint;
 }
 
@@ -63,6 +64,14 @@ export function lastTransactionIn(file: Source): bigint {
   return newestMeta(file).transaction;
 }
 
+export const UNREADABLE = 'its header or its list of buckets is damaged';
+
+/** Throws a RangeError if pages are missing at the end. */
+export function checkLength(file: Source): void {
+  const { pageCount, pageSize } = newestMeta(file);
+  if (Math.ceil(file.sizeBytes / pageSize) < pageCount) throw new RangeError(`it is cut off at byte ${file.sizeBytes}`);
+}
+
 /** The file has two metas, which are written in turn. */
 function newestMeta(file: Source): Meta {
   const pageSize = viewOf(file.read(0, HEADER + 12)).getUint32(HEADER + 8, true);
@@ -71,7 +80,14 @@ function newestMeta(file: Source): Meta {
     const view = viewOf(meta);
     if (meta.length < 64 || view.getUint32(0, true) !== MAGIC) return [];
     if (view.getBigUint64(56, true) !== fnv1a(meta.subarray(0, 56))) return [];
-    return [{ root: Number(view.getBigUint64(16, true)), pageSize, transaction: view.getBigUint64(48, true) }];
+    return [
+      {
+        root: Number(view.getBigUint64(16, true)),
+        pageSize,
+        pageCount: Number(view.getBigUint64(40, true)),
+        transaction: view.getBigUint64(48, true),
+      },
+    ];
   });
   const [newest] = metas.sort((one, other) => (one.transaction > other.transaction ? -1 : 1));
   if (newest === undefined) throw new RangeError('both headers of the Bolt file are damaged');

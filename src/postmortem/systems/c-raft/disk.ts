@@ -1,3 +1,4 @@
+import { crc32 as digestOf } from '../../../base/crc32.ts';
 import { entryRange } from '../../../timeline/describe/words.ts';
 import { viewOf } from '../../read/disks/binary.ts';
 import { damageIn, type EvidenceFile, groupByFolder, type MemberDisk } from '../../model/evidence.ts';
@@ -64,14 +65,23 @@ export function readFolder(files: readonly EvidenceFile[]): ReadFolder {
   }
   const { term, vote } = newestMetadata(files);
   if (term === undefined) state.note(files[0], 'the files with its term and vote are missing');
-  const { lastIndex, lastTerm, terms, types, problem, servers, founder } = state;
+  const { lastIndex, lastTerm, terms, types, digests, problem, servers, founder } = state;
   const commandAt = (index: number): string | undefined => typeNames[types.get(index) ?? 0];
   // A snapshot has only committed entries. The commit index itself is not stored.
   const commit = snapshotIndex || undefined;
   const info = files.find((file) => INFO.test(nameOf(file)));
   return {
     id: info && /^ID: (\d+)$/m.exec(new TextDecoder().decode(info.read()))?.[1],
-    disk: { term: term ?? lastTerm, commit, lastIndex, lastTerm, terms, commandAt, problem },
+    disk: {
+      term: term ?? lastTerm,
+      commit,
+      lastIndex,
+      lastTerm,
+      terms,
+      commandAt,
+      digestAt: (index) => digests.get(index),
+      problem,
+    },
     vote,
     servers,
     founder: terms.get(2) === 1 ? founder : undefined,
@@ -87,6 +97,8 @@ class FolderState {
   problem: MemberDisk['problem'];
   readonly terms = new Map<number, number>();
   readonly types = new Map<number, number>();
+  /** Only of commands, because other entries can end with remains of other data. */
+  readonly digests = new Map<number, number>();
   /** The index of the next entry. Undefined before the first segment. */
   #next: number | undefined;
 
@@ -131,6 +143,7 @@ class FolderState {
   #append(index: number, { term, type, data }: Entry): void {
     this.terms.set(index, term);
     this.types.set(index, type);
+    if (type === COMMAND) this.digests.set(index, digestOf(data));
     if (index > this.lastIndex) {
       this.lastIndex = index;
       // The recovery of a lost quorum ends the log with a list of members of term 1 (seen with 0.15.0), and that is the newest entry.
@@ -260,6 +273,7 @@ const table = Uint32Array.from({ length: 256 }, (_, byte) => {
 /** CRC-32 with the most significant bit first, and without any inversion. zlib and npm packages have the reflected one. */
 function crc32(bytes: Uint8Array): number {
   let value = 0;
-  for (const byte of bytes) value = (value << 8) ^ (table[(value >>> 24) ^ byte] ?? 0);
+  const { length } = bytes;
+  for (let at = 0; at < length; at += 1) value = (value << 8) ^ (table[(value >>> 24) ^ (bytes[at] ?? 0)] ?? 0);
   return value >>> 0;
 }

@@ -23,7 +23,7 @@ import { etcdMessages } from './messages.ts';
 import { describeRescue, recovery } from './recovery.ts';
 import { isWal, type ReadWal, readWal } from './wal.ts';
 import * as v from 'valibot';
-import { bigEndian, bucketsIn, readBucket } from '../../read/disks/bolt.ts';
+import { bigEndian, bucketsIn, checkLength, readBucket, UNREADABLE } from '../../read/disks/bolt.ts';
 
 /** The names of a member that has only its ID in most lines. */
 interface Known {
@@ -35,7 +35,7 @@ interface Known {
 /** Tells the system of a few pasted lines without facts. RabbitMQ writes `wal:` too, after the ID of a process. */
 const OWN_PACKAGE = /\b(?:rafthttp|etcdserver|etcdmain|(?<!> )wal)(?:: |\/\w+\.go:)/;
 
-const UNREADABLE = 'its header or its list of buckets is damaged';
+const OWN_DATABASE = /(?:^|\/)snap\/db$/;
 const DAMAGED_DATABASE = { isDamaged: true, danger: 'its database, which holds the keys, is damaged.' } as const;
 
 /** Reads etcd 3.3 to 3.7 and Docker Swarm: logs in every form, and the write-ahead logs of data folders. */
@@ -100,11 +100,16 @@ function read({ files, logs, facts }: EvidenceFiles): readonly Evidence[] {
     const read = readWal(segments);
     const ownDatabase = path.replace(/wal\/[^/]*$/, 'snap/db');
     const database = databases.get(ownDatabase);
-    // Docker Swarm has other folders, and no database.
-    const isPresent = ownDatabase !== path && files.some((file) => file.path === ownDatabase);
-    const damage = isPresent && database === undefined ? { path: ownDatabase, text: UNREADABLE } : database?.problem;
+    const damage = database?.problem;
+    const isEndUnknown = read.disk.problem !== undefined;
     const problem = read.disk.problem ?? damage;
-    const disk = { ...read.disk, applied: database?.index ?? 0, problem, ...(damage && DAMAGED_DATABASE) };
+    const disk = {
+      ...read.disk,
+      applied: database?.index ?? 0,
+      problem,
+      isEndUnknown,
+      ...(damage && DAMAGED_DATABASE),
+    };
     disks.push({ ...read, disk });
     about(read.id).labels.add(labelByPath(path));
     databases.delete(ownDatabase);
@@ -184,6 +189,7 @@ function snapshotOf({ path, index, term, problem }: ReadDatabase, disks: readonl
     lastTerm,
     terms: new Map(),
     commandAt: () => undefined,
+    isEndUnknown: problem !== undefined || OWN_DATABASE.test(path),
     problem,
     ...(problem !== undefined && DAMAGED_DATABASE),
   };
@@ -225,8 +231,13 @@ function isDatabase(file: EvidenceFile): boolean {
 
 /** Returns undefined if the file is something else. */
 function readDatabase(file: EvidenceFile): ReadDatabase | undefined {
-  if (!isDatabase(file)) return undefined;
+  const { path } = file;
   const names = new Map<string, string>();
+  if (!isDatabase(file)) {
+    return OWN_DATABASE.test(path)
+      ? { path, names, index: 0, term: undefined, problem: { path, text: UNREADABLE } }
+      : undefined;
+  }
   const meta = new Map<string, number>();
   let problem: MemberDisk['problem'];
   const decoder = new TextDecoder();
@@ -239,8 +250,9 @@ function readDatabase(file: EvidenceFile): ReadDatabase | undefined {
       const { name } = v.parse(memberSchema, decoder.decode(value));
       if (name !== '') names.set(decoder.decode(key), name);
     }
+    checkLength(file);
   } catch (error) {
     problem = damageIn(file.path, error);
   }
-  return { path: file.path, names, index: meta.get('consistent_index') ?? 0, term: meta.get('term'), problem };
+  return { path, names, index: meta.get('consistent_index') ?? 0, term: meta.get('term'), problem };
 }

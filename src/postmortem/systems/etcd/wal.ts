@@ -1,3 +1,4 @@
+import { crc32 } from '../../../base/crc32.ts';
 import { damageIn, type EvidenceFile, type MemberDisk } from '../../model/evidence.ts';
 import { bytesIn, crc32c, fieldsOf, numberIn, viewOf } from '../../read/disks/binary.ts';
 
@@ -81,13 +82,24 @@ export function readWal(segments: readonly EvidenceFile[]): ReadWal {
   const { id, cluster, votes, term, commit, lastIndex, lastTerm, terms } = state;
   for (const voted of votes.keys()) if (!state.ledTerms.has(voted)) votes.delete(voted);
   const commandAt = (index: number): string | undefined => describeRequest(() => state.requestAt(index));
-  return { id, cluster, votes, disk: { term, commit, lastIndex, lastTerm, terms, commandAt, problem } };
+  const digestAt = (index: number): number | undefined => state.digestAt(index);
+  return { id, cluster, votes, disk: { term, commit, lastIndex, lastTerm, terms, commandAt, digestAt, problem } };
 }
 
 /** Where the record of an entry begins. All requests together could fill the memory. */
 interface Place {
   readonly at: number;
   readonly file: EvidenceFile;
+  readonly digest: number | undefined;
+}
+
+/**
+ * Each founder writes the entries of term 1 itself. Each manager of Docker Swarm encrypts with its own key, and its records begin with
+ * the number of the cipher, 1 or 2.
+ */
+function digestOf(term: number, request: Uint8Array = new Uint8Array()): number | undefined {
+  const isEncrypted = request[0] === 0x08 && (request[1] === 1 || request[1] === 2) && request[2] === 0x12;
+  return term === 1 || isEncrypted ? undefined : crc32(request);
 }
 
 /** The state after the records so far. */
@@ -118,11 +130,18 @@ class WalState {
       this.id = numberIn(fields, 1).toString(16);
       this.cluster = numberIn(fields, 2).toString(16);
     } else if (type === STATE) this.#setState(valueOf(1), numberIn(fields, 2), valueOf(3));
-    else if (type === ENTRY) this.#append(valueOf(3), valueOf(2), { at, file });
-    else if (type === SNAPSHOT && valueOf(1) > this.lastIndex) {
+    else if (type === ENTRY) {
+      const term = valueOf(2);
+      this.#append(valueOf(3), term, { at, file, digest: digestOf(term, bytesIn(fields, 4)) });
+    } else if (type === SNAPSHOT && this.#isReplacedBy(valueOf(1), valueOf(2))) {
       this.terms.clear();
       [this.lastIndex, this.lastTerm] = [valueOf(1), valueOf(2)];
     }
+  }
+
+  /** A snapshot replaces a log that lacks its last entry (§7). */
+  #isReplacedBy(index: number, term: number): boolean {
+    return index > this.lastIndex || (this.terms.get(index) ?? term) !== term;
   }
 
   #setState(term: number, vote: bigint, commit: number): void {
@@ -137,6 +156,10 @@ class WalState {
     this.#places.set(index, place);
     this.ledTerms.add(term);
     [this.lastIndex, this.lastTerm] = [index, term];
+  }
+
+  digestAt(index: number): number | undefined {
+    return this.#places.get(index)?.digest;
   }
 
   /** Reads the request in an entry. */

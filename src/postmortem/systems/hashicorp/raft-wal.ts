@@ -29,6 +29,7 @@ export interface WalEntry {
   readonly index: number;
   readonly term: number;
   readonly type: number;
+  readonly data: Uint8Array;
 }
 
 /**
@@ -99,5 +100,6 @@ function entryOf(bytes: Uint8Array): WalEntry {
       if (byte < 0x80) return value;
     }
   };
-  return { index: varint(), term: varint(), type: varint() };
+  const [index, term, type, length] = [varint(), varint(), varint(), varint()];
+  return { index, term, type, data: bytes.subarray(at, at + length) };
 }

@@ -1,4 +1,5 @@
 import * as v from 'valibot';
+import { crc32 } from '../../../base/crc32.ts';
 import { ByteReader, damageIn, viewOf } from '../../read/disks/binary.ts';
 import { baseOf, type EvidenceFile, labelOf, type MemberDisk } from '../../model/evidence.ts';
 
@@ -72,6 +73,8 @@ function readGroup(files: readonly EvidenceFile[]): Omit<GroupDisk, 'group' | 'l
     term: Math.max(log.term, held.lastTerm),
     commit,
     commandAt: (index) => commands.get(index),
+    digestAt: (index) => log.digests.get(index),
+    snapshotIndex: log.snapshotIndex,
     problem,
   };
   const base = Math.max(baseOf(disk), log.deletedUpTo);
@@ -118,6 +121,7 @@ class GroupLog {
   commit = 0;
   /** A snapshot has these entries. */
   deletedUpTo = 0;
+  readonly digests = new Map<number, number>();
   #snapshotTerm = 0;
   readonly #terms = new Map<number, number>();
   readonly #commands = new Map<number, string>();
@@ -141,7 +145,10 @@ class GroupLog {
     if (previousIndex !== index - 1 || term < previousTerm || commit >= index) {
       throw new RangeError(`entry ${index} is damaged`);
     }
+    const start = reader.at;
     const commands = commandsIn(reader);
+    // The fields around the entries can depend on who sent them.
+    this.digests.set(index, crc32(data.subarray(start, reader.at)));
     this.#terms.set(index, term);
     if (commands.length > 0) this.#commands.set(index, commands.join(', '));
     this.#leaders.set(term, leader);

@@ -28,6 +28,8 @@ const recordSchema = v.object({
   prev_servers: v.optional(serversSchema),
   term: number,
   index: number,
+  /** The UUID of a transaction. */
+  eid: word,
   vote: word,
   leader: word,
   commit_index: number,
@@ -55,6 +57,7 @@ export interface ReadDatabase {
 export function readDatabase(path: string, bytes: Uint8Array): ReadDatabase {
   const terms = new Map<number, number>();
   const commands = new Map<number, string>();
+  const ids = new Map<number, string | undefined>();
   const servers = new Set<string>();
   const leaders = new Map<number, string>();
   let header: DatabaseRecord | undefined;
@@ -77,6 +80,7 @@ export function readDatabase(path: string, bytes: Uint8Array): ReadDatabase {
       for (let later = index; terms.delete(later); later += 1) discarded += 1;
       [lastIndex, lastTerm] = [index, record.term ?? lastTerm];
       terms.set(index, lastTerm);
+      ids.set(index, record.eid);
       const command = describe(record);
       if (command === undefined) commands.delete(index);
       else commands.set(index, command);
@@ -94,7 +98,18 @@ export function readDatabase(path: string, bytes: Uint8Array): ReadDatabase {
     server: header?.server_id,
     cluster: header?.cluster_id,
     servers,
-    disk: { term, commit, lastIndex, lastTerm, terms, discarded, commandAt, problem, ...(hasLeft && { danger: LEFT }) },
+    disk: {
+      term,
+      commit,
+      lastIndex,
+      lastTerm,
+      terms,
+      discarded,
+      commandAt,
+      digestAt: (index) => ids.get(index),
+      problem,
+      ...(hasLeft && { danger: LEFT }),
+    },
     leaders,
   };
 }

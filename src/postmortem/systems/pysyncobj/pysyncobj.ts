@@ -89,6 +89,7 @@ function readJournal(file: EvidenceFile, meta: EvidenceFile | undefined): Member
     terms,
     commandAt: (index) => commands.get(index),
     digestAt: (index) => digests.get(index),
+    reusesTerms: true,
     problem: damage ?? metaDamage,
   };
 }
@@ -161,7 +162,7 @@ function readDump(file: EvidenceFile): MemberDisk {
     terms: new Map(),
     commandAt: () => undefined,
     // A dump has no entries, but its term says as little as that of a journal.
-    digestAt: () => undefined,
+    reusesTerms: true,
     problem,
   };
 }

@@ -1,6 +1,6 @@
 import { ByteReader, damageIn, viewOf } from '../../read/disks/binary.ts';
 import type { EvidenceFile, MemberDisk } from '../../model/evidence.ts';
-import { describeEntry, readTerm, type Term } from './terms.ts';
+import { readEntry, readTerm, type Term } from './terms.ts';
 import { crc32 } from '../../../base/crc32.ts';
 
 // The data folder of Ra, the Raft library of RabbitMQ. The newest entries of all queues are in one write-ahead log. The folder of a queue has
@@ -100,6 +100,7 @@ class GroupLog {
   #lastApplied = 0;
   #last: Omit<Entry, 'data'> = { index: 0, term: 0 };
   readonly #terms = new Map<number, number>();
+  readonly #times = new Map<number, number | undefined>();
   readonly #commands = new Map<number, string>();
 
   addFile(file: EvidenceFile): void {
@@ -120,7 +121,8 @@ class GroupLog {
     // Each log begins with an entry 0 that says nothing.
     if (index === 0) return;
     this.#terms.set(index, term);
-    const command = describeEntry(data);
+    const { command, takenMs } = readEntry(data);
+    this.#times.set(index, takenMs);
     if (command !== undefined) this.#commands.set(index, command);
   }
 
@@ -141,6 +143,8 @@ class GroupLog {
       lastTerm: last.term,
       terms: this.#terms,
       commandAt: (index) => this.#commands.get(index),
+      digestAt: (index) => this.#times.get(index),
+      snapshotIndex: this.#snapshot.index,
       problem: this.problem,
       ...(!isListed && { danger: UNLISTED }),
     };

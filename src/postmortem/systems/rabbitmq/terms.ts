@@ -78,24 +78,31 @@ function readLargeNumber(reader: ByteReader): number {
 
 const TUPLE = 104;
 
-/** Says what an entry does. Undefined for a no-op. Messages have no names, and their content is not read. */
-export function describeEntry(data: Uint8Array): string | undefined {
+interface EntryContent {
+  /** Undefined for a no-op. Messages have no names, and their content is not read. */
+  readonly command?: string;
+  /** When the leader took the command. It tells entries apart, which the bytes do not, because each node encodes them itself. */
+  readonly takenMs?: number | undefined;
+}
+
+export function readEntry(data: Uint8Array): EntryContent {
   const reader = new ByteReader(data, 'big-endian');
   try {
     reader.u8();
-    if (reader.u8() !== TUPLE) return undefined;
+    if (reader.u8() !== TUPLE) return {};
     reader.u8();
     const type = readPart(reader);
-    if (type === 'noop') return undefined;
-    if (type !== '$usr') return 'membership';
-    // The sender of the command, and its time.
-    readPart(reader);
-    if (reader.u8() !== TUPLE) return 'other';
+    if (type === 'noop') return {};
+    if (type !== '$usr') return { command: 'membership' };
+    const metadata = readPart(reader);
+    const time: unknown = metadata instanceof Map ? metadata.get('ts') : undefined;
+    const takenMs = typeof time === 'number' ? time : undefined;
+    if (reader.u8() !== TUPLE) return { command: 'other', takenMs };
     reader.u8();
-    const command = readPart(reader);
-    return (typeof command === 'string' ? commands[command] : undefined) ?? 'other';
+    const name = readPart(reader);
+    return { command: (typeof name === 'string' ? commands[name] : undefined) ?? 'other', takenMs };
   } catch (error) {
-    if (error instanceof RangeError) return 'other';
+    if (error instanceof RangeError) return { command: 'other' };
     throw error;
   }
 }

@@ -166,7 +166,7 @@ export function joinTwoClusters(setting: Setting): readonly Step[] {
 /** The empty members are a majority, so they cannot be replaced one at a time. */
 export function recoverOldData(setting: Setting): readonly Step[] {
   const check = look(
-    'Find out which members still have your data: compare the sizes and the Raft indexes. ENDPOINTS are the client URLs of all members.',
+    'Find out which members still have your data. The sizes and the Raft indexes are a hint, but only the keys tell. ENDPOINTS are the client URLs of all members.',
     etcdctl(setting, 'endpoint status -w table', 'ENDPOINTS'),
   );
   return [
