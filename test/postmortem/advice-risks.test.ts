@@ -1,10 +1,9 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { type Setting, stepsOf } from '../../src/postmortem/model/guide.ts';
-import type { Instruction, Step } from '../../src/postmortem/model/step.ts';
-import type { SystemReader } from '../../src/postmortem/model/evidence.ts';
+import type { Instruction } from '../../src/postmortem/model/step.ts';
 import { plain } from '../../src/postmortem/systems/plain.ts';
 import { systems } from '../../src/postmortem/systems/systems.ts';
+import { adviceOf } from './all-advice.ts';
 
 const DESTRUCTIVE = new RegExp(
   [
@@ -19,17 +18,6 @@ const CHANGING = /\b(?:defrag|disarm|member (?:add|update)|systemctl (?:re)?st(?
 
 const isDestructive = (text: string): boolean => DESTRUCTIVE.test(text.replaceAll(/\b[Dd]o not [^.]*/g, ''));
 const textsOf = ({ text, commands = [] }: Instruction<string>): readonly string[] => [text, ...commands];
-
-/** All lists of steps that a system can give, in any product. */
-function adviceOf({ messages = [], guide = {}, recoveries = [] }: SystemReader): readonly (readonly Step[])[] {
-  const { products = {}, version: _, firstTerm: __, ...waysOut } = guide;
-  const settings = [undefined, ...Object.keys(products)].map((product): Setting => ({ product }));
-  const advice = [...messages.flatMap(({ steps, ifLasting }) => [steps, ifLasting?.steps]), ...Object.values(waysOut)];
-  return [
-    ...advice.flatMap((one) => settings.map((setting) => stepsOf(one, setting))),
-    ...recoveries.map(({ steps }) => steps),
-  ];
-}
 
 it.each([
   'etcdctl member remove ID',

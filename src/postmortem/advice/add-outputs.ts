@@ -1,3 +1,4 @@
+import { planOf } from '../model/describe-steps.ts';
 import { settingOf } from '../facts/setting.ts';
 import type { GroupAnswer } from '../model/answer.ts';
 import { ranks } from '../diagnosis/logs/cluster-state.ts';
@@ -75,14 +76,22 @@ function addErrors(
   // The rows tell which member does not answer.
   const hasFailure = outputs.some(({ rows }) => rows.some(({ failure }) => failure !== undefined));
   const news = errors.filter(({ kind }) => !hasFailure || !kind.name.endsWith('-no-answer'));
-  const distinct = new Map(news.map((error) => [error.kind, error]));
+  const distinct = new Map(news.map((error) => [`${error.kind.name} ${error.tlsFault}`, error]));
   const verdicts = [...distinct.values()].map((error) => judgeClientError(error, context)).sort(worstFirst);
   const [worst] = verdicts;
   if (worst === undefined) return groups;
   const [first, ...rest] = groups;
   const states = verdicts.map(({ state }) => state);
   const isExplained = first?.cause !== undefined || first?.health === 'down' || first?.health === 'degraded';
-  if (first !== undefined && isExplained) return [{ ...first, others: [...first.others, ...states] }, ...rest];
+  if (first !== undefined && isExplained) {
+    const unsealing = verdicts
+      .find(({ state }) => state.id === 'client-sealed')
+      ?.steps?.filter(({ risk }) => risk === 'changes');
+    return [
+      { ...first, ...(unsealing && planOf([...unsealing, ...first.steps])), others: [...first.others, ...states] },
+      ...rest,
+    ];
+  }
   const before =
     first === undefined
       ? []

@@ -7,7 +7,8 @@ import type { Match } from '../diagnosis/outputs/match-logs.ts';
 import { isNameOf } from './name-members.ts';
 import { isRefuted, replaceSteps, settleSteps } from './settle-steps.ts';
 import type { Survey } from '../facts/survey.ts';
-import { type Context, fetchLog, labelsOf, type Verdict } from '../diagnosis/outputs/verdict.ts';
+import { unseal } from '../systems/hashicorp/guide.ts';
+import { type Context, fetchLog, follow, labelsOf, type Verdict } from '../diagnosis/outputs/verdict.ts';
 
 function stepsOf(
   { problems: [cause], steps = [] }: Verdict,
@@ -15,7 +16,9 @@ function stepsOf(
   hasLog: boolean,
 ): readonly Step<Phrase>[] {
   const log = cause?.witnesses === undefined || hasLog ? [] : [fetchLog(labelsOf(cause.witnesses), context)];
-  return [...(cause?.steps ?? []), ...log, ...steps];
+  // To the other servers, a sealed one looks like one that is gone.
+  const mayBeSealed = context.setting.product === 'vault' && steps.some(({ risk }) => risk === 'destroys');
+  return [...(cause?.steps ?? []), ...(mayBeSealed ? follow([unseal], context) : []), ...log, ...steps];
 }
 
 /** The answer from outputs alone. */
@@ -42,6 +45,10 @@ export function answerFrom(verdict: Verdict, survey: Survey, context: Context): 
 }
 
 const isBad = ({ health }: Pick<Verdict, 'health'>): boolean => health === 'down' || health === 'degraded';
+
+/** Unsealing loses nothing, and can make any recovery needless. */
+const unsealingIn = ({ problems }: Verdict): readonly Step<Phrase>[] =>
+  problems.find(({ id }) => id === 'sealed')?.steps ?? [];
 
 function joinCautions({ avoid: one }: GroupAnswer<Phrase>, { avoid: other }: GroupAnswer<Phrase>): Phrase | undefined {
   return one !== undefined && other !== undefined && wordsOf(one) !== wordsOf(other)
@@ -87,7 +94,10 @@ export function combine(
 ): GroupAnswer<Phrase> {
   const own = answerFrom(verdict, survey, context);
   const mismatch = mismatches[match];
-  if (mismatch !== undefined && verdict.state.id !== 'separate-clusters') return keepApart(logged, own, mismatch);
+  if (mismatch !== undefined && verdict.state.id !== 'separate-clusters') {
+    const apart = keepApart(logged, own, mismatch);
+    return { ...apart, ...planOf([...unsealingIn(verdict), ...apart.steps]) };
+  }
   const { majority, problems } = verdict;
   const fromLog: Finding<Phrase> = { ...logged.state, text: say`By the log alone: ${logged.state.text}` };
   if (!isBad(logged) && logged.cause === undefined && (verdict.health !== 'unknown' || problems.length > 0)) {
@@ -101,8 +111,11 @@ export function combine(
     }
   }
   const [first] = problems;
+  const isSealed = first?.id === 'sealed';
   const isOwnCause =
-    logged.cause === undefined || (verdict.health === 'down' && first !== undefined && first.witnesses === undefined);
+    isSealed ||
+    logged.cause === undefined ||
+    (verdict.health === 'down' && first !== undefined && first.witnesses === undefined);
   const cause = isOwnCause ? first : logged.cause;
   const namesAbsent = (text: Phrase): boolean =>
     majority?.absent.some((member) => text.some((part) => isNameOf(member, part))) === true;
@@ -112,9 +125,13 @@ export function combine(
     verdict.health === 'down' || (verdict.health === 'degraded' && majority !== undefined && !isDisputed);
   const kept = replaceSteps(logged.steps, (step) => (isRefuted(step, verdict) ? [] : [step]));
   const isOutdated = kept.length < logged.steps.length && kept.every(({ risk }) => risk !== 'destroys');
-  const isOwnPlan = (isOwnCause && first !== undefined) || isOutdated || logged.steps.length === 0;
+  const isOwnPlan = (isOwnCause && first !== undefined && !isSealed) || isOutdated || logged.steps.length === 0;
   const ownSteps = stepsOf(verdict, context, logged.cause !== undefined);
-  const steps = [...[...logged.steps, ...own.steps].filter(isFirst), ...(isOwnPlan ? ownSteps : kept)];
+  const steps = [
+    ...[...logged.steps, ...own.steps].filter(isFirst),
+    ...unsealingIn(verdict),
+    ...(isOwnPlan ? ownSteps : kept),
+  ];
   const plan = settleSteps(steps, isDisputed ? { ...survey, outputs: [] } : survey, majority);
   const doubt =
     isBad(logged) &&

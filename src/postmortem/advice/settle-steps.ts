@@ -19,7 +19,11 @@ function isAnswered({ commands = [] }: Instruction<Phrase>, { outputs, members, 
   const isGiven = (line: string): boolean => {
     const command = commandIn(line);
     if (command === 'alarms') return alarms !== undefined;
-    const isWhole = outputs.some((output) => output.command === command && !output.isFiltered && !output.isDamaged);
+    // Nothing shows that each server was asked, and hashes are asked for again at one revision.
+    if (command === 'self' || command === 'hashes') return false;
+    const isWhole = outputs.some(
+      (output) => output.command === command && !output.isFiltered && !output.isDamaged && output.isHuge !== true,
+    );
     if (command === undefined || !isWhole) return false;
     if (command !== 'status' && command !== 'health') return true;
     return (

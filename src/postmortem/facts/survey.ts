@@ -1,13 +1,18 @@
 import { hostOf, isLoopback } from './members.ts';
+import { hasMask } from '../read/outputs/masked-rows.ts';
 import type { Command, Observation, Output } from '../read/outputs/observation.ts';
 
 /** A member, with the newest row of each command about it. */
 export type Surveyed = { [Key in Command]?: Observation | undefined };
 
+/** A server that has told its own state. It tells no ID, so it is not matched with a member of a list. */
+export type Self = Surveyed & { readonly self: Observation };
+
 /** The state of a cluster by all outputs. They have no times, so a later one counts as newer. */
 export interface Survey {
   readonly outputs: readonly Output[];
   readonly members: readonly Surveyed[];
+  readonly selves: readonly Self[];
   /** All members. Undefined if no output is known to have all. */
   readonly listed: readonly Surveyed[] | undefined;
   /** The newest rows that tell the alarms. Undefined if none does. */
@@ -45,9 +50,9 @@ export function surveyOf(outputs: readonly Output[]): Survey {
   for (const output of outputs) {
     const withAlarms = output.rows.filter((row) => row.alarms !== undefined);
     if (withAlarms.length > 0) alarms = withAlarms;
-    if (output.command === 'alarms') continue;
+    if (output.command === 'alarms' || output.command === 'self' || output.isHuge === true) continue;
     const found: Surveyed[] = [];
-    for (const row of withoutSharedEndpoints(output)) {
+    for (const row of withoutSharedEndpoints(output, outputs)) {
       const member = findMember(members, found, row, output.rows.length === 1) ?? {};
       if (!members.includes(member)) members.push(member);
       if (!found.includes(member)) found.push(member);
@@ -59,12 +64,37 @@ export function surveyOf(outputs: readonly Output[]): Survey {
       listed = found;
     }
   }
-  return { outputs, members, listed, alarms };
+  return { outputs, members, selves: selvesIn(outputs), listed, alarms };
 }
 
-/** All members can advertise the address of one load balancer. */
-function withoutSharedEndpoints({ command, rows }: Output): readonly Observation[] {
-  if (command !== 'members') return rows;
+/** A later output replaces an earlier one only if both name their server. One machine can ask several, so a prompt is not enough. */
+function selvesIn(outputs: readonly Output[]): readonly Self[] {
+  const rows = outputs
+    .flatMap((output) => (output.command === 'self' ? output.rows : []))
+    .map((row) => (hasMask(row.name ?? row.endpoints?.[0]) ? { ...row, name: undefined, endpoints: undefined } : row));
+  const newest = [...new Map(rows.map((row) => [row.name ?? row.endpoints?.map(bare)[0] ?? row, row])).values()];
+  return newest.map((row, at) => {
+    const isOwnHost = newest.every((other) => other === row || other.promptHost !== row.promptHost);
+    return {
+      self: {
+        ...row,
+        name: row.name ?? (isOwnHost ? row.promptHost : undefined),
+        place: newest.length > 1 ? at + 1 : undefined,
+      },
+    };
+  });
+}
+
+/** All members can advertise the address of one load balancer, and one mask can stand for several addresses. */
+function withoutSharedEndpoints({ command, rows }: Output, outputs: readonly Output[]): readonly Observation[] {
+  if (command !== 'members') {
+    const isShared = ({ id, endpoints: [url] = [] }: Observation): boolean =>
+      id !== undefined &&
+      (hasMask(url) ? outputs : [{ rows }]).some((output) =>
+        output.rows.some((other) => (other.id ?? id) !== id && other.endpoints?.[0] === url),
+      );
+    return rows.map((row) => (row.endpoints !== undefined && isShared(row) ? { ...row, endpoints: undefined } : row));
+  }
   const isOwn = (url: string): boolean => rows.filter(({ endpoints }) => endpoints?.includes(url)).length === 1;
   return rows.map((row) => ({ ...row, endpoints: row.endpoints?.filter(isOwn) }));
 }

@@ -7,6 +7,8 @@ export interface Instruction<Text> {
   readonly commands?: readonly Text[];
   /** The address of the page in the product's own manual. */
   readonly manual?: string;
+  /** What the commands print about the members can be added to the input. A test holds a real output of each. */
+  readonly asksForOutput?: true;
 }
 
 export interface Look<Text> extends Instruction<Text> {
@@ -44,6 +46,10 @@ export function look<Text = string>(text: Text, ...commands: readonly Text[]): L
   return { risk: 'looks', text, ...(commands.length > 0 && { commands }) };
 }
 
+export function askFor<Text = string>(text: Text, ...commands: readonly Text[]): Look<Text> {
+  return { ...look(text, ...commands), asksForOutput: true };
+}
+
 export function change<Text = string>(text: Text, ...commands: readonly Text[]): Change<Text> {
   return { ...look(text, ...commands), risk: 'changes' };
 }
@@ -52,10 +58,11 @@ export const isFirst = (step: Step<unknown>): boolean => step.risk === 'changes'
 
 /** Returns the step with other texts. */
 export function mapStep<From, To>(step: Step<From>, textOf: (text: From) => To): Step<To> {
-  const map = ({ text, commands, manual }: Instruction<From>): Instruction<To> => ({
+  const map = ({ text, commands, manual, asksForOutput }: Instruction<From>): Instruction<To> => ({
     text: textOf(text),
     ...(commands !== undefined && { commands: commands.map((command) => textOf(command)) }),
     ...(manual !== undefined && { manual }),
+    ...(asksForOutput && { asksForOutput }),
   });
   if (isFirst(step)) return { risk: 'changes', ...map(step), isFirst: true };
   if (step.risk !== 'destroys') return { risk: step.risk, ...map(step) };

@@ -6,7 +6,7 @@ import { findText } from '../../../postmortem/read/logs/log-text.ts';
 import { redact } from '../../../postmortem/report/redact.ts';
 import { readEvidence } from '../../../postmortem/report/report.ts';
 import { traceOf } from '../../../postmortem/report/trace.ts';
-import { describeWrappedTable } from '../../../postmortem/read/outputs/wrapped-table.ts';
+import { describeUnreadOutput } from '../../../postmortem/read/outputs/unread-output.ts';
 import { type AddCommand, EXIT, printResult, reportError, type Terminal } from '../../terminal.ts';
 import { listed, pluralize } from '../../../base/text.ts';
 import { errorMessage } from '../../../base/errors.ts';
@@ -135,8 +135,8 @@ async function open(paths: readonly string[], options: OpenOptions, terminal: Te
 function describeUnknownFiles(files: readonly EvidenceFile[], paths: readonly string[]): string {
   const [first] = files;
   if (first === undefined) return 'No file could be read.';
-  const wrapped = describeWrappedTable(files);
-  if (wrapped !== undefined) return wrapped;
+  const cause = describeUnreadOutput(files);
+  if (cause !== undefined) return cause;
   const isPiped = paths.every((path) => path === '-');
   if (files.length === 1 && findText(first) === 'empty') {
     return isPiped

@@ -2,11 +2,15 @@ import { change, look } from '../../model/step.ts';
 import type { ClientError } from '../../read/outputs/read-client-error.ts';
 import { addressOf } from '../../facts/members.ts';
 import { type Phrase, say } from '../../model/phrase.ts';
+import { unseal } from '../../systems/hashicorp/guide.ts';
+import { type Connection, explainTls } from './explain-tls.ts';
 import { adviceOfMessage, type Context, fetchLog, follow, type Verdict } from './verdict.ts';
 
 interface Meaning {
   readonly id: string;
   readonly health?: Verdict['health'];
+  /** The connection that an error of TLS in the line is about. */
+  readonly connection?: Connection;
   readonly shows: (server: Phrase) => Phrase;
   /** By default, the step is to fetch the log. */
   readonly steps?: (context: Context, server: Phrase) => NonNullable<Verdict['steps']>;
@@ -15,6 +19,7 @@ interface Meaning {
 const meanings: Readonly<Record<ClientError['kind']['name'], Meaning>> = {
   'etcd-api-certificate': {
     id: 'client-api-certificate',
+    connection: 'kubernetes',
     shows: () =>
       say`The client and the API server did not accept each other's certificate. The request did not reach etcd.`,
     steps: () => [
@@ -38,6 +43,7 @@ const meanings: Readonly<Record<ClientError['kind']['name'], Meaning>> = {
   },
   'etcd-credentials': {
     id: 'client-credentials',
+    connection: 'etcd',
     shows: () => say`The client and etcd did not accept each other's certificate or credentials.`,
     steps: () => [
       look(say`Check the CA, certificate, key and user of the client, and the dates and names in the certificates.`),
@@ -115,17 +121,20 @@ const meanings: Readonly<Record<ClientError['kind']['name'], Meaning>> = {
   },
   'hashicorp-join-failed': {
     id: 'client-join-failed',
+    connection: 'join',
     shows: () => say`This server of Vault could not join the cluster.`,
     steps: (context) => [fetchLog(say`the joining server`, context)],
+  },
+  'hashicorp-credentials': {
+    id: 'client-credentials',
+    connection: 'hashicorp',
+    shows: () => say`A connection with TLS could not be set up.`,
   },
   'hashicorp-sealed': {
     id: 'client-sealed',
     health: 'degraded',
     shows: () => say`The server of Vault that got the request is sealed, so it takes no part in Raft.`,
-    steps: (context) => [
-      change(say`Unseal it, unless it should unseal itself.`, say`vault operator unseal`),
-      fetchLog(say`that server`, context),
-    ],
+    steps: (context) => [...follow([unseal], context), fetchLog(say`that server`, context)],
   },
   'hashicorp-no-answer': {
     id: 'client-no-answer',
@@ -133,12 +142,18 @@ const meanings: Readonly<Record<ClientError['kind']['name'], Meaning>> = {
   },
 };
 
-export function judgeClientError({ kind, address, quote }: ClientError, context: Context): Verdict {
+export function judgeClientError({ kind, address, tlsFault, quote }: ClientError, context: Context): Verdict {
   const meaning = meanings[kind.name];
+  const tls = tlsFault && meaning.connection && explainTls(tlsFault, meaning.connection);
   const server = address === undefined ? say`the server` : addressOf(address);
   return {
     health: meaning.health ?? 'unknown',
-    state: { id: meaning.id, text: meaning.shows(server), basis: 'seen', lines: [quote] },
+    state: {
+      id: meaning.id,
+      text: say`${meaning.shows(server)}${tls && say` ${tls.text}`}`,
+      basis: 'seen',
+      lines: [quote],
+    },
     more: say` The error of a client does not show the state of each member.`,
     problems: [],
     steps: meaning.steps?.(context, server) ?? [
@@ -146,5 +161,6 @@ export function judgeClientError({ kind, address, quote }: ClientError, context:
       ...follow(context.system.guide?.askMembers, context),
     ],
     missing: address === undefined ? say`The log of a server.` : say`The log of ${server}.`,
+    ...(tls && { steps: [tls.step], missing: undefined }),
   };
 }

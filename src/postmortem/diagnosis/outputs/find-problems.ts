@@ -7,6 +7,7 @@ import { replaceWrongData } from '../../systems/etcd/advice/alarms.ts';
 import type { Alarm, Failure } from '../../read/outputs/observation.ts';
 import { canBeRounded } from '../../read/outputs/rounded-ids.ts';
 import { type Survey, type Surveyed, valueOf, wasRunning } from '../../facts/survey.ts';
+import { explainTls } from './explain-tls.ts';
 import { adviceOfMessage, type Context, labelOf, labelsOf, type Problem, seen, subject } from './verdict.ts';
 
 /** Gossip remembers a server for days after it has left Raft's list. */
@@ -138,6 +139,9 @@ export function findMemberProblems(
   };
   const addressesOf = (found: readonly Surveyed[]): readonly string[] =>
     found.flatMap((member) => valueOf(member, 'address') ?? []);
+  const tls = [...new Set(members.flatMap((member) => valueOf(member, 'tlsFault') ?? []))].map((fault) =>
+    explainTls(fault, 'etcd'),
+  );
   return [
     ...find('member-absent', isAbsent, describeAbsent, (names) => [
       change(say`Check that ${names} can be reached, and start what does not run.`),
@@ -146,8 +150,11 @@ export function findMemberProblems(
       'client-credentials',
       (member) => valueOf(member, 'failure') === 'credentials',
       (found) =>
-        say`${labelsOf(found)} could not be asked, because a certificate or the credentials were not accepted.`,
-      () => [look(say`Check --cacert, --cert, --key and --user, and the dates and names in the certificates.`)],
+        say`${labelsOf(found)} could not be asked, because a certificate or the credentials were not accepted.${tls.flatMap(({ text }) => say` ${text}`)}`,
+      () =>
+        tls.length > 0
+          ? tls.map(({ step }) => step)
+          : [look(say`Check --cacert, --cert, --key and --user, and the dates and names in the certificates.`)],
     ),
     ...find(
       'member-without-leader',

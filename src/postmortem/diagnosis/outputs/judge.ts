@@ -1,10 +1,13 @@
 import { majorityOf } from '../../../base/majority.ts';
 import { copyAbsent } from '../copy-absent.ts';
-import { look } from '../../model/step.ts';
+import { askFor, look } from '../../model/step.ts';
 import { nameOf } from '../../facts/members.ts';
 import { type Phrase, say } from '../../model/phrase.ts';
 import { etcdctl } from '../../systems/etcd/advice/tools.ts';
 import { findActiveAlarms, findDifferentData, findMemberProblems, isAbsent } from './find-problems.ts';
+import { MAX_MEMBERS, type Output } from '../../read/outputs/observation.ts';
+import { findDifferentHashes, withComparison } from './compare-hashes.ts';
+import { judgeSelves } from './judge-selves.ts';
 import { isNew, judgeSeparateLists, judgeSplit } from './judge-split.ts';
 import { type Survey, type Surveyed, surveyOf, valueOf } from '../../facts/survey.ts';
 import { type Context, fetchLog, follow, labelOf, labelsOf, seen, subject, type Verdict } from './verdict.ts';
@@ -13,11 +16,40 @@ const ASK_FOR_WHOLE = look(
   say`Paste the whole output in place of this one, with its command line and its IDs. Whitewater can redact the report.`,
 );
 
+export function judge(survey: Survey, context: Context, isCut: boolean): Verdict {
+  const huge = survey.outputs.find(({ isHuge }) => isHuge);
+  if (huge !== undefined) return refuse(huge);
+  const ofLists = withComparison(judgeLists(survey, context, isCut), survey, context);
+  if (survey.selves.length === 0) return ofLists;
+  return judgeSelves(
+    survey.selves,
+    survey.members.length > 0 ? ofLists : undefined,
+    askForProof(survey, context)?.steps ?? [],
+    context,
+  );
+}
+
+function refuse({ rows }: Output): Verdict {
+  return {
+    health: 'unknown',
+    state: seen('unknown', say`The outputs of commands were not judged.`, []),
+    problems: [
+      {
+        id: 'huge-output',
+        basis: 'seen',
+        text: say`An output has more than ${MAX_MEMBERS} members, which is the most that Whitewater compares.`,
+        lines: rows.map(({ quote }) => quote),
+        steps: [look(say`Paste the rows of one cluster in place of that output.`)],
+      },
+    ],
+  };
+}
+
 /**
  * `isCut`: some rows are missing, masked or unread, so no list is known to be whole, and no cluster is healthy. A missing row can also be
  * that of the leader. So a cluster is down only if the whole outputs alone say so.
  */
-export function judge(survey: Survey, context: Context, isCut: boolean): Verdict {
+function judgeLists(survey: Survey, context: Context, isCut: boolean): Verdict {
   const verdict = judgeRows(survey, context, isCut);
   const doubt = say`The output is cut or masked, so it does not show the state of the whole cluster.`;
   if (verdict.health !== 'down') {
@@ -72,7 +104,7 @@ function judgeCluster(survey: Survey, context: Context): Verdict {
   // To end an alarm takes a leader.
   const hasNoLeader =
     leader === undefined && (isLeaderless(survey) || members.some(({ status }) => status?.hasNoLeader));
-  const ofData = findDifferentData(survey, context);
+  const ofData = [...findDifferentHashes(survey, context), ...findDifferentData(survey, context)];
   const problems = hasNoLeader ? [...ofMembers, ...alarms, ...ofData] : [...alarms, ...ofData, ...ofMembers];
   const troubled = problems.flatMap(({ witnesses = [] }) => witnesses);
   const voters = listed?.filter((member) => valueOf(member, 'isVoter') !== false) ?? [];
@@ -237,7 +269,8 @@ function askForProof(
   const lacks = (isKnown: (member: Surveyed) => unknown): boolean =>
     members.length === 0 || !(listed ?? members).every(isKnown);
   const autopilot = {
-    consul: 'consul operator autopilot state',
+    // Consul has `operator autopilot state` only since 1.9.
+    consul: 'curl ADDRESS/v1/operator/autopilot/health',
     nomad: 'nomad operator autopilot health -json',
     vault: 'vault operator raft autopilot state',
   };
@@ -264,11 +297,11 @@ function askForProof(
   const commands = wanted.flatMap((command): Phrase[] => (command === false ? [] : [[command]]));
   if (commands.length === 0) return undefined;
   const has = (word: string): boolean =>
-    wanted.some((command) => command !== false && command.split(/[ =]/).includes(word));
+    wanted.some((command) => command !== false && command.split(/[ =/]/).includes(word));
   return {
     steps: [
-      look(
-        say`Add what this prints to the input, with the command line.${has('ENDPOINTS') && say` ENDPOINTS are the client URLs of all members, with commas.`}${has('ENDPOINT') && say` ENDPOINT is the client URL of a member.`}`,
+      askFor(
+        say`Add what this prints to the input, with the command line.${has('ENDPOINTS') && say` ENDPOINTS are the client URLs of all members, with commas.`}${has('ENDPOINT') && say` ENDPOINT is the client URL of a member.`}${has('ADDRESS') && say` ADDRESS is the URL of Consul's API. Since Consul 1.9, consul operator autopilot state shows the same.`}`,
         ...commands,
       ),
     ],

@@ -38,6 +38,9 @@ export function labelOf(member: Surveyed): Phrase {
   const [name, id] = [valueOf(member, 'name'), valueOf(member, 'id')];
   const address = valueOf(member, 'endpoints')?.[0] ?? valueOf(member, 'address');
   if (name !== undefined) return [{ kind: 'member', value: name }];
+  if (member.self !== undefined && address === undefined) {
+    return member.self.place === undefined ? say`this server` : say`server ${member.self.place} of the input`;
+  }
   // Every member has this address on its own machine.
   const isLocal = id !== undefined && /(?:127\.0\.0\.1|localhost):2379$/.test(address ?? '');
   return address === undefined || isLocal ? nameOf({ id }) : addressOf(address);

@@ -1,14 +1,17 @@
 import type { Quote } from '../../model/answer.ts';
+import type { TlsFault } from './tls-fault.ts';
 
 /** The commands whose outputs are read, each with its system and the pattern of its command line. */
 export const commands = {
   status: { system: 'etcd', pattern: /\bendpoint (?:-\S+ )*status\b/ },
   health: { system: 'etcd', pattern: /\bendpoint (?:-\S+ )*health\b/ },
+  hashes: { system: 'etcd', pattern: /\bendpoint (?:-\S+ )*hashkv\b/ },
   members: { system: 'etcd', pattern: /\bmember list\b/ },
   alarms: { system: 'etcd', pattern: /\balarm list\b/ },
   peers: { system: 'hashicorp', pattern: /\braft -?list-peers\b/ },
-  autopilot: { system: 'hashicorp', pattern: /\bautopilot (?:state|health)\b/ },
+  autopilot: { system: 'hashicorp', pattern: /\bautopilot[ /](?:state|health)\b/ },
   gossip: { system: 'hashicorp', pattern: /\b(?:server[ -]|consul )members\b/ },
+  self: { system: 'hashicorp', pattern: /\b(?:vault status|consul info|nomad agent-info)\b/ },
 } as const;
 
 export type Command = keyof typeof commands;
@@ -21,6 +24,8 @@ export function commandIn(text: string): Command | undefined {
 
 export type Failure = 'refused' | 'no-route' | 'no-name' | 'credentials' | 'no-answer';
 export type Alarm = 'NOSPACE' | 'CORRUPT';
+type VaultRole = 'active' | 'standby' | 'unsealed' | 'sealed' | 'uninitialized' | 'removed';
+export type Role = VaultRole | 'leader' | 'follower' | 'candidate' | 'shutdown' | 'client';
 
 /** What a row of an output says about one member. A field is undefined if the row does not tell it. */
 export interface Row {
@@ -51,6 +56,19 @@ export interface Row {
   /** Those of the whole cluster. */
   readonly alarms?: readonly { readonly type: Alarm; readonly id: string | undefined }[] | undefined;
   readonly hasOtherError?: boolean | undefined;
+  readonly tlsFault?: TlsFault | undefined;
+  readonly hash?: number | undefined;
+  readonly compactRevision?: number | undefined;
+  readonly role?: Role | undefined;
+  readonly leaderAddress?: string | undefined;
+  readonly lastLogTerm?: number | undefined;
+  readonly hasNoMembers?: boolean | undefined;
+  /** This Vault does not store its data with Raft. */
+  readonly hasOtherStorage?: boolean | undefined;
+  /** The machine on which the command was typed. */
+  readonly promptHost?: string | undefined;
+  /** Counts the servers of the input from 1, if it has several. */
+  readonly place?: number | undefined;
 }
 
 export interface Observation extends Row {
@@ -67,7 +85,12 @@ export interface Output {
   readonly isFiltered: boolean;
   /** It is cut or masked. */
   isDamaged: boolean;
+  /** It has more than {@link MAX_MEMBERS} members. Only its first row is kept. */
+  readonly isHuge?: boolean;
 }
+
+/** Far more than a cluster has. Each member is compared with each other one. */
+export const MAX_MEMBERS = 100;
 
 const failures: readonly (readonly [Failure, RegExp])[] = [
   ['credentials', /x509:|tls:|handshake failed|permission denied|user name is empty|authentication failed/i],

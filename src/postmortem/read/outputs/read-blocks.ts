@@ -1,6 +1,7 @@
 import { type Command, failureIn, healthRow, readErrors, type Row } from './observation.ts';
 import { commandOfHeader, readBareRow, readCells, zipCells } from './read-cells.ts';
 import { readJson } from './read-json.ts';
+import { readAgentInfo, readVaultStatus } from './read-self.ts';
 
 /** Lines of one output, up to the one before `end`. A row is undefined if it is cut off or has an unknown form. */
 export interface Block {
@@ -20,7 +21,10 @@ export function readBlock(lines: readonly string[], at: number, typed: Command |
     readTable(lines, at) ??
     readColumns(lines, at) ??
     readAutopilot(lines, at) ??
+    readVaultTable(lines, at, typed) ??
+    readSections(lines, at) ??
     readDocument(lines, at, typed) ??
+    readHash(lines, at, typed) ??
     readLine(lines, at)
   );
 }
@@ -116,9 +120,60 @@ function readAutopilot(lines: readonly string[], start: number): Block | undefin
   return { end, rows: isCut ? [...lostLeader, ...rows, { at: start, row: undefined }] : rows, isWhole: true };
 }
 
+const VAULT_FIELD =
+  /^((?:Recovery )?Seal Type|Initialized|Sealed|Total (?:Recovery )?Shares|Threshold|Unseal (?:Progress|Nonce)|Seal Migration in Progress|Version|Build Date|Storage Type|Cluster (?:Name|ID)|Removed From Cluster|HA (?:Enabled|Cluster|Mode)|Active (?:Since|Node Address)|Performance Standby (?:Node|Last Remote WAL)|Raft (?:Committed|Applied) Index|Last WAL|Warnings)\s+(\S.*)$/;
+
+/** Reads the table of `vault status`. */
+function readVaultTable(lines: readonly string[], start: number, typed: Command | undefined): Block | undefined {
+  const cells: Record<string, string> = {};
+  let [at, end] = [start, /^Key\s+Value$/.test(lines[start] ?? '') ? start + 1 : start];
+  for (let line = lines[end]; line !== undefined; line = lines[++end]) {
+    if (/^[-\s]*$/.test(line)) continue;
+    const [, title, value = ''] = VAULT_FIELD.exec(line) ?? [];
+    if (title === undefined || title.toLowerCase() in cells) break;
+    cells[title.toLowerCase()] = value;
+    if (title === 'Sealed' || (title === 'HA Mode' && cells.sealed === 'false')) at = end;
+  }
+  if (Object.keys(cells).length < (typed === 'self' ? 1 : 3)) return undefined;
+  return { end, rows: [{ at, row: readVaultStatus(cells) }], isWhole: true, isFramed: true };
+}
+
+const SECTION = /^(agent|build|client|consul|license|nomad|raft|runtime|serf\w*|vault):?$/;
+
+/** Reads the text of `consul info` or `nomad agent-info`. */
+function readSections(lines: readonly string[], start: number): Block | undefined {
+  if (!SECTION.test(lines[start] ?? '')) return undefined;
+  const sections: Record<string, Record<string, string>> = {};
+  let cells: Record<string, string> = {};
+  let [at, end, last] = [start, start, ''];
+  for (let line = lines[end]; line !== undefined; line = lines[++end]) {
+    const title = SECTION.exec(line)?.[1];
+    const [, key, value = ''] = /^([\w.]+)\s+=\s*(.*)$/.exec(line) ?? [];
+    // The sections are sorted, so an earlier title begins the next output.
+    if (title !== undefined && title > last) {
+      [cells, last] = [{}, title];
+      sections[title] = cells;
+    } else if (key !== undefined) {
+      cells[key.replaceAll('_', '')] = value;
+      if (key === 'state' || key === 'server') at = end;
+    } else if (line !== '' && !/Suffrage:|Address:|\]$|^\.{3}$/.test(line)) break;
+  }
+  const row = readAgentInfo(sections);
+  if (row === undefined && sections.raft?.appliedindex === undefined) return undefined;
+  return { end, rows: [{ at, row }], isWhole: true, isFramed: true };
+}
+
+/** Reads a line of `endpoint hashkv` in the default format, which only its command line or its port tells from other text. */
+function readHash(lines: readonly string[], at: number, typed: Command | undefined): Block | undefined {
+  const [, endpoint, hash] = /^(\S+:\d+), (\d{1,10})(?:, \d+)?$/.exec(lines[at] ?? '') ?? [];
+  if (endpoint === undefined || !(typed === undefined ? endpoint.endsWith(':2379') : typed === 'hashes'))
+    return undefined;
+  return { end: at + 1, rows: [{ at, row: readCells('hashes', { endpoint, hash }) }], isWhole: false };
+}
+
 const MAX_JSON_LINES = 1000;
 const JSON_START =
-  /^\[?\s*\{\s*(?:\}|"(?:endpoint|header|members|alarms|servers|healthy|request_id|data|name|addr|failure_?tolerance|index)")/i;
+  /^\[?\s*\{\s*(?:\}|"(?:endpoint|header|members|alarms|servers|healthy|request_id|data|name|addr|failure_?tolerance|index|config|initialized)"|"type": ?"[\w-]+",\s*"initialized")/i;
 
 function readDocument(lines: readonly string[], at: number, typed: Command | undefined): Block | undefined {
   if (!/^[[{]/.test(lines[at] ?? '') || !JSON_START.test(lines.slice(at, at + 5).join(''))) return undefined;
@@ -130,7 +185,7 @@ function readDocument(lines: readonly string[], at: number, typed: Command | und
   } while (depth > 0 && end < Math.min(lines.length, at + MAX_JSON_LINES));
   const json = lines.slice(at, end).join('');
   const rows = readJson(json, typed === 'alarms').map((row) => {
-    const name = row?.endpoints?.[0] ?? row?.name;
+    const name = row?.endpoints?.[0] ?? row?.name ?? 'sealed';
     return {
       at:
         at +
@@ -161,8 +216,9 @@ function readSimple(line: string): Row | undefined {
   const [, checked, not, error = ''] =
     /^(\S+) is (un)?healthy: ((?:successfully committed|failed to (?:commit|connect)).*)/.exec(line) ?? [];
   if (checked !== undefined) return healthRow(checked, not === undefined, error);
-  const [, silent, reason = ''] = /^Failed to get the status of endpoint (\S+) \((.*)/.exec(line) ?? [];
-  if (silent !== undefined) return { command: 'status', endpoints: [silent], failure: failureIn(reason) };
+  const [, asked, silent, reason = ''] = /^Failed to get the (status|hash) of endpoint (\S+) \((.*)/.exec(line) ?? [];
+  if (silent !== undefined)
+    return { command: asked === 'hash' ? 'hashes' : 'status', endpoints: [silent], failure: failureIn(reason) };
   if (/^(?:memberID: ?\d+ +)?alarm: ?(?:NOSPACE|CORRUPT)$/.test(line)) {
     return { command: 'alarms', alarms: readErrors(line).alarms };
   }

@@ -6,6 +6,7 @@ export type Cells = Readonly<Record<string, string | undefined>>;
 const headers: readonly (readonly [Command, readonly string[]])[] = [
   ['status', ['endpoint', 'id', 'version']],
   ['health', ['endpoint', 'health']],
+  ['hashes', ['endpoint', 'hash']],
   ['members', ['id', 'status', 'peer addrs']],
   ['peers', ['node', 'address', 'state', 'voter']],
   ['gossip', ['name', 'address', 'port', 'status', 'leader']],
@@ -17,7 +18,7 @@ export function commandOfHeader(titles: readonly string[]): Command | undefined 
 }
 
 const flagOf = (cell = ''): boolean | undefined => (/^(?:true|false)$/i.test(cell) ? /^t/i.test(cell) : undefined);
-const numberOf = (cell = ''): number | undefined => (/^\d+$/.test(cell) ? Number(cell) : undefined);
+export const numberOf = (cell = ''): number | undefined => (/^\d+$/.test(cell) ? Number(cell) : undefined);
 
 function bytesOf(cell = ''): number | undefined {
   const [, count, unit] = /^(\d+(?:\.\d+)?) ?([kMGT]?)B$/.exec(cell) ?? [];
@@ -97,6 +98,11 @@ export function readCells(command: Command, cells: Cells): Row | undefined {
         index: numberOf(cells['last index']),
       };
     }
+    case 'hashes': {
+      const hash = numberOf(cells.hash);
+      return !endpoint || hash === undefined ? undefined : { command, endpoints: [endpoint], hash };
+    }
+    case 'self':
     case 'alarms':
       return undefined;
   }

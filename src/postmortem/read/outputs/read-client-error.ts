@@ -1,4 +1,5 @@
 import type { Quote } from '../../model/answer.ts';
+import { type TlsFault, tlsFaultIn } from './tls-fault.ts';
 
 interface Kind<Name = (typeof kinds)[number]['name']> {
   readonly name: Name;
@@ -13,6 +14,7 @@ export interface ClientError {
   readonly kind: Kind;
   readonly address: string | undefined;
   readonly product: string | undefined;
+  readonly tlsFault: TlsFault | undefined;
   readonly quote: Quote;
 }
 
@@ -81,6 +83,12 @@ const kinds = [
     pattern: /No known Consul servers|No path to (?:region|datacenter)/,
   },
   { name: 'hashicorp-join-failed', system: 'hashicorp', pattern: /failed to join raft cluster/ },
+  {
+    name: 'hashicorp-credentials',
+    system: 'hashicorp',
+    pattern: /x509: |tls: |HTTP response to HTTPS client|HTTP request to an HTTPS server/,
+    client: HASHICORP,
+  },
   { name: 'hashicorp-sealed', system: 'hashicorp', pattern: /Vault is sealed/ },
   {
     name: 'hashicorp-no-answer',
@@ -92,7 +100,7 @@ const kinds = [
 
 /** Servers log the same errors, but after a time or a level. */
 const START =
-  /^(?:Error[: ]|error(?::| execution phase)|Failed to (?:retrieve|query)|\* |The connection to|Unable to connect|No cluster leader$)/;
+  /^(?:Error[: ]|error(?::| execution phase)|Failed to (?:retrieve|query)|\* |The connection to|Unable to connect|Client sent an HTTP|No cluster leader$)/;
 
 const products: readonly (readonly [string, RegExp])[] = [
   ['kubeadm', /execution phase/],
@@ -110,6 +118,7 @@ export function readClientError(line: string, before: string): Omit<ClientError,
   return (
     kind && {
       kind,
+      tlsFault: tlsFaultIn(text),
       address: kind.pattern.exec(text)?.[1],
       product: products.find(([, pattern]) => pattern.test(whole))?.[0],
     }

@@ -1,6 +1,7 @@
 import * as v from 'valibot';
 import { healthRow, readErrors, type Row, toHex } from './observation.ts';
 import { readCells } from './read-cells.ts';
+import { readAgentInfo, readVaultStatus } from './read-self.ts';
 
 /** Marks a number that was too long for a double, and is now a string. With `--hex`, etcdctl writes strings itself. */
 const DECIMAL = '#';
@@ -39,6 +40,17 @@ const statuses = v.array(
     }),
   }),
 );
+const hashes = v.array(
+  v.object({
+    endpoint: v.string(),
+    hashkv: v.object({
+      header: v.object({ clusterid: id, memberid: id, revision: v.number() }),
+      hash: v.number(),
+      compactrevision: count,
+      hashrevision: count,
+    }),
+  }),
+);
 const healths = v.array(v.object({ endpoint: v.string(), health: v.boolean(), error: text }));
 const memberList = v.object({
   members: v.array(v.object({ id, name: text, peerurls: v.array(v.string()), clienturls: texts, islearner: flag })),
@@ -49,6 +61,22 @@ const peerList = v.object({
   servers: v.array(
     v.object({ id: text, node: text, nodeid: text, address: v.string(), leader: v.boolean(), voter: v.boolean() }),
   ),
+});
+const vaultStatus = v.object({
+  initialized: v.boolean(),
+  sealed: v.boolean(),
+  storagetype: text,
+  clusterid: text,
+  removedfromcluster: flag,
+  haenabled: flag,
+  isself: flag,
+  leaderaddress: text,
+  leaderclusteraddress: text,
+  raftcommittedindex: count,
+});
+const agentInfo = v.object({
+  member: v.object({ name: text }),
+  stats: v.record(v.string(), v.record(v.string(), v.string())),
 });
 const vaultPeers = v.object({ config: v.unknown() });
 const vaultAnswer = v.object({ data: v.looseObject({}) });
@@ -90,7 +118,9 @@ export function readJson(json: string, isAlarmList: boolean): readonly (Row | un
   const parsed = v.safeParse(v.pipe(v.string(), v.parseJson()), normalized);
   if (!parsed.success) return [];
   if (isAlarmList && v.is(noAlarms, parsed.output)) return [{ command: 'alarms', alarms: [] }];
-  return readEtcd(parsed.output) ?? readHashicorp(parsed.output);
+  return (
+    readEtcd(parsed.output) ?? readHashes(parsed.output) ?? readSelf(parsed.output) ?? readHashicorp(parsed.output)
+  );
 }
 
 function readEtcd(value: unknown): readonly Row[] | undefined {
@@ -137,6 +167,41 @@ function readEtcd(value: unknown): readonly Row[] | undefined {
         type: alarm === 1 ? 'NOSPACE' : 'CORRUPT',
       })),
     },
+  ];
+}
+
+function readHashes(value: unknown): readonly Row[] | undefined {
+  const read = v.safeParse(hashes, [value].flat());
+  if (!read.success) return undefined;
+  return read.output.map(({ endpoint, hashkv: { header, hash, compactrevision = 0, hashrevision } }) => ({
+    command: 'hashes',
+    endpoints: [endpoint],
+    id: header.memberid,
+    clusterId: header.clusterid,
+    hash,
+    revision: hashrevision ?? header.revision,
+    compactRevision: compactrevision,
+  }));
+}
+
+function readSelf(value: unknown): readonly (Row | undefined)[] | undefined {
+  if (v.is(agentInfo, value)) {
+    const row = readAgentInfo(value.stats);
+    return [row && { ...row, name: value.member.name || undefined }];
+  }
+  if (!v.is(vaultStatus, value)) return undefined;
+  return [
+    readVaultStatus({
+      initialized: String(value.initialized),
+      sealed: String(value.sealed),
+      'storage type': value.storagetype,
+      'cluster id': value.clusterid,
+      'removed from cluster': String(value.removedfromcluster),
+      ...(value.haenabled === true && { 'ha mode': value.isself === true ? 'active' : 'standby' }),
+      'ha cluster': value.leaderclusteraddress,
+      'active node address': value.leaderaddress || '<none>',
+      'raft committed index': String(value.raftcommittedindex),
+    }),
   ];
 }
 

@@ -2,9 +2,11 @@ import type { Quote } from '../../model/answer.ts';
 import { quoteLine } from '../../model/quote-line.ts';
 import type { LogLine } from '../../model/evidence.ts';
 import { type ClientError, readClientError } from './read-client-error.ts';
-import { isMasked } from './masked-rows.ts';
-import { commandIn, commands, failureIn, type Observation, type Output, type Row } from './observation.ts';
+import { hasMask, isMasked } from './masked-rows.ts';
+import { commandIn, commands, failureIn, MAX_MEMBERS, type Observation, type Output, type Row } from './observation.ts';
 import { type Block, BORDER, readBlock } from './read-blocks.ts';
+import { serverAskedBy } from './read-self.ts';
+import { tlsFaultIn } from './tls-fault.ts';
 
 /** What commands have printed, in the order of the files and their lines. */
 export interface Printed {
@@ -17,7 +19,7 @@ export interface Printed {
 }
 
 const PROMPT =
-  /^(?:(?:\[[^\]]*@[^\]]*\]|(?:[\w.-]+|I have no name!)@[^\s$#]+(?: \S+)?|[\w.:~/-]*|PS [^>]+) ?[$#%>❯➜](?: |$)|\+ |(?:sudo |[A-Z_]+=\S+ )*(?:\S*\/)?(?:etcdctl|kubectl|(?:vault|consul|nomad) (?:operator|server|members))\s?(?!\S*[:|]))/;
+  /^(?:(?:\[[^\]]*@[^\]]*\]|(?:[\w.-]+|I have no name!)@[^\s$#]+(?: \S+)?|[\w.:~/-]*|PS [^>]+) ?[$#%>❯➜](?: |$)|\+ |(?:sudo |[A-Z_]+=\S+ )*(?:\S*\/)?(?:etcdctl|kubectl|(?:vault|consul|nomad) (?:operator|server|members|status|info|agent-info))\s?(?!\S*[:|]))/;
 /** The client library logs each failed attempt before etcdctl prints its result. */
 const RETRY = /^\{"level":"warn".*(?:retrying of unary invoker failed|"ETCDCTL_API=3")/;
 /** A format that the client lacks says nothing about the cluster. */
@@ -92,9 +94,12 @@ export function readOutputs(
       isAfterCut = cuts.length > 0 || (isAfterCut && !block.isWhole);
       unread.push(...cuts.map(quoteAt));
       for (const [count, { at: place, row }] of block.rows.entries()) {
-        if (row !== undefined) add({ ...explainRow(row, typed, retries), quote: quoteAt(place) }, count > 0);
+        if (row !== undefined)
+          add({ ...explainRow(row, typed, retries, lines[place] ?? ''), quote: quoteAt(place) }, count > 0);
         else if (open !== undefined) open.isDamaged = true;
       }
+      // The next output can be of another server.
+      if (open?.command === 'self') typed = '';
       takeUpTo(block.end);
       at = block.end - 1;
     } else if (error !== undefined || (open !== undefined && line === 'Error: unhealthy cluster')) {
@@ -114,6 +119,7 @@ export function readOutputs(
     } else [from, retries] = [at + 1, []];
   }
   const unmasked = outputs.map((output) => {
+    if (isHuge(output)) return { ...output, rows: output.rows.slice(0, 1), isHuge: true };
     const masked = new Set(output.rows.filter((row) => isMasked(row, output)));
     unread.push(...[...masked].map(({ quote }) => quote));
     // Rows with the same mask would count as one member.
@@ -139,8 +145,11 @@ function findCuts(lines: readonly string[], start: number, { rows, end, isWhole,
   return [...unread, ...lines.slice(first, last + 1).flatMap((line, at) => (OMISSION.test(line) ? first + at : []))];
 }
 
+const isHuge = ({ rows }: Output): boolean =>
+  new Set(rows.map(({ id, name, endpoints }) => id ?? name ?? endpoints?.[0])).size > MAX_MEMBERS;
+
 const isRepeated = (one: Row, other: Row): boolean =>
-  one.command === 'members'
+  one.command === 'members' || (one.id !== undefined && hasMask(one.endpoints?.[0]))
     ? one.id === other.id
     : one.endpoints !== undefined && one.endpoints[0] === other.endpoints?.[0];
 
@@ -170,7 +179,11 @@ function isEmptyAlarmList(typed: string, lines: readonly string[], at: number, b
 }
 
 /** Adds what only the lines before a row tell. */
-function explainRow(row: Row, typed: string, retries: readonly string[]): Row {
+function explainRow(row: Row, typed: string, retries: readonly string[], line: string): Row {
+  if (row.command === 'self') return { ...serverAskedBy(typed), ...row };
+  // The header has the current revision, whichever was hashed.
+  if (row.hash !== undefined) return { ...row, revision: Number(/--rev[= ](\d+)/.exec(typed)?.[1]) || row.revision };
+  if (row.failure === 'credentials') return { ...row, tlsFault: tlsFaultIn(line) };
   // This command prints the alarms that it has cleared.
   if (row.command === 'alarms' && typed.includes('alarm disarm')) return { ...row, alarms: [] };
   if (row.failure !== 'no-answer') return row;
@@ -178,5 +191,5 @@ function explainRow(row: Row, typed: string, retries: readonly string[]): Row {
   const retry = [...retries]
     .reverse()
     .find((line) => line.includes(line.includes('dial tcp ') ? `dial tcp ${address}:` : `/${address}"`));
-  return { ...row, failure: failureIn(retry ?? '') };
+  return { ...row, failure: failureIn(retry ?? ''), tlsFault: tlsFaultIn(retry ?? '') };
 }

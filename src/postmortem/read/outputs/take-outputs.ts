@@ -13,6 +13,8 @@ export const outputWords = [
   ', started, ',
   'B, true, ',
   'B, false, ',
+  'B |      true |',
+  'B |     false |',
   'Failed to get the status of endpoint',
   'is healthy: successfully',
   'is unhealthy: failed to',
@@ -20,6 +22,8 @@ export const outputWords = [
   'Raft Version  ',
   '    Voter',
   'Failure Tolerance:',
+  'Seal Type  ',
+  'last_log_index = ',
 ];
 
 /** Separates what commands have printed from what servers have logged, so that a client is not taken for a member. */

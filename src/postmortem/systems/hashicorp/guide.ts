@@ -80,6 +80,8 @@ function instruct(
     : { text, commands: [product].flatMap(commandOf) };
 }
 
+const ask: typeof instruct = (...parts) => ({ ...instruct(...parts), asksForOutput: true });
+
 function manualOf(setting: Setting): { readonly manual?: string } {
   const manual = productOf(setting)?.manual;
   return manual === undefined ? {} : { manual };
@@ -105,7 +107,7 @@ function saveSnapshot(setting: Setting, text: string): Instruction<string> {
 }
 
 export function listPeers(setting: Setting, text: string): Step {
-  return { risk: 'looks', ...instruct(setting, text, (product) => product.listPeers) };
+  return { risk: 'looks', ...ask(setting, text, (product) => product.listPeers) };
 }
 
 export function removePeer(setting: Setting, text: string): Destruction<string> {
@@ -117,7 +119,7 @@ export function removePeer(setting: Setting, text: string): Destruction<string> 
     requires: {
       fact: 'others-have-majority',
       text: 'The other servers have a leader, and are a majority of the voters.',
-      check: instruct(
+      check: ask(
         setting,
         'Check that the other servers are healthy and have a leader.',
         ({ showHealth }) => showHealth,
@@ -157,7 +159,7 @@ export function writePeersFile(setting: Setting, condition: string): Step {
     requires: {
       fact: 'manual-check',
       text: 'No server leads, and those that you leave out never return with their old data.',
-      check: instruct(
+      check: ask(
         setting,
         sentences(
           'Ask each remaining server for its leader and its Raft index. The one with the highest index must stay. So must an intact one that shows no index, because it can have the newest data.',

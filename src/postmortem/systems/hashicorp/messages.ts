@@ -1,6 +1,6 @@
 import type { Setting } from '../../model/guide.ts';
 import { BAD_HEADER, damagedPages, faultInBolt } from '../bolt-damage.ts';
-import { change, look, type Step } from '../../model/step.ts';
+import { askFor, change, look, type Step } from '../../model/step.ts';
 import type { KnownMessage } from '../../model/known-message.ts';
 import { changeAddress, listPeers, removePeer, repairData, replaceServer, writePeersFile } from './guide.ts';
 
@@ -475,7 +475,7 @@ export const messages: readonly KnownMessage[] = [
     meaning:
       'Raft has a leader, but gossip has no healthy server at its address. So this server cannot forward requests.',
     steps: [
-      look(
+      askFor(
         'Compare the gossip members with the Raft member list. Check the gossip port, 8301 by default, for TCP and UDP.',
         'consul members',
         'consul operator raft list-peers -stale',
@@ -551,7 +551,7 @@ export const messages: readonly KnownMessage[] = [
     pattern: /failed to get raft challenge|raft bootstrap init call/,
     meaning: 'The server asked to join, and no active Vault server accepted the request.',
     steps: [
-      look(
+      askFor(
         'Ask the server at the join ADDRESS. It must be reachable, initialized and unsealed, and know a leader.',
         'vault status -address=ADDRESS',
       ),
@@ -631,7 +631,9 @@ export const messages: readonly KnownMessage[] = [
     words: ['active cluster node not found'],
     pattern: /local node not active but active cluster node not found/,
     meaning: 'A standby server knows no active Vault server, so it cannot forward requests.',
-    steps: [look('Ask each server for its state. A majority of the voters must run and be unsealed.', 'vault status')],
+    steps: [
+      askFor('Ask each server for its state. A majority of the voters must run and be unsealed.', 'vault status'),
+    ],
     weight: 'symptom',
   },
   {

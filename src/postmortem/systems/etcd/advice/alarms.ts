@@ -1,13 +1,13 @@
 // The ways out of the two alarms of etcd.
 import type { Setting } from '../../../model/guide.ts';
-import { change, look, type Step } from '../../../model/step.ts';
+import { askFor, change, type Step } from '../../../model/step.ts';
 import { proceduresOf } from './procedures.ts';
 import { replaceMember } from './repairs.ts';
 import { etcdctl, isBefore3x, manualOf } from './tools.ts';
 
 function listAlarms(setting: Setting): Step {
   const reason = isBefore3x(setting, 6) ? '' : ', because from etcd 3.6 on the log cannot tell';
-  return look(
+  return askFor(
     `Check that the alarm is still on${reason}. ENDPOINT is the client URL of a member.`,
     etcdctl(setting, 'alarm list'),
   );
@@ -28,6 +28,7 @@ export function freeQuota(setting: Setting): readonly Step[] {
         check: {
           text: 'Read the current REVISION from the field "revision". Find out whether a client reads older ones. Kubernetes copes without them.',
           commands: [etcdctl(setting, 'endpoint status -w json')],
+          asksForOutput: true,
         },
       },
       loses: 'All earlier values of the keys are lost. Their current values stay.',
@@ -41,7 +42,7 @@ export function freeQuota(setting: Setting): readonly Step[] {
 }
 
 export function compareHashes(setting: Setting): Step {
-  return look(
+  return askFor(
     'Compare the hashes of the members at one revision. ENDPOINTS are their client URLs, with commas. A hash does not tell which data is right, so also compare keys that you know.',
     etcdctl(setting, 'endpoint hashkv -w json', 'ENDPOINTS'),
   );

@@ -60,8 +60,13 @@ function ofEtcd(setting: Setting): Procedures {
     status: {
       text: 'Ask all members whether they have a leader. ENDPOINTS are their client URLs, with commas.',
       commands: [etcdctl(setting, 'endpoint status -w table', 'ENDPOINTS')],
+      asksForOutput: true,
     },
-    list: { text: 'List the members. ENDPOINT is the client URL of one that has a leader.', commands: [list] },
+    list: {
+      text: 'List the members. ENDPOINT is the client URL of one that has a leader.',
+      commands: [list],
+      asksForOutput: true,
+    },
     backUp: {
       text: 'Save a backup in a new file BACKUP. ENDPOINT is the client URL of a working member that has your data.',
       commands: [etcdctl(setting, 'snapshot save BACKUP')],

@@ -1,6 +1,6 @@
 // Repairs of the members of a cluster.
 import type { Setting } from '../../../model/guide.ts';
-import { change, type Destruction, look, type Step } from '../../../model/step.ts';
+import { askFor, change, type Destruction, type Step } from '../../../model/step.ts';
 import { proceduresOf } from './procedures.ts';
 import { etcdctl, etcdutlOf, isBefore3x, isRancher, manualOf, toolNoteOf } from './tools.ts';
 
@@ -140,7 +140,7 @@ function ifSideHasData(step: Destruction<string>, text: string, check: Step): St
 }
 
 export function joinTwoClusters(setting: Setting): readonly Step[] {
-  const check = look(
+  const check = askFor(
     'Find out which cluster has your data: compare the sizes and the Raft indexes. ENDPOINTS are the client URLs of all members, and the log of each has its cluster ID.',
     etcdctl(setting, 'endpoint status -w table', 'ENDPOINTS'),
   );
@@ -165,7 +165,7 @@ export function joinTwoClusters(setting: Setting): readonly Step[] {
 
 /** The empty members are a majority, so they cannot be replaced one at a time. */
 export function recoverOldData(setting: Setting): readonly Step[] {
-  const check = look(
+  const check = askFor(
     'Find out which members still have your data. The sizes and the Raft indexes are a hint, but only the keys tell. ENDPOINTS are the client URLs of all members.',
     etcdctl(setting, 'endpoint status -w table', 'ENDPOINTS'),
   );
