@@ -4,7 +4,7 @@ import { describeLeftOut, type LeftOut } from '../src/postmortem/model/left-out.
 import { readEvidence } from '../src/postmortem/report/report.ts';
 import { setAsideOwnFiles } from '../src/postmortem/read/set-aside.ts';
 import { unpack } from '../src/postmortem/read/unpack.ts';
-import { describeWrappedTable } from '../src/postmortem/read/outputs/wrapped-table.ts';
+import { describeUnreadOutput } from '../src/postmortem/read/outputs/unread-output.ts';
 import { errorMessage } from '../src/base/errors.ts';
 import { exposeJob } from './job.ts';
 
@@ -48,8 +48,8 @@ async function read(dropped: readonly DroppedFile[], report: (share: number) => 
     };
     const evidence = readEvidence(files, tellProgress, unopened);
     if (evidence === undefined && unopened.length > 0) throw new Error(describeLeftOut(unopened).join(' '));
-    const wrapped = evidence === undefined ? describeWrappedTable(files) : undefined;
-    if (wrapped !== undefined) return { error: wrapped };
+    const cause = evidence === undefined ? describeUnreadOutput(files) : undefined;
+    if (cause !== undefined) return { error: cause };
     return { explained: evidence && explain(evidence) };
   } catch (error) {
     return { error: errorMessage(error) };
