@@ -88,6 +88,7 @@ const ruleCases: Readonly<Record<string, readonly [Case, ...Case[]]>> = {
     ],
   ],
   fatalMessages: [['known', 'Something is wrong.', [known('cause', true)]]],
+  sealed: [['sealed', 'could not unseal itself', [{ type: 'seal', state: 'unseal-failed' }]]],
   otherCauses: [['known', 'Something is wrong.', [known('cause')]]],
   foundedAgain: [
     [
@@ -180,6 +181,7 @@ const stateCases: readonly Case[] = [
   ['restarted', 'was started again', [{ type: 'fatal' }, { type: 'starts' }]],
   ['restart-loop', 'keeps restarting', restarts],
   ['turned-off', 'has stopped taking part in Raft', [follows('b', 1), { type: 'turns-off' }]],
+  ['sealed', 'is sealed', [{ type: 'seal', state: 'sealed' }]],
   ['stopped', 'was told to stop', [{ type: 'stops' }]],
   ['shut-out', 'cannot start as a member', moved],
   ['joining', 'is still joining', [{ type: 'joining' }]],

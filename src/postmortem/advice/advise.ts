@@ -13,6 +13,7 @@ import { asPhrases, type Plan, planOf } from '../model/describe-steps.ts';
 import { type Advice, type Guide, type Setting, stepsOf } from '../model/guide.ts';
 import { settingOf } from '../facts/setting.ts';
 import { look, type Step } from '../model/step.ts';
+import { findUnsealPlace } from './unseal-first.ts';
 
 /** What advice for a Raft group depends on, besides its diagnosis. */
 export interface Situation {
@@ -70,6 +71,10 @@ export function advise(situation: Situation, diagnosed: Diagnosed): Plan {
       if (step.risk !== 'destroys' || step.requires.fact !== 'member-has-newest-data') return step;
       return { ...step, requires: { ...step.requires, text: say`${step.requires.text}${hint}` } };
     });
+  const place = findUnsealPlace(steps, diagnosed.trouble, diagnosed.stories);
+  // The warning about unfit data files stays the first step.
+  if (place !== undefined)
+    steps.splice(Math.max(place, unfitOf(disks).length > 0 ? 1 : 0), 0, ...asPhrases(stepsOf(guide.unseal, setting)));
   const hasSides = steps.some((step) => step.risk === 'destroys' && step.requires.fact === 'other-side-has-data');
   const reason = say`The logs show that the cluster was founded, and no sign that ${namesOf(absent)} took part.`;
   const copies = absent.length > 0 && steps.length > 0 ? [copyAbsent(namesOf(absent), reason)] : [];

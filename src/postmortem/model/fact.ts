@@ -2,6 +2,10 @@
 export type NetworkReason =
   'refused' | 'timeout' | 'dns' | 'tls' | 'no-route' | 'closed' | 'silent' | 'other-cluster' | 'unknown';
 
+/** What a line tells about the seal of Vault. `logged`: the level of the log would show an unsealing. */
+export type SealState =
+  'started' | 'logged' | 'uninitialized' | 'unsealing' | 'unseal-failed' | 'unsealed' | 'sealed' | 'stopping';
+
 /** The names that a line has for one server. An address is `host` or `host:port`, with or without a scheme. */
 export interface Server {
   readonly id?: string | undefined;
@@ -75,7 +79,7 @@ export type Fact =
   /** `ms` is how long the peer has been silent. `isLeader`: only a leader writes this line. `ageMs`: the failure can be this old. */
   | Of<
       'unreachable',
-      { peer: string; address: string; ms: number; isLeader: boolean; ageMs: number },
+      { peer: string; address: string; ms: number; isLeader: boolean; ageMs: number; mayBeSealed: boolean },
       { reason: NetworkReason }
     >
   | Of<'reaches', { peer: string; address: string }>
@@ -101,6 +105,7 @@ export type Fact =
   | Of<'turns-off', { part: 'JetStream' }>
   /** `isBeforeRaft`: the process starts, and its Raft groups have lines of their own for that. */
   | Of<'starts', { term: number; lastIndex: number; isBeforeRaft: boolean }>
+  | Of<'seal', unknown, { state: SealState }>
   /** It was told to stop. */
   | Of<'stops', { signal: 'SIGTERM' | 'SIGINT' }>
   /** A member of another cluster has called it. */

@@ -22,6 +22,8 @@ export interface Guide {
   readonly firstTerm?: number;
   /** How to ask the members for their leader and their member list. */
   readonly askMembers?: Advice;
+  /** How to make servers take part that run, but are sealed. It comes before each recovery. */
+  readonly unseal?: Advice;
   /** The way out if a peer is gone for good, and the others have a majority. */
   readonly lostPeer?: Advice;
   /** The way out if a majority is gone for good. */

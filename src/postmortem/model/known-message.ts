@@ -1,5 +1,8 @@
 import type { Advice } from './guide.ts';
 
+/** What a server stores, so that a restart does not change it. */
+export type Stored = 'data' | 'identity' | 'founding';
+
 /** A warning, error or panic of a system. Its texts are whole sentences, and hold nothing from the line. */
 export interface KnownMessage {
   readonly id: string;
@@ -18,6 +21,8 @@ export interface KnownMessage {
   readonly isDataDamaged?: boolean;
   /** That damage is in the log, so a database beside it can still be restored. */
   readonly isOnlyLogDamaged?: boolean;
+  /** A restart ends a message, unless it is about something stored. `isDataDamaged` implies `data`. */
+  readonly about?: Stored;
   /** It tells why there is no leader, so it is over once there is one. */
   readonly endsWithLeader?: boolean;
   /** It is logged once, and lasts until the message with this ID. */

@@ -51,7 +51,7 @@ export function clusterStateOf(stories: readonly Story[]): ClusterState | undefi
     servers.find(({ story }) => newest !== undefined && story.leadership === newest);
   const electedMs = newest?.spot.ms ?? Number.NaN;
   const troubled = servers.filter(({ story, state }) => {
-    if (state.id === 'fatal' || state.id === 'turned-off') return true;
+    if (state.id === 'fatal' || state.id === 'turned-off' || state.id === 'sealed') return true;
     if (state.id === 'restart-loop') return story !== leader?.story || state.leadership === undefined;
     const hasTrouble = story.leadership === undefined && (state.health === 'down' || state.health === 'degraded');
     return hasTrouble && !((story.outage?.lines.last ?? story.end).ms <= electedMs);

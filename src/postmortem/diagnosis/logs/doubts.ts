@@ -1,7 +1,7 @@
 import { look } from '../../model/step.ts';
 import { nameOf } from '../../facts/members.ts';
 import { type Phrase, say } from '../../model/phrase.ts';
-import { describeExits, findRecentExits } from './restarts.ts';
+import { describeExits, findRecentExits, isCutShort } from './restarts.ts';
 import type { Trouble } from './trouble.ts';
 import type { State } from './server-state.ts';
 import { quote, when } from './spots.ts';
@@ -45,7 +45,26 @@ export function findDoubt({ leadership }: State, stories: readonly Story[]): Dou
       isPast: false,
     };
   }
-  return undefined;
+  return stories.map(doubtRestart).find((doubt) => doubt !== undefined);
+}
+
+function doubtRestart(story: Story): Doubt | undefined {
+  const causes = [...story.messages].flatMap(([{ weight }, run]) => (weight === 'cause' ? run : []));
+  const run = [...causes, ...story.slow.values()].find(
+    ({ last }) => isCutShort(story, last) && !story.hasLeaderAfter(last),
+  );
+  if (run === undefined) return undefined;
+  const name = nameOf(story.self);
+  return {
+    id: 'restarts',
+    basis: 'seen',
+    text: say`But ${name} had trouble before its last start, and its log ends soon after that start.`,
+    lines: quote(story.started),
+    steps: [look(say`Check that ${name} answers requests now.`)],
+    missing: say`Later lines of ${name}, which would show whether the trouble returns.`,
+    last: run.last,
+    isPast: false,
+  };
 }
 
 export function withDoubt(state: State, doubt: Doubt | undefined): State {

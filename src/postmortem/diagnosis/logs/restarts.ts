@@ -4,7 +4,7 @@ import { look, type Step } from '../../model/step.ts';
 import { nameOf } from '../../facts/members.ts';
 import { duration, type Phrase, say, times } from '../../model/phrase.ts';
 import type { Trouble } from './trouble.ts';
-import { quote } from './spots.ts';
+import { quote, type Run, type Spot } from './spots.ts';
 import type { Exit, Story } from './story.ts';
 
 const LOOP_EXITS = 3;
@@ -29,6 +29,28 @@ export function findRecentExits({ exits, end }: Story): readonly Exit[] {
 export function findLoop(story: Story): readonly Exit[] | undefined {
   const exits = findRecentExits(story);
   return exits.length < LOOP_EXITS ? undefined : exits;
+}
+
+/** A start alone does not end a crash, because the log of a crash loop can end there. A later run must get further, or end otherwise. */
+export function isCrashOver(story: Story, spot: Spot): boolean {
+  const { runs, crash } = story;
+  if (story.hasLeaderAfter(spot)) return true;
+  if (crash !== undefined && runs.countStartsAfter(crash.spot) < runs.countStartsAfter(spot)) return true;
+  return runs.isOfEarlierRun(spot) && !story.isUntried() && findLoop(story) === undefined;
+}
+
+/** Returns true if the lines have come back after a restart, and the last run is too young to have them. */
+export function recurs(story: Story, { first, last }: Run): boolean {
+  const { runs } = story;
+  return runs.countStartsAfter(last) === 1 && runs.countStartsAfter(first) > 1 && isCutShort(story, last);
+}
+
+const TRIAL_MS = 60_000;
+
+/** Returns true if the server was restarted soon after the line, and the log ends before it shows whether that has helped. */
+export function isCutShort(story: Story, spot: Spot): boolean {
+  const { runs } = story;
+  return runs.isOfEarlierRun(spot) && story.isUntried() && !(runs.uptimeMsSince(spot) > TRIAL_MS);
 }
 
 /** `was stopped 3 times in 4 minutes by SIGTERM`. */

@@ -5,7 +5,7 @@ import type { KnownMessage } from '../../model/known-message.ts';
 import { addressOf, nameOf, namesOf } from '../../facts/members.ts';
 import { all, duration, type Phrase, say, times, wordsOf } from '../../model/phrase.ts';
 import { frequentChanges, loopbackPeers, silentPeers, wrongAddress } from './proofs.ts';
-import { restartLoop } from './restarts.ts';
+import { isCrashOver, recurs, restartLoop } from './restarts.ts';
 import { quote, type Run, type Spot, when } from './spots.ts';
 import type { BrokenLink, Story } from './story.ts';
 import { takenAddress } from './taken-address.ts';
@@ -18,6 +18,7 @@ export const rules: Readonly<Record<string, Rule>> = {
   changedAddress,
   takenAddress,
   fatalMessages: messages(({ weight, isFatal }) => weight === 'cause' && isFatal === true),
+  sealed,
   otherCauses: messages(({ weight, isFatal }) => weight === 'cause' && isFatal !== true),
   foundedAgain,
   loopbackAddresses,
@@ -47,7 +48,7 @@ function messages(fits: (message: KnownMessage) => boolean): Rule {
       .filter(([message]) => message.isHidden !== true && fits(message))
       .map(([message, run]) => {
         const { id, meaning, steps, avoid, weight, isFatal } = message;
-        const isPast = isOver(story, message, run.last);
+        const isPast = isOver(story, message, run);
         const isAssumed = message.lastsUntil !== undefined && !isPast && !story.isRecent(run.last);
         return {
           id,
@@ -65,10 +66,40 @@ function messages(fits: (message: KnownMessage) => boolean): Rule {
       });
 }
 
-function isOver(story: Story, { isFatal, lastsUntil, weight }: KnownMessage, last: Spot): boolean {
-  if (isFatal === true) return story.hasLeaderAfter(last);
-  if (lastsUntil === undefined) return isOvertaken(story, last, weight);
-  return [...story.messages].some(([{ id }, run]) => id === lastsUntil && run.last.order > last.order);
+function isOver(story: Story, message: KnownMessage, run: Run): boolean {
+  const { isFatal, lastsUntil, weight } = message;
+  const { last } = run;
+  const about = message.isDataDamaged === true ? 'data' : message.about;
+  if (isFatal === true) return about === undefined ? isCrashOver(story, last) : story.hasLeaderAfter(last);
+  if (lastsUntil === undefined)
+    return !(story.isRecent(last, about) || recurs(story, run)) || isOvertaken(story, last, weight);
+  const hasEnded = [...story.messages].some(([{ id }, end]) => id === lastsUntil && end.last.order > last.order);
+  return hasEnded && (about === undefined || story.hasLeaderAfter(last));
+}
+
+const sealTexts = {
+  'by-start': say`was started again, and no later line says that it was unsealed. Vault is sealed after each start`,
+  'by-line': say`was sealed, and no later line says that it was unsealed. Vault also seals itself when it stops`,
+  'unseal-failed': say`could not unseal itself. The line has the error`,
+  possible: say`may be sealed or not initialized, because no line says that it was unsealed`,
+} as const;
+
+function sealed({ seal, self }: Story): readonly Trouble[] {
+  if (seal.sealed === undefined) return [];
+  const { how, spot } = seal.sealed;
+  return [
+    {
+      id: how === 'possible' ? 'maybe-sealed' : 'sealed',
+      basis: how === 'by-start' || how === 'possible' ? 'inferred' : 'seen',
+      text: say`${nameOf(self)} ${sealTexts[how]}.`,
+      lines: quote(spot),
+      steps: [look(say`If the cluster has no leader a minute after the unsealing, open the new logs of all servers.`)],
+      avoid: say`Do not take out or empty a sealed server, or recover without it. It can have the newest data.`,
+      last: spot,
+      isPast: false,
+      weight: how === 'possible' ? 'symptom' : undefined,
+    },
+  ];
 }
 
 /** Requests that were under way when the leader changed have ended within this time. */
@@ -82,7 +113,6 @@ function weighByDuration({ leadership }: Story, message: KnownMessage, { first, 
 
 /** A cause is over if the server has recovered since. For a symptom, any good news is enough. */
 function isOvertaken(story: Story, last: Spot, weight: KnownMessage['weight']): boolean {
-  if (!story.isRecent(last)) return true;
   const mended = story.brokenLinks().length > 0 ? [] : [...story.links.values()].map((link) => link.mended);
   const news =
     weight === 'cause'
@@ -109,20 +139,20 @@ function changedAddress(story: Story): readonly Trouble[] {
   ];
 }
 
-function foundedAgain({ refounding, started, self }: Story): readonly Trouble[] {
+function foundedAgain({ refounding, runs, self }: Story): readonly Trouble[] {
   if (refounding === undefined) return [];
   const { start, election } = refounding;
   return [
     {
       id: 'founded-again',
       basis: 'inferred',
-      text: say`${nameOf(self)} started with an empty log under its old ID${when(' at', start)}, and members without the old data then elected a leader. So the cluster was founded again, and lacks its earlier writes.`,
+      text: say`${nameOf(self)} started with an empty log under its old ID${when(' at', start)}, and members without the old data then elected a leader. So the cluster was founded again, and lacks its earlier writes.${runs.isOfEarlierRun(election) && say` Its later start does not change that, unless you have restored the data.`}`,
       lines: quote(start, election),
       steps: [change(say`Unless that was intended, stop the clients, and each member that still has its old data.`)],
       wayOut: 'foundedAgain',
       avoid: say`Do not take out or empty a member that fails to follow, because it can be the only one with your data.`,
       last: election,
-      isPast: election.order < (started?.order ?? 0),
+      isPast: false,
     },
   ];
 }
@@ -138,7 +168,7 @@ function loopbackAddresses(story: Story): readonly Trouble[] {
       lines: quote(spot),
       steps: [change(say`Give that member an address that the others can reach, and correct it in the member list.`)],
       last: spot,
-      isPast: !isBroken || !story.isRecent(spot),
+      isPast: !isBroken || !story.isRecent(spot, 'identity'),
     };
   });
 }
@@ -162,7 +192,11 @@ function noRoom(story: Story): readonly Trouble[] {
     ],
     avoid: say`Do not delete files of the Raft log to make room.`,
     last: run.last,
-    isPast: !story.isRecent(run.last) && story.leadership !== undefined,
+    // A full disk ends the process, often without another line. What fills a quota is stored.
+    isPast:
+      !story.isRecent(run.last) &&
+      (story.leadership !== undefined ||
+        (what === 'disk' && story.runs.isOfEarlierRun(run.last) && !story.isUntried())),
   }));
 }
 
@@ -195,7 +229,7 @@ function crashed(story: Story): readonly Trouble[] {
         ),
       ],
       last: spot,
-      isPast: story.hasLeaderAfter(spot),
+      isPast: isCrashOver(story, spot),
     },
   ];
 }
@@ -253,7 +287,7 @@ function brokenLinks(...reasons: readonly NetworkReason[]): Rule {
         const failed =
           reason === 'silent'
             ? say`did not hear from ${targets}${latest.ms !== undefined && say` for ${duration(latest.ms)}`}`
-            : say`could not reach ${targets}${!isPast && why}`;
+            : say`could not reach ${targets}${!isPast && why}${!isPast && reason === 'refused' && latest.mayBeSealed && say`, or that it is sealed`}`;
         const over =
           links.every(({ mended }) => mended !== undefined) &&
           latest.mended &&
@@ -440,7 +474,7 @@ function steppedDown(story: Story): readonly Trouble[] {
       steps: [look(nextStep)],
       witnesses: [peer],
       last: spot,
-      isPast: story.hasLeaderAfter(spot) && frequentChanges(story).length === 0,
+      isPast: story.runs.isOfEarlierRun(spot) || (story.hasLeaderAfter(spot) && frequentChanges(story).length === 0),
     },
   ];
 }

@@ -12,6 +12,7 @@ export const stateIds = [
   'restarted',
   'restart-loop',
   'turned-off',
+  'sealed',
   'stopped',
   'shut-out',
   'joining',
@@ -45,6 +46,7 @@ export const wholeTextOf = ({ text, more }: State): Phrase => say`${text}${more}
 export function stateOf(story: Story): State {
   const { outage, leadership } = story;
   const state =
+    sealedState(story) ??
     processState(story) ??
     turnedOffState(story) ??
     (outage && leaderlessState(story, outage)) ??
@@ -73,7 +75,7 @@ const MAX_SETUP_ENTRIES = 100;
 function withOwnData(story: Story, state: State): State {
   const { lastIndex } = story;
   const strangers = new Set([
-    ...[...story.strangers].flatMap(([peer, spot]) => (story.isRecent(spot) ? peer : [])),
+    ...[...story.strangers].flatMap(([peer, spot]) => (story.isRecent(spot, 'identity') ? peer : [])),
     ...story.brokenLinks().flatMap(({ peer, reason }) => (reason === 'other-cluster' ? (peer ?? []) : [])),
   ]);
   if (strangers.size === 0 || lastIndex === undefined) return state;
@@ -91,6 +93,18 @@ function withOwnData(story: Story, state: State): State {
 }
 
 export const inTerm = ({ term }: Leadership): Phrase => (term === undefined ? [] : say` in term ${term}`);
+
+function sealedState({ seal: { proof }, crash, self }: Story): State | undefined {
+  if (proof === undefined || crash?.isPast === false) return undefined;
+  const text = say`${nameOf(self)} is sealed, so it takes no part in Raft.`;
+  return {
+    id: 'sealed',
+    health: 'down',
+    basis: proof.how === 'by-start' ? 'inferred' : 'seen',
+    text,
+    lines: quote(proof.spot),
+  };
+}
 
 function processState(story: Story): State | undefined {
   const { crash, stopped, started, joining, leadership, outage } = story;
@@ -138,7 +152,7 @@ function processState(story: Story): State | undefined {
       lines: [],
     };
   }
-  if (joining === undefined || (outage?.rounds ?? 0) > 1 || !story.isRecent(joining)) return undefined;
+  if (joining === undefined || (outage?.rounds ?? 0) > 1 || !story.isRecent(joining, 'identity')) return undefined;
   const text = say`${name} is still joining its cluster, and knows no leader yet.`;
   return { id: 'joining', health: 'degraded', basis: 'seen', text, more: cannotReach(story), lines: quote(joining) };
 }
@@ -261,10 +275,11 @@ const isFull = (story: Story): boolean => [...story.full.values()].some(({ last 
 const isSlow = (story: Story): boolean => [...story.slow.values()].some(({ last }) => story.isRecent(last));
 
 function unknownState(story: Story): State {
-  const { started, catchingUp } = story;
+  const { started, catchingUp, runs } = story;
   const name = nameOf(story.self);
   const peers = unreachablePeers(story);
-  const led = [...story.refusals.values()].find(({ reason }) => reason === 'has-leader');
+  const refusals = [...story.refusals.values()].filter(({ last }) => !runs.isOfEarlierRun(last));
+  const led = refusals.find(({ reason }) => reason === 'has-leader');
   const states: readonly (readonly [id: State['id'], holds: boolean, text: Phrase])[] = [
     ['full', isFull(story), say`has no room for writes`],
     [
@@ -273,13 +288,17 @@ function unknownState(story: Story): State {
       say`cannot talk to ${peers.length === 0 ? say`a peer` : namesOf(peers)}`,
     ],
     ['slow', isSlow(story), say`runs, but is slow`],
-    ['catching-up', catchingUp !== undefined && catchingUp.peer === undefined, say`is catching up`],
+    [
+      'catching-up',
+      catchingUp !== undefined && catchingUp.peer === undefined && !runs.isOfEarlierRun(catchingUp.last),
+      say`is catching up`,
+    ],
     [
       'refuses-votes',
       led !== undefined,
       say`had a leader${led && when(' at', led.last)}, and refused its vote to a candidate`,
     ],
-    ['refuses-votes', story.refusals.size > 0, say`runs, and refuses its vote to a candidate`],
+    ['refuses-votes', refusals.length > 0, say`runs, and refuses its vote to a candidate`],
     ['started', started !== undefined, say`was started${started && when(' at', started)}`],
   ];
   const [id = 'unknown', , does] = states.find(([, holds]) => holds) ?? [];

@@ -1,7 +1,9 @@
 import type { Fact, NetworkReason } from '../../model/fact.ts';
 import { isRestart } from '../../facts/is-restart.ts';
-import type { KnownMessage } from '../../model/known-message.ts';
+import type { KnownMessage, Stored } from '../../model/known-message.ts';
 import type { Member, Members } from '../../facts/members.ts';
+import { Seal } from './seal.ts';
+import { ServerRuns } from './server-runs.ts';
 import { extend, type Run, type Spot } from './spots.ts';
 
 export type FactOf<Type extends Fact['type']> = Extract<Fact, { readonly type: Type }>;
@@ -42,6 +44,7 @@ export interface BrokenLink extends Run {
   readonly ms: number | undefined;
   /** Only a leader or a candidate calls the peer, so no line tells when it is back. */
   readonly isOfRole: boolean;
+  readonly mayBeSealed: boolean;
   mended?: Spot;
   /** So much has changed since that the lines say nothing about the end. */
   isOutdated?: boolean;
@@ -75,6 +78,8 @@ const vagueReasons = new Set<NetworkReason>(['unknown', 'closed', 'silent']);
 /** What one server knows at the end of its log. It can begin with any fact. */
 export class Story {
   readonly self: Member;
+  readonly runs = new ServerRuns();
+  readonly seal = new Seal();
   end: Spot;
   leadership: Leadership | undefined;
   readonly leaderships: Leadership[] = [];
@@ -150,6 +155,8 @@ export class Story {
       this.#noteElection(fact, spot);
       this.#apply(fact, spot);
     }
+    this.runs.pass(spot);
+    this.seal.add(spot, facts);
     if (failure === 'error') this.error = spot;
     if (failure === 'fatal') this.#exit('crash', spot);
     if (this.joining === spot) this.#setJoinList(facts, spot);
@@ -159,10 +166,20 @@ export class Story {
     if (message.isFatal === true) this.#crash(spot, false);
   }
 
-  /** Returns false if the log goes on for long after the line, or if the server has been restarted and has found a leader since. */
-  isRecent(spot: Spot): boolean {
-    const isOfEarlierRun = this.leadership !== undefined && spot.order < (this.started?.order ?? 0);
-    return !isOfEarlierRun && !(this.end.ms - spot.ms > RECENT_MS);
+  /**
+   * Returns false if the log goes on for long after the line, or if the server has been restarted since. A line `about` something
+   * stored survives a restart. A leader in a later run shows that the identity is accepted, but not that the data is whole.
+   */
+  isRecent(spot: Spot, about?: Stored): boolean {
+    const hasRejoined = this.leadership !== undefined && spot.order < (this.started?.order ?? 0);
+    if (about === undefined)
+      return !hasRejoined && !this.runs.isOfEarlierRun(spot) && !(this.end.ms - spot.ms > RECENT_MS);
+    return !(about === 'identity' && hasRejoined) && !(this.runs.uptimeMsSince(spot) > RECENT_MS);
+  }
+
+  /** Returns true if the last run has shown nothing yet, so that it can still end as the one before. */
+  isUntried(): boolean {
+    return (this.leadership ?? this.outage?.campaign ?? this.seal.proof) === undefined && this.crash?.isPast !== false;
   }
 
   /** Returns true if the server has learned of a leader after the line. */
@@ -269,6 +286,7 @@ export class Story {
         this.#exit('told', spot, fact.signal);
         this.stopped ??= spot;
         break;
+      case 'seal':
       case 'peer':
       case 'is-asked':
       case 'answers-vote':
@@ -336,6 +354,7 @@ export class Story {
 
   /** Only the first line about the end of a process counts. An excerpt can lack the start between two ends. */
   #exit(kind: Exit['kind'], spot: Spot, signal?: Exit['signal']): void {
+    this.runs.noteRun();
     const last = this.exits.at(-1);
     const isOfLaterRun = this.#hasRunSinceExit && last?.kind === kind && spot.ms - last.spot.ms > STOPPING_MS;
     if (this.#hasExited && !isOfLaterRun) return;
@@ -349,6 +368,7 @@ export class Story {
     this.outdateLinks(() => true);
     // One start can have several lines, so Raft must have run between two.
     if ((this.leadership ?? this.outage?.campaign) !== undefined) this.#exit('silent', spot);
+    this.runs.start(spot, fact.isBeforeRaft === true);
     this.#hasExited = false;
     this.started = spot;
     this.turnedOff = undefined;
@@ -366,6 +386,7 @@ export class Story {
   }
 
   #crash(spot: Spot, isSure: boolean): void {
+    this.runs.noteRun();
     if (isSure) this.#exit('crash', spot);
     if (this.crash?.isPast === false && (this.crash.isSure || !isSure)) return;
     this.crash = {
@@ -415,6 +436,7 @@ export class Story {
   }
 
   #loseLeader(spot: Spot): Outage {
+    this.runs.noteRun();
     this.outage ??= {
       lines: extend(undefined, spot),
       rounds: 0,
@@ -490,7 +512,10 @@ export class Story {
     if (fact.isLeader === true) this.#actAsLeader(spot);
     const before = this.links.get(peer);
     if (fact.ageMs !== undefined && spot.ms - (before?.mended?.ms ?? -Infinity) < fact.ageMs) return;
-    const known = before?.mended === undefined ? before : undefined;
+    const known =
+      before !== undefined && before.mended === undefined && !this.runs.isOfEarlierRun(before.last)
+        ? before
+        : undefined;
     const { reason, proof } =
       known !== undefined && vagueReasons.has(fact.reason) && !vagueReasons.has(known.reason)
         ? known
@@ -503,6 +528,7 @@ export class Story {
       peer,
       reason,
       proof,
+      mayBeSealed: fact.mayBeSealed ?? known?.mayBeSealed ?? false,
       isOfRole: fact.isLeader !== undefined,
       address: fact.address ?? known?.address,
       ms: fact.ms ?? known?.ms,

@@ -6,6 +6,7 @@ import { changedAddress, rejoinAfterReset, removeMember } from './advice/repairs
 export const k3sMessages: readonly KnownMessage[] = [
   {
     id: 'k3s-not-listed',
+    about: 'identity',
     endsWithLeader: true,
     words: ['member of the etcd cluster'],
     pattern: /this server is (?:a )?not a member of the etcd cluster/,
@@ -20,6 +21,7 @@ export const k3sMessages: readonly KnownMessage[] = [
   },
   {
     id: 'k3s-duplicate-name',
+    about: 'identity',
     words: ['duplicate node name found'],
     meaning:
       'The server cannot join because etcd already has a member with its node name, often from before it was rebuilt.',
@@ -68,6 +70,7 @@ export const k3sMessages: readonly KnownMessage[] = [
   },
   {
     id: 'k3s-removed',
+    about: 'identity',
     words: ['tombstone file has been', 'node has been removed from'],
     pattern: /tombstone file has been detected|[Tt]his node has been removed from the cluster\W+please restart/,
     meaning: 'This server was removed from etcd. At its next start it sets its data aside to join again.',

@@ -217,6 +217,7 @@ export const etcdMessages: readonly KnownMessage[] = [
   // Membership
   {
     id: 'etcd-already-bootstrapped',
+    about: 'identity',
     words: ['already been bootstrapped'],
     pattern: /member \w+ has already been bootstrapped/,
     meaning:
@@ -234,6 +235,7 @@ export const etcdMessages: readonly KnownMessage[] = [
   },
   {
     id: 'etcd-other-cluster',
+    about: 'identity',
     words: ['cluster ID mismatch'],
     meaning:
       'Members of different clusters call each other. One of them may have been started with the data of an older cluster, or as a new cluster.',
@@ -244,6 +246,7 @@ export const etcdMessages: readonly KnownMessage[] = [
   },
   {
     id: 'etcd-removed',
+    about: 'identity',
     words: ['permanently removed from', 'data-dir used by this'],
     pattern: /member has been permanently removed from the cluster|data-dir used by this member must be removed/,
     meaning: 'This member was removed from the cluster, so it stops. Its ID can never return.',
@@ -332,6 +335,7 @@ export const etcdMessages: readonly KnownMessage[] = [
   },
   {
     id: 'etcd-peer-url-exists',
+    about: 'identity',
     words: ['Peer URLs already exists', 'peerURL exists'],
     pattern: /etcdserver: Peer URLs already exists|membership: peerURL exists/,
     meaning: 'A member with this peer URL is already listed, often from an earlier try or a rebuilt server.',

@@ -1,4 +1,4 @@
-import type { Fact, FactPattern, Server } from '../../model/fact.ts';
+import type { Fact, FactPattern, SealState, Server } from '../../model/fact.ts';
 import { durationMs, fieldIn, networkReasonIn, numberIn } from '../../facts/fields.ts';
 
 // The library writes free text up to 1.1.1. Later versions write a message with fields, as key=value or as JSON.
@@ -212,8 +212,51 @@ const lifecycle: readonly FactPattern[] = [
   ),
 ];
 
+const processStarts: readonly FactPattern[] = [
+  generic({
+    // Vault prints its banner only after it has opened its storage.
+    words: [
+      '==> Starting Consul agent...',
+      '==> Starting Nomad agent...',
+      '==> Vault server started!',
+      'Error initializing storage of type raft',
+    ],
+    read: () => [{ type: 'starts', isBeforeRaft: true }],
+  }),
+  // A sealed server has no other line that tells of Raft.
+  { words: ['Storage: raft (HA'], read: () => [{ type: 'self' }] },
+];
+
+const seal = (state: SealState, ...words: readonly string[]): FactPattern =>
+  generic({ words, read: () => [{ type: 'seal', state }] });
+
+const seals: readonly FactPattern[] = [
+  seal('started', '==> Vault server started!'),
+  seal('logged', 'proxy environment', 'Initializing version history cache'),
+  seal(
+    'uninitialized',
+    'security barrier not initialized',
+    'seal configuration missing, not initialized',
+    'keys are supported, but none were found',
+    'is the server initialized',
+  ),
+  seal('unsealing', 'stored unseal keys supported, attempting'),
+  seal('unseal-failed', 'failed to unseal core'),
+  seal('unsealed', 'vault is unsealed', 'unsealed with stored key', 'post-unseal setup', 'entering standby mode'),
+  // The same words in an error are about another server.
+  seal('sealed', 'core: vault is sealed', '"@message":"vault is sealed"'),
+  seal('stopping', 'Vault shutdown triggered'),
+];
+
 /** Turns the lines of hashicorp/raft, Consul, Nomad and Vault into facts. */
-export const facts: readonly FactPattern[] = [...lifecycle, ...elections, ...leaders, ...replication];
+export const facts: readonly FactPattern[] = [
+  ...processStarts,
+  ...seals,
+  ...lifecycle,
+  ...elections,
+  ...leaders,
+  ...replication,
+];
 
 /** Reads the server that a line about a call names: `{Voter ID ADDRESS}`, a JSON object, or only an address. */
 function peerIn(text: string, address = OLD_ADDRESS.exec(text)?.[1]): Server {
@@ -236,9 +279,11 @@ function learnLeader(server: Server, how: { readonly isMention?: boolean } = {})
 function failCall(text: string, isLeader: boolean): readonly Fact[] {
   if (OWN_ERROR.test(text)) return [];
   const { id, address } = peerIn(text);
+  const reason = networkReasonIn(text);
+  const mayBeSealed = reason === 'refused' && /\b(?:storage|ha)\.raft\b/.test(text);
   return [
     ...linkNames({ id, address }),
-    { type: 'unreachable', peer: id, address, reason: networkReasonIn(text), isLeader },
+    { type: 'unreachable', peer: id, address, reason, isLeader, ...(mayBeSealed && { mayBeSealed }) },
   ];
 }
 

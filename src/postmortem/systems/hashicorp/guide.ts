@@ -90,7 +90,7 @@ function manualOf(setting: Setting): { readonly manual?: string } {
 /** A sealed server of Vault keeps its Raft port closed, so to its peers it looks like one that is gone. */
 export const unseal: Step = {
   ...change(
-    'Ask each server of Vault for its status at its API ADDRESS, and unseal each one that is initialized and sealed. Repeat the second command with another key until it is unsealed. With auto-unseal, make its key service work and restart it instead.',
+    'Ask each server of Vault for its status at its API ADDRESS, and unseal each one that is initialized and sealed. Repeat the second command with another key until it is unsealed. Each start seals it again. With auto-unseal, make its key service work and restart it instead.',
     'vault status -address=ADDRESS',
     'vault operator unseal -address=ADDRESS',
   ),
@@ -194,7 +194,7 @@ export const guide: Guide = {
     nomad:
       /^nomad$|==> Starting Nomad|hashicorp\/nomad\/(?:nomad|command)\b|(?:\] +|"@module":")nomad[.:"]|(?:Node at |Address:|\{Voter \S+ )\S+:4647\b/,
     vault:
-      /^vault$|==> Vault server|hashicorp\/vault\/(?:vault|physical|command)\b|(?:\] +|"@module":")(?:storage\.raft|ha\.raft|core)[.:"]|storage of type raft|(?:Node at |Address:|\{Voter \S+ )\S+:8201\b/,
+      /^vault$|==> Vault server|hashicorp\/vault\/(?:vault|physical|command)\b|(?:\] +|"@module":")(?:storage\.raft|ha\.raft|core)[.:"]|storage of type raft|==> Vault s|(?:Node at |Address:|\{Voter \S+ )\S+:8201\b/,
     consul:
       /^consul$|==> Starting Consul|start Consul server|hashicorp\/consul\/(?:agent|command)\b|(?:\] +|"@module":")(?:agent\.server|consul)[.:"]|server_rejoin_age_max|(?:Node at |Address:|\{Voter \S+ )\S+:8300\b/,
   },
@@ -206,6 +206,7 @@ export const guide: Guide = {
         : 'List the members on each server.',
     ),
   ],
+  unseal: ({ product }) => (product === 'vault' ? [unseal] : []),
   lostPeer: (setting) => [
     removePeer(setting, sentences('If a server is gone for good, remove it.', productOf(setting)?.forceLeave)),
   ],

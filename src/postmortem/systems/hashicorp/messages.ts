@@ -35,6 +35,7 @@ export const messages: readonly KnownMessage[] = [
   },
   {
     id: 'not-a-voter',
+    about: 'identity',
     endsWithLeader: true,
     words: ['stable configuration'],
     pattern: /not part of (?:a )?stable configuration/,
@@ -50,6 +51,7 @@ export const messages: readonly KnownMessage[] = [
   },
   {
     id: 'duplicate-member',
+    about: 'identity',
     words: ['found duplicate'],
     pattern: /found duplicate (?:ID|address) in configuration/,
     meaning: 'A member list was refused, because two servers in it have the same ID or the same address.',
@@ -62,6 +64,7 @@ export const messages: readonly KnownMessage[] = [
   },
   {
     id: 'no-voter-left',
+    about: 'identity',
     words: ['at least one voter'],
     pattern: /[Nn]eed at least one voter in configuration/,
     meaning:
@@ -253,6 +256,7 @@ export const messages: readonly KnownMessage[] = [
   },
   {
     id: 'snapshots-unreadable',
+    about: 'data',
     words: ['any existing snapshots', 'the available snapshots'],
     pattern: /failed to (?:load any existing|restore any of the available) snapshots/,
     meaning:
@@ -411,6 +415,7 @@ export const messages: readonly KnownMessage[] = [
   },
   {
     id: 'peers-file-used',
+    about: 'founding',
     words: ['found peers.json', 'raft recovery initiated'],
     pattern: /found peers\.json file, recovering|raft recovery initiated/,
     meaning:
@@ -423,6 +428,7 @@ export const messages: readonly KnownMessage[] = [
   // Consul and Nomad
   {
     id: 'two-bootstrap-servers',
+    about: 'founding',
     words: ['bootstrap mode'],
     pattern: /both in bootstrap mode|existing peer is in bootstrap mode|has bootstrap mode\. Expect disabled/,
     meaning:
@@ -462,6 +468,7 @@ export const messages: readonly KnownMessage[] = [
   },
   {
     id: 'node-id-conflict',
+    about: 'identity',
     words: ['conflicting node ID'],
     pattern: /has conflicting node ID/,
     meaning: 'Two agents have the same node ID, so one of them cannot join.',

@@ -5,6 +5,7 @@ import { describeQuorum, removeController } from './guide.ts';
 export const messages: readonly KnownMessage[] = [
   {
     id: 'kafka-cluster-id',
+    about: 'identity',
     words: ['INCONSISTENT_CLUSTER_ID in '],
     meaning: 'Two nodes have different cluster IDs, so they reject each other.',
     steps: [look('Compare cluster.id in meta.properties on all nodes. All must be formatted with the same ID.')],
@@ -13,6 +14,7 @@ export const messages: readonly KnownMessage[] = [
   },
   {
     id: 'kafka-voter-set',
+    about: 'identity',
     words: ['INCONSISTENT_VOTER_SET in '],
     meaning: 'Two nodes disagree about which nodes are voters.',
     steps: [look('Compare controller.quorum.voters and node.id on all nodes.')],
@@ -42,6 +44,7 @@ export const messages: readonly KnownMessage[] = [
   },
   {
     id: 'kafka-voter-key',
+    about: 'identity',
     words: ['sent a voter key', 'INVALID_VOTER_KEY in '],
     meaning:
       'A node has another node ID or directory ID than the list of voters holds, so it cannot vote. Formatting its storage again causes that.',
@@ -88,6 +91,7 @@ export const messages: readonly KnownMessage[] = [
   },
   {
     id: 'kafka-other-identity',
+    about: 'identity',
     words: ['Invalid cluster.id in', 'Stored node id '],
     pattern: /meta\.properties/,
     meaning: 'The node does not start, because a data folder has another cluster ID or node ID than expected.',

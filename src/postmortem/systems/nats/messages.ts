@@ -39,6 +39,7 @@ export const messages: readonly KnownMessage[] = [
   },
   {
     id: 'nats-files-gone',
+    about: 'data',
     words: ['no such file or directory'],
     pattern: /\] RAFT \[/,
     meaning: 'A file or the folder of this Raft group is gone. It may have been removed while the server ran.',
@@ -51,6 +52,7 @@ export const messages: readonly KnownMessage[] = [
   },
   {
     id: 'nats-log-damaged',
+    about: 'data',
     words: ['malformed or corrupt message'],
     pattern: /RAFT \[/,
     meaning: 'The server found a damaged entry in the Raft log of the group that the line names.',
@@ -84,6 +86,7 @@ export const messages: readonly KnownMessage[] = [
   },
   {
     id: 'nats-removed',
+    about: 'identity',
     words: ['JetStream being DISABLED'],
     meaning: 'The server was removed from the cluster, so it turned JetStream off.',
     steps: [look('Find out whether that was intended.'), reportStreams],

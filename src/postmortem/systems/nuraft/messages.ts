@@ -8,6 +8,7 @@ const KEEP_FILES =
 export const messages: readonly KnownMessage[] = [
   {
     id: 'nuraft-removed',
+    about: 'identity',
     words: ['this node has been removed, stepping down', 'from the cluster, will step down itself'],
     meaning: 'This server is no longer in the member list of the cluster.',
     steps: [look('Compare raft_configuration and server_id on all servers.')],
@@ -39,6 +40,7 @@ export const messages: readonly KnownMessage[] = [
   },
   {
     id: 'nuraft-same-term-leader',
+    about: 'identity',
     words: ['Request from another leader'],
     meaning:
       'This leader got entries from a leader of the same term. It may be calling itself, because its ID and its address do not belong together.',
@@ -48,6 +50,7 @@ export const messages: readonly KnownMessage[] = [
   // Older versions drop the log and go on.
   {
     id: 'nuraft-log-dropped',
+    about: 'data',
     words: ['Some records were lost, last'],
     pattern: /Hopefully will/,
     meaning: 'Keeper found a gap in its log. It goes on without the later entries, and needs them from a leader.',
@@ -85,6 +88,7 @@ export const messages: readonly KnownMessage[] = [
   },
   {
     id: 'nuraft-snapshot-unreadable',
+    about: 'data',
     words: ['to load from latest snapshot'],
     meaning:
       'Keeper does not start, because it cannot load its newest snapshot. That is damaged, or from a newer version.',

@@ -12,6 +12,7 @@ export const messages: readonly KnownMessage[] = [
   },
   {
     id: 'ovsdb-misrouted',
+    about: 'identity',
     words: ['misrouted message'],
     pattern: /\(addressed to /,
     meaning:
@@ -28,6 +29,7 @@ export const messages: readonly KnownMessage[] = [
   },
   {
     id: 'ovsdb-file-damaged',
+    about: 'data',
     words: ['bytes starting at offset'],
     pattern: /error reading|syntax error: /,
     meaning:

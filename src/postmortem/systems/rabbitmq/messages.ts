@@ -7,6 +7,7 @@ const KEEP_FILES = 'Do not delete the queue, or single segment or WAL files. The
 export const messages: readonly KnownMessage[] = [
   {
     id: 'rabbitmq-forced',
+    about: 'founding',
     words: ['Forcing cluster change'],
     meaning:
       'A rescue command made this node the only member of a Raft group. Its log lacks the entries that only other nodes had.',
