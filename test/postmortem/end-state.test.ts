@@ -135,3 +135,12 @@ it('shortens the ID of a server whose paste has only a fatal line', () => {
   const report = readEvidence([memoryFile('paste', Buffer.from(elected)), memoryFile('paste-2', Buffer.from(crash))]);
   expect(report && describeEvidence(report)).toContain('bbbb2222 has stopped');
 });
+
+it('says in every form of a healthy answer that the data was not compared', () => {
+  const { report, answer, html } = prepareForPage(read([elected]));
+  for (const text of [report, JSON.stringify(answer), html]) expect(text).toContain('was not compared');
+});
+
+it('has the quota in the headline if only its alarm is logged', () => {
+  expect(explain(elected, etcd(1, 'alarm raised', { alarm: 'NOSPACE' }))).toMatch(/^.*has no room for writes/);
+});

@@ -70,3 +70,60 @@ it('keeps the data of a server whose version refuses its snapshot', () => {
   expect(found).toMatchObject({ cause: { id: 'snapshot-refused' }, destroys: false });
   expect(found?.nextStep).toContain('run the earlier version again');
 });
+
+describe('a log without a known message', () => {
+  it.each([
+    ['etcd', '{"level":"error","ts":"2026-01-02T03:04:05Z","caller":"embed/etcd.go:9","msg":"odd"}'],
+    ['etcd', '2026-01-02 03:04:05.000000 E | etcdmain: odd'],
+    ['etcd', 'Mar 04 08:12:55 oak k3s[9]: level=error msg="odd"'],
+    ['hashicorp', '2026-01-02T03:04:05.000Z [ERROR] agent.server.raft: odd'],
+    ['hashicorp', '2026-01-02T03:04:05.000Z [ERROR] core: odd'],
+    ['hashicorp', '{"@level":"error","@message":"odd","@module":"nomad.fsm"}'],
+    ['hashicorp', 'Mar 04 08:12:55 oak consul[9]: agent: startup error: error="odd"'],
+    ['nats', '[7] 2026/01/02 03:04:05.000000 [ERR] odd'],
+    ['ovsdb', '2026-01-02T03:04:05.000Z|00009|ovsdb_server|ERR|odd'],
+    ['rabbitmq', '2026-01-02 03:04:05.000000+00:00 [error] <0.9.0> rabbit_disk_monitor: odd'],
+    ['kafka', '[2026-01-02 03:04:05,000] ERROR odd (kafka.server.BrokerServer)'],
+    ['nuraft', '2026.01.02 03:04:05.000000 [ 9 ] {} <Error> KeeperDispatcher: odd'],
+    ['c-raft', 'Mar 04 08:12:55 oak incusd[9]: level=error msg="odd"'],
+    ['pysyncobj', 'ERROR:pysyncobj.syncobj:odd'],
+  ])('gets its last error as one of %s: %s', (system, line) => {
+    const found = answer(line, line, line.replace('odd', 'strange'));
+    expect(found).toMatchObject({ system, health: 'unknown', cause: undefined, state: { lines: [{ line: 3 }] } });
+    expect(found?.nextStep).toContain('Fetch the log');
+  });
+
+  it('claims no error if it has none', () => {
+    expect(answer('[7] 2026/01/02 03:04:05.000000 [INF] odd')?.state).toMatchObject({ id: 'unknown', lines: [] });
+  });
+
+  it.each([
+    [['2026/01/02 03:04:05 [error] 7#7: connect() to consul and etcd failed']],
+    [['Mar 04 08:12:55 vault nginx[9]: [error] odd']],
+    [['2026-01-02 03:04:05,000 [ERROR] core: odd']],
+    [['{"level":"error","caller":"app/main.go:9","msg":"odd"}']],
+    [['2026-01-02T03:04:05.000Z|00009|bridge|ERR|odd']],
+    [stack('select', 'go.etcd.io/etcd/client/v3.(*watcher).run')],
+    [crashOf('github.com/containerd/containerd/metadata.(*DB).Init')],
+  ])('is refused if it is of another program: %j', (lines) => {
+    expect(answer(...lines)).toBeUndefined();
+  });
+});
+
+describe('a stack trace', () => {
+  it('tells Vault from etcd, although the path of bbolt names etcd', () => {
+    const found = answer(...crashOf('github.com/hashicorp/vault/physical/raft.NewFSM'));
+    expect(found?.nextStep).toContain('both vault.db and raft/');
+  });
+
+  it('without its first line tells no cause', () => {
+    const found = answer(...stack('select', ETCD));
+    expect(found).toMatchObject({ state: { id: 'stack-trace' }, cause: undefined, destroys: false });
+  });
+
+  it('without its first line suggests damage if bbolt was checking its pages', () => {
+    const found = answer(...stack('select', ETCD), ...stack('runnable', 'go.etcd.io/bbolt.(*DB).freepages.func2'));
+    expect(found).toMatchObject({ cause: { basis: 'inferred' }, destroys: true });
+    expect(found?.steps[0]?.text).toContain('Fetch the log');
+  });
+});

@@ -12,6 +12,8 @@ import { markDamaged } from '../diagnosis/disks/mark-damaged.ts';
 import { addDisks } from '../advice/add-disks.ts';
 import { withOneName } from './one-name.ts';
 import { addOutputs, findProduct, printedBy, systemAskedIn } from '../advice/add-outputs.ts';
+import { addLastError } from '../advice/add-last-error.ts';
+import { isWrittenBy } from '../systems/programs.ts';
 import { plain } from '../systems/plain.ts';
 import { readLogs } from '../read/read-logs.ts';
 import { systems } from '../systems/systems.ts';
@@ -58,6 +60,9 @@ export function readEvidence(
       )
       .sort((one, other) => weightOf(other) - weightOf(one));
     if (best === undefined) return undefined;
+    // The elections of an unknown system tell more than the mere format of a log.
+    const unknown = best.isOnlyFormat ? readAs([plain], totalBytes) : undefined;
+    if (unknown?.groups.some(({ elections, events }) => elections.length + events.length > 0) === true) return unknown;
     const { system, facts, dataPaths, textAt } = best;
     const groups = markDamaged(best.groups, logs, facts);
     const own = printedBy(system, printed);
@@ -67,14 +72,16 @@ export function readEvidence(
       rows.some((row) => row.path === path) &&
       !lines.some((line) => facts.has(line) || line.time !== undefined || fatalKindOf(line.text) !== undefined);
     const serverLogs = logs.filter((log) => !dataPaths.has(log.path) && !isAroundOutput(log));
-    const diagnosis = addOutputs(answerLogs(system, serverLogs, facts, groups), own, system, serverLogs, facts);
+    const explained = addOutputs(answerLogs(system, serverLogs, facts, groups), own, system, serverLogs, facts);
+    const hasOnlyLogs = rows.length === 0 && !groups.some(hasDisk);
+    const diagnosis = hasOnlyLogs ? addLastError(explained, system, best.ownLogs) : explained;
     const otherSystems = rest.filter((other) => other.groups.some(hasDisk)).map((other) => other.system);
     const understood = logs.filter(({ lines }) => lines.some((line) => facts.has(line)));
     const used = [...understood, ...quotesIn(diagnosis), ...rows, ...own.unread, ...own.foreign];
     const damagedPaths = groups.flatMap(({ members }) => members.flatMap(({ disk }) => disk?.problem?.path ?? []));
     const leftOut = findLeftOut(system, scans, new Set([...dataPaths, ...damagedPaths]), findCitedPaths(groups, used));
     const named = withOneName(groups, diagnosis, { logs, facts });
-    const product = findProduct(own, system, understood);
+    const product = findProduct(own, system, best.isOnlyFormat ? best.ownLogs : understood);
     return {
       system,
       product,
@@ -98,6 +105,10 @@ interface Reading extends Omit<Report, 'leftOut' | 'diagnosis'> {
   readonly facts: FactsByLine;
   /** How many lines only this system writes. */
   readonly typicalLines: number;
+  /** The logs in the format of one of its programs. */
+  readonly ownLogs: readonly LogFile[];
+  /** Nothing else tells the system. */
+  readonly isOnlyFormat: boolean;
   readonly dataPaths: ReadonlySet<string>;
 }
 
@@ -117,11 +128,10 @@ function readSystem(system: SystemReader, files: EvidenceFiles, isAsked: boolean
   });
   const read = system.read({ files: files.files.map(watch), logs: files.logs, facts });
   // A few pasted lines can have facts, but no election.
-  const found =
-    read.length === 0 && (isAsked || typicalLines > 0 || isNamedCrash(system, files, facts))
-      ? [{ members: [], elections: [], events: [] }]
-      : read;
-  if (found.length === 0) return undefined;
+  const isTold = read.length > 0 || isAsked || typicalLines > 0 || isNamedCrash(system, files, facts);
+  const ownLogs = files.logs.filter((log) => isWrittenBy(system, log));
+  if (!isTold && ownLogs.length === 0) return undefined;
+  const found = read.length === 0 ? [{ members: [], elections: [], events: [] }] : read;
   const logsOf = system.groupOf === undefined ? () => files.logs : splitByGroup(files.logs, system.groupOf);
   const groups = found.map((group) => {
     const ends = findLeaderEnds(system, group.elections, logsOf(group.group), facts);
@@ -131,15 +141,20 @@ function readSystem(system: SystemReader, files: EvidenceFiles, isAsked: boolean
     const logs = files.logs.filter((log) => log.path === path);
     return logs.flatMap(({ lines }) => lines.find(({ number }) => number === line) ?? [])[0]?.text;
   };
-  return { system, groups, facts, typicalLines, dataPaths, textAt };
+  return { system, groups, facts, typicalLines, ownLogs, isOnlyFormat: !isTold, dataPaths, textAt };
 }
 
-/** Other programs can end with the same message, so another line must name the system. */
-function isNamedCrash({ name }: SystemReader, { logs }: EvidenceFiles, facts: FactsByLine): boolean {
-  return logs.some(
-    ({ lines }) =>
-      lines.some((line) => facts.get(line)?.message?.isFatal === true) && lines.some(({ text }) => text.includes(name)),
-  );
+/** Other programs can end with the same message, so another line must name the system. The path of bbolt names etcd in any program. */
+function isNamedCrash(system: SystemReader, { logs }: EvidenceFiles, facts: FactsByLine): boolean {
+  const { name } = system;
+  return logs.some((log) => {
+    const { lines, program } = log;
+    if (!lines.some((line) => facts.get(line)?.message?.isFatal === true)) return false;
+    if (isWrittenBy(system, log)) return true;
+    const canBeOther =
+      (program !== undefined && !program.includes(name)) || lines.some(({ text }) => /github\.com\/|==> /.test(text));
+    return lines.some(({ text }) => text.includes(name) && !(canBeOther && text.includes('/bbolt')));
+  });
 }
 
 function findCitedPaths(
@@ -156,13 +171,16 @@ function findCitedPaths(
 }
 
 /** If lines look like those of several systems, the system with the most facts is chosen. */
-function weightOf({ groups, typicalLines }: Reading): number {
+function weightOf({ groups, typicalLines, ownLogs, isOnlyFormat }: Reading): number {
   const countOfAll = (count: (group: GroupReport) => number): number =>
     groups.reduce((sum, group) => sum + count(group), 0);
   return (
     countOfAll(({ members }) => members.length) * 1e6 +
     countOfAll(({ elections }) => elections.length) * 1e3 +
     countOfAll(({ events }) => events.length) +
-    typicalLines
+    typicalLines +
+    // These only break a tie.
+    (isOnlyFormat ? 0 : 0.5) +
+    (ownLogs.length > 0 ? 0.25 : 0)
   );
 }

@@ -72,7 +72,7 @@ export function diagnose(
     state: {
       id: state.id,
       basis: state.basis,
-      text: say`${headline}${state.more}${scope !== undefined && scope.group === group && state.id !== 'unknown' && say` ${[scope.text]}`}`,
+      text: say`${headline}${state.more}${scope !== undefined && scope.group === group && state.id !== 'unknown' && say` ${[scope.text]}`}${health === 'healthy' && notCompared(disks)}`,
       lines: state.lines.filter((line) => !causeLines.has(keyOf(line))),
     },
     cause,
@@ -87,6 +87,10 @@ export function diagnose(
     ]),
   };
 }
+
+/** Members with different data can agree on a leader. */
+const notCompared = (disks: readonly StoredMember[]): Phrase =>
+  say` The data of the members was not compared${disks.length > 1 && say`, apart from their Raft logs`}.`;
 
 function findLeader({ leadership }: State): GroupDiagnosis['leader'] {
   if (leadership === undefined) return undefined;

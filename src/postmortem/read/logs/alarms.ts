@@ -160,6 +160,13 @@ export function fatalKindOf(text: string): FatalKind | undefined {
   return level === 'p' ? 'panic' : level === 'f' ? 'fatal' : undefined;
 }
 
+/** A journal can lack the levels, and a program that fails to start has no logger yet. */
+export function isError(text: string): boolean {
+  const head = text.slice(0, HEAD);
+  const level = levelOf(head);
+  return level === '' ? /(?:^|\s)(?:[Ee]rror[ :=]|[Ff]ailed to )/.test(head) : /[efp]/.test(level);
+}
+
 /** Every fatal line, and every error that is not explained. */
 export type Failures = ReadonlyMap<LogLine, 'fatal' | 'error'>;
 

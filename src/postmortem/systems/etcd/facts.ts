@@ -240,10 +240,18 @@ export const etcdFacts: readonly FactPattern[] = [
       ms: durationMs(fieldIn(text, 'took') ?? findIn(text, /too long [([]([^\s)]+)/)),
     };
   }),
-  fromServer(['database space exceeded', 'exceeded backend quota', 'etcdserver: no space'], () => ({
-    type: 'full',
-    what: 'quota',
-  })),
+  fromServer(
+    [
+      'database space exceeded',
+      'exceeded backend quota',
+      'etcdserver: no space',
+      'alarm:NOSPACE',
+      '"alarm":"NOSPACE',
+      'alarm NOSPACE',
+      'ALARM NOSPACE',
+    ],
+    (text) => (/disarmed|DEACTIVATE|excluded/.test(text) ? undefined : { type: 'full', what: 'quota' }),
+  ),
   fromServer(['alarm disarmed'], (text) => (text.includes('NOSPACE') ? { type: 'has-room' } : undefined)),
   fromRaft(
     ['starts to restore snapshot', '] restored snapshot'],

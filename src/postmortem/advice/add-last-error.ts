@@ -1,0 +1,106 @@
+import type { Diagnosis } from '../diagnosis/logs/diagnose.ts';
+import { quoteLine } from '../model/quote-line.ts';
+import { fetchLog, follow } from '../diagnosis/outputs/verdict.ts';
+import { settingOf } from '../facts/setting.ts';
+import { type Finding, type GroupAnswer, keyOf, type Quote } from '../model/answer.ts';
+import { planOf } from '../model/describe-steps.ts';
+import type { LogFile, SystemReader } from '../model/evidence.ts';
+import { type Phrase, say } from '../model/phrase.ts';
+import { look, type Step } from '../model/step.ts';
+import { isError } from '../read/logs/alarms.ts';
+
+const GO_FRAME = /\.(?:go|s):\d+(?: \+0x| fp=0x)/;
+/** A service manager adds a few lines after a stack trace. */
+const LINES_AFTER_STACK = 10;
+/** bbolt walks all pages when it opens a file. The goroutine that waits for the errors of that walk is the newest, so it is printed last. */
+const PAGE_WALK = /\/b?bolt\.\(\*DB\)\.freepages/;
+const MAX_QUOTES = 4;
+
+const isSilent = ({ health, state, cause, steps }: GroupAnswer<Phrase>): boolean =>
+  health === 'unknown' &&
+  ['unknown', 'started'].includes(state.id) &&
+  cause === undefined &&
+  state.lines.length + steps.length === 0;
+
+/** If no rule has anything to say about the logs of a known program, the answer is their last error and what to fetch next. */
+export function addLastError(diagnosis: Diagnosis, system: SystemReader, logs: readonly LogFile[]): Diagnosis {
+  if (logs.length === 0 || !diagnosis.groups.every(isSilent)) return diagnosis;
+  const [before] = diagnosis.groups;
+  const traces = logs.filter(({ lines }) => lines.slice(-LINES_AFTER_STACK).some(({ text }) => GO_FRAME.test(text)));
+  const { state, cause, steps } =
+    traces.length > 0 ? explainTrace(system, traces) : explainErrors(system, logs, before);
+  const answer: GroupAnswer<Phrase> = {
+    group: before?.group,
+    health: 'unknown',
+    headline: state === before?.state ? before.headline : state.text,
+    state,
+    cause,
+    ...planOf(steps),
+    avoid: undefined,
+    missing: say`More of the log, from before the trouble to its end.`,
+    others: before?.others ?? [],
+  };
+  const quoted = new Set(state.lines.map(keyOf));
+  const warnings = diagnosis.warnings.filter((line) => line.count > 1 || !quoted.has(keyOf(line)));
+  return { ...diagnosis, groups: [answer], warnings };
+}
+
+interface Explanation {
+  readonly state: Finding<Phrase>;
+  readonly cause?: Finding<Phrase>;
+  readonly steps: readonly Step<Phrase>[];
+}
+
+function quoteLast(logs: readonly LogFile[], fits: (text: string) => boolean): readonly Quote[] {
+  return logs
+    .flatMap(({ path, lines }) => {
+      const last = [...lines].reverse().find(({ text }) => fits(text));
+      return last === undefined ? [] : [quoteLine(path, last)];
+    })
+    .slice(0, MAX_QUOTES);
+}
+
+function explainErrors(
+  system: SystemReader,
+  logs: readonly LogFile[],
+  before: GroupAnswer<Phrase> | undefined,
+): Explanation {
+  const context = { system, setting: settingOf(system.guide ?? {}, logs) };
+  // Only the services of these systems have the same names everywhere.
+  const fetch = ['etcd', 'hashicorp'].includes(system.name)
+    ? fetchLog(say`each server`, context)
+    : look(say`Fetch the log of each server since its last start, and add it to this input.`);
+  const steps = [fetch, ...follow(system.guide?.askMembers, context)];
+  const lines = quoteLast(logs, isError);
+  if (lines.length === 0) {
+    const text = say`The lines show no error, and do not tell whether there is a leader.`;
+    return { state: before?.state ?? { id: 'unknown', basis: 'seen', text, lines }, steps };
+  }
+  const last = lines.length === 1 ? say`Their last error is quoted` : say`Their last errors are quoted`;
+  const text = say`The lines show no known cause, and do not tell whether there is a leader. ${last} below.`;
+  return { state: { id: before?.state.id ?? 'unknown', basis: 'seen', text, lines }, steps };
+}
+
+function explainTrace(system: SystemReader, logs: readonly LogFile[]): Explanation {
+  const state: Finding<Phrase> = {
+    id: 'stack-trace',
+    basis: 'seen',
+    text: say`The log ends with a stack trace, so the process has probably crashed.`,
+    lines: quoteLast(logs, (text) => GO_FRAME.test(text)),
+  };
+  const fetch = look(
+    say`Fetch the log from before the stack trace, and add it to this input. The reason follows "panic:" or "fatal error:", and can be thousands of lines earlier.`,
+  );
+  const lines = quoteLast(logs, (text) => PAGE_WALK.test(text));
+  if (lines.length === 0) return { state, steps: [fetch] };
+  const text = say`bbolt was checking the pages of its database. A crash there usually means that the file is cut short or damaged.`;
+  return {
+    state,
+    cause: { id: 'crash-in-page-check', basis: 'inferred', text, lines },
+    steps: [
+      fetch,
+      look(say`Continue only if that reason is a fault, SIGBUS or a bad page. A lack of memory is no damage.`),
+      ...follow(system.guide?.damagedData, { system, setting: settingOf(system.guide ?? {}, logs) }),
+    ],
+  };
+}
