@@ -251,7 +251,6 @@ export const messages: readonly KnownMessage[] = [
       'The snapshot has a type of record that this server does not know. A newer version or another edition usually wrote it.',
     steps: [change('Run the same version and edition as the server that wrote it.')],
     avoid: KEEP_SNAPSHOTS,
-    isFatal: true,
     weight: 'cause',
   },
   {
