@@ -44,6 +44,10 @@ describe('a damaged bolt file', () => {
     () => '2026-01-02 03:04:05.000000 I | mvcc: store.index: compact 1234567',
   );
   it.each([
+    [
+      'in a package of bbolt 1.4',
+      [...FAULT, ...stack('running', 'go.etcd.io/bbolt/internal/common.(*Page).FastCheck', ETCD)],
+    ],
     ['alone', crashOf(ETCD)],
     ['in a journal', crashOf(ETCD).map((line) => `Mar 04 08:12:55 oak etcd[9]: ${line}`)],
     ['in a large log', [...filler, ...crashOf(ETCD), ...stack('select', ...Array.from({ length: 40 }, () => ETCD))]],
@@ -114,6 +118,11 @@ describe('a stack trace', () => {
   it('tells Vault from etcd, although the path of bbolt names etcd', () => {
     const found = answer(...crashOf('github.com/hashicorp/vault/physical/raft.NewFSM'));
     expect(found?.nextStep).toContain('both vault.db and raft/');
+  });
+
+  it('that names only bbolt gets no repair, because the program is unknown', () => {
+    const found = answer(...stack('runnable', 'go.etcd.io/bbolt.(*DB).freepages.func2'));
+    expect(found).toMatchObject({ system: 'unknown', cause: { id: 'crash-in-page-check' }, destroys: false });
   });
 
   it('without its first line tells no cause', () => {

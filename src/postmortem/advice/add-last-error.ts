@@ -8,12 +8,11 @@ import type { LogFile, SystemReader } from '../model/evidence.ts';
 import { type Phrase, say } from '../model/phrase.ts';
 import { look, type Step } from '../model/step.ts';
 import { isError } from '../read/logs/alarms.ts';
+import { PAGE_WALK } from '../systems/bolt-damage.ts';
 
 const GO_FRAME = /\.(?:go|s):\d+(?: \+0x| fp=0x)/;
 /** A service manager adds a few lines after a stack trace. */
 const LINES_AFTER_STACK = 10;
-/** bbolt walks all pages when it opens a file. The goroutine that waits for the errors of that walk is the newest, so it is printed last. */
-const PAGE_WALK = /\/b?bolt\.\(\*DB\)\.freepages/;
 const MAX_QUOTES = 4;
 
 const isSilent = ({ health, state, cause, steps }: GroupAnswer<Phrase>): boolean =>
@@ -99,7 +98,7 @@ function explainTrace(system: SystemReader, logs: readonly LogFile[]): Explanati
     cause: { id: 'crash-in-page-check', basis: 'inferred', text, lines },
     steps: [
       fetch,
-      look(say`Continue only if that reason is a fault, SIGBUS or a bad page. A lack of memory is no damage.`),
+      look(say`Repair the data only if that reason is a fault, SIGBUS or a bad page. A lack of memory is no damage.`),
       ...follow(system.guide?.damagedData, { system, setting: settingOf(system.guide ?? {}, logs) }),
     ],
   };

@@ -61,7 +61,7 @@ export function readEvidence(
       .sort((one, other) => weightOf(other) - weightOf(one));
     if (best === undefined) return undefined;
     // The elections of an unknown system tell more than the mere format of a log.
-    const unknown = best.isOnlyFormat ? readAs([plain], totalBytes) : undefined;
+    const unknown = best.isOnlyFormat && best.system !== plain ? readAs([plain], totalBytes) : undefined;
     if (unknown?.groups.some(({ elections, events }) => elections.length + events.length > 0) === true) return unknown;
     const { system, facts, dataPaths, textAt } = best;
     const groups = markDamaged(best.groups, logs, facts);

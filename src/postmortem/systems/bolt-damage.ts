@@ -34,7 +34,11 @@ export const damagedPages: BoltMessage = {
 export const faultInBolt: BoltMessage = {
   ...damage,
   words: ['fatal error: ', 'panic: '],
-  pattern: /(?:fatal error: fault|signal SIGBUS|runtime error: (?:index|slice bounds) out of range).* in \S+\/b?bolt\./,
+  pattern:
+    /(?:fatal error: fault|signal SIGBUS|runtime error: (?:index|slice bounds) out of range).* in \S+\/b?bolt[./]/,
   meaning:
     'The process crashed while it read its bbolt database. Usually the file is cut short or damaged, or the disk cannot read it.',
 };
+
+/** bbolt walks all pages when it opens a file. The goroutine that waits for the errors of that walk is the newest, so it is printed last. */
+export const PAGE_WALK = /\/b?bolt\.\(\*DB\)\.freepages/;

@@ -1,4 +1,5 @@
 import type { LogFile, SystemReader } from '../model/evidence.ts';
+import { PAGE_WALK } from './bolt-damage.ts';
 
 interface Program {
   /** The names of its services and processes. */
@@ -13,7 +14,7 @@ const programs: Readonly<Record<string, Program>> = {
     lines: [
       /(?:"caller": ?"|\t)(?:etcdmain|etcdserver|etcdhttp|embed|rafthttp|v3rpc|mvcc)\/\w+\.go:\d/,
       /\d [DINWEC] \| (?:etcdmain|etcdserver|embed|rafthttp|mvcc|wal)\b/,
-      /(?:go\.etcd\.io|coreos)\/etcd\/(?:server|etcdmain|etcdserver|embed|mvcc|pkg\/logutil)\b/,
+      /(?:go\.etcd\.io|coreos)\/etcd\/(?:server|etcdmain|etcdserver|embed|mvcc|pkg\/(?:logutil|v3))\b/,
     ],
   },
   hashicorp: {
@@ -51,7 +52,11 @@ const END_LINES = 60;
 /** Returns true if a program of the system has written the log, whether or not a message in it is known. */
 export function isWrittenBy({ name }: SystemReader, { program = '', lines }: LogFile): boolean {
   const known = programs[name];
-  if (known === undefined) return false;
   const ends = [...lines.slice(0, END_LINES), ...lines.slice(-END_LINES)];
+  if (known === undefined) {
+    // The end of a stack trace can name bbolt and no program at all.
+    const isNameless = program === '' && !ends.some(({ text }) => text.includes('github.com/'));
+    return isNameless && ends.some(({ text }) => PAGE_WALK.test(text));
+  }
   return known.unit?.test(program) === true || ends.some(({ text }) => known.lines.some((form) => form.test(text)));
 }

@@ -59,7 +59,7 @@ export function readJavaPart(text: string): Part | undefined {
 }
 
 const GO_RUNTIME_FRAME = /^(?:runtime\.|panic\(|bytes\.|internal\/|(?:\s|#011)*\S+\.(?:go|s):\d)/;
-const BOLT_FUNCTION = /^\S+\/b?bolt\.(?:\(\*\w+\))?[\w.]+/;
+const BOLT_FUNCTION = /^\S+\/b?bolt(?:\/internal\/\w+)?\.(?:\(\*\w+\))?[\w.]+/;
 
 /**
  * Go indents a nested panic and the further lines of a message. The first stack is the one that crashed. If it did so in bbolt, that is a
