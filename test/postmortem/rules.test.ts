@@ -176,6 +176,12 @@ describe('the rules', () => {
   });
 });
 
+it('still tells of a second founding after a restart', () => {
+  const again: readonly Fact[] = [{ type: 'self', id: 'a' }, follows('b', 5), { type: 'starts', lastIndex: 0 }, leads];
+  const troubles = allTroubles(storyOf([...again, { type: 'starts', lastIndex: 9 }, follows('c', 2)]));
+  expect(troubles.find(({ id }) => id === 'founded-again')?.isPast).toBe(false);
+});
+
 const stateCases: readonly Case[] = [
   ['fatal', 'has stopped with a fatal error', [{ type: 'fatal' }]],
   ['restarted', 'was started again', [{ type: 'fatal' }, { type: 'starts' }]],

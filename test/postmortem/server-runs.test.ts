@@ -74,6 +74,11 @@ describe('a server of Vault', () => {
 
   it.each([
     ['is unsealed', [...stop, ...start, ...run], 'started'],
+    [
+      'has joined in an earlier run',
+      [...start, '[INFO]  core: attempting to join possible raft leader node', ...run, ...start, ...run],
+      'started',
+    ],
     ['has stopped', [...run, ...stop], 'stopped'],
     ['can be new', start, 'started'],
     ['logs only warnings', [...run, ...banner], 'started'],

@@ -369,6 +369,14 @@ export class Story {
     // One start can have several lines, so Raft must have run between two.
     if ((this.leadership ?? this.outage?.campaign) !== undefined) this.#exit('silent', spot);
     this.runs.start(spot, fact.isBeforeRaft === true);
+    // The first start after a request to join can be a part of joining.
+    if (
+      this.started !== undefined &&
+      this.runs.isOfEarlierRun(this.started) &&
+      this.started.order > (this.joining?.order ?? 0)
+    ) {
+      this.joining = undefined;
+    }
     this.#hasExited = false;
     this.started = spot;
     this.turnedOff = undefined;
