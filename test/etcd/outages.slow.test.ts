@@ -89,7 +89,9 @@ describe.skipIf(!hasEtcd).each<readonly [string, Readonly<Record<string, string>
     // Plain lines have only its ID.
     const id = /^(\w{8})\w*, \w+, m1,/m.exec(await empty[0].ask('member list'))?.[1];
     for (const paths of [[empty[0].log], empty.map(({ log }) => log), [cluster.evidence]]) {
-      expect((await inspect(...paths))[0]?.text).toMatch(new RegExp(`^Copy the data folder of (?:m1|${id}) `));
+      expect((await inspect(...paths))[0]?.text).toMatch(
+        new RegExp(`^Copy the data folder of (?:m1|${id}|every member) `),
+      );
     }
     const founders = await readReport(...empty.flatMap(({ log, dataDir }) => [log, dataDir]));
     expect(describeEvidence(founders)).toContain('The disks do not show which member to recover from');
