@@ -60,12 +60,15 @@ describe.each([...systems, plain])('the advice for $name', (system) => {
   });
 });
 
-it.each(['diagnosis', 'outputs'])('leaves all destructive advice in %s to the guides of the systems', (part) => {
-  const folder = new URL(`../../src/postmortem/${part}/`, import.meta.url);
-  const phrases = readdirSync(folder).flatMap(
-    (name) => readFileSync(new URL(name, folder), 'utf8').match(/say`[^`]*/g) ?? [],
-  );
-  expect(phrases.length).toBeGreaterThan(0);
-  // Such a phrase only adds names to a step of a guide.
-  expect(phrases.filter((phrase) => !phrase.includes('{step.text}')).filter(isDestructive)).toEqual([]);
-});
+it.each(['diagnosis/logs', 'diagnosis/outputs', 'advice'])(
+  'leaves all destructive advice in %s to the guides of the systems',
+  (part) => {
+    const folder = new URL(`../../src/postmortem/${part}/`, import.meta.url);
+    const phrases = readdirSync(folder).flatMap(
+      (name) => readFileSync(new URL(name, folder), 'utf8').match(/say`[^`]*/g) ?? [],
+    );
+    expect(phrases.length).toBeGreaterThan(0);
+    // Such a phrase only adds names to a step of a guide.
+    expect(phrases.filter((phrase) => !phrase.includes('{step.text}')).filter(isDestructive)).toEqual([]);
+  },
+);

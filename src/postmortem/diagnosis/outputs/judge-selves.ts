@@ -52,6 +52,8 @@ export function judgeSelves(
   const hasRaft = servers.some(({ self }) => self.hasOtherStorage !== true);
   const isCertain = problems.some(({ id }) => id !== 'several-leaders' && id !== 'separate-clusters');
   const recovery = ofLists?.steps ?? (isLeaderless ? follow(context.system.guide?.lostMajority, context) : []);
+  // The check before a recovery from a lost majority asks each server itself.
+  const question = isLeaderless && hasRaft && !isSealed && ofLists === undefined ? [] : [askEachServer(context)];
   const notes = hasRaft
     ? !hasLeader && say`${describeNamedLeader(servers)}${compareLogs(servers)}`
     : say` This Vault does not store its data with Raft.`;
@@ -66,10 +68,12 @@ export function judgeSelves(
     problems: [...problems, ...(ofLists?.problems ?? [])],
     majority: ofLists?.majority,
     steps: [
-      ...(hasLeader && hasRaft && problems.length === 0 ? proof : [askEachServer(context)]),
+      ...(hasLeader && hasRaft && problems.length === 0 ? proof : question),
       ...(hasRaft && !isSealed ? recovery : []),
     ],
-    missing: isSealed ? say`The state of each server after the unsealing.` : say`The state of any other servers.`,
+    missing: isSealed
+      ? say`The state of each server after the unsealing, in place of this output.`
+      : say`The state of any other servers.`,
   };
 }
 
