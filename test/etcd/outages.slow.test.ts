@@ -61,8 +61,8 @@ describe.skipIf(!hasEtcd).each<readonly [string, Readonly<Record<string, string>
         await intact.logs(/cluster ID mismatch/);
       }
       const steps = await inspect(cluster.evidence);
-      if (token === 'the old') expect(steps[0]?.text).toMatch(/^Copy the data folder of m1 /);
-      expect(steps.slice(0, 2).map(({ text }) => text)).toContainEqual(expect.stringMatching(/^m1 holds data/));
+      if (token === 'the old') expect(steps[0]?.text).toMatch(/^Copy the data folder of (?:every member|m1) /);
+      else expect(steps.slice(0, 2).map(({ text }) => text)).toContainEqual(expect.stringMatching(/^m1 holds data/));
       await run(stepWith(steps, 'endpoint status'), valuesFor(cluster, intact));
       const revisions: number[] = [];
       for (const member of cluster.members) {

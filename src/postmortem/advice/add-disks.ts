@@ -81,8 +81,15 @@ function answerContradiction(
   const headline = say`The disks contradict each other: copy every data folder first, then find out which has your data.`;
   const entry = term === undefined ? say`The committed entry ${index}` : say`Entry ${index} of term ${term}`;
   const more = say`${entry} is not the same on ${namesOf([label])} as on ${namesOf(others)}. That happens if members lose their data and found the cluster again, after a forced recovery, or if the folders are of different clusters.`;
+  const answer = restate(before, 'disks-contradict', headline, more);
+  const hasSides = before?.steps.some(
+    (step) => step.risk === 'destroys' && step.requires.fact === 'other-side-has-data',
+  );
+  const cause = hasSides === true ? before?.cause : undefined;
   return {
-    ...restate(before, 'disks-contradict', headline, more),
+    ...answer,
+    cause,
+    others: answer.others.filter((finding) => finding !== cause),
     ...planOf(asPhrases([COPY_ALL, ...(repair.length > 0 ? repair : FIND_DATA)])),
     avoid: say`Do not choose by the longer log, the higher term or the majority.`,
   };
