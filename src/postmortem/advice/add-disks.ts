@@ -3,7 +3,7 @@ import { type Contradiction, findContradiction } from '../diagnosis/disks/find-c
 import type { Diagnosis, GroupDiagnosis } from '../diagnosis/logs/diagnose.ts';
 import { asPhrases, planOf } from '../model/describe-steps.ts';
 import { type Evidence, storedMembers } from '../model/evidence.ts';
-import { type Guide, stepsOf } from '../model/guide.ts';
+import { type Guide, type Setting, stepsOf } from '../model/guide.ts';
 import { all, type Phrase, say } from '../model/phrase.ts';
 import { change, look, type Step } from '../model/step.ts';
 import { markUndecided } from './mark-undecided.ts';
@@ -13,7 +13,7 @@ export function addDisks<Group extends Evidence>(
   histories: readonly Group[],
   diagnosis: Diagnosis,
   guide: Guide | undefined,
-  product: string | undefined,
+  findSetting: () => Setting,
 ): { readonly groups: readonly Group[]; readonly diagnosis: Diagnosis } {
   let answers = diagnosis.groups;
   const groups = markUndecided(histories, diagnosis).map((history) => {
@@ -22,8 +22,8 @@ export function addDisks<Group extends Evidence>(
     const contradiction = findContradiction(history.members);
     const answer =
       contradiction === undefined
-        ? answerDamage(history, before, guide, product)
-        : answerContradiction(contradiction, before, stepsOf(guide?.foundedAgain, { product }));
+        ? answerDamage(history, before, guide, findSetting)
+        : answerContradiction(contradiction, before, stepsOf(guide?.foundedAgain, findSetting()));
     if (answer !== undefined) {
       answers = [{ ...answer, group: history.group }, ...answers.filter((other) => other !== before)];
     }
@@ -99,13 +99,14 @@ function answerDamage(
   { members, product: stored }: Evidence,
   before: GroupDiagnosis | undefined,
   guide: Guide | undefined,
-  product: string | undefined,
+  findSetting: () => Setting,
 ): DiskAnswer | undefined {
   const damaged = storedMembers(members).filter(({ disk }) => disk.isDamaged === true);
   const { steps = [] } = before ?? {};
   if (damaged.length === 0 || steps.some(({ risk }) => risk === 'destroys')) return undefined;
   const names = namesOf(damaged.map(({ label }) => label));
-  const setting = { product: product ?? stored, hasIntactData: mostUpToDate(members).length > 0 };
+  const { product, version } = findSetting();
+  const setting = { version, product: product ?? stored, hasIntactData: mostUpToDate(members).length > 0 };
   const more = say`A copy can also look so if it is incomplete, or was made while the server ran.`;
   return {
     ...restate(before, 'disk-damaged', say`A data file of ${names} is damaged.`, more),

@@ -9,6 +9,7 @@ import { splitByGroup } from '../read/logs/group-logs.ts';
 import { findLeaderEnds, type LeaderEnd } from '../facts/history/leader-ends.ts';
 import type { LeftOut } from '../model/left-out.ts';
 import { markDamaged } from '../diagnosis/disks/mark-damaged.ts';
+import { settingOf } from '../facts/setting.ts';
 import { addDisks } from '../advice/add-disks.ts';
 import { withOneName } from './one-name.ts';
 import { addOutputs, findProduct, printedBy, systemAskedIn } from '../advice/add-outputs.ts';
@@ -85,7 +86,10 @@ export function readEvidence(
     return {
       system,
       product,
-      ...addDisks(named.groups, named.diagnosis, system.guide, product),
+      ...addDisks(named.groups, named.diagnosis, system.guide, () => ({
+        ...settingOf(system.guide ?? {}, understood),
+        product,
+      })),
       otherSystems,
       textAt,
       leftOut: [

@@ -68,18 +68,24 @@ export function damageIn(file: EvidenceFile, read: (bytes: Uint8Array) => void):
   }
 }
 
-const table = Uint32Array.from({ length: 256 }, (_, byte) => {
-  let value = byte;
-  for (let bit = 0; bit < 8; bit += 1) value = (value >>> 1) ^ (value & 1 ? 0x82f6_3b78 : 0);
+/** Four tables of 256 remainders: of a byte, and of that byte followed by 1, 2 and 3 zero bytes ("slicing-by-4"). */
+const tables = Int32Array.from({ length: 1024 }, (_, place) => {
+  let value = place & 0xff;
+  for (let bit = 0; bit < 8 * (1 + (place >>> 8)); bit += 1) value = (value >>> 1) ^ (value & 1 ? 0x82f6_3b78 : 0);
   return value;
 });
 
 /** CRC-32C (Castagnoli), continued from the checksum of earlier bytes. */
 export function crc32c(bytes: Uint8Array, before = 0): number {
   let value = ~before;
-  // An iterator takes several times as long.
-  const { length } = bytes;
-  for (let at = 0; at < length; at += 1) value = (value >>> 8) ^ (table[(value ^ (bytes[at] ?? 0)) & 0xff] ?? 0);
+  let at = 0;
+  for (; at + 4 <= bytes.length; at += 4) {
+    value ^=
+      (bytes[at] ?? 0) | ((bytes[at + 1] ?? 0) << 8) | ((bytes[at + 2] ?? 0) << 16) | ((bytes[at + 3] ?? 0) << 24);
+    const early = (tables[768 + (value & 0xff)] ?? 0) ^ (tables[512 + ((value >>> 8) & 0xff)] ?? 0);
+    value = early ^ (tables[256 + ((value >>> 16) & 0xff)] ?? 0) ^ (tables[value >>> 24] ?? 0);
+  }
+  for (; at < bytes.length; at += 1) value = (value >>> 8) ^ (tables[(value ^ (bytes[at] ?? 0)) & 0xff] ?? 0);
   return ~value >>> 0;
 }
 
@@ -95,14 +101,16 @@ export function fieldsOf(bytes: Uint8Array): readonly Field[] {
   const varint = (): bigint => {
     // Numbers are much faster than bigints, and hold the first 49 bits.
     let low = 0;
+    let factor = 1;
     let high = 0n;
     for (let place = 0; place < 10; place += 1) {
       const byte = bytes[at];
       if (byte === undefined) break;
       at += 1;
-      if (place < 7) low += (byte & 0x7f) * 2 ** (7 * place);
+      if (place < 7) low += (byte & 0x7f) * factor;
       else high |= BigInt(byte & 0x7f) << BigInt(7 * place);
       if (byte < 0x80) return place < 7 ? BigInt(low) : BigInt(low) | high;
+      factor *= 128;
     }
     throw new RangeError('a number is cut off');
   };
