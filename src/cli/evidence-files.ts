@@ -1,6 +1,6 @@
 import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
 import { readdir, stat } from 'node:fs/promises';
-import { basename, join, resolve } from 'node:path';
+import { join, resolve, sep } from 'node:path';
 import { errorMessage } from '../base/errors.ts';
 import type { EvidenceFile } from '../postmortem/model/evidence.ts';
 import type { LeftOut } from '../postmortem/model/left-out.ts';
@@ -35,11 +35,20 @@ export async function findFiles(paths: readonly string[]): Promise<readonly Foun
       for (const entry of entries.sort()) await collect(join(path, entry), `${name}/${entry}`);
     } else files.push({ path, name, sizeBytes: found.size, changedMs: found.mtimeMs, isRegular: found.isFile() });
   };
-  for (const path of await expandPatterns(paths)) {
-    if (path !== '-') await collect(resolve(path), basename(resolve(path)));
-  }
+  const expanded = await expandPatterns(paths);
+  const given = [...new Set(expanded.filter((path) => path !== '-').map((path) => resolve(path)))];
+  for (const path of given) await collect(path, nameAmong(path, given));
   if (paths.includes('-')) files.push(await findStandardInput());
   return files;
+}
+
+/** Returns the shortest end of a path that no other path has, because files with one name would count as one server. */
+function nameAmong(path: string, paths: readonly string[]): string {
+  const parts = path.split(sep);
+  const isShared = (end: string): boolean => paths.some((other) => other !== path && other.endsWith(end));
+  let from = parts.length - 1;
+  while (from > 0 && isShared(sep + parts.slice(from).join(sep))) from -= 1;
+  return parts.slice(from).join('/');
 }
 
 async function findStandardInput(): Promise<FoundFile> {
