@@ -228,3 +228,29 @@ it.each([
   expect(readEvidence(files)).toBeUndefined();
   expect(describeUnreadOutput(files)).toContain(words);
 });
+
+describe('the log of a sealed Vault with a status', () => {
+  const log = '2026-12-29T14:48:42.696Z [INFO]  core: vault is sealed\n';
+  const restarted = `${log}==> Vault server started! Log data will stream in below:\n2026-12-29T14:48:48.985Z [INFO]  core: Initializing version history cache for core\n`;
+
+  it('gives the caution once', () => {
+    expect(answer(restarted, real('vault-status-sealed')).avoid?.match(/newest data/g)).toHaveLength(1);
+  });
+
+  it.each([[['active']], [['sealed', 'active']]])('is not down if the servers are %j', (roles) => {
+    const found = answer(restarted, ...roles.map((role) => real(`vault-status-${role}`)));
+    expect(found.health).toBe('degraded');
+    expect(found.state.text).toContain('But the output shows a leader.');
+    expect(found.nextStep).toContain('operator unseal');
+  });
+
+  it.each(['active', 'standby'])('says that the log can be outdated by an unsealed %s', (role) => {
+    expect(answer(restarted, real(`vault-status-${role}`)).state.text).toContain('replace the log');
+  });
+
+  it('checks the storage of a server that is not initialized, before it unseals the others', () => {
+    const found = answer(restarted, real('vault-status-uninitialized'));
+    expect(found.cause?.id).toBe('uninitialized');
+    expect(found.nextStep).toMatch(/storage path[^]*operator unseal/);
+  });
+});

@@ -50,10 +50,28 @@ const isBad = ({ health }: Pick<Verdict, 'health'>): boolean => health === 'down
 const unsealingIn = ({ problems }: Verdict): readonly Step<Phrase>[] =>
   problems.find(({ id }) => id === 'sealed')?.steps ?? [];
 
-function joinCautions({ avoid: one }: GroupAnswer<Phrase>, { avoid: other }: GroupAnswer<Phrase>): Phrase | undefined {
+const blamesSeal = ({ cause }: GroupAnswer<Phrase>): boolean => cause?.id === 'sealed' || cause?.id === 'maybe-sealed';
+
+function joinCautions(first: GroupAnswer<Phrase>, second: GroupAnswer<Phrase>): Phrase | undefined {
+  const [one, other] = [first.avoid, second.avoid];
+  if (blamesSeal(first) && blamesSeal(second)) return other ?? one;
   return one !== undefined && other !== undefined && wordsOf(one) !== wordsOf(other)
     ? say`${one} ${other}`
     : (one ?? other);
+}
+
+const showsLeader = ({ majority, state }: Verdict, { selves }: Survey): boolean =>
+  majority !== undefined || (selves.length > 0 && state.id === 'has-leader');
+
+/** The good news of an output, which can be older than the bad news of the log, or of another server. */
+function describeDoubt(logged: GroupAnswer<Phrase>, verdict: Verdict, survey: Survey): Phrase {
+  if (!isBad(logged)) return [];
+  const age = say`It has no time, so run its command again if it is older than the log.`;
+  if (verdict.majority !== undefined) return say` But the output shows a leader with a majority. ${age}`;
+  const leader =
+    logged.health === 'down' && showsLeader(verdict, survey) && say` But the output shows a leader. ${age}`;
+  const mayBeUnsealed = blamesSeal(logged) && survey.selves.length > 0 && verdict.problems.length === 0;
+  return say`${leader}${mayBeUnsealed && say` No server in the output is sealed. If you have unsealed a server since, replace the log with its new one.`}`;
 }
 
 const mismatches: Partial<Record<Match, Phrase>> = {
@@ -112,8 +130,11 @@ export function combine(
   }
   const [first] = problems;
   const isSealed = first?.id === 'sealed';
+  // A server without data is sealed too, but no key opens it.
+  const isEmpty = first?.id === 'uninitialized' && blamesSeal(logged);
   const isOwnCause =
     isSealed ||
+    isEmpty ||
     logged.cause === undefined ||
     (verdict.health === 'down' && first !== undefined && first.witnesses === undefined);
   const cause = isOwnCause ? first : logged.cause;
@@ -131,18 +152,16 @@ export function combine(
     ...[...logged.steps, ...own.steps].filter(isFirst),
     ...unsealingIn(verdict),
     ...(isOwnPlan ? ownSteps : kept),
+    ...(isEmpty ? kept : []),
   ];
   const plan = settleSteps(steps, isDisputed ? { ...survey, outputs: [] } : survey, majority);
-  const doubt =
-    isBad(logged) &&
-    majority !== undefined &&
-    say` But the output shows a leader with a majority. It has no time, so run its command again if it is older than the log.`;
+  const doubt = describeDoubt(logged, verdict, survey);
   return {
     ...logged,
     health:
       isOwnState || (!isBad(logged) && isBad(verdict))
         ? verdict.health
-        : logged.health === 'down' && majority !== undefined
+        : logged.health === 'down' && showsLeader(verdict, survey)
           ? 'degraded'
           : logged.health,
     headline: isOwnState ? own.headline : logged.headline,

@@ -90,7 +90,7 @@ function manualOf(setting: Setting): { readonly manual?: string } {
 /** A sealed server of Vault keeps its Raft port closed, so to its peers it looks like one that is gone. */
 export const unseal: Step = {
   ...change(
-    'Ask each server of Vault for its status at its API ADDRESS, and unseal each one that is initialized and sealed. Repeat the second command with another key until it is unsealed. Each start seals it again. With auto-unseal, make its key service work and restart it instead.',
+    'Ask each server of Vault for its status, and unseal each one that is initialized and sealed. ADDRESS is the URL of its API. Repeat the second command with another key until it is unsealed. Each start seals it again. With auto-unseal, make its key service work and restart it instead.',
     'vault status -address=ADDRESS',
     'vault operator unseal -address=ADDRESS',
   ),
