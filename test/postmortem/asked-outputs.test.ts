@@ -116,6 +116,19 @@ describe('what servers say about themselves', () => {
     );
   });
 
+  it('does not rank logs by their length if the term of one is cut out', () => {
+    const whole = bare('consul-info-no-leader');
+    const cut = whole.replace('log_index = 11', 'log_index = 9').replace(/.*last_log_term.*\n/, '');
+    expect(answer(whole, cut).state.text).toContain('unknown which server has the newest data');
+  });
+
+  it.each([
+    ['kubectl exec -n a vault-0 -- vault status', 'kubectl exec -n b vault-0 -- vault status'],
+    ['ssh elm vault status -address=http://127.0.0.1:8200', 'ssh elm vault status -address=http://127.0.0.1:8210'],
+  ])('does not end a seal by the output of another server with that name: %s', (one, other) => {
+    expect(answer(`$ ${one}\n${sealed}$ ${other}\n${standby}`).cause?.id).toBe('sealed');
+  });
+
   it('ranks logs by their last term before their length', () => {
     const long = bare('consul-info-no-leader');
     const found = answer(

@@ -56,6 +56,7 @@ describe('a server of Vault', () => {
   const start = [...banner, '[INFO]  core: Initializing version history cache for core'];
   const run = ['[INFO]  storage.raft: initial configuration: index=0 servers=[]', '[INFO]  core: vault is unsealed'];
   const seals = ['[INFO]  core: marked as sealed', '[INFO]  core: vault is sealed'];
+  const leads = '[INFO]  storage.raft: entering leader state: leader="Node at 192.0.2.1:8201 [Leader]"';
   const stop = ['==> Vault shutdown triggered', ...seals];
   const fetches = '[INFO]  core: stored unseal keys supported, attempting fetch';
   const failed = (error: string): string => `[WARN]  failed to unseal core: error="${error}"`;
@@ -64,6 +65,9 @@ describe('a server of Vault', () => {
   it.each([
     ['a restart', [...stop, ...start]],
     ['a kill', [...run, ...start]],
+    ['a kill, in a log file that has no banners', [...run, leads, ...start.slice(banner.length)]],
+    ['a start with retry_join', [...run, ...start, '[INFO]  core: raft retry join initiated']],
+    ['a start whose banner comes last', [...run, ...start.slice(banner.length), ...banner]],
     ['the command', [...run, ...seals]],
     ['a failed auto-unseal', [...start, fetches, failed('fetching stored unseal keys failed: denied'), fetches]],
   ])('is sealed after %s', (_, lines) => {
@@ -80,6 +84,7 @@ describe('a server of Vault', () => {
       'started',
     ],
     ['has stopped', [...run, ...stop], 'stopped'],
+    ['is unsealed in a log file without banners', [...run, ...start.slice(banner.length), ...run], 'started'],
     ['can be new', start, 'started'],
     ['logs only warnings', [...run, ...banner], 'started'],
     ['is unsealing itself', [...run, ...start, fetches], 'started'],

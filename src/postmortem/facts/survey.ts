@@ -72,7 +72,9 @@ function selvesIn(outputs: readonly Output[]): readonly Self[] {
   const rows = outputs
     .flatMap((output) => (output.command === 'self' ? output.rows : []))
     .map((row) => (hasMask(row.name ?? row.endpoints?.[0]) ? { ...row, name: undefined, endpoints: undefined } : row));
-  const newest = [...new Map(rows.map((row) => [row.name ?? row.endpoints?.map(bare)[0] ?? row, row])).values()];
+  const keyOf = ({ name, scope = '', endpoints }: Observation): string | undefined =>
+    name === undefined ? endpoints?.map(bare)[0] : `${name} ${scope}`;
+  const newest = [...new Map(rows.map((row) => [keyOf(row) ?? row, row])).values()];
   return newest.map((row, at) => {
     const isOwnHost = newest.every((other) => other === row || other.promptHost !== row.promptHost);
     return {

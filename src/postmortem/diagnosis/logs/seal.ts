@@ -33,6 +33,10 @@ export class Seal {
   #change(state: SealState, spot: Spot): void {
     switch (state) {
       case 'started':
+        this.#phase = state;
+        // The banner and the log are separate streams, so the banner can come last.
+        if (this.sealed?.how !== 'by-start') this.sealed = undefined;
+        break;
       case 'stopping':
       case 'uninitialized':
         this.#phase = state;
@@ -45,7 +49,7 @@ export class Seal {
         this.sealed = undefined;
         break;
       case 'logged':
-        if (this.#phase === 'started') this.sealed ??= { how: this.#isInitialized ? 'by-start' : 'possible', spot };
+        if (this.#phase === 'started') this.sealed = { how: this.#isInitialized ? 'by-start' : 'possible', spot };
         break;
       case 'unsealing':
         if (this.sealed?.how === 'by-start') this.sealed = { how: 'possible', spot };

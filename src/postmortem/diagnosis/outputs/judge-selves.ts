@@ -108,7 +108,11 @@ function compareLogs(servers: readonly Self[]): Phrase {
   if (unknown.length > 0)
     return say` ${subject(unknown, 'shows', 'show')} no index, so it is unknown which server has the newest data.`;
   if (withRole(withData, 'follower').some(({ self }) => self.hasNoLeader !== true)) return [];
-  const hasTerms = withData.every(({ self }) => self.lastLogTerm !== undefined);
+  const withoutTerm = withData.filter(({ self }) => self.lastLogTerm === undefined);
+  const hasTerms = withoutTerm.length === 0;
+  if (withRole(withoutTerm, 'follower', 'candidate', 'shutdown').length > 0) {
+    return say` ${subject(withoutTerm, 'shows', 'show')} no last_log_term, so it is unknown which server has the newest data.`;
+  }
   const lead = ({ self: one }: Self, { self: other }: Self): number =>
     (hasTerms ? (one.lastLogTerm ?? 0) - (other.lastLogTerm ?? 0) : 0) || (one.index ?? 0) - (other.index ?? 0);
   const newest = withData.filter((one) => withData.every((other) => lead(one, other) >= 0));

@@ -67,6 +67,8 @@ export interface Row {
   readonly hasOtherStorage?: boolean | undefined;
   /** The machine on which the command was typed. */
   readonly promptHost?: string | undefined;
+  /** The namespace, context and local address in the command line. They tell servers of one name apart. */
+  readonly scope?: string | undefined;
   /** Counts the servers of the input from 1, if it has several. */
   readonly place?: number | undefined;
 }

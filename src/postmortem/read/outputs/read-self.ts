@@ -59,9 +59,10 @@ export function readAgentInfo({
 
 /** Options of kubectl, docker and ssh, with the values of those that take one. */
 const OPTIONS = / (?:-[nceulp]|--(?:namespace|container|context|env|user)) \S+| -\S+/g;
+const SCOPES = / (?:-[ncp]|--(?:namespace|container|context))[= ](\S+)/g;
 
 /** These outputs do not name their server, but the command line can. */
-export function serverAskedBy(typed: string): Pick<Row, 'name' | 'endpoints' | 'promptHost'> {
+export function serverAskedBy(typed: string): Pick<Row, 'name' | 'endpoints' | 'promptHost' | 'scope'> {
   if (/\b(?:for|foreach|xargs) /i.test(typed)) return {};
   const address = /(?:-address|-http-addr|_ADDR)[= ]["']?([^\s"';]+)/.exec(typed)?.[1];
   if (address?.includes('$') === true) return {};
@@ -69,5 +70,6 @@ export function serverAskedBy(typed: string): Pick<Row, 'name' | 'endpoints' | '
   const name = /\b(?:exec|ssh) (?:pod\/|\w+@)?([\w.-]+) (?:vault|consul|nomad) /.exec(
     typed.replaceAll(OPTIONS, ''),
   )?.[1];
-  return { name, promptHost: /^\[?[\w.-]+@([\w.-]+)/.exec(typed)?.[1] };
+  const scope = [...Array.from(typed.matchAll(SCOPES), ([, value]) => value), address].join(' ').trim();
+  return { name, scope: name && scope, promptHost: /^\[?[\w.-]+@([\w.-]+)/.exec(typed)?.[1] };
 }

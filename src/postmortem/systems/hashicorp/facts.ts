@@ -231,7 +231,8 @@ const seal = (state: SealState, ...words: readonly string[]): FactPattern =>
   generic({ words, read: () => [{ type: 'seal', state }] });
 
 const seals: readonly FactPattern[] = [
-  seal('started', '==> Vault server started!'),
+  // The banner goes to standard output, so a log file lacks it.
+  seal('started', '==> Vault server started!', 'Initializing version history cache'),
   seal('logged', 'proxy environment', 'Initializing version history cache'),
   seal(
     'uninitialized',

@@ -206,7 +206,7 @@ export const messages: readonly KnownMessage[] = [
     id: 'raft-store-inaccessible',
     words: ['ailed to start Raft', 'storage of type raft'],
     pattern: /raft\.db: (?:permission denied|read-only)/,
-    meaning: 'The server does not start, because it may not write to raft.db.',
+    meaning: 'The server does not start, because it cannot write to raft.db.',
     steps: [look('Check the owner and the mode of that file, and that its volume is writable.')],
     avoid: 'Do not delete the data folder, because the data is not at fault.',
     isFatal: true,
