@@ -182,7 +182,10 @@ describe('the data of the members of etcd', () => {
     unequal('json').replace('"revision":2', '"revision":3'),
     unequal('json').replace(':-1', ':1'),
   ])('is unknown if unequal hashes can cover different revisions (%#)', (hashes) => {
-    expect(answer(healthy, hashes)).toMatchObject({ health: 'unknown', nextStep: expect.stringContaining('--rev=') });
+    expect(answer(healthy, hashes)).toMatchObject({
+      health: 'unknown',
+      nextStep: expect.stringContaining('--rev=') as unknown,
+    });
   });
 
   it('is told apart by ID at a masked address', () => {

@@ -73,8 +73,9 @@ export function advise(situation: Situation, diagnosed: Diagnosed): Plan {
     });
   const place = findUnsealPlace(steps, diagnosed.trouble, diagnosed.stories);
   // The warning about unfit data files stays the first step.
-  if (place !== undefined)
+  if (place !== undefined) {
     steps.splice(Math.max(place, unfitOf(disks).length > 0 ? 1 : 0), 0, ...asPhrases(stepsOf(guide.unseal, setting)));
+  }
   const hasSides = steps.some((step) => step.risk === 'destroys' && step.requires.fact === 'other-side-has-data');
   const reason = say`The logs show that the cluster was founded, and no sign that ${namesOf(absent)} took part.`;
   const copies = absent.length > 0 && steps.length > 0 ? [copyAbsent(namesOf(absent), reason)] : [];

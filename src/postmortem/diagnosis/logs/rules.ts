@@ -71,8 +71,9 @@ function isOver(story: Story, message: KnownMessage, run: Run): boolean {
   const { last } = run;
   const about = message.isDataDamaged === true ? 'data' : message.about;
   if (isFatal === true) return about === undefined ? isCrashOver(story, last) : story.hasLeaderAfter(last);
-  if (lastsUntil === undefined)
+  if (lastsUntil === undefined) {
     return !(story.isRecent(last, about) || recurs(story, run)) || isOvertaken(story, last, weight);
+  }
   const hasEnded = [...story.messages].some(([{ id }, end]) => id === lastsUntil && end.last.order > last.order);
   return hasEnded && (about === undefined || story.hasLeaderAfter(last));
 }

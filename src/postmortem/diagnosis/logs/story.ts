@@ -172,8 +172,9 @@ export class Story {
    */
   isRecent(spot: Spot, about?: Stored): boolean {
     const hasRejoined = this.leadership !== undefined && spot.order < (this.started?.order ?? 0);
-    if (about === undefined)
+    if (about === undefined) {
       return !hasRejoined && !this.runs.isOfEarlierRun(spot) && !(this.end.ms - spot.ms > RECENT_MS);
+    }
     return !(about === 'identity' && hasRejoined) && !(this.runs.uptimeMsSince(spot) > RECENT_MS);
   }
 

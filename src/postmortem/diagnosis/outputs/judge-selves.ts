@@ -105,8 +105,9 @@ function compareLogs(servers: readonly Self[]): Phrase {
   const withData = servers.filter(({ self }) => self.role !== 'client' && self.role !== 'uninitialized');
   if (withData.length < 2 || distinct(servers, 'clusterId').length > 1) return [];
   const unknown = withData.filter(({ self }) => self.index === undefined);
-  if (unknown.length > 0)
+  if (unknown.length > 0) {
     return say` ${subject(unknown, 'shows', 'show')} no index, so it is unknown which server has the newest data.`;
+  }
   if (withRole(withData, 'follower').some(({ self }) => self.hasNoLeader !== true)) return [];
   const withoutTerm = withData.filter(({ self }) => self.lastLogTerm === undefined);
   const hasTerms = withoutTerm.length === 0;

@@ -166,8 +166,9 @@ function readSections(lines: readonly string[], start: number): Block | undefine
 /** Reads a line of `endpoint hashkv` in the default format, which only its command line or its port tells from other text. */
 function readHash(lines: readonly string[], at: number, typed: Command | undefined): Block | undefined {
   const [, endpoint, hash] = /^(\S+:\d+), (\d{1,10})(?:, \d+)?$/.exec(lines[at] ?? '') ?? [];
-  if (endpoint === undefined || !(typed === undefined ? endpoint.endsWith(':2379') : typed === 'hashes'))
+  if (endpoint === undefined || !(typed === undefined ? endpoint.endsWith(':2379') : typed === 'hashes')) {
     return undefined;
+  }
   return { end: at + 1, rows: [{ at, row: readCells('hashes', { endpoint, hash }) }], isWhole: false };
 }
 
@@ -217,8 +218,9 @@ function readSimple(line: string): Row | undefined {
     /^(\S+) is (un)?healthy: ((?:successfully committed|failed to (?:commit|connect)).*)/.exec(line) ?? [];
   if (checked !== undefined) return healthRow(checked, not === undefined, error);
   const [, asked, silent, reason = ''] = /^Failed to get the (status|hash) of endpoint (\S+) \((.*)/.exec(line) ?? [];
-  if (silent !== undefined)
+  if (silent !== undefined) {
     return { command: asked === 'hash' ? 'hashes' : 'status', endpoints: [silent], failure: failureIn(reason) };
+  }
   if (/^(?:memberID: ?\d+ +)?alarm: ?(?:NOSPACE|CORRUPT)$/.test(line)) {
     return { command: 'alarms', alarms: readErrors(line).alarms };
   }

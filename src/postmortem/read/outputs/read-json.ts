@@ -187,7 +187,7 @@ function readHashes(value: unknown): readonly Row[] | undefined {
 function readSelf(value: unknown): readonly (Row | undefined)[] | undefined {
   if (v.is(agentInfo, value)) {
     const row = readAgentInfo(value.stats);
-    return [row && { ...row, name: value.member.name || undefined }];
+    return [row && { ...row, name: value.member.name === '' ? undefined : value.member.name }];
   }
   if (!v.is(vaultStatus, value)) return undefined;
   return [
@@ -199,7 +199,8 @@ function readSelf(value: unknown): readonly (Row | undefined)[] | undefined {
       'removed from cluster': String(value.removedfromcluster),
       ...(value.haenabled === true && { 'ha mode': value.isself === true ? 'active' : 'standby' }),
       'ha cluster': value.leaderclusteraddress,
-      'active node address': value.leaderaddress || '<none>',
+      'active node address':
+        value.leaderaddress === undefined || value.leaderaddress === '' ? '<none>' : value.leaderaddress,
       'raft committed index': String(value.raftcommittedindex),
     }),
   ];

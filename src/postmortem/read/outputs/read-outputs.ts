@@ -94,9 +94,9 @@ export function readOutputs(
       isAfterCut = cuts.length > 0 || (isAfterCut && !block.isWhole);
       unread.push(...cuts.map(quoteAt));
       for (const [count, { at: place, row }] of block.rows.entries()) {
-        if (row !== undefined)
+        if (row !== undefined) {
           add({ ...explainRow(row, typed, retries, lines[place] ?? ''), quote: quoteAt(place) }, count > 0);
-        else if (open !== undefined) open.isDamaged = true;
+        } else if (open !== undefined) open.isDamaged = true;
       }
       // The next output can be of another server.
       if (open?.command === 'self') typed = '';

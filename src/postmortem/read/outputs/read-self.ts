@@ -35,8 +35,9 @@ export function readAgentInfo({
   client,
 }: Readonly<Record<string, Cells | undefined>>): Row | undefined {
   if (consul?.server === 'false') return { command: 'self', product: 'consul', role: 'client' };
-  if ((nomad ?? raft) === undefined && client?.knownservers !== undefined)
+  if ((nomad ?? raft) === undefined && client?.knownservers !== undefined) {
     return { command: 'self', product: 'nomad', role: 'client' };
+  }
   const role = (['leader', 'follower', 'candidate', 'shutdown'] as const).find(
     (state) => state === raft?.state?.toLowerCase(),
   );

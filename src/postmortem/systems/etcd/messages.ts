@@ -405,6 +405,7 @@ export const etcdMessages: readonly KnownMessage[] = [
   },
   {
     id: 'etcd-forced-new-cluster',
+    about: 'founding',
     words: ['forcing restart'],
     pattern: /forcing restart (?:of )?member/,
     meaning: 'The member started with --force-new-cluster, which removes all other members from its list.',

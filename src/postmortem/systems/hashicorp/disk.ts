@@ -86,8 +86,9 @@ function readLog(file: EvidenceFile, files: readonly EvidenceFile[]): Log {
   }
   try {
     const folder = folderOf(file.path);
-    for (const entry of walEntries(bolt, (name) => files.find(({ path }) => path === folder + name)?.read()))
+    for (const entry of walEntries(bolt, (name) => files.find(({ path }) => path === folder + name)?.read())) {
       add(entry);
+    }
     return { ...log, problem: undefined };
   } catch (error) {
     // A server starts after an interrupted write to a segment.
