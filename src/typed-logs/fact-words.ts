@@ -24,7 +24,7 @@ export function tellFacts({ nodes }: Position, history: History): readonly strin
   const sentences = nodes.flatMap(({ name, isLeader = false, isDown, term = 0 }, node) => {
     if (!isLeader) {
       const isReached = term === 0 || history.some((step) => step.term === term);
-      return isReached ? [] : [`${name} reaches term ${term} in an election that nobody wins.`];
+      return isReached ? [] : [`${name} reaches term ${term} in an election without a winner.`];
     }
     const led = lastTermLed(history, node);
     if (isDown) return [`${name} leads term ${led} until it goes down.`];

@@ -2,7 +2,7 @@
 export type NetworkReason =
   'refused' | 'timeout' | 'dns' | 'tls' | 'no-route' | 'closed' | 'silent' | 'other-cluster' | 'unknown';
 
-/** What a line tells about the seal of Vault. `logged`: the level of the log would show an unsealing. */
+/** The state of the seal of Vault in a line. `logged`: the level of the log would show an unsealing. */
 export type SealState =
   'started' | 'logged' | 'uninitialized' | 'unsealing' | 'unseal-failed' | 'unsealed' | 'sealed' | 'stopping';
 

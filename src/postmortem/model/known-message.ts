@@ -1,6 +1,6 @@
 import type { Advice } from './guide.ts';
 
-/** What a server stores, so that a restart does not change it. */
+/** A part of the stored state of a server, which a restart does not change. */
 export type Stored = 'data' | 'identity' | 'founding';
 
 /** A warning, error or panic of a system. Its texts are whole sentences, and hold nothing from the line. */

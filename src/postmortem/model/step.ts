@@ -7,7 +7,7 @@ export interface Instruction<Text> {
   readonly commands?: readonly Text[];
   /** The address of the page in the product's own manual. */
   readonly manual?: string;
-  /** What the commands print about the members can be added to the input. A test holds a real output of each. */
+  /** The output of the commands can be added to the input. A test holds a real output of each. */
   readonly asksForOutput?: true;
 }
 

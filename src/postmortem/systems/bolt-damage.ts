@@ -6,7 +6,7 @@ type BoltMessage = Omit<KnownMessage, 'id' | 'steps'>;
 
 const damage = { isFatal: true, isDataDamaged: true, isGeneric: true, weight: 'cause' } as const;
 
-/** What bbolt returns for a file without a valid header. A held lock gives `timeout`, which is no damage. */
+/** The errors of bbolt for a file without a valid header. A held lock gives `timeout`, which is not damage. */
 export const BAD_HEADER = '(?:invalid database|checksum error|file size too small|version mismatch)';
 
 export const damagedPages: BoltMessage = {
