@@ -56,6 +56,21 @@ describe.skipIf(whyNoFakeClocks !== undefined)('Three processes with leader leas
     });
   }
 
+  /** Resolves to the node's term. It tries again if a busy machine has caused an election before the cut. */
+  function cutOffAsLeader(id: NodeId): Promise<number> {
+    return eventually(`${id} is cut off while it leads`, async () => {
+      await makeLeader(id);
+      for (const to of ids.filter((other) => other !== id)) {
+        await cluster.node(id).call({ type: 'cut', to });
+        await cluster.node(to).call({ type: 'cut', to: id });
+      }
+      const { role, term } = await statusOf(id);
+      if (role === 'leader') return term;
+      for (const other of ids) await cluster.node(other).call({ type: 'heal' });
+      return undefined;
+    });
+  }
+
   it('hold no election when the leader’s wall clock jumps by an hour in either direction', async () => {
     await begin('wall', patient);
     const clients = new ProcessClients(cluster);
@@ -90,12 +105,7 @@ describe.skipIf(whyNoFakeClocks !== undefined)('Three processes with leader leas
     clients.readByLease(2, 62, ['n1']);
     await clients.waitForCommits(60);
     const before = await Promise.all(ids.map(statusOf));
-    const { term } = await statusOf('n1');
-    const others = ids.filter((id) => id !== 'n1');
-    for (const to of others) {
-      await cluster.node('n1').call({ type: 'cut', to });
-      await cluster.node(to).call({ type: 'cut', to: 'n1' });
-    }
+    const term = await cutOffAsLeader('n1');
     await eventually('another node leads', async () => {
       const statuses = await cluster.statuses();
       return statuses.some((status) => status.role === 'leader' && status.term > term) ? true : undefined;
