@@ -1,6 +1,16 @@
 import type { Fact, FactPattern } from '../../model/fact.ts';
 import { durationMs, fieldIn, networkReasonIn } from '../../facts/fields.ts';
 
+export const QUOTA_WORDS: readonly string[] = [
+  'database space exceeded',
+  'exceeded backend quota',
+  'etcdserver: no space',
+  'alarm:NOSPACE',
+  '"alarm":"NOSPACE',
+  'alarm NOSPACE',
+  'ALARM NOSPACE',
+];
+
 /** A line of the Raft library. The first group of `pattern` is the member that wrote it, and `read` gets the others. */
 function fromRaft(
   words: readonly string[],
@@ -240,17 +250,8 @@ export const etcdFacts: readonly FactPattern[] = [
       ms: durationMs(fieldIn(text, 'took') ?? findIn(text, /too long [([]([^\s)]+)/)),
     };
   }),
-  fromServer(
-    [
-      'database space exceeded',
-      'exceeded backend quota',
-      'etcdserver: no space',
-      'alarm:NOSPACE',
-      '"alarm":"NOSPACE',
-      'alarm NOSPACE',
-      'ALARM NOSPACE',
-    ],
-    (text) => (/disarmed|DEACTIVATE|excluded/.test(text) ? undefined : { type: 'full', what: 'quota' }),
+  fromServer(QUOTA_WORDS, (text) =>
+    /disarmed|DEACTIVATE|excluded/.test(text) ? undefined : { type: 'full', what: 'quota' },
   ),
   fromServer(['alarm disarmed'], (text) => (text.includes('NOSPACE') ? { type: 'has-room' } : undefined)),
   fromRaft(

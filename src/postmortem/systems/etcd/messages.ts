@@ -12,6 +12,7 @@ import {
   replaceMember,
   replaceOrRebuild,
 } from './advice/repairs.ts';
+import { QUOTA_WORDS } from './facts.ts';
 
 const BRING_BACK = 'To bring it back, add it as a new member.';
 const KEEP_FILES = 'Do not delete single files from the data folder. Copy the whole folder before any repair.';
@@ -197,15 +198,7 @@ export const etcdMessages: readonly KnownMessage[] = [
   {
     id: 'etcd-quota',
     lastsUntil: 'etcd-quota-disarmed',
-    words: [
-      'database space exceeded',
-      'exceeded backend quota',
-      'etcdserver: no space',
-      'alarm:NOSPACE',
-      '"alarm":"NOSPACE',
-      'alarm NOSPACE',
-      'ALARM NOSPACE',
-    ],
+    words: QUOTA_WORDS,
     pattern: /database space exceeded|exceeded backend quota|etcdserver: no space|(?:alarm|ALARM)\W+NOSPACE/,
     meaning:
       'The database has reached its quota, so etcd accepts only reads and deletes. The disk itself may have room.',
