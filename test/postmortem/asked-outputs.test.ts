@@ -192,7 +192,7 @@ describe('the data of the members of etcd', () => {
     expect(answer(masked(7000, 7000, 6000)).cause?.text).toMatch(/a0 has revision 7,000.*a2 has revision 6,000/);
   });
 
-  it('is to be hashed if the revisions differ by 1', () => {
+  it('needs a comparison of hashes if the revisions differ by 1', () => {
     expect(answer(masked(7000, 7000, 6999)).steps[0]?.commands?.[0]).toContain('hashkv');
   });
 

@@ -1,4 +1,4 @@
-// What one server says about itself: `vault status`, `consul info` and `nomad agent-info`.
+// Reads the status of a single server: `vault status`, `consul info` and `nomad agent-info`.
 import { productAt, type Role, type Row } from './observation.ts';
 import { type Cells, numberOf } from './read-cells.ts';
 
