@@ -91,7 +91,11 @@ export class MomentPlayer {
       if (moment === undefined && nowUs < idleAtUs) return nowUs >= skipAtUs ? skip() : undefined;
       this.stop();
       attempt(async () => {
-        await control.pause();
+        // A stride that already waits for its turn still moves the clock.
+        const stopFollowing = control.subscribe((later) => {
+          if (later.type !== 'notice') ({ nowUs } = later.clock);
+        });
+        await control.pause().finally(stopFollowing);
         if (moment === undefined) notify('info', IDLE);
         else if (nowUs - moment.atUs > MAX_LATE_US || findKeyMoment(liveTimeline, moment.index, 1)) {
           rewind(moment.index);
