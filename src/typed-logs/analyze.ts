@@ -1,4 +1,5 @@
 import { majorityOf } from '../base/majority.ts';
+import { withFittingLeaders } from './commit-leaders.ts';
 import { findFactPossibility } from './fact-possibility.ts';
 import { type History, playHistory, emptyLogs, votersOf } from './history.ts';
 import { hasFacts, logsOf, type Position } from './position.ts';
@@ -23,12 +24,9 @@ export interface Chance {
 /** The position must be within the limits of `findLimit`. Without `maxTerm`, its history can use any later terms. */
 export function analyze(position: Position, { maxTerm }: { readonly maxTerm?: number | undefined } = {}): Analysis {
   const { nodes } = position;
-  const possibility = hasFacts(position)
-    ? findFactPossibility(position, maxTerm)
-    : findPossibility(
-        nodes.map(({ log }) => log),
-        maxTerm,
-      );
+  const found = searchHistory(position, maxTerm);
+  const possibility =
+    found.type === 'possible' ? { ...found, history: withFittingLeaders(position, found.history) } : found;
   if (possibility.type !== 'possible' || nodes.some(({ log }) => log === undefined)) return { possibility };
   const logs = logsOf(position);
   const chances = nodes.map(({ isDown }, candidate) => {
@@ -36,6 +34,12 @@ export function analyze(position: Position, { maxTerm }: { readonly maxTerm?: nu
     return { voters, canWin: voters.length >= majorityOf(nodes.length) };
   });
   return { possibility, chances, safe: countSafe(logs) };
+}
+
+/** Saved stories open with the history that this finds, so it must stay the same for each position. */
+export function searchHistory(position: Position, maxTerm?: number): Possibility {
+  const logs = position.nodes.map(({ log }) => log);
+  return hasFacts(position) ? findFactPossibility(position, maxTerm) : findPossibility(logs, maxTerm);
 }
 
 /** Returns the terms after `history` in which an entry of that node is lost. Undefined if it is safe. */

@@ -1,5 +1,6 @@
 import { majorityOf } from '../base/majority.ts';
 import { listed, pluralize } from '../base/text.ts';
+import { commitsTooMuch } from './commit-leaders.ts';
 import type { FactFlaw, Obstacle } from './fact-flaws.ts';
 import type { History } from './history.ts';
 import { logsOf, nameNodes, type Position, replaceAt } from './position.ts';
@@ -35,6 +36,12 @@ export function tellFacts({ nodes }: Position, history: History): readonly strin
   return nodes.some(({ commitIndex }) => commitIndex !== undefined)
     ? [
         ...sentences,
+        ...history
+          .filter((step) => commitsTooMuch({ nodes }, step))
+          .map(({ leader, commits, term }) => {
+            const { name, commitIndex } = nodes[leader] ?? {};
+            return `In this history ${name} commits up to entry ${commits} in term ${term}, so its commit index ${commitIndex} needs a restart.`;
+          }),
         'Each node learns of the commits up to its commit index. That it learns of no more is not checked.',
       ]
     : sentences;

@@ -61,3 +61,8 @@ it.each(['n1\n1 2\n1 2', 'n1:\n1 2\n1 2', '| Node | State |\n|-|-|\n| n1 | - |\n
     expect(runFrom(logs)).toEqual(runFrom('- | 1 2 | 1 2'));
   },
 );
+
+it('a story keeps the first leader of its opening, although the answer about its logs has another', () => {
+  const opening = JSON.stringify(runFrom('n1 (commit 0): 1 | n2 (commit 1): 1 | n3: 1'));
+  expect(/"time-out-now","node":"(\w+)"/.exec(opening)?.[1]).toBe('n1');
+});

@@ -1,5 +1,5 @@
 import { isRecord } from '../../base/guards.ts';
-import { analyze } from '../../typed-logs/analyze.ts';
+import { searchHistory } from '../../typed-logs/analyze.ts';
 import { tellAnalysis } from '../../typed-logs/answer-words.ts';
 import { stageHistory } from '../../typed-logs/history-run.ts';
 import { hasFacts } from '../../typed-logs/position.ts';
@@ -22,13 +22,12 @@ export function openWithLogs(file: YamlFile, logs: unknown, seed: number): Run |
   if (renamed !== undefined) {
     return { error: `logs must name its nodes n1, n2 and so on, in order, but has ${renamed.name}.` };
   }
-  const analysis = analyze(position);
-  const { possibility } = analysis;
+  const possibility = searchHistory(position);
   if (possibility.type === 'possible') {
     const { run, differences } = stageHistory(position, possibility.history, seed);
     return differences.length === 0 ? run : { error: `logs cannot be played exactly. ${differences.join(' ')}` };
   }
-  const { headline, possible } = tellAnalysis(position, analysis);
+  const { headline, possible } = tellAnalysis(position, { possibility });
   return { error: `${headline}. ${possible.sentences.join(' ')}` };
 }
 

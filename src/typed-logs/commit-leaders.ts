@@ -1,0 +1,33 @@
+import { applyStep, emptyLogs, type History, type Step } from './history.ts';
+import { type Position, replaceAt } from './position.ts';
+
+/** Returns true if the leader of the step commits more than its commit index in the position. */
+export function commitsTooMuch({ nodes }: Position, { leader, commits = 0 }: Step): boolean {
+  return commits > (nodes[leader]?.commitIndex ?? Infinity);
+}
+
+/**
+ * The search chooses leaders by their logs alone, so a leader's commit index can seem to fall. This gives such a term to a node
+ * that has the same log as the leader before and after it. That node gets the same votes, and all logs stay as they were, so the
+ * rest of the history holds. A stated leader keeps the term that it still leads.
+ */
+export function withFittingLeaders(position: Position, history: History): History {
+  let logs = emptyLogs(position.nodes.length);
+  return history.map((step, place) => {
+    const { leader, absent = [] } = step;
+    const [before, after] = [logs, applyStep(logs, step)];
+    logs = after;
+    const isStillLed =
+      position.nodes[leader]?.isLeader === true && history.slice(place + 1).every((later) => later.leader !== leader);
+    if (isStillLed || !commitsTooMuch(position, step)) return step;
+    const twin = position.nodes.findIndex(
+      (_, node) =>
+        !absent.includes(node) &&
+        !commitsTooMuch(position, { ...step, leader: node }) &&
+        [before, after].every((all) => all[node]?.join() === all[leader]?.join()),
+    );
+    if (twin === -1) return step;
+    const copies = replaceAt(replaceAt(step.copies, twin, 0), leader, after[leader]?.length ?? 0);
+    return { ...step, leader: twin, copies };
+  });
+}
