@@ -1,22 +1,25 @@
 import type { Log, Position, PositionNode } from './position.ts';
+import { judgeFirstRow } from './read-headings.ts';
 
 /** Writes a position as `readLogs` reads it. */
 export function printLogs({ nodes }: Position): string {
-  return nodes.map(printNode).join('\n');
+  const kind = judgeFirstRow(nodes.map(({ name, log }) => ({ name, numbers: log })));
+  const isLikeIndexes = kind === 'indexes' || kind === 'unclear';
+  return nodes.map((node, place) => printNode(node, place === 0 && isLikeIndexes)).join('\n');
 }
 
-function printNode({ name, log, isDown, isLeader, term, commitIndex }: PositionNode): string {
+function printNode({ name, log, isDown, isLeader, term, commitIndex }: PositionNode, isList: boolean): string {
   const facts = [
     ...(isLeader === true ? ['leader'] : []),
     ...(term === undefined ? [] : [`term ${term}`]),
     ...(commitIndex === undefined ? [] : [`commit ${commitIndex}`]),
   ];
-  return `${name}${facts.length > 0 ? ` (${facts.join(', ')})` : ''}: ${printLog(log)}${isDown ? ' down' : ''}`;
+  return `${name}${facts.length > 0 ? ` (${facts.join(', ')})` : ''}: ${printLog(log, isList)}${isDown ? ' down' : ''}`;
 }
 
-function printLog(log: Log | undefined): string {
+function printLog(log: Log | undefined, isList: boolean): string {
   if (log === undefined) return '?';
   if (log.length === 0) return '-';
   // A lone 12 could be two entries.
-  return log.length === 1 && log.join().length > 1 ? `[${log.join()}]` : log.join(' ');
+  return isList || (log.length === 1 && log.join().length > 1) ? `[${log.join(' ')}]` : log.join(' ');
 }

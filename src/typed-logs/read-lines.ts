@@ -3,16 +3,21 @@ import { fieldOf, readStatement, type Statement } from './read-facts.ts';
 import {
   checkEmptyLog,
   firstIndexOf,
+  type FirstRow,
   hasIndexLabel,
+  isGroupLabel,
   isHeading,
   isInSeries,
   isNodeName,
   isRoleHeading,
+  judgeFirstRow,
   namesColumns,
+  NODE_COLUMN,
 } from './read-headings.ts';
 import { isPlainName, type LogLine, type ReadLine, readLogLine } from './read-log-line.ts';
 import { COMMENT, readRows, type Row } from './read-rows.ts';
 import { quote, type Reading, refuse } from './reading.ts';
+import { withAnglePairs, withNumberedNames, withoutFillers } from './rewrite-rows.ts';
 
 /** A row, and what it says if it is a log or a statement. */
 interface Line extends Row {
@@ -23,21 +28,20 @@ interface Line extends Row {
 /** The number after such a name is no log. */
 const VARIABLE = /^(?:quorum|majority|leader[ _]?(?:commit|id)|(?:prev|last)[ _]?(?:log[ _]?)?(?:index|term))$/i;
 
-/** Below such a head, a number in the first cell names a node. */
-const NODE_COLUMN = /^[ "*]*(?:nodes?|servers?|names?|replicas?|id)[ "*]*[\t,;]/i;
-
 /**
  * Reads each line as a log, a statement, or something that a note names as left out, and refuses any other. If `reading` has
  * nodes already, the lines stand above them.
  */
 export function readLines(texts: readonly string[], reading: Reading): void {
-  const rows = readColumns(readRows(texts), reading.notes).filter((row) => {
+  const filled = withoutFillers(readRows(texts), reading.notes);
+  const named = reading.nodes.length === 0 ? withNumberedNames(filled) : filled;
+  const rows = readColumns(named, reading.notes).filter((row) => {
     const isComment =
       COMMENT.test(row.text) && !row.isHead && !(hasIndexLabel(row) && firstIndexOf(row.text) !== undefined);
     if (isComment) leaveOut(row, 'remark', reading);
     return !isComment;
   });
-  const all = joinNames(findStatements(readEach(rows), reading.nodes));
+  const all = joinNames(findStatements(readEach(withAnglePairs(rows)), reading.nodes), reading);
   for (const one of all) {
     if (one.statement === undefined) continue;
     const { statement, line, text, facts } = one;
@@ -53,16 +57,18 @@ export function readLines(texts: readonly string[], reading: Reading): void {
     refuse(lines[0].line, 'this is no heading, and JSON follows it. Write all logs in one way.');
   }
   const logs = logsIn(lines);
+  const hasGroup = all.some((one) => one.statement === undefined && !lines.includes(one) && isGroupLabel(one.read));
   for (const [place, one] of lines.entries()) {
     const isLast = place > 0 && lines.slice(place).every(({ read }) => 'error' in read);
     const isSentence = /\p{L}+ \p{L}+ \p{L}/u.test(one.text) && !isNodeName(one.read) && !isInSeries(one.read, logs);
     if ((isLast && isSentence && isHeading(one, one.read, logs)) || COMMENT.test(one.text)) {
       leaveOut(one, 'remark', reading);
-    } else addNode(one, logs, reading);
+    } else addNode(one, logs, hasGroup && place < lines.length - 1, reading);
   }
 }
 
 function readEach(rows: readonly Row[]): readonly Line[] {
+  // Below such a head, a number in the first cell names a node.
   const head = rows.findIndex(({ text }) => NODE_COLUMN.test(text));
   // A lone `T1` is a log, unless it can be the name of a log of plain numbers.
   const hasPrefix =
@@ -118,7 +124,7 @@ function labelOf({ read, text, statement, isHead }: Line): LogLine | undefined {
  * Joins each name on a line of its own with the log below it, and with the facts that stand between them or are indented. One
  * label above all logs is a heading instead, unless only a node has such a name.
  */
-function joinNames(lines: readonly Line[]): readonly Line[] {
+function joinNames(lines: readonly Line[], reading: Reading): readonly Line[] {
   const isLoose = (one: Line | undefined): boolean =>
     one?.statement?.type === 'facts' && one.statement.name === undefined;
   const blocks = lines.flatMap((first, start) => {
@@ -131,6 +137,15 @@ function joinNames(lines: readonly Line[]): readonly Line[] {
     while (isLoose(lines[end + 1]) && /^\s/.test(lines[end + 1]?.text ?? '')) end += 1;
     return [{ first, label, log, parts: lines.slice(start, end + 1), next: lines[end + 1] }];
   });
+  // Several logs cannot all belong to a bare `n1`. If each such name is that of its place, they are nodes with empty logs.
+  const crowded = blocks.find(({ next }) => hasOnlyLog(next));
+  if (
+    crowded !== undefined &&
+    blocks.every(({ label, first }) => namesPlace(label, lines.slice(0, lines.indexOf(first))))
+  ) {
+    noteEmptyLog(crowded.first.line, reading);
+    return lines;
+  }
   const names = [...logsIn(lines), ...blocks.map(({ label }) => label)];
   const isName = ({ label, log, next }: (typeof blocks)[number], place: number): boolean =>
     place > 0 ||
@@ -164,10 +179,20 @@ function joinNames(lines: readonly Line[]): readonly Line[] {
 }
 
 /** In the lines `1`, `n2` and `1 2`, n2 has the name of its place among logs without names. So its log is empty. */
-function isAmongUnnamed({ name, facts }: LogLine, above: readonly Line[], next: Line | undefined): boolean {
-  const nodes = above.filter(({ read, statement }) => !('error' in read) && statement === undefined);
-  if (name !== `n${nodes.length + 1}`) return false;
-  return nodes.length > 0 ? hasOnlyLog(nodes[0]) : facts.some(({ isDown }) => isDown === true) && hasOnlyLog(next);
+function isAmongUnnamed(label: LogLine, above: readonly Line[], next: Line | undefined): boolean {
+  const first = above.find(canBeNode);
+  if (!namesPlace(label, above)) return false;
+  return first === undefined
+    ? label.facts.some(({ isDown }) => isDown === true) && hasOnlyLog(next)
+    : hasOnlyLog(first);
+}
+
+function namesPlace({ name }: LogLine, above: readonly Line[]): boolean {
+  return name === `n${above.filter(canBeNode).length + 1}`;
+}
+
+function canBeNode({ read, statement }: Line): boolean {
+  return !('error' in read) && statement === undefined;
 }
 
 /** Returns true for a row of indexes between a heading and names such as `S1` and `S2`. */
@@ -196,18 +221,29 @@ function skipHeadings(lines: readonly Line[], reading: Reading): readonly Line[]
     const first = firstIndexOf(text);
     const hasFacts = one.facts.length > 0 || (isLog && read.facts.length > 0);
     const isOnlyUnnamed = isLog && read.name === undefined && !hasFacts && areNamed(below);
-    if (first !== undefined && (hasIndexLabel(one) || isOnlyUnnamed)) {
+    const nodes = below.flatMap((row) => ('error' in row.read ? [] : [row.read]));
+    const canBeIndexes = isLog && !hasFacts && !hasIndexLabel(one) && !/\[|^\W*terms?\b/i.test(text);
+    const kind: FirstRow =
+      canBeIndexes && !isInTable && below[0]?.line !== line ? judgeFirstRow([read, ...nodes]) : 'log';
+    if (kind === 'unclear') {
+      refuse(
+        line,
+        `${quote(read.name ?? '')} could be a row of indexes or a node. Name a row of indexes “index”, or write the log as in “${read.name}: [1 2 3]”.`,
+      );
+    }
+    if (first !== undefined && (hasIndexLabel(one) || isOnlyUnnamed || kind === 'indexes')) {
       reading.notes.push(
         `Line ${line} was read as a row of indexes.${first === 1 ? '' : ` Its index ${first} is entry 1 here.`}`,
       );
       reading.firstIndex = first;
     } else if (
       one.isHead ||
-      (!(isInTable && isLog && read.mark === 'cell') && isHeading(one, read, [...logsIn(below), ...reading.nodes]))
+      (!(isInTable && isLog && read.mark === 'cell') &&
+        isHeading(one, read, [...logsIn(below), ...reading.nodes], nodes))
     ) {
       noteHeading(one, reading);
     } else return lines.slice(place);
-    isInTable ||= hasIndexLabel(one);
+    isInTable ||= hasIndexLabel(one) || kind === 'indexes';
   }
   return [];
 }
@@ -217,7 +253,12 @@ function areNamed(lines: readonly Line[]): boolean {
   return logs.length > 0 && logs.every(({ read }) => read.name !== undefined);
 }
 
-function addNode({ line, text, read, facts, remark }: Line, logs: readonly LogLine[], reading: Reading): void {
+function addNode(
+  { line, text, read, facts, remark }: Line,
+  logs: readonly LogLine[],
+  canStartGroup: boolean,
+  reading: Reading,
+): void {
   if ('error' in read) refuse(line, read.error);
   const { name = '', mark } = read;
   if (/^\s*n *= *\d\s*$/i.test(text) && !isInSeries(read, logs)) {
@@ -226,7 +267,13 @@ function addNode({ line, text, read, facts, remark }: Line, logs: readonly LogLi
   if ((mark === 'cell' && /^(?:total|sum)$/i.test(name)) || (read.numbers?.length === 1 && VARIABLE.test(name))) {
     refuse(line, `${quote(name)} is not a node. Leave out this line.`);
   }
-  if (read.isBare) checkEmptyLog(line, read, logs);
+  const isOnlyUnnamed = name === '' && logs.length > 1 && logs.every((one) => one === read || one.name !== undefined);
+  if (
+    (isOnlyUnnamed && read.numbers?.length === 0) ||
+    (read.isBare && checkEmptyLog(line, read, logs, canStartGroup))
+  ) {
+    noteEmptyLog(line, reading);
+  }
   if (read.isBare && /[:=] *term/i.test(text.replace(/\(.*\)/, ''))) {
     refuse(
       line,
@@ -251,6 +298,10 @@ function addNode({ line, text, read, facts, remark }: Line, logs: readonly LogLi
   noteRemark(line, read.remark, reading);
   noteRemark(line, remark, reading);
   reading.nodes.push({ ...read, line, facts: [...read.facts, ...facts] });
+}
+
+function noteEmptyLog(line: number, { notes }: Reading): void {
+  notes.push(`Line ${line} was read as a node with an empty log. If it is none, put “#” before it.`);
 }
 
 function noteRemark(line: number, remark: string | undefined, { notes }: Reading): void {

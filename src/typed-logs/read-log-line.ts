@@ -68,9 +68,20 @@ export function readLogLine(line: string): ReadLine {
   }
   const after = splitFacts(rest.replace(REMARK, '').replace(/^ *log *[:=]?(?= *[[\d])/i, ''));
   const entries = readEntries(after.before);
-  if ('error' in entries) return { ...named, ...entries };
+  if ('error' in entries) return { ...named, error: describeStatement(line, rest) ?? entries.error };
   const isBare = /^[\s,;.]*$/.test(after.before);
   return { ...named, ...entries, facts: [...facts, ...after.facts], isBare, remark: REMARK.exec(rest)?.[1] };
+}
+
+/** The fault of a line that is meant as a statement, and not as a log. `rest` follows its name. */
+function describeStatement(line: string, rest: string): string | undefined {
+  const label = /^\s*(\w+) *[:=]/.exec(line)?.[1];
+  if (label !== undefined && DOWN.test(label)) {
+    return `“${label}:” needs the name of one node, as in “${label}: n2”. Write one such line for each node.`;
+  }
+  return /\b(?:is|are|was|has|not)(?:n['’]t)?\b/i.test(rest)
+    ? 'this is neither a log nor a known fact, such as “n1 is down” or “n1 is in term 4”. Put “#” before a remark.'
+    : undefined;
 }
 
 /** Brackets hold a name in `- (leader) 1 2`, and belong to an entry in `n1: 1 (term 1) 2`. */

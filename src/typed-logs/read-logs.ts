@@ -1,6 +1,6 @@
 import { countOf, listed, shown } from '../base/text.ts';
 import { findLimit, MAX_ENTRIES, MAX_NODES, MAX_TERM, type Position, type PositionNode } from './position.ts';
-import { firstIndexOf, isInSeries, isNodeName } from './read-headings.ts';
+import { firstIndexOf, isInSeries, isNodeName, judgeFirstRow } from './read-headings.ts';
 import { readJsonLogs } from './read-json-logs.ts';
 import { readLines } from './read-lines.ts';
 import { PLAIN_NAME } from './read-log-line.ts';
@@ -133,13 +133,15 @@ function noteLeaderNumber({ nodes, notes }: Reading): void {
 }
 
 /** A row of indexes with an unknown label, or without one, looks like a log. */
-function noteIndexLikeLog([first, ...others]: readonly TypedNode[], notes: string[]): void {
+function noteIndexLikeLog(nodes: readonly TypedNode[], notes: string[]): void {
+  const [first, ...others] = nodes;
   const { numbers = [], name } = first ?? {};
   const isLongest =
     others.some(({ line }) => line !== first?.line) &&
     others.every((one) => (one.numbers?.length ?? 0) <= numbers.length);
   const isNamedAsNode = name !== undefined && PLAIN_NAME.test(name);
-  if (isLongest && !isNamedAsNode && numbers.length >= 3 && firstIndexOf(numbers.join(' ')) === 1) {
+  const isCounting = numbers.length >= 3 && firstIndexOf(numbers.join(' ')) === 1;
+  if (isLongest && ((!isNamedAsNode && isCounting) || judgeFirstRow(nodes) === 'likely-log')) {
     notes.push(`Line ${first?.line} was read as a log. If it is a row of indexes, start it with “index”.`);
   }
 }
