@@ -2,15 +2,17 @@ import { createServer, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { eventually } from '../../support/eventually.ts';
+import { runWhitewater } from '../run-whitewater.ts';
 import { hasTerminal, TypedShell } from '../typed-shell.ts';
 
 /** A write that the node below has not answered yet. */
 let write: ServerResponse | undefined;
 
-/** A node that knows its members, and leaves each write unanswered until the test answers it. */
+/** A node that knows its members, and leaves each write of h unanswered until the test answers it. */
 const node = createServer((request, response) => {
   if (request.method === 'PUT') {
-    write = response;
+    if (request.url?.startsWith('/kv/h') === true) write = response;
+    else response.setHeader('whitewater-index', '7').end();
     return;
   }
   const members = [{ node: 'n1', role: 'voter', address: '127.0.0.1:9', addresses: ['127.0.0.1:9'] }];
@@ -25,6 +27,14 @@ beforeAll(async () => {
 afterAll(() => {
   node.close();
   node.closeAllConnections();
+});
+
+// readline pauses its input when 1,024 lines wait.
+it.each([0, 3_000])('The shell runs all lines of a script whose input has ended, with %i comments', async (count) => {
+  const url = `http://127.0.0.1:${(node.address() as AddressInfo).port}`;
+  const script = `a=1\n${'#\n'.repeat(count)}b=2\nc=3\n`;
+  const { code, out, note } = await runWhitewater(['shell', '--url', url], {}, script);
+  expect({ code, note, writes: out.match(/OK/g)?.length }).toEqual({ code: 0, note: '', writes: 3 });
 });
 
 describe.runIf(hasTerminal)('The shell on a terminal', () => {

@@ -47,6 +47,11 @@ async function runShell(client: HttpClient, flags: ConnectionFlags, terminal: Te
     historySize: MAX_HISTORY_LINES,
     completer: (line: string): [string[], string] => [completeShellLine(line, session.members()), line],
   });
+  // The input can end while a command runs. From Node.js 24 on, a prompt then throws.
+  let canPrompt = isTerminal;
+  lines.once('close', () => {
+    canPrompt = false;
+  });
   if (isTerminal) {
     const members = session.members();
     const leader = members.leader === null ? 'no leader' : `leader ${members.leader}`;
@@ -70,7 +75,7 @@ async function runShell(client: HttpClient, flags: ConnectionFlags, terminal: Te
       }
     }
     // `true` keeps the cursor behind what was typed while the command ran.
-    lines.prompt(true);
+    if (canPrompt) lines.prompt(true);
   }
   lines.close();
   // The writer of a pipe may keep it open.
