@@ -19,6 +19,10 @@ concurrency:
 jobs:
   test:
     if: github.event_name != 'schedule'
+    strategy:
+      fail-fast: false
+      matrix:
+        node: [20, 24]
     runs-on: ubuntu-latest
     timeout-minutes: 60
     steps:
@@ -27,7 +31,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@v5
         with:
-          node-version: 20
+          node-version: ${{ matrix.node }}
           cache: npm
       - run: bash .ci/run
 
