@@ -455,6 +455,19 @@ describe('a clerk reports the outcome', () => {
     ]);
   });
 
+  it.each([
+    { outcome: 'unknown', when: 'after the write was sent', isSent: true },
+    { outcome: 'failed', when: 'before the write was sent', isSent: false },
+  ])('$outcome if the connection was lost $when', ({ outcome, isSent }) => {
+    const bench = new Bench({ deadlineUs: 100 * MS });
+    bench.submit('r1');
+    if (!isSent) bench.clerk.handleUnreachable('r1');
+    bench.clerk.handleDisconnected(0, 'n1');
+    expect(bench.wake()).toEqual(['r1 -> n2 #1 (2: n1 could not be reached)']);
+    bench.notLeader('n2');
+    expect(outcomesOf(bench.clerk.handleTimer(100 * MS))).toMatchObject([{ type: outcome }]);
+  });
+
   it('failed for the reason that a running node gave, even if the others are down', () => {
     const bench = new Bench({ deadlineUs: 850 * MS });
     bench.submit('r1');

@@ -134,6 +134,38 @@ describe('A page that is attached to nodes', () => {
     await cluster.dispose();
   });
 
+  it.each([
+    { what: 'cuts a link again when its node is back, if it has watched the other node', lost: [n1], isCut: true },
+    {
+      what: 'does not cut a link again after it lost all nodes, and may have missed a heal',
+      lost: [n2, n1],
+      isCut: false,
+    },
+  ])('$what', async ({ lost, isCut }) => {
+    const socketOf = ({ addresses }: NodeAddress): NodeSocket | undefined =>
+      [...opened].reverse().find(({ url }) => url === `ws://${addresses[0]}/attach`)?.socket;
+    const attaching = attach();
+    for (const node of [n1, n2]) socketOf(node)?.welcome(node.id, [n1, n2]);
+    await vi.advanceTimersByTimeAsync(1_000);
+    const cluster = await attaching;
+    const cut = { type: 'cut', links: [{ from: 'n1', to: 'n2' }] } as const;
+    const reported = { atUs: nowUs(), actor: 'cluster', event: { type: 'action', action: cut } } as const;
+    socketOf(n1)?.receive({ type: 'events', events: [reported] });
+    for (const node of lost) socketOf(node)?.close();
+    await vi.advanceTimersByTimeAsync(500);
+    expect(opened).toHaveLength(2 + lost.length);
+    for (const node of lost) {
+      socketOf(node)?.welcome(node.id, [n1, n2]);
+      await vi.advanceTimersByTimeAsync(500);
+    }
+    expect(socketOf(n1)?.sent.some((text) => text.includes('"cut"'))).toBe(isCut);
+    await cluster.status();
+    const events = await cluster.events();
+    const actions = events.flatMap(({ event }) => (event.type === 'action' ? event.action.type : []));
+    expect(actions.filter((type) => type === 'cut' || type === 'heal')).toEqual(isCut ? ['cut'] : ['cut', 'heal']);
+    await cluster.dispose();
+  });
+
   it('keeps a removed member on the ring, and connects again only to a new member of that name', async () => {
     const attaching = attach();
     const first = opened[0]?.socket;
