@@ -63,7 +63,7 @@ export type FirstRow = 'indexes' | 'unclear' | 'likely-log' | 'log';
 /**
  * Judges a named first row whose numbers count up, above a series of other names. `i: 1 2 3` has indexes. An unknown label is
  * `unclear` if the series is a usual cluster without it: it starts at its first name, and has an odd size. Otherwise the row is
- * a log, or a `likely-log` that gets a note.
+ * a `log` or a `likely-log`. An `unclear` row and a `likely-log` are read as a log with a note, because saved links have them.
  */
 export function judgeFirstRow([first, ...others]: readonly {
   readonly name: string | undefined;

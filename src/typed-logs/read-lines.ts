@@ -225,12 +225,6 @@ function skipHeadings(lines: readonly Line[], reading: Reading): readonly Line[]
     const canBeIndexes = isLog && !hasFacts && !hasIndexLabel(one) && !/\[|^\W*terms?\b/i.test(text);
     const kind: FirstRow =
       canBeIndexes && !isInTable && below[0]?.line !== line ? judgeFirstRow([read, ...nodes]) : 'log';
-    if (kind === 'unclear') {
-      refuse(
-        line,
-        `${quote(read.name ?? '')} could be a row of indexes or a node. Name a row of indexes “index”, or write the log as in “${read.name}: [1 2 3]”.`,
-      );
-    }
     if (first !== undefined && (hasIndexLabel(one) || isOnlyUnnamed || kind === 'indexes')) {
       reading.notes.push(
         `Line ${line} was read as a row of indexes.${first === 1 ? '' : ` Its index ${first} is entry 1 here.`}`,

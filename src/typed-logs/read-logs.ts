@@ -141,7 +141,12 @@ function noteIndexLikeLog(nodes: readonly TypedNode[], notes: string[]): void {
     others.every((one) => (one.numbers?.length ?? 0) <= numbers.length);
   const isNamedAsNode = name !== undefined && PLAIN_NAME.test(name);
   const isCounting = numbers.length >= 3 && firstIndexOf(numbers.join(' ')) === 1;
-  if (isLongest && ((!isNamedAsNode && isCounting) || judgeFirstRow(nodes) === 'likely-log')) {
+  const kind = judgeFirstRow(nodes);
+  if (isLongest && kind === 'unclear' && first?.isList !== true) {
+    notes.push(
+      `Line ${first?.line} was read as a log, so ${shown(name ?? '')} is a node. If it is a row of indexes, write “index: ${numbers.join(' ')}”.`,
+    );
+  } else if (isLongest && ((!isNamedAsNode && isCounting) || kind === 'likely-log')) {
     notes.push(`Line ${first?.line} was read as a log. If it is a row of indexes, start it with “index”.`);
   }
 }
