@@ -138,6 +138,7 @@ async function prepare(
     return { error: `WHITEWATER_LOG_LEVEL must be one of ${logLevels.join(', ')}, but is ${JSON.stringify(level)}.` };
   }
   const logger = createNodeLogger(id, level);
+  for (const warning of config.warnings ?? []) logger.warn({}, warning);
   const { dataFolder, warning } = chooseDataFolder(config, id);
   if (warning !== undefined) logger.warn({}, warning);
   return {

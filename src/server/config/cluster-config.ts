@@ -62,6 +62,8 @@ export interface ClusterConfig {
   readonly literalDataFolder?: string | undefined;
   /** The variable that the file names as `token: ${NAME}`. */
   readonly tokenVariable?: string | undefined;
+  /** What the file may not mean as it was read. */
+  readonly warnings?: readonly string[];
   /** The secret of clients. */
   readonly token: string | undefined;
   /** The secret of the nodes. Undefined: nodes with `tls` use their certificates, others a secret in the data folder. */

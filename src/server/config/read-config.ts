@@ -22,6 +22,7 @@ import { MAX_APPEND_ENTRIES_BYTES, MAX_CONFIG_BYTES } from './limits.ts';
 import { defaultRun } from '../../host/real-node-config.ts';
 import { formatHostPort, isLoopback } from './addresses.ts';
 import { expandHomePaths } from './home-paths.ts';
+import { findLiteralVariables } from './literal-variables.ts';
 import { type Environment, expandSecrets } from './secret-variables.ts';
 
 /** `error` has a line for each fault, with its position in the file. */
@@ -65,9 +66,8 @@ export function parseConfig(
   environment: Environment,
   { isClient = false, ...overrides }: ReadOptions = {},
 ): ReadConfig {
-  const refuse = (faults: readonly YamlFault[]): ReadConfig => ({
-    error: listFaults(faults, ({ line, column, message }) => `${path}:${line}:${column}: ${message}`),
-  });
+  const format = ({ line, column, message }: YamlFault): string => `${path}:${line}:${column}: ${message}`;
+  const refuse = (faults: readonly YamlFault[]): ReadConfig => ({ error: listFaults(faults, format) });
   const file = readYaml(text, ([field]) => textFields.has(field));
   if ('faults' in file) return refuse(file.faults);
   const value = file.value ?? {};
@@ -80,7 +80,12 @@ export function parseConfig(
   );
   if ('faults' in read || faults.length > 0 || file.warnings.length > 0) return refuse([...file.warnings, ...faults]);
   if ('error' in read) return read;
-  return { config: { ...expandHomePaths(read.config, read.file), tokenVariable: secrets.variables['token'] } };
+  const warnings = findLiteralVariables(value, Object.keys(secrets.variables), environment).map(({ keys, message }) =>
+    format({ ...file.positionOf(keys, false), message }),
+  );
+  return {
+    config: { ...expandHomePaths(read.config, read.file), tokenVariable: secrets.variables['token'], warnings },
+  };
 }
 
 /** Leaves out the variables that only the file has `named`, so that they are not refused as unknown. */
