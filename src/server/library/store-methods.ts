@@ -2,7 +2,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import type { RequestOutcome } from '../../kv/client-message.ts';
 import { type Operation, type OperationResult, READ_MODES } from '../../kv/command.ts';
 import { checkOperation } from '../../kv/limits.ts';
-import { checkWriteOptions } from '../node/unsupported-options.ts';
+import { ExtraOptions } from './extra-options.ts';
 import { invalidArgument, RaftStoreError } from './store-error.ts';
 
 /** Read consistency. All modes except `stale` are linearizable. Default: `follower` in a {@link RaftStore}, `read-index` in a {@link RaftClient}. */
@@ -28,6 +28,8 @@ export interface CheckedRange {
 
 /** The reads and writes that {@link RaftStore} and {@link RaftClient} share. */
 export abstract class StoreMethods {
+  readonly #extraOptions = new ExtraOptions();
+
   /** Reads a key. Resolves to undefined if it is absent. `mode` is the consistency of this read. */
   async get(key: string, mode?: ReadMode): Promise<string | undefined> {
     const result = await this.#submit({ type: 'get', key, ...(mode && { mode }) });
@@ -36,13 +38,14 @@ export abstract class StoreMethods {
 
   /**
    * Sets a key. Resolves when a majority of the nodes has the value on disk. Keys do not expire, and every write rejects
-   * options of etcd or Consul such as `{ ttl }` or `{ prevExist }`.
+   * conditions and expiries such as `{ ttl }`, `{ prevExist }` or `{ NX }`, and a `signal` that is already aborted. Any other option
+   * is ignored, with one process warning that has the code `WHITEWATER_IGNORED_OPTION`.
    */
   async set(key: string, value: string): Promise<void> {
     await this.#submit({ type: 'set', key, value }, arguments[2]);
   }
 
-  /** Deletes a key. Does nothing if it is absent. */
+  /** Deletes a key. Does nothing if it is absent. Rejects options for several keys, such as `{ recurse }` or `{ prefix }`. */
   async delete(key: string): Promise<void> {
     await this.#submit({ type: 'delete', key }, arguments[1]);
   }
@@ -51,6 +54,7 @@ export abstract class StoreMethods {
    * Lists keys in the order of their UTF-16 code units: those that start with `prefix` and come after `after`, at most `limit`. Default:
    * all keys. The list is linearizable. Each call visits all keys, over several turns of the event loop. Set a limit if there are very many
    * keys, because sorting them blocks the node. Rejects with `WHITEWATER_UNAVAILABLE` if earlier calls delay it for more than 5 s.
+   * Rejects a misspelled option, and one that would select other keys, such as `{ start }`. Any other gets one process warning.
    */
   async keys(
     range: { readonly prefix?: string; readonly after?: string; readonly limit?: number } = {},
@@ -60,6 +64,7 @@ export abstract class StoreMethods {
       const found = Array.isArray(given) ? 'a list' : describeValue(given);
       throw invalidArgument(`The range must be an object such as { prefix: 'a' }, but is ${found}.`);
     }
+    this.#extraOptions.check('keys', range);
     const { prefix = '', after = '', limit = Infinity } = range;
     const invalid = [prefix, after].find((text: unknown) => typeof text !== 'string');
     if (invalid !== undefined) throw invalidArgument(`A prefix must be a string, but is ${describeValue(invalid)}.`);
@@ -109,11 +114,10 @@ export abstract class StoreMethods {
   /** `extra` is an argument beyond the signature of a write, which a program in JavaScript can pass. */
   async #submit(operation: Operation, extra?: unknown): Promise<OperationResult> {
     this.requireOpen();
-    const invalid =
-      checkArguments(operation) ??
-      checkOperation(operation) ??
-      checkWriteOptions(extra, operation.type === 'delete', 'cas(key, expected, value)');
+    const invalid = checkArguments(operation) ?? checkOperation(operation);
     if (invalid !== undefined) throw invalidArgument(invalid);
+    const { type } = operation;
+    if (type !== 'get') this.#extraOptions.check(type === 'compare-and-set' ? 'cas' : type, extra);
     const outcome = await this.execute(operation);
     if (outcome.type !== 'committed') {
       const error = this.errorOf(outcome);

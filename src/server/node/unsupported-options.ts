@@ -19,15 +19,27 @@ export function checkWriteOptions(options: unknown, isDelete: boolean, compareAn
   if (typeof options !== 'object' || options === null || Array.isArray(options)) return undefined;
   for (const [name, value] of Object.entries(options)) {
     if (value === undefined) continue;
-    const plainName = name.toLowerCase().replaceAll(/[-_]/g, '');
-    const refusal = `The parameter ${name} is not supported; nothing was changed.`;
-    if (expiries.has(plainName)) {
-      return `${refusal} Keys do not expire. Store a deadline in the value, and check it when you read the key.`;
-    }
-    if (!conditions.has(plainName)) continue;
-    return isDelete
-      ? `${refusal} A delete cannot have a condition. Use ${compareAndSet} to set a value that marks the key as deleted.`
-      : `${refusal} For a conditional write, use ${compareAndSet}.`;
+    const plainName = plainNameOf(name);
+    if (expiries.has(plainName)) return describeExpiry(name);
+    if (conditions.has(plainName)) return describeCondition(name, isDelete, compareAndSet);
   }
   return undefined;
+}
+
+export function plainNameOf(name: string): string {
+  return name.toLowerCase().replaceAll(/[-_]/g, '');
+}
+
+export function describeExpiry(name: string): string {
+  return `${refusalOf(name)} Keys do not expire. Store a deadline in the value, and check it when you read the key.`;
+}
+
+export function describeCondition(name: string, isDelete: boolean, compareAndSet: string): string {
+  return isDelete
+    ? `${refusalOf(name)} A delete cannot have a condition. Use ${compareAndSet} to set a value that marks the key as deleted.`
+    : `${refusalOf(name)} For a conditional write, use ${compareAndSet}.`;
+}
+
+function refusalOf(name: string): string {
+  return `The parameter ${name} is not supported; nothing was changed.`;
 }
