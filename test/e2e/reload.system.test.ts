@@ -53,6 +53,25 @@ describe('A reload of the page', () => {
     expect(toPlainData(playRun(run))).toEqual(toPlainData(await getEvents(page)));
   });
 
+  it('returns to the moment of an Undo whose workers have not taken over yet', async () => {
+    const { page } = await openPlayground();
+    await stopClock(page);
+    await page.evaluate(() => whitewater.advanceTo(6_000));
+    await writeKey(page, 'x', '5');
+    await page.evaluate(() => whitewater.advanceTo(7_000));
+    await page.evaluate(async () => {
+      await whitewater.kill('n1');
+      // Workers that never answer keep the simulator in their place.
+      Worker.prototype.postMessage = () => undefined;
+      await whitewater.takeBack();
+    });
+
+    await reloadPage(page);
+    expect((await getStatus(page)).clock).toMatchObject({ nowUs: 7_000_000, replay: undefined });
+    await writeKey(page, 'y', '1');
+    await playUntil(page, ({ nodes }) => nodes.every(({ store }) => store['x'] === '5'), 'all nodes store x');
+  });
+
   it('says that it is a power failure, and leaves the clock paused or running', { tags: 'slow' }, async () => {
     const { page } = await openPlayground();
     await stopClock(page);

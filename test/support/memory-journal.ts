@@ -2,16 +2,25 @@ import type { ActionMark, RecordedAction } from '../../src/cluster/run/action-lo
 import type { RunStart, RunJournal } from '../../src/cluster/run/journal.ts';
 import type { TimedAction } from '../../src/timeline/run/action.ts';
 
-/** A journal in memory, for several pages one after the other. Its clock is the moment of the last action. */
+/** A journal in memory, for several pages one after the other. */
 export class MemoryJournal implements RunJournal {
   readonly actions: RecordedAction[] = [];
   #start: RunStart | undefined;
+  #clock = { nowUs: 0, cluster: '' };
+
+  copyFrom(other: MemoryJournal): this {
+    this.actions.splice(0, Infinity, ...other.actions);
+    this.#start = other.#start;
+    this.#clock = other.#clock;
+    return this;
+  }
 
   load(): ReturnType<RunJournal['load']> {
     const start = this.#start;
     if (start === undefined) return Promise.resolve({ saved: undefined, problem: undefined });
     const actions = this.actions.map(({ atUs, action }): TimedAction => ({ atUs, action }));
-    const run = { ...start.run, actions, untilUs: actions.at(-1)?.atUs ?? 0 };
+    const clockUs = this.#clock.cluster === start.cluster ? this.#clock.nowUs : 0;
+    const run = { ...start.run, actions, untilUs: Math.max(start.run.untilUs, clockUs, actions.at(-1)?.atUs ?? 0) };
     const marks = new Map<number, ActionMark>();
     for (const [position, { mark }] of this.actions.entries()) if (mark !== undefined) marks.set(position, mark);
     return Promise.resolve({ saved: { ...start, run, marks }, problem: undefined });
@@ -33,7 +42,7 @@ export class MemoryJournal implements RunJournal {
     return Promise.resolve();
   }
 
-  reached(): void {
-    // The moment of the last action is enough.
+  reached(nowUs: number, cluster: string): void {
+    this.#clock = { nowUs, cluster };
   }
 }

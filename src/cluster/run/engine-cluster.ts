@@ -20,70 +20,69 @@ import {
 } from '../cluster-control.ts';
 import type { RequestIds, Undoable, UndoStack } from './action-log.ts';
 import { CLOSED, ClusterBase, describeRefusal, requirePossible } from './cluster-base.ts';
-import type { Recording } from './journal.ts';
+import type { Recording, RunMoment } from './journal.ts';
 import { loadPacingRules } from './pacer.ts';
-import { type Rebuild, RunLoop, type RunLoopOptions } from './run-loop.ts';
+import { openFirstRun } from './first-run.ts';
+import { RunJumps } from './run-jumps.ts';
+import { RunLoop } from './run-loop.ts';
+import type { RunOptions } from './run-options.ts';
 import type { RunSession } from './run-session.ts';
 import { countOf, secondsOf } from '../../base/text.ts';
 import { errorMessage } from '../../base/errors.ts';
 import { commonPart } from '../../timeline/run/common-part.ts';
-import { previewOf, type RunPoint } from './run-history.ts';
+import { UndoQueue } from './undo-queue.ts';
 
 /** How long a simulator stands in for the nodes before their workers begin to replay the run, in real milliseconds. */
 const HAND_OVER_AFTER_MS = 250;
 
 const REPLACED = 'The cluster was replaced before the request ended.';
 
-type Direction = 'undo' | 'redo';
-
-/** Presses of Undo and Redo in a row. Each shows its result at once, and the run is rebuilt for the last one. */
-interface Journey {
-  readonly directions: Direction[];
-  /** The action of each move that was made. Undefined if there was nothing to undo or redo. */
-  readonly actions: (Action | undefined)[];
-  readonly arrived: Promise<void>;
-  /** False while earlier work can still change the run. */
-  canMove: boolean;
-  to?: RunPoint;
-}
-
-/** {@link ClusterControl} over an engine. It does one thing at a time; the {@link RunLoop} does the rest. */
+/** {@link ClusterControl} over an engine. It does one thing at a time. */
 export class EngineCluster extends ClusterBase implements ClusterControl {
   readonly #loop: RunLoop;
+  readonly #jumps: RunJumps;
+  readonly #undoQueue: UndoQueue;
   /** Settles when everything asked for so far is done. */
   #idle: Promise<unknown> = Promise.resolve();
   #stopFrames: () => void = () => undefined;
   #isWriteScheduled = false;
   /** The number of calls whose work is not done yet. */
   #pendingCalls = 0;
-  /** Set while the last of them is a journey. */
-  #journey: Journey | undefined;
-  readonly #waitForPresses: RunLoopOptions['waitForPresses'];
+  /** The number of callers that want another run, so that it is not worth restoring the saved one. */
+  #pendingReplacements = 0;
 
-  protected constructor(options: RunLoopOptions) {
+  protected constructor(options: RunOptions) {
     super();
-    this.#waitForPresses = options.waitForPresses;
     this.#loop = new RunLoop(options, (update) => {
       this.emit(update);
       if (update.type === 'events') this.#endRequests(update.events);
     });
+    this.#jumps = new RunJumps(this.#loop);
+    this.#undoQueue = new UndoQueue(this.#loop, {
+      isIdle: () => this.#pendingCalls === 0,
+      exclusive: (work) => this.exclusive(work),
+      rebuild: (target) => this.#rebuild(target, true),
+      stopRebuild: () => this.#jumps.stop(),
+      onUndone: (actions) => this.#rejectRequests(actions),
+      emit: (update) => this.emit(update),
+    });
   }
 
   /** Restores the cluster in the journal, or starts a new one. Calls to its methods wait for that. */
-  static create(options: RunLoopOptions): EngineCluster {
+  static create(options: RunOptions): EngineCluster {
     const cluster = new EngineCluster(options);
     cluster.start(options);
     return cluster;
   }
 
-  protected start(options: RunLoopOptions): void {
+  protected start(options: RunOptions): void {
     const loop = this.#loop;
     const started = this.exclusive(async () => {
       try {
-        await loop.restoreOrStart();
+        await openFirstRun(loop, this.#jumps, () => this.#pendingReplacements > 0);
       } finally {
-        const playFrame = (): Promise<boolean> => this.#guard(() => loop.playFrame());
-        if (!loop.isClosed) this.#stopFrames = loop.clock.start(options.frames, options.wallMs, playFrame);
+        const playFrame = (): Promise<boolean> => this.#guard(() => loop.frames.play(loop.session));
+        if (!loop.isClosed) this.#stopFrames = loop.frames.clock.start(options.frames, options.wallMs, playFrame);
       }
     });
     // `#guard` has reported the error.
@@ -109,40 +108,40 @@ export class EngineCluster extends ClusterBase implements ClusterControl {
   }
 
   async play(): Promise<void> {
-    this.#loop.clock.playing = !this.#session.showToBreak();
+    this.#loop.frames.clock.playing = !this.#session.showToBreak();
     this.emitClock();
   }
 
   override async pauseAt(virtualMs: number): Promise<void> {
-    this.#loop.pauseAtUs = momentOf(virtualMs);
+    this.#loop.frames.pauseAtUs = momentOf(virtualMs);
   }
 
   override async endReplay(): Promise<void> {
     await this.exclusive(() => this.#session.endReplay());
-    this.#loop.pauseAtUs = Infinity;
+    this.#loop.frames.pauseAtUs = Infinity;
     this.emitClock();
   }
 
   async pause(): Promise<void> {
-    this.#loop.clock.pause();
-    this.#loop.pauseJump();
+    this.#loop.frames.clock.pause();
+    this.#jumps.pause();
     await this.#idle;
     this.emitClock();
   }
 
   get pacer(): PacerControl {
-    return this.#loop.pacer;
+    return this.#loop.frames.pacer;
   }
 
   async speed(timesRealTime: Speed): Promise<void> {
     if (timesRealTime === 'auto' && this.clockStatus.program === undefined) {
-      this.#loop.clock.isAuto = true;
+      this.#loop.frames.clock.isAuto = true;
       this.emitClock();
       await loadPacingRules();
       return;
     }
     requireSpeed(timesRealTime);
-    this.#loop.clock.setSpeed(timesRealTime);
+    this.#loop.frames.clock.setSpeed(timesRealTime);
     this.emitClock();
   }
 
@@ -153,8 +152,8 @@ export class EngineCluster extends ClusterBase implements ClusterControl {
   }
 
   step(): Promise<readonly TimelineEvent[]> {
-    this.#loop.clock.playing = false;
-    this.#loop.pauseJump();
+    this.#loop.frames.clock.playing = false;
+    this.#jumps.pause();
     return this.exclusive(async () => {
       const events = await this.#session.step();
       this.emitClock();
@@ -164,7 +163,7 @@ export class EngineCluster extends ClusterBase implements ClusterControl {
 
   async advanceTo(virtualMs: number): Promise<void> {
     const untilUs = momentOf(virtualMs);
-    await this.exclusive(() => this.#loop.jumpTo(untilUs, 'fast-forwarding'));
+    await this.exclusive(() => this.#jumps.jumpTo(untilUs, 'fast-forwarding'));
   }
 
   async reset(options: { nodes?: number; seed?: number; config?: Partial<RunConfig> } = {}): Promise<void> {
@@ -190,68 +189,11 @@ export class EngineCluster extends ClusterBase implements ClusterControl {
   }
 
   override takeBack(): Promise<Action | undefined> {
-    return this.#travel('undo');
+    return this.#undoQueue.press('undo');
   }
 
   override redo(): Promise<Action | undefined> {
-    return this.#travel('redo');
-  }
-
-  /** Adds a move to the last journey, unless other work was asked for since. Resolves when the run is rebuilt. */
-  async #travel(direction: Direction): Promise<Action | undefined> {
-    const journey = this.#journey ?? this.#startJourney();
-    const place = journey.directions.push(direction) - 1;
-    if (journey.canMove) this.#move(journey);
-    await journey.arrived;
-    return journey.actions[place];
-  }
-
-  #startJourney(): Journey {
-    const loop = this.#loop;
-    const journey: Journey = {
-      directions: [],
-      actions: [],
-      // Frames and a hand-over add no step to the run, except in a replay. So the picture need not wait for them.
-      canMove: this.#pendingCalls === 0 && this.#session.replay === undefined && !loop.isClosed,
-      arrived: this.exclusive(async () => {
-        try {
-          journey.canMove = true;
-          this.#move(journey);
-          let reached: RunPoint | undefined;
-          for (let { to } = journey; to !== undefined && to !== reached; { to } = journey) {
-            loop.setBusy('going-to-moment');
-            const moves = journey.actions.length;
-            await this.#waitForPresses?.();
-            if (loop.isClosed) return;
-            if (journey.to !== to) continue;
-            await this.#rebuild({ ...to, task: 'going-to-moment' }, true);
-            // A move stops the rebuild, even if the next one leads back to the same point.
-            reached = journey.actions.slice(moves).some((action) => action !== undefined) ? undefined : to;
-          }
-        } finally {
-          if (this.#journey === journey) this.#journey = undefined;
-        }
-      }),
-    };
-    this.#journey = journey;
-    return journey;
-  }
-
-  /** Makes the new moves of a journey, and tells subscribers at once where they lead. */
-  #move(journey: Journey): void {
-    const loop = this.#loop;
-    for (const direction of journey.directions.slice(journey.actions.length)) {
-      const from = journey.to ?? loop.history.mark(this.#session);
-      const move = loop.history[direction](from);
-      journey.actions.push(move?.action);
-      if (move === undefined) continue;
-      journey.to = move.to;
-      if (direction === 'undo') this.#rejectRequests(from.recording.actions.slice(from.lastStep?.position));
-      loop.stopJump();
-      loop.setBusy('going-to-moment');
-      const clock = { ...this.clockStatus, lastAction: move.to.lastStep?.action };
-      this.emit({ type: 'clock', clock, preview: previewOf(move.to) });
-    }
+    return this.#undoQueue.press('redo');
   }
 
   /** Says why the cluster waits for something outside of it. */
@@ -261,23 +203,22 @@ export class EngineCluster extends ClusterBase implements ClusterControl {
 
   /** Saves the clock at once, because a page that is being closed cannot wait for anything. */
   saveClock(): void {
-    // The journal can belong to another run by then.
-    if (!this.#loop.isClosed) this.#session.saveClock();
+    this.#session.saveClock();
   }
 
   async dispose(): Promise<void> {
     this.#stopFrames();
-    this.#loop.isClosed = true;
+    this.#loop.close();
     await this.#enqueue(async () => {
       this.close();
-      await this.#loop.dispose();
+      await this.#jumps.dispose();
     });
   }
 
   // --- What ClusterBase needs ----------------------------------------------------------------------------------------
 
   protected exclusive<Value>(work: () => Promise<Value>): Promise<Value> {
-    this.#journey = undefined;
+    this.#undoQueue.endBatch();
     this.#pendingCalls += 1;
     return this.#guard(async () => {
       try {
@@ -296,7 +237,7 @@ export class EngineCluster extends ClusterBase implements ClusterControl {
         return await work();
       } catch (error) {
         if (!(error instanceof ClusterError)) {
-          this.#loop.clock.playing = false;
+          this.#loop.frames.clock.playing = false;
           this.#loop.setBusy(undefined);
           this.notify('problem', `The cluster stopped: ${errorMessage(error)}`);
         }
@@ -346,7 +287,7 @@ export class EngineCluster extends ClusterBase implements ClusterControl {
     this.#loop.history.changeAt(position);
     this.#rejectRequests(actionLog.slice(position));
     const recording = { untilUs: atUs, actions: actionLog.slice(0, position) };
-    await this.#loop.rebuild({ seed, config, recording, atUs, task: 'going-back' });
+    await this.#jumps.rebuild({ seed, config, recording, atUs }, 'going-back');
     this.notify('info', `Undo went back to ${secondsOf(atUs)} s, because the action has no inverse.`);
   }
 
@@ -357,16 +298,16 @@ export class EngineCluster extends ClusterBase implements ClusterControl {
     }
   }
 
-  async #rebuild(rebuild: Rebuild, isEager: boolean): Promise<void> {
-    const loop = this.#loop;
-    if (!isEager) return loop.rebuild(rebuild);
-    await loop.rebuildEagerly(rebuild, (events) => this.#endRequests(events));
+  async #rebuild(target: RunMoment, isEager: boolean): Promise<void> {
+    const jumps = this.#jumps;
+    if (!isEager) return jumps.rebuild(target, 'going-to-moment');
+    await jumps.rebuildEagerly(target, 'going-to-moment', (events) => this.#endRequests(events));
     const handOver = async (): Promise<void> => {
       // The workers would take the cores from the first picture and the first action.
       await new Promise((resolve) => {
         setTimeout(resolve, HAND_OVER_AFTER_MS);
       });
-      if (await loop.prepareNodes()) await this.#guard(() => loop.startNodes());
+      if (await jumps.prepareNodes()) await this.#guard(() => jumps.startNodes());
     };
     // `#guard` has reported the error.
     handOver().catch(() => undefined);
@@ -408,8 +349,8 @@ export class EngineCluster extends ClusterBase implements ClusterControl {
     { isEager = false, branch }: Omit<LoadOptions, 'atMs'> = {},
   ): Promise<void> {
     const loop = this.#loop;
-    loop.stopJump();
-    loop.pendingReplacements += 1;
+    this.#jumps.stop();
+    this.#pendingReplacements += 1;
     try {
       await this.exclusive(async () => {
         this.requests.abandon(REPLACED);
@@ -418,11 +359,11 @@ export class EngineCluster extends ClusterBase implements ClusterControl {
         loop.history.replaceRun(
           branch && common && { parent: loop.history.mark(this.#session), position: common.actions, listener: branch },
         );
-        if (recording === undefined || atUs === undefined) await loop.replace(runSeed, config, recording);
-        else await this.#rebuild({ seed: runSeed, config, recording, atUs, task: 'going-to-moment' }, isEager);
+        if (recording === undefined || atUs === undefined) await this.#jumps.replace(runSeed, config, recording);
+        else await this.#rebuild({ seed: runSeed, config, recording, atUs }, isEager);
       });
     } finally {
-      loop.pendingReplacements -= 1;
+      this.#pendingReplacements -= 1;
     }
   }
 

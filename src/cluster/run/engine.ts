@@ -4,8 +4,7 @@ import type { Action, TimedAction } from '../../timeline/run/action.ts';
 import type { TimelineEvent } from '../../timeline/events/event.ts';
 import type { Timeline } from '../../timeline/timeline.ts';
 import type { World } from '../../timeline/run/world.ts';
-import type { RunConfig } from '../../timeline/run/run.ts';
-import type { Recording } from './journal.ts';
+import type { RunMoment } from './journal.ts';
 
 /** The result of an action, or of letting time pass. */
 export interface Progress {
@@ -69,15 +68,10 @@ export interface RestoredRun {
   readonly compare: (events: readonly TimelineEvent[]) => string | undefined;
 }
 
-/** A run that takes the place of a saved one whose replay does not give its databases. It is played on new databases. */
-export interface SubstituteRun {
-  readonly seed: number;
-  readonly config: RunConfig;
-  readonly recording: Recording;
-  /** The moment of the recording at which the person continues, in virtual microseconds. */
-  readonly atUs: number;
-  /** Tells the person what has changed. */
-  readonly remark: string;
+/** A run that takes the place of a saved one that has no databases, or whose replay does not give them. It is played on new ones. */
+export interface SubstituteRun extends RunMoment {
+  /** Tells the person what has changed, if anything has. */
+  readonly remark: string | undefined;
 }
 
 /** Lets the page draw and handle input. Unlike a timer it is not throttled in hidden tabs. */

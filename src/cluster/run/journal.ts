@@ -1,6 +1,5 @@
-import type { Run } from '../../timeline/run/run.ts';
-import type { ActionLog, ActionMark, RecordedAction } from './action-log.ts';
-import { errorMessage } from '../../base/errors.ts';
+import type { Run, RunConfig } from '../../timeline/run/run.ts';
+import type { ActionMark, RecordedAction } from './action-log.ts';
 
 /** A run that is replayed: its actions, and the moment at which it ends. */
 export interface Recording {
@@ -8,10 +7,21 @@ export interface Recording {
   readonly actions: readonly RecordedAction[];
 }
 
-/** A run that starts, or that continues on new databases after a fast-forward. */
+/** A moment of a run, with all that is needed to play the run up to it. */
+export interface RunMoment {
+  readonly seed: number;
+  readonly config: RunConfig;
+  /** It goes on after `atUs` if it was still being replayed. */
+  readonly recording: Recording;
+  readonly atUs: number;
+}
+
+/** The whole content of a journal. */
 export interface RunStart {
-  /** Names the databases of the nodes. */
+  /** Names the databases of the nodes, and the saved clock. */
   readonly cluster: string;
+  /** Set if no databases hold the run. Then `recording` has all its actions, and it was played up to `run.untilUs`. */
+  readonly hasNoDatabases?: boolean;
   readonly run: Run;
   /** The run that it replays, if any. */
   readonly recording: Recording | undefined;
@@ -38,86 +48,8 @@ export interface RunJournal {
   write(position: number, actions: readonly RecordedAction[]): Promise<void>;
   /** Deletes the recording, because its replay has ended. */
   forgetRecording(): Promise<void>;
-  /** Stores the clock. Cheap, and called often. */
-  reached(nowUs: number): void;
-}
-
-/** What a run in progress needs of the journal. */
-export type SessionJournal = Pick<JournalWriter, 'begin' | 'write' | 'forgetRecording' | 'noteClock' | 'saveClock'>;
-
-/** How often the clock is saved, in real milliseconds. */
-const SAVE_CLOCK_EVERY_MS = 500;
-
-/**
- * Writes a growing run into the journal. If the journal fails, the cluster continues but cannot be restored. The person
- * sees one message, and nothing is written until another run starts.
- */
-export class JournalWriter {
-  readonly #journal: RunJournal | undefined;
-  readonly #wallMs: () => number;
-  readonly #onProblem: (message: string) => void;
-  /** The number of actions in the journal. */
-  #written = 0;
-  #isStopped = false;
-  #clockSavedMs = -Infinity;
-
-  constructor(journal: RunJournal | undefined, wallMs: () => number, onProblem: (message: string) => void) {
-    this.#journal = journal;
-    this.#wallMs = wallMs;
-    this.#onProblem = onProblem;
-  }
-
-  /** Keeps the stored run as it is, until another run starts. */
-  stop(): void {
-    this.#isStopped = true;
-  }
-
-  async begin(start: RunStart): Promise<void> {
-    this.#isStopped = false;
-    this.#written = start.actions?.length ?? 0;
-    await this.#attempt((journal) => journal.begin(start));
-  }
-
-  /** Continues a restored run, of which the journal holds that many actions. */
-  resume(written: number): void {
-    this.#written = written;
-  }
-
-  /** Writes the actions that are new since the last call. Call it before time advances. */
-  async write(actionLog: ActionLog): Promise<void> {
-    const position = this.#written;
-    if (position === actionLog.length) return;
-    this.#written = actionLog.length;
-    await this.#attempt((journal) => journal.write(position, actionLog.slice(position)));
-  }
-
-  async forgetRecording(): Promise<void> {
-    await this.#attempt((journal) => journal.forgetRecording());
-  }
-
-  /** Saves the clock if it was not saved lately. A clock that lags behind only costs simulated time after a reload. */
-  noteClock(nowUs: number): void {
-    const wallMs = this.#wallMs();
-    if (wallMs < this.#clockSavedMs + SAVE_CLOCK_EVERY_MS) return;
-    this.#clockSavedMs = wallMs;
-    this.saveClock(nowUs);
-  }
-
-  saveClock(nowUs: number): void {
-    if (!this.#isStopped) this.#journal?.reached(nowUs);
-  }
-
-  async #attempt(work: (journal: RunJournal) => Promise<void>): Promise<void> {
-    if (this.#journal === undefined || this.#isStopped) return;
-    try {
-      await work(this.#journal);
-    } catch (error) {
-      this.#isStopped = true;
-      this.#onProblem(
-        `The browser does not store the run, so a reload will not restore this cluster: ${errorMessage(error)}`,
-      );
-    }
-  }
+  /** Stores the clock. Cheap, and called often. It counts only while the journal holds the run of that cluster. */
+  reached(nowUs: number, cluster: string): void;
 }
 
 /** The key of the record that names the cluster, its seed and its config. */

@@ -10,7 +10,7 @@ import type { Resume } from '../workers/worker-engine.ts';
 import type { Engine, RestoredRun, SubstituteRun } from './engine.ts';
 import type { SavedRun } from './journal.ts';
 import { replayInSlices } from './simulated-engine.ts';
-import { findSubstitute } from './substitute-run.ts';
+import { continueReplay, findSubstitute } from './substitute-run.ts';
 
 const HOUR_US = 3_600_000_000;
 /** The longest run that is restored, in virtual microseconds. It takes about ten minutes. */
@@ -25,11 +25,30 @@ export async function restoreFromDatabases(
   createEngine: (resume: Resume) => Engine,
   onProgress: (share: number) => void,
 ): Promise<RestoredRun | SubstituteRun> {
+  if (saved.hasNoDatabases === true) return restoreFromRecording(saved, createEngine, onProgress);
   const lastWrites = new Map([...databases].map(([node, { atUs }]) => [node, atUs]));
   const restored = await restoreCluster(saved, lastWrites, createEngine, onProgress);
   const substitute = await findSubstitute(saved, restored, databases);
   if (substitute !== undefined) await restored.engine.dispose();
   return substitute ?? restored;
+}
+
+/** Returns the recording of a run without databases, with a power failure at the moment that it had reached. */
+async function restoreFromRecording(
+  saved: SavedRun,
+  createEngine: (resume: Resume) => Engine,
+  onProgress: (share: number) => void,
+): Promise<SubstituteRun> {
+  const { seed, config, untilUs } = saved.run;
+  const actions = saved.recording?.actions.filter(({ atUs }) => atUs <= untilUs) ?? [];
+  const marks = new Map(actions.map(({ mark }, position) => [position, { ...mark, replays: position }]));
+  // No disk tells the moment of the last write, but each request has ended by its deadline.
+  const endedUs = (actions.at(-1)?.atUs ?? 0) + config.client.deadlineMs * 1_000;
+  const { run, remark } = withPlausibleClock({ ...saved.run, actions }, new Map(), Math.min(untilUs, endedUs));
+  const played = { ...saved, run, marks };
+  const restored = await restoreCluster(played, new Map(), createEngine, onProgress);
+  await restored.engine.dispose();
+  return { seed, config, ...continueReplay(played, restored), remark };
 }
 
 /**
@@ -84,16 +103,16 @@ export async function restoreCluster(
 function withPlausibleClock(
   run: Run,
   lastWrites: ReadonlyMap<NodeId, number>,
+  earliestUs = run.actions.at(-1)?.atUs ?? 0,
 ): { readonly run: Run; readonly remark: string | undefined } {
-  const lastActionUs = run.actions.at(-1)?.atUs ?? 0;
-  const lastUs = Math.max(lastActionUs, ...lastWrites.values());
+  const lastUs = Math.max(earliestUs, ...lastWrites.values());
   if (lastUs > MAX_RESTORED_US) {
     throw new Error(`it is longer than the limit of ${hours(MAX_RESTORED_US)} virtual hours.`);
   }
   if (run.untilUs <= lastUs + MAX_IDLE_US) return { run, remark: undefined };
   const idle = hours(run.untilUs - lastUs);
   const remark = `The saved clock was ${idle} virtual hours ahead of the last action and the last write, so it was ignored.`;
-  return { run: { ...run, untilUs: lastActionUs }, remark };
+  return { run: { ...run, untilUs: earliestUs }, remark };
 }
 
 function hours(us: number): number {

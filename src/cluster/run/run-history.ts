@@ -1,21 +1,15 @@
 import type { Action } from '../../timeline/run/action.ts';
-import type { RunConfig } from '../../timeline/run/run.ts';
 import type { Timeline } from '../../timeline/timeline.ts';
 import type { BranchListener, Preview } from '../cluster-control.ts';
 import { ActionLog, MAX_UNDO, type Undoable } from './action-log.ts';
-import type { Recording } from './journal.ts';
+import type { RunMoment } from './journal.ts';
 import type { RunSession } from './run-session.ts';
 
 /** The most timelines of replaced runs that are kept for their pictures. */
 const MAX_KEPT_TIMELINES = 6;
 
-/** A moment of a run, with all that is needed to rebuild it. */
-export interface RunPoint {
-  readonly seed: number;
-  readonly config: RunConfig;
-  /** It goes on after `atUs` if it was still being replayed. */
-  readonly recording: Recording;
-  readonly atUs: number;
+/** A moment to which Undo or Redo can lead. */
+export interface RunPoint extends RunMoment {
   /** The number of the recording's actions that have happened. */
   readonly done: number;
   readonly lastStep: Undoable | undefined;
@@ -51,14 +45,10 @@ export class RunHistory {
   }
 
   /** Returns the present moment of a session, so that a move can lead back to it. */
-  mark({ actionLog, engine: { nowUs }, replay, timeline }: RunSession): RunPoint {
+  mark({ actionLog, moment, timeline }: RunSession): RunPoint {
     this.#keptTimelines = [...new Set([...this.#keptTimelines, timeline])].slice(-MAX_KEPT_TIMELINES);
-    const actions = [...actionLog.slice(0), ...(replay?.laterActions ?? [])];
     return {
-      seed: actionLog.seed,
-      config: actionLog.config,
-      recording: { untilUs: Math.max(nowUs, replay?.recording.untilUs ?? 0), actions },
-      atUs: nowUs,
+      ...moment,
       done: actionLog.length,
       lastStep: actionLog.steps.last,
       timeline: new WeakRef(timeline),

@@ -7,17 +7,18 @@ import type { Timeline } from '../../timeline/timeline.ts';
 import type { ClusterNoticeCause } from '../cluster-control.ts';
 import type { ActionLog, ActionMark, RecordedAction } from './action-log.ts';
 import type { Engine, Progress } from './engine.ts';
-import type { Recording, SavedRun, SessionJournal } from './journal.ts';
+import type { SessionJournal } from './journal-writer.ts';
+import type { Recording, RunMoment, SavedRun } from './journal.ts';
 
 /** How far the engine advances before the session looks at the real clock, in virtual microseconds. */
 const STRETCH_US = 24_000;
-/** The same for a simulator that fast-forwards: it needs much less real time. */
+/** The same for a simulator in place of the nodes: it needs much less real time. */
 const SIMULATED_STRETCH_US = 200_000;
 
 /** The parts with which another session continues the run. */
 export interface SessionParts {
-  /** Names the databases of the nodes. */
-  readonly cluster: string;
+  /** Names the databases of the nodes. Undefined while a simulator plays in their place. */
+  readonly cluster: string | undefined;
   readonly engine: Engine;
   readonly actionLog: ActionLog;
   readonly timeline: Timeline;
@@ -27,8 +28,8 @@ export interface SessionParts {
 }
 
 export interface SessionOptions {
-  /** Undefined during a fast-forward. */
-  readonly journal: SessionJournal | undefined;
+  /** Returns undefined while the journal holds something other than this session. */
+  readonly journal: () => SessionJournal | undefined;
   /** The real clock, in milliseconds. */
   readonly wallMs: () => number;
   /** Takes the events that were added to the timeline. */
@@ -46,7 +47,7 @@ export class RunSession {
   readonly actionLog: ActionLog;
   /** Everything that has happened, except the rest of a moment that a person is stepping through. */
   readonly timeline: Timeline;
-  readonly #cluster: string;
+  readonly #cluster: string | undefined;
   readonly #options: SessionOptions;
   readonly #playhead: Playhead;
   #replay: Replay | undefined;
@@ -75,12 +76,15 @@ export class RunSession {
     return this.actionLog.run(this.engine.nowUs);
   }
 
-  /** Starts the run in the journal, then its nodes. After a fast-forward the run already has actions. */
+  get moment(): RunMoment {
+    const { actionLog, engine, replay } = this;
+    const actions = [...actionLog.slice(0), ...(replay?.laterActions ?? [])];
+    const untilUs = Math.max(engine.nowUs, replay?.recording.untilUs ?? 0);
+    return { seed: actionLog.seed, config: actionLog.config, recording: { untilUs, actions }, atUs: engine.nowUs };
+  }
+
+  /** Starts the nodes. After a fast-forward the run already has actions. */
   async begin(): Promise<void> {
-    const actions = this.actionLog.slice(0);
-    const recording = this.#replay?.recording;
-    await this.#options.journal?.begin({ cluster: this.#cluster, run: this.run, recording, actions });
-    this.saveClock();
     const isStepping = this.#playhead.isBehind;
     this.#reportFailures(this.#take(await this.engine.start()));
     if (!isStepping) this.show();
@@ -130,25 +134,26 @@ export class RunSession {
   }
 
   saveClock(): void {
-    this.#options.journal?.saveClock(this.engine.nowUs);
+    this.#options.journal()?.saveClock();
   }
 
   async writeDown(): Promise<void> {
-    await this.#options.journal?.write(this.actionLog);
+    await this.#options.journal()?.write();
   }
 
   /** Ends a replay early. Resolves to the number of actions that it leaves out. */
   async endReplay(): Promise<number> {
-    const left = this.#replay?.actionsLeft ?? 0;
-    if (this.#replay !== undefined) await this.#options.journal?.forgetRecording();
+    const left = this.#replay?.actionsLeft;
+    if (left === undefined) return 0;
     this.#replay = undefined;
+    await this.#options.journal()?.forgetRecording();
     return left;
   }
 
   async #advance(untilUs: number, untilWallMs: number, breakpoints: readonly Breakpoint[] = []): Promise<void> {
     await this.#replayDue();
     while (this.engine.nowUs < untilUs) {
-      const stretchUs = this.#options.journal === undefined ? SIMULATED_STRETCH_US : STRETCH_US;
+      const stretchUs = this.#cluster === undefined ? SIMULATED_STRETCH_US : STRETCH_US;
       // A breakpoint can be at any moment, and nothing may happen after it.
       const momentUs = breakpoints.length === 0 ? Infinity : this.engine.nextDueUs() + 1;
       const target = Math.min(untilUs, this.#replay?.nextUs ?? Infinity, this.engine.nowUs + stretchUs, momentUs);
@@ -176,7 +181,7 @@ export class RunSession {
   }
 
   #onShown(events: readonly TimelineEvent[]): void {
-    this.#options.journal?.noteClock(this.engine.nowUs);
+    this.#options.journal()?.noteShown(events);
     if (events.length > 0) this.#options.onShown(events);
   }
 

@@ -20,7 +20,7 @@ export function hasOwnCluster(): boolean {
 
 /**
  * The journal of one slot, in its own IndexedDB database. The clock is in localStorage, which is written synchronously,
- * so that a page can still store it while it is being closed.
+ * so that a page can still store it while it is being closed. No transaction covers both, so the clock names its cluster.
  */
 export class BrowserJournal implements RunJournal {
   readonly #opened: Promise<UseStore | undefined>;
@@ -43,21 +43,20 @@ export class BrowserJournal implements RunJournal {
       const records = new Map(store && (await entries<string, unknown>(store)));
       if (!records.has(RUN_KEY)) return { saved: undefined, problem: undefined };
       const { readJournal } = await loadChunk(import('./read-journal.ts'));
-      return readJournal(records, this.#savedClock());
+      return readJournal(records, this.#clockKey && readItem('localStorage', this.#clockKey));
     } catch (error) {
       if (error instanceof ChunkLoadError) throw error;
       return { saved: undefined, problem: unreadable(errorMessage(error)) };
     }
   }
 
-  async begin({ cluster, run, recording, actions = [] }: RunStart): Promise<void> {
+  async begin({ cluster, hasNoDatabases, run, recording, actions = [] }: RunStart): Promise<void> {
     const store = await this.#opened;
     if (store === undefined) return;
-    this.reached(0);
     // In one transaction, so that a page that is closed meanwhile leaves the old run or the new one.
     await store('readwrite', async (records) => {
       records.clear();
-      records.put({ cluster, run: { ...run, actions: [] } }, RUN_KEY);
+      records.put({ cluster, run: { ...run, actions: [] }, ...(hasNoDatabases && { hasNoDatabases }) }, RUN_KEY);
       for (let first = 0; first < actions.length; first += ACTIONS_PER_WRITE) {
         const part = actions.slice(first, first + ACTIONS_PER_WRITE);
         const requests = part.map((action, offset) => records.put(action, keyOf(first + offset)));
@@ -81,13 +80,7 @@ export class BrowserJournal implements RunJournal {
     if (store !== undefined) await del(RECORDING_KEY, store);
   }
 
-  reached(nowUs: number): void {
-    // The clock is optional: the nodes' disks are enough to restore the cluster.
-    if (this.#clockKey !== undefined) writeItem('localStorage', this.#clockKey, String(nowUs));
-  }
-
-  #savedClock(): number {
-    const saved = Number(this.#clockKey === undefined ? 0 : readItem('localStorage', this.#clockKey));
-    return Number.isSafeInteger(saved) && saved >= 0 ? saved : 0;
+  reached(nowUs: number, cluster: string): void {
+    if (this.#clockKey !== undefined) writeItem('localStorage', this.#clockKey, `${nowUs} ${cluster}`);
   }
 }

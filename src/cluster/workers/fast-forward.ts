@@ -26,7 +26,7 @@ export interface FastForwardOptions {
 /**
  * Computes a jump ahead in simulators, many times as fast as the nodes would. One simulator in the page gives the
  * timeline, and one in each new worker gives the state of its node. All of them simulate the whole run, so that no
- * state has to be sent. The new databases replace the old ones only when all of them are complete.
+ * state has to be sent. The journal names the new databases only when all of them are complete.
  */
 export class WorkerFastForward implements FastForward {
   readonly engine: Engine;

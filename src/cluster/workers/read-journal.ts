@@ -10,10 +10,10 @@ import {
   unreadable,
 } from '../run/journal.ts';
 
-/** Checks the records of a journal, by key, and makes a run of them. `savedClockUs` was stored beside them. */
+/** Checks the records of a journal, by key, and makes a run of them. `savedClock` was stored beside them. */
 export function readJournal(
   records: ReadonlyMap<string, unknown>,
-  savedClockUs: number,
+  savedClock: string | undefined,
 ): Awaited<ReturnType<RunJournal['load']>> {
   const keys = [...records.keys()].filter((key) => key.startsWith(ACTION_PREFIX)).sort();
   const gap = keys.findIndex((key, position) => key !== keyOf(position));
@@ -21,11 +21,11 @@ export function readJournal(
   const actions = keys.map((key) => records.get(key));
   const head = records.get(RUN_KEY);
   const run = propertyOf(head, 'run') ?? {};
-  const lastUs = propertyOf(actions.at(-1), 'atUs');
-  const untilUs = Math.max(savedClockUs, typeof lastUs === 'number' ? lastUs : 0);
+  const cluster = String(propertyOf(head, 'cluster'));
+  const reached = [readClock(savedClock, cluster), propertyOf(run, 'untilUs'), propertyOf(actions.at(-1), 'atUs')];
+  const untilUs = Math.max(0, ...reached.filter(isWholeNumber));
   const checked = checkRun({ ...run, actions: actions.map(withoutMark), untilUs });
   if ('error' in checked) return { saved: undefined, problem: unreadable(checked.error) };
-  const cluster = String(propertyOf(head, 'cluster'));
   const marks = new Map(
     actions.flatMap((record, position) => {
       const mark = markOf(record);
@@ -33,7 +33,14 @@ export function readJournal(
     }),
   );
   const { recording, problem } = readRecording(run, records.get(RECORDING_KEY));
-  return { saved: { cluster, marks, recording, ...checked }, problem };
+  const hasNoDatabases = propertyOf(head, 'hasNoDatabases') === true;
+  return { saved: { cluster, hasNoDatabases, marks, recording, ...checked }, problem };
+}
+
+/** Ignores the clock of another cluster. Up to version 0.5.0, a saved clock has no name. */
+function readClock(savedClock: string | undefined, cluster: string): number {
+  const [nowUs, owner = cluster] = savedClock?.split(' ') ?? [];
+  return owner === cluster ? Number(nowUs) : 0;
 }
 
 /** The run that a run of that seed and config was replaying. */
@@ -70,11 +77,11 @@ function markOf(record: unknown): ActionMark | undefined {
   const mark = propertyOf(record, 'mark');
   const undoes = propertyOf(mark, 'undoes');
   const replays = propertyOf(mark, 'replays');
-  if (!isPosition(undoes) && !isPosition(replays)) return undefined;
-  return { ...(isPosition(undoes) && { undoes }), ...(isPosition(replays) && { replays }) };
+  if (!isWholeNumber(undoes) && !isWholeNumber(replays)) return undefined;
+  return { ...(isWholeNumber(undoes) && { undoes }), ...(isWholeNumber(replays) && { replays }) };
 }
 
-function isPosition(value: unknown): value is number {
+function isWholeNumber(value: unknown): value is number {
   return Number.isSafeInteger(value) && Number(value) >= 0;
 }
 

@@ -115,7 +115,7 @@ async function restore(saved: SavedRun, onProgress: (share: number) => void): Pr
   claimCluster(cluster);
   const databases = new Map<NodeId, Recovered>();
   await Promise.all(
-    nodesOfRun(run).map(async (node) => {
+    (saved.hasNoDatabases === true ? [] : nodesOfRun(run)).map(async (node) => {
       const content = await readDatabase(node, cluster, createWorker);
       if (content !== undefined) databases.set(node, content);
     }),

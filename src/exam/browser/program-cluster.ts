@@ -12,7 +12,7 @@ import { ClusterError, DEFAULT_SPEED, MAX_SPEED, MIN_SPEED } from '../../cluster
 import type { Undoable } from '../../cluster/run/action-log.ts';
 import type { FrameSource } from '../../cluster/run/clock.ts';
 import { EngineCluster } from '../../cluster/run/engine-cluster.ts';
-import type { RunLoopOptions } from '../../cluster/run/run-loop.ts';
+import type { RunOptions } from '../../cluster/run/run-options.ts';
 import { ProgramEngine } from './program-engine.ts';
 import { FIXED_CLUSTER, FIXED_MEMBERS, NO_PROGRAM_RUN, NO_TRANSFER, programLimitOf } from './program-limits.ts';
 
@@ -31,7 +31,7 @@ export class ProgramCluster extends EngineCluster {
   constructor({ name, traits, openProgram }: PlayedProgram, frames: FrameSource) {
     // A replay finds the same again.
     const told = new Set<string>();
-    const options: RunLoopOptions = {
+    const options: RunOptions = {
       seed: 1,
       config: configOf(traits),
       playing: false,

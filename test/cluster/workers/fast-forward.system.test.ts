@@ -71,7 +71,7 @@ describe('A fast-forwarded run', () => {
     }
   });
 
-  it('is saved in the journal only after its new databases are complete, and can be restored from them', async () => {
+  it('names its new databases in the journal only after they are complete, and can be restored from them', async () => {
     const beginnings: { readonly cluster: string; readonly lastWrites: readonly (number | undefined)[] }[] = [];
     class Watching extends MemoryJournal {
       override begin(beginning: RunStart): Promise<void> {
@@ -79,7 +79,7 @@ describe('A fast-forwarded run', () => {
         const lastWrites = ['n1', 'n2', 'n3'].map(
           (node) => databases.get(`whitewater/${cluster}/${node}`)?.lastWriteUs,
         );
-        beginnings.push({ cluster, lastWrites });
+        if (beginning.hasNoDatabases !== true) beginnings.push({ cluster, lastWrites });
         return super.begin(beginning);
       }
     }
@@ -116,29 +116,6 @@ describe('A fast-forwarded run', () => {
     const { events } = await restored.engine.act(restored.powerReturn);
     expect(restored.compare(events)).toBeUndefined();
     await restored.engine.dispose();
-  });
-
-  it('leaves the journal unchanged until its new nodes start', async () => {
-    const journal = new MemoryJournal();
-    const { cluster } = openPage({ journal });
-    await cluster.load(recorded);
-    const { saved: first } = await journal.load();
-    let seen = 0;
-    const looked = new Promise<void>((resolve) => {
-      cluster.subscribe((update) => {
-        if (update.type !== 'events' || update.clock.nowUs < 1_000_000 || seen > 0) return;
-        seen += 1;
-        expect(journal.actions).toEqual([]);
-        void journal.load().then(({ saved }) => {
-          expect(saved?.cluster).toBe(first?.cluster);
-          resolve();
-        });
-      });
-    });
-    await cluster.advanceTo(2_000);
-    await looked;
-    expect(journal.actions).toHaveLength(recorded.actions.length);
-    await cluster.dispose();
   });
 
   it('stops when the clock is paused, and its nodes continue from there', async () => {

@@ -87,7 +87,7 @@ it('the page says once that the course of an opened run or link may differ', asy
 
 it('a journal restores the cluster. The page then saves it in the new format, and repeats no remark', async () => {
   const records = new Map(Object.entries(JSON.parse(read('journal.json')) as object));
-  const loaded = readJournal(records, 2_500_000);
+  const loaded = readJournal(records, '2500000');
   expect(loaded.problem).toBeUndefined();
   const journal = new MemoryJournal();
   const load = journal.load.bind(journal);

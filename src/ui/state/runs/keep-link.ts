@@ -31,6 +31,7 @@ export function keepLink(
     store.subscribe((next) => next.control === control || drop()),
     control.subscribe((update) => {
       if (update.type === 'started' && update.timeline !== timeline) drop();
+      if (update.type === 'clock' && update.preview !== undefined) drop();
       // An action of the visitor ends the replay.
       if (update.type !== 'events' || update.clock.replay !== undefined) return;
       if (!update.events.some(({ event }) => event.type === 'action')) return;
