@@ -236,7 +236,14 @@ function skipHeadings(lines: readonly Line[], reading: Reading): readonly Line[]
         isHeading(one, read, [...logsIn(below), ...reading.nodes], nodes))
     ) {
       noteHeading(one, reading);
-    } else return lines.slice(place);
+    } else {
+      if (isLog && kind === 'unclear') {
+        reading.notes.push(
+          `Line ${line} was read as a log, so ${read.name} is a node. If it is a row of indexes, write “index: ${read.numbers?.join(' ')}”.`,
+        );
+      }
+      return lines.slice(place);
+    }
     isInTable ||= hasIndexLabel(one) || kind === 'indexes';
   }
   return [];

@@ -142,11 +142,9 @@ function noteIndexLikeLog(nodes: readonly TypedNode[], notes: string[]): void {
   const isNamedAsNode = name !== undefined && PLAIN_NAME.test(name);
   const isCounting = numbers.length >= 3 && firstIndexOf(numbers.join(' ')) === 1;
   const kind = judgeFirstRow(nodes);
-  if (isLongest && kind === 'unclear' && first?.isList !== true) {
-    notes.push(
-      `Line ${first?.line} was read as a log, so ${shown(name ?? '')} is a node. If it is a row of indexes, write “index: ${numbers.join(' ')}”.`,
-    );
-  } else if (isLongest && ((!isNamedAsNode && isCounting) || kind === 'likely-log')) {
+  // `readLines` has the note for such a row.
+  if (kind === 'unclear') return;
+  if (isLongest && ((!isNamedAsNode && isCounting) || kind === 'likely-log')) {
     notes.push(`Line ${first?.line} was read as a log. If it is a row of indexes, start it with “index”.`);
   }
 }

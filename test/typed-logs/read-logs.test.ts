@@ -96,6 +96,7 @@ describe('Logs are read', () => {
     ['x: 1 2 3\nS1: 1\nS2: 1', 'x: 1 2 3 | S1: 1 | S2: 1', /^Line 1 was read as a log/],
     ['x: 1 2 3\nS1: 1\nS2: 1\nS3: 1', 'x: [1 2 3] | S1: 1 | S2: 1 | S3: 1', /^Line 1 .* x is a node.*“index: 1 2 3”/],
     ['Rechner,1,2,3\nS1,1,1,2\nS2,1,1,\nS3,1,,', 'Rechner: [1 2 3] | S1: 1 1 2 | S2: 1 1 | S3: 1', /Rechner is a node/],
+    ['x\t1\t2\t3\nS1\t1\nS2\t1\nS3\t1', 'x: [1 2 3] | S1: 1 | S2: 1 | S3: 1', /x is a node/],
     ['L: 1 2 3\nF1: 1\nF2: 1\nF3: 1', 'L: 1 2 3 | F1: 1 | F2: 1 | F3: 1'],
     ['x: [1 2 3]\nS1: 1\nS2: 1\nS3: 1', 'x: [1 2 3] | S1: 1 | S2: 1 | S3: 1'],
     ['node,term,log\n,-,\na,2,1', 'a (term 2): 1', /^Line 2 has neither a name nor an entry/, /columns/],
