@@ -1,6 +1,7 @@
 import { createStore } from 'zustand/vanilla';
 import type { PlaygroundActions } from '../../state/store.ts';
 import { recall, remember } from '../../widgets/memory.ts';
+import { isReplacement, readVersions, storeVersion, type Version } from './earlier-versions.ts';
 import { correctRaft, hiddenMistakes, skeleton, withMistake } from './starts.ts';
 
 /** `own` begins with the skeleton, `repair` with a hidden mistake, `correct` with the example. Each keeps its own code. */
@@ -15,9 +16,12 @@ interface Drafts {
   readonly mistake: number;
   /** False if the browser has refused to store that code. */
   readonly isKept: Readonly<Record<DraftId, boolean>>;
+  readonly earlier: Readonly<Record<DraftId, readonly Version[]>>;
+  /** False if the browser has refused to store the newest of them. */
+  readonly isEarlierKept: Readonly<Record<DraftId, boolean>>;
 }
 
-function readCode(): Pick<Drafts, 'code' | 'mistake'> {
+function readCode(): Pick<Drafts, 'code' | 'mistake' | 'earlier'> {
   const mistake = Math.max(
     0,
     hiddenMistakes.findIndex((_, place) => String(place) === recall('build.mistake')),
@@ -27,19 +31,43 @@ function readCode(): Pick<Drafts, 'code' | 'mistake'> {
     repair: recall('build.repair') ?? withMistake(mistake),
     correct: recall('build.correct') ?? correctRaft,
   };
-  return { code, mistake };
+  const earlier = { own: readVersions('own'), repair: readVersions('repair'), correct: readVersions('correct') };
+  return { code, mistake, earlier };
 }
 
 export const drafts = createStore<Drafts>()(() => ({
   shown: draftIds.find((id) => id === recall('build.shown')) ?? 'own',
   isKept: { own: true, repair: true, correct: true },
+  isEarlierKept: { own: true, repair: true, correct: true },
   ...readCode(),
 }));
 
 // Another tab has changed the code. Without this, the next key in this one would overwrite it.
 addEventListener('storage', ({ key }) => {
-  if (key?.startsWith('whitewater.build.') === true) drafts.setState(readCode());
+  if (key?.startsWith('whitewater.build.') !== true) return;
+  const before = drafts.getState();
+  const stored = readCode();
+  drafts.setState(stored);
+  for (const id of draftIds) {
+    const isListed = stored.earlier[id].some(({ code }) => code === before.code[id]);
+    if (!isListed && isReplacement(before.code[id], stored.code[id])) keepVersion(id, before);
+  }
 });
+
+function startOf(id: DraftId, mistake: number): string {
+  return { own: skeleton, repair: withMistake(mistake), correct: correctRaft }[id];
+}
+
+/** Adds that code to the earlier versions, unless it holds no work. Returns false if a reload will forget it. */
+function keepVersion(id: DraftId, { code, mistake }: Pick<Drafts, 'code' | 'mistake'>): boolean {
+  if (code[id].trim() === '' || code[id] === startOf(id, mistake)) return true;
+  const isKept = storeVersion(id, { code: code[id], mistake, replacedAtMs: Date.now() });
+  drafts.setState(({ earlier, isEarlierKept }) => ({
+    earlier: { ...earlier, [id]: readVersions(id) },
+    isEarlierKept: { ...isEarlierKept, [id]: isKept },
+  }));
+  return isKept;
+}
 
 export function shownCode({ code, shown }: Drafts): string {
   return code[shown];
@@ -53,15 +81,24 @@ export function showDraft(shown: DraftId): void {
 /** Stores the code at once, so that it is safe before it runs. */
 export function writeCode(text: string): void {
   const { shown, code, isKept } = drafts.getState();
+  // A tab that the browser had suspended can have missed the code of another.
+  if ((recall(`build.${shown}`) ?? code[shown]) !== code[shown]) keepVersion(shown, readCode());
   drafts.setState({
     isKept: { ...isKept, [shown]: remember(`build.${shown}`, text) },
     code: { ...code, [shown]: text },
   });
 }
 
+/** Takes a change from the editor, whose own Undo ends with a reload. */
+export function editCode(text: string): void {
+  const before = drafts.getState();
+  writeCode(text);
+  if (isReplacement(shownCode(before), text)) keepVersion(before.shown, before);
+}
+
 export function startOver(): void {
   const { shown, mistake } = drafts.getState();
-  writeCode({ own: skeleton, repair: withMistake(mistake), correct: correctRaft }[shown]);
+  writeCode(startOf(shown, mistake));
 }
 
 function setMistake(mistake: number): void {
@@ -74,14 +111,41 @@ export function hideNextMistake(): void {
   startOver();
 }
 
-/** Makes a change that replaces all of the code shown, and offers to undo it. */
-export function replaceDraft({ notify }: Pick<PlaygroundActions, 'notify'>, change: () => void): void {
-  const before = drafts.getState();
-  change();
-  const restore = (): void => {
-    showDraft(before.shown);
-    if (before.shown === 'repair') setMistake(before.mistake);
-    writeCode(shownCode(before));
+type Notifier = Pick<PlaygroundActions, 'notify'>;
+
+/** Keeps the code shown, makes a change that replaces all of it, and offers to undo that. It asks first if it cannot keep the code. */
+export function replaceDraft(actions: Notifier, change: () => void): void {
+  const { shown } = drafts.getState();
+  const replace = (): void => {
+    const { code, mistake } = drafts.getState();
+    change();
+    const undo = (): void => restoreVersion(actions, shown, { code: code[shown], mistake });
+    actions.notify('info', 'The code is replaced.', { label: 'Undo', accept: undo });
   };
-  notify('info', 'The code is replaced.', { label: 'Undo', accept: restore });
+  if (keepVersion(shown, drafts.getState())) return replace();
+  actions.notify(
+    'problem',
+    'That would lose your code, because the browser’s storage is full or blocked. Save the file first.',
+    {
+      label: 'Replace anyway',
+      accept() {
+        showDraft(shown);
+        keepVersion(shown, drafts.getState());
+        replace();
+      },
+    },
+  );
+}
+
+/** The code that it replaces becomes an earlier version in turn. */
+export function restoreVersion(
+  actions: Notifier,
+  id: DraftId,
+  { code, mistake }: Pick<Version, 'code' | 'mistake'>,
+): void {
+  showDraft(id);
+  replaceDraft(actions, () => {
+    if (id === 'repair') setMistake(mistake % hiddenMistakes.length);
+    writeCode(code);
+  });
 }

@@ -2,7 +2,7 @@ import { isolateHistory } from '@codemirror/commands';
 import { setDiagnostics } from '@codemirror/lint';
 import { EditorState } from '@codemirror/state';
 import { EditorView } from '@codemirror/view';
-import { Download, FolderOpen, RotateCcw } from 'lucide-react';
+import { Download, FolderOpen } from 'lucide-react';
 import { useEffect, useRef } from 'react';
 import { useStore } from 'zustand';
 import { decodeText } from '../../../base/decode-text.ts';
@@ -14,9 +14,10 @@ import { Segmented } from '../../widgets/segmented.tsx';
 import { Select } from '../../widgets/select.tsx';
 import { useMedia } from '../../widgets/use-media.ts';
 import type { BuildSession } from './build-session.ts';
-import { type DraftId, drafts, replaceDraft, showDraft, shownCode, startOver, writeCode } from './drafts.ts';
+import { type DraftId, drafts, editCode, replaceDraft, showDraft, shownCode, writeCode } from './drafts.ts';
 import { editorSetup } from './editor-setup.ts';
 import { lineOf, type Verdict } from './verdict.ts';
+import { VersionsMenu } from './versions-menu.tsx';
 
 const MAX_FILE_BYTES = 1_000_000;
 
@@ -46,7 +47,7 @@ export function Editor({ session }: { readonly session: BuildSession }) {
     <section className="build-editor" aria-label="Editor">
       <div className="build-editor-tools">
         <Starts label="Start" choices={choices} value={shown} onChange={showDraft} />
-        <IconButton icon={RotateCcw} label="Start over" onClick={() => replaceDraft(actions, startOver)} />
+        <VersionsMenu />
         <IconButton icon={FolderOpen} label="Open a file of code" onClick={() => picker.current?.click()} />
         <Button
           look="quiet"
@@ -76,7 +77,7 @@ export function Editor({ session }: { readonly session: BuildSession }) {
 const states = new Map<DraftId, EditorState>();
 
 const writeChanges = EditorView.updateListener.of(({ docChanged, state }) => {
-  if (docChanged && state.doc.toString() !== shownCode(drafts.getState())) writeCode(state.doc.toString());
+  if (docChanged && state.doc.toString() !== shownCode(drafts.getState())) editCode(state.doc.toString());
 });
 
 function Code({ draft, session }: { readonly draft: DraftId; readonly session: BuildSession }) {
@@ -110,7 +111,10 @@ function Code({ draft, session }: { readonly draft: DraftId; readonly session: B
     follow();
     mark();
     // The session can change while the editor reports a key, and the editor takes no change then.
-    const stops = [drafts.subscribe(follow), session.store.subscribe(() => queueMicrotask(mark))];
+    const stops = [
+      drafts.subscribe((now, before) => now.code !== before.code && follow()),
+      session.store.subscribe(() => queueMicrotask(mark)),
+    ];
     return () => {
       for (const stop of stops) stop();
       states.set(draft, view.state);
