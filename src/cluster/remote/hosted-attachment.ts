@@ -4,7 +4,8 @@ import { errorMessage } from '../../base/errors.ts';
 import { listed } from '../../base/text.ts';
 import { paceOf } from '../../host/hosted-config.ts';
 import type { NodeId } from '../../raft/types.ts';
-import type { HostedLink, Seat } from './hosted-link.ts';
+import { ClusterError } from '../cluster-control.ts';
+import { type HostedLink, isRefusal, type Seat } from './hosted-link.ts';
 import { DataLostError, type RemoteMember } from './remote-member.ts';
 import { NameTakenError } from './name-claim.ts';
 import type { RemoteNodes } from './remote-nodes.ts';
@@ -48,21 +49,35 @@ export class HostedAttachment {
     for (const state of link.states) this.#follow(state);
   }
 
-  /** Makes the node of this tab a learner. It starts one unless it has one that was removed. */
+  /**
+   * Makes the node of this tab a learner. It starts one unless it has one already.
+   *
+   * The host can add the node although its answer never arrives. So the seat is stored before the request, and only a refusal deletes
+   * the node. The refusal of a second attempt says nothing about the first, so then the roster must show that the node has left.
+   */
   async join(member: RemoteMember, name: string): Promise<NodeId> {
     const { link } = this.#options;
     clearTimeout(this.#timer);
     const own = this.#seats.find(({ node }) => node === member.node);
     const seat = own ?? (await link.admitTab(cleanName(name) || 'Browser'));
-    if (own === undefined) await member.takeSeat(seat, false);
+    if (own === undefined) {
+      await member.takeSeat(seat, false);
+      this.#options.seats?.write(this.#cluster, [...this.#seats, seat]);
+    }
     try {
       await link.enrolTab(seat);
     } catch (error) {
-      await member.forget();
-      this.forget(seat.node);
+      if (!isRefusal(error)) {
+        throw new ClusterError(`${errorMessage(error)} This tab keeps ${seat.node}, in case it is a member.`, {
+          cause: error,
+        });
+      }
+      if (own === undefined || hasLeft(link.roster, seat.node)) {
+        await member.forget();
+        this.forget(seat.node);
+      }
       throw error;
     }
-    if (own === undefined) this.#options.seats?.write(this.#cluster, [...this.#seats, seat]);
     return seat.node;
   }
 

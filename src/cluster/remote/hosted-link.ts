@@ -240,6 +240,11 @@ export class HostedLink {
   }
 }
 
+/** Whether a machine has refused the request. After any other failure it may have carried it out. */
+export function isRefusal(error: unknown): boolean {
+  return error instanceof ClusterError && error.cause instanceof MachineError && error.cause.isRefusal;
+}
+
 async function ask(
   connection: MachineConnection | undefined,
   request: MachineRequest,
@@ -249,6 +254,6 @@ async function ask(
   try {
     return await connection.request(request);
   } catch (error) {
-    throw error instanceof MachineError ? new ClusterError(error.message) : error;
+    throw error instanceof MachineError ? new ClusterError(error.message, { cause: error }) : error;
   }
 }

@@ -52,6 +52,15 @@ export const remedyWords: Readonly<Record<Absence['remedy'], string>> = {
   other: 'Its node cannot vote. Point at it on the stage for the reason.',
 };
 
+/** A tab keeps its node after a join without an answer. If the node was never added, the host takes it off the roster. */
+export function isJoinAbandoned(
+  { devices }: Devices,
+  membership: ReturnType<typeof membershipNow>,
+  id: NodeId,
+): boolean {
+  return membership === 'outsider' && devices[id] === undefined;
+}
+
 /** Tells the owner of a node what that node does and believes. */
 export function describeOwnNode(
   situation: Situation,

@@ -15,7 +15,7 @@ import { entryBrief, isCommitted } from '../../views/logs/log-details.tsx';
 import { listNodeButtons } from '../../views/stage/click-hints.ts';
 import { Button } from '../../widgets/button.tsx';
 import { useBoxSize } from '../../widgets/use-box-size.ts';
-import { describeOwnNode, warnOfPromotion } from './hosted-words.ts';
+import { describeOwnNode, isJoinAbandoned, warnOfPromotion } from './hosted-words.ts';
 import { LargeNode } from './large-node.tsx';
 import { situationOf } from '../../narration/narrated.ts';
 
@@ -28,9 +28,13 @@ interface OwnNodeProps {
 /** The node that runs in this tab: its state, its log, and the actions on it. */
 export function OwnNode({ hosted, children }: OwnNodeProps) {
   const id = usePlayground(({ clock }) => clock.real?.member);
-  const [title, detail] = useThrottledSelector((playground) =>
-    id === undefined ? '' : describeOwnNode(situationOf(playground), id, namesIn(hosted)).join('\n'),
-  ).split('\n');
+  const [title, detail] = useThrottledSelector((playground) => {
+    if (id === undefined) return '';
+    if (isJoinAbandoned(hosted, membershipNow(playground.view, id), id)) {
+      return 'You have not joined\nThe host has not added your node.';
+    }
+    return describeOwnNode(situationOf(playground), id, namesIn(hosted)).join('\n');
+  }).split('\n');
   if (id === undefined) return null;
   return (
     <section className="own-node" aria-label="Your node">
@@ -157,7 +161,7 @@ function MemberButtons({ id, hosted }: { readonly id: NodeId; readonly hosted: H
           Become a voter
         </Button>
       )}
-      {membership === 'removed' ? (
+      {membership === 'removed' || isJoinAbandoned(hosted, membership, id) ? (
         <Button onClick={() => attempt(() => clusters.join(false))}>Join again</Button>
       ) : (
         <Button

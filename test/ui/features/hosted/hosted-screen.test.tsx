@@ -4,6 +4,7 @@ import type { HostedStatus, RealTime } from '../../../../src/cluster/cluster-con
 import type { NodeId } from '../../../../src/raft/types.ts';
 import { HostedCard } from '../../../../src/ui/features/hosted/hosted-card.tsx';
 import { describeOwnNode, warnOfPromotion } from '../../../../src/ui/features/hosted/hosted-words.ts';
+import { OwnNode } from '../../../../src/ui/features/hosted/own-node.tsx';
 import { captionOf } from '../../../../src/ui/narration/caption.ts';
 import { namesIn } from '../../../../src/ui/narration/devices.ts';
 import { headlineOf } from '../../../../src/ui/narration/headline.ts';
@@ -54,6 +55,7 @@ describe('the screen of a hosted cluster', () => {
     screen = await drawScreen(
       <>
         <Stage />
+        <OwnNode hosted={hosted} />
         <HostedCard showsNode={false} />
       </>,
     );
@@ -62,7 +64,11 @@ describe('the screen of a hosted cluster', () => {
   afterEach(() => screen.dispose());
 
   /** Shows the simulated cluster as a hosted one, in which the page has lost these nodes. */
-  async function showHosted(lost: readonly NodeId[], changes: Partial<HostedStatus> = {}): Promise<void> {
+  async function showHosted(
+    lost: readonly NodeId[],
+    changes: Partial<HostedStatus> = {},
+    member?: NodeId,
+  ): Promise<void> {
     const { clock, liveTimeline, shownUs } = now();
     const real: RealTime = {
       address: 'ws://192.0.2.1:4101',
@@ -71,6 +77,7 @@ describe('the screen of a hosted cluster', () => {
       nodes: [],
       rates: { committed: 0, messages: 0 },
       unsupported: {},
+      ...(member !== undefined && { member }),
       hosted: { ...hosted, ...changes },
     };
     const crashes = lost.map(
@@ -128,6 +135,12 @@ describe('the screen of a hosted cluster', () => {
     const card = await screen.until(() => screen.text('.hosted-trouble'));
     expect(card).toContain('This device may be offline');
     expect(card).not.toMatch(/majority|Start over|command/i);
+  });
+
+  it('offers to join again if the host has given up the join of this tab', async () => {
+    await showHosted([], {}, 'n6');
+    expect(screen.text('.own-membership')).toBe('Join again');
+    expect(await screen.until(() => screen.text('.own-words h2'))).toBe('You have not joined');
   });
 
   it('tells a guest that the host has started a new cluster', async () => {
