@@ -1,6 +1,7 @@
 import { useEffect, useEffectEvent, useState } from 'react';
 import { replaceLogs } from '../../state/places.ts';
 import { historyKeyOf } from '../../state/shortcuts.ts';
+import { readSteps, type Steps, storeSteps } from './undo-memory.ts';
 
 const MAX_UNDO_STEPS = 200;
 
@@ -11,20 +12,23 @@ interface TextHistory {
   readonly undo: (() => void) | undefined;
 }
 
-/** Keeps the earlier texts of the editor for Undo and Redo, and listens to their keys. */
+/** Keeps the earlier texts of the editor for Undo and Redo, also through a reload, and listens to their keys. */
 export function useUndo(text: string): TextHistory {
-  const [{ past, future }, setSteps] = useState<Record<'past' | 'future', readonly string[]>>({ past: [], future: [] });
+  const [{ past, future }, setSteps] = useState(() => readSteps(text));
+  const show = (next: string, steps: Steps): void => {
+    setSteps(steps);
+    storeSteps(next, steps);
+    replaceLogs(next);
+  };
   const undo = (): void => {
     const earlier = past.at(-1);
     if (earlier === undefined) return;
-    setSteps({ past: past.slice(0, -1), future: [text, ...future] });
-    replaceLogs(earlier);
+    show(earlier, { past: past.slice(0, -1), future: [text, ...future] });
   };
   const redo = (): void => {
     const [later, ...rest] = future;
     if (later === undefined) return;
-    setSteps({ past: [...past, text], future: rest });
-    replaceLogs(later);
+    show(later, { past: [...past, text], future: rest });
   };
   const onKeyDown = useEffectEvent((event: KeyboardEvent): void => {
     const key = historyKeyOf(event);
@@ -39,8 +43,7 @@ export function useUndo(text: string): TextHistory {
   return {
     change(next) {
       if (next === text) return;
-      setSteps({ past: [...past, text].slice(-MAX_UNDO_STEPS), future: [] });
-      replaceLogs(next);
+      show(next, { past: [...past, text].slice(-MAX_UNDO_STEPS), future: [] });
     },
     undo: past.length === 0 ? undefined : undo,
   };

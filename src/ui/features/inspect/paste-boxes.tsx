@@ -12,6 +12,7 @@ import { exampleLogs } from './example-logs.ts';
 import {
   addPaste,
   editPaste,
+  explainRestored,
   isBlank,
   isExample,
   nameOfPaste,
@@ -30,10 +31,11 @@ const TYPING_PAUSE_MS = 150;
 
 /** The boxes for the logs of servers. While they are shown, the whole page takes pasted text and files. */
 export function PasteBoxes() {
-  const { pastes, drops, remark, explained } = useStore(reportStore);
+  const { pastes, drops, remark, explained, isKept } = useStore(reportStore);
   const boxes = useRef<HTMLDivElement>(null);
   const status = useRef<HTMLParagraphElement>(null);
   useEffect(() => {
+    explainRestored();
     document.addEventListener('paste', pasteOnPage);
     return () => document.removeEventListener('paste', pasteOnPage);
   }, []);
@@ -70,6 +72,7 @@ export function PasteBoxes() {
               <p className="paste-key">{commandKey('V')} or a dropped file adds to this input.</p>
             )
           )}
+          {!isKept && !pastes.every(isBlank) && <p>A reload loses the pasted text.</p>}
           {unused.length > 0 && <p role="alert">Nothing about this cluster was understood in {listed(unused)}.</p>}
         </div>
       )}

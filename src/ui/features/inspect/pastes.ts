@@ -2,7 +2,7 @@ import { errorMessage } from '../../../base/errors.ts';
 import { explainFiles } from '../../../cluster/files/open-file.ts';
 import { type Drop, separateDrops } from './drops.ts';
 import { exampleLogs } from './example-logs.ts';
-import { noPastes, type Paste, reportStore, startReading } from './report-store.ts';
+import { hasStartedReading, noPastes, type Paste, reportStore, startReading } from './report-store.ts';
 
 const NOTHING_OF_RAFT = 'No line of a known Raft system is in this text.';
 
@@ -18,6 +18,12 @@ export function setPastes(pastes: readonly Paste[], delayMs = 0): void {
   reportStore.setState(pastes.length === 0 ? noPastes : { pastes });
   const timer = setTimeout(() => void explainPastes(pastes, signal), delayMs);
   signal.addEventListener('abort', () => clearTimeout(timer));
+}
+
+/** Explains the texts that a reload has brought back. */
+export function explainRestored(): void {
+  const { pastes } = reportStore.getState();
+  if (!hasStartedReading() && !pastes.every(isBlank)) setPastes(pastes);
 }
 
 /** An example goes when another box gets a text, because it is of another cluster. */

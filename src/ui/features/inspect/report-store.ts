@@ -1,6 +1,7 @@
 import { createStore } from 'zustand/vanilla';
 import type { Explained } from '../../../cluster/files/open-file.ts';
 import type { Drop } from './drops.ts';
+import { readPastes, storePastes } from './paste-memory.ts';
 
 /** The text of one box. Boxes count from 1, and keep their number when another is removed. */
 export interface Paste {
@@ -19,6 +20,8 @@ interface ReportState {
   readonly isRedacted: boolean;
   /** At least one. */
   readonly pastes: readonly Paste[];
+  /** False if a reload will forget the pastes. */
+  readonly isKept: boolean;
   readonly drops: readonly Drop[];
   /** Says why the pasted text has no report. */
   readonly remark: string | undefined;
@@ -32,10 +35,19 @@ export const reportStore = createStore<ReportState>(() => ({
   group: 0,
   isRedacted: false,
   drops: [],
+  isKept: true,
   ...noPastes,
+  ...readPastes(),
 }));
 
+reportStore.subscribe((now, before) => {
+  if (now.pastes === before.pastes && now.isRedacted === before.isRedacted) return;
+  reportStore.setState({ isKept: storePastes(now) });
+});
+
 let reading: AbortController | undefined;
+
+export const hasStartedReading = (): boolean => reading !== undefined;
 
 /** Aborts the earlier reading, so that its late report cannot replace a newer one. */
 export function startReading(): AbortSignal {

@@ -6,6 +6,7 @@ import { MAX_TABLE_BYTES, readRoundTripFile, readRoundTrips } from '../../../tim
 import type { RoundTripTable } from '../../../timeline/regions/regions.ts';
 import { describeReading, type TableReading } from '../../../timeline/regions/table-reading.ts';
 import { Button } from '../../widgets/button.tsx';
+import { recall, remember } from '../../widgets/memory.ts';
 
 interface OwnTableProps {
   readonly table: RoundTripTable | undefined;
@@ -30,6 +31,18 @@ export function OwnTable({ table, onChange }: OwnTableProps) {
     if ('error' in read) return;
     setReading(read.reading);
     onChange(read.table);
+  };
+  // A preset, a file, a closed dialog and a reload all take the text out of the box.
+  const [typed, setTyped] = useState(() => recall('round-trips', 'sessionStorage') ?? '');
+  const type = (next: string): void => {
+    take(next);
+    if (next.length > MAX_TABLE_BYTES) return;
+    setTyped(next);
+    remember('round-trips', next, 'sessionStorage');
+  };
+  const restore = (): void => {
+    take(typed);
+    box.current?.focus();
   };
   const open = async (file: File): Promise<void> => {
     try {
@@ -56,7 +69,7 @@ export function OwnTable({ table, onChange }: OwnTableProps) {
         spellCheck={false}
         placeholder={EXAMPLE}
         value={text}
-        onChange={({ target }) => take(target.value)}
+        onChange={({ target }) => type(target.value)}
         onInvalid={(event) => {
           // The browser's bubble would cover the message below the box.
           event.preventDefault();
@@ -66,6 +79,14 @@ export function OwnTable({ table, onChange }: OwnTableProps) {
       />
       <p className={error === '' ? 'note' : 'field-error'} role="status">
         {error || note}
+        {typed !== '' && typed !== text && (
+          <>
+            {' '}
+            <Button look="link" onClick={restore}>
+              Restore what you typed
+            </Button>
+          </>
+        )}
       </p>
       <Button icon={FolderOpen} onClick={() => picker.current?.click()}>
         Open CSV

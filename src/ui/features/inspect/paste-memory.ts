@@ -1,0 +1,29 @@
+import * as v from 'valibot';
+import { recall, remember } from '../../widgets/memory.ts';
+
+/** The characters of all boxes that last through a reload. */
+const MAX_STORED_LENGTH = 1_000_000;
+
+const pasteSchema = v.object({ number: v.pipe(v.number(), v.integer()), text: v.string() });
+const storedSchema = v.pipe(
+  v.string(),
+  v.parseJson(),
+  v.object({ pastes: v.pipe(v.array(pasteSchema), v.nonEmpty(), v.readonly()), isRedacted: v.boolean() }),
+);
+
+type StoredPastes = v.InferOutput<typeof storedSchema>;
+
+export function readPastes(): StoredPastes | undefined {
+  const stored = v.safeParse(storedSchema, recall('pastes', 'sessionStorage'));
+  return stored.success ? stored.output : undefined;
+}
+
+/** Logs can be confidential, so only this tab keeps them. Returns false if a reload will forget them. */
+export function storePastes({ pastes, isRedacted }: StoredPastes): boolean {
+  const length = pastes.reduce((sum, { text }) => sum + text.length, 0);
+  const isKept =
+    length <= MAX_STORED_LENGTH && remember('pastes', JSON.stringify({ pastes, isRedacted }), 'sessionStorage');
+  // A reload must not report on earlier input.
+  if (!isKept) remember('pastes', '', 'sessionStorage');
+  return isKept;
+}
