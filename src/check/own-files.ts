@@ -1,4 +1,5 @@
 import { detectFormat, type FileFormat } from './file-format.ts';
+import { LINK_LINE, MARKDOWN_HEAD, type ReportFormat } from '../timeline/input/report-run.ts';
 
 // Whitewater's exports talk about leaders and terms, so a reader of logs would draw a verdict from them. Each has a signature here. A
 // signature must also match the files of earlier releases, so it can be widened, but never replaced. It must not match the log of a
@@ -15,7 +16,7 @@ export interface OwnFile {
   /** The reader that opens it. Absent if none does. */
   readonly reader?: FileFormat;
   /** Set for a report, which can hold its run. */
-  readonly report?: 'html' | 'markdown';
+  readonly report?: ReportFormat;
   /** Its lines can also occur in a trace or a story, which then takes precedence. */
   readonly isAmbiguous?: true;
 }
@@ -35,6 +36,7 @@ const REPORT = {
   advice: `If its run was simulated, whitewater check and the playground open that run. Otherwise they need the export Timeline (NDJSON).`,
 };
 const INSPECT_REPORT = { what: 'a report of Inspect or whitewater open', advice: OPEN_LOGS };
+const INSPECT_PAGE = { ...INSPECT_REPORT, signature: [HTML, /<title>What happened to this cluster</] };
 const EXAM_RESULT = { what: 'a result of the exam', advice: OPEN_FAILURE };
 const DUMP = { what: 'a file of whitewater dump', advice: ATTACH };
 
@@ -43,7 +45,7 @@ const ownFiles: readonly OwnFile[] = [
   { ...DUMP, signature: [HTML, /<title>Whitewater timeline, a real cluster</] },
   { ...REPORT, report: 'html', signature: [HTML, /<title>[^<]*Whitewater\s+timeline/] },
   { ...REPORT, report: 'markdown', signature: [/^(?:.*\n){0,10}Whitewater timeline \S+ \d+ nodes? /] },
-  { ...INSPECT_REPORT, signature: [HTML, /<title>What happened to this cluster</] },
+  INSPECT_PAGE,
   { ...INSPECT_REPORT, signature: [/^\{\s*(?:"type":\s*"report",\s*)?"summary":\s*\{\s*"system":/] },
   {
     ...INSPECT_REPORT,
@@ -125,6 +127,9 @@ const ownFiles: readonly OwnFile[] = [
     signature: [/^(?:;.*\n)*\[?\s*\{.*:type :invoke/],
   },
   { what: 'a story', advice: CHECK_OR_DROP, reader: 'story', signature: [/^title:/m, /^[ -]+say:|^solution:/m] },
+  // A report within another text. It comes after stories and traces, which can quote one.
+  { ...REPORT, report: 'markdown', signature: [MARKDOWN_HEAD] },
+  { what: 'a link to a run', advice: CHECK_OR_DROP, report: 'link', signature: [new RegExp(LINK_LINE.source)] },
   {
     ...DUMP,
     isAmbiguous: true,
@@ -167,6 +172,10 @@ export function recognizeOwnFile(text: string): OwnFile | undefined {
       signature.every((pattern) => pattern.test(start)) &&
       ((reader ?? isAmbiguous) === undefined || detectFormat(start) === reader),
   );
+}
+
+export function isInspectPage(text: string): boolean {
+  return recognizeOwnFile(text) === INSPECT_PAGE;
 }
 
 export function describeOwnFile({ what, advice }: OwnFile): string {

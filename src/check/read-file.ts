@@ -93,7 +93,10 @@ function readExport(text: string, own: OwnFile): ReadFile {
   const read = readReportRun(text, own.report);
   if (read === undefined) return failure(`This is ${own.what} that holds no run. ${OPEN_TIMELINE}`);
   if ('error' in read) return failure(read.error);
-  const remark = 'This file is a report. The whole run that it was made from is played again.';
+  const remark =
+    own.report === 'link'
+      ? 'This file is a link. Its whole run is played again.'
+      : 'This file is a report. The whole run that it was made from is played again.';
   return { type: 'run', run: { ...read, ...remarkOf(remark, read.remark) } };
 }
 

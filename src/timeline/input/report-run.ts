@@ -1,4 +1,4 @@
-import { strFromU8, strToU8, Unzlib, zlibSync } from 'fflate';
+import { Inflate, strFromU8, strToU8, Unzlib, zlibSync } from 'fflate';
 import * as v from 'valibot';
 import type { Run } from '../run/run.ts';
 import { checkRun, MAX_RUN_BYTES, type ReadRun } from './run-file.ts';
@@ -10,9 +10,25 @@ import { checkRun, MAX_RUN_BYTES, type ReadRun } from './run-file.ts';
 declare const atob: (text: string) => string;
 declare const btoa: (text: string) => string;
 
-const COMMENT = /^[ \t]*<!-- whitewater-run ([^>]*)/m;
-const HTML_LINK = /<a\s+href="[^"#]*#run=([^".]*)/;
-const MARKDOWN_LINK = /^Whitewater timeline [^#]*#run=([^.>)]*)/m;
+/** `link`: only the link of a report, or one from Share. */
+export type ReportFormat = 'html' | 'markdown' | 'link';
+
+// Pasted Markdown can be indented or quoted.
+const COMMENT = /^[ \t>]*<!-- whitewater-run ([^>]*)/m;
+export const MARKDOWN_HEAD = /^[ \t>]*Whitewater timeline \S+ \d+ nodes? /m;
+export const LINK_LINE = /^[ \t>]*(?:\[[^\]\n]*\]\()?<?https?:\/\/[^\s#]*#run=([\w-]*)(\.\d+)?/m;
+const HTML_HEAD = /^[ \t]*(?:<.*)?<title>[^<]*Whitewater\s+timeline/m;
+
+const links: Readonly<Record<ReportFormat, RegExp>> = {
+  html: /<a\s+href="[^"#]*#run=([^".]*)/,
+  markdown: /^[ \t>]*Whitewater timeline [^#]*#run=([^.>)]*)/m,
+  link: LINK_LINE,
+};
+
+interface ReportStart {
+  readonly format: ReportFormat;
+  readonly index: number;
+}
 
 /** A few bytes can inflate to very many, so the size is checked after each slice. */
 const SLICE_BYTES = 4_096;
@@ -30,27 +46,48 @@ export function writeRunComment({
   return `<!-- whitewater-run ${data.replaceAll('=', '')} -->\n`;
 }
 
-/** Returns undefined if the report holds no run. */
-export function readReportRun(
-  text: string,
-  format: 'html' | 'markdown',
-): ReadRun | { readonly error: string } | undefined {
-  const data = ((format === 'html' ? HTML_LINK : MARKDOWN_LINK).exec(text) ?? COMMENT.exec(text))?.[1];
-  if (data === undefined) return undefined;
-  let run: unknown;
-  try {
-    const json = inflate(strToU8(atob(data.replace(/ --$/, '').replaceAll('-', '+').replaceAll('_', '/')), true));
-    ({ run } = v.parse(v.object({ run: v.unknown() }), JSON.parse(json)));
-  } catch {
-    return { error: 'This is a report of Whitewater, but the run in it was cut off or changed.' };
+/** Reads the first report that holds a run, and says so if there are others. Returns undefined if none holds a run. */
+export function readReportRun(text: string, format: ReportFormat): ReadRun | { readonly error: string } | undefined {
+  const starts = findReports(text, format);
+  for (const [place, start] of starts.entries()) {
+    const report = text.slice(start.index, starts[place + 1]?.index);
+    const [, data, version] = links[start.format].exec(report) ?? COMMENT.exec(report) ?? [];
+    if (data === undefined) continue;
+    const noun = format === 'link' ? 'link' : 'report';
+    const read = decodeRun(data, noun, format === 'link' && version === undefined);
+    if ('error' in read || starts.length === 1) return read;
+    const line = text.slice(0, start.index).split('\n').length;
+    const remark = `The file has ${starts.length} ${noun}s. Only the one in line ${line} is read and checked, so give each a file of its own.`;
+    return { run: read.run, remark: read.remark === undefined ? remark : `${remark} ${read.remark}` };
   }
-  const read = checkRun(run);
-  return 'error' in read ? { error: `The run in this report: ${read.error}` } : read;
+  return undefined;
 }
 
-function inflate(packed: Uint8Array): string {
+function findReports(text: string, first: ReportFormat): readonly ReportStart[] {
+  const find = (format: ReportFormat, head: RegExp): readonly ReportStart[] =>
+    Array.from(text.matchAll(new RegExp(head, 'gm')), ({ index }) => ({ format, index }));
+  if (first === 'link') return find('link', LINK_LINE);
+  const starts = [...find('html', HTML_HEAD), ...find('markdown', MARKDOWN_HEAD)];
+  return starts.length === 0 ? [{ format: first, index: 0 }] : starts.sort((one, other) => one.index - other.index);
+}
+
+/** A link of version 1 holds the bare run, without the header and the checksum of zlib. */
+function decodeRun(data: string, noun: string, isVersion1: boolean): ReadRun | { readonly error: string } {
+  let run: unknown;
+  try {
+    const packed = strToU8(atob(data.replace(/ --$/, '').replaceAll('-', '+').replaceAll('_', '/')), true);
+    const value: unknown = JSON.parse(inflate(packed, isVersion1));
+    run = isVersion1 ? value : v.parse(v.object({ run: v.unknown() }), value).run;
+  } catch {
+    return { error: `This is a ${noun} of Whitewater, but the run in it was cut off or changed.` };
+  }
+  const read = checkRun(run);
+  return 'error' in read ? { error: `The run in this ${noun}: ${read.error}` } : read;
+}
+
+function inflate(packed: Uint8Array, isRaw: boolean): string {
   let binary = '';
-  const stream = new Unzlib((part) => {
+  const stream = new (isRaw ? Inflate : Unzlib)((part) => {
     binary += strFromU8(part, true);
     if (binary.length > MAX_RUN_BYTES) throw new RangeError('The run is too large.');
   });
@@ -58,6 +95,7 @@ function inflate(packed: Uint8Array): string {
     stream.push(packed.subarray(from, from + SLICE_BYTES), from + SLICE_BYTES >= packed.length);
   }
   const bytes = strToU8(binary, true);
+  if (isRaw) return strFromU8(bytes);
   // fflate writes the checksum in the last four bytes, but does not verify it.
   const checksum = zlibSync(bytes, { level: 0 }).subarray(-4);
   if (checksum.join() !== packed.subarray(-4).join()) throw new Error('The checksum is wrong.');
