@@ -13,7 +13,7 @@ import { formatDiskMetadata, formatLog, LOWER_BOUND } from '../timeline/export/d
 import { CommandError } from './connection.ts';
 import { readDataFolders } from './read-data-folders.ts';
 import { EXIT, type OutputOptions, printResult, reportError, type Terminal } from './terminal.ts';
-import { writeFiles } from './write-files.ts';
+import { writeOutputFolder } from './output-files.ts';
 
 /** A node in the JSON of the command. */
 interface Dumped {
@@ -119,7 +119,10 @@ async function writeNode({ node, state, damage }: FoundDisk, folder: string, ter
   const { entries, snapshot } = state;
   const warnings =
     damage === undefined ? [] : [`${damage} The log may lack entries, and the term and the vote may be wrong.`];
-  await writeFiles(folder, { 'logs.txt': formatLog(entries), 'metadata.txt': formatDiskMetadata(state, warnings) });
+  const files = { 'logs.txt': formatLog(entries), 'metadata.txt': formatDiskMetadata(state, warnings) };
+  // The inputs are whole folders, which requireOutside protects.
+  const problem = await writeOutputFolder(folder, files, []);
+  if (problem !== undefined) throw new CommandError(problem, EXIT.invalid);
   for (const warning of warnings) terminal.note(`Warning: ${warning}\n`);
   const events = join(folder, 'dump.txt');
   if (await isPresent(events)) terminal.note(`Note: ${events} is from an earlier dump.\n`);

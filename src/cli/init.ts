@@ -1,14 +1,12 @@
 import { randomBytes } from 'node:crypto';
-import { open, rm } from 'node:fs/promises';
 import { isIPv6 } from 'node:net';
-import { basename, dirname } from 'node:path';
+import { basename } from 'node:path';
 import { DEFAULT_PORT } from '../ops/supervisor/cluster-folder.ts';
 import type { NodeId } from '../raft/types.ts';
 import { formatHostPort, type HostPort, isLoopback, MAX_PORT, parseHostPort } from '../server/config/addresses.ts';
 import { DEFAULT_CONFIG } from '../server/config/cluster-config.ts';
 import { parseConfig } from '../server/config/read-config.ts';
-import { PRIVATE_FILE } from '../server/system/permissions.ts';
-import { describeFolderError, isMissingFile, isSystemError } from '../server/system/system-errors.ts';
+import { writeOutput } from './output-files.ts';
 import { EXIT, printResult, reportError, type Terminal } from './terminal.ts';
 import { describeOtherShells, quoteWord } from './shell-words.ts';
 
@@ -25,8 +23,8 @@ interface PlannedNode extends HostPort {
   readonly id: NodeId;
 }
 
-/** Writes a new cluster.yml with one node for each host, and prints the next steps. Resolves to the exit code. */
-export async function init(hosts: readonly string[], flags: InitFlags, terminal: Terminal): Promise<number> {
+/** Writes a new cluster.yml with one node for each host, and prints the next steps. Returns the exit code. */
+export function init(hosts: readonly string[], flags: InitFlags, terminal: Terminal): number {
   const fail = (message: string): number => reportError(terminal, flags, message, EXIT.invalid);
   const planned = planNodes(hosts);
   if ('error' in planned) return fail(planned.error);
@@ -34,7 +32,7 @@ export async function init(hosts: readonly string[], flags: InitFlags, terminal:
   // The reader knows further limits, such as the number of nodes.
   const read = parseConfig(text, flags.config, {});
   if ('error' in read) return fail(`These hosts give an invalid configuration: ${read.error}`);
-  const problem = await createFile(flags.config, text);
+  const problem = writeOutput({ path: flags.config, inputs: [], replaces: 'nothing', option: '--config' }, text);
   if (problem !== undefined) return fail(problem);
   const nodes = planned.nodes.map((node) => ({ node: node.id, address: formatHostPort(node) }));
   printResult(terminal, flags, { config: flags.config, nodes }, describeNextSteps(planned.nodes, flags.config));
@@ -97,26 +95,6 @@ peerSecret: '${createSecret()}'
 # true allows clients to cut and slow links, and tabs to be members.
 faults: ${hasFaults}
 `;
-}
-
-/** Returns a sentence if that fails. */
-async function createFile(path: string, text: string): Promise<string | undefined> {
-  let isCreated = false;
-  try {
-    const file = await open(path, 'wx', PRIVATE_FILE);
-    isCreated = true;
-    try {
-      await file.writeFile(text);
-    } finally {
-      await file.close();
-    }
-    return undefined;
-  } catch (error) {
-    // Half a file would make the next attempt fail.
-    if (isCreated) await rm(path, { force: true }).catch(() => undefined);
-    if (isSystemError(error, 'EEXIST')) return `${path} exists already, so name another file with --config.`;
-    return isMissingFile(error) ? `There is no folder ${dirname(path)}.` : describeFolderError(dirname(path), error);
-  }
 }
 
 function describeNextSteps(nodes: readonly PlannedNode[], path: string): string {

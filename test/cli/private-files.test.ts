@@ -2,7 +2,8 @@ import { chmod, mkdir, mkdtemp, readdir, rm, stat, symlink, writeFile } from 'no
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { restrictDataFolder, restrictToUser, writePrivateFile } from '../../src/server/system/permissions.ts';
+import { restrictDataFolder, restrictToUser } from '../../src/server/system/permissions.ts';
+import { writeOutput } from '../../src/cli/output-files.ts';
 import { makeFolder } from '../../src/server/system/durable-writes.ts';
 import { isPosix } from '../support/platform.ts';
 
@@ -31,7 +32,7 @@ describe.runIf(isPosix)('Files that only the user can read', () => {
     expect([await modeOf('state'), await modeOf('state/tokens')]).toEqual(['700', '700']);
     await create('old', 0o666);
     for (const name of ['old', 'new']) {
-      await writePrivateFile(join(folder, name), ['one', 'two']);
+      writeOutput({ path: join(folder, name), inputs: [] }, ['one', 'two']);
       expect(await modeOf(name)).toBe('600');
     }
   });

@@ -1,4 +1,3 @@
-import { writeFile } from 'node:fs/promises';
 import { decodeSpreadsheet } from '../../base/decode-text.ts';
 import { errorMessage } from '../../base/errors.ts';
 import { type Analysis, analyze } from '../../typed-logs/analyze.ts';
@@ -10,6 +9,7 @@ import { readLogs } from '../../typed-logs/read-logs.ts';
 import { formatRun } from '../../timeline/input/run-file.ts';
 import { helpText } from '../help-text.ts';
 import { parseUpTo } from '../option-parsers.ts';
+import { writeOutput } from '../output-files.ts';
 import { readInputBytes } from '../recording.ts';
 import { type AddCommand, EXIT, type OutputOptions, printResult, reportError, type Terminal } from '../terminal.ts';
 
@@ -66,7 +66,8 @@ async function analyzeFile(file: string, flags: AnalyzeFlags, terminal: Terminal
   if (out !== undefined && possibility.type === 'possible') {
     try {
       const { run, differences } = stageHistory(position, possibility.history);
-      await writeFile(out, formatRun(run));
+      const problem = writeOutput({ path: out, inputs: [file] }, formatRun(run));
+      if (problem !== undefined) return fail(problem);
       for (const difference of differences) addNote(difference);
     } catch (error) {
       return fail(`Cannot write ${out}: ${errorMessage(error)}`);

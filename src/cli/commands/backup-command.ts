@@ -1,14 +1,15 @@
 import { randomBytes } from 'node:crypto';
+import { existsSync } from 'node:fs';
 import { open, rm } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
 import { byteCount, countOf, pluralize } from '../../base/text.ts';
 import { addConnectionOptions, CommandError, type ConnectionFlags, requireSuccess, withClient } from '../connection.ts';
+import { describeExisting, findRefusal, type OutputFile } from '../output-files.ts';
 import { withDraft } from '../signals.ts';
 import { type AddCommand, EXIT, printResult, type Terminal } from '../terminal.ts';
 import { BackupReader } from '../../server/disk/backup-file.ts';
 import type { HttpClient } from '../../server/net/http-client.ts';
 import { linkNewFile, makeFolder, syncFolder } from '../../server/system/durable-writes.ts';
-import { isPresent } from '../../server/system/files.ts';
 import { PRIVATE_FILE } from '../../server/system/permissions.ts';
 import { describeFolderError, isSystemError } from '../../server/system/system-errors.ts';
 
@@ -28,16 +29,17 @@ export const addBackupCommand: AddCommand = (program, terminal, exit) => {
 };
 
 async function backUp(client: HttpClient, file: string, flags: ConnectionFlags, terminal: Terminal): Promise<void> {
-  const exists = new CommandError(`${file} exists already. Choose a new name.`, EXIT.invalid);
+  const output: OutputFile = { path: file, inputs: [], replaces: 'nothing' };
+  const refusal = findRefusal(output);
+  if (refusal !== undefined) throw new CommandError(refusal, EXIT.invalid);
   // Another run may be writing a backup with the same name.
   const draft = `${file}.${randomBytes(4).toString('hex')}.incomplete`;
   try {
-    if (await isPresent(file)) throw exists;
     await makeFolder(dirname(resolve(file)));
     const save = (): Promise<Download> => download(client, draft, terminal);
     const { header, keyCount, bytes } = await withDraft(terminal, draft, 'Interrupted. No backup was saved.', save);
     await linkNewFile(draft, file).catch((error: unknown) => {
-      throw isSystemError(error, 'EEXIST') ? exists : error;
+      throw isSystemError(error, 'EEXIST') ? new CommandError(describeExisting(output), EXIT.invalid) : error;
     });
     await syncFolder(dirname(resolve(file)));
     const { node, index, term } = header;
@@ -49,7 +51,8 @@ async function backUp(client: HttpClient, file: string, flags: ConnectionFlags, 
     throw new CommandError(describeFolderError(dirname(resolve(file)), error), EXIT.invalid);
   } finally {
     terminal.progress('');
-    await rm(draft, { force: true });
+    // On a path that cannot be reached, the removal would fail too, and hide the reason.
+    if (existsSync(draft)) await rm(draft, { force: true });
   }
 }
 

@@ -20,7 +20,7 @@ import {
 import { upgradeEvent } from '../../timeline/input/run-version-1.ts';
 import { restrictDataFolder } from '../../server/system/permissions.ts';
 import { formatEvents, formatLog, formatMetadata, type LogEntry } from '../../timeline/export/dump-files.ts';
-import { writeFiles } from '../write-files.ts';
+import { writeOutputFolder } from '../output-files.ts';
 import { Option } from 'commander';
 import * as v from 'valibot';
 
@@ -44,6 +44,7 @@ const json = '{"dumped":[{"node":"n1","folder":"…","entries":7},…],"html":"�
 
 interface DumpFlags extends ConnectionFlags {
   readonly data?: string;
+  readonly config?: string;
 }
 
 /** `whitewater dump`: writes logs, states and events of all nodes to files. */
@@ -70,12 +71,7 @@ export const addDumpCommand: AddCommand = (program, terminal, exit) => {
   });
 };
 
-async function dumpCluster(
-  client: HttpClient,
-  folder: string,
-  flags: ConnectionFlags,
-  terminal: Terminal,
-): Promise<number> {
+async function dumpCluster(client: HttpClient, folder: string, flags: DumpFlags, terminal: Terminal): Promise<number> {
   const { members } = await fetchMembers(client);
   const dumps: NodeDump[] = [];
   let code: number = EXIT.ok;
@@ -88,7 +84,7 @@ async function dumpCluster(
     try {
       const onProgress: OnProgress = (done, all) => terminal.progress(`${node}: ${done} of ${all} entries …`);
       const dump = await withMember(flags, member, (client) => fetchDump(client, node, onProgress));
-      await writeDump(join(folder, node), dump);
+      await writeFiles(join(folder, node), filesOf(dump), flags);
       dumps.push(dump);
       if (flags.json !== true) terminal.out(`${node}: ${dump.entries.length} entries in ${join(folder, node)}\n`);
     } catch (error) {
@@ -104,7 +100,7 @@ async function dumpCluster(
     dumps.flatMap(({ events }) => events),
     (atUs) => new Date(atUs / 1_000).toISOString().slice(0, 23).replace('T', ' '),
   );
-  await writeFiles(folder, { 'log.html': page });
+  await writeFiles(folder, { 'log.html': page }, flags);
   await restrictDataFolder(folder, ['log.html']);
   const dumped = dumps.map(({ node, entries }) => ({ node, folder: join(folder, node), entries: entries.length }));
   printResult(terminal, flags, { dumped, html }, `Recent events of all nodes: ${html}\n`);
@@ -154,12 +150,20 @@ async function fetchLog(
   return all;
 }
 
-function writeDump(folder: string, { status, entries, events }: NodeDump): Promise<void> {
-  return writeFiles(folder, {
-    'logs.txt': formatLog(entries),
-    'metadata.txt': formatMetadata(status),
-    'dump.txt': formatEvents(events),
-  });
+type Files = Parameters<typeof writeOutputFolder>[1];
+
+function filesOf({ status, entries, events }: NodeDump): Files {
+  return { 'logs.txt': formatLog(entries), 'metadata.txt': formatMetadata(status), 'dump.txt': formatEvents(events) };
+}
+
+async function writeFiles(
+  folder: string,
+  files: Files,
+  { config, tokenFile, ca, cert, key }: DumpFlags,
+): Promise<void> {
+  const inputs = [config, tokenFile, ca, cert, key].filter((path) => path !== undefined);
+  const problem = await writeOutputFolder(folder, files, inputs);
+  if (problem !== undefined) throw new CommandError(problem, EXIT.invalid);
 }
 
 const entrySchema = v.variant('type', [

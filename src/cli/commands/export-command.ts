@@ -1,4 +1,3 @@
-import { writeFile } from 'node:fs/promises';
 import { InvalidArgumentError, Option } from 'commander';
 import { type EventKind, eventKinds } from '../../timeline/describe/describe.ts';
 import { describeSize, type FormatName, formatNames, formatOf, prepareExport } from '../../timeline/export/formats.ts';
@@ -7,12 +6,12 @@ import type { ReadOptions } from '../../check/traces/trace.ts';
 import { readInputFile, recordingOf, timeUnitOption } from '../recording.ts';
 import { type AddCommand, EXIT, type OutputOptions, printResult, reportError, type Terminal } from '../terminal.ts';
 import { listed, pluralize } from '../../base/text.ts';
-import { errorMessage } from '../../base/errors.ts';
-import { openPrivateFile } from '../../server/system/permissions.ts';
+import { writeOutput } from '../output-files.ts';
 import { checkTimeline } from '../../check/check-timeline.ts';
 import { encodeLink } from '../../cluster/run/run-link.ts';
 import type { Run } from '../../timeline/run/run.ts';
 import { DEFAULT_PAGE_PORT } from '../page-errors.ts';
+import { describeEmptyRange, findAbsentActors } from '../export-selection.ts';
 import { helpText } from '../help-text.ts';
 import { splitList } from '../shell-words.ts';
 
@@ -108,19 +107,27 @@ async function exportFile(file: string, flags: ExportFlags, terminal: Terminal):
   if (names.length > 0) terminal.note(`Note: ${listed(names)}.\n`);
   const timeline = new Timeline(recording.config, { maxEvents: MAX_EXPORTED_EVENTS });
   const toUs = to === undefined ? undefined : to * 1_000;
+  const seen = new Set<string>();
   for (const part of recording.events) {
+    for (const { actor, atUs } of part) if (atUs <= (toUs ?? Infinity)) seen.add(actor);
     timeline.append(part);
     if (toUs !== undefined && (part.at(-1)?.atUs ?? 0) > toUs) break;
   }
   const filter = { fromUs: from === undefined ? undefined : from * 1_000, toUs, actors, kinds, heartbeats, key, node };
   const run = read.type === 'run' ? read.run.run : undefined;
+  const { isReport = false } = formatOf(format);
+  const emptyRange = describeEmptyRange(filter, run?.untilUs ?? timeline.view.atUs, isReport);
+  if (emptyRange !== undefined) return fail(emptyRange);
+  const absent = findAbsentActors(filter, new Set([...timeline.view.world.nodes, ...seen]));
+  if (absent?.areAll === true) return fail(absent.message);
+  if (absent !== undefined) terminal.note(`Note: ${absent.message}\n`);
   const prepared = prepareExport(timeline, {
     format,
     filter,
     seed: recording.seed,
     provenance: recording,
     untilUs: run?.untilUs,
-    ...(formatOf(format).isReport === true && {
+    ...(isReport && {
       checked: finish(checkTimeline(timeline, { file: recording })),
       run,
       link: run && (await linkTo(run, flags, terminal)),
@@ -139,16 +146,8 @@ async function exportFile(file: string, flags: ExportFlags, terminal: Terminal):
   };
   if (output === undefined) for (const text of texts()) terminal.out(text);
   else {
-    try {
-      const opened = await openPrivateFile(output);
-      try {
-        await writeFile(opened, texts());
-      } finally {
-        await opened.close();
-      }
-    } catch (error) {
-      return fail(`Cannot write ${output}: ${errorMessage(error)}`);
-    }
+    const problem = writeOutput({ path: output, inputs: [file] }, texts());
+    if (problem !== undefined) return fail(problem);
     printResult(
       terminal,
       flags,

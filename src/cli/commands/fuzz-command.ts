@@ -1,4 +1,3 @@
-import { mkdir, writeFile } from 'node:fs/promises';
 import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import { Command, CommanderError, InvalidArgumentError } from 'commander';
@@ -9,6 +8,7 @@ import type { DrawOptions } from '../../sim/fuzz/draw-run.ts';
 import { type FailingSeed, SeedPlan, type SeedShare, type SeedsPlayed } from '../../sim/fuzz/play-seeds.ts';
 import { formatRun } from '../../timeline/input/run-file.ts';
 import { MAX_SEED, type Run } from '../../timeline/run/run.ts';
+import { writeOutputFolder } from '../output-files.ts';
 import { EXIT, type Terminal } from '../terminal.ts';
 import { Worker } from 'node:worker_threads';
 import type { Shrunk } from '../../sim/fuzz/shrink.ts';
@@ -150,9 +150,10 @@ async function reportFailure(
   const { seed, failure, run } = found;
   if (json !== true) terminal.out(`Seed ${seed} fails (${failure.name}). Reducing the run …\n`);
   const shrunk = (await threads.shrink(found, signal)) ?? { run, failure, plays: 0 };
-  const file = join(out, `fuzz-${seed}.run.json`);
-  await mkdir(out, { recursive: true });
-  await writeFile(file, formatRun(shrunk.run));
+  const fileName = `fuzz-${seed}.run.json`;
+  const problem = await writeOutputFolder(out, { [fileName]: formatRun(shrunk.run) }, []);
+  if (problem !== undefined) terminal.note(`The run is not saved. ${problem}\n`);
+  const file = problem === undefined ? join(out, fileName) : undefined;
   const hash = await encodeLink(shrunk.run);
   const link = hash === undefined ? undefined : `${PLAYGROUND}#${hash}`;
   const again = [
@@ -168,7 +169,7 @@ async function reportFailure(
   const lines = [
     `Seed ${seed} fails (${failure.name}): ${failure.description}`,
     `Reduced from ${describeExtent(run)} to ${describeExtent(shrunk.run)}, in ${countOf(shrunk.plays)} plays. It fails at ${milliseconds(shrunk.failure.atUs)}: ${shrunk.failure.description}`,
-    `Run file for the playground: ${file}`,
+    ...(file === undefined ? [] : [`Run file for the playground: ${file}`]),
     `Repeat this seed: ${again}`,
     ...(link === undefined ? [] : [`Link, while npm start runs: ${link}`]),
   ];

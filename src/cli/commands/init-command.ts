@@ -26,6 +26,6 @@ export const addInitCommand: AddCommand = (program, terminal, exit) => {
     .addHelpText('after', helpText(help))
     .action(async (hosts: readonly string[], flags: InitFlags) => {
       const { init } = await import('../init.ts');
-      exit(await init(hosts, flags, terminal));
+      exit(init(hosts, flags, terminal));
     });
 };

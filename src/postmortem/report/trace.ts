@@ -38,6 +38,13 @@ export function traceOf(report: GroupReport): string {
   return lines.map((line) => `${JSON.stringify(line)}\n`).join('');
 }
 
+/** Tells a text of {@link traceOf} from the traces of other programs, by the source in its first line. Without events it is empty. */
+export function isTraceOfReport(start: string): boolean {
+  return (
+    start === '' || /^\{"time":[^,]+,"node":.*,"note":"(?:(?:[^"\\]|\\.)*:\d+|The log on the disk)"\}\r?\n/.test(start)
+  );
+}
+
 /**
  * Returns a line for each leader whose process ended, because no log says when. The member is drawn as stopped from the latest possible
  * moment on: when another member requests votes, or it starts again.

@@ -1,4 +1,4 @@
-import { chmod, type FileHandle, lstat, open, readdir, stat, writeFile } from 'node:fs/promises';
+import { chmod, type FileHandle, lstat, open, readdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { isSystemFile } from './files.ts';
 
@@ -8,16 +8,6 @@ export const PRIVATE_FILE = 0o600;
 export const PRIVATE_FOLDER = 0o700;
 /** The permission bit of shared folders such as /tmp. */
 const STICKY = 0o1000;
-
-/** Writes a file that only this user can read, even if it existed with wider permissions. */
-export async function writePrivateFile(path: string, text: string | Iterable<string>): Promise<void> {
-  const file = await openPrivateFile(path);
-  try {
-    await writeFile(file, text);
-  } finally {
-    await file.close();
-  }
-}
 
 /** Opens a file for writing and empties it. */
 export async function openPrivateFile(path: string): Promise<FileHandle> {
@@ -34,7 +24,7 @@ interface Ownership {
 }
 
 /** Returns true for files and folders of this user that other users can access. On Windows, where modes mean nothing, false. */
-function isOwnedAndOpen({ mode, uid }: Ownership): boolean {
+export function isOwnedAndOpen({ mode, uid }: Ownership): boolean {
   return uid === process.getuid?.() && (mode & 0o077) !== 0;
 }
 

@@ -1,3 +1,5 @@
+import { dirname } from 'node:path';
+import { getSystemErrorMap } from 'node:util';
 import { errorMessage } from '../../base/errors.ts';
 
 /** Returns true for errors of the operating system, or only for those with that code. */
@@ -35,6 +37,16 @@ export function describeReadError(path: string, error: unknown): string {
   }
 }
 
+export function describeWriteError(path: string, error: unknown): string {
+  const hasNoFolder = isMissingFile(error) || isSystemError(error, 'ENOTDIR');
+  return `Cannot write ${path}: ${hasNoFolder ? `there is no folder ${dirname(path)}` : reasonOf(error)}.`;
+}
+
+/** The system's words, such as "permission denied", without the code and the name of the call. */
+function reasonOf(error: unknown): string {
+  return [...getSystemErrorMap().values()].find(([code]) => code === codeOf(error))?.[1] ?? errorMessage(error);
+}
+
 export function describeFolderError(path: string, error: unknown): string {
   if (isBlockedRename(error)) {
     return `Cannot write ${String(error.dest)}: another program keeps it open, or it is write-protected.`;
@@ -54,6 +66,6 @@ export function describeFolderError(path: string, error: unknown): string {
     case 'EDQUOT':
       return `The disk of the folder ${path} is full.`;
     default:
-      return `Cannot write to the folder ${path}: ${errorMessage(error)}.`;
+      return `Cannot write to the folder ${path}: ${reasonOf(error)}.`;
   }
 }

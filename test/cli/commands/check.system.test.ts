@@ -182,7 +182,7 @@ describe('whitewater check', () => {
   it('exits with 1 and a note if it cannot write the drawing', async () => {
     const { code, out, note } = await run(['check', '-', '--html', join(folder, 'nowhere', 'x.html')], bad);
     expect(code).toBe(1);
-    expect(note).toMatch(/^Cannot write the drawing to /);
+    expect(note).toMatch(/^The drawing is not saved\. Cannot write /);
     expect(out).not.toContain('Drawing');
   });
 

@@ -60,7 +60,7 @@ it('never writes a report over another file', async () => {
   const log = join(folder, 'n1.log');
   await writeFile(log, elected(2));
   const { code, note } = await runWhitewater(['open', log, '--html', log]);
-  expect({ code, note }).toEqual({ code: 2, note: expect.stringContaining('EEXIST') as unknown });
+  expect({ code, note }).toEqual({ code: 2, note: expect.stringContaining('is an input') as unknown });
   expect(await readFile(log, 'utf8')).toBe(elected(2));
 });
 

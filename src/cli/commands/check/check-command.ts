@@ -34,8 +34,7 @@ import { hasAllRequests } from '../../../timeline/export/provenance.ts';
 import type { NodeId } from '../../../raft/types.ts';
 import { describeRecordedFailure, type RecordedFailure } from '../../../timeline/describe/recorded-failure.ts';
 import { countOf, milliseconds, pluralize } from '../../../base/text.ts';
-import { errorMessage } from '../../../base/errors.ts';
-import { writePrivateFile } from '../../../server/system/permissions.ts';
+import { writeOutput } from '../../output-files.ts';
 import { helpText } from '../../help-text.ts';
 import { parsePositiveInteger } from '../../option-parsers.ts';
 import { describeOtherShells, quoteWord } from '../../shell-words.ts';
@@ -145,7 +144,7 @@ function startReport(remark: string | undefined, options: OutputOptions, termina
   return (value, text) => printResult(terminal, options, 'note' in value ? value : { ...value, note: remark }, text);
 }
 
-async function checkHistoryFile(file: string, text: string, flags: CheckFlags, terminal: Terminal): Promise<number> {
+function checkHistoryFile(file: string, text: string, flags: CheckFlags, terminal: Terminal): number {
   const { model, initial, fail } = flags;
   const read = readHistory(text, { model, initial, fail });
   if ('error' in read) return reportError(terminal, flags, read.error, EXIT.invalid);
@@ -165,7 +164,7 @@ async function checkHistoryFile(file: string, text: string, flags: CheckFlags, t
       return EXIT.unknown;
     case 'not-linearizable':
       if (isPartialHistory(text)) return reportPartialHistory(verdict.key, report);
-      await reportViolation(file, history, verdict.key, flags, terminal, report);
+      reportViolation(file, history, verdict.key, flags, terminal, report);
       return EXIT.no;
   }
 }
@@ -219,14 +218,14 @@ function reportPartialHistory(key: string, report: Report): number {
   return EXIT.unknown;
 }
 
-async function reportViolation(
+function reportViolation(
   file: string,
   history: ReadHistory,
   key: string,
   flags: CheckFlags,
   terminal: Terminal,
   report: Report,
-): Promise<void> {
+): void {
   const operations = groupByKey(history.operations).get(key) ?? [];
   const explanation = explain(operations, history.initial);
   const title = file === '-' ? 'history' : basename(file);
@@ -234,7 +233,12 @@ async function reportViolation(
   if (explanation !== undefined && flags.html !== false) {
     const path = flags.html === true ? `${title}.html` : flags.html;
     const placeOf = (moment: number): string => `line ${history.lines[moment] ?? 0}`;
-    drawing = await draw(path, historyPage({ title, key, operations, explanation, placeOf }), terminal);
+    const problem = writeOutput(
+      { path, inputs: [file] },
+      historyPage({ title, key, operations, explanation, placeOf }),
+    );
+    if (problem === undefined) drawing = path;
+    else terminal.note(`The drawing is not saved. ${problem}\n`);
   }
   const violation = { history, key, explanation, drawing };
   report(violationJson(violation), violationText(violation));
@@ -257,17 +261,6 @@ function suggestInitial(
   terminal.note(
     `Note: no client had written ${value} when client ${culprit.client} saw it on line ${line}. If every key held ${value} at first, add --initial ${quoteWord(value)}.${describeOtherShells(value)}\n`,
   );
-}
-
-/** Writes the page. Returns undefined if the path is not writable. */
-async function draw(path: string, page: string, terminal: Terminal): Promise<string | undefined> {
-  try {
-    await writePrivateFile(path, page);
-    return path;
-  } catch (error) {
-    terminal.note(`Cannot write the drawing to ${path}: ${errorMessage(error)}\n`);
-    return undefined;
-  }
 }
 
 interface LinearizabilityViolation {

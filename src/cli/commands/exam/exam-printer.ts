@@ -1,6 +1,6 @@
-import { mkdirSync, writeFileSync } from 'node:fs';
+import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { errorMessage } from '../../../base/errors.ts';
+import { detectFormat } from '../../../check/file-format.ts';
 import type { Check } from '../../../exam/core/checks.ts';
 import type { ExamEvent, Outcome } from '../../../exam/core/exam.ts';
 import type { ExamFailure } from '../../../exam/core/report/failure.ts';
@@ -9,6 +9,8 @@ import { conclude, type Conclusion } from '../../../exam/core/report/conclusion.
 import { examRules } from '../../../exam/core/rules/exam-rules.ts';
 import { describeCauses } from './cause-text.ts';
 import { type CheckResult, describeGap, describePartial, describeStage, describeTotals } from './exam-text.ts';
+import { describeFolderError } from '../../../server/system/system-errors.ts';
+import { writeOutput } from '../../output-files.ts';
 import { EXIT, type OutputOptions, printResult, reportError, type Terminal } from '../../terminal.ts';
 
 export interface PrinterFlags extends OutputOptions {
@@ -28,6 +30,9 @@ function fieldsOf(outcome: Outcome): object {
   const hidden = { failure: undefined, timeline: undefined, run: undefined };
   return { ...fields, kind: examRules[rule].kind, place: clues?.place, ...failure, ...hidden };
 }
+
+/** The files that a program reads are unknown, so only timelines are replaced. */
+const TIMELINE = { what: 'a timeline', matches: (start: string) => start === '' || detectFormat(start) === 'timeline' };
 
 const exitCodes: Readonly<Record<Conclusion['type'], number>> = {
   failed: EXIT.no,
@@ -189,13 +194,15 @@ export class ExamPrinter {
   /** Returns the path, or undefined if it cannot be written. */
   #save(id: string, { timeline }: ExamFailure): string | undefined {
     const path = join(this.#flags.out, `${id}.ndjson`);
+    let problem: string | undefined;
     try {
       mkdirSync(this.#flags.out, { recursive: true });
-      writeFileSync(path, timeline);
-      return path;
     } catch (error) {
-      this.#terminal.note(`Cannot write the run to ${path}: ${errorMessage(error)}\n`);
-      return undefined;
+      problem = describeFolderError(this.#flags.out, error);
     }
+    problem ??= writeOutput({ path, inputs: [], replaces: TIMELINE }, timeline);
+    if (problem === undefined) return path;
+    this.#terminal.note(`The run is not saved. ${problem}\n`);
+    return undefined;
   }
 }

@@ -1,11 +1,11 @@
-import { writeFile } from 'node:fs/promises';
+import { isInspectPage } from '../../../check/own-files.ts';
 import type { EvidenceFile } from '../../../postmortem/model/evidence.ts';
 import { htmlReport } from '../../../postmortem/report/html-report.ts';
 import { describeLeftOut, type LeftOut, leftOutField } from '../../../postmortem/model/left-out.ts';
 import { findText } from '../../../postmortem/read/logs/log-text.ts';
 import { redact } from '../../../postmortem/report/redact.ts';
 import { readEvidence } from '../../../postmortem/report/report.ts';
-import { traceOf } from '../../../postmortem/report/trace.ts';
+import { isTraceOfReport, traceOf } from '../../../postmortem/report/trace.ts';
 import { describeUnreadOutput } from '../../../postmortem/read/outputs/unread-output.ts';
 import { type AddCommand, EXIT, printResult, reportError, type Terminal } from '../../terminal.ts';
 import { listed, pluralize } from '../../../base/text.ts';
@@ -15,6 +15,7 @@ import { answerOf } from '../../../postmortem/report/describe-diagnosis.ts';
 import { describeEvidence } from '../../../postmortem/report/describe-report.ts';
 import { helpText } from '../../help-text.ts';
 import { findFiles, openFiles } from '../../evidence-files.ts';
+import { findRefusal, writeOutput } from '../../output-files.ts';
 import { followFiles, type ReportOptions } from './follow-report.ts';
 
 const help = `
@@ -74,6 +75,10 @@ interface OpenOptions extends ReportOptions {
   readonly follow?: boolean;
 }
 
+// In `open --html *.log`, the first log becomes the name of the report. So no other files than these are replaced.
+const OWN_PAGE = { what: 'a report of whitewater open', matches: isInspectPage };
+const OWN_TRACE = { what: 'a trace of whitewater open', matches: isTraceOfReport };
+
 async function open(paths: readonly string[], options: OpenOptions, terminal: Terminal): Promise<number> {
   if (options.follow === true) {
     if (paths.includes('-')) {
@@ -84,12 +89,14 @@ async function open(paths: readonly string[], options: OpenOptions, terminal: Te
     return reportError(terminal, options, '--follow writes no files. Save the report on the page.', EXIT.invalid);
   }
   let files: readonly EvidenceFile[];
+  let inputs: readonly string[];
   let unopened: readonly LeftOut[];
   try {
     const found = await findFiles(paths);
     if (found.length === 0) {
       return reportError(terminal, options, `There is no file in ${listed(paths)}.`, EXIT.invalid);
     }
+    inputs = found.map(({ path }) => path);
     ({ files, unopened } = await openFiles(found));
   } catch (error) {
     return reportError(terminal, options, errorMessage(error), EXIT.invalid);
@@ -116,17 +123,13 @@ async function open(paths: readonly string[], options: OpenOptions, terminal: Te
     const known = read.groups.map(({ group }) => group ?? '');
     return reportError(terminal, options, `There is no group ${options.group}, but ${listed(known)}.`, EXIT.invalid);
   }
-  try {
-    // Never over another file: it could be one of the logs.
-    if (options.html !== undefined) {
-      await writeFile(options.html, htmlReport(evidence), { flag: 'wx' });
-    }
-    if (options.trace !== undefined) {
-      await writeFile(options.trace, traceOf(drawn), { flag: 'wx' });
-    }
-  } catch (error) {
-    return reportError(terminal, options, errorMessage(error), EXIT.invalid);
-  }
+  const outputs = [
+    { path: options.html, replaces: OWN_PAGE, print: () => htmlReport(evidence) },
+    { path: options.trace, replaces: OWN_TRACE, print: () => traceOf(drawn) },
+  ].flatMap(({ path, ...rest }) => (path === undefined ? [] : [{ path, inputs, ...rest }]));
+  let problem = outputs.map(findRefusal).find((refusal) => refusal !== undefined);
+  for (const output of outputs) problem ??= writeOutput(output, output.print());
+  if (problem !== undefined) return reportError(terminal, options, problem, EXIT.invalid);
   const result = { summary: summaryOf(evidence), diagnosis: answerOf(evidence), ...leftOutField(evidence.leftOut) };
   printResult(terminal, options, result, `${describeEvidence(evidence)}\n`);
   return EXIT.ok;
