@@ -1,7 +1,7 @@
 import { createStore } from 'zustand/vanilla';
 import type { Challenge } from '../../../../learn/challenges/challenge.ts';
 import { Judge, type Verdict, type Win } from '../../../../learn/challenges/judge.ts';
-import type { RunControl, ClusterUpdate } from '../../../../cluster/cluster-control.ts';
+import type { RunControl, ClusterUpdate, Preview } from '../../../../cluster/cluster-control.ts';
 import { isBeginningOf } from '../../../../timeline/analysis/branch.ts';
 import { isByMachine } from '../../../../timeline/run/action.ts';
 import type { Run } from '../../../../timeline/run/run.ts';
@@ -45,6 +45,8 @@ export class ChallengeSession {
   #timeline: Timeline | undefined;
   #run: Run;
   #nowUs = 0;
+  /** Where an Undo or Redo leads, until the cluster is there. */
+  #target: Preview | undefined;
   #hasLeftStart = false;
   /** A branch after the win replays it, and must not stop there again. */
   #shownWin: Win | undefined;
@@ -69,6 +71,13 @@ export class ChallengeSession {
 
   /** The run so far, for a page that closes and cannot wait for its cluster. */
   get run(): Run {
+    if (this.#target?.timeline.first === 0) {
+      const { timeline, index, atUs: untilUs } = this.#target;
+      const actions = timeline
+        .slice(0, index + 1)
+        .flatMap(({ atUs, event }) => (event.type === 'action' ? [{ atUs, action: event.action }] : []));
+      return { ...this.#run, actions, untilUs };
+    }
     return { ...this.#run, untilUs: Math.max(this.#run.untilUs, this.#nowUs) };
   }
 
@@ -86,6 +95,7 @@ export class ChallengeSession {
   #take(update: ClusterUpdate): void {
     if (update.type === 'notice') return;
     this.#nowUs = update.clock.nowUs;
+    if (update.type === 'clock') this.#target = update.preview ?? this.#target;
     const { attempt } = this.#page.actions;
     if (update.type === 'started') {
       this.#timeline = update.timeline;
@@ -106,8 +116,10 @@ export class ChallengeSession {
 
   async #readRun(): Promise<void> {
     const timeline = this.#timeline;
+    const target = this.#target;
     const run = await this.#control.run();
     if (!this.#isShown(timeline)) return;
+    if (this.#target === target) this.#target = undefined;
     this.#run = run;
     this.#hasLeftStart = !isBeginningOf(this.task.start, run);
     this.#show({ lastMove: this.#movesOf(run).at(-1)?.action });
