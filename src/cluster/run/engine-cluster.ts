@@ -262,6 +262,8 @@ export class EngineCluster extends ClusterBase implements ClusterControl {
       throw new ClusterError(`This run has reached its limit of ${countOf(MAX_ACTIONS)} actions: start a new cluster.`);
     }
     if (action.type === 'request') actionLog.requestIds.requireUnused(action.requestId);
+    // A rebuild has failed. A reload could have tried it again, but the person continues with the run on the screen.
+    if (this.#loop.state === 'rebuilding') await this.#loop.saveSession();
     this.#loop.history.changeAt(actionLog.length);
     const left = await session.endReplay();
     if (left > 0) {

@@ -42,13 +42,16 @@ async function restoreFromRecording(
   const { seed, config, untilUs } = saved.run;
   const actions = saved.recording?.actions.filter(({ atUs }) => atUs <= untilUs) ?? [];
   const marks = new Map(actions.map(({ mark }, position) => [position, { ...mark, replays: position }]));
-  // No disk tells the moment of the last write, but each request has ended by its deadline.
-  const endedUs = (actions.at(-1)?.atUs ?? 0) + config.client.deadlineMs * 1_000;
-  const { run, remark } = withPlausibleClock({ ...saved.run, actions }, new Map(), Math.min(untilUs, endedUs));
-  const played = { ...saved, run, marks };
-  const restored = await restoreCluster(played, new Map(), createEngine, onProgress);
+  // No disk tells the moment of the last write, but each request has ended by its deadline. Only a load writes on.
+  const load = actions.flatMap(({ action }) => (action.type === 'set-load' ? [action.load] : [])).at(-1);
+  const endedUs =
+    load !== undefined && untilUs <= MAX_RESTORED_US
+      ? untilUs
+      : (actions.at(-1)?.atUs ?? 0) + config.client.deadlineMs * 1_000;
+  const played = { ...saved, run: { ...saved.run, actions }, marks };
+  const restored = await restoreCluster(played, new Map(), createEngine, onProgress, Math.min(untilUs, endedUs));
   await restored.engine.dispose();
-  return { seed, config, ...continueReplay(played, restored), remark };
+  return { seed, config, ...continueReplay(played, restored), remark: restored.remark };
 }
 
 /**
@@ -68,8 +71,9 @@ export async function restoreCluster(
   lastWrites: ReadonlyMap<NodeId, number>,
   createEngine: (resume: Resume) => Engine,
   onProgress: (share: number) => void,
+  earliestUs?: number,
 ): Promise<RestoredRun> {
-  const { run, remark } = withPlausibleClock(saved.run, lastWrites);
+  const { run, remark } = withPlausibleClock(saved.run, lastWrites, earliestUs);
   const simulator = new Simulator({ seed: run.seed, config: run.config });
   const timeline = new Timeline(run.config);
   const replay = (actions: readonly TimedAction[], untilUs: number): Promise<void> =>

@@ -134,12 +134,9 @@ export class RunJumps {
     await this.dispose();
     await loop.show(loop.createParts(target.seed, target.config, target.recording), task).begin();
     this.#deleteDatabases(old);
-    try {
-      await this.#jump(target.atUs, task);
-    } finally {
-      // After an error the person continues from here. After a stop the journal keeps the target until the next run replaces it.
-      if (!this.#isStopped) await loop.arriveAt(target);
-    }
+    await this.#jump(target.atUs, task);
+    // After a stop the journal keeps the target until the next run replaces it.
+    if (!this.#isStopped) await loop.arriveAt(target);
     loop.setBusy(undefined);
   }
 

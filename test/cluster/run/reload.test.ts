@@ -192,6 +192,31 @@ describe('A reload', () => {
     expect((await new StoredPage(page.stored).cluster.status()).clock.replay).toBeUndefined();
   });
 
+  it('trusts the clock of a stand-in under load, which writes without actions', async () => {
+    const page = new StoredPage();
+    await page.cluster.reset({
+      nodes: 1,
+      config: { heartbeatMs: 100_000, electionTimeoutMs: { min: 500_000, max: 600_000 } },
+    });
+    await page.cluster.act({ type: 'time-out-now', node: 'n1' });
+    await page.cluster.act({ type: 'set-load', load: { clients: 1, intervalMs: 10_000, readShare: 0 } });
+    page.usesSimulators = true;
+    await page.cluster.advanceTo(MAX_IDLE_US / 1_000 + 60_000);
+    await page.cluster.kill('n1');
+    await page.cluster.takeBack();
+    const reloaded = Object.assign(new StoredPage(page.stored), { usesSimulators: true });
+    expect((await reloaded.cluster.run()).untilUs).toBe(MAX_IDLE_US + 60_000_000);
+  });
+
+  it('keeps what the person does after an Undo has failed', async () => {
+    const page = await openWithKey();
+    page.failure = new Error('No simulator');
+    await expect(page.cluster.takeBack()).rejects.toThrow('No simulator');
+    await write(page, 'y');
+    await page.play(900);
+    expect((await reload(page.stored)).keys).toEqual(['x', 'y']);
+  });
+
   it('keeps the last write of a stand-in whose saved clock is implausible', async () => {
     const page = new StoredPage();
     await page.cluster.reset({ nodes: 1 });

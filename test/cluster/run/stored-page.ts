@@ -37,6 +37,8 @@ export class StoredPage {
   readonly cluster: EngineCluster;
   readonly problems: string[] = [];
   usesSimulators = false;
+  /** Thrown when a simulator starts. */
+  failure: Error | undefined;
   onStep: (step: StorageStep) => void = () => undefined;
   /** Called while the nodes take over from a simulator. */
   onHandOver: () => void = () => undefined;
@@ -121,6 +123,7 @@ export class StoredPage {
   }
 
   #simulate(simulator: Simulator): FastForward | undefined {
+    if (this.failure !== undefined) throw this.failure;
     if (!this.usesSimulators) return undefined;
     return {
       engine: new SimulatedEngine(simulator),
