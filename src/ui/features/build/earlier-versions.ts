@@ -33,15 +33,29 @@ export function storeVersion(draft: string, version: Version): boolean {
     versions.push(older);
     room -= older.code.length;
   }
-  return remember(`build.earlier.${draft}`, JSON.stringify(versions.slice(0, MAX_VERSIONS)));
+  // The longest stays, so that scraps push out no Raft either.
+  const longest = versions.reduce((best, one) => (one.code.length > best.code.length ? one : best));
+  const newest = versions.filter((one) => one !== longest).slice(0, MAX_VERSIONS - 1);
+  return remember(
+    `build.earlier.${draft}`,
+    JSON.stringify(versions.filter((one) => one === longest || newest.includes(one))),
+  );
 }
 
-/** Whether one edit removes much of the code, as a paste over all of it does. */
+/** Whether one edit removes much of the code, as a paste over all of it does. Lines that move or become comments are not removed. */
 export function isReplacement(before: string, after: string): boolean {
-  const shorter = Math.min(before.length, after.length);
-  let [head, tail] = [0, 0];
-  while (head < shorter && before[head] === after[head]) head += 1;
-  while (head + tail < shorter && before.at(-1 - tail) === after.at(-1 - tail)) tail += 1;
-  const removed = before.slice(head, before.length - tail);
-  return removed.length >= MIN_REPLACED_LENGTH || (removed.includes('\n') && 2 * removed.length > before.length);
+  const kept = new Set(bareLinesOf(after));
+  const lines = bareLinesOf(before);
+  const removed = lines.filter((line) => !kept.has(line));
+  const { length } = removed.join('');
+  // Typing changes a line, or joins two, without making the code much shorter.
+  const isTyping = removed.length <= 2 && Math.abs(before.length - after.length) <= 2;
+  return !isTyping && (length >= MIN_REPLACED_LENGTH || (removed.length > 1 && 2 * length > lines.join('').length));
+}
+
+function bareLinesOf(code: string): readonly string[] {
+  return code
+    .split('\n')
+    .map((line) => line.replace(/^[\s/]+/, ''))
+    .filter((line) => line !== '');
 }

@@ -53,6 +53,14 @@ it.each<[string, (page: Page) => void]>([
   expect(items.get(OWN)).toBe(mine);
 });
 
+it('indenting or commenting out much code pushes out no earlier version', async () => {
+  const page = await load();
+  const code = Array.from({ length: 200 }, (_, line) => `step(${line});`).join('\n');
+  open(page, code);
+  for (const start of ['  ', '// ', '']) page.editCode(code.replaceAll(/^/gm, start));
+  expect(earlierOf(page)).toEqual([mine]);
+});
+
 it('a tab that has missed the code of another keeps it before it writes', async () => {
   const page = await load();
   items.set(OWN, 'of the other tab');
@@ -93,9 +101,9 @@ it('typing, untouched starts and a huge file push out no version', async () => {
   expect(earlierOf(page)).toEqual(['small', mine]);
 });
 
-it('the ten newest versions stay, also after a damaged list', async () => {
+it('the longest version and the nine newest stay, also after a damaged list', async () => {
   items.set('whitewater.build.earlier.own', '[{');
   const page = await load();
   for (let count = 0; count <= 12; count += 1) open(page, String(count));
-  expect(earlierOf(await load()).join()).toBe('11,10,9,8,7,6,5,4,3,2');
+  expect(earlierOf(await load()).join()).toBe(`11,10,9,8,7,6,5,4,3,${mine}`);
 });
