@@ -72,3 +72,8 @@ it('pasted logs last through a reload, or are marked as too long for that', asyn
   expect(store.getState().isKept).toBe(false);
   expect((await loadReport()).getState().pastes).toEqual([{ number: 1, text: '' }]);
 });
+
+it('a reload says that dropped files are gone', async () => {
+  (await loadReport()).setState({ pastes: [{ number: 1, text: 'one' }], drops: [{} as never] });
+  expect((await loadReport()).getState().remark).toContain('dropped files');
+});

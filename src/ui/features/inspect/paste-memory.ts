@@ -8,7 +8,11 @@ const pasteSchema = v.object({ number: v.pipe(v.number(), v.integer()), text: v.
 const storedSchema = v.pipe(
   v.string(),
   v.parseJson(),
-  v.object({ pastes: v.pipe(v.array(pasteSchema), v.nonEmpty(), v.readonly()), isRedacted: v.boolean() }),
+  v.object({
+    pastes: v.pipe(v.array(pasteSchema), v.nonEmpty(), v.readonly()),
+    isRedacted: v.boolean(),
+    remark: v.optional(v.string()),
+  }),
 );
 
 type StoredPastes = v.InferOutput<typeof storedSchema>;
@@ -19,10 +23,13 @@ export function readPastes(): StoredPastes | undefined {
 }
 
 /** Logs can be confidential, so only this tab keeps them. Returns false if a reload will forget them. */
-export function storePastes({ pastes, isRedacted }: StoredPastes): boolean {
+export function storePastes({ pastes, isRedacted }: StoredPastes, hasDrops: boolean): boolean {
+  const remark = hasDrops
+    ? 'The reload has removed the dropped files. Drop them again for the same report.'
+    : undefined;
   const length = pastes.reduce((sum, { text }) => sum + text.length, 0);
   const isKept =
-    length <= MAX_STORED_LENGTH && remember('pastes', JSON.stringify({ pastes, isRedacted }), 'sessionStorage');
+    length <= MAX_STORED_LENGTH && remember('pastes', JSON.stringify({ pastes, isRedacted, remark }), 'sessionStorage');
   // A reload must not report on earlier input.
   if (!isKept) remember('pastes', '', 'sessionStorage');
   return isKept;

@@ -20,10 +20,10 @@ export function setPastes(pastes: readonly Paste[], delayMs = 0): void {
   signal.addEventListener('abort', () => clearTimeout(timer));
 }
 
-/** Explains the texts that a reload has brought back. */
+/** Explains the texts that a reload has brought back, unless files are missing beside them. */
 export function explainRestored(): void {
-  const { pastes } = reportStore.getState();
-  if (!hasStartedReading() && !pastes.every(isBlank)) setPastes(pastes);
+  const { pastes, remark } = reportStore.getState();
+  if (!hasStartedReading() && remark === undefined && !pastes.every(isBlank)) setPastes(pastes);
 }
 
 /** An example goes when another box gets a text, because it is of another cluster. */

@@ -41,8 +41,8 @@ export const reportStore = createStore<ReportState>(() => ({
 }));
 
 reportStore.subscribe((now, before) => {
-  if (now.pastes === before.pastes && now.isRedacted === before.isRedacted) return;
-  reportStore.setState({ isKept: storePastes(now) });
+  if (now.pastes === before.pastes && now.drops === before.drops && now.isRedacted === before.isRedacted) return;
+  reportStore.setState({ isKept: storePastes(now, now.drops.length > 0) });
 });
 
 let reading: AbortController | undefined;
