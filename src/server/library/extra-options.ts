@@ -49,8 +49,8 @@ export class ExtraOptions {
 }
 
 function checkListOption(name: string, value: unknown): string | undefined {
-  if (isOff(value)) return undefined;
   const plainName = plainNameOf(name);
+  if (isOff(value) || value === '' || (value === 0 && /^(?:offset|skip|cursor)$/.test(plainName))) return undefined;
   const refusal = `keys() has no option ${name}.`;
   if ([BOUND, PATTERN, PAGE].some((names) => names.test(plainName))) return `${refusal} Use prefix, after and limit.`;
   const meant = closestWord(plainName, RANGE_FIELDS);

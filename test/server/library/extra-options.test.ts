@@ -39,6 +39,7 @@ it.each<[Method, unknown, string]>([
 it.each<[Method, object, number]>([
   ['keys', { prefix: 'a', after: 'a', limit: 1, start: undefined }, 0],
   ['keys', { prefix: 'a', timeout: 5 }, 1],
+  ['keys', { offset: 0, skip: 0, start: '' }, 3],
   ['keys', { recurse: true }, 1],
   ['delete', { recurse: false }, 1],
   ['set', { NX: false }, 1],
