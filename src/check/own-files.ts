@@ -35,6 +35,8 @@ const REPORT = {
   what: 'a report of Whitewater',
   advice: `If its run was simulated, whitewater check and the playground open that run. Otherwise they need the export Timeline (NDJSON).`,
 };
+/** The log of a server has a time of day in one of its first lines, and then in the next. */
+const NO_LOG_FIRST = /^(?!(?:.*\n){0,3}(?:(?=.*\d:\d\d:\d\d).*\n){2})/;
 const INSPECT_REPORT = { what: 'a report of Inspect or whitewater open', advice: OPEN_LOGS };
 const INSPECT_PAGE = { ...INSPECT_REPORT, signature: [HTML, /<title>What happened to this cluster</] };
 const EXAM_RESULT = { what: 'a result of the exam', advice: OPEN_FAILURE };
@@ -128,7 +130,7 @@ const ownFiles: readonly OwnFile[] = [
   },
   { what: 'a story', advice: CHECK_OR_DROP, reader: 'story', signature: [/^title:/m, /^[ -]+say:|^solution:/m] },
   // A report within another text. It comes after stories and traces, which can quote one.
-  { ...REPORT, report: 'markdown', signature: [MARKDOWN_HEAD] },
+  { ...REPORT, report: 'markdown', signature: [MARKDOWN_HEAD, NO_LOG_FIRST] },
   { what: 'a link to a run', advice: CHECK_OR_DROP, report: 'link', signature: [new RegExp(LINK_LINE.source)] },
   {
     ...DUMP,

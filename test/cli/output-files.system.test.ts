@@ -69,10 +69,17 @@ describe('open', () => {
     expect([(await runInProcess(args)).code, (await runInProcess(args)).code]).toEqual([0, 0]);
   });
 
+  it('marks its trace with a field that needs no note', async () => {
+    await runInProcess(['open', at('b.log'), '--trace', at('trace')]);
+    expect(textOf('trace')).toContain('"writer":"whitewater open"');
+    const { code, out, note } = await runInProcess(['check', at('trace')]);
+    expect([code, (out + note).includes('writer')]).toEqual([0, false]);
+  });
+
   it('keeps a log, another program’s trace and its own other format, and then writes nothing', async () => {
     await runInProcess(['open', at('b.log'), '--html', at('report'), '--trace', at('trace')]);
     copyFileSync(at('b.log'), at('a.log'));
-    writeFileSync(at('foreign'), '{"time":1,"node":"a","role":"leader","term":1}\n');
+    writeFileSync(at('foreign'), '{"time":1,"node":"a","role":"leader","term":1,"note":"raft.go:123"}\n');
     for (const [flag, other, own] of [
       ['--html', '--trace', 'trace'],
       ['--trace', '--html', 'report'],

@@ -101,6 +101,9 @@ export interface TraceLine extends PrintedLine {
   readonly atUs: number;
 }
 
+/** The field `writer` in the first line of a trace that `whitewater open` may replace. */
+export const OWN_WRITER = 'whitewater open';
+
 export type JsonObject = Readonly<Record<string, unknown>>;
 
 export function isObject(value: unknown): value is JsonObject {
@@ -234,6 +237,7 @@ export class LineParser {
   #rename(value: JsonObject, spellings: Spellings, prefix: string): Record<string, unknown> {
     const fields: Record<string, unknown> = {};
     for (const key of Object.keys(value)) {
+      if (key === 'writer' && value[key] === OWN_WRITER) continue;
       const field = fieldOf(value, key, spellings);
       if (field === undefined || (field !== key && (field in value || field in fields))) {
         this.ignoredFields.add(prefix + key);

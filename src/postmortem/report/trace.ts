@@ -1,3 +1,4 @@
+import { OWN_WRITER } from '../../check/traces/raft-trace-fields.ts';
 import { commonTimes, compareClocks } from '../facts/clocks.ts';
 import { baseOf, type LogEvent, type MemberDisk, storedMembers } from '../model/evidence.ts';
 import type { GroupReport } from './report.ts';
@@ -35,14 +36,13 @@ export function traceOf(report: GroupReport): string {
     const state = { ...(isNewer && { term, role: 'follower' }), ...logOf(disk, from) };
     lines.push({ time: endMs, node: label, ...state, note: 'The log on the disk' });
   }
-  return lines.map((line) => `${JSON.stringify(line)}\n`).join('');
+  return lines.map((line, at) => `${JSON.stringify(at === 0 ? { ...line, writer: OWN_WRITER } : line)}\n`).join('');
 }
 
-/** Tells a text of {@link traceOf} from the traces of other programs, by the source in its first line. Without events it is empty. */
+/** Tells a text of {@link traceOf} from the traces of other programs, by the writer in its first line. Without events it is empty. */
 export function isTraceOfReport(start: string): boolean {
-  return (
-    start === '' || /^\{"time":[^,]+,"node":.*,"note":"(?:(?:[^"\\]|\\.)*:\d+|The log on the disk)"\}\r?\n/.test(start)
-  );
+  const [first = ''] = start.split(/\r?\n/, 1);
+  return start === '' || first.endsWith(`,"writer":"${OWN_WRITER}"}`);
 }
 
 /**

@@ -53,11 +53,12 @@ export function readReportRun(text: string, format: ReportFormat): ReadRun | { r
     const report = text.slice(start.index, starts[place + 1]?.index);
     const [, data, version] = links[start.format].exec(report) ?? COMMENT.exec(report) ?? [];
     if (data === undefined) continue;
-    const noun = format === 'link' ? 'link' : 'report';
-    const read = decodeRun(data, noun, format === 'link' && version === undefined);
+    const noun = start.format === 'link' ? 'link' : 'report';
+    const read = decodeRun(data, noun, noun === 'link' && version === undefined);
     if ('error' in read || starts.length === 1) return read;
     const line = text.slice(0, start.index).split('\n').length;
-    const remark = `The file has ${starts.length} ${noun}s. Only the one in line ${line} is read and checked, so give each a file of its own.`;
+    const isMixed = new Set(starts.map((one) => one.format === 'link')).size > 1;
+    const remark = `The file has ${starts.length} ${isMixed ? 'reports and links' : `${noun}s`}. Only the one in line ${line} is read and checked, so give each a file of its own.`;
     return { run: read.run, remark: read.remark === undefined ? remark : `${remark} ${read.remark}` };
   }
   return undefined;
@@ -66,8 +67,13 @@ export function readReportRun(text: string, format: ReportFormat): ReadRun | { r
 function findReports(text: string, first: ReportFormat): readonly ReportStart[] {
   const find = (format: ReportFormat, head: RegExp): readonly ReportStart[] =>
     Array.from(text.matchAll(new RegExp(head, 'gm')), ({ index }) => ({ format, index }));
-  if (first === 'link') return find('link', LINK_LINE);
-  const starts = [...find('html', HTML_HEAD), ...find('markdown', MARKDOWN_HEAD)];
+  // An editor can wrap the link of a report onto a line of its own.
+  const ownLinkLines = Array.from(
+    text.matchAll(new RegExp(links.markdown, 'gm')),
+    (head) => text.lastIndexOf('\n', head.index + head[0].length - 1) + 1,
+  );
+  const bareLinks = find('link', LINK_LINE).filter(({ index }) => !ownLinkLines.includes(index));
+  const starts = [...find('html', HTML_HEAD), ...find('markdown', MARKDOWN_HEAD), ...bareLinks];
   return starts.length === 0 ? [{ format: first, index: 0 }] : starts.sort((one, other) => one.index - other.index);
 }
 

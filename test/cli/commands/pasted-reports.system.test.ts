@@ -46,9 +46,17 @@ it.each([
   ['Markdown before HTML', markdown + html],
   ['a comment before a link', withComment + other],
   ['a report without a run before one with a run', withoutRun + markdown],
+  ['a link below a report', `${markdown}\n${link}\n`],
   ['two links', `${link}\n${link}\n`],
 ])('a file with %s says which one is read', async (_, text) => {
-  expect(await expectOpened(text)).toMatch(/has 2 (?:reports|links)\. Only the one in line \d+ is read/);
+  expect(await expectOpened(text)).toMatch(
+    /has 2 (?:reports|links|reports and links)\. Only the one in line \d+ is read/,
+  );
+});
+
+it('a log with a report below it stays a log', () => {
+  const log = 'raft2024/01/01 10:00:02 INFO: a1 became leader at term 2\n'.repeat(11);
+  expect(recognizePastedFile(log + markdown)).toBeUndefined();
 });
 
 it('a log that mentions a link stays a log', () => {
