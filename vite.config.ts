@@ -3,11 +3,11 @@ import react from '@vitejs/plugin-react';
 import { build, defineConfig, normalizePath, type Plugin, type Rolldown } from 'vite';
 import { oldBrowserNotice } from './scripts/browsers/notice.mjs';
 import { buildTarget } from './scripts/browsers/oldest.mjs';
-import { keepByteOrderMarks } from './scripts/byte-order-mark.mjs';
-import { addWorkerLicenses, completeLicenses } from './scripts/licenses.mjs';
-import { linkPreview } from './scripts/link-preview.mjs';
+import { keepByteOrderMarks } from './scripts/build/byte-order-mark.mjs';
+import { addWorkerLicenses, completeLicenses } from './scripts/build/licenses.mjs';
+import { linkPreview } from './scripts/build/link-preview.mjs';
 import { manualPages } from './scripts/manual/plugin.ts';
-import { partsLists } from './scripts/parts-lists.ts';
+import { partsLists } from './scripts/build/parts-lists.ts';
 
 /**
  * The resources that the built page may load: its own files, and the sockets and addresses of clusters elsewhere,

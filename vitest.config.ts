@@ -2,9 +2,9 @@ import react from '@vitejs/plugin-react';
 import { readdirSync, readFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { defineConfig } from 'vitest/config';
-import { findChromium } from './scripts/chromium.mjs';
-import { makeTestHome } from './scripts/test-home.mjs';
-import { findTestRun, tierOf } from './scripts/test-tiers.mjs';
+import { findChromium } from './scripts/programs/chromium.mjs';
+import { makeTestHome } from './scripts/test/test-home.mjs';
+import { findTestRun, tierOf } from './scripts/test/test-tiers.mjs';
 
 const { tiers, waitMs } = findTestRun(process.env['TEST_RUN']);
 

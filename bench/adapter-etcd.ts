@@ -3,7 +3,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import * as v from 'valibot';
-import { findEtcd } from '../scripts/etcd.mjs';
+import { findEtcd } from '../scripts/programs/etcd.mjs';
 import { AUTHORIZED, type BenchCluster, findLeader, stop, withCluster } from './adapter-cluster.ts';
 import { compareRates, type Servers, sumMetric } from './adapter-rates.ts';
 import { buildGoProgram } from './go-program.ts';

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { ensureEtcd, findEtcd } from '../scripts/etcd.mjs';
+import { ensureEtcd, findEtcd } from '../scripts/programs/etcd.mjs';
 import type { ClusterStatus } from '../src/cluster/cluster-control.ts';
 import type { RemoteCluster } from '../src/cluster/remote/remote-cluster.ts';
 import { attachTo } from '../test/etcd/attach-to.ts';

@@ -13,7 +13,7 @@ function giveUp(sentence) {
 
 /** Builds the playground of a checkout if it is older than its sources. */
 async function refreshSite() {
-  const { checkSite } = await import('../scripts/check-site.mjs');
+  const { checkSite } = await import('../scripts/build/check-site.mjs');
   if ((await checkSite()) === 'fresh') return;
   console.error('Building the site (vite build)');
   const { build } = await import('vite');
@@ -25,10 +25,10 @@ if (major < 20 || (major === 20 && minor < 19)) {
   giveUp(`Whitewater needs Node.js 20.19 or newer; this is ${process.versions.node}.`);
 }
 
-if (existsSync(`${root}scripts/node-bundle.mjs`)) {
-  const { isWritable } = await import('../scripts/writable.mjs');
+if (existsSync(`${root}scripts/build/node-bundle.mjs`)) {
+  const { isWritable } = await import('../scripts/install/writable.mjs');
   if (existsSync(`${root}node_modules/vite`) && isWritable()) {
-    const { buildBundle, isBundleFresh } = await import('../scripts/node-bundle.mjs');
+    const { buildBundle, isBundleFresh } = await import('../scripts/build/node-bundle.mjs');
     if (!(await isBundleFresh())) await buildBundle();
     if (['play', 'host', 'join'].includes(process.argv[2] ?? '')) await refreshSite();
   } else if (!existsSync(`${root}dist-node/whitewater.mjs`)) {

@@ -5,12 +5,12 @@ import { existsSync } from 'node:fs';
 import { createServer as createWebServer } from 'node:http';
 import { createServer } from 'node:net';
 import { parseArgs } from 'node:util';
-import { installMissing } from './install.mjs';
+import { installMissing } from './install/install.mjs';
 import { root } from './root.mjs';
-import { runInstalled } from './run-program.mjs';
-import { checkSite } from './check-site.mjs';
-import { onStop } from './stop.mjs';
-import { isWritable } from './writable.mjs';
+import { runInstalled } from './programs/run-program.mjs';
+import { checkSite } from './build/check-site.mjs';
+import { onStop } from './programs/stop.mjs';
+import { isWritable } from './install/writable.mjs';
 
 const host = '127.0.0.1';
 

@@ -1,6 +1,6 @@
 import { type Browser, type BrowserContext, chromium, type Page } from 'playwright-core';
 import { afterAll, afterEach, beforeEach, inject } from 'vitest';
-import { findChromium, NO_BROWSER } from '../../scripts/chromium.mjs';
+import { findChromium, NO_BROWSER } from '../../scripts/programs/chromium.mjs';
 
 const args = [
   '--no-sandbox',

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { findEtcd } from '../../scripts/etcd.mjs';
+import { findEtcd } from '../../scripts/programs/etcd.mjs';
 import { describeLeaderChange } from '../../src/timeline/describe/describe.ts';
 import { startCluster } from '../cli/run-whitewater.ts';
 import { openPage } from './browser.ts';

@@ -1,6 +1,6 @@
 import type { Page } from 'playwright-core';
 import { describe, expect, it } from 'vitest';
-import { findEtcd } from '../../scripts/etcd.mjs';
+import { findEtcd } from '../../scripts/programs/etcd.mjs';
 import { type Box, overlaps } from '../../src/ui/views/stage/geometry.ts';
 import { startCluster } from '../cli/run-whitewater.ts';
 import { openPage } from './browser.ts';

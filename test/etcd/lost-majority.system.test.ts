@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { expect, it, onTestFinished } from 'vitest';
-import { findEtcd } from '../../scripts/etcd.mjs';
+import { findEtcd } from '../../scripts/programs/etcd.mjs';
 import { answerOf } from '../../src/postmortem/report/describe-diagnosis.ts';
 import { memoryFile } from '../../src/postmortem/model/evidence.ts';
 import { readEvidence } from '../../src/postmortem/report/report.ts';

@@ -3,7 +3,7 @@ import { realpathSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { posix, win32 } from 'node:path';
 import { expect, it } from 'vitest';
-import { bundleFile, sourcesAmong } from '../../scripts/node-bundle.mjs';
+import { bundleFile, sourcesAmong } from '../../scripts/build/node-bundle.mjs';
 
 it('the bundled decoder keeps the byte order mark of a long text, without the native module of msgpackr', async () => {
   const { code } = await bundleFile('src/server/peers/frame.ts');

@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { isTool } from '../../scripts/product-packages.mjs';
+import { isTool } from '../../scripts/install/product-packages.mjs';
 import { root } from '../../scripts/root.mjs';
 
 it('the site, the command and their builds import no package that the first npm start leaves out', () => {

@@ -1,7 +1,7 @@
 import { readdirSync } from 'node:fs';
 import { expect, it } from 'vitest';
-import { countTests, formatSum } from '../../scripts/test-report.mjs';
-import { findTestRun, tierOf } from '../../scripts/test-tiers.mjs';
+import { countTests, formatSum } from '../../scripts/test/test-report.mjs';
+import { findTestRun, tierOf } from '../../scripts/test/test-tiers.mjs';
 
 const files = readdirSync(new URL('..', import.meta.url), { recursive: true, encoding: 'utf8' })
   .map((path) => path.replaceAll('\\', '/'))

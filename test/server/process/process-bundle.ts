@@ -1,7 +1,7 @@
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { bundleFile } from '../../../scripts/node-bundle.mjs';
+import { bundleFile } from '../../../scripts/build/node-bundle.mjs';
 
 const root = fileURLToPath(new URL('../../../', import.meta.url));
 const bundles = new Map<string, Promise<string>>();

@@ -2,7 +2,7 @@ import { on, once } from 'node:events';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { WebSocket } from 'ws';
-import { findOnPath, isExecutable } from '../../../scripts/find-program.mjs';
+import { findOnPath, isExecutable } from '../../../scripts/programs/find-program.mjs';
 import { createHome, startBrowser } from './browser-process.ts';
 import { asJson, type Driver, type Viewport } from './driver.ts';
 

@@ -1,4 +1,4 @@
-import { findOnPath } from '../../../scripts/find-program.mjs';
+import { findOnPath } from '../../../scripts/programs/find-program.mjs';
 import { reservePorts } from '../free-ports.ts';
 import { createHome, startBrowser } from './browser-process.ts';
 import { asJson, type Driver, type Viewport } from './driver.ts';

@@ -1,18 +1,18 @@
 // `npm run picture`: draws all pictures from the built page, and writes the output of their commands into the guides.
 // `npm run picture -- lab outputs` makes only the named ones.
-import './node-version.mjs';
+import '../node-version.mjs';
 import { writeFile } from 'node:fs/promises';
 import { parse } from 'node:path';
 import { chromium } from 'playwright-core';
 import { preview } from 'vite';
-import { checkSite } from './check-site.mjs';
-import { ensureChromium, NO_BROWSER } from './chromium.mjs';
-import { ensureInstalled } from './install.mjs';
+import { checkSite } from '../build/check-site.mjs';
+import { ensureChromium, NO_BROWSER } from '../programs/chromium.mjs';
+import { ensureInstalled } from '../install/install.mjs';
 import { drawFailover } from './picture-failover.mjs';
 import { guidePictures } from './picture-guides.mjs';
 import { drawPreview } from './picture-preview.mjs';
-import { root } from './root.mjs';
-import { runInstalled } from './run-program.mjs';
+import { root } from '../root.mjs';
+import { runInstalled } from '../programs/run-program.mjs';
 
 const pictures = { 'public/preview.png': drawPreview, 'docs/failover.png': drawFailover, ...guidePictures };
 const names = [...Object.keys(pictures).map((file) => parse(file).name), 'outputs'];

@@ -1,4 +1,4 @@
-import { runProgram } from './run-program.mjs';
+import { runProgram } from '../programs/run-program.mjs';
 
 /** How long the registry may take, milliseconds. */
 const timeoutMs = 8_000;

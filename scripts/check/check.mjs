@@ -1,7 +1,7 @@
-import './node-version.mjs';
+import '../node-version.mjs';
 import { runChecks } from './checks.mjs';
-import { ensureInstalled } from './install.mjs';
-import { formatSum } from './test-report.mjs';
+import { ensureInstalled } from '../install/install.mjs';
+import { formatSum } from '../test/test-report.mjs';
 
 await ensureInstalled();
 const counts = await runChecks();

@@ -1,18 +1,18 @@
 // `npm test`, `npm run test:system` and `npm run test:all`. They work in a fresh clone, and end with a sum. See test-tiers.mjs.
 // Without a browser, the browser tests count as skipped. `--require-browser` makes that a failure.
 // `--new-seeds` lets the fuzzer start at a random seed.
-import './node-version.mjs';
+import '../node-version.mjs';
 import { randomInt } from 'node:crypto';
 import { mkdir, rm } from 'node:fs/promises';
 import { parseArgs } from 'node:util';
-import { checkSite } from './check-site.mjs';
-import { runChecks } from './checks.mjs';
-import { ensureChromium, NO_BROWSER } from './chromium.mjs';
-import { ensureEtcd } from './etcd.mjs';
-import { ensureFaketime } from './faketime.mjs';
-import { ensureInstalled } from './install.mjs';
-import { root } from './root.mjs';
-import { runInstalled, runProgram } from './run-program.mjs';
+import { checkSite } from '../build/check-site.mjs';
+import { runChecks } from '../check/checks.mjs';
+import { ensureChromium, NO_BROWSER } from '../programs/chromium.mjs';
+import { ensureEtcd } from '../programs/etcd.mjs';
+import { ensureFaketime } from '../programs/faketime.mjs';
+import { ensureInstalled } from '../install/install.mjs';
+import { root } from '../root.mjs';
+import { runInstalled, runProgram } from '../programs/run-program.mjs';
 import { makeTestHome } from './test-home.mjs';
 import { countTests, formatSum, printSlowest, readReport } from './test-report.mjs';
 import { findTestRun } from './test-tiers.mjs';
@@ -74,7 +74,7 @@ async function buildSite() {
 async function runTests(chromium, args) {
   const report = `test-results/${options.run}.json`;
   await rm(root + report, { force: true });
-  const reporters = ['./scripts/test-progress.mjs', 'minimal', 'json'].map((name) => `--reporter=${name}`);
+  const reporters = ['./scripts/test/test-progress.mjs', 'minimal', 'json'].map((name) => `--reporter=${name}`);
   const tags = isFull ? [] : ['--tags-filter=!slow'];
   const env = { ...makeTestHome(), CHROMIUM: chromium, TEST_RUN: options.run, TEST_SCALE: String(scale) };
   const { ok } = await runInstalled(
@@ -97,7 +97,7 @@ async function fuzz() {
   const args = ['--from', String(from), '--seeds', String(fuzzSeeds.count)];
   console.log(`npm run fuzz "--" ${args.join(' ')}`);
   // A short run needs no progress, and of its statistics only the first line.
-  const { ok, output } = await runProgram(process.execPath, ['scripts/fuzz.mjs', ...args], { capture: !isFull });
+  const { ok, output } = await runProgram(process.execPath, ['scripts/test/fuzz.mjs', ...args], { capture: !isFull });
   if (!isFull) console.log(ok ? (/^.* events checked\.$/m.exec(output)?.[0] ?? '') : output.trimEnd());
   return once(ok);
 }

@@ -1,8 +1,8 @@
 import { availableParallelism } from 'node:os';
 import { existsSync } from 'node:fs';
 import { findAdvisories } from './advisories.mjs';
-import { root } from './root.mjs';
-import { runProgram } from './run-program.mjs';
+import { root } from '../root.mjs';
+import { runProgram } from '../programs/run-program.mjs';
 
 const folders = ['src', 'workers', 'test', 'bench'].filter((folder) => existsSync(root + folder));
 
@@ -12,7 +12,7 @@ const AT_ONCE = 2;
 const checks = [
   { name: 'types', program: 'node_modules/@typescript/native/bin/tsc', args: ['-b'] },
   { name: 'lint', program: 'node_modules/oxlint/bin/oxlint', args: [] },
-  { name: 'browsers', program: 'scripts/check-browsers.mjs', args: [] },
+  { name: 'browsers', program: 'scripts/browsers/check-browsers.mjs', args: [] },
   { name: 'dead code', program: 'node_modules/knip/bin/knip.js', args: ['--no-progress', '--no-config-hints'] },
   {
     name: 'format',

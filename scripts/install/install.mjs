@@ -1,8 +1,8 @@
 import { existsSync } from 'node:fs';
 import { copyFile, mkdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { readProductManifest } from './product-packages.mjs';
-import { root } from './root.mjs';
-import { runProgram } from './run-program.mjs';
+import { root } from '../root.mjs';
+import { runProgram } from '../programs/run-program.mjs';
 import { isWritable } from './writable.mjs';
 
 /** @typedef {{ packages: Record<string, { version?: string, integrity?: string, optional?: boolean }> }} LockFile */

@@ -1,5 +1,5 @@
 import { accessSync, constants, existsSync } from 'node:fs';
-import { root } from './root.mjs';
+import { root } from '../root.mjs';
 
 /** Returns whether this user can install packages and build in the checkout. */
 export function isWritable() {

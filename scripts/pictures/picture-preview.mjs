@@ -1,4 +1,4 @@
-import { PICTURE } from './link-preview.mjs';
+import { PICTURE } from '../build/link-preview.mjs';
 
 const style = `
 .embed { grid-template: minmax(0, 1fr) / 420px minmax(0, 1fr); }

@@ -1,5 +1,5 @@
 import { readFile } from 'node:fs/promises';
-import { root } from './root.mjs';
+import { root } from '../root.mjs';
 
 /** Only tests, checks, benchmarks and pictures use these. A name that ends with a slash stands for its scope. */
 const tools = [

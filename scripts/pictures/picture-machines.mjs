@@ -4,8 +4,8 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
-import { root } from './root.mjs';
-import { onStop } from './stop.mjs';
+import { root } from '../root.mjs';
+import { onStop } from '../programs/stop.mjs';
 
 /**
  * Runs `whitewater host` and two `whitewater join` on loopback until `draw` resolves.

@@ -2,9 +2,9 @@ import { copyFile, mkdtemp, readFile, rm, symlink } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { benchSuffix, bundleBench, runBench } from './bench-run.mjs';
-import { installPackages } from './install.mjs';
-import { root } from './root.mjs';
-import { runProgram } from './run-program.mjs';
+import { installPackages } from '../install/install.mjs';
+import { root } from '../root.mjs';
+import { runProgram } from '../programs/run-program.mjs';
 
 /** How often each side runs a benchmark. Each turn of `start` installs and builds everything. */
 const countTurns = (/** @type {string} */ name) => (name === 'start' ? 3 : 5);

@@ -1,7 +1,7 @@
 // Reads the JSON report of vitest.
 import { readFile } from 'node:fs/promises';
 import { relative } from 'node:path';
-import { root } from './root.mjs';
+import { root } from '../root.mjs';
 
 /**
  * @typedef {{ title: string, status: string, tags: string[], duration?: number }} TestReport

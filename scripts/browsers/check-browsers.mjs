@@ -1,11 +1,11 @@
 // Fails if code or CSS for browsers uses a feature that a supported browser lacks, according to MDN's data.
 import { readdirSync, readFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
-import { isOptional } from './browsers/optional.mjs';
-import { findSourceGaps } from './browsers/sources.mjs';
-import { findStyleGaps, lowerStyle } from './browsers/styles.mjs';
-import { findLacking } from './browsers/support.mjs';
-import { root } from './root.mjs';
+import { isOptional } from './optional.mjs';
+import { findSourceGaps } from './sources.mjs';
+import { findStyleGaps, lowerStyle } from './styles.mjs';
+import { findLacking } from './support.mjs';
+import { root } from '../root.mjs';
 
 /** The last three also write reports that only the command saves. */
 const files = ['src/ui', 'workers', 'src/check', 'src/postmortem', 'src/timeline'].flatMap((folder) =>

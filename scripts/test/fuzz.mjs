@@ -1,10 +1,10 @@
 // `npm run fuzz -- [options]`: plays random runs on all cores and reports the seeds that fail.
-import './node-version.mjs';
+import '../node-version.mjs';
 import { pathToFileURL } from 'node:url';
 import { rm } from 'node:fs/promises';
 import { build } from 'vite';
-import { root } from './root.mjs';
-import { onStop } from './stop.mjs';
+import { root } from '../root.mjs';
+import { onStop } from '../programs/stop.mjs';
 
 // Each process has its own folder, so that two can run at once.
 const outDir = `${root}node_modules/.cache/fuzz/${process.pid}`;
@@ -30,7 +30,7 @@ await build({
 /** @param {string} name */
 const moduleOf = (name) => pathToFileURL(`${outDir}/${name}.mjs`);
 
-/** @typedef {typeof import('../src/cli/commands/fuzz-command.ts')} FuzzCommand */
+/** @typedef {typeof import('../../src/cli/commands/fuzz-command.ts')} FuzzCommand */
 const { fuzz } = /** @type {FuzzCommand} */ (await import(moduleOf('fuzz').href));
 const controller = new AbortController();
 const output = {

@@ -2,8 +2,8 @@
 // there is none, because npm runs no other script when a program installs this package from git.
 import { existsSync } from 'node:fs';
 import { chmod, mkdir, rm, symlink } from 'node:fs/promises';
-import { buildBundle, isBundleFresh } from './node-bundle.mjs';
-import { root } from './root.mjs';
+import { buildBundle, isBundleFresh } from '../build/node-bundle.mjs';
+import { root } from '../root.mjs';
 
 // Without the development packages nothing can be built. The command reports that when it is called.
 if (existsSync(`${root}node_modules/vite`)) {

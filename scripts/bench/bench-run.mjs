@@ -1,7 +1,7 @@
 import { fork } from 'node:child_process';
 import { rm } from 'node:fs/promises';
-import { root } from './root.mjs';
-import { isStopping, onStop } from './stop.mjs';
+import { root } from '../root.mjs';
+import { isStopping, onStop } from '../programs/stop.mjs';
 
 export const benchSuffix = '.bench.ts';
 
@@ -61,7 +61,7 @@ export function runBench(name, module, onFigure, checkout = root) {
       resolve(false);
       return;
     }
-    const child = fork(`${root}scripts/bench-process.mjs`, [module], {
+    const child = fork(`${root}scripts/bench/bench-process.mjs`, [module], {
       cwd: checkout,
       execArgv: ['--expose-gc'],
       env: { ...process.env, NODE_ENV: 'production' },

@@ -1,12 +1,12 @@
 // `npm run bench -- [name] [--json] [--against COMMIT]`: runs bench/<name>.bench.ts, or all of them, each in its own process.
-import './node-version.mjs';
+import '../node-version.mjs';
 import { readdir } from 'node:fs/promises';
 import { parseArgs } from 'node:util';
 import { benchAgainst, BenchError, findCommit } from './bench-against.mjs';
 import { benchSuffix, bundleBench, removeBundles, runBench } from './bench-run.mjs';
-import { ensureInstalled } from './install.mjs';
-import { root } from './root.mjs';
-import { isStopping, onStop } from './stop.mjs';
+import { ensureInstalled } from '../install/install.mjs';
+import { root } from '../root.mjs';
+import { isStopping, onStop } from '../programs/stop.mjs';
 
 /** @typedef {import('./bench-run.mjs').Figure} Figure */
 /** @typedef {import('./bench-against.mjs').Comparison} Comparison */

@@ -1,5 +1,5 @@
 import { readdir, readFile } from 'node:fs/promises';
-import { root } from './root.mjs';
+import { root } from '../root.mjs';
 
 /**
  * Adds the licence texts that some packages leave out, because the MIT licence requires them in every copy. Their package.json names the

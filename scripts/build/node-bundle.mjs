@@ -4,7 +4,7 @@ import { keepByteOrderMarks } from './byte-order-mark.mjs';
 import { lastModifiedMs } from './last-modified.mjs';
 import { libraryModules } from './library-modules.mjs';
 import { completeLicenses } from './licenses.mjs';
-import { root } from './root.mjs';
+import { root } from '../root.mjs';
 
 const folder = `${root}dist-node`;
 const bundle = `${folder}/whitewater.mjs`;
@@ -13,9 +13,9 @@ const sourceList = `${folder}/sources.json`;
 
 /** Files that influence the bundle but are not part of it. */
 const buildFiles = [
-  'scripts/byte-order-mark.mjs',
-  'scripts/library-modules.mjs',
-  'scripts/node-bundle.mjs',
+  'scripts/build/byte-order-mark.mjs',
+  'scripts/build/library-modules.mjs',
+  'scripts/build/node-bundle.mjs',
   'package-lock.json',
   'package.json',
 ];

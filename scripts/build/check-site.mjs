@@ -1,5 +1,5 @@
 import { lastModifiedMs } from './last-modified.mjs';
-import { root } from './root.mjs';
+import { root } from '../root.mjs';
 
 /** The sources of the built site. */
 const sources = [
@@ -15,7 +15,7 @@ const sources = [
   'public',
   'scripts/browsers',
   'scripts/manual',
-  'scripts/parts-lists.ts',
+  'scripts/build/parts-lists.ts',
   'src',
   'vite.config.ts',
   'workers',
