@@ -21,7 +21,7 @@ await build({
     outDir,
     minify: false,
     rolldownOptions: {
-      input: { fuzz: 'src/cli/commands/fuzz-command.ts', worker: 'src/cli/fuzz-worker.ts' },
+      input: { fuzz: 'src/cli/commands/fuzz/fuzz-command.ts', worker: 'src/cli/commands/fuzz/fuzz-worker.ts' },
       output: { entryFileNames: '[name].mjs', chunkFileNames: '[name].mjs' },
     },
   },
@@ -30,7 +30,7 @@ await build({
 /** @param {string} name */
 const moduleOf = (name) => pathToFileURL(`${outDir}/${name}.mjs`);
 
-/** @typedef {typeof import('../../src/cli/commands/fuzz-command.ts')} FuzzCommand */
+/** @typedef {typeof import('../../src/cli/commands/fuzz/fuzz-command.ts')} FuzzCommand */
 const { fuzz } = /** @type {FuzzCommand} */ (await import(moduleOf('fuzz').href));
 const controller = new AbortController();
 const output = {

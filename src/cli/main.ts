@@ -1,6 +1,6 @@
 import { runCommandLine } from './command-line.ts';
-import type { Terminal } from './terminal.ts';
-import { cleanForTerminal, dimText, markBlackOnWhite } from './control-characters.ts';
+import type { Terminal } from './terminal/terminal.ts';
+import { cleanForTerminal, dimText, markBlackOnWhite } from './terminal/control-characters.ts';
 
 /** NO_COLOR turns colours off (https://no-color.org). */
 const hasColours = process.stdout.isTTY && (process.env['NO_COLOR'] ?? '') === '';

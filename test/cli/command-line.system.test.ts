@@ -7,8 +7,8 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { runInProcess } from './run-in-process.ts';
 import { runWhitewater } from './run-whitewater.ts';
-import { wrapText } from '../../src/cli/help-text.ts';
-import { cleanForTerminal, dimText } from '../../src/cli/control-characters.ts';
+import { wrapText } from '../../src/cli/help/help-text.ts';
+import { cleanForTerminal, dimText } from '../../src/cli/terminal/control-characters.ts';
 import { isPosix } from '../support/platform.ts';
 
 let folder = '';

@@ -2,7 +2,7 @@ import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { findFiles } from '../../src/cli/evidence-files.ts';
+import { findFiles } from '../../src/cli/commands/open/evidence-files.ts';
 
 const FILES = ['m1/etcd.log', 'm2/etcd.log', 'm1/var/data/db', 'm2/var/data/db'];
 

@@ -2,7 +2,7 @@ import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { findProgram } from '../../src/cli/find-program.ts';
+import { findProgram } from '../../src/cli/commands/cluster/find-program.ts';
 
 it('finds etcd.exe on the PATH of Windows, and takes no folder for a program', async () => {
   const folder = await mkdtemp(join(tmpdir(), 'whitewater-path-'));

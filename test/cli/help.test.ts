@@ -1,7 +1,7 @@
 import { type Command, CommanderError } from 'commander';
 import { describe, expect, it } from 'vitest';
 import { createProgram } from '../../src/cli/command-line.ts';
-import { wrapHelp } from '../../src/cli/help-text.ts';
+import { wrapHelp } from '../../src/cli/help/help-text.ts';
 import { commandFile } from '../../src/server/system/installation.ts';
 import { quoteForSh } from '../support/platform.ts';
 

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { restrictDataFolder, restrictToUser } from '../../src/server/system/permissions.ts';
-import { writeOutput } from '../../src/cli/output-files.ts';
+import { writeOutput } from '../../src/cli/files/output-files.ts';
 import { makeFolder } from '../../src/server/system/durable-writes.ts';
 import { isPosix } from '../support/platform.ts';
 

@@ -1,7 +1,7 @@
 import { encode } from 'uqr';
 import { expect, it } from 'vitest';
-import { cleanForTerminal, markBlackOnWhite } from '../../src/cli/control-characters.ts';
-import { drawQrCode } from '../../src/cli/qr-code.ts';
+import { cleanForTerminal, markBlackOnWhite } from '../../src/cli/terminal/control-characters.ts';
+import { drawQrCode } from '../../src/cli/terminal/qr-code.ts';
 
 const invitation = 'http://192.168.1.2:4101/#join=0123456789abcdef0123456789abcdef';
 const { data: darkModules, size } = encode(invitation, { border: 2 });

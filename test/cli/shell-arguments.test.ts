@@ -8,9 +8,9 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { root } from '../../scripts/root.mjs';
 import { restoreDashes } from '../../src/cli/commands/exam/restore-dashes.ts';
 import { decodeScript, withoutEchoQuotes } from '../../src/cli/commands/shell/piped-script.ts';
-import { expandPatterns } from '../../src/cli/file-patterns.ts';
-import { regionsOfFlags } from '../../src/cli/region-flags.ts';
-import { describeOtherShells, quoteWord, splitNames } from '../../src/cli/shell-words.ts';
+import { expandPatterns } from '../../src/cli/files/file-patterns.ts';
+import { regionsOfFlags } from '../../src/cli/commands/lab/region-flags.ts';
+import { describeOtherShells, quoteWord, splitNames } from '../../src/cli/terminal/shell-words.ts';
 import { linkFolder } from '../support/platform.ts';
 import { runInProcess } from './run-in-process.ts';
 

@@ -1,6 +1,6 @@
 import { EventEmitter } from 'node:events';
 import { afterEach, expect, it, vi } from 'vitest';
-import { onStopSignal } from '../../src/cli/signals.ts';
+import { onStopSignal } from '../../src/cli/terminal/signals.ts';
 
 afterEach(() => {
   vi.useRealTimers();

@@ -1,7 +1,7 @@
 // Does what a reader does: fills in the placeholders of the printed commands, runs them, and starts and stops members.
 import { join } from 'node:path';
 import { expect } from 'vitest';
-import { findFiles, openFiles } from '../../src/cli/evidence-files.ts';
+import { findFiles, openFiles } from '../../src/cli/commands/open/evidence-files.ts';
 import type { Destruction, Instruction, Step } from '../../src/postmortem/model/step.ts';
 import { answerOf } from '../../src/postmortem/report/describe-diagnosis.ts';
 import { describeEvidence } from '../../src/postmortem/report/describe-report.ts';

@@ -1,5 +1,5 @@
 import { fileURLToPath } from 'node:url';
-import { findFiles, openFiles } from '../../src/cli/evidence-files.ts';
+import { findFiles, openFiles } from '../../src/cli/commands/open/evidence-files.ts';
 import { type EvidenceFile, memoryFile } from '../../src/postmortem/model/evidence.ts';
 
 export const fixtures = fileURLToPath(new URL('../fixtures/', import.meta.url));

@@ -7,11 +7,11 @@ import { MAX_NODES, MAX_TERM, type Position } from '../../typed-logs/position.ts
 import { printLogs } from '../../typed-logs/print-logs.ts';
 import { readLogs } from '../../typed-logs/read-logs.ts';
 import { formatRun } from '../../timeline/input/run-file.ts';
-import { helpText } from '../help-text.ts';
+import { helpText } from '../help/help-text.ts';
 import { parseUpTo } from '../option-parsers.ts';
-import { writeOutput } from '../output-files.ts';
-import { readInputBytes } from '../recording.ts';
-import { type AddCommand, EXIT, type OutputOptions, printResult, reportError, type Terminal } from '../terminal.ts';
+import { writeOutput } from '../files/output-files.ts';
+import { readInputBytes } from '../files/recording.ts';
+import { type AddCommand, EXIT, type OutputOptions, printResult, reportError, type Terminal } from '../terminal/terminal.ts';
 
 interface AnalyzeFlags extends OutputOptions {
   readonly maxTerm?: number;

@@ -1,6 +1,6 @@
 import { Argument, type Command, Help, type Option } from 'commander';
-import type { AddCommand } from '../terminal.ts';
-import { helpText } from '../help-text.ts';
+import type { AddCommand } from '../terminal/terminal.ts';
+import { helpText } from '../help/help-text.ts';
 
 const shells = ['bash', 'zsh', 'fish'] as const;
 

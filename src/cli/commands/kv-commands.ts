@@ -2,7 +2,7 @@ import { type Command, Option } from 'commander';
 import * as v from 'valibot';
 import { MAX_VALUE_BYTES } from '../../kv/command.ts';
 import { readModes } from '../../cluster/commands/arguments.ts';
-import { type AddCommand, EXIT, printResult, type Terminal } from '../terminal.ts';
+import { type AddCommand, EXIT, printResult, type Terminal } from '../terminal/terminal.ts';
 import type { HttpClient, HttpRequest, HttpResponse } from '../../server/net/http-client.ts';
 import {
   addConnectionOptions,
@@ -13,7 +13,7 @@ import {
   responseError,
   sendRequest,
   withClient,
-} from '../connection.ts';
+} from '../client/connection.ts';
 import { parsePositiveInteger } from '../option-parsers.ts';
 import { escapeControls } from '../../base/escape-controls.ts';
 

@@ -1,10 +1,10 @@
 import { createInterface } from 'node:readline';
-import { type AddCommand, EXIT } from '../terminal.ts';
+import { type AddCommand, EXIT } from '../terminal/terminal.ts';
 import { errorMessage } from '../../base/errors.ts';
 import { commandFile } from '../../server/system/installation.ts';
-import { helpText } from '../help-text.ts';
+import { helpText } from '../help/help-text.ts';
 import { parsePositiveInteger } from '../option-parsers.ts';
-import { quoteForPosix } from '../shell-words.ts';
+import { quoteForPosix } from '../terminal/shell-words.ts';
 
 /** The clients of lin-kv wait one second, or ten times the mean latency. They take a later definite error for an unknown outcome. */
 const DEFAULT_DEADLINE_MS = 900;

@@ -2,7 +2,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import type { Command } from 'commander';
 import * as v from 'valibot';
 import type { HttpClient, HttpRequest } from '../../server/net/http-client.ts';
-import { type AddCommand, EXIT, printResult, type Terminal } from '../terminal.ts';
+import { type AddCommand, EXIT, printResult, type Terminal } from '../terminal/terminal.ts';
 import {
   addConnectionOptions,
   CommandError,
@@ -16,12 +16,12 @@ import {
   undefinedIfFailed,
   withClient,
   withMember,
-} from '../connection.ts';
+} from '../client/connection.ts';
 import { countOf } from '../../base/text.ts';
-import { fetchMemberStatus, stateOf, STATUS_TIMEOUT_MS } from '../member-status.ts';
-import { addMember } from '../add-member.ts';
+import { fetchMemberStatus, stateOf, STATUS_TIMEOUT_MS } from '../client/member-status.ts';
+import { addMember } from '../client/add-member.ts';
 import { formatTable } from '../../base/table.ts';
-import { splitList } from '../shell-words.ts';
+import { splitList } from '../terminal/shell-words.ts';
 
 interface ChangeFlags extends ConnectionFlags {
   readonly force?: true;

@@ -1,11 +1,11 @@
 import { createPageHandler } from '../../server/api/page.ts';
-import { openBrowser } from '../open-browser.ts';
-import { type AddCommand, EXIT, type OutputOptions, printResult, reportError, type Terminal } from '../terminal.ts';
+import { openBrowser } from '../page/open-browser.ts';
+import { type AddCommand, EXIT, type OutputOptions, printResult, reportError, type Terminal } from '../terminal/terminal.ts';
 import { MAX_PORT } from '../../server/config/addresses.ts';
-import { DEFAULT_PAGE_PORT, describeListenError, NO_PLAYGROUND } from '../page-errors.ts';
+import { DEFAULT_PAGE_PORT, describeListenError, NO_PLAYGROUND } from '../page/page-errors.ts';
 import { builtPageFolder } from '../../server/system/installation.ts';
-import { onStopSignal } from '../signals.ts';
-import { helpText } from '../help-text.ts';
+import { onStopSignal } from '../terminal/signals.ts';
+import { helpText } from '../help/help-text.ts';
 import { closeServer, createFileServer, listenLocally } from '../../server/api/file-server.ts';
 
 export const manualHelp = `To read the manual, run whitewater play and open http://localhost:${DEFAULT_PAGE_PORT}/manual/ in your browser. It needs no network.`;

@@ -10,9 +10,9 @@ import {
   parseUrls,
   undefinedIfFailed,
   withClient,
-} from '../connection.ts';
-import { fetchMemberStatus, stateOf, STATUS_TIMEOUT_MS } from '../member-status.ts';
-import { type AddCommand, printResult, type Terminal } from '../terminal.ts';
+} from '../client/connection.ts';
+import { fetchMemberStatus, stateOf, STATUS_TIMEOUT_MS } from '../client/member-status.ts';
+import { type AddCommand, printResult, type Terminal } from '../terminal/terminal.ts';
 import type { NodeId } from '../../raft/types.ts';
 import type { HttpClient } from '../../server/net/http-client.ts';
 import { formatTable } from '../../base/table.ts';

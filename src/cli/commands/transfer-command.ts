@@ -1,6 +1,6 @@
 import * as v from 'valibot';
-import { addConnectionOptions, type ConnectionFlags, parseBody, requireSuccess, withClient } from '../connection.ts';
-import { type AddCommand, printResult } from '../terminal.ts';
+import { addConnectionOptions, type ConnectionFlags, parseBody, requireSuccess, withClient } from '../client/connection.ts';
+import { type AddCommand, printResult } from '../terminal/terminal.ts';
 import type { HttpClient } from '../../server/net/http-client.ts';
 
 /** `whitewater transfer`. */

@@ -1,9 +1,9 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import * as v from 'valibot';
 import type { NodeId } from '../../raft/types.ts';
-import type { AddCommand, Terminal } from '../terminal.ts';
+import type { AddCommand, Terminal } from '../terminal/terminal.ts';
 import { type HttpClient, NoResponseError } from '../../server/net/http-client.ts';
-import { droppedSchema } from './dump-command.ts';
+import { droppedSchema } from './dump/dump-command.ts';
 import {
   addConnectionOptions,
   type ConnectionFlags,
@@ -13,8 +13,8 @@ import {
   parseBody,
   undefinedIfFailed,
   withClient,
-} from '../connection.ts';
-import { onStopSignal } from '../signals.ts';
+} from '../client/connection.ts';
+import { onStopSignal } from '../terminal/signals.ts';
 import { escapeControls } from '../../base/escape-controls.ts';
 
 interface WatchFlags extends ConnectionFlags {

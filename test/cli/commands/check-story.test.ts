@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { detectFormat } from '../../../src/check/file-format.ts';
 import { checkStory } from '../../../src/cli/commands/check/check-story.ts';
-import type { OutputOptions } from '../../../src/cli/terminal.ts';
+import type { OutputOptions } from '../../../src/cli/terminal/terminal.ts';
 import { course } from '../../../src/learn/library.ts';
 import { parseStory } from '../../../src/learn/stories/story.ts';
 import { runWhitewater } from '../run-whitewater.ts';

@@ -1,8 +1,8 @@
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { errorMessage } from '../../../src/base/errors.ts';
 import { openSession, type ShellSession } from '../../../src/cli/commands/shell/shell-session.ts';
-import { connect } from '../../../src/cli/connection.ts';
-import { EXIT, type Terminal } from '../../../src/cli/terminal.ts';
+import { connect } from '../../../src/cli/client/connection.ts';
+import { EXIT, type Terminal } from '../../../src/cli/terminal/terminal.ts';
 import { splitWords } from '../../../src/cluster/commands/arguments.ts';
 import { commandRecords, findCommandOfLine } from '../../../src/cluster/commands/catalog.ts';
 import { parseCommandLine } from '../../../src/cluster/commands/parse.ts';

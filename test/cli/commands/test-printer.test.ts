@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { ExamPrinter } from '../../../src/cli/commands/exam/exam-printer.ts';
-import type { Terminal } from '../../../src/cli/terminal.ts';
+import type { Terminal } from '../../../src/cli/terminal/terminal.ts';
 import { checks } from '../../../src/exam/core/checks.ts';
 import type { Gap, Outcome } from '../../../src/exam/core/exam.ts';
 import type { ExamRuleId } from '../../../src/exam/core/rules/exam-rules.ts';

@@ -1,8 +1,8 @@
 import { PassThrough } from 'node:stream';
 import { expect, it } from 'vitest';
 import { CUT_OFF, parseInvitation } from '../../../src/attach/hosted/invitation.ts';
-import { parseUrls } from '../../../src/cli/connection.ts';
-import { askForInvitation } from '../../../src/cli/read-invitation.ts';
+import { parseUrls } from '../../../src/cli/client/connection.ts';
+import { askForInvitation } from '../../../src/cli/commands/machines/read-invitation.ts';
 
 const secret = '0123456789abcdef0123456789abcdef';
 const invitation = { address: '192.168.1.20:4101', secret };

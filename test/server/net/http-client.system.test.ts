@@ -5,7 +5,7 @@ import { createServer, type IncomingMessage, type RequestListener, type Server }
 import { type AddressInfo, connect } from 'node:net';
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { HttpClient } from '../../../src/server/net/http-client.ts';
-import { parseUrls, readAccess } from '../../../src/cli/connection.ts';
+import { parseUrls, readAccess } from '../../../src/cli/client/connection.ts';
 import { Problem, problemUri } from '../../../src/server/net/problem.ts';
 import { runInProcess } from '../../cli/run-in-process.ts';
 

@@ -1,7 +1,7 @@
 import { cp, readFile, rename, rm, truncate } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { EXIT } from '../../../src/cli/terminal.ts';
+import { EXIT } from '../../../src/cli/terminal/terminal.ts';
 import { ProcessClients } from './process-clients.ts';
 import { ProcessCluster } from './process-cluster.ts';
 

@@ -1,7 +1,7 @@
 import { rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterEach, expect, it } from 'vitest';
-import { EXIT } from '../../../src/cli/terminal.ts';
+import { EXIT } from '../../../src/cli/terminal/terminal.ts';
 import { ProcessClients } from './process-clients.ts';
 import { ProcessCluster } from './process-cluster.ts';
 import { mountSmallDisk } from './small-disk.ts';

@@ -1,6 +1,6 @@
 import { once } from 'node:events';
 import { createServer } from 'node:http';
-import { EXIT } from '../../../src/cli/terminal.ts';
+import { EXIT } from '../../../src/cli/terminal/terminal.ts';
 import { openListeners } from '../../../src/server/net/listeners.ts';
 import { ClusterNode } from '../../../src/server/node/cluster-node.ts';
 import { PEER_PATH } from '../../../src/server/peers/handshake.ts';

@@ -1,15 +1,15 @@
 import { randomBytes } from 'node:crypto';
-import { LocalTokens } from '../../local-tokens.ts';
+import { LocalTokens } from '../../client/local-tokens.ts';
 import { EtcdError } from '../../../etcd/etcd-client.ts';
 import { WatchedEtcdCluster } from '../../../etcd/watched-cluster.ts';
-import { type AddCommand, EXIT, printResult, reportError, type Terminal } from '../../terminal.ts';
-import { CommandError, type ConnectionFlags, readAccess } from '../../connection.ts';
+import { type AddCommand, EXIT, printResult, reportError, type Terminal } from '../../terminal/terminal.ts';
+import { CommandError, type ConnectionFlags, readAccess } from '../../client/connection.ts';
 import { errorMessage } from '../../../base/errors.ts';
-import { onStopSignal } from '../../signals.ts';
-import { helpText } from '../../help-text.ts';
+import { onStopSignal } from '../../terminal/signals.ts';
+import { helpText } from '../../help/help-text.ts';
 import { parsePositiveInteger } from '../../option-parsers.ts';
 import { followFile, followJournal, type LogReader } from './follow-log.ts';
-import { expandPatterns } from '../../file-patterns.ts';
+import { expandPatterns } from '../../files/file-patterns.ts';
 
 interface AttachFlags extends Omit<ConnectionFlags, 'url' | 'tokenFile'> {
   readonly etcd: string;

@@ -3,8 +3,8 @@ import { once } from 'node:events';
 import { open, stat } from 'node:fs/promises';
 import { createInterface } from 'node:readline';
 import { setInterval as every } from 'node:timers/promises';
-import { CommandError } from '../../connection.ts';
-import { EXIT } from '../../terminal.ts';
+import { CommandError } from '../../client/connection.ts';
+import { EXIT } from '../../terminal/terminal.ts';
 import { describeReadError } from '../../../server/system/system-errors.ts';
 
 export interface LogReader {

@@ -2,7 +2,7 @@ import { pluralize } from '../../../base/text.ts';
 import { readChallenge } from '../../../learn/challenges/challenge.ts';
 import { trySolution } from '../../../learn/challenges/play-challenge.ts';
 import { describeStoryFaults } from '../../../learn/stories/story.ts';
-import { EXIT, type OutputOptions, printResult, reportError, type Terminal } from '../../terminal.ts';
+import { EXIT, type OutputOptions, printResult, reportError, type Terminal } from '../../terminal/terminal.ts';
 
 /** Plays the solution of a challenge in the simulator, and checks that it reaches the goal. Returns the exit code. */
 export function checkChallenge(text: string, options: OutputOptions, terminal: Terminal): number {

@@ -24,8 +24,8 @@ import { linesOf, type ReadOptions } from '../../../check/traces/trace.ts';
 import { isChallengeFile } from '../../../learn/challenges/challenge.ts';
 import { checkChallenge } from './check-challenge.ts';
 import { checkStory } from './check-story.ts';
-import { readInputFile, type Recording, recordingOf, timeUnitOption } from '../../recording.ts';
-import { type AddCommand, EXIT, type OutputOptions, printResult, reportError, type Terminal } from '../../terminal.ts';
+import { readInputFile, type Recording, recordingOf, timeUnitOption } from '../../files/recording.ts';
+import { type AddCommand, EXIT, type OutputOptions, printResult, reportError, type Terminal } from '../../terminal/terminal.ts';
 import { invariantCatalog } from '../../../check/invariants/invariant-catalog.ts';
 import { InvariantChecker } from '../../../check/invariants/invariant-checker.ts';
 import { RealInvariantChecker } from '../../../check/invariants/real-invariant-checker.ts';
@@ -34,10 +34,10 @@ import { hasAllRequests } from '../../../timeline/export/provenance.ts';
 import type { NodeId } from '../../../raft/types.ts';
 import { describeRecordedFailure, type RecordedFailure } from '../../../timeline/describe/recorded-failure.ts';
 import { countOf, milliseconds, pluralize } from '../../../base/text.ts';
-import { writeOutput } from '../../output-files.ts';
-import { helpText } from '../../help-text.ts';
+import { writeOutput } from '../../files/output-files.ts';
+import { helpText } from '../../help/help-text.ts';
 import { parsePositiveInteger } from '../../option-parsers.ts';
-import { describeOtherShells, quoteWord } from '../../shell-words.ts';
+import { describeOtherShells, quoteWord } from '../../terminal/shell-words.ts';
 
 interface CheckFlags extends ReadOptions {
   readonly model?: ModelName;

@@ -1,7 +1,7 @@
 import { pluralize } from '../../../base/text.ts';
 import { describeFailures, tryStory } from '../../../learn/stories/play-story.ts';
 import { describeStoryFaults, readStory } from '../../../learn/stories/story.ts';
-import { EXIT, type OutputOptions, printResult, reportError, type Terminal } from '../../terminal.ts';
+import { EXIT, type OutputOptions, printResult, reportError, type Terminal } from '../../terminal/terminal.ts';
 
 /** Plays a story in the simulator, and checks its claims. Returns the exit code. */
 export function checkStory(text: string, options: OutputOptions, terminal: Terminal): number {

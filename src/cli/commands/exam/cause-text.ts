@@ -4,7 +4,7 @@ import type { ExamFailure } from '../../../exam/core/report/failure.ts';
 import { formatCall } from '../../../exam/core/rules/clues.ts';
 import { examRules } from '../../../exam/core/rules/exam-rules.ts';
 import { indented, wrapped } from './exam-text.ts';
-import { describeOtherShells, quoteWord } from '../../shell-words.ts';
+import { describeOtherShells, quoteWord } from '../../terminal/shell-words.ts';
 
 export interface CauseContext {
   /** The saved runs, by the ids of their checks. */

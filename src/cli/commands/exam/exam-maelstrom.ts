@@ -3,8 +3,8 @@ import type { ExamOptions } from '../../../exam/core/exam.ts';
 import { examineMaelstrom } from '../../../exam/core/maelstrom/examine.ts';
 import { ProcessHost } from '../../../exam/node/maelstrom/process-host.ts';
 import { ExamPrinter, type PrinterFlags } from './exam-printer.ts';
-import { onStopSignal } from '../../signals.ts';
-import { EXIT, reportError, type Terminal } from '../../terminal.ts';
+import { onStopSignal } from '../../terminal/signals.ts';
+import { EXIT, reportError, type Terminal } from '../../terminal/terminal.ts';
 
 export interface MaelstromFlags extends PrinterFlags {
   readonly maelstrom?: true;

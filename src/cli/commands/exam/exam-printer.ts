@@ -10,8 +10,8 @@ import { examRules } from '../../../exam/core/rules/exam-rules.ts';
 import { describeCauses } from './cause-text.ts';
 import { type CheckResult, describeGap, describePartial, describeStage, describeTotals } from './exam-text.ts';
 import { describeFolderError } from '../../../server/system/system-errors.ts';
-import { writeOutput } from '../../output-files.ts';
-import { EXIT, type OutputOptions, printResult, reportError, type Terminal } from '../../terminal.ts';
+import { writeOutput } from '../../files/output-files.ts';
+import { EXIT, type OutputOptions, printResult, reportError, type Terminal } from '../../terminal/terminal.ts';
 
 export interface PrinterFlags extends OutputOptions {
   readonly seed: number;

@@ -3,7 +3,7 @@ import type { Check } from '../../../exam/core/checks.ts';
 import type { Gap, Outcome } from '../../../exam/core/exam.ts';
 import { describeShortfall, type Shortfall } from '../../../exam/core/report/conclusion.ts';
 import { stages } from '../../../exam/core/subject.ts';
-import { wrapText } from '../../help-text.ts';
+import { wrapText } from '../../help/help-text.ts';
 
 const WIDTH = 100;
 const INDENT = ' '.repeat(4);

@@ -6,10 +6,10 @@ import { WatchServer } from '../../../exam/node/watch/watch-server.ts';
 import { WatchedExam } from '../../../exam/node/watch/watched-exam.ts';
 import { type ExamFlags, readExamOptions } from './exam-options.ts';
 import { ExamPrinter, type PrinterFlags } from './exam-printer.ts';
-import { openBrowser } from '../../open-browser.ts';
-import { describeListenError, NO_PLAYGROUND } from '../../page-errors.ts';
-import { onStopSignal } from '../../signals.ts';
-import { EXIT, printResult, reportError, type Terminal } from '../../terminal.ts';
+import { openBrowser } from '../../page/open-browser.ts';
+import { describeListenError, NO_PLAYGROUND } from '../../page/page-errors.ts';
+import { onStopSignal } from '../../terminal/signals.ts';
+import { EXIT, printResult, reportError, type Terminal } from '../../terminal/terminal.ts';
 
 export interface WatchFlags extends ExamFlags, PrinterFlags {
   readonly port?: number;

@@ -13,11 +13,11 @@ import { examineMaelstromNode, type MaelstromFlags } from './exam-maelstrom.ts';
 import { readExamOptions } from './exam-options.ts';
 import { ExamPrinter } from './exam-printer.ts';
 import { watchExam, type WatchFlags } from './exam-watch.ts';
-import { helpText } from '../../help-text.ts';
+import { helpText } from '../../help/help-text.ts';
 import { parsePositiveInteger, parseUpTo } from '../../option-parsers.ts';
-import { onStopSignal } from '../../signals.ts';
-import { type AddCommand, EXIT, printResult, reportError, type Terminal } from '../../terminal.ts';
-import { splitList } from '../../shell-words.ts';
+import { onStopSignal } from '../../terminal/signals.ts';
+import { type AddCommand, EXIT, printResult, reportError, type Terminal } from '../../terminal/terminal.ts';
+import { splitList } from '../../terminal/shell-words.ts';
 
 interface TestFlags extends WatchFlags, MaelstromFlags {
   readonly list?: true;

@@ -1,8 +1,8 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { errorMessage } from '../../../base/errors.ts';
-import { findFiles, openFiles } from '../../evidence-files.ts';
-import { onStopSignal } from '../../signals.ts';
-import { EXIT, type OutputOptions, printResult, reportError, type Terminal } from '../../terminal.ts';
+import { findFiles, openFiles } from './evidence-files.ts';
+import { onStopSignal } from '../../terminal/signals.ts';
+import { EXIT, type OutputOptions, printResult, reportError, type Terminal } from '../../terminal/terminal.ts';
 import { answerOf } from '../../../postmortem/report/describe-diagnosis.ts';
 import { describeEvidence, nameOfGroup } from '../../../postmortem/report/describe-report.ts';
 import { explain } from '../../../postmortem/report/explain.ts';

@@ -7,15 +7,15 @@ import { redact } from '../../../postmortem/report/redact.ts';
 import { readEvidence } from '../../../postmortem/report/report.ts';
 import { isTraceOfReport, traceOf } from '../../../postmortem/report/trace.ts';
 import { describeUnreadOutput } from '../../../postmortem/read/outputs/unread-output.ts';
-import { type AddCommand, EXIT, printResult, reportError, type Terminal } from '../../terminal.ts';
+import { type AddCommand, EXIT, printResult, reportError, type Terminal } from '../../terminal/terminal.ts';
 import { listed, pluralize } from '../../../base/text.ts';
 import { errorMessage } from '../../../base/errors.ts';
 import { summaryOf } from '../../../postmortem/report/summary.ts';
 import { answerOf } from '../../../postmortem/report/describe-diagnosis.ts';
 import { describeEvidence } from '../../../postmortem/report/describe-report.ts';
-import { helpText } from '../../help-text.ts';
-import { findFiles, openFiles } from '../../evidence-files.ts';
-import { findRefusal, writeOutput } from '../../output-files.ts';
+import { helpText } from '../../help/help-text.ts';
+import { findFiles, openFiles } from './evidence-files.ts';
+import { findRefusal, writeOutput } from '../../files/output-files.ts';
 import { followFiles, type ReportOptions } from './follow-report.ts';
 
 const help = `

@@ -11,7 +11,7 @@ import { type HttpClient, type HttpRequest, NoResponseError } from '../../../ser
 import { describeAction } from '../../../timeline/describe/describe-action.ts';
 import { type Action, isProcessAction } from '../../../timeline/run/action.ts';
 import { nextNode } from '../../../timeline/run/world.ts';
-import { addMember } from '../../add-member.ts';
+import { addMember } from '../../client/add-member.ts';
 import {
   CommandError,
   connect,
@@ -23,9 +23,9 @@ import {
   requireSuccess,
   snapshotRequest,
   withMember,
-} from '../../connection.ts';
-import type { RemoteClusterClient } from '../../remote-cluster-client.ts';
-import { EXIT, printResult, reportError, type Terminal } from '../../terminal.ts';
+} from '../../client/connection.ts';
+import type { RemoteClusterClient } from './remote-cluster-client.ts';
+import { EXIT, printResult, reportError, type Terminal } from '../../terminal/terminal.ts';
 import { keyPath, listKeys, readKey, writeKey } from '../kv-commands.ts';
 import { printStatus } from '../status-command.ts';
 import { formatHelp, helpRows, ownCommands } from './shell-help.ts';

@@ -1,7 +1,7 @@
 import { capitalize } from '../../../base/text.ts';
 import { commandRecords, findCommand, groupCommands } from '../../../cluster/commands/catalog.ts';
 import { completeLine } from '../../../cluster/commands/complete.ts';
-import type { Members } from '../../connection.ts';
+import type { Members } from '../../client/connection.ts';
 
 const shellRecords = commandRecords.filter(({ places }) => places.includes('shell'));
 

@@ -1,7 +1,7 @@
 import type { HttpClient } from '../../../server/net/http-client.ts';
-import { type ConnectionFlags, fetchMembers, type Members, readAccess, undefinedIfFailed } from '../../connection.ts';
-import type { RemoteClusterClient } from '../../remote-cluster-client.ts';
-import type { Terminal } from '../../terminal.ts';
+import { type ConnectionFlags, fetchMembers, type Members, readAccess, undefinedIfFailed } from '../../client/connection.ts';
+import type { RemoteClusterClient } from './remote-cluster-client.ts';
+import type { Terminal } from '../../terminal/terminal.ts';
 import { runLine } from './run-line.ts';
 
 /** What the shell keeps between its lines. */
@@ -25,7 +25,7 @@ export async function openSession(
   const seen = { index: 0 };
   const connectToAll = async (): Promise<RemoteClusterClient> => {
     // Loaded on first use, because few commands need it.
-    remote ??= import('../../remote-cluster-client.ts').then(async (module) => {
+    remote ??= import('./remote-cluster-client.ts').then(async (module) => {
       const access = await readAccess(flags);
       // The node that answered last comes first, because another one may be frozen.
       return module.RemoteClusterClient.reach({ ...access, urls: [...new Set([client.url, ...access.urls])] });

@@ -1,0 +1,27 @@
+import { existsSync } from 'node:fs';
+import { formatHostPort } from '../../server/config/addresses.ts';
+import { readConfigFile } from '../../server/config/read-config.ts';
+
+/** What a client takes from cluster.yml. It never uses the peer secret or the certificate of a node. */
+export interface ConfiguredAccess {
+  readonly urls: readonly string[];
+  readonly token: string | undefined;
+  /** The variable that the file names for the token. */
+  readonly tokenVariable: string | undefined;
+  /** The path of the CA certificate. */
+  readonly ca: string | undefined;
+}
+
+export async function readConfiguredAccess(path: string): Promise<ConfiguredAccess | { readonly error: string }> {
+  // The nodes may run with --faults, which `network` and `disk` need.
+  const read = await readConfigFile(path, process.env, { faults: true, isClient: true });
+  if ('error' in read) return read;
+  const { nodes, token, tokenVariable, tls } = read.config;
+  const scheme = tls === undefined ? 'http' : 'https';
+  const urls = [...nodes.values()].flatMap(({ addresses }) =>
+    addresses.map((one) => `${scheme}://${formatHostPort(one)}`),
+  );
+  // A machine may have only the files of its own node.
+  const cas = tls === undefined ? [] : [...nodes.keys()].map((id) => tls.ca.replaceAll('{id}', id));
+  return { urls, token, tokenVariable, ca: cas.find((one) => existsSync(one)) ?? cas[0] };
+}

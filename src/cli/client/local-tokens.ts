@@ -1,0 +1,162 @@
+import { readdirSync, readFileSync } from 'node:fs';
+import { readdir, readFile, rm } from 'node:fs/promises';
+import { homedir } from 'node:os';
+import { isAbsolute, join } from 'node:path';
+import * as v from 'valibot';
+import { restrictToUser } from '../../server/system/permissions.ts';
+import { makeFolder, replaceFile } from '../../server/system/durable-writes.ts';
+
+/** The folder for what the commands remember between two runs. */
+export function stateFolder(): string {
+  const state = process.env['XDG_STATE_HOME'] ?? '';
+  // The specification ignores relative paths.
+  return join(isAbsolute(state) ? state : join(homeFolder(), '.local/state'), 'whitewater');
+}
+
+/** The users of some containers have no home folder. They cannot write to the folder that this returns. */
+function homeFolder(): string {
+  try {
+    return homedir();
+  } catch {
+    return '/';
+  }
+}
+
+function tokenFolder(): string {
+  return join(stateFolder(), 'tokens');
+}
+
+/** A file for each port on which `whitewater cluster` has a node. It counts only while that node's process runs. */
+const savedTokenSchema = v.object({
+  token: v.string(),
+  pid: v.number(),
+  /** Undefined if the system does not report it. */
+  startedAt: v.exactOptional(v.string()),
+  /** The port of n1 in the same cluster. */
+  firstPort: v.exactOptional(v.number()),
+  /** Set if the process is that of `whitewater host` or `whitewater join`, which listens at this URL. */
+  hostedUrl: v.exactOptional(v.string()),
+});
+
+type SavedToken = v.InferOutput<typeof savedTokenSchema>;
+
+/** The tokens that `whitewater cluster` saves, so that the other commands of this user find them. */
+export class LocalTokens {
+  /** The text of each file, by path. */
+  readonly #written = new Map<string, string>();
+  readonly #firstPort: number | undefined;
+
+  /** `firstPort` is the port of n1. It joins the nodes of a cluster for {@link findLocalNodes}. */
+  constructor(firstPort?: number) {
+    this.#firstPort = firstPort;
+  }
+
+  /** Saves the token of the node that listens at a URL. Rejects if the folder is not writable. */
+  save(url: string, token: string, pid: number): Promise<void> {
+    return this.#write(`${portOf(new URL(url))}.json`, { token, pid });
+  }
+
+  /** Saves the secret of the hosted cluster that this process serves at a URL. */
+  saveHosted(hostedUrl: string, token: string): Promise<void> {
+    return this.#write(`hosted-${process.pid}.json`, { token, pid: process.pid, hostedUrl });
+  }
+
+  async #write(name: string, fields: Pick<SavedToken, 'token' | 'pid' | 'hostedUrl'>): Promise<void> {
+    await makeFolder(tokenFolder());
+    await restrictToUser(stateFolder());
+    const startedAt = startTimeOf(fields.pid);
+    const firstPort = this.#firstPort;
+    const saved: SavedToken = {
+      ...fields,
+      ...(startedAt !== undefined && { startedAt }),
+      ...(firstPort !== undefined && { firstPort }),
+    };
+    const path = join(tokenFolder(), name);
+    const text = `${JSON.stringify(saved)}\n`;
+    await replaceFile(path, text);
+    this.#written.set(path, text);
+  }
+
+  /** Deletes what this object has saved, and what clusters have left that were killed. */
+  async clear(): Promise<void> {
+    const names = await readdir(tokenFolder()).catch(() => []);
+    for (const name of names.filter((one) => one.endsWith('.json'))) {
+      const path = join(tokenFolder(), name);
+      const text = await readFile(path, 'utf8').catch(() => '');
+      // Another cluster may have the port by now.
+      if (this.#written.get(path) === text || parseRunning(text) === undefined) {
+        await rm(path, { force: true }).catch(() => undefined);
+      }
+    }
+    this.#written.clear();
+  }
+}
+
+/**
+ * Returns the token for the node at a URL if `whitewater cluster` runs it on this machine, as this user. Other servers never get the
+ * token: the host and the port must be those of the node, and the node's process must still run.
+ */
+export function findLocalToken(address: string): string | undefined {
+  const url = new URL(address);
+  // The nodes listen only there. Another user can have the same port at other loopback addresses, to which `localhost` may lead.
+  if (url.hostname !== '127.0.0.1') return undefined;
+  try {
+    return parseRunning(readFileSync(join(tokenFolder(), `${portOf(url)}.json`), 'utf8'))?.token;
+  } catch {
+    return undefined;
+  }
+}
+
+/** The URLs of the running nodes in the cluster of this user whose n1 has this port, so that commands work while n1 is down. */
+export function findLocalNodes(firstPort: number): readonly string[] {
+  try {
+    return readdirSync(tokenFolder())
+      .filter((name) => /^\d+\.json$/.test(name))
+      .filter((name) => parseRunning(readFileSync(join(tokenFolder(), name), 'utf8'))?.firstPort === firstPort)
+      .map((name) => `http://127.0.0.1:${Number.parseInt(name, 10)}`)
+      .sort();
+  } catch {
+    return [];
+  }
+}
+
+/** The running `whitewater host` and `whitewater join` commands of this user. */
+export function findHostedMachines(): readonly { readonly url: string; readonly token: string }[] {
+  try {
+    return readdirSync(tokenFolder())
+      .filter((name) => /^hosted-\d+\.json$/.test(name))
+      .flatMap((name) => parseRunning(readFileSync(join(tokenFolder(), name), 'utf8')) ?? [])
+      .map(({ hostedUrl = '', token }) => ({ url: hostedUrl, token }))
+      .sort((one, other) => one.url.localeCompare(other.url));
+  } catch {
+    return [];
+  }
+}
+
+function portOf({ port, protocol }: URL): string {
+  if (port !== '') return port;
+  return /^(?:https|wss):$/.test(protocol) ? '443' : '80';
+}
+
+/** Returns undefined if the text is invalid, or if the node's process has ended. */
+function parseRunning(text: string): SavedToken | undefined {
+  try {
+    const saved = v.parse(savedTokenSchema, JSON.parse(text));
+    // Fails if there is no such process, or if it belongs to another user.
+    process.kill(saved.pid, 0);
+    return startTimeOf(saved.pid) === saved.startedAt ? saved : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+/** Distinguishes a process from later ones with the same id. Works only on Linux, elsewhere returns undefined. */
+function startTimeOf(pid: number): string | undefined {
+  try {
+    const text = readFileSync(`/proc/${pid}/stat`, 'latin1');
+    // Field 22. The second one is the program's name in parentheses, which can contain spaces.
+    return text.slice(text.lastIndexOf(')') + 2).split(' ')[19];
+  } catch {
+    return undefined;
+  }
+}

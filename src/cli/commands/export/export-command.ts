@@ -1,0 +1,212 @@
+import { InvalidArgumentError, Option } from 'commander';
+import { type EventKind, eventKinds } from '../../../timeline/describe/describe.ts';
+import { describeSize, type FormatName, formatNames, formatOf, prepareExport } from '../../../timeline/export/formats.ts';
+import { Timeline } from '../../../timeline/timeline.ts';
+import type { ReadOptions } from '../../../check/traces/trace.ts';
+import { readInputFile, recordingOf, timeUnitOption } from '../../files/recording.ts';
+import { type AddCommand, EXIT, type OutputOptions, printResult, reportError, type Terminal } from '../../terminal/terminal.ts';
+import { listed, pluralize } from '../../../base/text.ts';
+import { writeOutput } from '../../files/output-files.ts';
+import { checkTimeline } from '../../../check/check-timeline.ts';
+import { encodeLink } from '../../../cluster/run/run-link.ts';
+import type { Run } from '../../../timeline/run/run.ts';
+import { DEFAULT_PAGE_PORT } from '../../page/page-errors.ts';
+import { describeEmptyRange, findAbsentActors } from './export-selection.ts';
+import { helpText } from '../../help/help-text.ts';
+import { splitList } from '../../terminal/shell-words.ts';
+
+/** The most events that an export can hold. Of longer runs, these are the last ones up to --to. */
+const MAX_EXPORTED_EVENTS = 1_000_000;
+
+interface ExportFlags extends OutputOptions, ReadOptions {
+  readonly format: FormatName;
+  readonly output?: string;
+  readonly from?: number;
+  readonly to?: number;
+  readonly actors?: readonly string[];
+  readonly kinds?: readonly EventKind[];
+  readonly heartbeats?: boolean;
+  readonly key?: string;
+  readonly node?: string;
+  readonly playground: string;
+}
+
+const help = `
+Formats:
+${formatNames.map((name) => `  ${name.padEnd(10)}${labelOf(formatOf(name))}. ${formatOf(name).hint}`).join('\n')}
+
+Kinds of events:
+${eventKinds.map(({ id, meaning }) => `  ${id.padEnd(13)}${meaning}`).join('\n')}
+
+A run is played again, so its export is complete. Times are virtual milliseconds since the start.`;
+
+/** `whitewater export FILE --format NAME`: writes a run or a trace as a report, or for other tools. */
+export const addExportCommand: AddCommand = (program, terminal, exit) => {
+  program
+    .command('export')
+    .description('Write a run or a trace as a report, or in the format of another tool')
+    .argument('<file>', 'run, timeline, Raft trace or ShiViz log; - for standard input')
+    .addOption(new Option('--format <name>', 'format of the output').choices(formatNames).makeOptionMandatory())
+    .option('--output <path>', 'file to write (default: standard output)')
+    .option('--from <ms>', 'leave out earlier events', parseMoment)
+    .option('--to <ms>', 'leave out later events', parseMoment)
+    .option('--actors <names>', 'only events of these nodes and clients, such as n1,n2,clients', parseNames)
+    .option('--kinds <names>', 'only events of these kinds (default: those that suit the format)', parseKinds)
+    .option('--heartbeats', 'include heartbeats and timers (default: if they suit the format)')
+    .option('--no-heartbeats', 'leave them out')
+    .option('--key <key>', 'key for the format knossos (default: that with the most requests and no append)')
+    .option('--node <name>', 'node for the formats logs, metadata and dump (default: the first)')
+    .option(
+      '--playground <url>',
+      'page that the link in a report opens',
+      parsePage,
+      `http://localhost:${DEFAULT_PAGE_PORT}/`,
+    )
+    .addOption(timeUnitOption())
+    .option('--json', 'print the result as JSON; needs --output')
+    .addHelpText('after', helpText(help))
+    .action(async (file: string, flags: ExportFlags) => {
+      exit(await exportFile(file, flags, terminal));
+    });
+};
+
+const refusals = {
+  history:
+    'This is a history of clients, which has no events to export. whitewater check says whether it is linearizable.',
+  story:
+    'This is a story, which has no events to export. Play it in the playground and save its run, or check it with whitewater check.',
+  unknown: 'The file is neither a run, a timeline, a Raft trace nor a ShiViz log.',
+} as const;
+
+/** Says which option does not go with the others. */
+function findConflict({ format, json, output, key, node, actors, from, kinds }: ExportFlags): string | undefined {
+  const { hasOneKey = false, hasOneNode = false, isState = false } = formatOf(format);
+  if (json === true && output === undefined) {
+    return '--json needs --output, because the export itself goes to standard output.';
+  }
+  if (key !== undefined && !hasOneKey) return '--key needs --format knossos.';
+  if (node !== undefined && !hasOneNode) return '--node needs --format logs, metadata or dump.';
+  if (actors !== undefined && hasOneNode) return `--format ${format} takes --node in place of --actors.`;
+  if ((from ?? kinds) !== undefined && isState) {
+    return `--format ${format} is the state at the time of --to, so it takes neither --from nor --kinds.`;
+  }
+  return undefined;
+}
+
+async function exportFile(file: string, flags: ExportFlags, terminal: Terminal): Promise<number> {
+  const { format, output, from, to, actors, kinds, heartbeats, key, node } = flags;
+  const fail = (message: string): number => reportError(terminal, flags, message, EXIT.invalid);
+  const conflict = findConflict(flags);
+  if (conflict !== undefined) return fail(conflict);
+  const read = await readInputFile(file, flags, terminal);
+  if (read.type === 'error') return fail(read.error);
+  if ('text' in read) return fail(refusals[read.type]);
+  const recording = recordingOf(read, terminal);
+  if (recording.remark !== undefined) terminal.note(`Note: ${recording.remark}\n`);
+  const names = Object.entries(recording.names).map(([node, name]) => `${node} is ${name}`);
+  if (names.length > 0) terminal.note(`Note: ${listed(names)}.\n`);
+  const timeline = new Timeline(recording.config, { maxEvents: MAX_EXPORTED_EVENTS });
+  const toUs = to === undefined ? undefined : to * 1_000;
+  const seen = new Set<string>();
+  for (const part of recording.events) {
+    for (const { actor, atUs } of part) if (atUs <= (toUs ?? Infinity)) seen.add(actor);
+    timeline.append(part);
+    if (toUs !== undefined && (part.at(-1)?.atUs ?? 0) > toUs) break;
+  }
+  const filter = { fromUs: from === undefined ? undefined : from * 1_000, toUs, actors, kinds, heartbeats, key, node };
+  const run = read.type === 'run' ? read.run.run : undefined;
+  const { isReport = false } = formatOf(format);
+  const emptyRange = describeEmptyRange(filter, run?.untilUs ?? timeline.view.atUs, isReport);
+  if (emptyRange !== undefined) return fail(emptyRange);
+  const absent = findAbsentActors(filter, new Set([...timeline.view.world.nodes, ...seen]));
+  if (absent?.areAll === true) return fail(absent.message);
+  if (absent !== undefined) terminal.note(`Note: ${absent.message}\n`);
+  const prepared = prepareExport(timeline, {
+    format,
+    filter,
+    seed: recording.seed,
+    provenance: recording,
+    untilUs: run?.untilUs,
+    ...(isReport && {
+      checked: finish(checkTimeline(timeline, { file: recording })),
+      run,
+      link: run && (await linkTo(run, flags, terminal)),
+    }),
+  });
+  if ('error' in prepared) return fail(prepared.error);
+  if (prepared.remark !== undefined) terminal.note(`Note: ${prepared.remark}\n`);
+  let events = 0;
+  let bytes = 0;
+  const texts = function* (): Generator<string, void, void> {
+    for (const piece of prepared.pieces) {
+      ({ events } = piece);
+      bytes += Buffer.byteLength(piece.text);
+      yield piece.text;
+    }
+  };
+  if (output === undefined) for (const text of texts()) terminal.out(text);
+  else {
+    const problem = writeOutput({ path: output, inputs: [file] }, texts());
+    if (problem !== undefined) return fail(problem);
+    printResult(
+      terminal,
+      flags,
+      { events, bytes, output, note: recording.remark },
+      `${output}: ${describeSize(format, events, bytes)}\n`,
+    );
+  }
+  const { slowFrom = Infinity } = formatOf(format);
+  if (events > slowFrom) {
+    terminal.note(
+      `Note: ${pluralize(events, 'event')} can take very long to open. ${labelOf(formatOf(format))}: choose fewer with --from and --to.\n`,
+    );
+  }
+  return EXIT.ok;
+}
+
+function finish<Result>(steps: Generator<undefined, Result, void>): Result {
+  for (;;) {
+    const step = steps.next();
+    if (step.done === true) return step.value;
+  }
+}
+
+async function linkTo(run: Run, { playground }: ExportFlags, terminal: Terminal): Promise<string | undefined> {
+  const link = await encodeLink(run, { moment: { atUs: run.untilUs } });
+  if (link === undefined) {
+    terminal.note('Note: The run is too long for a link, so the report has none. Open its file in the playground.\n');
+  }
+  return link && `${playground}#${link}`;
+}
+
+function parsePage(text: string): string {
+  const url = URL.canParse(text) ? new URL(text) : undefined;
+  if (url?.protocol === 'http:' || url?.protocol === 'https:') return url.origin + url.pathname;
+  throw new InvalidArgumentError('It must be an address that begins with http:// or https://.');
+}
+
+function parseMoment(text: string): number {
+  const moment = Number(text);
+  if (text.trim() !== '' && Number.isFinite(moment)) return moment;
+  throw new InvalidArgumentError('It must be a number of milliseconds.');
+}
+
+function parseNames(text: string): readonly string[] {
+  const names = splitList(text);
+  if (names.every((name) => /^(?:[nc][1-9]\d*|cluster|clients)$/.test(name))) return names;
+  throw new InvalidArgumentError('It must be a list such as n1,n2,clients.');
+}
+
+function parseKinds(text: string): readonly EventKind[] {
+  return splitList(text).map((name) => {
+    const kind = eventKinds.find(({ id }) => id === name);
+    if (kind === undefined) {
+      throw new InvalidArgumentError(`It must be a list of ${eventKinds.map(({ id }) => id).join(', ')}.`);
+    }
+    return kind.id;
+  });
+}
+
+function labelOf({ subject, encoding }: ReturnType<typeof formatOf>): string {
+  return encoding === undefined ? subject : `${subject} (${encoding})`;
+}

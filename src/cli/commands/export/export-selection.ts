@@ -1,0 +1,35 @@
+import { listed } from '../../../base/text.ts';
+import type { ExportFilter } from '../../../timeline/export/excerpt.ts';
+
+// An export of nothing looks like a run in which nothing went wrong, so options that select nothing are refused.
+
+/** One moment can have events, but a report measures faults by their duration, so it needs more than a moment. */
+export function describeEmptyRange(
+  { fromUs, toUs }: ExportFilter,
+  endUs: number,
+  isReport: boolean,
+): string | undefined {
+  if ((fromUs ?? toUs) === undefined) return undefined;
+  const lengthUs = Math.min(toUs ?? endUs, endUs) - Math.max(fromUs ?? 0, 0);
+  if (lengthUs > 0 || (lengthUs === 0 && !isReport)) return undefined;
+  const flags = [
+    ...(fromUs === undefined ? [] : [`--from ${fromUs / 1_000}`]),
+    ...(toUs === undefined ? [] : [`--to ${toUs / 1_000}`]),
+  ];
+  return `${flags.join(' ')} selects no time of the run, which lasts from 0 to ${endUs / 1_000} ms.`;
+}
+
+/** Names the chosen nodes and clients that are not among those of the run. */
+export function findAbsentActors(
+  { actors = [], toUs }: ExportFilter,
+  present: ReadonlySet<string>,
+): { readonly message: string; readonly areAll: boolean } | undefined {
+  const isSingle = (actor: string): boolean => actor !== 'cluster' && actor !== 'clients';
+  const absent = actors.filter((actor) => isSingle(actor) && !present.has(actor));
+  if (absent.length === 0) return undefined;
+  const subject = toUs === undefined ? 'The run' : 'Up to that time, the run';
+  return {
+    message: `${subject} has no ${absent.join(' or ')}, only ${listed([...present].filter(isSingle))}.`,
+    areAll: absent.length === actors.length,
+  };
+}

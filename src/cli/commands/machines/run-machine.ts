@@ -1,0 +1,267 @@
+import { hostname } from 'node:os';
+import { resolve } from 'node:path';
+import { TWO_VOTERS } from '../../../attach/hosted/attendance.ts';
+import { formatInvitation, TRUST_WARNING } from '../../../attach/hosted/invitation.ts';
+import { cleanName, findGuest, type Roster } from '../../../attach/hosted/roster.ts';
+import { errorMessage } from '../../../base/errors.ts';
+import { GuestMachine, type Joined } from '../../../ops/hosted/guest.ts';
+import { Host } from '../../../ops/hosted/host.ts';
+import { answerLeave } from '../../../ops/hosted/leave.ts';
+import { MachineStartError } from '../../../ops/hosted/machine-folder.ts';
+import type { Machine, MachineNews } from '../../../ops/hosted/machine.ts';
+import { MembersClient } from '../../../ops/hosted/members-client.ts';
+import { watchStandings } from '../../../ops/hosted/node-standing.ts';
+import { chooseNetwork, listNetworks } from '../../../ops/hosted/own-address.ts';
+import { codeOf, describeFolderError } from '../../../server/system/system-errors.ts';
+import { createPageOpener, describeHostPage, type HostPageFlags } from './host-page.ts';
+import { LocalTokens } from '../../client/local-tokens.ts';
+import { describeArrival, describeMachineNews, describeStanding } from './machine-news.ts';
+import { describeDepartures, tellAttendance } from './member-news.ts';
+import { drawQrCode } from '../../terminal/qr-code.ts';
+import { readInvitation } from './read-invitation.ts';
+import { defaultData, describeKeptSeat } from './run-leave.ts';
+import { onStopSignal } from '../../terminal/signals.ts';
+import { EXIT, type OutputOptions, printResult, reportError, type Terminal } from '../../terminal/terminal.ts';
+
+interface MachineFlags extends OutputOptions {
+  readonly name?: string;
+  readonly address?: string;
+  readonly port?: number;
+  readonly data?: string;
+}
+
+export interface HostFlags extends MachineFlags, HostPageFlags {
+  readonly nodes?: number;
+  readonly new?: boolean;
+}
+
+export type JoinFlags = MachineFlags;
+
+/** `whitewater host`. Resolves to the exit code. */
+export async function runHost(flags: HostFlags, release: string, terminal: Terminal): Promise<number> {
+  const chosen = flags.address === undefined ? chooseNetwork(listNetworks()) : { host: flags.address };
+  if ('error' in chosen) return reportError(terminal, flags, chosen.error, EXIT.invalid);
+  if (chosen.note !== undefined) terminal.note(`${chosen.note}\n`);
+  const session = new MachineRun(flags, terminal);
+  const openPage = createPageOpener(flags, () => host.codes.create());
+  const host: Host = new Host({
+    ...session.options,
+    name: flags.name,
+    defaultName: nameThisMachine(),
+    isNew: flags.new === true,
+    host: chosen.host,
+    nodes: flags.nodes,
+    release,
+    onMoved: async (machine, folder) => {
+      await session.tellMove(machine);
+      printInvitation(terminal, flags, machine, folder);
+      openPage(machine);
+    },
+    onRoster: (roster, before) => {
+      printArrivals(terminal, flags, roster, before);
+      for (const text of describeDepartures(roster, before)) session.options.onNote(text);
+    },
+    onStarted: async (machine, folder, isContinued) => {
+      printInvitation(terminal, flags, machine, folder);
+      openPage(machine);
+      session.tellStandings(machine);
+      tellAttendance(machine, isContinued, session.options.onNote);
+      await session.saveToken(machine);
+    },
+  });
+  return session.run(
+    () => host.start(),
+    () => host.stop(),
+  );
+}
+
+/** `whitewater join`. Resolves to the exit code. */
+export async function runJoin(
+  words: readonly string[],
+  flags: JoinFlags,
+  release: string,
+  terminal: Terminal,
+): Promise<number> {
+  const invitation = await readInvitation(words, terminal);
+  if ('error' in invitation) return reportError(terminal, flags, invitation.error, EXIT.invalid);
+  const session = new MachineRun(flags, terminal);
+  const guest = new GuestMachine({
+    ...session.options,
+    invitation,
+    isDefaultData: flags.data === undefined,
+    name: flags.name,
+    defaultName: nameThisMachine(),
+    host: flags.address,
+    onMoved: (machine) => session.tellMove(machine),
+    release,
+    handleLeave: async (machine, key, caller) => {
+      const removal = await answerLeave(machine, key, caller);
+      // The answer has to reach the caller first.
+      if (removal.type === 'removed') {
+        if (caller.signal.aborted) session.end();
+        else caller.signal.addEventListener('abort', () => session.end());
+      }
+      return removal;
+    },
+  });
+  let joined: Joined | undefined;
+  const start = async (): Promise<void> => {
+    terminal.progress(`Joining the cluster at ${invitation.address} …`);
+    joined = await guest.start();
+    const { machine } = joined;
+    await session.saveToken(machine);
+    printJoined(terminal, flags, joined);
+    session.tellStandings(machine);
+    await warnOfTwoVoters(new MembersClient(machine), terminal);
+  };
+  return session.run(start, async () => {
+    await guest.stop();
+    if (joined !== undefined) terminal.note(await describeKeptSeat({ ...joined, saved: joined.machine.saved }));
+  });
+}
+
+/** The parts that both commands share, from the start to Ctrl-C. */
+class MachineRun {
+  readonly options;
+  readonly #flags: MachineFlags;
+  readonly #terminal: Terminal;
+  readonly #signals = onStopSignal();
+  readonly #tokens = new LocalTokens();
+
+  constructor(flags: MachineFlags, terminal: Terminal) {
+    this.#flags = flags;
+    this.#terminal = terminal;
+    this.options = {
+      data: flags.data === undefined ? defaultData() : resolve(flags.data),
+      port: flags.port,
+      fixed: { host: flags.address !== undefined, port: flags.port !== undefined },
+      onNews: (news: MachineNews, { hostSecret }: Machine): void =>
+        terminal.note(`${describeMachineNews(news, hostSecret !== undefined)}\n`),
+      program: process.argv[1] ?? '',
+      onNote: (note: string): void => terminal.note(`${note}\n`),
+    };
+  }
+
+  async run(start: () => Promise<void>, stop: () => Promise<void>): Promise<number> {
+    const { stopped } = this.#signals;
+    try {
+      await Promise.race([stopped, start()]);
+      await stopped;
+      return EXIT.ok;
+    } catch (error) {
+      if (error instanceof MachineStartError) {
+        const codes = { invalid: EXIT.invalid, refused: EXIT.no, unreachable: EXIT.unavailable };
+        return reportError(this.#terminal, this.#flags, error.message, codes[error.kind]);
+      }
+      if (codeOf(error) === undefined) throw error;
+      return reportError(this.#terminal, this.#flags, describeFolderError(this.options.data, error), EXIT.invalid);
+    } finally {
+      await stop();
+      await this.#tokens.clear();
+    }
+  }
+
+  tellStandings(machine: Machine): void {
+    watchStandings(machine, (change) =>
+      this.options.onNote(describeStanding(change, machine.hostSecret !== undefined)),
+    );
+  }
+
+  async tellMove(machine: Machine): Promise<void> {
+    await this.saveToken(machine);
+    const { address = '', nodes: own = [] } = machine.place ?? {};
+    const page = formatInvitation({ address, secret: machine.secret });
+    const nodes = own.map((node) => ({ node: node.id, url: `http://${node.address}` }));
+    const next =
+      machine.hostSecret === undefined ? `The page on this machine: ${page}` : 'New devices need the new invitation.';
+    const text = `This machine has moved to its new address ${address}.\n${next}\n`;
+    printResult(this.#terminal, this.#flags, { type: 'moved', address, page, nodes }, text);
+  }
+
+  /** Ends the command as Ctrl-C does. */
+  end(): void {
+    this.#signals.stop();
+  }
+
+  /** Lets the other commands of this user find the cluster. */
+  async saveToken({ place, secret }: Machine): Promise<void> {
+    try {
+      await this.#tokens.saveHosted(`http://${place?.address ?? ''}`, secret);
+    } catch (error) {
+      this.#terminal.note(
+        `Other commands need --url INVITATION, because the secret could not be saved: ${errorMessage(error)}\n`,
+      );
+    }
+  }
+}
+
+function printInvitation(
+  terminal: Terminal,
+  flags: HostFlags,
+  { place, secret, hostSecret }: Machine,
+  folder: string,
+): void {
+  const invited = { address: place?.address ?? '', secret };
+  const [invitation, page] = [formatInvitation(invited), formatInvitation(invited, hostSecret)];
+  const lines = [
+    'Join from a phone or a browser on this network:',
+    drawQrCode(invitation, terminal),
+    `  ${invitation}`,
+    '',
+    'Or from a terminal on another machine:',
+    `  whitewater join "${invitation}"`,
+    '',
+    TRUST_WARNING,
+    '',
+    describeHostPage(flags, page),
+    `Data: ${folder}. Press Ctrl-C to stop.`,
+  ];
+  const nodes = place?.nodes.map(({ id, address }) => ({ node: id, url: `http://${address}` }));
+  printResult(terminal, flags, { type: 'hosting', invitation, page, nodes, folder }, `${lines.join('\n')}\n`);
+}
+
+function printJoined(terminal: Terminal, flags: OutputOptions, joined: Joined): void {
+  const { machine, folder, isNew, isOldCluster, standing } = joined;
+  const { id: node = '', name = '', address = '', nodes: [own] = [] } = machine.place ?? {};
+  const page = formatInvitation({ address, secret: machine.secret });
+  const lines = [
+    describeArrival(joined, name, node),
+    `The page on this machine: ${page}`,
+    TRUST_WARNING,
+    `Data: ${folder}. Press Ctrl-C to stop. The same command brings ${node} back.`,
+  ];
+  const url = `http://${own?.address ?? address}`;
+  const fact = {
+    type: 'joined',
+    node,
+    name,
+    isNew,
+    url,
+    page,
+    folder,
+    isOldCluster,
+    hasLostData: standing === 'empty',
+  };
+  printResult(terminal, flags, fact, `${lines.join('\n')}\n`);
+}
+
+function printArrivals(terminal: Terminal, flags: OutputOptions, { list }: Roster, before: Roster): void {
+  const arrived = list.guests.filter(
+    ({ id, state }) => state === 'member' && findGuest(before.list, id)?.state !== 'member',
+  );
+  for (const { id: node, name, publicKey } of arrived) {
+    const role = publicKey === undefined ? 'learner' : 'voter';
+    printResult(terminal, flags, { type: 'joined', node, name, role }, `${name} has joined as ${node}, a ${role}.\n`);
+  }
+}
+
+async function warnOfTwoVoters(client: MembersClient, terminal: Terminal): Promise<void> {
+  const roles = [...((await client.read())?.roles.values() ?? [])];
+  if (roles.filter((role) => role === 'voter').length === 2 && !roles.includes('joining')) {
+    terminal.note(`${TWO_VOTERS}\n`);
+  }
+}
+
+function nameThisMachine(): string {
+  return cleanName(hostname().split('.')[0] ?? '') || 'machine';
+}

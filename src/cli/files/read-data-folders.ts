@@ -1,0 +1,44 @@
+import { mkdtemp, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import {
+  type FoundDisk,
+  isOutOfSpace,
+  type LeftOut,
+  readDisk,
+  type ReadDiskOptions,
+} from '../../ops/recovery/read-disks.ts';
+import { describeFolderError } from '../../server/system/system-errors.ts';
+import { CommandError } from '../client/connection.ts';
+import { withDraft } from '../terminal/signals.ts';
+import { EXIT, type Terminal } from '../terminal/terminal.ts';
+
+/** Reads the folders of stopped nodes from temporary copies. Throws a CommandError if there is no room for a copy. */
+export async function readDataFolders(
+  folders: readonly string[],
+  terminal: Terminal,
+  options: ReadDiskOptions = {},
+): Promise<{ readonly found: readonly FoundDisk[]; readonly leftOut: readonly LeftOut[] }> {
+  const found: FoundDisk[] = [];
+  const leftOut: LeftOut[] = [];
+  const scratch = await mkdtemp(join(tmpdir(), 'whitewater-recover-')).catch((error: unknown) => {
+    throw new CommandError(describeFolderError(tmpdir(), error), EXIT.invalid);
+  });
+  try {
+    await withDraft(terminal, scratch, 'Interrupted. Nothing was changed.', async () => {
+      for (const folder of folders) {
+        terminal.progress(`Reading ${folder} …`);
+        const read = await readDisk(folder, join(scratch, 'copy'), options);
+        if ('reason' in read) leftOut.push(read);
+        else found.push(read);
+      }
+    });
+  } catch (error) {
+    if (!isOutOfSpace(error)) throw error;
+    const problem = `The disk of ${tmpdir()} has no space for a copy of the folders.`;
+    throw new CommandError(`${problem} Set TMPDIR to a folder on a larger disk.`, EXIT.invalid);
+  } finally {
+    await rm(scratch, { recursive: true, force: true });
+  }
+  return { found, leftOut };
+}

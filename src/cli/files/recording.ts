@@ -1,0 +1,98 @@
+import { open } from 'node:fs/promises';
+import { Option } from 'commander';
+import { type InvariantName, invariantNames } from '../../check/invariants/invariant-catalog.ts';
+import { FILE_TOO_LARGE, MAX_FILE_BYTES, type ReadFile, readFile } from '../../check/read-file.ts';
+import { type ReadOptions, timeUnits } from '../../check/traces/trace.ts';
+import type { NodeId } from '../../raft/types.ts';
+import { playInParts } from '../../sim/simulator.ts';
+import type { RecordedFailure } from '../../timeline/describe/recorded-failure.ts';
+import type { TimelineEvent } from '../../timeline/events/event.ts';
+import type { Origin } from '../../timeline/events/origin.ts';
+import type { Run, RunConfig } from '../../timeline/run/run.ts';
+import { durationOf } from '../../base/text.ts';
+import type { Terminal } from '../terminal/terminal.ts';
+import { describeReadError } from '../../server/system/system-errors.ts';
+
+/** The events of a run that is played, or of a trace. */
+export interface Recording {
+  /** Continues "This is …". */
+  readonly format: string;
+  readonly origin: Origin;
+  readonly seed: number;
+  readonly config: RunConfig;
+  readonly names: Readonly<Record<NodeId, string>>;
+  readonly invariants: readonly InvariantName[];
+  readonly isPartial: boolean;
+  readonly remark?: string;
+  readonly examFailure?: RecordedFailure;
+  /** The name of each node's device, in a cluster of `whitewater host`. */
+  readonly deviceNames?: Readonly<Record<string, string>>;
+  /** In parts. */
+  readonly events: Iterable<readonly TimelineEvent[]>;
+}
+
+/** A run is played while its events are taken. */
+export function recordingOf(read: Extract<ReadFile, { type: 'run' | 'trace' }>, terminal: Terminal): Recording {
+  if (read.type === 'trace') return { ...read.trace, events: [read.trace.events] };
+  const { run, remark } = read.run;
+  const { seed, config } = run;
+  return {
+    format: 'a run',
+    origin: 'simulator',
+    seed,
+    config,
+    names: {},
+    invariants: invariantNames,
+    isPartial: false,
+    ...(remark !== undefined && { remark }),
+    events: playWithProgress(run, terminal),
+  };
+}
+
+/** How often progress is shown. A short run shows none. */
+const PROGRESS_MS = 250;
+
+/** Ctrl-C ends the process at once, because the commands that play a run do not listen for it. */
+function* playWithProgress(run: Run, terminal: Terminal): Generator<readonly TimelineEvent[], void, void> {
+  let shownMs = performance.now();
+  let playedUs = 0;
+  try {
+    for (const part of playInParts(run)) {
+      yield part;
+      playedUs = part.at(-1)?.atUs ?? playedUs;
+      if (performance.now() - shownMs < PROGRESS_MS) continue;
+      shownMs = performance.now();
+      terminal.progress(`Playing the run: ${durationOf(playedUs)} of ${durationOf(run.untilUs)}. Ctrl-C stops.`);
+    }
+  } finally {
+    terminal.progress('');
+  }
+}
+
+export function timeUnitOption(): Option {
+  return new Option('--time-unit <unit>', 'unit of the times in a Raft trace (default: inferred)').choices(timeUnits);
+}
+
+/** Reads a file, or standard input for `-`. */
+export async function readInputFile(file: string, options: ReadOptions, terminal: Terminal): Promise<ReadFile> {
+  const bytes = await readInputBytes(file, terminal);
+  return 'error' in bytes ? { type: 'error', error: bytes.error } : readFile(bytes, options);
+}
+
+export function readInputBytes(file: string, terminal: Terminal): Promise<Uint8Array | { readonly error: string }> {
+  return file === '-' ? terminal.readInput(MAX_FILE_BYTES) : readBytes(file);
+}
+
+async function readBytes(path: string): Promise<Uint8Array | { readonly error: string }> {
+  try {
+    const file = await open(path);
+    try {
+      const { size } = await file.stat();
+      return size > MAX_FILE_BYTES ? { error: FILE_TOO_LARGE } : await file.readFile();
+    } finally {
+      await file.close();
+    }
+  } catch (error) {
+    return { error: describeReadError(path, error) };
+  }
+}
