@@ -52,7 +52,7 @@ export default defineConfig({
       // A mock does not reach modules that an earlier file has loaded, so these files get modules of their own.
       { plugins: [react()], extends: true, test: { ...select('mocking'), setupFiles: domSetupFiles } },
       // A real browser on the built site: run `npm run build` first.
-      { extends: true, test: { ...select('e2e'), globalSetup: ['test/e2e/serve-dist.ts'] } },
+      { extends: true, test: { ...select('e2e'), globalSetup: ['test/e2e/support/serve-dist.ts'] } },
     ],
   },
 });

@@ -1,5 +1,5 @@
 import type { Page } from 'playwright-core';
-import { retype, verdictOf } from '../test/e2e/build-editor.ts';
+import { retype, verdictOf } from '../test/e2e/support/build-editor.ts';
 import { withBuiltSite } from './page-site.ts';
 import { median, type Report } from './report.ts';
 

@@ -7,7 +7,7 @@ import { createInterface } from 'node:readline';
 import { promisify } from 'node:util';
 import * as v from 'valibot';
 import { findFreePorts } from '../src/server/net/free-ports.ts';
-import { openAndCountBytes } from '../test/e2e/fetched-bytes.ts';
+import { openAndCountBytes } from '../test/e2e/support/fetched-bytes.ts';
 import { launchChromium } from './page-site.ts';
 import type { Report } from './report.ts';
 

@@ -11,7 +11,7 @@ it.each([
   ['test/raft/commit.test.ts', 'quick'],
   ['test/server/system/locks.test.ts', 'quick'],
   ['test/ui/header.system.test.tsx', 'system'],
-  ['test/e2e/map.slow.test.ts', 'slow'],
+  ['test/e2e/play/map.slow.test.ts', 'slow'],
 ])('%s is in the tier %s', (path, tier) => {
   expect(tierOf(path)).toBe(tier);
 });

@@ -1,0 +1,82 @@
+import type { Page } from 'playwright-core';
+import { expect, it } from 'vitest';
+import { encodeLink } from '../../../src/cluster/run/run-link.ts';
+import { newClusterConfig, RUN_VERSION } from '../../../src/timeline/run/run.ts';
+import { getEvents, getStatus, openPlayground, runCommand, waitForStatus } from '../support/playground.ts';
+
+const viewport = { width: 1280, height: 720 };
+
+const readFontPx = (page: Page): Promise<number> =>
+  page.locator('.time').evaluate((element) => Number.parseFloat(getComputedStyle(element).fontSize));
+const readShownMs = async (page: Page): Promise<number> =>
+  1_000 * Number.parseFloat(await page.locator('.clock-time').innerText());
+
+/** Presses the key, and waits until the page has paused at another moment. Returns that moment in milliseconds. */
+async function click(page: Page, key: string): Promise<number> {
+  const beforeMs = await readShownMs(page);
+  await page.keyboard.press(key);
+  await expect.poll(() => readShownMs(page)).not.toBe(beforeMs);
+  await page.locator('.clock-play[aria-label=Play]').waitFor();
+  await getStatus(page);
+  await page.evaluate(() => new Promise(requestAnimationFrame));
+  return readShownMs(page);
+}
+
+it('presents in large type until Escape, also after a reload', async () => {
+  const { page } = await openPlayground({ viewport });
+  await page.getByRole('button', { name: 'More', exact: true }).click();
+  await page.getByRole('menuitem', { name: 'Present' }).click();
+  await page.reload();
+  await page.getByRole('button', { name: 'Next moment' }).waitFor();
+  expect(await readFontPx(page)).toBe(18);
+  expect(await page.locator('html').evaluate((html) => [html.scrollWidth, html.scrollHeight])).toEqual([1280, 720]);
+  await page.keyboard.press('?');
+  await page.getByRole('dialog').getByRole('button', { name: 'Close' }).press('Escape');
+  await page.getByRole('dialog').waitFor({ state: 'detached' });
+  expect(await readFontPx(page)).toBe(18);
+  await page.keyboard.press('Escape');
+  expect(await readFontPx(page)).toBe(14);
+});
+
+it('pauses at the commit of a write while the write box has the focus, and says when the cluster is idle', async () => {
+  const { page, pageErrors } = await openPlayground({ viewport, path: '?present' });
+  await page.getByRole('button', { name: 'Next moment' }).waitFor();
+  await waitForStatus(page, 'all nodes have committed', ({ nodes }) => nodes.every((node) => node.commitIndex > 0));
+  await page.keyboard.press('PageDown');
+  await page.getByText('No election or commit is coming.').first().waitFor();
+  await runCommand(page, 'x=5');
+  const shownMs = await click(page, 'PageDown');
+  const commits = (await getEvents(page)).filter(
+    ({ event }) => event.type === 'commit-advanced' && event.rule === 'commit-majority',
+  );
+  expect(commits.length).toBeGreaterThan(1);
+  expect(Math.abs(shownMs - (commits.at(-1)?.atUs ?? 0) / 1_000)).toBeLessThan(16);
+  expect((await getStatus(page)).nodes.some(({ store }) => store['x'] === '5')).toBe(true);
+  expect(pageErrors).toEqual([]);
+});
+
+it('goes through the elections and the fault of a recorded run, and back', async () => {
+  const actions = [{ atUs: 3_000_000, action: { type: 'kill', node: 'n1' } }] as const;
+  const run = {
+    format: 'whitewater-run',
+    version: RUN_VERSION,
+    seed: 77,
+    config: newClusterConfig,
+    actions,
+    untilUs: 4_000_000,
+  } as const;
+  const link = await encodeLink({ ...run, actions: [], untilUs: 0 }, { moment: { atUs: 0 } });
+  const { page } = await openPlayground({ viewport, path: `?present#${link}` });
+  await page.getByRole('button', { name: 'Next moment' }).waitFor();
+  await page.evaluate((recorded) => whitewater.load(recorded), run);
+  for (const type of ['became-candidate', 'became-leader', 'commit-advanced', 'action']) {
+    const shownMs = await click(page, 'PageDown');
+    const first = (await getEvents(page)).find(({ event }) => event.type === type);
+    expect(Math.abs(shownMs - (first?.atUs ?? 0) / 1_000), type).toBeLessThan(16);
+  }
+  const commitMs = await click(page, 'PageUp');
+  expect(commitMs).toBeLessThan(1_000);
+  expect(await click(page, 'ArrowLeft')).toBeLessThan(commitMs);
+  expect(await click(page, 'ArrowRight')).toBe(commitMs);
+  expect(await click(page, 'PageDown')).toBe(3_000);
+});

@@ -1,0 +1,130 @@
+import { readFile } from 'node:fs/promises';
+import { expect, it } from 'vitest';
+import { getRun, getStatus, openPlayground } from '../support/playground.ts';
+
+it('plots how long there is no leader after a crash, and opens a run that shows one', async () => {
+  const { page, consoleErrors, pageErrors } = await openPlayground({
+    path: '?lab=timeouts&nodes=3&latency=0.5&sync=0.2&timeout=100-200',
+    viewport: { width: 1440, height: 900 },
+  });
+  const results = page.getByRole('region', { name: 'Results' });
+  const row = results.getByRole('row', { name: /^100–200 ms/ });
+  await expect.poll(async () => Number(await row.getByRole('cell').first().textContent())).toBeGreaterThan(10);
+  expect(await results.getByRole('img').locator('path.lab-line').count()).toBe(5);
+  await row.getByRole('button', { name: 'Watch a typical run' }).click();
+  await expect.poll(async () => (await getRun(page)).config.electionTimeoutMs).toEqual({ min: 100, max: 200 });
+  expect(new URL(page.url())).toMatchObject({ search: '', hash: '' });
+  await page.getByRole('region', { name: 'Cluster', exact: true }).waitFor();
+  await page.goBack();
+  await row.waitFor();
+  expect([...consoleErrors, ...pageErrors]).toEqual([]);
+});
+
+it('moves the focus from Stop to Measure, and keeps it there', async () => {
+  const { page, consoleErrors, pageErrors } = await openPlayground({
+    path: '?lab=size&nodes=5&latency=0.5&sync=0.2',
+    viewport: { width: 1440, height: 900 },
+  });
+  await page.getByRole('button', { name: 'Stop', exact: true }).focus();
+  for (const next of ['Measure', 'Measuring']) {
+    await page.keyboard.press('Enter');
+    await page.getByRole('button', { name: next, exact: true }).waitFor();
+    expect(await page.evaluate(() => document.activeElement?.textContent)).toBe(next);
+  }
+  expect([...consoleErrors, ...pageErrors]).toEqual([]);
+});
+
+it('measures the settings of the cluster when it is opened from its timeouts', async () => {
+  const { page } = await openPlayground({ viewport: { width: 1366, height: 640 } });
+  const timing = { electionTimeoutMs: { min: 1_000, max: 2_000 }, heartbeatMs: 100 };
+  await page.evaluate((all) => whitewater.act({ type: 'set-timing', nodes: undefined, ...all }), timing);
+  await page.getByRole('button', { name: 'Search' }).click();
+  await page.getByRole('option', { name: /^Timeouts/ }).click();
+  await page.getByRole('button', { name: 'Measure many crashes in the lab…' }).click();
+  const lab = page.locator('.lab');
+  await lab.getByText('1000–2000 ms').first().waitFor();
+  expect(await lab.getByLabel('Latency, one way (ms)').inputValue()).toBe('18');
+  expect(new URL(page.url()).searchParams.get('heartbeat')).toBe('100');
+  expect(await lab.getByLabel('Own heartbeat (ms)').inputValue()).toBe('100');
+  // Also in this low window, the button is visible.
+  const button = await lab.getByRole('button', { name: /^(Stop|Measure)$/ }).boundingBox();
+  expect((button?.y ?? 640) + (button?.height ?? 0)).toBeLessThan(620);
+  await page.goBack();
+  await page.getByRole('region', { name: 'Cluster', exact: true }).waitFor();
+  expect(new URL(page.url()).search).toBe('');
+});
+
+it('takes regions and a lease from the address, and keeps them for the tables of regions', async () => {
+  const { page, pageErrors } = await openPlayground({ path: '?lab=timeouts&regions=continent&lease=900&sync=slow' });
+  await page.getByText('The address has no valid value for sync').waitFor();
+  await page
+    .getByRole('region', { name: 'Needless elections' })
+    .getByText(/seen in/)
+    .first()
+    .waitFor();
+  await page.locator('.lab > .segmented').getByText('Regions').click();
+  await page
+    .getByRole('region', { name: 'Results' })
+    .getByRole('row', { name: /Madrid/ })
+    .first()
+    .waitFor();
+  const fields = Object.fromEntries(new URL(page.url()).searchParams);
+  expect(fields).toMatchObject({ lab: 'regions', regions: 'continent', lease: '900' });
+  expect(pageErrors).toEqual([]);
+});
+
+it('dims the results while the form has other settings', async () => {
+  const { page } = await openPlayground({ path: '?lab=size&nodes=3&latency=0.5&sync=0.2' });
+  const note = page.getByText('These results are for the earlier settings.');
+  await page.getByLabel('Disk sync (ms)').fill('5');
+  await note.waitFor();
+  expect(await page.locator('[inert] [aria-label=Results]').count()).toBe(1);
+  await page.getByRole('button', { name: 'Measure', exact: true }).click();
+  await note.waitFor({ state: 'detached' });
+  expect(await page.locator('[inert] [aria-label=Results]').count()).toBe(0);
+});
+
+it('shares a link to the measurement and its data, and stays in the lab', async () => {
+  const { page } = await openPlayground({ path: '?from=mail&lab=pre-vote&nodes=3&latency=2&sync=1' });
+  await page.getByRole('region', { name: 'Results' }).waitFor();
+  await page.getByRole('button', { name: 'Share and export' }).click();
+  const dialog = page.getByRole('dialog', { name: 'Share this measurement' });
+  const link = new URL(await dialog.getByLabel('Link to this measurement').inputValue());
+  expect(link.search + link.hash).toBe('?lab=pre-vote&nodes=3&latency=2&sync=1#/lab');
+  const saved = page.waitForEvent('download');
+  await dialog.getByRole('button', { name: 'Save CSV' }).click();
+  expect(await readFile(await (await saved).path(), 'utf8')).toMatch(/^series,crashes.*\r\nwithout pre-vote,/);
+  expect(new URL(page.url()).hash).toBe('#/lab');
+});
+
+it('takes the regions of the map, and starts its own there', async () => {
+  const { page, pageErrors } = await openPlayground({ viewport: { width: 1366, height: 650 } });
+  await page.getByRole('radio', { name: 'Map' }).click();
+  await page.getByRole('button', { name: 'Five nodes in three regions' }).click();
+  await page.getByRole('tabpanel', { name: 'Latency' }).waitFor();
+  await page.getByRole('link', { name: 'Lab' }).click();
+  await page.getByText('As on the map in Play.').waitFor();
+  expect(new URL(page.url()).searchParams.get('regions')).toBe('five');
+  await page.getByRole('combobox', { name: 'Region of n5' }).click();
+  await page.getByRole('option', { name: 'Madrid' }).click();
+  await page.getByRole('button', { name: 'Start this cluster on the map' }).click();
+  await expect.poll(async () => (await getStatus(page)).regions?.nodes['n5']).toBe('Madrid');
+  await page.getByRole('link', { name: 'Lab' }).click();
+  await page
+    .locator('.lab')
+    .getByRole('row', { name: /^Madrid/ })
+    .first()
+    .waitFor();
+  expect(pageErrors).toEqual([]);
+});
+
+it.each([
+  [1366, 650],
+  [820, 1100],
+  [390, 664],
+])('shows the first plot with its axis in a window of %i by %i', async (width, height) => {
+  const { page } = await openPlayground({ path: '#/lab', viewport: { width, height } });
+  const title = page.getByText('virtual ms from the crash to the next leader');
+  await expect.poll(() => title.evaluate((text) => text.getBoundingClientRect().bottom)).toBeLessThan(height);
+  expect(await page.evaluate(() => document.documentElement.scrollWidth)).toBe(width);
+});

@@ -1,0 +1,252 @@
+import type { Page } from 'playwright-core';
+import { afterEach, describe, expect, it } from 'vitest';
+import { decodeStory, encodeStory } from '../../../src/cluster/run/run-link.ts';
+import { course, ladder } from '../../../src/learn/library.ts';
+import { type OpenedPage, openPage, type OpenPageOptions } from '../support/browser.ts';
+import { getStatus, waitForStatus } from '../support/playground.ts';
+import { findViolations, settle } from '../support/screen-checks.ts';
+
+const MINE = `title: Mine
+summary: Short
+seed: 77
+config: { nodes: 3 }
+steps:
+  - say: Look at the ring.
+    ask: { question: Which node will lead?, answer: n3, because: Its timer is the shortest. }
+    do: until n3 leads
+  - say: That is all.
+`;
+const link = `#${await encodeStory(MINE)}`;
+const challengeLink = `#${await encodeStory(ladder[0]?.yaml ?? '')}`;
+
+const pages: OpenedPage[] = [];
+afterEach(() => {
+  for (const { consoleErrors, pageErrors } of pages.splice(0)) expect([...consoleErrors, ...pageErrors]).toEqual([]);
+});
+
+async function open(path: string, options: OpenPageOptions = {}): Promise<Page> {
+  const opened = await openPage({ path, ...options });
+  pages.push(opened);
+  return opened.page;
+}
+
+async function click(page: Page, ...names: readonly string[]): Promise<void> {
+  for (const name of names) await page.getByRole('button', { name, exact: true }).click();
+}
+
+const waitForStep = (page: Page, step: number, phase = 'reading') =>
+  page.locator(`.story[data-step="${step}"][data-phase=${phase}][aria-busy=false]`).waitFor();
+
+describe('the course', () => {
+  it('saves the step and the score of a chapter, and leads to the next one', async () => {
+    const page = await open('#/learn');
+    await click(page, 'Start the course', 'Next', 'Next', 'It refuses');
+    await page.getByRole('button', { name: 'It refuses Wrong answer' }).waitFor();
+    await page.getByRole('button', { name: 'It accepts Right answer' }).waitFor();
+    expect(await findViolations(page)).toEqual([]);
+    await click(page, 'Next', 'All chapters');
+    await page.reload();
+    await click(page, 'Continue');
+    await waitForStep(page, 4);
+    await click(page, 'Next', 'Yes, A and B are enough', 'Next', 'Next', 'Next');
+    await page.getByRole('heading', { name: 'The rule' }).waitFor();
+    expect(await page.locator('.story-words').innerText()).not.toContain('1 of 2');
+    await click(page, 'Next chapter');
+    await page.getByRole('region', { name: 'Story: Elections' }).locator(':focus').waitFor();
+    await page.keyboard.press('PageUp');
+    await waitForStep(page, 7);
+    await page.getByRole('link', { name: 'Learn' }).click();
+    await page.getByRole('link', { name: /The problem.*1 of 2 right/ }).waitFor();
+    expect(await findViolations(page)).toEqual([]);
+  });
+
+  it('goes back to an unfinished chapter at its saved step', async () => {
+    const page = await open('#/learn');
+    await click(page, 'Start the course', 'Next');
+    await waitForStep(page, 2);
+    await click(page, 'All chapters');
+    await page.getByRole('link', { name: /Elections/ }).click();
+    await page.getByRole('region', { name: 'Story: Elections' }).locator(':focus').waitFor();
+    await page.keyboard.press('PageUp');
+    const story = page.locator('.story[aria-busy=false]').filter({ hasText: 'The problem' });
+    expect(await story.getAttribute('data-step')).toBe('2');
+  });
+
+  it.each([
+    ['a projector', '?present', { width: 1280, height: 720 }],
+    ['a laptop', '', { width: 1366, height: 650 }],
+    ['a phone', '', { width: 390, height: 664 }],
+  ])(
+    'goes to Build by Page Down alone, and no step scrolls or moves its answers on %s',
+    { tags: ['slow'] },
+    async (_, search, viewport) => {
+      const page = await open(`${search}#/learn/the-problem`, { viewport });
+      await waitForStep(page, 1);
+      await settle(page);
+      const seen = new Set<string>();
+      const faults: string[] = [];
+      const answersOfSteps = new Map<string, string>();
+      while (!page.url().endsWith('#/build')) {
+        const { id, step, phase, answers, extraPx } = await page
+          .locator('.story[aria-busy=false]')
+          .evaluate((story) => ({
+            id: location.hash.replace('#/learn/', ''),
+            step: story.getAttribute('data-step'),
+            phase: story.getAttribute('data-phase'),
+            answers: JSON.stringify(
+              [...story.querySelectorAll('.story-question button')].map((one) => one.getBoundingClientRect()),
+            ),
+            extraPx: Math.max(
+              ...[...document.querySelectorAll('html, .story-words, .story .log-grid')].map(
+                (box) => box.scrollHeight - box.clientHeight,
+              ),
+            ),
+          }));
+        seen.add(id);
+        const where = `${id} ${step}`;
+        if (extraPx > 1) faults.push(`${where} ${phase}: scrolls by ${extraPx} px`);
+        if (phase === 'reading') answersOfSteps.set(where, answers);
+        if (phase === 'answered' && answers !== answersOfSteps.get(where)) faults.push(`${where}: the answers move`);
+        await page.keyboard.press('PageDown');
+        await page.locator('.story[aria-busy=false], [aria-current=page]:text("Build")').waitFor({ state: 'attached' });
+      }
+      expect([...seen]).toEqual(course.flatMap(({ chapters }) => chapters.map(({ id }) => id)));
+      expect(faults).toEqual([]);
+    },
+  );
+
+  it('has two majorities that mouse, finger and keys move, and that always share a server', async () => {
+    const initScript = `localStorage.setItem('whitewater.chapter.the-problem', '{"step":6,"answers":{},"isDone":false}')`;
+    const page = await open('#/learn/the-problem', { initScript, reducedMotion: 'reduce' });
+    const [first, second] = [page.getByRole('slider').first(), page.getByRole('slider').last()];
+    const readShared = () => page.getByRole('figure', { name: 'Two majorities' }).getByRole('status').innerText();
+    await expect.poll(readShared).toBe('B and C are in both.');
+
+    await second.locator('> span').hover();
+    await page.mouse.down();
+    await page.mouse.move(1_279, 300);
+    await page.mouse.up();
+    await expect.poll(readShared).toBe('C is in both.');
+
+    await first.press('ArrowRight');
+    await expect.poll(readShared).toBe('C and D are in both.');
+    await waitForStep(page, 7);
+
+    const { x = 0, y = 0 } = (await first.boundingBox()) ?? {};
+    const touch = await page.context().newCDPSession(page);
+    await touch.send('Input.dispatchTouchEvent', { type: 'touchStart', touchPoints: [{ x: x + 20, y: y + 20 }] });
+    await touch.send('Input.dispatchTouchEvent', { type: 'touchMove', touchPoints: [{ x: x + 400, y: y + 20 }] });
+    await touch.send('Input.dispatchTouchEvent', { type: 'touchEnd', touchPoints: [] });
+    await expect.poll(readShared).toBe('C, D and E are in both.');
+    expect(await findViolations(page)).toEqual([]);
+  });
+
+  it('keeps what an earlier version has saved, and ignores damaged progress', async () => {
+    const page = await open('');
+    await page.evaluate((yaml) => {
+      localStorage.setItem('whitewater.learned', '\nThe first election\nTwo leaders');
+      localStorage.setItem('whitewater.chapter.commits', '{"step":');
+      sessionStorage.setItem('whitewater.story-step', '1');
+      addEventListener('pagehide', () => sessionStorage.setItem('whitewater.story', yaml));
+    }, MINE);
+    await page.reload();
+    await page.getByText('That is all.').waitFor();
+    await click(page, 'All chapters');
+    await expect.poll(() => page.locator('.course [data-done] strong').allInnerTexts()).toEqual(['Elections']);
+  });
+});
+
+describe('a story', () => {
+  it('takes an answer on the stage, survives a reload, and gives its cluster to Play', async () => {
+    const page = await open(link, { viewport: { width: 390, height: 844 } });
+    await waitForStep(page, 1);
+    await page.locator('.story [data-node=n3] circle').first().click({ force: true });
+    await page.getByText('Right.', { exact: true }).waitFor();
+    expect(await page.getByRole('button', { name: 'Replay' }).isEnabled()).toBe(true);
+    expect(await findViolations(page)).toEqual([]);
+    await click(page, 'Next');
+    await page.reload();
+    await click(page, 'Next');
+    await page.getByText('1 of 1 right').waitFor();
+    await click(page, 'Use this cluster in Play');
+    await waitForStatus(
+      page,
+      'the cluster continues',
+      ({ clock, leader, nodes }) => clock.playing && leader === 'n3' && nodes.length === 3,
+    );
+    await click(page, 'Back to my cluster');
+    await waitForStatus(page, 'the own cluster is back', ({ nodes }) => nodes.length === 5);
+  });
+
+  it('works by keyboard, and one Enter too many does not answer a question', async () => {
+    const page = await open('#/learn/the-problem');
+    await page.locator('.story-next:focus').waitFor();
+    for (const key of ['Enter', 'Enter', 'Enter']) await page.keyboard.press(key);
+    await waitForStep(page, 3);
+    await page.getByRole('button', { name: 'It accepts' }).press('Enter');
+    await page.getByText('Right.', { exact: true }).waitFor();
+    await page.keyboard.press('Enter');
+    await waitForStep(page, 4);
+  });
+
+  it('is what the header shares, also if the browser refuses to copy', async () => {
+    const page = await open(link);
+    await waitForStep(page, 1);
+    await page.evaluate(() => {
+      navigator.clipboard.writeText = () => Promise.reject(new Error('Write permission denied.'));
+      Object.assign(document, { execCommand: () => false });
+    });
+    await click(page, 'Share and export', 'Copy link');
+    await page.getByText('The text is selected').waitFor();
+    const { hash } = new URL(await page.getByRole('textbox', { name: 'Link' }).inputValue());
+    expect(await decodeStory(hash)).toBe(MINE);
+    expect(await page.getByRole('textbox', { name: 'Frame' }).inputValue()).toContain(`?embed${hash}"`);
+  });
+
+  it('names the line and the found value of a broken file in a dialog, until a good file opens', async () => {
+    const page = await open('#/learn');
+    const choose = (text: string) =>
+      page
+        .getByLabel('Open a story file')
+        .setInputFiles({ name: 'mine.yaml', mimeType: 'text/yaml', buffer: Buffer.from(`\uFEFF${text}`, 'utf16le') });
+    await choose(`${MINE}    check: n1 leads`);
+    const dialog = page.getByRole('dialog', { name: 'mine.yaml does not open' });
+    await dialog.getByText(/^Line 10: “n1 leads” fails in step 2. After the step, n\d/).waitFor();
+    await choose(MINE);
+    await page.getByRole('region', { name: 'Story: Mine' }).waitFor();
+    expect(await dialog.count()).toBe(0);
+  });
+
+  it.each([
+    ['it was cut off', link.slice(0, 40)],
+    ['The course has no chapter', '#/learn/election'],
+  ])('says "%s" on the page and in a frame', async (text, hash) => {
+    expect(await (await open(hash)).getByRole('dialog').innerText()).toContain(text);
+    expect(await (await open(`?embed${hash}`)).getByRole('alert').innerText()).toContain(text);
+  });
+});
+
+describe('a frame', () => {
+  it.each([
+    ['link', `?embed=ring,logs${link}`],
+    ['chapter', '?embed#/learn/partitions'],
+  ])('plays and restarts the story of a %s, and stores nothing', async (_, path) => {
+    const page = await open(path);
+    await waitForStep(page, 1);
+    const { nodes } = await getStatus(page);
+    await click(page, 'Show answer');
+    await waitForStep(page, 1, 'answered');
+    expect((await getStatus(page)).nodes).not.toEqual(nodes);
+    await click(page, 'Restart');
+    await waitForStep(page, 1);
+    expect((await getStatus(page)).nodes).toEqual(nodes);
+    expect(await page.evaluate(() => localStorage.length + sessionStorage.length)).toBe(0);
+  });
+
+  it('leads from a challenge to the whole page', async () => {
+    const page = await open(`?embed${challengeLink}`);
+    const address = await page.getByRole('link', { name: 'Open in Whitewater' }).getAttribute('href');
+    await page.goto(new URL(address ?? '', page.url()).href);
+    await page.getByRole('region', { name: /^Challenge/ }).waitFor();
+  });
+});

@@ -1,0 +1,88 @@
+import type { Page } from 'playwright-core';
+import { expect, it } from 'vitest';
+import { findCenter, getRun, openPlayground, playUntil, stopClock, waitForStatus } from '../support/playground.ts';
+
+async function openPaused(): Promise<Page> {
+  const { page } = await openPlayground({ viewport: { width: 1366, height: 650 } });
+  await stopClock(page);
+  await playUntil(page, ({ leader }) => leader !== undefined, 'a node leads');
+  await findBox(page).waitFor();
+  await findButton(page, 'Play').waitFor();
+  return page;
+}
+
+const findBox = (page: Page) => page.getByRole('combobox', { name: /^Command line/ });
+const findButton = (page: Page, name: string) => page.getByRole('button', { name, exact: true });
+const listActions = async (page: Page) => (await getRun(page)).actions.map(({ action }) => action.type);
+
+async function clickNode(page: Page, node: string): Promise<void> {
+  const { x, y } = await findCenter(page, node);
+  await page.mouse.click(x, y);
+}
+
+async function playAndPauseBySpace(page: Page): Promise<void> {
+  for (const name of ['Pause', 'Play']) {
+    await page.keyboard.press('Space');
+    await page.locator('.clock-bar').getByRole('button', { name, exact: true }).waitFor();
+  }
+}
+
+it('a double click acts once, and the space bar then belongs to the clock', async () => {
+  const page = await openPaused();
+  await findButton(page, 'Partition').dblclick();
+  expect(await findButton(page, 'Partition').getAttribute('aria-pressed')).toBe('true');
+  await playAndPauseBySpace(page);
+  await findButton(page, 'Cancel the partition').click();
+
+  await clickNode(page, 'n2');
+  await findButton(page, 'Kill').dblclick();
+  await page.locator('.node-toolbar').waitFor({ state: 'detached' });
+  await playAndPauseBySpace(page);
+
+  await findButton(page, 'Faults').click();
+  await page.getByRole('menuitem', { name: 'Split in two' }).hover();
+  await playAndPauseBySpace(page);
+  await page.keyboard.press('Escape');
+  await playAndPauseBySpace(page);
+  expect(await listActions(page)).toEqual(['kill']);
+});
+
+it('typing starts a line, also after a click on a node, and the empty box passes keys on', async () => {
+  const page = await openPaused();
+  await clickNode(page, 'n2');
+  await page.keyboard.type('kill 1 3 4');
+  expect(await findBox(page).inputValue()).toBe('kill 1 3 4');
+  await page.keyboard.press('Enter');
+  await page.locator('.stage [data-node=n4][data-status=down]').waitFor();
+  await playAndPauseBySpace(page);
+
+  await clickNode(page, 'n1');
+  await findButton(page, 'Revive all').click();
+  await waitForStatus(page, 'all nodes run', ({ nodes }) => nodes.every(({ status }) => status === 'up'));
+
+  await page.keyboard.type('cut 1 2\n');
+  await findButton(page, 'Heal').waitFor();
+  await page.keyboard.press('Control+z');
+  await findButton(page, 'Heal').waitFor({ state: 'detached' });
+  await page.keyboard.press('Escape');
+  expect(await page.locator('input:focus').count()).toBe(0);
+});
+
+it('the keyboard goes from Partition to the nodes and on to Heal, which keeps its place', async () => {
+  const page = await openPaused();
+  const cutOffNext = async (heal: string) => {
+    await findButton(page, 'Partition').press('Enter');
+    await page.locator('.stage [data-node]:focus').waitFor();
+    for (const key of ['ArrowRight', 'Enter', 'Tab', 'Enter']) await page.keyboard.press(key);
+    return findButton(page, heal)
+      .and(page.locator(':focus'))
+      .evaluate((button) => {
+        const { top, right } = button.getBoundingClientRect();
+        return { top, right };
+      });
+  };
+  expect(await cutOffNext('Heal')).toEqual(await cutOffNext('Heal all'));
+  await page.keyboard.press('Enter');
+  await page.locator('.stage [data-node]:focus').waitFor();
+  expect(await listActions(page)).toEqual(['split', 'split', 'heal']);
+});

@@ -1,0 +1,84 @@
+import { expect, it } from 'vitest';
+import { findCenter, getStatus, openPlayground, playUntil, saveExport, stopClock } from '../support/playground.ts';
+import { findViolations, measureScreen, settle } from '../support/screen-checks.ts';
+
+const laptop = { width: 1366, height: 768 };
+
+it('the first screen says that this is Raft, has few controls and large text, and the stage is its largest part', async () => {
+  const { page } = await openPlayground({ viewport: laptop });
+  await stopClock(page);
+  await playUntil(
+    page,
+    ({ nodes }) => nodes.every(({ commitIndex }) => commitIndex === 1),
+    'all nodes follow a leader',
+  );
+  for (const name of [/^Write x=5/, 'Why?', 'Partition', 'Write', 'Time tools']) {
+    await page.getByRole('button', { name, exact: true }).waitFor();
+  }
+  await page.getByRole('slider', { name: 'Moment shown' }).waitFor();
+  await page.getByRole('grid', { name: /^Logs/ }).waitFor();
+  expect(await page.title()).toContain('Raft');
+  expect(await page.getByText('A live Raft cluster').isVisible()).toBe(true);
+  const { controls, largeTextShare, collisions } = await measureScreen(page);
+  // Among them are the first episode with its three links, and the switch, which counts as its group, Ring and Map.
+  expect(controls.length, controls.join(', ')).toBeLessThanOrEqual(41);
+  expect(largeTextShare).toBeGreaterThan(2 / 3);
+  expect(collisions).toEqual([]);
+  const [stage = 0, ...others] = await page
+    .locator('.stage-area, .side, .time')
+    .evaluateAll((parts) => parts.map(({ clientWidth, clientHeight }) => clientWidth * clientHeight));
+  expect(stage).toBeGreaterThan(Math.max(...others));
+  expect(await findViolations(page)).toEqual([]);
+});
+
+it('a new user kills and revives a node, cuts the network, writes a key and exports the timeline', async () => {
+  const { page, pageErrors, consoleErrors } = await openPlayground({ viewport: laptop });
+  await stopClock(page);
+  // The moment of the pause depends on the machine, and decides how the next election goes.
+  await page.evaluate(async () => {
+    await whitewater.reset({ seed: 77 });
+    await whitewater.pause();
+    await whitewater.advanceTo(400);
+  });
+  const { leader = '' } = await getStatus(page);
+  const headline = page.locator('.headline h2');
+  await headline.getByText(`${leader} is the leader`).waitFor();
+
+  const at = await findCenter(page, leader);
+  await page.mouse.click(at.x, at.y);
+  await page.getByRole('button', { name: 'Kill', exact: true }).click();
+  await headline.getByText('No leader').waitFor();
+  await playUntil(page, (now) => now.leaderChanges[1]?.committedUs !== undefined, 'another node leads');
+  await page.locator('.caption').getByText('stopped all writes for').waitFor();
+  await page.mouse.click(at.x, at.y);
+  await page.getByRole('toolbar').getByRole('button', { name: 'Revive' }).click();
+  await page.locator(`.stage [data-node=${leader}][data-status=follower]`).waitFor();
+
+  await page.getByRole('button', { name: 'Partition', exact: true }).click();
+  await page.getByText('Drag a line between the nodes').waitFor();
+  const [n1, n2, n5] = [await findCenter(page, 'n1'), await findCenter(page, 'n2'), await findCenter(page, 'n5')];
+  await page.mouse.move(n5.x, (n1.y + n5.y) / 2 - 20);
+  await page.mouse.down();
+  await page.mouse.move(n2.x, (n1.y + n5.y) / 2 - 20, { steps: 5 });
+  await page.mouse.up();
+  await page.locator('.island').nth(1).waitFor();
+  expect((await page.locator('.island').allTextContents()).sort()).toEqual(['Can commit4 of 5', 'Cannot commit1 of 5']);
+
+  await page.getByRole('combobox', { name: /^Command line/ }).fill('x = 5');
+  await page.getByRole('button', { name: 'Write', exact: true }).click();
+  await playUntil(
+    page,
+    ({ nodes }) => nodes.filter(({ store }) => store['x'] === '5').length === 4,
+    'the majority stores x',
+    10_000,
+  );
+  expect((await getStatus(page)).nodes[0]?.store).toEqual({});
+  await settle(page);
+  await page.getByRole('button', { name: 'Heal', exact: true }).click();
+  await playUntil(page, ({ nodes }) => nodes.every(({ store }) => store['x'] === '5'), 'all nodes store x');
+
+  const lines = (await saveExport(page, 'ndjson')).trimEnd().split('\n');
+  const actions = lines.flatMap((line) => /"action":\{"type":"([a-z-]+)"/.exec(line)?.[1] ?? []);
+  expect(actions).toEqual(['kill', 'revive', 'split', 'request', 'heal']);
+  expect([...pageErrors, ...consoleErrors]).toEqual([]);
+});

@@ -1,0 +1,80 @@
+import type { Page } from 'playwright-core';
+import { describe, expect, it } from 'vitest';
+import { openPlayground, playUntil, runCommand, stopClock, writeKey } from '../support/playground.ts';
+import { findViolations } from '../support/screen-checks.ts';
+
+async function openWithLeader(width: number, height: number): Promise<Page> {
+  const { page } = await openPlayground({ viewport: { width, height } });
+  await stopClock(page);
+  await playUntil(page, (now) => now.leader !== undefined, 'a node leads');
+  return page;
+}
+
+/** The texts of the elements that are whole inside a box, with nothing cut off. */
+function findWholeTexts(page: Page, box: string, selector: string): Promise<readonly (string | null)[]> {
+  return page.locator(box).evaluate((element, wanted) => {
+    const outer = element.getBoundingClientRect();
+    const isWhole = (inner: Element): boolean => {
+      const { top, bottom, left, right } = inner.getBoundingClientRect();
+      const isInside = top >= outer.top && bottom <= outer.bottom && left >= outer.left && right <= outer.right;
+      return isInside && inner.scrollWidth <= inner.clientWidth;
+    };
+    return [...element.querySelectorAll(wanted)].filter(isWhole).map(({ textContent }) => textContent);
+  }, selector);
+}
+
+describe('The write box and the logs', () => {
+  it('show five logs and two keys whole at 1366 x 768, and axe finds no violation', async () => {
+    const page = await openWithLeader(1366, 768);
+    await writeKey(page, 'grade', 'A');
+    await writeKey(page, 'user:42', 'Ada');
+    await writeKey(page, 'grade', 'B');
+    await playUntil(page, ({ nodes }) => nodes.every(({ store }) => store['grade'] === 'B'), 'all nodes apply it');
+    await expect
+      .poll(async () => (await findWholeTexts(page, '.log-grid', '.log-cell')).filter((text) => text !== '1no-op'))
+      .toEqual(Array.from({ length: 5 }, () => ['1grade=A', '1user:42=Ada', '1grade=B']).flat());
+    await expect.poll(() => findWholeTexts(page, '.key-list', 'dt')).toEqual(['grade', 'user:42']);
+    await runCommand(page, 'kill leader');
+    await page.locator('.log-row.down').waitFor();
+    expect(await findViolations(page)).toEqual([]);
+    await page.getByRole('button', { name: 'All requests' }).click();
+    await page.getByRole('combobox', { name: /^Command line/ }).click();
+    expect(await findViolations(page)).toEqual([]);
+  });
+
+  it('keep their height and show the newest key after many writes, and a double click opens one fold', async () => {
+    const page = await openWithLeader(1366, 650);
+    const before = await page.locator('.log-grid').boundingBox();
+    for (const key of 'abcdefghij') await writeKey(page, key, '1');
+    await writeKey(page, 'city', 'Amsterdam');
+    const findCommands = () => findWholeTexts(page, '.log-grid', '[data-node=n1] .log-text');
+    await expect.poll(async () => (await findCommands()).slice(-4)).toEqual(['h=1', 'i=1', 'j=1', 'city=Amsterdam']);
+    await expect.poll(() => findWholeTexts(page, '.key-list', 'dt')).toEqual(['city', 'j']);
+    expect(await page.locator('.log-grid').boundingBox()).toEqual(before);
+    const fold = page.locator('.log-fold').first();
+    const last = await fold.getAttribute('data-index');
+    await fold.dblclick();
+    await page.locator(`#log-n1-${last} .log-text`).waitFor();
+    await page.getByRole('button', { name: 'Fold', exact: true }).click();
+    await expect.poll(findCommands).toContain('city=Amsterdam');
+  });
+
+  it('stay above the clock in a low window while the requests are unfolded', async () => {
+    const page = await openWithLeader(911, 512);
+    await writeKey(page, 'x', '5');
+    await page.getByRole('button', { name: 'All requests' }).click();
+    await page.locator('.requests').waitFor();
+    const [tabs, time] = [await page.locator('.side-tabs').boundingBox(), await page.locator('.time').boundingBox()];
+    expect(Math.floor((tabs?.y ?? Infinity) + (tabs?.height ?? 0))).toBeLessThanOrEqual(time?.y ?? 0);
+  });
+
+  it('take a write from a suggestion on a phone, and say when it is safe', async () => {
+    const page = await openWithLeader(390, 844);
+    await page.getByRole('combobox', { name: /^Command line/ }).click();
+    await page.getByRole('option', { name: /Write a value/ }).click();
+    await page.getByRole('button', { name: 'Write', exact: true }).click();
+    await playUntil(page, ({ nodes }) => nodes.every(({ store }) => store['x'] === '5'), 'all nodes store x');
+    await page.getByTitle('x=5 is safe: 5 of 5 nodes have it on disk.').waitFor();
+    expect(await page.evaluate(() => document.documentElement.scrollWidth)).toBe(390);
+  });
+});

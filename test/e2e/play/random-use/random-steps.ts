@@ -1,0 +1,137 @@
+import type { Locator, Page } from 'playwright-core';
+import { below, chance, type Random } from '../../../../src/raft/random.ts';
+import { chooseForNode, runCommand } from '../../support/playground.ts';
+import type { Look } from './drawn-state.ts';
+import type { TrueState } from './true-state.ts';
+
+/** One thing that a person does. */
+export interface Step {
+  readonly name: string;
+  /** `acts` changes the cluster, and starts a branch in the past. `moves` shows another moment. `waits` lets time pass. */
+  readonly kind: 'acts' | 'moves' | 'waits' | 'looks';
+  readonly perform: (page: Page) => Promise<unknown>;
+}
+
+/** Few keys, so that the last one is often deleted. */
+const KEYS = ['a', 'b', 'x'];
+const MAX_NODES = 7;
+/** Time passes up to multiples of this, so that a moment for which the clock ran does not change the later steps. */
+const GRID_MS = 10;
+
+/** Chooses a step that is possible in the state shown. */
+export function chooseStep(random: Random, look: Look, state: TrueState): Step {
+  const pick = <Item>(items: readonly Item[]): Item | undefined => items[below(random, items.length)];
+  const having = (status: string): readonly string[] =>
+    [...state].flatMap(([id, node]) => (node?.status === status ? [id] : []));
+  const [up, down, paused] = [pick(having('up')), pick(having('down')), pick(having('paused'))];
+  const stored = [...state.values()].flatMap((node) => Object.keys(node?.store ?? {}));
+  const key = pick(stored.length > 0 && chance(random, 0.7) ? stored : KEYS);
+  const onNode = (node: string | undefined, button: string): Step | undefined => {
+    if (node === undefined) return undefined;
+    return chance(random, 0.5) ? type(`${button.toLowerCase()} ${node}`) : clickAtNode(node, button);
+  };
+  // The cluster can refuse these, and in the past the test could not tell a refusal from a slow branch.
+  const inPresent = (step: Step | '' | undefined): Step | '' | undefined => (look.isLive ? step : undefined);
+  const tab = pick(['Timeline', 'Checks', 'Runs']) ?? '';
+  const weighted: readonly (readonly [weight: number, step: Step | '' | undefined])[] = [
+    [10, type(`${key}=${below(random, 10)}`)],
+    [10, stored.length > 0 ? type(`del ${pick(stored)}`) : undefined],
+    [2, onNode(up, 'Kill')],
+    [6, onNode(down, 'Revive')],
+    [1, up && clickAtNode(up, 'Pause')],
+    [6, paused && clickAtNode(paused, 'Resume')],
+    [1, inPresent(up && type(`isolate ${up}`))],
+    [1, inPresent(chooseInMenu('Faults', 'Split in two'))],
+    [4, inPresent(chooseInMenu('Faults', 'Heal all cuts'))],
+    [2, inPresent(state.size < MAX_NODES ? chooseInMenu('Add', 'Add a node') : undefined)],
+    [1, inPresent(up && type(`remove ${up}`))],
+    [2, inPresent(up && type(`snapshot ${up}`))],
+    [look.panel === undefined ? 30 : 2, openTab(tab)],
+    [3, clickInClock(/^Step (to the next|forward)/, 1 + below(random, 4))],
+    [2, clickInClock(/^Step back/, 1 + below(random, 4))],
+    [2, pressOnPlayhead(pick(['Shift+C', 'Shift+E', 'Shift+F']) ?? '')],
+    [2, clickInDiagram(10 + below(random, 80))],
+    [12, look.isLive ? undefined : clickInClock(/^Back to live/, 1)],
+    [2, clickInClock(/^Undo/, 1)],
+    [1, clickInClock(/^Redo/, 1)],
+    [4, inPresent(wait(random))],
+  ];
+  const steps = weighted.flatMap(([weight, step]) => (step ? Array.from({ length: weight }, () => step) : []));
+  return pick(steps) ?? wait(random);
+}
+
+/** Lets time pass: mostly enough for a commit, sometimes too little for a message, or enough for an election. */
+export function wait(random: Random): Step {
+  const forMs = [10, 30, 60, 200, 200, 200, 200, 600][below(random, 8)] ?? 0;
+  return {
+    name: `wait ${forMs} ms`,
+    kind: 'waits',
+    perform: (page) =>
+      page.evaluate(
+        async ([ms, gridMs]) => {
+          const { clock } = await whitewater.status();
+          await whitewater.advanceTo(Math.floor(clock.nowUs / 1_000 / gridMs) * gridMs + ms);
+        },
+        [forMs, GRID_MS] as const,
+      ),
+  };
+}
+
+function type(line: string): Step {
+  return { name: `type ${line}`, kind: 'acts', perform: (page) => runCommand(page, line) };
+}
+
+function clickAtNode(node: string, button: string): Step {
+  const perform = async (page: Page): Promise<void> => {
+    await chooseForNode(page, node, button);
+    await page.keyboard.press('Escape');
+  };
+  return { name: `click ${button} at ${node}`, kind: 'acts', perform };
+}
+
+function chooseInMenu(menu: string, item: string): Step {
+  const perform = async (page: Page): Promise<void> => {
+    await page.getByRole('group', { name: 'Tools' }).getByRole('button', { name: menu, exact: true }).click();
+    const found = page.getByRole('menuitem', { name: new RegExp(`^${item}`) });
+    await ((await found.isEnabled()) ? found.click() : page.keyboard.press('Escape'));
+    await page.getByRole('menu').waitFor({ state: 'detached' });
+  };
+  return { name: `choose ${menu} > ${item}`, kind: 'acts', perform };
+}
+
+function openTab(name: string): Step {
+  const perform = async (page: Page): Promise<void> => {
+    await page.getByRole('tab', { name: new RegExp(`^${name}`) }).click();
+    await page.getByRole('tabpanel', { name }).waitFor();
+  };
+  return { name: `open the tab ${name}`, kind: 'looks', perform };
+}
+
+/** Does nothing if the button is absent or disabled. */
+function clickInClock(name: RegExp, times: number): Step {
+  const perform = async (page: Page): Promise<void> => {
+    const button: Locator = page.locator('.clock-bar').getByRole('button', { name, disabled: false });
+    for (let click = 0; click < times && (await button.count()) > 0; click += 1) await button.click();
+  };
+  return { name: `click ${name} ${times} times`, kind: 'moves', perform };
+}
+
+function pressOnPlayhead(keys: string): Step {
+  const perform = async (page: Page): Promise<void> => {
+    // After a click, a letter would start a write.
+    const playhead = page.getByRole('slider', { name: 'Moment shown' });
+    await playhead.press('Tab');
+    await playhead.press(keys);
+  };
+  return { name: `press ${keys}`, kind: 'moves', perform };
+}
+
+function clickInDiagram(percent: number): Step {
+  const perform = async (page: Page): Promise<void> => {
+    const box = await page.locator('.time canvas').first().boundingBox();
+    if (box === null) throw new Error('The diagram is not drawn.');
+    await page.mouse.click(box.x + (box.width * percent) / 100, box.y + box.height / 2);
+    await page.keyboard.press('Escape');
+  };
+  return { name: `click the diagram at ${percent} %`, kind: 'moves', perform };
+}

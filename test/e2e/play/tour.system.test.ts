@@ -1,0 +1,66 @@
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import type { Locator, Page } from 'playwright-core';
+import { describe, expect, it, onTestFinished } from 'vitest';
+import { openPage } from '../support/browser.ts';
+import { noteCaptions, steps, type Visitor } from '../support/tour-steps.ts';
+
+function createVisitor(page: Page, hasTouch: boolean): Visitor {
+  const press = (target: Locator) => (hasTouch ? target.tap() : target.click());
+  const pressButton = (name: string | RegExp) => press(page.getByRole('button', { name, exact: true }));
+  return {
+    press: (selector, hasText, place = 0) => press(page.locator(selector, { hasText }).nth(place)),
+    pressButton,
+    async write(line) {
+      const box = page.getByRole('combobox', { name: /^Command line/ });
+      await (hasTouch ? box.tap() : box.waitFor());
+      await page.keyboard.type(line);
+      await (hasTouch ? pressButton('Write') : page.keyboard.press('Enter'));
+    },
+    reload: () => page.reload(),
+    countRowHeaders: (name) => page.getByRole('rowheader', { name }).count(),
+    evaluate: (expression) => page.evaluate(expression),
+  };
+}
+
+/** Saves two pictures a second in the folder that `SCREENSHOTS` names. */
+function saveStrip(page: Page, name: string): void {
+  const folder = process.env['SCREENSHOTS'];
+  if (folder === undefined) return;
+  let count = 0;
+  const timer = setInterval(() => {
+    const path = join(folder, `${name}-${String(count++).padStart(3, '0')}.jpg`);
+    // A page that reloads or closes gives no picture.
+    page.screenshot({ path, caret: 'initial', timeout: 2_000 }).catch(() => undefined);
+  }, 500);
+  onTestFinished(() => clearInterval(timer));
+}
+
+describe('The first tour in the README', () => {
+  it('has the steps of this test', () => {
+    const tour = /## First tour\n(.*?)\n## /s.exec(readFileSync('README.md', 'utf8'))?.[1] ?? '';
+    expect([...tour.matchAll(/^\d+\. \*\*(.*?)\*\*/gm)].map(([, heading]) => heading)).toEqual(Object.keys(steps));
+  });
+
+  it.each([
+    ['laptop', { width: 1366, height: 650 }, false],
+    ['phone', { width: 390, height: 664 }, true],
+  ])(
+    'works on a %s, with the stage, the caption, the logs and the write box in sight',
+    async (name, viewport, hasTouch) => {
+      const { page, pageErrors } = await openPage({ viewport, hasTouch, initScript: noteCaptions });
+      saveStrip(page, name);
+      for (const [heading, step] of Object.entries(steps)) {
+        await step(createVisitor(page, hasTouch));
+        for (const part of ['.stage', '.caption', '.log-row[data-node=n5]', '.command-line']) {
+          await page.locator(part).waitFor();
+          const { y = NaN, height = NaN } = (await page.locator(part).boundingBox()) ?? {};
+          expect(y >= 0 && y + height <= viewport.height, `${part} after "${heading}"`).toBe(true);
+        }
+      }
+      if (hasTouch) await page.getByRole('tab', { name: 'Keys' }).tap();
+      await expect.poll(() => page.getByRole('region', { name: 'Data' }).innerText()).toMatch(/\bx\s+6\b/);
+      expect(pageErrors).toEqual([]);
+    },
+  );
+});

@@ -1,0 +1,91 @@
+import { readFile, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { afterAll, expect, it } from 'vitest';
+import { readMachine } from '../../../src/ops/hosted/machine-folder.ts';
+import { program, RunningCommand } from '../../cli/run-whitewater.ts';
+import { Room } from '../../ops/hosted/room.ts';
+import { eventually } from '../../support/eventually.ts';
+import { reservePorts } from '../../support/free-ports.ts';
+import { openPage } from '../support/browser.ts';
+
+const room = new Room();
+afterAll(() => room.end());
+
+/** Pretends a terminal, and prints the arguments of the program that would open the browser. PowerShell gets them in Base64. */
+const WITHOUT_DESKTOP = `
+process.stdout.isTTY = true;
+const children = require('node:child_process');
+const { spawn } = children;
+children.spawn = (file, args, options) => {
+  if (file === process.execPath) return spawn(file, args, options);
+  console.error(args.includes('-EncodedCommand') ? Buffer.from(args.at(-1), 'base64').toString('utf16le') : args.join(' '));
+  throw new Error('There is no browser.');
+};`;
+
+/** Makes one load of the page fail while it draws. */
+const CRASH = `if (sessionStorage.crash) {
+  delete sessionStorage.crash;
+  document.createElementNS = () => { throw new Error('broken'); };
+}`;
+
+async function startHost(...flags: readonly string[]): Promise<RunningCommand> {
+  const preload = join(room.folder, 'without-desktop.cjs');
+  await writeFile(preload, WITHOUT_DESKTOP);
+  const args = ['host', '--address=127.0.0.1', `--port=${await reservePorts(1)}`, `--data=${room.folder}`, ...flags];
+  const launcher = [process.execPath, '--require', preload, program] as const;
+  const host = new RunningCommand(args, { XDG_STATE_HOME: room.folder }, '', undefined, launcher);
+  room.commands.set('lectern', host);
+  await eventually('the host invites', () => host.out.includes('Ctrl-C') || undefined);
+  return host;
+}
+
+async function readHostSecret(): Promise<string> {
+  const current = (await readFile(join(room.folder, 'current'), 'utf8')).trim();
+  return (await readMachine(join(room.folder, current)))?.hostSecret ?? expect.unreachable();
+}
+
+it('the host keeps its page and Start over, and shows its secret only on request', async () => {
+  const host = await startHost();
+  const link = await eventually('a browser is opened', () => /http:\S+&host=\w+/.exec(host.note)?.[0]);
+  const secrets = new Set([await readHostSecret()]);
+  const first = await openPage({ path: link });
+  await first.page.getByRole('button', { name: 'Start over' }).waitFor();
+  await first.page.close();
+
+  const late = await openPage({ path: link });
+  await late.page.getByText('is used or has expired').waitFor();
+  const { context } = first;
+  const misled = await openPage({ context, path: link.replace(/=.*/, `=${'0'.repeat(32)}&host=0`) });
+  await misled.page.getByText('old or mistyped').waitFor();
+
+  const fromChat = link.replace(/&.*/, ').').replace('#join=', '%23join%3D');
+  const { page } = await openPage({ context, path: fromChat, initScript: CRASH });
+  const startOver = async (): Promise<void> => {
+    const before = await readHostSecret();
+    await page.getByRole('button', { name: 'Start over' }).click();
+    await eventually('another cluster runs', async () => (await readHostSecret()) !== before || undefined);
+    await page.getByRole('img', { name: 'QR code of the invitation' }).waitFor();
+    secrets.add(await readHostSecret());
+  };
+  await startOver();
+  await page.evaluate(() => sessionStorage.setItem('crash', 'yes'));
+  await page.reload();
+  await page.getByText('Whitewater stopped because of an error').waitFor();
+  await startOver();
+
+  await page.goto(new URL('/health', link).href);
+  const dialled = new Set<string>();
+  page.on('websocket', (socket) => dialled.add(socket.url()));
+  await page.goto(new URL('/?start-over', link).href);
+  await page.getByRole('button', { name: 'Start over' }).waitFor();
+  expect([...dialled]).toEqual([`ws://${new URL(link).host}/machine`]);
+  await startOver();
+  await page.close();
+  for (const secret of secrets) expect(host.out + host.note).not.toContain(secret);
+
+  await room.stop('lectern');
+  const { out } = await startHost('--show-secret');
+  expect(out).toContain(await readHostSecret());
+  const printed = await openPage({ path: /http:\S+&host=\w+/.exec(out)?.[0] ?? '' });
+  await printed.page.getByRole('button', { name: 'Start over' }).waitFor();
+});

@@ -1,0 +1,153 @@
+import { below, createRandom, type Random } from '../../../../src/raft/random.ts';
+import type { Classroom } from './classroom.ts';
+import type { LessonPage } from './lesson-page.ts';
+import {
+  canAllMeet,
+  type Condition,
+  firstState,
+  forgetAddress,
+  hasMajority,
+  HOST,
+  listHaving,
+  listInReach,
+  listMembers,
+  type MachineName,
+  machines,
+  type RoomState,
+  shareAddresses,
+} from './room-state.ts';
+
+/** One thing that happens in a lesson. */
+export interface Step {
+  readonly name: string;
+  readonly after: RoomState;
+  /** The network is wired as `after` says before this is called. */
+  readonly perform: (room: Classroom, page: LessonPage) => unknown;
+}
+
+/** A step with its weight, and whether it is possible now. */
+type Choice = readonly [weight: number, isPossible: boolean, name: string, after: RoomState, perform?: Step['perform']];
+
+/** Far longer than the test waits, so that a page cannot sit out a step of a clock. */
+const CLOCK_STEPS_S = [-3_600, -600, 600, 3_600];
+
+/**
+ * Draws the steps that follow {@link firstState}. It leaves out those after which the machines could not find each other. It goes beyond
+ * `count` until a majority runs and the page is on, so that the last writes and the last picture are checked too.
+ */
+export function drawSteps(seed: number, count: number): readonly Step[] {
+  const random = createRandom(seed, 'lesson');
+  const steps: Step[] = [];
+  let state = firstState;
+  while (steps.length < count || !hasMajority(state) || state.page !== 'on') {
+    const seconds = pick(random, CLOCK_STEPS_S);
+    const before = state;
+    const choices = [
+      ...machines.flatMap((one) => [
+        ...listMemberChanges(before, one),
+        ...listFaults(before, one, seconds),
+        ...listReturns(before, one),
+      ]),
+      ...listPageSteps(state, seconds),
+      restartEverything(state),
+    ].filter(([, isPossible, , after]) => isPossible && canAllMeet(after));
+    const lots = choices.flatMap((choice) => Array.from({ length: choice[0] }, () => choice));
+    const [, , name, after, perform = () => undefined] = pick(random, lots);
+    state = shareAddresses(after);
+    steps.push({ name, after: state, perform });
+  }
+  return steps;
+}
+
+function pick<Item>(random: Random, items: readonly Item[]): Item {
+  const item = items[below(random, items.length)];
+  if (item === undefined) throw new Error('There is nothing to pick.');
+  return item;
+}
+
+function change(state: RoomState, machine: MachineName, condition: Condition): RoomState {
+  return { ...state, conditions: { ...state.conditions, [machine]: condition } };
+}
+
+function listMemberChanges(state: RoomState, one: MachineName): readonly Choice[] {
+  const condition = state.conditions[one];
+  const [running, left] = [change(state, one, 'up'), forgetAddress(change(state, one, 'outside'), one)];
+  const joined = { ...running, known: { ...state.known, [one]: [HOST] } };
+  const canJoin = condition === 'outside' && state.conditions[HOST] === 'up' && hasMajority(state);
+  const isPresentGuest = one !== HOST && condition !== 'outside' && condition !== 'asleep';
+  const canLeave = isPresentGuest && listMembers(left).length > 1 && hasMajority(left) && canAllMeet(running);
+  return [
+    [8, canJoin, `${one} joins`, joined, (room) => room.join(one)],
+    [3, canLeave, `${one} leaves`, left, (room) => room.leave(one)],
+  ];
+}
+
+function listFaults(state: RoomState, one: MachineName, seconds: number): readonly Choice[] {
+  const isUp = state.conditions[one] === 'up';
+  const off = change(state, one, 'off');
+  const restartWithClock = async (room: Classroom): Promise<void> => {
+    await room.interrupt(one);
+    room.stepClock(one, seconds);
+    await room.start(one);
+  };
+  return [
+    [2, isUp, `the node of ${one} is killed`, change(state, one, 'killed'), (room) => room.killNode(one)],
+    [1, isUp, `${one} gets Ctrl-C`, off, (room) => room.interrupt(one)],
+    [1, isUp, `all processes of ${one} are killed`, off, (room) => room.killAll(one)],
+    [2, isUp, `${one} sleeps`, change(state, one, 'asleep'), (room) => room.signal(one, 'SIGSTOP')],
+    [
+      2,
+      listMembers(state).includes(one),
+      `${one} gets a new address`,
+      forgetAddress(state, one),
+      (room) => room.move(one),
+    ],
+    [1, isUp, `the clock of ${one} steps by ${seconds} s`, state, (room) => room.stepClock(one, seconds)],
+    [2, isUp, `${one} restarts after its clock steps by ${seconds} s`, state, restartWithClock],
+    [1, isUp && state.hidden === undefined, `the page is cut off from ${one}`, { ...state, hidden: one }],
+  ];
+}
+
+function listReturns(state: RoomState, one: MachineName): readonly Choice[] {
+  const condition = state.conditions[one];
+  const up = change(state, one, 'up');
+  const weight = hasMajority(state) ? 10 : 25;
+  const canRevive = condition === 'killed' && listInReach(state).includes(one);
+  return [
+    [weight, condition === 'off', `${one} runs its command again`, up, (room) => room.start(one)],
+    [weight, condition === 'asleep', `${one} wakes`, up, (room) => room.signal(one, 'SIGCONT')],
+    [weight, canRevive, `the page revives ${one}`, up, (room, page) => page.revive(room.nodeOf(one))],
+    [15, state.hidden === one, `the page reaches ${one} again`, { ...state, hidden: undefined }],
+  ];
+}
+
+function listPageSteps(state: RoomState, seconds: number): readonly Choice[] {
+  const isOn = state.page === 'on';
+  const reopened: RoomState = { ...state, known: { ...state.known, page: [HOST] } };
+  const isLost = listInReach(state).length === 0;
+  return [
+    [4, isOn, 'the page sleeps', { ...state, page: 'asleep' }, (_room, page) => page.sleep()],
+    [30, state.page === 'asleep', 'the page wakes', { ...state, page: 'on' }, (_room, page) => page.wake()],
+    [2, isOn, 'the page goes offline', { ...state, page: 'offline' }],
+    [40, state.page === 'offline', 'the page is online again', { ...state, page: 'on' }],
+    [2, isOn, `the clock of the page steps by ${seconds} s`, state, (_room, page) => page.stepClock(seconds)],
+    [
+      isLost ? 40 : 2,
+      listInReach(reopened).length > 0,
+      'the page is opened anew',
+      reopened,
+      (_room, page) => page.reopen(),
+    ],
+  ];
+}
+
+function restartEverything(state: RoomState): Choice {
+  const members = listMembers(state);
+  const perform = async (room: Classroom): Promise<void> => {
+    await Promise.all(listHaving(state, 'up', 'killed', 'asleep').map((one) => room.killAll(one)));
+    await Promise.all(members.map((one) => room.start(one)));
+  };
+  const conditions = { ...state.conditions };
+  for (const one of members) conditions[one] = 'up';
+  return [3, true, 'all machines are killed and restart', { ...state, conditions }, perform];
+}

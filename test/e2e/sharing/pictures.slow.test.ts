@@ -1,0 +1,116 @@
+import { decode, decodeFrame } from 'modern-gif';
+import type { Page } from 'playwright-core';
+import UPNG from 'upng-js';
+import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import type { OpenedPage } from '../support/browser.ts';
+import { getStatus, openPlayground, openShare, playUntil, saveShared, stopClock, writeKey } from '../support/playground.ts';
+
+let opened: OpenedPage;
+let page: Page;
+beforeEach(async () => {
+  opened = await openPlayground({ viewport: { width: 1024, height: 768 } });
+  ({ page } = opened);
+  await stopClock(page);
+  await playUntil(page, ({ leader }) => leader !== undefined, 'there is a leader');
+  await writeKey(page, 'x', '5');
+});
+afterEach(() => {
+  expect([...opened.consoleErrors, ...opened.pageErrors]).toEqual([]);
+});
+
+/** Saves a picture through the dialog after those choices, and returns the content of the file. */
+async function savePicture(...choices: readonly string[]): Promise<Buffer> {
+  const dialog = await openShare(page, 'Picture');
+  for (const name of choices) await dialog.getByRole('radio', { name }).click();
+  return saveShared(dialog);
+}
+
+function parseSvg(svg: string): Promise<{ readonly error: string | undefined; readonly texts: readonly string[] }> {
+  return page.evaluate((markup) => {
+    const { documentElement: root } = new DOMParser().parseFromString(markup, 'image/svg+xml');
+    const texts = [...root.querySelectorAll('text')].map(({ textContent }) => textContent);
+    return { error: root.querySelector('parsererror')?.textContent, texts };
+  }, svg);
+}
+
+/** The red, green, blue and alpha of the ground of the stage in a theme. */
+function readGround(theme: string): Promise<readonly number[]> {
+  return page.evaluate((name) => {
+    const probe = document.body.appendChild(document.createElement('div'));
+    probe.dataset['theme'] = name;
+    const context = new OffscreenCanvas(1, 1).getContext('2d');
+    if (context === null) return [];
+    context.fillStyle = getComputedStyle(probe).getPropertyValue('--stage');
+    context.fillRect(0, 0, 1, 1);
+    probe.remove();
+    return [...context.getImageData(0, 0, 1, 1).data];
+  }, theme);
+}
+
+describe('A saved picture', () => {
+  it('is an SVG with all names, a caption and its typeface, which needs neither style sheets nor new kinds of colours', async () => {
+    for (const subject of ['Stage', 'Logs', 'Diagram']) {
+      const svg = (await savePicture(subject, 'SVG')).toString();
+      const { error, texts } = await parseSvg(svg);
+      expect(error).toBeUndefined();
+      for (const part of ['n1', 'n5', 'Virtual time', 'seed 77']) expect(texts.join()).toContain(part);
+      expect(svg).toMatch(/@font-face\{font-family:"Inter Variable"[^}]*src:url\(data:font\/woff2;base64,d09GMg/);
+      expect(svg.replaceAll(/base64,[^)]*/g, '')).not.toMatch(/var\(|oklch|oklab|color\(|class=|style=|system-ui/);
+    }
+  });
+
+  it('of the stage has the headline of the screen', async () => {
+    const headline = await page.locator('.headline h2').textContent();
+    const { texts } = await parseSvg((await savePicture('SVG')).toString());
+    expect(texts).toContain(headline);
+  });
+
+  it('of the logs has whole keys and values as text, and keeps the entries of a dead node committed', async () => {
+    await writeKey(page, 'grade:of:student:number:42', 'A');
+    await writeKey(page, '<b>\uFFFF', '&\u0000');
+    await playUntil(page, ({ nodes }) => nodes.every(({ commitIndex }) => commitIndex === 4), 'all have committed');
+    await page.evaluate(() => whitewater.kill('n1'));
+    await page.locator('.stage [data-node=n1][data-status=down]').waitFor();
+    const svg = (await savePicture('Logs', 'SVG')).toString();
+    const { error, texts } = await parseSvg(svg);
+    expect(error).toBeUndefined();
+    expect(texts.filter((text) => text === 'grade:of:student:number:42=A')).toHaveLength(5);
+    expect(texts).toEqual(expect.arrayContaining(['down', '<b>\uFFFD=& ']));
+    expect(svg).not.toContain('stroke-dasharray');
+  });
+
+  it('is a PNG in the theme of the page, or in the chosen one', async () => {
+    for (const [theme, choices] of [
+      ['light', []],
+      ['dark', ['Dark']],
+    ] as const) {
+      const image = UPNG.decode(await savePicture(...choices));
+      expect([image.width, image.height]).toEqual([1_760, 1_144]);
+      const [pixels = new ArrayBuffer(0)] = UPNG.toRGBA8(image);
+      expect(new Set(new Uint32Array(pixels)).size).toBeGreaterThan(20);
+      expect([...new Uint8Array(pixels.slice(0, 4))]).toEqual(await readGround(theme));
+    }
+  });
+
+  it('is a GIF in which the stage moves', async () => {
+    const { nowUs } = (await getStatus(page)).clock;
+    const dialog = await openShare(page, 'Animation');
+    // A tenth of real time, with 60 ms for each frame.
+    await dialog.getByLabel('From').fill(String((nowUs / 1_000 - 63) / 1_000));
+    await dialog.getByLabel('To (s)').fill(String(nowUs / 1e6));
+    const source = new Uint8Array(await saveShared(dialog));
+    const gif = decode(source);
+    expect([gif.width, gif.height]).toEqual([880, 572]);
+    expect(gif.frames.length).toBe(11);
+    const [first, last] = [0, 10].map((frame) => decodeFrame(source, frame, gif).data);
+    expect(first).not.toEqual(last);
+  });
+
+  it('is refused in the dialog as an animation that would be too long', async () => {
+    const dialog = await openShare(page, 'Animation');
+    await dialog.getByLabel('From').fill('0');
+    await dialog.getByRole('radio', { name: '1/100 speed' }).click();
+    await dialog.getByRole('button', { name: 'Save GIF' }).click();
+    await dialog.getByText('Choose less time or a higher speed.').waitFor();
+  });
+});

@@ -1,0 +1,114 @@
+import { type Browser, type BrowserContext, chromium, type Page } from 'playwright-core';
+import { afterAll, afterEach, beforeEach, inject } from 'vitest';
+import { findChromium, NO_BROWSER } from '../../../scripts/programs/chromium.mjs';
+
+const args = [
+  '--no-sandbox',
+  '--disable-gpu',
+  '--disable-quic',
+  '--no-first-run',
+  '--disable-background-networking',
+  '--disable-component-update',
+  '--disable-sync',
+  // A host that browsers do not take for this machine.
+  '--host-resolver-rules=MAP node.example 127.0.0.1',
+];
+
+export interface OpenPageOptions {
+  /** CSS pixels; 1280 x 800 if not given. */
+  readonly viewport?: { readonly width: number; readonly height: number };
+  readonly hasTouch?: boolean;
+  readonly colorScheme?: 'light' | 'dark';
+  readonly reducedMotion?: 'reduce' | 'no-preference';
+  /** Relative to the site, without a slash at its start: '#run=...' or 'index.html?x=1'. */
+  readonly path?: string;
+  /** Runs in the page before its own scripts, also after a reload. */
+  readonly initScript?: string;
+  /** The JSON of Playwright's `storageState`, which a fresh profile starts with. Its origin is replaced by that of the site. */
+  readonly storage?: string;
+  /** The context of an earlier page, so that both share their storage. The viewport and similar options of that page apply. */
+  readonly context?: BrowserContext;
+}
+
+export interface OpenedPage {
+  readonly page: Page;
+  readonly context: BrowserContext;
+  /** The console errors of the page and its workers so far. */
+  readonly consoleErrors: readonly string[];
+  /** Uncaught errors and unhandled rejections so far. */
+  readonly pageErrors: readonly string[];
+}
+
+let launched: Promise<Browser> | undefined;
+
+/** Starts the browser for the first page of a test file. */
+function launchBrowser(): Promise<Browser> {
+  const executablePath = findChromium();
+  if (executablePath === undefined) throw new Error(NO_BROWSER);
+  launched ??= chromium.launch({ executablePath, args, headless: true });
+  return launched;
+}
+
+/** Pages that a test opens are closed after it, because they need processor time. Pages of `beforeAll` stay open. */
+const contexts = new Set<BrowserContext>();
+let isInTest = false;
+
+beforeEach(() => {
+  isInTest = true;
+});
+afterEach(async () => {
+  isInTest = false;
+  await Promise.all([...contexts].map((context) => context.close()));
+  contexts.clear();
+});
+
+afterAll(() => closeBrowser());
+
+/** The next page starts a new browser. */
+export async function closeBrowser(): Promise<void> {
+  const browser = launched;
+  launched = undefined;
+  contexts.clear();
+  await (await browser)?.close();
+}
+
+type StorageState = Awaited<ReturnType<BrowserContext['storageState']>>;
+
+function readStorage(json = '{"origins":[]}'): StorageState {
+  const { origin } = new URL(inject('siteUrl'));
+  return { cookies: [], origins: (JSON.parse(json) as StorageState).origins.map((stored) => ({ ...stored, origin })) };
+}
+
+/** Opens the built site, in a fresh profile if no context is given. */
+export async function openPage(options: OpenPageOptions = {}): Promise<OpenedPage> {
+  const { viewport = { width: 1280, height: 800 }, colorScheme = 'light', reducedMotion = 'no-preference' } = options;
+  const context =
+    options.context ??
+    (await (
+      await launchBrowser()
+    ).newContext({
+      viewport,
+      colorScheme,
+      reducedMotion,
+      hasTouch: options.hasTouch ?? false,
+      locale: 'en-US',
+      storageState: readStorage(options.storage),
+    }));
+  if (isInTest && options.context === undefined) contexts.add(context);
+  // The machine may be busy.
+  context.setDefaultTimeout(180_000);
+  const page = await context.newPage();
+  // By default a browser remembers 250 loaded files, and the page has more parts.
+  await page.addInitScript('performance.setResourceTimingBufferSize(5_000)');
+  const consoleErrors: string[] = [];
+  const pageErrors: string[] = [];
+  page.on('console', (message) => {
+    if (message.type() === 'error') consoleErrors.push(message.text());
+  });
+  page.on('pageerror', (error) => {
+    pageErrors.push(error.stack ?? error.message);
+  });
+  if (options.initScript !== undefined) await page.addInitScript(options.initScript);
+  await page.goto(new URL(options.path ?? '', inject('siteUrl')).href);
+  return { page, context, consoleErrors, pageErrors };
+}

@@ -1,0 +1,200 @@
+import { readFile } from 'node:fs/promises';
+import type { Locator, Page } from 'playwright-core';
+import { expect } from 'vitest';
+import type { ClusterControl, ClusterStatus } from '../../../src/cluster/cluster-control.ts';
+import type { TimelineEvent } from '../../../src/timeline/events/event.ts';
+import { HOSTED_PAGE_MARK } from '../../../src/attach/served-page-mark.ts';
+import { type FormatName, formatOf } from '../../../src/timeline/export/formats.ts';
+import type { Run } from '../../../src/timeline/run/run.ts';
+import { eventually, eventuallyStatus } from '../../support/eventually.ts';
+import { type OpenedPage, openPage, type OpenPageOptions } from './browser.ts';
+
+declare global {
+  // The scripting API of the page. Functions passed to `evaluate` run there.
+  var whitewater: ClusterControl;
+}
+
+/** Opens the playground and waits until its cluster answers. */
+export async function openPlayground(options: OpenPageOptions = {}): Promise<OpenedPage> {
+  const opened = await openPage(options);
+  await opened.page.waitForFunction(() => 'whitewater' in globalThis);
+  await opened.page.evaluate(() => whitewater.status());
+  return opened;
+}
+
+export function getStatus(page: Page): Promise<ClusterStatus> {
+  return page.evaluate(() => whitewater.status());
+}
+
+/** Waits until the status of the page's cluster fulfils the condition. Returns that status. */
+export function waitForStatus(
+  page: Page,
+  what: string,
+  holds: (now: ClusterStatus) => boolean,
+): Promise<ClusterStatus> {
+  return eventuallyStatus({ status: () => getStatus(page) }, what, holds);
+}
+
+export function getRun(page: Page): Promise<Run> {
+  return page.evaluate(() => whitewater.run());
+}
+
+export function getEvents(page: Page): Promise<readonly TimelineEvent[]> {
+  return page.evaluate(() => whitewater.events());
+}
+
+/** Plays in steps of 20 ms until the condition holds. Throws if it does not hold within `limitMs` of virtual time. */
+export async function playUntil(
+  page: Page,
+  holds: (status: ClusterStatus) => boolean,
+  what: string,
+  limitMs = 5_000,
+): Promise<ClusterStatus> {
+  let now = await getStatus(page);
+  const endMs = now.clock.nowUs / 1_000 + limitMs;
+  while (!holds(now)) {
+    const nowMs = now.clock.nowUs / 1_000;
+    if (nowMs >= endMs) {
+      throw new Error(
+        `This did not happen within ${limitMs} ms of virtual time: ${what}. ${JSON.stringify(now).slice(0, 4_000)}`,
+      );
+    }
+    await page.evaluate((untilMs) => whitewater.advanceTo(untilMs), nowMs + 60);
+    now = await getStatus(page);
+  }
+  return now;
+}
+
+/** Pauses the cluster, so that virtual time advances only when the test plays. */
+export async function stopClock(page: Page): Promise<void> {
+  await page.evaluate(() => whitewater.pause());
+}
+
+/** Writes a key and waits until a majority of five stores it. */
+export async function writeKey(page: Page, key: string, value: string): Promise<void> {
+  const outcome = page.evaluate(([name, text]) => whitewater.set(name, text), [key, value] as const);
+  await playUntil(
+    page,
+    ({ nodes }) => nodes.filter((node) => node.store[key] === value).length >= 3,
+    `${key} is stored`,
+  );
+  expect(await outcome).toMatchObject({ type: 'committed' });
+}
+
+/** Sets x in a real cluster. On a busy machine an election can take longer than a client waits, so the outcome of the first attempts can be unknown. */
+export async function writeUntilCommitted(page: Page, value: string): Promise<void> {
+  await eventually('the write is committed', async () => {
+    const { type } = await page.evaluate((wanted) => whitewater.set('x', wanted), value);
+    return type === 'committed' ? true : undefined;
+  });
+}
+
+/** Reloads the page with a paused clock, and waits until its cluster answers. */
+export async function reloadPage(page: Page): Promise<void> {
+  // The new page pauses its cluster itself, because time would pass until a command of the test arrives.
+  await page.addInitScript(() => {
+    if (sessionStorage.getItem('pauses') === null) return;
+    sessionStorage.removeItem('pauses');
+    let shown: ClusterControl | undefined;
+    Object.defineProperty(globalThis, 'whitewater', {
+      get: () => shown,
+      set: (cluster: ClusterControl) => {
+        if (shown === undefined) void cluster.pause();
+        shown = cluster;
+      },
+    });
+  });
+  await page.evaluate(() => sessionStorage.setItem('pauses', ''));
+  await page.reload();
+  await page.waitForFunction(() => (globalThis as { readonly whitewater?: ClusterControl }).whitewater !== undefined);
+  await page.evaluate(() => whitewater.pause());
+}
+
+/** Runs in the page. Returns true if the page has loaded all its lazy parts. */
+async function hasAllParts(hostedMark: string): Promise<true | undefined> {
+  const list = await fetch(
+    document.querySelector(`meta[name="${hostedMark}"]`) === null ? 'parts.json' : 'lesson-parts.json',
+  );
+  const parts = (await list.json()) as readonly string[];
+  const loaded = new Set(performance.getEntriesByType('resource').map(({ name }) => new URL(name).pathname.slice(1)));
+  return parts.length > 0 && parts.every((part) => loaded.has(part)) ? true : undefined;
+}
+
+/** Waits until the page no longer needs the server that it came from. */
+export async function waitForAllParts(page: Page): Promise<void> {
+  await eventually('the page has loaded all its parts', () => page.evaluate(hasAllParts, HOSTED_PAGE_MARK));
+}
+
+/** Removes properties that are undefined, as on the way to and from the page. */
+export function toPlainData(value: unknown): unknown {
+  return JSON.parse(JSON.stringify(value));
+}
+
+/** Plays a run in the web workers of the page, to its end. */
+export async function playInWorkers(page: Page, run: Run): Promise<void> {
+  await page.evaluate((loaded) => whitewater.load(loaded), run);
+  // The page pauses the run at its first violation of an invariant.
+  do await page.evaluate((untilMs) => whitewater.advanceTo(untilMs), run.untilUs / 1_000);
+  while ((await getStatus(page)).clock.nowUs < run.untilUs);
+}
+
+/** Types a command into the write box and runs it. */
+export async function runCommand(page: Page, command: string): Promise<void> {
+  const line = page.getByRole('combobox', { name: /^Command line/ });
+  await line.fill(command);
+  await line.press('Enter');
+}
+
+/** Opens the dialog "Share and export" at one of its sections. */
+export async function openShare(page: Page, section: string): Promise<Locator> {
+  await page.getByRole('button', { name: 'Share and export' }).click();
+  const dialog = page.getByRole('dialog', { name: 'Share and export' });
+  await dialog.getByRole('tab', { name: new RegExp(`^${section}`) }).click();
+  return dialog;
+}
+
+/** Presses the button of the open section that saves its file, and closes the dialog. Returns the file. */
+export async function saveShared(dialog: Locator): Promise<Buffer> {
+  const download = dialog.page().waitForEvent('download');
+  // The button is disabled until the file is written.
+  await dialog.getByRole('button', { name: /^Save/ }).click();
+  const content = await readFile(await (await download).path());
+  await dialog.getByRole('button', { name: 'Close' }).click();
+  return content;
+}
+
+/** Saves the events in that format with the dialog, and returns the file. */
+export async function saveExport(page: Page, format: FormatName): Promise<string> {
+  const dialog = await openShare(page, 'Event timeline');
+  const { subject, encoding = 'Text' } = formatOf(format);
+  const choice = dialog.getByRole('radio', { name: `${subject} ${encoding}` });
+  await dialog.getByRole('radio').first().waitFor();
+  if ((await choice.count()) === 0) await dialog.getByRole('button', { name: /^More/ }).click();
+  await choice.click();
+  return (await saveShared(dialog)).toString();
+}
+
+/** Returns the link to the moment shown, as the dialog shows it. */
+export async function readLink(page: Page): Promise<string> {
+  const dialog = await openShare(page, 'Link');
+  const field = dialog.getByRole('textbox', { name: 'Link to this moment' });
+  const link = await eventually('the link is made', async () => (await field.inputValue()) || undefined);
+  await dialog.getByRole('button', { name: 'Close' }).click();
+  return link;
+}
+
+/** Opens the toolbar of a node, and clicks one of its buttons. */
+export async function chooseForNode(page: Page, node: string | undefined, button: string): Promise<void> {
+  await page.locator(`.stage [data-node=${node}]`).press('Enter');
+  await page
+    .getByRole('toolbar', { name: `Actions on ${node}` })
+    .getByRole('button', { name: button, exact: true })
+    .click();
+}
+
+/** Returns the center of a node on the stage, in pixels of the page. */
+export async function findCenter(page: Page, node: string | undefined): Promise<{ x: number; y: number }> {
+  const box = await page.locator(`.stage [data-node=${node}] .node-hull`).boundingBox();
+  if (box === null) throw new Error(`${node} is not on the stage.`);
+  return { x: box.x + box.width / 2, y: box.y + box.height / 2 };
+}
