@@ -192,7 +192,7 @@ export class JournaledDatabase implements RecordDatabase {
 
   /**
    * Writes one batch after the other, and none after a failure. LevelDB would append further ones behind the torn record in its log, where
-   * the next start cannot read them (findings/classic-level-loses-writes-after-a-failed-one.sh).
+   * the next start cannot read them (scripts/upstream-quirks/classic-level-loses-writes-after-a-failed-one.sh).
    */
   #writeBatch(write: () => Promise<void>): Promise<void> {
     this.#lastBatch = this.#lastBatch.then(write).catch((error: unknown) => {
@@ -237,7 +237,7 @@ export class JournaledDatabase implements RecordDatabase {
       // Not earlier, because a rescue needs those entries if a record is damaged.
       if (isLast) await this.#deleteEntriesUpTo(baseKey);
       // A chained batch takes each operation as it is. An array of them would be copied and validated first. It must be short-lived,
-      // because classic-level frees its memory only when it is garbage collected (findings/classic-level-keeps-written-batches.sh).
+      // because classic-level frees its memory only when it is garbage collected (scripts/upstream-quirks/classic-level-keeps-written-batches.sh).
       const batch = this.#database.batch();
       // Each record replaces the hard state, so the database needs only the last one.
       let hardState: RecordOperation | undefined;

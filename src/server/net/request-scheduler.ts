@@ -21,7 +21,7 @@ export const DECODED_TURN_BYTES = 1_048_576;
 /**
  * Decides when reads and writes start.
  *
- * Node.js accepts only one connection per turn of its event loop (findings/node-accepts-one-connection-per-turn.sh). With many busy
+ * Node.js accepts only one connection per turn of its event loop (scripts/upstream-quirks/node-accepts-one-connection-per-turn.sh). With many busy
  * clients, new ones and `/health` would wait for seconds. So while each turn accepts a connection, requests are held now and then.
  * That makes the turns short.
  */

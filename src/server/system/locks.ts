@@ -14,7 +14,7 @@ const lockedFolders = new Set<string>();
 
 /**
  * Returns a function that releases the lock, or undefined if the folder is locked already. A process loses the lock of LevelDB when it
- * opens the database again or copies its files (findings/classic-level-second-open-drops-lock.sh). This lock holds within the process,
+ * opens the database again or copies its files (scripts/upstream-quirks/classic-level-second-open-drops-lock.sh). This lock holds within the process,
  * and on Linux among all processes of a network namespace.
  */
 export async function lockFolder(folder: string): Promise<(() => void) | undefined> {

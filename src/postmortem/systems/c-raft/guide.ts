@@ -112,7 +112,7 @@ export function repairData(setting: Setting): readonly Step[] {
 
 export function recoverQuorum(setting: Setting): readonly Step[] {
   const product = productOf(setting);
-  // The recovery ends its log with an entry of term 1: see findings/libraft-recovery-in-term-1.sh.
+  // The recovery ends its log with an entry of term 1: see scripts/upstream-quirks/libraft-recovery-in-term-1.sh.
   const text = [
     'If a majority is gone for good, run the recovery only once, on the member with the newest log.',
     product.recover.text,
