@@ -33,6 +33,7 @@ const UNAUTHENTICATED = 16;
 const OLD_TOKEN = /revision (?:of auth store|in header) is old/;
 const NO_USER = 'user name is empty';
 
+/** See scripts/upstream-quirks/etcd-gateway-refuses-names.sh. */
 const NAMED_CERTIFICATE =
   'While users need passwords, the JSON gateway of etcd accepts only client certificates without a CommonName. Use such a certificate';
 const NO_GATEWAY =

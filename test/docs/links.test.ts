@@ -6,7 +6,7 @@ import { CONTENTS } from '../../scripts/manual/sources.ts';
 import { root } from '../../scripts/root.mjs';
 import { findBrokenLinks, listPaths } from './broken-links.ts';
 
-const folders = ['bench', 'bin', 'docs', 'examples', 'findings', 'public', 'scripts', 'src', 'test', 'workers'];
+const folders = ['bench', 'bin', 'docs', 'examples', 'public', 'scripts', 'src', 'test', 'workers'];
 const paths = [
   ...readdirSync(root),
   ...folders.flatMap((folder) => listPaths(root + folder).map((path) => `${folder}/${path}`)),

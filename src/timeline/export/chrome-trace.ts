@@ -147,7 +147,8 @@ class TraceWriter {
   }
 
   /**
-   * A node sends several messages at one moment. Chrome finds the slice of a flow by its time, so each gets a nanosecond of its own.
+   * A node sends several messages at one moment. Chrome finds the slice of a flow by its time, so each gets a nanosecond of its own
+   * (scripts/upstream-quirks/chrome-arrows-of-one-moment.sh).
    */
   #ownMoment(actor: ActorId, atUs: number): number {
     const last = this.#lastMessage.get(actor);

@@ -141,7 +141,8 @@ class GroupLog {
     const reader = new ByteReader(data, 'little-endian');
     const leader = reader.text(PEER_LENGTH);
     const [term, commit, previousTerm, previousIndex] = [reader.u64(), reader.u64(), reader.u64(), reader.u64()];
-    // The entry before can still be of another term: nats-server 2.9.10 keeps entries that it should replace.
+    // The entry before can still be of another term: nats-server 2.9.10 keeps entries that it should replace
+    // (scripts/upstream-quirks/nats-replica-keeps-lost-messages.sh).
     if (previousIndex !== index - 1 || term < previousTerm || commit >= index) {
       throw new RangeError(`entry ${index} is damaged`);
     }

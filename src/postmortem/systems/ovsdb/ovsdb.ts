@@ -41,6 +41,7 @@ export const ovsdb: SystemReader = {
   messages,
   silentEnds: 'ovs-appctl exit, a crash or SIGKILL',
   guide,
+  // See scripts/upstream-quirks/ovsdb-discarded-rows-come-back.sh.
   caution: [
     'ovsdb-tool cluster-to-standalone also takes entries that the cluster has discarded or not committed. Copy the file, then run ovsdb-server/compact on its server first, because that removes the discarded ones. ' +
       'ovsdb-tool check-cluster accepts logs that end differently, so it does not tell which is the newest.',

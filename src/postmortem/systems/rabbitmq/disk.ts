@@ -79,7 +79,7 @@ function readNode({ files, groups }: NodeFolder): readonly GroupDisk[] {
   return [...logs].flatMap(([uid, log]) => log.finish(!hasList || listed.has(uid)) ?? []);
 }
 
-/** RabbitMQ saves the list a moment later than the first entries (seen with 4.2.5). */
+/** RabbitMQ saves the list a moment later than the first entries (scripts/upstream-quirks/rabbitmq-forgets-new-queue.sh). */
 const UNLISTED = 'names.dets does not list this log, so RabbitMQ would begin with an empty one.';
 
 interface Entry {

@@ -8,7 +8,7 @@ import { act, actAtOnce } from '../../act.ts';
 
 let screen: TestScreen | undefined;
 beforeEach(() => {
-  // The list of the manual's pages never arrives here. test/e2e/manual has it.
+  // The list of the manual's pages never arrives here. test/e2e/site/manual has it.
   vi.stubGlobal('fetch', () => new Promise(() => undefined));
 });
 afterEach(async () => {
