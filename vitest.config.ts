@@ -1,12 +1,15 @@
 import react from '@vitejs/plugin-react';
-import { readdirSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { defineConfig } from 'vitest/config';
 import { findChromium } from './scripts/programs/chromium.mjs';
 import { makeTestHome } from './scripts/test/test-home.mjs';
-import { findTestRun, tierOf } from './scripts/test/test-tiers.mjs';
+import { findTestRun, listTestFiles, partOf, tierOf } from './scripts/test/test-tiers.mjs';
 
 const { tiers, waitMs } = findTestRun(process.env['TEST_RUN']);
+const part = process.env['TEST_PART'];
+/** A test that plays more cases needs more time. */
+const testTimeout = 3.5 * waitMs * Math.max(1, 10 * Number(process.env['TEST_SCALE'] ?? 0));
 
 type Project = 'unit' | 'dom' | 'mocking' | 'e2e';
 
@@ -14,19 +17,26 @@ type Project = 'unit' | 'dom' | 'mocking' | 'e2e';
 function projectOf(path: string): Project {
   if (path.startsWith('test/e2e/')) return 'e2e';
   const source = readFileSync(`${import.meta.dirname}/${path}`, 'utf8');
-  if (source.includes('vi.mock(')) return 'mocking';
+  if (/vi\.mock\(|^import \* as .*\/src\//m.test(source)) return 'mocking';
   return source.includes('@vitest-environment happy-dom') ? 'dom' : 'unit';
 }
 
-const files = readdirSync(`${import.meta.dirname}/test`, { recursive: true, encoding: 'utf8' })
-  .map((path) => `test/${path.replaceAll('\\', '/')}`)
-  .filter((path) => /\.test\.tsx?$/.test(path) && tiers.includes(tierOf(path)))
+const files = listTestFiles().filter((path) => tiers.includes(tierOf(path)) && (part === undefined || partOf(path) === part))
   .map((path) => ({ path, project: projectOf(path) }));
 
 const select = (name: Project): { name: Project; include: string[] } => ({
   name,
   include: files.filter(({ project }) => project === name).map(({ path }) => path),
 });
+
+/**
+ * Vitest turns each use of an import into a call, and sends each module to each worker. Simulations need a third less time if
+ * Node.js loads their code itself. Only the excepted folders use features of Vite, and no other folder imports them.
+ */
+const ownFolder = import.meta.dirname.replaceAll('\\', '/').replaceAll(/[$()*+.?[\]^{|}]/g, '\\$&');
+const external = [new RegExp(`^${ownFolder}/src/(?!(?:ui|learn|cli|exam/browser|exam/node)/).*\\.ts$`, 'i')];
+/** To load the modules anew for each file takes as long as the tests. */
+const sharedModules = { isolate: false, server: { deps: { external } } };
 
 const setupFiles = ['test/setup.ts'];
 const domSetupFiles = [...setupFiles, 'test/ui/fail-on-warnings.ts'];
@@ -36,23 +46,23 @@ export default defineConfig({
     // The browser may be installed in the real home folder, which the tests do not see.
     env: { ...makeTestHome(), CHROMIUM: findChromium() ?? '' },
     // Many tests wait for sockets, disks and timers.
-    maxWorkers: availableParallelism() + 1,
-    testTimeout: 3.5 * waitMs,
-    hookTimeout: 3.5 * waitMs,
+    maxWorkers: part === 'processes' ? 2 * availableParallelism() : availableParallelism() + 1,
+    testTimeout,
+    hookTimeout: testTimeout,
+    sequence: { setupFiles: 'list' },
     expect: { poll: { timeout: waitMs } },
     tags: [{ name: 'slow', description: 'Only `npm run test:all` runs it.' }],
     projects: [
-      // To load the modules anew for each file takes as long as the tests.
-      { plugins: [react()], extends: true, test: { ...select('unit'), setupFiles, isolate: false } },
+      { plugins: [react()], extends: true, test: { ...select('unit'), setupFiles, ...sharedModules } },
       {
         plugins: [react()],
         extends: true,
-        test: { ...select('dom'), setupFiles: domSetupFiles, isolate: false },
+        test: { ...select('dom'), setupFiles: domSetupFiles, ...sharedModules },
       },
       // A mock does not reach modules that an earlier file has loaded, so these files get modules of their own.
       { plugins: [react()], extends: true, test: { ...select('mocking'), setupFiles: domSetupFiles } },
       // A real browser on the built site: run `npm run build` first.
-      { extends: true, test: { ...select('e2e'), globalSetup: ['test/e2e/support/serve-dist.ts'] } },
+      { extends: true, test: { ...select('e2e'), ...sharedModules, setupFiles: [...setupFiles, 'test/e2e/support/close-pages.ts'], globalSetup: ['test/e2e/support/serve-dist.ts'] } },
     ],
   },
 });

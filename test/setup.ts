@@ -1,7 +1,7 @@
 import { configureGlobal } from 'fast-check';
+import { supportTypeScript } from '../scripts/test/load-typescript.mjs';
+import { seedOr } from './support/scale.ts';
 
-/**
- * Property tests draw their cases from one fixed seed, so the same code always gives the same result. SEED=12345 draws
- * other cases. A failure prints its seed, which reproduces it.
- */
-configureGlobal({ seed: Number(process.env['SEED'] ?? 20_261_121) });
+supportTypeScript();
+// A property that fails prints its seed, which reproduces it.
+configureGlobal({ seed: seedOr(20_261_121) });

@@ -1,4 +1,4 @@
-# Tests each push, and runs all tests with new fuzzer seeds every night. A push to main that passes on Linux is published on Pages.
+# Tests each push, and runs all tests and the soak test every night. A push to main that passes on Linux is published on Pages.
 name: Tests
 
 on:
@@ -70,7 +70,9 @@ jobs:
         with:
           go-version: stable
           cache: false
-      - run: npm run test:all -- --require-browser --new-seeds
+      - run: npm run test:all -- --require-browser
+      - if: ${{ !cancelled() }}
+        run: npm run test:soak -- --require-browser
       # The fuzzer saves a run that fails there.
       - if: failure()
         uses: actions/upload-artifact@v6

@@ -4,12 +4,13 @@ import { relative } from 'node:path';
 import { root } from '../root.mjs';
 
 /**
- * @typedef {{ title: string, status: string, tags: string[], duration?: number }} TestReport
- * @typedef {{ name: string, status: string, assertionResults: TestReport[] }} FileReport
+ * @typedef {{ title: string, status: string, tags: string[] }} TestReport
+ * @typedef {{ name: string, status: string, startTime?: number, endTime?: number, assertionResults: TestReport[] }} FileReport
  * @typedef {{ passed: number, failed: number, skipped?: number }} Counts
+ * @typedef {Counts & { name: string, tookMs: number }} TimedCounts
  */
 
-const SLOWEST_SHOWN = 10;
+const SLOWEST_SHOWN = 5;
 
 /**
  * @param {string} path
@@ -52,15 +53,20 @@ export function formatSum(parts) {
   return `${sumOf('passed')} passed, ${sumOf('failed')} failed${skipped}`;
 }
 
+/** @param {number} ms */
+const formatSeconds = (ms) => `${(ms / 1_000).toFixed(0).padStart(5)} s`;
+
+/** @param {readonly TimedCounts[]} parts */
+export function formatTimes(parts) {
+  const rows = parts.map(({ name, tookMs, failed }) => `${formatSeconds(tookMs)}  ${name}${failed > 0 ? ' FAILED' : ''}`);
+  return [...rows, `${formatSeconds(parts.reduce((sum, { tookMs }) => sum + tookMs, 0))}  in all`].join('\n');
+}
+
 /** @param {readonly FileReport[]} files */
 export function printSlowest(files) {
-  const tests = files.flatMap(({ name, assertionResults }) =>
-    assertionResults.map(({ title, duration = 0 }) => ({ file: relative(root, name), title, duration })),
-  );
-  console.log('The slowest tests:');
-  for (const { file, title, duration } of tests
-    .sort((one, other) => other.duration - one.duration)
-    .slice(0, SLOWEST_SHOWN)) {
-    console.log(`${(duration / 1000).toFixed(0).padStart(5)} s  ${file}: ${title}`);
+  const timed = files.map(({ name, startTime = 0, endTime = 0 }) => ({ name, tookMs: endTime - startTime }));
+  console.log('The slowest files:');
+  for (const { name, tookMs } of timed.sort((one, other) => other.tookMs - one.tookMs).slice(0, SLOWEST_SHOWN)) {
+    console.log(`${formatSeconds(tookMs)}  ${relative(root, name)}`);
   }
 }

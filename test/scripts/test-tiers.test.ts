@@ -1,11 +1,9 @@
 import { readdirSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { countTests, formatSum } from '../../scripts/test/test-report.mjs';
-import { findTestRun, tierOf } from '../../scripts/test/test-tiers.mjs';
+import { findTestRun, listTestFiles, partOf, tierOf } from '../../scripts/test/test-tiers.mjs';
 
-const files = readdirSync(new URL('..', import.meta.url), { recursive: true, encoding: 'utf8' })
-  .map((path) => path.replaceAll('\\', '/'))
-  .filter((path) => /\.test\.tsx?$/.test(path));
+const files = listTestFiles();
 
 it.each([
   ['test/raft/commit.test.ts', 'quick'],
@@ -21,7 +19,7 @@ it('no test file has a misspelt tier, which would make it a quick one', () => {
 });
 
 it('every folder of src has quick tests', () => {
-  const folderOf = (path: string): string | undefined => path.split('/')[0];
+  const folderOf = (path: string): string | undefined => path.split('/')[1];
   const quick = new Set(files.filter((path) => tierOf(path) === 'quick').map(folderOf));
   expect(readdirSync(new URL('../../src', import.meta.url)).filter((folder) => !quick.has(folder))).toEqual([]);
 });
@@ -30,6 +28,12 @@ it('the quick and the system run share no tier and no seed, and the full run has
   const [quick, system] = [findTestRun('quick'), findTestRun('system')];
   expect([...quick.tiers, ...system.tiers, 'slow']).toEqual(findTestRun('all').tiers);
   expect(system.fuzzSeeds.from).toBe(quick.fuzzSeeds.from + quick.fuzzSeeds.count);
+});
+
+it.each(['quick', 'system', 'all'])('each file of the run %s is in one of its parts', (name) => {
+  const { tiers, parts } = findTestRun(name);
+  const needed = new Set<string>(files.filter((path) => tiers.includes(tierOf(path))).map(partOf));
+  expect(needed).toEqual(new Set(parts.filter((part) => part !== 'fuzz' && part !== 'checks')));
 });
 
 it('the sum counts a file that cannot be loaded as a failure, and a slow test of another tier not at all', () => {

@@ -1,14 +1,18 @@
 import { vi } from 'vitest';
 import type { ClusterControl, ClusterStatus } from '../../src/cluster/cluster-control.ts';
+import { findTestRun } from '../../scripts/test/test-tiers.mjs';
 
-/** Calls `look` until it returns something, and resolves to that. `what` names it in the error after three minutes. */
+/** How long a test waits for something that never happens. The machine may be busy. */
+export const WAIT_MS = findTestRun(process.env['TEST_RUN']).waitMs;
+
+/** Calls `look` until it returns something, and resolves to that. `what` names it in the error. */
 export function eventually<T>(what: string, look: () => T | undefined | Promise<T | undefined>): Promise<T> {
   const found = async (): Promise<T> => {
     const value = await look();
     if (value === undefined) throw new Error(`This did not happen in time: ${what}`);
     return value;
   };
-  return vi.waitFor(found, { timeout: 180_000, interval: 5 });
+  return vi.waitFor(found, { timeout: WAIT_MS, interval: 20 });
 }
 
 /** Resolves to the first status that fulfils the condition. */

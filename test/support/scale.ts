@@ -1,7 +1,6 @@
-/**
- * The fraction of their full number of cases that random tests play: 1 with `npm run test:all`, otherwise 0.1.
- * TEST_SCALE=10 plays ten times the full number.
- */
+// `npm run test:soak` runs each test file that imports this one, with TEST_SCALE=1 and a new SEED.
+
+/** The fraction of their full number of cases that random tests play. TEST_SCALE=10 plays ten times the full number. */
 const scale = Number(process.env['TEST_SCALE'] ?? 0.1);
 
 /** Returns that fraction of the full number, at least 1. */
@@ -11,8 +10,18 @@ export function scaled(fullCount: number): number {
 
 /**
  * Returns the number of cases of a kind that a random test must exceed to have tested that kind. If it plays only a
- * fraction, one case is enough. The seeds are fixed, so a kind that is missing is missing in each run.
+ * fraction, or other seeds than those that were counted, one case is enough.
  */
 export function enough(fullCount: number): number {
-  return scale >= 1 ? fullCount : 0;
+  return scale >= 1 && process.env['SEED'] === undefined ? fullCount : 0;
+}
+
+/** Returns the variable SEED. Without it the same code always gives the same result. */
+export function seedOr(fixed: number): number {
+  return Number(process.env['SEED'] ?? fixed);
+}
+
+/** Returns {@link scaled} many seeds in a row, from SEED or from `first`. */
+export function listSeeds(fullCount: number, first = 1): readonly number[] {
+  return Array.from({ length: scaled(fullCount) }, (_, place) => seedOr(first) + place);
 }

@@ -1,6 +1,7 @@
 import { type Browser, type BrowserContext, chromium, type Page } from 'playwright-core';
-import { afterAll, afterEach, beforeEach, inject } from 'vitest';
+import { inject } from 'vitest';
 import { findChromium, NO_BROWSER } from '../../../scripts/programs/chromium.mjs';
+import { WAIT_MS } from '../../support/eventually.ts';
 
 const args = [
   '--no-sandbox',
@@ -39,36 +40,27 @@ export interface OpenedPage {
   readonly pageErrors: readonly string[];
 }
 
-let launched: Promise<Browser> | undefined;
+let launched: { readonly executablePath: string; readonly browser: Promise<Browser> } | undefined;
 
-/** Starts the browser for the first page of a test file. */
-function launchBrowser(): Promise<Browser> {
+/** Starts the browser for the first page of a worker, and again if it has crashed or a test has chosen another. */
+async function launchBrowser(): Promise<Browser> {
   const executablePath = findChromium();
   if (executablePath === undefined) throw new Error(NO_BROWSER);
-  launched ??= chromium.launch({ executablePath, args, headless: true });
-  return launched;
+  if (launched && (launched.executablePath !== executablePath || !(await launched.browser).isConnected())) {
+    await closeBrowser();
+  }
+  launched ??= { executablePath, browser: chromium.launch({ executablePath, args, headless: true }) };
+  return launched.browser;
 }
 
-/** Pages that a test opens are closed after it, because they need processor time. Pages of `beforeAll` stay open. */
-const contexts = new Set<BrowserContext>();
-let isInTest = false;
-
-beforeEach(() => {
-  isInTest = true;
-});
-afterEach(async () => {
-  isInTest = false;
-  await Promise.all([...contexts].map((context) => context.close()));
-  contexts.clear();
-});
-
-afterAll(() => closeBrowser());
+export async function listContexts(): Promise<readonly BrowserContext[]> {
+  return (await launched?.browser)?.contexts() ?? [];
+}
 
 /** The next page starts a new browser. */
 export async function closeBrowser(): Promise<void> {
-  const browser = launched;
+  const browser = launched?.browser;
   launched = undefined;
-  contexts.clear();
   await (await browser)?.close();
 }
 
@@ -94,9 +86,7 @@ export async function openPage(options: OpenPageOptions = {}): Promise<OpenedPag
       locale: 'en-US',
       storageState: readStorage(options.storage),
     }));
-  if (isInTest && options.context === undefined) contexts.add(context);
-  // The machine may be busy.
-  context.setDefaultTimeout(180_000);
+  context.setDefaultTimeout(WAIT_MS);
   const page = await context.newPage();
   // By default a browser remembers 250 loaded files, and the page has more parts.
   await page.addInitScript('performance.setResourceTimingBufferSize(5_000)');

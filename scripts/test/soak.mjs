@@ -1,0 +1,72 @@
+// `npm run test:soak -- [--minutes 45] [--require-browser] [part of a path…]`: the fuzzer and the random tests, with their full counts
+// and new seeds. A test file takes part if it imports test/support/scale.ts.
+import '../node-version.mjs';
+import { readFileSync } from 'node:fs';
+import { availableParallelism } from 'node:os';
+import { parseArgs } from 'node:util';
+import { NO_BROWSER } from '../programs/chromium.mjs';
+import { root } from '../root.mjs';
+import { ensureSite, prepareTests, runFuzzer, runVitest } from './run-tests.mjs';
+import { runRounds } from './soak-rounds.mjs';
+import { formatSum } from './test-report.mjs';
+import { findTestRun, listTestFiles } from './test-tiers.mjs';
+
+const FUZZ = 'fuzz';
+/** The fuzzer's seeds in each round, and the number of jobs that share them. */
+const FUZZ_SEEDS = 15_000;
+const FUZZ_JOBS = 10;
+
+function readArguments() {
+  try {
+    const { values, positionals } = parseArgs({
+      options: { minutes: { type: 'string', default: '45' }, 'require-browser': { type: 'boolean', default: false } },
+      allowPositionals: true,
+    });
+    const minutes = Number(values.minutes);
+    if (minutes > 0) return { minutes, isBrowserRequired: values['require-browser'], filters: positionals };
+    console.error(`--minutes must be a number above 0, but is ${values.minutes}.`);
+  } catch {
+    console.error('The options are --minutes NUMBER and --require-browser.');
+  }
+  return process.exit(1);
+}
+
+/** Spreads the fuzzer evenly between the files. */
+function listJobs() {
+  const files = listTestFiles().filter((path) => readFileSync(root + path, 'utf8').includes("/scale.ts';"));
+  return files.flatMap((path, place) => ((place * FUZZ_JOBS) % files.length < FUZZ_JOBS ? [FUZZ, path] : [path]));
+}
+
+const { minutes, isBrowserRequired, filters } = readArguments();
+const { tiers } = findTestRun('all');
+const chromium = await prepareTests(tiers, isBrowserRequired);
+if (chromium === undefined) console.log(`The browser tests are left out. ${NO_BROWSER}`);
+const jobs = listJobs()
+  .filter((job) => chromium !== undefined || !job.startsWith('test/e2e/'))
+  .filter((job) => filters.length === 0 || filters.some((filter) => job.includes(filter.replaceAll('\\', '/'))));
+if (jobs.length === 0) console.error(`No random test has ${filters.join(' or ')} in its path.`);
+if (jobs.length === 0 || (await ensureSite()).failed > 0) process.exit(1);
+
+console.log(`Random tests start for ${minutes} minutes. Those that have begun then run to their end.`);
+const endMs = Date.now() + minutes * 60_000;
+const { results, notReached } = await runRounds(jobs, {
+  lanes: availableParallelism(),
+  hasTime: () => Date.now() < endMs,
+  async run(job, seed) {
+    const name = job === FUZZ ? `the fuzzer from seed ${seed}` : `SEED=${seed} TEST_SCALE=1 npx vitest run ${job}`;
+    const env = { CHROMIUM: chromium, SEED: String(seed), TEST_SCALE: '1' };
+    const startedMs = Date.now();
+    if (job !== FUZZ) console.log(name);
+    const counts = await (job === FUZZ
+      ? runFuzzer({ from: seed, count: FUZZ_SEEDS / FUZZ_JOBS })
+      : runVitest({ name: `soak-${seed}`, tiers, args: [job], env, isQuiet: true }));
+    console.log(`-- ${job}: ${formatSum([counts])} in ${Math.round((Date.now() - startedMs) / 1_000)} s`);
+    return { ...counts, name };
+  },
+});
+
+if (notReached.length > 0) console.log(`\nThe time ended before these began:\n${notReached.join('\n')}\n`);
+const failures = results.filter(({ failed }) => failed > 0);
+for (const { name } of failures) console.log(`FAILED: ${name}`);
+console.log(formatSum(results));
+process.exit(failures.length > 0 || results.every(({ passed }) => passed === 0) ? 1 : 0);
