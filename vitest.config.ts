@@ -21,7 +21,8 @@ function projectOf(path: string): Project {
   return source.includes('@vitest-environment happy-dom') ? 'dom' : 'unit';
 }
 
-const files = listTestFiles().filter((path) => tiers.includes(tierOf(path)) && (part === undefined || partOf(path) === part))
+const files = listTestFiles()
+  .filter((path) => tiers.includes(tierOf(path)) && (part === undefined || partOf(path) === part))
   .map((path) => ({ path, project: projectOf(path) }));
 
 const select = (name: Project): { name: Project; include: string[] } => ({
@@ -62,7 +63,15 @@ export default defineConfig({
       // A mock does not reach modules that an earlier file has loaded, so these files get modules of their own.
       { plugins: [react()], extends: true, test: { ...select('mocking'), setupFiles: domSetupFiles } },
       // A real browser on the built site: run `npm run build` first.
-      { extends: true, test: { ...select('e2e'), ...sharedModules, setupFiles: [...setupFiles, 'test/e2e/support/close-pages.ts'], globalSetup: ['test/e2e/support/serve-dist.ts'] } },
+      {
+        extends: true,
+        test: {
+          ...select('e2e'),
+          ...sharedModules,
+          setupFiles: [...setupFiles, 'test/e2e/support/close-pages.ts'],
+          globalSetup: ['test/e2e/support/serve-dist.ts'],
+        },
+      },
     ],
   },
 });

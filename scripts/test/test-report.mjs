@@ -58,7 +58,9 @@ const formatSeconds = (ms) => `${(ms / 1_000).toFixed(0).padStart(5)} s`;
 
 /** @param {readonly TimedCounts[]} parts */
 export function formatTimes(parts) {
-  const rows = parts.map(({ name, tookMs, failed }) => `${formatSeconds(tookMs)}  ${name}${failed > 0 ? ' FAILED' : ''}`);
+  const rows = parts.map(
+    ({ name, tookMs, failed }) => `${formatSeconds(tookMs)}  ${name}${failed > 0 ? ' FAILED' : ''}`,
+  );
   return [...rows, `${formatSeconds(parts.reduce((sum, { tookMs }) => sum + tookMs, 0))}  in all`].join('\n');
 }
 

@@ -56,7 +56,11 @@ async function runPart(part, chromium) {
     if (tiers.includes('slow')) printSlowest(counts.files);
     return counts;
   }
-  const { skipped = 0 } = await runVitest({ ...run, args: ['--project=e2e', '--passWithNoTests', SKIP_ALL], isQuiet: true });
+  const { skipped = 0 } = await runVitest({
+    ...run,
+    args: ['--project=e2e', '--passWithNoTests', SKIP_ALL],
+    isQuiet: true,
+  });
   const counts = await runVitest({ ...run, args: ['--project=!e2e', '--passWithNoTests'] });
   return { ...counts, skipped: skipped + (counts.skipped ?? 0) };
 }

@@ -8,7 +8,12 @@ function runFor(turns: number) {
 
 it('repeats all jobs with new seeds until the time ends', async () => {
   const { results, notReached } = await runFor(6);
-  expect(results.map(({ job }) => job).sort().join('')).toBe('aabbcc');
+  expect(
+    results
+      .map(({ job }) => job)
+      .sort()
+      .join(''),
+  ).toBe('aabbcc');
   expect(new Set(results.map(({ seed }) => seed)).size).toBeGreaterThan(3);
   expect(notReached).toEqual([]);
 });

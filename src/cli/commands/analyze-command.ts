@@ -11,7 +11,14 @@ import { helpText } from '../help/help-text.ts';
 import { parseUpTo } from '../option-parsers.ts';
 import { writeOutput } from '../files/output-files.ts';
 import { readInputBytes } from '../files/recording.ts';
-import { type AddCommand, EXIT, type OutputOptions, printResult, reportError, type Terminal } from '../terminal/terminal.ts';
+import {
+  type AddCommand,
+  EXIT,
+  type OutputOptions,
+  printResult,
+  reportError,
+  type Terminal,
+} from '../terminal/terminal.ts';
 
 interface AnalyzeFlags extends OutputOptions {
   readonly maxTerm?: number;

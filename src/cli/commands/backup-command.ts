@@ -3,7 +3,13 @@ import { existsSync } from 'node:fs';
 import { open, rm } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
 import { byteCount, countOf, pluralize } from '../../base/text.ts';
-import { addConnectionOptions, CommandError, type ConnectionFlags, requireSuccess, withClient } from '../client/connection.ts';
+import {
+  addConnectionOptions,
+  CommandError,
+  type ConnectionFlags,
+  requireSuccess,
+  withClient,
+} from '../client/connection.ts';
 import { describeExisting, findRefusal, type OutputFile } from '../files/output-files.ts';
 import { withDraft } from '../terminal/signals.ts';
 import { type AddCommand, EXIT, printResult, type Terminal } from '../terminal/terminal.ts';

@@ -1,4 +1,10 @@
-import { addConnectionOptions, CommandError, type ConnectionFlags, requireSuccess, withClient } from '../client/connection.ts';
+import {
+  addConnectionOptions,
+  CommandError,
+  type ConnectionFlags,
+  requireSuccess,
+  withClient,
+} from '../client/connection.ts';
 import { type AddCommand, EXIT, type Terminal } from '../terminal/terminal.ts';
 import { BackupReader } from '../../server/disk/backup-file.ts';
 import type { HttpClient } from '../../server/net/http-client.ts';

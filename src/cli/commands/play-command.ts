@@ -1,6 +1,13 @@
 import { createPageHandler } from '../../server/api/page.ts';
 import { openBrowser } from '../page/open-browser.ts';
-import { type AddCommand, EXIT, type OutputOptions, printResult, reportError, type Terminal } from '../terminal/terminal.ts';
+import {
+  type AddCommand,
+  EXIT,
+  type OutputOptions,
+  printResult,
+  reportError,
+  type Terminal,
+} from '../terminal/terminal.ts';
 import { MAX_PORT } from '../../server/config/addresses.ts';
 import { DEFAULT_PAGE_PORT, describeListenError, NO_PLAYGROUND } from '../page/page-errors.ts';
 import { builtPageFolder } from '../../server/system/installation.ts';

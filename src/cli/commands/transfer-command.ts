@@ -1,5 +1,11 @@
 import * as v from 'valibot';
-import { addConnectionOptions, type ConnectionFlags, parseBody, requireSuccess, withClient } from '../client/connection.ts';
+import {
+  addConnectionOptions,
+  type ConnectionFlags,
+  parseBody,
+  requireSuccess,
+  withClient,
+} from '../client/connection.ts';
 import { type AddCommand, printResult } from '../terminal/terminal.ts';
 import type { HttpClient } from '../../server/net/http-client.ts';
 

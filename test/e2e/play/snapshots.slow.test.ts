@@ -1,7 +1,15 @@
 import type { Page } from 'playwright-core';
 import { describe, expect, it } from 'vitest';
 import { playRun } from '../../../src/sim/simulator.ts';
-import { getEvents, getRun, getStatus, openPlayground, playUntil, stopClock, toPlainData } from '../support/playground.ts';
+import {
+  getEvents,
+  getRun,
+  getStatus,
+  openPlayground,
+  playUntil,
+  stopClock,
+  toPlainData,
+} from '../support/playground.ts';
 
 /** Writes `count` keys. The cluster must be paused. */
 async function writeKeys(page: Page, from: number, count: number): Promise<void> {

@@ -2,7 +2,13 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { type RunningCommand, startCluster } from '../../cli/run-whitewater.ts';
 import type { ClusterStatus } from '../../../src/cluster/cluster-control.ts';
 import { openPage } from '../support/browser.ts';
-import { openPlayground, runCommand, waitForAllParts, waitForStatus, writeUntilCommitted } from '../support/playground.ts';
+import {
+  openPlayground,
+  runCommand,
+  waitForAllParts,
+  waitForStatus,
+  writeUntilCommitted,
+} from '../support/playground.ts';
 
 let command: RunningCommand;
 let urls: readonly string[];

@@ -4,7 +4,14 @@ import { clusterFormatNames } from '../../../src/timeline/export/formats.ts';
 import { Room } from '../../ops/hosted/room.ts';
 import { openPage } from '../support/browser.ts';
 import { openAndCountBytes } from '../support/fetched-bytes.ts';
-import { chooseForNode, openShare, saveExport, saveShared, waitForStatus, writeUntilCommitted } from '../support/playground.ts';
+import {
+  chooseForNode,
+  openShare,
+  saveExport,
+  saveShared,
+  waitForStatus,
+  writeUntilCommitted,
+} from '../support/playground.ts';
 
 const room = new Room();
 afterAll(() => room.end());

@@ -2,7 +2,15 @@ import { afterEach, describe, expect, it } from 'vitest';
 import { encodeLink } from '../../../src/cluster/run/run-link.ts';
 import { defaultRunConfig } from '../../../src/timeline/run/run.ts';
 import { type OpenedPage, openPage } from '../support/browser.ts';
-import { getRun, openPlayground, openShare, playUntil, stopClock, waitForStatus, writeKey } from '../support/playground.ts';
+import {
+  getRun,
+  openPlayground,
+  openShare,
+  playUntil,
+  stopClock,
+  waitForStatus,
+  writeKey,
+} from '../support/playground.ts';
 
 const wide = { width: 1440, height: 900 };
 

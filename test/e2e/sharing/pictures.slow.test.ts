@@ -3,7 +3,15 @@ import type { Page } from 'playwright-core';
 import UPNG from 'upng-js';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import type { OpenedPage } from '../support/browser.ts';
-import { getStatus, openPlayground, openShare, playUntil, saveShared, stopClock, writeKey } from '../support/playground.ts';
+import {
+  getStatus,
+  openPlayground,
+  openShare,
+  playUntil,
+  saveShared,
+  stopClock,
+  writeKey,
+} from '../support/playground.ts';
 
 let opened: OpenedPage;
 let page: Page;

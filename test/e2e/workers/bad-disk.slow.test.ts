@@ -2,7 +2,15 @@ import type { Page } from 'playwright-core';
 import { beforeEach, describe, expect, it } from 'vitest';
 import { playRun } from '../../../src/sim/simulator.ts';
 import { openPage } from '../support/browser.ts';
-import { getEvents, getRun, getStatus, openPlayground, playUntil, stopClock, toPlainData } from '../support/playground.ts';
+import {
+  getEvents,
+  getRun,
+  getStatus,
+  openPlayground,
+  playUntil,
+  stopClock,
+  toPlainData,
+} from '../support/playground.ts';
 import { errorMessage } from '../../../src/base/errors.ts';
 
 /** Returns the name of the node's database in IndexedDB. */

@@ -5,7 +5,15 @@ import type { TimelineEvent } from '../../../src/timeline/events/event.ts';
 import type { Run } from '../../../src/timeline/run/run.ts';
 import { smallRuns } from '../../support/random-run.ts';
 import { scaled } from '../../support/scale.ts';
-import { getEvents, getRun, getStatus, openPlayground, playUntil, stopClock, toPlainData } from '../support/playground.ts';
+import {
+  getEvents,
+  getRun,
+  getStatus,
+  openPlayground,
+  playUntil,
+  stopClock,
+  toPlainData,
+} from '../support/playground.ts';
 
 /** The runs that test/cluster/workers/worker-engine.system.test.ts plays in Node.js, and how many the page plays before they are compared. */
 const small = smallRuns().slice(0, scaled(200));

@@ -3,7 +3,15 @@ import { describe, expect, it } from 'vitest';
 import { playRun } from '../../../src/sim/simulator.ts';
 import type { TimedAction } from '../../../src/timeline/run/action.ts';
 import { defaultRunConfig, type Run, RUN_VERSION } from '../../../src/timeline/run/run.ts';
-import { getEvents, getRun, getStatus, openPlayground, playUntil, stopClock, toPlainData } from '../support/playground.ts';
+import {
+  getEvents,
+  getRun,
+  getStatus,
+  openPlayground,
+  playUntil,
+  stopClock,
+  toPlainData,
+} from '../support/playground.ts';
 
 /** Late enough that the page uses the simulator to get there. */
 const END_US = 80_000_000;

@@ -1,7 +1,15 @@
 import type { Page } from 'playwright-core';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { playRun } from '../../../src/sim/simulator.ts';
-import { getEvents, getRun, getStatus, openPlayground, playUntil, stopClock, toPlainData } from '../support/playground.ts';
+import {
+  getEvents,
+  getRun,
+  getStatus,
+  openPlayground,
+  playUntil,
+  stopClock,
+  toPlainData,
+} from '../support/playground.ts';
 
 const NODES = 25;
 

@@ -4,7 +4,15 @@ import { expect, it } from 'vitest';
 import { playRun } from '../../../src/sim/simulator.ts';
 import type { Run } from '../../../src/timeline/run/run.ts';
 import { expected, readFixture } from '../../promises/fixtures.ts';
-import { getEvents, getRun, getStatus, openPlayground, reloadPage, stopClock, toPlainData } from '../support/playground.ts';
+import {
+  getEvents,
+  getRun,
+  getStatus,
+  openPlayground,
+  reloadPage,
+  stopClock,
+  toPlainData,
+} from '../support/playground.ts';
 
 // See test/promises/README.md.
 

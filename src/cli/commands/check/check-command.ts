@@ -25,7 +25,14 @@ import { isChallengeFile } from '../../../learn/challenges/challenge.ts';
 import { checkChallenge } from './check-challenge.ts';
 import { checkStory } from './check-story.ts';
 import { readInputFile, type Recording, recordingOf, timeUnitOption } from '../../files/recording.ts';
-import { type AddCommand, EXIT, type OutputOptions, printResult, reportError, type Terminal } from '../../terminal/terminal.ts';
+import {
+  type AddCommand,
+  EXIT,
+  type OutputOptions,
+  printResult,
+  reportError,
+  type Terminal,
+} from '../../terminal/terminal.ts';
 import { invariantCatalog } from '../../../check/invariants/invariant-catalog.ts';
 import { InvariantChecker } from '../../../check/invariants/invariant-checker.ts';
 import { RealInvariantChecker } from '../../../check/invariants/real-invariant-checker.ts';

@@ -1,10 +1,23 @@
 import { InvalidArgumentError, Option } from 'commander';
 import { type EventKind, eventKinds } from '../../../timeline/describe/describe.ts';
-import { describeSize, type FormatName, formatNames, formatOf, prepareExport } from '../../../timeline/export/formats.ts';
+import {
+  describeSize,
+  type FormatName,
+  formatNames,
+  formatOf,
+  prepareExport,
+} from '../../../timeline/export/formats.ts';
 import { Timeline } from '../../../timeline/timeline.ts';
 import type { ReadOptions } from '../../../check/traces/trace.ts';
 import { readInputFile, recordingOf, timeUnitOption } from '../../files/recording.ts';
-import { type AddCommand, EXIT, type OutputOptions, printResult, reportError, type Terminal } from '../../terminal/terminal.ts';
+import {
+  type AddCommand,
+  EXIT,
+  type OutputOptions,
+  printResult,
+  reportError,
+  type Terminal,
+} from '../../terminal/terminal.ts';
 import { listed, pluralize } from '../../../base/text.ts';
 import { writeOutput } from '../../files/output-files.ts';
 import { checkTimeline } from '../../../check/check-timeline.ts';

@@ -3,7 +3,13 @@ import { isIPv6 } from 'node:net';
 import { basename } from 'node:path';
 import { DEFAULT_PORT } from '../../../ops/supervisor/cluster-folder.ts';
 import type { NodeId } from '../../../raft/types.ts';
-import { formatHostPort, type HostPort, isLoopback, MAX_PORT, parseHostPort } from '../../../server/config/addresses.ts';
+import {
+  formatHostPort,
+  type HostPort,
+  isLoopback,
+  MAX_PORT,
+  parseHostPort,
+} from '../../../server/config/addresses.ts';
 import { DEFAULT_CONFIG } from '../../../server/config/cluster-config.ts';
 import { parseConfig } from '../../../server/config/read-config.ts';
 import { writeOutput } from '../../files/output-files.ts';

@@ -1,5 +1,11 @@
 import { formatTable } from '../../../base/table.ts';
-import { describeMethod, describeOutage, explainGaps, flattenTable, markOf } from '../../../lab/regions/describe-table.ts';
+import {
+  describeMethod,
+  describeOutage,
+  explainGaps,
+  flattenTable,
+  markOf,
+} from '../../../lab/regions/describe-table.ts';
 import {
   assembleTable,
   FAILURES,

@@ -1,5 +1,11 @@
 import type { HttpClient } from '../../../server/net/http-client.ts';
-import { type ConnectionFlags, fetchMembers, type Members, readAccess, undefinedIfFailed } from '../../client/connection.ts';
+import {
+  type ConnectionFlags,
+  fetchMembers,
+  type Members,
+  readAccess,
+  undefinedIfFailed,
+} from '../../client/connection.ts';
 import type { RemoteClusterClient } from './remote-cluster-client.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
 import { runLine } from './run-line.ts';
