@@ -45,7 +45,7 @@ const domSetupFiles = [...setupFiles, 'test/ui/fail-on-warnings.ts'];
 export default defineConfig({
   test: {
     // The browser may be installed in the real home folder, which the tests do not see.
-    env: { ...makeTestHome(), CHROMIUM: findChromium() ?? '' },
+    env: { ...makeTestHome(), CHROMIUM: findChromium() ?? '', TEST_WAIT_MS: String(waitMs) },
     // Many tests wait for sockets, disks and timers.
     maxWorkers: part === 'processes' ? 2 * availableParallelism() : availableParallelism() + 1,
     testTimeout,

@@ -1,9 +1,8 @@
 import { vi } from 'vitest';
 import type { ClusterControl, ClusterStatus } from '../../src/cluster/cluster-control.ts';
-import { findTestRun } from '../../scripts/test/test-tiers.mjs';
 
 /** How long a test waits for something that never happens. The machine may be busy. */
-export const WAIT_MS = findTestRun(process.env['TEST_RUN']).waitMs;
+export const WAIT_MS = Number(process.env['TEST_WAIT_MS'] ?? 90_000);
 
 /** Calls `look` until it returns something, and resolves to that. `what` names it in the error. */
 export function eventually<T>(what: string, look: () => T | undefined | Promise<T | undefined>): Promise<T> {
