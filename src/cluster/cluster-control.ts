@@ -487,7 +487,7 @@ export interface ClusterControl extends Paced {
    * if there is none. Only a simulated cluster can go back.
    */
   takeBack(): Promise<Action | undefined>;
-  /** Returns to the moment at which an action was taken back, unless the run was changed since. Resolves to that action, or to undefined. */
+  /** Returns to the moment at which an action was taken back, unless the run was changed or reloaded since. Resolves to that action, or to undefined. */
   redo(): Promise<Action | undefined>;
 
   /** Calls the listener with new events and changes of the clock. Returns a function that ends this. */
