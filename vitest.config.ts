@@ -17,7 +17,7 @@ type Project = 'unit' | 'dom' | 'mocking' | 'e2e';
 function projectOf(path: string): Project {
   if (path.startsWith('test/e2e/')) return 'e2e';
   const source = readFileSync(`${import.meta.dirname}/${path}`, 'utf8');
-  if (/vi\.mock\(|^import \* as .*\/src\//m.test(source)) return 'mocking';
+  if (source.includes('vi.mock(')) return 'mocking';
   return source.includes('@vitest-environment happy-dom') ? 'dom' : 'unit';
 }
 
@@ -31,13 +31,22 @@ const select = (name: Project): { name: Project; include: string[] } => ({
 });
 
 /**
- * Vitest turns each use of an import into a call, and sends each module to each worker. Simulations need a third less time if
- * Node.js loads their code itself. Only the excepted folders use features of Vite, and no other folder imports them.
+ * Vitest turns each use of an import into a call, and sends each module to each worker. Simulations need a third less time if Node.js
+ * loads their code itself. The pattern matches paths below src. Those files must import no others of src, which would exist twice.
  */
-const ownFolder = import.meta.dirname.replaceAll('\\', '/').replaceAll(/[$()*+.?[\]^{|}]/g, '\\$&');
-const external = [new RegExp(`^${ownFolder}/src/(?!(?:ui|learn|cli|exam/browser|exam/node)/).*\\.ts$`, 'i')];
-/** To load the modules anew for each file takes as long as the tests. */
-const sharedModules = { isolate: false, server: { deps: { external } } };
+function loadInNode(pattern: string): { server: { deps: { external: RegExp[] } } } {
+  const folder = import.meta.dirname.replaceAll('\\', '/').replaceAll(/[$()*+.?[\]^{|}]/g, '\\$&');
+  const paths = [`src/${pattern}.*\\.ts$`, 'scripts/test/load-typescript'];
+  return { server: { deps: { external: paths.map((path) => new RegExp(`^${folder}/${path}`, 'i')) } } };
+}
+
+/** To load the modules anew for each file takes as long as the tests. The excepted files use features of Vite. */
+const sharedModules = {
+  isolate: false,
+  ...loadInNode('(?!ui/|exam/browser/|learn/library|learn/harm/(?:harm-runs|compare-harm))'),
+};
+/** No test mocks these folders or what they import. */
+const unmockedModules = loadInNode('(?:base|raft|kv|timeline|check)/');
 
 const setupFiles = ['test/setup.ts'];
 const domSetupFiles = [...setupFiles, 'test/ui/fail-on-warnings.ts'];
@@ -61,7 +70,11 @@ export default defineConfig({
         test: { ...select('dom'), setupFiles: domSetupFiles, ...sharedModules },
       },
       // A mock does not reach modules that an earlier file has loaded, so these files get modules of their own.
-      { plugins: [react()], extends: true, test: { ...select('mocking'), setupFiles: domSetupFiles } },
+      {
+        plugins: [react()],
+        extends: true,
+        test: { ...select('mocking'), ...unmockedModules, setupFiles: domSetupFiles },
+      },
       // A real browser on the built site: run `npm run build` first.
       {
         extends: true,

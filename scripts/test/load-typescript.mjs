@@ -1,9 +1,9 @@
-import { register } from 'node:module';
+// Lets this process import TypeScript. vitest.config.ts says why.
+import Module from 'node:module';
+import { load } from './typescript-hooks.mjs';
 
-let isSupported = 'typescript' in process.features && process.features.typescript !== false;
+/** Node.js 20 lacks it, and later versions deprecate `register`. */
+const { registerHooks } = /** @type {{ registerHooks?: (hooks: { load: typeof load }) => void }} */ (Module);
 
-/** Lets this process import TypeScript. vitest.config.ts says why. */
-export function supportTypeScript() {
-  if (!isSupported) register('./typescript-hooks.mjs', import.meta.url);
-  isSupported = true;
-}
+if (registerHooks === undefined) Module.register('./typescript-hooks.mjs', import.meta.url);
+else registerHooks({ load });

@@ -4,6 +4,7 @@ import type { RaftConfig } from '../../src/raft/config.ts';
 import { defaultRules, type Rules } from '../../src/raft/rules.ts';
 import { findViolation, frequentReads, Network, type NetworkOptions } from './network.ts';
 import { OneNode, configurationEntry, successInRound } from './one-node.ts';
+import { scaled } from '../support/scale.ts';
 
 const DRIFT_PPM = 200_000;
 const LEASE: Partial<RaftConfig> = { lease: { durationUs: 400_000, driftPpm: DRIFT_PPM } };
@@ -97,7 +98,7 @@ test('reads by lease in joint configurations see everything that was committed b
         },
       });
     }),
-    { numRuns: 60 },
+    { numRuns: scaled(600) },
   );
   expect(leaseReads).toBeGreaterThan(50);
 });

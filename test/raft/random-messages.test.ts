@@ -8,7 +8,7 @@ import { below, between, chance, createRandom } from '../../src/raft/random.ts';
 import { MAX_PENDING_READS } from '../../src/raft/reads.ts';
 import { entry, OneNode, refusal, stateOf } from './one-node.ts';
 import { peers, randomInput } from './random-input.ts';
-import { enough, scaled } from '../support/scale.ts';
+import { enough, scaled, seedOr } from '../support/scale.ts';
 
 /** The number of messages. TEST_SCALE=12.5 gives a million. */
 const MESSAGES = scaled(80_000);
@@ -85,7 +85,7 @@ const title =
   'or violated an invariant, and its state has not grown';
 
 test(title, () => {
-  const seed = 20_140_619;
+  const seed = seedOr(20_140_619);
   const random = createRandom(seed, 'fuzz');
   const seen = {
     nodes: 0,

@@ -1,6 +1,7 @@
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { EdnReader, type EdnValue, Literals, MAX_EDN_DEPTH, printEdn } from '../../../src/check/history/edn.ts';
+import { scaled } from '../../support/scale.ts';
 
 function readAll(text: string): EdnValue[] {
   const reader = new EdnReader(text, new Literals());
@@ -89,7 +90,7 @@ describe('EDN', () => {
         const reader = new EdnReader(pieces.join(''), new Literals());
         for (let form = reader.next(); form !== undefined && !('fault' in form);) form = reader.next();
       }),
-      { numRuns: 5_000 },
+      { numRuns: scaled(5_000) },
     );
   });
 

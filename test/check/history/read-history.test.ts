@@ -3,6 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { MAX_HISTORY_OPERATIONS, type ReadHistory } from '../../../src/check/history/build-history.ts';
 import { MAX_HISTORY_BYTES, readHistory, type ReadHistoryOptions } from '../../../src/check/history/read-history.ts';
 import { checkHistory, DEFAULT_SEARCH_LIMITS } from '../../../src/check/linearizability/linearizability-checker.ts';
+import { scaled } from '../../support/scale.ts';
 
 const plain: ReadHistoryOptions = { model: undefined, initial: undefined, fail: 'no-effect' };
 
@@ -310,7 +311,7 @@ describe('A history file', () => {
           if ('error' in read) expect(read.error).toMatch(/^(?:Line \d+|This)[^\n]*\.?$/);
         },
       ),
-      { numRuns: 3_000 },
+      { numRuns: scaled(3_000) },
     );
   });
 });

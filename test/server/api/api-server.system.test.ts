@@ -1,7 +1,6 @@
 import { once } from 'node:events';
 import { get, type IncomingMessage } from 'node:http';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
-import * as descriptions from '../../../src/timeline/describe/describe.ts';
 import { eventually } from '../../support/eventually.ts';
 import { type RunningServer, startServer } from './running-server.ts';
 
@@ -131,11 +130,13 @@ describe('GET /events', () => {
       await openStream('/events?words'),
       await openStream('/events?words', { accept: 'text/event-stream' }),
     ];
-    const describeEvent = vi.spyOn(descriptions, 'describe');
+    const stringify = vi.spyOn(JSON, 'stringify');
     await fetch(`${node.url}/kv/described`, { method: 'PUT', body: '1' });
     await Promise.all(streams.map((stream) => once(stream, 'data')));
-    const events = describeEvent.mock.calls.map(([event]) => event);
-    describeEvent.mockRestore();
+    const events = stringify.mock.results
+      .map(({ value }) => String(value))
+      .filter((line) => /"kind":.*"text":.*described/.test(line));
+    stringify.mockRestore();
     for (const stream of streams) stream.destroy();
     expect(events).not.toHaveLength(0);
     expect(events).toHaveLength(new Set(events).size);

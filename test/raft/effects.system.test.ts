@@ -4,6 +4,7 @@ import type { Effect } from '../../src/raft/inputs-and-effects.ts';
 import type { NodeId } from '../../src/raft/types.ts';
 import { RaftNode } from '../../src/raft/raft-node.ts';
 import { frequentTransfers, Network } from './network.ts';
+import { scaled } from '../support/scale.ts';
 
 const seeds = fc.integer({ min: 0, max: 2 ** 32 - 1 });
 
@@ -24,7 +25,7 @@ test('every turn of every run follows the contract of the effects', () => {
       });
       network.run(400);
     }),
-    { numRuns: 40 },
+    { numRuns: scaled(400) },
   );
   expect(turns).toBeGreaterThan(5_000);
 });
@@ -92,7 +93,7 @@ test('nodes with the same configuration, disk, seed and inputs return the same e
       });
       network.run(200);
     }),
-    { numRuns: 20 },
+    { numRuns: scaled(200) },
   );
 });
 

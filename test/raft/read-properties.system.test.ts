@@ -3,6 +3,7 @@ import { expect, test } from 'vitest';
 import type { RaftConfig } from '../../src/raft/config.ts';
 import { defaultRules, type Rules } from '../../src/raft/rules.ts';
 import { findViolation, frequentReads, Network } from './network.ts';
+import { scaled } from '../support/scale.ts';
 
 const seeds = fc.integer({ min: 0, max: 2 ** 32 - 1 });
 const STEPS = 1_500;
@@ -24,7 +25,7 @@ test('reads via read index, lease and followers see everything that was committe
       network.expectAgreement();
       for (const key of Object.keys(seen) as (keyof typeof seen)[]) seen[key] += network.reads.seen[key];
     }),
-    { numRuns: 60 },
+    { numRuns: scaled(600) },
   );
   expect(Math.min(...Object.values(seen)), JSON.stringify(seen)).toBeGreaterThan(20);
 });

@@ -3,6 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { defaultRules } from '../../src/raft/rules.ts';
 import type { Rules } from '../../src/raft/rules.ts';
 import { findViolation, frequentMembershipChanges, Network } from './network.ts';
+import { scaled } from '../support/scale.ts';
 
 const seeds = fc.integer({ min: 0, max: 2 ** 32 - 1 });
 const switches = fc.record({
@@ -41,7 +42,7 @@ test('Figure 3 holds, consecutive quorums overlap and all members agree, under r
         seen.committed += network.safety.seen.committed;
       },
     ),
-    { numRuns: 100 },
+    { numRuns: scaled(1_000) },
   );
   expect(seen.changes, JSON.stringify(seen)).toBeGreaterThan(300);
   expect(seen.joint, JSON.stringify(seen)).toBeGreaterThan(50);

@@ -11,6 +11,7 @@ import {
   type NetworkOptions,
 } from './network.ts';
 import { stateOf } from './one-node.ts';
+import { scaled } from '../support/scale.ts';
 
 const seeds = fc.integer({ min: 0, max: 2 ** 32 - 1 });
 const sizes = fc.constantFrom(1, 2, 3, 4, 5, 7);
@@ -40,7 +41,7 @@ test('Figure 3 holds under random faults, and all nodes agree after the faults e
       network.expectAgreement();
       for (const key of Object.keys(seen) as (keyof typeof seen)[]) seen[key] += network.safety.seen[key];
     }),
-    { numRuns: 80 },
+    { numRuns: scaled(800) },
   );
   expect(seen.leaders).toBeGreaterThan(200);
   expect(seen.committed).toBeGreaterThan(1_000);
@@ -74,7 +75,7 @@ test('Figure 3 holds and all nodes agree with any election options and frequent 
       seen.leaders += network.safety.seen.leaders;
       seen.committed += network.safety.seen.committed;
     }),
-    { numRuns: 80 },
+    { numRuns: scaled(800) },
   );
   expect(seen.leaders, JSON.stringify([seen, events])).toBeGreaterThan(200);
   expect(seen.committed).toBeGreaterThan(1_000);
@@ -108,7 +109,7 @@ test('Figure 3 holds and all nodes agree with compacted logs and snapshots in ch
       seen.committed += network.safety.seen.committed;
       seen.restored += network.safety.seen.restored;
     }),
-    { numRuns: 80 },
+    { numRuns: scaled(800) },
   );
   expect(seen.committed, JSON.stringify([seen, events])).toBeGreaterThan(1_000);
   const { 'snapshot-keeps-log': kept, ...frequent } = events;
@@ -161,7 +162,7 @@ test('Figure 3 holds and all nodes agree with small windows, small appends and l
       seen.committed += network.safety.seen.committed;
       seen.restored += network.safety.seen.restored;
     }),
-    { numRuns: 80 },
+    { numRuns: scaled(800) },
   );
   const { committed, ...frequent } = { ...seen, ...events };
   expect(committed, JSON.stringify([seen, events])).toBeGreaterThan(1_000);
