@@ -18,7 +18,9 @@ declare global {
 export async function openPlayground(options: OpenPageOptions = {}): Promise<OpenedPage> {
   const opened = await openPage(options);
   await opened.page.waitForFunction(() => 'whitewater' in globalThis);
-  await opened.page.evaluate(() => whitewater.status());
+  await opened.page.evaluate(async () => {
+    await whitewater.status();
+  });
   return opened;
 }
 
@@ -39,11 +41,12 @@ export function getRun(page: Page): Promise<Run> {
   return page.evaluate(() => whitewater.run());
 }
 
-export function getEvents(page: Page): Promise<readonly TimelineEvent[]> {
-  return page.evaluate(() => whitewater.events());
+/** The events travel as JSON, because Playwright's own encoding takes over ten times as long. */
+export async function getEvents(page: Page): Promise<readonly TimelineEvent[]> {
+  return JSON.parse(await page.evaluate(async () => JSON.stringify(await whitewater.events()))) as TimelineEvent[];
 }
 
-/** Plays in steps of 20 ms until the condition holds. Throws if it does not hold within `limitMs` of virtual time. */
+/** Plays in steps of 60 ms until the condition holds. Throws if it does not hold within `limitMs` of virtual time. */
 export async function playUntil(
   page: Page,
   holds: (status: ClusterStatus) => boolean,
@@ -59,8 +62,10 @@ export async function playUntil(
         `This did not happen within ${limitMs} ms of virtual time: ${what}. ${JSON.stringify(now).slice(0, 4_000)}`,
       );
     }
-    await page.evaluate((untilMs) => whitewater.advanceTo(untilMs), nowMs + 60);
-    now = await getStatus(page);
+    now = await page.evaluate(async (untilMs) => {
+      await whitewater.advanceTo(untilMs);
+      return whitewater.status();
+    }, nowMs + 60);
   }
   return now;
 }
@@ -132,10 +137,12 @@ export function toPlainData(value: unknown): unknown {
 
 /** Plays a run in the web workers of the page, to its end. */
 export async function playInWorkers(page: Page, run: Run): Promise<void> {
-  await page.evaluate((loaded) => whitewater.load(loaded), run);
-  // The page pauses the run at its first violation of an invariant.
-  do await page.evaluate((untilMs) => whitewater.advanceTo(untilMs), run.untilUs / 1_000);
-  while ((await getStatus(page)).clock.nowUs < run.untilUs);
+  await page.evaluate(async (loaded) => {
+    await whitewater.load(loaded);
+    // The page pauses the run at its first violation of an invariant.
+    do await whitewater.advanceTo(loaded.untilUs / 1_000);
+    while ((await whitewater.status()).clock.nowUs < loaded.untilUs);
+  }, run);
 }
 
 /** Types a command into the write box and runs it. */

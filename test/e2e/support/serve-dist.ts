@@ -1,6 +1,8 @@
+import { once } from 'node:events';
 import { existsSync } from 'node:fs';
+import { createServer } from 'node:http';
 import { fileURLToPath } from 'node:url';
-import { preview } from 'vite';
+import sirv from 'sirv';
 import type { TestProject } from 'vitest/node';
 
 declare module 'vitest' {
@@ -12,12 +14,24 @@ declare module 'vitest' {
 
 const root = fileURLToPath(new URL('../../../', import.meta.url));
 
-/** Serves dist on a free port while the end-to-end tests run. */
+/** Serves dist on a free port while the end-to-end tests run. It does not compress, because each page fetches over 100 files. */
 export async function setup(project: TestProject): Promise<() => Promise<void>> {
   if (!existsSync(`${root}dist/index.html`)) throw new Error('The site is not built. Run `npm run build` first.');
-  const server = await preview({ root, logLevel: 'error', preview: { host: '127.0.0.1', port: 0, open: false } });
-  const address = server.httpServer.address();
+  const serveFile = sirv(`${root}dist`, {
+    dev: true,
+    etag: true,
+    setHeaders(response, path) {
+      // Each new worker would ask for its script again.
+      if (path.startsWith('/assets/')) response.setHeader('Cache-Control', 'max-age=31536000, immutable');
+    },
+  });
+  const server = createServer(serveFile).listen(0, '127.0.0.1');
+  await once(server, 'listening');
+  const address = server.address();
   if (address === null || typeof address === 'string') throw new Error('The server of the site has no port.');
   project.provide('siteUrl', `http://127.0.0.1:${address.port}/`);
-  return () => server.close();
+  return async () => {
+    server.close().closeAllConnections();
+    await once(server, 'close');
+  };
 }
