@@ -14,10 +14,12 @@ export const MAX_HEAD_START_MS = 1_000;
 
 /** Turns real time into virtual time, frame by frame. */
 export class FrameClock {
-  playing: boolean;
   /** True while each frame gets its own speed, in place of {@link speed}. */
   isAuto = false;
   readonly #meter = new SpeedMeter();
+  #playing: boolean;
+  /** Starts or stops the frames, after {@link start}. */
+  #switchFrames: (() => void) | undefined;
   #speed = DEFAULT_SPEED;
   #lastFrameMs: number | undefined;
   /** Real time that has passed and has not been played, at most {@link #maxUnplayedMs}. */
@@ -25,7 +27,17 @@ export class FrameClock {
   #maxUnplayedMs = MAX_FRAME_MS;
 
   constructor(playing: boolean) {
-    this.playing = playing;
+    this.#playing = playing;
+  }
+
+  get playing(): boolean {
+    return this.#playing;
+  }
+
+  set playing(playing: boolean) {
+    this.#playing = playing;
+    // The screen requests its frame first. It then draws before the clock plays, and the nodes have a whole frame to answer.
+    queueMicrotask(() => this.#switchFrames?.());
   }
 
   /** Virtual time per real time, as requested. */
@@ -58,7 +70,7 @@ export class FrameClock {
 
   /**
    * Calls `playFrame` at each frame while the clock is playing, until the returned function is called. If that resolves
-   * to false, the machine is too slow, and the next call does not wait for the next frame.
+   * to false, the machine is too slow, and the next call does not wait for the next frame. A paused clock requests no frames.
    */
   start(frames: FrameSource, wallMs: () => number, playFrame: () => Promise<boolean>): () => void {
     let isBusy = false;
@@ -73,7 +85,21 @@ export class FrameClock {
         if (!isInTime) onFrame(wallMs());
       });
     };
-    return frames(onFrame);
+    let stopFrames = this.playing ? frames(onFrame) : undefined;
+    this.#switchFrames = () => {
+      if (!this.playing) {
+        stopFrames?.();
+        stopFrames = undefined;
+      } else if (stopFrames === undefined) {
+        this.#lastFrameMs = wallMs();
+        this.#unplayedMs = 0;
+        stopFrames = frames(onFrame);
+      }
+    };
+    return () => {
+      this.#switchFrames = undefined;
+      stopFrames?.();
+    };
   }
 
   frame(wallMs: number): void {

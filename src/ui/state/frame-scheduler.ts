@@ -1,35 +1,47 @@
-/** Runs once per frame. It must not read a layout that another task has changed. */
-type FrameTask = (frameMs: number) => void;
+/** Returns true if it needs the next frame too. It must not read a layout that another task has changed. */
+type FrameTask = (frameMs: number) => boolean;
 
-/** One animation frame for the whole screen: first the tasks that read the cluster, then those that draw it. */
+/**
+ * One animation frame for the whole screen: first the tasks that read the cluster, then those that draw it.
+ *
+ * Even an empty frame costs processor time, so there is one only after `add`, after `wake`, and while a task asks for more. Each
+ * update of the cluster and each change of the playground's store calls `wake`. A task that reads anything else must call it when
+ * that changes.
+ */
 export interface FrameScheduler {
-  /** Runs the task every frame until the returned function is called. */
+  /** Runs the task in each frame until the returned function is called. */
   add(phase: 'read' | 'draw', task: FrameTask): () => void;
+  /** Requests a frame. In a hidden tab the browser delays it. */
+  readonly wake: () => void;
 }
 
-/** Requests frames only while there are tasks; in a hidden tab the browser delays them. */
 export function createFrameScheduler(
   requestFrame: (callback: FrameRequestCallback) => number = (callback) => requestAnimationFrame(callback),
 ): FrameScheduler {
   const phases = { read: new Set<FrameTask>(), draw: new Set<FrameTask>() };
   let isRequested = false;
 
-  const request = (): void => {
+  const wake = (): void => {
     if (isRequested || phases.read.size + phases.draw.size === 0) return;
     isRequested = true;
     requestFrame((frameMs) => {
       isRequested = false;
-      // Requested first, so that a task that throws does not stop the screen.
-      request();
-      for (const task of phases.read) task(frameMs);
-      for (const task of phases.draw) task(frameMs);
+      try {
+        for (const task of phases.read) if (task(frameMs)) wake();
+        for (const task of phases.draw) if (task(frameMs)) wake();
+      } catch (error) {
+        // The later tasks have not run yet.
+        wake();
+        throw error;
+      }
     });
   };
 
   return {
+    wake,
     add(phase, task) {
       phases[phase].add(task);
-      request();
+      wake();
       return () => {
         phases[phase].delete(task);
       };

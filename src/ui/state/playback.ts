@@ -65,6 +65,7 @@ export function createPlayback(
   /** The speed that the person has chosen since then. */
   let chosen: Speed | undefined;
   const pacer = new Pacer();
+  let wasPlaying = false;
   let lastFrameMs: number | undefined;
   /** Rises with each moment that is asked for, so that only the last one is shown. */
   let request = 0;
@@ -198,9 +199,12 @@ export function createPlayback(
       },
     },
     playFrame(frameMs) {
-      const elapsedMs = Math.min(MAX_FRAME_MS, frameMs - (lastFrameMs ?? frameMs));
+      const gapMs = frameMs - (lastFrameMs ?? frameMs);
+      // A pause has no frames, so a long gap after one is not a slow frame.
+      const elapsedMs = !wasPlaying && gapMs > MAX_FRAME_MS ? 0 : Math.min(MAX_FRAME_MS, gapMs);
       lastFrameMs = frameMs;
       const { playback, replayedShare } = store.getState();
+      wasPlaying = playback?.isPlaying === true;
       if (playback?.isPlaying !== true || replayedShare !== undefined || elapsedMs <= 0) return;
       const { atUs, slowdown } = planFrame(store.getState(), playback, pacer, elapsedMs);
       if (!isSameData(slowdown, playback.slowdown)) setPlayback({ slowdown });

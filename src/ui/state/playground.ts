@@ -121,9 +121,13 @@ export function wirePlayground(
       show('client');
     },
   };
-  const updates = collectUpdates(store, queue, board);
-  const stopPublishing = scheduler.add('read', updates.publish);
-  const stopPlaying = scheduler.add('read', playFrame);
+  const updates = collectUpdates(store, queue, board, scheduler.wake);
+  const stopPublishing = scheduler.add('read', (frameMs) => updates.publish(frameMs) || store.getState().clock.playing);
+  const stopPlaying = scheduler.add('read', (frameMs) => {
+    playFrame(frameMs);
+    return store.getState().playback?.isPlaying === true;
+  });
+  const stopWaking = store.subscribe(scheduler.wake);
   let unsubscribe = control.subscribe(updates.take);
   return {
     store,
@@ -135,6 +139,7 @@ export function wirePlayground(
       unsubscribe();
       stopPublishing();
       stopPlaying();
+      stopWaking();
       panels.dispose();
     },
   };
@@ -166,7 +171,7 @@ function createRequests(): Pick<PlaygroundActions, 'show'> & Pick<PlaygroundCont
 }
 
 /** Collects the updates of the cluster between two frames, and all updates while a run is rebuilt. */
-function collectUpdates(store: PlaygroundStore, queue: InputQueue, board: NoticeBoard) {
+function collectUpdates(store: PlaygroundStore, queue: InputQueue, board: NoticeBoard, wake: () => void) {
   let next: Partial<Playground> | undefined;
   let { revision } = store.getState();
   let publishedMs = -Infinity;
@@ -181,6 +186,7 @@ function collectUpdates(store: PlaygroundStore, queue: InputQueue, board: Notice
     publishNow,
     switchTo(cluster: Pick<Playground, 'control' | 'opened'>): void {
       next = { ...next, ...cluster };
+      wake();
     },
     /** Shows another cluster without its timeline, which is about to be replayed. */
     publishEmpty(): void {
@@ -193,6 +199,7 @@ function collectUpdates(store: PlaygroundStore, queue: InputQueue, board: Notice
         return;
       }
       next = { ...next, clock: update.clock };
+      wake();
       if (update.type === 'clock' && update.preview !== undefined) {
         revision += 1;
         store.setState(withPreview({ ...store.getState(), clock: update.clock, revision }, update.preview));
@@ -214,15 +221,21 @@ function collectUpdates(store: PlaygroundStore, queue: InputQueue, board: Notice
         end();
       }
     },
-    publish: (frameMs: number): void => {
-      if (next === undefined) return;
-      if (next.clock?.progress !== undefined && frameMs - publishedMs < PROGRESS_INTERVAL_MS) return;
+    /** Returns true if an update waits for a later frame. */
+    publish: (frameMs: number): boolean => {
+      if (next === undefined) return false;
+      if (next.clock?.progress !== undefined && frameMs - publishedMs < PROGRESS_INTERVAL_MS) return true;
       publishedMs = frameMs;
-      if (!queue.isHeld) return publishNow();
+      if (!queue.isHeld) {
+        publishNow();
+        return false;
+      }
       const { clock } = store.getState();
       const { busy, task, progress } = next.clock ?? clock;
-      if (busy === clock.busy && progress === clock.progress) return;
-      store.setState({ clock: { ...clock, busy, task, progress } });
+      if (busy !== clock.busy || progress !== clock.progress) {
+        store.setState({ clock: { ...clock, busy, task, progress } });
+      }
+      return true;
     },
   };
 }

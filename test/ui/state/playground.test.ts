@@ -116,8 +116,8 @@ describe('The frame scheduler', () => {
     const scheduler = createFrameScheduler((callback) => asked.push(callback));
     expect(asked).toHaveLength(0);
     const order: string[] = [];
-    const stopDrawing = scheduler.add('draw', () => order.push('draw'));
-    const stopReading = scheduler.add('read', () => order.push('read'));
+    const stopDrawing = scheduler.add('draw', () => order.push('draw') > 0);
+    const stopReading = scheduler.add('read', () => order.push('read') > 0);
     expect(asked).toHaveLength(1);
     asked.shift()?.(16);
     expect(order).toEqual(['read', 'draw']);

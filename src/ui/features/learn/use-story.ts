@@ -30,9 +30,10 @@ export function useStory(yaml: string, bookmark: Bookmark, onMove?: (bookmark: B
     const stopSaving = session.store.subscribe((state) => move(state));
     // The playground follows the cluster once a frame.
     const stopWaiting = playground.scheduler.add('draw', () => {
-      if (session.store.getState().isSeeking) return;
+      if (session.store.getState().isSeeking) return true;
       stopWaiting();
       setReady(running);
+      return false;
     });
     // `whitewater` is always the cluster on the screen.
     const before: unknown = Reflect.get(globalThis, 'whitewater');

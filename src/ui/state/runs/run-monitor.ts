@@ -35,6 +35,8 @@ export class RunMonitor {
   /** The violation that was reported last. A branch or an undo replays it, and must not stop there again. */
   #reported: unknown;
   #isPlaying = false;
+  /** True if something has happened since the clients were last judged and the listeners called. */
+  #hasNews = false;
   #publishedMs = -Infinity;
   #revision = 0;
 
@@ -78,6 +80,8 @@ export class RunMonitor {
   }
 
   #take(update: ClusterUpdate): void {
+    this.#hasNews = true;
+    this.#options.scheduler.wake();
     if (update.type === 'started') {
       this.#run = new RunChecker(update.timeline, update.config, update.clock, { continues: true });
       this.#hasReported = false;
@@ -91,17 +95,22 @@ export class RunMonitor {
     if (update.type !== 'notice') this.#isPlaying = update.clock.playing;
   }
 
-  #tick(): void {
+  /** Returns true while work is left. */
+  #tick(): boolean {
     const { wallMs, actions } = this.#options;
     if (this.#toShow !== undefined && !this.#isPlaying) {
       actions.rewind(this.#toShow);
       this.#toShow = undefined;
     }
     if (this.#run?.isBehind === true) this.#run.advance(BUDGET_MS, wallMs);
-    const isDue = wallMs() - this.#publishedMs >= INTERVAL_MS;
-    if (isDue) this.#run?.judge();
+    const isDue = this.#hasNews && wallMs() - this.#publishedMs >= INTERVAL_MS;
+    if (isDue) {
+      this.#hasNews = this.#run?.isBehind === true;
+      this.#run?.judge();
+    }
     this.#reportViolation();
     if (isDue) this.#publish();
+    return this.#hasNews || this.#toShow !== undefined;
   }
 
   #publish(): void {

@@ -84,6 +84,7 @@ export class DiagramCanvas {
   readonly #window: TimeWindowStore;
   readonly #summary: EventTables;
   readonly #targets = new Targets();
+  readonly #wake: () => void;
   readonly #dispose: () => void;
   /** The tables of all events. They exist only while they are shown. */
   #detail: EventTables | undefined;
@@ -97,8 +98,15 @@ export class DiagramCanvas {
   #glide: { readonly from: TimeWindow; readonly to: TimeWindow; readonly startMs: number } | undefined;
   readonly #places = new Map<HTMLElement, number>();
 
-  /** `whole` is the timeline of the whole run, if `timeline` is only an older stretch of it. */
-  constructor(elements: DiagramElements, timeline: Timeline, whole: Timeline, window: TimeWindowStore) {
+  /** `whole` is the timeline of the whole run, if `timeline` is only an older stretch of it. `wake` requests a frame. */
+  constructor(
+    elements: DiagramElements,
+    timeline: Timeline,
+    whole: Timeline,
+    window: TimeWindowStore,
+    wake: () => void,
+  ) {
+    this.#wake = wake;
     this.#elements = elements;
     this.#window = window;
     this.#summary = new EventTables(timeline, whole, 'summary');
@@ -106,7 +114,9 @@ export class DiagramCanvas {
       forgetWidths();
       this.#palette = undefined;
       this.#drawn = undefined;
+      wake();
     };
+    const unsubscribeWindow = window.subscribe(wake);
     const stopGestures = listenToGestures(elements.canvas, window, this);
     const unsubscribe = themeStore.subscribe(restyle);
     const unsubscribePresenting = presentingStore.subscribe(restyle);
@@ -115,6 +125,7 @@ export class DiagramCanvas {
     this.#dispose = () => {
       stopGestures();
       unsubscribe();
+      unsubscribeWindow();
       unsubscribePresenting();
       fonts?.removeEventListener('loadingdone', restyle);
     };
@@ -140,11 +151,13 @@ export class DiagramCanvas {
   /** Keeps the playhead at the moment where a person holds it, and the window still. Undefined releases both. */
   hold(atUs: number | undefined): void {
     this.#heldUs = atUs;
+    this.#wake();
   }
 
   update(state: DiagramState): void {
     const before = this.#state;
     this.#state = state;
+    this.#wake();
     const parts = ['width', 'height', 'trace', 'found', 'numbered'] as const;
     if (keyOf(before?.episodes) !== keyOf(state.episodes)) this.#drawn = undefined;
     // A search adds to what it has found.
@@ -184,9 +197,10 @@ export class DiagramCanvas {
     return ((x - left) / (right - left)) * Math.max(this.endUs, this.#window.getState().toUs);
   }
 
-  frame(frameMs: number): void {
+  /** Returns true while the drawing is not final. */
+  frame(frameMs: number): boolean {
     const state = this.#state;
-    if (state === undefined || state.width === 0 || state.height === 0) return;
+    if (state === undefined || state.width === 0 || state.height === 0) return false;
     const { endUs } = this;
     const shownUs = this.#heldUs ?? state.shownUs();
     const { whole } = this.#summary;
@@ -206,6 +220,9 @@ export class DiagramCanvas {
     }
     this.#place(this.#elements.playhead, shownUs ?? endUs, window);
     if (state.comparedUs !== undefined) this.#place(this.#elements.compared, state.comparedUs, window);
+    const last = this.#drawn;
+    if (last === undefined || last.isAhead) return true;
+    return last.window !== this.#window.getState() || last.endUs !== endUs || last.revision !== whole.revision;
   }
 
   /** Makes room for the run if the window follows it. Returns the window to draw, which may be on its way there. */

@@ -188,7 +188,7 @@ function useDrawing(props: DiagramProps) {
       playhead: playhead.current,
       compared: comparedMark.current,
     };
-    const created = new DiagramCanvas(elements, timeline, whole, timeWindow);
+    const created = new DiagramCanvas(elements, timeline, whole, timeWindow, scheduler.wake);
     // A drag can lead from an older stretch back to the live timeline.
     created.hold(drawing.current?.heldUs);
     drawing.current = created;

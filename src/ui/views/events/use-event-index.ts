@@ -53,6 +53,7 @@ export function useEventIndex(
       index.advance(BUDGET_MS, wallMs);
       if (isBehind) drawAgain();
       isBehind = !index.complete;
+      return isBehind;
     });
   }, [index, scheduler]);
   return index;

@@ -12,6 +12,7 @@ import { type Chip, chipOf, drawChip, measureChip } from './message-chip.ts';
 import { createStamps, drawBurst, type DrawMark, drawMessage, flightOf, shapeOf } from './message-mark.ts';
 import { moveOffTermBadge } from './term-badge.ts';
 import { createInk, type Ink } from '../../widgets/ink.ts';
+import { themeStore } from '../../widgets/theme.ts';
 import { useMedia } from '../../widgets/use-media.ts';
 import { drawPointedMessages } from './pointed-messages.ts';
 import { type Emphasis, NO_EMPHASIS, useEmphasis } from '../../state/emphasis.ts';
@@ -28,7 +29,7 @@ const MAX_CHIPS = 16;
 type MarkPlace = Point & { readonly messageId: string };
 
 /**
- * Draws messages and timers on a canvas in every frame, and returns a function that gives the places of the messages. With
+ * Draws messages and timers on a canvas as they move, and returns a function that gives the places of the messages. With
  * reduced motion they move in steps.
  */
 export function useMotion(scene: Scene | undefined, canvas: RefObject<HTMLCanvasElement | null>, zoom: number) {
@@ -36,6 +37,9 @@ export function useMotion(scene: Scene | undefined, canvas: RefObject<HTMLCanvas
   const store = usePlaygroundStore();
   const scheduler = useScheduler();
   const isStepwise = useMedia('(prefers-reduced-motion: reduce)');
+  // Renders again when the window moves to a screen with other pixels.
+  useMedia(`(resolution: ${devicePixelRatio}dppx)`);
+  useEffect(() => scheduler.wake());
   const marks = useRef<readonly MarkPlace[]>([]);
   const draw = useEffectEvent((motion: Motion): void => {
     if (scene === undefined) return;
@@ -47,9 +51,14 @@ export function useMotion(scene: Scene | undefined, canvas: RefObject<HTMLCanvas
   useEffect(() => {
     if (canvas.current === null) return undefined;
     const motion = createMotion(canvas.current);
-    const stop = scheduler.add('draw', () => draw(motion));
+    const stop = scheduler.add('draw', () => {
+      draw(motion);
+      return false;
+    });
+    const unsubscribe = themeStore.subscribe(scheduler.wake);
     return () => {
       stop();
+      unsubscribe();
       motion.dispose();
     };
   }, [scheduler, canvas]);

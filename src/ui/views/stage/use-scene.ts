@@ -63,6 +63,7 @@ export function useScene(room: Room | undefined, zoom = 1): Scene | undefined {
       startMs ??= frameMs;
       const share = Math.min(1, (frameMs - startMs) / MOVE_MS);
       setMove((now) => ({ ...now, share }));
+      return share < 1;
     });
   }, [scheduler, isMoving, move.target]);
   return shown;

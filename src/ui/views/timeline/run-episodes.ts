@@ -46,6 +46,11 @@ export class RunEpisodes {
     this.#publish();
   }
 
+  /** True while the store lacks something that has happened. */
+  get isBehind(): boolean {
+    return this.reader.isBehind || this.reader.revision !== this.#revision;
+  }
+
   /** Reads new events once a frame, however many views ask. */
   follow(frameMs: number, { clock, liveTimeline }: Playground): void {
     if (frameMs === this.#frameMs) return;
@@ -103,7 +108,14 @@ export function useEpisodes(): NumberedEpisodes & { readonly run: RunEpisodes } 
   const store = usePlaygroundStore();
   const scheduler = useScheduler();
   const run = usePlayground(runEpisodesOf);
-  useEffect(() => scheduler.add('read', (frameMs) => run.follow(frameMs, store.getState())), [run, scheduler, store]);
+  useEffect(
+    () =>
+      scheduler.add('read', (frameMs) => {
+        run.follow(frameMs, store.getState());
+        return run.isBehind;
+      }),
+    [run, scheduler, store],
+  );
   const published = useStore(run.store);
   const openPlace = usePlayground((playground) => findOpenPlace(published, playground));
   return { run, episodes: published.episodes, firstNumber: published.firstNumber, openPlace };
