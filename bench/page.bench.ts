@@ -4,6 +4,7 @@ import type { Browser, CDPSession, Page } from 'playwright-core';
 import { measureBranch } from './page-branch.ts';
 import { measureBusyClusters } from './page-busy.ts';
 import { measureManyEpisodes } from './page-episodes.ts';
+import { measureIdle } from './page-idle.ts';
 import { measureLogScrolling } from './page-logs.ts';
 import { measurePace } from './page-pace.ts';
 import { encodeLink } from '../src/cluster/run/run-link.ts';
@@ -26,6 +27,7 @@ export function run(report: Report): Promise<void> {
   const measurements = {
     load: measureLoad,
     pace: measurePace,
+    idle: measureIdle,
     link: measureLargeLink,
     play: measurePlay,
     logs: measureLogScrolling,
