@@ -136,7 +136,18 @@ export class FrameClock {
 const HIDDEN_FRAME_MS = 100;
 
 /** The page's animation frames. A hidden page gets none, so a timer replaces them: scripts still make progress. */
-export const pageFrames: FrameSource = (callback) => {
+export const pageFrames: FrameSource = (callback) => startFrames(callback, () => document.hidden);
+
+let isPlayHidden = false;
+
+/** The frames of the cluster in Play. The timer is also enough while another place fills the page. */
+export const playFrames: FrameSource = (callback) => startFrames(callback, () => document.hidden || isPlayHidden);
+
+export function setPlayHidden(isHidden: boolean): void {
+  isPlayHidden = isHidden;
+}
+
+function startFrames(callback: (wallMs: number) => void, isHidden: () => boolean): () => void {
   let frame = 0;
   let timer: ReturnType<typeof setTimeout> | undefined;
   let isStopped = false;
@@ -144,7 +155,7 @@ export const pageFrames: FrameSource = (callback) => {
     cancelAnimationFrame(frame);
     clearTimeout(timer);
     if (isStopped) return;
-    if (document.hidden) timer = setTimeout(tick, HIDDEN_FRAME_MS);
+    if (isHidden()) timer = setTimeout(tick, HIDDEN_FRAME_MS);
     else frame = requestAnimationFrame(tick);
   };
   const tick = (): void => {
@@ -158,7 +169,7 @@ export const pageFrames: FrameSource = (callback) => {
     document.removeEventListener('visibilitychange', next);
     next();
   };
-};
+}
 
 /** No frames: time passes only by `step` and `advanceTo`. */
 export const noFrames: FrameSource = () => () => undefined;

@@ -4,7 +4,7 @@ import { newClusterConfig, type Run } from '../../timeline/run/run.ts';
 import { initialWorld, nodesOfRun } from '../../timeline/run/world.ts';
 import { createRandomId } from '../browser/random-id.ts';
 import { type ClusterControl, loadChunk } from '../cluster-control.ts';
-import { pageFrames } from '../run/clock.ts';
+import { playFrames } from '../run/clock.ts';
 import { EngineCluster } from '../run/engine-cluster.ts';
 import type { FastForward, RestoredRun, SubstituteRun } from '../run/engine.ts';
 import type { SavedRun } from '../run/journal.ts';
@@ -45,7 +45,7 @@ export function createWorkerCluster(opened?: Run | 'last'): ClusterControl {
     config: recording?.config ?? newClusterConfig,
     ...(recording && { recording: { untilUs: recording.untilUs, actions: recording.actions } }),
     playing: recording === undefined,
-    frames: pageFrames,
+    frames: playFrames,
     wallMs: () => performance.now(),
     openedAtMs: 0,
     prepare: () => storage.takeProblem(),

@@ -1,4 +1,5 @@
-import { Activity } from 'react';
+import { Activity, useEffect } from 'react';
+import { setPlayHidden } from '../../cluster/run/clock.ts';
 import { ChallengeEmphasis } from './challenge-emphasis.tsx';
 import { FilePicker, useFileDrop } from './file-input.tsx';
 import { Header } from './header.tsx';
@@ -29,6 +30,7 @@ function Screen({ playground }: { readonly playground: WiredPlayground }) {
   const isEditingLogs = useIsEditingLogs();
   const Page = place !== 'play' ? placePages[place] : isEditingLogs ? LogEditor : undefined;
   useShortcuts();
+  useEffect(() => setPlayHidden(Page !== undefined), [Page]);
   return (
     <div className="app" {...drop.handlers}>
       <Header />

@@ -122,7 +122,7 @@ export function wirePlayground(
     },
   };
   const updates = collectUpdates(store, queue, board, scheduler.wake);
-  const stopPublishing = scheduler.add('read', (frameMs) => updates.publish(frameMs) || store.getState().clock.playing);
+  const stopPublishing = scheduler.add('read', updates.publish);
   const stopPlaying = scheduler.add('read', (frameMs) => {
     playFrame(frameMs);
     return store.getState().playback?.isPlaying === true;

@@ -28,6 +28,49 @@ async function expectRest(page: Page): Promise<void> {
   expect(unused, 'frames in a row that the page did not request').toBe(RESTING_FRAMES);
 }
 
+it('heartbeats need only a small canvas and no new diagram, and a write gets both', async () => {
+  const { page } = await openPlayground();
+  await stopClock(page);
+  await playUntil(
+    page,
+    ({ nodes }) => nodes.every(({ commitIndex }) => commitIndex === 1),
+    'all nodes follow a leader',
+  );
+  await page.locator('.diagram-lanes canvas').waitFor();
+  const drawings = await page.evaluateHandle(async () => {
+    const counted = { count: 0 };
+    const context = document.querySelector<HTMLCanvasElement>('.diagram-lanes canvas')?.getContext('2d');
+    if (!context) throw new Error('The diagram has no canvas.');
+    const clear = context.clearRect.bind(context);
+    context.clearRect = (...area) => {
+      counted.count += 1;
+      clear(...area);
+    };
+    await whitewater.speed(0.01);
+    await whitewater.play();
+    return counted;
+  });
+  const countDrawings = (): Promise<number> =>
+    drawings.evaluate(async (counted, frames) => {
+      for (let frame = 0; frame < frames; frame += 1) await new Promise(requestAnimationFrame);
+      const { count } = counted;
+      counted.count = 0;
+      return count;
+    }, RESTING_FRAMES);
+  const reachesClient = async (): Promise<boolean> => {
+    const canvas = await page.locator('.stage canvas').boundingBox();
+    const client = await page.locator('.stage .client-hull').boundingBox();
+    if (canvas === null || client === null) throw new Error('The stage is not drawn.');
+    return canvas.x + canvas.width > client.x;
+  };
+  const patience = { timeout: 20_000 };
+  await expect.poll(countDrawings, patience).toBe(0);
+  await expect.poll(reachesClient, patience).toBe(false);
+  await page.evaluate(() => void whitewater.set('x', '5'));
+  await expect.poll(reachesClient, patience).toBe(true);
+  await expect.poll(countDrawings, patience).toBeGreaterThan(1);
+});
+
 it('a paused page requests no frames, and draws each change', async () => {
   const { page, pageErrors } = await openPlayground({ colorScheme: 'light' });
   await stopClock(page);

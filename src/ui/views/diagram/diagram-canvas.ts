@@ -1,6 +1,7 @@
 import type { EventTrace } from '../../../timeline/analysis/causes.ts';
 import type { LiveEpisodes } from '../../../timeline/export/report/live-episodes.ts';
 import type { Timeline } from '../../../timeline/timeline.ts';
+import type { View } from '../../../timeline/view/view.ts';
 import { presentingStore } from '../../state/presenting.ts';
 import { themeStore } from '../../widgets/theme.ts';
 import type { EventIndex } from '../events/event-index.ts';
@@ -15,6 +16,7 @@ import type { Label } from './labels.ts';
 import type { Mark } from './marks.ts';
 import { type Lanes, layOutLanes, TALL_PX } from './lanes.ts';
 import { forgetWidths, type Palette, readPalette, scaleOf, Targets } from './pen.ts';
+import { hasStayedQuiet } from './quiet-run.ts';
 import { followEnd, isPartial, isZoomed, type TimeWindow, type TimeWindowStore } from './time-window.ts';
 import { listenToGestures } from './zoom-gestures.ts';
 
@@ -54,6 +56,7 @@ interface DiagramElements {
 interface Drawn {
   readonly window: TimeWindow;
   readonly endUs: number;
+  readonly view: View;
   readonly revision: number;
   readonly milestones: number;
   readonly isAhead: boolean;
@@ -216,13 +219,25 @@ export class DiagramCanvas {
       ((hasMoved || drawn.isAhead || drawn.revision !== whole.revision) && frameMs - drawn.frameMs >= intervalMs);
     if (isDue) {
       const isAhead = hasMoved && state.isRunning && shownUs === undefined;
-      this.#draw(state, { window, endUs, revision: whole.revision, milestones, isAhead, frameMs });
+      const next = { window, endUs, view: whole.view, revision: whole.revision, milestones, isAhead, frameMs };
+      if (drawn !== undefined && this.#looksAlike(drawn, next, state.width)) {
+        this.#read(state, window);
+        this.#drawn = { ...next, endUs: drawn.endUs };
+      } else this.#draw(state, next);
     }
     this.#place(this.#elements.playhead, shownUs ?? endUs, window);
     if (state.comparedUs !== undefined) this.#place(this.#elements.compared, state.comparedUs, window);
     const last = this.#drawn;
     if (last === undefined || last.isAhead) return true;
     return last.window !== this.#window.getState() || last.endUs !== endUs || last.revision !== whole.revision;
+  }
+
+  /** A summary that is drawn ahead stays the same while only heartbeats happen, until its overview has grown by a pixel. */
+  #looksAlike(drawn: Drawn, { window, endUs, milestones, isAhead }: Drawn, width: number): boolean {
+    if (this.#detail !== undefined || !drawn.isAhead || !isAhead) return false;
+    if (drawn.window !== window || drawn.milestones !== milestones) return false;
+    if (isPartial(window) && ((endUs - drawn.endUs) / window.toUs) * width >= 1) return false;
+    return hasStayedQuiet(this.#summary.whole, drawn.view);
   }
 
   /** Makes room for the run if the window follows it. Returns the window to draw, which may be on its way there. */

@@ -1,6 +1,7 @@
 import { type RefObject, useCallback, useEffect, useEffectEvent, useRef } from 'react';
 import { isVoter } from '../../../raft/types.ts';
 import { presentConfiguration } from '../../../timeline/view/membership.ts';
+import { isHeartbeat } from '../../../timeline/view/step.ts';
 import { termColor } from '../../../timeline/view/term-hues.ts';
 import type { MessageView, NodeView, View } from '../../../timeline/view/view.ts';
 import type { DrawingContext } from '../../widgets/svg-context.ts';
@@ -53,7 +54,8 @@ export function useMotion(scene: Scene | undefined, canvas: RefObject<HTMLCanvas
     const motion = createMotion(canvas.current);
     const stop = scheduler.add('draw', () => {
       draw(motion);
-      return false;
+      // Without a gap, so that the screen stays ahead of the clock in each frame.
+      return store.getState().clock.playing;
     });
     const unsubscribe = themeStore.subscribe(scheduler.wake);
     return () => {
@@ -61,7 +63,7 @@ export function useMotion(scene: Scene | undefined, canvas: RefObject<HTMLCanvas
       unsubscribe();
       motion.dispose();
     };
-  }, [scheduler, canvas]);
+  }, [scheduler, store, canvas]);
 
   return useCallback((): readonly MarkPlace[] => marks.current, []);
 }
@@ -77,8 +79,15 @@ export interface Motion {
 
 /** The space that timers and messages need around the centers of nodes, beyond the radius of a node, in pixels. */
 const MARGIN = 48;
+/** The same for timers and heartbeats alone. */
+const QUIET_MARGIN = 10;
+/** The canvas shrinks after this many quiet drawings in a row, because a new size costs more than a drawing. */
+const QUIET_DRAWINGS = 30;
 
-/** Draws on a canvas that lies over the nodes, and is no larger than they need. Nothing else draws on it. */
+/**
+ * Draws on a canvas that lies over the nodes. Nothing else draws on it. Without a graphics card the browser copies and blends all
+ * its pixels in each frame, so it leaves out the clients and the room for labels while only heartbeats are in flight.
+ */
 export function createMotion(canvas: HTMLCanvasElement): Motion {
   const context = canvas.getContext('2d');
   let drawn: (Omit<DrawnMoment, 'ink'> & { scale: number; selected: string | undefined }) | undefined;
@@ -90,6 +99,7 @@ export function createMotion(canvas: HTMLCanvasElement): Motion {
   const { ink, dispose } = createInk(canvas.parentElement ?? document.body, redraw);
   let box: Box = { x: 0, y: 0, width: 0, height: 0 };
   let isClear = true;
+  let quietDrawings = 0;
   return {
     draw(moment, selected) {
       const { view, scene, nowUs, emphasis, zoom = 1 } = moment;
@@ -99,8 +109,11 @@ export function createMotion(canvas: HTMLCanvasElement): Motion {
       if (context === null) return [];
       if (drawn?.scale !== scale) drawMark = undefined;
       drawn = { ...moment, scale, selected };
-      if (!isPlaced) {
-        box = extentOf(scene);
+      const wasSmall = quietDrawings >= QUIET_DRAWINGS;
+      quietDrawings = selected === undefined && isQuiet(moment) ? quietDrawings + 1 : 0;
+      const isSmall = quietDrawings >= QUIET_DRAWINGS;
+      if (!isPlaced || isSmall !== wasSmall) {
+        box = isSmall ? extentOf({ ...scene, clients: [] }, QUIET_MARGIN) : extentOf(scene, MARGIN);
         Object.assign(canvas.style, {
           left: `${box.x}px`,
           top: `${box.y}px`,
@@ -125,13 +138,19 @@ export function createMotion(canvas: HTMLCanvasElement): Motion {
   };
 }
 
+function isQuiet({ view, scene, emphasis = NO_EMPHASIS }: Omit<DrawnMoment, 'ink'>): boolean {
+  // An arc of the map can reach beyond its ends and its middle.
+  if (scene.bendOf !== undefined) return false;
+  return emphasis.point.length === 0 && view.messages.find(({ message }) => !isHeartbeat(message)) === undefined;
+}
+
 /** Returns the box around all nodes, clients and arcs, in whole pixels. */
-function extentOf(scene: Scene): Box {
+function extentOf(scene: Scene, marginPx: number): Box {
   const { nodes, clients, nodeRadius, bendOf } = scene;
   const ends = [...nodes, ...clients];
   const middles = bendOf ? ends.flatMap((from) => nodes.map((to) => pointOn(lineOf(scene, { from, to }), 0.5))) : [];
   const places = [...ends, ...middles];
-  const margin = nodeRadius + MARGIN;
+  const margin = nodeRadius + marginPx;
   const [xs, ys] = [places.map(({ x }) => x), places.map(({ y }) => y)];
   const [x, y] = [Math.floor(Math.min(...xs) - margin), Math.floor(Math.min(...ys) - margin)];
   return { x, y, width: Math.ceil(Math.max(...xs) + margin) - x, height: Math.ceil(Math.max(...ys) + margin) - y };
