@@ -1,20 +1,18 @@
 import { beforeEach, expect, it } from 'vitest';
-import { LabBuilder } from '../../../src/exam/node/go-lab/build-lab.ts';
-import { loadGoProgram } from '../../../src/exam/node/go-lab/node-host.ts';
 import type { Program } from '../../../src/exam/core/program/protocol.ts';
 import { type Edits, example, holdingService, listOf, outcomesOf, programOf } from '../subjects.ts';
-import { hasGo, NO_GO, subjectWith, writeFolder } from './labs.ts';
+import { scaled } from '../../support/scale.ts';
+import { hasGo, NO_GO, subjectWith } from './labs.ts';
+import { loadLab } from './load-lab.ts';
 import { patientLabs, staleSnapshotCall, timingMistakes } from './slow-service.ts';
 
 beforeEach(({ skip }) => skip(!hasGo(), NO_GO));
 
-async function load(edits: Edits): Promise<Program> {
-  return loadGoProgram(await new LabBuilder(writeFolder(subjectWith(edits))).build(new AbortController().signal));
-}
+const load = (edits: Edits): Promise<Program> => loadLab(subjectWith(edits));
 
 it.each(Object.entries(patientLabs))('accuses no lab that %s', async (_, edits) => {
   const checks = [...holdingService, 'saves-before-it-votes', 'saves-before-it-acknowledges', 'random-faults'];
-  const outcomes = outcomesOf(await load(edits), { checks, randomRuns: 8, explained: ['applies-again'] });
+  const outcomes = outcomesOf(await load(edits), { checks, randomRuns: scaled(10), explained: ['applies-again'] });
   const isFine = (id: string): boolean => {
     const outcome = outcomes[id];
     return outcome?.type === 'passed' || (outcome?.type === 'warned' && outcome.rule === 'applies-again');

@@ -7,17 +7,12 @@ import {
   readAnswer,
   StandInError,
 } from '../../../src/exam/core/program/protocol.ts';
-import { LabBuilder } from '../../../src/exam/node/go-lab/build-lab.ts';
-import { loadGoProgram } from '../../../src/exam/node/go-lab/node-host.ts';
-import { type Files, hasGo, NO_GO, placeOf, subjectWith, writeFolder } from './labs.ts';
+import { type Files, hasGo, NO_GO, placeOf, subjectWith } from './labs.ts';
+import { loadLab } from './load-lab.ts';
 
 beforeEach(({ skip }) => skip(!hasGo(), NO_GO));
 
 const nodes = ['n1', 'n2'] as const;
-
-async function load(files: Files): Promise<Program> {
-  return loadGoProgram(await new LabBuilder(writeFolder(files)).build(new AbortController().signal));
-}
 
 /** n1 wins an election, and gets a write. */
 function play(program: Program, shouldLocate = false): Record<'ask' | 'vote' | 'win' | 'write', Answer> {
@@ -40,7 +35,7 @@ it('reports the results of Start, each flaw of the encoding once, and their plac
     ['saved.Term', 'saved.term'],
   ]);
   const at = (text: string): string => basename(placeOf(files, text));
-  const { ask, vote, win, write } = play(await load(files), true);
+  const { ask, vote, win, write } = play(await loadLab(files), true);
   const [call, handler] = [at('&args, &reply) {'), at(') RequestVote(')];
   expect(ask.effects).toMatchObject([
     { flaw: 'unexported-field', field: 'savedState.term', at: at('NewEncoder') },
@@ -76,7 +71,7 @@ it('names the caller of a wrapper, and changes no choice of select for that', as
     ],
     ['"math/rand"', '$&\n"6.5840/tester1"'],
   ]);
-  const program = await load(files);
+  const program = await loadLab(files);
   const located = play(program, true);
   expect(located.ask.effects.at(-1)?.at).toBe(basename(placeOf(files, 'rf.ask(')));
   expect(located.write.at).toBeDefined();
@@ -86,7 +81,7 @@ it('names the caller of a wrapper, and changes no choice of select for that', as
 });
 
 it('gives a node no second snapshot of the same entry, as in the course', async () => {
-  const program = await load(
+  const program = await loadLab(
     subjectWith([
       ['if index > rf.base {', 'tester.AnnotateInfo("", "")\nif false {'],
       ['type InstallSnapshotArgs', 'import "6.5840/tester1"\n$&'],
@@ -102,7 +97,7 @@ it('gives a node no second snapshot of the same entry, as in the course', async 
 
 it('says that a send on applyCh in Make never ends', async () => {
   const files = subjectWith([['go rf.ticker()', 'applyCh <- raftapi.ApplyMsg{}']]);
-  const program = await load(files);
+  const program = await loadLab(files);
   program.step('n1', start);
   const { state } = readAnswer(program.step('n1', '{"now":50,"wake":true}').answer, nodes);
   expect(state?.['waits']).toContain('reads applyCh only after Make has returned');
@@ -135,7 +130,7 @@ it.each<[string, Files]>([
   ],
   ['own Go code', running('bridge.Unpack("?")', '"6.5840/whitewater/bridge"')],
 ])('does not blame the person for a limit of the exam: %s', async (words, files) => {
-  const program = await load(files);
+  const program = await loadLab(files);
   expect(() => play(program)).toThrow(StandInError);
   expect(() => play(program)).toThrow(words);
 });
@@ -146,7 +141,7 @@ it.each<[string, Files]>([
   ['index out of range', running('text, _ := os.ReadFile("absent"); _ = []int{}[len(text)]', '"os"')],
   ['panics with "during a print"', running('go func() { panic("during a print") }(); fmt.Println("a")', '"fmt"')],
 ])('blames the person for a mistake that a stand-in meets: %s', async (words, files) => {
-  const program = await load(files);
+  const program = await loadLab(files);
   expect(() => play(program)).toThrow(ProgramError);
   expect(() => play(program)).toThrow(words);
 });
@@ -213,9 +208,13 @@ it.each<[string, Files]>([
     ]),
   ],
 ])('runs a repository with %s', async (_name, files) => {
-  expect(play(await load(files)).write.effects).toMatchObject([{ type: 'save' }, { isLeader: true }, { type: 'send' }]);
+  expect(play(await loadLab(files)).write.effects).toMatchObject([
+    { type: 'save' },
+    { isLeader: true },
+    { type: 'send' },
+  ]);
 });
 
 it('names a module that is not downloaded', async () => {
-  await expect(load(running('tool.Run()', '"example.com/tool"'))).rejects.toThrow('It needs example.com/tool');
+  await expect(loadLab(running('tool.Run()', '"example.com/tool"'))).rejects.toThrow('It needs example.com/tool');
 });
