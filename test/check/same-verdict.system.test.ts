@@ -20,6 +20,7 @@ import {
   verdictsOnExports,
   verdictsOnFile,
 } from '../support/reopened.ts';
+import { listSeeds } from '../support/scale.ts';
 
 const textOf = (path: string): string => readFileSync(new URL(path, import.meta.url), 'utf8');
 
@@ -55,7 +56,7 @@ describe('A simulated run gets the same verdict after an export', () => {
     expect(await verdictsOnFile(exportShown(shown, 'ndjson', { fromUs: 9_294_667 }))).toEqual(['none']);
   });
 
-  it.each(Array.from({ length: 40 }, (_, at) => at + 1))(
+  it.each(listSeeds(40))(
     'with the random faults of seed %d, whole and from a later moment',
     { tags: 'slow' },
     async (seed) => {

@@ -8,6 +8,7 @@ import { expect, it } from 'vitest';
 import { checks } from '../../src/exam/core/checks.ts';
 import { runWhitewater } from '../cli/run-whitewater.ts';
 import { etcdGoPath } from '../support/etcd-sources.ts';
+import { scaled } from '../support/scale.ts';
 import { holdingService } from './subjects.ts';
 
 const source = 'examples/etcd-raft/main.go';
@@ -36,7 +37,16 @@ it('finds no mistake in the Raft library of etcd', async ({ skip, onTestFinished
   await outputOf(go, 'vet', source);
   await outputOf(go, 'build', '-o', binary, source);
 
-  const { code, out, note } = await runWhitewater(['test', '--json', '--runs', '20', '--out', folder, '--', binary]);
+  const { code, out, note } = await runWhitewater([
+    'test',
+    '--json',
+    '--runs',
+    String(scaled(20)),
+    '--out',
+    folder,
+    '--',
+    binary,
+  ]);
 
   const lines = out.trim().split('\n');
   const results = lines.map((line) => v.parse(lineSchema, JSON.parse(line))).filter(({ id }) => id !== undefined);

@@ -2,6 +2,7 @@ import { expect, it } from 'vitest';
 import { readFile } from '../../src/check/read-file.ts';
 import { examRules } from '../../src/exam/core/rules/exam-rules.ts';
 import type { TimelineEvent } from '../../src/timeline/events/event.ts';
+import { fullOr } from '../support/scale.ts';
 import { mistakes } from './mistakes.ts';
 import { edited, outcomesOf, programOf, withoutState } from './subjects.ts';
 
@@ -36,35 +37,40 @@ function factsOfText(text: string): string[] {
 const areIndependent = (one: string, other: string): boolean =>
   one.slice(0, 2) !== other.slice(0, 2) && [one, other].every((fact) => /store|drop/.test(fact));
 
-it.each(mistakes)('the steps of $name have happened, and none precedes a possible cause', ({ edits, scenario }) => {
-  // Without time, no run is shrunk, so more steps are interleaved.
-  const outcome = outcomesOf(programOf(edited(edits)), { checks: [scenario], budgetMs: -1 })[scenario];
-  if (outcome === undefined || !('rule' in outcome) || outcome.failure === undefined) throw new Error('No run.');
-  const { timeline, steps, rule } = outcome.failure;
-  const untold = timeline
-    .trim()
-    .split('\n')
-    .slice(1)
-    .flatMap((line) => factsOfEvent(JSON.parse(line) as TimelineEvent));
-  for (const { text } of steps.slice(0, -1)) {
-    if (text.endsWith('more steps)')) break;
-    const facts = factsOfText(text);
-    for (const fact of facts) {
-      expect(untold, text).toContain(fact);
-      const earlier = untold.slice(0, untold.indexOf(fact));
-      expect(
-        earlier.filter((one) => !facts.includes(one) && !areIndependent(one, fact)),
-        text,
-      ).toEqual([]);
-      untold.splice(earlier.length, 1);
+const oneForEachRule = mistakes.filter((mistake) => mistakes.find(({ rule }) => rule === mistake.rule) === mistake);
+
+it.each(fullOr(mistakes, oneForEachRule))(
+  'the steps of $name have happened, and none precedes a possible cause',
+  ({ edits, scenario }) => {
+    // Without time, no run is shrunk, so more steps are interleaved.
+    const outcome = outcomesOf(programOf(edited(edits)), { checks: [scenario], budgetMs: -1 })[scenario];
+    if (outcome === undefined || !('rule' in outcome) || outcome.failure === undefined) throw new Error('No run.');
+    const { timeline, steps, rule } = outcome.failure;
+    const untold = timeline
+      .trim()
+      .split('\n')
+      .slice(1)
+      .flatMap((line) => factsOfEvent(JSON.parse(line) as TimelineEvent));
+    for (const { text } of steps.slice(0, -1)) {
+      if (text.endsWith('more steps)')) break;
+      const facts = factsOfText(text);
+      for (const fact of facts) {
+        expect(untold, text).toContain(fact);
+        const earlier = untold.slice(0, untold.indexOf(fact));
+        expect(
+          earlier.filter((one) => !facts.includes(one) && !areIndependent(one, fact)),
+          text,
+        ).toEqual([]);
+        untold.splice(earlier.length, 1);
+      }
     }
-  }
-  const times = steps.map(({ atUs }) => atUs);
-  expect(times).toEqual([...times].sort((one, other) => one - other));
-  if (examRules[rule].kind === 'warning') {
-    expect(JSON.stringify(readFile(Buffer.from(timeline)))).not.toContain('"examFailure"');
-  }
-});
+    const times = steps.map(({ atUs }) => atUs);
+    expect(times).toEqual([...times].sort((one, other) => one - other));
+    if (examRules[rule].kind === 'warning') {
+      expect(JSON.stringify(readFile(Buffer.from(timeline)))).not.toContain('"examFailure"');
+    }
+  },
+);
 
 it('the steps include the one at which the state went wrong', () => {
   const program = programOf(edited([['if (entries.length > 0) this.save();', ''], ...withoutState]));

@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest';
 import type { Mapping } from '../../src/exam/core/program/dialect.ts';
 import { examRules, type ExamRuleId } from '../../src/exam/core/rules/exam-rules.ts';
 import { studyProgram } from '../../src/exam/core/study.ts';
+import { scaled } from '../support/scale.ts';
 import { edited, type Edits, listOf, outcomesOf, programOf, withoutState } from './subjects.ts';
 import { noOp, preVote, translated, variations } from './variations.ts';
 
@@ -19,7 +20,7 @@ const study = (edits: Edits, mapping: Mapping = {}) => studyProgram(programOf(ed
 function expectFullPass(edits: Edits): void {
   const outcomes = outcomesOf(programOf(edited(edits)), {
     checks: [...checks, 'random-faults'],
-    randomRuns: 3,
+    randomRuns: scaled(10),
     explained,
   });
   expect(listOf(outcomes, 'failed')).toEqual([]);

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { examRules, type ExamRuleId } from '../../src/exam/core/rules/exam-rules.ts';
+import { shareOf } from '../support/scale.ts';
 import { mistakes } from './mistakes.ts';
 import { aimed, edited, type Edits, outcomeFor, outcomesOf, programOf, withoutState } from './subjects.ts';
 import { lateReplies, noOp, preVote } from './variations.ts';
@@ -57,10 +58,12 @@ const combinations: readonly { name: string; edits: Edits; elsewhere: readonly s
   ];
 
 describe('The mistakes are caught together with a legal variation', () => {
-  for (const { name, edits, elsewhere, hidden } of combinations) {
+  for (const [row, { name, edits, elsewhere, hidden }] of combinations.entries()) {
     it(name, { tags: ['slow'] }, () => {
       const missed = { elsewhere: [] as string[], hidden: [] as string[] };
-      for (const mistake of mistakes) {
+      const played = shareOf(mistakes, row);
+      const isPlayed = (wanted: string): boolean => played.some((mistake) => mistake.name === wanted);
+      for (const mistake of played) {
         const program = programOf(edited([...mistake.edits, ...edits]));
         const fails = (checks: readonly string[]): boolean =>
           Object.values(outcomesOf(program, { checks, explained })).some(
@@ -70,7 +73,7 @@ describe('The mistakes are caught together with a legal variation', () => {
           );
         if (!fails([mistake.scenario])) missed[fails(aimed) ? 'elsewhere' : 'hidden'].push(mistake.name);
       }
-      expect(missed).toEqual({ elsewhere, hidden });
+      expect(missed).toEqual({ elsewhere: elsewhere.filter(isPlayed), hidden: hidden.filter(isPlayed) });
     });
   }
 });

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { scaled } from '../support/scale.ts';
+import { fullOr, scaled, seedOr, shareOf } from '../support/scale.ts';
 import { aimed, edited, example, listOf, outcomesOf, programOf, withoutState } from './subjects.ts';
 import { departures, lateReplies, noOp, variations } from './variations.ts';
 
@@ -9,10 +9,16 @@ it('the example reaches and passes every scenario, and random faults', () => {
   expect(listOf(outcomesOf(programOf(example), { checks, randomRuns: scaled(100) }), 'passed')).toEqual(checks);
 });
 
+// The lists of scenarios below hold for the usual seed, so only the random runs get a new one.
+it.each(shareOf(variations))('random faults of another seed fail nothing: $name', ({ edits, mapping = {} }) => {
+  const options = { checks: ['random-faults'], mapping, seed: seedOr(100), randomRuns: scaled(20) };
+  expect(listOf(outcomesOf(programOf(edited(edits)), options), 'passed')).toEqual(options.checks);
+});
+
 describe('A legal variation of the example fails nothing, and reaches all scenarios but the listed ones', () => {
   for (const [place, { name, edits, mapping = {}, notReached = [] }] of variations.entries()) {
     it(name, { tags: place < 4 ? [] : ['slow'] }, () => {
-      const outcomes = outcomesOf(programOf(edited(edits)), { checks, mapping, randomRuns: scaled(40) });
+      const outcomes = outcomesOf(programOf(edited(edits)), { checks, mapping, randomRuns: scaled(20) });
       expect(listOf(outcomes, 'failed')).toEqual([]);
       expect(listOf(outcomes, 'warned')).toEqual([]);
       expect(listOf(outcomes, 'not-begun')).toEqual([]);
@@ -22,14 +28,14 @@ describe('A legal variation of the example fails nothing, and reaches all scenar
 });
 
 describe.each([
-  ['with', []],
-  ['without', withoutState],
-] as const)('A safe departure only warns, %s reported state', (_, state) => {
-  for (const [rule, edits] of departures) {
+  ['with', [], shareOf(departures)],
+  ['without', withoutState, departures],
+] as const)('A safe departure only warns, %s reported state', (_, state, played) => {
+  for (const [rule, edits] of played) {
     it(rule, { tags: ['slow'] }, () => {
       const outcomes = outcomesOf(programOf(edited([...edits, ...state])), {
         checks,
-        randomRuns: scaled(60),
+        randomRuns: fullOr(60, 2),
         explained: [rule],
       });
       expect(listOf(outcomes, 'failed')).toEqual([]);

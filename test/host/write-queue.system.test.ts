@@ -5,6 +5,7 @@ import { configurationOf, type Entry, type LogPlace, type Snapshot } from '../..
 import { playRun } from '../../src/sim/simulator.ts';
 import { MemoryDisk } from '../../src/storage/memory-storage.ts';
 import { defaultRunConfig, RUN_VERSION } from '../../src/timeline/run/run.ts';
+import { scaled } from '../support/scale.ts';
 
 function noOps(from: number, count: number, term: number): Entry[] {
   return Array.from({ length: count }, (_, place) => ({ type: 'no-op', index: from + place, term }));
@@ -73,7 +74,7 @@ it('a joined write gives the same disk as its parts one after the other', () => 
       if (early === undefined) throw new Error('Nothing was joined.');
       expect(joinWrites([early, ...persists.slice(3)])).toMatchObject({ ...write });
     }),
-    { numRuns: 5_000 },
+    { numRuns: scaled(5_000) },
   );
 });
 

@@ -11,6 +11,7 @@ import { explainDashes, explainGain, noteOf, summarize } from '../../src/lab/sum
 import { loadResultOf } from '../../src/lab/load.ts';
 import { playTenure, rateOf } from '../../src/lab/needless-elections.ts';
 import { playRun } from '../../src/sim/simulator.ts';
+import { fullOr } from '../support/scale.ts';
 
 /** The network of the thesis' experiment was slow: with 0.5 ms, candidates of 150 to 155 ms would seldom split the vote. */
 const slowNetwork = { nodes: 5, latencyMs: 3, syncMs: 0.2 };
@@ -146,7 +147,7 @@ describe('The work of the leader', () => {
 });
 
 describe('The lab with distant nodes or slow disks', () => {
-  it.each([35, 110])(
+  it.each(fullOr([35, 110], [110]))(
     'fills each row of reads at %i ms, and a lease saves one to two round trips',
     { tags: 'slow' },
     (latencyMs) => {

@@ -7,7 +7,7 @@ import { memoryFile } from '../../src/postmortem/model/evidence.ts';
 import { type GroupReport, readEvidence, type Report } from '../../src/postmortem/report/report.ts';
 import { systems } from '../../src/postmortem/systems/systems.ts';
 import { below, createRandom } from '../../src/raft/random.ts';
-import { scaled } from '../support/scale.ts';
+import { scaled, seedOr } from '../support/scale.ts';
 import { fixtures } from './sample-files.ts';
 
 /** Samples of more versions and faults can lie beside the repository. */
@@ -51,7 +51,7 @@ function findContradiction({ state, leader }: GroupAnswer, { elections, ends }: 
 }
 
 it.each([...samples])('%s has a state that fits its list of leaders, wherever its logs are cut', (sample, paths) => {
-  const random = createRandom(7, sample);
+  const random = createRandom(seedOr(7), sample);
   const logs = [...paths].map(([name, path]) => {
     const bytes = readFileSync(path);
     return { name, lines: (path.endsWith('.gz') ? gunzipSync(bytes) : bytes).toString().split('\n') };

@@ -19,7 +19,7 @@ import { type GroupReport, readEvidence, type Report } from '../../src/postmorte
 import { hashicorp } from '../../src/postmortem/systems/hashicorp/hashicorp.ts';
 import { traceOf } from '../../src/postmortem/report/trace.ts';
 import { createRandom, below } from '../../src/raft/random.ts';
-import { scaled } from '../support/scale.ts';
+import { scaled, seedOr } from '../support/scale.ts';
 import { summaryOf } from '../../src/postmortem/report/summary.ts';
 import { describeEvidence } from '../../src/postmortem/report/describe-report.ts';
 
@@ -375,7 +375,7 @@ describe('What real servers left behind', () => {
   });
 
   it('is read as far as it goes if the files are damaged', () => {
-    const random = createRandom(15, 'damage');
+    const random = createRandom(seedOr(15), 'damage');
     for (let round = 0; round < scaled(300); round += 1) {
       const sample = samples[below(random, samples.length)] ?? '';
       const files = filesOf(sample).map(({ path, read }) => {

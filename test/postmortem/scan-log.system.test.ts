@@ -3,6 +3,7 @@ import { LineChooser } from '../../src/postmortem/read/logs/choose-lines.ts';
 import { memoryFile } from '../../src/postmortem/model/evidence.ts';
 import { scanLog, type ScannedLog } from '../../src/postmortem/read/logs/scan-log.ts';
 import { below, createRandom } from '../../src/raft/random.ts';
+import { seedOr } from '../support/scale.ts';
 
 const words = ['became ', 'newRaft ', 'leader lost', 'ader lo'];
 
@@ -13,7 +14,7 @@ function scan(bytes: Uint8Array): ScannedLog {
 }
 
 it('keeps the lines that hold a word, with their numbers', () => {
-  const random = createRandom(15, 'scan');
+  const random = createRandom(seedOr(15), 'scan');
   // Pieces of the words, so that many lines almost hold one.
   const pieces = ['became', 'newRaft', 'leader', ' lost', ' ', 'a', 'ä', ''];
   const lines = Array.from({ length: 100_000 }, () =>

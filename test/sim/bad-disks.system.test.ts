@@ -14,6 +14,7 @@ import { MemoryJournal } from '../support/memory-journal.ts';
 import { openPage } from '../support/simulated-page.ts';
 import { anyRun, withLies } from '../support/random-run.ts';
 import { UnsyncedWriteCache } from '../../src/host/simulated/disk-faults.ts';
+import { scaled, seedOr } from '../support/scale.ts';
 
 describe('A disk that fails a write', () => {
   it('crashes its node once, before everything else at that moment', async () => {
@@ -76,7 +77,10 @@ describe('A disk that fails a write', () => {
 
   it('gives the same timeline in random runs with all other faults', async () => {
     let crashes = 0;
-    const runs = fc.sample(fc.oneof(anyRun(24), anyRun(24).map(withLies)), { numRuns: 12, seed: 20_261_126 });
+    const runs = fc.sample(fc.oneof(anyRun(24), anyRun(24).map(withLies)), {
+      numRuns: scaled(120),
+      seed: seedOr(20_261_126),
+    });
     for (const run of runs) {
       const workers = await RecordedCluster.start({ seed: run.seed, config: run.config });
       await workers.play(run);

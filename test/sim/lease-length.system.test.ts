@@ -5,11 +5,12 @@ import { defaultRunConfig, leasesToSee } from '../../src/timeline/run/run.ts';
 import { validateAction } from '../../src/timeline/input/validate-action.ts';
 import { initialWorld, nodeIds } from '../../src/timeline/run/world.ts';
 import { watchOver } from '../support/watched.ts';
+import { listSeeds } from '../support/scale.ts';
 
 const config = { ...defaultRunConfig, nodes: 3, leases: leasesToSee };
 const nodes = nodeIds(3);
 
-test.each(Array.from({ length: 20 }, (_, seed) => seed))(
+test.each(listSeeds(100, 0))(
   'leases stay exclusive while their length changes and nodes are cut off, paused and restarted (seed %i)',
   (seed) => {
     const random = createRandom(seed, 'lease-length');

@@ -7,6 +7,7 @@ import type { Run } from '../../src/timeline/run/run.ts';
 import { nodeIds } from '../../src/timeline/run/world.ts';
 import { anyRun } from '../support/random-run.ts';
 import { watchOver } from '../support/watched.ts';
+import { scaled, seedOr } from '../support/scale.ts';
 
 /** The number of runs in which each bug must show. */
 const RUNS = 400;
@@ -130,6 +131,7 @@ describe('Checking simulated runs finds', () => {
   );
 
   it('no violation with the default rules', () => {
-    for (const run of runs.slice(0, 60)) play(run, defaultRules);
+    const drawn = fc.sample(anyRun(2).map(withManyFaults), { numRuns: scaled(60), seed: seedOr(20_261_121) });
+    for (const run of drawn) play(run, defaultRules);
   });
 });

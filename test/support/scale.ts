@@ -25,3 +25,14 @@ export function seedOr(fixed: number): number {
 export function listSeeds(fullCount: number, first = 1): readonly number[] {
   return Array.from({ length: scaled(fullCount) }, (_, place) => seedOr(first) + place);
 }
+
+/** Returns {@link scaled} many of the cases, evenly spread. Rows of a cross product pass their number, so that they get different ones. */
+export function shareOf<Case>(cases: readonly Case[], row = 0): readonly Case[] {
+  const stride = Math.ceil(cases.length / scaled(cases.length));
+  return cases.filter((_, place) => place % stride === row % stride);
+}
+
+/** Returns the first in a run with the full numbers, for sizes that have no fraction. */
+export function fullOr<Size>(full: Size, small: Size): Size {
+  return scale >= 1 ? full : small;
+}

@@ -14,6 +14,7 @@ import { formatRun, parseRun } from '../../src/timeline/input/run-file.ts';
 import type { Run } from '../../src/timeline/run/run.ts';
 import { Timeline } from '../../src/timeline/timeline.ts';
 import { nodesOf } from '../../src/timeline/view/selectors.ts';
+import { listSeeds, scaled, seedOr } from '../support/scale.ts';
 import { drawLogs, drawState } from './random-position.ts';
 
 const positionOf = (logs: readonly Log[]): Position => ({
@@ -50,9 +51,9 @@ function expectHistoryToEndIn(position: Position): boolean {
 }
 
 describe('The history of a possible position ends in exactly its logs on real nodes', () => {
-  it.each([0, 1, 2, 3, 4])('for 100 random positions, part %i', (part) => {
-    const random = createRandom(3, part);
-    for (let played = 0; played < 100;) {
+  it('for random positions', () => {
+    const random = createRandom(seedOr(3));
+    for (let played = 0; played < scaled(500);) {
       const { nodes } = positionOf(drawLogs(random, 3 + (played % 5), 6, 6));
       if (expectHistoryToEndIn({ nodes: nodes.map((node) => ({ ...node, isDown: chance(random, 0.1) })) })) played += 1;
     }
@@ -73,9 +74,9 @@ describe('The history of a possible position ends in exactly its logs on real no
 });
 
 it('an entry that is not safe is lost on real nodes', () => {
-  const random = createRandom(4);
+  const random = createRandom(seedOr(4));
   const fixed = [[[1, 1, 3], [1, 4], [1, 4], [2], []]];
-  for (const logs of [...fixed, ...Array.from({ length: 40 }, () => drawLogs(random, 5, 5, 5))]) {
+  for (const logs of [...fixed, ...Array.from({ length: scaled(200) }, () => drawLogs(random, 5, 5, 5))]) {
     const position = positionOf(logs);
     const { possibility, safe = 0 } = analyze(position);
     const node = logs.findIndex(({ length }) => length > safe);
@@ -105,7 +106,7 @@ function withFacts({ nodes }: Position, view: Timeline['view']): Position {
 it('no position that the fuzzer reaches within the assumptions is impossible, and no safe entry is lost later', () => {
   const seen = new Set<string>();
   const states = new Map<string, Position>();
-  for (let seed = 1; seed <= 24; seed += 1) {
+  for (const seed of listSeeds(80)) {
     const drawn = drawRun(seed, { nodes: 3 + (seed % 4) });
     const untilUs = Math.min(drawn.untilUs, 5_000_000);
     // With few writes the logs stay within the limits.
@@ -152,17 +153,17 @@ it('no position that the fuzzer reaches within the assumptions is impossible, an
       if (safe > safeLog.length && leader !== -1) safeLog = logs[leader]?.slice(0, safe) ?? [];
     }
   }
-  expect(seen.size).toBeGreaterThan(200);
+  expect(seen.size).toBeGreaterThan(scaled(660));
   // The same holds with the leaders, terms and commit indexes of these moments, deposed leaders included.
   const all = [...states.values()];
-  expect(all.length).toBeGreaterThan(1_000);
+  expect(all.length).toBeGreaterThan(scaled(3_300));
   expect(all.some(({ nodes }) => nodes.filter(({ isLeader = false }) => isLeader).length > 1)).toBe(true);
   expect(all.filter((state) => analyze(state).possibility.type !== 'possible').map(printLogs)).toEqual([]);
 });
 
 it('a run ends with the leaders and terms of a position, and names each commit index that it misses', () => {
-  const random = createRandom(5);
-  for (let count = 0; count < 80; count += 1) {
+  const random = createRandom(seedOr(5));
+  for (let count = 0; count < scaled(400); count += 1) {
     const position = drawState(random, 1 + (count % 5));
     const { possibility } = analyze(position);
     if (possibility.type !== 'possible') continue;

@@ -4,15 +4,16 @@ import { beginsWith } from '../../src/typed-logs/position.ts';
 import { findPossibility } from '../../src/typed-logs/possibility.ts';
 import { countSafe, findLoss } from '../../src/typed-logs/safety.ts';
 import { createRandom } from '../../src/raft/random.ts';
+import { fullOr, scaled, seedOr } from '../support/scale.ts';
 import { allPositions, canLead, enumerate, keyOf, numbersOf } from './enumerate.ts';
 import { drawLogs } from './random-position.ts';
 
 describe('The search agrees with a plain enumeration', () => {
   // The enumeration may use one entry more, which later vanishes.
   it.each([
-    { nodes: 3, terms: 4, entries: 3, later: 3, room: 1 },
+    { nodes: 3, terms: 4, entries: 3, later: fullOr(3, 1), room: 1 },
     { nodes: 2, terms: 4, entries: 3, later: 2, room: 1 },
-    { nodes: 4, terms: 4, entries: 2, later: 2, room: 1 },
+    { nodes: 4, terms: 4, entries: 2, later: fullOr(2, 1), room: 1 },
     { nodes: 5, terms: 4, entries: 2, later: 1, room: 0 },
   ])(
     'on all positions of $nodes nodes, $terms terms and $entries entries',
@@ -39,9 +40,9 @@ describe('The search agrees with a plain enumeration', () => {
   );
 
   it('on the entries that every later leader has', () => {
-    const random = createRandom(1);
+    const random = createRandom(seedOr(1));
     const wrong: string[] = [];
-    for (let tried = 0; tried < 12;) {
+    for (let tried = 0; tried < scaled(40);) {
       const logs = drawLogs(random, 5, 3, 4);
       if (findPossibility(logs).type !== 'possible' || countSafe(logs) === 0) continue;
       tried += 1;
@@ -62,10 +63,10 @@ function enumerateLeaders(start: readonly string[]): readonly string[] {
 }
 
 it('finds a history for each possible position, and a loss for exactly those entries that are not safe', () => {
-  const random = createRandom(2);
+  const random = createRandom(seedOr(2));
   const counts = { possible: 0, impossible: 0, undecided: 0 };
   let longLosses = 0;
-  for (let turn = 0; turn < 6_000; turn += 1) {
+  for (let turn = 0; turn < scaled(12_000); turn += 1) {
     const logs = drawLogs(random, 3 + (turn % 7), 8, 3 + (turn % 6));
     const found = findPossibility(logs);
     counts[found.type] += 1;
@@ -88,7 +89,7 @@ it('finds a history for each possible position, and a loss for exactly those ent
     }
     expect(kept.size, name).toBe(safe);
   }
-  expect(Math.min(counts.possible, counts.impossible)).toBeGreaterThan(500);
-  expect(counts.undecided).toBeLessThan(6);
-  expect(longLosses).toBeGreaterThan(50);
+  expect(Math.min(counts.possible, counts.impossible)).toBeGreaterThan(scaled(1_000));
+  expect(counts.undecided).toBeLessThan(scaled(12));
+  expect(longLosses).toBeGreaterThan(scaled(100));
 });

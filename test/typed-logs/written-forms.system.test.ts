@@ -3,6 +3,7 @@ import { expect, it } from 'vitest';
 import type { PositionNode } from '../../src/typed-logs/position.ts';
 import { printLogs } from '../../src/typed-logs/print-logs.ts';
 import { readLogs } from '../../src/typed-logs/read-logs.ts';
+import { scaled, seedOr } from '../support/scale.ts';
 
 type Nodes = readonly PositionNode[];
 
@@ -156,6 +157,6 @@ it.each(Object.entries(forms))(
       expect('error' in read ? read.error : read.position.nodes, text).toEqual(nodes);
       for (const heading of headings) expect('notes' in read && read.notes.join(' '), text).toContain(`“${heading}”`);
     });
-    fc.assert(property, { seed: 1, numRuns: 100 });
+    fc.assert(property, { seed: seedOr(1), numRuns: scaled(300) });
   },
 );

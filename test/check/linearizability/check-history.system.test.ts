@@ -2,6 +2,7 @@ import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { checkHistory, DEFAULT_SEARCH_LIMITS } from '../../../src/check/linearizability/linearizability-checker.ts';
 import type { HistoryOperation, Outcome, Value } from '../../../src/check/linearizability/compiled-history.ts';
+import { scaled } from '../../support/scale.ts';
 import { isLinearizableByForce } from './brute-force.ts';
 import { append, operation, read, remove, saw, swap, unknown, write } from './history-of.ts';
 import { type HistoryShape, randomHistory } from './random-history.ts';
@@ -169,9 +170,9 @@ describe('checkHistory', () => {
         seen[expected ? 'yes' : 'no'] += 1;
         expect(verdictOf(history), JSON.stringify(history)).toBe(expected ? 'linearizable' : 'not-linearizable');
       }),
-      { numRuns: 4_000 },
+      { numRuns: scaled(4_000) },
     );
-    expect(Math.min(seen.yes, seen.no)).toBeGreaterThan(600);
+    expect(Math.min(seen.yes, seen.no)).toBeGreaterThan(scaled(600));
   });
 
   const shape: HistoryShape = {

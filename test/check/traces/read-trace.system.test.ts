@@ -17,6 +17,7 @@ import type { ExportFilter } from '../../../src/timeline/export/excerpt.ts';
 import { exportTimeline, type FormatName } from '../../../src/timeline/export/formats.ts';
 import { defaultRunConfig, type Run, type RunConfig } from '../../../src/timeline/run/run.ts';
 import { Timeline } from '../../../src/timeline/timeline.ts';
+import { listSeeds, seedOr } from '../../support/scale.ts';
 
 function read(text: string): Trace {
   const result = readTrace(text);
@@ -110,7 +111,7 @@ describe('A Raft trace', () => {
     () => {
       // The format cannot express that a node has another disk, on which it may vote again.
       const ofDisks = new Set(['empty-disk', 'swap-disks', 'restore-copy', 'damage-disk', 'set-disk']);
-      for (let seed = 1; seed <= 12; seed += 1) {
+      for (const seed of listSeeds(20)) {
         const { actions, ...rest } = drawRun(seed);
         const drawn = { ...rest, actions: actions.filter(({ action }) => !ofDisks.has(action.type)) };
         const played = timelineOf(drawn.config, playRun(drawn));
@@ -310,7 +311,7 @@ describe('A damaged file', () => {
     'is refused with one sentence, or shown and checked without a failure: %s',
     (format) => {
       const text = write(format, timeline);
-      const random = createRandom(7);
+      const random = createRandom(seedOr(7));
       const errors = new Set<string>();
       for (let round = 0; round < 60; round += 1) {
         const damage = damages[round % damages.length] ?? ((whole: string) => whole);

@@ -11,7 +11,7 @@ import { checkRun } from '../../../src/timeline/input/run-file.ts';
 import { MemoryJournal } from '../../support/memory-journal.ts';
 import { anyRun, smallSize, withLies } from '../../support/random-run.ts';
 import { ThreadWorker, type NodeDatabases, type WorkerFaults } from '../../support/thread-worker.ts';
-import { scaled } from '../../support/scale.ts';
+import { scaled, seedOr } from '../../support/scale.ts';
 import { ActionLog } from '../../../src/cluster/run/action-log.ts';
 import { Replay, type RunSession } from '../../../src/cluster/run/run-session.ts';
 import { SimulatedEngine } from '../../../src/cluster/run/simulated-engine.ts';
@@ -47,7 +47,7 @@ const recorded: Run = {
 
 describe('A fast-forwarded run', () => {
   it(`continues as if its nodes had played it, at any moment of ${RUNS} random runs`, async () => {
-    const seed = 20_261_130;
+    const seed = seedOr(20_261_130);
     const small = anyRun(16, smallSize);
     // With unreliable disks a run can become invalid, because a start of a node is missing.
     const anyOne = fc.oneof(small, small.map(withLies)).filter((run) => !('error' in checkRun(run)));

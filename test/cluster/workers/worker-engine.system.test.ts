@@ -9,7 +9,7 @@ import type { Run } from '../../../src/timeline/run/run.ts';
 import { backlogRun } from '../../support/backlog-run.ts';
 import { RecordedCluster } from '../../support/recorded-cluster.ts';
 import { anyRun, smallRuns } from '../../support/random-run.ts';
-import { scaled } from '../../support/scale.ts';
+import { scaled, seedOr, shareOf } from '../../support/scale.ts';
 import { playScenario, transcriptOf, scenarioFiles } from '../../support/scenario.ts';
 import { actions } from '../../timeline/samples.ts';
 
@@ -21,11 +21,21 @@ async function playInWorkers(run: Run): Promise<RecordedCluster> {
   return played;
 }
 
+/** A share of the runs, and for each kind of action the first three that have it, because an action may change nothing. */
+function withEachAction(runs: readonly Run[]): readonly Run[] {
+  const examples = Object.keys(actions).flatMap((type) =>
+    runs.filter((run) => run.actions.some(({ action }) => action.type === type)).slice(0, 3),
+  );
+  return [...new Set([...shareOf(runs), ...examples])];
+}
+
 /** These tests run the code of the web workers in Node.js, with disks in memory. test/e2e runs it in a browser. */
 describe('The worker engine gives the same events as the simulator', () => {
+  const runs = withEachAction(smallRuns());
+
   it('in small random runs with every kind of action', async () => {
     const done = new Set<string>();
-    for (const [place, run] of smallRuns().entries()) {
+    for (const [place, run] of runs.entries()) {
       const { events } = await playInWorkers(run);
       expect(events, `run ${place}`).toEqual(playRun(run));
       for (const { event } of events) if (event.type === 'action') done.add(event.action.type);
@@ -36,7 +46,10 @@ describe('The worker engine gives the same events as the simulator', () => {
 
   it('in random runs of clusters with broken rules', async () => {
     const broken = fc.tuple(anyRun(24), fc.subarray([...sabotageNames], { minLength: 1, maxLength: 3 }));
-    for (const [{ config, ...run }, sabotages] of fc.sample(broken, { numRuns: scaled(50), seed: 20_261_126 })) {
+    for (const [{ config, ...run }, sabotages] of fc.sample(broken, {
+      numRuns: scaled(50),
+      seed: seedOr(20_261_126),
+    })) {
       const sabotaged = { ...run, config: { ...config, sabotages } };
       expect((await playInWorkers(sabotaged)).events, sabotages.join(', ')).toEqual(playRun(sabotaged));
     }
@@ -50,7 +63,7 @@ describe('The worker engine gives the same events as the simulator', () => {
       quotaBytes: 600,
       snapshot: { everyBytes: 300, keepEntries: 0 },
     };
-    for (const [place, { config, ...run }] of smallRuns().entries()) {
+    for (const [place, { config, ...run }] of runs.entries()) {
       const { nodes, network, disk } = config;
       const settings = place % 2 === 0 ? tight : { ...defaultRealNodeConfig(nodes, 2 ** 32), network, disk };
       const real = { ...run, config: { ...config, ...settings } };

@@ -1,5 +1,6 @@
 import { beforeEach, expect, it } from 'vitest';
 import { aimedAtLabs, type Edits, listOf } from '../subjects.ts';
+import { shareOf } from '../../support/scale.ts';
 import { hasGo, NO_GO, subjectWith } from './labs.ts';
 import { examineLab } from './outcomes.ts';
 
@@ -42,7 +43,8 @@ const styles: Readonly<Record<string, Edits>> = {
   ],
 };
 
-it.each(Object.entries(styles))('a lab fails nothing if it %s', async (_, edits) => {
-  const outcomes = await examineLab(subjectWith(edits), [...aimedAtLabs, 'random-faults']);
+it.each(Object.entries(styles))('a lab fails nothing if it %s', async (name, edits) => {
+  const checks = shareOf(aimedAtLabs, Object.keys(styles).indexOf(name));
+  const outcomes = await examineLab(subjectWith(edits), [...checks, 'random-faults']);
   expect(listOf(outcomes, 'failed')).toEqual([]);
 });

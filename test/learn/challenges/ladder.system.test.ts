@@ -7,6 +7,7 @@ import { ladder } from '../../../src/learn/library.ts';
 import { between, createRandom } from '../../../src/raft/random.ts';
 import { playRun } from '../../../src/sim/simulator.ts';
 import { nodeIds } from '../../../src/timeline/run/world.ts';
+import { fullOr, listSeeds, shareOf } from '../../support/scale.ts';
 
 /** Time for several elections. */
 const PATIENCE_US = 2_000_000;
@@ -50,7 +51,7 @@ it('has ten challenges in the ladder', () => {
 
 it('never solves “One cut link” with one cut, whatever its moment', { tags: 'slow' }, () => {
   const challenge = parseChallenge(ladder.find(({ id }) => id === 'one-cut-link')?.yaml ?? '');
-  for (let waitMs = 0; waitMs < 1_000; waitMs += 47) {
+  for (let waitMs = 0; waitMs < 1_000; waitMs += fullOr(47, 235)) {
     for (const cut of ['cut 1 2', 'cut 1 > 2']) {
       const played = play(challenge, [`wait ${waitMs}ms`, cut, 'wait 2000ms']);
       expect(played).toMatchObject({ failures: [{ text: '3 leader changes' }] });
@@ -72,7 +73,7 @@ describe.each(ladder)('The challenge $id', ({ id, yaml }) => {
   });
 
   it('is solved with 1 to 12 seconds of real time before each move', { tags: 'slow' }, () => {
-    for (let seed = 0; seed < 20; seed += 1) {
+    for (const seed of listSeeds(20, 0)) {
       const random = createRandom(seed, id);
       const lines = challenge.solution.flatMap(({ text }) =>
         /^(?:until|wait)/.test(text)
@@ -85,7 +86,8 @@ describe.each(ladder)('The challenge $id', ({ id, yaml }) => {
   });
 
   it('is solved neither by waiting nor by a single move', { tags: 'slow' }, () => {
-    for (const move of ['wait 10000ms', ...listSingleMoves(nodeIds(challenge.config.nodes))]) {
+    const row = ladder.findIndex((one) => one.id === id);
+    for (const move of ['wait 10000ms', ...shareOf(listSingleMoves(nodeIds(challenge.config.nodes)), row)]) {
       const played = play(challenge, [move]);
       // A move that cannot be played would prove nothing.
       expect(`${move}: ${'failures' in played ? played.description : 'solved'}`).toMatch(

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { scaled } from '../../support/scale.ts';
+import { scaled, seedOr } from '../../support/scale.ts';
 import { checkSeed, Findings } from './oracle/check-claims.ts';
 
 // TEST_SCALE=2.5 plays 5,000 seeds.
@@ -7,7 +7,7 @@ const SEEDS = scaled(2_000);
 const BATCH = 100;
 
 const findings = new Findings();
-const firstSeeds = Array.from({ length: Math.ceil(SEEDS / BATCH) }, (_, batch) => 1 + batch * BATCH);
+const firstSeeds = Array.from({ length: Math.ceil(SEEDS / BATCH) }, (_, batch) => seedOr(1) + batch * BATCH);
 
 it.each(firstSeeds)(`the account makes no false claim in the ${BATCH} runs from seed %i`, (first) => {
   const known = findings.falseClaims.length;

@@ -7,7 +7,7 @@ import { defaultRunConfig } from '../../../src/timeline/run/run.ts';
 import { nodeIds } from '../../../src/timeline/run/world.ts';
 import { Timeline } from '../../../src/timeline/timeline.ts';
 import { nodesOf } from '../../../src/timeline/view/selectors.ts';
-import { scaled } from '../../support/scale.ts';
+import { listSeeds } from '../../support/scale.ts';
 
 /** The first partition deposes n1. The others are random. */
 function playPartitions(seed: number) {
@@ -30,9 +30,7 @@ function playPartitions(seed: number) {
   return player.outcome();
 }
 
-const seeds = Array.from({ length: scaled(500) }, (_, place) => place + 1);
-
-it.each(seeds)(
+it.each(listSeeds(500))(
   'after each event of seed %i, no view has a violation or a leader of a term that it has not won',
   (seed) => {
     const { events, run } = playPartitions(seed);

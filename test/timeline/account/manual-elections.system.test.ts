@@ -5,8 +5,9 @@ import { accountOf } from '../../../src/timeline/account/account.ts';
 import type { Action } from '../../../src/timeline/run/action.ts';
 import { newClusterConfig } from '../../../src/timeline/run/run.ts';
 import { Timeline } from '../../../src/timeline/timeline.ts';
+import { listSeeds } from '../../support/scale.ts';
 
-const SEEDS = 300;
+const seeds = listSeeds(1_000, 0);
 
 /** Plays random actions with stopped timers. Returns whether a write commits on each leader that the account says can commit. */
 function testClaims(seed: number): readonly boolean[] {
@@ -47,9 +48,7 @@ function testClaims(seed: number): readonly boolean[] {
 }
 
 it('with stopped timers, a side that is said to commit does so without a further election', () => {
-  const claims = Array.from({ length: SEEDS }, (_, seed) =>
-    testClaims(seed).map((isTrue) => ({ seed, isTrue })),
-  ).flat();
-  expect(claims.length).toBeGreaterThan(SEEDS / 20);
+  const claims = seeds.flatMap((seed) => testClaims(seed).map((isTrue) => ({ seed, isTrue })));
+  expect(claims.length).toBeGreaterThan(seeds.length / 20);
   expect(claims.filter(({ isTrue }) => !isTrue)).toEqual([]);
 });

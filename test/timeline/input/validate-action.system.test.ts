@@ -15,6 +15,7 @@ import type { View } from '../../../src/timeline/view/view.ts';
 import { anyRun } from '../../support/random-run.ts';
 import { Simulator } from '../../../src/sim/simulator.ts';
 import { actions } from '../samples.ts';
+import { scaled } from '../../support/scale.ts';
 
 const fresh = initialWorld(defaultRunConfig);
 const link = { from: 'n1', to: 'n2' } as const;
@@ -354,9 +355,9 @@ describe('The inverse of an action', () => {
           world = next;
         }
       }),
-      { numRuns: 300 },
+      { numRuns: scaled(1_000) },
     );
-    expect(undone).toBeGreaterThan(300);
+    expect(undone).toBeGreaterThan(scaled(1_000));
   });
 
   it('heals only the links that the action cut, and cuts only those that it healed', () => {

@@ -8,6 +8,7 @@ import { defaultRunConfig, type Run } from '../../../src/timeline/run/run.ts';
 import { Timeline } from '../../../src/timeline/timeline.ts';
 import type { NodeView, View } from '../../../src/timeline/view/view.ts';
 import { anyRun, withChangedMessages, withLies } from '../../support/random-run.ts';
+import { scaled } from '../../support/scale.ts';
 import { toPlainView } from './plain-view.ts';
 
 /** Throws if the disk differs from the content that the view shows for it. */
@@ -63,7 +64,7 @@ describe('The fold of a random run', () => {
           }
         });
       }),
-      { numRuns: 40 },
+      { numRuns: scaled(150) },
     );
     expect(down).toBeGreaterThan(1_000);
   });
@@ -127,7 +128,7 @@ describe('The fold of a random run', () => {
           expect(status === 'up' && handling !== undefined && handling.meanMs > 0 ? 'paused' : status).toBe('paused');
         }
       }),
-      { numRuns: 25 },
+      { numRuns: scaled(100) },
     );
     expect(received).toBeGreaterThan(2_000);
   });
@@ -144,7 +145,7 @@ describe('The fold of a random run', () => {
         }
         expect(toPlainView(view)).toEqual(toPlainView(fold(initialView(run.config), events)));
       }),
-      { numRuns: 15 },
+      { numRuns: scaled(50) },
     );
   });
 
@@ -168,7 +169,7 @@ describe('The fold of a random run', () => {
           }
         },
       ),
-      { numRuns: 15 },
+      { numRuns: scaled(50) },
     );
   });
 });

@@ -5,6 +5,7 @@ import type { TimelineEvent } from '../../../src/timeline/events/event.ts';
 import { isNoise, repeatsAppend, stepEnd, type Steps, stepStart } from '../../../src/timeline/view/step.ts';
 import { anyRun } from '../../support/random-run.ts';
 import { put } from '../samples.ts';
+import { scaled } from '../../support/scale.ts';
 
 function stepsOf(events: readonly TimelineEvent[], first = 0): Steps {
   return { first, length: events.length, at: (index) => (index < first ? undefined : events[index]) };
@@ -57,7 +58,7 @@ describe('A step', () => {
           from = to;
         }
       }),
-      { numRuns: 40 },
+      { numRuns: scaled(100) },
     );
   });
 

@@ -25,6 +25,7 @@ import {
   zoomWindow,
 } from '../../../../src/ui/views/diagram/time-window.ts';
 import type { DrawingContext } from '../../../../src/ui/widgets/svg-context.ts';
+import { shareOf } from '../../../support/scale.ts';
 
 const noBudget = { budgetMs: Infinity, nowMs: () => 0 };
 
@@ -326,7 +327,7 @@ describe('Marks that are close together', () => {
   });
 
   it.each([320, 1_300])('are never dropped, and no label reaches over another mark, at %i pixels', (width) => {
-    for (let seed = 1; seed <= 40; seed += 1) {
+    for (const seed of shareOf(Array.from({ length: 40 }, (_, place) => 40 - place))) {
       const random = createRandom(seed, 'marks');
       const moments = Array.from({ length: 2 * seed }, () => 20 * below(random, 101)).sort((one, other) => one - other);
       const actions = moments.map((atMs, place) => {

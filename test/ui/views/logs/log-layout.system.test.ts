@@ -9,7 +9,7 @@ import { lastIndexOf, termAt } from '../../../../src/timeline/view/view.ts';
 import { type LogLayout, layOutLogs } from '../../../../src/ui/views/logs/log-layout.ts';
 import type { ShownLog } from '../../../../src/ui/views/logs/log-places.ts';
 import { ShownLogs } from '../../../../src/ui/views/logs/shown-logs.ts';
-import { scaled } from '../../../support/scale.ts';
+import { listSeeds } from '../../../support/scale.ts';
 
 /** The panel is at least this wide in a window of 1366 x 650. */
 const LAPTOP_PX = 480;
@@ -75,7 +75,7 @@ function findMistakes(logs: readonly ShownLog[]): readonly string[] {
 
 test('the logs of the fuzzer show their places in the order of priority, and five logs show all of them', () => {
   const seen = { partings: 0, folds: 0, snapshots: 0 };
-  for (let seed = 1; seed <= Math.max(20, scaled(40)); seed += 1) {
+  for (const seed of listSeeds(200)) {
     const run = drawRun(seed, { nodes: seed % 4 === 0 ? 9 : 5 });
     const events = playRun(run);
     const step = Math.ceil(events.length / 30);
