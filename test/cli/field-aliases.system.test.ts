@@ -1,7 +1,8 @@
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { type RunningServer, startServer } from '../server/api/running-server.ts';
 import { eventually } from '../support/eventually.ts';
-import { RunningCommand, runWhitewater } from './run-whitewater.ts';
+import { RunningCommand } from './run-whitewater.ts';
+import { runClient } from './run-in-process.ts';
 
 let node: RunningServer;
 beforeAll(async () => {
@@ -10,7 +11,7 @@ beforeAll(async () => {
 afterAll(() => node.close());
 
 it('member list --json shows leavesByItself beside autoLeave', async () => {
-  const { out } = await runWhitewater(['member', 'list', '--json', '--url', node.url]);
+  const { out } = await runClient(['member', 'list', '--json', '--url', node.url]);
   expect(JSON.parse(out)).toMatchObject({ configuration: { autoLeave: false, leavesByItself: false } });
 });
 

@@ -1,10 +1,13 @@
 import { runCommandLine } from '../../src/cli/command-line.ts';
 import type { CommandResult } from './run-whitewater.ts';
 
+const STOP_SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
+
 /** Runs a command in this process, which is faster than a process of its own. Its version is 1.2.3. */
 export async function runInProcess(args: readonly string[], input: string | Uint8Array = ''): Promise<CommandResult> {
   let out = '';
   let note = '';
+  const listeners = new Set(STOP_SIGNALS.flatMap((signal) => process.listeners(signal)));
   const code = await runCommandLine(args, '1.2.3', {
     out: (text) => {
       out += text;
@@ -16,5 +19,23 @@ export async function runInProcess(args: readonly string[], input: string | Uint
     progress: () => undefined,
     readInput: () => Promise.resolve(typeof input === 'string' ? new TextEncoder().encode(input) : input),
   });
+  // A command listens until its process ends.
+  for (const signal of STOP_SIGNALS) {
+    for (const listener of process.listeners(signal)) if (!listeners.has(listener)) process.off(signal, listener);
+  }
   return { code, out, note };
+}
+
+/** Runs a client of a cluster in this process, without the user's settings and with these variables. Calls must not overlap. */
+export async function runClient(args: readonly string[], env: NodeJS.ProcessEnv = {}): Promise<CommandResult> {
+  const names = ['WHITEWATER_URL', 'WHITEWATER_TOKEN', ...Object.keys(env)];
+  const before = { ...process.env };
+  const setVariables = (values: NodeJS.ProcessEnv): void => {
+    for (const name of names) {
+      if (values[name] === undefined) delete process.env[name];
+      else process.env[name] = values[name];
+    }
+  };
+  setVariables(env);
+  return runInProcess(args).finally(() => setVariables(before));
 }

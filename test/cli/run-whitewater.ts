@@ -1,9 +1,15 @@
-import { spawn, type ChildProcess } from 'node:child_process';
+import { execFileSync, spawn, type ChildProcess } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
+import { isBundleFresh } from '../../scripts/build/node-bundle.mjs';
 import { eventually } from '../support/eventually.ts';
 import { reservePorts } from '../support/free-ports.ts';
 
 export const program = fileURLToPath(new URL('../../bin/whitewater.mjs', import.meta.url));
+/** It starts sooner than {@link program}, but builds neither itself nor the site. */
+export const builtProgram = fileURLToPath(new URL('built-command.mjs', import.meta.url));
+const COMMANDS_THAT_BUILD_SITE = new Set(['play', 'host', 'join']);
+
+if (!(await isBundleFresh())) execFileSync(process.execPath, [program, '--version']);
 
 /** The exit code, standard output and standard error of a command. */
 export interface CommandResult {
@@ -24,7 +30,10 @@ export class RunningCommand {
     env: NodeJS.ProcessEnv = {},
     input: string | Uint8Array = '',
     cwd?: string,
-    [file, ...before]: readonly [string, ...string[]] = [process.execPath, program],
+    [file, ...before]: readonly [string, ...string[]] = [
+      process.execPath,
+      COMMANDS_THAT_BUILD_SITE.has(args[0] ?? '') ? program : builtProgram,
+    ],
   ) {
     this.child = spawn(file, [...before, ...args], { cwd, env: { ...withoutSettings(), ...env } });
     this.child.stdout?.setEncoding('utf8').on('data', (text: string) => {
@@ -104,10 +113,10 @@ export async function readToken(command: RunningCommand): Promise<string> {
   return decodeURIComponent(new URL(String(page)).hash.replace('#token=', ''));
 }
 
-/** The environment without the variables that configure `whitewater`. */
+/** The environment without the variables that configure `whitewater`, and without the certificates that Node.js would parse at each start. */
 function withoutSettings(): NodeJS.ProcessEnv {
   const variables = Object.entries(process.env).filter(([name]) => !name.startsWith('WHITEWATER_'));
-  return Object.fromEntries(variables);
+  return { ...Object.fromEntries(variables), NODE_EXTRA_CA_CERTS: undefined };
 }
 
 export function isRunning(pid: number): boolean {

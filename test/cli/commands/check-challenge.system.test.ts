@@ -1,11 +1,12 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { type CommandResult, runWhitewater } from '../run-whitewater.ts';
+import type { CommandResult } from '../run-whitewater.ts';
+import { runInProcess } from '../run-in-process.ts';
 
 const head = 'title: A\nsummary: B\nseed: 13\n';
 
 function check(text: string, ...flags: readonly string[]): Promise<CommandResult> {
-  return runWhitewater(['check', '-', ...flags], {}, text);
+  return runInProcess(['check', '-', ...flags], text);
 }
 
 describe('whitewater check of a challenge', () => {

@@ -7,6 +7,7 @@ import { eventually } from '../../support/eventually.ts';
 import { reservePorts } from '../../support/free-ports.ts';
 import { type CommandResult, isRunning, readToken, RunningCommand, runWhitewater } from '../run-whitewater.ts';
 import { isPosix, STOPPED_CODE } from '../../support/platform.ts';
+import { runClient } from '../run-in-process.ts';
 
 const isLinux = process.platform === 'linux';
 
@@ -45,7 +46,7 @@ function startedNodes({ out }: RunningCommand): readonly unknown[] {
 }
 
 function runOnCluster(...args: readonly string[]): Promise<CommandResult> {
-  return runWhitewater([...args, '--url', `127.0.0.1:${first},127.0.0.1:${first + 1}`]);
+  return runClient([...args, '--url', `127.0.0.1:${first},127.0.0.1:${first + 1}`]);
 }
 
 /** Repeats a command until it succeeds. */
@@ -185,7 +186,7 @@ describe('whitewater cluster that has grown from one node', () => {
     };
     const created = await start();
     await created.waitForFact('ready');
-    expect(await runWhitewater(['member', 'add', 'n2', `--url=127.0.0.1:${port}`])).toMatchObject({ code: 0 });
+    expect(await runClient(['member', 'add', 'n2', `--url=127.0.0.1:${port}`])).toMatchObject({ code: 0 });
     await expect.poll(() => readFile(join(data, 'processes.json'), 'utf8')).toContain('n2');
     const headers = { authorization: `Bearer ${await readToken(created)}` };
     await created.end();

@@ -3,6 +3,7 @@ import { WebSocket } from 'ws';
 import { RemoteCluster } from '../../../src/cluster/remote/remote-cluster.ts';
 import { eventually } from '../../support/eventually.ts';
 import { runWhitewater, startCluster } from '../run-whitewater.ts';
+import { runClient } from '../run-in-process.ts';
 
 test('cluster --lease sets the lease, and all views warn if a round trip outlasts it', { tags: ['slow'] }, async () => {
   const flags = ['--faults', '--election-timeout=3000-4000', '--lease=1500'];
@@ -36,7 +37,7 @@ test('cluster --lease sets the lease, and all views warn if a round trip outlast
   await expect
     .poll(async (): Promise<unknown> => (await fetch(`${url}/status`, { headers: authorized })).json())
     .toHaveProperty('timingWarnings.0', expect.stringMatching(warning));
-  await expect.poll(async () => (await runWhitewater(['status', '--url', url])).out).toMatch(warning);
+  await expect.poll(async () => (await runClient(['status', '--url', url])).out).toMatch(warning);
   await expect.poll(async () => (await page.status()).timingWarning).toMatch(/If n2 fails, the lease ends/);
 });
 

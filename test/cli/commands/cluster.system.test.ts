@@ -6,6 +6,7 @@ import { eventually } from '../../support/eventually.ts';
 import { hasTerminal, TypedShell } from '../typed-shell.ts';
 import { type CommandResult, RunningCommand, runWhitewater, startCluster } from '../run-whitewater.ts';
 import { STOPPED_CODE } from '../../support/platform.ts';
+import { runClient } from '../run-in-process.ts';
 
 let command: RunningCommand;
 let urls: readonly string[] = [];
@@ -19,7 +20,7 @@ afterAll(() => command.end());
 
 /** Runs a command on the cluster. */
 function runOnCluster(...args: readonly string[]): Promise<CommandResult> {
-  return runWhitewater([...args, '--url', urls.join(',')]);
+  return runClient([...args, '--url', urls.join(',')]);
 }
 
 interface State {
@@ -50,9 +51,12 @@ interface Processes {
 
 describe('whitewater cluster', () => {
   it('serves keys on every node', async () => {
-    expect(await runOnCluster('put', 'a/b ü', 'one two')).toMatchObject({ code: 0, note: '' });
+    expect(await runWhitewater(['put', 'a/b ü', 'one two', '--url', urls.join(',')])).toMatchObject({
+      code: 0,
+      note: '',
+    });
     for (const url of urls) {
-      expect(await runWhitewater(['get', 'a/b ü', '--url', url])).toEqual({ code: 0, out: 'one two\n', note: '' });
+      expect(await runClient(['get', 'a/b ü', '--url', url])).toEqual({ code: 0, out: 'one two\n', note: '' });
     }
     expect((await runOnCluster('append', 'a/b ü', '!')).code).toBe(0);
     expect(await runOnCluster('cas', 'a/b ü', 'something else', 'x')).toEqual({
@@ -85,7 +89,7 @@ describe('whitewater cluster', () => {
     expect(killed.status).toBe(200);
     const down = (await killed.json()) as Processes;
     expect(down.processes.find(({ node }) => node === leader)?.status).toBe('down');
-    expect(await runWhitewater(['put', 'k', 'v', '--url', other])).toMatchObject({ code: 0 });
+    expect(await runClient(['put', 'k', 'v', '--url', other])).toMatchObject({ code: 0 });
     const revived = await fetch(`${other}/processes/${leader}/revive`, { method: 'POST', headers: authorized });
     expect(revived.status).toBe(200);
     await waitForKey(urls[at] ?? '', 'k');

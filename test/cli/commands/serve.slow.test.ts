@@ -9,8 +9,9 @@ import { afterEach, beforeEach, describe, expect, it, onTestFinished } from 'vit
 import { NodeDisk } from '../../../src/server/disk/node-disk.ts';
 import { eventually } from '../../support/eventually.ts';
 import { listen, reservePorts } from '../../support/free-ports.ts';
-import { isRunning, program, RunningCommand, runWhitewater, startCluster } from '../run-whitewater.ts';
+import { isRunning, builtProgram, RunningCommand, runWhitewater, startCluster } from '../run-whitewater.ts';
 import { hasSecondLoopback, isPosix } from '../../support/platform.ts';
+import { runClient } from '../run-in-process.ts';
 
 describe('whitewater serve', () => {
   let folder = '';
@@ -46,7 +47,7 @@ describe('whitewater serve', () => {
 
   it('ends if its supervisor has gone before it starts', async () => {
     const path = await writeConfig(`nodes: { n1: "127.0.0.1:${await reservePorts(1)}" }\n`);
-    const args = [program, 'serve', '--config', path, '--id', 'n1', '--supervised'];
+    const args = [builtProgram, 'serve', '--config', path, '--id', 'n1', '--supervised'];
     const child = spawn(process.execPath, args, { stdio: ['ignore', 'ignore', 'ignore', 'ipc'] });
     onTestFinished(() => void child.kill('SIGKILL'));
     child.disconnect();
@@ -62,10 +63,10 @@ describe('whitewater serve', () => {
     expect(await command.waitForFact('listening')).toMatchObject({ node: 'n1', url: urls[0], urls });
     const [, second = ''] = urls;
     await eventually('the node is a member, and its addresses are listed', async () => {
-      const { out } = await runWhitewater(['member', 'list', '--url', second]);
+      const { out } = await runClient(['member', 'list', '--url', second]);
       return out.includes(`  ${addresses.join(' ')}\n`) ? true : undefined;
     });
-    expect((await runWhitewater(['status', '--url', second])).out).toContain(addresses.join(' '));
+    expect((await runClient(['status', '--url', second])).out).toContain(addresses.join(' '));
     await command.end();
   });
 
@@ -77,8 +78,7 @@ describe('whitewater serve', () => {
       await command.waitForFact('listening');
       return command;
     };
-    const status = async (): Promise<string> =>
-      (await runWhitewater(['status', '--url', `http://127.0.0.1:${port}`])).out;
+    const status = async (): Promise<string> => (await runClient(['status', '--url', `http://127.0.0.1:${port}`])).out;
     const n1 = await start('n1');
     expect(await status()).toBe('n1 waits for n2 before it creates cluster "shop".\n');
     const n2 = await start('n2');
@@ -96,7 +96,7 @@ describe('whitewater serve', () => {
     const port = await reservePorts(1);
     const path = await writeConfig(`nodes: { n1: "127.0.0.1:${port}" }\n`);
     const full = await open('/dev/full', 'w');
-    const args = [program, 'serve', '--config', path, '--id', 'n1'];
+    const args = [builtProgram, 'serve', '--config', path, '--id', 'n1'];
     const child = spawn(process.execPath, args, { stdio: ['ignore', full.fd, full.fd] });
     onTestFinished(() => void child.kill('SIGKILL'));
     await full.close();
@@ -202,7 +202,7 @@ describe('whitewater serve', () => {
 
   it.skipIf(process.platform !== 'linux')('accepts fewer connections than it can open files, and says so', async () => {
     const path = await writeConfig(`nodes: { n1: "127.0.0.1:${await reservePorts(1)}" }\n`);
-    const args = [process.execPath, program, 'serve', '--config', path, '--id', 'n1'];
+    const args = [process.execPath, builtProgram, 'serve', '--config', path, '--id', 'n1'];
     const child = spawn('bash', ['-c', 'ulimit -n 1024; exec "$0" "$@"', ...args]);
     child.stdout.once('data', () => child.kill());
     expect(await readText(child.stderr)).toContain('accepts only 768 connections');
@@ -213,7 +213,17 @@ describe('whitewater serve', () => {
     const path = await writeConfig(`nodes: { n1: "127.0.0.1:${port}" }\n`);
     // This process cannot write files larger than 256 KiB, so a later write fails as on a broken disk.
     const limited = `trap '' XFSZ; ulimit -f 256; exec "$0" "$@"`;
-    const child = spawn('bash', ['-c', limited, process.execPath, program, 'serve', '--config', path, '--id', 'n1']);
+    const child = spawn('bash', [
+      '-c',
+      limited,
+      process.execPath,
+      builtProgram,
+      'serve',
+      '--config',
+      path,
+      '--id',
+      'n1',
+    ]);
     let note = '';
     child.stderr.setEncoding('utf8').on('data', (text: string) => {
       note += text;
@@ -237,7 +247,7 @@ describe('whitewater serve', () => {
     expect(note).toContain("n1's disk could not write");
     expect(acknowledged).toBeGreaterThan(5);
     // Without the limit it starts again, and has every write that it acknowledged.
-    const again = spawn(process.execPath, [program, 'serve', '--config', path, '--id', 'n1']);
+    const again = spawn(process.execPath, [builtProgram, 'serve', '--config', path, '--id', 'n1']);
     const values = await eventually('the node leads again', () =>
       fetch(`${url}/ready`).then(
         async ({ ok }) => (ok ? (await (await fetch(`${url}/kv/k${acknowledged - 1}`)).text()).length : undefined),

@@ -1,6 +1,6 @@
 import { execFileSync } from 'node:child_process';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { program } from '../../cli/run-whitewater.ts';
+import { builtProgram } from '../../cli/run-whitewater.ts';
 import { NetworkNamespaces, whyNoNamespaces } from '../../server/process/network-namespaces.ts';
 import { eventually } from '../../support/eventually.ts';
 import { Room } from './room.ts';
@@ -46,7 +46,7 @@ describe.skipIf(whyNoNamespaces() !== undefined)('In network namespaces,', () =>
   beforeEach(async () => {
     network = new NetworkNamespaces(Object.values(spaces));
     room = new Room();
-    room.launcherOf = (machine) => [...network.prefixOf(spaces[machine] ?? ''), process.execPath, program];
+    room.launcherOf = (machine) => [...network.prefixOf(spaces[machine] ?? ''), process.execPath, builtProgram];
     await room.host();
   });
   afterEach(() => room.end().finally(() => network.end()));

@@ -2,9 +2,17 @@ import { mkdtempSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { type CommandResult, program, RunningCommand } from '../../cli/run-whitewater.ts';
+import { builtProgram, type CommandResult, RunningCommand } from '../../cli/run-whitewater.ts';
 import { eventually } from '../../support/eventually.ts';
 import { reservePorts } from '../../support/free-ports.ts';
+import { runClient } from '../../cli/run-in-process.ts';
+import { ensureSite } from '../../../scripts/test/run-tests.mjs';
+
+/** On loopback these commands need no process of their own. */
+const CLIENT_COMMANDS = new Set(['put', 'get', 'status', 'member', 'transfer']);
+
+// The machines serve the site.
+if ((await ensureSite()).failed > 0) throw new Error('The site could not be built.');
 
 /** The machines of one hosted cluster. Each has a name, and a home folder of its own. */
 export class Room {
@@ -43,6 +51,9 @@ export class Room {
 
   /** Runs another command as the user of that machine. */
   run(machine: string, ...args: readonly string[]): Promise<CommandResult> {
+    if (this.launcherOf === undefined && CLIENT_COMMANDS.has(args[0] ?? '')) {
+      return runClient(args, { XDG_STATE_HOME: join(this.folder, machine) });
+    }
     return this.#spawn(machine, args, '').ended;
   }
 
@@ -85,7 +96,7 @@ export class Room {
   }
 
   #spawn(machine: string, args: readonly string[], input: string): RunningCommand {
-    const launcher = this.launcherOf?.(machine) ?? [process.execPath, program];
+    const launcher = this.launcherOf?.(machine) ?? [process.execPath, builtProgram];
     return new RunningCommand(args, { XDG_STATE_HOME: join(this.folder, machine) }, input, undefined, launcher);
   }
 

@@ -7,7 +7,7 @@ import { LOCAL_CLUSTER } from '../../../src/ops/supervisor/cluster-folder.ts';
 import { NodeDisk } from '../../../src/server/disk/node-disk.ts';
 import { MAX_COUNT } from '../../../src/raft/message.ts';
 import { eventually } from '../../support/eventually.ts';
-import { runInProcess } from '../../cli/run-in-process.ts';
+import { runInProcess, runClient } from '../../cli/run-in-process.ts';
 import {
   type CommandResult,
   readToken,
@@ -161,9 +161,9 @@ describe('whitewater recover', () => {
     expect(await read('once')).toBe('a');
 
     const [added = ''] = lost;
-    expect(await runWhitewater(['member', 'add', added, '--url', saved.url])).toMatchObject({ code: 0 });
+    expect(await runClient(['member', 'add', added, '--url', saved.url])).toMatchObject({ code: 0 });
     await eventually(`${added} is a voter`, async () => {
-      const { members } = jsonOf(await runWhitewater(['member', 'list', '--json', '--url', saved.url])) as {
+      const { members } = jsonOf(await runClient(['member', 'list', '--json', '--url', saved.url])) as {
         readonly members: readonly { readonly node: string; readonly role: string }[];
       };
       return members.some(({ node, role }) => node === added && role === 'voter') ? true : undefined;
@@ -177,7 +177,7 @@ describe('A cluster whose term leaves no room for elections', () => {
     const data = join(root, 'data');
     const { command, urls } = await startCluster(3, ['--data', data]);
     onTestFinished(async () => void (await command.end()));
-    expect(await runWhitewater(['put', 'x', 'kept', '--url', urls.join()])).toMatchObject({ code: 0 });
+    expect(await runClient(['put', 'x', 'kept', '--url', urls.join()])).toMatchObject({ code: 0 });
     await command.end();
     for (const node of ['n1', 'n2', 'n3']) {
       const disk = await NodeDisk.open(join(data, node), { cluster: LOCAL_CLUSTER, node });
@@ -188,15 +188,15 @@ describe('A cluster whose term leaves no room for elections', () => {
     const stuck = new RunningCommand(['cluster', '--data', data, `--port=${portOf(urls[0])}`, '--json']);
     onTestFinished(async () => void (await stuck.end()));
     await stuck.waitForFact('data');
-    expect(await runWhitewater(['put', 'y', 'lost', '--url', urls[0] ?? ''])).not.toMatchObject({ code: 0 });
+    expect(await runClient(['put', 'y', 'lost', '--url', urls[0] ?? ''])).not.toMatchObject({ code: 0 });
     await stuck.end();
 
     const into = join(root, 'new');
     expect(await runInProcess(['recover', data, '--into', into, '--json'])).toMatchObject({ code: 0, note: '' });
     const [node = ''] = (await readdir(into)).filter((name) => /^n\d$/.test(name));
     const saved = await startSaved(into, node);
-    expect(await runWhitewater(['get', 'x', '--url', saved.url])).toMatchObject({ code: 0, out: 'kept\n' });
-    expect(await runWhitewater(['put', 'x', 'new', '--url', saved.url])).toMatchObject({ code: 0 });
+    expect(await runClient(['get', 'x', '--url', saved.url])).toMatchObject({ code: 0, out: 'kept\n' });
+    expect(await runClient(['put', 'x', 'new', '--url', saved.url])).toMatchObject({ code: 0 });
     await saved.command.end();
   });
 });

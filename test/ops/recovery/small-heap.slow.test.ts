@@ -15,8 +15,6 @@ const SMALL_HEAP = { NODE_OPTIONS: '--max-old-space-size=64' };
 let root = '';
 beforeEach(async () => {
   root = await mkdtemp(join(tmpdir(), 'whitewater-heap-'));
-  // A stale command builds itself first, which needs a larger heap.
-  await runWhitewater(['--version']);
 });
 afterEach(() => rm(root, { recursive: true, force: true }));
 

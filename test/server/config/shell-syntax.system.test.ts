@@ -3,8 +3,9 @@ import { mkdir, mkdtemp, rename, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { RunningCommand, runWhitewater } from '../../cli/run-whitewater.ts';
+import { RunningCommand } from '../../cli/run-whitewater.ts';
 import { reservePorts } from '../../support/free-ports.ts';
+import { runClient } from '../../cli/run-in-process.ts';
 
 it('A node with secrets in variables uses the home folder, unless a folder named ~ has its data', async () => {
   const folder = await mkdtemp(join(tmpdir(), 'whitewater-home-'));
@@ -21,16 +22,16 @@ it('A node with secrets in variables uses the home folder, unless a folder named
     await node.waitForFact('listening');
     return node;
   };
-  expect((await runWhitewater(['get', 'k', config])).note).toContain('the variable OUR_TOKEN');
+  expect((await runClient(['get', 'k', config])).note).toContain('the variable OUR_TOKEN');
 
   await mkdir(join(folder, '~/raft'), { recursive: true });
   const first = await serve();
-  expect(await runWhitewater(['put', 'k', 'kept', config], ofClient)).toMatchObject({ code: 0 });
+  expect(await runClient(['put', 'k', 'kept', config], ofClient)).toMatchObject({ code: 0 });
   expect((await first.end()).note).not.toContain('keeps using');
 
   await rename(join(home, 'raft/n1'), join(folder, '~/raft/n1'));
   const second = await serve();
-  expect((await runWhitewater(['get', 'k', config], ofClient)).out).toContain('kept');
+  expect((await runClient(['get', 'k', config], ofClient)).out).toContain('kept');
   expect((await second.end()).note).toContain('n1 keeps using');
   expect(existsSync(join(home, 'raft/n1'))).toBe(false);
 });

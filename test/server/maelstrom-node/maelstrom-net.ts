@@ -7,7 +7,7 @@ import {
   parseLine,
 } from '../../../src/server/maelstrom-node.ts';
 import { below, chance, createRandom } from '../../../src/raft/random.ts';
-import { program } from '../../cli/run-whitewater.ts';
+import { builtProgram } from '../../cli/run-whitewater.ts';
 
 export interface NetOptions {
   readonly nodes: number;
@@ -55,7 +55,7 @@ export class MaelstromNet {
       ...(data === undefined ? [] : [`--data=${data}`]),
       ...(deadlineMs === undefined ? [] : [`--deadline=${deadlineMs}`]),
     ];
-    const child = spawn(process.execPath, [program, 'maelstrom', ...flags]);
+    const child = spawn(process.execPath, [builtProgram, 'maelstrom', ...flags]);
     this.#processes.set(id, child);
     createInterface({ input: child.stdout }).on('line', (line) => this.#carry(id, line));
     child.stderr.setEncoding('utf8').on('data', (text: string) => this.notes.push(text));

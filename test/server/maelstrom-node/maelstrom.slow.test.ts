@@ -7,6 +7,7 @@ import type { MaelstromBody } from '../../../src/server/maelstrom-node.ts';
 import { eventually } from '../../support/eventually.ts';
 import { MaelstromClients } from './maelstrom-clients.ts';
 import { MaelstromNet } from './maelstrom-net.ts';
+import { seedOr } from '../../support/scale.ts';
 
 let net: MaelstromNet | undefined;
 let folder: string | undefined;
@@ -63,11 +64,11 @@ describe('whitewater maelstrom', () => {
 
   it('keeps the history linearizable under lost lines, delays, partitions and a killed process', async () => {
     folder = await mkdtemp(join(tmpdir(), 'whitewater-maelstrom-'));
-    const faulty = new MaelstromNet({ nodes: 3, seed: 7, data: folder, timeoutMs: 600 });
+    const faulty = new MaelstromNet({ nodes: 3, seed: seedOr(7), data: folder, timeoutMs: 600 });
     net = faulty;
     await faulty.startAll();
     const clients = new MaelstromClients(faulty);
-    await clients.runDuring(6, 7, async () => {
+    await clients.runDuring(6, seedOr(7), async () => {
       faulty.loss = 0.05;
       faulty.delayMs = 30;
       await clients.waitForRequests(40);
