@@ -30,14 +30,15 @@ const SLOW_LEADER = 'n1';
 /** How long an answer may take beyond the time of an election, milliseconds. */
 const ANSWER_MS = 30_000;
 
-/** Measures a case of an experiment with processes on this machine. Stops when `signal` aborts. */
+/** Measures a case of an experiment with processes on this machine. `program` is the file of `whitewater`. Stops when `signal` aborts. */
 export async function measureReal(
+  program: string,
   one: LabCase,
   samples: number,
   onSample: (sample: LabSample) => void,
   signal: AbortSignal,
 ): Promise<void> {
-  const cluster = await ProcessCluster.start(one);
+  const cluster = await ProcessCluster.start(program, one);
   try {
     for (let seed = 1; seed <= samples && !signal.aborted; seed += 1) {
       if (one.type === 'failover') {
@@ -70,10 +71,9 @@ class ProcessCluster {
   readonly #supervisor: Supervisor;
   readonly #clients = new Map<string, HttpClient>();
 
-  private constructor(folder: string, slow: ReadonlySet<string>, leaderLimitMs: number) {
+  private constructor(program: string, folder: string, slow: ReadonlySet<string>, leaderLimitMs: number) {
     this.#leaderLimitMs = leaderLimitMs;
     this.#folder = folder;
-    const [, program = ''] = process.argv;
     this.#supervisor = new Supervisor({
       argsOf: (node) => {
         const file = join(folder, slow.has(node) ? 'slow.yml' : 'cluster.yml');
@@ -82,7 +82,7 @@ class ProcessCluster {
     });
   }
 
-  static async start(one: LabCase): Promise<ProcessCluster> {
+  static async start(program: string, one: LabCase): Promise<ProcessCluster> {
     const { nodes, latencyMs, syncMs } = one.settings;
     const stragglers = one.type === 'load' ? Math.min(one.settings.stragglers, nodes - 1) : 0;
     const port = await findFreePorts(nodes);
@@ -112,7 +112,7 @@ class ProcessCluster {
     await writeFile(join(folder, 'slow.yml'), stringify({ ...config, ...slow }));
     const slowNodes = new Set(names.slice(nodes - stragglers));
     if (one.type === 'load' && one.settings.hasSlowLeader) slowNodes.add(SLOW_LEADER);
-    const cluster = new ProcessCluster(folder, slowNodes, limitMs);
+    const cluster = new ProcessCluster(program, folder, slowNodes, limitMs);
     try {
       await Promise.all(
         names.map(async (node) => {

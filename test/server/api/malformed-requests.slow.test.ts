@@ -2,7 +2,7 @@ import { connect } from 'node:net';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { createRandom, nextUint32 } from '../../../src/raft/random.ts';
 import { type RunningServer, startServer } from './running-server.ts';
-import { scaled } from '../../support/scale.ts';
+import { scaled, seedOr } from '../../support/scale.ts';
 
 const REQUESTS = scaled(100_000);
 const CONNECTIONS = 8;
@@ -78,11 +78,15 @@ describe(`${REQUESTS} requests that are malformed, too large or without the toke
     await fetch(`${node.url}/kv/x`, { method: 'PUT', body: 'untouched', headers: authorized });
     const before = node.server.node.status();
     const memoryBefore = process.memoryUsage().rss;
-    const bad = new MalformedRequests(5);
+    const bad = new MalformedRequests(seedOr(5));
     const statuses = new Map<string, number>();
     let sent = 0;
     const sendUntilDone = async (): Promise<void> => {
-      while (sent < REQUESTS) sent += await sendSome(bad, statuses);
+      while (sent < REQUESTS) {
+        // `sent += await …` would lose what the other connections add meanwhile.
+        const count = await sendSome(bad, statuses);
+        sent += count;
+      }
     };
     await Promise.all(Array.from({ length: CONNECTIONS }, sendUntilDone));
     expect(sent).toBeGreaterThanOrEqual(REQUESTS);

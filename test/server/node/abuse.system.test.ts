@@ -7,7 +7,7 @@ import { below, createRandom, type Random } from '../../../src/raft/random.ts';
 import type { LinkMessage } from '../../../src/timeline/events/event.ts';
 import { defaultRunConfig } from '../../../src/timeline/run/run.ts';
 import { eventually } from '../../support/eventually.ts';
-import { scaled } from '../../support/scale.ts';
+import { scaled, seedOr } from '../../support/scale.ts';
 import { dialAsPeer, identityOf } from '../peers/peer-identity.ts';
 import { ListeningNodes } from './listening-nodes.ts';
 import { MAX_FRAME_BYTES } from '../../../src/server/config/limits.ts';
@@ -110,7 +110,7 @@ function mutated(random: Random): Uint8Array {
 describe('A node under attack', () => {
   it(`keeps its state and its memory bounded after ${total} malformed, oversized, replayed and unauthenticated frames and requests`, async () => {
     const before = state();
-    const random = createRandom(20_261_126, 'abuse');
+    const random = createRandom(seedOr(20_261_126), 'abuse');
     const rssBefore = process.memoryUsage().rss;
     let understood = 0;
     for (let round = 0; round < counts.decoded; round++) {

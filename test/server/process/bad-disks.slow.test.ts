@@ -4,6 +4,7 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { EXIT } from '../../../src/cli/terminal/terminal.ts';
 import { ProcessClients } from './process-clients.ts';
 import { ProcessCluster } from './process-cluster.ts';
+import { seedOr } from '../../support/scale.ts';
 
 const ids = ['n1', 'n2', 'n3'];
 
@@ -14,7 +15,7 @@ describe('A node process', () => {
     cluster = new ProcessCluster(ids);
     await cluster.startAll();
     clients = new ProcessClients(cluster);
-    clients.start(4, 11, ids);
+    clients.start(4, seedOr(11), ids);
     await clients.waitForCommits(60);
   });
   afterEach(() => cluster.end());

@@ -5,6 +5,7 @@ import { eventually } from '../../support/eventually.ts';
 import { FakeClocks, type FakedClocks, whyNoFakeClocks } from './fake-clocks.ts';
 import { ProcessClients } from './process-clients.ts';
 import { ProcessCluster, processConfig } from './process-cluster.ts';
+import { seedOr } from '../../support/scale.ts';
 import type { ProcessStatus } from './process-messages.ts';
 
 const ids = ['n1', 'n2', 'n3'];
@@ -74,8 +75,8 @@ describe.skipIf(whyNoFakeClocks !== undefined)('Three processes with leader leas
   it('hold no election when the leader’s wall clock jumps by an hour in either direction', async () => {
     await begin('wall', patient);
     const clients = new ProcessClients(cluster);
-    clients.start(4, 61, ids);
-    clients.readByLease(2, 61, ids);
+    clients.start(4, seedOr(61), ids);
+    clients.readByLease(2, seedOr(61), ids);
     await clients.waitForCommits(40);
     const { id: leader } = await cluster.waitForLeader();
     const { term, wallMs, nowUs } = await statusOf(leader);
@@ -101,8 +102,8 @@ describe.skipIf(whyNoFakeClocks !== undefined)('Three processes with leader leas
     await begin('wall-and-monotonic', { ...processConfig, checkQuorum: false, leases }, rates);
     const clients = new ProcessClients(cluster);
     await makeLeader('n1');
-    clients.start(6, 62, ids);
-    clients.readByLease(2, 62, ['n1']);
+    clients.start(6, seedOr(62), ids);
+    clients.readByLease(2, seedOr(62), ['n1']);
     await clients.waitForCommits(60);
     const before = await Promise.all(ids.map(statusOf));
     const term = await cutOffAsLeader('n1');
@@ -128,7 +129,7 @@ describe.skipIf(whyNoFakeClocks !== undefined)('Three processes with leader leas
     await begin('wall-and-monotonic', patient);
     // No lease reads, because they are safe only within the allowed drift.
     const clients = new ProcessClients(cluster);
-    clients.start(6, 63, ids);
+    clients.start(6, seedOr(63), ids);
     await clients.waitForCommits(40);
     const { id: leader } = await cluster.waitForLeader();
     const { term } = await statusOf(leader);

@@ -5,6 +5,7 @@ import { ProcessClients } from './process-clients.ts';
 import { ProcessCluster } from './process-cluster.ts';
 import { RelayProcess } from './relay-process.ts';
 import { defaultRun } from '../../../src/host/real-node-config.ts';
+import { seedOr } from '../../support/scale.ts';
 
 const ids = ['n1', 'n2', 'n3'];
 /** The namespace of the relay. It has no node. */
@@ -36,7 +37,7 @@ describe.skipIf(why !== undefined)('Three processes with 20 to 60 ms between the
       const { port } = cluster.node(id).options;
       return { port, toHost: networks.addressOf(id), toPort: port };
     });
-    const options = { host: networks.addressOf(between), routes, latency, seed: 71 };
+    const options = { host: networks.addressOf(between), routes, latency, seed: seedOr(71) };
     relay = await RelayProcess.start(options, networks.prefixOf(between));
   });
 
@@ -48,7 +49,7 @@ describe.skipIf(why !== undefined)('Three processes with 20 to 60 ms between the
 
   it('elect a leader, and a new one after a kill, with default timeouts and without losing writes', async () => {
     const clients = new ProcessClients(cluster);
-    clients.start(8, 72, ids);
+    clients.start(8, seedOr(72), ids);
     await clients.waitForCommits(60);
     const roundTrips = await eventually('every pair has been pinged', async () => {
       const peers = (await cluster.statuses()).flatMap((status) => status.peers);

@@ -5,6 +5,7 @@ import { afterEach, expect, it } from 'vitest';
 import { EXIT } from '../../../src/cli/terminal/terminal.ts';
 import { ProcessClients } from './process-clients.ts';
 import { ProcessCluster } from './process-cluster.ts';
+import { seedOr } from '../../support/scale.ts';
 
 const ids = ['n1', 'n2', 'n3'];
 
@@ -42,7 +43,7 @@ it.skipIf(reason !== undefined)(
     cluster = running;
     await running.startAll();
     const clients = new ProcessClients(running);
-    clients.start(6, 47, ids);
+    clients.start(6, seedOr(47), ids);
     const { code, errorOutput } = await running.node('n3').ended;
     expect({ code, errorOutput }).toEqual({
       code: EXIT.stopped,

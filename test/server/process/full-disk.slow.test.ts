@@ -5,6 +5,7 @@ import { EXIT } from '../../../src/cli/terminal/terminal.ts';
 import { ProcessClients } from './process-clients.ts';
 import { ProcessCluster } from './process-cluster.ts';
 import { mountSmallDisk } from './small-disk.ts';
+import { seedOr } from '../../support/scale.ts';
 
 const ids = ['n1', 'n2', 'n3'];
 
@@ -25,7 +26,7 @@ it.skipIf(small === undefined)(
     });
     await cluster.startAll();
     const clients = new ProcessClients(cluster);
-    clients.start(6, 31, ids);
+    clients.start(6, seedOr(31), ids);
     await clients.waitForCommits(30);
     const filling = join(path, 'filling');
     await writeFile(filling, new Uint8Array(2_097_152)).catch(() => undefined);

@@ -2,10 +2,11 @@ import { afterEach, describe, expect, it } from 'vitest';
 import { below, createRandom } from '../../../src/raft/random.ts';
 import { ProcessClients } from './process-clients.ts';
 import { processConfig, ProcessCluster } from './process-cluster.ts';
-import { scaled } from '../../support/scale.ts';
+import { scaled, seedOr } from '../../support/scale.ts';
 
 /** How often nodes are killed. TEST_SCALE=20 makes it a hundred times. */
 const ROUNDS = scaled(5);
+const SIZES = [3, 5].slice(0, scaled(2));
 
 let cluster: ProcessCluster;
 afterEach(() => cluster.end());
@@ -17,14 +18,14 @@ async function killAndRevive(ids: readonly string[]): Promise<void> {
 }
 
 describe('A cluster of processes', () => {
-  it.each([3, 5])(
+  it.each(SIZES)(
     `of size %i loses no acknowledged write when its leader is killed ${ROUNDS} times under load`,
     async (size) => {
       const ids = Array.from({ length: size }, (_, at) => `n${at + 1}`);
       cluster = new ProcessCluster(ids);
       await cluster.startAll();
       const clients = new ProcessClients(cluster);
-      clients.start(8, 20_261_126 + size, ids);
+      clients.start(8, seedOr(20_261_126) + size, ids);
       const leaders: string[] = [];
       for (let round = 0; round < ROUNDS; round++) {
         await clients.waitForCommits(100);
@@ -45,13 +46,13 @@ describe('A cluster of processes', () => {
 
   it(`loses no acknowledged write when one to three nodes are killed ${ROUNDS} times during transfers and snapshots`, async () => {
     const ids = ['n1', 'n2', 'n3'];
-    const random = createRandom(3, 0);
+    const random = createRandom(seedOr(3), 0);
     cluster = new ProcessCluster(ids, {
       config: { ...processConfig, snapshot: { everyEntries: 10, keepEntries: 3 } },
     });
     await cluster.startAll();
     const clients = new ProcessClients(cluster);
-    clients.start(8, 83, ids);
+    clients.start(8, seedOr(83), ids);
     const killed: string[] = [];
     for (let round = 0; round < ROUNDS; round++) {
       await clients.waitForCommits(40);

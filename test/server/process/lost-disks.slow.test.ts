@@ -5,6 +5,7 @@ import type { NodeId } from '../../../src/raft/types.ts';
 import { eventually } from '../../support/eventually.ts';
 import { ProcessClients } from './process-clients.ts';
 import { ProcessCluster, processConfig } from './process-cluster.ts';
+import { seedOr } from '../../support/scale.ts';
 import type { ProcessStatus } from './process-messages.ts';
 
 const ids = ['n1', 'n2', 'n3'];
@@ -19,7 +20,7 @@ async function startUnderLoad(seed: number, members: readonly NodeId[] = ids): P
   });
   await cluster.startAll();
   const clients = new ProcessClients(cluster);
-  clients.start(4, seed, members);
+  clients.start(4, seedOr(seed), members);
   await clients.waitForCommits(100);
   return clients;
 }

@@ -3,6 +3,7 @@ import type { MembershipChange } from '../../../src/raft/membership-change.ts';
 import { eventually } from '../../support/eventually.ts';
 import { ProcessClients } from './process-clients.ts';
 import { ProcessCluster } from './process-cluster.ts';
+import { seedOr } from '../../support/scale.ts';
 
 const before = ['n1', 'n2', 'n3'];
 const after = ['n4', 'n5', 'n6'];
@@ -34,7 +35,7 @@ it('A cluster of processes loses no acknowledged write when all members are repl
   cluster = new ProcessCluster(before);
   await cluster.startAll();
   const clients = new ProcessClients(cluster);
-  clients.start(6, 21, [...before, ...after]);
+  clients.start(6, seedOr(21), [...before, ...after]);
   for (const [at, id] of after.entries()) {
     // The running nodes learn of the new node when it dials them.
     await cluster.start(id);

@@ -67,7 +67,8 @@ export class NodeProcess {
       execArgv: ports.prefix === undefined ? [] : [...before, process.execPath],
       stdio: ['ignore', 'inherit', 'pipe', 'ipc'],
       serialization: 'advanced',
-      env: { ...process.env, ...ports.env },
+      // Node.js would parse those certificates at each start.
+      env: { ...process.env, NODE_EXTRA_CA_CERTS: undefined, ...ports.env },
     });
     return new NodeProcess(options, child, ports);
   }

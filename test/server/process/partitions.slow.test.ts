@@ -4,6 +4,7 @@ import { eventually } from '../../support/eventually.ts';
 import { NetworkNamespaces, whyNoNamespaces } from './network-namespaces.ts';
 import { ProcessClients } from './process-clients.ts';
 import { ProcessCluster } from './process-cluster.ts';
+import { seedOr } from '../../support/scale.ts';
 
 const ids = ['n1', 'n2', 'n3', 'n4', 'n5'];
 const why = whyNoNamespaces();
@@ -25,7 +26,7 @@ describe.skipIf(why !== undefined)('Five processes in separate networks', () => 
     });
     await cluster.startAll();
     clients = new ProcessClients(cluster);
-    clients.start(8, 41, ids);
+    clients.start(8, seedOr(41), ids);
     await clients.waitForCommits(40);
   });
 

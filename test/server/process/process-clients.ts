@@ -1,4 +1,5 @@
 import { randomUUID } from 'node:crypto';
+import { setTimeout as delay } from 'node:timers/promises';
 import { expect } from 'vitest';
 import {
   checkHistory,
@@ -16,6 +17,8 @@ const KEYS = 8;
 /** The deadlines of requests. A lease read is useless after the lease. */
 const DEADLINE_US = 10_000_000;
 const LEASE_READ_DEADLINE_US = 1_000_000;
+/** The pause between requests while a process starts, which leaves the processor to it. */
+const PAUSE_MS = 50;
 const nowUs = (): number => Math.floor(performance.now() * 1_000);
 
 /** The number of requests by outcome. */
@@ -141,6 +144,7 @@ export class ProcessClients {
         this.#appended.set(operation.key, [...(this.#appended.get(operation.key) ?? []), operation.value]);
       }
       for (const check of this.#watchers) check();
+      if (this.#cluster.isStarting) await delay(PAUSE_MS);
     }
   }
 }

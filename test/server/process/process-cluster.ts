@@ -47,6 +47,7 @@ export class ProcessCluster {
   readonly #options: ProcessClusterOptions;
   readonly #ports = new Map<NodeId, number>();
   #folder = '';
+  #starting = 0;
 
   constructor(members: readonly NodeId[], options: ProcessClusterOptions = {}) {
     this.#members = members;
@@ -55,6 +56,11 @@ export class ProcessCluster {
 
   get folder(): string {
     return this.#folder;
+  }
+
+  /** True while `start` waits for a node to listen. */
+  get isStarting(): boolean {
+    return this.#starting > 0;
   }
 
   /** The running processes. */
@@ -75,7 +81,10 @@ export class ProcessCluster {
   /** Starts a node on its folder and waits until it listens. A node that is not an initial member waits to be added. */
   async start(id: NodeId, options: Partial<NodeProcessOptions> = {}): Promise<NodeProcess> {
     const started = await this.launch(id, options);
-    await started.ready;
+    this.#starting += 1;
+    await started.ready.finally(() => {
+      this.#starting -= 1;
+    });
     return started;
   }
 

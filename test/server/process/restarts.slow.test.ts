@@ -4,6 +4,7 @@ import type { NodeProcess } from './node-process.ts';
 import { ProcessClients } from './process-clients.ts';
 import { ProcessCluster, processConfig } from './process-cluster.ts';
 import { isPosix } from '../../support/platform.ts';
+import { seedOr } from '../../support/scale.ts';
 
 const ids = ['n1', 'n2', 'n3'];
 
@@ -13,7 +14,7 @@ afterEach(() => cluster.end());
 async function startUnderLoad(size = 6): Promise<ProcessClients> {
   await cluster.startAll();
   const clients = new ProcessClients(cluster);
-  clients.start(size, 7, ids);
+  clients.start(size, seedOr(7), ids);
   await clients.waitForCommits(50);
   return clients;
 }

@@ -4,6 +4,7 @@ import { NetworkNamespaces, whyNoNamespaces } from './network-namespaces.ts';
 import { ProcessClients } from './process-clients.ts';
 import { ProcessCluster } from './process-cluster.ts';
 import { MAX_SILENT_PINGS, PING_MS } from '../../../src/server/config/limits.ts';
+import { seedOr } from '../../support/scale.ts';
 
 const ids = ['n1', 'n2', 'n3'];
 /** Enough for the timeouts of a silent peer and a dead address and for an election, on a busy machine. */
@@ -50,7 +51,7 @@ describe.skipIf(why !== undefined)('Three processes with addresses in two networ
 
   it('switch to the other network when one fails silently, and lose no write', async () => {
     const clients = new ProcessClients(cluster);
-    clients.start(6, 51, ids);
+    clients.start(6, seedOr(51), ids);
     await clients.waitForCommits(40);
     // A node that dialled before a peer listened at its first address may use the second.
     const leader = await cluster.waitForLeader();

@@ -171,7 +171,7 @@ async function runLab(name: ExperimentName, flags: LabFlags, terminal: Terminal)
         samples.push(sample);
         terminal.progress(`${one.series}: ${samples.length} of ${seeds} (row ${place + 1} of ${rows.length})`);
       };
-      if (!signal.aborted) await measureReal(one, seeds, onSample, signal);
+      if (!signal.aborted) await measureReal(process.argv[1] ?? '', one, seeds, onSample, signal);
     } else {
       await simulate(one, flags.seeds, samples, signal, (seed) =>
         terminal.progress(`${one.series}: ${seed} of ${seeds} (row ${place + 1} of ${rows.length})`),
