@@ -6,8 +6,7 @@ import type { Destruction, Instruction, Step } from '../../src/postmortem/model/
 import { answerOf } from '../../src/postmortem/report/describe-diagnosis.ts';
 import { describeEvidence } from '../../src/postmortem/report/describe-report.ts';
 import { readEvidence, type Report } from '../../src/postmortem/report/report.ts';
-import { eventually } from '../support/eventually.ts';
-import { type EtcdMember, listOf, type OutageCluster, shell } from './outage-cluster.ts';
+import { type EtcdMember, listOf, type OutageCluster, retryInShell, shell } from './outage-cluster.ts';
 
 /** Resolves to the steps that Inspect prints first for these files and folders. */
 export async function inspect(...paths: readonly string[]): Promise<readonly Step[]> {
@@ -69,9 +68,7 @@ export async function run({ commands = [] }: Instruction<string>, values: Values
     // A status fails if one member is down. etcd refuses changes of members for 5 s after one has connected.
     if (command.includes('endpoint status')) output += await shell(`${filled} 2>&1 || true`);
     else {
-      output += await (/ member (?:add|remove)/.test(command)
-        ? eventually(filled, () => shell(filled))
-        : shell(filled));
+      output += await (/ member (?:add|remove)/.test(command) ? retryInShell(filled) : shell(filled));
     }
   }
   return output;

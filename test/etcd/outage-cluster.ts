@@ -5,9 +5,9 @@ import { mkdir, mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { delimiter, dirname, join } from 'node:path';
 import { promisify } from 'node:util';
-import { expect, onTestFinished } from 'vitest';
+import { expect, onTestFinished, vi } from 'vitest';
 import { findEtcd } from '../../scripts/programs/etcd.mjs';
-import { eventually } from '../support/eventually.ts';
+import { eventually, WAIT_MS } from '../support/eventually.ts';
 import { reservePorts } from '../support/free-ports.ts';
 
 const programs = [findEtcd(), findEtcd('etcdctl')].filter((path) => path !== undefined);
@@ -22,6 +22,11 @@ const env = {
 /** Resolves to the output of a line for a shell. Rejects if it fails. */
 export async function shell(command: string): Promise<string> {
   return (await promisify(execFile)('sh', ['-c', command], { env })).stdout;
+}
+
+/** Repeats a line until it succeeds. It pauses, because each attempt starts a process. */
+export function retryInShell(command: string): Promise<string> {
+  return vi.waitFor(() => shell(command), { timeout: WAIT_MS, interval: 500 });
 }
 
 const urlOf = (port: number): string => `http://127.0.0.1:${port}`;
@@ -70,7 +75,16 @@ export class EtcdMember {
 
   /** Tries a command of etcdctl until it works. */
   ask(command: string): Promise<string> {
-    return eventually(command, () => shell(`etcdctl --endpoints=${this.clientUrl} ${command}`));
+    return retryInShell(`etcdctl --endpoints=${this.clientUrl} ${command}`);
+  }
+
+  /** Tries a write until it works. It needs no process of etcdctl. */
+  async put(key: string, value: string): Promise<void> {
+    const request = { method: 'POST', body: JSON.stringify({ key: btoa(key), value: btoa(value) }) };
+    await eventually(
+      `${key} is written`,
+      async () => (await fetch(`${this.clientUrl}/v3/kv/put`, request)).ok || undefined,
+    );
   }
 
   /** Resolves when lines that it writes from now on match. */
@@ -109,7 +123,7 @@ export async function startCluster(settings: Readonly<Record<string, string>>): 
     Object.assign(member.settings, settings, { ETCD_INITIAL_CLUSTER: listOf(members) });
     member.start();
   }
-  for (const key of KEYS) await members[0].ask(`put ${key} value-of-${key}`);
+  for (const key of KEYS) await members[0].put(key, `value-of-${key}`);
   const cluster = { evidence, spare, members };
   await expectEveryKey(cluster);
   // A snapshot makes the database commit what it has applied.

@@ -14,6 +14,7 @@ import {
   valuesFor,
 } from './follow-advice.ts';
 import { type EtcdMember, expectEveryKey, hasEtcd, shell, startCluster } from './outage-cluster.ts';
+import { scaled } from '../support/scale.ts';
 
 async function wipe(member: EtcdMember): Promise<void> {
   await member.kill();
@@ -28,12 +29,26 @@ async function damage(member: EtcdMember): Promise<void> {
 
 const THREE_ELECTIONS = /(?:is starting a new election.*){3}/s;
 
+interface Setup {
+  readonly name: string;
+  readonly settings: Readonly<Record<string, string>>;
+}
+
 /** etcd 3.4 writes plain lines and has no pre-votes, unless it gets the settings that are the default from 3.5 on. */
-describe.skipIf(!hasEtcd).each<readonly [string, Readonly<Record<string, string>>]>([
-  ['its defaults', {}],
-  ['JSON and pre-votes', { ETCD_LOGGER: 'zap', ETCD_PRE_VOTE: 'true' }],
-])('the advice for real etcd with %s keeps every key', (_, settings) => {
-  it('after a lost majority', async () => {
+const setups: readonly Setup[] = [
+  { name: 'its defaults', settings: {} },
+  { name: 'JSON and pre-votes', settings: { ETCD_LOGGER: 'zap', ETCD_PRE_VOTE: 'true' } },
+];
+
+/** The outages take turns at the setups. At the full count each has both. */
+const setupsAt = (turn: number): readonly Setup[] =>
+  (turn % 2 === 0 ? setups : [...setups].reverse()).slice(0, scaled(2));
+
+const withSetups = (variants: readonly string[]): readonly (Setup & { readonly variant: string })[] =>
+  variants.flatMap((variant, turn) => setupsAt(turn).map(({ name, settings }) => ({ name, settings, variant })));
+
+describe.skipIf(!hasEtcd)('the advice for real etcd keeps every key', () => {
+  it.for(setupsAt(0))('after a lost majority, with $name', async ({ settings }) => {
     const cluster = await startCluster(settings);
     const [intact, ...lost] = cluster.members;
     await Promise.all(lost.map(wipe));
@@ -44,9 +59,9 @@ describe.skipIf(!hasEtcd).each<readonly [string, Readonly<Record<string, string>
     await expectEveryKey(cluster);
   });
 
-  it.each(['a new', 'the old'])(
-    'after two members have formed a second, empty cluster with %s token',
-    async (token) => {
+  it.for(withSetups(['a new', 'the old']))(
+    'after two members have formed a second, empty cluster with $variant token, with $name',
+    async ({ variant: token, settings }) => {
       const cluster = await startCluster(settings);
       const [intact, ...empty] = cluster.members;
       await Promise.all([intact.kill(), ...empty.map(wipe)]);
@@ -76,53 +91,59 @@ describe.skipIf(!hasEtcd).each<readonly [string, Readonly<Record<string, string>
     },
   );
 
-  it('after two members have lost their data and logs, and have founded the cluster again', async () => {
-    const cluster = await startCluster(settings);
-    const [intact, ...empty] = cluster.members;
-    await Promise.all([intact.kill(), ...empty.map(wipe)]);
-    for (const member of empty) {
-      await rm(member.log);
-      member.start();
-    }
-    expect(await empty[0].ask('get --prefix key-')).toBe('');
-    await empty[0].logs(/health check for peer|prober detected/);
-    // Plain lines have only its ID.
-    const id = /^(\w{8})\w*, \w+, m1,/m.exec(await empty[0].ask('member list'))?.[1];
-    for (const paths of [[empty[0].log], empty.map(({ log }) => log), [cluster.evidence]]) {
-      expect((await inspect(...paths))[0]?.text).toMatch(
-        new RegExp(`^Copy the data folder of (?:m1|${id}|every member) `),
-      );
-    }
-    const founders = await readReport(...empty.flatMap(({ log, dataDir }) => [log, dataDir]));
-    expect(describeEvidence(founders)).toContain('The disks do not show which member to recover from');
-    expect(describeEvidence(await readReport(cluster.evidence))).not.toMatch(/Recover from [^:]*m[23]/);
-    const values = valuesFor(cluster, intact);
-    await run(stepWith(await inspect(cluster.evidence), 'cp -a'), values);
-    // The copy alone must be enough.
-    await Promise.all(cluster.members.map(wipe));
-    intact.dataDir = values['SAVED_DIR'] ?? '';
-    intact.start();
-    await intact.logs(THREE_ELECTIONS);
-    await rebuildFrom(cluster, destructionWith(await inspect(intact.log), 'snapshot restore'), intact, [intact]);
-    await expectEveryKey(cluster);
-  });
+  it.for(setupsAt(1))(
+    'after two members have lost their data and logs, and have founded the cluster again, with $name',
+    async ({ settings }) => {
+      const cluster = await startCluster(settings);
+      const [intact, ...empty] = cluster.members;
+      await Promise.all([intact.kill(), ...empty.map(wipe)]);
+      for (const member of empty) {
+        await rm(member.log);
+        member.start();
+      }
+      expect(await empty[0].ask('get --prefix key-')).toBe('');
+      await empty[0].logs(/health check for peer|prober detected/);
+      // Plain lines have only its ID.
+      const id = /^(\w{8})\w*, \w+, m1,/m.exec(await empty[0].ask('member list'))?.[1];
+      for (const paths of [[empty[0].log], empty.map(({ log }) => log), [cluster.evidence]]) {
+        expect((await inspect(...paths))[0]?.text).toMatch(
+          new RegExp(`^Copy the data folder of (?:m1|${id}|every member) `),
+        );
+      }
+      const founders = await readReport(...empty.flatMap(({ log, dataDir }) => [log, dataDir]));
+      expect(describeEvidence(founders)).toContain('The disks do not show which member to recover from');
+      expect(describeEvidence(await readReport(cluster.evidence))).not.toMatch(/Recover from [^:]*m[23]/);
+      const values = valuesFor(cluster, intact);
+      await run(stepWith(await inspect(cluster.evidence), 'cp -a'), values);
+      // The copy alone must be enough.
+      await Promise.all(cluster.members.map(wipe));
+      intact.dataDir = values['SAVED_DIR'] ?? '';
+      intact.start();
+      await intact.logs(THREE_ELECTIONS);
+      await rebuildFrom(cluster, destructionWith(await inspect(intact.log), 'snapshot restore'), intact, [intact]);
+      await expectEveryKey(cluster);
+    },
+  );
 
-  it.each(['the logs and the disks', 'only the disks'])('after damage to two databases that %s show', async (where) => {
-    const cluster = await startCluster(settings);
-    const [intact, ...damaged] = cluster.members;
-    await Promise.all(damaged.map(damage));
-    if (where !== 'only the disks') for (const member of damaged) member.start();
-    await Promise.all([intact.logs(THREE_ELECTIONS), ...damaged.map((member) => member.ended())]);
-    const steps = await inspect(cluster.evidence);
-    expect(steps.map(({ risk }) => risk)).toEqual(['looks', 'looks', 'destroys', 'looks', 'destroys']);
-    expect(steps[0]?.text).toContain('Do not start m2 and m3');
-    const step = destructionWith(steps, 'snapshot restore');
-    expect(step.requires.text).toContain('that of m1 is the newest');
-    await rebuildFrom(cluster, step, intact);
-    await expectEveryKey(cluster);
-  });
+  it.for(withSetups(['the logs and the disks', 'only the disks']))(
+    'after damage to two databases that $variant show, with $name',
+    async ({ variant: where, settings }) => {
+      const cluster = await startCluster(settings);
+      const [intact, ...damaged] = cluster.members;
+      await Promise.all(damaged.map(damage));
+      if (where !== 'only the disks') for (const member of damaged) member.start();
+      await Promise.all([intact.logs(THREE_ELECTIONS), ...damaged.map((member) => member.ended())]);
+      const steps = await inspect(cluster.evidence);
+      expect(steps.map(({ risk }) => risk)).toEqual(['looks', 'looks', 'destroys', 'looks', 'destroys']);
+      expect(steps[0]?.text).toContain('Do not start m2 and m3');
+      const step = destructionWith(steps, 'snapshot restore');
+      expect(step.requires.text).toContain('that of m1 is the newest');
+      await rebuildFrom(cluster, step, intact);
+      await expectEveryKey(cluster);
+    },
+  );
 
-  it('after damage to all databases, with a backup', async () => {
+  it.for(setupsAt(2))('after damage to all databases, with a backup, with $name', async ({ settings }) => {
     const cluster = await startCluster(settings);
     const [member] = cluster.members;
     await Promise.all(cluster.members.map(damage));
@@ -132,7 +153,7 @@ describe.skipIf(!hasEtcd).each<readonly [string, Readonly<Record<string, string>
     await expectEveryKey(cluster);
   });
 
-  it('after a full quota', async () => {
+  it.for(setupsAt(3))('after a full quota, with $name', async ({ settings }) => {
     const cluster = await startCluster({ ...settings, ETCD_QUOTA_BACKEND_BYTES: String(2 ** 21) });
     const [member] = cluster.members;
     const put = `etcdctl --endpoints=${member.clientUrl} put large ${'x'.repeat(100_000)} 2>&1 || true`;
@@ -149,7 +170,7 @@ describe.skipIf(!hasEtcd).each<readonly [string, Readonly<Record<string, string>
     await expectEveryKey(cluster);
   });
 
-  it('after a member was wiped', async () => {
+  it.for(setupsAt(4))('after a member was wiped, with $name', async ({ settings }) => {
     const cluster = await startCluster(settings);
     const [intact, , wiped] = cluster.members;
     await wipe(wiped);
@@ -160,7 +181,7 @@ describe.skipIf(!hasEtcd).each<readonly [string, Readonly<Record<string, string>
     await expectEveryKey(cluster);
   });
 
-  it('after a member has changed its address', async () => {
+  it.for(setupsAt(5))('after a member has changed its address, with $name', async ({ settings }) => {
     const cluster = await startCluster(settings);
     const [intact, , moved] = cluster.members;
     await moved.kill();
