@@ -2,7 +2,7 @@ import { afterAll, expect, it } from 'vitest';
 import { Room } from '../../ops/hosted/room.ts';
 import { eventually, eventuallyStatus } from '../../support/eventually.ts';
 import { attachPage } from '../../support/hosted-page.ts';
-import { openPlayground, waitForStatus } from '../support/playground.ts';
+import { openCalmPlayground, waitForStatus } from './calm-page.ts';
 
 const room = new Room();
 afterAll(() => room.end());
@@ -15,7 +15,10 @@ it('the host removes an absent machine and an absent voting tab with one click, 
   const tab = await phone.join(false, 'Blue phone');
   await eventually('the tab votes', () => phone.promote(tab).then(() => true));
   await room.stop('lab-07');
-  const { page, pageErrors } = await openPlayground({ path: room.hostPage, viewport: { width: 1366, height: 650 } });
+  const { page, pageErrors } = await openCalmPlayground({
+    path: room.hostPage,
+    viewport: { width: 1366, height: 650 },
+  });
   await page.getByRole('button', { name: 'Remove lab-07' }).waitFor();
   const warning = page.getByRole('heading', { name: 'One more loss would end the majority' });
   expect(await warning.count()).toBe(0);
@@ -40,4 +43,4 @@ it('the host removes an absent machine and an absent voting tab with one click, 
     const response = await fetch(`${origin}/members`, { method: 'POST', headers, body: JSON.stringify({ node }) });
     expect(await response.json()).toMatchObject({ reason: 'not-admitted' });
   }
-}, 480_000);
+});

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { type RunningCommand, startCluster } from '../../cli/run-whitewater.ts';
-import { openPage } from '../support/browser.ts';
-import { waitForAllParts, waitForStatus } from '../support/playground.ts';
+import { waitForAllParts } from '../support/playground.ts';
+import { openCalmPage, waitForStatus } from './calm-page.ts';
 
 let command: RunningCommand;
 let pages: readonly string[];
@@ -13,7 +13,7 @@ afterAll(() => command.end());
 
 describe('A page that a node of a real cluster serves', () => {
   it('keeps all its features after that node is killed, and can detach', async () => {
-    const { page, pageErrors } = await openPage({ path: pages[0] ?? '', viewport: { width: 390, height: 844 } });
+    const { page, pageErrors } = await openCalmPage({ path: pages[0] ?? '', viewport: { width: 390, height: 844 } });
     await page.getByRole('region', { name: 'Real cluster' }).waitFor();
     await waitForStatus(
       page,

@@ -1,14 +1,8 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { type RunningCommand, startCluster } from '../../cli/run-whitewater.ts';
 import type { ClusterStatus } from '../../../src/cluster/cluster-control.ts';
-import { openPage } from '../support/browser.ts';
-import {
-  openPlayground,
-  runCommand,
-  waitForAllParts,
-  waitForStatus,
-  writeUntilCommitted,
-} from '../support/playground.ts';
+import { runCommand, waitForAllParts, writeUntilCommitted } from '../support/playground.ts';
+import { openCalmPage, openCalmPlayground, waitForStatus } from './calm-page.ts';
 
 let command: RunningCommand;
 let urls: readonly string[];
@@ -25,7 +19,10 @@ const agreesOnLeader = ({ leader, nodes }: ClusterStatus): boolean =>
 
 describe('A cluster of processes', () => {
   it('can be controlled from a page of one of its nodes, which shows the failover when the leader is killed', async () => {
-    const { page, consoleErrors, pageErrors } = await openPage({ path: pages[1] ?? '' });
+    const { page, consoleErrors, pageErrors } = await openCalmPage({
+      path: pages[1] ?? '',
+      reducedMotion: 'no-preference',
+    });
     await page.getByText('Real cluster at 127.0.0.1').waitFor();
     const { leader: first = '', clock } = await waitForStatus(page, 'all nodes follow one leader', agreesOnLeader);
     expect(clock.real?.nodes.map(({ isConnected }) => isConnected)).toEqual([true, true, true]);
@@ -66,7 +63,7 @@ describe('A cluster of processes', () => {
     'can be attached to from another playground, whose own cluster pauses until it detaches',
     { tags: 'slow' },
     async () => {
-      const { page, consoleErrors, pageErrors } = await openPlayground();
+      const { page, consoleErrors, pageErrors } = await openCalmPlayground();
       await page.waitForFunction(() => whitewater.status().then(({ leader }) => leader !== undefined));
       const workers = page.workers().length;
       await page.evaluate(() => whitewater.set('mine', '1'));

@@ -2,8 +2,8 @@ import { describe, expect, it } from 'vitest';
 import { findEtcd } from '../../../scripts/programs/etcd.mjs';
 import { describeLeaderChange } from '../../../src/timeline/describe/describe.ts';
 import { startCluster } from '../../cli/run-whitewater.ts';
-import { openPage } from '../support/browser.ts';
-import { runCommand, waitForAllParts, waitForStatus } from '../support/playground.ts';
+import { runCommand, waitForAllParts } from '../support/playground.ts';
+import { openCalmPage, waitForStatus } from './calm-page.ts';
 
 const etcd = findEtcd();
 
@@ -12,7 +12,7 @@ describe('A cluster of etcd', () => {
     if (etcd === undefined) return skip('There is no etcd: install it, or Debian’s package etcd-server.');
     const { command, pages, leader: first } = await startCluster(3, ['--engine=etcd', `--etcd=${etcd}`]);
     try {
-      const { page, pageErrors } = await openPage({ path: pages[0] ?? '' });
+      const { page, pageErrors } = await openCalmPage({ path: pages[0] ?? '' });
       await page.getByText('Real cluster at 127.0.0.1').waitFor();
       await waitForStatus(page, 'all nodes follow the leader', ({ nodes }) =>
         nodes.every(({ leader }) => leader === first),

@@ -2,11 +2,11 @@ import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
 import { readMachine } from '../../../src/ops/hosted/machine-folder.ts';
-import { program, RunningCommand } from '../../cli/run-whitewater.ts';
+import { builtProgram, RunningCommand } from '../../cli/run-whitewater.ts';
 import { Room } from '../../ops/hosted/room.ts';
 import { eventually } from '../../support/eventually.ts';
 import { reservePorts } from '../../support/free-ports.ts';
-import { openPage } from '../support/browser.ts';
+import { openCalmPage } from './calm-page.ts';
 
 const room = new Room();
 afterAll(() => room.end());
@@ -32,7 +32,7 @@ async function startHost(...flags: readonly string[]): Promise<RunningCommand> {
   const preload = join(room.folder, 'without-desktop.cjs');
   await writeFile(preload, WITHOUT_DESKTOP);
   const args = ['host', '--address=127.0.0.1', `--port=${await reservePorts(1)}`, `--data=${room.folder}`, ...flags];
-  const launcher = [process.execPath, '--require', preload, program] as const;
+  const launcher = [process.execPath, '--require', preload, builtProgram] as const;
   const host = new RunningCommand(args, { XDG_STATE_HOME: room.folder }, '', undefined, launcher);
   room.commands.set('lectern', host);
   await eventually('the host invites', () => host.out.includes('Ctrl-C') || undefined);
@@ -48,18 +48,20 @@ it('the host keeps its page and Start over, and shows its secret only on request
   const host = await startHost();
   const link = await eventually('a browser is opened', () => /http:\S+&host=\w+/.exec(host.note)?.[0]);
   const secrets = new Set([await readHostSecret()]);
-  const first = await openPage({ path: link });
+  const first = await openCalmPage({ path: link });
   await first.page.getByRole('button', { name: 'Start over' }).waitFor();
   await first.page.close();
 
-  const late = await openPage({ path: link });
+  const late = await openCalmPage({ path: link });
   await late.page.getByText('is used or has expired').waitFor();
+  await late.context.close();
   const { context } = first;
-  const misled = await openPage({ context, path: link.replace(/=.*/, `=${'0'.repeat(32)}&host=0`) });
+  const misled = await openCalmPage({ context, path: link.replace(/=.*/, `=${'0'.repeat(32)}&host=0`) });
   await misled.page.getByText('old or mistyped').waitFor();
+  await misled.page.close();
 
   const fromChat = link.replace(/&.*/, ').').replace('#join=', '%23join%3D');
-  const { page } = await openPage({ context, path: fromChat, initScript: CRASH });
+  const { page } = await openCalmPage({ context, path: fromChat, initScript: CRASH });
   const startOver = async (): Promise<void> => {
     const before = await readHostSecret();
     await page.getByRole('button', { name: 'Start over' }).click();
@@ -86,6 +88,6 @@ it('the host keeps its page and Start over, and shows its secret only on request
   await room.stop('lectern');
   const { out } = await startHost('--show-secret');
   expect(out).toContain(await readHostSecret());
-  const printed = await openPage({ path: /http:\S+&host=\w+/.exec(out)?.[0] ?? '' });
+  const printed = await openCalmPage({ path: /http:\S+&host=\w+/.exec(out)?.[0] ?? '' });
   await printed.page.getByRole('button', { name: 'Start over' }).waitFor();
 });

@@ -2,16 +2,9 @@ import type { Page } from 'playwright-core';
 import { afterAll, expect, it } from 'vitest';
 import { clusterFormatNames } from '../../../src/timeline/export/formats.ts';
 import { Room } from '../../ops/hosted/room.ts';
-import { openPage } from '../support/browser.ts';
 import { openAndCountBytes } from '../support/fetched-bytes.ts';
-import {
-  chooseForNode,
-  openShare,
-  saveExport,
-  saveShared,
-  waitForStatus,
-  writeUntilCommitted,
-} from '../support/playground.ts';
+import { chooseForNode, openShare, saveExport, saveShared, writeUntilCommitted } from '../support/playground.ts';
+import { openCalmPage, waitForStatus } from './calm-page.ts';
 
 const room = new Room();
 afterAll(() => room.end());
@@ -31,7 +24,7 @@ async function exportEverything(page: Page): Promise<void> {
 it('a phone that joins fetches at most 1 MB, and plays and exports after its server has stopped', async () => {
   await room.host();
   const [, other] = await Promise.all([room.join('lab-07'), room.join('lab-12')]);
-  const { page, pageErrors } = await openPage({ path: 'about:blank', viewport: { width: 390, height: 664 } });
+  const { page, pageErrors } = await openCalmPage({ path: 'about:blank', viewport: { width: 390, height: 664 } });
   const countBytes = await openAndCountBytes(page, room.invitation);
   const failed: string[] = [];
   page.on('requestfailed', (request) => void failed.push(request.url()));

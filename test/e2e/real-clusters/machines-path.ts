@@ -6,16 +6,8 @@ import UPNG from 'upng-js';
 import { expect } from 'vitest';
 import type { Room } from '../../ops/hosted/room.ts';
 import { eventually } from '../../support/eventually.ts';
-import { openPage } from '../support/browser.ts';
-import {
-  chooseForNode,
-  getStatus,
-  openPlayground,
-  runCommand,
-  saveExport,
-  waitForAllParts,
-  waitForStatus,
-} from '../support/playground.ts';
+import { chooseForNode, getStatus, runCommand, saveExport, waitForAllParts } from '../support/playground.ts';
+import { openCalmPage, openCalmPlayground, waitForStatus } from './calm-page.ts';
 
 const LAPTOP = { width: 1366, height: 650 };
 const PHONE = { width: 390, height: 664 };
@@ -37,7 +29,7 @@ const waitUntil = (page: Page, id: string, wanted: string) =>
 /** Three machines and a phone go through a lesson. `loseHost` takes the host's machine off the network, and `findHost` brings it back. */
 export async function walkThroughLesson(room: Room, loseHost: () => unknown, findHost: () => unknown): Promise<void> {
   await room.host();
-  const { page, pageErrors } = await openPlayground({
+  const { page, pageErrors } = await openCalmPlayground({
     path: room.hostPage,
     viewport: LAPTOP,
   });
@@ -61,7 +53,7 @@ export async function walkThroughLesson(room: Room, loseHost: () => unknown, fin
   const invitation = await scanInvitation(page);
   expect(invitation).toBe(room.invitation);
   await page.getByRole('button', { name: 'Close the invitation' }).click();
-  const phone = await openPlayground({ path: invitation, viewport: PHONE });
+  const phone = await openCalmPlayground({ path: invitation, viewport: PHONE });
   await phone.page.getByRole('button', { name: 'Join as a node' }).click();
   const { clock } = await waitForStatus(
     phone.page,
@@ -78,7 +70,7 @@ export async function walkThroughLesson(room: Room, loseHost: () => unknown, fin
 
   await phone.page.close();
   await waitUntil(page, tab, 'down');
-  const reopened = await openPage({ path: new URL(invitation).origin, context: phone.context });
+  const reopened = await openCalmPage({ path: new URL(invitation).origin, context: phone.context });
   await reopened.page.waitForFunction(() => 'whitewater' in globalThis);
   await waitForStatus(reopened.page, 'the phone is the same node', (now) => now.clock.real?.member === tab);
 

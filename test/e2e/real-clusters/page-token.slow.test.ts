@@ -4,8 +4,8 @@ import { type AddressInfo, connect } from 'node:net';
 import type { Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { startCluster, type StartedCluster } from '../../cli/run-whitewater.ts';
-import { openPage } from '../support/browser.ts';
-import { getEvents, getRun, runCommand, saveExport, waitForStatus } from '../support/playground.ts';
+import { getEvents, getRun, runCommand, saveExport } from '../support/playground.ts';
+import { openCalmPage, waitForStatus } from './calm-page.ts';
 
 let cluster: StartedCluster;
 beforeAll(async () => {
@@ -23,7 +23,7 @@ async function waitUntilAttached(page: Page): Promise<void> {
 describe('The token in the address of a page', () => {
   it('disappears at once, keeps working in that tab, and is in nothing that the page shows, sends or saves', async () => {
     const { token, urls, pages } = cluster;
-    const { page, context, pageErrors } = await openPage();
+    const { page, context, pageErrors } = await openCalmPage();
     const requests: string[] = [];
     page.on('request', (request) => requests.push(request.url(), JSON.stringify(request.headers())));
     page.on('websocket', (socket) => {
@@ -52,7 +52,7 @@ describe('The token in the address of a page', () => {
 
   it('is needed by another tab, which can get it from the form or from an address that is pasted into it', async () => {
     const { token, urls, pages } = cluster;
-    const { page } = await openPage({ path: `${urls[1]}/` });
+    const { page } = await openCalmPage({ path: `${urls[1]}/` });
     const form = page.getByRole('form', { name: 'This cluster requires a token.' });
     await form.locator('input[type=password]:focus').waitFor();
     expect(await page.getByRole('textbox').count()).toBe(1);
@@ -63,7 +63,7 @@ describe('The token in the address of a page', () => {
     await page.keyboard.type(`token: '${token}'\n`);
     await waitUntilAttached(page);
     await page.getByText('This cluster requires a token.').waitFor({ state: 'detached' });
-    const { page: another } = await openPage({ path: `${urls[1]}/` });
+    const { page: another } = await openCalmPage({ path: `${urls[1]}/` });
     await another.getByText('This cluster requires a token.').waitFor();
     // Does not load the page again, because only the part behind the # differs.
     await another.goto(pages[1] ?? '');
@@ -73,7 +73,7 @@ describe('The token in the address of a page', () => {
   });
 
   it('is asked for again if it is wrong, and the form takes a whole link', async () => {
-    const { page } = await openPage({ path: `${cluster.urls[0]}/#token=old` });
+    const { page } = await openCalmPage({ path: `${cluster.urls[0]}/#token=old` });
     await page.getByText('The token is wrong.').waitFor();
     await page.getByRole('textbox').fill(cluster.pages[0] ?? '');
     await page.getByRole('button', { name: 'Attach' }).click();
@@ -83,7 +83,7 @@ describe('The token in the address of a page', () => {
   });
 
   it('is not needed for a simulated cluster', async () => {
-    const { page } = await openPage({ path: `${cluster.urls[0]}/` });
+    const { page } = await openCalmPage({ path: `${cluster.urls[0]}/` });
     await page.getByRole('button', { name: 'Use a simulated cluster' }).click();
     await waitForStatus(
       page,
@@ -93,7 +93,7 @@ describe('The token in the address of a page', () => {
   });
 
   it('also works if the browser does not trust the address, as that of another machine without TLS', async () => {
-    const { page, pageErrors } = await openPage();
+    const { page, pageErrors } = await openCalmPage();
     await page.goto((cluster.pages[0] ?? '').replace('127.0.0.1', 'node.example'));
     expect(await page.evaluate(() => isSecureContext)).toBe(false);
     await waitForStatus(page, 'a node leads', ({ leader }) => leader !== undefined);
@@ -131,7 +131,7 @@ async function startProxy(nodeUrl: string): Promise<string> {
 describe('A page behind a proxy with a path prefix', () => {
   it('asks for the token, attaches under that path, and keeps its token', async () => {
     const proxy = await startProxy(cluster.urls[0] ?? '');
-    const { page, pageErrors } = await openPage({ path: `http://${proxy}/raft/` });
+    const { page, pageErrors } = await openCalmPage({ path: `http://${proxy}/raft/` });
     await page.getByText('This cluster requires a token.').waitFor();
     await page.goto(`http://${proxy}/raft/#token=${cluster.token}`);
     await waitUntilAttached(page);

@@ -6,21 +6,18 @@ import { whyNoFakeClocks } from '../../server/process/fake-clocks.ts';
 import { whyNoNamespaces } from '../../server/process/network-namespaces.ts';
 import { installPackage } from '../../support/installed-package.ts';
 import { playLesson } from './random-lessons/play-lesson.ts';
+import { listSeeds, scaled } from '../../support/scale.ts';
 
-/**
- * These two draw every kind of step. Both restart a node with a later clock, and hide a voter from the page that the majority needs.
- * `LESSON_SEEDS=40,41` plays other seeds.
- */
-const seeds = process.env['LESSON_SEEDS']?.split(',').map(Number) ?? [83, 90];
-const STEPS = 20;
-const TIMEOUT_MS = 30 * 60_000;
+/** The first steps of this seed restart a node with a later clock, and hide a voter from the page that the majority needs. */
+const seeds = listSeeds(2, 65);
+const STEPS = Math.min(20, scaled(70));
 
 const why = whyNoNamespaces() ?? whyNoFakeClocks;
 if (why !== undefined) {
   process.stdout.write(`Random lessons are skipped: they need network namespaces and libfaketime (${why}).\n`);
 }
 
-describe.skipIf(why !== undefined)('In a random lesson between machines', { timeout: TIMEOUT_MS }, () => {
+describe.skipIf(why !== undefined)('In a random lesson between machines', () => {
   let program = '';
 
   beforeAll(async () => {

@@ -2,8 +2,8 @@ import type { Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { ClusterStatus } from '../../../src/cluster/cluster-control.ts';
 import { type RunningCommand, startCluster } from '../../cli/run-whitewater.ts';
-import { openPage } from '../support/browser.ts';
-import { getStatus, waitForStatus, writeUntilCommitted } from '../support/playground.ts';
+import { getStatus, writeUntilCommitted } from '../support/playground.ts';
+import { openCalmPage, waitForStatus } from './calm-page.ts';
 
 let command: RunningCommand;
 let pages: readonly string[];
@@ -15,7 +15,7 @@ afterAll(() => command.end());
 
 /** Opens the page of that node and waits until it knows the leader. */
 async function openAttached(node: number): Promise<Page> {
-  const { page } = await openPage({ path: pages[node] ?? '' });
+  const { page } = await openCalmPage({ path: pages[node] ?? '' });
   await page.getByRole('region', { name: 'Real cluster' }).waitFor();
   await waitForStatus(page, 'a node leads', ({ leader }) => leader !== undefined);
   return page;

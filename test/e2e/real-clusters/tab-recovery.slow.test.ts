@@ -2,7 +2,7 @@ import type { Page } from 'playwright-core';
 import { afterAll, expect, it } from 'vitest';
 import { Room } from '../../ops/hosted/room.ts';
 import { eventually } from '../../support/eventually.ts';
-import { openPlayground, waitForStatus } from '../support/playground.ts';
+import { openCalmPlayground, waitForStatus } from './calm-page.ts';
 
 const room = new Room();
 afterAll(() => room.end());
@@ -27,7 +27,7 @@ async function expectOwnNode(page: Page, id: string, key: string): Promise<void>
 it('a tab outlives the connection to its database, and joins as a new node when its data is gone', async () => {
   await room.host();
   const { origin } = new URL(room.invitation);
-  const { page, context, pageErrors } = await openPlayground({
+  const { page, context, pageErrors } = await openCalmPlayground({
     path: room.invitation,
     viewport: { width: 390, height: 664 },
   });

@@ -1,6 +1,6 @@
 import type { NodeId } from '../../../../src/raft/types.ts';
 import type { OpenedPage } from '../../support/browser.ts';
-import { openPlayground } from '../../support/playground.ts';
+import { openCalmPlayground } from '../calm-page.ts';
 import type { Classroom } from './classroom.ts';
 
 declare global {
@@ -39,10 +39,7 @@ export class LessonPage {
 
   static async open(room: Classroom): Promise<LessonPage> {
     const initScript = `(${String(installClock)})()`;
-    return new LessonPage(
-      room,
-      await openPlayground({ path: room.hostPage, viewport, reducedMotion: 'reduce', initScript }),
-    );
+    return new LessonPage(room, await openCalmPlayground({ path: room.hostPage, viewport, initScript }));
   }
 
   get errors(): readonly string[] {
@@ -78,17 +75,13 @@ export class LessonPage {
   }
 }
 
-/** Runs in the page. Its frames follow the same clock, and only three are drawn a second, which saves processor time. */
+/** Runs in the page. */
 function installClock(): void {
   const [readMonotonic, readWall] = [performance.now.bind(performance), Date.now.bind(Date)];
-  const frameMs = 330;
   let [lostMs, aheadMs] = [0, 0];
   let heldMs: number | undefined;
   performance.now = () => (heldMs ?? readMonotonic()) - lostMs;
   Date.now = () => readWall() + aheadMs;
-  window.requestAnimationFrame = (draw) =>
-    window.setTimeout(() => draw(performance.now()), Math.ceil(frameMs - (readMonotonic() % frameMs)));
-  window.cancelAnimationFrame = (frame) => window.clearTimeout(frame);
   globalThis.deviceClock = {
     hold: () => {
       heldMs = readMonotonic();

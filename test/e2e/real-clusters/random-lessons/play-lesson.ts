@@ -10,9 +10,10 @@ import { LessonClient } from './lesson-client.ts';
 import { LessonPage } from './lesson-page.ts';
 import { drawSteps } from './random-steps.ts';
 import { firstState, hasMajority, HOST, listHaving, listMembers, type RoomState } from './room-state.ts';
+import { WAIT_MS } from '../../../support/eventually.ts';
 
 /** How long a step may take to settle. It is no measure of speed. */
-const patience = { timeout: 120_000, interval: 200 };
+const patience = { timeout: WAIT_MS, interval: 200 };
 /** So many looks in a row must agree. They span two writes, so a verdict that flickers between the commits fails. */
 const AGREEING_LOOKS = 6;
 

@@ -30,6 +30,8 @@ type Choice = readonly [weight: number, isPossible: boolean, name: string, after
 
 /** Far longer than the test waits, so that a page cannot sit out a step of a clock. */
 const CLOCK_STEPS_S = [-3_600, -600, 600, 3_600];
+/** Stopped machines that have moved may never find a majority again. A lesson that needs more extra steps is drawn anew. */
+const MAX_EXTRA_STEPS = 20;
 
 /**
  * Draws the steps that follow {@link firstState}. It leaves out those after which the machines could not find each other. It goes beyond
@@ -37,9 +39,10 @@ const CLOCK_STEPS_S = [-3_600, -600, 600, 3_600];
  */
 export function drawSteps(seed: number, count: number): readonly Step[] {
   const random = createRandom(seed, 'lesson');
-  const steps: Step[] = [];
+  let steps: Step[] = [];
   let state = firstState;
   while (steps.length < count || !hasMajority(state) || state.page !== 'on') {
+    if (steps.length >= count + MAX_EXTRA_STEPS) [steps, state] = [[], firstState];
     const seconds = pick(random, CLOCK_STEPS_S);
     const before = state;
     const choices = [
