@@ -4,7 +4,7 @@ import {
   chooseForNode,
   getEvents,
   getRun,
-  openPlayground,
+  openPausedPlayground,
   playUntil,
   readLink,
   stopClock,
@@ -13,8 +13,7 @@ import {
 } from '../support/playground.ts';
 
 it('a person kills the leader, finds that in the events, branches before it, compares both, and sends a link', async () => {
-  const { page, pageErrors } = await openPlayground({ viewport: { width: 1440, height: 900 } });
-  await stopClock(page);
+  const { page, pageErrors } = await openPausedPlayground({ viewport: { width: 1440, height: 900 } });
   const { leader = '' } = await playUntil(page, (now) => now.leader !== undefined, 'a node leads');
   await chooseForNode(page, leader, 'Kill');
   await playUntil(page, (now) => now.leader !== undefined && now.leader !== leader, 'another node leads');
@@ -74,8 +73,7 @@ it('a person kills the leader, finds that in the events, branches before it, com
 });
 
 it('an action on the ring at a past moment begins a branch there', async () => {
-  const { page, pageErrors } = await openPlayground();
-  await stopClock(page);
+  const { page, pageErrors } = await openPausedPlayground();
   const { leader = '' } = await playUntil(page, (now) => now.leader !== undefined, 'a node leads');
   await playUntil(page, ({ nodes }) => nodes.every((node) => node.leader === leader), 'all nodes follow it');
   const parent = await getEvents(page);

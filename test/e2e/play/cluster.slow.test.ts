@@ -3,7 +3,8 @@ import { beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import type { NodeId } from '../../../src/raft/types.ts';
 import { playRun } from '../../../src/sim/simulator.ts';
 import { isNoise } from '../../../src/timeline/view/step.ts';
-import { getEvents, getRun, getStatus, openPlayground, playUntil, stopClock } from '../support/playground.ts';
+import { getEvents, getRun, getStatus, playUntil, stopClock } from '../support/playground.ts';
+import { openWorkers } from '../workers/open-workers.ts';
 
 const followersOf = (leader: NodeId): NodeId[] => ['n1', 'n2', 'n3', 'n4', 'n5'].filter((node) => node !== leader);
 
@@ -11,8 +12,7 @@ describe('Five nodes in the browser', () => {
   let page: Page;
   let leader: NodeId;
   beforeAll(async () => {
-    ({ page } = await openPlayground());
-    await stopClock(page);
+    ({ page } = await openWorkers());
   });
   beforeEach(async () => {
     await page.evaluate(() => whitewater.reset({ nodes: 5, seed: 11 }));
@@ -21,18 +21,23 @@ describe('Five nodes in the browser', () => {
     leader = now.leader ?? '';
   });
 
-  /** Sends a write and plays until its outcome is known. */
-  async function write(key: string, value: string, limitMs = 6_000) {
-    const outcome = page.evaluate(([name, text]) => whitewater.set(name, text), [key, value] as const);
-    let ended = false;
-    void outcome.then(() => {
-      ended = true;
-    });
-    await playUntil(page, () => ended, `${key}=${value} has an outcome`, limitMs);
-    return outcome;
+  /** Sends a write and plays until its outcome is known, in steps that double. */
+  function write(key: string, value: string) {
+    return page.evaluate(
+      async ([name, text]) => {
+        const outcome = whitewater.set(name, text);
+        for (let stepMs = 50; stepMs <= 3_200; stepMs *= 2) {
+          await whitewater.advanceTo((await whitewater.status()).clock.nowUs / 1_000 + stepMs);
+          const known = await Promise.race([outcome, new Promise<undefined>((resolve) => setTimeout(resolve))]);
+          if (known !== undefined) return known;
+        }
+        throw new Error(`${name}=${text} has no outcome.`);
+      },
+      [key, value] as const,
+    );
   }
 
-  it('elect one leader, which the others follow in the same term', async () => {
+  it('elect one leader, which the others follow in the same term, and apply a write on every node', async () => {
     const now = await playUntil(
       page,
       ({ nodes }) => nodes.every((node) => node.leader === leader),
@@ -40,9 +45,7 @@ describe('Five nodes in the browser', () => {
     );
     expect(now.nodes.filter((node) => node.role === 'leader').map(({ id }) => id)).toEqual([leader]);
     expect(new Set(now.nodes.map(({ term }) => term)).size).toBe(1);
-  });
 
-  it('commit a write and apply it on every node', async () => {
     expect(await write('x', '5')).toMatchObject({ type: 'committed', result: { type: 'ok', value: '5' } });
     await playUntil(page, ({ nodes }) => nodes.every((node) => node.store['x'] === '5'), 'all nodes store x=5');
   });

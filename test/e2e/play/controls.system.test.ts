@@ -1,10 +1,9 @@
 import type { Page } from 'playwright-core';
 import { expect, it } from 'vitest';
-import { findCenter, getRun, openPlayground, playUntil, stopClock, waitForStatus } from '../support/playground.ts';
+import { findCenter, getRun, openPausedPlayground, playUntil, waitForStatus } from '../support/playground.ts';
 
 async function openPaused(): Promise<Page> {
-  const { page } = await openPlayground({ viewport: { width: 1366, height: 650 } });
-  await stopClock(page);
+  const { page } = await openPausedPlayground({ viewport: { width: 1366, height: 650 } });
   await playUntil(page, ({ leader }) => leader !== undefined, 'a node leads');
   await findBox(page).waitFor();
   await findButton(page, 'Play').waitFor();

@@ -1,19 +1,20 @@
 import type { Page } from 'playwright-core';
 import { expect, it } from 'vitest';
 import { measureDiagram } from '../support/diagram-places.ts';
-import { getEvents, getRun, openPlayground, playUntil, stopClock, waitForStatus } from '../support/playground.ts';
+import { getEvents, getRun, openPausedPlayground, playUntil, waitForStatus } from '../support/playground.ts';
+import { settle } from '../support/screen-checks.ts';
 
 /** A paused cluster whose first leader was killed and replaced. */
 async function openFailover(viewport = { width: 1440, height: 900 }) {
-  const opened = await openPlayground({ viewport });
+  const opened = await openPausedPlayground({ viewport });
   const { page } = opened;
-  await stopClock(page);
-  const { leader: killed = '' } = await playUntil(page, (now) => now.leader !== undefined, 'a node leads');
-  await page.evaluate(async (node) => {
+  const killed = await page.evaluate(async () => {
     await whitewater.advanceTo(600);
-    await whitewater.kill(node);
+    const { leader = '' } = await whitewater.status();
+    await whitewater.kill(leader);
     await whitewater.advanceTo(1_500);
-  }, killed);
+    return leader;
+  });
   const { leaderChanges } = await playUntil(page, (now) => now.leader !== undefined, 'another node leads');
   const change = leaderChanges.at(-1);
   if (change === undefined) throw new Error('There is no second leader.');
@@ -142,28 +143,32 @@ it('a search marks events in the diagram, and leads from one to the next', async
   expect(pageErrors).toEqual([]);
 });
 
-it.each([
-  { width: 911, height: 512 },
-  { width: 820, height: 700 },
-  { width: 390, height: 844 },
-])('the controls of the clock stay apart at a width of $width pixels', async (viewport) => {
-  const { page } = await openFailover(viewport);
+it('the controls of the clock stay apart in narrow windows', async () => {
+  const { page } = await openFailover({ width: 911, height: 512 });
   await page.evaluate(async () => {
     await whitewater.restart('n1');
     await whitewater.setBreakpoints([{ event: 'became-leader' }]);
   });
   await page.getByRole('button', { name: 'Step back one event' }).click();
-  await page.getByRole('button', { name: 'Back to live' }).waitFor();
-  const faults = await page.locator('.clock-bar').evaluate((bar) => {
-    const parts = [...bar.querySelectorAll('button, .clock-time')].filter((part) => part.checkVisibility());
-    return parts.flatMap((part, place) => {
-      const box = part.getBoundingClientRect();
-      const isCovered = parts.slice(place + 1).some((other) => {
-        const { left, right, top, bottom } = other.getBoundingClientRect();
-        return left < box.right - 0.5 && right > box.left + 0.5 && top < box.bottom && bottom > box.top;
+  for (const [width, height] of [
+    [911, 512],
+    [820, 700],
+    [390, 844],
+  ] as const) {
+    await page.setViewportSize({ width, height });
+    await settle(page);
+    await page.getByRole('button', { name: 'Back to live' }).waitFor();
+    const faults = await page.locator('.clock-bar').evaluate((bar) => {
+      const parts = [...bar.querySelectorAll('button, .clock-time')].filter((part) => part.checkVisibility());
+      return parts.flatMap((part, place) => {
+        const box = part.getBoundingClientRect();
+        const isCovered = parts.slice(place + 1).some((other) => {
+          const { left, right, top, bottom } = other.getBoundingClientRect();
+          return left < box.right - 0.5 && right > box.left + 0.5 && top < box.bottom && bottom > box.top;
+        });
+        return isCovered || box.right > innerWidth ? [part.className] : [];
       });
-      return isCovered || box.right > innerWidth ? [part.className] : [];
     });
-  });
-  expect(faults).toEqual([]);
+    expect(faults, `at ${width} px`).toEqual([]);
+  }
 });

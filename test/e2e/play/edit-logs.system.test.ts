@@ -1,6 +1,6 @@
 import type { Page } from 'playwright-core';
 import { describe, expect, it } from 'vitest';
-import { getRun, getStatus, openPlayground, playUntil, stopClock, writeKey } from '../support/playground.ts';
+import { getRun, getStatus, openPausedPlayground, openPlayground, playUntil, writeKey } from '../support/playground.ts';
 import { findViolations, measureScreen } from '../support/screen-checks.ts';
 
 const LAPTOP = { width: 1366, height: 650 };
@@ -57,9 +57,7 @@ async function readRealLogs(page: Page): Promise<readonly (readonly number[])[]>
 
 describe('Edit logs', () => {
   it('starts from the moment shown, plays its answers on real nodes, and leaves the own cluster as it was', async () => {
-    const { page, pageErrors } = await openPlayground({ viewport: LAPTOP });
-    await stopClock(page);
-    await page.evaluate(() => whitewater.reset({ nodes: 5, seed: 77 }));
+    const { page, pageErrors } = await openPausedPlayground({ viewport: LAPTOP });
     await playUntil(page, (now) => now.leader !== undefined, 'a node leads');
     await writeKey(page, 'x', '5');
     const own = await getRun(page);
@@ -131,7 +129,7 @@ describe('Edit logs', () => {
     const { page } = await openPlayground({ viewport: LAPTOP, path: `${linkTo('n1: 1 2\nn2: 1 two')}%2` });
     expect(await page.getByRole('textbox', { name: 'Logs as text' }).inputValue()).toContain('n2: 1 two');
     expect(await page.locator('.editor-hint').textContent()).toMatch(/^Line 2/);
-    await page.waitForFunction(async () => !(await whitewater.status()).clock.playing);
+    await expect.poll(async () => (await getStatus(page)).clock.playing).toBe(false);
     await click(page, 'Close the editor');
     await page.getByRole('button', { name: 'Pause', exact: true }).waitFor();
     expect((await getStatus(page)).clock.playing).toBe(true);

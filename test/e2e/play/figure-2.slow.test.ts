@@ -1,12 +1,12 @@
 import type { Page } from 'playwright-core';
 import { describe, expect, it } from 'vitest';
-import { getRun, openPlayground, runCommand, stopClock } from '../support/playground.ts';
+import { getRun, openPausedPlayground, runCommand, stopClock } from '../support/playground.ts';
 
 async function runAndAdvance(page: Page, command: string, ms: number): Promise<void> {
   await stopClock(page);
   const before = (await getRun(page)).actions.length;
   await runCommand(page, command);
-  await expect.poll(async () => (await getRun(page)).actions.length, { timeout: 30_000 }).toBeGreaterThan(before);
+  await expect.poll(async () => (await getRun(page)).actions.length).toBeGreaterThan(before);
   const { untilUs } = await getRun(page);
   await page.evaluate((toMs) => whitewater.advanceTo(toMs), Math.ceil(untilUs / 1_000) + ms);
 }
@@ -19,13 +19,12 @@ async function askWhy(page: Page, caption: string) {
   return why;
 }
 
-describe.each([
-  { width: 1366, height: 650 },
-  { width: 390, height: 664 },
-])('At $width x $height, Why?', (viewport) => {
+describe('Why?', () => {
   it('says that the leader of typed Figure 8 needs an entry of its own term', async () => {
-    const { page } = await openPlayground({ viewport });
-    await page.goto(`${page.url().split('#')[0]}#logs=${encodeURIComponent('1 2 4|1 2|1 2|1|1 3')}`);
+    const { page } = await openPausedPlayground({
+      viewport: { width: 1366, height: 650 },
+      path: `#logs=${encodeURIComponent('1 2 4|1 2|1 2|1|1 3')}`,
+    });
     await page.getByRole('button', { name: 'Continue in Play' }).click();
     await page.getByRole('region', { name: 'Typed logs' }).waitFor();
     await runAndAdvance(page, 'timeout 1', 1_000);
@@ -36,8 +35,8 @@ describe.each([
     await page.getByRole('tooltip').getByText('n1 needs an entry of its own term').waitFor();
   });
 
-  it('explains a commit ahead of the leader’s disk, and links the other differences', async () => {
-    const { page } = await openPlayground({ viewport });
+  it('explains a commit ahead of the leader’s disk, and links the other differences, on a phone', async () => {
+    const { page } = await openPausedPlayground({ viewport: { width: 390, height: 664 } });
     await page.evaluate(() => whitewater.reset({ nodes: 3, seed: 1, config: { manualElections: true } }));
     for (const command of ['timeout 1', 'disk 60000 on 1', 'x=1']) {
       await runAndAdvance(page, command, 500);

@@ -1,17 +1,19 @@
-import { expect, it } from 'vitest';
-import { findCenter, getStatus, openPlayground, playUntil, saveExport, stopClock } from '../support/playground.ts';
+import { beforeAll, expect, it } from 'vitest';
+import type { OpenedPage } from '../support/browser.ts';
+import { findCenter, getStatus, openPausedPlayground, playUntil, saveExport } from '../support/playground.ts';
 import { findViolations, measureScreen, settle } from '../support/screen-checks.ts';
 
-const laptop = { width: 1366, height: 768 };
+// The tests share the page. The first one only looks at it.
+let opened: OpenedPage;
+beforeAll(async () => {
+  opened = await openPausedPlayground({ viewport: { width: 1366, height: 768 }, reducedMotion: 'no-preference' });
+  expect((await getStatus(opened.page)).clock.nowUs).toBe(0);
+  await opened.page.evaluate(() => whitewater.advanceTo(400));
+});
 
 it('the first screen says that this is Raft, has few controls and large text, and the stage is its largest part', async () => {
-  const { page } = await openPlayground({ viewport: laptop });
-  await stopClock(page);
-  await playUntil(
-    page,
-    ({ nodes }) => nodes.every(({ commitIndex }) => commitIndex === 1),
-    'all nodes follow a leader',
-  );
+  const { page } = opened;
+  expect((await getStatus(page)).nodes.map(({ commitIndex }) => commitIndex)).toEqual([1, 1, 1, 1, 1]);
   for (const name of [/^Write x=5/, 'Why?', 'Partition', 'Write', 'Time tools']) {
     await page.getByRole('button', { name, exact: true }).waitFor();
   }
@@ -32,14 +34,7 @@ it('the first screen says that this is Raft, has few controls and large text, an
 });
 
 it('a new user kills and revives a node, cuts the network, writes a key and exports the timeline', async () => {
-  const { page, pageErrors, consoleErrors } = await openPlayground({ viewport: laptop });
-  await stopClock(page);
-  // The moment of the pause depends on the machine, and decides how the next election goes.
-  await page.evaluate(async () => {
-    await whitewater.reset({ seed: 77 });
-    await whitewater.pause();
-    await whitewater.advanceTo(400);
-  });
+  const { page, pageErrors, consoleErrors } = opened;
   const { leader = '' } = await getStatus(page);
   const headline = page.locator('.headline h2');
   await headline.getByText(`${leader} is the leader`).waitFor();

@@ -3,7 +3,7 @@ import { encodeLink } from '../../../src/cluster/run/run-link.ts';
 import { playSeeds } from '../../../src/sim/fuzz/play-seeds.ts';
 import { shrink } from '../../../src/sim/fuzz/shrink.ts';
 import type { OpenedPage } from '../support/browser.ts';
-import { getEvents, getRun, getStatus, openPlayground, runCommand } from '../support/playground.ts';
+import { getEvents, getRun, getStatus, openPausedPlayground, runCommand } from '../support/playground.ts';
 
 let opened: OpenedPage;
 afterEach(() => {
@@ -13,7 +13,7 @@ afterEach(() => {
 
 describe('The fuzzer in the page', () => {
   it('finds a broken rule, reduces the run, replays it and pauses just after the event that shows the failure', async () => {
-    opened = await openPlayground({ viewport: { width: 1440, height: 900 } });
+    opened = await openPausedPlayground({ viewport: { width: 1440, height: 900 } });
     const { page } = opened;
     await page.getByRole('tab', { name: 'Checks' }).click();
     await page.getByRole('button', { name: 'Fuzz for bugs…' }).click();
@@ -41,7 +41,7 @@ describe('The fuzzer in the page', () => {
   });
 
   it('can be stopped, and reports how many seeds it played', async () => {
-    opened = await openPlayground({ viewport: { width: 1440, height: 900 } });
+    opened = await openPausedPlayground({ viewport: { width: 1440, height: 900 } });
     const { page } = opened;
     await runCommand(page, 'hunt');
     const dialog = page.getByRole('dialog', { name: 'Fuzz for bugs' });
@@ -54,7 +54,7 @@ describe('The fuzzer in the page', () => {
 
 describe('A link with a run', () => {
   it('replays the run, and is refused with a message if it is damaged', async () => {
-    opened = await openPlayground({ viewport: { width: 1440, height: 900 } });
+    opened = await openPausedPlayground({ viewport: { width: 1440, height: 900 } });
     const { page } = opened;
     const { found } = playSeeds(1, 500, { sabotages: ['half-is-majority'] });
     const link = found && (await encodeLink(found.run));

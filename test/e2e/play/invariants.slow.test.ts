@@ -3,7 +3,7 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { invariantNames } from '../../../src/check/invariants/invariant-catalog.ts';
 import { type OpenedPage, openPage } from '../support/browser.ts';
 import { encodeLink } from '../../../src/cluster/run/run-link.ts';
-import { getRun, getStatus, openPlayground, playUntil, stopClock } from '../support/playground.ts';
+import { getRun, getStatus, openPausedPlayground, playUntil } from '../support/playground.ts';
 
 const wide = { width: 1440, height: 900 };
 
@@ -20,7 +20,7 @@ describe('The invariant checker', () => {
   let opened: OpenedPage;
   let page: Page;
   beforeEach(async () => {
-    opened = await openPlayground({ viewport: wide });
+    opened = await openPausedPlayground({ viewport: wide });
     ({ page } = opened);
   });
   afterEach(() => {
@@ -29,7 +29,6 @@ describe('The invariant checker', () => {
   });
 
   it('reports that all invariants of a correct cluster hold, each with its section and the number of checks', async () => {
-    await stopClock(page);
     await page.getByRole('tab', { name: 'Checks' }).click();
     await playUntil(page, (now) => now.leader !== undefined, 'a node leads');
     const rows = page.getByRole('list', { name: 'Invariants' }).getByRole('listitem');
@@ -40,7 +39,7 @@ describe('The invariant checker', () => {
     expect(await page.locator('.invariant[data-result=violated], .violation').count()).toBe(0);
   });
 
-  it('stops the clock at the first violation, and links to the events that show it', async () => {
+  it('stops the clock at the first violation, links to its events, marks its tab, and announces it once', async () => {
     await brokenCluster(page);
     await violationShown(page);
     await expect.poll(async () => (await getStatus(page)).clock.playing).toBe(false);
@@ -56,19 +55,29 @@ describe('The invariant checker', () => {
       .poll(() => page.locator('.checked-range').textContent())
       .toContain('The screen shows an earlier moment');
     expect(await evidence.getByRole('button').last().getAttribute('aria-current')).toBe('step');
+
+    const alert = await page.getByRole('alert').elementHandle();
+    await page.getByRole('tab', { name: 'Timeline' }).click();
+    const tab = page.getByRole('tab', { name: 'Checks (violation found)' });
+    expect(await tab.locator('.tab-mark').isVisible()).toBe(true);
+    await tab.click();
+    await violationShown(page);
+    // The announcement is still the same element.
+    expect(await page.getByRole('alert').count()).toBe(1);
+    expect(await alert.evaluate((element) => element.isConnected)).toBe(true);
+    await page.evaluate(() => whitewater.reset({ nodes: 3, seed: 5 }));
+    await expect.poll(() => page.locator('.tab-mark').count()).toBe(0);
+    expect(await page.getByRole('alert').textContent()).toBe('');
   });
 
-  it('starts a cluster that breaks a chosen rule, and shows the violation', async () => {
+  it('starts a cluster that breaks a chosen rule, continues past the violation, and lists the later ones', async () => {
     await page.getByRole('tab', { name: 'Checks' }).click();
     await page.getByRole('button', { name: 'Break a rule…' }).click();
     await page.getByRole('checkbox', { name: /vote-before-disk/ }).click();
+    await page.evaluate(() => whitewater.play());
     await page.getByRole('button', { name: 'Start new cluster' }).click();
     await violationShown(page);
-  });
 
-  it('continues past a violation, and lists the later ones', async () => {
-    await brokenCluster(page);
-    await violationShown(page);
     await page.getByRole('button', { name: 'Continue past the violation' }).click();
     await page.getByRole('region', { name: 'Later violations' }).getByRole('button').first().waitFor();
     await expect.poll(async () => (await getStatus(page)).clock.playing).toBe(true);
@@ -99,23 +108,6 @@ describe('The invariant checker', () => {
     await card.getByText('A committed write is lost').waitFor();
     await page.getByRole('button', { name: 'Continue from here' }).click();
     await card.waitFor({ state: 'detached' });
-  });
-
-  it('marks its tab while another one is open, and announces a violation once', async () => {
-    await brokenCluster(page);
-    await violationShown(page);
-    const alert = await page.getByRole('alert').elementHandle();
-    await page.getByRole('tab', { name: 'Timeline' }).click();
-    const tab = page.getByRole('tab', { name: 'Checks (violation found)' });
-    expect(await tab.locator('.tab-mark').isVisible()).toBe(true);
-    await tab.click();
-    await violationShown(page);
-    // The announcement is still the same element.
-    expect(await page.getByRole('alert').count()).toBe(1);
-    expect(await alert.evaluate((element) => element.isConnected)).toBe(true);
-    await page.evaluate(() => whitewater.reset({ nodes: 3, seed: 5 }));
-    await expect.poll(() => page.locator('.tab-mark').count()).toBe(0);
-    expect(await page.getByRole('alert').textContent()).toBe('');
   });
 
   it('finds the same violation after a reload, and when the run is loaded again', async () => {

@@ -1,11 +1,10 @@
 import type { Page } from 'playwright-core';
 import { describe, expect, it } from 'vitest';
-import { openPlayground, playUntil, runCommand, stopClock, writeKey } from '../support/playground.ts';
+import { openPausedPlayground, playUntil, runCommand, writeKey } from '../support/playground.ts';
 import { findViolations } from '../support/screen-checks.ts';
 
 async function openWithLeader(width: number, height: number): Promise<Page> {
-  const { page } = await openPlayground({ viewport: { width, height } });
-  await stopClock(page);
+  const { page } = await openPausedPlayground({ viewport: { width, height } });
   await playUntil(page, (now) => now.leader !== undefined, 'a node leads');
   return page;
 }

@@ -2,7 +2,15 @@ import type { Locator, Page } from 'playwright-core';
 import { expect, it } from 'vitest';
 import type { Point } from '../../../src/ui/views/stage/geometry.ts';
 import { openPage } from '../support/browser.ts';
-import { getStatus, openPlayground, openShare, reloadPage, saveShared, stopClock } from '../support/playground.ts';
+import {
+  getStatus,
+  openPausedPlayground,
+  openPlayground,
+  openShare,
+  reloadPage,
+  saveShared,
+  stopClock,
+} from '../support/playground.ts';
 import { findViolations } from '../support/screen-checks.ts';
 
 const mapOf = (page: Page): Locator => page.getByRole('group', { name: 'Map of nodes' });
@@ -15,7 +23,6 @@ async function findMiddle(part: Locator): Promise<Point> {
 }
 
 async function startPreset(page: Page, name: RegExp): Promise<void> {
-  await stopClock(page);
   await page
     .getByRole('radio', { name: 'Map' })
     .or(page.getByRole('button', { name: 'Show the map' }))
@@ -27,7 +34,7 @@ async function startPreset(page: Page, name: RegExp): Promise<void> {
 }
 
 it('a person starts a preset on the map, moves a node and the clients, and fails and cuts off a city', async () => {
-  const { page, pageErrors, consoleErrors } = await openPlayground();
+  const { page, pageErrors, consoleErrors } = await openPausedPlayground();
   await startPreset(page, /^Three cities/);
   const trips = await page.locator('.map-trip:not([data-kind=clients]) text').allTextContents();
   expect(trips.sort()).toEqual(['13 ms', '27 ms', '29 ms']);
@@ -66,7 +73,7 @@ it('a person starts a preset on the map, moves a node and the clients, and fails
 });
 
 it('a finger drags a node up the map without scrolling the page', async () => {
-  const { page } = await openPlayground({ viewport: { width: 390, height: 844 } });
+  const { page } = await openPausedPlayground({ viewport: { width: 390, height: 844 } });
   await startPreset(page, /^Three cities/);
   const session = await page.context().newCDPSession(page);
   await session.send('Emulation.setTouchEmulationEnabled', { enabled: true });
@@ -82,7 +89,7 @@ it('a finger drags a node up the map without scrolling the page', async () => {
 });
 
 it('a picture, a link and a reload keep the view of the stage', async () => {
-  const { page } = await openPlayground();
+  const { page } = await openPausedPlayground();
   await startPreset(page, /^Three cities/);
   const picture = await openShare(page, 'Picture');
   await picture.getByRole('radio', { name: 'SVG' }).click();
@@ -107,7 +114,7 @@ it('a frame with the map and without a run shows three continents', async () => 
 });
 
 it('the clients have a way to an old leader, too', async () => {
-  const { page } = await openPlayground();
+  const { page } = await openPausedPlayground();
   await startPreset(page, /^Three continents/);
   await page.evaluate(async () => {
     const { leader } = await whitewater.status();

@@ -1,10 +1,10 @@
 import { expect, it } from 'vitest';
 import { findKnob, measureDiagram } from '../support/diagram-places.ts';
-import { getStatus, openPlayground, playUntil, stopClock, waitForStatus } from '../support/playground.ts';
+import { getStatus, openPausedPlayground, openPlayground, playUntil, waitForStatus } from '../support/playground.ts';
 import { settle } from '../support/screen-checks.ts';
 
 it('watches a change of leader again slowly, and comes back to a clock that runs as before', async () => {
-  const { page, pageErrors } = await openPlayground();
+  const { page, pageErrors } = await openPlayground({ reducedMotion: 'reduce' });
   const { leader = '' } = await waitForStatus(page, 'a node leads', (now) => now.leader !== undefined);
   await page.evaluate((node) => whitewater.kill(node), leader);
   const hasCommitted = ({ leaderChanges: [, next] }: Awaited<ReturnType<typeof getStatus>>): boolean =>
@@ -37,8 +37,7 @@ it.each([
   { pointer: 'mouse', viewport: { width: 1366, height: 768 } },
   { pointer: 'finger', viewport: { width: 390, height: 844 } },
 ])('dragging the playhead with a $pointer shows the past on the whole screen', async ({ pointer, viewport }) => {
-  const { page, context, pageErrors } = await openPlayground({ viewport });
-  await stopClock(page);
+  const { page, context, pageErrors } = await openPausedPlayground({ viewport });
   const { leader = '' } = await playUntil(page, (now) => now.leader !== undefined, 'a node leads');
   await page.evaluate(async (node) => {
     await whitewater.advanceTo(1_000);

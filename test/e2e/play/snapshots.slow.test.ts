@@ -5,6 +5,7 @@ import {
   getEvents,
   getRun,
   getStatus,
+  openPausedPlayground,
   openPlayground,
   playUntil,
   stopClock,
@@ -33,7 +34,6 @@ async function writeKeys(page: Page, from: number, count: number): Promise<void>
 
 /** Starts three nodes with short logs. One follower missed many entries and has just restarted. Returns its id. */
 async function restartLaggingFollower(page: Page): Promise<string> {
-  await stopClock(page);
   await page.evaluate(() =>
     whitewater.reset({
       nodes: 3,
@@ -52,7 +52,7 @@ async function restartLaggingFollower(page: Page): Promise<string> {
 
 describe('Snapshots in the browser', () => {
   it('replace compacted entries for a lagging follower, and the screen shows the progress', async () => {
-    const { page, pageErrors } = await openPlayground({ viewport: { width: 1440, height: 900 } });
+    const { page, pageErrors } = await openPausedPlayground({ viewport: { width: 1440, height: 900 } });
     const node = await restartLaggingFollower(page);
     const row = page.locator(`.log-row[data-node="${node}"]`);
     const receiving = row.locator('.log-receiving');
@@ -75,12 +75,12 @@ describe('Snapshots in the browser', () => {
     );
     await expect.poll(() => row.locator('.log-snapshot').textContent()).toMatch(/^snapshot up to 2\d$/);
     const run = await getRun(page);
-    expect(toPlainData(await getEvents(page))).toEqual(toPlainData(playRun(run)));
+    expect(await getEvents(page)).toEqual(toPlainData(playRun(run)));
     expect(pageErrors).toEqual([]);
   });
 
   it('survive the page: every node restores its snapshot and its log, and the simulator gives the same events', async () => {
-    const first = await openPlayground();
+    const first = await openPausedPlayground();
     await restartLaggingFollower(first.page);
     await playUntil(
       first.page,
@@ -100,13 +100,12 @@ describe('Snapshots in the browser', () => {
     expect(await page.getByText(/does not hold what the run says|does not replay/).count()).toBe(0);
     const events = await getEvents(page);
     const run = await getRun(page);
-    expect(toPlainData(events)).toEqual(toPlainData(playRun(run)));
+    expect(events).toEqual(toPlainData(playRun(run)));
     expect(events.filter(({ event }) => event.type === 'store-restored').length).toBeGreaterThanOrEqual(3);
   });
 
   it('can be taken in the menu of a node, where the command is then disabled until there are new entries', async () => {
-    const { page } = await openPlayground();
-    await stopClock(page);
+    const { page } = await openPausedPlayground();
     await playUntil(
       page,
       (now) => now.nodes.every(({ lastApplied }) => lastApplied > 0),

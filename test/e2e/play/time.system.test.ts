@@ -5,7 +5,7 @@ import {
   chooseForNode,
   getRun,
   getStatus,
-  openPlayground,
+  openPausedPlayground,
   playUntil,
   readLink,
   reloadPage,
@@ -16,8 +16,7 @@ import {
 } from '../support/playground.ts';
 
 it('Undo and Redo move in time, a write in the past branches, and the reader of its link gets the logs', async () => {
-  const { page, pageErrors } = await openPlayground();
-  await stopClock(page);
+  const { page, pageErrors } = await openPausedPlayground();
   const before = await playUntil(
     page,
     ({ nodes }) => nodes.every((node) => node.commitIndex > 0),
@@ -49,8 +48,7 @@ it('Undo and Redo move in time, a write in the past branches, and the reader of 
 });
 
 it('after an Undo in a long run the workers take over from the simulator, with what a person did meanwhile', async () => {
-  const { page, pageErrors } = await openPlayground();
-  await stopClock(page);
+  const { page, pageErrors } = await openPausedPlayground();
   await page.evaluate(async () => {
     await whitewater.advanceTo(80_000);
     await whitewater.kill('n1');
@@ -63,8 +61,8 @@ it('after an Undo in a long run the workers take over from the simulator, with w
   // A jump waits for the workers.
   await page.evaluate(async () => whitewater.advanceTo((await whitewater.status()).clock.nowUs / 1_000 + 100));
   await expect.poll(() => page.workers().length).toBe(5);
-  const events = await page.evaluate(async () => (await whitewater.events()).slice(-500));
-  expect(toPlainData(events)).toEqual(toPlainData(playRun(await getRun(page)).slice(-500)));
+  const events = await page.evaluate(async () => JSON.stringify((await whitewater.events()).slice(-500)));
+  expect(JSON.parse(events)).toEqual(toPlainData(playRun(await getRun(page)).slice(-500)));
   await reloadPage(page);
   await playUntil(page, ({ nodes }) => nodes.every(({ store }) => store['x'] === '1'), 'the write is on the disks');
   expect(pageErrors).toEqual([]);

@@ -1,17 +1,10 @@
 import type { Page } from 'playwright-core';
-import { beforeEach, describe, expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { playRun } from '../../../src/sim/simulator.ts';
 import { openPage } from '../support/browser.ts';
-import {
-  getEvents,
-  getRun,
-  getStatus,
-  openPlayground,
-  playUntil,
-  stopClock,
-  toPlainData,
-} from '../support/playground.ts';
+import { getEvents, getRun, getStatus, playUntil, stopClock, toPlainData } from '../support/playground.ts';
 import { errorMessage } from '../../../src/base/errors.ts';
+import { openWorkers } from './open-workers.ts';
 
 /** Returns the name of the node's database in IndexedDB. */
 async function findDatabase(page: Page, node: string): Promise<string> {
@@ -98,7 +91,7 @@ function failAtThirdWrite(event: 'complete' | 'abort'): string {
 
 /** Opens the playground with code that runs first in each worker. After `undo`, new workers start without it. */
 async function openWithPrelude(prelude: string): Promise<{ page: Page; undo: () => Promise<void> }> {
-  const { page, context } = await openPage({ path: 'favicon.svg' });
+  const { page, context } = await openPage({ path: 'favicon.svg', reducedMotion: 'reduce' });
   const scripts = '**/node-worker*.js';
   await context.route(scripts, async (route) => {
     const response = await route.fetch();
@@ -110,18 +103,19 @@ async function openWithPrelude(prelude: string): Promise<{ page: Page; undo: () 
   return { page, undo: () => context.unroute(scripts) };
 }
 
-describe("A node's database in the browser", () => {
-  let page: Page;
-  beforeEach(async () => {
-    ({ page } = await openPlayground());
-    await stopClock(page);
-    await playUntil(page, (now) => now.leader !== undefined, 'a node leads');
-    const result = page.evaluate(() => whitewater.set('x', '5'));
-    await playUntil(page, ({ nodes }) => nodes.every((node) => node.store['x'] === '5'), 'all nodes store x');
-    await result;
-  });
+/** Opens a cluster whose nodes all store x=5. */
+async function openWithKey(): Promise<Page> {
+  const { page } = await openWorkers();
+  await playUntil(page, (now) => now.leader !== undefined, 'a node leads');
+  const result = page.evaluate(() => whitewater.set('x', '5'));
+  await playUntil(page, ({ nodes }) => nodes.every((node) => node.store['x'] === '5'), 'all nodes store x');
+  await result;
+  return page;
+}
 
+describe("A node's database in the browser", () => {
   it('is refused because of its checksum if one bit of an entry has flipped, and the other nodes continue', async () => {
+    const page = await openWithKey();
     const { leader } = await getStatus(page);
     const target = leader === 'n2' ? 'n3' : 'n2';
     await page.evaluate((node) => whitewater.kill(node), target);
@@ -141,10 +135,11 @@ describe("A node's database in the browser", () => {
     expect(await result).toMatchObject({ type: 'committed' });
     // The run records the failure, so the simulator stops the same node at the same time.
     const run = await getRun(page);
-    expect(toPlainData(playRun(run))).toEqual(toPlainData(await getEvents(page)));
+    expect(toPlainData(playRun(run))).toEqual(await getEvents(page));
   });
 
   it('is refused if it was deleted, because the node could vote twice in a term', async () => {
+    const page = await openWithKey();
     await page.evaluate(() => whitewater.kill('n2'));
     const names = [await findDatabase(page, 'n2'), await findDatabase(page, 'n3')];
     const deleting = (name: string): Promise<void> =>
@@ -171,7 +166,7 @@ describe("A node's database in the browser", () => {
       (now) => now.nodes.filter(({ store }) => store['x'] === '5').length === 3,
       'three nodes store x',
     );
-    expect(toPlainData(playRun(await getRun(page)))).toEqual(toPlainData(await getEvents(page)));
+    expect(toPlainData(playRun(await getRun(page)))).toEqual(await getEvents(page));
   });
 
   it('is required: without IndexedDB every node stops with a message, and the simulator replays the run', async () => {
@@ -182,7 +177,7 @@ describe("A node's database in the browser", () => {
       expect(running).toBe('down');
       expect(failure).toMatch(new RegExp(`^${id}'s disk is unavailable`));
     }
-    expect(toPlainData(playRun(await getRun(denied)))).toEqual(toPlainData(await getEvents(denied)));
+    expect(toPlainData(playRun(await getRun(denied)))).toEqual(await getEvents(denied));
   });
 
   it.each(['complete', 'abort'] as const)(
@@ -203,11 +198,12 @@ describe("A node's database in the browser", () => {
       await playUntil(broken, ({ nodes }) => nodes.every(({ store }) => store['x'] === '5'), 'all nodes store x');
       const run = await getRun(broken);
       expect(run.actions.map(({ action }) => action.type)).toEqual(['request', 'crash', 'revive']);
-      expect(toPlainData(playRun(run))).toEqual(toPlainData(await getEvents(broken)));
+      expect(toPlainData(playRun(run))).toEqual(await getEvents(broken));
     },
   );
 
   it('is waited for if it opens slowly, and the page says so', async () => {
+    const page = await openWithKey();
     const { leader } = await getStatus(page);
     const target = leader === 'n2' ? 'n3' : 'n2';
     await page.evaluate((node) => whitewater.kill(node), target);
@@ -242,7 +238,7 @@ describe("A node's database in the browser", () => {
 
   it('stops its node when the disk is full, and has all committed entries when there is space again', async () => {
     // The browser caches the quota, so the limit is set before anything is stored.
-    const { page: limited, context } = await openPage({ path: 'favicon.svg' });
+    const { page: limited, context } = await openPage({ path: 'favicon.svg', reducedMotion: 'reduce' });
     const session = await context.newCDPSession(limited);
     const { origin } = new URL(limited.url());
     await session.send('Storage.overrideQuotaForOrigin', { origin, quotaSize: 6_000_000 });

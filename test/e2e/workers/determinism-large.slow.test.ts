@@ -5,19 +5,20 @@ import { sabotageNames } from '../../../src/raft/rules.ts';
 import { playRun } from '../../../src/sim/simulator.ts';
 import { backlogRun } from '../../support/backlog-run.ts';
 import { anyRun } from '../../support/random-run.ts';
-import { getEvents, openPlayground, playInWorkers, stopClock, toPlainData } from '../support/playground.ts';
+import { scaled, seedOr } from '../../support/scale.ts';
+import { getEvents, playInWorkers, toPlainData } from '../support/playground.ts';
+import { openWorkers } from './open-workers.ts';
 
 /** The number of random runs. Each takes about a second in the browser. */
-const RUNS = 12;
+const RUNS = scaled(12);
 
 /** The number of random runs with broken rules. */
-const BROKEN_RUNS = 6;
+const BROKEN_RUNS = scaled(6);
 
 describe('Web workers and the simulator produce the same events', () => {
   let page: Page;
   beforeAll(async () => {
-    ({ page } = await openPlayground());
-    await stopClock(page);
+    ({ page } = await openWorkers());
   });
 
   it('in a run that overflows the backlog of a paused node', async () => {
@@ -25,18 +26,18 @@ describe('Web workers and the simulator produce the same events', () => {
     await playInWorkers(page, run);
     const events = await getEvents(page);
     expect(events.filter(({ event }) => event.type === 'inbox-overflow')).toHaveLength(1);
-    expect(toPlainData(events)).toEqual(toPlainData(playRun(run)));
+    expect(events).toEqual(toPlainData(playRun(run)));
   });
 
-  it(`in ${RUNS} random runs`, async () => {
-    const seed = 20_261_121;
+  it('in random runs', async () => {
+    const seed = seedOr(20_261_121);
     const runs = fc.sample(anyRun(24), { numRuns: RUNS, seed });
     let compared = 0;
     for (const [position, run] of runs.entries()) {
       await playInWorkers(page, run);
       const events = await getEvents(page);
       const expected = toPlainData(playRun(run)) as unknown[];
-      expect(toPlainData(events), `run ${position} of seed ${seed}`).toEqual(expected);
+      expect(events, `run ${position} of seed ${seed}`).toEqual(expected);
       compared += expected.length;
     }
     expect(compared).toBeGreaterThan(RUNS * 100);
@@ -44,12 +45,12 @@ describe('Web workers and the simulator produce the same events', () => {
 
   it('in random runs with one to three broken rules', async () => {
     const broken = fc.tuple(anyRun(24), fc.subarray([...sabotageNames], { minLength: 1, maxLength: 3 }));
-    const seed = 20_261_126;
+    const seed = seedOr(20_261_126);
     for (const [position, [run, sabotages]] of fc.sample(broken, { numRuns: BROKEN_RUNS, seed }).entries()) {
       const sabotaged = { ...run, config: { ...run.config, sabotages } };
       await playInWorkers(page, sabotaged);
       const what = `run ${position} of seed ${seed}, ${sabotages.join(', ')}`;
-      expect(toPlainData(await getEvents(page)), what).toEqual(toPlainData(playRun(sabotaged)));
+      expect(await getEvents(page), what).toEqual(toPlainData(playRun(sabotaged)));
     }
   });
 });

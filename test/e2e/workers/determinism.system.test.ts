@@ -1,45 +1,19 @@
 import type { Page } from 'playwright-core';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { playRun } from '../../../src/sim/simulator.ts';
-import type { TimelineEvent } from '../../../src/timeline/events/event.ts';
-import type { Run } from '../../../src/timeline/run/run.ts';
 import { smallRuns } from '../../support/random-run.ts';
 import { scaled } from '../../support/scale.ts';
-import {
-  getEvents,
-  getRun,
-  getStatus,
-  openPlayground,
-  playUntil,
-  stopClock,
-  toPlainData,
-} from '../support/playground.ts';
+import { getEvents, getRun, getStatus, playInWorkers, playUntil, toPlainData } from '../support/playground.ts';
+import { openWorkers } from './open-workers.ts';
 
-/** The runs that test/cluster/workers/worker-engine.system.test.ts plays in Node.js, and how many the page plays before they are compared. */
+/** The runs that test/cluster/workers/worker-engine.system.test.ts plays in Node.js. */
 const small = smallRuns().slice(0, scaled(200));
-const BATCH = 20;
 
 describe('Web workers and the simulator produce the same events', () => {
   let page: Page;
   beforeAll(async () => {
-    ({ page } = await openPlayground());
-    await stopClock(page);
+    ({ page } = await openWorkers());
   });
-
-  /** Plays the runs in the page one after the other. Returns the events of each. */
-  function playAll(runs: readonly Run[]): Promise<readonly (readonly TimelineEvent[])[]> {
-    return page.evaluate(async (loaded) => {
-      const timelines = [];
-      for (const run of loaded) {
-        await whitewater.load(run);
-        // A disk that loses synced writes violates an invariant, and the page stops once at a violation.
-        do await whitewater.advanceTo(run.untilUs / 1_000);
-        while ((await whitewater.status()).clock.nowUs < run.untilUs);
-        timelines.push(await whitewater.events());
-      }
-      return timelines;
-    }, runs);
-  }
 
   it('in a run that a person controls', async () => {
     await page.evaluate(() => whitewater.reset({ nodes: 5, seed: 4 }));
@@ -72,16 +46,11 @@ describe('Web workers and the simulator produce the same events', () => {
       'heal',
     ]);
     expect(events.length).toBeGreaterThan(500);
-    expect(toPlainData(playRun(run))).toEqual(toPlainData(events));
+    expect(toPlainData(playRun(run))).toEqual(events);
   });
 
-  // One test for all runs would come close to the limit of its time.
-  const firsts = [...small.keys()].filter((position) => position % BATCH === 0);
-  it.each(firsts)('in the small random runs from %i on', async (first) => {
-    const batch = small.slice(first, first + BATCH);
-    const timelines = await playAll(batch);
-    for (const [position, run] of batch.entries()) {
-      expect(toPlainData(timelines[position]), `run ${first + position}`).toEqual(toPlainData(playRun(run)));
-    }
+  it.each([...small.entries()])('in the small random run %i', async (_, run) => {
+    await playInWorkers(page, run);
+    expect(await getEvents(page)).toEqual(toPlainData(playRun(run)));
   });
 });

@@ -3,15 +3,8 @@ import { describe, expect, it } from 'vitest';
 import { playRun } from '../../../src/sim/simulator.ts';
 import type { TimedAction } from '../../../src/timeline/run/action.ts';
 import { defaultRunConfig, type Run, RUN_VERSION } from '../../../src/timeline/run/run.ts';
-import {
-  getEvents,
-  getRun,
-  getStatus,
-  openPlayground,
-  playUntil,
-  stopClock,
-  toPlainData,
-} from '../support/playground.ts';
+import { getEvents, getRun, getStatus, playUntil, stopClock, toPlainData } from '../support/playground.ts';
+import { openWorkers } from './open-workers.ts';
 
 /** Late enough that the page uses the simulator to get there. */
 const END_US = 80_000_000;
@@ -44,13 +37,12 @@ function createLongRun(): Run {
 
 async function expectReproducible(page: Page): Promise<void> {
   const run = await getRun(page);
-  expect(toPlainData(playRun(run))).toEqual(toPlainData(await getEvents(page)));
+  expect(toPlainData(playRun(run))).toEqual(await getEvents(page));
 }
 
 describe('A jump to the end of a long run', () => {
   it('uses the simulator, and the nodes continue from there and survive a reload', async () => {
-    const { page, pageErrors } = await openPlayground();
-    await stopClock(page);
+    const { page, pageErrors } = await openWorkers();
     const progress = await page.evaluate(async (run) => {
       const phrases = new Set<string>();
       await whitewater.load(run);

@@ -1,23 +1,15 @@
 import type { Page } from 'playwright-core';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { playRun } from '../../../src/sim/simulator.ts';
-import {
-  getEvents,
-  getRun,
-  getStatus,
-  openPlayground,
-  playUntil,
-  stopClock,
-  toPlainData,
-} from '../support/playground.ts';
+import { getEvents, getRun, getStatus, playUntil, toPlainData } from '../support/playground.ts';
+import { openWorkers } from './open-workers.ts';
 
 const NODES = 25;
 
 describe(`${NODES} nodes in the browser`, () => {
   let page: Page;
   beforeAll(async () => {
-    ({ page } = await openPlayground());
-    await stopClock(page);
+    ({ page } = await openWorkers());
     await page.evaluate((nodes) => whitewater.reset({ nodes, seed: 2 }), NODES);
   });
 
@@ -40,6 +32,6 @@ describe(`${NODES} nodes in the browser`, () => {
 
   it('produce the same events as the simulator', async () => {
     expect((await getStatus(page)).config.nodes).toBe(NODES);
-    expect(toPlainData(await getEvents(page))).toEqual(toPlainData(playRun(await getRun(page))));
+    expect(await getEvents(page)).toEqual(toPlainData(playRun(await getRun(page))));
   });
 });

@@ -8,6 +8,7 @@ import {
   getEvents,
   getRun,
   getStatus,
+  openPausedPlayground,
   openPlayground,
   reloadPage,
   stopClock,
@@ -29,11 +30,11 @@ async function expectKeysAt(page: Page, untilMs: number): Promise<void> {
 async function expectRestored(page: Page): Promise<void> {
   await stopClock(page);
   await expectKeysAt(page, (await getStatus(page)).clock.nowUs / 1_000 + 1_500);
-  expect(toPlainData(playRun(await getRun(page)))).toEqual(toPlainData(await getEvents(page)));
+  expect(toPlainData(playRun(await getRun(page)))).toEqual(await getEvents(page));
 }
 
 it('a cluster that is stored in the browser opens with its keys, on its own databases', async () => {
-  const { page } = await openPlayground({ storage: readFixture('browser-storage.json') });
+  const { page } = await openPausedPlayground({ storage: readFixture('browser-storage.json') });
   await expectRestored(page);
   expect(await page.evaluate(async () => (await indexedDB.databases()).map(({ name }) => name))).toContain(
     'whitewater/5b7b821d-1599-47b4-b7e0-20b1650a0d58/n1',
@@ -43,7 +44,7 @@ it('a cluster that is stored in the browser opens with its keys, on its own data
 it('a cluster of version 1 whose run replays differently opens with its keys and no violation, also after a reload', async () => {
   // Seed 42 and five nodes: write x, remove n5, wait 2.5 s, write name. By the rules of version 1, n5 then disrupts the others.
   const storage = readFileSync(new URL('../../promises/version-1/browser-storage.json', import.meta.url), 'utf8');
-  const { page, pageErrors } = await openPlayground({ storage });
+  const { page, pageErrors } = await openPausedPlayground({ storage });
   await expectRestored(page);
   expect((await getStatus(page)).configuration.voters).toEqual(['n1', 'n2', 'n3', 'n4']);
   await reloadPage(page);

@@ -1,6 +1,7 @@
 import type { Page } from 'playwright-core';
 import { describe, expect, it } from 'vitest';
 import { playRun } from '../../../src/sim/simulator.ts';
+import { scaled } from '../../support/scale.ts';
 import {
   getEvents,
   getRun,
@@ -10,13 +11,17 @@ import {
   reloadPage,
   stopClock,
   toPlainData,
+  waitForStatus,
   writeKey,
 } from '../support/playground.ts';
+import { openWorkers } from './open-workers.ts';
+
+/** How often a test reloads at a moment that chance decides. */
+const ROUNDS = Math.max(2, scaled(4));
 
 describe('A cluster after a reload of the page', () => {
   it('still has the backups of disks, and can restore an old one', async () => {
-    const { page } = await openPlayground();
-    await stopClock(page);
+    const { page } = await openWorkers();
     await page.evaluate(() => whitewater.reset({ nodes: 3, seed: 77 }));
     await playUntil(page, (now) => now.leader !== undefined, 'a node leads');
     const { leader } = await getStatus(page);
@@ -51,7 +56,7 @@ describe('A cluster after a reload of the page', () => {
     await page.evaluate((untilMs) => whitewater.advanceTo(untilMs), endMs);
     const run = await getRun(page);
     expect(run.actions.filter(({ action }) => action.type === 'crash')).toEqual([]);
-    expect(toPlainData(playRun(run))).toEqual(toPlainData(await getEvents(page)));
+    expect(toPlainData(playRun(run))).toEqual(await getEvents(page));
 
     const copies = (): Promise<readonly string[]> =>
       page.evaluate(async () =>
@@ -63,10 +68,10 @@ describe('A cluster after a reload of the page', () => {
   });
 
   it('has its writes although it was reloaded repeatedly at full speed with writes in flight', async () => {
-    const { page } = await openPlayground();
+    const { page } = await openWorkers();
     await page.evaluate(() => whitewater.reset({ nodes: 3, seed: 9 }));
     await page.evaluate(() => whitewater.speed(20));
-    for (let round = 0; round < 4; round += 1) {
+    for (let round = 0; round < ROUNDS; round += 1) {
       await page.evaluate(() => whitewater.play());
       await page.evaluate(() => whitewater.speed(20));
       await page.evaluate(async (number) => {
@@ -75,7 +80,7 @@ describe('A cluster after a reload of the page', () => {
       }, round);
       await reloadPage(page);
       const run = await getRun(page);
-      expect(toPlainData(playRun(run)), `round ${round}`).toEqual(toPlainData(await getEvents(page)));
+      expect(toPlainData(playRun(run)), `round ${round}`).toEqual(await getEvents(page));
       await playUntil(
         page,
         ({ nodes }) => nodes.filter((node) => node.store['round'] === String(round)).length >= 2,
@@ -85,10 +90,10 @@ describe('A cluster after a reload of the page', () => {
   });
 
   it('restarts all nodes although it was reloaded again while they started, with disks without latency', async () => {
-    const { page } = await openPlayground();
+    const { page } = await openWorkers();
     const disk = { meanMs: 0, spreadMs: 0 };
     await page.evaluate((given) => whitewater.reset({ nodes: 5, seed: 9, config: { disk: given } }), disk);
-    for (let round = 0; round < 4; round += 1) {
+    for (let round = 0; round < ROUNDS; round += 1) {
       await page.evaluate(async () => {
         await whitewater.speed(20);
         await whitewater.play();
@@ -98,26 +103,26 @@ describe('A cluster after a reload of the page', () => {
       await reloadPage(page);
       const { nodes } = await getStatus(page);
       expect(nodes.map(({ status: running }) => running)).toEqual(Array(5).fill('up'));
-      expect(toPlainData(playRun(await getRun(page))), `round ${round}`).toEqual(toPlainData(await getEvents(page)));
+      expect(toPlainData(playRun(await getRun(page))), `round ${round}`).toEqual(await getEvents(page));
     }
   });
 
   it('has a running clock even if every node was killed before', async () => {
-    const { page } = await openPlayground();
-    await stopClock(page);
+    const { page } = await openWorkers();
     for (const node of ['n1', 'n2', 'n3', 'n4', 'n5']) await page.evaluate((id) => whitewater.kill(id), node);
+    await page.evaluate(() => whitewater.play());
+    await page.getByRole('button', { name: 'Pause', exact: true }).waitFor();
     await page.reload();
     await page.waitForFunction(() => 'whitewater' in globalThis);
     const { clock, nodes } = await getStatus(page);
     expect(nodes.map(({ status: running }) => running)).toEqual(Array(5).fill('down'));
     // The page plays without a command of the test.
-    await page.waitForFunction(async (us) => (await whitewater.status()).clock.nowUs > us, clock.nowUs);
+    await waitForStatus(page, 'time passes', (now) => now.clock.nowUs > clock.nowUs);
     await page.evaluate(() => whitewater.revive('n1'));
   });
 
   it('is a new one if the journal has a gap, and the page reports that', async () => {
-    const { page } = await openPlayground();
-    await stopClock(page);
+    const { page } = await openWorkers();
     for (const node of ['n1', 'n2', 'n3']) await page.evaluate((id) => whitewater.pauseNode(id), node);
     await page.evaluate(async () => {
       const databases = await indexedDB.databases();
@@ -141,8 +146,7 @@ describe('A cluster after a reload of the page', () => {
   });
 
   it('plays the remaining actions of an interrupted replay', async () => {
-    const { page } = await openPlayground();
-    await stopClock(page);
+    const { page } = await openWorkers();
     await page.evaluate(async () => {
       await whitewater.reset({ nodes: 3, seed: 4 });
       await whitewater.advanceTo(300);
@@ -160,15 +164,14 @@ describe('A cluster after a reload of the page', () => {
     expect(after.clock.replay).toBeUndefined();
     expect(after.cuts).toEqual(['n2>n3']);
     expect(after.nodes.map(({ status: running }) => running)).toEqual(['down', 'up', 'up']);
-    expect(toPlainData(playRun(await getRun(page)))).toEqual(toPlainData(await getEvents(page)));
+    expect(toPlainData(playRun(await getRun(page)))).toEqual(await getEvents(page));
   });
 
   it.each([
     ['not a number', 'soon', undefined],
     ['far too late', '9007199254740991', 'The saved clock was'],
   ])('has its keys although the saved clock is %s', async (_, saved, notice) => {
-    const { page } = await openPlayground();
-    await stopClock(page);
+    const { page } = await openWorkers();
     await playUntil(page, (now) => now.leader !== undefined, 'a node leads');
     await writeKey(page, 'x', '5');
     // The next page changes the saved clock before its cluster reads it, because this page saves its own clock when it closes.
@@ -183,7 +186,7 @@ describe('A cluster after a reload of the page', () => {
     if (notice !== undefined) await page.getByText(notice).first().waitFor();
     expect((await getStatus(page)).clock.nowUs).toBeLessThan(60_000_000);
     await playUntil(page, ({ nodes }) => nodes.some((node) => node.store['x'] === '5'), 'a node stores x');
-    expect(toPlainData(playRun(await getRun(page)))).toEqual(toPlainData(await getEvents(page)));
+    expect(toPlainData(playRun(await getRun(page)))).toEqual(await getEvents(page));
   });
 });
 
@@ -213,8 +216,7 @@ describe('The page', () => {
   }
 
   it('deletes databases that no journal references, except those of open pages', async () => {
-    const { page, context } = await openPlayground();
-    await stopClock(page);
+    const { page, context } = await openWorkers();
     await page.evaluate(() => whitewater.advanceTo(500));
     const [own = ''] = await findClusters(page);
     // Now no journal references the databases, as if the page had been closed while it created another cluster.

@@ -7,23 +7,21 @@ import {
   openPlayground,
   playUntil,
   reloadPage,
-  stopClock,
   toPlainData,
   writeKey,
 } from '../support/playground.ts';
+import { openWorkers } from './open-workers.ts';
 
 describe('A reload of the page', () => {
   it('is a power failure, after which the cluster has its keys, terms and timeline, and the simulator replays it', async () => {
-    const { page } = await openPlayground();
-    await stopClock(page);
-    await page.evaluate(() => whitewater.reset({ nodes: 5, seed: 77 }));
+    const { page } = await openWorkers();
     await playUntil(page, (now) => now.leader !== undefined, 'a node leads');
     // The decoder of records must keep a byte order mark.
     const value = '\ufeff'.padEnd(100, '5');
     await writeKey(page, 'x', value);
     await page.evaluate(() => whitewater.kill('n4'));
     const before = await getStatus(page);
-    const eventsBefore = toPlainData(await getEvents(page)) as unknown[];
+    const eventsBefore = await getEvents(page);
 
     await reloadPage(page);
     const after = await getStatus(page);
@@ -36,7 +34,7 @@ describe('A reload of the page', () => {
       ['n5', 'up'],
     ]);
     expect(after.nodes.filter(({ id }) => id !== 'n4').map(({ role }) => role)).toEqual(Array(4).fill('follower'));
-    const eventsAfter = toPlainData(await getEvents(page)) as unknown[];
+    const eventsAfter = await getEvents(page);
     expect(eventsAfter.slice(0, eventsBefore.length)).toEqual(eventsBefore);
 
     await playUntil(page, (now) => now.leader !== undefined, 'a node leads again');
@@ -50,12 +48,11 @@ describe('A reload of the page', () => {
     await playUntil(page, ({ nodes }) => nodes.every((node) => node.store['y'] === '6'), 'all nodes store y');
     const run = await getRun(page);
     expect(run.actions.map(({ action }) => action.type)).toContain('power-failure');
-    expect(toPlainData(playRun(run))).toEqual(toPlainData(await getEvents(page)));
+    expect(toPlainData(playRun(run))).toEqual(await getEvents(page));
   });
 
   it('returns to the moment of an Undo whose workers have not taken over yet', async () => {
-    const { page } = await openPlayground();
-    await stopClock(page);
+    const { page } = await openWorkers();
     await page.evaluate(() => whitewater.advanceTo(6_000));
     await writeKey(page, 'x', '5');
     await page.evaluate(() => whitewater.advanceTo(7_000));
@@ -73,8 +70,7 @@ describe('A reload of the page', () => {
   });
 
   it('says that it is a power failure, and leaves the clock paused or running', { tags: 'slow' }, async () => {
-    const { page } = await openPlayground();
-    await stopClock(page);
+    const { page } = await openWorkers();
     await playUntil(page, (now) => now.leader !== undefined, 'a node leads');
     expect(await page.locator('.notice').count()).toBe(0);
     for (const isPlaying of [false, true]) {
@@ -89,8 +85,7 @@ describe('A reload of the page', () => {
   });
 
   it('restores the cluster of this tab, because a second tab has its own', { tags: 'slow' }, async () => {
-    const { page, context } = await openPlayground();
-    await stopClock(page);
+    const { page, context } = await openWorkers();
     await playUntil(page, (now) => now.leader !== undefined, 'a node leads');
     await writeKey(page, 'mine', '1');
     const second = await openPlayground({ context });
@@ -106,8 +101,7 @@ describe('A reload of the page', () => {
   });
 
   it('keeps the actions that can be undone, with Ctrl-Z and with the scripting API', { tags: 'slow' }, async () => {
-    const { page } = await openPlayground();
-    await stopClock(page);
+    const { page } = await openWorkers();
     await page.evaluate(async () => {
       await whitewater.kill('n1');
       await whitewater.isolate('n2');
@@ -122,6 +116,6 @@ describe('A reload of the page', () => {
     expect(await page.evaluate(() => whitewater.undo())).toEqual({ type: 'kill', node: 'n1' });
     expect((await getStatus(page)).nodes.map(({ status: running }) => running)).toEqual(Array(5).fill('up'));
     expect(await page.evaluate(() => whitewater.undo())).toBeUndefined();
-    expect(toPlainData(playRun(await getRun(page)))).toEqual(toPlainData(await getEvents(page)));
+    expect(toPlainData(playRun(await getRun(page)))).toEqual(await getEvents(page));
   });
 });
