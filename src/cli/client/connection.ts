@@ -8,7 +8,7 @@ import { HttpClient, type HttpRequest, type HttpResponse, NoResponseError } from
 import type { ConfiguredAccess } from './configured-access.ts';
 import { findHostedMachines, findLocalNodes, findLocalToken } from './local-tokens.ts';
 import { EXIT, reportError, type Terminal } from '../terminal/terminal.ts';
-import { DEFAULT_PORT } from '../../ops/supervisor/cluster-folder.ts';
+import { DEFAULT_PORT } from '../../ops/supervisor/local-defaults.ts';
 import type { NodeId } from '../../raft/types.ts';
 import { decodeText } from '../../base/decode-text.ts';
 import { errorMessage } from '../../base/errors.ts';

@@ -12,7 +12,7 @@ import { admittedMachineSchema, type MachineRequest } from '../../attach/hosted/
 import { findGuest, hasLeft, HOST_ID, listMachines, type Place } from '../../attach/hosted/roster.ts';
 import { parseHostPort } from '../../server/config/addresses.ts';
 import { mayDial, scopeOf } from '../../attach/hosted/address-scope.ts';
-import { DEFAULT_PORT } from '../supervisor/cluster-folder.ts';
+import { DEFAULT_PORT } from '../supervisor/local-defaults.ts';
 import { MachineFolder, MachineStartError, nameCluster, readMachine, type SavedMachine } from './machine-folder.ts';
 import { MachineServer } from './machine-server.ts';
 import { type CommandOptions, Machine, type MachineOptions, openMachineSocket } from './machine.ts';

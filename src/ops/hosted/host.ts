@@ -5,7 +5,7 @@ import { parseHostPort } from '../../server/config/addresses.ts';
 import { makeFolder, replaceFile } from '../../server/system/durable-writes.ts';
 import { readIfPresent } from '../../server/system/files.ts';
 import { nodeIds } from '../../timeline/run/world.ts';
-import { DEFAULT_PORT } from '../supervisor/cluster-folder.ts';
+import { DEFAULT_PORT } from '../supervisor/local-defaults.ts';
 import { Admission } from './admission.ts';
 import { HostCodes } from './host-codes.ts';
 import {

@@ -5,7 +5,7 @@ import { HOST_ID, type Place } from '../../attach/hosted/roster.ts';
 import { parseHostPort } from '../../server/config/addresses.ts';
 import { matchesToken } from '../../server/config/token.ts';
 import { scopeOf } from '../../attach/hosted/address-scope.ts';
-import { DEFAULT_PORT } from '../supervisor/cluster-folder.ts';
+import { DEFAULT_PORT } from '../supervisor/local-defaults.ts';
 import { MachineFolder, MachineStartError, type SavedMachine } from './machine-folder.ts';
 import { MachineServer } from './machine-server.ts';
 import type { Caller } from './machine-session.ts';

@@ -3,7 +3,6 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { stringify } from 'yaml';
 import type { ClusterFile } from '../../server/config/cluster-config.ts';
 import { HttpClient } from '../../server/net/http-client.ts';
 import type { LabCase, LabSample } from '../../lab/experiments.ts';
@@ -107,6 +106,8 @@ class ProcessCluster {
       disk: { meanMs: syncMs + SLOW_SYNC_MS, spreadMs: 0 },
       electionTimeoutMs: { min: 2 * max, max: 3 * max },
     };
+    // Every command loads this file.
+    const { stringify } = await import('yaml');
     const folder = await mkdtemp(join(tmpdir(), 'whitewater-lab-'));
     await writeFile(join(folder, 'cluster.yml'), stringify(config));
     await writeFile(join(folder, 'slow.yml'), stringify({ ...config, ...slow }));

@@ -14,6 +14,7 @@ import { restrictDataFolder } from '../../server/system/permissions.ts';
 import { makeFolder, replaceFile } from '../../server/system/durable-writes.ts';
 import { MAX_PORT } from '../../server/config/addresses.ts';
 import { defaultRun } from '../../host/real-node-config.ts';
+import { DEFAULT_PORT, MAX_LOCAL_NODES } from './local-defaults.ts';
 
 /** The first line of a cluster.yml that `whitewater cluster` may overwrite. */
 const CONFIG_HEADER = '# Written by whitewater cluster, each time that it starts.\n';
@@ -23,10 +24,6 @@ const PROCESSES_FILE = 'processes.json';
 /** The name of all clusters that `whitewater cluster` runs. */
 export const LOCAL_CLUSTER = 'local';
 
-/** The port of n1 in a new cluster. */
-export const DEFAULT_PORT = 4101;
-
-export const MAX_LOCAL_NODES = 25;
 const DEFAULT_NODES = 3;
 
 /** The options of `whitewater cluster` that go into cluster.yml. */

@@ -70,6 +70,10 @@ function createHttpServer(options: HttpOptions, limiter: ConnectionLimiter, hand
   });
 }
 
+function refuseSchema(): never {
+  throw new Error('Routes check their input with valibot, and must have no JSON schema.');
+}
+
 /** Creates the Fastify app, without routes. */
 export function createApp(options: HttpOptions, limiter: ConnectionLimiter): FastifyInstance {
   const { logger } = options;
@@ -80,6 +84,8 @@ export function createApp(options: HttpOptions, limiter: ConnectionLimiter): Fas
     childLoggerFactory: () => logger,
     // Longer than any valid key, so that the route itself reports keys that are too long.
     routerOptions: { maxParamLength: MAX_TARGET_BYTES },
+    // Fastify's own compilers would load Ajv at each start.
+    schemaController: { compilersFactory: { buildValidator: refuseSchema, buildSerializer: refuseSchema } },
     forceCloseConnections: true,
     requestIdHeader: false,
     serverFactory: (handler) => createHttpServer(options, limiter, handler),

@@ -24,6 +24,7 @@ import { formatHostPort, isLoopback } from './addresses.ts';
 import { expandHomePaths } from './home-paths.ts';
 import { findLiteralVariables } from './literal-variables.ts';
 import { type Environment, expandSecrets } from './secret-variables.ts';
+import { environmentVariables } from './environment-variables.ts';
 
 /** `error` has a line for each fault, with its position in the file. */
 export type ReadConfig = { readonly config: ClusterConfig } | { readonly error: string };
@@ -222,20 +223,6 @@ function findDuplicateAddresses({ nodes }: ClusterConfig): readonly FieldFault[]
   }
   return faults;
 }
-
-/** The environment variables of a node. They override cluster.yml. */
-export const environmentVariables = {
-  WHITEWATER_CLUSTER: 'name of the cluster',
-  WHITEWATER_DATA: 'data folder',
-  WHITEWATER_TOKEN: 'token of the cluster',
-  WHITEWATER_PEER_SECRET: 'secret by which the nodes recognise each other',
-  WHITEWATER_TLS_CERT: 'certificate (PEM file)',
-  WHITEWATER_TLS_KEY: 'private key (PEM file)',
-  WHITEWATER_TLS_CA: 'CA certificate (PEM file)',
-  WHITEWATER_ORIGINS: 'origins of other websites that may send requests, separated by commas',
-  WHITEWATER_NODES_IN_CONTAINER: 'number of nodes that share the memory limit of the container (default: 1)',
-  WHITEWATER_LOG_LEVEL: 'log level on standard error: error, warn, info (default), debug or silent',
-} as const;
 
 const overridesSchema = v.pick(clusterSchema, ['cluster', 'data', 'token', 'peerSecret', 'tls', 'origins']);
 

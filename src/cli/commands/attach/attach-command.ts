@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { LocalTokens } from '../../client/local-tokens.ts';
 import { EtcdError } from '../../../etcd/etcd-client.ts';
-import { WatchedEtcdCluster } from '../../../etcd/watched-cluster.ts';
+import type { WatchedEtcdCluster } from '../../../etcd/watched-cluster.ts';
 import { type AddCommand, EXIT, printResult, reportError, type Terminal } from '../../terminal/terminal.ts';
 import { CommandError, type ConnectionFlags, readAccess } from '../../client/connection.ts';
 import { errorMessage } from '../../../base/errors.ts';
@@ -74,7 +74,8 @@ async function attach(flags: AttachFlags, terminal: Terminal): Promise<number> {
     const [first = '', ...others] = urls;
     const { WHITEWATER_ETCD_PASSWORD: password = '' } = process.env;
     const token = randomBytes(24).toString('base64url');
-    cluster = await WatchedEtcdCluster.open({
+    const watched = await import('../../../etcd/watched-cluster.ts');
+    cluster = await watched.WatchedEtcdCluster.open({
       urls: [first, ...others],
       tls,
       login: flags.user === undefined ? undefined : { name: flags.user, password },

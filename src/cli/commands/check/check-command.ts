@@ -21,9 +21,6 @@ import type { HistoryOperation } from '../../../check/linearizability/compiled-h
 import type { SearchLimits } from '../../../check/linearizability/search.ts';
 import { remarkOf } from '../../../check/left-out-lines.ts';
 import { linesOf, type ReadOptions } from '../../../check/traces/trace.ts';
-import { isChallengeFile } from '../../../learn/challenges/challenge.ts';
-import { checkChallenge } from './check-challenge.ts';
-import { checkStory } from './check-story.ts';
 import { readInputFile, type Recording, recordingOf, timeUnitOption } from '../../files/recording.ts';
 import {
   type AddCommand,
@@ -133,8 +130,12 @@ async function check(file: string, flags: CheckFlags, terminal: Terminal): Promi
       return checkRecording(recordingOf(read, terminal), flags, terminal);
     case 'history':
       return checkHistoryFile(file, read.text, flags, terminal);
-    case 'story':
+    case 'story': {
+      const { isChallengeFile } = await import('../../../learn/challenges/challenge.ts');
+      const { checkChallenge } = await import('./check-challenge.ts');
+      const { checkStory } = await import('./check-story.ts');
       return (isChallengeFile(read.text) ? checkChallenge : checkStory)(read.text, flags, terminal);
+    }
     case 'unknown':
       return reportError(terminal, flags, UNKNOWN_FORMAT, EXIT.invalid);
     case 'error':

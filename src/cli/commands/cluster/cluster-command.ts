@@ -1,11 +1,9 @@
 import { Option } from 'commander';
 import type { AddCommand } from '../../terminal/terminal.ts';
-import { DEFAULT_PORT, MAX_LOCAL_NODES } from '../../../ops/supervisor/cluster-folder.ts';
+import { DEFAULT_PORT, MAX_LOCAL_NODES } from '../../../ops/supervisor/local-defaults.ts';
 import { helpText } from '../../help/help-text.ts';
 import { parseTimeoutRange, parseUpTo } from '../../option-parsers.ts';
 import type { ClusterFlags } from './cluster-flags.ts';
-import { runCluster } from './run-cluster.ts';
-import { runEtcdCluster } from './run-etcd-cluster.ts';
 import { MAX_PORT } from '../../../server/config/addresses.ts';
 
 const MAX_TIMEOUT_MS = 999_999;
@@ -59,6 +57,10 @@ export const addClusterCommand: AddCommand = (program, terminal, exit) => {
     .option('--json', 'print events as JSON')
     .addHelpText('after', helpText(help))
     .action(async (flags: ClusterFlags) => {
-      exit(await (flags.engine === 'etcd' ? runEtcdCluster : runCluster)(flags, terminal));
+      const run =
+        flags.engine === 'etcd'
+          ? (await import('./run-etcd-cluster.ts')).runEtcdCluster
+          : (await import('./run-cluster.ts')).runCluster;
+      exit(await run(flags, terminal));
     });
 };

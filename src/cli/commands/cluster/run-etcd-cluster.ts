@@ -10,7 +10,7 @@ import { onStopSignal } from '../../terminal/signals.ts';
 import { EXIT, printResult, reportError, type Terminal } from '../../terminal/terminal.ts';
 import { LocalEtcdCluster } from '../../../etcd/local-cluster.ts';
 import { Supervisor } from '../../../ops/supervisor/supervisor.ts';
-import { DEFAULT_PORT } from '../../../ops/supervisor/cluster-folder.ts';
+import { DEFAULT_PORT } from '../../../ops/supervisor/local-defaults.ts';
 
 const DEFAULT_NODES = 3;
 /** The defaults of etcd. */

@@ -12,7 +12,7 @@ import { ExamCutShort, runExam } from '../../../exam/node/run-exam.ts';
 import { examineMaelstromNode, type MaelstromFlags } from './exam-maelstrom.ts';
 import { readExamOptions } from './exam-options.ts';
 import { ExamPrinter } from './exam-printer.ts';
-import { watchExam, type WatchFlags } from './exam-watch.ts';
+import type { WatchFlags } from './exam-watch.ts';
 import { helpText } from '../../help/help-text.ts';
 import { parsePositiveInteger, parseUpTo } from '../../option-parsers.ts';
 import { onStopSignal } from '../../terminal/signals.ts';
@@ -134,7 +134,7 @@ async function test(words: readonly string[], flags: TestFlags, terminal: Termin
     return refuse('--restarts needs --maelstrom. Other programs are restarted once they save something.');
   }
   const program = chooseProgram(words, process.argv.includes('--'));
-  if (flags.watch === true) return watchExam(program, chosen, flags, terminal);
+  if (flags.watch === true) return (await import('./exam-watch.ts')).watchExam(program, chosen, flags, terminal);
   if (flags.port !== undefined) return refuse('--port needs --watch, which serves the page.');
   const printer = new ExamPrinter(chosen, flags, terminal);
   const { signal } = onStopSignal();

@@ -1,4 +1,4 @@
-import { DEFAULT_PORT } from '../../../ops/supervisor/cluster-folder.ts';
+import { DEFAULT_PORT } from '../../../ops/supervisor/local-defaults.ts';
 import { DEFAULT_CONFIG } from '../../../server/config/cluster-config.ts';
 import { helpText } from '../../help/help-text.ts';
 import type { InitFlags } from './init.ts';

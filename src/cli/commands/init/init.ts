@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { isIPv6 } from 'node:net';
 import { basename } from 'node:path';
-import { DEFAULT_PORT } from '../../../ops/supervisor/cluster-folder.ts';
+import { DEFAULT_PORT } from '../../../ops/supervisor/local-defaults.ts';
 import type { NodeId } from '../../../raft/types.ts';
 import {
   formatHostPort,

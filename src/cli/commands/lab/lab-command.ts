@@ -16,7 +16,7 @@ import {
 } from '../../../lab/experiments.ts';
 import { csvOf, explainDashes, explainGain, hasStalls, jsonLinesOf, summarize, tableOf } from '../../../lab/summary.ts';
 import { type AddCommand, EXIT, reportError, type Terminal } from '../../terminal/terminal.ts';
-import { environmentVariables } from '../../../server/config/read-config.ts';
+import { environmentVariables } from '../../../server/config/environment-variables.ts';
 import { onStopSignal } from '../../terminal/signals.ts';
 import { describeReading, type TableReading } from '../../../timeline/regions/table-reading.ts';
 import { addRegionOptions, fieldsOfReading, type RegionFlags, regionsOfFlags } from './region-flags.ts';

@@ -1,7 +1,7 @@
 import { isIP } from 'node:net';
 import { type Command, InvalidArgumentError } from 'commander';
 import { cleanName, MAX_HOSTED_NODES, MAX_NAME_LENGTH } from '../../../attach/hosted/roster.ts';
-import { DEFAULT_PORT } from '../../../ops/supervisor/cluster-folder.ts';
+import { DEFAULT_PORT } from '../../../ops/supervisor/local-defaults.ts';
 import { MAX_PORT, parseHostPort } from '../../../server/config/addresses.ts';
 import { helpText } from '../../help/help-text.ts';
 import { parseUpTo } from '../../option-parsers.ts';
