@@ -24,6 +24,7 @@ import { AttachServer } from './api/attach-server.ts';
 import { CertificateRenewal } from './certificate-renewal.ts';
 import type { TlsCredentials } from './config/tls-files.ts';
 import { formatHostPort, type HostPort } from './config/addresses.ts';
+import { isError } from '../base/errors.ts';
 
 export interface NodeServerOptions {
   readonly config: ClusterConfig;
@@ -187,7 +188,7 @@ async function checkHosts(id: NodeId, addresses: readonly HostPort[]): Promise<v
 
 /** Returns undefined for other errors. */
 function listenErrorMessage(error: unknown, id: NodeId, addresses: readonly HostPort[]): string | undefined {
-  if (!(error instanceof Error && 'code' in error)) return undefined;
+  if (!(isError(error) && 'code' in error)) return undefined;
   const [host, port] = ['address' in error && error.address, 'port' in error && error.port];
   // The error for an unknown host name contains no address.
   const failed = addresses.filter((address) => address.host === host && address.port === port);

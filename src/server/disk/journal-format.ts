@@ -2,6 +2,7 @@ import { Buffer } from 'node:buffer';
 import { readFile } from 'node:fs/promises';
 import { crc32 } from '../../base/crc32.ts';
 import type { RecordOperation } from '../../storage/damage.ts';
+import { isError } from '../../base/errors.ts';
 
 export class JournalError extends Error {
   readonly code = 'LEVEL_CORRUPTION';
@@ -62,7 +63,7 @@ export function encodeJournalRecord(number: number, operations: readonly RecordO
 /** `unsalted`: the file starts with something else than the mark, as those before version 4 can. */
 export async function readJournal(path: string): Promise<readonly JournalRecord[] | 'unsalted'> {
   const bytes = await readFile(path).catch((error: unknown) => {
-    if (error instanceof Error && 'code' in error && error.code === 'ENOENT') return Buffer.alloc(0);
+    if (isError(error) && 'code' in error && error.code === 'ENOENT') return Buffer.alloc(0);
     throw error;
   });
   if (bytes.length < FILE_HEADER_BYTES || bytes.readUInt32BE(0) === 0) return [];

@@ -6,6 +6,7 @@ import { makeFolder } from '../system/durable-writes.ts';
 import { isSystemFile } from '../system/files.ts';
 import { renameWhenFree } from '../system/rename.ts';
 import { corruptError } from '../../storage/storage-failure.ts';
+import { isError } from '../../base/errors.ts';
 
 /** The names in a node's folder. */
 export const DATABASE = 'disk';
@@ -31,7 +32,7 @@ export async function renameEarlierMarker(folder: string): Promise<void> {
 /** Refuses a folder that is not a node's before LevelDB changes anything in it. */
 export async function checkFolder(folder: string, node: NodeId): Promise<void> {
   await makeFolder(folder).catch((error: unknown) => {
-    const code = error instanceof Error && 'code' in error ? error.code : undefined;
+    const code = isError(error) && 'code' in error ? error.code : undefined;
     if (code !== 'EEXIST' && code !== 'ENOTDIR') throw error;
     throw new StorageError('foreign', `${node}'s folder cannot be created: a file is in the way.`, { cause: error });
   });

@@ -1,6 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import * as v from 'valibot';
-import { errorMessage } from '../../base/errors.ts';
+import { errorMessage, isError } from '../../base/errors.ts';
 import { fits } from '../../base/utf8.ts';
 import type { RequestOutcome } from '../../kv/client-message.ts';
 import { MAX_KEY_BYTES, type Operation } from '../../kv/command.ts';
@@ -135,7 +135,7 @@ export class RaftClient extends StoreMethods {
         else return await endpoint.get(path, pageSchema, Math.min(attemptTimeoutMs * (attempt + 1), leftMs()));
       } catch (error) {
         // A node without a majority is silent until its own deadline, although it works.
-        const isSilent = error instanceof Error && error.cause instanceof NoResponseError && !error.cause.wasNeverSent;
+        const isSilent = isError(error) && error.cause instanceof NoResponseError && !error.cause.wasNeverSent;
         problem = isSilent ? 'A list needs a leader and a majority.' : errorMessage(error);
       }
       await delay(Math.min(retryDelayMs, leftMs()));

@@ -5,6 +5,7 @@ import { tokenFor, type TokenSource } from '../../attach/token-source.ts';
 import { problemUri } from './problem.ts';
 import { lookupHost } from './host-resolver.ts';
 import type { TlsCredentials } from '../config/tls-files.ts';
+import { isError } from '../../base/errors.ts';
 
 export interface HttpClientOptions {
   /** Node URLs such as http://127.0.0.1:4101, at least one. They are tried in turn. */
@@ -205,7 +206,7 @@ export class HttpClient {
           try {
             for (const line of lines) if (line !== '') onLine(line);
           } catch (error) {
-            reject(error instanceof Error ? error : new Error(String(error)));
+            reject(isError(error) ? error : new Error(String(error)));
             sent.destroy();
           }
         });
@@ -280,7 +281,7 @@ export class HttpClient {
             (error: unknown) => {
               const broken = response.errored;
               if (broken !== null && broken === error) fail(broken);
-              else reject(error instanceof Error ? error : new Error(String(error)));
+              else reject(isError(error) ? error : new Error(String(error)));
             },
           );
           return;

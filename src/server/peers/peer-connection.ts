@@ -6,6 +6,7 @@ import type { PeerIdentity } from './handshake.ts';
 import { countOf } from '../../base/text.ts';
 import type { PeerProcess } from './duplicate-guard.ts';
 import { MAX_SILENT_PINGS, PING_MS } from '../config/limits.ts';
+import { isError } from '../../base/errors.ts';
 
 /** The end of a ping from a node whose disk is nearly full. */
 const DISK_LOW = 'disk-low';
@@ -115,7 +116,7 @@ export class PeerConnection {
 
   send(frame: Uint8Array): void {
     this.#socket.send(frame, (error) => {
-      if (error instanceof Error) this.#problem ??= error.message;
+      if (isError(error)) this.#problem ??= error.message;
       else this.#ports.onSent();
     });
   }

@@ -1,6 +1,6 @@
 import { dirname } from 'node:path';
 import { getSystemErrorMap } from 'node:util';
-import { errorMessage } from '../../base/errors.ts';
+import { errorMessage, isError } from '../../base/errors.ts';
 
 /** Returns true for errors of the operating system, or only for those with that code. */
 export function isSystemError(error: unknown, code = codeOf(error)): boolean {
@@ -12,13 +12,13 @@ export function isMissingFile(error: unknown): boolean {
 }
 
 export function codeOf(error: unknown): string | undefined {
-  const code = error instanceof Error && 'code' in error ? error.code : undefined;
+  const code = isError(error) && 'code' in error ? error.code : undefined;
   return typeof code === 'string' ? code : undefined;
 }
 
 /** Windows gives the same codes for a file that another program has open, and for a missing permission. */
 export function isBlockedRename(error: unknown): error is Error & { readonly dest: unknown } {
-  const isRename = error instanceof Error && 'syscall' in error && error.syscall === 'rename' && 'dest' in error;
+  const isRename = isError(error) && 'syscall' in error && error.syscall === 'rename' && 'dest' in error;
   return process.platform === 'win32' && isRename && ['EPERM', 'EACCES', 'EBUSY'].includes(codeOf(error) ?? '');
 }
 
