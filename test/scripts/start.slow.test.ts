@@ -3,7 +3,7 @@ import { cp, mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { afterEach, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
+import { afterAll, afterEach, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { eventually } from '../support/eventually.ts';
 import { reservePorts } from '../support/free-ports.ts';
 import { linkFolder } from '../support/platform.ts';
@@ -13,13 +13,19 @@ const root = fileURLToPath(new URL('../../', import.meta.url));
 
 /** A checkout without packages, on a machine without a network. */
 let checkout = '';
-beforeEach(async () => {
+beforeAll(async () => {
   checkout = await mkdtemp(join(tmpdir(), 'whitewater-start-'));
-  for (const name of ['scripts', 'package.json', 'package-lock.json']) {
-    await cp(join(root, name), join(checkout, name), { recursive: true });
-  }
+  await cp(join(root, 'scripts'), join(checkout, 'scripts'), { recursive: true });
+  // npm gives up on one package sooner than on hundreds. No cache has this version.
+  const manifest = { devDependencies: { sirv: '0.0.0-missing' } };
+  const packages = { '': manifest, 'node_modules/sirv': { version: '0.0.0-missing', dev: true } };
+  await writeFile(join(checkout, 'package.json'), JSON.stringify(manifest));
+  await writeFile(join(checkout, 'package-lock.json'), JSON.stringify({ lockfileVersion: 3, packages }));
 });
-afterEach(() => rm(checkout, { recursive: true }));
+afterEach(async () => {
+  for (const name of ['dist', 'node_modules']) await rm(join(checkout, name), { recursive: true, force: true });
+});
+afterAll(() => rm(checkout, { recursive: true }));
 
 async function linkServerPackages(): Promise<void> {
   await mkdir(join(checkout, 'node_modules'));
