@@ -1,7 +1,10 @@
-/** The files whose declarations programs get, without the parts that are marked as internal. `store` is the entry. */
+/** The files whose declarations programs get, without the parts that are marked as internal. */
 export const libraryModules = {
   error: 'src/server/library/store-error.ts',
   methods: 'src/server/library/store-methods.ts',
   client: 'src/server/library/raft-client.ts',
   store: 'src/server/raft-store.ts',
 };
+
+/** The sources of `whitewater` and `whitewater/client`, by the name of their built files. */
+export const libraryEntries = { 'raft-store': libraryModules.store, client: 'src/server/library/client-entry.ts' };

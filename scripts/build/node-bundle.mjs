@@ -1,8 +1,9 @@
 import { mkdir, readdir, readFile, rename, rm, utimes, writeFile } from 'node:fs/promises';
 import nodePath from 'node:path';
 import { keepByteOrderMarks } from './byte-order-mark.mjs';
+import { buildDeclarations } from './declarations.mjs';
 import { lastModifiedMs } from './last-modified.mjs';
-import { libraryModules } from './library-modules.mjs';
+import { libraryEntries } from './library-modules.mjs';
 import { completeLicenses } from './licenses.mjs';
 import { root } from '../root.mjs';
 
@@ -14,6 +15,7 @@ const sourceList = `${folder}/sources.json`;
 /** Files that influence the bundle but are not part of it. */
 const buildFiles = [
   'scripts/build/byte-order-mark.mjs',
+  'scripts/build/declarations.mjs',
   'scripts/build/library-modules.mjs',
   'scripts/build/node-bundle.mjs',
   'package-lock.json',
@@ -31,8 +33,26 @@ export async function isBundleFresh() {
   return modifiedMs.every((ms) => ms > 0 && ms <= builtMs);
 }
 
-/** Packages with native code cannot be bundled. They are optional dependencies, so the build must not need them. */
-const external = ['classic-level'];
+/** Lists the packages that npm installs with this one. All others are bundled: see "The package" in CONTRIBUTING.md. */
+async function listDependencies() {
+  const manifest = /** @type {Record<'dependencies' | 'optionalDependencies', Record<string, string>>} */ (
+    JSON.parse(await readFile(`${root}package.json`, 'utf8'))
+  );
+  return Object.keys({ ...manifest.dependencies, ...manifest.optionalDependencies });
+}
+
+/** @satisfies {Record<string, import('vite').Rolldown.OutputOptions>} */
+const formats = {
+  module: { format: 'es', entryFileNames: '[name].mjs', chunkFileNames: '[name]-[hash].mjs' },
+  commonjs: {
+    format: 'cjs',
+    entryFileNames: '[name].cjs',
+    chunkFileNames: '[name]-[hash].cjs',
+    strict: true,
+    // Jest refuses `import()` by default.
+    dynamicImportInCjs: false,
+  },
+};
 
 /** The file with the licences of the bundled packages. */
 const licenseFile = 'licenses.md';
@@ -50,8 +70,10 @@ function escapeWideCharacters(code) {
  * Bundles the files and their imports to JavaScript modules.
  *
  * @param {Record<string, string>} input
+ * @param {keyof typeof formats} format
  */
-async function buildChunks(input) {
+async function buildChunks(input, format) {
+  const external = await listDependencies();
   const { build } = await import('vite');
   const results = await build({
     root,
@@ -71,11 +93,11 @@ async function buildChunks(input) {
         input,
         // Paths in comments are relative to it. Builds from different folders would otherwise delete each other's chunks.
         cwd: root,
+        // An optional package may be missing.
         external,
         // Each node keeps the whole text in memory.
         output: {
-          entryFileNames: '[name].mjs',
-          chunkFileNames: '[name]-[hash].mjs',
+          ...formats[format],
           comments: { jsdoc: false, annotation: false },
         },
       },
@@ -86,7 +108,8 @@ async function buildChunks(input) {
   return {
     chunks: output
       .filter((one) => one.type === 'chunk')
-      .map(({ fileName, isEntry, moduleIds, code }) => ({
+      .map(({ fileName, isEntry, moduleIds, exports, code }) => ({
+        exports,
         fileName,
         isEntry,
         moduleIds,
@@ -102,43 +125,19 @@ async function buildChunks(input) {
  * @param {string} entry
  */
 export async function bundleFile(entry) {
-  const [chunk, ...others] = (await buildChunks({ entry: root + entry })).chunks;
+  const [chunk, ...others] = (await buildChunks({ entry: root + entry }, 'module')).chunks;
   if (chunk === undefined || others.length > 0) throw new Error(`${entry} must become one file.`);
   return chunk;
 }
 
-/** Returns the type declarations of the library as one file. */
-async function storeDeclarations() {
-  const parts = await Promise.all(Object.values(libraryModules).map(declarationsOf));
-  // Programs that are compiled for older versions of JavaScript do not know `Symbol.asyncDispose`.
-  return `/// <reference lib="esnext.disposable" />\n${parts.join('')}export {};\n`;
-}
-
-/** @param {string} path */
-async function declarationsOf(path) {
-  const { default: ts } = await import('typescript');
-  const source = await readFile(root + path, 'utf8');
-  const { outputText, diagnostics = [] } = ts.transpileDeclaration(source, {
-    fileName: nodePath.basename(path),
-    compilerOptions: { isolatedDeclarations: true, stripInternal: true, target: ts.ScriptTarget.ES2022 },
-  });
-  const [problem] = diagnostics;
-  if (problem !== undefined) throw new Error(ts.flattenDiagnosticMessageText(problem.messageText, '\n'));
-  const names = Object.values(libraryModules).map((one) => nodePath.basename(one));
-  const declarations = outputText.replaceAll(
-    /^(?:import|export) .* from '(.*)';\r?\n/gm,
-    (_line, /** @type {string} */ from) => {
-      if (names.includes(nodePath.basename(from))) return '';
-      throw new Error(`${path} uses types of ${from} in its public signatures.`);
-    },
-  );
-  return (
-    declarations
-      // The package does not export the base class.
-      .replace('export declare abstract class', 'declare abstract class')
-      // TypeScript 6 declares methods with a symbol as name twice, first as properties.
-      .replace(/(?:\n {4}\/\*\*.*\*\/)?\n {4}\[Symbol\.asyncDispose\]: .*;/, '')
-  );
+/**
+ * Makes an ES module that passes on the exports of a CommonJS entry, so that `import` and `require` give the same classes.
+ *
+ * @param {{ fileName: string, exports: readonly string[] }} entry
+ */
+function wrapAsModule({ fileName, exports }) {
+  const code = `export { ${exports.join(', ')} } from "./${fileName}";\n`;
+  return { fileName: fileName.replace(/cjs$/, 'mjs'), isEntry: true, moduleIds: [], code };
 }
 
 /**
@@ -161,12 +160,18 @@ export function sourcesAmong(ids, projectFolder, paths = nodePath) {
  */
 export async function buildBundle() {
   const startedAt = new Date();
-  const { chunks, licenses } = await buildChunks({
+  const libraryInput = Object.fromEntries(Object.entries(libraryEntries).map(([name, path]) => [name, root + path]));
+  const commandInput = {
     whitewater: `${root}src/cli/main.ts`,
-    'raft-store': root + libraryModules.store,
     'exam-thread': `${root}src/exam/node/exam-thread.ts`,
     'node-thread': `${root}src/exam/node/node-thread.ts`,
-  });
+  };
+  const [library, command] = await Promise.all([
+    buildChunks(libraryInput, 'commonjs'),
+    buildChunks(commandInput, 'module'),
+  ]);
+  const wrappers = library.chunks.filter(({ isEntry }) => isEntry).map(wrapAsModule);
+  const chunks = [...library.chunks, ...wrappers, ...command.chunks];
   // A file that is imported as text has `?raw` behind its path.
   const modules = chunks.flatMap(({ moduleIds }) => moduleIds.map((id) => id.replace(/\?raw$/, '')));
   await mkdir(folder, { recursive: true });
@@ -177,18 +182,15 @@ export async function buildBundle() {
     await utimes(part, startedAt, startedAt);
     await rename(part, `${folder}/${name}`);
   };
-  const declarations = await storeDeclarations();
-  await write('raft-store.d.mts', declarations);
-  // Node.js warns when a program requires an ES module itself, but not when an installed package does.
-  await write('raft-store.d.cts', declarations);
-  await write('raft-store.cjs', "module.exports = require('./raft-store.mjs');\n");
-  await write(licenseFile, licenses);
+  for (const [name, text] of Object.entries(await buildDeclarations())) await write(name, text);
+  // The command contains every package that the library does.
+  await write(licenseFile, command.licenses);
   for (const { fileName, code, isEntry } of chunks) if (!isEntry) await write(fileName, code);
-  await write('sources.json', JSON.stringify([...sourcesAmong(modules, root), ...buildFiles]));
+  await write('sources.json', JSON.stringify([...new Set(sourcesAmong(modules, root)), ...buildFiles]));
   for (const { fileName, code, isEntry } of chunks) if (isEntry) await write(fileName, code);
   const names = new Set(chunks.map(({ fileName }) => fileName));
   for (const name of await readdir(folder)) {
     // Keeps the type declarations and the list of sources.
-    if (!names.has(name) && name.endsWith('.mjs')) await rm(`${folder}/${name}`, { force: true });
+    if (!names.has(name) && /\.[cm]js$/.test(name)) await rm(`${folder}/${name}`, { force: true });
   }
 }

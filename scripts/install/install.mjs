@@ -32,10 +32,9 @@ async function isInstalled(packages) {
     readLock('node_modules/.package-lock.json'),
   ]);
   if (wanted === undefined || present === undefined) return false;
+  const { dependencies, devDependencies } = await readProductManifest();
   // npm has installed the dependencies of each package that is there.
-  const direct = new Set(
-    Object.keys((await readProductManifest()).devDependencies).map((name) => `node_modules/${name}`),
-  );
+  const direct = new Set(Object.keys({ ...dependencies, ...devDependencies }).map((name) => `node_modules/${name}`));
   return Object.entries(wanted.packages).every(
     ([path, { version, integrity, optional }]) =>
       path === '' ||

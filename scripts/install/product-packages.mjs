@@ -30,7 +30,7 @@ export function isTool(name) {
 
 /** Returns package.json without scripts, and with only the packages that the site and the command are built from. */
 export async function readProductManifest() {
-  const manifest = /** @type {{ devDependencies: Record<string, string> }} */ (
+  const manifest = /** @type {Record<'dependencies' | 'devDependencies', Record<string, string>>} */ (
     JSON.parse(await readFile(`${root}package.json`, 'utf8'))
   );
   const needed = Object.entries(manifest.devDependencies).filter(([name]) => !isTool(name));

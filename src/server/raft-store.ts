@@ -33,31 +33,31 @@ export interface RaftStoreOptions {
   /** The data folder. It is created if necessary, and has a folder for each node. */
   readonly folder: string;
   /** Nodes refuse connections from clusters with another name. Default: `whitewater`. */
-  readonly cluster?: string;
+  readonly cluster?: string | undefined;
   /** The voters of a new cluster. Default: all nodes. Other nodes join with {@link RaftStore.join}. */
-  readonly members?: readonly string[];
+  readonly members?: readonly string[] | undefined;
   /**
    * The node never creates a cluster, like `whitewater serve --join`. Set it when one of `members` has lost its disk. It has no effect
    * if the disk belongs to a cluster. Default: false.
    */
-  readonly join?: boolean;
+  readonly join?: boolean | undefined;
   /** The secret of clients, at least 16 characters. If other machines can reach a node, it needs `token` and `peerSecret`, or `tls`. */
-  readonly token?: string;
+  readonly token?: string | undefined;
   /** The secret by which the nodes recognise each other, at least 16 characters. Default: a random one in `folder`. */
-  readonly peerSecret?: string;
+  readonly peerSecret?: string | undefined;
   /** The paths of the PEM files with the node's certificate, its key and the certificate authority. `{id}` in a path stands for the node's id. */
-  readonly tls?: { readonly cert: string; readonly key: string; readonly ca: string };
+  readonly tls?: { readonly cert: string; readonly key: string; readonly ca: string } | undefined;
   /** A follower that hears no leader for a random time in this range starts an election. Default: 300 to 500 ms. */
-  readonly electionTimeoutMs?: { readonly min: number; readonly max: number };
+  readonly electionTimeoutMs?: { readonly min: number; readonly max: number } | undefined;
   /** How often a leader contacts its followers. It must be below `electionTimeoutMs.min`. Default: 60 ms. */
-  readonly heartbeatMs?: number;
+  readonly heartbeatMs?: number | undefined;
   /**
    * Leaders hold leases, for the read mode `lease`. `durationMs` must exceed `heartbeatMs` plus the round trip to a majority.
    * `driftPpm` is the most that clocks drift, in millionths. All nodes need the same values. Default: no leases.
    */
-  readonly leases?: { readonly durationMs: number; readonly driftPpm: number };
+  readonly leases?: { readonly durationMs: number; readonly driftPpm: number } | undefined;
   /** The limit for bytes in the store, beyond which writes are refused. Reads and deletes still work. Default and maximum: about a third of the heap, at most 2 GiB. */
-  readonly quotaBytes?: number;
+  readonly quotaBytes?: number | undefined;
   /** When the log is replaced with a snapshot. */
   readonly snapshot?: {
     /** The number of entries since the last snapshot. Default: 10,000. The entries must also have twice the size of that snapshot. */

@@ -27,7 +27,7 @@ async function paste(...lines: readonly string[]): Promise<CommandResult> {
     ...env,
     PATH: prefix + delimiter + process.env['PATH'],
     npm_config_prefix: prefix,
-    npm_config_offline: 'true',
+    npm_config_prefer_offline: 'true',
   };
   const args = ['-NoProfile', '-ExecutionPolicy', 'RemoteSigned', '-File', 'pasted.ps1'];
   return new RunningCommand(args, settings, '', folder, ['pwsh']).ended;
@@ -42,7 +42,7 @@ async function writeLauncher(program: string, name: string): Promise<void> {
 describe.runIf(hasPowerShell)('In PowerShell, with the launcher of npm (needs pwsh)', () => {
   beforeAll(async () => {
     folder = await mkdtemp(join(tmpdir(), 'white water '));
-    // The first lines of the guide need the network. The built checkout gives the same archive.
+    // The first lines of the guide take minutes. The built checkout gives the same archive.
     await runWhitewater(['--version']);
     await extractPackage(folder);
     const install = blocksOf('install.md')[0]?.text.trim().split('\n').at(-1) ?? '';

@@ -1,6 +1,5 @@
 import { execFileSync } from 'node:child_process';
 import { realpathSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { posix, win32 } from 'node:path';
 import { expect, it } from 'vitest';
 import { bundleFile, sourcesAmong } from '../../scripts/build/node-bundle.mjs';
@@ -9,7 +8,7 @@ it('the bundled decoder keeps the byte order mark of a long text, without the na
   const { code } = await bundleFile('src/server/peers/frame.ts');
   const input = `${code}\nconsole.log(JSON.stringify(packr.unpack(packr.pack('\\ufeff'.padEnd(100)))));`;
   const env = { MSGPACKR_NATIVE_ACCELERATION_DISABLED: 'true' };
-  const output = execFileSync(process.execPath, ['--input-type=module'], { input, env, cwd: tmpdir() });
+  const output = execFileSync(process.execPath, ['--input-type=module'], { input, env });
   expect(JSON.parse(String(output))).toBe('\ufeff'.padEnd(100));
 });
 

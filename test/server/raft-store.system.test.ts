@@ -29,7 +29,7 @@ beforeAll(async () => {
 afterAll(() => rm(folder, { recursive: true }));
 
 interface PackageFile {
-  readonly dependencies?: unknown;
+  readonly dependencies: Readonly<Record<string, string>>;
   readonly optionalDependencies: Readonly<Record<string, string>>;
 }
 
@@ -53,43 +53,76 @@ describe('The npm package', () => {
     expect(stdout).toMatch(/^term \d+: leader n[12]$/m);
   });
 
-  it('can be required from a CommonJS module, without a warning', async () => {
-    await writeFile(join(folder, 'example.cjs'), "console.log(typeof require('whitewater').RaftStore.start);\n");
-    const { stdout, stderr } = await run(process.execPath, ['example.cjs'], { cwd: folder });
-    expect({ stdout, stderr }).toEqual({ stdout: 'function\n', stderr: '' });
+  const runProgram = async (name: string, text: string, flags: readonly string[] = []): Promise<string> => {
+    await writeFile(join(folder, name), text);
+    const { stdout, stderr } = await run(process.execPath, [...flags, name], { cwd: folder });
+    return stdout + stderr;
+  };
+
+  it('gives the same classes through both entries, with import and with require', async () => {
+    const program = `const names = ['whitewater', 'whitewater/client'];
+      Promise.all([...names.map(require), ...names.map((name) => import(name))]).then((entries) => {
+        for (const name of ['RaftClient', 'RaftStoreError']) console.log(...new Set(entries.map((one) => one[name])));
+      });`;
+    expect(await runProgram('classes.cjs', program)).toMatch(
+      /^\[class RaftClient[\w ]*\]\n\[class RaftStoreError[\w ]*\]\n$/,
+    );
   });
 
-  it('depends on nothing but the packages that it loads, and contains the licences of all others', async () => {
+  it('loads no server for whitewater/client', async () => {
+    const loaded = await runProgram(
+      'client.cjs',
+      "require('whitewater/client'); console.log(...Object.keys(require.cache));",
+    );
+    const packages = new Set(loaded.match(/(?<=node_modules[\\/])[^\\/]+/g));
+    expect(packages).toEqual(new Set(['whitewater', 'valibot', 'ws']));
+    expect(loaded).not.toContain('raft-store');
+  });
+
+  it('runs a node where, as under Jest, require loads no ES module and the errors of Node.js have another class', async () => {
+    const address = `127.0.0.1:${await reservePorts(1)}`;
+    const program = `globalThis.Error = require('node:vm').runInNewContext('Error');
+      require('whitewater').RaftStore.start({ id: 'n1', nodes: { n1: '${address}' }, folder: 'realm' }).then(async (store) => {
+        console.log(await store.append('x', 'written'));
+        await store.close();
+      });`;
+    expect(await runProgram('realm.cjs', program, ['--no-experimental-require-module'])).toBe('written\n');
+  });
+
+  it('depends on exactly the packages that it loads, and contains the licences of all others', async () => {
     const installed = join(folder, 'node_modules/whitewater');
     const { dependencies, optionalDependencies } = JSON.parse(
       await readFile(join(installed, 'package.json'), 'utf8'),
     ) as PackageFile;
     const names = await readdir(join(installed, 'dist-node'));
-    const modules = await Promise.all(
-      names.filter((name) => name.endsWith('.mjs')).map((name) => readFile(join(installed, 'dist-node', name), 'utf8')),
-    );
-    const imported = modules.flatMap((text) =>
-      [...text.matchAll(/^import .*?["']([^"'.][^"']*)["'];$/gm)].map(([, name = '']) => name),
-    );
-    const isBuiltin = (name: string): boolean => name.startsWith('node:') || builtinModules.includes(name);
+    const readCode = async (ending: string): Promise<string> => {
+      const paths = names.filter((name) => name.endsWith(ending)).map((name) => join(installed, 'dist-node', name));
+      return (await Promise.all(paths.map((path) => readFile(path, 'utf8')))).join('\n');
+    };
+    const [command, library] = [await readCode('.mjs'), await readCode('.cjs')];
+    const imported = [
+      ...command.matchAll(/(?:^import .*?|\bimport\()"((?:@[\w-]+\/)?[\w-]+)(?:\/[^"]*)?"[;)]/gm),
+      ...library.matchAll(/\brequire\("((?:@[\w-]+\/)?[\w-]+)["/]/g),
+    ].flatMap(([, name = '']) => (builtinModules.includes(name) ? [] : [name]));
+    expect(new Set(imported)).toEqual(new Set(Object.keys({ ...dependencies, ...optionalDependencies })));
+    // Jest refuses it.
+    expect(library.includes('import(')).toBe(false);
     // npm cannot install LevelDB on every system, so it is loaded only when a disk needs it.
-    expect(imported.filter((name) => !isBuiltin(name))).toEqual([]);
-    expect(dependencies).toBeUndefined();
     expect(Object.keys(optionalDependencies)).toEqual(['classic-level']);
     const licenses = await readFile(join(installed, 'dist-node/licenses.md'), 'utf8');
-    for (const name of ['fastify', 'pino', 'ws', 'yaml']) expect(licenses).toContain(`## ${name} - `);
+    for (const name of ['commander', 'msgpackr']) expect(licenses).toContain(`## ${name} - `);
+    for (const name of ['fastify', 'ws', ...Object.keys(dependencies)]) expect(licenses).not.toContain(`## ${name} - `);
     // The text of a licence can have headings of its own.
     for (const section of licenses.split(/^(?=## \S+ - \d)/m).slice(1)) expect(section).toMatch(/copyright/i);
     // npm installs those of the lock file that are not for development.
     const lock = JSON.parse(await readFile(join(root, 'package-lock.json'), 'utf8')) as LockFile;
     const packages = Object.entries(lock.packages).filter(([path, one]) => path !== '' && one.dev !== true);
-    expect(packages.length).toBeLessThanOrEqual(12);
     const newest = packages.map(([, { engines }]) => Number(/>=\s*(\d+)/.exec(engines?.node ?? '')?.[1] ?? 0));
     expect(Math.max(...newest)).toBeLessThanOrEqual(20);
   });
 
   it('has types for a program with "module": "commonjs", whose compiler ignores exports', async () => {
-    const program = `import { RaftClient, RaftStore } from 'whitewater';\nexport const read = (store: RaftStore | RaftClient) => store.get('x');\n`;
+    const program = `import { RaftStore } from 'whitewater';\nimport { RaftClient } from 'whitewater/client';\nexport const read = (store: RaftStore | RaftClient) => store.get('x');\n`;
     await writeFile(join(folder, 'common.ts'), program);
     // node10 is the resolution that "module": "commonjs" implies up to TypeScript 5.
     const options = { module: 'commonjs', moduleResolution: 'node10', ignoreDeprecations: '6.0', target: 'es2022' };
@@ -110,7 +143,9 @@ describe('The npm package', () => {
     const options = '{ id: "n1", nodes: { n1: "127.0.0.1:1" }, folder: "data" }';
     const right = [
       `import { RaftStore, RaftStoreError, type RaftStoreOptions } from 'whitewater';`,
-      `import { RaftClient, type RaftClientOptions } from 'whitewater';`,
+      `import { RaftClient, type RaftClientOptions } from 'whitewater/client';`,
+      `export const same: typeof import('whitewater').RaftClient = RaftClient;`,
+      `export const start = (token: string | undefined) => RaftStore.start({ ...options, token, peerSecret: token });`,
       `export const add = async (to: RaftClientOptions): Promise<string> => (await RaftClient.connect(to)).append('x', 'y');`,
       `export const options: RaftStoreOptions = ${options};`,
       `export async function use(store: RaftStore): Promise<boolean> {`,

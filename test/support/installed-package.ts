@@ -1,31 +1,36 @@
-import { exec, execFile } from 'node:child_process';
-import { mkdir, rename } from 'node:fs/promises';
-import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
-import { promisify } from 'node:util';
-import { extractArchive } from './extract-archive.ts';
+import { cp, mkdir, readFile } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
+import { root } from '../../scripts/root.mjs';
+import { packOnce } from './packed-package.ts';
 import { linkFolder } from './platform.ts';
 
-const root = fileURLToPath(new URL('../../', import.meta.url));
-const run = promisify(execFile);
+type Field = 'dependencies' | 'optionalDependencies';
 
-/** Packs the checkout as it is built, and extracts it to `package` in the folder. */
+/** Links the packages that npm would download, and no others. */
+async function linkPackages(field: Field, folder: string): Promise<void> {
+  const manifest = JSON.parse(await readFile(`${root}package.json`, 'utf8')) as Record<Field, object>;
+  for (const name of Object.keys(manifest[field])) {
+    const path = join(folder, 'node_modules', name);
+    await mkdir(dirname(path), { recursive: true });
+    await linkFolder(join(root, 'node_modules', name), path);
+  }
+}
+
+/** Puts the archive of `npm pack` in the folder, and its content in `package`. That runs, but has no LevelDB. */
 export async function extractPackage(folder: string): Promise<void> {
-  // On Windows only a shell starts npm. A variable needs no quotes, which differ between shells.
-  const env = { ...process.env, npm_config_pack_destination: folder };
-  const { stdout } = await promisify(exec)('npm pack --ignore-scripts --json', { cwd: root, env });
-  const [{ filename } = { filename: '' }] = JSON.parse(stdout) as readonly { readonly filename: string }[];
-  await extractArchive(join(folder, filename), folder);
+  await cp(await packOnce(), folder, { recursive: true });
+  await linkPackages('dependencies', join(folder, 'package'));
+}
+
+/** Installs the package in the folder of another program, as `npm install --omit=optional` does. */
+export async function installWithoutLevel(folder: string): Promise<void> {
+  await cp(join(await packOnce(), 'package'), join(folder, 'node_modules/whitewater'), { recursive: true });
+  await linkPackages('dependencies', folder);
 }
 
 /** Installs the package in the folder of another program, as npm does. Resolves to the file of its command. */
 export async function installPackage(folder: string): Promise<string> {
-  // The command builds itself.
-  await run(process.execPath, [join(root, 'bin/whitewater.mjs'), '--version'], { cwd: root });
-  await extractPackage(folder);
-  await mkdir(join(folder, 'node_modules'));
-  await rename(join(folder, 'package'), join(folder, 'node_modules/whitewater'));
-  // The only dependency that is not in the bundle. npm would download it.
-  await linkFolder(join(root, 'node_modules/classic-level'), join(folder, 'node_modules/classic-level'));
+  await installWithoutLevel(folder);
+  await linkPackages('optionalDependencies', folder);
   return join(folder, 'node_modules/whitewater/bin/whitewater.mjs');
 }

@@ -1,6 +1,6 @@
 import { type ChildProcess, fork, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { cp, mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
@@ -10,7 +10,7 @@ import { checkHistory, DEFAULT_SEARCH_LIMITS } from '../../../src/check/lineariz
 import type { NodeStatus } from '../../../src/server/node/node-status.ts';
 import { eventually } from '../../support/eventually.ts';
 import { reservePorts } from '../../support/free-ports.ts';
-import { installPackage } from '../../support/installed-package.ts';
+import { installPackage, installWithoutLevel } from '../../support/installed-package.ts';
 import { isPosix } from '../../support/platform.ts';
 import { runClients } from './appending-clients.ts';
 
@@ -25,9 +25,7 @@ beforeAll(async () => {
   serverFolder = await mkdtemp(join(tmpdir(), 'whitewater-servers-'));
   clientFolder = await mkdtemp(join(tmpdir(), 'whitewater-clients-'));
   command = await installPackage(serverFolder);
-  await cp(join(serverFolder, 'node_modules/whitewater'), join(clientFolder, 'node_modules/whitewater'), {
-    recursive: true,
-  });
+  await installWithoutLevel(clientFolder);
 });
 afterAll(() => Promise.all([serverFolder, clientFolder].map((folder) => rm(folder, { recursive: true }))));
 
@@ -118,7 +116,7 @@ function expectEachAppendOnce(history: readonly HistoryOperation[]): void {
 
 it.each([
   ['import', 3, 'clients.mjs', "import * as library from 'whitewater';"],
-  ['require', 1, 'clients.cjs', "const library = require('whitewater');"],
+  ['require', 1, 'clients.cjs', "const library = require('whitewater/client');"],
 ])(
   '16 clients by %s append once and read linearizably while leaders are killed and %i of 3 members are replaced',
   async (_way, replaced, file, head) => {
