@@ -1,18 +1,15 @@
 import type { Locator, Page } from 'playwright-core';
 import { expect, it } from 'vitest';
 import { openPage } from '../support/browser.ts';
-import { openPlayground } from '../support/playground.ts';
+import { openPausedPlayground } from '../support/playground.ts';
 import { findViolations, measureScreen, settle } from '../support/screen-checks.ts';
 
 const viewport = { width: 390, height: 664 };
 
 /** Opens a run of 2 s whose first leader is killed after 1 s. Returns the mark of that node. */
 async function openFailover(): Promise<{ readonly page: Page; readonly killed: Locator }> {
-  const { page } = await openPlayground({ viewport });
+  const { page } = await openPausedPlayground({ viewport });
   const leader = await page.evaluate(async () => {
-    await whitewater.pause();
-    await whitewater.reset({ seed: 77 });
-    await whitewater.pause();
     await whitewater.advanceTo(1_000);
     const { leader: first = '' } = await whitewater.status();
     await whitewater.kill(first);
@@ -108,7 +105,7 @@ it('the sheet of a phone opens and closes by finger and by keyboard, and leaves 
 });
 
 it('the leader keeps its crown among 25 nodes on a phone, where no node has a label', async () => {
-  const { page } = await openPlayground({ viewport });
+  const { page } = await openPausedPlayground({ viewport });
   await page.evaluate(async () => {
     await whitewater.reset({ seed: 77, nodes: 25 });
     await whitewater.pause();

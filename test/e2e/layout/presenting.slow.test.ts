@@ -2,7 +2,14 @@ import type { Page } from 'playwright-core';
 import { expect, it } from 'vitest';
 import { encodeLink } from '../../../src/cluster/run/run-link.ts';
 import { newClusterConfig, RUN_VERSION } from '../../../src/timeline/run/run.ts';
-import { getEvents, getStatus, openPlayground, runCommand, waitForStatus } from '../support/playground.ts';
+import {
+  getEvents,
+  getStatus,
+  openPausedPlayground,
+  openPlayground,
+  runCommand,
+  waitForStatus,
+} from '../support/playground.ts';
 
 const viewport = { width: 1280, height: 720 };
 
@@ -23,7 +30,7 @@ async function click(page: Page, key: string): Promise<number> {
 }
 
 it('presents in large type until Escape, also after a reload', async () => {
-  const { page } = await openPlayground({ viewport });
+  const { page } = await openPausedPlayground({ viewport });
   await page.getByRole('button', { name: 'More', exact: true }).click();
   await page.getByRole('menuitem', { name: 'Present' }).click();
   await page.reload();

@@ -9,7 +9,7 @@ import {
   getEvents,
   getRun,
   getStatus,
-  openPlayground,
+  openPausedPlayground,
   openShare,
   playUntil,
   runCommand,
@@ -37,9 +37,8 @@ describe('The screen', () => {
   let opened: OpenedPage;
   let page: Page;
   beforeEach(async () => {
-    opened = await openPlayground({ viewport: wide });
+    opened = await openPausedPlayground({ viewport: wide });
     ({ page } = opened);
-    await stopClock(page);
     await playUntil(page, (now) => now.leader !== undefined, 'a node leads');
   });
   afterEach(() => {
@@ -245,7 +244,6 @@ describe('The screen', () => {
 
   it('removes the highlight of a link together with its menu', async () => {
     // A message on the link would be chosen instead of it. There is none at the start of a run.
-    await stopClock(page);
     await page.evaluate(() => whitewater.reset());
     await expect.poll(() => page.locator('.clock-time').textContent()).toMatch(/^0.000/);
     const [from, to] = [await findCenter(page, 'n1'), await findCenter(page, 'n2')];

@@ -4,6 +4,7 @@ import { encodeStory } from '../../../src/cluster/run/run-link.ts';
 import { openPage } from '../support/browser.ts';
 import { getEvents, getRun, openPlayground, readLink, runCommand, waitForStatus } from '../support/playground.ts';
 
+const reducedMotion = 'reduce';
 const TASK = 'Crown <b>two</b> nodes.';
 const FILE = `title: Homework
 summary: ${TASK}
@@ -32,9 +33,12 @@ async function startFromLadder(page: Page, title: string): Promise<Locator> {
 }
 
 it('keeps the task, the solution and the moves in a link, which opens at the winning moment', async () => {
-  const teacher = await openPlayground({ path: `#${await encodeStory(FILE)}` });
+  const teacher = await openPlayground({ reducedMotion, path: `#${await encodeStory(FILE)}` });
   await waitForStart(teacher.page);
-  const { page, pageErrors } = await openPlayground({ path: new URL(await readLink(teacher.page)).hash });
+  const { page, pageErrors } = await openPlayground({
+    reducedMotion,
+    path: new URL(await readLink(teacher.page)).hash,
+  });
   await teacher.page.close();
   const card = await waitForStart(page);
   await card.getByText(TASK).waitFor();
@@ -47,7 +51,7 @@ it('keeps the task, the solution and the moves in a link, which opens at the win
   const frame = await openPage({ path: `?embed${hash}` });
   await frame.page.getByText(TASK).waitFor();
   expect(await frame.page.getByRole('link', { name: 'Open in Whitewater' }).getAttribute('href')).toContain(hash);
-  const fresh = await openPlayground({ path: hash });
+  const fresh = await openPlayground({ reducedMotion, path: hash });
   await fresh.page.getByText('Solved in this link in 1 move.').waitFor();
   for (const shown of [page, fresh.page]) {
     await shown.locator('.clock-time', { hasText: (wonUs / 1e6).toFixed(3) }).waitFor();
@@ -56,7 +60,7 @@ it('keeps the task, the solution and the moves in a link, which opens at the win
 });
 
 it('takes moves back, survives a reload unchanged, and does not count another cluster', async () => {
-  const { page, pageErrors } = await openPlayground({ path: `#${await encodeStory(FILE)}` });
+  const { page, pageErrors } = await openPlayground({ reducedMotion, path: `#${await encodeStory(FILE)}` });
   const card = await waitForStart(page);
   await runCommand(page, 'isolate 5');
   await card.getByText('1 move').waitFor();
@@ -82,7 +86,7 @@ it('takes moves back, survives a reload unchanged, and does not count another cl
 });
 
 it('judges a branch by its own moves', async () => {
-  const { page } = await openPlayground({ path: `#${await encodeStory(FILE)}` });
+  const { page } = await openPlayground({ reducedMotion, path: `#${await encodeStory(FILE)}` });
   const card = await waitForStart(page);
   await runCommand(page, 'x=1');
   await waitForStatus(page, 'x is written', ({ nodes }) => nodes.every(({ store }) => store['x'] === '1'));
@@ -96,7 +100,7 @@ it('judges a branch by its own moves', async () => {
 });
 
 it('saves the result on a phone, and leads to the next challenge', async () => {
-  const { page } = await openPlayground({ viewport: { width: 390, height: 844 } });
+  const { page } = await openPlayground({ reducedMotion, viewport: { width: 390, height: 844 } });
   const card = await startFromLadder(page, 'No leader');
   await page.evaluate(async () => {
     for (const node of ['n2', 'n3', 'n1']) await whitewater.kill(node);
@@ -112,7 +116,7 @@ it('saves the result on a phone, and leads to the next challenge', async () => {
 });
 
 it('has the card and the logs above the clock on an upright tablet', async () => {
-  const { page } = await openPlayground({ viewport: { width: 820, height: 1100 } });
+  const { page } = await openPlayground({ reducedMotion, viewport: { width: 820, height: 1100 } });
   const card = await startFromLadder(page, 'No leader');
   const clockTop = (await page.locator('.time').boundingBox())?.y ?? NaN;
   for (const part of [card, page.locator('.log-row').nth(4)]) {
@@ -122,7 +126,7 @@ it('has the card and the logs above the clock on an upright tablet', async () =>
 });
 
 it('plays a solution past a violated invariant, and saves no result for it', async () => {
-  const { page } = await openPlayground();
+  const { page } = await openPlayground({ reducedMotion });
   const card = await startFromLadder(page, 'Break Raft');
   await card.getByRole('button', { name: 'Watch the solution' }).click();
   await card.getByText('The solution takes').waitFor();

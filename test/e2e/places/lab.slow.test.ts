@@ -1,9 +1,10 @@
 import { readFile } from 'node:fs/promises';
 import { expect, it } from 'vitest';
-import { getRun, getStatus, openPlayground } from '../support/playground.ts';
+import { getRun, getStatus, openPausedPlayground } from '../support/playground.ts';
+import { settle } from '../support/screen-checks.ts';
 
 it('plots how long there is no leader after a crash, and opens a run that shows one', async () => {
-  const { page, consoleErrors, pageErrors } = await openPlayground({
+  const { page, consoleErrors, pageErrors } = await openPausedPlayground({
     path: '?lab=timeouts&nodes=3&latency=0.5&sync=0.2&timeout=100-200',
     viewport: { width: 1440, height: 900 },
   });
@@ -21,7 +22,7 @@ it('plots how long there is no leader after a crash, and opens a run that shows 
 });
 
 it('moves the focus from Stop to Measure, and keeps it there', async () => {
-  const { page, consoleErrors, pageErrors } = await openPlayground({
+  const { page, consoleErrors, pageErrors } = await openPausedPlayground({
     path: '?lab=size&nodes=5&latency=0.5&sync=0.2',
     viewport: { width: 1440, height: 900 },
   });
@@ -35,7 +36,7 @@ it('moves the focus from Stop to Measure, and keeps it there', async () => {
 });
 
 it('measures the settings of the cluster when it is opened from its timeouts', async () => {
-  const { page } = await openPlayground({ viewport: { width: 1366, height: 640 } });
+  const { page } = await openPausedPlayground({ viewport: { width: 1366, height: 640 } });
   const timing = { electionTimeoutMs: { min: 1_000, max: 2_000 }, heartbeatMs: 100 };
   await page.evaluate((all) => whitewater.act({ type: 'set-timing', nodes: undefined, ...all }), timing);
   await page.getByRole('button', { name: 'Search' }).click();
@@ -55,7 +56,9 @@ it('measures the settings of the cluster when it is opened from its timeouts', a
 });
 
 it('takes regions and a lease from the address, and keeps them for the tables of regions', async () => {
-  const { page, pageErrors } = await openPlayground({ path: '?lab=timeouts&regions=continent&lease=900&sync=slow' });
+  const { page, pageErrors } = await openPausedPlayground({
+    path: '?lab=timeouts&regions=continent&lease=900&sync=slow',
+  });
   await page.getByText('The address has no valid value for sync').waitFor();
   await page
     .getByRole('region', { name: 'Needless elections' })
@@ -74,7 +77,7 @@ it('takes regions and a lease from the address, and keeps them for the tables of
 });
 
 it('dims the results while the form has other settings', async () => {
-  const { page } = await openPlayground({ path: '?lab=size&nodes=3&latency=0.5&sync=0.2' });
+  const { page } = await openPausedPlayground({ path: '?lab=size&nodes=3&latency=0.5&sync=0.2' });
   const note = page.getByText('These results are for the earlier settings.');
   await page.getByLabel('Disk sync (ms)').fill('5');
   await note.waitFor();
@@ -85,7 +88,7 @@ it('dims the results while the form has other settings', async () => {
 });
 
 it('shares a link to the measurement and its data, and stays in the lab', async () => {
-  const { page } = await openPlayground({ path: '?from=mail&lab=pre-vote&nodes=3&latency=2&sync=1' });
+  const { page } = await openPausedPlayground({ path: '?from=mail&lab=pre-vote&nodes=3&latency=2&sync=1' });
   await page.getByRole('region', { name: 'Results' }).waitFor();
   await page.getByRole('button', { name: 'Share and export' }).click();
   const dialog = page.getByRole('dialog', { name: 'Share this measurement' });
@@ -98,7 +101,7 @@ it('shares a link to the measurement and its data, and stays in the lab', async 
 });
 
 it('takes the regions of the map, and starts its own there', async () => {
-  const { page, pageErrors } = await openPlayground({ viewport: { width: 1366, height: 650 } });
+  const { page, pageErrors } = await openPausedPlayground({ viewport: { width: 1366, height: 650 } });
   await page.getByRole('radio', { name: 'Map' }).click();
   await page.getByRole('button', { name: 'Five nodes in three regions' }).click();
   await page.getByRole('tabpanel', { name: 'Latency' }).waitFor();
@@ -118,13 +121,14 @@ it('takes the regions of the map, and starts its own there', async () => {
   expect(pageErrors).toEqual([]);
 });
 
-it.each([
-  [1366, 650],
-  [820, 1100],
-  [390, 664],
-])('shows the first plot with its axis in a window of %i by %i', async (width, height) => {
-  const { page } = await openPlayground({ path: '#/lab', viewport: { width, height } });
+it('shows the first plot with its axis on a phone, a tablet and a laptop', async () => {
+  const phone = { width: 390, height: 664 };
+  const { page } = await openPausedPlayground({ path: '#/lab', viewport: phone });
   const title = page.getByText('virtual ms from the crash to the next leader');
-  await expect.poll(() => title.evaluate((text) => text.getBoundingClientRect().bottom)).toBeLessThan(height);
-  expect(await page.evaluate(() => document.documentElement.scrollWidth)).toBe(width);
+  for (const { width, height } of [phone, { width: 820, height: 1100 }, { width: 1366, height: 650 }]) {
+    await page.setViewportSize({ width, height });
+    await settle(page);
+    await expect.poll(() => title.evaluate((text) => text.getBoundingClientRect().bottom)).toBeLessThan(height);
+    expect(await page.evaluate(() => document.documentElement.scrollWidth)).toBe(width);
+  }
 });

@@ -2,6 +2,7 @@ import type { Page } from 'playwright-core';
 import { afterEach, describe, expect, it } from 'vitest';
 import { decodeStory, encodeStory } from '../../../src/cluster/run/run-link.ts';
 import { course, ladder } from '../../../src/learn/library.ts';
+import { scaled } from '../../support/scale.ts';
 import { type OpenedPage, openPage, type OpenPageOptions } from '../support/browser.ts';
 import { getStatus, waitForStatus } from '../support/playground.ts';
 import { findViolations, settle } from '../support/screen-checks.ts';
@@ -25,7 +26,7 @@ afterEach(() => {
 });
 
 async function open(path: string, options: OpenPageOptions = {}): Promise<Page> {
-  const opened = await openPage({ path, ...options });
+  const opened = await openPage({ path, reducedMotion: 'reduce', ...options });
   pages.push(opened);
   return opened.page;
 }
@@ -72,15 +73,18 @@ describe('the course', () => {
     expect(await story.getAttribute('data-step')).toBe('2');
   });
 
+  const chapterIds = course.flatMap(({ chapters }) => chapters.map(({ id }) => id));
+  const lastIds = chapterIds.slice(-scaled(chapterIds.length));
+
   it.each([
-    ['a projector', '?present', { width: 1280, height: 720 }],
-    ['a laptop', '', { width: 1366, height: 650 }],
-    ['a phone', '', { width: 390, height: 664 }],
+    ['a projector', '?present', { width: 1280, height: 720 }, lastIds],
+    ['a laptop', '', { width: 1366, height: 650 }, lastIds],
+    ['a phone', '', { width: 390, height: 664 }, chapterIds],
   ])(
     'goes to Build by Page Down alone, and no step scrolls or moves its answers on %s',
     { tags: ['slow'] },
-    async (_, search, viewport) => {
-      const page = await open(`${search}#/learn/the-problem`, { viewport });
+    async (_, search, viewport, ids) => {
+      const page = await open(`${search}#/learn/${ids[0]}`, { viewport });
       await waitForStep(page, 1);
       await settle(page);
       const seen = new Set<string>();
@@ -110,14 +114,14 @@ describe('the course', () => {
         await page.keyboard.press('PageDown');
         await page.locator('.story[aria-busy=false], [aria-current=page]:text("Build")').waitFor({ state: 'attached' });
       }
-      expect([...seen]).toEqual(course.flatMap(({ chapters }) => chapters.map(({ id }) => id)));
+      expect([...seen]).toEqual(ids);
       expect(faults).toEqual([]);
     },
   );
 
   it('has two majorities that mouse, finger and keys move, and that always share a server', async () => {
     const initScript = `localStorage.setItem('whitewater.chapter.the-problem', '{"step":6,"answers":{},"isDone":false}')`;
-    const page = await open('#/learn/the-problem', { initScript, reducedMotion: 'reduce' });
+    const page = await open('#/learn/the-problem', { initScript });
     const [first, second] = [page.getByRole('slider').first(), page.getByRole('slider').last()];
     const readShared = () => page.getByRole('figure', { name: 'Two majorities' }).getByRole('status').innerText();
     await expect.poll(readShared).toBe('B and C are in both.');

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { openPlayground, waitForStatus } from '../support/playground.ts';
+import { openPausedPlayground, waitForStatus } from '../support/playground.ts';
 
 /** Two lines of etcd 3.5, with IDs and times of no real cluster. */
 const log = [
@@ -8,7 +8,7 @@ const log = [
 ].join('\n');
 
 it('explains the logs of another system that are dropped on the page', async () => {
-  const { page, consoleErrors, pageErrors } = await openPlayground();
+  const { page, consoleErrors, pageErrors } = await openPausedPlayground();
   const dropped = await page.evaluateHandle((text) => {
     const transfer = new DataTransfer();
     transfer.items.add(new File([Uint16Array.from(`\uFEFF${text}`, (character) => character.charCodeAt(0))], 'n1.log'));
@@ -32,7 +32,7 @@ it('explains the logs of another system that are dropped on the page', async () 
 });
 
 it('shows one of several Raft groups on the stage', async () => {
-  const { page, consoleErrors, pageErrors } = await openPlayground();
+  const { page, consoleErrors, pageErrors } = await openPausedPlayground();
   const elect = (group: string, term: number): readonly string[] =>
     [
       `Sending out voteRequest {term:${term} lastTerm:1 lastIndex:2 candidate:fjFyEjc1 reply:}`,

@@ -2,11 +2,11 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { playStory } from '../../../src/learn/stories/play-story.ts';
 import { parseStory } from '../../../src/learn/stories/story.ts';
 import type { OpenedPage } from '../support/browser.ts';
-import { getRun, openPlayground, openShare, saveShared } from '../support/playground.ts';
+import { getRun, openPausedPlayground, openShare, saveShared } from '../support/playground.ts';
 
 let opened: OpenedPage;
 beforeEach(async () => {
-  opened = await openPlayground({ viewport: { width: 1280, height: 720 } });
+  opened = await openPausedPlayground({ viewport: { width: 1280, height: 720 } });
 });
 afterEach(() => {
   expect([...opened.consoleErrors, ...opened.pageErrors]).toEqual([]);

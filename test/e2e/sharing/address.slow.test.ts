@@ -2,7 +2,7 @@ import type { Page } from 'playwright-core';
 import { expect, it } from 'vitest';
 import { encodeLink } from '../../../src/cluster/run/run-link.ts';
 import { newClusterConfig, type Run } from '../../../src/timeline/run/run.ts';
-import { getRun, openPlayground, runCommand, stopClock } from '../support/playground.ts';
+import { getRun, openPausedPlayground, openPlayground, runCommand } from '../support/playground.ts';
 
 const run: Run = {
   format: 'whitewater-run',
@@ -43,8 +43,7 @@ it('a shared link stays in the address, also after a reload, until its visitor a
 });
 
 it('Back closes a dialog, and takes no extra press after a dialog was closed otherwise', async () => {
-  const { page, pageErrors } = await openPlayground({ path: '#/inspect' });
-  await stopClock(page);
+  const { page, pageErrors } = await openPausedPlayground({ path: '#/inspect' });
   await goTo(page, 'Play');
   const dialog = page.getByRole('dialog');
   const goBack = (): Promise<void> => page.evaluate(() => history.back());

@@ -21,7 +21,7 @@ afterEach(() => {
 });
 
 async function open(options: OpenPageOptions, opening = openPage): Promise<OpenedPage> {
-  const opened = await opening(options);
+  const opened = await opening({ reducedMotion: 'reduce', ...options });
   pages.push(opened);
   return opened;
 }

@@ -2,11 +2,11 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { formatNames } from '../../../src/timeline/export/formats.ts';
 import { parseRun } from '../../../src/timeline/input/run-file.ts';
 import type { OpenedPage } from '../support/browser.ts';
-import { getEvents, getRun, openPlayground, openShare, saveExport, saveShared } from '../support/playground.ts';
+import { getEvents, getRun, openPausedPlayground, openShare, saveExport, saveShared } from '../support/playground.ts';
 
 let opened: OpenedPage;
 beforeEach(async () => {
-  opened = await openPlayground({ viewport: { width: 1366, height: 768 } });
+  opened = await openPausedPlayground({ viewport: { width: 1366, height: 768 } });
   await opened.page.evaluate(async () => {
     await whitewater.reset({ nodes: 9, seed: 3 });
     await whitewater.pause();

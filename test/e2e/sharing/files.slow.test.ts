@@ -6,12 +6,12 @@ import { exportTimeline } from '../../../src/timeline/export/formats.ts';
 import { defaultRunConfig } from '../../../src/timeline/run/run.ts';
 import { Timeline } from '../../../src/timeline/timeline.ts';
 import type { OpenedPage } from '../support/browser.ts';
-import { getEvents, getRun, getStatus, openPlayground } from '../support/playground.ts';
+import { getEvents, getRun, getStatus, openPausedPlayground } from '../support/playground.ts';
 
 let opened: OpenedPage;
 let page: Page;
 beforeEach(async () => {
-  opened = await openPlayground();
+  opened = await openPausedPlayground();
   ({ page } = opened);
 });
 afterEach(async () => {
@@ -38,6 +38,7 @@ describe('A dropped file', () => {
     const run = { format: 'whitewater-run', version: 2, seed: 9, config: defaultRunConfig, actions: [] } as const;
     timeline.append(playRun({ ...run, untilUs: 20_000_000 }));
     const text = [...exportTimeline(timeline, { format: 'ndjson', seed: 9 })].map((piece) => piece.text).join('');
+    await page.evaluate(() => whitewater.play());
     const { seed } = await getRun(page);
     await page.getByRole('link', { name: 'Learn' }).click();
     await drop('saved.ndjson', text);
@@ -75,17 +76,19 @@ describe('A dropped file', () => {
     expect(await page.getByText(/^From [\d.]+ s to/).textContent()).not.toContain('leader');
   });
 
-  it.each([
-    ['wrapped', '+----------+---\n-+\n| ENDPOINT | ID\n |\n'],
-    ['cropped', '+----------+---\r\n| ENDPOINT | ID\r\n'],
-  ])('with a %s table is refused for that reason', async (_, table) => {
-    await drop('status.txt', table);
-    expect(
-      await page
-        .getByText(/^status\.txt/)
-        .first()
-        .textContent(),
-    ).toContain('rows are wrapped or cut off');
+  it('with a wrapped or cropped table is refused for that reason', async () => {
+    for (const [name, table] of [
+      ['wrapped.txt', '+----------+---\n-+\n| ENDPOINT | ID\n |\n'],
+      ['cropped.txt', '+----------+---\r\n| ENDPOINT | ID\r\n'],
+    ] as const) {
+      await drop(name, table);
+      expect(
+        await page
+          .getByText(new RegExp(`^${name}`))
+          .first()
+          .textContent(),
+      ).toContain('rows are wrapped or cut off');
+    }
   });
 
   it('that is damaged is named with its first wrong line, and changes nothing', async () => {

@@ -4,6 +4,7 @@ import { defaultRunConfig } from '../../../src/timeline/run/run.ts';
 import { type OpenedPage, openPage } from '../support/browser.ts';
 import {
   getRun,
+  openPausedPlayground,
   openPlayground,
   openShare,
   playUntil,
@@ -73,7 +74,7 @@ describe('A copied link', () => {
   });
 
   it('is selected in its field if the browser has no clipboard', async () => {
-    const { page } = await open(openPlayground());
+    const { page } = await open(openPausedPlayground());
     await page.evaluate(() => Object.defineProperty(navigator, 'clipboard', { value: undefined }));
     await page.evaluate(() => void Object.assign(document, { execCommand: () => false }));
     const dialog = await openShare(page, 'Link');

@@ -3,22 +3,13 @@ import type { Page } from 'playwright-core';
 import UPNG from 'upng-js';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import type { OpenedPage } from '../support/browser.ts';
-import {
-  getStatus,
-  openPlayground,
-  openShare,
-  playUntil,
-  saveShared,
-  stopClock,
-  writeKey,
-} from '../support/playground.ts';
+import { getStatus, openPausedPlayground, openShare, playUntil, saveShared, writeKey } from '../support/playground.ts';
 
 let opened: OpenedPage;
 let page: Page;
 beforeEach(async () => {
-  opened = await openPlayground({ viewport: { width: 1024, height: 768 } });
+  opened = await openPausedPlayground({ viewport: { width: 1024, height: 768 }, reducedMotion: 'no-preference' });
   ({ page } = opened);
-  await stopClock(page);
   await playUntil(page, ({ leader }) => leader !== undefined, 'there is a leader');
   await writeKey(page, 'x', '5');
 });
@@ -57,20 +48,16 @@ function readGround(theme: string): Promise<readonly number[]> {
 
 describe('A saved picture', () => {
   it('is an SVG with all names, a caption and its typeface, which needs neither style sheets nor new kinds of colours', async () => {
+    const headline = await page.locator('.headline h2').textContent();
     for (const subject of ['Stage', 'Logs', 'Diagram']) {
       const svg = (await savePicture(subject, 'SVG')).toString();
       const { error, texts } = await parseSvg(svg);
       expect(error).toBeUndefined();
+      expect(texts).toEqual(expect.arrayContaining(subject === 'Stage' ? [headline] : []));
       for (const part of ['n1', 'n5', 'Virtual time', 'seed 77']) expect(texts.join()).toContain(part);
       expect(svg).toMatch(/@font-face\{font-family:"Inter Variable"[^}]*src:url\(data:font\/woff2;base64,d09GMg/);
       expect(svg.replaceAll(/base64,[^)]*/g, '')).not.toMatch(/var\(|oklch|oklab|color\(|class=|style=|system-ui/);
     }
-  });
-
-  it('of the stage has the headline of the screen', async () => {
-    const headline = await page.locator('.headline h2').textContent();
-    const { texts } = await parseSvg((await savePicture('SVG')).toString());
-    expect(texts).toContain(headline);
   });
 
   it('of the logs has whole keys and values as text, and keeps the entries of a dead node committed', async () => {
@@ -111,7 +98,7 @@ describe('A saved picture', () => {
     expect([gif.width, gif.height]).toEqual([880, 572]);
     expect(gif.frames.length).toBe(11);
     const [first, last] = [0, 10].map((frame) => decodeFrame(source, frame, gif).data);
-    expect(first).not.toEqual(last);
+    expect(first?.some((byte, place) => byte !== last?.[place])).toBe(true);
   });
 
   it('is refused in the dialog as an animation that would be too long', async () => {

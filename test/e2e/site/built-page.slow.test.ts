@@ -1,40 +1,28 @@
 import { describe, expect, it } from 'vitest';
-import { openPlayground, playUntil, stopClock } from '../support/playground.ts';
+import { openPausedPlayground, playUntil } from '../support/playground.ts';
+import { settle } from '../support/screen-checks.ts';
 
 describe('The built page', () => {
-  it.each([
-    [1440, 900],
-    [1024, 768],
-    [390, 844],
-  ])(
-    'fits a %i x %i screen in light and dark mode without sideways scrolling and without errors',
-    async (width, height) => {
-      for (const colorScheme of ['light', 'dark'] as const) {
-        const { page, context, consoleErrors, pageErrors } = await openPlayground({
-          viewport: { width, height },
-          colorScheme,
-        });
-        await stopClock(page);
-        await playUntil(page, (now) => now.leader !== undefined, 'a node leads');
-        await page.evaluate(() =>
-          whitewater.split([
-            ['n1', 'n2'],
-            ['n3', 'n4', 'n5'],
-          ]),
-        );
-        const overflowPx = await page.evaluate(
-          () => document.documentElement.scrollWidth - document.documentElement.clientWidth,
-        );
-        expect(overflowPx).toBe(0);
-        expect(await page.evaluate(() => document.documentElement.scrollHeight <= innerHeight)).toBe(true);
-        expect([...consoleErrors, ...pageErrors]).toEqual([]);
-        await context.close();
+  it('starts on a dark phone, and fits it and larger screens without scrolling and without errors', async () => {
+    const phone = { width: 390, height: 844 };
+    const { page, consoleErrors, pageErrors } = await openPausedPlayground({ viewport: phone, colorScheme: 'dark' });
+    await playUntil(page, (now) => now.leader !== undefined, 'a node leads');
+    await page.evaluate(() => whitewater.split([['n1', 'n2']]));
+    for (const colorScheme of ['dark', 'light'] as const) {
+      await page.emulateMedia({ colorScheme });
+      for (const size of [phone, { width: 1024, height: 768 }, { width: 1440, height: 900 }]) {
+        await page.setViewportSize(size);
+        await settle(page);
+        expect(
+          await page.locator('html').evaluate((root) => ({ width: root.scrollWidth, height: root.scrollHeight })),
+        ).toEqual(size);
       }
-    },
-  );
+    }
+    expect([...consoleErrors, ...pageErrors]).toEqual([]);
+  });
 
   it('sets a Content-Security-Policy for itself that allows no inline script and no eval', async () => {
-    const { page } = await openPlayground();
+    const { page } = await openPausedPlayground();
     const policy = await page.locator('meta[http-equiv=Content-Security-Policy]').getAttribute('content');
     const scripts = (policy ?? '').split(';').find((directive) => directive.trim().startsWith('script-src'));
     expect(scripts).toBeDefined();

@@ -8,6 +8,7 @@ import { createPageHandler } from '../../../src/server/api/page.ts';
 import { findBrokenLinks, listPaths } from '../../docs/broken-links.ts';
 import { installPackage } from '../../support/installed-package.ts';
 import { openPage } from '../support/browser.ts';
+import { openPausedPlayground } from '../support/playground.ts';
 
 const folder = await mkdtemp(join(tmpdir(), 'whitewater-manual-'));
 const installed = join(folder, 'node_modules/whitewater');
@@ -96,7 +97,7 @@ it.each(['licence', 'license'])('the search finds the licences by the word “%s
 });
 
 it('each place opens its guide in a new tab', async () => {
-  const { page } = await openPage({ path: site });
+  const { page } = await openPausedPlayground({ path: site });
   const guides = { Play: 'play', Learn: 'learn', Build: 'exam', Lab: 'measure', Inspect: 'inspect' };
   for (const [name, guide] of Object.entries(guides)) {
     const address = `manual/guides/${guide}.html`;
@@ -110,7 +111,7 @@ it('each place opens its guide in a new tab', async () => {
 });
 
 it('Search loads the manual on demand, and a page follows the theme of the playground', async () => {
-  const { page } = await openPage({ path: site });
+  const { page } = await openPausedPlayground({ path: site });
   await page.getByRole('button', { name: 'Search' }).click();
   const loaded = await page.evaluate(() => performance.getEntriesByType('resource').map(({ name }) => name));
   expect(loaded.filter((url) => url.includes('manual'))).toEqual([]);

@@ -65,7 +65,7 @@ const faultyRun: Run = {
 };
 
 async function openElected(path: string, initScript = ''): ReturnType<typeof openPlayground> {
-  const opened = await openPlayground({ path, initScript });
+  const opened = await openPlayground({ path, initScript, reducedMotion: 'reduce' });
   await stopClock(opened.page);
   await playUntil(opened.page, ({ leader }) => leader !== undefined, 'a node leads');
   return opened;
@@ -163,7 +163,7 @@ describe('With blocked storage', () => {
       for (const node of nodes) await whitewater.revive(node);
     });
     await waitForKey(page);
-    expect(toPlainData(await getEvents(page))).toEqual(toPlainData(playRun(await getRun(page))));
+    expect(await getEvents(page)).toEqual(toPlainData(playRun(await getRun(page))));
     expect([...consoleErrors, ...pageErrors]).toEqual([]);
   });
 
@@ -191,7 +191,7 @@ describe('With blocked storage', () => {
       await whitewater.revive('n3');
     });
     await playUntil(page, ({ nodes }) => nodes[2]?.leader !== undefined, 'n3 follows the leader');
-    expect(toPlainData(await getEvents(page))).toEqual(toPlainData(playRun(await getRun(page))));
+    expect(await getEvents(page)).toEqual(toPlainData(playRun(await getRun(page))));
     await page.getByText(UNSAVED).filter({ visible: true }).first().waitFor();
     expect(await countStorageNotices(page)).toBe(1);
     expect(pageErrors).toEqual([]);

@@ -1,5 +1,6 @@
 import { expect, vi } from 'vitest';
 import { clickAt, type Driver, ENTER, typeKeys } from '../../support/browsers/driver.ts';
+import { WAIT_MS } from '../../support/eventually.ts';
 import { noteCaptions, type Visitor } from './tour-steps.ts';
 
 /** Firefox reports it as an error when it delays a ResizeObserver by a frame. */
@@ -40,7 +41,7 @@ export async function visit(driver: Driver, url: string): Promise<Visitor> {
       expect(point, `${selector} with ${String(words)}`).not.toBeNull();
       return point as [number, number];
     };
-    await clickAt(driver, ...(await vi.waitFor(locate, { timeout: 180_000, interval: 100 })));
+    await clickAt(driver, ...(await vi.waitFor(locate, { timeout: WAIT_MS, interval: 100 })));
   };
   await driver.open(url);
   await watch();

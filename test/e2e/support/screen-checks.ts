@@ -20,9 +20,12 @@ export async function settle(page: Page): Promise<void> {
 /** Returns what axe finds, one line for each element. */
 export async function findViolations(page: Page): Promise<readonly string[]> {
   await settle(page);
-  await page.evaluate(axe.source);
+  // Without the last statement, the value of the script would be sent back.
+  if (!(await page.evaluate(() => 'axe' in globalThis))) await page.evaluate(`${axe.source};undefined`);
   return page.evaluate(async () => {
-    const { violations } = await (globalThis as unknown as { axe: typeof axe }).axe.run();
+    const { violations } = await (globalThis as unknown as { axe: typeof axe }).axe.run({
+      resultTypes: ['violations'],
+    });
     return violations.flatMap(({ id, nodes }) =>
       nodes.map(({ target, failureSummary }) => `${id}: ${target.join()} ${failureSummary}`),
     );
@@ -99,9 +102,6 @@ export async function measureScreen(page: Page): Promise<ScreenFacts> {
       ...(one.boxes.some(({ left, right }) => left < 0 || right > innerWidth) ? [`${one.name} leaves the window`] : []),
       ...parts
         .slice(place + 1)
-        .filter(({ element }) => !element.contains(one.element) && !one.element.contains(element))
-        // Content scrolls below sticky names and heads.
-        .filter(({ element }) => stickyDepth(element) === stickyDepth(one.element))
         .filter(({ boxes }) =>
           // The box of a text is higher than its letters.
           boxes.some((a) =>
@@ -112,6 +112,9 @@ export async function measureScreen(page: Page): Promise<ScreenFacts> {
             ),
           ),
         )
+        .filter(({ element }) => !element.contains(one.element) && !one.element.contains(element))
+        // Content scrolls below sticky names and heads.
+        .filter(({ element }) => stickyDepth(element) === stickyDepth(one.element))
         .map(({ name }) => `${one.name} | ${name}`),
     ]);
     const isInWindow = ({ boxes }: { boxes: { top: number }[] }) => boxes.some(({ top }) => top < innerHeight);
