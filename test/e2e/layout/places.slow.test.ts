@@ -2,8 +2,7 @@ import type { Locator, Page } from 'playwright-core';
 import { describe, expect, it } from 'vitest';
 import { encodeLink } from '../../../src/cluster/run/run-link.ts';
 import { defaultRunConfig } from '../../../src/timeline/run/run.ts';
-import { findViolations } from '../support/screen-checks.ts';
-import { getStatus, openPlayground, playUntil, stopClock, writeKey } from '../support/playground.ts';
+import { getStatus, openPausedPlayground, playUntil, writeKey } from '../support/playground.ts';
 
 const windows = [
   { width: 1440, height: 900 },
@@ -52,7 +51,7 @@ const HEADER_PARTS = '.header :is(h1 svg, a, button, .header-title, .header-tagl
 
 describe('The places', () => {
   it('have addresses that Back, Forward and a reload follow', async () => {
-    const { page, consoleErrors, pageErrors } = await openPlayground();
+    const { page, consoleErrors, pageErrors } = await openPausedPlayground();
     await waitForPlace(page, 'Play');
     for (const place of ['Learn', 'Build', 'Lab', 'Inspect']) {
       await linkTo(page, place).click();
@@ -72,8 +71,7 @@ describe('The places', () => {
   });
 
   it('leave Play as it was: its cluster, its tab, a half-typed line and the size of its stage', async () => {
-    const { page, consoleErrors, pageErrors } = await openPlayground();
-    await stopClock(page);
+    const { page, consoleErrors, pageErrors } = await openPausedPlayground();
     await playUntil(page, ({ leader }) => leader !== undefined, 'a node leads');
     await page.getByRole('tab', { name: 'Timeline' }).click();
     const line = page.getByRole('combobox', { name: /^Command line/ });
@@ -92,7 +90,7 @@ describe('The places', () => {
   });
 
   it('leave a menu open that was opened while they loaded', async () => {
-    const { page } = await openPlayground();
+    const { page } = await openPausedPlayground();
     let release = (): void => undefined;
     const released = new Promise<void>((resolve) => (release = resolve));
     await page.route('**/inspect-page-*.js', (route) => released.then(() => route.continue()));
@@ -105,34 +103,18 @@ describe('The places', () => {
   });
 
   it('give way to Play for a part of it that is searched for, although it was never shown', async () => {
-    const { page } = await openPlayground({ path: '#/inspect' });
+    const { page } = await openPausedPlayground({ path: '#/inspect' });
     await page.getByRole('button', { name: 'Search' }).click();
     await page.getByRole('combobox', { name: /^Find an action/ }).fill('saved runs');
     await page.keyboard.press('Enter');
     await waitForPlace(page, 'Play');
     await page.getByRole('tab', { name: 'Runs', selected: true }).waitFor();
   });
-
-  it.each(['light', 'dark'] as const)(
-    'fit a phone and have no violation of accessibility in %s',
-    async (colorScheme) => {
-      const { page } = await openPlayground({ path: '#/learn', colorScheme });
-      for (const place of ['Learn', 'Lab', 'Inspect']) {
-        await linkTo(page, place).click();
-        await waitForPlace(page, place);
-        for (const size of [windows[1], windows[4]]) {
-          await page.setViewportSize(size);
-          await expect.poll(() => page.evaluate(() => document.body.scrollWidth)).toBe(size.width);
-          expect(await findViolations(page), `${place} at ${size.width}`).toEqual([]);
-        }
-      }
-    },
-  );
 });
 
 describe('The header', () => {
   it('says what the page is in every window that is wider than a phone', async () => {
-    const { page } = await openPlayground();
+    const { page } = await openPausedPlayground();
     await page.getByRole('banner').waitFor();
     for (const size of windows) {
       await page.setViewportSize(size);
@@ -142,7 +124,7 @@ describe('The header', () => {
   });
 
   it('has room for a long name, broken rules and the way back, when a link is pasted in another place', async () => {
-    const { page } = await openPlayground({ path: '#/learn' });
+    const { page } = await openPausedPlayground({ path: '#/learn' });
     const config = { ...defaultRunConfig, sabotages: ['figure-8', 'half-is-majority'] } as const;
     const run = { format: 'whitewater-run', version: 2, seed: 9, config, actions: [], untilUs: 0 } as const;
     const link = await encodeLink(run, { name: 'Why counting copies is not enough, with a name that goes on' });
@@ -160,7 +142,7 @@ describe('The header', () => {
   });
 
   it('remembers the theme that is chosen by keyboard, and can follow the system again', async () => {
-    const { page } = await openPlayground({ colorScheme: 'light' });
+    const { page } = await openPausedPlayground({ colorScheme: 'light' });
     const more = page.getByRole('banner').getByRole('button', { name: 'More' });
     const choose = async (name: string): Promise<void> => {
       await more.press('Enter');
@@ -179,8 +161,7 @@ describe('The header', () => {
 });
 
 it('Notices cover no part of Play and no button of the header', async () => {
-  const { page } = await openPlayground();
-  await stopClock(page);
+  const { page } = await openPausedPlayground();
   await playUntil(page, ({ leader }) => leader !== undefined, 'a node leads');
   for (const name of ['one.json', 'two.json', 'three.json', 'four.json']) {
     await page.getByLabel('Open file').setInputFiles({ name, mimeType: 'application/json', buffer: Buffer.from('{') });

@@ -1,9 +1,20 @@
 import { join } from 'node:path';
 import type { Page } from 'playwright-core';
 import { expect, it } from 'vitest';
+import { findEtcd } from '../../../scripts/programs/etcd.mjs';
+import { startCluster } from '../../cli/run-whitewater.ts';
+import { scaled } from '../../support/scale.ts';
 import { openPage } from '../support/browser.ts';
-import { openPlayground, playUntil, stopClock, writeKey } from '../support/playground.ts';
-import { measureScreen } from '../support/screen-checks.ts';
+import {
+  openPausedPlayground,
+  playUntil,
+  runCommand,
+  stopClock,
+  waitForAllParts,
+  waitForStatus,
+  writeKey,
+} from '../support/playground.ts';
+import { findViolations, measureScreen } from '../support/screen-checks.ts';
 
 /** The sizes of a browser's viewport on four screens. */
 const windows = {
@@ -40,12 +51,123 @@ async function expectToFit(page: Page, name: string, unscrolled: readonly string
   }
 }
 
+/** The first and the second pair each have both themes, and a wide and a narrow window. */
+const views = [
+  [1366, 768, 'light'],
+  [390, 844, 'dark'],
+  [1440, 900, 'dark'],
+  [390, 844, 'light'],
+  // 1366 x 768 at a zoom of 150 %.
+  [911, 512, 'light'],
+] as const;
+
+/** Measures the page in each view. A scan of axe is costly, so it takes `count` views from `first` on, and all only in a soak run. */
+async function expectAccessible(page: Page, name: string, first: number, count = 2): Promise<void> {
+  const scanned = [...views.slice(first), ...views.slice(0, first)].slice(0, Math.max(count, scaled(views.length)));
+  for (const view of views) {
+    const [width, height, colorScheme] = view;
+    const where = `${name} at ${view.join(', ')}`;
+    await page.setViewportSize({ width, height });
+    expect.soft(await findFaults(page, true), where).toEqual([]);
+    if (!scanned.includes(view)) continue;
+    await setTheme(page, colorScheme);
+    expect.soft(await findViolations(page), where).toEqual([]);
+  }
+  await setTheme(page, 'light');
+}
+
+async function setTheme(page: Page, colorScheme: 'light' | 'dark'): Promise<void> {
+  await page.emulateMedia({ colorScheme });
+  await page.locator(`html[data-theme=${colorScheme}]`).waitFor();
+}
+
 const viewport = windows.laptop;
-// Nodes then take their new places at once.
-const reducedMotion = 'reduce';
+
+const advanceBy = (page: Page, ms: number) =>
+  page.evaluate(async (by) => whitewater.advanceTo((await whitewater.status()).clock.nowUs / 1_000 + by), ms);
+
+/** One run through the states that a person sees. Each step ends when the headline shows its state. */
+const states: Readonly<Record<string, (page: Page) => Promise<string | RegExp>>> = {
+  'at the start': async (page) => {
+    await page.evaluate(() => whitewater.reset({ seed: 77 }));
+    await stopClock(page);
+    await playUntil(page, ({ leader }) => leader !== undefined, 'a node leads');
+    return /is the leader/;
+  },
+  'in a partition': async (page) => {
+    await page.evaluate(async () => {
+      const { leader = '' } = await whitewater.status();
+      await whitewater.split([[leader, leader === 'n1' ? 'n2' : 'n1']]);
+      whitewater.set('grade', 'A', { node: leader }).catch(() => undefined);
+    });
+    await playUntil(page, ({ nodes }) => nodes.filter(({ role }) => role === 'leader').length === 2, 'two nodes lead');
+    await advanceBy(page, 200);
+    return 'Two leaders, one majority';
+  },
+  'during an election': async (page) => {
+    await page.evaluate(() => whitewater.heal());
+    await advanceBy(page, 500);
+    await page.evaluate(async () => {
+      const { leader = '' } = await whitewater.status();
+      await whitewater.kill(leader);
+      await whitewater.act({ type: 'time-out-now', node: leader === 'n2' ? 'n3' : 'n2' });
+    });
+    await advanceBy(page, 12);
+    return 'Electing a leader';
+  },
+  'under load': async (page) => {
+    await page.evaluate(() => whitewater.setLoad({ clients: 10, intervalMs: 50, readShare: 0.5 }));
+    await advanceBy(page, 1_500);
+    return /is the leader/;
+  },
+  'without a quorum': async (page) => {
+    await page.evaluate(() =>
+      whitewater.split([
+        ['n1', 'n2'],
+        ['n3', 'n4'],
+      ]),
+    );
+    await advanceBy(page, 500);
+    return 'No quorum';
+  },
+};
+
+it('Play fits and is accessible in each state of a cluster', async () => {
+  const { page, pageErrors } = await openPausedPlayground({ viewport });
+  await page.getByRole('slider', { name: 'Moment shown' }).waitFor();
+  for (const [place, [name, reach]] of Object.entries(states).entries()) {
+    await page
+      .locator('.headline h2')
+      .getByText(await reach(page))
+      .waitFor();
+    await expectAccessible(page, name, place, 1);
+  }
+  expect(pageErrors).toEqual([]);
+});
+
+it.for(['whitewater', 'etcd'])(
+  'nothing overlaps and axe finds no violation on the page of a real cluster of %s',
+  async (engine, { skip }) => {
+    const etcd = findEtcd();
+    if (engine === 'etcd' && etcd === undefined) return skip('There is no etcd.');
+    const { command, pages } = await startCluster(3, engine === 'etcd' ? ['--engine=etcd', `--etcd=${etcd}`] : []);
+    try {
+      const { page, pageErrors } = await openPage({ path: pages[0] ?? '', reducedMotion: 'reduce' });
+      await page.getByText('Real cluster at 127.0.0.1').waitFor();
+      await runCommand(page, 'x=5');
+      await waitForStatus(page, 'all nodes store x', ({ nodes }) => nodes.every(({ store }) => store['x'] === '5'));
+      await waitForAllParts(page);
+      await page.evaluate(() => whitewater.pause());
+      await expectAccessible(page, engine, engine === 'etcd' ? 2 : 0);
+      expect(pageErrors).toEqual([]);
+    } finally {
+      await command.end();
+    }
+  },
+);
 
 it.each([5, 9])('Play fits each window with %i nodes in a partition', async (count) => {
-  const { page, pageErrors } = await openPlayground({ viewport, reducedMotion });
+  const { page, pageErrors } = await openPausedPlayground({ viewport });
   await page.evaluate((nodes) => whitewater.reset({ seed: 77, nodes }), count);
   await stopClock(page);
   await playUntil(page, ({ leader }) => leader !== undefined, 'a node leads');
@@ -69,9 +191,10 @@ it.each([5, 9])('Play fits each window with %i nodes in a partition', async (cou
 });
 
 it('Learn fits each window with its list, and with a question about a partition', async () => {
-  const { page, pageErrors } = await openPage({ path: '#/learn', viewport, reducedMotion });
+  const { page, pageErrors } = await openPausedPlayground({ path: '#/learn', viewport });
   const chapter = page.getByRole('link', { name: /Partitions/ });
   await chapter.waitFor();
+  await expectAccessible(page, 'learn', 2);
   await expectToFit(page, 'learn');
   await chapter.click();
   for (const name of ['Show answer', 'Next', 'Next']) await page.getByRole('button', { name, exact: true }).click();
@@ -81,7 +204,10 @@ it('Learn fits each window with its list, and with a question about a partition'
 });
 
 it('Build fits each window with a failure, and keeps its verdict in view at the end of the code', async () => {
-  const { page, pageErrors } = await openPage({ path: '#/build', viewport, reducedMotion });
+  const { page, pageErrors } = await openPausedPlayground({ path: '#/build', viewport });
+  await page.getByText('Begin with elections').waitFor();
+  await expectAccessible(page, 'build', 2);
+  await page.setViewportSize(viewport);
   await page.getByText('Find the mistake').click();
   await page.getByRole('button', { name: 'Watch it' }).waitFor();
   await expectToFit(page, 'build', ['laptop', 'tablet', 'large']);
@@ -94,7 +220,7 @@ it('Build fits each window with a failure, and keeps its verdict in view at the 
 
 it('Lab fits each window with a measurement', async () => {
   const path = '?lab=timeouts&nodes=3&latency=0.5&sync=0.2&timeout=100-200';
-  const { page, pageErrors } = await openPage({ path, viewport, reducedMotion });
+  const { page, pageErrors } = await openPausedPlayground({ path, viewport });
   const crashes = page
     .getByRole('row', { name: /^100–200 ms/ })
     .getByRole('cell')
@@ -104,14 +230,16 @@ it('Lab fits each window with a measurement', async () => {
   await page.getByRole('button', { name: /^(Stop|Measure)$/ }).evaluate((button: HTMLElement) => {
     if (button.textContent === 'Stop') button.click();
   });
+  await expectAccessible(page, 'lab', 0);
   await expectToFit(page, 'lab');
   expect(pageErrors).toEqual([]);
 });
 
 it('Inspect fits each window, empty and with a report', async () => {
-  const { page, pageErrors } = await openPage({ path: '#/inspect', viewport, reducedMotion });
+  const { page, pageErrors } = await openPausedPlayground({ path: '#/inspect', viewport });
   const example = page.getByRole('button', { name: 'etcd has no leader' });
   await example.waitFor();
+  await expectAccessible(page, 'inspect', 2);
   await expectToFit(page, 'inspect');
   await example.click();
   await page.locator('.report').waitFor();
@@ -120,7 +248,7 @@ it('Inspect fits each window, empty and with a report', async () => {
 });
 
 it('the check finds a planted label on another one, and a page that is too large', async () => {
-  const { page } = await openPage({ path: '#/inspect', viewport, reducedMotion });
+  const { page } = await openPausedPlayground({ path: '#/inspect', viewport });
   await page.getByRole('heading', { name: 'Inspect a Raft cluster' }).evaluate((heading) => {
     const { left, top } = heading.getBoundingClientRect();
     document.body.insertAdjacentHTML(

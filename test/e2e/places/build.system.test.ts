@@ -6,14 +6,14 @@ import { encodeLink } from '../../../src/cluster/run/run-link.ts';
 import { example } from '../../exam/subjects.ts';
 import { createSimulatedCluster } from '../../support/simulated-cluster.ts';
 import { replaceCode, retype, verdictOf } from '../support/build-editor.ts';
-import { getStatus, openPlayground, playUntil, waitForStatus } from '../support/playground.ts';
+import { getStatus, openPausedPlayground, openPlayground, playUntil, waitForStatus } from '../support/playground.ts';
 import { findViolations, settle } from '../support/screen-checks.ts';
 
-const options = { path: '#/build', viewport: { width: 1440, height: 900 } };
+const options = { path: '#/build', viewport: { width: 1440, height: 900 }, reducedMotion: 'reduce' } as const;
 const slow = { tags: ['slow'] };
 
 it('a person reads the failure of the hidden mistake, repairs it, and saves the file', async () => {
-  const { page, pageErrors, consoleErrors } = await openPlayground(options);
+  const { page, pageErrors, consoleErrors } = await openPausedPlayground(options);
   const verdict = verdictOf(page);
   await verdict.getByText('Begin with elections').waitFor();
   await page.getByRole('radio', { name: 'Find the mistake' }).click();
@@ -24,7 +24,6 @@ it('a person reads the failure of the hidden mistake, repairs it, and saves the 
   expect((await page.locator('.cm-lintRange-error').allTextContents()).join('')).toContain('RequestVoteReply');
   await verdict.getByRole('button', { name: 'Figure 2, RequestVote, rule 2' }).click();
   await page.locator('.rule-sheet [aria-current=true]', { hasText: 'voted for no other node' }).waitFor();
-  await verdict.getByRole('button', { name: 'Watch it' }).waitFor();
   await page.getByRole('tab', { name: 'Steps' }).click();
   const steps = page.getByRole('list', { name: 'Steps' }).getByRole('button');
   expect(await steps.last().textContent()).toContain('votes for itself and then');
@@ -33,6 +32,12 @@ it('a person reads the failure of the hidden mistake, repairs it, and saves the 
   await steps.last().click();
   await page.locator('.build .stage [data-status=candidate]').first().waitFor();
   expect(await findViolations(page)).toEqual([]);
+
+  // “Go to line” returns from the large picture to the code.
+  await verdict.getByRole('button', { name: 'Watch it' }).click();
+  await verdict.getByRole('button', { name: /^Go to line/ }).click();
+  expect(await page.locator('.cm-content:focus').count()).toBe(1);
+  await page.locator('.cm-lintRange-error').first().waitFor();
 
   await retype(page, 'isCurrent && isUpToDate', 'isCurrent && isFree && isUpToDate');
   await page.getByText('Mistake 1 of 8. Found.').waitFor();
@@ -50,7 +55,7 @@ it('a person reads the failure of the hidden mistake, repairs it, and saves the 
 });
 
 it('a correct Raft is a third draft, and the editor completes the host in it', slow, async () => {
-  const { page } = await openPlayground(options);
+  const { page } = await openPausedPlayground(options);
   await page.getByRole('radio', { name: 'A correct Raft' }).click();
   await retype(page, 'MAX_ENTRIES = 8', 'MAX_ENTRIES = 9');
   await page.reload();
@@ -61,32 +66,27 @@ it('a correct Raft is a third draft, and the editor completes the host in it', s
   await page.locator('.cm-line', { hasText: /this\.host\.setTimer$/ }).waitFor();
 });
 
-it('“Go to line” returns from the large picture to that line of the code', slow, async () => {
-  const { page } = await openPlayground(options);
-  await page.getByRole('radio', { name: 'Find the mistake' }).click();
-  await verdictOf(page).getByRole('button', { name: 'Watch it' }).click();
-  await verdictOf(page)
-    .getByRole('button', { name: /^Go to line/ })
-    .click();
-  expect(await page.locator('.cm-content:focus').count()).toBe(1);
-  await page.locator('.cm-lintRange-error').first().waitFor();
-});
-
-it('on a phone, the editor scrolls to a marked line and the verdict stays in view', slow, async () => {
-  const { page } = await openPlayground({ ...options, viewport: { width: 390, height: 664 } });
-  await page.getByRole('combobox', { name: 'Start' }).click();
-  await page.getByRole('option', { name: 'Find the mistake' }).click();
-  const mark = page.locator('.cm-lintRange-error').first();
-  await mark.waitFor();
-  await settle(page);
-  expect(await page.evaluate(() => scrollY)).toBe(0);
-  const box = await mark.boundingBox();
-  expect(box && box.y + box.height).toBeLessThan(664);
-});
+it(
+  'on a phone, the editor has 16 px type and scrolls to a marked line, and the verdict stays in view',
+  slow,
+  async () => {
+    const { page } = await openPausedPlayground({ ...options, hasTouch: true, viewport: { width: 390, height: 664 } });
+    // Safari zooms in on smaller type.
+    expect(await page.locator('.cm-content').evaluate((code) => getComputedStyle(code).fontSize)).toBe('16px');
+    await page.getByRole('combobox', { name: 'Start' }).click();
+    await page.getByRole('option', { name: 'Find the mistake' }).click();
+    const mark = page.locator('.cm-lintRange-error').first();
+    await mark.waitFor();
+    await settle(page);
+    expect(await page.evaluate(() => scrollY)).toBe(0);
+    const box = await mark.boundingBox();
+    expect(box && box.y + box.height).toBeLessThan(664);
+  },
+);
 
 it('Play loads neither the editor nor the exam', slow, async () => {
-  const { page } = await openPlayground();
-  await waitForStatus(page, 'a node leads', ({ leader }) => leader !== undefined);
+  const { page } = await openPausedPlayground();
+  await playUntil(page, ({ leader }) => leader !== undefined, 'a node leads');
   await page.getByRole('grid', { name: /^Logs/ }).waitFor();
   const loaded = (): Promise<string> =>
     page.evaluate(() =>
@@ -102,7 +102,7 @@ it('Play loads neither the editor nor the exam', slow, async () => {
 });
 
 it('errors and a loop that never ends show at their line, and markup stays text', slow, async () => {
-  const { page, pageErrors } = await openPlayground(options);
+  const { page, pageErrors } = await openPausedPlayground(options);
   const node = (line: string): string =>
     `export class Raft {\nconstructor(host: Host) { host.setTimer(10); }\nonTimer() {\n${line}\n}\n}`;
   for (const [line, words] of [
@@ -134,7 +134,7 @@ it('errors and a loop that never ends show at their line, and markup stays text'
 });
 
 it('a long verdict is whole, and its scenario is in view', slow, async () => {
-  const { page } = await openPlayground({ ...options, viewport: { width: 1024, height: 768 } });
+  const { page } = await openPausedPlayground({ ...options, viewport: { width: 1024, height: 768 } });
   await replaceCode(page, example.replace(' && this.termAt(index) === this.currentTerm)', ')'));
   await verdictOf(page).getByText('The check log[N].term').waitFor();
   const row = await page.getByRole('button', { name: /^Figure 8.* Unsafe/ }).boundingBox();
@@ -146,7 +146,7 @@ it('a long verdict is whole, and its scenario is in view', slow, async () => {
 });
 
 it('code during which the tab has ended runs only after a change', slow, async () => {
-  const { page } = await openPlayground(options);
+  const { page } = await openPausedPlayground(options);
   // A crash sends no pagehide, so the mark of the running exam stays.
   await page.addInitScript(() => self === top && sessionStorage.setItem('whitewater.build.running', 'true'));
   await page.reload();
@@ -156,7 +156,7 @@ it('code during which the tab has ended runs only after a change', slow, async (
 });
 
 it('code that the browser refuses to store keeps its warning while the other start is stored', slow, async () => {
-  const { page } = await openPlayground(options);
+  const { page } = await openPausedPlayground(options);
   await page.evaluate(() => {
     const store = localStorage.setItem.bind(localStorage);
     Storage.prototype.setItem = (key, value) => {
@@ -178,7 +178,7 @@ it('the code has no origin, no storage and no network', slow, async () => {
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
   try {
     const address = `http://127.0.0.1:${(server.address() as AddressInfo).port}/`;
-    const { page } = await openPlayground(options);
+    const { page } = await openPausedPlayground(options);
     await replaceCode(
       page,
       `const attempt = (work) => { try { work(); return 'works'; } catch { return 'fails'; } };
@@ -233,7 +233,7 @@ it('Play with my nodes runs each node in its own worker, and a failure continues
 });
 
 it('the exam goes on after its frame has ended, and names an error of its own', slow, async () => {
-  const { page } = await openPlayground(options);
+  const { page } = await openPausedPlayground(options);
   await verdictOf(page).getByText('Begin with elections').waitFor();
   await page.locator('iframe').evaluate((frame) => frame.remove());
   await replaceCode(page, 'export class Raft {\nconstructor() {\nPromise.resolve().then(() => {});\n}\n}');
@@ -257,8 +257,3 @@ it.each(['a program', 'a file'])(
     await page.getByText('Your changes to the run from the link are saved').first().waitFor();
   },
 );
-
-it('the editor has 16 px type on a touch screen, so that Safari does not zoom in', async () => {
-  const { page } = await openPlayground({ ...options, hasTouch: true, viewport: { width: 390, height: 664 } });
-  expect(await page.locator('.cm-content').evaluate((code) => getComputedStyle(code).fontSize)).toBe('16px');
-});
