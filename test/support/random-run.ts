@@ -10,6 +10,7 @@ import { pick } from '../../src/sim/fuzz/draw.ts';
 import { addRegions } from '../../src/sim/fuzz/draw-regions.ts';
 import { Simulator } from '../../src/sim/simulator.ts';
 import { nodeIds } from '../../src/timeline/run/world.ts';
+import { seedOr } from './scale.ts';
 
 /** The most nodes that a run starts. */
 const MAX_NEW = 2;
@@ -435,7 +436,7 @@ export function withChangedMessages(run: Run): Run {
 export function smallRuns(): readonly Run[] {
   const small = anyRun(12, smallSize);
   const lying = { weight: 1, arbitrary: small.map(withLies) };
-  const runs = fc.sample(fc.oneof({ weight: 5, arbitrary: small }, lying), { numRuns: 200, seed: 20_261_127 });
+  const runs = fc.sample(fc.oneof({ weight: 5, arbitrary: small }, lying), { numRuns: 200, seed: seedOr(20_261_127) });
   const inRegions = runs
     .filter(({ actions }) => actions.every(({ action }) => action.type !== 'start-node'))
     .slice(0, 20)

@@ -94,7 +94,7 @@ export class RunJumps {
     if (loop.isClosed) return;
     this.#standIn = standIn;
     loop.show(hidden.parts);
-    if (!this.#isStopped) await loop.arriveAt(target);
+    if (!this.#mustEnd) await loop.arriveAt(target);
     this.#deleteDatabases(old);
   }
 
@@ -136,7 +136,7 @@ export class RunJumps {
     this.#deleteDatabases(old);
     await this.#jump(target.atUs, task);
     // After a stop the journal keeps the target until the next run replaces it.
-    if (!this.#isStopped) await loop.arriveAt(target);
+    if (!this.#mustEnd) await loop.arriveAt(target);
     loop.setBusy(undefined);
   }
 

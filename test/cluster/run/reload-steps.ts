@@ -1,9 +1,10 @@
 import { expect } from 'vitest';
 import type { TimelineEvent } from '../../../src/timeline/events/event.ts';
+import type { Run } from '../../../src/timeline/run/run.ts';
 import { type Stored, StoredPage } from './stored-page.ts';
 
 /** Each write has its key as its request id. */
-export const acknowledgedIn = (events: readonly TimelineEvent[]) =>
+export const acknowledgedIn = (events: readonly TimelineEvent[]): string[] =>
   events.flatMap(({ event }) =>
     event.type === 'request-ended' && event.outcome.type === 'committed' ? [event.requestId] : [],
   );
@@ -13,7 +14,7 @@ export async function write({ cluster }: StoredPage, key: string): Promise<void>
 }
 
 /** Opens the page again. Then it acts, which ends a replay, and waits for the keys. */
-export async function reload(stored: Stored) {
+export async function reload(stored: Stored): Promise<{ run: Run; keys: string[] }> {
   const { cluster, problems } = new StoredPage(stored);
   const run = await cluster.run();
   expect(run.actions.at(-1)?.action.type).toBe('power-return');

@@ -19,7 +19,7 @@ const STEPS = ['write', 'fault', 'undo', 'redo', 'branch', 'jump', 'saved run', 
 /** Takes random steps, and reloads a copy of the page at each change of its storage and its screen. Returns what it interrupted. */
 async function interruptSteps(seed: number): Promise<Set<string>> {
   const numbers = fc.sample(fc.noBias(fc.nat(9_999)), { seed, numRuns: 200 });
-  const choose = (count: number): number => numbers.pop()! % count;
+  const choose = (count: number): number => (numbers.pop() ?? 0) % count;
   // A tab that crashes has no time to save its clock.
   const savesClock = seed % 2 === 0;
   const interrupted = new Set<string>();
@@ -71,8 +71,7 @@ async function interruptSteps(seed: number): Promise<Set<string>> {
     }
   }
 
-  const [steps = []] = fc.sample(fc.shuffledSubarray([...STEPS], { minLength: STEPS.length }), { seed, numRuns: 1 });
-  for (const step of steps) {
+  async function take(step: (typeof STEPS)[number]): Promise<void> {
     const { cluster } = page;
     const run = await cluster.run();
     const usesSimulators = step === 'hand-over' || (STEPS.indexOf(step) + (seed >> 1)) % 2 === 0;
@@ -87,8 +86,9 @@ async function interruptSteps(seed: number): Promise<Set<string>> {
       if (step === 'jump') await check(step, 'pass', () => cluster.advanceTo(run.untilUs / 1_000 + 700));
       else await check('play', 'pass', () => page.play(choose(500) + 1));
     }
-    if (step === 'undo' || step === 'redo' || step === 'hand-over')
+    if (step === 'undo' || step === 'redo' || step === 'hand-over') {
       await check('undo', 'leap', () => cluster.takeBack());
+    }
     if (step === 'redo') await check(step, 'leap', () => cluster.redo());
     if (step === 'hand-over') await check(step, 'pass', () => vi.runAllTimersAsync());
     if (step === 'fault') await check(step, 'act', () => cluster.isolate('n3').catch(() => cluster.heal()));
@@ -104,6 +104,9 @@ async function interruptSteps(seed: number): Promise<Set<string>> {
       await check(step, 'leap', () => cluster.load(branch, { atMs: untilUs / 1_000, isEager: true, branch: {} }));
     }
   }
+
+  const [steps = []] = fc.sample(fc.shuffledSubarray([...STEPS], { minLength: STEPS.length }), { seed, numRuns: 1 });
+  for (const step of steps) await take(step);
   return interrupted;
 }
 
@@ -111,8 +114,9 @@ describe('A reload', () => {
   it('returns to its moment with all acknowledged writes, at each step of Undo, Redo, branches, jumps and links', async () => {
     const interrupted: string[] = [];
     // An odd seed and the next one take each step in both ways.
-    for (const pair of listSeeds(10, 0))
+    for (const pair of listSeeds(10, 0)) {
       for (const seed of [1, 2]) interrupted.push(...(await interruptSteps((2 * pair + seed) % 2 ** 31)));
+    }
     for (const step of ['undo', 'redo', 'branch', 'jump', 'saved run', 'link', 'reload']) {
       expect(interrupted).toEqual(expect.arrayContaining([`${step} in a simulator`, `${step} on the nodes`]));
     }

@@ -1,4 +1,4 @@
-import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import { afterEach, assert, beforeEach, describe, expect, it, vi } from 'vitest';
 import { MAX_IDLE_US } from '../../../src/cluster/run/restore.ts';
 import { acknowledgedIn, openWithKey, reload, write } from './reload-steps.ts';
 import { type Stored, StoredPage } from './stored-page.ts';
@@ -12,13 +12,15 @@ describe('A reload', () => {
     const page = await openWithKey();
     await page.cluster.takeBack();
     await write(page, 'y');
-    let stored: Stored | undefined;
+    const copies: Stored[] = [];
     page.cluster.subscribe((update) => {
-      if (update.type === 'events' && acknowledgedIn(update.events).includes('y')) stored = page.stored;
+      if (update.type === 'events' && acknowledgedIn(update.events).includes('y')) copies.push(page.stored);
     });
     await page.play(200);
-    expect(stored?.databases.size).toBe(0);
-    expect((await reload(stored!)).keys).toEqual(['x', 'y']);
+    const [stored] = copies;
+    assert(stored !== undefined, 'y is acknowledged');
+    expect(stored.databases.size).toBe(0);
+    expect((await reload(stored)).keys).toEqual(['x', 'y']);
   });
 
   it('keeps a Redo that was pressed while the nodes took over', async () => {
@@ -63,7 +65,7 @@ describe('A reload', () => {
     page.usesSimulators = true;
     await page.cluster.takeBack();
     const { stored } = page;
-    stored.journal.reached(Number.MAX_SAFE_INTEGER, (await stored.journal.load()).saved!.cluster);
+    stored.journal.reached(Number.MAX_SAFE_INTEGER, (await stored.journal.load()).saved?.cluster ?? '');
     const { run, keys } = await reload(stored);
     expect(keys).toEqual(['x']);
     expect(run.untilUs).toBeLessThan(MAX_IDLE_US);

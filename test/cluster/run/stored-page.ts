@@ -84,7 +84,7 @@ export class StoredPage {
         if ('recording' in restored) return restored;
         if (disks.size === 0 && saved.run.untilUs > 0) this.problems.push('The databases are gone.');
         const { actions } = restored;
-        this.#startNodes(catchUp(simulator, { actions, untilUs: actions.at(-1)!.atUs }), saved.cluster);
+        this.#startNodes(catchUp(simulator, { actions, untilUs: actions.at(-1)?.atUs ?? 0 }), saved.cluster);
         return restored;
       },
     });

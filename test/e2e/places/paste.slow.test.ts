@@ -2,7 +2,7 @@ import { readdir, readFile } from 'node:fs/promises';
 import type { Locator, Page } from 'playwright-core';
 import { expect, it } from 'vitest';
 import { formatRun } from '../../../src/timeline/input/run-file.ts';
-import { openPausedPlayground, openPlayground, waitForStatus } from '../support/playground.ts';
+import { openPausedPlayground, waitForStatus } from '../support/playground.ts';
 import { findViolations, settle } from '../support/screen-checks.ts';
 
 const elected = (id: string, term: number): string =>
@@ -17,7 +17,7 @@ const reportOf = (page: Page): Locator => page.getByRole('region', { name: 'What
 const waitForHeadline = (page: Page, name: RegExp): Promise<void> =>
   reportOf(page).getByRole('heading', { name }).waitFor();
 
-async function openInspect(): ReturnType<typeof openPlayground> {
+async function openInspect(): ReturnType<typeof openPausedPlayground> {
   const opened = await openPausedPlayground({ path: '#/inspect', viewport: LAPTOP });
   await opened.page.context().grantPermissions(['clipboard-read', 'clipboard-write']);
   await boxOf(opened.page).waitFor();

@@ -17,8 +17,9 @@ function isQuiet({ leadership, leaderChanges, messages }: View): boolean {
 /** True if a summary has nothing to add to its lanes since `before`, an earlier view of the timeline. */
 export function hasStayedQuiet(timeline: Timeline, before: View): boolean {
   const { view, first, length } = timeline;
-  if (before.eventCount < Math.max(first, length - MAX_EVENTS) || before.interruptions !== view.interruptions)
+  if (before.eventCount < Math.max(first, length - MAX_EVENTS) || before.interruptions !== view.interruptions) {
     return false;
+  }
   return (
     isQuiet(before) && isQuiet(view) && timeline.slice(before.eventCount).every(({ event }) => isNoise(event, before))
   );
