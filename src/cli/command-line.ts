@@ -1,60 +1,11 @@
 import { Command, CommanderError } from 'commander';
-import { type AddCommand, EXIT, type Terminal } from './terminal/terminal.ts';
+import { EXIT, type Terminal } from './terminal/terminal.ts';
 import { formatExamples } from './help/help-examples.ts';
 import { cleanForTerminal } from './terminal/control-characters.ts';
 import { helpText } from './help/help-text.ts';
-import { addCheckCommand } from './commands/check/check-command.ts';
-import { addAttachCommand } from './commands/attach/attach-command.ts';
-import { addRecoverCommands } from './commands/recovery/recovery-commands.ts';
-import { addClusterCommand } from './commands/cluster/cluster-command.ts';
 import { addCompletionCommand } from './commands/completion-command.ts';
-import { addDumpCommand } from './commands/dump/dump-command.ts';
-import { addAnalyzeCommand } from './commands/analyze-command.ts';
-import { addExportCommand } from './commands/export/export-command.ts';
-import { addInitCommand } from './commands/init/init-command.ts';
-import { addKvCommands } from './commands/kv-commands.ts';
-import { addLabCommand } from './commands/lab/lab-command.ts';
-import { addMachineCommands } from './commands/machines/machine-commands.ts';
-import { addMaelstromCommand } from './commands/maelstrom-command.ts';
-import { addMemberCommands } from './commands/member-commands.ts';
-import { addOpenCommand } from './commands/open/open-command.ts';
-import { addPlayCommand, manualHelp } from './commands/play-command.ts';
-import { addServeCommand } from './commands/serve/serve-command.ts';
-import { addShellCommand } from './commands/shell/shell-command.ts';
-import { addWatchCommand } from './commands/watch-command.ts';
-import { addStatusCommand } from './commands/status-command.ts';
-import { addTransferCommand } from './commands/transfer-command.ts';
-import { addSnapshotCommand } from './commands/snapshot-command.ts';
-import { addExportKeysCommand } from './commands/export-keys-command.ts';
-import { addTestCommand } from './commands/exam/test-command.ts';
-import { addBackupCommand } from './commands/backup-command.ts';
-import { restoreDashes } from './commands/exam/restore-dashes.ts';
-
-const commandGroups: Readonly<Record<string, readonly AddCommand[]>> = {
-  'Play with a simulated cluster:': [addPlayCommand],
-  'Run a cluster between machines:': [addMachineCommands],
-  'Run nodes:': [addClusterCommand, addInitCommand, addServeCommand],
-  'Read and write keys:': [addKvCommands, addShellCommand],
-  'Inspect and manage a cluster:': [
-    addStatusCommand,
-    addMemberCommands,
-    addTransferCommand,
-    addSnapshotCommand,
-    addWatchCommand,
-    addAttachCommand,
-    addDumpCommand,
-  ],
-  'Back up and recover:': [addBackupCommand, addRecoverCommands, addExportKeysCommand],
-  'Test a system:': [
-    addTestCommand,
-    addOpenCommand,
-    addCheckCommand,
-    addExportCommand,
-    addAnalyzeCommand,
-    addLabCommand,
-    addMaelstromCommand,
-  ],
-};
+import { loadCommands, type LoadedCommand } from './command-table.ts';
+import { manualHelp } from './help/manual-help.ts';
 
 const introduction = `Whitewater is a Raft playground: it runs a live cluster and lets you break it. It also examines your own Raft,
 explains the logs of a broken cluster, and runs as a small key-value store.
@@ -68,14 +19,18 @@ const COMMANDS_WITH_FREE_TEXT = new Set(['test', 'put', 'get', 'keys', 'del', 'a
 /** Parses the arguments and runs the command. Returns the exit code. Throws only unexpected errors. */
 export async function runCommandLine(args: readonly string[], version: string, terminal: Terminal): Promise<number> {
   let code: number = EXIT.ok;
-  const program = createProgram(version, terminal, (chosen) => {
+  const [first, topic] = args;
+  const program = createProgram(await loadCommands(first), version, terminal, (chosen) => {
     code = chosen;
   });
-  const [first, topic] = args;
   // Commander answers `help` on an unknown command with the general help. Parsing the name alone reports the error.
   const isUnknown = first === 'help' && topic !== undefined && program.commands.every((one) => one.name() !== topic);
   const command = program.commands.find((one) => one.name() === first);
-  const words = command?.name() === 'test' ? ['test', ...restoreDashes(command, args.slice(1))] : args;
+  let words = args;
+  if (command?.name() === 'test') {
+    const { restoreDashes } = await import('./commands/exam/restore-dashes.ts');
+    words = ['test', ...restoreDashes(command, args.slice(1))];
+  }
   try {
     await program.parseAsync(isUnknown ? [topic] : words, { from: 'user' });
     return code;
@@ -89,7 +44,12 @@ export async function runCommandLine(args: readonly string[], version: string, t
   }
 }
 
-export function createProgram(version: string, terminal: Terminal, exit: (code: number) => void): Command {
+export function createProgram(
+  commands: readonly LoadedCommand[],
+  version: string,
+  terminal: Terminal,
+  exit: (code: number) => void,
+): Command {
   const program = new Command('whitewater')
     .version(version, '-V, --version', 'print the version')
     .helpOption('-h, --help', 'print this help')
@@ -104,9 +64,9 @@ export function createProgram(version: string, terminal: Terminal, exit: (code: 
       // It repeats invalid arguments, and a pipe can end at a terminal too.
       outputError: (text, write) => write(cleanForTerminal(text)),
     });
-  for (const [heading, group] of Object.entries(commandGroups)) {
+  for (const { heading, add } of commands) {
     program.commandsGroup(heading);
-    for (const add of group) add(program, terminal, exit, version);
+    add(program, terminal, exit, version);
   }
   program.commandsGroup('Help:').helpCommand('help [command]', 'Show the help of a command');
   addCompletionCommand(program, terminal, exit, version);

@@ -1,9 +1,12 @@
 import { type Command, CommanderError } from 'commander';
 import { describe, expect, it } from 'vitest';
 import { createProgram } from '../../src/cli/command-line.ts';
+import { loadCommands } from '../../src/cli/command-table.ts';
 import { wrapHelp } from '../../src/cli/help/help-text.ts';
 import { commandFile } from '../../src/server/system/installation.ts';
 import { quoteForSh } from '../support/platform.ts';
+
+const allCommands = await loadCommands();
 
 const ignore = (): void => undefined;
 
@@ -12,9 +15,9 @@ function commandsOf(command: Command, name = command.name()): readonly (readonly
 }
 
 /** The real program in a terminal of 80 columns. Its commands parse their arguments, and then do nothing. */
-function createIdleProgram(out: (text: string) => void = ignore): Command {
+function createIdleProgram(out: (text: string) => void = ignore, commands = allCommands): Command {
   const readInput = (): Promise<Uint8Array> => Promise.resolve(new Uint8Array());
-  const program = createProgram('', { out, note: ignore, dim: String, progress: ignore, readInput }, ignore);
+  const program = createProgram(commands, '', { out, note: ignore, dim: String, progress: ignore, readInput }, ignore);
   for (const [, command] of commandsOf(program)) command.configureOutput({ getOutHelpWidth: () => 80 });
   return program.hook('preAction', () => Promise.reject(new CommanderError(0, 'parsed', 'The arguments are valid.')));
 }
@@ -66,4 +69,13 @@ describe('A table in the help', () => {
     const script = "  #!/bin/sh\n  exec node '/a folder with  two spaces/whitewater.mjs' maelstrom";
     expect(wrapHelp(script, 40)).toBe(script);
   });
+});
+
+it('each command loads only its own file', async () => {
+  const namesOf = ({ commands }: Command): readonly string[] => commands.map((command) => command.name());
+  for (const name of namesOf(createIdleProgram()).filter((one) => one !== 'completion')) {
+    const loaded = await loadCommands(name);
+    expect(loaded, name).toHaveLength(1);
+    expect(namesOf(createIdleProgram(ignore, loaded))).toContain(name);
+  }
 });

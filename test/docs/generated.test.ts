@@ -5,6 +5,7 @@ import ts from 'typescript';
 import { expect, it } from 'vitest';
 import type { Command, Option } from 'commander';
 import { createProgram } from '../../src/cli/command-line.ts';
+import { loadCommands } from '../../src/cli/command-table.ts';
 import { connectionHelp } from '../../src/cli/client/connection.ts';
 import type { ClusterFile } from '../../src/server/config/cluster-config.ts';
 import { environmentVariables } from '../../src/server/config/environment-variables.ts';
@@ -19,6 +20,8 @@ import { wrapHelp } from '../../src/cli/help/help-text.ts';
 import { experiments } from '../../src/lab/experiments.ts';
 import { listLimits, listMetrics } from './server-lists.ts';
 import { quoteForSh } from '../support/platform.ts';
+
+const allCommands = await loadCommands();
 
 const HELP_COLUMNS = 80;
 const connectionNotes = wrapHelp(connectionHelp, HELP_COLUMNS);
@@ -135,7 +138,7 @@ function whitewater(): Command {
     progress: ignore,
     readInput: () => Promise.resolve(new Uint8Array()),
   };
-  return createProgram('', terminal, ignore);
+  return createProgram(allCommands, '', terminal, ignore);
 }
 
 const isConnectionOption = (option: Option): boolean => option.helpGroupHeading === 'Connection:';

@@ -1,10 +1,18 @@
 import { expect, it } from 'vitest';
 import { createProgram } from '../../src/cli/command-line.ts';
+import { loadCommands } from '../../src/cli/command-table.ts';
 import { findBlocks, guides } from './guide-blocks.ts';
+
+const allCommands = await loadCommands();
 
 const ignore = (): void => undefined;
 const readInput = () => Promise.resolve(new Uint8Array());
-const program = createProgram('', { out: ignore, note: ignore, progress: ignore, dim: String, readInput }, ignore);
+const program = createProgram(
+  allCommands,
+  '',
+  { out: ignore, note: ignore, progress: ignore, dim: String, readInput },
+  ignore,
+);
 
 /** Returns the commands and options in a shell script that `whitewater` does not have. */
 function findUnknown(script: string): readonly string[] {

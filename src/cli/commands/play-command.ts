@@ -12,10 +12,9 @@ import { MAX_PORT } from '../../server/config/addresses.ts';
 import { DEFAULT_PAGE_PORT, describeListenError, NO_PLAYGROUND } from '../page/page-errors.ts';
 import { builtPageFolder } from '../../server/system/installation.ts';
 import { onStopSignal } from '../terminal/signals.ts';
+import { manualHelp } from '../help/manual-help.ts';
 import { helpText } from '../help/help-text.ts';
 import { closeServer, createFileServer, listenLocally } from '../../server/api/file-server.ts';
-
-export const manualHelp = `To read the manual, run whitewater play and open http://localhost:${DEFAULT_PAGE_PORT}/manual/ in your browser. It needs no network.`;
 
 const help = `
 The cluster is simulated and runs in the browser. This command only serves the page, and only to this machine. It opens the
