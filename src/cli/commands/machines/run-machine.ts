@@ -62,11 +62,12 @@ export async function runHost(flags: HostFlags, release: string, terminal: Termi
       for (const text of describeDepartures(roster, before)) session.options.onNote(text);
     },
     onStarted: async (machine, folder, isContinued) => {
+      // A script can run the next command as soon as it reads the invitation.
+      await session.saveToken(machine);
       printInvitation(terminal, flags, machine, folder);
       openPage(machine);
       session.tellStandings(machine);
       tellAttendance(machine, isContinued, session.options.onNote);
-      await session.saveToken(machine);
     },
   });
   return session.run(
