@@ -98,6 +98,7 @@ export class DiagramCanvas {
   #badges: readonly EpisodeBadge[] = [];
   /** When the window last made room for the run. */
   #followedMs = -Infinity;
+  #pixelRatio = 0;
   #glide: { readonly from: TimeWindow; readonly to: TimeWindow; readonly startMs: number } | undefined;
   readonly #places = new Map<HTMLElement, number>();
 
@@ -210,6 +211,8 @@ export class DiagramCanvas {
     const intervalMs = isBusy(whole.view) ? LOADED_INTERVAL_MS : CALM_INTERVAL_MS;
     const window = this.#follow(endUs, state.isRunning, shownUs, frameMs, intervalMs);
     const milestones = countMilestones(whole);
+    if (this.#pixelRatio !== devicePixelRatio) this.#drawn = undefined;
+    this.#pixelRatio = devicePixelRatio;
     const drawn = this.#drawn;
     const hasMoved = drawn !== undefined && drawn.endUs !== endUs;
     const isDue =
