@@ -1,5 +1,5 @@
 // `npm run test:soak -- [--minutes 45] [--require-browser] [part of a path…]`: the fuzzer and the random tests, with their full counts
-// and new seeds. A test file takes part if it imports test/support/scale.ts.
+// and new seeds. A test file takes part if it imports fast-check or test/support/scale.ts.
 import '../node-version.mjs';
 import { readFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
@@ -33,7 +33,9 @@ function readArguments() {
 
 /** Spreads the fuzzer evenly between the files. */
 function listJobs() {
-  const files = listTestFiles().filter((path) => readFileSync(root + path, 'utf8').includes("/scale.ts';"));
+  const files = listTestFiles().filter((path) =>
+    /(?:\/scale\.ts|'fast-check)';$/m.test(readFileSync(root + path, 'utf8')),
+  );
   return files.flatMap((path, place) => ((place * FUZZ_JOBS) % files.length < FUZZ_JOBS ? [FUZZ, path] : [path]));
 }
 
@@ -53,7 +55,9 @@ const { results, notReached } = await runRounds(jobs, {
   lanes: availableParallelism(),
   hasTime: () => Date.now() < endMs,
   async run(job, seed) {
-    const name = job === FUZZ ? `the fuzzer from seed ${seed}` : `SEED=${seed} TEST_SCALE=1 npx vitest run ${job}`;
+    const variables =
+      process.platform === 'win32' ? `$env:SEED=${seed}; $env:TEST_SCALE=1;` : `SEED=${seed} TEST_SCALE=1`;
+    const name = job === FUZZ ? `the fuzzer from seed ${seed}` : `${variables} npx vitest run ${job}`;
     const env = { CHROMIUM: chromium, SEED: String(seed), TEST_SCALE: '1' };
     const startedMs = Date.now();
     if (job !== FUZZ) console.log(name);

@@ -56,16 +56,19 @@ async function runPart(part, chromium) {
     if (tiers.includes('slow')) printSlowest(counts.files);
     return counts;
   }
-  const { skipped = 0 } = await runVitest({
+  const { failed, skipped = 0 } = await runVitest({
     ...run,
     args: ['--project=e2e', '--passWithNoTests', SKIP_ALL],
     isQuiet: true,
   });
   const counts = await runVitest({ ...run, args: ['--project=!e2e', '--passWithNoTests'] });
-  return { ...counts, skipped: skipped + (counts.skipped ?? 0) };
+  return { ...counts, failed: failed + counts.failed, skipped: skipped + (counts.skipped ?? 0) };
 }
 
-const browser = await prepareTests(tiers, options['require-browser']);
+const browser = await prepareTests(tiers, options['require-browser'] || named.includes('browser'));
+for (const name of ['SEED', 'TEST_SCALE']) {
+  if (name in process.env) console.log(`The variable ${name} is ${process.env[name]}, which changes the random tests.`);
+}
 /** @type {import('./test-report.mjs').TimedCounts[]} */
 const results = [];
 for (const name of ['build', ...parts.filter((part) => named.length === 0 || named.includes(part))]) {

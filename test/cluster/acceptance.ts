@@ -742,8 +742,11 @@ const refusals: readonly Refusal[] = [
 function describeRefusals(control: () => Promise<ClusterControl>, isReal: boolean): void {
   describe('refuses a call with a reason, and does not change:', () => {
     const cases = refusals.filter((refused) => !isReal || refused.isReal === true);
+    /** New workers take long to start, so the next case gets a cluster that is proven to be unchanged. */
+    let unchanged: ClusterControl | undefined;
     it.each(cases.map((refused) => [refused.call, refused] as const))('%s', async (_, { first, ask, reason }) => {
-      const cluster = await control();
+      const cluster = unchanged ?? (await control());
+      unchanged = undefined;
       await first?.(cluster);
       // The state of a real cluster changes without actions, so only the effects of actions are compared.
       const look = async (): Promise<unknown> =>
@@ -753,6 +756,7 @@ function describeRefusals(control: () => Promise<ClusterControl>, isReal: boolea
       const before = await look();
       expect(await refusal(ask(cluster))).toBe(reason);
       expect(await look()).toEqual(before);
+      if (first === undefined && !isReal) unchanged = cluster;
     });
   });
 }

@@ -1,7 +1,14 @@
 // `npm run test:soak` runs each test file that imports this one, with TEST_SCALE=1 and a new SEED.
 
 /** The fraction of their full number of cases that random tests play. TEST_SCALE=10 plays ten times the full number. */
-const scale = Number(process.env['TEST_SCALE'] ?? 0.1);
+const scale = readNumber('TEST_SCALE', 0.1);
+
+/** With NaN, loops would play no case and pass. */
+function readNumber(name: string, fallback: number): number {
+  const value = Number(process.env[name] ?? fallback);
+  if (!Number.isFinite(value)) throw new Error(`The variable ${name} must be a number, but is ${process.env[name]}.`);
+  return value;
+}
 
 /** Returns that fraction of the full number, at least 1. */
 export function scaled(fullCount: number): number {
@@ -18,7 +25,7 @@ export function enough(fullCount: number): number {
 
 /** Returns the variable SEED. Without it the same code always gives the same result. */
 export function seedOr(fixed: number): number {
-  return Number(process.env['SEED'] ?? fixed);
+  return readNumber('SEED', fixed);
 }
 
 /** Returns {@link scaled} many seeds in a row, from SEED or from `first`. */

@@ -11,9 +11,10 @@ beforeEach(({ skip }) => skip(!hasGo(), NO_GO));
 
 const all = [...mistakes, ...timingMistakes];
 
-/** Each lab takes seconds. So a short run has one for each scenario and rule that no mistake of the example in TypeScript has. */
+/** Each lab takes seconds. So a short run has those that name a line, and one for each scenario and rule that no mistake of the example in TypeScript has. */
 const onlyInGo = all.filter(
   (mistake) =>
+    mistake.at !== undefined ||
     [...exampleMistakes, ...all].find(
       ({ scenario, rule }) => scenario === mistake.scenario && rule === mistake.rule,
     ) === mistake,

@@ -1,6 +1,6 @@
 import { beforeEach, expect, it } from 'vitest';
 import { aimedAtLabs, type Edits, listOf } from '../subjects.ts';
-import { shareOf } from '../../support/scale.ts';
+import { fullOr } from '../../support/scale.ts';
 import { hasGo, NO_GO, subjectWith } from './labs.ts';
 import { examineLab } from './outcomes.ts';
 
@@ -44,7 +44,12 @@ const styles: Readonly<Record<string, Edits>> = {
 };
 
 it.each(Object.entries(styles))('a lab fails nothing if it %s', async (name, edits) => {
-  const checks = shareOf(aimedAtLabs, Object.keys(styles).indexOf(name));
+  const names = Object.keys(styles);
+  // In a short run each scenario meets one style.
+  const checks = fullOr(
+    aimedAtLabs,
+    aimedAtLabs.filter((_, place) => names[place % names.length] === name),
+  );
   const outcomes = await examineLab(subjectWith(edits), [...checks, 'random-faults']);
   expect(listOf(outcomes, 'failed')).toEqual([]);
 });

@@ -6,6 +6,8 @@ import { scaled, seedOr } from '../../support/scale.ts';
 
 /** How often nodes are killed. TEST_SCALE=20 makes it a hundred times. */
 const ROUNDS = scaled(5);
+/** Enough to kill one, two and three nodes. */
+const MIXED_ROUNDS = Math.max(3, ROUNDS);
 const SIZES = [3, 5].slice(0, scaled(2));
 
 let cluster: ProcessCluster;
@@ -44,31 +46,35 @@ describe('A cluster of processes', () => {
     },
   );
 
-  it(`loses no acknowledged write when one to three nodes are killed ${ROUNDS} times during transfers and snapshots`, async () => {
-    const ids = ['n1', 'n2', 'n3'];
-    const random = createRandom(seedOr(3), 0);
-    cluster = new ProcessCluster(ids, {
-      config: { ...processConfig, snapshot: { everyEntries: 10, keepEntries: 3 } },
-    });
-    await cluster.startAll();
-    const clients = new ProcessClients(cluster);
-    clients.start(8, seedOr(83), ids);
-    const killed: string[] = [];
-    for (let round = 0; round < ROUNDS; round++) {
+  it(
+    `loses no acknowledged write when one to three nodes are killed ${MIXED_ROUNDS} times during transfers and snapshots`,
+    { tags: 'slow' },
+    async () => {
+      const ids = ['n1', 'n2', 'n3'];
+      const random = createRandom(seedOr(3), 0);
+      cluster = new ProcessCluster(ids, {
+        config: { ...processConfig, snapshot: { everyEntries: 10, keepEntries: 3 } },
+      });
+      await cluster.startAll();
+      const clients = new ProcessClients(cluster);
+      clients.start(8, seedOr(83), ids);
+      const killed: string[] = [];
+      for (let round = 0; round < MIXED_ROUNDS; round++) {
+        await clients.waitForCommits(40);
+        // Does not wait for the transfer, so that the processes die during it.
+        const leader = await cluster.waitForLeader();
+        void leader.call({ type: 'transfer', to: ids[below(random, ids.length)] ?? 'n1' });
+        const first = below(random, ids.length);
+        const targets = [...ids, ...ids].slice(first, first + 1 + (round % ids.length));
+        killed.push(targets.join(' and '));
+        await killAndRevive(targets);
+      }
       await clients.waitForCommits(40);
-      // Does not wait for the transfer, so that the processes die during it.
-      const leader = await cluster.waitForLeader();
-      void leader.call({ type: 'transfer', to: ids[below(random, ids.length)] ?? 'n1' });
-      const first = below(random, ids.length);
-      const targets = [...ids, ...ids].slice(first, first + 1 + below(random, ids.length));
-      killed.push(targets.join(' and '));
-      await killAndRevive(targets);
-    }
-    await clients.waitForCommits(40);
-    await clients.verify(ids);
-    await cluster.waitForAgreement();
-    const snapshots = (await cluster.statuses()).map(({ firstIndex }) => firstIndex);
-    expect(Math.min(...snapshots)).toBeGreaterThan(ROUNDS * 20);
-    clients.report(`3 processes, frequent snapshots, killed: ${killed.join(', ')}`);
-  });
+      await clients.verify(ids);
+      await cluster.waitForAgreement();
+      const snapshots = (await cluster.statuses()).map(({ firstIndex }) => firstIndex);
+      expect(Math.min(...snapshots)).toBeGreaterThan(MIXED_ROUNDS * 20);
+      clients.report(`3 processes, frequent snapshots, killed: ${killed.join(', ')}`);
+    },
+  );
 });
