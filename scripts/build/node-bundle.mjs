@@ -54,6 +54,18 @@ const formats = {
   },
 };
 
+// Programs have bundled the library into an ES module with esbuild. Such a bundle has no `__filename`, and its own `require` only
+// passes calls on to a global one. An ES module that is not bundled sees no `require`, so nothing changes for it.
+const OWN_URL = "require('node:url').pathToFileURL(typeof __filename === 'string' ? __filename : process.argv[1]).href";
+const requireInBundles = {
+  fileName: 'require-in-bundles.mjs',
+  isEntry: false,
+  moduleIds: [],
+  code: `import { createRequire } from "node:module";
+if (typeof require === "function" && import.meta.url) globalThis.require ??= createRequire(import.meta.url);
+`,
+};
+
 /** The file with the licences of the bundled packages. */
 const licenseFile = 'licenses.md';
 
@@ -81,7 +93,10 @@ async function buildChunks(input, format) {
     logLevel: 'error',
     plugins: [keepByteOrderMarks()],
     // The native decoder of msgpackr returns slices of a longer text, so each stored key would keep kilobytes in memory.
-    define: { 'process.env.MSGPACKR_NATIVE_ACCELERATION_DISABLED': JSON.stringify('true') },
+    define: {
+      'process.env.MSGPACKR_NATIVE_ACCELERATION_DISABLED': JSON.stringify('true'),
+      ...(format === 'commonjs' && { 'import.meta.url': OWN_URL }),
+    },
     ssr: { noExternal: true, external, target: 'node' },
     build: {
       ssr: true,
@@ -136,7 +151,7 @@ export async function bundleFile(entry) {
  * @param {{ fileName: string, exports: readonly string[] }} entry
  */
 function wrapAsModule({ fileName, exports }) {
-  const code = `export { ${exports.join(', ')} } from "./${fileName}";\n`;
+  const code = `import "./${requireInBundles.fileName}";\nexport { ${exports.join(', ')} } from "./${fileName}";\n`;
   return { fileName: fileName.replace(/cjs$/, 'mjs'), isEntry: true, moduleIds: [], code };
 }
 
@@ -171,7 +186,7 @@ export async function buildBundle() {
     buildChunks(commandInput, 'module'),
   ]);
   const wrappers = library.chunks.filter(({ isEntry }) => isEntry).map(wrapAsModule);
-  const chunks = [...library.chunks, ...wrappers, ...command.chunks];
+  const chunks = [...library.chunks, requireInBundles, ...wrappers, ...command.chunks];
   // A file that is imported as text has `?raw` behind its path.
   const modules = chunks.flatMap(({ moduleIds }) => moduleIds.map((id) => id.replace(/\?raw$/, '')));
   await mkdir(folder, { recursive: true });

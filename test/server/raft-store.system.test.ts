@@ -89,6 +89,19 @@ describe('The npm package', () => {
     expect(await runProgram('realm.cjs', program, ['--no-experimental-require-module'])).toBe('written\n');
   });
 
+  it('loads in a bundle that is an ES module, whose require needs a global one, and defines none elsewhere', async () => {
+    const built = './node_modules/whitewater/dist-node/';
+    const read = (name: string): Promise<string> => readFile(join(folder, built, name), 'utf8');
+    const [, first = ''] = /^import "(.*)"/.exec(await read('raft-store.mjs')) ?? [];
+    const bundle = `const require = (name) => globalThis.require(name.startsWith('.') ? '${built}' + name : name);
+      const exports = {};
+      ${await read(first)}
+      (() => { ${await read('raft-store.cjs')} })();
+      console.log(typeof exports.RaftStore);`;
+    expect(await runProgram('bundle.mjs', bundle)).toBe('function\n');
+    expect(await runProgram('plain.mjs', "import 'whitewater'; console.log(typeof require);")).toBe('undefined\n');
+  });
+
   it('depends on exactly the packages that it loads, and contains the licences of all others', async () => {
     const installed = join(folder, 'node_modules/whitewater');
     const { dependencies, optionalDependencies } = JSON.parse(
