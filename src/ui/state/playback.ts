@@ -55,6 +55,19 @@ interface PlaybackControl {
   readonly playFrame: (frameMs: number) => void;
 }
 
+/** Returns a function that gives the real milliseconds that a frame plays. */
+function createFrameTimer(): (frameMs: number, isPlaying: boolean) => number {
+  let wasPlaying = false;
+  let lastFrameMs: number | undefined;
+  return (frameMs, isPlaying) => {
+    const gapMs = frameMs - (lastFrameMs ?? frameMs);
+    // A pause has no frames, so a long gap after one is not a slow frame.
+    const elapsedMs = !wasPlaying && gapMs > MAX_FRAME_MS ? 0 : Math.min(MAX_FRAME_MS, gapMs);
+    [lastFrameMs, wasPlaying] = [frameMs, isPlaying];
+    return elapsedMs;
+  };
+}
+
 /** Shows and plays the past of a cluster. */
 export function createPlayback(
   store: PlaygroundStore,
@@ -65,8 +78,7 @@ export function createPlayback(
   /** The speed that the person has chosen since then. */
   let chosen: Speed | undefined;
   const pacer = new Pacer();
-  let wasPlaying = false;
-  let lastFrameMs: number | undefined;
+  const measureFrame = createFrameTimer();
   /** Rises with each moment that is asked for, so that only the last one is shown. */
   let request = 0;
   /** The last older stretch, until the person returns to the live end. */
@@ -199,12 +211,8 @@ export function createPlayback(
       },
     },
     playFrame(frameMs) {
-      const gapMs = frameMs - (lastFrameMs ?? frameMs);
-      // A pause has no frames, so a long gap after one is not a slow frame.
-      const elapsedMs = !wasPlaying && gapMs > MAX_FRAME_MS ? 0 : Math.min(MAX_FRAME_MS, gapMs);
-      lastFrameMs = frameMs;
       const { playback, replayedShare } = store.getState();
-      wasPlaying = playback?.isPlaying === true;
+      const elapsedMs = measureFrame(frameMs, playback?.isPlaying === true);
       if (playback?.isPlaying !== true || replayedShare !== undefined || elapsedMs <= 0) return;
       const { atUs, slowdown } = planFrame(store.getState(), playback, pacer, elapsedMs);
       if (!isSameData(slowdown, playback.slowdown)) setPlayback({ slowdown });
