@@ -45,8 +45,8 @@ const sharedModules = {
   isolate: false,
   ...loadInNode('(?!ui/|exam/browser/|learn/library|learn/harm/(?:harm-runs|compare-harm))'),
 };
-/** No test mocks these folders or what they import. */
-const unmockedModules = loadInNode('(?:base|raft|kv|timeline|check)/');
+/** No test mocks these folders. They leave out src/cluster, whose `import()` in Node.js can take longer than a frame of a test. */
+const coreModules = loadInNode('(?:base|raft|kv|timeline|check)/');
 
 const setupFiles = ['test/setup.ts'];
 const domSetupFiles = [...setupFiles, 'test/ui/fail-on-warnings.ts'];
@@ -67,13 +67,13 @@ export default defineConfig({
       {
         plugins: [react()],
         extends: true,
-        test: { ...select('dom'), setupFiles: domSetupFiles, ...sharedModules },
+        test: { ...select('dom'), setupFiles: domSetupFiles, ...coreModules, isolate: false },
       },
       // A mock does not reach modules that an earlier file has loaded, so these files get modules of their own.
       {
         plugins: [react()],
         extends: true,
-        test: { ...select('mocking'), ...unmockedModules, setupFiles: domSetupFiles },
+        test: { ...select('mocking'), ...coreModules, setupFiles: domSetupFiles },
       },
       // A real browser on the built site: run `npm run build` first.
       {
