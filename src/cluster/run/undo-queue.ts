@@ -19,7 +19,7 @@ interface Batch {
   isRebuildDue: boolean;
 }
 
-/** What the queue needs of its cluster. */
+/** The functions of the cluster that the queue calls. */
 interface UndoOwner {
   readonly isIdle: () => boolean;
   readonly exclusive: (work: () => Promise<void>) => Promise<void>;

@@ -62,7 +62,7 @@ export interface ClusterConfig {
   readonly literalDataFolder?: string | undefined;
   /** The variable that the file names as `token: ${NAME}`. */
   readonly tokenVariable?: string | undefined;
-  /** What the file may not mean as it was read. */
+  /** Warnings about values that the author may have meant differently. */
   readonly warnings?: readonly string[];
   /** The secret of clients. */
   readonly token: string | undefined;

@@ -8,7 +8,7 @@ import { Simulator } from '../../../src/sim/simulator.ts';
 import { defaultRunConfig, type Run } from '../../../src/timeline/run/run.ts';
 import { MemoryJournal } from '../../support/memory-journal.ts';
 
-/** What a closed page leaves in the browser. The databases are listed by cluster and node. */
+/** The browser's storage after a page has closed. The databases are listed by cluster and node. */
 export interface Stored {
   readonly journal: MemoryJournal;
   readonly databases: ReadonlyMap<string, ReadonlyMap<string, Recovered>>;

@@ -26,7 +26,7 @@ export async function openPlayground(options: OpenPageOptions = {}): Promise<Ope
 
 /** Opens the playground with less motion, and with a clock that has not run. A new cluster then does the same on every machine. */
 export async function openPausedPlayground(options: Omit<OpenPageOptions, 'initScript'> = {}): Promise<OpenedPage> {
-  // What a paused page leaves behind for a reload.
+  // A paused page stores this for its reload.
   const initScript = `if (self === top) sessionStorage['whitewater.playing'] ??= 'false'`;
   const opened = await openPlayground({ reducedMotion: 'reduce', ...options, initScript });
   // After a call of a script, Auto does not slow down.
