@@ -27,11 +27,35 @@ const contentSecurityPolicy = [
   "form-action 'none'",
 ].join('; ');
 
+/** Matches the source files whose paths end in one of the names. */
+function matchModules(...names: readonly string[]): (id: string) => boolean {
+  const pattern = new RegExp(`/src/.*/(?:${names.join('|')})\\.tsx?$`);
+  return (id) => pattern.test(normalizePath(id));
+}
+
 const fileGroups: Rolldown.CodeSplittingGroup[] = [
   // The modules that the page loads first. As one file they are smaller than as twenty. To follow their imports would add all icons.
   { name: 'first', tags: ['$initial'], includeDependenciesRecursively: false },
   // The other icons would be forty tiny files.
   { name: 'icons', test: /lucide-react/, includeDependenciesRecursively: false },
+  // Every visit of Play loads these modules and their imports just after the stage. Apart they are over a hundred requests.
+  { name: 'engine', test: matchModules('slowdown', 'cluster-status', 'client-host', 'timing-warnings') },
+  { name: 'stage', test: matchModules('stage-words', 'cut-controls', 'stage/moments') },
+  {
+    name: 'panels',
+    test: matchModules(
+      'announcer',
+      'client-panel',
+      'clock-bar',
+      'diagram-panel',
+      'first-steps',
+      'side-logs',
+      'side-tabs',
+      'stage-switch',
+      'stage-tools',
+      'timeline-panel',
+    ),
+  },
 ];
 
 function contentSecurityPolicyTag(): Plugin {
@@ -55,7 +79,9 @@ function lazyImportCheck(): Plugin {
     name: 'lazy-import-check',
     apply: 'build',
     onLog(_level, { code, message }) {
-      if (code === 'INEFFECTIVE_DYNAMIC_IMPORT') problems.push(message);
+      // The list of panels shares a file with some of them, see `fileGroups`.
+      const isExpected = message.includes('dynamically imported by src/ui/shell/panel-registry.ts but');
+      if (code === 'INEFFECTIVE_DYNAMIC_IMPORT' && !isExpected) problems.push(message);
     },
     closeBundle() {
       if (problems.length > 0) this.error(problems.join('\n'));

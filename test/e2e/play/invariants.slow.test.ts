@@ -132,13 +132,16 @@ describe('The invariant checker', () => {
     const released = new Promise<void>((resolve) => {
       release = resolve;
     });
-    await late.route(/\/run-monitor-/, async (route) => {
+    let isHeld = false;
+    await late.route(/\/violation-alert-[^/]*\.js$/, async (route) => {
+      isHeld = true;
       await released;
       await route.continue();
     });
     await late.setViewportSize({ width: 390, height: 844 });
     await late.goto(`${page.url()}#${await encodeLink({ ...run, untilUs: 3_000_000 })}`);
     await late.waitForFunction(() => 'whitewater' in globalThis);
+    await expect.poll(() => isHeld).toBe(true);
     // Until the checker is loaded the run does not start.
     expect((await getStatus(late)).clock).toMatchObject({ nowUs: 0, playing: false });
     release();

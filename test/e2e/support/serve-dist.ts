@@ -14,7 +14,7 @@ declare module 'vitest' {
 
 const root = fileURLToPath(new URL('../../../', import.meta.url));
 
-/** Serves dist on a free port while the end-to-end tests run. It does not compress, because each page fetches over 100 files. */
+/** Serves dist on a free port while the end-to-end tests run. It does not compress, which would only cost time. */
 export async function setup(project: TestProject): Promise<() => Promise<void>> {
   if (!existsSync(`${root}dist/index.html`)) throw new Error('The site is not built. Run `npm run build` first.');
   const serveFile = sirv(`${root}dist`, {
