@@ -288,15 +288,16 @@ describe('The screen', () => {
   it('shows the start of an outage that has to be played again', async () => {
     await page.evaluate(async () => {
       await whitewater.setLoad({ clients: 10, intervalMs: 50, readShare: 0.8 });
-      await whitewater.advanceTo(14_357);
+      await whitewater.advanceTo(1_357);
       await whitewater.kill((await whitewater.status()).leader ?? '');
-      await whitewater.advanceTo(70_000);
+      await whitewater.advanceTo(24_000);
     });
+    expect(await page.evaluate(async () => (await whitewater.events())[0]?.atUs)).toBeGreaterThan(2_000_000);
     await page.getByRole('tab', { name: 'Timeline' }).click();
     await page.getByRole('button', { name: 'All events' }).click();
     await page.getByRole('button', { name: 'Time tools' }).click();
     await page.getByRole('button', { name: 'Leader changes' }).click();
-    await page.getByRole('button', { name: '14.357 s' }).click();
+    await page.getByRole('button', { name: '1.357 s' }).click();
     await expect.poll(() => selectedEvent(page)).toContain('You kill');
   });
 
