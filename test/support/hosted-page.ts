@@ -23,16 +23,22 @@ export function createProfile(): BrowserProfile {
   };
 }
 
+/** Resolves as soon as the machine of that link has answered. */
+export function connectLink(link: string): Promise<HostedLink> {
+  const invitation = parseInvitation(link);
+  if ('error' in invitation) throw new Error(invitation.error);
+  return HostedLink.connect({ ...invitation, hostSecret: /&host=(\w+)/.exec(link)?.[1] }, openSocket, probeParent);
+}
+
 /** Attaches as a page does that opens this link, but in this process. */
 export async function attachPage(link: string, profile = createProfile()): Promise<RemoteCluster> {
   const invitation = parseInvitation(link);
   if ('error' in invitation) throw new Error(invitation.error);
-  const hostSecret = /&host=(\w+)/.exec(link)?.[1];
   return RemoteCluster.attach({
     ...profile,
     address: `ws://${invitation.address}`,
     token: invitation.secret,
-    link: await HostedLink.connect({ ...invitation, hostSecret }, openSocket, probeParent),
+    link: await connectLink(link),
     openSocket,
     frames: (callback) => {
       const timer = setInterval(() => callback(performance.now()), 20);

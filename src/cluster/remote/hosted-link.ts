@@ -128,7 +128,7 @@ export class HostedLink {
     const owner = findMachineOf(this.roster, node);
     if (owner === undefined) return false;
     const unreachable = `${owner.name} is unreachable, so ${node} cannot be changed from here. Check its network, and that whitewater still runs there.`;
-    await ask(this.#find(owner.id), { type: 'control', verb, node }, unreachable);
+    await ask(await this.#reach(owner.id), { type: 'control', verb, node }, unreachable);
     return true;
   }
 
@@ -175,8 +175,8 @@ export class HostedLink {
     return this.#known?.roster.places.find(({ id }) => id === HOST_ID)?.address ?? this.#access.address;
   }
 
-  #askHost(request: MachineRequest): Promise<unknown> {
-    return ask(this.#find(HOST_ID), request, NO_HOST);
+  async #askHost(request: MachineRequest): Promise<unknown> {
+    return ask(await this.#reach(HOST_ID), request, NO_HOST);
   }
 
   #mayDial(address: string): boolean {
@@ -190,8 +190,19 @@ export class HostedLink {
 
   /** Undefined while that machine is unreachable. */
   #find(machine: NodeId): MachineConnection | undefined {
+    const connection = this.#findDialled(machine);
+    return connection?.state?.machine === machine ? connection : undefined;
+  }
+
+  /** A machine is not unreachable before the first attempt to connect has ended. */
+  async #reach(machine: NodeId): Promise<MachineConnection | undefined> {
+    await this.#findDialled(machine)?.first;
+    return this.#find(machine);
+  }
+
+  #findDialled(machine: NodeId): MachineConnection | undefined {
     const signed = this.#toDialled(this.roster.places.find(({ id }) => id === machine)?.address ?? '');
-    return this.#mesh.connections.find(({ address, state }) => address === signed && state?.machine === machine);
+    return this.#mesh.connections.find(({ address }) => address === signed);
   }
 
   #takeState(state: MachineState): void {

@@ -117,7 +117,7 @@ describe('The host’s page', () => {
     greet(moved);
     link.startOver().catch(() => undefined);
     expect(socketOf(moved).sent[1]).toHaveProperty('hostProof');
-    expect(socketOf(moved).sent.at(-1)).toMatchObject({ request: { type: 'start-over' } });
+    await expect.poll(() => socketOf(moved).sent.at(-1)).toMatchObject({ request: { type: 'start-over' } });
   });
 
   it.each([

@@ -1,8 +1,8 @@
-import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, afterEach, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import type { ClusterStatus } from '../../../src/cluster/cluster-control.ts';
 import type { RemoteCluster } from '../../../src/cluster/remote/remote-cluster.ts';
 import { eventually, eventuallyStatus } from '../../support/eventually.ts';
-import { attachPage, type BrowserProfile, createProfile } from '../../support/hosted-page.ts';
+import { attachPage, type BrowserProfile, connectLink, createProfile } from '../../support/hosted-page.ts';
 import { Room } from './room.ts';
 
 // The tests share one cluster, and each leaves it healthy.
@@ -67,6 +67,13 @@ describe('A page of a hosted cluster', () => {
     await waitUntil(page, 'n3', 'paused');
     await page.resumeNode('n3');
     await waitUntil(page, 'n3', 'up');
+  });
+
+  it('does not call a machine unreachable while it makes its first connection there', async () => {
+    const link = await connectLink(room.invitation);
+    onTestFinished(() => link.close());
+    expect(await link.control({ type: 'restart', node: 'n3' })).toBe(true);
+    await waitUntil(await open(), 'n3', 'up');
   });
 
   it('starts no new node, and keeps the invitation out of its status and its events', async () => {
