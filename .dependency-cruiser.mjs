@@ -58,7 +58,9 @@ const folders = {
     folders: ['workers', 'src/attach', ...simulator],
     packages: ['@noble/ed25519', '@noble/hashes', 'comlink', 'idb-keyval', 'valibot'],
   },
-  'src/learn': { folders: ['src/cluster', 'src/yaml', 'src/typed-logs', ...simulator], packages: ['valibot', 'yaml'] },
+  'src/narration': { folders: ['src/cluster', 'src/timeline', 'src/kv', 'src/raft'], packages: [] },
+  'src/reports': { folders: ['src/narration', 'src/timeline', 'src/kv', 'src/raft'], packages: [] },
+  'src/learn': { folders: ['src/narration', 'src/cluster', 'src/yaml', 'src/typed-logs', ...simulator], packages: ['valibot', 'yaml'] },
   'src/exam/browser': {
     folders: ['src/cluster', 'workers', 'src/exam/sandbox', 'src/exam/core', 'src/attach', ...simulator],
     packages: ['valibot'],
@@ -66,6 +68,8 @@ const folders = {
   'src/ui': {
     folders: [
       'src/learn',
+      'src/reports',
+      'src/narration',
       'src/typed-logs',
       'src/lab',
       'src/exam/browser',
@@ -154,6 +158,7 @@ const folders = {
       'src/exam/core',
       'src/server',
       'src/learn',
+      'src/reports',
       'src/typed-logs',
       'src/lab',
       'src/cluster',
@@ -190,9 +195,17 @@ const layers = {
     'input/', // Reads run files, and validates actions
     'analysis/', // Causes, changes, and warnings about timing
     'account/', // The account of a moment: who leads, which side can commit, where a request is
-    'export/', // The formats of exported timelines. `report` cuts a run into episodes, and tells them as HTML or Markdown.
+    'export/', // The formats of exported timelines. The reports are in `src/reports`.
   ],
-  'src/ui': ['widgets/', 'manual/', 'state/', 'narration/', 'views/', 'features/', 'shell/'],
+  'src/narration': [
+    'narrated.ts', // The moment that the screen shows
+    'names/', // The names of nodes, requests and events
+    'facts/', // Derives typed facts from the events
+    'words/', // The short and the long wording of each kind of fact, and the rules that they cite
+    'episodes/', // Cuts a run into episodes, and selects the facts of each
+    'moment/', // The headline, the caption and the other words of one moment
+  ],
+  'src/ui': ['widgets/', 'manual/', 'state/', 'views/', 'features/', 'shell/'],
 };
 
 const patternOf = (/** @type {string} */ name) => `^${name}/`;

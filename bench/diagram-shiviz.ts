@@ -1,7 +1,7 @@
 import type { Browser } from 'playwright-core';
 import { Simulator } from '../src/sim/simulator.ts';
 import { eventKinds } from '../src/timeline/describe/describe.ts';
-import { exportTimeline } from '../src/timeline/export/formats.ts';
+import { exportTimeline } from '../src/reports/formats.ts';
 import { defaultRunConfig } from '../src/timeline/run/run.ts';
 import { Timeline } from '../src/timeline/timeline.ts';
 import { openPage, waitForDiagram, watchDiagram } from './page-probe.ts';

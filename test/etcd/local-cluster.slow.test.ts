@@ -13,7 +13,7 @@ import { WatchedEtcdCluster } from '../../src/etcd/watched-cluster.ts';
 import { reservePorts } from '../support/free-ports.ts';
 import { ClusterError, type ClusterStatus } from '../../src/cluster/cluster-control.ts';
 import type { RemoteCluster } from '../../src/cluster/remote/remote-cluster.ts';
-import { exportTimeline, clusterFormatNames } from '../../src/timeline/export/formats.ts';
+import { exportTimeline, clusterFormatNames } from '../../src/reports/formats.ts';
 import type { Timeline } from '../../src/timeline/timeline.ts';
 import { eventually, eventuallyStatus } from '../support/eventually.ts';
 import { expectSameVerdictAfterFailover } from '../support/real-failover.ts';

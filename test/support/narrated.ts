@@ -2,7 +2,7 @@ import { ScenarioPlayer } from '../../src/learn/stories/scenario-player.ts';
 import type { TimelineEvent } from '../../src/timeline/events/event.ts';
 import { defaultRunConfig, type RunConfig } from '../../src/timeline/run/run.ts';
 import { Timeline } from '../../src/timeline/timeline.ts';
-import type { Narrated } from '../../src/ui/narration/narrated.ts';
+import type { Narrated } from '../../src/narration/narrated.ts';
 
 /** A paused playground that shows the end of the timeline. */
 export function narratedOf(timeline: Timeline, config: RunConfig, shownUs: number): Narrated {

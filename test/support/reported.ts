@@ -1,7 +1,7 @@
 import { checkTimeline } from '../../src/check/check-timeline.ts';
 import { playRun } from '../../src/sim/simulator.ts';
 import { type Excerpt, excerptOf, type ExportFilter } from '../../src/timeline/export/excerpt.ts';
-import { createReport, type Report } from '../../src/timeline/export/report/report.ts';
+import { createReport, type Report } from '../../src/reports/report.ts';
 import type { Run } from '../../src/timeline/run/run.ts';
 import { Timeline } from '../../src/timeline/timeline.ts';
 

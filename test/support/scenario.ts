@@ -8,8 +8,8 @@ import { defaultRunConfig, type RunConfig } from '../../src/timeline/run/run.ts'
 import { configSchema } from '../../src/timeline/run/run-schema.ts';
 import type { NodeView, View } from '../../src/timeline/view/view.ts';
 import { type PlayedScenario, ScenarioPlayer } from '../../src/learn/stories/scenario-player.ts';
-import { captionOf } from '../../src/ui/narration/caption.ts';
-import { headlineOf } from '../../src/ui/narration/headline.ts';
+import { captionOf } from '../../src/narration/moment/caption.ts';
+import { headlineOf } from '../../src/narration/moment/headline.ts';
 import { narrateEvents } from './narrated.ts';
 import { readdirSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';

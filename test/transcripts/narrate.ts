@@ -1,15 +1,15 @@
-import type { Detail } from '../../src/learn/stories/picture.ts';
+import type { Detail } from '../../src/narration/names/story-terms.ts';
 import { playRun } from '../../src/sim/simulator.ts';
 import type { TimelineEvent } from '../../src/timeline/events/event.ts';
 import { sidesOf } from '../../src/timeline/run/links.ts';
 import type { Run } from '../../src/timeline/run/run.ts';
 import { Timeline } from '../../src/timeline/timeline.ts';
-import { captionOf } from '../../src/ui/narration/caption.ts';
-import { chipLabel } from '../../src/ui/narration/followed-writes.ts';
-import { headlineOf } from '../../src/ui/narration/headline.ts';
-import { type Narrated, situationOf } from '../../src/ui/narration/narrated.ts';
-import { describeProgress } from '../../src/ui/narration/request-words.ts';
-import { describeSide } from '../../src/ui/narration/side-words.ts';
+import { captionOf } from '../../src/narration/moment/caption.ts';
+import { chipLabel } from '../../src/narration/names/followed-writes.ts';
+import { headlineOf } from '../../src/narration/moment/headline.ts';
+import { type Narrated, situationOf } from '../../src/narration/narrated.ts';
+import { describeProgress } from '../../src/narration/moment/request-words.ts';
+import { describeSide } from '../../src/narration/moment/side-words.ts';
 import { narratedOf } from '../support/narrated.ts';
 
 /** A stretch of a run under one heading. It begins where the one before ends. */

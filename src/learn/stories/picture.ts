@@ -5,11 +5,6 @@ export const storyParts = ['stage', 'map', 'logs', 'data', 'requests', 'diagram'
 /** A part of the screen that a step can show. */
 export type StoryPart = (typeof storyParts)[number];
 
-export const details = ['roles', 'terms', 'timers', 'commits'] as const;
-
-/** A detail of the stage and the logs. A story hides it until it has introduced the word. */
-export type Detail = (typeof details)[number];
-
 /** Something that a step points at. Without `nodes`, or without `from` and `to`, it means all that match. */
 export type Target =
   | { readonly type: 'node'; readonly node: NodeId }

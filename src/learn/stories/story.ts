@@ -5,7 +5,8 @@ import { nodeName } from '../../timeline/run/run-schema.ts';
 import { listFaults, type TextLine, type YamlFile } from '../../yaml/yaml-file.ts';
 import { ClusterError } from '../../cluster/cluster-control.ts';
 import { findSceneFaults, findUnusedLabels } from './name-faults.ts';
-import { type Detail, details, type DrawnScene, type StoryPart, storyParts, type Target } from './picture.ts';
+import { type DrawnScene, type StoryPart, storyParts, type Target } from './picture.ts';
+import { type Detail, details } from '../../narration/names/story-terms.ts';
 import { findScriptFaults, type Script, type StoryFault } from './script-faults.ts';
 import {
   atMost,

@@ -1,7 +1,7 @@
 import { useEffect, useState } from 'react';
 import type { TimelineEvent } from '../../timeline/events/event.ts';
-import { tellAloud } from '../narration/announcement.ts';
-import { headlineOf } from '../narration/headline.ts';
+import { tellAloud } from '../../narration/moment/announcement.ts';
+import { headlineOf } from '../../narration/moment/headline.ts';
 import { usePlaygroundStore } from '../state/hooks.ts';
 import { useChapter } from '../state/places.ts';
 

@@ -14,7 +14,7 @@ import { createLink } from '../state/runs/copy-link.ts';
 import { showLinked } from '../state/runs/links.ts';
 import { Notices } from '../views/notices.tsx';
 import { wirePlayground } from '../state/playground.ts';
-import { headlineOf } from '../narration/headline.ts';
+import { headlineOf } from '../../narration/moment/headline.ts';
 import { Stage } from '../views/stage/stage.tsx';
 import { createFrameScheduler } from '../state/frame-scheduler.ts';
 import { findUsualSpeed } from '../../cluster/run/pacer.ts';

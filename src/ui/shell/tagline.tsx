@@ -1,7 +1,7 @@
 import { ArrowLeft, Play, X } from 'lucide-react';
 import { useStore } from 'zustand';
 import { pluralize } from '../../base/text.ts';
-import { countDevices } from '../narration/devices.ts';
+import { countDevices } from '../../narration/names/devices.ts';
 import { Button } from '../widgets/button.tsx';
 import { useActions, usePlayground, usePlaygroundStore } from '../state/hooks.ts';
 import { openPlace, useIsEditingLogs, usePlace } from '../state/places.ts';

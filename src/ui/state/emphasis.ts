@@ -1,6 +1,6 @@
 import { createContext, useContext } from 'react';
-import type { Detail, Target } from '../../learn/stories/picture.ts';
-import type { Operation } from '../../kv/command.ts';
+import type { Target } from '../../learn/stories/picture.ts';
+import type { Detail } from '../../narration/names/story-terms.ts';
 
 /** How a story or a challenge wants the cluster to be drawn. */
 export interface Emphasis {
@@ -19,10 +19,4 @@ export const EmphasisContext = createContext<Emphasis>(NO_EMPHASIS);
 
 export function useEmphasis(): Emphasis {
   return useContext(EmphasisContext);
-}
-
-/** Returns the words for an operation, or for the short text of an entry, if there are any. */
-export function findLabel(labels: Emphasis['labels'], subject: Operation | string): string | undefined {
-  if (typeof subject === 'string') return Object.hasOwn(labels, subject) ? labels[subject] : undefined;
-  return subject.type === 'set' ? findLabel(labels, `${subject.key}=${subject.value}`) : undefined;
 }

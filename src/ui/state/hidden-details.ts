@@ -1,4 +1,4 @@
-import type { Detail } from '../../learn/stories/picture.ts';
+import type { Detail } from '../../narration/names/story-terms.ts';
 import { useEmphasis } from './emphasis.ts';
 import { usePlayground } from './hooks.ts';
 import type { Playground } from './store.ts';

@@ -10,7 +10,7 @@ import type { BranchPoint } from '../../timeline/analysis/branch.ts';
 import type { Run, RunConfig } from '../../timeline/run/run.ts';
 import type { Timeline } from '../../timeline/timeline.ts';
 import type { View } from '../../timeline/view/view.ts';
-import { isBusy } from './busy.ts';
+import { isBusy } from '../../timeline/view/busy.ts';
 import type { Notice, NoticeCause } from './notice.ts';
 
 /** The node, link or message that a toolbar or a menu is open for. */

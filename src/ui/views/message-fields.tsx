@@ -1,7 +1,7 @@
 import type { ReactElement } from 'react';
 import { listPaperFields } from '../../timeline/describe/message-fields.ts';
 import type { MessageView } from '../../timeline/view/view.ts';
-import { situationOf } from '../narration/narrated.ts';
+import { situationOf } from '../../narration/narrated.ts';
 import { usePlayground } from '../state/hooks.ts';
 import './message-fields.css';
 

@@ -14,7 +14,7 @@ import { drawRun } from '../../../src/sim/fuzz/draw-run.ts';
 import type { TimelineEvent } from '../../../src/timeline/events/event.ts';
 import { describe as describeEvent } from '../../../src/timeline/describe/describe.ts';
 import type { ExportFilter } from '../../../src/timeline/export/excerpt.ts';
-import { exportTimeline, type FormatName } from '../../../src/timeline/export/formats.ts';
+import { exportTimeline, type FormatName } from '../../../src/reports/formats.ts';
 import { defaultRunConfig, type Run, type RunConfig } from '../../../src/timeline/run/run.ts';
 import { Timeline } from '../../../src/timeline/timeline.ts';
 import { listSeeds, seedOr } from '../../support/scale.ts';

@@ -3,7 +3,7 @@ import { InvariantChecker } from '../../../src/check/invariants/invariant-checke
 import { readTrace } from '../../../src/check/traces/read-content.ts';
 import { playRun } from '../../../src/sim/simulator.ts';
 import type { TimedAction } from '../../../src/timeline/run/action.ts';
-import { exportTimeline } from '../../../src/timeline/export/formats.ts';
+import { exportTimeline } from '../../../src/reports/formats.ts';
 import { defaultRunConfig, type Run, type RunConfig } from '../../../src/timeline/run/run.ts';
 import { Timeline } from '../../../src/timeline/timeline.ts';
 import { sampleTraces } from '../../../src/ui/state/runs/files.ts';

@@ -7,7 +7,7 @@ import { readFile } from '../../../src/check/read-file.ts';
 import { hasOwnReader, readOpenedFile, recognizePastedFile } from '../../../src/cluster/files/open-file.ts';
 import { csvOf, tableOf } from '../../../src/lab/summary.ts';
 import { encodeBackupStart } from '../../../src/server/disk/backup-file.ts';
-import { type FormatName, formatNames } from '../../../src/timeline/export/formats.ts';
+import { type FormatName, formatNames } from '../../../src/reports/formats.ts';
 import { exportRealHtml } from '../../../src/timeline/export/remembered-events.ts';
 import { formatRun } from '../../../src/timeline/input/run-file.ts';
 import { newClusterConfig, type Run, RUN_VERSION } from '../../../src/timeline/run/run.ts';

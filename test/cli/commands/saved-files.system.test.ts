@@ -3,7 +3,7 @@ import { readFile } from '../../../src/check/read-file.ts';
 import { readContent } from '../../../src/check/traces/read-content.ts';
 import { runCommandLine } from '../../../src/cli/command-line.ts';
 import { playRun } from '../../../src/sim/simulator.ts';
-import { exportTimeline } from '../../../src/timeline/export/formats.ts';
+import { exportTimeline } from '../../../src/reports/formats.ts';
 import { defaultRunConfig, type Run, RUN_VERSION } from '../../../src/timeline/run/run.ts';
 import { formatRun } from '../../../src/timeline/input/run-file.ts';
 import { Timeline } from '../../../src/timeline/timeline.ts';

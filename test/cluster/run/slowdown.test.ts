@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { findSlowdown } from '../../../src/cluster/run/slowdown.ts';
-import { situationOf } from '../../../src/ui/narration/narrated.ts';
+import { situationOf } from '../../../src/narration/narrated.ts';
 import { narrateSteps } from '../../support/narrated.ts';
 
 it('a write that is stuck on the leader no longer slows the clock down', () => {

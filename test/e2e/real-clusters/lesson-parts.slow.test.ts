@@ -1,6 +1,6 @@
 import type { Page } from 'playwright-core';
 import { afterAll, expect, it } from 'vitest';
-import { clusterFormatNames } from '../../../src/timeline/export/formats.ts';
+import { clusterFormatNames } from '../../../src/reports/formats.ts';
 import { Room } from '../../ops/hosted/room.ts';
 import { openAndCountBytes } from '../support/fetched-bytes.ts';
 import { chooseForNode, openShare, saveExport, saveShared, writeUntilCommitted } from '../support/playground.ts';

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { formatNames } from '../../../src/timeline/export/formats.ts';
+import { formatNames } from '../../../src/reports/formats.ts';
 import { parseRun } from '../../../src/timeline/input/run-file.ts';
 import type { OpenedPage } from '../support/browser.ts';
 import { getEvents, getRun, openPausedPlayground, openShare, saveExport, saveShared } from '../support/playground.ts';

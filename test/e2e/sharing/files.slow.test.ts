@@ -2,7 +2,7 @@ import type { Page } from 'playwright-core';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { runInProcess } from '../../cli/run-in-process.ts';
 import { playRun } from '../../../src/sim/simulator.ts';
-import { exportTimeline } from '../../../src/timeline/export/formats.ts';
+import { exportTimeline } from '../../../src/reports/formats.ts';
 import { defaultRunConfig } from '../../../src/timeline/run/run.ts';
 import { Timeline } from '../../../src/timeline/timeline.ts';
 import type { OpenedPage } from '../support/browser.ts';

@@ -4,7 +4,7 @@ import { expect } from 'vitest';
 import type { ClusterControl, ClusterStatus } from '../../../src/cluster/cluster-control.ts';
 import type { TimelineEvent } from '../../../src/timeline/events/event.ts';
 import { HOSTED_PAGE_MARK } from '../../../src/attach/served-page-mark.ts';
-import { type FormatName, formatOf } from '../../../src/timeline/export/formats.ts';
+import { type FormatName, formatOf } from '../../../src/reports/formats.ts';
 import type { Run } from '../../../src/timeline/run/run.ts';
 import { eventually, eventuallyStatus } from '../../support/eventually.ts';
 import { type OpenedPage, openPage, type OpenPageOptions } from './browser.ts';

@@ -3,7 +3,7 @@ import { RunChecker } from '../../../src/check/run-checker.ts';
 import { ProgramCluster } from '../../../src/exam/browser/program-cluster.ts';
 import { noFrames } from '../../../src/cluster/run/clock.ts';
 import { examine } from '../../../src/exam/core/exam.ts';
-import { exportTimeline } from '../../../src/timeline/export/formats.ts';
+import { exportTimeline } from '../../../src/reports/formats.ts';
 import type { Timeline } from '../../../src/timeline/timeline.ts';
 import { mistakes } from '../mistakes.ts';
 import { exampleTraits, inProcess } from '../../support/remote-program.ts';

@@ -4,7 +4,7 @@ import { findRemedy } from '../../../src/timeline/account/remedy.ts';
 import { accountOfRequest } from '../../../src/timeline/account/request.ts';
 import type { RunConfig } from '../../../src/timeline/run/run.ts';
 import { nodeIds } from '../../../src/timeline/run/world.ts';
-import { situationOf } from '../../../src/ui/narration/narrated.ts';
+import { situationOf } from '../../../src/narration/narrated.ts';
 import { narrateSteps } from '../../support/narrated.ts';
 import { actionTraits } from '../../../src/timeline/run/action-traits.ts';
 import { accountOf } from '../../../src/timeline/account/account.ts';

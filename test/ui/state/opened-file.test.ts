@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { ClusterControl } from '../../../src/cluster/cluster-control.ts';
-import { exportTimeline } from '../../../src/timeline/export/formats.ts';
+import { exportTimeline } from '../../../src/reports/formats.ts';
 import { openFile } from '../../../src/ui/state/runs/files.ts';
 import { type WiredPlayground, wirePlayground } from '../../../src/ui/state/playground.ts';
 import { createSimulatedCluster } from '../../support/simulated-cluster.ts';

@@ -1,14 +1,15 @@
 // @vitest-environment happy-dom
 import type { ReactNode } from 'react';
 import { afterEach, describe, expect, test, vi } from 'vitest';
-import { details } from '../../../src/learn/stories/picture.ts';
-import { type Emphasis, EmphasisContext, findLabel, NO_EMPHASIS } from '../../../src/ui/state/emphasis.ts';
+import { details } from '../../../src/narration/names/story-terms.ts';
+import { type Emphasis, EmphasisContext, NO_EMPHASIS } from '../../../src/ui/state/emphasis.ts';
+import { findLabel } from '../../../src/narration/names/story-terms.ts';
 import { LogsPanel } from '../../../src/ui/views/logs/logs-panel.tsx';
 import { PlainData } from '../../../src/ui/views/logs/plain-data.tsx';
 import { layOutPlainLogs } from '../../../src/ui/views/logs/plain-layout.ts';
 import { PlainLogs } from '../../../src/ui/views/logs/plain-logs.tsx';
 import { PlainRequests } from '../../../src/ui/views/requests/plain-requests.tsx';
-import { headlineOf } from '../../../src/ui/narration/headline.ts';
+import { headlineOf } from '../../../src/narration/moment/headline.ts';
 import { emptyRoom, layOut, sceneOf } from '../../../src/ui/views/stage/layout.ts';
 import { drawMessages, drawTimers } from '../../../src/ui/views/stage/motion.ts';
 import { guidedRoomOf } from '../../../src/ui/views/stage/room.ts';

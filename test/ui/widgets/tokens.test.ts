@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it, test } from 'vitest';
-import { exportTimeline } from '../../../src/timeline/export/formats.ts';
+import { exportTimeline } from '../../../src/reports/formats.ts';
 import { defaultRunConfig } from '../../../src/timeline/run/run.ts';
 import { noTermHues, TERM_HUES, termColor } from '../../../src/timeline/view/term-hues.ts';
 import { Timeline } from '../../../src/timeline/timeline.ts';

@@ -6,7 +6,7 @@ import {
   formatNames,
   formatOf,
   prepareExport,
-} from '../../../timeline/export/formats.ts';
+} from '../../../reports/formats.ts';
 import { Timeline } from '../../../timeline/timeline.ts';
 import type { ReadOptions } from '../../../check/traces/trace.ts';
 import { readInputFile, recordingOf, timeUnitOption } from '../../files/recording.ts';

@@ -1,7 +1,7 @@
 import { ArrowRight, Pin } from 'lucide-react';
 import { useMemo } from 'react';
 import { compareViews, type NodeChanges } from '../../../timeline/analysis/changes.ts';
-import { describeActionOnScreen } from '../../narration/event-words.ts';
+import { describeActionOnScreen } from '../../../narration/names/event-words.ts';
 import { describeAction } from '../../../timeline/describe/describe-action.ts';
 import { initialView } from '../../../timeline/view/fold.ts';
 import { termColor, type TermHues } from '../../../timeline/view/term-hues.ts';

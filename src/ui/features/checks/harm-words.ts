@@ -3,7 +3,7 @@ import type { AppliedEntry, ClientRequest, Harm, RunResult, Stall } from '../../
 import type { OperationResult } from '../../../kv/command.ts';
 import { assertUnreachable } from '../../../raft/types.ts';
 import { describeResult } from '../../../timeline/describe/describe-message.ts';
-import { chipLabel } from '../../narration/followed-writes.ts';
+import { chipLabel } from '../../../narration/names/followed-writes.ts';
 
 /** A few words, and the facts behind them. */
 export interface HarmWords {

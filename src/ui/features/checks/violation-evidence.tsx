@@ -6,7 +6,7 @@ import { hasRun, isSimulated } from '../../../cluster/cluster-control.ts';
 import type { RecordedFailure } from '../../../timeline/describe/recorded-failure.ts';
 import { termColor } from '../../../timeline/view/term-hues.ts';
 import { useActions, usePlayground } from '../../state/hooks.ts';
-import { describeOnScreen, OWN_CLIENT } from '../../narration/event-words.ts';
+import { describeOnScreen, OWN_CLIENT } from '../../../narration/names/event-words.ts';
 import { Button } from '../../widgets/button.tsx';
 import { ExplainedText } from '../../widgets/explained-text.tsx';
 import { listed, secondsOf } from '../../../base/text.ts';

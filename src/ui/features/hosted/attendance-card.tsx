@@ -9,7 +9,7 @@ import {
 } from '../../../attach/hosted/attendance.ts';
 import { listed } from '../../../base/text.ts';
 import type { HostedStatus } from '../../../cluster/cluster-control.ts';
-import { namesIn } from '../../narration/devices.ts';
+import { namesIn } from '../../../narration/names/devices.ts';
 import { useActions } from '../../state/hooks.ts';
 import { Button } from '../../widgets/button.tsx';
 import { GuideCard } from '../../widgets/guide-card.tsx';

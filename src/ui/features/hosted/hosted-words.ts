@@ -5,8 +5,8 @@ import { type Configuration, membersOf, type NodeId } from '../../../raft/types.
 import { canTalk } from '../../../timeline/account/network.ts';
 import type { Situation } from '../../../timeline/account/situation.ts';
 import { isOffline, isUnseen } from '../../../timeline/account/unseen.ts';
-import type { Absence, NameNode } from '../../narration/devices.ts';
-import { membershipNow } from '../../narration/node-status.ts';
+import type { Absence, NameNode } from '../../../narration/names/devices.ts';
+import { membershipNow } from '../../../narration/moment/node-status.ts';
 
 type Devices = Pick<HostedStatus, 'devices'>;
 

@@ -7,7 +7,7 @@ import { copyField } from '../../state/copy-field.ts';
 import { useActions, usePlayground } from '../../state/hooks.ts';
 import { IconButton } from '../../widgets/button.tsx';
 import { Checkbox } from '../../widgets/checkbox.tsx';
-import { countDevices } from '../../narration/devices.ts';
+import { countDevices } from '../../../narration/names/devices.ts';
 import { AttendanceCard } from './attendance-card.tsx';
 import { hostedScreen, useHosted } from './hosted-state.ts';
 import { countParticipants, explainNoJoins } from './hosted-words.ts';

@@ -5,9 +5,9 @@ import type { Entry, NodeId } from '../../../raft/types.ts';
 import { presentConfiguration } from '../../../timeline/view/membership.ts';
 import { termColor } from '../../../timeline/view/term-hues.ts';
 import { lastIndexOf, type NodeView } from '../../../timeline/view/view.ts';
-import { namesIn } from '../../narration/devices.ts';
-import { membershipNow } from '../../narration/node-status.ts';
-import { shortenCommand } from '../../narration/shorten.ts';
+import { namesIn } from '../../../narration/names/devices.ts';
+import { membershipNow } from '../../../narration/moment/node-status.ts';
+import { shortenCommand } from '../../../narration/names/shorten.ts';
 import { useActions, usePlayground, usePlaygroundStore, useThrottledSelector } from '../../state/hooks.ts';
 import { itemOfKey } from '../../views/actions/action-list.ts';
 import { countFirstVoters } from '../../views/logs/first-voters.ts';
@@ -17,7 +17,7 @@ import { Button } from '../../widgets/button.tsx';
 import { useBoxSize } from '../../widgets/use-box-size.ts';
 import { describeOwnNode, isJoinAbandoned, warnOfPromotion } from './hosted-words.ts';
 import { LargeNode } from './large-node.tsx';
-import { situationOf } from '../../narration/narrated.ts';
+import { situationOf } from '../../../narration/narrated.ts';
 
 interface OwnNodeProps {
   readonly hosted: HostedStatus;

@@ -1,7 +1,7 @@
 import { isListed } from '../../../timeline/view/step.ts';
 import type { Timeline } from '../../../timeline/timeline.ts';
 import { lastIndexOf, type View } from '../../../timeline/view/view.ts';
-import { describeOnScreen } from '../../narration/event-words.ts';
+import { describeOnScreen } from '../../../narration/names/event-words.ts';
 import { secondsOf } from '../../../base/text.ts';
 
 export const runNames = ['First run', 'Second run'] as const;

@@ -8,7 +8,7 @@ import { EventTables } from '../../views/diagram/event-tables.ts';
 import { layOutLanes } from '../../views/diagram/lanes.ts';
 import { readPalette, scaleOf, Targets } from '../../views/diagram/pen.ts';
 import { PlaygroundContext, type PlaygroundContextValue } from '../../state/hooks.ts';
-import { headlineOf } from '../../narration/headline.ts';
+import { headlineOf } from '../../../narration/moment/headline.ts';
 import { sceneOf } from '../../views/stage/layout.ts';
 import { roomOf } from '../../views/stage/room.ts';
 import { createInk } from '../../widgets/ink.ts';

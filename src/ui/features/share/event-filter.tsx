@@ -2,7 +2,7 @@ import { SlidersHorizontal } from 'lucide-react';
 import { type SyntheticEvent, useEffect, useId, useRef, useState } from 'react';
 import { eventKinds } from '../../../timeline/describe/describe.ts';
 import type { ExportFilter } from '../../../timeline/export/excerpt.ts';
-import { type FormatName, formatOf } from '../../../timeline/export/formats.ts';
+import { type FormatName, formatOf } from '../../../reports/formats.ts';
 import { Button } from '../../widgets/button.tsx';
 import { Checkbox } from '../../widgets/checkbox.tsx';
 import { NumberField, numbersOf } from '../../widgets/number-field.tsx';

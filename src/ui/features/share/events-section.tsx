@@ -9,7 +9,7 @@ import {
   type FormatName,
   formatNames,
   formatOf,
-} from '../../../timeline/export/formats.ts';
+} from '../../../reports/formats.ts';
 import { TOO_LONG } from '../../state/runs/copy-link.ts';
 import { download } from '../../widgets/download.ts';
 import { EventFilter } from './event-filter.tsx';

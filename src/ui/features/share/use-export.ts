@@ -4,7 +4,7 @@ import { provenanceOf } from '../../../check/run-checker.ts';
 import { hasRun } from '../../../cluster/cluster-control.ts';
 import { yieldToEventLoop } from '../../../cluster/run/engine.ts';
 import type { ExportFilter } from '../../../timeline/export/excerpt.ts';
-import { type FormatName, formatOf, prepareExport } from '../../../timeline/export/formats.ts';
+import { type FormatName, formatOf, prepareExport } from '../../../reports/formats.ts';
 import { addressOfLink } from '../../state/runs/copy-link.ts';
 import type { Playground } from '../../state/store.ts';
 import { PREVIEW_LENGTH } from './text-preview.tsx';

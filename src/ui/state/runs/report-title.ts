@@ -2,7 +2,7 @@ import { checkTimeline } from '../../../check/check-timeline.ts';
 import { provenanceOf } from '../../../check/run-checker.ts';
 import { yieldToEventLoop } from '../../../cluster/run/engine.ts';
 import { excerptOf } from '../../../timeline/export/excerpt.ts';
-import { createReport } from '../../../timeline/export/report/report.ts';
+import { createReport } from '../../../reports/report.ts';
 import type { Playground } from '../store.ts';
 
 /** How long the page cannot draw, in milliseconds. */

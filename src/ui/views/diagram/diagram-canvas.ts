@@ -1,11 +1,11 @@
 import type { EventTrace } from '../../../timeline/analysis/causes.ts';
-import type { LiveEpisodes } from '../../../timeline/export/report/live-episodes.ts';
+import type { LiveEpisodes } from '../../../narration/episodes/live-episodes.ts';
 import type { Timeline } from '../../../timeline/timeline.ts';
 import type { View } from '../../../timeline/view/view.ts';
 import { presentingStore } from '../../state/presenting.ts';
 import { themeStore } from '../../widgets/theme.ts';
 import type { EventIndex } from '../events/event-index.ts';
-import { isBusy } from '../../state/busy.ts';
+import { isBusy } from '../../../timeline/view/busy.ts';
 import type { NumberedEpisodes } from '../timeline/run-episodes.ts';
 import { drawEpisodes, type EpisodeBadge } from './draw-episodes.ts';
 import { momentsOf, type NumberedSteps } from './draw-numbered.ts';

@@ -1,6 +1,6 @@
 import { type KeyboardEvent, type MouseEvent, type PointerEvent, useEffect, useRef } from 'react';
 import type { EventTrace } from '../../../timeline/analysis/causes.ts';
-import type { Episode } from '../../../timeline/export/report/episodes.ts';
+import type { Episode } from '../../../narration/episodes/episodes.ts';
 import type { Timeline } from '../../../timeline/timeline.ts';
 import { useScheduler } from '../../state/hooks.ts';
 import { Tip } from '../../widgets/explained-text.tsx';

@@ -1,4 +1,4 @@
-import type { Episode } from '../../../timeline/export/report/episodes.ts';
+import type { Episode } from '../../../narration/episodes/episodes.ts';
 import { firstWhere } from '../../../timeline/view/outline.ts';
 import type { NumberedEpisodes } from '../timeline/run-episodes.ts';
 import { EPISODES_PX } from './lanes.ts';

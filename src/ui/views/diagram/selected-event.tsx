@@ -8,7 +8,7 @@ import { Button } from '../../widgets/button.tsx';
 import { ExplainedText } from '../../widgets/explained-text.tsx';
 import { WhatIfOffer } from '../actions/branch-items.tsx';
 import { AffectedRequests } from '../events/affected-requests.tsx';
-import { describeOnScreen } from '../../narration/event-words.ts';
+import { describeOnScreen } from '../../../narration/names/event-words.ts';
 import { WatchAgain } from '../events/leader-change.tsx';
 import { useRunDiagram } from './run-diagram.ts';
 import { windowAround } from './time-window.ts';

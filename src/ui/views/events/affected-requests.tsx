@@ -16,7 +16,7 @@ import { useActions, usePlayground, useThrottledSelector } from '../../state/hoo
 import type { Playground } from '../../state/store.ts';
 import { Button } from '../../widgets/button.tsx';
 import { wasOverwritten } from '../../../timeline/account/request.ts';
-import { OVERWRITTEN } from '../../narration/request-words.ts';
+import { OVERWRITTEN } from '../../../narration/moment/request-words.ts';
 import { countOf, durationOf, pluralize, secondsOf } from '../../../base/text.ts';
 import { keepMovedFocus } from '../../widgets/keep-moved-focus.ts';
 import './affected-requests.css';

@@ -5,7 +5,7 @@ import { eventKinds } from '../../../timeline/describe/describe.ts';
 import { usePlayground } from '../../state/hooks.ts';
 import { Button } from '../../widgets/button.tsx';
 import type { EventFilter } from './event-index.ts';
-import { OWN_CLIENT } from '../../narration/event-words.ts';
+import { OWN_CLIENT } from '../../../narration/names/event-words.ts';
 import { keepMovedFocus } from '../../widgets/keep-moved-focus.ts';
 import './event-filters.css';
 

@@ -6,7 +6,7 @@ import type { ActorId, EventBody, TimelineEvent } from '../../../timeline/events
 import { type LeaderChange, leaderChangeAt } from '../../../timeline/view/view.ts';
 import type { Operation } from '../../../kv/command.ts';
 import type { Entry } from '../../../raft/types.ts';
-import { describeOnScreen } from '../../narration/event-words.ts';
+import { describeOnScreen } from '../../../narration/names/event-words.ts';
 import { isMainEvent } from './main-events.ts';
 import { parseCommand } from '../../../kv/parse-command.ts';
 

@@ -18,7 +18,7 @@ import { memo } from 'react';
 import { describeLeaderChange } from '../../../timeline/describe/describe.ts';
 import type { EventBody, TimelineEvent } from '../../../timeline/events/event.ts';
 import type { LeaderChange } from '../../../timeline/view/view.ts';
-import { describeOnScreen } from '../../narration/event-words.ts';
+import { describeOnScreen } from '../../../narration/names/event-words.ts';
 import { isMainEvent } from './main-events.ts';
 import { secondsOf } from '../../../base/text.ts';
 

@@ -6,7 +6,7 @@ import { Checkbox } from '../../widgets/checkbox.tsx';
 import { EventFilters } from './event-filters.tsx';
 import { type EventFilter, everything, foldsDetails } from './event-index.ts';
 import { EventList } from './event-list.tsx';
-import { OWN_CLIENT } from '../../narration/event-words.ts';
+import { OWN_CLIENT } from '../../../narration/names/event-words.ts';
 import { SelectedEvent } from './selected-event.tsx';
 import { type EventRange, useEventIndex } from './use-event-index.ts';
 import { countOf } from '../../../base/text.ts';

@@ -2,8 +2,8 @@ import type { ReactNode } from 'react';
 import type { EventDescription } from '../../../timeline/describe/describe.ts';
 import type { Timeline } from '../../../timeline/timeline.ts';
 import { leaderChangeAt } from '../../../timeline/view/view.ts';
-import { isRemoved } from '../../narration/node-status.ts';
-import { describeOnScreen } from '../../narration/event-words.ts';
+import { isRemoved } from '../../../narration/moment/node-status.ts';
+import { describeOnScreen } from '../../../narration/names/event-words.ts';
 import { LeaderChangeCost } from './leader-change.tsx';
 import { secondsOf } from '../../../base/text.ts';
 

@@ -2,7 +2,7 @@ import { Button } from '../../widgets/button.tsx';
 import type { NodeId } from '../../../raft/types.ts';
 import { describeLeaderChange } from '../../../timeline/describe/describe.ts';
 import type { Origin } from '../../../timeline/events/origin.ts';
-import { situationOf } from '../../narration/narrated.ts';
+import { situationOf } from '../../../narration/narrated.ts';
 import { accountOf, isStandstill } from '../../../timeline/account/account.ts';
 import { describeUnsent } from '../../../timeline/analysis/unsent-requests.ts';
 import { type ActionMark, spanAt } from '../../../timeline/view/outline.ts';

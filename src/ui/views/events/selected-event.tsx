@@ -9,7 +9,7 @@ import { WhatIfButton } from '../actions/branch-items.tsx';
 import { MessageFields } from '../message-fields.tsx';
 import { AffectedRequests } from './affected-requests.tsx';
 import type { EventIndex } from './event-index.ts';
-import { describeOnScreen } from '../../narration/event-words.ts';
+import { describeOnScreen } from '../../../narration/names/event-words.ts';
 import { explainReason } from './explain-event.tsx';
 import { WatchAgain } from './leader-change.tsx';
 

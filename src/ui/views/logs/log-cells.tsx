@@ -5,7 +5,7 @@ import { type LogColumn, PLEATS_PX, rightEdgeOf } from './log-columns.ts';
 import { isCommitted } from './log-details.tsx';
 import { DIGIT_PX, findCells, fitLetters, type LogLayout, measureCells } from './log-layout.ts';
 import type { ShownLog } from './log-places.ts';
-import { isPlain, shortenCommand } from '../../narration/shorten.ts';
+import { isPlain, shortenCommand } from '../../../narration/names/shorten.ts';
 import { cellId } from './use-log-pointing.tsx';
 import { useEmphasis } from '../../state/emphasis.ts';
 import { PointerMark } from '../pointer-mark.tsx';

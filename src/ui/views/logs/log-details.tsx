@@ -1,6 +1,6 @@
 import { leaderOf, operationOf } from '../../../timeline/view/selectors.ts';
 import { useThrottledSelector } from '../../state/hooks.ts';
-import { noteOwnTermWait } from '../../narration/own-term-words.ts';
+import { noteOwnTermWait } from '../../../narration/moment/own-term-words.ts';
 import { tellsStorage } from '../../state/tells-storage.ts';
 import { describeConfiguration } from '../../../timeline/describe/describe-membership.ts';
 import { describeOperation } from '../../../timeline/describe/describe-message.ts';

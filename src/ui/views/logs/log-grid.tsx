@@ -5,7 +5,7 @@ import type { View } from '../../../timeline/view/view.ts';
 import { Button } from '../../widgets/button.tsx';
 import { Tip } from '../../widgets/explained-text.tsx';
 import { BreakMenu } from '../actions/action-menu.tsx';
-import { isBusy } from '../../state/busy.ts';
+import { isBusy } from '../../../timeline/view/busy.ts';
 import type { LogDrawing } from './log-cells.tsx';
 import type { Opening } from './log-columns.ts';
 import type { LogPlace } from './log-details.tsx';

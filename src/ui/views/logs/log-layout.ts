@@ -1,8 +1,9 @@
 import type { Entry } from '../../../raft/types.ts';
 import { isDuplicateEntry } from '../../../timeline/view/fold-applied.ts';
 import { entryAt, lastIndexOf, termAt } from '../../../timeline/view/view.ts';
-import { MAX_COMMAND_LETTERS } from '../../narration/shorten.ts';
-import { type Emphasis, findLabel } from '../../state/emphasis.ts';
+import { MAX_COMMAND_LETTERS } from '../../../narration/names/shorten.ts';
+import type { Emphasis } from '../../state/emphasis.ts';
+import { findLabel } from '../../../narration/names/story-terms.ts';
 import { foldLogs, type LogColumn, type Opening } from './log-columns.ts';
 import { entryBrief } from './log-details.tsx';
 import { findLogPlaces, type LogPlaces, type ShownLog } from './log-places.ts';

@@ -1,5 +1,5 @@
 import { useMemo, useState } from 'react';
-import { isBusy } from '../../state/busy.ts';
+import { isBusy } from '../../../timeline/view/busy.ts';
 import { StateGrid } from './state-grid.tsx';
 import { useStores } from './use-stores.ts';
 import { pluralize } from '../../../base/text.ts';

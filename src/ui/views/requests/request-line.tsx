@@ -8,12 +8,13 @@ import { useActions, usePlayground, usePlaygroundStore } from '../../state/hooks
 import type { Playground } from '../../state/store.ts';
 import { accountOfRequest, wasOverwritten } from '../../../timeline/account/request.ts';
 import { findEntry } from '../../../timeline/account/request-entry.ts';
-import { situationOf } from '../../narration/narrated.ts';
-import { describeDetails, describeProgress } from '../../narration/request-words.ts';
-import { chipLabel } from '../../narration/followed-writes.ts';
-import { findPhases, type Phases } from '../../narration/request-phases.ts';
+import { situationOf } from '../../../narration/narrated.ts';
+import { describeDetails, describeProgress } from '../../../narration/moment/request-words.ts';
+import { chipLabel } from '../../../narration/names/followed-writes.ts';
+import { findPhases, type Phases } from '../../../narration/moment/request-phases.ts';
 import { RequestTicks } from './request-ticks.tsx';
-import { findLabel, useEmphasis } from '../../state/emphasis.ts';
+import { useEmphasis } from '../../state/emphasis.ts';
+import { findLabel } from '../../../narration/names/story-terms.ts';
 import { isStaleRead } from './stale-read.ts';
 import './requests.css';
 

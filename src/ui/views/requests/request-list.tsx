@@ -4,8 +4,8 @@ import { nameOf } from '../../../cluster/commands/print.ts';
 import type { RequestView } from '../../../timeline/view/view.ts';
 import { usePlayground, useThrottledSelector } from '../../state/hooks.ts';
 import { RequestLine } from './request-line.tsx';
-import { situationOf } from '../../narration/narrated.ts';
-import { describeDetails } from '../../narration/request-words.ts';
+import { situationOf } from '../../../narration/narrated.ts';
+import { describeDetails } from '../../../narration/moment/request-words.ts';
 import { durationOf } from '../../../base/text.ts';
 
 const REQUEST_PX = 72;

@@ -1,5 +1,5 @@
 import { Check, ChevronRight } from 'lucide-react';
-import type { Phases } from '../../narration/request-phases.ts';
+import type { Phases } from '../../../narration/moment/request-phases.ts';
 import { MajorityMark } from '../../widgets/majority-mark.tsx';
 
 /** A phase that is under way has a name of its own, so that it does not read as done. */

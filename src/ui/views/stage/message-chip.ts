@@ -3,7 +3,7 @@ import { isLoadClient } from '../../../timeline/run/load.ts';
 import { termColor, type TermHues } from '../../../timeline/view/term-hues.ts';
 import type { Ink } from '../../widgets/ink.ts';
 import type { DrawingContext } from '../../widgets/svg-context.ts';
-import { chipLabel, personalOperation } from '../../narration/followed-writes.ts';
+import { chipLabel, personalOperation } from '../../../narration/names/followed-writes.ts';
 import { parseCommand } from '../../../kv/parse-command.ts';
 import type { Emphasis } from '../../state/emphasis.ts';
 

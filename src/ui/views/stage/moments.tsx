@@ -4,7 +4,7 @@ import { termColor } from '../../../timeline/view/term-hues.ts';
 import type { View } from '../../../timeline/view/view.ts';
 import { usePlaygroundStore } from '../../state/hooks.ts';
 import type { Timeline } from '../../../timeline/timeline.ts';
-import { followedWrites } from '../../narration/followed-writes.ts';
+import { followedWrites } from '../../../narration/names/followed-writes.ts';
 import type { Scene } from './geometry.ts';
 
 /** A wave that spreads from a node. */

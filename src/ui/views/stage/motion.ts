@@ -6,7 +6,7 @@ import { termColor } from '../../../timeline/view/term-hues.ts';
 import type { MessageView, NodeView, View } from '../../../timeline/view/view.ts';
 import type { DrawingContext } from '../../widgets/svg-context.ts';
 import { usePlaygroundStore, useScheduler } from '../../state/hooks.ts';
-import { isBusy, isFlooded } from '../../state/busy.ts';
+import { isBusy, isFlooded } from '../../../timeline/view/busy.ts';
 import { type Box, lineOf, type Point, pointOn, type Scene, SMALL_RADIUS } from './geometry.ts';
 import { dotOf, Dots } from './message-dots.ts';
 import { type Chip, chipOf, drawChip, measureChip } from './message-chip.ts';

@@ -6,7 +6,7 @@ import { heldUntilUs, linkKey, linkState } from '../../../timeline/run/links.ts'
 import { clockReading, isSameData, isSlow, type Machine, qualityOf, type World } from '../../../timeline/run/world.ts';
 import { lastIndexOf, type NodeView, tellsLog, type View } from '../../../timeline/view/view.ts';
 import { shareOf, shownDelay, shownDrift, shownLateness } from '../../../timeline/describe/words.ts';
-import { membershipOf, roleText, tallyVotes, tellsVotes } from '../../narration/node-status.ts';
+import { membershipOf, roleText, tallyVotes, tellsVotes } from '../../../narration/moment/node-status.ts';
 import { byteCount, countOf, listed, percent, pluralize } from '../../../base/text.ts';
 import { type Rules, rulesOf } from '../../../raft/rules.ts';
 

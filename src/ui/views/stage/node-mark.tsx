@@ -6,7 +6,7 @@ import { presentConfiguration } from '../../../timeline/view/membership.ts';
 import { termColor } from '../../../timeline/view/term-hues.ts';
 import { usePlayground, useThrottledSelector } from '../../state/hooks.ts';
 import type { Playground } from '../../state/store.ts';
-import { isBusy } from '../../state/busy.ts';
+import { isBusy } from '../../../timeline/view/busy.ts';
 import { badgeRoom, type NodePlace, type Scene, SMALL_RADIUS } from './geometry.ts';
 import { labelBox } from './ring.ts';
 import { TermBadge, VoteBadge, WriteBadge } from './node-badges.tsx';
@@ -18,11 +18,11 @@ import {
   shownStatusOf,
   tallyVotes,
   voteShare,
-} from '../../narration/node-status.ts';
+} from '../../../narration/moment/node-status.ts';
 import { JointHalves, RimMarks } from './rim-marks.tsx';
 import { capitalize } from '../../../base/text.ts';
 import { hasOnlyMessages, useHiddenDetails } from '../../state/hidden-details.ts';
-import { describeSilence, findDevice } from '../../narration/devices.ts';
+import { describeSilence, findDevice } from '../../../narration/names/devices.ts';
 import { DeviceLabel } from './device-label.tsx';
 import { rulesIn } from '../../../timeline/view/quorum.ts';
 

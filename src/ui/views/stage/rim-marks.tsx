@@ -1,7 +1,7 @@
 import type { NodeView } from '../../../timeline/view/view.ts';
 import { isDiskBad, isSlow, type Machine } from '../../../timeline/run/world.ts';
 import { SMALL_RADIUS } from './geometry.ts';
-import { type MembershipNow, statusOf } from '../../narration/node-status.ts';
+import { type MembershipNow, statusOf } from '../../../narration/moment/node-status.ts';
 
 /** In a joint configuration: one half of the rim for each configuration in which the node votes, the old one dashed. */
 export function JointHalves({ membership, radius }: { readonly membership: MembershipNow; readonly radius: number }) {

@@ -7,10 +7,10 @@ import { useActions, usePlayground, usePlaygroundStore, useThrottledSelector } f
 import type { Deposal } from '../../../timeline/account/election-causes.ts';
 import { lazyPart } from '../../state/lazy-part.tsx';
 import { Button, IconButton } from '../../widgets/button.tsx';
-import { captionOf } from '../../narration/caption.ts';
-import type { Narrated } from '../../narration/narrated.ts';
-import type { CaptionText } from '../../narration/news.ts';
-import { headlineOf } from '../../narration/headline.ts';
+import { captionOf } from '../../../narration/moment/caption.ts';
+import type { Narrated } from '../../../narration/narrated.ts';
+import type { CaptionText } from '../../../narration/moment/news.ts';
+import { headlineOf } from '../../../narration/moment/headline.ts';
 import { keepMovedFocus } from '../../widgets/keep-moved-focus.ts';
 import { useEmphasis } from '../../state/emphasis.ts';
 import { selectTurn, usePacedCaption, WORD_INTERVAL_MS } from './word-pace.ts';

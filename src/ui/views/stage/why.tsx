@@ -3,9 +3,9 @@ import { useActions, usePlayground } from '../../state/hooks.ts';
 import { Button } from '../../widgets/button.tsx';
 import { ExplainedText } from '../../widgets/explained-text.tsx';
 import { LeaderChangeCost, stretchOf } from '../events/leader-change.tsx';
-import type { CaptionText } from '../../narration/news.ts';
-import type { Narrated } from '../../narration/narrated.ts';
-import { explainDepartures, explainOwnTermWait } from '../../narration/why-words.ts';
+import type { CaptionText } from '../../../narration/moment/news.ts';
+import type { Narrated } from '../../../narration/narrated.ts';
+import { explainDepartures, explainOwnTermWait } from '../../../narration/moment/why-words.ts';
 import { writeLineFor } from './use-node-keys.ts';
 
 interface WhyProps {

@@ -1,9 +1,9 @@
 import { useEffect, useState } from 'react';
 import { findLastAction } from '../../../timeline/account/recent-actions.ts';
-import { captionOf, isStillTrue } from '../../narration/caption.ts';
-import type { Narrated } from '../../narration/narrated.ts';
-import type { CaptionText } from '../../narration/news.ts';
-import { isBusy } from '../../state/busy.ts';
+import { captionOf, isStillTrue } from '../../../narration/moment/caption.ts';
+import type { Narrated } from '../../../narration/narrated.ts';
+import type { CaptionText } from '../../../narration/moment/news.ts';
+import { isBusy } from '../../../timeline/view/busy.ts';
 import { usePlaygroundStore } from '../../state/hooks.ts';
 import type { Playground } from '../../state/store.ts';
 

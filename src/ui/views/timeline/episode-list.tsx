@@ -1,7 +1,7 @@
 import { memo, type ReactNode, useEffect, useRef, useState } from 'react';
 import { pluralize } from '../../../base/text.ts';
-import type { Episode } from '../../../timeline/export/report/episodes.ts';
-import { momentOf } from '../../../timeline/export/report/fact-words.ts';
+import type { Episode } from '../../../narration/episodes/episodes.ts';
+import { momentOf } from '../../../narration/names/report-names.ts';
 import { usePlayground, usePlaygroundStore } from '../../state/hooks.ts';
 import { Button } from '../../widgets/button.tsx';
 import { EpisodeActions } from './episode-actions.tsx';

@@ -2,11 +2,11 @@ import { useEffect } from 'react';
 import { useStore } from 'zustand';
 import { createStore } from 'zustand/vanilla';
 import { provenanceOf } from '../../../check/run-checker.ts';
-import type { Episode } from '../../../timeline/export/report/episodes.ts';
-import { LiveEpisodes } from '../../../timeline/export/report/live-episodes.ts';
+import type { Episode } from '../../../narration/episodes/episodes.ts';
+import { LiveEpisodes } from '../../../narration/episodes/live-episodes.ts';
 import type { Timeline } from '../../../timeline/timeline.ts';
 import { firstWhere } from '../../../timeline/view/outline.ts';
-import { isBusy } from '../../state/busy.ts';
+import { isBusy } from '../../../timeline/view/busy.ts';
 import { usePlayground, usePlaygroundStore, useScheduler } from '../../state/hooks.ts';
 import type { Playground } from '../../state/store.ts';
 

@@ -5,14 +5,14 @@ import type { NodeId } from '../../../../src/raft/types.ts';
 import { HostedCard } from '../../../../src/ui/features/hosted/hosted-card.tsx';
 import { describeOwnNode, warnOfPromotion } from '../../../../src/ui/features/hosted/hosted-words.ts';
 import { OwnNode } from '../../../../src/ui/features/hosted/own-node.tsx';
-import { captionOf } from '../../../../src/ui/narration/caption.ts';
-import { namesIn } from '../../../../src/ui/narration/devices.ts';
-import { headlineOf } from '../../../../src/ui/narration/headline.ts';
+import { captionOf } from '../../../../src/narration/moment/caption.ts';
+import { namesIn } from '../../../../src/narration/names/devices.ts';
+import { headlineOf } from '../../../../src/narration/moment/headline.ts';
 import { itemOfKey } from '../../../../src/ui/views/actions/action-list.ts';
 import { Stage } from '../../../../src/ui/views/stage/stage.tsx';
 import { act } from '../../act.ts';
 import { drawScreen, type TestScreen } from '../../screen.tsx';
-import { situationOf } from '../../../../src/ui/narration/narrated.ts';
+import { situationOf } from '../../../../src/narration/narrated.ts';
 
 const hosted: HostedStatus = {
   devices: {

@@ -6,7 +6,7 @@ import { createFrameScheduler } from '../../../../src/ui/state/frame-scheduler.t
 import { wirePlayground } from '../../../../src/ui/state/playground.ts';
 import { returnToOwnCluster } from '../../../../src/ui/state/runs/own-cluster.ts';
 import { SavedRuns } from '../../../../src/ui/state/runs/saved-runs.ts';
-import { captionOf } from '../../../../src/ui/narration/caption.ts';
+import { captionOf } from '../../../../src/narration/moment/caption.ts';
 import { example } from '../../../exam/subjects.ts';
 import { memoryRuns } from '../../../support/memory-runs.ts';
 import { exampleTraits, inProcess } from '../../../support/remote-program.ts';

@@ -6,8 +6,8 @@ import { configForRegions } from '../../../../src/timeline/run/region-presets.ts
 import { FaultForms } from '../../../../src/ui/features/faults/fault-forms.tsx';
 import { LatencyPanel } from '../../../../src/ui/features/latency/latency-panel.tsx';
 import { LeaderChangeList } from '../../../../src/ui/views/events/leader-change-list.tsx';
-import { captionOf } from '../../../../src/ui/narration/caption.ts';
-import { headlineOf } from '../../../../src/ui/narration/headline.ts';
+import { captionOf } from '../../../../src/narration/moment/caption.ts';
+import { headlineOf } from '../../../../src/narration/moment/headline.ts';
 import { drawScreen, type TestScreen } from '../../screen.tsx';
 import { act } from '../../act.ts';
 

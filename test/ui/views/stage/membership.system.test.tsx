@@ -1,7 +1,7 @@
 // @vitest-environment happy-dom
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { addNodeItems, leaveJointAction, membershipActions } from '../../../../src/ui/views/actions/action-list.ts';
-import { headlineOf } from '../../../../src/ui/narration/headline.ts';
+import { headlineOf } from '../../../../src/narration/moment/headline.ts';
 import { nodeFacts } from '../../../../src/ui/views/stage/node-facts.ts';
 import { explainPlace } from '../../../../src/ui/views/logs/log-details.tsx';
 import { presentConfiguration } from '../../../../src/timeline/view/membership.ts';

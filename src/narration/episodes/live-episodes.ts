@@ -1,0 +1,188 @@
+import type { TimelineEvent } from '../../timeline/events/event.ts';
+import type { Timeline } from '../../timeline/timeline.ts';
+import { noMessages } from '../../timeline/view/fold-messages.ts';
+import { isNoise } from '../../timeline/view/step.ts';
+import type { View } from '../../timeline/view/view.ts';
+import type { Provenance } from '../../timeline/export/provenance.ts';
+import { ChronicleWriter } from './chronicle.ts';
+import type { Cut } from './episode-cuts.ts';
+import { type EpisodeWords, tellEpisode } from './episode-words.ts';
+import {
+  type Episode,
+  episodeOf,
+  type EpisodeEnd,
+  groupOf,
+  joinEpisodes,
+  MAX_NAMED_REQUESTS,
+  MAX_SINGLE_EPISODES,
+} from './episodes.ts';
+import { addCounts, countRequests, noRequests, type RequestCounts } from './request-counts.ts';
+import { LazyRow, ViewFinder } from './view-finder.ts';
+
+/** The most finished episodes that are kept. Later ones keep their numbers when the oldest are dropped. */
+export const MAX_LIVE_EPISODES = 1_000;
+/** How many events are read between two questions for more time. */
+const SLICE_EVENTS = 256;
+
+/**
+ * The episodes of a timeline while it grows. They are those of its report, but a report also merges neighbours until few are left.
+ *
+ * The cost of an event does not depend on the length of the run. Each event is read once. When an episode ends, its facts leave
+ * the chronicle, and only what is still open stays. The answered requests of the last episode are counted and forgotten, because a
+ * load never ends it. Words are made only for the episodes that are shown.
+ */
+export class LiveEpisodes {
+  readonly #timeline: Timeline;
+  readonly #provenance: Provenance;
+  readonly #views: ViewFinder;
+  #reading: Reading;
+  #revision = 0;
+
+  constructor(timeline: Timeline, provenance: Provenance) {
+    this.#timeline = timeline;
+    this.#provenance = provenance;
+    this.#views = new ViewFinder(timeline);
+    this.#reading = this.#startReading();
+  }
+
+  /** Rises when the episodes or their words may have changed. Messages and timers do not change them. */
+  get revision(): number {
+    return this.#revision + this.#timeline.outline.violations.length;
+  }
+
+  get isBehind(): boolean {
+    return this.#reading.index < this.#timeline.length;
+  }
+
+  /** The number of the first episode of {@link list}, counted from 1. */
+  get firstNumber(): number {
+    return this.#reading.firstNumber;
+  }
+
+  /** When the last episode that was read came to rest. */
+  get settledUs(): number {
+    return this.#reading.writer.chronicle.cuts.at(-1)?.settledUs ?? 0;
+  }
+
+  /** Reads new events for as long as `hasTime` allows, and at least some. */
+  advance(hasTime: () => boolean): void {
+    // Events were dropped before they were read. Nothing is known about them, so the episodes begin after them, as in a report.
+    if (this.#reading.index < this.#timeline.first) {
+      this.#reading = this.#startReading();
+      this.#revision += 1;
+    }
+    while (this.isBehind) {
+      const { index } = this.#reading;
+      for (const event of this.#timeline.slice(index, index + SLICE_EVENTS)) this.#read(event);
+      this.#forgetAnswered();
+      if (!hasTime()) break;
+    }
+    // The next view is then folded from here.
+    if (this.#reading.index === this.#timeline.length) this.#views.findBefore(this.#reading.index);
+  }
+
+  /** The episodes that have been read. A finished one stays the same object. */
+  list(): readonly Episode[] {
+    const { finished, writer, index } = this.#reading;
+    const cut = writer.chronicle.cuts.at(-1);
+    if (cut === undefined || cut.index === index) return [...finished];
+    const before = this.#views.findBefore(index);
+    return [...finished, this.#episodeOf(cut, { index, fromUs: before.atUs, before })];
+  }
+
+  /** They are not part of the episodes, because the checks can find them later. */
+  findViolations({ firstIndex, endIndex }: Episode): Episode['violations'] {
+    return this.#timeline.outline.violations
+      .filter(({ index }) => index >= firstIndex && index < endIndex)
+      .sort((one, other) => one.index - other.index);
+  }
+
+  /** `isOngoing`: more can happen in the episode. */
+  tell(episode: Episode, isOngoing: boolean): EpisodeWords {
+    const { config, outline, length, view } = this.#timeline;
+    const violations = this.findViolations(episode);
+    const { knowsRoles } = outline;
+    const provenance = this.#provenance;
+    const toUs = Math.max(view.atUs, provenance.examFailure?.atUs ?? 0);
+    return tellEpisode(
+      { ...episode, violations },
+      { config, provenance, knowsRoles, endIndex: length, toUs, isOngoing },
+    );
+  }
+
+  #startReading(): Reading {
+    const { config, first: firstIndex } = this.#timeline;
+    const before = this.#views.findBefore(firstIndex);
+    const writer = new ChronicleWriter({
+      config,
+      provenance: this.#provenance,
+      before,
+      firstIndex,
+      fromUs: before.atUs,
+    });
+    return { index: firstIndex, writer, finished: [], finishedCuts: 0, firstNumber: 1, forgotten: noRequests };
+  }
+
+  #read(event: TimelineEvent): void {
+    const { index, writer } = this.#reading;
+    const { type } = event.event;
+    if (type !== 'message-sent' && type !== 'message-received' && !isNoise(event.event, undefined)) {
+      writer.see(new LazyRow(this.#views, index, event), false);
+      this.#revision += 1;
+      const [cut, next] = writer.chronicle.cuts;
+      if (cut !== undefined && next !== undefined) this.#finish(cut, next);
+    }
+    this.#reading.index += 1;
+  }
+
+  #episodeOf(cut: Cut, end: EpisodeEnd): Episode {
+    const { writer, forgotten } = this.#reading;
+    const episode = episodeOf(writer.chronicle, groupOf(cut), end, []);
+    return { ...episode, counts: addCounts(episode.counts, forgotten) };
+  }
+
+  #finish(cut: Cut, next: Cut): void {
+    const reading = this.#reading;
+    const { finished, writer } = reading;
+    const waiting = [withoutTraffic(this.#episodeOf(cut, next))];
+    writer.forgetBefore(next.index);
+    reading.forgotten = noRequests;
+    reading.finishedCuts += 1;
+    // From here on requests that follow each other are told together, the earlier ones too.
+    if (reading.finishedCuts === MAX_SINGLE_EPISODES) waiting.unshift(...finished.splice(0));
+    for (const episode of waiting) {
+      const last = finished.at(-1);
+      const joins = reading.finishedCuts >= MAX_SINGLE_EPISODES && last?.isCalm === true && episode.isCalm;
+      if (joins) finished[finished.length - 1] = joinEpisodes(last, episode);
+      else finished.push(episode);
+    }
+    reading.firstNumber += finished.splice(0, Math.max(0, finished.length - MAX_LIVE_EPISODES)).length;
+  }
+
+  #forgetAnswered(): void {
+    const reading = this.#reading;
+    const answered = reading.writer.takeAnswered(MAX_NAMED_REQUESTS);
+    if (answered.length > 0) reading.forgotten = addCounts(reading.forgotten, countRequests(answered, Infinity));
+  }
+}
+
+/** The state of a pass over events without a gap. */
+interface Reading {
+  /** The next event to read. */
+  index: number;
+  readonly writer: ChronicleWriter;
+  readonly finished: Episode[];
+  finishedCuts: number;
+  firstNumber: number;
+  /** The requests of the last episode that are no longer in the chronicle. */
+  forgotten: RequestCounts;
+}
+
+/** Messages and requests take most of the memory of a view, and only an action on a message is told with them. */
+function withoutTraffic(episode: Episode): Episode {
+  const strip = (view: View): View => ({ ...view, messages: noMessages, requests: view.requests.clear() });
+  const actions = episode.actions.map((one) =>
+    one.action.type === 'change-message' ? one : { ...one, before: strip(one.before) },
+  );
+  return { ...episode, actions, before: strip(episode.before), after: strip(episode.after) };
+}

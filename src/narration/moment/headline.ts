@@ -1,0 +1,140 @@
+import { neededIn, type Tally } from '../../base/tally.ts';
+import { countOf, listed, pluralize } from '../../base/text.ts';
+import type { Detail } from '../names/story-terms.ts';
+import { type Account, accountOf } from '../../timeline/account/account.ts';
+import type { Leader } from '../../timeline/account/leaders.ts';
+import { tally } from '../../timeline/view/quorum.ts';
+import { hasBrokenRules, type Situation } from '../../timeline/account/situation.ts';
+import { nearestMajority } from '../../timeline/analysis/nearest-majority.ts';
+import { hasLostMembers, obstacleOf, presentConfiguration } from '../../timeline/view/membership.ts';
+import type { View } from '../../timeline/view/view.ts';
+import { type NameNode, namesIn } from '../names/devices.ts';
+import { findCandidates } from './election-news.ts';
+import { type Narrated, situationOf } from '../narrated.ts';
+import { nameProblem } from './problem-words.ts';
+import { tellTask } from './task-words.ts';
+import { countWord, nameViolation } from './violation-words.ts';
+
+/** The state of the cluster, as a title and one line below it. */
+export interface HeadlineText {
+  readonly title: string;
+  readonly detail: string;
+  /** True if the cluster cannot repair itself, or has broken a rule. */
+  readonly isBroken: boolean;
+}
+
+const say = (title: string, detail = '', isBroken = false): HeadlineText => ({ title, detail, isBroken });
+
+/** With hidden details there is only a title, because the line below it speaks of terms, timers and commits. */
+export function headlineOf(narrated: Narrated, hide: readonly Detail[] = []): HeadlineText {
+  if (hide.includes('roles')) return say(pluralize(narrated.view.world.nodes.length, 'node'));
+  const text = describeState(narrated);
+  return hide.length === 0 ? text : { ...text, detail: '' };
+}
+
+function describeState(narrated: Narrated): HeadlineText {
+  const { view, shownUs, clock } = narrated;
+  if (clock.task === 'going-back') return say('Going back…');
+  const task = tellTask(narrated);
+  if (task !== undefined) return say(task.title);
+  if (clock.file?.invariants.length === 0) return say('Messages only', 'This file says nothing about roles.');
+  const failure = clock.file?.examFailure;
+  if (failure !== undefined && shownUs >= failure.atUs && clock.nowUs > 0) {
+    return say('The exam fails here', `Broken rule: ${failure.source}.`, true);
+  }
+  const situation = situationOf(narrated);
+  const account = accountOf(situation);
+  const { violation, problem, leaders } = account;
+  if (violation !== undefined) return say(...nameViolation(violation), true);
+  if (presentConfiguration(view).voters.length === 0 && problem?.type !== 'offline') {
+    return say(hasLostMembers(view) ? 'No members' : 'Starting');
+  }
+  const name = namesIn(clock.real?.hosted);
+  const named = problem && nameProblem(problem, name);
+  if (named !== undefined) return say(...named, problem?.type !== 'unseen' && problem?.type !== 'offline');
+  const leader = leaders.find(({ state }) => state === 'working');
+  return leader === undefined
+    ? describeLeaderless(situation, account, name)
+    : describeLeader(situation, account, leader, name);
+}
+
+function describeLeader(
+  situation: Situation,
+  { leaders, problem }: Account,
+  { id, term }: Leader,
+  name: NameNode,
+): HeadlineText {
+  const { view, origin } = situation;
+  const working = leaders.filter(({ state }) => state === 'working').map((leader) => leader.id);
+  if (working.length > 1) {
+    const count = countWord(working.length);
+    return say(
+      `${count} leaders, ${count.toLowerCase()} quorums`,
+      `${listed(working)} each have enough followers to commit.`,
+      true,
+    );
+  }
+  if (leaders.length > 1) {
+    const keepsRules = origin !== 'program' && !hasBrokenRules(situation);
+    return say(
+      `${countWord(leaders.length)} leaders, one majority`,
+      keepsRules ? `Only ${name(id)} can commit new writes.` : `A majority follows only ${id}.`,
+    );
+  }
+  if (problem?.type === 'snapshot-loop') {
+    return say(`${id} is the leader`, `${problem.follower} needs snapshot after snapshot.`);
+  }
+  const configuration = presentConfiguration(view);
+  const tallies = tally(situation, configuration, (voter) => obstacleOf(view, configuration, voter, id) === undefined);
+  const [reach = { count: 0, voters: 0 }, incoming] = tallies;
+  const region = view.world.regions?.nodes[id];
+  const title = region === undefined ? `${name(id)} is the leader` : `${id} leads from ${region}`;
+  if (incoming !== undefined) {
+    return say(
+      title,
+      `Joint: it needs ${neededIn(reach)} of ${reach.voters} old and ${neededIn(incoming)} of ${incoming.voters} new voters.`,
+    );
+  }
+  if (view.leadership.state === 'unknown') {
+    return say(title, `Term ${term}, with a majority partly out of sight.`);
+  }
+  const wait = region === undefined ? undefined : describeWait(view, id);
+  return say(
+    title,
+    wait ?? `Term ${term}, ${describeReach(reach, configuration.learners.length > 0 ? 'voters' : 'nodes')}.`,
+  );
+}
+
+function describeLeaderless(situation: Situation, { leaders, problem }: Account, name: NameNode): HeadlineText {
+  const { view, nowUs } = situation;
+  const { sinceUs, leaderlessUs = sinceUs } = view.leadership;
+  const wait = `${(Math.max(0, nowUs - leaderlessUs) / 1_000_000).toFixed(1)} s`;
+  const isElecting = findCandidates(situation).length > 0;
+  // While a node wears the crown on the ring, the headline names it and does not say "No leader".
+  const [crowned] = leaders;
+  if (crowned !== undefined) {
+    const isPaused = view.world.machines[crowned.id]?.status === 'paused';
+    const trouble = isPaused ? `The leader ${name(crowned.id)} is paused` : `${name(crowned.id)} has lost its majority`;
+    if (isElecting) return say('Electing a new leader', `${trouble}.`);
+    return say(trouble, `No working leader for ${wait}.`);
+  }
+  if (problem?.type === 'old-messages') return say('No leader', `Old messages delay the election, for ${wait} now.`);
+  if (isElecting) return say('Electing a leader', `No leader for ${wait}.`);
+  if (view.world.manualElections === true) return say('No leader', `For ${wait} now. The election timers are stopped.`);
+  return say('No leader', `For ${wait} now. The election timers run.`);
+}
+
+/** Names the farthest region of the leader's nearest majority. */
+function describeWait(view: View, leader: string): string | undefined {
+  const majority = nearestMajority(view, leader);
+  if (majority === undefined || majority.farthest === leader) return undefined;
+  const { [leader]: home, [majority.farthest]: region = majority.farthest } = view.world.regions?.nodes ?? {};
+  return `A commit waits for ${region === home ? 'another zone' : region}: ${countOf(Math.round(majority.roundTripMs))} ms.`;
+}
+
+function describeReach({ count: reached, voters }: Tally, noun: string): string {
+  if (voters === 1) return 'as a majority by itself';
+  if (reached === voters) return `with all ${voters} ${noun}`;
+  // A broken rule can make do with less.
+  return `with ${2 * reached > voters ? 'a majority: ' : ''}${reached} of ${voters} ${noun}`;
+}

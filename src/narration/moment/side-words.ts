@@ -1,0 +1,70 @@
+import { majorityOf } from '../../base/majority.ts';
+import { listed } from '../../base/text.ts';
+import type { NodeId } from '../../raft/types.ts';
+import { judgeSides } from '../../timeline/account/account.ts';
+import { chanceOf } from '../../timeline/account/elections.ts';
+import { formQuorum, isQuorum, rulesIn } from '../../timeline/view/quorum.ts';
+import { runningAmong } from '../../timeline/account/network.ts';
+import type { Situation } from '../../timeline/account/situation.ts';
+import { findViolation } from '../../timeline/account/violation.ts';
+import { type Narrated, situationOf } from '../narrated.ts';
+import { nameNodes, verbFor } from './news.ts';
+
+/** No majority, but enough for a broken rule. */
+export const FALSE_MAJORITY = 'Counts as a majority (the bug)';
+
+/** The title of an island. */
+export interface SideText {
+  /** It names only the size of the side if its progress is unknown. */
+  readonly verdict: 'Can commit' | 'Cannot commit' | 'Majority' | typeof FALSE_MAJORITY | 'Minority' | 'No majority';
+  /** `3 of 5`: its running voters, in a joint configuration among the set that has too few. */
+  readonly count: string;
+}
+
+/** Describes the side that contains a node. A story asks its reader which side can commit, so it gets only the size. */
+export function describeSide(narrated: Narrated, node: NodeId, isGuided: boolean): SideText {
+  const situation = situationOf(narrated);
+  const {
+    nodes = [],
+    voters: tallies = [],
+    progress,
+  } = judgeSides(situation).find((side) => side.nodes.includes(node)) ?? {};
+  const short = tallies.filter(({ count, voters }) => count < majorityOf(voters)).at(-1);
+  const { count = 0, voters = 0 } = short ?? tallies.at(-1) ?? {};
+  const share = count > 0 && 2 * count === voters ? 'No majority' : 'Minority';
+  const lack = isQuorum(tallies) || hasOwnMajority(situation, nodes) ? FALSE_MAJORITY : share;
+  const size = short === undefined && voters > 0 ? 'Majority' : lack;
+  const verdicts = { can: 'Can commit', cannot: 'Cannot commit', unknown: size } as const;
+  const isSilent = isGuided || findViolation(situation) !== undefined;
+  return { verdict: isSilent ? size : verdicts[progress?.type ?? 'unknown'], count: `${count} of ${voters}` };
+}
+
+/** Without joint consensus, a side that has missed a change can still be a majority of the old voters (Figure 10). */
+function hasOwnMajority(situation: Situation, nodes: readonly NodeId[]): boolean {
+  if (rulesIn(situation.view).needsJoint(2)) return false;
+  const running = runningAmong(situation.view, nodes);
+  return running.length > 0 && running.every(({ configuration }) => formQuorum(situation, configuration, running));
+}
+
+/** Says how an election would end that a node starts now. Empty if there is nothing to say. */
+export function describeChance(narrated: Narrated, node: NodeId): readonly string[] {
+  if (narrated.view.nodes[node]?.role === 'leader') return [];
+  const chance = chanceOf(situationOf(narrated), node);
+  switch (chance.type) {
+    case 'can-win': {
+      const others = chance.votes.filter((id) => id !== node);
+      return others.length === 0
+        ? []
+        : [`Its log is recent enough to win an election, with the votes of ${nameNodes(others, 8)}.`];
+    }
+    case 'log-behind':
+      return [
+        `Cannot win an election now: ${listed(chance.ahead)} ${verbFor(chance.ahead, 'has a newer log', 'have newer logs')} (§5.4.1).`,
+      ];
+    case 'no-majority':
+      return ['Reaches no majority, so it cannot get enough votes for a new term.'];
+    case 'no-candidate':
+    case 'unknown':
+      return [];
+  }
+}

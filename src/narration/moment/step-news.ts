@@ -1,0 +1,31 @@
+import { isListed, stepStart } from '../../timeline/view/step.ts';
+import { describeOnScreen } from '../names/event-words.ts';
+import type { Narrated } from '../narrated.ts';
+import { type CaptionText, cite } from './news.ts';
+
+const known = new WeakMap<NonNullable<Narrated['stepped']>, CaptionText>();
+
+/** Names the step that a person has just taken. Undefined if the screen came to its moment in another way. */
+export function tellStep({ stepped, timeline, view, clock, shownUs }: Narrated): CaptionText | undefined {
+  // The clock rests one microsecond after the events of a moment.
+  const isThere = stepped?.eventCount === view.eventCount && stepped.atUs === view.atUs && shownUs <= view.atUs + 1;
+  if (!isThere) return undefined;
+  if (known.has(stepped)) return known.get(stepped);
+  const start = stepStart(timeline, view.eventCount - 1);
+  const indexes = Array.from({ length: view.eventCount - start }, (_, place) => start + place);
+  const index =
+    indexes.find((at) => isListed(timeline, at)) ??
+    indexes.find((at) => timeline.at(at)?.event.type !== 'timer-set') ??
+    start;
+  const event = timeline.at(index);
+  if (event === undefined) return undefined;
+  const { text, why, rule } = describeOnScreen(event, {
+    isFile: clock.file !== undefined,
+    isReal: clock.real !== undefined,
+    before: index > timeline.first ? timeline.viewAfter(index - 1) : undefined,
+  });
+  const reasons = why === undefined ? [] : [why];
+  const caption = { text: text.replace(/\.?$/, '.'), why: rule === undefined ? reasons : cite(rule) };
+  known.set(stepped, caption);
+  return caption;
+}

@@ -1,0 +1,33 @@
+import type { ClockStatus } from '../cluster/cluster-control.ts';
+import { measuredRoundTrips } from '../cluster/measured-round-trips.ts';
+import type { Situation } from '../timeline/account/situation.ts';
+import type { Origin } from '../timeline/events/origin.ts';
+import type { RunConfig } from '../timeline/run/run.ts';
+import type { Timeline } from '../timeline/timeline.ts';
+import type { View } from '../timeline/view/view.ts';
+
+/** The parts of the playground from which all words follow. So the past and exported pictures have the same words as the present. */
+export interface Narrated {
+  readonly timeline: Timeline;
+  readonly view: View;
+  readonly config: RunConfig;
+  readonly shownUs: number;
+  readonly clock: ClockStatus;
+  /** Set if the run is an attempt at a challenge. */
+  readonly challenge?: object | undefined;
+  /** Where the last single step ended. */
+  readonly stepped?: Pick<View, 'atUs' | 'eventCount'> | undefined;
+}
+
+export function situationOf({ timeline, view, config, shownUs, clock }: Narrated): Situation {
+  const { real, file, program } = clock;
+  let origin: Origin = file?.origin ?? 'simulator';
+  if (real !== undefined) origin = 'real';
+  if (program !== undefined) origin = 'program';
+  const devices = Object.values(real?.hosted?.devices ?? {});
+  const page = real && {
+    member: real.member,
+    reachesMachine: devices.some((one) => one.kind === 'machine' && one.isReachable),
+  };
+  return { timeline, view, config, nowUs: shownUs, origin, page, measured: measuredRoundTrips(real) };
+}
