@@ -44,7 +44,6 @@ const fileGroups: Rolldown.CodeSplittingGroup[] = [
   {
     name: 'panels',
     test: matchModules(
-      'announcer',
       'client-panel',
       'clock-bar',
       'diagram-panel',

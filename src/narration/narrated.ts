@@ -5,6 +5,7 @@ import type { Origin } from '../timeline/events/origin.ts';
 import type { RunConfig } from '../timeline/run/run.ts';
 import type { Timeline } from '../timeline/timeline.ts';
 import type { View } from '../timeline/view/view.ts';
+import type { Excerpt } from '../timeline/export/excerpt.ts';
 
 /** The parts of the playground from which all words follow. So the past and exported pictures have the same words as the present. */
 export interface Narrated {
@@ -20,14 +21,23 @@ export interface Narrated {
 }
 
 export function situationOf({ timeline, view, config, shownUs, clock }: Narrated): Situation {
-  const { real, file, program } = clock;
-  let origin: Origin = file?.origin ?? 'simulator';
-  if (real !== undefined) origin = 'real';
-  if (program !== undefined) origin = 'program';
+  const { real } = clock;
+  const origin = originOf(clock);
   const devices = Object.values(real?.hosted?.devices ?? {});
   const page = real && {
     member: real.member,
     reachesMachine: devices.some((one) => one.kind === 'machine' && one.isReachable),
   };
   return { timeline, view, config, nowUs: shownUs, origin, page, measured: measuredRoundTrips(real) };
+}
+
+export function sourceOf({ clock, config }: Pick<Narrated, 'clock' | 'config'>): Pick<Excerpt, 'provenance' | 'config'> {
+  const { isPartial, examFailure } = clock.file ?? {};
+  const deviceNames = (clock.real ?? clock.file)?.deviceNames;
+  return { config, provenance: { origin: originOf(clock), isPartial, examFailure, deviceNames } };
+}
+
+function originOf({ real, file, program }: ClockStatus): Origin {
+  if (program !== undefined) return 'program';
+  return real === undefined ? (file?.origin ?? 'simulator') : 'real';
 }

@@ -17,7 +17,7 @@ export class PacedPage {
   readonly cluster: EngineCluster;
   readonly playground: WiredPlayground;
   /** Each caption, and its real time on the screen. */
-  readonly captions: { readonly text: string; ms: number }[] = [];
+  readonly captions: { readonly text: string; readonly caption: HeldCaption['caption']; ms: number }[] = [];
   nowMs = 0;
   /** The real time of all slow frames. */
   slowMs = 0;
@@ -106,7 +106,7 @@ export class PacedPage {
     const { text } = this.#held.caption;
     const last = this.captions.at(-1);
     if (last?.text === text) last.ms += this.frameMs;
-    else this.captions.push({ text, ms: this.frameMs });
+    else this.captions.push({ text, caption: this.#held.caption, ms: this.frameMs });
   }
 }
 

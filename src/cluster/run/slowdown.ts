@@ -37,8 +37,10 @@ const PATIENCE = 1.4;
 const REPAIR_ROUND_TRIPS = 3;
 /** A leader is stable once it has led for this many election timeouts. */
 const STABLE_TIMEOUTS = 10;
-/** So many of the latest requests are searched for one that overlaps the last. */
+/** So many of the latest requests are searched for those that overlap the last. */
 const RECENT_REQUESTS = 10;
+/** More requests at once are not slowed down. */
+const MAX_PACED_REQUESTS = 3;
 
 /** Why the clock is slow. `return` is about nodes that come back with a higher term than the leader's. */
 export type SlowdownCause =
@@ -60,7 +62,9 @@ export function findSlowdown(situation: Situation): Slowdown | undefined {
   if (isCrowded(view)) return undefined;
   const leader = view.leadership.state === 'leader' ? workingLeader(view) : undefined;
   if (leader === undefined) return paceElection(situation);
-  return paceRequest(situation, leader) ?? paceNoOp(situation, leader) ?? paceRepair(situation, leader);
+  // The oldest request that makes progress sets the pace.
+  const [request] = findPacedRequests(view).flatMap((one) => paceRequest(situation, leader, one) ?? []);
+  return request ?? paceNoOp(situation, leader) ?? paceRepair(situation, leader);
 }
 
 /**
@@ -72,10 +76,12 @@ export function findNextPhaseUs(situation: Situation, nextActionUs: number): num
   if (isCrowded(view)) return Infinity;
   const nodes = runningAmong(view, view.world.nodes);
   const moments = nodes.filter(({ role }) => role !== 'leader').map(({ deadlineUs }) => deadlineUs);
-  const request = findLoneRequest(view);
-  const attempt = request && findTrailOf(situation, request)?.attempts.at(-1);
-  if (attempt !== undefined) moments.push(attempt.atUs + config.client.attemptTimeoutMs * 1_000);
-  if (request !== undefined || nodes.some(({ transferTo }) => transferTo !== undefined)) {
+  const requests = findPacedRequests(view);
+  for (const request of requests) {
+    const attempt = findTrailOf(situation, request)?.attempts.at(-1);
+    if (attempt !== undefined) moments.push(attempt.atUs + config.client.attemptTimeoutMs * 1_000);
+  }
+  if (requests.length > 0 || nodes.some(({ transferTo }) => transferTo !== undefined)) {
     for (const { message, dueUs } of view.messages.values()) {
       if ('requestId' in message || message.type === 'timeout-now') moments.push(dueUs);
     }
@@ -84,13 +90,11 @@ export function findNextPhaseUs(situation: Situation, nextActionUs: number): num
 }
 
 function isCrowded({ world, traffic }: View): boolean {
-  return world.load !== undefined || traffic.pending > 1;
+  return world.load !== undefined || traffic.pending > MAX_PACED_REQUESTS;
 }
 
-function paceRequest(situation: Situation, leader: NodeView): Slowdown | undefined {
+function paceRequest(situation: Situation, leader: NodeView, request: RequestView): Slowdown | undefined {
   const { view, nowUs } = situation;
-  const request = findLoneRequest(view);
-  if (request === undefined) return undefined;
   const { operation, submittedUs, requestId, client, node, forwardedTo } = request;
   const attempts = findTrailOf(situation, request)?.attempts ?? [];
   const [attempt, ...earlier] = [...attempts].reverse();
@@ -114,12 +118,12 @@ function paceRequest(situation: Situation, leader: NodeView): Slowdown | undefin
   return nowUs < attempt.atUs + PATIENCE * (wayUs + copyUs) ? slow(copyUs, phaseMs.copy) : undefined;
 }
 
-/** The open request, unless another one was open at the same time. */
-function findLoneRequest({ requests }: View): RequestView | undefined {
+/** The open requests, oldest first, unless too many were open at the same time. */
+function findPacedRequests({ requests, traffic }: View): readonly RequestView[] {
   const last = requests.last();
-  if (last === undefined || last.outcome !== undefined) return undefined;
-  const overlaps = requests.slice(-RECENT_REQUESTS, -1).some(({ endedUs = Infinity }) => endedUs > last.submittedUs);
-  return overlaps ? undefined : last;
+  if (last === undefined || traffic.pending === 0) return [];
+  const overlapping = requests.slice(-RECENT_REQUESTS).toArray().filter(({ endedUs = Infinity }) => endedUs > last.submittedUs);
+  return overlapping.length > MAX_PACED_REQUESTS ? [] : overlapping.filter(({ outcome }) => outcome === undefined);
 }
 
 /**

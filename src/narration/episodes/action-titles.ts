@@ -2,10 +2,11 @@ import { capitalize, listed } from '../../base/text.ts';
 import type { NodeId } from '../../raft/types.ts';
 import { describeAction } from '../../timeline/describe/describe-action.ts';
 import { sidesOf } from '../../timeline/run/links.ts';
-import { changeWorld } from '../../timeline/run/world.ts';
+import { changeWorld, regainsContact } from '../../timeline/run/world.ts';
 import { workingLeader } from '../../timeline/view/membership.ts';
 import type { NotedAction } from './chronicle.ts';
 import { type Fault, findFault } from '../../timeline/run/action-traits.ts';
+import { describeChange } from '../../timeline/describe/describe-membership.ts';
 
 /** The words of a report for one action. */
 export interface ActionWords {
@@ -18,7 +19,7 @@ export interface ActionWords {
 }
 
 export function commandOf({ action, before }: NotedAction): string {
-  return describeAction(action, before);
+  return action.type === 'change-membership' ? describeChange(action.change) : describeAction(action, before);
 }
 
 /** The shortest name, for the diagram. */
@@ -36,6 +37,7 @@ const shortLabels: Partial<Record<NotedAction['action']['type'], string>> = {
   cut: 'Cut',
   heal: 'Heal',
   transfer: 'Transfer',
+  snapshot: 'Snapshot',
   'time-out-now': 'Timeout',
   'set-links': 'Links',
   'set-load': 'Load',
@@ -99,7 +101,7 @@ export function wordsOf({ action, before, atUs }: NotedAction, name = (id: NodeI
         ? { clause: `${name(action.node)} becomes unreachable`, fault: undefined }
         : onNode(action.node, 'crashes', 'crashed');
     case 'revive':
-      return say(`${name(action.node)} returns`);
+      return say(regainsContact(action, before.world) ? `The page hears ${name(action.node)} again` : `${name(action.node)} returns`);
     case 'time-out-now':
       return say(`${name(action.node)} times out`);
     case 'resume':

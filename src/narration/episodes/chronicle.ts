@@ -1,4 +1,4 @@
-import type { RequestEvent, RequestOutcome } from '../../kv/client-message.ts';
+import type { RequestOutcome } from '../../kv/client-message.ts';
 import type { Operation } from '../../kv/command.ts';
 import type { Entry, NodeId } from '../../raft/types.ts';
 import type { EventBody } from '../../timeline/events/event.ts';
@@ -10,12 +10,9 @@ import { isNoise } from '../../timeline/view/step.ts';
 import { entryAt, type View } from '../../timeline/view/view.ts';
 import { type Excerpt, type Row, rowsOf } from '../../timeline/export/excerpt.ts';
 import { type Cut, EpisodeCutter, type Start } from './episode-cuts.ts';
-
-/** The place of an event in the timeline. */
-export interface Noted {
-  readonly index: number;
-  readonly atUs: number;
-}
+import { isOutOfSight } from '../../timeline/view/contact.ts';
+import { FactReader } from '../facts/fact-reader.ts';
+import { type Fact, type FactOf, isRoutine, type Noted } from '../facts/fact.ts';
 
 /** A stretch of time. `end` is undefined if it lasts beyond the last event. */
 export interface Stretch {
@@ -33,28 +30,9 @@ export interface NotedAction extends Noted {
   readonly before: View;
 }
 
-export interface Election extends Noted {
-  readonly leader: NodeId;
-  readonly term: number;
-  /** The other nodes whose votes it had when it won. Empty if the events do not say. */
-  readonly voters: readonly NodeId[];
-}
-
-/** A node starts an election, or asks for pre-votes. */
-export interface Candidacy extends Noted {
-  readonly node: NodeId;
-  readonly term: number;
-  readonly isPreVote: boolean;
-  /** How often it did so, until a leader was elected or the next episode began. */
-  times: number;
-}
-
 export interface NotedRequest extends Stretch {
+  readonly requestId: string;
   readonly operation: Operation;
-  /** The first and the last node that the client asked. */
-  firstNode: NodeId | undefined;
-  lastNode: NodeId | undefined;
-  attempts: number;
   outcome: RequestOutcome | undefined;
 }
 
@@ -70,18 +48,10 @@ export interface Stop extends Stretch {
   readonly state: 'down' | 'unreachable' | 'paused' | 'halted';
 }
 
-/** A follower changes its log, or a node installs a snapshot. */
-export interface Repair extends Noted {
-  readonly node: NodeId;
-  readonly type: 'truncated' | 'installed';
-  readonly entries: number;
-}
-
-/** The actions, elections, requests and outages of an excerpt, in the order of time. */
+/** The facts, actions, requests and outages of an excerpt, in the order of time. */
 export interface Chronicle {
   readonly actions: NotedAction[];
-  readonly elections: Election[];
-  readonly candidacies: Candidacy[];
+  readonly facts: Fact[];
   /** With those that were pending at the start. */
   readonly requests: NotedRequest[];
   /** The times in which no leader could commit a new write. The wait for the first leader is one of them. */
@@ -90,7 +60,6 @@ export interface Chronicle {
   readonly stops: Stop[];
   /** The times in which any link was cut. */
   readonly partitions: Stretch[];
-  readonly repairs: Repair[];
   /** The entries that nodes have applied, by index. More than one means that Raft's safety is broken. */
   readonly applied: Map<number, Entry[]>;
   readonly cuts: Cut[];
@@ -123,6 +92,8 @@ export class ChronicleWriter {
   readonly chronicle: Chronicle;
   readonly #origin: Origin;
   readonly #cutter: EpisodeCutter;
+  readonly #facts: FactReader;
+  readonly #start: Noted;
   readonly #openRequests = new Map<string, NotedRequest>();
   readonly #openStops = new Map<NodeId, Stop>();
   /** The commands that a leader appended during each outage. */
@@ -135,61 +106,54 @@ export class ChronicleWriter {
     const { before, firstIndex, fromUs } = excerpt;
     this.#origin = excerpt.provenance.origin;
     this.#cutter = new EpisodeCutter(excerpt);
+    this.#facts = new FactReader({ config: excerpt.config, origin: this.#origin }, before);
     this.chronicle = {
       actions: [],
-      elections: [],
-      candidacies: [],
+      facts: this.#facts.facts,
       requests: [],
       outages: [],
       blindSpots: [],
       stops: [],
       partitions: [],
-      repairs: [],
       applied: new Map(),
       cuts: this.#cutter.cuts,
       after: before,
       heartbeats: 0,
     };
     const start = { index: firstIndex, atUs: fromUs };
+    this.#start = start;
     follow(this.chronicle.blindSpots, before.leadership.state === 'unknown', start);
     this.#followWorld(before, start);
     if (this.#hasOutage(before)) {
       const isFirstWait = (before.leadership.lostUs ?? before.leaderChanges.at(-1)?.lostUs) === 0;
       this.chronicle.outages.push({ start, end: undefined, ...(isFirstWait && { isFirstWait }) });
     }
-    for (const { requestId, operation, submittedUs, outcome, node, attempts } of before.requests) {
+    for (const { requestId, operation, submittedUs, outcome } of before.requests) {
       if (outcome !== undefined) continue;
       this.#openRequest(requestId, {
         start: { index: firstIndex - 1, atUs: submittedUs },
         operation,
-        firstNode: attempts === 1 ? node : undefined,
-        lastNode: node,
-        attempts,
       });
     }
   }
 
   see(row: Row, isQuiet: boolean): void {
     const { outages, blindSpots } = this.chronicle;
-    const { atUs, actor, event } = row.event;
+    const { atUs, event } = row.event;
     const noted = { index: row.index, atUs };
     const hadOutage = isOpen(outages);
     if (!isQuiet) this.#note(row, noted);
     if (canChangeOutage(event, hadOutage)) {
-      follow(outages, this.#hasOutage(row.after), noted);
+      this.#followOutage(row, this.#hasOutage(row.after));
       follow(blindSpots, row.after.leadership.state === 'unknown', noted);
     }
     this.#cutter.see(row, { isQuiet, hadOutage, hasOutage: isOpen(outages), hasLoad: this.#hasLoad });
-    if (event.type === 'became-candidate' || event.type === 'became-pre-candidate') {
-      const isPreVote = event.type === 'became-pre-candidate';
-      this.#noteCandidacy({ ...noted, node: actor, term: event.term, isPreVote, times: 1 });
-    }
   }
 
-  /** Removes all that was over before that event. */
+  /** Removes all that was over before that event, except the facts. */
   forgetBefore(index: number): void {
-    const { actions, elections, candidacies, repairs, cuts, requests, outages, stops, partitions } = this.chronicle;
-    for (const list of [actions, elections, candidacies, repairs, cuts]) {
+    const { actions, cuts, requests, outages, stops, partitions } = this.chronicle;
+    for (const list of [actions, cuts]) {
       takeWhere<{ readonly index: number }>(list, (one) => one.index < index);
     }
     const isOver = ({ end }: Stretch): boolean => end !== undefined && end.index < index;
@@ -205,19 +169,31 @@ export class ChronicleWriter {
     return takeWhere(this.chronicle.requests, ({ end }) => end !== undefined && (count += 1) > kept);
   }
 
-  /** A node that is cut off campaigns without end, so its repeats are only counted. */
-  #noteCandidacy(candidacy: Candidacy): void {
-    const { candidacies, cuts, elections } = this.chronicle;
-    const fromIndex = Math.max(cuts.at(-1)?.index ?? 0, elections.at(-1)?.index ?? 0);
-    const recent = candidacies.slice(
-      firstWhere(candidacies.length, (at) => (candidacies[at]?.index ?? 0) >= fromIndex),
-    );
-    const same = recent.find(({ node, isPreVote }) => node === candidacy.node && isPreVote === candidacy.isPreVote);
-    if (same === undefined) candidacies.push(candidacy);
-    else same.times += 1;
+  /** Removes the facts before an event, and the routine ones before another. */
+  forgetFacts(allBefore: number, routineBefore: number): void {
+    takeWhere(this.chronicle.facts, (fact) => fact.index < (isRoutine(fact) ? routineBefore : allBefore));
+  }
+
+  #followOutage(row: Row, hasOutage: boolean): void {
+    const { outages, facts } = this.chronicle;
+    const { atUs } = row.event;
+    const last = outages.at(-1);
+    if (hasOutage === isOpen(outages)) return;
+    // An election ends an outage for no time, before its leader appends the no-op.
+    if (hasOutage && last?.end?.atUs === atUs) {
+      const recent = facts.splice(firstWhere(facts.length, (place) => (facts[place]?.atUs ?? 0) >= atUs));
+      facts.push(...recent.filter(({ type }) => type !== 'outage'));
+    }
+    follow(outages, hasOutage, { index: row.index, atUs });
+    if (hasOutage || last === undefined || last.isFirstWait === true || last.start.atUs === atUs) return;
+    const { after } = row;
+    const isLowerBound = last.start === this.#start || after.world.nodes.some((id) => isOutOfSight(after, id));
+    const cause = this.#hasOutage(after) ? 'unknown' : findOutageCause(after, last.start.atUs);
+    this.#facts.note({ type: 'outage', lengthUs: atUs - last.start.atUs, isLowerBound, cause }, [last.start.index]);
   }
 
   #note(row: Row, noted: Noted): void {
+    this.#facts.see(row);
     const { chronicle } = this;
     const { actor, event } = row.event;
     switch (event.type) {
@@ -233,29 +209,15 @@ export class ChronicleWriter {
       case 'node-left':
         this.#followWorld(row.after, noted);
         return;
-      case 'became-leader': {
-        const { after } = row;
-        const votes = Object.entries(after.nodes[actor]?.votes ?? {});
-        const voters = votes.flatMap(([id, isGranted]) => (isGranted && id !== actor ? [id] : []));
-        if (after.leaderChanges.at(-1)?.leader === actor) this.#electedAfter = event.lastIndex;
-        const inOrder = after.world.nodes.filter((id) => voters.includes(id));
-        chronicle.elections.push({ ...noted, leader: actor, term: event.term, voters: inOrder });
+      case 'became-leader':
+        if (row.after.leaderChanges.at(-1)?.leader === actor) this.#electedAfter = event.lastIndex;
         return;
-      }
       case 'commit-advanced': {
         const spot = chronicle.blindSpots.at(-1);
         if (spot === undefined || spot.end !== undefined || event.rule !== 'commit-majority') return;
         spot.commits = (spot.commits ?? 0) + event.commitIndex - event.from;
         return;
       }
-      case 'entries-truncated': {
-        const entries = event.lastIndex - event.fromIndex + 1;
-        chronicle.repairs.push({ ...noted, node: actor, type: 'truncated', entries });
-        return;
-      }
-      case 'snapshot-installed':
-        if (!event.keepsLog) chronicle.repairs.push({ ...noted, node: actor, type: 'installed', entries: event.index });
-        return;
       case 'entries-appended': {
         const outage = chronicle.outages.at(-1);
         if (event.from !== undefined || outage === undefined || outage.end !== undefined) return;
@@ -268,61 +230,36 @@ export class ChronicleWriter {
         const { index, term } = event.entry;
         const outage = chronicle.outages.at(-1);
         if (outage !== undefined && this.#appendedDuring.get(outage)?.has(`${index}/${term}`) === true) {
-          this.#interruptOutage(noted);
+          this.#interruptOutage(row, noted);
         }
         const known = chronicle.applied.get(index) ?? [];
         if (!known.some((one) => one.term === term)) chronicle.applied.set(index, [...known, event.entry]);
         return;
       }
       case 'request-submitted':
-      case 'request-attempted':
-      case 'request-ended':
-        this.#noteRequest(event, noted);
+        this.#openRequest(event.requestId, { start: noted, operation: event.operation });
         return;
-      default:
-    }
-  }
-
-  #noteRequest(event: RequestEvent, noted: Noted): void {
-    switch (event.type) {
-      case 'request-submitted': {
-        const { requestId, operation } = event;
-        this.#openRequest(requestId, {
-          start: noted,
-          operation,
-          firstNode: undefined,
-          lastNode: undefined,
-          attempts: 0,
-        });
-        return;
-      }
-      case 'request-attempted': {
-        const request = this.#openRequests.get(event.requestId);
-        if (request === undefined) return;
-        if (request.attempts === 0) request.firstNode = event.node;
-        request.lastNode = event.node;
-        request.attempts = event.attempt;
-        return;
-      }
       case 'request-ended': {
         const request = this.#openRequests.get(event.requestId);
         if (request !== undefined) Object.assign(request, { end: noted, outcome: event.outcome });
         this.#openRequests.delete(event.requestId);
+        return;
       }
+      default:
     }
   }
 
-  #openRequest(requestId: string, known: Omit<NotedRequest, 'end' | 'outcome'>): void {
-    const request = { ...known, end: undefined, outcome: undefined };
+  #openRequest(requestId: string, known: Pick<NotedRequest, 'start' | 'operation'>): void {
+    const request = { ...known, requestId, end: undefined, outcome: undefined };
     this.chronicle.requests.push(request);
     this.#openRequests.set(requestId, request);
   }
 
   /** A write that was accepted during an outage can commit before a leader is ready again, such as during a transfer. */
-  #interruptOutage(noted: Noted): void {
+  #interruptOutage(row: Row, noted: Noted): void {
     const { outages } = this.chronicle;
     if (!isOpen(outages)) return;
-    follow(outages, false, noted);
+    this.#followOutage(row, false);
     outages.push({ start: noted, end: undefined });
   }
 
@@ -362,6 +299,17 @@ export class ChronicleWriter {
     const first = entryAt(leader, this.#electedAfter + 1);
     return first?.type === 'no-op' && leader.commitIndex < first.index;
   }
+}
+
+function findOutageCause({ leadership, leaderChanges, interruptions, atUs }: View, fromUs: number): FactOf<'outage'>['cause'] {
+  const [change, interruption] = [leaderChanges.at(-1), interruptions.at(-1)];
+  if (leadership.state !== 'leader') return 'unknown';
+  if (change !== undefined && change.electedUs >= fromUs) {
+    if (change.noQuorumUs !== undefined) return 'no-quorum';
+    return leaderChanges.at(-2)?.leader === change.leader ? 'same-leader' : 'new-leader';
+  }
+  if (interruption?.toUs !== atUs) return 'unknown';
+  return interruption.transferTo === undefined ? 'leader-stayed' : 'failed-transfer';
 }
 
 /** An outage depends on the leadership, and on the no-op of a new leader. */

@@ -1,19 +1,10 @@
 import { firstWhere, type ViolationMark } from '../../timeline/view/outline.ts';
 import type { View } from '../../timeline/view/view.ts';
 import type { Excerpt } from '../../timeline/export/excerpt.ts';
-import type {
-  Candidacy,
-  Chronicle,
-  Election,
-  Noted,
-  NotedAction,
-  NotedRequest,
-  Outage,
-  Repair,
-  Stop,
-} from './chronicle.ts';
+import type { Chronicle, NotedAction, NotedRequest, Outage } from './chronicle.ts';
 import type { Cut } from './episode-cuts.ts';
-import { addCounts, countRequests, type RequestCounts } from './request-counts.ts';
+import { addCounts, countRequests, noRequests, type RequestCounts } from './request-counts.ts';
+import { type Fact, isRoutine, type Noted } from '../facts/fact.ts';
 
 /** A stretch of a run that is told as one: an election, a write, a failure and what followed. */
 export interface Episode {
@@ -34,17 +25,14 @@ export interface Episode {
   readonly before: View;
   readonly after: View;
   readonly actions: readonly NotedAction[];
-  readonly elections: readonly Election[];
-  readonly candidacies: readonly Candidacy[];
-  readonly repairs: readonly Repair[];
+  /** Without the routine facts of requests that are only counted. */
+  readonly facts: readonly Fact[];
   readonly violations: readonly ViolationMark[];
   /** The first few that begin or end in the episode. `counts` covers all. */
   readonly requests: readonly NotedRequest[];
   readonly counts: RequestCounts;
   /** Those that overlap the episode. */
   readonly outages: readonly Outage[];
-  /** Those that begin in the episode. */
-  readonly stops: readonly Stop[];
 }
 
 /** The most episodes of a report. Beyond it, neighbours are told together. */
@@ -72,11 +60,13 @@ export function findEpisodes(chronicle: Chronicle, excerpt: Excerpt, most = MAX_
   return groups.map((group, place) => episodeOf(chronicle, group, groups[place + 1]?.first ?? end, excerpt.violations));
 }
 
+/** `forgotten` counts the requests that the chronicle no longer has. */
 export function episodeOf(
   chronicle: Chronicle,
   { first, last, events, weight }: Group,
   next: EpisodeEnd,
   violations: readonly ViolationMark[],
+  forgotten = noRequests,
 ): Episode {
   const [firstIndex, endIndex] = [first.index, next.index];
   const isInside = (noted: Noted | undefined): boolean =>
@@ -86,6 +76,7 @@ export function episodeOf(
     return all.slice(placeOf(firstIndex), placeOf(endIndex));
   };
   const requests = chronicle.requests.filter(({ start, end }) => isInside(start) || isInside(end));
+  const counts = addCounts(countRequests(requests, endIndex), forgotten);
   return {
     cause: first.cause,
     isCalm: weight === 0,
@@ -99,35 +90,34 @@ export function episodeOf(
     before: first.before,
     after: next.before,
     actions: inside(chronicle.actions),
-    elections: inside(chronicle.elections),
-    candidacies: inside(chronicle.candidacies),
-    repairs: inside(chronicle.repairs),
+    facts: dropCounted(inside(chronicle.facts), counts),
     violations: violations.filter(isInside),
     requests: requests.slice(0, MAX_NAMED_REQUESTS),
-    counts: countRequests(requests, endIndex),
+    counts,
     outages: chronicle.outages.filter(
       ({ start, end }) => start.index < endIndex && (end === undefined || end.index >= firstIndex),
     ),
-    stops: chronicle.stops.filter(({ start }) => isInside(start)),
   };
 }
 
 /** Two calm neighbours as one. They share no request, because a request begins an episode only if none is pending. */
 export function joinEpisodes(one: Episode, next: Episode): Episode {
+  const counts = addCounts(one.counts, next.counts);
   return {
     ...next,
     firstIndex: one.firstIndex,
     fromUs: one.fromUs,
     before: one.before,
     events: one.events + next.events,
-    elections: [...one.elections, ...next.elections],
-    candidacies: [...one.candidacies, ...next.candidacies],
-    repairs: [...one.repairs, ...next.repairs],
+    facts: dropCounted([...one.facts, ...next.facts], counts),
     violations: [...one.violations, ...next.violations],
-    stops: [...one.stops, ...next.stops],
     requests: [...one.requests, ...next.requests].slice(0, MAX_NAMED_REQUESTS),
-    counts: addCounts(one.counts, next.counts),
+    counts,
   };
+}
+
+function dropCounted(facts: readonly Fact[], counts: RequestCounts): readonly Fact[] {
+  return counts.all > MAX_NAMED_REQUESTS ? facts.filter((fact) => !isRoutine(fact)) : facts;
 }
 
 export function groupOf(cut: Cut): Group {

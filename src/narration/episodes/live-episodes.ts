@@ -18,34 +18,52 @@ import {
 } from './episodes.ts';
 import { addCounts, countRequests, noRequests, type RequestCounts } from './request-counts.ts';
 import { LazyRow, ViewFinder } from './view-finder.ts';
+import type { Fact } from '../facts/fact.ts';
 
 /** The most finished episodes that are kept. Later ones keep their numbers when the oldest are dropped. */
 export const MAX_LIVE_EPISODES = 1_000;
 /** How many events are read between two questions for more time. */
 const SLICE_EVENTS = 256;
+/** After this many new facts, those of dropped events are removed. */
+const SWEEP_FACTS = 10_000;
 
 /**
  * The episodes of a timeline while it grows. They are those of its report, but a report also merges neighbours until few are left.
  *
- * The cost of an event does not depend on the length of the run. Each event is read once. When an episode ends, its facts leave
- * the chronicle, and only what is still open stays. The answered requests of the last episode are counted and forgotten, because a
+ * The cost of an event does not depend on the length of the run. Each event is read once. When an episode ends, the chronicle
+ * keeps only its facts and what is still open. The answered requests of the last episode are counted and forgotten, because a
  * load never ends it. Words are made only for the episodes that are shown.
  */
 export class LiveEpisodes {
+  /** Its origin must stay the same. The names of devices can change. */
+  provenance: Provenance;
   readonly #timeline: Timeline;
-  readonly #provenance: Provenance;
   readonly #views: ViewFinder;
   #reading: Reading;
   #revision = 0;
+  #factLimit = SWEEP_FACTS;
 
-  constructor(timeline: Timeline, provenance: Provenance) {
+  constructor(timeline: Timeline, provenance: Provenance, fromIndex = 0) {
     this.#timeline = timeline;
-    this.#provenance = provenance;
+    this.provenance = provenance;
     this.#views = new ViewFinder(timeline);
-    this.#reading = this.#startReading();
+    this.#reading = this.#startReading(Math.max(fromIndex, timeline.first));
   }
 
-  /** Rises when the episodes or their words may have changed. Messages and timers do not change them. */
+  /** The facts of the events from `firstIndex` up to but not including `endIndex`. Those of dropped events can be missing. */
+  get facts(): readonly Fact[] {
+    return this.#reading.writer.chronicle.facts;
+  }
+
+  get firstIndex(): number {
+    return this.#reading.firstIndex;
+  }
+
+  get endIndex(): number {
+    return this.#reading.index;
+  }
+
+  /** Rises when the episodes or their words may have changed. Heartbeats and timers do not change them. */
   get revision(): number {
     return this.#revision + this.#timeline.outline.violations.length;
   }
@@ -68,13 +86,14 @@ export class LiveEpisodes {
   advance(hasTime: () => boolean): void {
     // Events were dropped before they were read. Nothing is known about them, so the episodes begin after them, as in a report.
     if (this.#reading.index < this.#timeline.first) {
-      this.#reading = this.#startReading();
+      this.#reading = this.#startReading(this.#timeline.first);
       this.#revision += 1;
     }
     while (this.isBehind) {
       const { index } = this.#reading;
       for (const event of this.#timeline.slice(index, index + SLICE_EVENTS)) this.#read(event);
       this.#forgetAnswered();
+      this.#forgetFacts();
       if (!hasTime()) break;
     }
     // The next view is then folded from here.
@@ -102,7 +121,7 @@ export class LiveEpisodes {
     const { config, outline, length, view } = this.#timeline;
     const violations = this.findViolations(episode);
     const { knowsRoles } = outline;
-    const provenance = this.#provenance;
+    const { provenance } = this;
     const toUs = Math.max(view.atUs, provenance.examFailure?.atUs ?? 0);
     return tellEpisode(
       { ...episode, violations },
@@ -110,23 +129,22 @@ export class LiveEpisodes {
     );
   }
 
-  #startReading(): Reading {
-    const { config, first: firstIndex } = this.#timeline;
+  #startReading(firstIndex: number): Reading {
+    const { config } = this.#timeline;
     const before = this.#views.findBefore(firstIndex);
     const writer = new ChronicleWriter({
       config,
-      provenance: this.#provenance,
+      provenance: this.provenance,
       before,
       firstIndex,
       fromUs: before.atUs,
     });
-    return { index: firstIndex, writer, finished: [], finishedCuts: 0, firstNumber: 1, forgotten: noRequests };
+    return { firstIndex, index: firstIndex, writer, finished: [], finishedCuts: 0, firstNumber: 1, forgotten: noRequests };
   }
 
   #read(event: TimelineEvent): void {
     const { index, writer } = this.#reading;
-    const { type } = event.event;
-    if (type !== 'message-sent' && type !== 'message-received' && !isNoise(event.event, undefined)) {
+    if (isRead(event)) {
       writer.see(new LazyRow(this.#views, index, event), false);
       this.#revision += 1;
       const [cut, next] = writer.chronicle.cuts;
@@ -137,8 +155,7 @@ export class LiveEpisodes {
 
   #episodeOf(cut: Cut, end: EpisodeEnd): Episode {
     const { writer, forgotten } = this.#reading;
-    const episode = episodeOf(writer.chronicle, groupOf(cut), end, []);
-    return { ...episode, counts: addCounts(episode.counts, forgotten) };
+    return episodeOf(writer.chronicle, groupOf(cut), end, [], forgotten);
   }
 
   #finish(cut: Cut, next: Cut): void {
@@ -159,6 +176,14 @@ export class LiveEpisodes {
     reading.firstNumber += finished.splice(0, Math.max(0, finished.length - MAX_LIVE_EPISODES)).length;
   }
 
+  #forgetFacts(): void {
+    if (this.facts.length < this.#factLimit) return;
+    const { writer } = this.#reading;
+    const { first } = this.#timeline;
+    writer.forgetFacts(Math.min(first, writer.chronicle.cuts[0]?.index ?? 0), first);
+    this.#factLimit = this.facts.length + SWEEP_FACTS;
+  }
+
   #forgetAnswered(): void {
     const reading = this.#reading;
     const answered = reading.writer.takeAnswered(MAX_NAMED_REQUESTS);
@@ -166,8 +191,15 @@ export class LiveEpisodes {
   }
 }
 
+/** Of all messages, the facts need only those of clients. */
+function isRead({ event }: TimelineEvent): boolean {
+  if (event.type === 'message-sent') return 'requestId' in event.message;
+  return event.type === 'message-received' ? event.messageType === 'client-reply' : !isNoise(event, undefined);
+}
+
 /** The state of a pass over events without a gap. */
 interface Reading {
+  readonly firstIndex: number;
   /** The next event to read. */
   index: number;
   readonly writer: ChronicleWriter;

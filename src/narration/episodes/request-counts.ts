@@ -6,7 +6,7 @@ export interface RequestCounts {
   readonly reads: number;
   readonly ended: number;
   readonly succeeded: number;
-  /** They ended without an answer. */
+  /** Their clients cannot know their outcome. */
   readonly unknown: number;
   /** The longest time that a successful request took. */
   readonly slowestUs: number;

@@ -5,7 +5,8 @@ import { hasAllRequests } from '../../timeline/export/provenance.ts';
 import { type ActionWords, commandOf, wordsOf } from './action-titles.ts';
 import { type Chronicle, lengthOf, type NotedRequest, type Stop, type Stretch } from './chronicle.ts';
 import { listNodes, momentOf, nameLeaderless, nameQuorum, nameRequest, stopsWrites, timesOf } from '../names/report-names.ts';
-import type { WriteFates } from './write-fates.ts';
+import { resolveUnanswered, type WriteFates } from './write-fates.ts';
+import { listFacts } from '../facts/fact.ts';
 
 /** The first screen of a report: what failed, for how long, and whether a write was lost. */
 export interface Summary {
@@ -33,7 +34,7 @@ export function summarize(chronicle: Chronicle, fates: WriteFates, excerpt: Exce
       { subject: 'Faults', text: tellFaults(chronicle, excerpt) + tellLoss(excerpt), isBroken: false },
       ...(contact === undefined ? [] : [{ subject: 'Contact', text: contact, isBroken: false } as const]),
       { subject: 'Outages', text: tellOutages(chronicle, excerpt), isBroken: false },
-      { subject: 'Writes', text: tellWrites(fates, excerpt), isBroken: fates.lost.length > 0 },
+      { subject: 'Writes', text: tellWrites(fates, chronicle, excerpt), isBroken: fates.lost.length > 0 },
       { subject: 'Checks', text: tellChecks(chronicle, excerpt), isBroken },
     ],
   };
@@ -99,7 +100,8 @@ function nameFaults({ actions }: Chronicle): readonly string[] {
 
 /** Returns the first clause of the title for a run without an injected fault. */
 function nameCalm(chronicle: Chronicle, { knowsRoles, provenance }: Excerpt): string {
-  const { stops, partitions, elections } = chronicle;
+  const { stops, partitions, facts } = chronicle;
+  const elections = listFacts(facts, 'election');
   const known = stops.filter((stop) => !isLostContact(stop));
   if (known.length > 0) return nameStops(known);
   if (stops.length > 0) return `the page lost contact with ${countNodes(stops)}`;
@@ -250,8 +252,9 @@ function tellOutages(chronicle: Chronicle, excerpt: Excerpt): string {
   return `${subject} ${once}${tellStretches(later, toUs)}.${longest}${open}`;
 }
 
-function tellWrites({ kept, lost, unproven, refused, unanswered }: WriteFates, excerpt: Excerpt): string {
+function tellWrites({ kept, lost, unproven, refused, unanswered }: WriteFates, chronicle: Chronicle, excerpt: Excerpt): string {
   const { provenance } = excerpt;
+  const { committed, overwritten } = resolveUnanswered(unanswered, chronicle);
   const acknowledged = kept.length + lost.length + unproven.length;
   const name = (writes: readonly NotedRequest[]): string =>
     writes.length <= 2
@@ -264,7 +267,9 @@ function tellWrites({ kept, lost, unproven, refused, unanswered }: WriteFates, e
     kept.length > 0 && `${name(kept)} ${was(kept)} acknowledged, and the cluster still has ${them(kept)}.`,
     unproven.length > 0 &&
       `${name(unproven)} ${was(unproven)} acknowledged. Whether the cluster keeps ${them(unproven)} is unknown.`,
-    unanswered.length > 0 && `${name(unanswered)} got no answer, so the client cannot know the outcome.`,
+    unanswered.length > 0 && `${name(unanswered)} ${was(unanswered)} not acknowledged, so the client cannot know the outcome.`,
+    committed.length > 0 && `In fact ${name(committed)} ${was(committed)} committed.`,
+    overwritten.length > 0 && `In fact ${name(overwritten)} ${was(overwritten)} overwritten.`,
     refused.length > 0 && `${name(refused)} changed nothing, and the client was told so.`,
     acknowledged + unanswered.length + refused.length === 0 &&
       (hasAllRequests(provenance) ? 'No client sent a write.' : 'The events show no write of a client.'),

@@ -27,6 +27,24 @@ export function findWriteFates(chronicle: Chronicle, excerpt: Excerpt): WriteFat
   return fates;
 }
 
+/** The writes without an acknowledgement whose fate the logs show. */
+export function resolveUnanswered(
+  unanswered: readonly NotedRequest[],
+  { facts }: Chronicle,
+): Readonly<Record<'committed' | 'overwritten', readonly NotedRequest[]>> {
+  const [committed, overwritten] = [new Set<string>(), new Set<string>()];
+  for (const fact of facts) {
+    if (fact.type === 'late-commit' || (fact.type === 'outcome' && fact.commit !== undefined)) committed.add(fact.requestId);
+    if (fact.type === 'overwrite') overwritten.add(fact.requestId);
+    // A retry has given it another chance.
+    if (fact.type === 'append') overwritten.delete(fact.requestId);
+  }
+  return {
+    committed: unanswered.filter(({ requestId }) => committed.has(requestId)),
+    overwritten: unanswered.filter(({ requestId }) => overwritten.has(requestId)),
+  };
+}
+
 /**
  * An acknowledged write is lost if the last leader lacks it, or if no node has it.
  * Otherwise it is kept, as long as Raft's promises hold: after a violation or damage to a disk, a later leader can still lack it.

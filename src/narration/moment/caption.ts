@@ -1,40 +1,52 @@
-import { accountOf } from '../../timeline/account/account.ts';
-import { findLastOverwrite } from '../../timeline/account/overwrite.ts';
-import { findReload } from '../../timeline/account/recent-actions.ts';
+import { inFlightLimit } from '../../raft/config.ts';
+import { accountOf, type Problem } from '../../timeline/account/account.ts';
+import { findLeaders } from '../../timeline/account/leaders.ts';
 import { findViolation } from '../../timeline/account/violation.ts';
+import { isFlooded } from '../../timeline/view/busy.ts';
 import { hasLostMembers, presentConfiguration } from '../../timeline/view/membership.ts';
-import { tellAction } from './action-news.ts';
+import { type Fact, type FactOf, listFacts } from '../facts/fact.ts';
 import { describeReturns, findMissingMajority, listAbsences, namesIn } from '../names/devices.ts';
-import { NO_CAMPAIGN, tellElection, tellInterruption, tellLeaderless } from './election-news.ts';
 import { type Narrated, situationOf } from '../narrated.ts';
-import { type CaptionText, cite, type News } from './news.ts';
+import { NO_CAMPAIGN } from '../words/action-effects.ts';
+import { wordingOf } from '../words/fact-words.ts';
+import { cite } from '../words/rules.ts';
+import type { Line, Now } from '../words/wording.ts';
+import { tellLeaderless } from './leaderless-words.ts';
+import { chooseNews, findScene } from './news.ts';
 import { tellOwnTermWait } from './own-term-words.ts';
 import { tellProblem } from './problem-words.ts';
-import { tellOverwrite, tellRequest } from './request-news.ts';
 import { tellStep } from './step-news.ts';
 import { tellTask } from './task-words.ts';
 import { tellViolation } from './violation-words.ts';
 
-const RELOAD = 'Reloading the page restarted the nodes, like a power failure.';
-const RELOAD_RULE =
-  'A node keeps its term, its vote and its log on disk. It learns again from a leader what is committed (Figure 2).';
-
-/** Returns true if an earlier caption of this run can stay on the screen: it has not become false, and hides no violation or step. */
-export function isStillTrue(caption: CaptionText, narrated: Narrated): boolean {
-  const situation = situationOf(narrated);
-  const isOutranked = findViolation(situation) !== undefined || tellStep(narrated) !== undefined;
-  if (!isOutranked && caption.holds?.(situation) === true) return true;
-  return captionOf(narrated).text === caption.text;
+export interface CaptionText extends Line {
+  /** Undefined if the caption tells a state. */
+  readonly fact?: Fact;
+  /** The first event that the caption leaves for a later one. Undefined if it is up to date. */
+  readonly unreadIndex?: number;
+  /** A step-down in this scene that pre-vote prevents, which a person can try. */
+  readonly deposal?: FactOf<'step-down'>;
 }
 
-/** Returns the caption of a moment: a violation, or else a lasting problem, or else the latest news. */
-export function captionOf(narrated: Narrated): CaptionText {
+/** Returns true if an earlier caption of this run can stay on the screen: it has not become false, and hides no violation or step. */
+export function isStillTrue({ text, holds, fact }: CaptionText, narrated: Narrated): boolean {
+  const now = nowOf(narrated);
+  const isOutranked = findViolation(now) !== undefined || tellStep(narrated) !== undefined;
+  if (!isOutranked && (holds?.(now) ?? (fact && wordingOf(fact).short(fact, now))?.text === text)) return true;
+  return captionOf(narrated).text === text;
+}
+
+/**
+ * Returns the caption of a moment: a violation, or else a lasting problem, or else the latest news. With `unreadIndex`, the news
+ * from that event on come first.
+ */
+export function captionOf(narrated: Narrated, unreadIndex = Infinity): CaptionText {
   const { view, clock, challenge } = narrated;
   if (clock.file?.invariants.length === 0) return { text: 'The nodes of this file send each other messages.', why: [] };
   const task = tellTask(narrated);
   if (task !== undefined) return { text: task.text, why: [] };
-  const situation = situationOf(narrated);
-  const { violation, problem, leaders } = accountOf(situation);
+  const now = nowOf(narrated);
+  const { violation, problem } = accountOf(now);
   if (violation !== undefined) return tellViolation(violation);
   const step = tellStep(narrated);
   if (step !== undefined) return step;
@@ -42,47 +54,44 @@ export function captionOf(narrated: Narrated): CaptionText {
     const lost = 'No running node knows the members, because its disk is new.';
     return { text: hasLostMembers(view) ? lost : 'The nodes start, and read their disks.', why: [] };
   }
-  const hosted = clock.real?.hosted;
-  const name = namesIn(hosted);
+  const trouble = problem && (tellAbsence(now, problem) ?? tellProblem(now, problem, challenge === undefined, now.name));
+  if (trouble !== undefined && problem?.type !== 'snapshot-loop') return trouble;
+  const scene = findScene(narrated);
+  const deposal = listFacts(scene, 'step-down').find(({ cause }) => cause.type === 'return');
+  const offer = deposal !== undefined && narrated.config.preVote !== true && { deposal };
+  const { news, isLatest } = chooseNews(scene, now, unreadIndex);
+  if (news !== undefined && !isLatest) return { ...news, ...offer, unreadIndex: news.fact.index + 1 };
+  if (now.leader === undefined) return { ...(news ?? tellLeaderless(now)), ...offer };
+  const loop = trouble && problem?.type === 'snapshot-loop' ? { ...trouble, atUs: problem.installedUs } : undefined;
+  const state = [loop, tellOwnTermWait(now), tellFlood(now)].find((one) => one !== undefined && one.atUs >= (news?.fact.atUs ?? 0));
+  return { ...(state ?? news ?? tellCalm(now)), ...offer };
+}
+
+function nowOf(narrated: Narrated): Now {
+  const situation = situationOf(narrated);
+  const hosted = narrated.clock.real?.hosted;
+  const leaders = findLeaders(situation);
+  return { ...situation, hosted, name: namesIn(hosted), leaders, leader: leaders.find(({ state }) => state === 'working') };
+}
+
+/** Undefined unless a hosted cluster waits for devices that the page cannot bring back. */
+function tellAbsence(now: Now, problem: Problem): Line | undefined {
   const loss = findMissingMajority(problem);
-  const absences = hosted && loss && problem?.type === 'no-quorum' ? listAbsences(hosted, loss) : [];
-  if (
-    loss !== undefined &&
-    absences.some(({ remedy }) => ['open-tab', 'reach-machine', 'start-machine'].includes(remedy))
-  ) {
-    return { text: `Too few voters run: ${describeReturns(loss, name)}`, why: cite('majority') };
-  }
-  const isManual = view.world.manualElections === true;
-  const reloadUs = findReload(situation);
-  const isAfterReload = reloadUs !== undefined && (view.requests.last()?.submittedUs ?? -1) < reloadUs;
-  const trouble = problem && tellProblem(situation, problem, challenge === undefined, name);
-  const leader = leaders.find(({ state }) => state === 'working');
-  if (trouble !== undefined && problem?.type !== 'snapshot-loop') {
-    return isAfterReload ? { ...trouble, why: [RELOAD, ...trouble.why] } : trouble;
-  }
-  if (isAfterReload) return { text: RELOAD, why: [RELOAD_RULE, ...(isManual ? [NO_CAMPAIGN] : [])] };
-  if (leader === undefined) return tellLeaderless(situation, leaders, name);
-  const overwrite = findLastOverwrite(situation);
-  // The loss of a write says more than its further attempts, or its timeout.
-  const isLatestLost = overwrite?.lost.some(({ request }) => request === view.requests.last()) === true;
-  const all: readonly (News | undefined)[] = [
-    tellElection(situation, leaders, name),
-    tellInterruption(view),
-    overwrite && tellOverwrite(situation, overwrite),
-    isLatestLost ? undefined : tellRequest(situation),
-    tellAction(situation, leader, hosted),
-    tellOwnTermWait(situation),
-    trouble && problem.type === 'snapshot-loop' ? { ...trouble, atUs: problem.installedUs } : undefined,
-  ];
-  const latest = all.reduce(
-    (best, news) => (news !== undefined && news.atUs >= (best?.atUs ?? -1) ? news : best),
-    undefined,
-  );
-  const calm = isManual ? NO_CAMPAIGN : 'The leader sends heartbeats, so that no other node starts an election.';
-  return (
-    latest ?? {
-      text: view.world.nodes.length === 1 ? 'The only node leads, and commits each write by itself.' : calm,
-      why: cite('election-timeout'),
-    }
-  );
+  if (now.hosted === undefined || loss === undefined || problem.type !== 'no-quorum') return undefined;
+  const isAway = listAbsences(now.hosted, loss).some(({ remedy }) => ['open-tab', 'reach-machine', 'start-machine'].includes(remedy));
+  return isAway ? { text: `Too few voters run: ${describeReturns(loss, now.name)}`, why: cite(now, 'majority') } : undefined;
+}
+
+function tellFlood(now: Now): (Line & { readonly atUs: number }) | undefined {
+  const { view, config, origin } = now;
+  if (!isFlooded(view)) return undefined;
+  const pipelining = inFlightLimit(config) > 1 && origin !== 'program' ? cite(now, 'pipelining') : [];
+  const why = [...pipelining, ...cite(now, 'commit-majority')];
+  return { atUs: view.requests.last()?.submittedUs ?? 0, text: 'Requests arrive faster than one can follow.', why };
+}
+
+function tellCalm(now: Now): Line {
+  const { nodes, manualElections = false } = now.view.world;
+  const calm = manualElections ? NO_CAMPAIGN : 'The leader sends heartbeats, so that no other node starts an election.';
+  return { text: nodes.length === 1 ? 'The only node leads, and commits each write by itself.' : calm, why: cite(now, 'election-timeout') };
 }

@@ -9,7 +9,7 @@ import { nearestMajority } from '../../timeline/analysis/nearest-majority.ts';
 import { hasLostMembers, obstacleOf, presentConfiguration } from '../../timeline/view/membership.ts';
 import type { View } from '../../timeline/view/view.ts';
 import { type NameNode, namesIn } from '../names/devices.ts';
-import { findCandidates } from './election-news.ts';
+import { findCandidates } from '../../timeline/account/elections.ts';
 import { type Narrated, situationOf } from '../narrated.ts';
 import { nameProblem } from './problem-words.ts';
 import { tellTask } from './task-words.ts';

@@ -4,7 +4,8 @@ import { findIdleLeader } from '../../timeline/account/request.ts';
 import type { Situation } from '../../timeline/account/situation.ts';
 import { termAt } from '../../timeline/view/view.ts';
 import { type Narrated, situationOf } from '../narrated.ts';
-import { cite, type News } from './news.ts';
+import type { Line } from '../words/wording.ts';
+import { cite } from '../words/rules.ts';
 
 /** How long other news keeps the caption while the wait lasts, in virtual microseconds. */
 const OTHER_NEWS_US = 200_000;
@@ -26,8 +27,8 @@ export function noteOwnTermWait(narrated: Narrated, id: NodeId, index?: number):
   return isConcerned ? [describeOwnTermWait(wait)] : [];
 }
 
-/** The caption of a wait that only a write can end. */
-export function tellOwnTermWait(situation: Situation): News | undefined {
+/** The caption of a wait that only a write can end. It outranks the facts before `atUs`. */
+export function tellOwnTermWait(situation: Situation): (Line & { readonly atUs: number }) | undefined {
   const { view, nowUs } = situation;
   const wait = findOwnTermWait(situation);
   const request = view.requests.last();
@@ -36,6 +37,6 @@ export function tellOwnTermWait(situation: Situation): News | undefined {
   return {
     atUs: Math.max(view.leaderChanges.at(-1)?.electedUs ?? 0, nowUs - OTHER_NEWS_US),
     text: describeOwnTermWait(wait),
-    why: cite('commit-majority'),
+    why: cite(situation, 'commit-majority'),
   };
 }

@@ -9,7 +9,9 @@ import { describeOldMessages, summarizeOldMessages } from '../../timeline/analys
 import { describeSnapshotLoop, summarizeSnapshotLoop } from '../../timeline/analysis/snapshot-loop.ts';
 import { describeRemedy, spellRemedy } from '../../timeline/analysis/timing-warnings.ts';
 import type { Obstacle } from '../../timeline/view/membership.ts';
-import { type CaptionText, cite, nameNodes, verbFor } from './news.ts';
+import type { Line } from '../words/wording.ts';
+import { cite } from '../words/rules.ts';
+import { nameNodes, verbFor } from '../names/node-names.ts';
 import type { NameNode } from '../names/devices.ts';
 import { UNREACHABLE_MEANING } from '../names/event-words.ts';
 
@@ -75,7 +77,7 @@ function countVoters(loss: QuorumLoss): string {
 }
 
 /** A challenge asks for harm, so it gets no advice. */
-export function tellProblem(situation: Situation, problem: Problem, givesAdvice: boolean, name: NameNode): CaptionText {
+export function tellProblem(situation: Situation, problem: Problem, givesAdvice: boolean, name: NameNode): Line {
   const advise = (cause: string, advice: () => string, otherwise = ''): string => {
     const steps = givesAdvice ? advice() : '';
     return steps === '' ? `${cause}${otherwise}.` : `${cause}: ${steps}.`;
@@ -96,7 +98,7 @@ export function tellProblem(situation: Situation, problem: Problem, givesAdvice:
           areDisksLost ? () => 'restore a backup, or create a new cluster' : remedy,
           `, so ${effect}`,
         ),
-        why: [listObstacles(problem), ...(areDisksLost ? [recovery] : []), ...cite('majority', 'commit-majority')],
+        why: [listObstacles(problem), ...(areDisksLost ? [recovery] : []), ...cite(situation, 'majority', 'commit-majority')],
       };
     }
     case 'logs-behind': {
@@ -104,7 +106,7 @@ export function tellProblem(situation: Situation, problem: Problem, givesAdvice:
       const subject = `Only ${nameNodes(candidates)} ${verbFor(candidates, 'reaches', 'reach')} a majority`;
       return {
         text: advise(`${subject}, but too many voters have newer logs`, remedy),
-        why: cite('log-behind', 'majority'),
+        why: cite(situation, 'log-behind', 'majority'),
       };
     }
     case 'blocking-leader': {
@@ -115,7 +117,7 @@ export function tellProblem(situation: Situation, problem: Problem, givesAdvice:
         why: [
           `${hearing}, so no other node is elected.`,
           `With check quorum, ${leader} would step down.`,
-          ...cite('commit-majority', 'quorum-lost'),
+          ...cite(situation, 'commit-majority', 'quorum-lost'),
         ],
       };
     }
@@ -127,7 +129,7 @@ export function tellProblem(situation: Situation, problem: Problem, givesAdvice:
         text: `${capitalize(problem.cause)}.${givesAdvice ? ` ${describeRemedy(problem.remedy)}` : ''}`,
         why: [
           problem.advice + command,
-          ...(problem.type === 'short-lease' ? cite('lease', 'lease-lost') : cite('election-timeout')),
+          ...(problem.type === 'short-lease' ? cite(situation, 'lease', 'lease-lost') : cite(situation, 'election-timeout')),
         ],
       };
     }
@@ -137,7 +139,7 @@ export function tellProblem(situation: Situation, problem: Problem, givesAdvice:
           `${nameDisruptors(problem.disruptors)}, because no leader reaches all nodes`,
           () => 'use pre-vote',
         ),
-        why: ['Pre-vote is a setting of a new cluster.', ...cite('higher-term', 'pre-vote')],
+        why: ['Pre-vote is a setting of a new cluster.', ...cite(situation, 'higher-term', 'pre-vote')],
       };
     case 'unseen': {
       const { nodes, loss } = problem;
@@ -145,7 +147,7 @@ export function tellProblem(situation: Situation, problem: Problem, givesAdvice:
         loss === undefined ? 'so it cannot tell whether writes commit.' : 'so it cannot tell whether a majority runs.';
       return {
         text: `This page gets no news from ${nameNodes(nodes.map(name), 3)}, ${effect}`,
-        why: [UNREACHABLE_MEANING, ...cite('majority')],
+        why: [UNREACHABLE_MEANING, ...cite(situation, 'majority')],
       };
     }
     case 'offline':
@@ -154,7 +156,7 @@ export function tellProblem(situation: Situation, problem: Problem, givesAdvice:
         why: [UNREACHABLE_MEANING],
       };
     case 'old-messages':
-      return { text: summarizeOldMessages(problem), why: [describeOldMessages(problem), ...cite('election-timeout')] };
+      return { text: summarizeOldMessages(problem), why: [describeOldMessages(problem), ...cite(situation, 'election-timeout')] };
     case 'snapshot-loop':
       return { text: summarizeSnapshotLoop(problem), why: [describeSnapshotLoop(problem)] };
   }

@@ -20,7 +20,7 @@ export const OVERWRITTEN = 'unknown to the client; its entry was overwritten';
 export function describeProgress(situation: Situation, request: RequestView, isPaused = false): string {
   const { outcome } = request;
   const account = accountOfRequest(situation, request);
-  const { stage, resend } = account;
+  const { stage } = account;
   if (outcome?.type === 'committed') return describeSuccess(request, outcome, account);
   if (outcome?.type === 'failed') return `failed. ${outcome.reason}`;
   if (outcome !== undefined && stage.type === 'abandoned') {
@@ -34,8 +34,7 @@ export function describeProgress(situation: Situation, request: RequestView, isP
     return `may or may not happen. A log has it${findViolation(situation) === undefined ? ', without a commit' : ''}.`;
   }
   if (isPaused && waitsForClock(situation, request, stage)) return 'waits, because the clock is paused. Press Play.';
-  const isBlocked = stage.type === 'sent' && stage.delay !== undefined;
-  return `${resend === undefined || isBlocked ? '' : 'was sent again, and '}${describePending(account)}`;
+  return describePending(account);
 }
 
 /** Play helps only if nothing else is wrong. */
@@ -124,7 +123,7 @@ function describeSuccess({ operation, node }: RequestView, outcome: Committed, a
     return lease === '' ? `${found}.` : `${found} via read-index${lease}.`;
   }
   const key = shown(operation.key);
-  const effect = operation.type === 'append' ? ` It made ${key} ${shown(result.value ?? '')}.` : '';
+  const effect = operation.type === 'append' ? ` The new value of ${key} is ${shown(result.value ?? '')}.` : '';
   return `${describeCommit(account)}${effect}`;
 }
 

@@ -8,7 +8,7 @@ import { runningAmong } from '../../timeline/account/network.ts';
 import type { Situation } from '../../timeline/account/situation.ts';
 import { findViolation } from '../../timeline/account/violation.ts';
 import { type Narrated, situationOf } from '../narrated.ts';
-import { nameNodes, verbFor } from './news.ts';
+import { nameNodes, verbFor } from '../names/node-names.ts';
 
 /** No majority, but enough for a broken rule. */
 export const FALSE_MAJORITY = 'Counts as a majority (the bug)';

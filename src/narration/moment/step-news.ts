@@ -1,12 +1,14 @@
 import { isListed, stepStart } from '../../timeline/view/step.ts';
 import { describeOnScreen } from '../names/event-words.ts';
-import type { Narrated } from '../narrated.ts';
-import { type CaptionText, cite } from './news.ts';
+import { type Narrated, situationOf } from '../narrated.ts';
+import type { Line } from '../words/wording.ts';
+import { cite } from '../words/rules.ts';
 
-const known = new WeakMap<NonNullable<Narrated['stepped']>, CaptionText>();
+const known = new WeakMap<NonNullable<Narrated['stepped']>, Line>();
 
 /** Names the step that a person has just taken. Undefined if the screen came to its moment in another way. */
-export function tellStep({ stepped, timeline, view, clock, shownUs }: Narrated): CaptionText | undefined {
+export function tellStep(narrated: Narrated): Line | undefined {
+  const { stepped, timeline, view, clock, shownUs } = narrated;
   // The clock rests one microsecond after the events of a moment.
   const isThere = stepped?.eventCount === view.eventCount && stepped.atUs === view.atUs && shownUs <= view.atUs + 1;
   if (!isThere) return undefined;
@@ -25,7 +27,7 @@ export function tellStep({ stepped, timeline, view, clock, shownUs }: Narrated):
     before: index > timeline.first ? timeline.viewAfter(index - 1) : undefined,
   });
   const reasons = why === undefined ? [] : [why];
-  const caption = { text: text.replace(/\.?$/, '.'), why: rule === undefined ? reasons : cite(rule) };
+  const caption = { text: text.replace(/\.?$/, '.'), why: rule === undefined ? reasons : cite(situationOf(narrated), rule) };
   known.set(stepped, caption);
   return caption;
 }

@@ -1,6 +1,6 @@
 import { listed } from '../../base/text.ts';
 import type { Damage, Violation } from '../../timeline/account/violation.ts';
-import type { CaptionText } from './news.ts';
+import type { Line } from '../words/wording.ts';
 
 /** Returns the title and the detail of the headline. */
 export function nameViolation({ found, damage }: Violation): readonly [title: string, detail: string] {
@@ -23,7 +23,7 @@ export function nameViolation({ found, damage }: Violation): readonly [title: st
 }
 
 /** A plain sentence if the moment shows the damage, and otherwise the words of the check. */
-export function tellViolation({ found, damage }: Violation): CaptionText {
+export function tellViolation({ found, damage }: Violation): Line {
   const text = damage === undefined ? (found?.description ?? '') : describeDamage(damage);
   if (found === undefined) return { text, why: [] };
   const rule = `This violates “${found.property}”. After a violation, no write is known to be safe.`;

@@ -1,13 +1,31 @@
 import { type Departure, findDepartures } from '../../timeline/account/departures.ts';
 import { findOwnTermWait } from '../../timeline/account/own-term-wait.ts';
 import { stepStart } from '../../timeline/view/step.ts';
-import { type Narrated, situationOf } from '../narrated.ts';
+import { type Narrated, situationOf, sourceOf } from '../narrated.ts';
 import { tellStep } from './step-news.ts';
+import { secondsOf } from '../../base/text.ts';
+import { describeOnScreen } from '../names/event-words.ts';
+import { wordingOf } from '../words/fact-words.ts';
+import type { CaptionText } from './caption.ts';
 
 // "Why?" adds these facts of the moment to the rules of the caption. They are found only on a click.
 
 /** How long a refusal counts as recent, in virtual microseconds. */
 const RECENT_US = 250_000;
+
+/** The long wording of the caption's fact, and then its rules. */
+export function explainCaption({ text, why, fact }: CaptionText, narrated: Narrated): readonly string[] {
+  const long = fact && wordingOf(fact).long(fact, sourceOf(narrated));
+  return [...new Set([long ?? text, ...why, ...explainOwnTermWait(narrated)])].filter((reason) => reason !== text);
+}
+
+/** The events that show the caption's fact, as far as the timeline still has them. */
+export function listEvidence({ fact }: CaptionText, { timeline, clock }: Narrated): readonly string[] {
+  const wording = { isFile: clock.file !== undefined, isReal: clock.real !== undefined };
+  return (fact?.evidence ?? [])
+    .flatMap((index) => timeline.at(index) ?? [])
+    .map((event) => `${secondsOf(event.atUs)}: ${describeOnScreen(event, wording).text}`);
+}
 
 /** Says why entries on a majority do not commit. Empty if none wait for an entry of the leader's term. */
 export function explainOwnTermWait(narrated: Narrated): readonly string[] {

@@ -1,7 +1,7 @@
 import type { Tallies } from '../../base/tally.ts';
 import type { LogPlace } from '../../raft/types.ts';
 import { presentConfiguration } from '../view/membership.ts';
-import { type NodeView, termAt, type View } from '../view/view.ts';
+import { lastIndexOf, type NodeView, termAt, type View } from '../view/view.ts';
 import { tally } from '../view/quorum.ts';
 import type { Situation } from './situation.ts';
 
@@ -36,4 +36,11 @@ function hasOnDisk(view: View, node: NodeView, entry: LogPlace): boolean {
   if (index >= node.base.index) return index <= node.durableIndex && termAt(node, index) === term;
   // A snapshot contains only committed entries. One that was just received is not on the disk yet.
   return index <= Math.max(node.durableIndex, node.disk.base.index) && !isReplaced(view, entry);
+}
+
+/** The index up to which the log or the snapshot of a node has the committed entries. */
+export function findCommittedEnd(view: View, node: NodeView): number {
+  let index = Math.min(lastIndexOf(node), view.committed.at(-1)?.to ?? 0);
+  while (index > node.base.index && isReplaced(view, { index, term: termAt(node, index) ?? 0 })) index -= 1;
+  return index;
 }

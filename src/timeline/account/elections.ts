@@ -1,6 +1,7 @@
 import { isVoter, type LogPlace, type NodeId } from '../../raft/types.ts';
 import { entryAt, lastIndexOf, type NodeView, tellsLog } from '../view/view.ts';
 import { canTalk, isRunning, runningAmong } from './network.ts';
+import { firstWhere } from '../view/outline.ts';
 import { formQuorum, rulesIn } from '../view/quorum.ts';
 import type { Situation } from './situation.ts';
 
@@ -87,3 +88,22 @@ export function isUpToDate(situation: Situation, candidate: NodeView, voter: Nod
   const [own, other] = [endOfLog(candidate), endOfLog(voter)];
   return rulesIn(situation.view).isUpToDate(own.term, own.index, other.term, other.index);
 }
+
+/** The nodes that campaign and reach a majority. Others campaign too, but that is no election to wait for. */
+export function findCandidates(situation: Situation): readonly NodeView[] {
+  const { view } = situation;
+  const campaigning = runningAmong(view, view.world.nodes).filter(
+    (node) =>
+      (node.role === 'candidate' || node.role === 'pre-candidate') &&
+      chanceOf(situation, node.id).type !== 'no-majority' &&
+      !hasGivenUp(situation, node),
+  );
+  const term = Math.max(...campaigning.map((node) => node.term));
+  return campaigning.filter((node) => node.term === term);
+}
+
+/** Returns true if the first entry of the leader's term is a no-op. */
+export function hasNoOp({ log, term }: NodeView): boolean {
+  return log.get(firstWhere(log.size, (place) => (log.get(place)?.term ?? 0) >= term))?.type === 'no-op';
+}
+

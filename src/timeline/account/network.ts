@@ -23,3 +23,8 @@ export function isRunning({ world }: Pick<View, 'world'>, { id, halted }: NodeVi
 export function runningAmong(view: View, ids: readonly NodeId[]): readonly NodeView[] {
   return ids.flatMap((id) => view.nodes[id] ?? []).filter((node) => isRunning(view, node));
 }
+
+/** The running nodes with which a node can talk. It is among them if it runs. */
+export function listReached(view: View, from: NodeId): readonly NodeId[] {
+  return runningAmong(view, view.world.nodes).flatMap(({ id }) => (canTalk(view.world, from, id) ? [id] : []));
+}

@@ -15,21 +15,6 @@ export function findLastAction(situation: Facts): ActionMark | undefined {
   return situation.timeline.outline.actions[countActions(situation) - 1];
 }
 
-/** Returns true if the last action is a membership change that its leader has refused. A leader answers at the same moment. */
-export function wasLastChangeRefused(situation: Facts): boolean {
-  const { timeline } = situation;
-  const last = findLastAction(situation);
-  if (last === undefined) return false;
-  const events = timeline.slice(last.index, timeline.indexAt(last.atUs) + 1);
-  return !events.some(({ event }) => event.type === 'configuration-changed');
-}
-
-/** Returns the moment of a reload of the page, if nothing else was done to the cluster since. */
-export function findReload(situation: Facts): number | undefined {
-  const last = findLastAction(situation);
-  return last?.action.type === 'power-return' && isReloadAt(situation, last.atUs) ? last.atUs : undefined;
-}
-
 /** Returns true between the power failure of a reload and the return of the power. */
 export function isWithinReload(situation: Facts): boolean {
   const last = findLastAction(situation);

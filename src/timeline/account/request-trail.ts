@@ -1,4 +1,3 @@
-import type { ClientReply } from '../../kv/client-message.ts';
 import type { KvCommand } from '../../kv/command.ts';
 import { parseCommand } from '../../kv/parse-command.ts';
 import type { Entry, LogPlace, NodeId } from '../../raft/types.ts';
@@ -18,16 +17,12 @@ interface Attempt {
   readonly node: NodeId;
   readonly position: number;
   readonly atUs: number;
-  /** The reply that reached the client before its next attempt. */
-  answer?: ClientReply['outcome']['type'];
-  /** The leader that the node named, if it refused the request as a follower. */
-  leader?: NodeId | undefined;
 }
 
 /** The way of a request through the cluster. */
 export interface Trail {
   readonly entries: readonly LoggedEntry[];
-  readonly attempts: readonly Readonly<Attempt>[];
+  readonly attempts: readonly Attempt[];
   /** The position of the first event that deleted one of the entries. */
   readonly deletion: number | undefined;
 }
@@ -39,8 +34,6 @@ interface Search {
   deletion?: number;
   /** The nodes that have appended an entry, with its index. */
   readonly copies: (readonly [NodeId, number])[];
-  /** The replies that were sent, by the id of their message. */
-  readonly replies: Map<string, ClientReply['outcome']>;
   command?: KvCommand | undefined;
   /** No other request was submitted after it so far. */
   isLatest?: boolean;
@@ -60,7 +53,6 @@ export function findTrail(timeline: Timeline, request: RequestView, end: number)
     entries: [],
     attempts: [],
     copies: [],
-    replies: new Map(),
     next: timeline.indexAt(submittedUs - 1) + 1,
   };
   if (search.next < Math.min(timeline.first, end)) return undefined;
@@ -81,7 +73,7 @@ export function findTrail(timeline: Timeline, request: RequestView, end: number)
 
 function follow(
   search: Search,
-  { requestId, client, submittedUs }: RequestView,
+  { requestId, submittedUs }: RequestView,
   { actor, event, atUs }: TimelineEvent,
 ): void {
   switch (event.type) {
@@ -92,20 +84,10 @@ function follow(
       if (event.requestId === requestId) search.attempts.push({ node: event.node, position: search.next, atUs });
       return;
     case 'message-sent': {
-      const { message, messageId } = event;
+      const { message } = event;
       if (message.type === 'client-request' && message.requestId === requestId) {
         search.command = parseCommand(message.command);
       }
-      if (message.type === 'client-reply' && message.requestId === requestId) {
-        search.replies.set(messageId, message.outcome);
-      }
-      return;
-    }
-    case 'message-received': {
-      const [answer, attempt] = [search.replies.get(event.messageId), search.attempts.at(-1)];
-      if (actor !== client || answer === undefined || attempt?.node !== event.from) return;
-      attempt.answer = answer.type;
-      attempt.leader = answer.type === 'not-leader' ? answer.leader : undefined;
       return;
     }
     case 'entries-appended':

@@ -23,7 +23,6 @@ export interface RequestAccount {
   readonly copies: Tallies;
   /** Every later leader will have the entry, whichever nodes crash and links fail. */
   readonly isSafe: boolean;
-  readonly resend: Resend | undefined;
 }
 
 export type Stage =
@@ -64,14 +63,6 @@ export type Need =
   /** No present leader has it. */
   | 'leader';
 
-/** The client sent the request again, although `from` may have accepted it. `cause` is undefined if the replies are unknown. */
-export interface Resend {
-  readonly from: NodeId;
-  readonly cause: 'no-answer' | 'leadership-lost' | undefined;
-  /** The moment of the last attempt. */
-  readonly atUs: number;
-}
-
 export function accountOfRequest(situation: Situation, request: RequestView): RequestAccount {
   const { view } = situation;
   const trail = findTrailOf(situation, request);
@@ -82,7 +73,6 @@ export function accountOfRequest(situation: Situation, request: RequestView): Re
     entry,
     copies,
     isSafe: entry !== undefined && isSafe(situation, entry, copies),
-    resend: trail && findResend(situation, trail),
   };
 }
 
@@ -211,19 +201,6 @@ export function findIdleLeader(situation: Situation, { operation, outcome }: Req
   const leader = view.nodes[findLeaders(situation).find(({ state }) => state === 'working')?.id ?? ''];
   if (mode === 'log' || mode === 'stale' || leader === undefined) return undefined;
   return endOfLog(leader).term < leader.term ? leader.id : undefined;
-}
-
-/** A redirect is no news. The attempt of a node that has logged the request says the most. */
-function findResend({ origin }: Situation, { attempts, entries }: Trail): Resend | undefined {
-  const last = attempts.at(-1);
-  const doubtful = attempts.slice(0, -1).filter(({ answer }) => answer === undefined || answer === 'leadership-lost');
-  const accepted = doubtful.find(({ node }) => entries[0]?.leader === node);
-  // A real cluster does not report the replies to clients.
-  const knowsReplies = origin === 'simulator';
-  const first = knowsReplies ? (accepted ?? doubtful[0]) : accepted;
-  if (first === undefined || last === undefined) return undefined;
-  const cause = first.answer === undefined ? 'no-answer' : 'leadership-lost';
-  return { from: first.node, cause: knowsReplies ? cause : undefined, atUs: last.atUs };
 }
 
 /** Returns true if the client has given up, no log has the request any more, and other entries were committed in its place. */

@@ -4,7 +4,6 @@ import { ChallengeEmphasis } from './challenge-emphasis.tsx';
 import { FilePicker, useFileDrop } from './file-input.tsx';
 import { Header } from './header.tsx';
 import { PlaygroundContext } from '../state/hooks.ts';
-import { lazyPart } from '../state/lazy-part.tsx';
 import { NoticeStrip } from './notice-strip.tsx';
 import { PaletteOpener } from './palette-opener.tsx';
 import { useIsEditingLogs, usePlace } from '../state/places.ts';
@@ -14,7 +13,6 @@ import { dialogs, InvariantWatcher, LogEditor, placePages } from './registry.ts'
 import { useShortcuts } from '../state/shortcuts.ts';
 import './app.css';
 
-const Announcer = lazyPart('The text for screen readers', async () => (await import('./announcer.tsx')).Announcer);
 
 export function App({ playground }: { readonly playground: WiredPlayground }) {
   return (
@@ -43,7 +41,6 @@ function Screen({ playground }: { readonly playground: WiredPlayground }) {
         </Activity>
         {Page && <Page showsLoadFailure />}
       </main>
-      <Announcer />
       <InvariantWatcher isNeeded />
       <PaletteOpener />
       <FilePicker />

@@ -1,5 +1,5 @@
 import { encodeLink } from '../../../cluster/run/run-link.ts';
-import type { Deposal } from '../../../timeline/account/election-causes.ts';
+import type { NodeId } from '../../../raft/types.ts';
 import { planPreVoteTrial, TRIAL_CUT_US } from '../../../timeline/analysis/pre-vote-trial.ts';
 import type { PlaygroundContextValue } from '../hooks.ts';
 import { showBeside } from './links.ts';
@@ -8,7 +8,8 @@ import { savedRunsOf } from './saved-runs.ts';
 /** Plays the same partition in a cluster with pre-vote, beside the page's own cluster. */
 export async function tryPreVote(
   page: Pick<PlaygroundContextValue, 'store' | 'actions'>,
-  { leader, returned }: Deposal,
+  leader: NodeId,
+  returned: readonly NodeId[],
 ): Promise<void> {
   const { store, actions } = page;
   const run = planPreVoteTrial(store.getState().view.world.nodes, leader, returned);

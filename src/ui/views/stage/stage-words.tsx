@@ -4,12 +4,11 @@ import { type ReactNode, useRef, useState } from 'react';
 import { isSimulated, loadChunk } from '../../../cluster/cluster-control.ts';
 import { isDemonstration } from '../../state/demonstration.ts';
 import { useActions, usePlayground, usePlaygroundStore, useThrottledSelector } from '../../state/hooks.ts';
-import type { Deposal } from '../../../timeline/account/election-causes.ts';
+import type { FactOf } from '../../../narration/facts/fact.ts';
 import { lazyPart } from '../../state/lazy-part.tsx';
 import { Button, IconButton } from '../../widgets/button.tsx';
-import { captionOf } from '../../../narration/moment/caption.ts';
+import { captionOf, type CaptionText } from '../../../narration/moment/caption.ts';
 import type { Narrated } from '../../../narration/narrated.ts';
-import type { CaptionText } from '../../../narration/moment/news.ts';
 import { headlineOf } from '../../../narration/moment/headline.ts';
 import { keepMovedFocus } from '../../widgets/keep-moved-focus.ts';
 import { useEmphasis } from '../../state/emphasis.ts';
@@ -70,7 +69,7 @@ interface CaptionProps {
   readonly canOpenRuns?: boolean;
 }
 
-/** The latest news. "Why?" keeps the explanation of the moment of its click, while the cluster goes on. */
+/** The latest news, which a screen reader announces. "Why?" keeps the explanation of the moment of its click, while the cluster goes on. */
 export function Caption({ canOpenRuns = false }: CaptionProps) {
   const store = usePlaygroundStore();
   const caption = usePacedCaption();
@@ -92,7 +91,7 @@ export function Caption({ canOpenRuns = false }: CaptionProps) {
   return (
     <Popover.Root open={asked !== undefined} onOpenChange={(isOpen) => (isOpen ? ask() : close())}>
       <p ref={line} data-room={asked?.takesRoom === true ? asked.side : undefined}>
-        <span>{markWords(caption.text)}</span>{' '}
+        <span aria-live="polite" aria-atomic="true">{markWords(caption.text)}</span>{' '}
         {canOpenRuns && caption.deposal && <PreVoteOffer deposal={caption.deposal} />}
         <Popover.Trigger asChild>
           <Button look="link">Why?</Button>
@@ -122,14 +121,15 @@ export function Caption({ canOpenRuns = false }: CaptionProps) {
   );
 }
 
-function PreVoteOffer({ deposal }: { readonly deposal: Deposal }) {
+function PreVoteOffer({ deposal }: { readonly deposal: FactOf<'step-down'> }) {
   const store = usePlaygroundStore();
   const actions = useActions();
   const isChallenge = usePlayground(({ challenge }) => challenge !== undefined);
-  if (isChallenge) return null;
+  const { node, cause } = deposal;
+  if (isChallenge || cause.type !== 'return') return null;
   const accept = async (): Promise<void> => {
     const { tryPreVote } = await loadChunk(import('../../state/runs/try-pre-vote.ts'));
-    await tryPreVote({ store, actions }, deposal);
+    await tryPreVote({ store, actions }, node, cause.returned);
   };
   return (
     <Button look="link" className="caption-offer" onClick={() => actions.attempt(accept)}>

@@ -3,10 +3,9 @@ import { useActions, usePlayground } from '../../state/hooks.ts';
 import { Button } from '../../widgets/button.tsx';
 import { ExplainedText } from '../../widgets/explained-text.tsx';
 import { LeaderChangeCost, stretchOf } from '../events/leader-change.tsx';
-import type { CaptionText } from '../../../narration/moment/news.ts';
+import type { CaptionText } from '../../../narration/moment/caption.ts';
 import type { Narrated } from '../../../narration/narrated.ts';
-import { explainDepartures, explainOwnTermWait } from '../../../narration/moment/why-words.ts';
-import { writeLineFor } from './use-node-keys.ts';
+import { explainCaption, explainDepartures, listEvidence } from '../../../narration/moment/why-words.ts';
 
 interface WhyProps {
   readonly caption: CaptionText;
@@ -17,10 +16,12 @@ interface WhyProps {
 }
 
 /** The exact rules behind a caption, with their sections of the paper. */
-export function Why({ caption: { text, why, change, oldLeader, deposal }, moment, onDone }: WhyProps) {
+export function Why({ caption, moment, onDone }: WhyProps) {
+  const { text, change } = caption;
   const actions = useActions();
   const timeline = usePlayground((playground) => playground.timeline);
-  const reasons = [...why, ...explainOwnTermWait(moment)];
+  const reasons = explainCaption(caption, moment);
+  const evidence = useMemo(() => listEvidence(caption, moment), [caption, moment]);
   const departures = useMemo(() => explainDepartures(moment), [moment]);
   const offer = (label: string, accept: () => void) => (
     <Button
@@ -48,14 +49,23 @@ export function Why({ caption: { text, why, change, oldLeader, deposal }, moment
           </a>
         </p>
       )}
-      {change !== undefined && change.lostUs > 0 && deposal === undefined && (
+      {evidence.length > 0 && (
+        <details className="why-events">
+          <summary>The events that show it</summary>
+          <ol>
+            {evidence.map((line) => (
+              <li key={line}>{line}</li>
+            ))}
+          </ol>
+        </details>
+      )}
+      {change !== undefined && change.lostUs > 0 && (
         <p className="why-cost">
           <LeaderChangeCost timeline={timeline} change={change} />
         </p>
       )}
       {change !== undefined && (
         <div className="why-buttons">
-          {oldLeader !== undefined && offer(`Write to ${oldLeader}`, () => actions.draft(writeLineFor(oldLeader)))}
           {offer('Watch it again, slowly', () => actions.playback.watch(stretchOf(change)))}
           {change.lostUs > 0 && offer('All leader changes', () => actions.show('leader-changes'))}
         </div>

@@ -1,8 +1,7 @@
 import { useEffect, useState } from 'react';
 import { findLastAction } from '../../../timeline/account/recent-actions.ts';
-import { captionOf, isStillTrue } from '../../../narration/moment/caption.ts';
+import { captionOf, type CaptionText, isStillTrue } from '../../../narration/moment/caption.ts';
 import type { Narrated } from '../../../narration/narrated.ts';
-import type { CaptionText } from '../../../narration/moment/news.ts';
 import { isBusy } from '../../../timeline/view/busy.ts';
 import { usePlaygroundStore } from '../../state/hooks.ts';
 import type { Playground } from '../../state/store.ts';
@@ -29,21 +28,33 @@ export interface HeldCaption {
   readonly shown: Shown;
 }
 
-/** Returns the caption to show at that real time. An earlier one stays until it is read, has become false, or the person acts. */
+/**
+ * Returns the caption to show at that real time. An earlier one stays until it is read, has become false, or the person acts. The next
+ * one continues where it left off. A sentence that only grows is shown at once.
+ */
 export function holdCaption(held: HeldCaption | undefined, shown: Shown, nowMs: number): HeldCaption {
-  const isUnread = held !== undefined && nowMs < held.sinceMs + CAPTION_HOLD_MS;
-  if (isUnread && hasOnlyPlayed(held.shown, shown) && isStillTrue(held.caption, shown)) return held;
-  const caption = captionOf(shown);
-  return { caption, shown, sinceMs: caption.text === held?.caption.text ? held.sinceMs : nowMs };
+  if (held === undefined) return { caption: captionOf(shown), shown, sinceMs: nowMs };
+  const { text, unreadIndex = held.shown.view.eventCount } = held.caption;
+  const caption = captionOf(shown, isPlayingOn(held.shown, shown) ? unreadIndex : undefined);
+  if (caption.text === text || caption.text.startsWith(`${text.slice(0, -1)}, `)) return { caption, shown, sinceMs: held.sinceMs };
+  const isUnread = nowMs < held.sinceMs + CAPTION_HOLD_MS;
+  return isUnread && hasOnlyPlayed(held.shown, shown) && isStillTrue(held.caption, shown) ? held : { caption, shown, sinceMs: nowMs };
 }
 
-/** Returns true if the clock runs, and the person has neither changed the cluster nor gone to another run or back in time. */
-function hasOnlyPlayed(before: Shown, now: Shown): boolean {
+/** Returns true if the clock runs, and the person has gone neither to another run nor back in time. */
+function isPlayingOn(before: Shown, now: Shown): boolean {
   return (
     (now.playback?.isPlaying ?? now.clock.playing) &&
     now.timeline === before.timeline &&
     now.shownUs >= before.shownUs &&
-    (now.playback === undefined) === (before.playback === undefined) &&
+    (now.playback === undefined) === (before.playback === undefined)
+  );
+}
+
+/** Returns true if the person has not changed the cluster either. */
+function hasOnlyPlayed(before: Shown, now: Shown): boolean {
+  return (
+    isPlayingOn(before, now) &&
     findLastAction(now)?.index === findLastAction(before)?.index &&
     (isBusy(now.view) || now.view.requests.last()?.requestId === before.view.requests.last()?.requestId)
   );
@@ -59,11 +70,10 @@ export function usePacedCaption(): CaptionText {
     const update = (): void => {
       const before = held;
       held = holdCaption(before, store.getState(), performance.now());
-      // The comparison leaves out functions, which are new each time.
-      if (JSON.stringify(held.caption) !== JSON.stringify(before?.caption)) setCaption(held.caption);
+      if (before === undefined || printCaption(held.caption) !== printCaption(before.caption)) setCaption(held.caption);
       clearTimeout(timer);
       // A hold must end even if nothing else changes.
-      timer = held === before ? setTimeout(update, WORD_INTERVAL_MS) : undefined;
+      timer = held === before || held.caption.unreadIndex !== undefined ? setTimeout(update, WORD_INTERVAL_MS) : undefined;
     };
     update();
     const unsubscribe = store.subscribe((now, before) => {
@@ -76,4 +86,8 @@ export function usePacedCaption(): CaptionText {
     };
   }, [store]);
   return caption;
+}
+
+function printCaption({ text, why, change, fact, deposal }: CaptionText): string {
+  return JSON.stringify([text, why, change, fact?.index, deposal?.index]);
 }

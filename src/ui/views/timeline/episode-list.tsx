@@ -117,7 +117,7 @@ const EpisodeRow = memo(function EpisodeRow({
         <span className="episode-number">{number}</span> <span className="episode-title">{title}</span>{' '}
         <span className="episode-time">{momentOf(episode.fromUs)}</span>
       </button>
-      {isOpen && <p className="episode-words">{sentences.join(' ')}</p>}
+      {isOpen && sentences.length > 0 && <p className="episode-words">{sentences.join(' ')}</p>}
       {children}
     </li>
   );

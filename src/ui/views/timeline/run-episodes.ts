@@ -1,9 +1,9 @@
 import { useEffect } from 'react';
 import { useStore } from 'zustand';
 import { createStore } from 'zustand/vanilla';
-import { provenanceOf } from '../../../check/run-checker.ts';
 import type { Episode } from '../../../narration/episodes/episodes.ts';
-import { LiveEpisodes } from '../../../narration/episodes/live-episodes.ts';
+import { shareEpisodes } from '../../../narration/episodes/shared-episodes.ts';
+import type { LiveEpisodes } from '../../../narration/episodes/live-episodes.ts';
 import type { Timeline } from '../../../timeline/timeline.ts';
 import { firstWhere } from '../../../timeline/view/outline.ts';
 import { isBusy } from '../../../timeline/view/busy.ts';
@@ -39,8 +39,8 @@ export class RunEpisodes {
   #publishedMs = -Infinity;
   #frameMs: number | undefined;
 
-  constructor({ liveTimeline, clock }: Playground) {
-    this.reader = new LiveEpisodes(liveTimeline, provenanceOf(clock));
+  constructor({ liveTimeline: timeline, clock, config }: Playground) {
+    this.reader = shareEpisodes({ timeline, clock, config });
     // A short run has its episodes at once, so that the list does not blink after an undo.
     this.#read(BUDGET_MS);
     this.#publish();

@@ -1,0 +1,161 @@
+import { capitalize, countOf, listed, oneLine, pluralize } from '../../base/text.ts';
+import type { NodeId } from '../../raft/types.ts';
+import { isReload, nameAsOne } from '../../timeline/describe/action-groups.ts';
+import { workingLeader } from '../../timeline/view/membership.ts';
+import type { Excerpt } from '../../timeline/export/excerpt.ts';
+import { commandOf, labelOf, wordsOf } from './action-titles.ts';
+import type { Election, NotedAction } from './chronicle.ts';
+import { type Episode, MAX_NAMED_REQUESTS } from './episodes.ts';
+import { listNodes, nameNode, nameRequest } from '../names/report-names.ts';
+import { isByMachine } from '../../timeline/run/action.ts';
+import { listFacts } from '../facts/fact.ts';
+import { regainsContact } from '../../timeline/run/world.ts';
+
+/** The events around an episode. */
+export interface EpisodeContext extends Pick<Excerpt, 'provenance' | 'config' | 'knowsRoles' | 'toUs'> {
+  /** The index after the last event. */
+  readonly endIndex: number;
+  /** The episode has not ended, so what is open in it can still succeed. */
+  readonly isOngoing: boolean;
+}
+
+const MAX_LABEL_LENGTH = 18;
+
+const MAX_TITLE_COMMAND_LENGTH = 70;
+
+export function titleOf(episode: Episode, context: EpisodeContext): string {
+  const { actions, facts, requests, violations } = episode;
+  const elections = listFacts(facts, 'election');
+  const [first] = actions;
+  const outcome = violations.length > 0 ? 'safety is violated' : (nameOutcome(episode, context) ?? (first && nameConsequence(episode)));
+  if (first !== undefined) {
+    const clause = nameActions(actions, context);
+    if (clause === undefined) {
+      // A new node is started first, and then added.
+      const named = actions.filter(({ action }) => action.type !== 'start-node');
+      const main = named.find((one) => wordsOf(one).fault !== undefined) ?? named[0] ?? first;
+      const more = named.length > 1 ? `, and ${pluralize(named.length - 1, 'more action')}` : '';
+      const command = nameAsOne(actions) ?? capitalize(oneLine(commandOf(main), MAX_TITLE_COMMAND_LENGTH)) + more;
+      return outcome === undefined ? command : `${command}: ${outcome}`;
+    }
+    const isWinner = first.action.type === 'time-out-now' && first.action.node === elections.at(-1)?.leader;
+    if (outcome !== undefined && isWinner && violations.length === 0) return outcome;
+    if (outcome !== undefined) return `${clause}, and ${outcome}`;
+    const isSubject = actions.length === 1 && first.action.type !== 'start-node';
+    const { action } = first;
+    const hasCaughtUp = isSubject && 'node' in action && listFacts(facts, 'catch-up').some(({ node }) => node === action.node);
+    return hasCaughtUp ? `${clause} and catches up` : clause;
+  }
+  if (outcome !== undefined && (elections.length > 0 || requests.length === 0)) return capitalize(outcome);
+  return violations.length > 0 ? 'Safety is violated' : (nameRequests(episode) ?? nameStart(episode, context));
+}
+
+/** Other nodes than those of the simulator can have run long before their first event. */
+function nameStart({ firstIndex, outages }: Episode, { provenance: { origin, isPartial } }: EpisodeContext): string {
+  if (firstIndex > 0) {
+    return origin === 'real' && outages.length > 0 ? 'The cluster loses its leader' : 'The cluster runs';
+  }
+  return origin === 'simulator' && isPartial !== true ? 'The nodes start' : 'The recording begins';
+}
+
+/** A page records the start of a real node when it first learns of it. That node can have been a member for long. */
+function listDiscovered(actions: readonly NotedAction[], { origin }: EpisodeContext['provenance']): readonly NodeId[] {
+  const nodes = actions.flatMap(({ action }) => (action.type === 'start-node' ? [action.node] : []));
+  return origin === 'real' && nodes.length === actions.length ? nodes : [];
+}
+
+/** `n1 and n2 are killed`. Undefined if only their commands name the actions. */
+function nameActions(actions: readonly NotedAction[], context: EpisodeContext): string | undefined {
+  const discovered = listDiscovered(actions, context.provenance);
+  if (discovered.length > 0) return `The page learns of ${listNodes(context, discovered, 4)}`;
+  const [first] = actions;
+  if (first !== undefined && actions.length === 1) return wordsOf(first, (id) => nameNode(context, id)).clause;
+  if (isReload(actions)) return 'The page reloads';
+  const nodes = actions.flatMap(({ action }) => ('node' in action ? [action.node] : []));
+  if (first !== undefined && actions.every(({ action, before }) => regainsContact(action, before.world))) {
+    return `The page hears ${listNodes(context, nodes, 4)} again`;
+  }
+  const areAll = (type: string): boolean => actions.every(({ action }) => action.type === type);
+  if (areAll('kill') && new Set(nodes).size === nodes.length) return `${listNodes(context, nodes, 4)} are killed`;
+  if (areAll('revive') && new Set(nodes).size === nodes.length) return `${listNodes(context, nodes, 4)} return`;
+  if (areAll('restart') && new Set(nodes).size === nodes.length) return `${listNodes(context, nodes, 5)} restart`;
+  if (actions.every(({ action }) => action.type === 'crash' && action.isUnreachable === true)) {
+    return `The page loses contact with ${listNodes(context, nodes, 4)}`;
+  }
+  const isPowerCycle = actions.map(({ action }) => action.type).join() === 'power-failure,power-return';
+  return isPowerCycle && actions.every(({ action }) => isByMachine(action)) ? 'The power fails and returns' : undefined;
+}
+
+function nameOutcome(
+  { facts, before, after, outages }: Episode,
+  { provenance, isOngoing }: EpisodeContext,
+): string | undefined {
+  const elections = listFacts(facts, 'election');
+  const last = elections.at(-1);
+  if (elections.length > 2) return `${countOf(elections.length)} leaders are elected`;
+  if (last === undefined) {
+    if (outages.length === 0 || after.leadership.lostUs === undefined) return undefined;
+    if (after.leadership.state === 'no-quorum') return 'no majority is left';
+    if (after.leadership.state === 'leader' || listFacts(facts, 'campaign').length === 0) return undefined;
+    return isOngoing ? 'an election begins' : 'no node wins an election';
+  }
+  const previous = elections.at(-2)?.leader ?? before.leaderChanges.at(-1)?.leader ?? workingLeader(before)?.id;
+  const winner = nameNode({ provenance }, last.leader);
+  if (previous === undefined) {
+    const knowsStart = provenance.origin !== 'real' && provenance.isPartial !== true;
+    return `${winner} wins ${knowsStart ? 'the first' : 'an'} election`;
+  }
+  return previous === last.leader ? `${winner} is elected again` : `${winner} takes over`;
+}
+
+export function nameCount({ counts: { all, reads } }: Episode): string {
+  return pluralize(all, reads === 0 ? 'write' : reads === all ? 'read' : 'request');
+}
+
+function nameRequests(episode: Episode): string | undefined {
+  const { all, reads, succeeded } = episode.counts;
+  if (all === 0) return undefined;
+  const ranks = new Set(listFacts(episode.facts, 'append').map(({ rank }) => rank));
+  const names = all > MAX_NAMED_REQUESTS ? nameCount(episode) : listed(episode.requests.map(({ operation }) => nameRequest(operation)));
+  if (all > 1 && ranks.has('old') && ranks.has('new')) return `Two leaders take ${names}`;
+  const verb = succeeded < all ? 'sent' : reads > 0 ? 'answered' : 'committed';
+  return `${names} ${all > 1 ? 'are' : 'is'} ${verb}`;
+}
+
+export function labelEpisode(episode: Episode): string {
+  return oneLine(chooseLabel(episode), MAX_LABEL_LENGTH);
+}
+
+function chooseLabel(episode: Episode): string {
+  const { actions, requests, facts, violations, outages, firstIndex } = episode;
+  const [action] = actions;
+  const [request] = requests;
+  if (violations.length > 0) return 'Violation';
+  if (action !== undefined) {
+    return actions.length > 1 ? (nameAsOne(actions) ?? pluralize(actions.length, 'action')) : labelOf(action);
+  }
+  if (facts.some(({ type }) => type === 'election' || (type === 'campaign' && request === undefined))) return 'Election';
+  const hasOutage = outages.some(({ isFirstWait }) => isFirstWait !== true);
+  if (request === undefined) return hasOutage && firstIndex > 0 ? 'Outage' : 'Start';
+  if (requests.length > 1) return nameCount(episode);
+  return request.operation.type === 'set' ? nameRequest(request.operation) : nameCount(episode);
+}
+
+/** Lists the actions of an episode whose title cannot name them all. */
+export function listActions({ actions }: Episode, context: EpisodeContext): string | undefined {
+  if (actions.length < 2 || (nameActions(actions, context) ?? nameAsOne(actions)) !== undefined) return undefined;
+  const commands = actions.slice(0, 4).map((one) => oneLine(commandOf(one), MAX_TITLE_COMMAND_LENGTH));
+  const more = actions.length > 4 ? `; and ${countOf(actions.length - 4)} more` : '';
+  return `The actions were: ${commands.join('; ')}${more}.`;
+}
+
+/** The greatest consequence of an episode without an election. */
+function nameConsequence({ facts }: Episode): string | undefined {
+  for (const [type, fate] of [['overwrite', 'overwritten'], ['late-commit', 'committed']] as const) {
+    const [first, ...others] = listFacts(facts, type);
+    if (first === undefined) continue;
+    return `${others.length === 0 ? `${nameRequest(first.operation)} is` : 'writes are'} ${fate}`;
+  }
+  const [stepDown] = listFacts(facts, 'step-down');
+  return stepDown && `${stepDown.node} steps down`;
+}

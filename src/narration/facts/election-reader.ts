@@ -1,0 +1,153 @@
+import { neededIn } from '../../base/tally.ts';
+import type { RuleId } from '../../raft/rule-catalog.ts';
+import { isVoter, type NodeId } from '../../raft/types.ts';
+import { listReached, runningAmong } from '../../timeline/account/network.ts';
+import type { Situation } from '../../timeline/account/situation.ts';
+import type { Row } from '../../timeline/export/excerpt.ts';
+import { isOutOfSight } from '../../timeline/view/contact.ts';
+import { isQuorum, tally } from '../../timeline/view/quorum.ts';
+import { nodesOf } from '../../timeline/view/selectors.ts';
+import type { NodeView, View } from '../../timeline/view/view.ts';
+import type { FactOf, NoteFact } from './fact.ts';
+
+/** The campaign of one node in one term. */
+interface Campaign {
+  readonly term: number;
+  readonly index: number;
+  readonly isInMinority: boolean;
+  /** The voters that have decided, with the index of that event. */
+  readonly decisions: Map<NodeId, { readonly isGranted: boolean; readonly index: number }>;
+}
+
+/** Finds campaigns, split votes and won elections. */
+export class ElectionReader {
+  readonly #note: NoteFact;
+  readonly #run: Pick<Situation, 'config' | 'origin'>;
+  /** The last campaign of each node. */
+  readonly #campaigns = new Map<NodeId, Campaign>();
+  /** The endless campaigns that have their fact. */
+  readonly #repeating = new Set<string>();
+  /** When an action last timed out each node. */
+  readonly #forcedUs = new Map<NodeId, number>();
+  /** Terms up to this one have a result, or began before the first event. */
+  #settledTerm: number;
+  #splitTerm: number | undefined;
+
+  constructor(note: NoteFact, run: Pick<Situation, 'config' | 'origin'>, before: View) {
+    this.#note = note;
+    this.#run = run;
+    this.#settledTerm = Math.max(0, ...nodesOf(before).map(({ term }) => term));
+  }
+
+  see(row: Row): void {
+    const { actor, event, atUs } = row.event;
+    switch (event.type) {
+      case 'action':
+        if (event.action.type === 'time-out-now') this.#forcedUs.set(event.action.node, atUs);
+        if (event.action.type !== 'request') this.#repeating.clear();
+        return;
+      case 'became-pre-candidate':
+      case 'became-candidate':
+        this.#seeCampaign(row, event.rule);
+        return;
+      case 'vote-cast': {
+        const campaign = this.#campaigns.get(event.candidate);
+        if (campaign?.term !== event.term || campaign.decisions.get(actor)?.isGranted === true) return;
+        campaign.decisions.set(actor, { isGranted: event.granted, index: row.index });
+        this.#findSplit(row, event.term);
+        return;
+      }
+      case 'became-leader':
+        this.#seeWin(row);
+        return;
+      default:
+    }
+  }
+
+  #seeCampaign(row: Row, rule: RuleId): void {
+    const { index, after: view } = row;
+    const candidate = view.nodes[row.event.actor];
+    if (candidate === undefined) return;
+    const { id: node, term } = candidate;
+    const isPreVote = candidate.role === 'pre-candidate';
+    const isInMinority = lacksMajority(view, candidate);
+    const key = `${node} ${candidate.role}`;
+    if (!this.#repeating.has(key) || !(isPreVote || isInMinority)) {
+      const followsSplit = this.#splitTerm === (isPreVote ? term : term - 1);
+      this.#note({ type: 'campaign', node, term, isPreVote, cause: this.#findCause(row, rule), isInMinority, followsSplit });
+    }
+    this.#repeating.add(key);
+    if (isPreVote) return;
+    this.#campaigns.set(node, { term, index, isInMinority, decisions: new Map([[node, { isGranted: true, index }]]) });
+    this.#findSplit(row, term);
+  }
+
+  #findCause({ event: { actor, atUs }, before }: Row, rule: RuleId): FactOf<'campaign'>['cause'] {
+    if (this.#run.origin !== 'simulator') return 'unknown';
+    if (rule === 'timeout-now') return 'transfer';
+    if (rule === 'pre-vote-tally') return 'pre-vote';
+    if (this.#forcedUs.get(actor) === atUs) return 'action';
+    const isDue = before.world.manualElections !== true && (before.nodes[actor]?.deadlineUs ?? Infinity) <= atUs + 1;
+    return isDue ? 'timeout' : 'unknown';
+  }
+
+  /**
+   * A vote is final when it is cast, so a split is known before the replies arrive. Each voter that a candidate reaches must have voted
+   * in this term, or refused that candidate. Only a node that returns can then still decide the term.
+   */
+  #findSplit(row: Row, term: number): void {
+    if (term <= this.#settledTerm || this.#run.origin === 'program') return;
+    const rivals = [...this.#campaigns].filter(([, one]) => one.term === term && !one.isInMinority);
+    if (rivals.length < 2) return;
+    const view = row.after;
+    if (view.world.nodes.some((id) => isOutOfSight(view, id))) return;
+    const shares = [];
+    for (const [candidate, { decisions }] of rivals) {
+      const node = view.nodes[candidate];
+      if (node?.role !== 'candidate' || node.term !== term) return;
+      const hasDecided = (id: NodeId): boolean =>
+        !isVoter(node.configuration, id) || decisions.has(id) || rivals.some(([, one]) => one.decisions.get(id)?.isGranted === true);
+      const granted = [...decisions].filter(([id, { isGranted }]) => isGranted && isVoter(node.configuration, id));
+      const tallies = tally({ view }, node.configuration, (id) => decisions.get(id)?.isGranted === true);
+      if (tallies.length === 0 || isQuorum(tallies) || !listReached(view, candidate).every(hasDecided)) return;
+      shares.push({ candidate, granted, tallies });
+    }
+    shares.sort((one, other) => other.granted.length - one.granted.length);
+    this.#settledTerm = term;
+    this.#splitTerm = term;
+    this.#note(
+      {
+        type: 'split-vote',
+        term,
+        shares: shares.map(({ candidate, granted }) => ({ candidate, votes: granted.length })),
+        needed: shares[0]?.tallies.map(neededIn) ?? [],
+      },
+      shares.flatMap(({ granted }) => granted.map(([, { index }]) => index)),
+    );
+  }
+
+  #seeWin({ event: { actor }, after: view }: Row): void {
+    const winner = view.nodes[actor];
+    if (winner === undefined) return;
+    const { term, configuration } = winner;
+    const granted = view.world.nodes.filter((id) => winner.votes[id] === true && isVoter(configuration, id));
+    const votes = tally({ view }, configuration, (id) => granted.includes(id));
+    const campaign = this.#campaigns.get(actor);
+    const oldLeaders = runningAmong(view, view.world.nodes)
+      .filter((node) => node.role === 'leader' && node.term < term)
+      .map(({ id }) => id);
+    this.#note(
+      { type: 'election', leader: actor, term, oldLeaders, ...(isQuorum(votes) ? { voters: granted, votes } : { voters: [], votes: [] }) },
+      campaign?.term === term ? [campaign.index, ...granted.map((id) => campaign.decisions.get(id)?.index)] : [],
+    );
+    this.#settledTerm = Math.max(this.#settledTerm, term);
+    this.#repeating.clear();
+  }
+}
+
+/** False if the voters are unknown. A node that is out of sight may run. */
+function lacksMajority(view: View, { id, configuration }: NodeView): boolean {
+  const reached = listReached(view, id);
+  const reach = tally({ view }, configuration, (voter) => reached.includes(voter) || isOutOfSight(view, voter));
+  return reach.length > 0 && !isQuorum(reach);
+}

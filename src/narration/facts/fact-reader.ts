@@ -1,0 +1,42 @@
+import type { Situation } from '../../timeline/account/situation.ts';
+import type { Row } from '../../timeline/export/excerpt.ts';
+import type { View } from '../../timeline/view/view.ts';
+import { ActionReader } from './action-reader.ts';
+import { ElectionReader } from './election-reader.ts';
+import type { Fact, Noted, NoteFact } from './fact.ts';
+import { MembershipReader } from './membership-reader.ts';
+import { RepairReader } from './repair-reader.ts';
+import { RequestReader } from './request-reader.ts';
+import { StepDownReader } from './step-down-reader.ts';
+
+/**
+ * Derives the facts from the events after the view `before`. It needs no heartbeats, and of the messages only those of clients.
+ * The views of a row can cost a fold, so the readers use them only at events that a steady load does not repeat.
+ */
+export class FactReader {
+  readonly facts: Fact[] = [];
+  readonly #readers: readonly { see(row: Row): void }[];
+  #at: Noted = { index: 0, atUs: 0 };
+
+  constructor(run: Pick<Situation, 'config' | 'origin'>, before: View) {
+    const { note } = this;
+    this.#readers = [
+      new ActionReader(note),
+      new StepDownReader(note, run),
+      new ElectionReader(note, run, before),
+      new MembershipReader(note, run.origin),
+      new RepairReader(note),
+      new RequestReader(note, run.origin, before),
+    ];
+  }
+
+  readonly note: NoteFact = (fact, earlier = []) => {
+    const indexes = new Set([...earlier, this.#at.index].filter((index) => index !== undefined));
+    this.facts.push({ ...fact, ...this.#at, evidence: [...indexes].sort((one, other) => one - other) });
+  };
+
+  see(row: Row): void {
+    this.#at = { index: row.index, atUs: row.event.atUs };
+    for (const reader of this.#readers) reader.see(row);
+  }
+}

@@ -1,0 +1,144 @@
+import { countOf, listed } from '../../base/text.ts';
+import type { NodeId } from '../../raft/types.ts';
+import { chanceOf, endOfLog, findCandidates, hasNoOp } from '../../timeline/account/elections.ts';
+import { nodesOf } from '../../timeline/view/selectors.ts';
+import type { NodeView, View } from '../../timeline/view/view.ts';
+import type { FactOf } from '../facts/fact.ts';
+import { nameNodes, nameShare } from '../names/node-names.ts';
+import { listedFew, listNodes, nameNode, timesOf } from '../names/report-names.ts';
+import { cite } from './rules.ts';
+import { always, type Line, type Now, type Source, type Wordings } from './wording.ts';
+
+const NO_OP =
+  'A new leader writes a no-op, an entry without a command. When that commits, so do all entries before it (§8).';
+
+
+export const electionWords: Wordings<'campaign' | 'split-vote' | 'election'> = {
+  campaign: {
+    part: 'step',
+    rank: 3,
+    short: tellCampaign,
+    long: (fact, source) => `${nameNode(source, fact.node)} ${nameCampaign(fact)}${fact.isInMinority ? ', but reached no majority' : ''}.`,
+    together(facts, last, source) {
+      const names = listNodes(source, facts.map(({ node }) => node), 4);
+      if (facts.every(({ isInMinority }) => isInMinority)) return `${names} campaigned, but reached no majority.`;
+      const cause = facts.every((fact) => fact.cause === 'timeout') ? 'timed out, and ' : '';
+      return `${names} ${cause}asked for ${last.isPreVote ? 'pre-votes' : 'votes'}.`;
+    },
+  },
+  'split-vote': {
+    part: 'turn',
+    rank: 8,
+    short(fact, now) {
+      const { term, shares } = fact;
+      // A voter that returned has decided it after all.
+      if (now.view.leaderChanges.some((change) => change.term === term)) return undefined;
+      const counts = shares.length > 5 ? `among ${shares.length} nodes` : shares.map(({ votes }) => votes).join(', ');
+      return { text: `The vote of term ${term} was split ${counts}, and nobody got ${nameNeeded(fact)}.`, why: [...cite(now, 'vote-free'), explainNextRound(now)] };
+    },
+    long(fact) {
+      const { term, shares } = fact;
+      const counts = shares.every(({ votes }) => votes === 1)
+        ? `each of ${shares.length} candidates had one vote`
+        : listedFew(shares.map(({ candidate, votes }) => `${candidate} had ${votes}`), 5);
+      return `The vote of term ${term} was split: ${counts}, and a leader needs ${nameNeeded(fact)}.`;
+    },
+    together: (facts, { term }) => `The vote was split ${timesOf(facts.length)}, last in term ${term}.`,
+  },
+  election: {
+    part: 'turn',
+    rank: 10,
+    short({ leader, term, votes }, now) {
+      const { view, name } = now;
+      const node = view.nodes[leader];
+      if (now.leader?.term !== term || node === undefined) return undefined;
+      const change = view.leaderChanges.find((one) => one.term === term);
+      const old = findOldLeader(now);
+      if (old !== undefined) {
+        const text = `${name(leader)} won the election, but ${name(old)} still believes that it leads.`;
+        return { text, why: cite(now, 'commit-majority', 'higher-term'), change };
+      }
+      const count = votes.length === 0 ? `for term ${term}` : `with ${nameShare(votes, (tally) => tally.count, 'votes')}`;
+      const noOp = hasNoOp(node) ? [NO_OP] : [];
+      const text = `${name(leader)} won the election ${count}${noOp.length > 0 ? ', and wrote a no-op' : ''}.`;
+      return { text, why: [...cite(now, 'majority'), ...noOp], change };
+    },
+    long: tellWin,
+    together: (facts, last, source) => `${countOf(facts.length)} leaders were elected, and at last ${tellWin(last, source)}`,
+  },
+};
+
+/** A running node that still leads an earlier term. */
+export function findOldLeader({ leaders, view }: Pick<Now, 'leaders' | 'view'>): NodeId | undefined {
+  return leaders.find(({ id, state }) => state === 'old' && view.world.machines[id]?.status === 'up')?.id;
+}
+
+function tellWin({ leader, term, voters, votes, oldLeaders }: FactOf<'election'>, source: Source): string {
+  const whose = [...(voters.includes(leader) ? ['its own'] : []), ...voters.flatMap((id) => (id === leader ? [] : [`${id}’s`]))];
+  const count = votes.length === 0 ? '' : ` with ${nameShare(votes, (tally) => tally.count, 'votes')}: ${listedFew(whose, 5)}`;
+  const old = oldLeaders.length === 0 ? '' : ` ${listed(oldLeaders)} had not heard of that term, and still led too.`;
+  return `${nameNode(source, leader)} won term ${term}${count}.${old}`;
+}
+
+function nameNeeded({ needed }: FactOf<'split-vote'>): string {
+  return needed.length === 1 ? `${needed[0]} votes` : 'both majorities';
+}
+
+function explainNextRound({ view: { world } }: Now): string {
+  if (world.manualElections === true) return 'The election timers are stopped, so the next election waits for you.';
+  return Object.values(world.machines).some(({ timing: { electionTimeoutMs } }) => electionTimeoutMs.max > electionTimeoutMs.min)
+    ? 'Each node has drawn a new random timeout. The more they differ, the likelier one node asks first in the next term (§5.2).'
+    : 'Raft ends split votes with random timeouts (§5.2). The timeouts of this run are fixed, so the split can repeat.';
+}
+
+function nameCampaign({ cause, isPreVote, followsSplit }: FactOf<'campaign'>): string {
+  const causes = {
+    timeout: followsSplit ? 'timed out after the split vote, and ' : 'timed out, and ',
+    action: '',
+    transfer: 'was told to take over, and ',
+    'pre-vote': 'won the pre-vote, and ',
+    unknown: '',
+  };
+  return `${causes[cause]}asked ${isPreVote ? 'whether the others would vote for it' : 'for votes'}`;
+}
+
+/** Undefined once the campaign is over. */
+function tellCampaign(fact: FactOf<'campaign'>, now: Now): Line | undefined {
+  const candidates = findCandidates(now);
+  if (fact.isInMinority || !candidates.some(({ id, term }) => id === fact.node && term === fact.term)) return undefined;
+  if (fact.term < (now.leader?.term ?? 0) + (fact.isPreVote ? 0 : 1)) return undefined;
+  const why = [
+    ...candidates.flatMap((node) => explainRefusals(now.view, node)),
+    ...(fact.followsSplit ? [explainNextRound(now)] : []),
+    ...cite(now, fact.isPreVote ? 'pre-vote' : fact.cause === 'transfer' ? 'timeout-now' : 'election-timeout', 'vote-free', 'majority'),
+  ];
+  const names = nameNodes(candidates.map(({ id }) => now.name(id)));
+  if (candidates.length > 1) {
+    const asked = candidates.every(({ role }) => role === 'pre-candidate') ? 'asked whether the others would vote for them' : 'each asked for votes';
+    return { text: `${names} ${asked}.`, why, holds: always };
+  }
+  return chanceOf(now, fact.node).type === 'log-behind'
+    ? { text: `${names} cannot win, because too many voters have newer logs.`, why: [...why, ...cite(now, 'log-behind')] }
+    : { text: `${names} ${nameCampaign(fact)}.`, why, holds: always };
+}
+
+/** Says why each voter that refused a candidate did so. */
+export function explainRefusals(view: View, candidate: NodeView): readonly string[] {
+  const own = endOfLog(candidate);
+  return nodesOf(view)
+    .filter(({ id }) => candidate.votes[id] === false)
+    .slice(0, 3)
+    .map((voter) => {
+      const other = endOfLog(voter);
+      const start = `${voter.id} rejected ${candidate.id}’s vote request`;
+      if (other.term > own.term) {
+        return `${start}: ${candidate.id}’s log ends in term ${own.term}, ${voter.id}’s in term ${other.term} (§5.4.1).`;
+      }
+      if (other.term === own.term && other.index > own.index) {
+        return `${start}: ${candidate.id}’s log ends at index ${own.index}, ${voter.id}’s at ${other.index} (§5.4.1).`;
+      }
+      const hasVoted = voter.term === candidate.term && voter.votedFor !== undefined && voter.votedFor !== candidate.id;
+      return hasVoted ? `${start}: it has voted for ${voter.votedFor} in term ${voter.term} (§5.2).` : `${start}.`;
+    });
+}
+

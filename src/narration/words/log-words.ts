@@ -1,0 +1,96 @@
+import { capitalize, countOf, pluralize } from '../../base/text.ts';
+import type { NodeId } from '../../raft/types.ts';
+import { entryRange } from '../../timeline/describe/words.ts';
+import type { FactOf } from '../facts/fact.ts';
+import { chipLabel, personalOperation } from '../names/followed-writes.ts';
+import { nameNodes } from '../names/node-names.ts';
+import { inOrder, listNodes, nameNode } from '../names/report-names.ts';
+import { cite } from './rules.ts';
+import type { Source, Wordings } from './wording.ts';
+
+export const logWords: Wordings<'log-mismatch' | 'truncation' | 'catch-up' | 'snapshot' | 'snapshot-install' | 'recovery'> = {
+  'log-mismatch': {
+    part: 'step',
+    rank: 2,
+    short(fact, now) {
+      // In an election or a write, it is not what the person watches.
+      if (now.leader?.id !== fact.leader || now.view.leaderChanges.at(-1)?.committedUs === undefined) return undefined;
+      const why = cite(now, fact.isConflict ? 'log-conflict' : 'log-too-short', 'next-index-back-off');
+      return { text: `${now.name(fact.node)} ${nameMismatch(fact)}, so it refused ${now.name(fact.leader)}’s append.`, why };
+    },
+    long: (fact) => `${fact.node} ${nameMismatch(fact)}, so it refused ${fact.leader}’s append.`,
+    together: (facts, _last, source) => `${listAll(facts, source)} refused an append, because the logs did not match before it.`,
+  },
+  truncation: {
+    part: 'detail',
+    rank: 5,
+    short({ node, entries, fromIndex, lastIndex, wasCommitted }, now) {
+      const write = entries.map(personalOperation).find((operation) => operation !== undefined && operation.type !== 'get');
+      const what = write === undefined ? entryRange(fromIndex, lastIndex) : chipLabel(write);
+      const text = wasCommitted
+        ? `${now.name(node)} dropped a spare copy of ${what}, because an old leader sent other entries.`
+        : `${now.name(node)} replaced its uncommitted copy of ${what} with the leader’s entries.`;
+      return { text, why: cite(now, 'overwrite-conflict', 'commit-majority') };
+    },
+    long: ({ node, leader, fromIndex, lastIndex }) => `${node} deleted ${entryRange(fromIndex, lastIndex)}, where ${leader}’s log differed from its own.`,
+    together(facts, _last, source) {
+      const count = facts.reduce((sum, { fromIndex, lastIndex }) => sum + lastIndex - fromIndex + 1, 0);
+      return `${listAll(facts, source)} deleted ${pluralize(count, 'entry', 'entries')} in all that conflicted with the leader’s log.`;
+    },
+  },
+  'catch-up': {
+    part: 'detail',
+    rank: 7,
+    short({ node, missed, others }, now) {
+      if (now.leader === undefined) return undefined;
+      const text =
+        others.length === 0
+          ? `${now.name(node)} has caught up on ${nameMissed(missed)}.`
+          : `${capitalize(nameNodes(inOrder([...others, node]).map(now.name)))} have caught up on the entries that they had missed.`;
+      return { text, why: cite(now, 'next-index-back-off', 'commit-from-leader') };
+    },
+    long: ({ node, missed }, source) => `${nameNode(source, node)} caught up on ${nameMissed(missed)}.`,
+    together: (facts, _last, source) => `${listAll(facts, source)} caught up on the missed entries.`,
+  },
+  snapshot: {
+    part: 'detail',
+    rank: 1,
+    short: ({ node, upTo }, now) => ({
+      text: `${now.name(node)} saved its keys as a snapshot, which stands for ${entryRange(1, upTo)}.`,
+      why: cite(now, 'snapshot'),
+    }),
+    long: ({ node, upTo }) => `${node} saved its keys as a snapshot, so it no longer needs ${entryRange(1, upTo)} to restart.`,
+    together: (facts, { upTo }, source) => `${listAll(facts, source)} took snapshots, the last one up to entry ${upTo}.`,
+  },
+  'snapshot-install': {
+    part: 'result',
+    rank: 7,
+    short: ({ node, leader }, now) => ({
+      text: `${now.name(leader)} had discarded entries that ${now.name(node)} needed, so it sent its snapshot.`,
+      why: cite(now, 'snapshot-needed', 'snapshot-replaces-log'),
+    }),
+    long: ({ node, leader, upTo }) => `${leader} had discarded entries that ${node} needed, so its snapshot up to entry ${upTo} replaced ${node}’s log.`,
+    together: (facts, _last, source) => `${listAll(facts, source)} received snapshots in place of the missed entries.`,
+  },
+  recovery: {
+    part: 'result',
+    rank: 8,
+    short: ({ leader, upTo }, now) => ({
+      text: `The log survived the restart: ${now.name(leader)} has committed ${entryRange(1, upTo)} again.`,
+      why: cite(now, 'commit-at-start', 'commit-majority'),
+    }),
+    long: ({ leader, upTo }) => `The first commit of ${leader} included ${entryRange(1, upTo)}, all that was committed before the restart.`,
+  },
+};
+
+function nameMismatch({ isConflict, entryIndex }: FactOf<'log-mismatch'>): string {
+  return isConflict ? `had another term at entry ${entryIndex}` : `lacked entry ${entryIndex}`;
+}
+
+function nameMissed(count: number): string {
+  return `the ${count === 1 ? 'entry' : `${countOf(count)} entries`} that it had missed`;
+}
+
+function listAll(facts: readonly { readonly node: NodeId }[], source: Source): string {
+  return listNodes(source, facts.map(({ node }) => node), 4);
+}

@@ -1,0 +1,151 @@
+import { capitalize, durationOf, shown } from '../../base/text.ts';
+import type { RequestOutcome } from '../../kv/client-message.ts';
+import type { ClientReadMode } from '../../kv/command.ts';
+import { accountOfRequest, type RequestAccount } from '../../timeline/account/request.ts';
+import { hasBrokenRules } from '../../timeline/account/situation.ts';
+import type { FactOf, RequestFact } from '../facts/fact.ts';
+import { chipLabel } from '../names/followed-writes.ts';
+import { listedFew, nameRequest } from '../names/report-names.ts';
+import { cite } from './rules.ts';
+import { always, type Line, type Now, type Wordings } from './wording.ts';
+import { explainRead, findRequest, nameSetback } from './request-words.ts';
+
+// Only an acknowledged write can be "lost". A write whose client was never told of a success is "overwritten".
+
+const ONCE = 'A client numbers its commands. If one reaches the log twice, only its first entry has an effect (§8).';
+
+const UNKNOWN = 'A write succeeds when its entry is committed and applied. Without that answer, its client cannot know its outcome (§8).';
+
+type Outcome = FactOf<'outcome'>;
+type Success = Extract<RequestOutcome, { readonly type: 'committed' }>;
+
+const readMethods: Readonly<Record<Exclude<ClientReadMode, 'stale'>, string>> = {
+  log: 'through the log, in order with the writes',
+  'read-index': 'after a majority confirmed the leader',
+  follower: 'from a follower, which first asked the leader',
+  lease: 'under the leader’s lease, without asking a majority',
+};
+
+/** The ends of a request: what its client learned, and what became of it in the logs. */
+export const outcomeWords: Wordings<'outcome' | 'overwrite' | 'late-commit' | 'duplicate'> = {
+  outcome: { part: 'result', rank: 9, short: tellOutcome, long: reportOutcome },
+  overwrite: {
+    part: 'result',
+    rank: 11,
+    short: ({ operation, leader }, now) => ({
+      text: `${chipLabel(operation)} was overwritten, because ${leader} was replaced before it could commit it.`,
+      why: cite(now, 'overwrite-conflict', 'commit-majority'),
+    }),
+    long: ({ operation, leader, entry }) => `${nameRequest(operation)} was overwritten: ${leader} took it as entry ${entry.index} in term ${entry.term}, but never committed it.`,
+    together: (facts) => `The uncommitted entries of ${listWrites(facts)} were overwritten.`,
+  },
+  'late-commit': {
+    part: 'result',
+    rank: 11,
+    short: ({ operation }, now) => ({
+      text: `${chipLabel(operation)} is committed after all, although you had given up and were never told.`,
+      why: [UNKNOWN, ...cite(now, 'commit-majority')],
+    }),
+    long: ({ operation, entry }) => `${nameRequest(operation)} was committed as entry ${entry.index} after its client had given up, because a leader still had it.`,
+    together: (facts) => `${listWrites(facts)} were committed after their clients had given up.`,
+  },
+  duplicate: {
+    part: 'result',
+    rank: 8,
+    short: ({ operation, entryIndex }, now) => ({
+      text: `${chipLabel(operation)} is in the log again as entry ${entryIndex}, but that copy changed nothing.`,
+      why: explainOnce(now),
+    }),
+    long: ({ operation, entryIndex, firstIndex }) => `Entry ${entryIndex} repeated ${nameRequest(operation)} and changed nothing, because entry ${firstIndex} had applied it.`,
+  },
+};
+
+function listWrites(facts: readonly RequestFact[]): string {
+  return listedFew([...new Map(facts.map(({ requestId, operation }) => [requestId, nameRequest(operation)])).values()], 3);
+}
+
+function explainOnce(now: Now): readonly string[] {
+  return now.origin === 'program' || hasBrokenRules(now) ? [] : [ONCE];
+}
+
+function tellOutcome(fact: Outcome, now: Now): Line | undefined {
+  const { operation, outcome, lastSetback, commit, isOverwritten } = fact;
+  const label = chipLabel(operation);
+  if (outcome.type === 'failed') {
+    return { text: `${label} failed, and changed nothing.`, why: [capitalize(outcome.reason).replace(/\.?$/, '.')] };
+  }
+  if (operation.type === 'get') {
+    const why = explainRead(now, outcome.type === 'committed' ? outcome.via : (operation.mode ?? now.config.reads));
+    return { text: outcome.type === 'committed' ? tellRead(fact, outcome, now) : `The read of ${shown(operation.key)} got no result.`, why };
+  }
+  if (outcome.type === 'committed') return tellWrite(fact, outcome, now);
+  const why = [UNKNOWN];
+  if (commit !== undefined) return { text: `${label} is committed, although you were never told.`, why };
+  if (lastSetback?.cause === 'leadership-lost') {
+    return isOverwritten
+      ? { text: `${nameSetback(lastSetback)}, and ${label} was overwritten.`, why: [...why, ...cite(now, 'overwrite-conflict')] }
+      : { text: `${nameSetback(lastSetback)}, so the outcome of ${label} is unknown to you.`, why };
+  }
+  // The overwrite says more than the timeout.
+  return isOverwritten ? undefined : { text: `No node confirmed ${label}, so you cannot know whether it was written.`, why };
+}
+
+function tellWrite(fact: Outcome, { result }: Success, now: Now): Line {
+  const { operation, doubt, commit, isDuplicate } = fact;
+  const label = chipLabel(operation);
+  if (result.type !== 'ok') {
+    return { text: `${label} changed nothing, because ${result.type === 'mismatch' ? 'its comparison failed' : 'the cluster refused it'}.`, why: [] };
+  }
+  const why = [...cite(now, 'commit-majority'), ...(doubt === undefined ? [] : explainOnce(now))];
+  if (doubt !== undefined && isDuplicate && commit !== undefined) {
+    return { text: `${commit.by} had ${label} and committed it as entry ${commit.entry.index}, so your retry changed nothing.`, why };
+  }
+  const request = findRequest(now, fact);
+  const account = request && accountOfRequest(now, request);
+  const subject = doubt === undefined ? label : `${nameSetback(doubt)}, so you sent ${label} again, and it`;
+  if (account?.isSafe !== true) return { text: `${subject} entered the committed log.`, why, holds: always };
+  return { text: `${subject} is safe${doubt === undefined ? `: ${nameHolders(account)} it on disk` : ''}.`, why };
+}
+
+function nameHolders({ copies }: RequestAccount): string {
+  if (copies.length > 1) return 'both majorities have';
+  return copies[0]?.voters === 1 ? 'the only voter has' : 'a majority has';
+}
+
+function tellRead({ operation: { key }, node }: Outcome, { result, via }: Success, now: Now): string {
+  if (result.type !== 'ok') return `The cluster refused the read of ${shown(key)}.`;
+  const { value } = result;
+  const read = value === undefined ? `You read that ${shown(key)} is not set` : `You read ${chipLabel({ type: 'set', key, value })}`;
+  if (via === 'stale') return `${read} from ${node ?? 'one node'}, which asked no other node.`;
+  return now.origin === 'program' || hasBrokenRules(now) ? `${read}.` : `${read} ${readMethods[via ?? 'log']}.`;
+}
+
+function reportOutcome(fact: Outcome): string {
+  const { operation, outcome, lengthUs, lastSetback, commit } = fact;
+  const [name, time] = [nameRequest(operation), durationOf(lengthUs)];
+  if (outcome.type === 'committed') return reportSuccess(fact, outcome);
+  const cause = lastSetback?.cause;
+  if (outcome.type === 'failed') {
+    const reason = lastSetback && (cause === 'redirect' || cause === 'no-leader') ? `: ${nameSetback(lastSetback)}` : '';
+    return `${name} failed after ${time}, and was never applied${reason}.`;
+  }
+  if (commit !== undefined) return `${name} was committed as entry ${commit.entry.index}, but its client gave up after ${time} without learning that.`;
+  return lastSetback && cause === 'leadership-lost'
+    ? `${nameSetback(lastSetback)}, so the client of ${name} could not know its outcome.`
+    : `The client gave up on ${name} after ${time}, without knowing its outcome.`;
+}
+
+function reportSuccess({ operation, lengthUs, doubt, commit, isDuplicate, node }: Outcome, { result, index, via }: Success): string {
+  const [name, time] = [nameRequest(operation), durationOf(lengthUs)];
+  if (result.type !== 'ok') return `${name} was answered after ${time}, but changed nothing.`;
+  if (operation.type === 'get') {
+    const found = result.value === undefined ? 'found no such key' : `returned ${shown(result.value)}`;
+    return `${name} ${found} after ${time}${via === 'stale' ? `, from ${node ?? 'one node'} alone` : ''}.`;
+  }
+  // The index of a reply can be that of a second entry.
+  const first = commit?.entry.index ?? (doubt === undefined ? index : 0);
+  const committed = `committed${first > 0 ? ` as entry ${first}` : ''}`;
+  if (doubt === undefined) return `${name} was ${committed} and acknowledged after ${time}.`;
+  const retry = `${nameSetback(doubt)}, so the client sent ${name} again.`;
+  return isDuplicate ? `${retry} It was already ${committed}, so the retry changed nothing.` : `${retry} It was ${committed} and acknowledged after ${time}.`;
+}
