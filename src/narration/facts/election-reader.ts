@@ -15,8 +15,8 @@ interface Campaign {
   readonly term: number;
   readonly index: number;
   readonly isInMinority: boolean;
-  /** The voters that have decided, with the index of that event. */
-  readonly decisions: Map<NodeId, { readonly isGranted: boolean; readonly index: number }>;
+  /** The nodes that have voted for it, with the index of that event. */
+  readonly grants: Map<NodeId, number>;
 }
 
 /** Finds campaigns, split votes and won elections. */
@@ -52,8 +52,8 @@ export class ElectionReader {
         return;
       case 'vote-cast': {
         const campaign = this.#campaigns.get(event.candidate);
-        if (campaign?.term !== event.term || campaign.decisions.get(actor)?.isGranted === true) return;
-        campaign.decisions.set(actor, { isGranted: event.granted, index: row.index });
+        if (campaign?.term !== event.term || !event.granted || campaign.grants.has(actor)) return;
+        campaign.grants.set(actor, row.index);
         this.#findSplit(row, event.term);
         return;
       }
@@ -78,7 +78,7 @@ export class ElectionReader {
     }
     this.#repeating.add(key);
     if (isPreVote) return;
-    this.#campaigns.set(node, { term, index, isInMinority, decisions: new Map([[node, { isGranted: true, index }]]) });
+    this.#campaigns.set(node, { term, index, isInMinority, grants: new Map([[node, index]]) });
     this.#findSplit(row, term);
   }
 
@@ -93,7 +93,7 @@ export class ElectionReader {
 
   /**
    * A vote is final when it is cast, so a split is known before the replies arrive. Each voter that a candidate reaches must have voted
-   * in this term, or refused that candidate. Only a node that returns can then still decide the term.
+   * for one of them, because a refusal for an old log is no split. Only a node that returns can then still decide the term.
    */
   #findSplit(row: Row, term: number): void {
     if (term <= this.#settledTerm || this.#run.origin === 'program') return;
@@ -102,14 +102,14 @@ export class ElectionReader {
     const view = row.after;
     if (view.world.nodes.some((id) => isOutOfSight(view, id))) return;
     const shares = [];
-    for (const [candidate, { decisions }] of rivals) {
+    for (const [candidate, { grants }] of rivals) {
       const node = view.nodes[candidate];
       if (node?.role !== 'candidate' || node.term !== term) return;
-      const hasDecided = (id: NodeId): boolean =>
-        !isVoter(node.configuration, id) || decisions.has(id) || rivals.some(([, one]) => one.decisions.get(id)?.isGranted === true);
-      const granted = [...decisions].filter(([id, { isGranted }]) => isGranted && isVoter(node.configuration, id));
-      const tallies = tally({ view }, node.configuration, (id) => decisions.get(id)?.isGranted === true);
-      if (tallies.length === 0 || isQuorum(tallies) || !listReached(view, candidate).every(hasDecided)) return;
+      const hasVoted = (id: NodeId): boolean =>
+        !isVoter(node.configuration, id) || rivals.some(([, one]) => one.grants.has(id));
+      const granted = [...grants].filter(([id]) => isVoter(node.configuration, id));
+      const tallies = tally({ view }, node.configuration, (id) => grants.has(id));
+      if (tallies.length === 0 || isQuorum(tallies) || !listReached(view, candidate).every(hasVoted)) return;
       shares.push({ candidate, granted, tallies });
     }
     shares.sort((one, other) => other.granted.length - one.granted.length);
@@ -122,7 +122,7 @@ export class ElectionReader {
         shares: shares.map(({ candidate, granted }) => ({ candidate, votes: granted.length })),
         needed: shares[0]?.tallies.map(neededIn) ?? [],
       },
-      shares.flatMap(({ granted }) => granted.map(([, { index }]) => index)),
+      shares.flatMap(({ granted }) => granted.map(([, index]) => index)),
     );
   }
 
@@ -138,7 +138,7 @@ export class ElectionReader {
       .map(({ id }) => id);
     this.#note(
       { type: 'election', leader: actor, term, oldLeaders, ...(isQuorum(votes) ? { voters: granted, votes } : { voters: [], votes: [] }) },
-      campaign?.term === term ? [campaign.index, ...granted.map((id) => campaign.decisions.get(id)?.index)] : [],
+      campaign?.term === term ? [campaign.index, ...granted.map((id) => campaign.grants.get(id))] : [],
     );
     this.#settledTerm = Math.max(this.#settledTerm, term);
     this.#repeating.clear();

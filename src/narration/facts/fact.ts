@@ -65,7 +65,7 @@ export type ElectionFact =
       /** The vote of the term before was split. */
       readonly followsSplit: boolean;
     }
-  /** All voters in reach have decided, and no candidate has a quorum. The best candidate is first. `needed` has a size for each set of voters. */
+  /** All voters in reach have voted, and no candidate has a quorum. The best candidate is first. `needed` has a size for each set of voters. */
   | {
       readonly type: 'split-vote';
       readonly term: number;
@@ -184,7 +184,7 @@ export type RequestFact = { readonly requestId: string; readonly operation: Oper
       readonly doubt: Setback | undefined;
       /** The first committed entry of a write. */
       readonly commit: Commit | undefined;
-      /** The answer came from a second entry, which changed nothing. */
+      /** A second entry was applied before the answer, and changed nothing. */
       readonly isDuplicate: boolean;
       readonly isOverwritten: boolean;
     }

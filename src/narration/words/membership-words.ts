@@ -8,7 +8,7 @@ import type { NameNode } from '../names/devices.ts';
 import { nameNodes, nameShare, verbFor } from '../names/node-names.ts';
 import { nameNode } from '../names/report-names.ts';
 import { cite } from './rules.ts';
-import type { Wordings } from './wording.ts';
+import { always, type Wordings } from './wording.ts';
 
 type Change = FactOf<'configuration'>;
 
@@ -23,7 +23,7 @@ export const membershipWords: Wordings<'configuration'> = {
       const isInForce = [...membersOf(from), ...membersOf(to)].every((id) => membershipIn(present, id) === membershipIn(to, id));
       if (leader === undefined || !isInForce || (!isCommitted && leader.commitIndex >= entryIndex)) return undefined;
       const [text, rule] = tellChange(fact, now.name);
-      return { text, why: cite(now, rule, 'configuration-on-append') };
+      return { text, why: cite(now, rule, 'configuration-on-append'), ...(rule === 'removed-leader' && { holds: always }) };
     },
     long(fact, source) {
       const { leader, from, to, isCommitted, entryIndex } = fact;
@@ -31,7 +31,7 @@ export const membershipWords: Wordings<'configuration'> = {
       const did = `${name(leader)} ${isCommitted ? 'committed' : 'appended'}`;
       if (isJoint(to)) return `${did} a joint configuration as entry ${entryIndex}, in which a decision needs ${nameMajority(fact)}.`;
       const clause = isJoint(from) ? `only ${nameVoters(fact, name)}` : nameChange(fact, name);
-      return `${did} the configuration in which ${clause}, with a majority of ${nameMajority(fact)}.`;
+      return `${did} the configuration in which ${clause}, and a majority is ${nameMajority(fact)}.`;
     },
   },
 };
@@ -40,10 +40,10 @@ function tellChange(fact: Change, name: NameNode): readonly [text: string, rule:
   const { leader, from, to, isCommitted } = fact;
   if (isJoint(to)) return [`The configuration is joint: a decision needs ${nameMajority(fact)}.`, 'joint-consensus'];
   if (!isCommitted && !to.voters.includes(leader)) {
-    return [`${name(leader)} has no vote any more, but leads until that change is committed.`, 'removed-leader'];
+    return [`${name(leader)} appended a configuration in which it has no vote, and went on leading.`, 'removed-leader'];
   }
   if (isJoint(from)) {
-    return [`The joint configuration ${isCommitted ? 'has ended' : 'ends'}, so only ${nameVoters(fact, name)}.`, 'joint-left'];
+    return [`${name(leader)} has ended the joint configuration, so only ${nameVoters(fact, name)}.`, 'joint-left'];
   }
   const [joining] = listChanged(fact).filter((id) => to.joining?.includes(id));
   if (joining !== undefined) return [`${name(joining)} is a new learner, and gets a vote once it has caught up.`, 'learner-caught-up'];

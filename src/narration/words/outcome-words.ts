@@ -7,7 +7,7 @@ import type { FactOf, RequestFact } from '../facts/fact.ts';
 import { chipLabel } from '../names/followed-writes.ts';
 import { listedFew, nameRequest } from '../names/report-names.ts';
 import { cite } from './rules.ts';
-import { always, type Line, type Now, type Wordings } from './wording.ts';
+import { always, type Line, type Now, type Source, type Wordings } from './wording.ts';
 import { explainRead, findRequest, nameSetback } from './request-words.ts';
 
 // Only an acknowledged write can be "lost". A write whose client was never told of a success is "overwritten".
@@ -115,15 +115,15 @@ function nameHolders({ copies }: RequestAccount): string {
 function tellRead({ operation: { key }, node }: Outcome, { result, via }: Success, now: Now): string {
   if (result.type !== 'ok') return `The cluster refused the read of ${shown(key)}.`;
   const { value } = result;
-  const read = value === undefined ? `You read that ${shown(key)} is not set` : `You read ${chipLabel({ type: 'set', key, value })}`;
+  const read = value === undefined ? `You read the unset key ${shown(key)}` : `You read ${chipLabel({ type: 'set', key, value })}`;
   if (via === 'stale') return `${read} from ${node ?? 'one node'}, which asked no other node.`;
   return now.origin === 'program' || hasBrokenRules(now) ? `${read}.` : `${read} ${readMethods[via ?? 'log']}.`;
 }
 
-function reportOutcome(fact: Outcome): string {
+function reportOutcome(fact: Outcome, source: Source): string {
   const { operation, outcome, lengthUs, lastSetback, commit } = fact;
   const [name, time] = [nameRequest(operation), durationOf(lengthUs)];
-  if (outcome.type === 'committed') return reportSuccess(fact, outcome);
+  if (outcome.type === 'committed') return reportSuccess(fact, outcome, source);
   const cause = lastSetback?.cause;
   if (outcome.type === 'failed') {
     const reason = lastSetback && (cause === 'redirect' || cause === 'no-leader') ? `: ${nameSetback(lastSetback)}` : '';
@@ -135,7 +135,7 @@ function reportOutcome(fact: Outcome): string {
     : `The client gave up on ${name} after ${time}, without knowing its outcome.`;
 }
 
-function reportSuccess({ operation, lengthUs, doubt, commit, isDuplicate, node }: Outcome, { result, index, via }: Success): string {
+function reportSuccess({ operation, lengthUs, doubt, commit, isDuplicate, node }: Outcome, { result, index, via }: Success, source: Source): string {
   const [name, time] = [nameRequest(operation), durationOf(lengthUs)];
   if (result.type !== 'ok') return `${name} was answered after ${time}, but changed nothing.`;
   if (operation.type === 'get') {
@@ -147,5 +147,7 @@ function reportSuccess({ operation, lengthUs, doubt, commit, isDuplicate, node }
   const committed = `committed${first > 0 ? ` as entry ${first}` : ''}`;
   if (doubt === undefined) return `${name} was ${committed} and acknowledged after ${time}.`;
   const retry = `${nameSetback(doubt)}, so the client sent ${name} again.`;
-  return isDuplicate ? `${retry} It was already ${committed}, so the retry changed nothing.` : `${retry} It was ${committed} and acknowledged after ${time}.`;
+  if (isDuplicate) return `${retry} It was already ${committed}, so the retry changed nothing.`;
+  const once = source.provenance.origin === 'simulator' && !hasBrokenRules(source) ? ', applied once,' : '';
+  return `${retry} It was ${committed}${once} and acknowledged after ${time}.`;
 }
