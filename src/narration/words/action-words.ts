@@ -3,6 +3,7 @@ import { capitalize, oneLine } from '../../base/text.ts';
 import type { HostedStatus } from '../../cluster/cluster-control.ts';
 import { membersOf, type NodeId } from '../../raft/types.ts';
 import { judgeSides } from '../../timeline/account/account.ts';
+import { findCommittedEnd } from '../../timeline/account/copies.ts';
 import { canTalk } from '../../timeline/account/network.ts';
 import { hasKeptLead } from '../../timeline/account/recent-actions.ts';
 import type { Situation } from '../../timeline/account/situation.ts';
