@@ -29,7 +29,7 @@ export function statusOf(timeline: Timeline, clock: ClockStatus, seed: number, c
         commitIndex,
         lastApplied,
         lastLogIndex: lastIndexOf(node),
-        logBaseIndex: node.base.index,
+        logBaseIndex: Math.min(node.base.index, node.snapshot?.index ?? 0),
         snapshotIndex: node.snapshot?.index ?? 0,
         store: node.store.toObject(),
         failure: machine.failure ?? node.halted,

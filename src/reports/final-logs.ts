@@ -2,7 +2,7 @@ import { oneLine } from '../base/text.ts';
 import type { Entry, NodeId } from '../raft/types.ts';
 import { configurationBrief } from '../timeline/describe/configuration-brief.ts';
 import { nodesOf, operationOf } from '../timeline/view/selectors.ts';
-import { entryAt, lastIndexOf, type NodeView, type View } from '../timeline/view/view.ts';
+import { entryAt, isInSnapshot, lastIndexOf, type NodeView, type View } from '../timeline/view/view.ts';
 import type { Excerpt } from '../timeline/export/excerpt.ts';
 import { nameOperation } from '../timeline/describe/name-operation.ts';
 
@@ -20,7 +20,7 @@ export interface LogRow {
   /** Undefined for a node that is down, because it has forgotten it. */
   readonly commitIndex: number | undefined;
   /** One for each index. */
-  readonly cells: readonly (LogCell | 'snapshot' | undefined)[];
+  readonly cells: readonly (LogCell | 'snapshot' | 'not loaded' | undefined)[];
 }
 
 export interface LogCell {
@@ -45,7 +45,8 @@ export function findFinalLogs(view: View, { provenance, config }: Excerpt): Fina
     const commitIndex = state === 'down' ? undefined : node.commitIndex;
     const cells = indexes.map((index) => {
       const entry = entryAt(node, index);
-      if (entry === undefined) return index <= node.base.index ? 'snapshot' : undefined;
+      if (index <= node.base.index) return isInSnapshot(node, index) ? 'snapshot' : 'not loaded';
+      if (entry === undefined) return undefined;
       const isCommitted =
         commitIndex === undefined
           ? view.committed.some(({ term, from, to }) => term === entry.term && from <= index && index <= to)

@@ -100,7 +100,7 @@ function drawLog(row: LogRow, indexes: readonly number[], hues: TermHues): strin
   const entries = cells.map((cell, place) => {
     if (cell === undefined) return '';
     const bar = indexes[place] === commitIndex ? ' commit' : '';
-    if (cell === 'snapshot') return `<span class="entry snapshot${bar}"><code>snapshot</code></span>`;
+    if (typeof cell === 'string') return `<span class="entry snapshot${bar}"><code>${cell}</code></span>`;
     const text = escapeHtml(cell.text);
     const look = `entry ${colorOf(cell.term)}${cell.isCommitted ? ' committed' : ''}${bar}`;
     return `<span class="${look}" title="${text}"><small>${cell.term}</small> <code>${text}</code></span>`;

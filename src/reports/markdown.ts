@@ -108,7 +108,7 @@ function writeEpisode({ title, time, sentences, after }: ToldEpisode, number: nu
 
 function cellsOf({ node, state, cells }: LogRow): readonly string[] {
   const entries = cells.map((cell) => {
-    if (cell === undefined || cell === 'snapshot') return cell ?? '';
+    if (cell === undefined || typeof cell === 'string') return cell ?? '';
     const text = `${escapeMarkdown(cell.text)} (${cell.term})`.trim();
     return cell.isCommitted ? `**${text}**` : text;
   });

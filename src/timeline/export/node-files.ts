@@ -33,11 +33,11 @@ export function chooseNode({
 }
 
 export function describeNodeState(view: View, node: NodeId): string {
-  const compacted = view.nodes[node]?.base.index ?? 0;
+  const baseIndex = view.nodes[node]?.base.index ?? 0;
   const source = isDown(view, node)
     ? `${node} is down, so this is the state of its disk.`
     : `This is the state of ${node}.`;
-  return compacted === 0 ? source : `${source} Its log starts at index ${compacted + 1}.`;
+  return baseIndex === 0 ? source : `${source} The entries before index ${baseIndex + 1} are compacted or not loaded.`;
 }
 
 function isDown({ world }: View, node: NodeId): boolean {

@@ -174,7 +174,7 @@ export interface NodeView {
   readonly votes: Readonly<Record<NodeId, boolean>>;
   /** The latest configuration in its log, committed or not. Without voters if it knows none. */
   readonly configuration: Configuration;
-  /** The last compacted entry; index and term 0 if there is none. */
+  /** The last entry that is compacted, or not loaded from a real node; index and term 0 if there is none. */
   readonly base: LogPlace;
   /** The entries after the base: entry i is at position i - base.index - 1. See `entryAt` and `lastIndexOf`. */
   readonly log: List<Entry>;
@@ -286,6 +286,11 @@ export interface RequestView {
 export function entryAt({ base, log }: Pick<NodeView, 'base' | 'log'>, index: number): Entry | undefined {
   // `List.get` counts negative positions from the end.
   return index > base.index ? log.get(index - base.index - 1) : undefined;
+}
+
+/** An entry up to the base need not be in a snapshot, because a real node reports only the end of its log. */
+export function isInSnapshot({ snapshot }: Pick<NodeView, 'snapshot'>, index: number): boolean {
+  return index <= (snapshot?.index ?? 0);
 }
 
 /** The index of the last entry, or of the base if the log is empty. */

@@ -1,7 +1,7 @@
 import { Crown } from 'lucide-react';
 import type { Entry } from '../../../raft/types.ts';
 import { termColor } from '../../../timeline/view/term-hues.ts';
-import { entryAt, lastIndexOf, type NodeView, type View } from '../../../timeline/view/view.ts';
+import { entryAt, isInSnapshot, lastIndexOf, type NodeView, type View } from '../../../timeline/view/view.ts';
 import { isCommitted } from '../../views/logs/log-details.tsx';
 import { type Column, type LogsLayout, MARGIN, NAMES_WIDTH, ROW_HEIGHT, TOP } from './logs-layout.ts';
 
@@ -59,7 +59,7 @@ function LogRow({ row, node, view, columns }: LogRowProps) {
       </text>
       {isDown && (
         <text x={left - 10} y={23} textAnchor="end" style={soft}>
-          down
+          {view.world.machines[id]?.isUnreachable === true ? 'silent' : 'down'}
         </text>
       )}
       {!isDown && role === 'leader' && (
@@ -74,7 +74,7 @@ function LogRow({ row, node, view, columns }: LogRowProps) {
         <>
           <rect x={left} width={snapshotEnd - left - GAP} height={CELL_HEIGHT} rx={6} style={{ fill: 'var(--wash)' }} />
           <text x={(left + snapshotEnd - GAP) / 2} y={23} textAnchor="middle" style={soft}>
-            snapshot
+            {isInSnapshot(node, base.index) ? 'snapshot' : 'not loaded'}
           </text>
         </>
       )}

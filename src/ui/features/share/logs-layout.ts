@@ -50,7 +50,7 @@ export function layOutLogs(view: View, firstVoters: number | undefined, measure:
     if (sizes.length > 0 && used + width > MAX_WIDTH) break;
     sizes.unshift({ index, width, termWidth, texts });
     used += width;
-    // All nodes have earlier entries only in their snapshots.
+    // Earlier entries are compacted or not loaded.
     if (entries.length === 0) break;
   }
   let right = MARGIN + NAMES_WIDTH;

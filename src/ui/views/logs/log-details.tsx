@@ -6,7 +6,7 @@ import { describeConfiguration } from '../../../timeline/describe/describe-membe
 import { describeOperation } from '../../../timeline/describe/describe-message.ts';
 import type { Entry } from '../../../raft/types.ts';
 import { isDuplicateEntry } from '../../../timeline/view/fold-applied.ts';
-import { entryAt, type NodeView, type View } from '../../../timeline/view/view.ts';
+import { entryAt, isInSnapshot, type NodeView, type View } from '../../../timeline/view/view.ts';
 import { inFlightLimit } from '../../../raft/config.ts';
 import type { Progress } from '../../../raft/state.ts';
 import type { RunConfig } from '../../../timeline/run/run.ts';
@@ -94,6 +94,12 @@ function describeCompacted(node: NodeView, index: number): readonly string[] {
   const { snapshot } = node;
   const until =
     snapshot === undefined ? '' : ` The snapshot ends at entry ${snapshot.index} and has ${byteCount(snapshot.bytes)}.`;
+  if (!isInSnapshot(node, index)) {
+    return [
+      `${node.id}: entry ${index} is not loaded`,
+      `This page has the log only after entry ${node.base.index}.${until}`,
+    ];
+  }
   return [
     `${node.id}: entry ${index} is in the snapshot (§7)`,
     `The log starts after entry ${node.base.index}.${until}`,

@@ -2,7 +2,7 @@ import { type CSSProperties, memo } from 'react';
 import type { ReplicationState } from '../../../raft/state.ts';
 import { leaderOf } from '../../../timeline/view/selectors.ts';
 import { termColor } from '../../../timeline/view/term-hues.ts';
-import { lastIndexOf, type NodeView, type View } from '../../../timeline/view/view.ts';
+import { isInSnapshot, lastIndexOf, type NodeView, type View } from '../../../timeline/view/view.ts';
 import { shareOf } from '../../../timeline/describe/words.ts';
 import type { Machine } from '../../../timeline/run/world.ts';
 import { isRemoved } from '../../../narration/moment/node-status.ts';
@@ -193,7 +193,7 @@ function LogSnapshot({ node, drawing: { columns, hues, content } }: Pick<LogRowP
           data-index={base.index}
           aria-label={words}
         >
-          {[words, 'snapshot'].find(fits)}
+          {[words, isInSnapshot(node, base.index) ? 'snapshot' : 'not loaded'].find(fits)}
         </div>
       )}
       {receiving !== undefined && (
@@ -210,5 +210,8 @@ function describeSnapshot({ base, snapshot, progress }: NodeView): string {
   const given = Object.entries(progress).flatMap(([peer, { sending }]) =>
     sending === undefined ? [] : [`→ ${peer} ${shareOf(sending)}`],
   );
-  return [`snapshot up to ${snapshot?.index ?? base.index}`, ...given].join(' ');
+  const savedIndex = snapshot?.index ?? 0;
+  const saved = savedIndex > 0 ? [[`snapshot up to ${savedIndex}`, ...given].join(' ')] : [];
+  const unloaded = savedIndex < base.index ? [`entries ${savedIndex + 1} to ${base.index}, not loaded`] : [];
+  return [...saved, ...unloaded].join('; ');
 }
