@@ -1,7 +1,5 @@
 import { describe, expect, it } from 'vitest';
 import { playRun } from '../../src/sim/simulator.ts';
-import { findLastOverwrite } from '../../src/timeline/account/overwrite.ts';
-import { findRedirect } from '../../src/timeline/account/redirect.ts';
 import { findRemedy } from '../../src/timeline/account/remedy.ts';
 import { planPreVoteTrial } from '../../src/timeline/analysis/pre-vote-trial.ts';
 import { Timeline } from '../../src/timeline/timeline.ts';
@@ -10,6 +8,8 @@ import { type Narrated, situationOf } from '../../src/narration/narrated.ts';
 import { findPhases } from '../../src/narration/moment/request-phases.ts';
 import { describeProgress } from '../../src/narration/moment/request-words.ts';
 import { narratedOf, narrateEvents, narrateSteps } from '../support/narrated.ts';
+import { readFacts, shareEpisodes } from '../../src/narration/episodes/shared-episodes.ts';
+import { listFacts } from '../../src/narration/facts/fact.ts';
 
 const SEEDS = [1, 2, 3, 4, 5, 6];
 
@@ -30,11 +30,12 @@ function* momentsOf({ timeline: whole, config }: Narrated): Generator<Narrated> 
 const captionsOf = (end: Narrated) => [...new Set(Array.from(momentsOf(end), (moment) => captionOf(moment).text))];
 
 describe('The first write', () => {
-  it('is told in three sentences, after the election and its no-op', () => {
-    expect(captionsOf(after('x=5; wait 300ms')).slice(-5)).toEqual([
-      'n5 timed out, and asked for votes.',
-      'n5 won the election, and wrote a no-op to learn what is committed.',
-      'n1 is not the leader, so it points you to n5.',
+  it('is told step by step, after the election and its no-op', () => {
+    expect(captionsOf(after('x=5; wait 300ms')).slice(-6)).toEqual([
+      'n5 asked for votes.',
+      'n5 won the election with 3 of 5 votes, and wrote a no-op.',
+      'You sent x=5 to n1.',
+      'You sent x=5 to n1, which pointed you to the leader n5.',
       'n5 copies x=5 to its followers.',
       'x=5 is safe: a majority has it on disk.',
     ]);
@@ -42,17 +43,13 @@ describe('The first write', () => {
 
   it.each([{}, { forwarding: true }])('is said to be redirected only if a node refuses it, with %o', (settings) => {
     const end = after('x=5; wait 300ms; y=6; wait 300ms', 1, settings);
-    const claims = Array.from(momentsOf(end), (moment) => {
-      const request = moment.view.requests.last();
-      const redirect = request && findRedirect(situationOf(moment), request);
-      return redirect ? [`${request.requestId} ${redirect.from} ${redirect.to}`] : [];
-    });
+    const claims = listFacts(readFacts(end), 'redirect').map(({ requestId, node, leader }) => `${requestId} ${node} ${leader}`);
     const refusals = end.timeline.slice().flatMap(({ actor, event }) => {
       if (event.type !== 'message-sent' || event.message.type !== 'client-reply') return [];
       const { requestId, outcome } = event.message;
       return outcome.type === 'not-leader' ? [`${requestId} ${actor} ${outcome.leader}`] : [];
     });
-    expect(new Set(claims.flat())).toEqual(new Set(refusals));
+    expect(new Set(claims)).toEqual(new Set(refusals));
   });
 
   it.each(SEEDS)('gets each tick when the nodes have come that far, with seed %i', (seed) => {
@@ -72,15 +69,15 @@ describe('The first write', () => {
 
 it('an election claims no no-op and no timeout that did not happen', () => {
   const captions = captionsOf(after('transfer 2; wait 300ms', 1, { noOp: false }));
-  expect(captions).toContain('n2 asked for votes.');
+  expect(captions).toContain('n2 was told to take over, and asked for votes.');
   expect(captions.join()).not.toContain('no-op');
 });
 
 it('an old leader is said to step down after a heal, from the moment at which it does', () => {
   const end = after('isolate 5; timeout 1; wait 300ms; heal; wait 200ms');
-  expect(captionOf(end).text).toBe('n5 learned of n1’s newer term 2, and stepped down.');
+  expect(captionsOf(end)).toContain('n5 learned of n1’s newer term 2, and stepped down.');
   for (const moment of momentsOf(end)) {
-    expect(captionOf(moment).text.includes('stepped down')).toBe(moment.view.nodes['n5']?.term === 2);
+    expect(listFacts(readFacts(moment), 'step-down').length > 0).toBe(moment.view.nodes['n5']?.term === 2);
   }
 });
 
@@ -91,8 +88,9 @@ describe('A node that returns with a high term', () => {
       .slice()
       .flatMap(({ actor, event }) => (actor === 'n5' && event.type === 'term-advanced' ? [event.term] : []));
     const { text, deposal } = captionOf(end);
-    expect(text).toMatch(new RegExp(`^n[12] came back with term ${term}, so n5 had to step down\\.$`));
-    expect(deposal?.returned).toEqual(['n1', 'n2']);
+    expect(captionsOf(end).join()).toMatch(new RegExp(`n[12] came back with term ${term}, so n5 had to step down\\.`));
+    expect(text).toContain('stopped all writes');
+    expect(deposal?.cause).toMatchObject({ returned: ['n1', 'n2'] });
   });
 
   it.each([
@@ -124,11 +122,12 @@ describe('A node that returns with a high term', () => {
   });
 });
 
-it.each(SEEDS)('the caption names the write that was lost, not the one that survived, with seed %i', (seed) => {
+it.each(SEEDS)('the caption names the write that was overwritten, not the one that survived, with seed %i', (seed) => {
   const end = after('x=1; wait 300ms; isolate 5; x=2; wait 1500ms; x=3 on 5; wait 300ms; heal; wait 4000ms', seed);
   expect(Object.values(end.view.nodes).map(({ store }) => store.get('x'))).toEqual(['2', '2', '2', '2', '2']);
-  expect(findLastOverwrite(situationOf(end))?.entries.length).toBeGreaterThan(1);
-  expect(captionOf(end).text).toBe('x=3 was lost, because n5 was replaced before it could commit it.');
+  expect(listFacts(readFacts(end), 'truncation')[0]?.entries.length).toBeGreaterThan(1);
+  expect(captionsOf(end).join()).not.toContain('x=2 was overwritten');
+  expect(captionOf(end).text).toContain('x=3 was overwritten');
 });
 
 it.each([
@@ -139,11 +138,16 @@ it.each([
   expect(end.view.requests.map((request) => describeProgress(situationOf(end), request)).toArray()).toEqual([text]);
 });
 
-it('an overwritten write is not called lost while its node can still forward the next attempt', () => {
-  const steps = 'isolate 5; x=3 on 5; wait 50ms; kill 5; timeout 1; wait 200ms; heal; revive 5; wait 1000ms';
-  const end = after(steps, 1, { forwarding: true });
-  expect(end.view.requests.last()?.outcome?.type).toBe('committed');
-  expect(captionsOf(end).join()).not.toContain('was lost');
+it('a node that returns with a higher term is not said to have missed entries', () => {
+  expect(captionOf(after('isolate 1; wait 600ms; kill 1; heal; revive 1; wait 1ms')).text).toMatch(/^n1 is back with term \d, which is higher/);
+});
+
+it('the caption at the end of a long run reads only its last events', () => {
+  const end = after('load 10 every 20; wait 2000ms; load off; wait 500ms; x=1; wait 300ms');
+  expect(captionOf(end).text).toMatch(/^x=1 is safe/);
+  expect(readFacts(end)[0]?.index).toBeGreaterThan(30_000);
+  shareEpisodes(end).advance(() => true);
+  expect(readFacts(end)[0]?.index).toBeLessThan(100);
 });
 
 it('a read through the log without an answer is not told as a write', () => {

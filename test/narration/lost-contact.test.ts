@@ -155,8 +155,8 @@ it.each([
 });
 
 it.each([
-  ['n1', 1, 'n1 is back, and still leads.'],
-  ['n2', 2, 'n2 is back, and leads term 2.'],
+  ['n1', 1, 'This page hears n1 again, which still leads.'],
+  ['n2', 2, 'This page hears n2 again, which leads term 2.'],
 ])('the caption says “still leads” only if %s led before it was lost', (node, term, caption) => {
   const run = play(term === 1 ? 'wait 500ms' : 'transfer 2; wait 500ms');
   const trace = open(write(run, 'ndjson', run.shownUs - 50_000));

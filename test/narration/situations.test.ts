@@ -167,7 +167,7 @@ it('a new node is told from learner to voter', () => {
   expect(wordsOf(after('add 6; wait 20ms')).caption).toBe(
     'n6 is a new learner, and gets a vote once it has caught up.',
   );
-  expect(wordsOf(after('add 6; wait 500ms')).caption).toBe('n6 has caught up and votes, and a majority is now 4 of 6.');
+  expect(wordsOf(after('add 6; wait 500ms')).caption).toBe('n6 is a voter, and a majority is now 4 of 6.');
 });
 
 it('a side cannot commit if only a node with an old log reaches its majority', () => {
@@ -210,7 +210,7 @@ describe('The caption', () => {
       'split 1 2 | 3 4 5; x=1; wait 350ms; kill 1; split 2 3 4 5 | 1; timeout 2; until n2 leads; wait 8ms',
       /is from an earlier term, so it commits only with a newer entry\.$/,
     ],
-    ['does not report a refused change as done', 'kill 3; wait 200ms; add 3; wait 50ms', /^Last action: add n3/],
+    ['does not report a refused change as done', 'kill 3; wait 200ms; add 3; wait 50ms', /^n1 does not add n3 as a voter: /],
     [
       'does not say that wiped nodes are still starting',
       [1, 2, 3, 4, 5].map((node) => `kill ${node}; wipe ${node}; revive ${node}`).join('; '),

@@ -106,7 +106,11 @@ export class PacedPage {
     const { text } = this.#held.caption;
     const last = this.captions.at(-1);
     if (last?.text === text) last.ms += this.frameMs;
-    else this.captions.push({ text, caption: this.#held.caption, ms: this.frameMs });
+    else {
+      // A sentence that grows is one caption.
+      const readMs = this.#held.sinceMs < this.nowMs ? (this.captions.pop()?.ms ?? 0) : 0;
+      this.captions.push({ text, caption: this.#held.caption, ms: readMs + this.frameMs });
+    }
   }
 }
 

@@ -187,7 +187,9 @@ export class ChronicleWriter {
     follow(outages, hasOutage, { index: row.index, atUs });
     if (hasOutage || last === undefined || last.isFirstWait === true || last.start.atUs === atUs) return;
     const { after } = row;
-    const isLowerBound = last.start === this.#start || after.world.nodes.some((id) => isOutOfSight(after, id));
+    // A member of etcd reports its no-op only after its election.
+    const isEarly = this.#origin === 'real' && row.event.event.type === 'became-leader';
+    const isLowerBound = isEarly || last.start === this.#start || after.world.nodes.some((id) => isOutOfSight(after, id));
     const cause = this.#hasOutage(after) ? 'unknown' : findOutageCause(after, last.start.atUs);
     this.#facts.note({ type: 'outage', lengthUs: atUs - last.start.atUs, isLowerBound, cause }, [last.start.index]);
   }

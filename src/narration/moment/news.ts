@@ -42,7 +42,8 @@ export function chooseNews(scene: readonly Fact[], now: Now, unreadIndex: number
     if (last !== undefined && replaces(fact, last)) all.pop();
     all.push({ ...line, fact });
   }
-  const [waiting] = all.filter(({ fact }) => fact.index >= unreadIndex && partOf(fact) !== 'step').slice(-MAX_WAITING);
+  const unread = all.filter(({ fact }) => fact.index >= unreadIndex && partOf(fact) !== 'step');
+  const [waiting] = unread.filter(({ fact }) => unread.length <= MAX_WAITING || partOf(fact) !== 'detail').slice(-MAX_WAITING);
   const latest = all.filter(({ fact }) => now.leader !== undefined || electionTypes.has(fact.type)).at(-1);
   return { news: waiting ?? latest, isLatest: waiting === undefined };
 }

@@ -24,11 +24,13 @@ export const stepDownWords: Wordings<'step-down' | 'quiet-return'> = {
     part: 'turn',
     rank: 8,
     short(fact, now) {
-      // The headline names a node that has been elected again.
-      if (now.view.nodes[fact.node]?.role === 'leader') return undefined;
-      const { cause } = fact;
+      const { node, cause } = fact;
       const away = cause.type === 'return' ? [`While ${cause.by} was away, failed elections raised its term.`] : [];
-      return { text: tellStepDown(fact, now.name), why: [...away, ...cite(now, ...rules[cause.type])] };
+      const why = [...away, ...cite(now, ...rules[cause.type])];
+      const text = tellStepDown(fact, now.name);
+      if (now.view.nodes[node]?.role !== 'leader') return { text, why };
+      // The headline names this node as the leader again.
+      return cause.type === 'return' ? { text: `${text.slice(0, -1)}, and won again.`, why } : undefined;
     },
     long: (fact, source) => tellStepDown(fact, (id) => nameNode(source, id)),
     together: ([first, , third], _last, source) => (first && third && tellStepDown(first, (id) => nameNode(source, id))),

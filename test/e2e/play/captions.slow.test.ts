@@ -24,7 +24,7 @@ it('explains a deposed leader beside the stage in each window, and tries it with
   for (const viewport of viewports) {
     await page.setViewportSize(viewport);
     await settle(page);
-    await caption.getByText('had to step down').waitFor();
+    await caption.getByText('stopped all writes').waitFor();
     await caption.getByRole('button', { name: 'Why?' }).click();
     const why = page.getByRole('dialog', { name: 'Why?' });
     await why.getByRole('heading').waitFor();

@@ -36,7 +36,7 @@ async function expectCommitted(visitor: Visitor, index: number, logs: number): P
 /** The steps of the first tour in the README, by heading. */
 export const steps: Readonly<Record<string, (visitor: Visitor) => Promise<void>>> = {
   'Watch the first election.': async (visitor) => {
-    await readCaption(visitor, /won the election, and wrote a no-op/);
+    await readCaption(visitor, /won the election with 3 of 5 votes, and wrote a no-op/);
     await expectCommitted(visitor, 1, 5);
   },
   'Write a key.': async (visitor) => {
@@ -68,6 +68,7 @@ export const steps: Readonly<Record<string, (visitor: Visitor) => Promise<void>>
   'Heal the network.': async (visitor) => {
     await visitor.pressButton('Heal');
     await readCaption(visitor, /came back with term \d+, so n\d had to step down/);
+    await readCaption(visitor, /n\d and n\d have caught up/);
     await expectCommitted(visitor, 5, 5);
   },
   'Watch it again.': async (visitor) => {

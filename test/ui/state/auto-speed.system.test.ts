@@ -43,9 +43,20 @@ describe('The speed Auto', () => {
     expect(await page.play(6_000)).toBeGreaterThan(3_000);
   });
 
+  it('slows down for three writes that overlap, and tells the result of each', async () => {
+    const page = await open();
+    for (const line of ['x=5', 'y=6', 'z=7']) {
+      await page.type(line);
+      expect(await page.play(1_000)).toBeGreaterThan(800);
+    }
+    await page.play(12_000);
+    const results = page.captions.filter(({ text, ms }) => text.includes('is safe') && ms >= 2_000);
+    expect(results.map(({ text }) => text.slice(0, 3)).sort()).toEqual(['x=5', 'y=6', 'z=7']);
+  });
+
   it.each([
     ['under load', ['load 20', 'x=5', 'kill 5']],
-    ['for several requests at once', ['x=5', 'y=6', 'z=7']],
+    ['for four requests at once', ['w=4', 'x=5', 'y=6', 'z=7']],
     ['without a quorum', ['kill 1', 'kill 2', 'kill 5', 'x=5']],
     ['for the elections of a minority', ['split 1 2 | 3 4 5']],
     ['once a speed is chosen', ['speed 1/8', 'x=5', 'kill 5']],

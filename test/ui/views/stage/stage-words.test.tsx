@@ -46,11 +46,11 @@ describe('The headline and the caption', () => {
   it('follow a write from the client to its commit', async () => {
     expect(headline()).toBe(`${leader} is the leader: Term 1, with all 5 nodes.`);
     void screen.control.set('x', '5');
-    await advanceUntil(/^n1 is not the leader, so it points you to n\d\.$/);
+    await advanceUntil(/^You sent x=5 to n1, which pointed you to the leader n\d\.$/);
     await advanceUntil(/copies x=5 to its followers\.$/);
     await advanceUntil(/^x=5 is safe: a majority has it on disk\.$/);
     void screen.control.get('x');
-    await advanceUntil(/^You read x through the log/);
+    await advanceUntil(/^You read x=5 through the log/);
   });
 
   it('follow a crash of the leader to the next election, and say how long writes stopped', async () => {
@@ -63,7 +63,7 @@ describe('The headline and the caption', () => {
     expect(headline()).toMatch(/with a majority: 4 of 5 nodes\.$/);
     await perform(() => screen.control.revive(leader));
     expect(caption()).toBe(`${leader} is back, and waits for the leader to send what it missed.`);
-    await advanceUntil(/is back, and has caught up with n\d\.$/);
+    await advanceUntil(/has caught up on the entry that it had missed\.$/);
   });
 
   it('tell of two leaders, of a write that cannot commit, and of its end', async () => {
@@ -80,7 +80,7 @@ describe('The headline and the caption', () => {
     screen.control.set('x', '7', { node: leader }).catch(() => undefined);
     await advanceUntil(/cannot commit x=7, because it reaches no majority\.$/);
     await perform(() => screen.control.heal());
-    await advanceUntil(/^x=7 was lost/);
+    await advanceUntil(/x=7 was overwritten/);
   });
 
   it('say why there is no quorum and what helps, and do not blame the outage on the next election', async () => {
@@ -113,7 +113,7 @@ describe('The headline and the caption', () => {
     await perform(() => screen.control.restart(others[0]));
     expect(caption()).toBe(`${others[0]} is back, but cut off from the leader.`);
     await perform(() => screen.control.act({ type: 'heal', links: [{ from: others[0], to: others[1] }] }));
-    expect(caption()).toMatch(/^Last action: heal /);
+    expect(caption()).toMatch(/^The link n\d→n\d can carry messages again/);
     const { control } = screen;
     for (const node of others.slice(1)) await perform(() => control.kill(node));
     expect(caption()).toMatch(/^Too few nodes can answer: revive one of .*, and heal the cut\.$/);
@@ -154,7 +154,7 @@ describe('The headline and the caption', () => {
     await screen.playTo(1_000);
     await perform(() => screen.control.isolate(others[0]), 1_000);
     await perform(() => screen.control.heal(), 1_000);
-    expect(screen.root.textContent).toContain('came back with term');
+    expect(screen.root.textContent).toContain('stopped all writes');
     expect(screen.root.textContent.includes('Try it with pre-vote')).toBe(canOpenRuns);
   });
 
