@@ -75,7 +75,7 @@ it('an election claims no no-op and no timeout that did not happen', () => {
 
 it('an old leader is said to step down after a heal, from the moment at which it does', () => {
   const end = after('isolate 5; timeout 1; wait 300ms; heal; wait 200ms');
-  expect(captionsOf(end)).toContain('n5 learned of n1’s newer term 2, and stepped down.');
+  expect(captionOf(end, 0).text).toBe('n5 learned of n1’s newer term 2, and stepped down.');
   for (const moment of momentsOf(end)) {
     expect(listFacts(readFacts(moment), 'step-down').length > 0).toBe(moment.view.nodes['n5']?.term === 2);
   }

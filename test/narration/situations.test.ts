@@ -113,7 +113,7 @@ it.each([
 });
 
 it('a node of a trace that has caught up is not said to wait', () => {
-  const narrated = after('kill 4; x=1; wait 200ms; revive 4; wait 300ms');
+  const narrated = after('kill 4; wait 200ms; revive 4; wait 300ms');
   const { view, clock } = narrated;
   const nodes = { ...view.nodes, n4: { ...view.nodes['n4'], leader: undefined } };
   const traced = {

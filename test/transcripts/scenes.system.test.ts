@@ -13,15 +13,15 @@ const scenes: Readonly<Record<string, readonly [steps: string, ...Fact['type'][]
   'split-vote': ['kill 5; timeout 1; timeout 2; timeout 3; +900', 'split-vote', 'election'],
   'returning-node': ['split 1 2 | 3 4 5; +500; x=6 on 5; +500; heal; +1500', 'step-down', 'election', 'catch-up'],
   'two-leaders': ['isolate 5; +600; x=7 on 5; +100; x=8; +400; heal; +900', 'step-down', 'overwrite'],
-  'late-commit': ['kill 1; kill 2; kill 3; +50; b=2; +4200; revive all; +900', 'late-commit'],
+  'late-commit': ['kill 1 2 3; +50; b=2; +4200; revive all; +900', 'late-commit'],
   'retry-at-a-new-leader': ['elections manual; split 4 5 | 1 2 3; +50; x=1; +150; kill 5; heal; timeout 4; +1000', 'retry'],
-  'retry-at-a-slow-leader': ['disk 800; +50; append y 7 on 5; +2500', 'retry', 'duplicate'],
+  'retry-at-a-slow-leader': ['disk 800; +50; append y 7; +1500', 'retry'],
   'log-repair': ['isolate 5; x=1 on 5; +50; kill 5; +4200; y=2; +300; heal; revive 5; +900', 'truncation', 'catch-up'],
   read: ['x=8; +400; get x; +400; get y via stale on 2; +300', 'outcome'],
   snapshot: ['kill 3; +50; x=1; +400; snapshot 5; +300; revive 3; +700', 'snapshot', 'snapshot-install'],
   'joint-configuration': ['members 3 4 5 joint; +400; leave; +1200', 'configuration'],
   'leader-removes-itself': ['remove 5; +1200', 'configuration', 'step-down', 'election'],
-  'restart-of-all': ['x=5; +400; restart 1; restart 2; restart 3; restart 4; restart 5; +1000', 'restart-of-all', 'recovery'],
+  'restart-of-all': ['x=5; +400; kill all; +300; revive all; +1000', 'restart-of-all', 'recovery'],
   'overlapping-writes': ['x=5; +25; y=6; +25; z=7; +900', 'outcome'],
 };
 

@@ -15,9 +15,11 @@ import type { Line, Now } from '../words/wording.ts';
 /** The caption while no leader has a majority, and no election has news. */
 export function tellLeaderless(situation: Now): Line {
   const { view, leaders, name } = situation;
-  const candidates = findCandidates(situation).map(({ id }) => name(id));
+  const candidates = findCandidates(situation);
   if (candidates.length > 0) {
-    return { text: `${nameNodes(candidates)} ${verbFor(candidates, 'waits', 'wait')} for votes.`, why: cite(situation, 'majority') };
+    const names = candidates.map(({ id }) => name(id));
+    const refusals = candidates.flatMap((node) => explainRefusals(view, node));
+    return { text: `${nameNodes(names)} ${verbFor(names, 'waits', 'wait')} for votes.`, why: [...refusals, ...cite(situation, 'majority')] };
   }
   const isManual = view.world.manualElections === true;
   const next = isManual ? 'so the nodes wait for you to start an election' : 'so the nodes wait for a timer to run out';

@@ -1,70 +1,19 @@
+import { useMemo } from 'react';
+import { adviseOnChange } from '../../../narration/moment/change-advice.ts';
 import { Button } from '../../widgets/button.tsx';
-import type { NodeId } from '../../../raft/types.ts';
 import { describeLeaderChange } from '../../../timeline/describe/describe.ts';
 import type { Origin } from '../../../timeline/events/origin.ts';
 import { situationOf } from '../../../narration/narrated.ts';
 import { accountOf, isStandstill } from '../../../timeline/account/account.ts';
 import { describeUnsent } from '../../../timeline/analysis/unsent-requests.ts';
-import { type ActionMark, spanAt } from '../../../timeline/view/outline.ts';
+import { spanAt } from '../../../timeline/view/outline.ts';
 import type { Timeline } from '../../../timeline/timeline.ts';
 import type { Interruption, LeaderChange } from '../../../timeline/view/view.ts';
-import { hasLinkFault } from '../../../timeline/run/world.ts';
-import { useActions, usePlayground } from '../../state/hooks.ts';
+import { useActions, usePlayground, usePlaygroundStore } from '../../state/hooks.ts';
 import type { PlaybackActions } from '../../state/store.ts';
 import { countOf } from '../../../base/text.ts';
 import { LEASE_LOST } from '../../../timeline/describe/event-texts.ts';
 import { findShortTiming } from '../../../timeline/analysis/short-timing.ts';
-
-interface Disruption {
-  readonly leader: NodeId;
-  /** The node that asked for votes in a higher term. */
-  readonly candidate: NodeId;
-  readonly term: number;
-}
-
-/**
- * Finds the candidate that made a leader step down although the leader ran and reached the others (thesis §4.2.3). Undefined if the
- * leader was lost for another reason, or if the cluster has a setting that prevents this.
- */
-function findDisruption(timeline: Timeline, change: LeaderChange): Disruption | undefined {
-  const { config, outline } = timeline;
-  const sinceUs = change.lostUs - 1_000 * config.electionTimeoutMs.max;
-  if (config.preVote === true || config.leaderStickiness === true) return undefined;
-  const { lostUs, leader: winner } = change;
-  const former = outline.leaders.filter(({ fromUs }) => fromUs < lostUs).at(-1);
-  if (former === undefined) return undefined;
-  const { node: leader, toUs } = former;
-  // A leader that is killed, paused or cut off is lost at the moment of that action.
-  const isCause = ({ atUs, action }: ActionMark): boolean =>
-    atUs === lostUs || (action.type === 'transfer' && action.to === winner && atUs > sinceUs && atUs < lostUs);
-  const next = spanAt(outline.nodes.get(leader) ?? [], toUs);
-  if (next?.status !== 'up' || next.term <= former.term || outline.actions.some(isCause)) return undefined;
-  const { world } = timeline.viewAfter(timeline.indexAt(lostUs));
-  const disturbed = world.nodes.filter((node) => node !== leader && hasLinkFault(world, leader, node));
-  if (2 * disturbed.length >= world.nodes.length) return undefined;
-  const { term } = next;
-  for (const [candidate, spans] of outline.nodes) {
-    if (spans.some((span) => span.role === 'candidate' && span.term === term)) return { leader, candidate, term };
-  }
-  return undefined;
-}
-
-/** Explains a planned change of leader; undefined if the leader was lost for another reason. */
-function explainPlannedChange({ config, outline }: Timeline, { lostUs, leader }: LeaderChange): string | undefined {
-  const former = outline.leaders.filter(({ fromUs }) => fromUs < lostUs).at(-1)?.node;
-  // The leader carries out both within an election timeout, or not at all.
-  const sinceUs = lostUs - 1_000 * config.electionTimeoutMs.max;
-  const actions = outline.actions.flatMap(({ atUs, action }) => (atUs > sinceUs && atUs <= lostUs ? [action] : []));
-  if (actions.some((action) => action.type === 'transfer' && action.to === leader)) {
-    return 'The leader handed over to a node that had its whole log (thesis §3.10), which is the fastest change.';
-  }
-  const isRemoval = actions.some(
-    (action) => action.type === 'change-membership' && action.change.type === 'remove' && action.change.node === former,
-  );
-  return isRemoval
-    ? 'The leader was removed, and the others noticed that only by their timeouts. Transfer leadership first: that takes much less time.'
-    : undefined;
-}
 
 /** Undefined unless the leader before this change stepped down because of its lease. */
 export function describeLostLease({ view }: Timeline, { term }: LeaderChange): string | undefined {
@@ -128,25 +77,23 @@ export function LeaderChangeCost({ timeline, change }: LeaderChangeCostProps) {
   const waitMs = timeline.config.client.attemptTimeoutMs;
   const isProgram = usePlayground(({ clock }) => clock.program !== undefined);
   const origin = usePlayground((playground) => situationOf(playground).origin);
-  const disruption = findDisruption(timeline, change);
+  const store = usePlaygroundStore();
+  const advice = useMemo(() => adviseOnChange({ ...store.getState(), timeline }, change), [store, timeline, change]);
   const lostLease = describeLostLease(timeline, change);
   const short = lostLease === undefined ? undefined : findShortTiming(elected, timeline.config, change.electedUs);
   const cause = lackedQuorum(timeline, origin, change)
     ? 'For a part of this time there was no quorum. No timeout shortens that part.'
     : isProgram
       ? 'The timeouts in your program decide how long this takes.'
-      : (explainPlannedChange(timeline, change) ?? short?.advice);
+      : (advice ?? short?.advice);
   return (
     <>
       <span>{`${describeLeaderChange(change)}. ${describeUnsent(timeline, change)}`}</span>
       <span>
         {lostLease && `${lostLease}. `}
         {cause ??
-          (disruption === undefined
-            ? `A shorter election timeout (here ${countOf(min)} to ${countOf(max)} ms) and faster links and disks shorten this. ` +
-              `Clients also wait up to ${countOf(waitMs)} ms for a node that does not answer.`
-            : `${disruption.leader} still worked, but ${disruption.candidate} asked for votes in term ${disruption.term}, so ` +
-              `${disruption.leader} stepped down (thesis §4.2.3). Pre-vote and check quorum (in New cluster…) prevent this.`)}
+          `A shorter election timeout (here ${countOf(min)} to ${countOf(max)} ms) and faster links and disks shorten this. ` +
+              `Clients also wait up to ${countOf(waitMs)} ms for a node that does not answer.`}
       </span>
     </>
   );

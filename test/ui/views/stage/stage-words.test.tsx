@@ -202,7 +202,7 @@ describe('Why?', () => {
       3_000,
     );
     const why = await askWhy();
-    expect(why).toMatch(/(n\d) still worked, but n\d asked for votes in term 2, so \1 stepped down \(thesis §4.2.3\)/);
+    expect(why).toMatch(/The removed n\d started an election for term 2, so n\d had to step down/);
     expect(why).toContain('Pre-vote and check quorum');
   });
 
