@@ -24,7 +24,7 @@ export function listEvidence({ fact }: CaptionText, { timeline, clock }: Narrate
   const wording = { isFile: clock.file !== undefined, isReal: clock.real !== undefined };
   return (fact?.evidence ?? [])
     .flatMap((index) => timeline.at(index) ?? [])
-    .map((event) => `${secondsOf(event.atUs)}: ${describeOnScreen(event, wording).text}`);
+    .map((event) => `${secondsOf(event.atUs)} s: ${describeOnScreen(event, wording).text}`);
 }
 
 /** Says why entries on a majority do not commit. Empty if none wait for an entry of the leader's term. */

@@ -210,7 +210,9 @@ function tellReturn(situation: Situation, id: NodeId, leader: NodeId, name: Name
   }
   const say = (state: string): Line => ({ text: `${name(id)} is back, and ${state}.`, why: cite(situation, 'log-matches') });
   if (view.world.load !== undefined) return say('receives the log again');
-  if (node.leader === leader && !lacksCommits) return say(`has caught up with ${name(leader)}`);
+  if (node.leader === leader && !lacksCommits) {
+    return { ...say(`follows ${name(leader)}`), holds: (later) => later.view.nodes[id]?.leader === leader };
+  }
   const hasMissed = findCommittedEnd(view, node) < (view.committed.at(-1)?.to ?? 0);
   return say(hasMissed ? 'waits for the leader to send what it missed' : 'waits to hear from the leader');
 }

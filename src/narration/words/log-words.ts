@@ -66,7 +66,7 @@ export const logWords: Wordings<'log-mismatch' | 'truncation' | 'catch-up' | 'sn
     part: 'result',
     rank: 7,
     short: ({ node, leader }, now) => ({
-      text: `${now.name(leader)} had discarded entries that ${now.name(node)} needed, so it sent its snapshot.`,
+      text: `${now.name(node)} installed a snapshot, because ${now.name(leader)} had discarded the entries that it needed.`,
       why: cite(now, 'snapshot-needed', 'snapshot-replaces-log'),
     }),
     long: ({ node, leader, upTo }) => `${leader} had discarded entries that ${node} needed, so its snapshot up to entry ${upTo} replaced ${node}’s log.`,

@@ -46,7 +46,7 @@ export const outcomeWords: Wordings<'outcome' | 'overwrite' | 'late-commit' | 'd
       text: `${chipLabel(operation)} is committed after all, although you had given up and were never told.`,
       why: [UNKNOWN, ...cite(now, 'commit-majority')],
     }),
-    long: ({ operation, entry }) => `${nameRequest(operation)} was committed as entry ${entry.index} after its client had given up, because a leader still had it.`,
+    long: ({ operation, entry, by }) => `${nameRequest(operation)} was committed as entry ${entry.index} after its client had given up, because ${by} still had it.`,
     together: (facts) => `${listWrites(facts)} were committed after their clients had given up.`,
   },
   duplicate: {
