@@ -132,7 +132,7 @@ export const defaultRules = {
   /** §7: the log is compacted up to here, never past what the state machine has applied. */
   compactionIndex: (snapshotIndex: number, keepEntries: number, lastApplied: number): number =>
     Math.min(snapshotIndex - keepEntries, lastApplied),
-  /** Figure 13: a snapshot that ends at or before the commit index contains nothing new. */
+  /** Not in Figure 13: a snapshot that ends at or before the commit index contains nothing new. */
   isStaleSnapshot: (snapshotIndex: number, commitIndex: number): boolean => snapshotIndex <= commitIndex,
   /** Figure 13, steps 2 to 4: a chunk must continue where the last one ended. */
   isNextChunk: (offset: number, heldBytes: number): boolean => offset === heldBytes,

@@ -31,7 +31,7 @@ export const changeEffects: Readonly<Record<MembershipChange['type'], string>> =
   'add-voter': 'It receives the log first and gets its vote once it has caught up (thesis §4.2.1).',
   promote: 'It has caught up and gets a vote.',
   demote: 'It keeps receiving the log and loses its vote.',
-  remove: 'It receives no more messages, and learns of its removal when it asks for votes (thesis §4.2.3).',
+  remove: 'It receives no more messages, and learns of its removal when it asks for votes (our own rule).',
   replace: 'It has lost what it knew, so it receives the log again and gets its vote back once it has caught up.',
   'set-voters':
     'If more than one voter changes, majorities of both configurations must agree until the new one is in force (§6).',

@@ -120,7 +120,7 @@ const eventReasons: Readonly<
   'request-submitted': 'The client numbers its requests, so that a repeated one is applied only once (§8).',
   'request-attempted': 'A client asks another node if one does not answer or does not lead (§8).',
   'request-ended':
-    'A write succeeds when its entry is committed and applied. Without an answer its outcome is unknown (§8).',
+    'A write succeeds when its entry is committed and applied. Without an answer its outcome is unknown (§5.3, §8).',
   'session-requested': 'With a session the nodes recognise repeated requests (thesis §6.3).',
   'session-opened': 'The session is an entry in the log, so all nodes know it (thesis §6.3).',
   'session-expired': 'All nodes forget a session at the same entry, so that their states stay equal (thesis §6.3).',
@@ -139,14 +139,14 @@ const messageReasons: Readonly<Record<AnyMessage['type'], string>> = {
   'append-entries-reply':
     'With the replies the leader learns how far each log matches its own, and what is committed (§5.3).',
   'install-snapshot': 'The leader no longer has the entries that the follower lacks, so it sends its snapshot (§7).',
-  'install-snapshot-reply': 'The leader sends the next part when the follower has the last one (§7).',
+  'install-snapshot-reply': 'The leader sends the next part when the follower has the last one (variant of Figure 13).',
   'read-index': 'A follower can answer a read if the leader tells it how much is committed (thesis §6.4).',
   'read-index-reply': 'The follower answers the read when it has applied its log up to this index (thesis §6.4).',
   named: 'Another program sent this message. Its trace tells only the name.',
   'client-request': 'Clients send writes to the leader (§8).',
-  'client-read': 'Clients send reads to the leader, unless they accept an old answer (§8).',
+  'client-read': 'Clients send reads to the leader, unless they accept an old answer (variant of §8).',
   'client-reply':
-    'The leader answers a write when it has applied the entry. A node that does not lead names the leader (§8).',
+    'The leader answers a write when it has applied the entry. A node that does not lead names the leader (§5.3, §8).',
 };
 
 const allReasons: Readonly<Record<string, string | undefined>> = { ...eventReasons, ...messageReasons };
