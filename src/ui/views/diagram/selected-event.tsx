@@ -9,6 +9,8 @@ import { ExplainedText } from '../../widgets/explained-text.tsx';
 import { WhatIfOffer } from '../actions/branch-items.tsx';
 import { AffectedRequests } from '../events/affected-requests.tsx';
 import { describeOnScreen } from '../../../narration/names/event-words.ts';
+import { situationOf } from '../../../narration/narrated.ts';
+import { explainReason } from '../events/explain-event.tsx';
 import { WatchAgain } from '../events/leader-change.tsx';
 import { useRunDiagram } from './run-diagram.ts';
 import { windowAround } from './time-window.ts';
@@ -24,16 +26,17 @@ export function SelectedEvent({ trace, onSelect }: SelectedEventProps) {
   const timeline = usePlayground((playground) => playground.timeline);
   const isFile = usePlayground(({ clock }) => clock.file !== undefined);
   const isReal = usePlayground(({ clock }) => clock.real !== undefined);
+  const origin = usePlayground((playground) => situationOf(playground).origin);
   const event = timeline.at(trace.index);
   if (event === undefined) return null;
-  const { text, why = '', section } = describeOnScreen(event, { isFile, isReal });
+  const description = describeOnScreen(event, { isFile, isReal });
   const change = leaderChangeAt(timeline.view, event);
   return (
     <div className="diagram-selected">
       <div role="status">
-        <h2>{text}</h2>
+        <h2>{description.text}</h2>
         <p className="lead">
-          <ExplainedText text={section === undefined ? why : `${section}: ${why}`} />
+          <ExplainedText text={explainReason(timeline, trace.index, origin, description)} />
         </p>
       </div>
       <div className="diagram-offers">

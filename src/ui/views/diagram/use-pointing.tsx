@@ -1,5 +1,7 @@
 import { type PointerEvent, type ReactNode, type RefObject, useEffect, useRef, useState } from 'react';
 import { describeMarkedAction } from './marks.ts';
+import { situationOf } from '../../../narration/narrated.ts';
+import type { Origin } from '../../../timeline/events/origin.ts';
 import type { Timeline } from '../../../timeline/timeline.ts';
 import { usePlayground } from '../../state/hooks.ts';
 import { hasOnlyMessages } from '../../state/hidden-details.ts';
@@ -26,6 +28,7 @@ export function usePointing(
 ) {
   const isFile = usePlayground(({ clock }) => clock.file !== undefined);
   const isReal = usePlayground(({ clock }) => clock.real !== undefined);
+  const origin = usePlayground((playground) => situationOf(playground).origin);
   const knowsRoles = !usePlayground(hasOnlyMessages);
   const [tip, setTip] = useState<TipContent>();
   const waiting = useRef<ReturnType<typeof setTimeout>>(undefined);
@@ -49,7 +52,7 @@ export function usePointing(
           ? nameEpisode(episodes, badge.number, isFile)
           : index === undefined
             ? explainPlace(whole, canvas, x, y, knowsRoles)
-            : explainMark({ timeline, whole, canvas, isFile, isReal }, index, x, y);
+            : explainMark({ timeline, whole, canvas, origin, isFile, isReal }, index, x, y);
       if (content === undefined) return;
       // Above the lanes, unless they are so tall that the tip would be far from the pointer.
       const top = y < 160 ? clientY - y : clientY - 4;
@@ -68,17 +71,18 @@ interface Pointed {
   readonly timeline: Timeline;
   readonly whole: Timeline;
   readonly canvas: DiagramCanvas;
+  readonly origin: Origin;
   readonly isFile: boolean;
   readonly isReal: boolean;
 }
 
 /** The outline also knows the actions and violations whose events are dropped. */
 function explainMark(pointed: Pointed, index: number, x: number, y: number): ReactNode {
-  const { timeline, whole, canvas, isFile, isReal } = pointed;
+  const { timeline, whole, canvas, origin, isFile, isReal } = pointed;
   const { outline } = whole;
   const merged = canvas.findMerged(index);
   if (merged !== undefined && y < (canvas.lanes?.top ?? 0)) return <MergedMarksTip marks={merged} />;
-  const event = explainEvent(timeline, index, isFile, isReal);
+  const event = explainEvent(timeline, index, origin, isFile, isReal);
   const violation = outline.violations.find((mark) => mark.index === index);
   const request = canvas.describeRequest(index);
   const [fromUs, toUs] = [canvas.momentAt(x - REACH_PX), canvas.momentAt(x + REACH_PX)];

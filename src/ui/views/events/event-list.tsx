@@ -12,6 +12,7 @@ import { Tip, type TipContent } from '../../widgets/explained-text.tsx';
 import { BreakMenu } from '../actions/action-menu.tsx';
 import type { EventIndex } from './event-index.ts';
 import { EventRow, eventRowId } from './event-row.tsx';
+import { situationOf } from '../../../narration/narrated.ts';
 import { explainEvent } from './explain-event.tsx';
 import { ROW_PX, useWrappedRows } from './use-wrapped-rows.ts';
 import { countOf, secondsOf } from '../../../base/text.ts';
@@ -209,7 +210,8 @@ function useEventTips() {
           // The row may have left, or show another event.
           if (!row.isConnected || row.getAttribute('data-position') !== position) return;
           const { timeline, clock } = store.getState();
-          const content = explainEvent(timeline, Number(position), clock.file !== undefined);
+          const { origin } = situationOf(store.getState());
+          const content = explainEvent(timeline, Number(position), origin, clock.file !== undefined);
           if (content !== undefined) setTip({ anchor: row.getBoundingClientRect(), content });
         }, TIP_DELAY_MS);
       },

@@ -1,14 +1,16 @@
 import type { ReactNode } from 'react';
 import type { EventDescription } from '../../../timeline/describe/describe.ts';
+import type { Origin } from '../../../timeline/events/origin.ts';
 import type { Timeline } from '../../../timeline/timeline.ts';
 import { leaderChangeAt } from '../../../timeline/view/view.ts';
 import { isRemoved } from '../../../narration/moment/node-status.ts';
 import { describeOnScreen } from '../../../narration/names/event-words.ts';
+import { citeReason } from '../../../narration/words/rules.ts';
 import { LeaderChangeCost } from './leader-change.tsx';
 import { secondsOf } from '../../../base/text.ts';
 
 /** The full text of an event with its reason, for a tooltip. Undefined if the timeline dropped it. */
-export function explainEvent(timeline: Timeline, position: number, isFile: boolean, isReal = false): ReactNode {
+export function explainEvent(timeline: Timeline, position: number, origin: Origin, isFile: boolean, isReal = false): ReactNode {
   const event = timeline.at(position);
   if (event === undefined) return undefined;
   const before = position > timeline.first ? timeline.viewAfter(position - 1) : undefined;
@@ -18,15 +20,18 @@ export function explainEvent(timeline: Timeline, position: number, isFile: boole
     <>
       <strong>{description.text}.</strong>
       {change !== undefined && <LeaderChangeCost timeline={timeline} change={change} />}
-      {description.why !== undefined && <span>{explainReason(timeline, position, description)}</span>}
+      {description.why !== undefined && <span>{explainReason(timeline, position, origin, description)}</span>}
       <span className="note">{`At ${secondsOf(event.atUs)} s. Click to show the cluster just after this event.`}</span>
     </>
   );
 }
 
 /** Says why the event happened, with the section of its rule. */
-export function explainReason(timeline: Timeline, position: number, { why = '', section }: EventDescription): string {
-  return explainRemovedCandidate(timeline, position) ?? (section === undefined ? why : `${section}: ${why}`);
+export function explainReason(timeline: Timeline, position: number, origin: Origin, { why = '' }: EventDescription): string {
+  const event = timeline.at(position)?.event;
+  if (event === undefined) return why;
+  const run = { config: timeline.config, origin, view: timeline.viewAfter(position) };
+  return explainRemovedCandidate(timeline, position) ?? citeReason(run, event, why);
 }
 
 /** Says why a removed node asks for votes; undefined for all other events. */

@@ -10,6 +10,7 @@ import { MessageFields } from '../message-fields.tsx';
 import { AffectedRequests } from './affected-requests.tsx';
 import type { EventIndex } from './event-index.ts';
 import { describeOnScreen } from '../../../narration/names/event-words.ts';
+import { situationOf } from '../../../narration/narrated.ts';
 import { explainReason } from './explain-event.tsx';
 import { WatchAgain } from './leader-change.tsx';
 
@@ -39,6 +40,7 @@ function Explanation({ position, isListed }: { readonly position: number; readon
   const timeline = usePlayground((playground) => playground.timeline);
   const isFile = usePlayground(({ clock }) => clock.file !== undefined);
   const isReal = usePlayground(({ clock }) => clock.real !== undefined);
+  const origin = usePlayground((playground) => situationOf(playground).origin);
   const event = timeline.at(position);
   if (event === undefined) return null;
   const description = describeOnScreen(event, { isFile, isReal });
@@ -53,7 +55,7 @@ function Explanation({ position, isListed }: { readonly position: number; readon
         <strong>{description.text}.</strong> {!isListed && <span className="note">Not in the list.</span>}
       </div>
       <p>
-        <ExplainedText text={explainReason(timeline, position, description)} />
+        <ExplainedText text={explainReason(timeline, position, origin, description)} />
       </p>
       {sent?.event.type === 'message-sent' && <MessageFields from={sent.actor} message={sent.event.message} />}
       {change !== undefined && (
