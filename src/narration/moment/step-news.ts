@@ -2,7 +2,7 @@ import { isListed, stepStart } from '../../timeline/view/step.ts';
 import { describeOnScreen } from '../names/event-words.ts';
 import { type Narrated, situationOf } from '../narrated.ts';
 import type { Line } from '../words/wording.ts';
-import { cite } from '../words/rules.ts';
+import { citeReason } from '../words/rules.ts';
 
 const known = new WeakMap<NonNullable<Narrated['stepped']>, Line>();
 
@@ -21,13 +21,13 @@ export function tellStep(narrated: Narrated): Line | undefined {
     start;
   const event = timeline.at(index);
   if (event === undefined) return undefined;
-  const { text, why, rule } = describeOnScreen(event, {
+  const { text, why } = describeOnScreen(event, {
     isFile: clock.file !== undefined,
     isReal: clock.real !== undefined,
     before: index > timeline.first ? timeline.viewAfter(index - 1) : undefined,
   });
-  const reasons = why === undefined ? [] : [why];
-  const caption = { text: text.replace(/\.?$/, '.'), why: rule === undefined ? reasons : cite(situationOf(narrated), rule) };
+  const reasons = why === undefined ? [] : [citeReason(situationOf(narrated), event.event, why)];
+  const caption = { text: text.replace(/\.?$/, '.'), why: reasons };
   known.set(stepped, caption);
   return caption;
 }

@@ -21,7 +21,7 @@ import { UNREACHABLE_MEANING } from '../names/event-words.ts';
 import { nameNodes, nameShare, verbFor } from '../names/node-names.ts';
 import { listNodes, nameNode, nameQuorum } from '../names/report-names.ts';
 import { NO_CAMPAIGN, tellFixedEffect } from './action-effects.ts';
-import { cite } from './rules.ts';
+import { cite, markIfBroken } from './rules.ts';
 import type { Line, Now, Source, Wordings } from './wording.ts';
 
 /** A longer reason for a crash, such as a panic, would cover the nodes on a phone. */
@@ -46,9 +46,9 @@ export const actionWords: Wordings<ActionFact['type']> = {
   'restart-of-all': {
     part: 'turn',
     rank: 9,
-    short: ({ isReload }, { view }) => ({
+    short: ({ isReload }, { view, config }) => ({
       text: isReload ? 'Reloading the page restarted the nodes, like a power failure.' : 'All nodes restarted from their disks, and none of them as the leader.',
-      why: [RESTART_RULE, ...(view.world.manualElections === true ? [NO_CAMPAIGN] : [])],
+      why: [markIfBroken({ config }, RESTART_RULE, ['vote-not-on-disk', 'term-not-on-disk', 'log-committed-at-start']), ...(view.world.manualElections === true ? [NO_CAMPAIGN] : [])],
     }),
     long: () => 'The nodes started again from their disks, as followers that had forgotten their commit indexes.',
   },

@@ -10,7 +10,7 @@ import { cite } from './rules.ts';
 import { always, type Line, type Now, type Source, type Wordings } from './wording.ts';
 
 const NO_OP =
-  'A new leader writes a no-op, an entry without a command. When that commits, so do all entries before it (§8).';
+  'A new leader writes a no-op, an entry without a command. When that commits, so do all entries before it (§5.4.2, §8).';
 
 
 export const electionWords: Wordings<'campaign' | 'split-vote' | 'election'> = {

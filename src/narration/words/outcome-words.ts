@@ -14,7 +14,7 @@ import { explainRead, findRequest, nameSetback } from './request-words.ts';
 
 const ONCE = 'A client numbers its commands. If one reaches the log twice, only its first entry has an effect (§8).';
 
-const UNKNOWN = 'A write succeeds when its entry is committed and applied. Without that answer, its client cannot know its outcome (§8).';
+const UNKNOWN = 'A write succeeds when its entry is committed and applied. Without that answer, its client cannot know its outcome (§5.3, §8).';
 
 type Outcome = FactOf<'outcome'>;
 type Success = Extract<RequestOutcome, { readonly type: 'committed' }>;

@@ -7,7 +7,7 @@ import type { RequestView } from '../../timeline/view/view.ts';
 import type { RequestFact, Setback } from '../facts/fact.ts';
 import { chipLabel } from '../names/followed-writes.ts';
 import { nameRequest } from '../names/report-names.ts';
-import { cite } from './rules.ts';
+import { cite, markIfBroken } from './rules.ts';
 import { always, type Line, type Now, type Wordings } from './wording.ts';
 
 // The write box shows how far a request has come. The caption says who acts, and why.
@@ -142,7 +142,7 @@ function tellObstacle(
         why: cite(situation, 'overwrite-conflict'),
       };
     case 'lease':
-      return { text: `${node} cannot commit ${label} until the previous leader’s lease ends.`, why: cite(situation, 'lease') };
+      return { text: `${node} cannot commit ${label} until the previous leader’s lease ends.`, why: cite(situation, 'lease-wait') };
     case 'replies':
     case 'copies':
       return undefined;
@@ -157,7 +157,7 @@ export function explainRead(situation: Situation, mode: ClientReadMode | undefin
   return [
     mode === 'stale'
       ? 'A stale read skips the check with a majority. The node answers from its own data, which can lack committed writes (§8).'
-      : 'A read must see every write that was committed before it, so the leader first confirms that it still leads (§8).',
+      : markIfBroken(situation, 'A read must see every write that was committed before it, so the leader first confirms that it still leads (§8).', ['read-before-commit', 'late-answer-confirms-read', 'read-before-applied']),
   ];
 }
 
