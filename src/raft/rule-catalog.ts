@@ -1,7 +1,8 @@
 import type { SabotageName } from './rules.ts';
 
 /** The parts of the protocol that a run can switch off. */
-export type RuleSetting = 'electionTimers' | 'noOp' | 'preVote' | 'checkQuorum' | 'leaderStickiness' | 'pipelining' | 'forwarding' | 'leases';
+export type RuleSetting =
+  'electionTimers' | 'noOp' | 'preVote' | 'checkQuorum' | 'leaderStickiness' | 'pipelining' | 'forwarding' | 'leases';
 
 /** A rule of the Raft paper ("In Search of an Understandable Consensus Algorithm") or of Ongaro's thesis, as one sentence. */
 export interface Rule {
@@ -18,7 +19,14 @@ export interface Rule {
   readonly canDifferElsewhere?: true;
 }
 
-const secondVotes = ['votes-for-everyone', 'vote-before-disk', 'vote-cleared-on-step-down', 'vote-not-on-disk', 'term-not-on-disk', 'empty-disk-counted'] as const;
+const secondVotes = [
+  'votes-for-everyone',
+  'vote-before-disk',
+  'vote-cleared-on-step-down',
+  'vote-not-on-disk',
+  'term-not-on-disk',
+  'empty-disk-counted',
+] as const;
 
 const miscountedVotes = ['half-is-majority', 'votes-counted-twice', 'old-votes-counted', 'learner-counted'] as const;
 
@@ -101,7 +109,13 @@ export const ruleCatalog = {
   'commit-majority': {
     section: '§5.3, §5.4.2',
     text: 'An entry of the current term is committed once a majority holds it, and so are all earlier entries.',
-    brokenBy: ['figure-8', 'half-is-majority', 'learner-counted', 'undurable-entries-counted', 'acknowledged-before-disk'],
+    brokenBy: [
+      'figure-8',
+      'half-is-majority',
+      'learner-counted',
+      'undurable-entries-counted',
+      'acknowledged-before-disk',
+    ],
   },
   'commit-from-leader': {
     section: 'Figure 2',

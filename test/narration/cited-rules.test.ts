@@ -33,7 +33,9 @@ test.each<[RuleId, Settings, Settings]>([
 });
 
 test('pre-vote is named whether it is off, on or unknown', () => {
-  expect(say('pre-vote', {})).toMatch(/^With pre-vote, which is off here, a node would first ask .*\(thesis §9\.6\)\.$/);
+  expect(say('pre-vote', {})).toMatch(
+    /^With pre-vote, which is off here, a node would first ask .*\(thesis §9\.6\)\.$/,
+  );
   expect(say('pre-vote', { preVote: true })).toMatch(/^With pre-vote, before /);
   expect(say('pre-vote', { preVote: true }, 'real')).toMatch(/^If pre-vote is on, /);
 });

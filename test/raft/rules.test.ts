@@ -260,7 +260,9 @@ test('Figure 2: a reply waits for the write that it depends on, unless that is a
 
 test('every rule in the catalogue has a section and one sentence', () => {
   for (const { section, text } of Object.values(ruleCatalog)) {
-    expect(section).toMatch(/^((variant of )?((thesis )?§[\d.]+(, §[\d.]+)*|Figure (2|13))|thesis errata|our own rule)$/);
+    expect(section).toMatch(
+      /^((variant of )?((thesis )?§[\d.]+(, §[\d.]+)*|Figure (2|13))|thesis errata|our own rule)$/,
+    );
     expect(text).toMatch(/^[A-Z].*\.$/);
   }
 });

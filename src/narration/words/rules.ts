@@ -6,7 +6,9 @@ import type { AnyMessage, EventBody } from '../../timeline/events/event.ts';
 
 type Run = Pick<Situation, 'config' | 'origin' | 'view'>;
 
-const settings: Readonly<Record<RuleSetting, readonly [name: string, verb: 'is' | 'are', isOn: (run: Run) => boolean]>> = {
+const settings: Readonly<
+  Record<RuleSetting, readonly [name: string, verb: 'is' | 'are', isOn: (run: Run) => boolean]>
+> = {
   electionTimers: ['election timers', 'are', ({ view }) => view.world.manualElections !== true],
   noOp: ['the no-op', 'is', ({ config }) => config.noOp !== false],
   preVote: ['pre-vote', 'is', ({ config }) => config.preVote === true],
@@ -31,7 +33,8 @@ function citeRule(run: Run, { text, section, setting, hypothetical, brokenBy, ca
   const statement = text.slice(0, -1);
   const clause = statement.charAt(0).toLowerCase() + statement.slice(1);
   const say = (sentence: string): string => markIfBroken(run, `${sentence} (${section}).`, brokenBy);
-  if (setting === undefined) return say(canDifferElsewhere === true && !isKnown ? `In Whitewater, ${clause}` : statement);
+  if (setting === undefined)
+    return say(canDifferElsewhere === true && !isKnown ? `In Whitewater, ${clause}` : statement);
   const [name, verb, isOn] = settings[setting];
   if (isKnown && !isOn(run)) return `With ${name}, which ${verb} off here, ${hypothetical ?? clause} (${section}).`;
   // Every Raft has election timers.
@@ -40,8 +43,14 @@ function citeRule(run: Run, { text, section, setting, hypothetical, brokenBy, ca
 }
 
 /** Adds a warning to a rule in words, if the run has one of the sabotages that break it. */
-export function markIfBroken({ config }: Pick<Run, 'config'>, rule: string, brokenBy: readonly SabotageName[] = []): string {
-  return brokenBy.some((name) => config.sabotages?.includes(name)) ? `${rule} This run breaks that rule on purpose.` : rule;
+export function markIfBroken(
+  { config }: Pick<Run, 'config'>,
+  rule: string,
+  brokenBy: readonly SabotageName[] = [],
+): string {
+  return brokenBy.some((name) => config.sabotages?.includes(name))
+    ? `${rule} This run breaks that rule on purpose.`
+    : rule;
 }
 
 const earlyAnswers = ['vote-before-disk', 'acknowledged-before-disk'] as const;

@@ -10,7 +10,13 @@ import { LeaderChangeCost } from './leader-change.tsx';
 import { secondsOf } from '../../../base/text.ts';
 
 /** The full text of an event with its reason, for a tooltip. Undefined if the timeline dropped it. */
-export function explainEvent(timeline: Timeline, position: number, origin: Origin, isFile: boolean, isReal = false): ReactNode {
+export function explainEvent(
+  timeline: Timeline,
+  position: number,
+  origin: Origin,
+  isFile: boolean,
+  isReal = false,
+): ReactNode {
   const event = timeline.at(position);
   if (event === undefined) return undefined;
   const before = position > timeline.first ? timeline.viewAfter(position - 1) : undefined;
@@ -27,7 +33,12 @@ export function explainEvent(timeline: Timeline, position: number, origin: Origi
 }
 
 /** Says why the event happened, with the section of its rule. */
-export function explainReason(timeline: Timeline, position: number, origin: Origin, { why = '' }: EventDescription): string {
+export function explainReason(
+  timeline: Timeline,
+  position: number,
+  origin: Origin,
+  { why = '' }: EventDescription,
+): string {
   const event = timeline.at(position)?.event;
   if (event === undefined) return why;
   const run = { config: timeline.config, origin, view: timeline.viewAfter(position) };
