@@ -138,6 +138,11 @@ it.each([
   expect(end.view.requests.map((request) => describeProgress(situationOf(end), request)).toArray()).toEqual([text]);
 });
 
+it('the caption names all writes that one repair overwrites', () => {
+  const end = after('isolate 5; a=1 on 5; b=2 on 5; wait 900ms; y=1; wait 600ms; heal; wait 300ms');
+  expect(captionsOf(end).join()).toContain('a=1 and b=2 were overwritten');
+});
+
 it('a node that returns with a higher term is not said to have missed entries', () => {
   expect(captionOf(after('isolate 1; wait 600ms; kill 1; heal; revive 1; wait 1ms')).text).toMatch(/^n1 is back with term \d, which is higher/);
 });
@@ -145,7 +150,7 @@ it('a node that returns with a higher term is not said to have missed entries', 
 it('the caption at the end of a long run reads only its last events', () => {
   const end = after('load 10 every 20; wait 2000ms; load off; wait 500ms; x=1; wait 300ms');
   expect(captionOf(end).text).toMatch(/^x=1 is safe/);
-  expect(readFacts(end)[0]?.index).toBeGreaterThan(30_000);
+  expect(readFacts(end)[0]?.index).toBeGreaterThan(15_000);
   shareEpisodes(end).advance(() => true);
   expect(readFacts(end)[0]?.index).toBeLessThan(100);
 });

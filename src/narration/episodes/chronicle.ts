@@ -169,9 +169,9 @@ export class ChronicleWriter {
     return takeWhere(this.chronicle.requests, ({ end }) => end !== undefined && (count += 1) > kept);
   }
 
-  /** Removes the facts before an event, and the routine ones before another. */
+  /** Removes the facts before an event, and those that a busy cluster repeats before another. */
   forgetFacts(allBefore: number, routineBefore: number): void {
-    takeWhere(this.chronicle.facts, (fact) => fact.index < (isRoutine(fact) ? routineBefore : allBefore));
+    takeWhere(this.chronicle.facts, (fact) => fact.index < (isRoutine(fact) || fact.type === 'snapshot' ? routineBefore : allBefore));
   }
 
   #followOutage(row: Row, hasOutage: boolean): void {

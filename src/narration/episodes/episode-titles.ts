@@ -8,7 +8,7 @@ import type { Election, NotedAction } from './chronicle.ts';
 import { type Episode, MAX_NAMED_REQUESTS } from './episodes.ts';
 import { listNodes, nameNode, nameRequest } from '../names/report-names.ts';
 import { isByMachine } from '../../timeline/run/action.ts';
-import { listFacts } from '../facts/fact.ts';
+import { type FactOf, listFacts } from '../facts/fact.ts';
 import { regainsContact } from '../../timeline/run/world.ts';
 
 /** The events around an episode. */
@@ -150,9 +150,11 @@ export function listActions({ actions }: Episode, context: EpisodeContext): stri
 }
 
 /** The greatest consequence of an episode without an election. */
-function nameConsequence({ facts }: Episode): string | undefined {
+function nameConsequence({ facts, counts }: Episode): string | undefined {
+  const mayBeRetried = ({ requestId, index }: FactOf<'overwrite' | 'late-commit'>): boolean =>
+    counts.all > MAX_NAMED_REQUESTS || listFacts(facts, 'append').some((fact) => fact.requestId === requestId && fact.index > index);
   for (const [type, fate] of [['overwrite', 'overwritten'], ['late-commit', 'committed']] as const) {
-    const [first, ...others] = listFacts(facts, type);
+    const [first, ...others] = listFacts(facts, type).filter((fact) => type !== 'overwrite' || !mayBeRetried(fact));
     if (first === undefined) continue;
     return `${others.length === 0 ? `${nameRequest(first.operation)} is` : 'writes are'} ${fate}`;
   }

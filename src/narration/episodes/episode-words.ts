@@ -18,18 +18,18 @@ const MAX_SENTENCES = 5;
 /** Of one kind. Many of them have no sentence, or the same. */
 const MAX_TOLD_FACTS = 50;
 
-/** A sentence, with the index of the event that gives it its place. */
+/** A sentence, with the place of its fact in the episode. */
 interface Sentence {
   readonly text: string | undefined;
   readonly rank: number;
-  readonly index: number;
+  readonly order: number;
 }
 
 /** Tells the facts of an episode in their order, and then what is still open at its end. */
 export function tellEpisode(episode: Episode, context: EpisodeContext): EpisodeWords {
-  const atEnd = (rank: number, text: string | undefined): Sentence => ({ text, rank, index: episode.endIndex });
+  const atEnd = (rank: number, text: string | undefined): Sentence => ({ text, rank, order: episode.facts.length });
   const all = [
-    { text: listActions(episode, context), rank: 11, index: episode.firstIndex },
+    { text: listActions(episode, context), rank: 11, order: -1 },
     ...tellFacts(selectFacts(episode), context),
     atEnd(9, tellRequests(episode, context)),
     atEnd(8, context.knowsRoles ? tellOpenOutage(episode, context) : 'The file does not say which nodes led.'),
@@ -40,7 +40,7 @@ export function tellEpisode(episode: Episode, context: EpisodeContext): EpisodeW
     .filter(({ text }, place) => text !== undefined && all.findIndex((one) => one.text === text) === place)
     .sort((one, other) => other.rank - one.rank)
     .slice(0, MAX_SENTENCES)
-    .sort((one, other) => one.index - other.index)
+    .sort((one, other) => one.order - other.order)
     .flatMap(({ text }) => text ?? []);
   return { title: titleOf(episode, context), label: labelEpisode(episode), sentences };
 }
@@ -49,10 +49,11 @@ export function tellEpisode(episode: Episode, context: EpisodeContext): EpisodeW
 function selectFacts({ facts, cause }: Episode): readonly Fact[] {
   const splitTerms = new Set(listFacts(facts, 'split-vote').map(({ term }) => term));
   const committed = new Set(listFacts(facts, 'configuration').flatMap((one) => (one.isCommitted ? [one.entryIndex] : [])));
+  const wonTerm = listFacts(facts, 'election').at(-1)?.term ?? 0;
   const has = new Set(facts.map(({ type }) => type));
   const isElecting = facts.some((fact) => fact.type === 'campaign' && !fact.isInMinority);
   return facts.filter((fact) => {
-    if (fact.type === 'campaign') return fact.isInMinority ? cause !== 'request' && !isElecting : !splitTerms.has(fact.term);
+    if (fact.type === 'campaign') return fact.isInMinority ? cause !== 'request' && !isElecting : !splitTerms.has(fact.term) && fact.term >= wonTerm;
     if (fact.type === 'configuration') return fact.isCommitted || !committed.has(fact.entryIndex);
     return !(fact.type === 'action' && has.has('restart-of-all'));
   });
@@ -67,8 +68,8 @@ function tellFacts(facts: readonly Fact[], context: EpisodeContext): readonly Se
     const { rank } = wording;
     const text = same.length > 1 ? wording.together?.(same, last, context) : undefined;
     // Causes stand where they began, and results where they were complete.
-    if (text !== undefined) return [{ text, rank, index: (wording.part === 'step' || type === 'step-down' ? first : last).index }];
-    return same.slice(-MAX_TOLD_FACTS).map((fact) => ({ text: wording.long(fact, context), rank, index: fact.index }));
+    if (text !== undefined) return [{ text, rank, order: facts.indexOf(wording.part === 'step' || type === 'step-down' ? first : last) }];
+    return same.slice(-MAX_TOLD_FACTS).map((fact) => ({ text: wording.long(fact, context), rank, order: facts.lastIndexOf(fact) }));
   });
 }
 

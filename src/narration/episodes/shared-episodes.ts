@@ -4,7 +4,7 @@ import { type Narrated, sourceOf } from '../narrated.ts';
 import { LiveEpisodes } from './live-episodes.ts';
 
 /** A caption waits for the reading of this many events at most. */
-const MAX_AWAITED_EVENTS = 32_768;
+const MAX_AWAITED_EVENTS = 16_384;
 /** Beyond that, it begins this many events before its moment. */
 const WINDOW_EVENTS = 4_096;
 

@@ -12,7 +12,7 @@ import { wordingOf } from '../words/fact-words.ts';
 import { cite } from '../words/rules.ts';
 import type { Line, Now } from '../words/wording.ts';
 import { tellLeaderless } from './leaderless-words.ts';
-import { chooseNews, findScene } from './news.ts';
+import { findLatest, findScene, findUnread, isFate, listNews } from './news.ts';
 import { tellOwnTermWait } from './own-term-words.ts';
 import { tellProblem } from './problem-words.ts';
 import { tellStep } from './step-news.ts';
@@ -30,7 +30,7 @@ export interface CaptionText extends Line {
 
 /** Returns true if an earlier caption of this run can stay on the screen: it has not become false, and hides no violation or step. */
 export function isStillTrue({ text, holds, fact }: CaptionText, narrated: Narrated): boolean {
-  const now = nowOf(narrated);
+  const now = nowOf(narrated, fact?.index ?? Infinity);
   const isOutranked = findViolation(now) !== undefined || tellStep(narrated) !== undefined;
   if (!isOutranked && (holds?.(now) ?? (fact && wordingOf(fact).short(fact, now))?.text === text)) return true;
   return captionOf(narrated).text === text;
@@ -45,7 +45,7 @@ export function captionOf(narrated: Narrated, unreadIndex = Infinity): CaptionTe
   if (clock.file?.invariants.length === 0) return { text: 'The nodes of this file send each other messages.', why: [] };
   const task = tellTask(narrated);
   if (task !== undefined) return { text: task.text, why: [] };
-  const now = nowOf(narrated);
+  const now = nowOf(narrated, unreadIndex);
   const { violation, problem } = accountOf(now);
   if (violation !== undefined) return tellViolation(violation);
   const step = tellStep(narrated);
@@ -55,23 +55,25 @@ export function captionOf(narrated: Narrated, unreadIndex = Infinity): CaptionTe
     return { text: hasLostMembers(view) ? lost : 'The nodes start, and read their disks.', why: [] };
   }
   const trouble = problem && (tellAbsence(now, problem) ?? tellProblem(now, problem, challenge === undefined, now.name));
-  if (trouble !== undefined && problem?.type !== 'snapshot-loop') return trouble;
-  const scene = findScene(narrated);
-  const deposal = listFacts(scene, 'step-down').find(({ cause }) => cause.type === 'return');
+  const isStuck = trouble !== undefined && problem?.type !== 'snapshot-loop';
+  const deposal = listFacts(now.scene, 'step-down').find(({ cause }) => cause.type === 'return');
   const offer = deposal !== undefined && narrated.config.preVote !== true && { deposal };
-  const { news, isLatest } = chooseNews(scene, now, unreadIndex);
-  if (news !== undefined && !isLatest) return { ...news, ...offer, unreadIndex: news.fact.index + 1 };
+  const all = listNews(isStuck ? { ...now, scene: now.scene.filter(isFate) } : now);
+  const unread = findUnread(all, unreadIndex);
+  if (unread !== undefined) return { ...unread, ...offer, unreadIndex: unread.fact.index + 1 };
+  if (isStuck) return trouble;
+  const news = findLatest(all, now);
   if (now.leader === undefined) return { ...(news ?? tellLeaderless(now)), ...offer };
   const loop = trouble && problem?.type === 'snapshot-loop' ? { ...trouble, atUs: problem.installedUs } : undefined;
   const state = [loop, tellOwnTermWait(now), tellFlood(now)].find((one) => one !== undefined && one.atUs >= (news?.fact.atUs ?? 0));
   return { ...(state ?? news ?? tellCalm(now)), ...offer };
 }
 
-function nowOf(narrated: Narrated): Now {
+function nowOf(narrated: Narrated, unreadIndex: number): Now {
   const situation = situationOf(narrated);
   const hosted = narrated.clock.real?.hosted;
   const leaders = findLeaders(situation);
-  return { ...situation, hosted, name: namesIn(hosted), leaders, leader: leaders.find(({ state }) => state === 'working') };
+  return { ...situation, scene: findScene(narrated, unreadIndex), hosted, name: namesIn(hosted), leaders, leader: leaders.find(({ state }) => state === 'working') };
 }
 
 /** Undefined unless a hosted cluster waits for devices that the page cannot bring back. */

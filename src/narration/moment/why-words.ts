@@ -15,7 +15,8 @@ const RECENT_US = 250_000;
 
 /** The long wording of the caption's fact, and then its rules. */
 export function explainCaption({ text, why, fact }: CaptionText, narrated: Narrated): readonly string[] {
-  const long = fact && wordingOf(fact).long(fact, sourceOf(narrated));
+  // The two wordings of a detail say the same.
+  const long = fact && wordingOf(fact).part !== 'detail' ? wordingOf(fact).long(fact, sourceOf(narrated)) : undefined;
   return [...new Set([long ?? text, ...why, ...explainOwnTermWait(narrated)])].filter((reason) => reason !== text);
 }
 
@@ -30,7 +31,7 @@ export function listEvidence({ fact }: CaptionText, { timeline, clock }: Narrate
 /** Says why entries on a majority do not commit. Empty if none wait for an entry of the leader's term. */
 export function explainOwnTermWait(narrated: Narrated): readonly string[] {
   const wait = findOwnTermWait(situationOf(narrated));
-  if (wait === undefined) return [];
+  if (wait === undefined || (wait.wasCommitted && wait.hasOwnEntry)) return [];
   const { leader, leaderTerm, index, term, hasOwnEntry } = wait;
   return [
     `Entry ${index} is from term ${term}, and ${leader} leads term ${leaderTerm}. A leader does not count the copies of such an entry, ` +

@@ -50,7 +50,7 @@ export const actionWords: Wordings<ActionFact['type']> = {
       text: isReload ? 'Reloading the page restarted the nodes, like a power failure.' : 'All nodes restarted from their disks, and none of them as the leader.',
       why: [markIfBroken({ config }, RESTART_RULE, ['vote-not-on-disk', 'term-not-on-disk', 'log-committed-at-start']), ...(view.world.manualElections === true ? [NO_CAMPAIGN] : [])],
     }),
-    long: () => 'The nodes started again from their disks, as followers that had forgotten their commit indexes.',
+    long: (_fact, { provenance }) => `The nodes started again from their disks${provenance.origin === 'simulator' ? ', as followers that had forgotten their commit indexes' : ''}.`,
   },
   refusal: {
     part: 'result',
@@ -97,7 +97,7 @@ function tellAction(fact: FactOf<'action'>, now: Now, leader: NodeId): Line | un
     return { text: `This page hears ${name(action.node)} again${rest}.`, why: [CONTACT_MEANING] };
   }
   const told = (hosted && tellHosted(now, action, hosted)) ?? tellEffect(now, action, leader);
-  if (told !== undefined) return { ...told, why: [explainAction(action), ...told.why] };
+  if (told !== undefined) return told;
   const effect = tellFixedEffect(action.type, action, fact);
   return effect === undefined ? undefined : { text: `${effect}.`, why: [explainAction(action)] };
 }
@@ -130,7 +130,7 @@ function tellEffect(now: Now, action: Action, leader: NodeId): Line | undefined 
         : undefined;
     case 'transfer':
       if (view.nodes[leader]?.transferTo !== action.to) return undefined;
-      return { text: `${name(leader)} takes no writes while it hands its leadership to ${name(action.to)}.`, why: [] };
+      return { text: `${name(leader)} takes no writes while it hands its leadership to ${name(action.to)}.`, why: cite(now, 'transfer') };
     case 'cut':
     case 'split':
     case 'isolate':

@@ -1,4 +1,5 @@
 import { countOf, listed } from '../../base/text.ts';
+import type { RuleId } from '../../raft/rule-catalog.ts';
 import type { NodeId } from '../../raft/types.ts';
 import { chanceOf, endOfLog, findCandidates, hasNoOp } from '../../timeline/account/elections.ts';
 import { nodesOf } from '../../timeline/view/selectors.ts';
@@ -13,10 +14,18 @@ const NO_OP =
   'A new leader writes a no-op, an entry without a command. When that commits, so do all entries before it (§5.4.2, §8).';
 
 
+const campaignRules: Readonly<Record<FactOf<'campaign'>['cause'], readonly RuleId[]>> = {
+  timeout: ['election-timeout'],
+  action: [],
+  transfer: ['timeout-now'],
+  'pre-vote': ['pre-vote-tally'],
+  unknown: [],
+};
+
 export const electionWords: Wordings<'campaign' | 'split-vote' | 'election'> = {
   campaign: {
     part: 'step',
-    rank: 3,
+    rank: 5,
     short: tellCampaign,
     long: (fact, source) => `${nameNode(source, fact.node)} ${nameCampaign(fact)}${fact.isInMinority ? ', but reached no majority' : ''}.`,
     together(facts, last, source) {
@@ -110,7 +119,7 @@ function tellCampaign(fact: FactOf<'campaign'>, now: Now): Line | undefined {
   const why = [
     ...candidates.flatMap((node) => explainRefusals(now.view, node)),
     ...(fact.followsSplit ? [explainNextRound(now)] : []),
-    ...cite(now, fact.isPreVote ? 'pre-vote' : fact.cause === 'transfer' ? 'timeout-now' : 'election-timeout', 'vote-free', 'majority'),
+    ...cite(now, ...(fact.isPreVote ? (['pre-vote'] as const) : campaignRules[fact.cause]), 'vote-free', 'majority'),
   ];
   const names = nameNodes(candidates.map(({ id }) => now.name(id)));
   if (candidates.length > 1) {

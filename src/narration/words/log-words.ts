@@ -1,10 +1,12 @@
-import { capitalize, countOf, pluralize } from '../../base/text.ts';
+import { countOf, pluralize } from '../../base/text.ts';
 import type { NodeId } from '../../raft/types.ts';
 import { entryRange } from '../../timeline/describe/words.ts';
-import type { FactOf } from '../facts/fact.ts';
+import { isBusy } from '../../timeline/view/busy.ts';
+import { type FactOf, listFacts } from '../facts/fact.ts';
 import { chipLabel, personalOperation } from '../names/followed-writes.ts';
-import { nameNodes } from '../names/node-names.ts';
+import { nameNodes, verbFor } from '../names/node-names.ts';
 import { inOrder, listNodes, nameNode } from '../names/report-names.ts';
+import { tellOverwritten } from './outcome-words.ts';
 import { cite } from './rules.ts';
 import type { Source, Wordings } from './wording.ts';
 
@@ -16,9 +18,9 @@ export const logWords: Wordings<'log-mismatch' | 'truncation' | 'catch-up' | 'sn
       // In an election or a write, it is not what the person watches.
       if (now.leader?.id !== fact.leader || now.view.leaderChanges.at(-1)?.committedUs === undefined) return undefined;
       const why = cite(now, fact.isConflict ? 'log-conflict' : 'log-too-short', 'next-index-back-off');
-      return { text: `${now.name(fact.node)} ${nameMismatch(fact)}, so it refused ${now.name(fact.leader)}’s append.`, why };
+      return { text: `${now.name(fact.node)} ${nameMismatch(fact)} and refused an append, so ${now.name(fact.leader)} had to go back in its log.`, why };
     },
-    long: (fact) => `${fact.node} ${nameMismatch(fact)}, so it refused ${fact.leader}’s append.`,
+    long: (fact) => `${fact.node} ${nameMismatch(fact)} and refused an append, so ${fact.leader} had to go back in its log.`,
     together: (facts, _last, source) => `${listAll(facts, source)} refused an append, because the logs did not match before it.`,
   },
   truncation: {
@@ -41,13 +43,16 @@ export const logWords: Wordings<'log-mismatch' | 'truncation' | 'catch-up' | 'sn
   'catch-up': {
     part: 'detail',
     rank: 7,
-    short({ node, missed, others }, now) {
+    short({ node, missed, others, index }, now) {
       if (now.leader === undefined) return undefined;
-      const text =
-        others.length === 0
-          ? `${now.name(node)} has caught up on ${nameMissed(missed)}.`
-          : `${capitalize(nameNodes(inOrder([...others, node]).map(now.name)))} have caught up on the entries that they had missed.`;
-      return { text, why: cite(now, 'next-index-back-off', 'commit-from-leader') };
+      const nodes = inOrder([...others, node]);
+      const done = `${nameNodes(nodes.map(now.name))} ${verbFor(nodes, 'has', 'have')} caught up`;
+      const overwrites = listFacts(now.scene, 'overwrite').filter((fact) => fact.index <= index);
+      if (overwrites.length > 0) {
+        return { text: `${tellOverwritten(overwrites)}, and ${done} with the leader’s log.`, why: cite(now, 'overwrite-conflict', 'commit-majority') };
+      }
+      const entries = others.length === 0 ? nameMissed(missed) : 'the entries that they had missed';
+      return { text: `${done} on ${entries}.`, why: cite(now, 'next-index-back-off', 'commit-from-leader') };
     },
     long: ({ node, missed }, source) => `${nameNode(source, node)} caught up on ${nameMissed(missed)}.`,
     together: (facts, _last, source) => `${listAll(facts, source)} caught up on the missed entries.`,
@@ -55,10 +60,11 @@ export const logWords: Wordings<'log-mismatch' | 'truncation' | 'catch-up' | 'sn
   snapshot: {
     part: 'detail',
     rank: 1,
-    short: ({ node, upTo }, now) => ({
-      text: `${now.name(node)} saved its keys as a snapshot, which stands for ${entryRange(1, upTo)}.`,
-      why: cite(now, 'snapshot'),
-    }),
+    short({ node, upTo, atUs }, now) {
+      // A busy cluster takes snapshots all the time.
+      if (isBusy(now.view) && !listFacts(now.scene, 'action').some((fact) => fact.atUs === atUs)) return undefined;
+      return { text: `${now.name(node)} saved its keys as a snapshot, which stands for ${entryRange(1, upTo)}.`, why: cite(now, 'snapshot') };
+    },
     long: ({ node, upTo }) => `${node} saved its keys as a snapshot, so it no longer needs ${entryRange(1, upTo)} to restart.`,
     together: (facts, { upTo }, source) => `${listAll(facts, source)} took snapshots, the last one up to entry ${upTo}.`,
   },
@@ -66,25 +72,25 @@ export const logWords: Wordings<'log-mismatch' | 'truncation' | 'catch-up' | 'sn
     part: 'result',
     rank: 7,
     short: ({ node, leader }, now) => ({
-      text: `${now.name(node)} installed a snapshot, because ${now.name(leader)} had discarded the entries that it needed.`,
+      text: now.origin === 'program' ? `${node} installed ${leader}’s snapshot.` : `${now.name(node)} installed a snapshot, because ${now.name(leader)} had discarded the entries that it needed.`,
       why: cite(now, 'snapshot-needed', 'snapshot-replaces-log'),
     }),
-    long: ({ node, leader, upTo }) => `${leader} had discarded entries that ${node} needed, so its snapshot up to entry ${upTo} replaced ${node}’s log.`,
+    long: ({ node, leader, upTo }, { provenance }) => provenance.origin === 'program' ? `${node} installed ${leader}’s snapshot up to entry ${upTo}.` : `${leader} had discarded entries that ${node} needed, so its snapshot up to entry ${upTo} replaced ${node}’s log.`,
     together: (facts, _last, source) => `${listAll(facts, source)} received snapshots in place of the missed entries.`,
   },
   recovery: {
     part: 'result',
     rank: 8,
     short: ({ leader, upTo }, now) => ({
-      text: `The log survived the restart: ${now.name(leader)} has committed ${entryRange(1, upTo)} again.`,
+      text: `The log survived the restart: ${now.name(leader)} knows again that it is committed up to entry ${upTo}.`,
       why: cite(now, 'commit-at-start', 'commit-majority'),
     }),
-    long: ({ leader, upTo }) => `The first commit of ${leader} included ${entryRange(1, upTo)}, all that was committed before the restart.`,
+    long: ({ leader, upTo }) => `With its first commit, ${leader} learned again that the log is committed up to entry ${upTo}.`,
   },
 };
 
 function nameMismatch({ isConflict, entryIndex }: FactOf<'log-mismatch'>): string {
-  return isConflict ? `had another term at entry ${entryIndex}` : `lacked entry ${entryIndex}`;
+  return isConflict ? `had another entry ${entryIndex}` : `lacked entry ${entryIndex}`;
 }
 
 function nameMissed(count: number): string {

@@ -1,9 +1,9 @@
-import { capitalize, durationOf, shown } from '../../base/text.ts';
+import { capitalize, durationOf, listed, shown } from '../../base/text.ts';
 import type { RequestOutcome } from '../../kv/client-message.ts';
 import type { ClientReadMode } from '../../kv/command.ts';
 import { accountOfRequest, type RequestAccount } from '../../timeline/account/request.ts';
 import { hasBrokenRules } from '../../timeline/account/situation.ts';
-import type { FactOf, RequestFact } from '../facts/fact.ts';
+import { type FactOf, listFacts, type RequestFact } from '../facts/fact.ts';
 import { chipLabel } from '../names/followed-writes.ts';
 import { listedFew, nameRequest } from '../names/report-names.ts';
 import { cite } from './rules.ts';
@@ -32,10 +32,11 @@ export const outcomeWords: Wordings<'outcome' | 'overwrite' | 'late-commit' | 'd
   overwrite: {
     part: 'result',
     rank: 11,
-    short: ({ operation, leader }, now) => ({
-      text: `${chipLabel(operation)} was overwritten, because ${leader} was replaced before it could commit it.`,
-      why: cite(now, 'overwrite-conflict', 'commit-majority'),
-    }),
+    short(fact, now) {
+      const earlier = listFacts(now.scene, 'overwrite').filter((one) => one !== fact && one.leader === fact.leader && one.index <= fact.index);
+      const cause = `${fact.leader} was replaced before it could commit ${earlier.length === 0 ? 'it' : 'them'}`;
+      return { text: `${tellOverwritten([...earlier, fact])}, because ${cause}.`, why: cite(now, 'overwrite-conflict', 'commit-majority') };
+    },
     long: ({ operation, leader, entry }) => `${nameRequest(operation)} was overwritten: ${leader} took it as entry ${entry.index} in term ${entry.term}, but never committed it.`,
     together: (facts) => `The uncommitted entries of ${listWrites(facts)} were overwritten.`,
   },
@@ -59,6 +60,12 @@ export const outcomeWords: Wordings<'outcome' | 'overwrite' | 'late-commit' | 'd
     long: ({ operation, entryIndex, firstIndex }) => `Entry ${entryIndex} repeated ${nameRequest(operation)} and changed nothing, because entry ${firstIndex} had applied it.`,
   },
 };
+
+/** `x=7 was overwritten`. */
+export function tellOverwritten(facts: readonly FactOf<'overwrite'>[]): string {
+  const names = facts.slice(-2).map(({ operation }) => chipLabel(operation));
+  return `${listed(facts.length > 2 ? [...names.slice(-1), 'earlier writes'] : names)} ${facts.length === 1 ? 'was' : 'were'} overwritten`;
+}
 
 function listWrites(facts: readonly RequestFact[]): string {
   return listedFew([...new Map(facts.map(({ requestId, operation }) => [requestId, nameRequest(operation)])).values()], 3);

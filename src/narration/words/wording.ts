@@ -21,6 +21,8 @@ export const always = (): boolean => true;
 
 /** The moment at which a caption tells a fact. It can be later than the fact. */
 export interface Now extends Situation {
+  /** The facts since the last action or request. */
+  readonly scene: readonly Fact[];
   readonly name: NameNode;
   readonly leaders: readonly Leader[];
   /** The one that has a quorum. */

@@ -33,12 +33,15 @@ export interface HeldCaption {
  * one continues where it left off. A sentence that only grows is shown at once.
  */
 export function holdCaption(held: HeldCaption | undefined, shown: Shown, nowMs: number): HeldCaption {
-  if (held === undefined) return { caption: captionOf(shown), shown, sinceMs: nowMs };
+  const show = (caption: CaptionText, sinceMs = nowMs): HeldCaption => ({ caption, shown, sinceMs });
+  if (held === undefined || !isPlayingOn(held.shown, shown)) return show(captionOf(shown));
   const { text, unreadIndex = held.shown.view.eventCount } = held.caption;
-  const caption = captionOf(shown, isPlayingOn(held.shown, shown) ? unreadIndex : undefined);
-  if (caption.text === text || caption.text.startsWith(`${text.slice(0, -1)}, `)) return { caption, shown, sinceMs: held.sinceMs };
-  const isUnread = nowMs < held.sinceMs + CAPTION_HOLD_MS;
-  return isUnread && hasOnlyPlayed(held.shown, shown) && isStillTrue(held.caption, shown) ? held : { caption, shown, sinceMs: nowMs };
+  // The person's action comes first, and the results that were waiting follow it.
+  if (!hasOnlyPlayed(held.shown, shown)) return show({ ...captionOf(shown), unreadIndex });
+  const caption = captionOf(shown, unreadIndex);
+  const hasGrown = caption.unreadIndex === undefined && caption.text.startsWith(`${text.slice(0, -1)}, `);
+  if (caption.text === text || hasGrown) return show(caption, held.sinceMs);
+  return nowMs < held.sinceMs + CAPTION_HOLD_MS && isStillTrue(held.caption, shown) ? held : show(caption);
 }
 
 /** Returns true if the clock runs, and the person has gone neither to another run nor back in time. */

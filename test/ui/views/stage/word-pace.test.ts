@@ -1,7 +1,7 @@
 import { beforeEach, describe, expect, it } from 'vitest';
 import { captionOf } from '../../../../src/narration/moment/caption.ts';
 import { CAPTION_HOLD_MS, type HeldCaption, holdCaption } from '../../../../src/ui/views/stage/word-pace.ts';
-import { hasCommittedNoOp, PacedPage } from '../../../support/paced-page.ts';
+import { hasCommittedNoOp, isAnswered, PacedPage } from '../../../support/paced-page.ts';
 
 describe('A caption', () => {
   let page: PacedPage;
@@ -29,6 +29,17 @@ describe('A caption', () => {
     await page.type(line);
     await page.play(100);
     expect(textAt(1)).toBe(captionOf(page.shown).text);
+  });
+
+  it('tells a result that was waiting after the next action', async () => {
+    await page.type('x=5 on 5');
+    await page.type('y=6 on 5');
+    await page.playUntil((shown) => isAnswered(shown));
+    const countSafe = (): number => page.captions.filter(({ text }) => text.includes('is safe')).length;
+    expect(countSafe()).toBeLessThan(2);
+    await page.type('kill 1');
+    await page.play(8_000);
+    expect(countSafe()).toBe(2);
   });
 
   it('goes at once when the past plays', () => {
