@@ -1,8 +1,10 @@
 import type { RuleId } from '../../raft/rule-catalog.ts';
+import { findCandidates } from '../../timeline/account/elections.ts';
 import type { FactOf, StepDownCause } from '../facts/fact.ts';
 import type { NameNode } from '../names/devices.ts';
 import { nameNodes } from '../names/node-names.ts';
 import { nameNode } from '../names/report-names.ts';
+import { explainRefusals } from './election-words.ts';
 import { cite } from './rules.ts';
 import type { Wordings } from './wording.ts';
 
@@ -26,7 +28,8 @@ export const stepDownWords: Wordings<'step-down' | 'quiet-return'> = {
     short(fact, now) {
       const { node, cause } = fact;
       const away = cause.type === 'return' ? [`While ${cause.by} was away, failed elections raised its term.`] : [];
-      const why = [...away, ...cite(now, ...rules[cause.type])];
+      const refusals = findCandidates(now).flatMap((candidate) => explainRefusals(now.view, candidate));
+      const why = [...away, ...cite(now, ...rules[cause.type]), ...refusals];
       const text = tellStepDown(fact, now.name);
       if (now.view.nodes[node]?.role !== 'leader') return { text, why };
       // The headline names this node as the leader again.

@@ -99,7 +99,7 @@ describe('The headline and the caption', () => {
     await perform(() => screen.control.kill(others[0]));
     expect(caption()).toBe(`${others[0]} is down, but 3 of 5 are enough to go on.`);
     await perform(() => screen.control.transfer(others[0]), 1_000);
-    expect(caption()).toMatch(/^The failed transfer to n\d stopped all writes for \d+ ms, but the leader stayed\.$/);
+    expect(caption()).toMatch(/^The failed transfer stopped all writes for \d+ ms, but the leader stayed\.$/);
   });
 
   it('keep a long reason for a crash out of the caption', async () => {
