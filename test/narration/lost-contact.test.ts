@@ -133,6 +133,16 @@ describe('A page that does not reach all nodes', () => {
     expect(outagesIn(view, shownUs).filter(({ fromUs }) => fromUs > 0)).toEqual([]);
   });
 
+  it('counts no outage when it sees the majority of the same leader again', () => {
+    const run = play('kill 3; wait 500ms');
+    const { events } = open(write(run, 'ndjson', run.shownUs - 50_000));
+    const seen = act(watch(run, ['n2']), { type: 'revive', node: 'n2' });
+    expect(seen.view.leadership.state).toBe('unknown');
+    const reports = events.filter(({ actor, event }) => actor === 'n2' && event.type === 'state-report');
+    seen.timeline.append(reports.map((report) => ({ ...report, atUs: seen.shownUs })));
+    expect(seen.timeline.view).toMatchObject({ leadership: { state: 'leader' }, interruptions: [] });
+  });
+
   it('does not tell the owner of a node that it follows an unreachable leader', () => {
     const situation = situationOf(watch(play('wait 100ms'), ['n1']));
     expect(describeOwnNode(situation, 'n3', String)).toEqual([

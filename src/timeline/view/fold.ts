@@ -230,7 +230,7 @@ function updateState(draft: Draft, event: TimelineEvent['event']): void {
   const endedUs = leadership.state === 'no-quorum' ? atUs - leadership.sinceUs : 0;
   const noQuorumUs = (leadership.noQuorumUs ?? 0) + endedUs;
   const elected = draft.leaderChanges.at(-1);
-  if (isWritable && state === 'leader' && elected !== undefined && elected.electedUs < fromUs) {
+  if (!wasWritable && isWritable && state === 'leader' && elected !== undefined && elected.electedUs < fromUs) {
     const { pending: waiting, failed } = traffic;
     const outage = {
       fromUs,
