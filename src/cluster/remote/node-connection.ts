@@ -67,6 +67,8 @@ export class NodeConnection {
   attachedUs = 0;
   /** When it last lost the node after that. Infinity if it never has. */
   lostUs = Infinity;
+  /** False until the frames with the node's first state have been passed on. */
+  hasReported = false;
   /** Events that the node did not send because there were too many. */
   dropped = 0;
   /** The round trips that the node has measured to its peers. */
@@ -237,6 +239,7 @@ export class NodeConnection {
     const frames = this.#earlyFrames;
     this.#earlyFrames = [];
     for (const frame of frames) this.#options.onFrame(frame);
+    this.hasReported = true;
   }
 
   #ping(): void {

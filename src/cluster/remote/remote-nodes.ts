@@ -1,15 +1,17 @@
 import { fromJsonMessage, toJsonMessage } from '../../host/link-message.ts';
+import { isLinkAction } from '../../host/fault-layer.ts';
 import type { NodeEnvelope } from '../../host/node-event-loop.ts';
 import { type Configuration, membersOf, type NodeId } from '../../raft/types.ts';
 import { type Action, type DirectedLink, isProcessAction } from '../../timeline/run/action.ts';
-import type { EventBody, TimelineEvent } from '../../timeline/events/event.ts';
+import type { ActionEvent, EventBody, TimelineEvent } from '../../timeline/events/event.ts';
 import { linksOfKeys } from '../../timeline/run/links.ts';
 import type { RunConfig } from '../../timeline/run/run.ts';
 import { validateAction } from '../../timeline/input/validate-action.ts';
-import { changeWorld, initialWorld, nodeIds, withoutMachine, type World } from '../../timeline/run/world.ts';
+import { changeWorld, initialWorld, nodeIds, regainsContact, withoutMachine, type World } from '../../timeline/run/world.ts';
 import { ClusterError, type RealNode, TokenError } from '../cluster-control.ts';
 import type { NodeAddress, NodeFrame, PageFrame, UnsupportedCommands } from '../../attach/attach-protocol.ts';
 import { MemberEventRelay } from '../../attach/event-feed.ts';
+import { InitialState } from './initial-state.ts';
 import { LifeSigns } from './life-signs.ts';
 import { NameClaim } from './name-claim.ts';
 import { type ContentFrame, NodeConnection } from './node-connection.ts';
@@ -101,6 +103,7 @@ export class RemoteNodes {
   /** When the page itself last slept or stalled. */
   #absence: { readonly fromUs: number; readonly untilUs: number } | undefined;
   readonly #lastEventUs = new Map<NodeId, number>();
+  readonly #initialState = new InitialState();
   readonly #lifeSigns = new LifeSigns();
   /** Until the nodes have accepted its name, another tab may run that node. */
   #isClaiming = false;
@@ -275,8 +278,9 @@ export class RemoteNodes {
   /** Applies an action of the world to the timeline, unless it would change nothing. */
   recordAction(action: Action, atUs: number = this.#nowUs()): void {
     if (this.world === undefined || !validateAction(this.world, action).possible) return;
+    const event = this.#toEvent(action);
     this.world = changeWorld(this.world, action, atUs);
-    this.#options.onEvents('cluster', [{ atUs, actor: 'cluster', event: { type: 'action', action } }]);
+    this.#options.onEvents('cluster', [{ atUs, actor: 'cluster', event }]);
   }
 
   /** Announces the node in this page. Rejects with a NameTakenError if another node has its name. */
@@ -333,6 +337,13 @@ export class RemoteNodes {
 
   #nowUs(): number {
     return this.#options.nowUs() - this.startedUs;
+  }
+
+  /** Call it before the action changes the world. */
+  #toEvent(action: Action, reporter?: NodeConnection): ActionEvent {
+    if (regainsContact(action, this.world)) return { type: 'action', action, isContact: true };
+    const isInitial = this.#initialState.includes(action) || (reporter?.hasReported === false && isLinkAction(action));
+    return { type: 'action', action, ...(isInitial && { isInitial }) };
   }
 
   #connectedNodes(): readonly NodeId[] {
@@ -592,7 +603,8 @@ export class RemoteNodes {
       Math.max(0, Math.round(Math.max(momentUs - aheadUs, attachedUs) - this.startedUs));
     const arrivedUs = this.#options.nowUs();
     const streams = new Map<string, TimelineEvent[]>();
-    for (const { atUs, actor, event } of events) {
+    for (const { atUs, actor, event: reported } of events) {
+      const event = reported.type === 'action' ? this.#toEvent(reported.action, connection) : reported;
       const isRelayed = actor !== node && actor !== 'cluster';
       if (isRelayed && !this.#isInOtherTab(actor)) continue;
       if (actor === 'cluster' && !this.#applyReportedAction(event)) continue;
@@ -607,7 +619,10 @@ export class RemoteNodes {
       streams.set(stream, converted);
       this.#lastEventUs.set(stream, toPageTime(atUs));
     }
-    for (const [stream, converted] of streams) this.#options.onEvents(stream, converted);
+    for (const [stream, converted] of streams) {
+      this.#initialState.noteReport(stream, this.world?.nodes ?? []);
+      this.#options.onEvents(stream, converted);
+    }
   }
 
   /** Returns false if the action changes nothing. */

@@ -21,7 +21,8 @@ export function describeOnScreen(timed: TimelineEvent, { isFile, isReal, before 
   const description = describe(timed, before, isFile ? undefined : OWN_CLIENT);
   const { event } = timed;
   if (isReal !== true || event.type !== 'action' || event.action.type !== 'crash') return description;
-  return { ...description, text: describeActionOnScreen(event.action, true), why: UNREACHABLE_MEANING };
+  const text = event.isInitial === true ? description.text : describeActionOnScreen(event.action, true);
+  return { ...description, text, why: UNREACHABLE_MEANING };
 }
 
 export const UNREACHABLE_MEANING = 'A node that does not answer can be down, or only cut off from this page.';

@@ -51,7 +51,8 @@ export function describe({ atUs, actor, event }: TimelineEvent, context?: View, 
     return { text, why, rule: event.rule, section, kind, noise };
   }
   if (event.type === 'action') {
-    const why = regainsContact(event.action, context?.world) ? CONTACT_MEANING : explainAction(event.action);
+    const isContact = event.isContact ?? regainsContact(event.action, context?.world);
+    const why = isContact ? CONTACT_MEANING : explainAction(event.action);
     return { text, why, kind, noise };
   }
   const why = reasonOf(event);

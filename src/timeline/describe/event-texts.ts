@@ -182,12 +182,16 @@ const store = {
 } satisfies Partial<EventTexts>;
 
 const fault = {
-  action: ({ action }, _actor, _atUs, before, reader) => {
+  action: ({ action, isContact, isInitial }, _actor, _atUs, before, reader) => {
     if (action.type === 'request') {
       return `${subjectDoes(action.client, 'request', reader)}: ${describeOperation(action.operation)}`;
     }
-    if ('node' in action && regainsContact(action, before?.world)) return `${action.node} answers again`;
+    if ('node' in action && (isContact ?? regainsContact(action, before?.world))) {
+      return `${action.node} answers again`;
+    }
     const text = describeAction(action, before);
+    if (isInitial === true && action.type === 'crash') return `${action.node} is unreachable when the page attaches`;
+    if (isInitial === true) return `Before the page attached: ${text}`;
     return reader === undefined || isByMachine(action) ? capitalize(text) : `You ${text}`;
   },
   started: ({ term, lastIndex, lastTerm, snapshot }, node) => {

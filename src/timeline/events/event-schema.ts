@@ -250,7 +250,11 @@ const client = {
   'session-expired': of('session-expired', { session: whole }),
 } satisfies Schemas<ClientEvent>;
 
-const action: v.GenericSchema<unknown, ActionEvent> = of('action', { action: actionSchema });
+const action: v.GenericSchema<unknown, ActionEvent> = of('action', {
+  action: actionSchema,
+  isContact: v.exactOptional(v.literal(true)),
+  isInitial: v.exactOptional(v.literal(true)),
+});
 
 const bodies = { ...raft, ...host, ...client, action };
 

@@ -115,6 +115,10 @@ export type HostEvent =
 export interface ActionEvent {
   readonly type: 'action';
   readonly action: Action;
+  /** Of a `revive`: a page only hears a real node again, which may have run all the time. */
+  readonly isContact?: true;
+  /** The action only describes the state in which a page has found a real cluster. */
+  readonly isInitial?: true;
 }
 
 export type EventBody = RaftEvent | HostEvent | ClientEvent | ActionEvent;

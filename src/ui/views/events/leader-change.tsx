@@ -30,7 +30,7 @@ export function describeCause(
   const former = outline.leaders.filter(({ fromUs }) => fromUs < lostUs).at(-1)?.node;
   if (former === undefined) return undefined;
   if (leaderlessUs > lostUs) return `${former} started a transfer`;
-  const actions = outline.actions.flatMap(({ atUs, action }) => (atUs === lostUs ? [action] : []));
+  const actions = outline.actions.flatMap(({ atUs, action, isContact }) => (atUs === lostUs && isContact !== true ? [action] : []));
   if (actions.some(({ type }) => type === 'power-failure')) return 'Power failure';
   const last = actions.filter((action) => 'node' in action && action.node === former).at(-1)?.type;
   if (last === 'kill') return `${former} was killed`;
