@@ -194,6 +194,8 @@ export interface RealTime {
   readonly behindUs: number;
   /** Set while the page has no news of the cluster: the time since the last, in microseconds. */
   readonly pictureAgeUs?: number | undefined;
+  /** The page was asleep or had lost all nodes, and may not have tried each of them again yet. */
+  readonly isReconnecting?: boolean;
   readonly nodes: readonly RealNode[];
   /** Committed entries and sent messages per second. */
   readonly rates: { readonly committed: number; readonly messages: number };

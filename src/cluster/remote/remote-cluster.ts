@@ -319,6 +319,7 @@ export class RemoteCluster extends ClusterBase implements AttachedCluster {
         cluster: introduction.cluster,
         behindUs,
         pictureAgeUs: this.#nodes.measurePictureAgeUs(),
+        ...(playing && this.#nodes.isReconnecting && { isReconnecting: true }),
         nodes: this.#nodes.status(),
         rates: this.#rates.rates(shownUs),
         ...(member?.node !== undefined && { member: member.node }),

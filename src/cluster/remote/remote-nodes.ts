@@ -19,7 +19,7 @@ import type { OpenSocket } from '../../attach/page-socket.ts';
 import { describeLostTab, type TabRequest, type TabResult } from '../../attach/tab-requests.ts';
 import type { TokenSource } from '../../attach/token-source.ts';
 import { errorMessage } from '../../base/errors.ts';
-import { AwayWatch } from '../../attach/away-watch.ts';
+import { AwayWatch, SILENCE_LIMIT_MS } from '../../attach/away-watch.ts';
 import { HeldCuts } from './held-cuts.ts';
 import { mapTimes } from '../../attach/event-moments.ts';
 
@@ -34,6 +34,8 @@ const CONNECT_TIMEOUT_MS = 1_500;
 const POLL_MS = 10;
 /** A page that wakes renews its connections within this time. */
 const AFTER_WAKE_US = 3_000_000;
+/** An attempt from before the network returned can hang until the silence limit. A backoff and two handshakes follow. */
+const RECONNECT_US = (SILENCE_LIMIT_MS + 3_000) * 1_000;
 /** A node that has refused a tab with a key may still be connected to its earlier page. */
 const REJOIN_MS = 1_000;
 /** A node answers a ping each second. Without any news for this long, the picture is not live, milliseconds. */
@@ -102,6 +104,8 @@ export class RemoteNodes {
   #memberKey: string | undefined;
   /** When the page itself last slept or stalled. */
   #absence: { readonly fromUs: number; readonly untilUs: number } | undefined;
+  /** When the page last got an answer after it had lost all nodes, microseconds since 1970. */
+  #regainedUs = -Infinity;
   readonly #lastEventUs = new Map<NodeId, number>();
   readonly #initialState = new InitialState();
   readonly #lifeSigns = new LifeSigns();
@@ -186,6 +190,11 @@ export class RemoteNodes {
   /** True while the page renews its connections after a sleep or a stall. */
   get isWaking(): boolean {
     return this.#absence !== undefined && this.#nowUs() - this.#absence.untilUs <= AFTER_WAKE_US;
+  }
+
+  /** True after a sleep or a loss of all nodes, until the page has had the time to try each node again. */
+  get isReconnecting(): boolean {
+    return this.isWaking || (this.#options.nowUs() - this.#regainedUs < RECONNECT_US && !this.#hasLostAll());
   }
 
   isConnected(node: NodeId): boolean {
@@ -395,6 +404,19 @@ export class RemoteNodes {
     return this.world?.machines[node]?.status === 'paused' && this.#mayRun(node);
   }
 
+  /** Returns true if the page has lost its last node, and no answer has been noted since. `returned` has just answered. */
+  #hasLostAll(returned?: NodeConnection): boolean {
+    const all = [...this.#connections.values()];
+    return (
+      all.every((one) => one === returned || !one.isAttached) &&
+      all.some(({ lostUs }) => lostUs !== Infinity && lostUs > this.#regainedUs)
+    );
+  }
+
+  #noteAnswer(returned?: NodeConnection): void {
+    if (this.#hasLostAll(returned)) this.#regainedUs = this.#options.nowUs();
+  }
+
   #handleWake(countedMs: number): void {
     const untilUs = this.#nowUs();
     this.#absence = { fromUs: Math.max(0, untilUs - Math.round(countedMs * 1_000)), untilUs };
@@ -514,6 +536,7 @@ export class RemoteNodes {
       return this.#options.onProblem(`${node} belongs to a new cluster. Reload the page to attach to it.`);
     }
     this.clusterId = clusterId ?? this.clusterId;
+    this.#noteAnswer(connection);
     this.#cluster = cluster;
     this.#hasProof ||= frame.proof !== undefined;
     this.#hasTabs = frame.hasTabs ?? unsupported.others?.['join'] === undefined;
@@ -576,6 +599,7 @@ export class RemoteNodes {
   }
 
   updateProcesses(processes: Frame<'processes'>['processes']): void {
+    this.#noteAnswer();
     for (const { node, status } of processes) {
       const known = this.world?.machines[node]?.status;
       this.#processes.set(node, status);

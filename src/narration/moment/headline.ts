@@ -8,7 +8,7 @@ import { hasBrokenRules, type Situation } from '../../timeline/account/situation
 import { nearestMajority } from '../../timeline/analysis/nearest-majority.ts';
 import { hasLostMembers, obstacleOf, presentConfiguration } from '../../timeline/view/membership.ts';
 import type { View } from '../../timeline/view/view.ts';
-import { type NameNode, namesIn } from '../names/devices.ts';
+import { isReconnecting, type NameNode, namesIn } from '../names/devices.ts';
 import { findCandidates } from '../../timeline/account/elections.ts';
 import { type Narrated, situationOf } from '../narrated.ts';
 import { nameProblem } from './problem-words.ts';
@@ -49,6 +49,7 @@ function describeState(narrated: Narrated): HeadlineText {
   if (presentConfiguration(view).voters.length === 0 && problem?.type !== 'offline') {
     return say(hasLostMembers(view) ? 'No members' : 'Starting');
   }
+  if (isReconnecting(narrated, problem)) return say('Reconnecting', 'This page tries each node again.');
   const name = namesIn(clock.real?.hosted);
   const named = problem && nameProblem(problem, name);
   if (named !== undefined) return say(...named, problem?.type !== 'unseen' && problem?.type !== 'offline');

@@ -35,7 +35,8 @@ export function nameProblem(problem: Problem, name: NameNode): readonly [title: 
     case 'unseen': {
       const { leader, loss } = problem;
       if (leader !== undefined) return [`No news from ${name(leader)}`, 'Other nodes take it for the leader.'];
-      if (loss?.counted !== 'running') {
+      // The tally can include a node that is connected, but has not reported yet.
+      if (loss?.counted !== 'running' || problem.nodes.some((id) => !loss.obstacles.has(id))) {
         return ['Majority unknown', `No news from ${nameNodes(problem.nodes.map(name), 2)}.`];
       }
       return [

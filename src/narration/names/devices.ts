@@ -41,6 +41,15 @@ export function isUnreachable({ view }: Pick<Narrated, 'view'>, id: NodeId): boo
   return view.world.machines[id]?.isUnreachable === true;
 }
 
+/** Returns true if the problem may be only that the page has not tried each node again. That is known only of the present. */
+export function isReconnecting(
+  { clock, shownUs }: Pick<Narrated, 'clock' | 'shownUs'>,
+  problem: Problem | undefined,
+): boolean {
+  const isGap = problem?.type === 'unseen' || problem?.type === 'offline';
+  return isGap && clock.real?.isReconnecting === true && shownUs >= clock.nowUs;
+}
+
 /** `6 s`. Undefined unless the node is unreachable. */
 export function describeSilence(narrated: Narrated, id: NodeId): string | undefined {
   if (!isUnreachable(narrated, id)) return undefined;

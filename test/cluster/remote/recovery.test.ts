@@ -166,6 +166,24 @@ describe('A page', () => {
     expect(clockPhrase(clock, false)).toBe('live, in real time');
   });
 
+  it('is reconnecting for a limited time after it had lost all nodes, and not after it had lost one', async () => {
+    await attach();
+    const states: boolean[] = [];
+    for (const [node, isReachable, forMs] of [
+      [n1, false, 6_000],
+      [n1, true, 2_000],
+      [n1, false, 0],
+      [n2, false, 10_000],
+      [n1, true, 2_000],
+      [n1, true, 7_000],
+    ] as const) {
+      node.isReachable = isReachable;
+      await pass(forMs);
+      states.push(clock.real?.isReconnecting ?? false);
+    }
+    expect(states).toEqual([false, false, false, false, true, false]);
+  });
+
   it('dials again when older nodes refuse a slow handshake', async () => {
     for (const node of [n1, n2]) node.refusals = ['The page did not send hello in time.'];
     await attach();

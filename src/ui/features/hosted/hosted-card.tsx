@@ -1,8 +1,8 @@
-import { TriangleAlert, WifiOff } from 'lucide-react';
+import { TriangleAlert, Wifi, WifiOff } from 'lucide-react';
 import { useStore } from 'zustand';
 import type { HostedStatus } from '../../../cluster/cluster-control.ts';
 import { accountOf } from '../../../timeline/account/account.ts';
-import { describeReturns, findMissingMajority, listAbsences, namesIn } from '../../../narration/names/devices.ts';
+import { describeReturns, findMissingMajority, isReconnecting, listAbsences, namesIn } from '../../../narration/names/devices.ts';
 import { situationOf } from '../../../narration/narrated.ts';
 import { useThrottledSelector } from '../../state/hooks.ts';
 import { GuideCard } from '../../widgets/guide-card.tsx';
@@ -41,7 +41,9 @@ export function Trouble({ hosted }: { readonly hosted: HostedStatus }) {
     );
   }
   const { view } = playground.liveTimeline;
-  const { problem } = accountOf(situationOf({ ...playground, view, shownUs: playground.clock.nowUs }));
+  const present = { ...playground, view, shownUs: playground.clock.nowUs };
+  const { problem } = accountOf(situationOf(present));
+  if (isReconnecting(present, problem)) return <GuideCard icon={Wifi} title="Reconnecting…" role="status" />;
   if (problem?.type === 'offline') {
     return (
       <GuideCard

@@ -11,7 +11,7 @@ export interface Truth {
 }
 
 /** The headlines with which the page says that it does not know. */
-const UNKNOWN = /^(No news from|Majority unknown)/;
+const UNKNOWN = /^(No news from|Majority unknown|Reconnecting)/;
 
 const spell = (ids: readonly NodeId[]): string => [...ids].sort().join(', ');
 const unless = (holds: boolean, difference: string): readonly string[] => (holds ? [] : [difference]);

@@ -68,12 +68,14 @@ describe('the screen of a hosted cluster', () => {
     lost: readonly NodeId[],
     changes: Partial<HostedStatus> = {},
     member?: NodeId,
+    isReconnecting = false,
   ): Promise<void> {
     const { clock, liveTimeline, shownUs } = now();
     const real: RealTime = {
       address: 'ws://192.0.2.1:4101',
       cluster: 'hosted',
       behindUs: 0,
+      isReconnecting,
       nodes: [],
       rates: { committed: 0, messages: 0 },
       unsupported: {},
@@ -128,6 +130,13 @@ describe('the screen of a hosted cluster', () => {
     expect(card).toContain('Blue phone: Its tab is closed or asleep.');
     expect(card).toContain('Start over');
     expect(card).not.toMatch(/revive/i);
+  });
+
+  it('blames no device while the page reconnects', async () => {
+    await showHosted(['n1', 'n2', 'n3', 'n4', 'n5'], {}, undefined, true);
+    await screen.until(() => screen.root.textContent.includes('Reconnecting…') || undefined);
+    expect(headlineOf(now()).title).toBe('Reconnecting');
+    expect(screen.root.textContent).not.toMatch(/Start over|Check its network/);
   });
 
   it('says that this device may be offline if it reaches no machine', async () => {
