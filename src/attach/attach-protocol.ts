@@ -140,6 +140,8 @@ export const nodeFrameSchema = v.variant(
       type: v.literal('events'),
       events: v.pipe(v.array(eventSchema), v.readonly()),
       dropped: v.exactOptional(whole),
+      /** Set once, if the node has joined its cluster after `welcome`. */
+      clusterId,
     }),
     v.object({ type: v.literal('nodes'), nodes }),
     /** The state of the supervised processes. */

@@ -326,6 +326,8 @@ export type ClusterUpdate =
       readonly level: 'info' | 'problem';
       readonly message: string;
       readonly cause?: ClusterNoticeCause;
+      /** The timeline of a real cluster that was replaced. Nothing else keeps it. */
+      readonly formerTimeline?: Timeline;
     };
 
 /**

@@ -36,6 +36,8 @@ const IDLE_AFTER_MS = 500;
 /** State that the nodes of one cluster share. */
 export interface EtcdCluster {
   readonly name: string;
+  /** Tells it from an earlier cluster at the same addresses. The id of etcd does not, because it follows from them. */
+  readonly id?: string;
   readonly config: RunConfig;
   readonly unsupported: UnsupportedCommands;
   readonly ids: MemberIds;
@@ -62,6 +64,7 @@ interface EtcdNodeOptions {
 export class EtcdNode implements AttachableNode {
   readonly id: NodeId;
   readonly cluster: string;
+  readonly clusterId: string | undefined;
   readonly config: RunConfig;
   readonly unsupported: UnsupportedCommands;
   readonly nowUs = monotonicNowUs;
@@ -85,7 +88,7 @@ export class EtcdNode implements AttachableNode {
     { log, database, onReachability }: EtcdNodeOptions,
   ) {
     this.id = id;
-    ({ name: this.cluster, config: this.config, unsupported: this.unsupported } = cluster);
+    ({ name: this.cluster, id: this.clusterId, config: this.config, unsupported: this.unsupported } = cluster);
     this.client = client;
     this.#cluster = cluster;
     this.#log = log;

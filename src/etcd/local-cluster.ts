@@ -46,7 +46,7 @@ const memberSchema = v.object({
   isMember: v.boolean(),
 });
 type SavedMember = v.InferOutput<typeof memberSchema>;
-const clusterSchema = v.object({ token: v.string(), port, members: v.array(memberSchema) });
+const clusterSchema = v.object({ id: v.optional(v.string()), token: v.string(), port, members: v.array(memberSchema) });
 type SavedCluster = v.InferOutput<typeof clusterSchema>;
 
 /** The address for peers: that of the proxy before the member. */
@@ -78,6 +78,7 @@ export interface LocalEtcdOptions {
 /** A cluster of etcd on this machine: its processes, the proxies between them, and a page for each member. */
 export class LocalEtcdCluster implements EtcdCluster {
   readonly name = 'etcd';
+  readonly id: string;
   readonly config: RunConfig;
   readonly unsupported: UnsupportedCommands = { others: { ...impossibleActions, ...unsupportedVerbs(), tls: NO_TLS } };
   readonly writes = new PendingWrites();
@@ -110,7 +111,8 @@ export class LocalEtcdCluster implements EtcdCluster {
 
   private constructor(options: LocalEtcdOptions, saved: SavedCluster) {
     this.#options = options;
-    this.#saved = saved;
+    this.id = saved.id ?? crypto.randomUUID();
+    this.#saved = { ...saved, id: this.id };
     const { electionTimeoutMs: min } = options;
     this.config = {
       ...defaultRun,

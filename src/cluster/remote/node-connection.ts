@@ -152,6 +152,11 @@ export class NodeConnection {
     this.#dialler.hurry();
   }
 
+  /** Ends this attempt, and dials again later. `reason` is a clause. */
+  drop(reason: string): void {
+    this.#retry(reason);
+  }
+
   close(): void {
     this.#unsubscribe();
     this.#detach();
@@ -238,7 +243,7 @@ export class NodeConnection {
     this.clock.addSample(sentUs, atUs, this.#options.nowUs());
     const frames = this.#earlyFrames;
     this.#earlyFrames = [];
-    for (const frame of frames) this.#options.onFrame(frame);
+    for (const frame of frames) if (this.#isAttached) this.#options.onFrame(frame);
     this.hasReported = true;
   }
 

@@ -35,9 +35,11 @@ import { formatInvitation } from '../../attach/hosted/invitation.ts';
 import { HostedAttachment, type SeatMemory } from './hosted-attachment.ts';
 import type { HostedLink } from './hosted-link.ts';
 import { commitChange, UncommittedError } from './commit-change.ts';
+import { EventMerge } from './event-merge.ts';
 import { RemoteClerk } from './remote-clerk.ts';
 
 const NO_RUN = 'A real cluster has no run that could be replayed. Save its timeline instead.';
+const REPLACED = 'A new cluster has replaced the one that this page showed';
 /** A node that has just lost its data may have been the leader, so its removal waits this long for another one, milliseconds. */
 const ELECTION_WAIT_MS = 20_000;
 
@@ -65,6 +67,7 @@ interface Attachment {
   readonly introduction: ClusterIntroduction;
   readonly timeline: Timeline;
   readonly view: RemoteView;
+  readonly dispatcher: RemoteActionDispatcher;
   readonly clerk: RemoteClerk;
   readonly load: RemoteLoad;
   readonly member: RemoteMember | undefined;
@@ -76,25 +79,32 @@ interface Attachment {
  * sends them commands. Time passes in the cluster itself, so pause, speed and steps affect only the view.
  */
 export class RemoteCluster extends ClusterBase implements AttachedCluster {
-  protected readonly undoStack = new UndoStack();
+  protected undoStack = new UndoStack();
   protected readonly requestIds = new RequestIds();
   readonly #options: RemoteClusterOptions;
-  readonly #nodes: RemoteNodes;
-  readonly #dispatcher: RemoteActionDispatcher;
-  readonly #rates = new RateMeter();
+  #nodes: RemoteNodes;
+  #rates = new RateMeter();
   #attachment: Attachment | undefined;
-  /** Events that arrived before the timeline existed. */
-  #early: [string, readonly TimelineEvent[]][] = [];
+  /** The connections to a cluster that has replaced this one, until it has introduced itself. */
+  #successor: RemoteNodes | undefined;
+  #replacementCount = 0;
   #stopFrames: () => void = () => undefined;
   #isClosed = false;
   /** A problem for the first listener. */
   #problem: string | undefined;
+  /** The notice of a replacement waits while the page shows a file. */
+  #unreadNotice: ClusterUpdate | undefined;
+  #listenerCount = 0;
 
-  private constructor(options: RemoteClusterOptions) {
+  private constructor(options: RemoteClusterOptions, merge: EventMerge) {
     super();
     this.#options = options;
-    const { address, token, openSocket, nowUs, link } = options;
-    this.#nodes = new RemoteNodes({
+    this.#nodes = this.#connect(options.address, merge);
+  }
+
+  #connect(address: string, merge: EventMerge): RemoteNodes {
+    const { token, openSocket, nowUs, link } = this.#options;
+    return new RemoteNodes({
       address,
       token,
       hosted: link?.introduction,
@@ -102,7 +112,7 @@ export class RemoteCluster extends ClusterBase implements AttachedCluster {
         link?.states.some(({ processes }) => processes.some((process) => process.node === node)) === true,
       openSocket,
       nowUs,
-      onEvents: (stream, events) => this.#takeEvents(stream, events),
+      onEvents: (stream, events) => merge.add(stream, events),
       onReply: (from, { messageId, requestId, outcome, answeredBy }) => {
         const { clerk, load } = this.#attached;
         (load.clerkOf(requestId) ?? clerk).receive(from, messageId, {
@@ -114,18 +124,17 @@ export class RemoteCluster extends ClusterBase implements AttachedCluster {
       },
       onNodesChanged: () => this.#updateClerk(),
       onProblem: (message) => this.notify('problem', message),
-    });
-    this.#dispatcher = new RemoteActionDispatcher(this.#nodes, {
-      hosted: link,
-      member: () => this.#attachment?.member,
+      // A new hosted cluster needs a new invitation.
+      onReplaced: link === undefined ? (at) => void this.#followReplacement(at) : undefined,
     });
   }
 
   /** Attaches to a cluster by any of its nodes. Rejects with a {@link ClusterError} if that fails. */
   static async attach(options: RemoteClusterOptions): Promise<RemoteCluster> {
-    const cluster = new RemoteCluster(options);
+    const merge = new EventMerge();
+    const cluster = new RemoteCluster(options, merge);
     try {
-      cluster.#start(await cluster.#nodes.introduction);
+      cluster.#start(await cluster.#nodes.introduction, merge, options.clientName);
       await cluster.#nodes.waitForConnections();
       await cluster.#restartMember();
       return cluster;
@@ -196,7 +205,13 @@ export class RemoteCluster extends ClusterBase implements AttachedCluster {
     const unsubscribe = super.subscribe(listener);
     if (this.#problem !== undefined) listener({ type: 'notice', level: 'problem', message: this.#problem });
     this.#problem = undefined;
-    return unsubscribe;
+    if (this.#unreadNotice !== undefined) listener(this.#unreadNotice);
+    this.#unreadNotice = undefined;
+    this.#listenerCount += 1;
+    return () => {
+      this.#listenerCount -= 1;
+      unsubscribe();
+    };
   }
 
   async play(): Promise<void> {
@@ -239,6 +254,7 @@ export class RemoteCluster extends ClusterBase implements AttachedCluster {
 
   async dispose(): Promise<void> {
     this.#isClosed = true;
+    this.#successor?.close();
     this.#stopFrames();
     this.#attached.clerk.close();
     this.#attached.load.close();
@@ -264,7 +280,7 @@ export class RemoteCluster extends ClusterBase implements AttachedCluster {
   }
 
   protected async perform(given: Action, undone?: Undoable): Promise<readonly Action[]> {
-    const { view, introduction } = this.#open;
+    const { view, introduction, dispatcher } = this.#open;
     const action = structuredClone(given);
     const latest = this.catchUp();
     const { world } = this;
@@ -275,7 +291,7 @@ export class RemoteCluster extends ClusterBase implements AttachedCluster {
     const inverse = inverseOf(world, action, atUs);
     if (action.type === 'request') this.#submit(action.requestId, action.operation);
     else if (action.type === 'set-load') this.#setLoad(action);
-    else await this.#dispatcher.act(action);
+    else await dispatcher.act(action);
     this.#requireOpen();
     // A real cluster has no run, so positions mean nothing.
     if (inverse.length > 0 && undone === undefined) this.undoStack.push({ atUs, action, inverse, position: 0 });
@@ -331,17 +347,21 @@ export class RemoteCluster extends ClusterBase implements AttachedCluster {
 
   // --- Events and requests -------------------------------------------------------------------------------------------
 
-  #start(introduction: ClusterIntroduction): void {
-    const { nowUs, frames, clientName, members, random, link, seats } = this.#options;
+  #start(introduction: ClusterIntroduction, merge: EventMerge, clientName: string): void {
+    const { nowUs, frames, members, random, link, seats } = this.#options;
     const { config } = introduction;
     const timeline = new Timeline(config);
     const sinceUs = (): number => nowUs() - this.#nodes.startedUs;
     const view = new RemoteView({
       timeline,
+      merge,
       nowUs: sinceUs,
       onShown: (events) => this.#onShown(events),
       onBreak: (breakpoint) => this.notify('info', `Paused: ${describeBreakpoint(breakpoint)}.`),
-      onClosed: () => (this.#isClosed ? CLOSED : undefined),
+      onClosed: () => {
+        if (this.#isClosed) return CLOSED;
+        return this.#attached.timeline === timeline ? undefined : `${REPLACED}.`;
+      },
     });
     const createClerk = (client: ActorId, name: string): RemoteClerk =>
       new RemoteClerk({
@@ -377,13 +397,56 @@ export class RemoteCluster extends ClusterBase implements AttachedCluster {
     };
     const onDataLost = (lost: readonly NodeId[]): void => void this.#replaceLost(lost);
     const hosted = link && new HostedAttachment({ link, nodes: this.#nodes, member, seats, onDataLost, onProblem });
-    this.#attachment = { introduction, timeline, view, clerk, load, member, hosted };
-    for (const [stream, events] of this.#early) view.merge.add(stream, events);
-    this.#early = [];
+    const dispatcher = new RemoteActionDispatcher(this.#nodes, { hosted: link, member: () => member });
+    this.#attachment = { introduction, timeline, view, dispatcher, clerk, load, member, hosted };
     this.#stopFrames = frames(() => {
       view.frame();
       this.emitClock();
     });
+  }
+
+  /** If the new cluster does not answer, the former connections find it again. */
+  async #followReplacement(address: string): Promise<void> {
+    if (this.#successor !== undefined) return;
+    const merge = new EventMerge();
+    const nodes = this.#connect(address, merge);
+    this.#successor = nodes;
+    const introduction = await nodes.introduction.catch(() => undefined);
+    this.#successor = undefined;
+    const isNew = nodes.clusterId !== undefined && nodes.clusterId !== this.#nodes.clusterId;
+    if (introduction === undefined || !isNew || this.#isClosed) return nodes.close();
+    const { breakpoints } = this.#attached.view;
+    const notice = this.#endReplaced();
+    this.#nodes = nodes;
+    this.#replacementCount += 1;
+    // A restored cluster can know the former client, and would take new requests for its retries.
+    this.#start(introduction, merge, `${this.#options.clientName}-${this.#replacementCount}`);
+    this.#attached.view.breakpoints = breakpoints;
+    this.emit(this.started);
+    if (this.#listenerCount === 0) this.#unreadNotice = notice;
+    else this.emit(notice);
+  }
+
+  /** Ends all that belongs to the former cluster, and returns the notice that says so. */
+  #endReplaced(): ClusterUpdate {
+    const { timeline, view, clerk, load, member } = this.#attached;
+    const sentences = [
+      `${REPLACED}, so a new timeline starts.`,
+      clerk.pendingCount > 0 && 'The outcome of your open requests is unknown.',
+      this.world.load !== undefined && 'The load has stopped.',
+      member?.node !== undefined && `${member.node} in this tab has stopped, because it belongs to the old cluster.`,
+    ];
+    view.catchUp();
+    this.#stopFrames();
+    clerk.close();
+    load.close();
+    this.#nodes.close();
+    member?.stop().catch((error: unknown) => this.notify('problem', errorMessage(error)));
+    this.requests.abandon(`${REPLACED}, so the outcome is unknown.`);
+    this.undoStack = new UndoStack();
+    this.#rates = new RateMeter();
+    const message = sentences.filter((sentence) => sentence !== false).join(' ');
+    return { type: 'notice', level: 'problem', message, cause: { type: 'page' }, formerTimeline: timeline };
   }
 
   /** If this page was a member before it was reloaded, starts the same node again. */
@@ -438,14 +501,8 @@ export class RemoteCluster extends ClusterBase implements AttachedCluster {
       view: () => this.catchUp(),
       isMade: ({ voters, joining = [], learners }) =>
         [...voters, ...joining, ...(type === 'add-learner' ? learners : [])].includes(node),
-      request: (from) => this.#dispatcher.act({ type: 'change-membership', from, change: { type, node } }),
+      request: (from) => this.#attached.dispatcher.act({ type: 'change-membership', from, change: { type, node } }),
     });
-  }
-
-  #takeEvents(stream: string, events: readonly TimelineEvent[]): void {
-    if (this.#isClosed) return;
-    if (this.#attachment === undefined) this.#early.push([stream, events]);
-    else this.#attachment.view.merge.add(stream, events);
   }
 
   #onShown(events: readonly TimelineEvent[]): void {

@@ -7,7 +7,14 @@ import type { ActionEvent, EventBody, TimelineEvent } from '../../timeline/event
 import { linksOfKeys } from '../../timeline/run/links.ts';
 import type { RunConfig } from '../../timeline/run/run.ts';
 import { validateAction } from '../../timeline/input/validate-action.ts';
-import { changeWorld, initialWorld, nodeIds, regainsContact, withoutMachine, type World } from '../../timeline/run/world.ts';
+import {
+  changeWorld,
+  initialWorld,
+  nodeIds,
+  regainsContact,
+  withoutMachine,
+  type World,
+} from '../../timeline/run/world.ts';
 import { ClusterError, type RealNode, TokenError } from '../cluster-control.ts';
 import type { NodeAddress, NodeFrame, PageFrame, UnsupportedCommands } from '../../attach/attach-protocol.ts';
 import { MemberEventRelay } from '../../attach/event-feed.ts';
@@ -36,6 +43,8 @@ const POLL_MS = 10;
 const AFTER_WAKE_US = 3_000_000;
 /** An attempt from before the network returned can hang until the silence limit. A backoff and two handshakes follow. */
 const RECONNECT_US = (SILENCE_LIMIT_MS + 3_000) * 1_000;
+/** The nodes of the page's cluster get this time to answer, before a node of another cluster counts as their replacement. */
+const REPLACED_AFTER_US = 2_000_000;
 /** A node that has refused a tab with a key may still be connected to its earlier page. */
 const REJOIN_MS = 1_000;
 /** A node answers a ping each second. Without any news for this long, the picture is not live, milliseconds. */
@@ -59,6 +68,8 @@ export interface RemoteNodesOptions {
   readonly onReply: (from: NodeId, reply: Frame<'reply'>) => void;
   readonly onNodesChanged: () => void;
   readonly onProblem: (message: string) => void;
+  /** Only nodes of another cluster answer, such as at that address. It is called again at each attempt. */
+  readonly onReplaced?: ((address: string) => void) | undefined;
 }
 
 /** The first node's report about its cluster. */
@@ -126,6 +137,11 @@ export class RemoteNodes {
   #cluster: string | undefined;
   /** Tells apart clusters with the same name. Undefined before the cluster is created, and for other programs. */
   clusterId: string | undefined;
+  /** The connections whose node has last named that id. */
+  readonly #ownConnections = new WeakSet<NodeConnection>();
+  readonly #reportedStrays = new WeakSet<NodeConnection>();
+  /** Since when only nodes of another cluster have answered. */
+  #foreignSinceUs: number | undefined;
   /** Whether a node has proved that it knows the token. */
   #hasProof = false;
   /** Whether members of this cluster can be tabs. One may remain from a time when the nodes accepted tabs. */
@@ -486,6 +502,7 @@ export class RemoteNodes {
       case 'welcome':
         return this.#handleWelcome(connection, expected, frame);
       case 'events':
+        if (frame.clusterId !== undefined && !this.#admit(connection, frame.clusterId)) return;
         if (node !== undefined) this.#addEvents(node, frame.events, connection);
         return;
       case 'nodes':
@@ -529,13 +546,8 @@ export class RemoteNodes {
       const message = `The node at ${connection.address} is ${node} of cluster ${cluster}, not ${expected ?? 'a node'} of this one.`;
       return this.#options.onProblem(message);
     }
-    const isNewCluster = clusterId !== undefined && this.clusterId !== undefined && clusterId !== this.clusterId;
-    // The log of this page's node would corrupt the new cluster.
-    if (isNewCluster && this.#member !== undefined) {
-      connection.close();
-      return this.#options.onProblem(`${node} belongs to a new cluster. Reload the page to attach to it.`);
-    }
-    this.clusterId = clusterId ?? this.clusterId;
+    this.#ownConnections.delete(connection);
+    if (clusterId !== undefined && !this.#admit(connection, clusterId)) return;
     this.#noteAnswer(connection);
     this.#cluster = cluster;
     this.#hasProof ||= frame.proof !== undefined;
@@ -548,6 +560,28 @@ export class RemoteNodes {
     this.#resolveIntroduction({ cluster, config, unsupported });
     this.#restoreCuts(node, connection);
     this.#sendJoin(connection);
+  }
+
+  /**
+   * Returns false for a node of another cluster, and drops it. Its events would contradict the timeline, and the log of this page's node
+   * would corrupt its cluster. One such node may only have the wrong folder, so the cluster is replaced only if none of its own answers.
+   */
+  #admit(connection: NodeConnection, clusterId: string): boolean {
+    this.clusterId ??= clusterId;
+    if (clusterId === this.clusterId) this.#ownConnections.add(connection);
+    else connection.drop('it belongs to another cluster');
+    const hasOwn = [connection, ...this.#connections.values()].some(
+      (one) => one.isAttached && this.#ownConnections.has(one),
+    );
+    const nowUs = this.#nowUs();
+    this.#foreignSinceUs = hasOwn ? undefined : (this.#foreignSinceUs ?? nowUs);
+    if (clusterId === this.clusterId) return true;
+    if (hasOwn && !this.#reportedStrays.has(connection)) {
+      this.#reportedStrays.add(connection);
+      this.#options.onProblem(`The node at ${connection.address} belongs to another cluster. Check its data folder.`);
+    }
+    if (nowUs - (this.#foreignSinceUs ?? nowUs) >= REPLACED_AFTER_US) this.#options.onReplaced?.(connection.address);
+    return false;
   }
 
   #sendJoin(connection: NodeConnection): void {

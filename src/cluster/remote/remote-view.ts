@@ -3,7 +3,7 @@ import type { TimelineEvent } from '../../timeline/events/event.ts';
 import type { Timeline } from '../../timeline/timeline.ts';
 import { ClusterError, requireSpeed } from '../cluster-control.ts';
 import { Playhead } from '../run/run-session.ts';
-import { EventMerge } from './event-merge.ts';
+import type { EventMerge } from './event-merge.ts';
 
 /** How far the screen is behind the cluster, so that the events of all nodes have arrived, microseconds. */
 const DELAY_US = 100_000;
@@ -14,6 +14,7 @@ const MAX_STEP_POLLS = 200;
 
 export interface RemoteViewOptions {
   readonly timeline: Timeline;
+  readonly merge: EventMerge;
   /** Microseconds since the page attached. */
   readonly nowUs: () => number;
   readonly onShown: (events: readonly TimelineEvent[]) => void;
@@ -27,7 +28,7 @@ export interface RemoteViewOptions {
  * the {@link EventMerge} until the view reaches their time.
  */
 export class RemoteView {
-  readonly merge = new EventMerge();
+  readonly merge: EventMerge;
   playing = true;
   speed = 1;
   /** The view pauses at these events. */
@@ -39,6 +40,7 @@ export class RemoteView {
 
   constructor(options: RemoteViewOptions) {
     this.#options = options;
+    this.merge = options.merge;
     this.#playhead = new Playhead(options.timeline);
     this.#lastFrameUs = options.nowUs();
   }

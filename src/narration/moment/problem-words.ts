@@ -99,7 +99,11 @@ export function tellProblem(situation: Situation, problem: Problem, givesAdvice:
           areDisksLost ? () => 'restore a backup, or create a new cluster' : remedy,
           `, so ${effect}`,
         ),
-        why: [listObstacles(problem), ...(areDisksLost ? [recovery] : []), ...cite(situation, 'majority', 'commit-majority')],
+        why: [
+          listObstacles(problem),
+          ...(areDisksLost ? [recovery] : []),
+          ...cite(situation, 'majority', 'commit-majority'),
+        ],
       };
     }
     case 'logs-behind': {
@@ -130,7 +134,9 @@ export function tellProblem(situation: Situation, problem: Problem, givesAdvice:
         text: `${capitalize(problem.cause)}.${givesAdvice ? ` ${describeRemedy(problem.remedy)}` : ''}`,
         why: [
           problem.advice + command,
-          ...(problem.type === 'short-lease' ? cite(situation, 'lease', 'lease-lost') : cite(situation, 'election-timeout')),
+          ...(problem.type === 'short-lease'
+            ? cite(situation, 'lease', 'lease-lost')
+            : cite(situation, 'election-timeout')),
         ],
       };
     }
@@ -157,7 +163,10 @@ export function tellProblem(situation: Situation, problem: Problem, givesAdvice:
         why: [UNREACHABLE_MEANING],
       };
     case 'old-messages':
-      return { text: summarizeOldMessages(problem), why: [describeOldMessages(problem), ...cite(situation, 'election-timeout')] };
+      return {
+        text: summarizeOldMessages(problem),
+        why: [describeOldMessages(problem), ...cite(situation, 'election-timeout')],
+      };
     case 'snapshot-loop':
       return { text: summarizeSnapshotLoop(problem), why: [describeSnapshotLoop(problem)] };
   }

@@ -78,6 +78,7 @@ export class AttachedPage {
   #replyCount = 0;
   /** The node addresses that the page knows, as JSON. */
   #sentNodes = '';
+  #sentClusterId: string | undefined;
   /** The node that runs in this page. `isReporting`: the page sends its events to this node, not to another one. */
   #member:
     { readonly id: NodeId; readonly link: OpenedLink; readonly release: () => void; isReporting: boolean } | undefined;
@@ -95,8 +96,7 @@ export class AttachedPage {
     this.#pages = pages;
     this.#admit = admit;
     this.#feed = new EventFeed({
-      send: (events, dropped) =>
-        this.#sendText(`{"type":"events","events":[${events.join()}]${dropped > 0 ? `,"dropped":${dropped}` : ''}}`),
+      send: (events, dropped) => this.#sendBatch(events, dropped),
       reportState: () => this.#reportState(),
       unreadBytes: () => socket.bufferedAmount,
       maxUnreadBytes: () => this.#maxUnreadBytes * FEED_PART,
@@ -212,6 +212,7 @@ export class AttachedPage {
     const nodes = node.peers();
     this.#sentNodes = JSON.stringify(nodes);
     const { cluster, clusterId, id, config, unsupported } = node;
+    this.#sentClusterId = clusterId;
     const proven = proof !== undefined && { proof };
     const hasTabs = node.tabs !== undefined;
     this.#send({ type: 'welcome', cluster, clusterId, node: id, nodes, config, unsupported, hasTabs, ...proven });
@@ -239,6 +240,15 @@ export class AttachedPage {
       this.#reportTimer = undefined;
       if (this.#isReportPending) this.#requestReport();
     }, REPORT_INTERVAL_MS);
+  }
+
+  /** `events` are JSON texts. A page must know of a new cluster before it takes that cluster's first event. */
+  #sendBatch(events: readonly string[], dropped: number): void {
+    const clusterId = this.#sentClusterId === undefined ? this.#node.clusterId : undefined;
+    this.#sentClusterId ??= clusterId;
+    const joined = clusterId === undefined ? '' : `,"clusterId":${JSON.stringify(clusterId)}`;
+    const lost = dropped > 0 ? `,"dropped":${dropped}` : '';
+    this.#sendText(`{"type":"events","events":[${events.join()}]${lost}${joined}}`);
   }
 
   #sendNodes(): void {

@@ -195,7 +195,15 @@ function collectUpdates(store: PlaygroundStore, queue: InputQueue, board: Notice
     },
     take: (update: ClusterUpdate): void => {
       if (update.type === 'notice') {
-        board.notify(update.level, update.message, undefined, update.cause);
+        const { level, message, cause, formerTimeline } = update;
+        const offer = formerTimeline && {
+          label: 'Save old timeline',
+          accept: () =>
+            void loadChunk(import('./save-real-timeline.ts'))
+              .then(({ saveRealTimeline }) => saveRealTimeline(formerTimeline))
+              .catch(board.fail),
+        };
+        board.notify(level, message, offer, cause);
         return;
       }
       next = { ...next, clock: update.clock };

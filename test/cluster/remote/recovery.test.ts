@@ -18,6 +18,7 @@ const sleep = (milliseconds: number): unknown => vi.setSystemTime(Date.now() + m
 
 class FakeNode {
   readonly id: string;
+  clusterId = 'old';
   term = 1;
   aheadUs = 0;
   isReachable = true;
@@ -67,9 +68,18 @@ class FakeNode {
     if (frame.type !== 'hello') return;
     const reason = this.refusals.shift();
     if (reason !== undefined) return this.send({ type: 'rejected', reason });
+    const { socket } = this;
     const nodes = ['n1', 'n2'].map((id) => ({ id, addresses: [`${id}:1`] }));
-    this.send({ type: 'welcome', cluster: 'c', node: this.id, nodes, config: defaultRunConfig, unsupported: {} });
-    this.report();
+    this.send({
+      type: 'welcome',
+      cluster: 'c',
+      clusterId: this.clusterId,
+      node: this.id,
+      nodes,
+      config: defaultRunConfig,
+      unsupported: {},
+    });
+    if (this.socket === socket) this.report();
   }
 }
 
@@ -182,6 +192,19 @@ describe('A page', () => {
       states.push(clock.real?.isReconnecting ?? false);
     }
     expect(states).toEqual([false, false, false, false, true, false]);
+  });
+
+  it('follows a node of another cluster only when no node of its own answers', async () => {
+    await attach();
+    const first = timeline;
+    Object.assign(n2, { clusterId: 'new', term: 9 }).socket?.close();
+    await pass(10_000);
+    expect(timeline === first).toBe(true);
+    expect(timeline.view.world.machines['n2']?.failure).toContain('n2 cannot be reached');
+    expect(shownTerms()).not.toContain(9);
+    n1.isReachable = false;
+    await pass(10_000);
+    expect([timeline === first, timeline.view.nodes['n2']?.term]).toEqual([false, 9]);
   });
 
   it('dials again when older nodes refuse a slow handshake', async () => {

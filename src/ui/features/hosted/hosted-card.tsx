@@ -2,7 +2,13 @@ import { TriangleAlert, Wifi, WifiOff } from 'lucide-react';
 import { useStore } from 'zustand';
 import type { HostedStatus } from '../../../cluster/cluster-control.ts';
 import { accountOf } from '../../../timeline/account/account.ts';
-import { describeReturns, findMissingMajority, isReconnecting, listAbsences, namesIn } from '../../../narration/names/devices.ts';
+import {
+  describeReturns,
+  findMissingMajority,
+  isReconnecting,
+  listAbsences,
+  namesIn,
+} from '../../../narration/names/devices.ts';
 import { situationOf } from '../../../narration/narrated.ts';
 import { useThrottledSelector } from '../../state/hooks.ts';
 import { GuideCard } from '../../widgets/guide-card.tsx';

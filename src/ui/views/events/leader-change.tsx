@@ -30,7 +30,9 @@ export function describeCause(
   const former = outline.leaders.filter(({ fromUs }) => fromUs < lostUs).at(-1)?.node;
   if (former === undefined) return undefined;
   if (leaderlessUs > lostUs) return `${former} started a transfer`;
-  const actions = outline.actions.flatMap(({ atUs, action, isContact }) => (atUs === lostUs && isContact !== true ? [action] : []));
+  const actions = outline.actions.flatMap(({ atUs, action, isContact }) =>
+    atUs === lostUs && isContact !== true ? [action] : [],
+  );
   if (actions.some(({ type }) => type === 'power-failure')) return 'Power failure';
   const last = actions.filter((action) => 'node' in action && action.node === former).at(-1)?.type;
   if (last === 'kill') return `${former} was killed`;
@@ -93,7 +95,7 @@ export function LeaderChangeCost({ timeline, change }: LeaderChangeCostProps) {
         {lostLease && `${lostLease}. `}
         {cause ??
           `A shorter election timeout (here ${countOf(min)} to ${countOf(max)} ms) and faster links and disks shorten this. ` +
-              `Clients also wait up to ${countOf(waitMs)} ms for a node that does not answer.`}
+            `Clients also wait up to ${countOf(waitMs)} ms for a node that does not answer.`}
       </span>
     </>
   );
