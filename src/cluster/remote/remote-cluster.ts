@@ -1,4 +1,3 @@
-import type { Operation } from '../../kv/command.ts';
 import { membersOf, type NodeId } from '../../raft/types.ts';
 import type { Action } from '../../timeline/run/action.ts';
 import type { ActorId, TimelineEvent } from '../../timeline/events/event.ts';
@@ -286,10 +285,12 @@ export class RemoteCluster extends ClusterBase implements AttachedCluster {
     const { world } = this;
     const reason = unsupportedReason(action, introduction.unsupported);
     if (reason !== undefined) throw new ClusterError(reason);
+    // Before the wait, so that a request at the same moment gets the next id.
+    if (action.type === 'request') this.#reserve(action.requestId);
     await requirePossible(world, action, latest);
     const atUs = view.shownUs;
     const inverse = inverseOf(world, action, atUs);
-    if (action.type === 'request') this.#submit(action.requestId, action.operation);
+    if (action.type === 'request') this.#attached.clerk.submit(action.requestId, action.operation);
     else if (action.type === 'set-load') this.#setLoad(action);
     else await dispatcher.act(action);
     this.#requireOpen();
@@ -524,10 +525,9 @@ export class RemoteCluster extends ClusterBase implements AttachedCluster {
     }
   }
 
-  #submit(requestId: string, operation: Operation): void {
+  #reserve(requestId: string): void {
     this.requestIds.requireUnused(requestId);
     this.requestIds.add(requestId);
-    this.#attached.clerk.submit(requestId, operation);
   }
 
   #setLoad(action: Extract<Action, { readonly type: 'set-load' }>): void {
