@@ -6,7 +6,7 @@ import { drawEpisodes } from '../../views/diagram/draw-episodes.ts';
 import { runEpisodesOf } from '../../views/timeline/run-episodes.ts';
 import { EventTables } from '../../views/diagram/event-tables.ts';
 import { layOutLanes } from '../../views/diagram/lanes.ts';
-import { readPalette, scaleOf, Targets } from '../../views/diagram/pen.ts';
+import { foldLanes, readPalette, scaleOf, Targets } from '../../views/diagram/pen.ts';
 import { PlaygroundContext, type PlaygroundContextValue } from '../../state/hooks.ts';
 import { headlineOf } from '../../../narration/moment/headline.ts';
 import { sceneOf } from '../../views/stage/layout.ts';
@@ -19,6 +19,7 @@ import { createPlaygroundStore, type Playground } from '../../state/store.ts';
 import { drawnViewOf } from '../../state/stage-view.ts';
 import { drawWords } from './draw-words.ts';
 import { countFirstVoters } from '../../views/logs/first-voters.ts';
+import { KeyDrawing, layOutKey } from './key-drawing.tsx';
 import { LogsDrawing } from './logs-drawing.tsx';
 import { layOutLogs } from './logs-layout.ts';
 import { framePicture, type Picture } from '../../widgets/picture.ts';
@@ -91,19 +92,26 @@ export async function createDrawer(context: PlaygroundContextValue, theme: Theme
     return network + marks.markup + nodes + drawWords(playground, WIDTH, HEIGHT, ink);
   };
 
-  const drawStretch = (playground: Playground, { fromUs, toUs }: Stretch): string => {
+  const drawStretch = (playground: Playground, { fromUs, toUs }: Stretch): { markup: string; height: number } => {
     const { timeline, cursor, shownUs } = playground;
     const tables = new EventTables(timeline);
     tables.advance(Infinity, () => 0);
-    const lanes = layOutLanes(tables, WIDTH - 24, HEIGHT - 20, { hasEpisodes: true });
+    const plain = layOutLanes(tables, WIDTH - 24, HEIGHT - 20, { hasEpisodes: true });
     const window = { fromUs, toUs, follows: false };
+    const lanes = foldLanes(plain, tables, window, toUs);
     const marks = new SvgContext();
     marks.translate(12, 16);
     const tools = { tables, window, lanes, palette: readPalette(box), targets: new Targets(), isFaint: false };
     const pen = { ...tools, context: marks, endUs: toUs, x: scaleOf(window, lanes) };
     drawDiagram(pen, { shownUs: cursor === undefined ? undefined : shownUs, trace: undefined, found: undefined });
-    drawEpisodes(pen, { ...runEpisodesOf(playground).readAll(playground), openPlace: undefined });
-    return marks.markup;
+    const run = runEpisodesOf(playground);
+    const numbered = run.readAll(playground);
+    const titles = drawEpisodes(pen, { ...numbered, openPlace: undefined }).map(({ episode, number }) => {
+      const isOngoing = episode === numbered.episodes.at(-1) && playground.clock.file === undefined;
+      return { number, title: run.reader.tell(episode, isOngoing).title };
+    });
+    const key = layOutKey(titles.reverse(), WIDTH);
+    return { markup: marks.markup + markupOf(<KeyDrawing layout={key} top={HEIGHT} />), height: HEIGHT + key.height };
   };
 
   return {
@@ -111,7 +119,7 @@ export async function createDrawer(context: PlaygroundContextValue, theme: Theme
       const { view } = playground;
       const frame = { width: WIDTH, height: HEIGHT, caption: describeSource(subject, playground, stretch), ink };
       if (subject === 'ring') return framePicture({ ...frame, markup: drawRing(playground), ground: 'var(--stage)' });
-      if (subject === 'diagram') return framePicture({ ...frame, markup: drawStretch(playground, stretch) });
+      if (subject === 'diagram') return framePicture({ ...frame, ...drawStretch(playground, stretch) });
       const layout = layOutLogs(
         view,
         countFirstVoters(playground),

@@ -15,7 +15,7 @@ import { EventTables } from './event-tables.ts';
 import type { Label } from './labels.ts';
 import type { Mark } from './marks.ts';
 import { type Lanes, layOutLanes, TALL_PX } from './lanes.ts';
-import { forgetWidths, type Palette, readPalette, scaleOf, Targets } from './pen.ts';
+import { foldLanes, forgetWidths, type Palette, type Pen, readPalette, scaleOf, Targets } from './pen.ts';
 import { hasStayedQuiet } from './quiet-run.ts';
 import { followEnd, isPartial, isZoomed, type TimeWindow, type TimeWindowStore } from './time-window.ts';
 import { listenToGestures } from './zoom-gestures.ts';
@@ -94,6 +94,8 @@ export class DiagramCanvas {
   #state: DiagramState | undefined;
   #palette: Palette | undefined;
   #drawn: Drawn | undefined;
+  /** The scale of the last drawing. */
+  #x: Pen['x'] | undefined;
   #labels: readonly Label[] = [];
   #badges: readonly EpisodeBadge[] = [];
   /** When the window last made room for the run. */
@@ -191,8 +193,7 @@ export class DiagramCanvas {
 
   /** The moment at a place, within the window. */
   momentAt(x: number): number {
-    if (this.lanes === undefined) return 0;
-    return Math.round(scaleOf(this.#window.getState(), this.lanes).clamp(true).invert(x));
+    return Math.round(this.#x?.copy().clamp(true).invert(x) ?? 0);
   }
 
   /** The moment at a place of the overview. */
@@ -295,8 +296,12 @@ export class DiagramCanvas {
       hasOnlyNodes: numbered !== undefined,
       hasEpisodes: episodes !== undefined,
     });
-    const lanes = numbered === undefined ? plain : { ...plain, moments: momentsOf(tables.timeline, numbered) };
+    // Diagrams without episodes can share their window, and must then share their scale.
+    const folded = episodes === undefined || isZoomed(window) ? plain : foldLanes(plain, tables, window, endUs);
+    const lanes = numbered === undefined ? folded : { ...plain, moments: momentsOf(tables.timeline, numbered) };
+    const x = scaleOf(window, lanes);
     this.lanes = lanes;
+    this.#x = x;
     setStyle(box, '--lanes-top', `${lanes.top}px`);
     setStyle(box, '--lanes-bottom', `${height - lanes.bottom}px`);
     box.toggleAttribute('data-ahead', isAhead);
@@ -308,7 +313,6 @@ export class DiagramCanvas {
     this.#palette ??= readPalette(canvas, presentingStore.getState());
     const palette = this.#palette;
     const isFaint = trace !== undefined || found !== undefined;
-    const x = scaleOf(window, lanes);
     const pen = { context, tables, window, lanes, palette, targets: this.#targets, endUs, x, isFaint, isAhead };
     this.#labels = drawDiagram(pen, { shownUs: undefined, trace, found, numbered });
     this.#badges = episodes === undefined ? [] : drawEpisodes(pen, episodes);
@@ -318,19 +322,13 @@ export class DiagramCanvas {
 
   /** Moves an element to a moment, or to the border beyond which that moment is. */
   #place(element: HTMLElement, atUs: number, window: TimeWindow): void {
-    const { lanes } = this;
-    const { left = 0, right = 0 } = lanes ?? {};
-    const share =
-      lanes?.moments === undefined
-        ? (atUs - window.fromUs) / (window.toUs - window.fromUs)
-        : (scaleOf(window, lanes)(atUs) - left) / (right - left);
-    const inside = Math.max(0, Math.min(1, share));
-    const x = Math.round(left + inside * (right - left));
-    const place = inside === share ? x : -x;
+    const insideUs = Math.max(window.fromUs, Math.min(window.toUs, atUs));
+    const x = Math.round(this.#x?.(insideUs) ?? 0);
+    const place = insideUs === atUs ? x : -x;
     if (this.#places.get(element) === place) return;
     this.#places.set(element, place);
     element.style.transform = `translateX(${x}px)`;
-    element.toggleAttribute('data-outside', inside !== share);
+    element.toggleAttribute('data-outside', insideUs !== atUs);
   }
 }
 

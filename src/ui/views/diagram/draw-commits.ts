@@ -2,6 +2,7 @@ import type { DrawingContext } from '../../widgets/svg-context.ts';
 import { thicknessOf } from './draw-lanes.ts';
 import { markKinds } from './event-tables.ts';
 import { type Pen, writeWithin } from './pen.ts';
+import { unfoldedPxPerUs } from './quiet-time.ts';
 
 const COLUMN_PX = 8;
 /** A summary shows fewer commits than that as single writes. */
@@ -11,12 +12,13 @@ const MIN_RATED_COMMITS = 40;
 export function drawCommitRate({ context, lanes, palette, tables, window, x }: Pen): void {
   const { stretchUs, counts } = tables.whole.outline.commits;
   const { y, height } = lanes.commits;
-  const stretches = Math.round((((window.toUs - window.fromUs) / (lanes.right - lanes.left)) * COLUMN_PX) / stretchUs);
+  const stretches = Math.round(COLUMN_PX / unfoldedPxPerUs(window, lanes.right - lanes.left, lanes.folds) / stretchUs);
   // Closer than one stretch, the marks on the lanes say more.
   if (stretches < 1) return;
   const columnUs = stretches * stretchUs;
   const first = Math.floor(window.fromUs / columnUs);
-  const sums = Array.from({ length: Math.ceil(window.toUs / columnUs) - first }, (_, place) => {
+  const lastUs = Math.min(window.toUs, counts.length * stretchUs);
+  const sums = Array.from({ length: Math.ceil(lastUs / columnUs) - first }, (_, place) => {
     const start = (first + place) * stretches;
     // The counts end with the last commit, and a trace can go on for years.
     const end = Math.min(start + stretches, counts.length);
@@ -52,7 +54,7 @@ export function drawMarks(pen: Pen): void {
   const first = marks.rowAt('atUs', window.fromUs) - offset;
   const end = marks.rowAt('atUs', window.toUs) - offset;
   const places = new Map(lanes.nodes.map((lane) => [tables.numberOf(lane.actor), lane]));
-  const [fromX = 0, toX = 0] = x.range();
+  const { left: fromX, right: toX } = lanes;
   // Closer than that, the rate of the commits below the lanes says more.
   if ((end - first) * MIN_MARK_PX > (toX - fromX) * lanes.nodes.length) return;
   const hasRoom = (lanes.nodes[0]?.height ?? 0) >= 30;

@@ -4,8 +4,8 @@ import type { ActorId } from '../../../timeline/events/event.ts';
 import { isLoadClient } from '../../../timeline/run/load.ts';
 import type { EventIndex } from '../events/event-index.ts';
 import type { Bar } from './draw-lanes.ts';
-import { LOAD_LANE } from './event-tables.ts';
-import { fillDots, fillHeads, strokeLines } from './draw-messages.ts';
+import { fates, LOAD_LANE } from './event-tables.ts';
+import { endOfLost, fillDots, fillHeads, strokeLines } from './draw-messages.ts';
 import { colorOfTerm, type Pen } from './pen.ts';
 
 /** Finds the places of single events, for marks above all others. */
@@ -40,6 +40,7 @@ export class EventPlaces {
     const y2 = this.#heights.get(actors[messages.get(row, 'to')] ?? '');
     if (x1 === undefined || y1 === undefined || y2 === undefined) return undefined;
     const [sentUs, dueUs] = [messages.get(row, 'sentUs'), messages.get(row, 'dueUs')];
+    if (messages.get(row, 'fate') === fates.lost) return [x1, y1, ...endOfLost(this.#pen, dueUs, y1, y2)];
     const endUs = Math.min(messages.get(row, 'endUs'), this.#pen.endUs);
     const share = messages.get(row, 'received') >= 0 ? 1 : Math.min(1, (endUs - sentUs) / Math.max(1, dueUs - sentUs));
     return [x1, y1, this.#pen.x(endUs), y1 + share * (y2 - y1)];

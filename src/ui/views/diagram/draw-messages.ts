@@ -35,7 +35,15 @@ const MIN_HEADED_PX = 14;
 /** Lines of one style: x1, y1, x2, y2, and so on. */
 type Lines = number[];
 
-/** An arrow for each message, with a cross where it was lost. */
+const CROSS_GAP_PX = 12;
+
+/** A lost message ends just before the lane of its receiver. Anywhere else its cross would seem to belong to another node. */
+export function endOfLost({ lanes, x, endUs }: Pen, dueUs: number, fromY: number, toY: number): [x: number, y: number] {
+  const gapPx = Math.min(CROSS_GAP_PX, (lanes.nodes[0]?.height ?? 0) / 4);
+  return [x(Math.min(dueUs, endUs)), toY - Math.sign(toY - fromY) * gapPx];
+}
+
+/** An arrow for each message, with a cross if it was lost. */
 export function drawMessages(pen: Pen): void {
   const { context, lanes, palette, tables, targets, window, x, endUs, isFaint } = pen;
   const { termHues } = tables.whole.view;
@@ -71,23 +79,25 @@ export function drawMessages(pen: Pen): void {
       const dueUs = columns.dueUs[row] ?? 0;
       const endedUs = Math.min(columns.endUs[row] ?? 0, fate === fates.open ? Math.min(dueUs, endUs) : Infinity);
       const [fromY = NaN, toY = NaN] = [places[from], places[to]];
-      if (endedUs < window.fromUs || Number.isNaN(fromY + toY)) continue;
+      if ((fate === fates.lost ? dueUs : endedUs) < window.fromUs || Number.isNaN(fromY + toY)) continue;
       lastX[pair] = x1;
       const down = Math.sign(toY - fromY);
       const y1 = fromY + down * edge;
-      // A lost message ends where it was lost; one on a cut link goes nowhere, but is drawn a little way to be seen.
+      if (fate === fates.lost) {
+        // A cross is loud, so it waits until the messages that arrive can be seen, too.
+        if ((detail[rank] ?? 0) < 0.5) continue;
+        const cross = endOfLost(pen, dueUs, fromY, toY);
+        targets.add(columns.sent[row] ?? 0, x1, y1, ...cross);
+        lost.push(x1, y1, ...cross);
+        continue;
+      }
+      // A message that has just left is drawn a little way, so that it is seen.
       const share = fate === fates.received ? 1 : Math.max(0.2, (endedUs - sentUs) / Math.max(1, dueUs - sentUs));
       const x2 = x(fate === fates.received ? endedUs : sentUs + share * (dueUs - sentUs));
       const y2 = y1 + share * (toY - down * edge - y1);
-      const isUpright = fate !== fates.lost && x2 - x1 < MIN_FLIGHT_PX;
+      const isUpright = x2 - x1 < MIN_FLIGHT_PX;
       if (isUpright && isReply === 1) continue;
-      // A cross is loud, so it waits until the messages that arrive can be seen, too.
-      if (fate === fates.lost && (detail[rank] ?? 0) < 0.5) continue;
       targets.add(columns.sent[row] ?? 0, x1, y1, x2, y2);
-      if (fate === fates.lost) {
-        lost.push(x1, y1, x2, y2);
-        continue;
-      }
       const hue = hueIndex(columns.term[row] ?? 0, termHues);
       linesOf(lines, (rank * 2 + isReply) * hues + hue).push(x1, y1, x2, y2);
       if (fate === fates.received && !isUpright && Math.abs(toY - fromY) >= MIN_HEADED_PX) {
@@ -113,7 +123,7 @@ export function drawMessages(pen: Pen): void {
     context.fillStyle = palette.terms[style % hues] ?? palette.ink;
     fillHeads(context, group);
   }
-  context.globalAlpha = 0.8 * faint;
+  context.globalAlpha = 0.4 * faint;
   context.strokeStyle = palette.broken;
   context.lineWidth = 1;
   strokeLines(context, lost);

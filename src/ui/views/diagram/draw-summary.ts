@@ -1,4 +1,4 @@
-import { fillDots, linesOf, strokeCrosses, strokeLines } from './draw-messages.ts';
+import { endOfLost, fillDots, linesOf, strokeCrosses, strokeLines } from './draw-messages.ts';
 import { fates, messageRanks, type MessageTable } from './event-tables.ts';
 import { hueIndex, type Pen } from './pen.ts';
 
@@ -47,9 +47,9 @@ function drawRows(pen: Pen, { columns }: MessageTable, first: number, end: numbe
     if (isReply ? !isRoomy || x(dueUs) - x1 < MIN_FLIGHT_PX : fate === fates.lost) continue;
     lastX[from * actors + to] = x1;
     const flown = Math.min(1, (endUs - sentUs) / Math.max(1, dueUs - sentUs));
-    const share = fate === fates.received ? 1 : fate === fates.lost ? 0.5 : flown;
-    const x2 = x(fate === fates.received ? (columns.endUs[row] ?? 0) : sentUs + share * (dueUs - sentUs));
-    const y2 = y1 + share * (toY - y1);
+    const share = fate === fates.received ? 1 : flown;
+    const reachedUs = fate === fates.received ? (columns.endUs[row] ?? 0) : sentUs + share * (dueUs - sentUs);
+    const [x2, y2] = fate === fates.lost ? endOfLost(pen, dueUs, y1, toY) : [x(reachedUs), y1 + share * (toY - y1)];
     targets.add(columns.sent[row] ?? 0, x1, y1, x2, y2);
     const hue = hueIndex(columns.term[row] ?? 0, tables.whole.view.termHues);
     (fate === fates.lost ? lost : linesOf(isReply ? replies : requests, hue)).push(x1, y1, x2, y2);

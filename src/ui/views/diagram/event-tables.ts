@@ -6,6 +6,7 @@ import { isLinkCut, linkKey } from '../../../timeline/run/links.ts';
 import { type OutlineMark, spanAt } from '../../../timeline/view/outline.ts';
 import { isHeartbeat } from '../../../timeline/view/step.ts';
 import type { Timeline } from '../../../timeline/timeline.ts';
+import { QuietTime } from './quiet-time.ts';
 import { Table } from './table.ts';
 import { durationOf } from '../../../base/text.ts';
 
@@ -71,6 +72,7 @@ export class EventTables {
   readonly marks = new Table(['atUs', 'index', 'node', 'kind']);
   /** The writes of clients that are not part of a load. */
   readonly writes: WriteMark[] = [];
+  readonly quietTime = new QuietTime();
   /** Nodes and clients by their number. */
   readonly actors: ActorId[] = [];
   /** The longest time that a message took to arrive. */
@@ -116,6 +118,7 @@ export class EventTables {
       const events = timeline.slice(this.#next, end);
       if (this.#next % SLICE_EVENTS === 0) this.#slices.add({ index: this.#next, atUs: events[0]?.atUs ?? 0 });
       for (const event of events) {
+        this.quietTime.see(event);
         if (event.event.type === 'request-submitted') this.#noteWrite(event, event.event.operation, this.#next);
         if (!this.isSummary || this.#sumUp(event)) this.#take(event, this.#next);
         this.#next += 1;
@@ -158,6 +161,7 @@ export class EventTables {
 
   #skipDropped(): void {
     this.#next = this.timeline.first;
+    this.quietTime.skip();
     for (const { index, action } of this.whole.outline.actions) {
       if (index < this.#next && action.type === 'set-load') this.#isLoaded = action.load !== undefined;
     }

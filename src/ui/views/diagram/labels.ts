@@ -46,8 +46,7 @@ const MAX_LISTED = 12;
  */
 export function placeLabels(pen: Pen): readonly Label[] {
   const { tables, window, lanes, x } = pen;
-  // A lane of the clients shows the writes itself.
-  const marks = marksIn(tables, window, lanes.clients.length === 0);
+  const marks = marksIn(tables, window);
   const placeOf = (position: number): number => x(marks[position]?.atUs ?? Infinity);
   const labels: Label[] = [];
   let [first, end] = [0, 1];

@@ -1,6 +1,7 @@
 import type { ActorId } from '../../../timeline/events/event.ts';
 import { numberOf } from '../../../timeline/run/world.ts';
 import { type EventTables, LOAD_LANE } from './event-tables.ts';
+import type { Fold } from './quiet-time.ts';
 
 /** A horizontal row of the diagram; `y` is its middle. */
 interface Lane {
@@ -32,6 +33,8 @@ export interface Lanes {
   readonly commits: Lane;
   /** If set, the time between two of these moments gets room by its logarithm, unless the diagram is zoomed. */
   readonly moments?: readonly number[];
+  /** They belong to one window. */
+  readonly folds?: readonly Fold[];
 }
 
 /** From this height on a diagram shows every message, also when it is not zoomed in. */

@@ -23,10 +23,10 @@ export function isBroken(mark: Mark): boolean {
 }
 
 /** All marks of the window, in the order of their events. */
-export function marksIn(tables: EventTables, window: TimeWindow, hasWrites: boolean): readonly Mark[] {
+export function marksIn(tables: EventTables, window: TimeWindow): readonly Mark[] {
   const { violations, actions } = tables.whole.outline;
   const found = violations.filter(({ atUs }) => atUs >= window.fromUs && atUs <= window.toUs);
-  const marks = [...found, ...within(actions, window), ...(hasWrites ? within(tables.writes, window) : [])];
+  const marks = [...found, ...within(actions, window), ...within(tables.writes, window)];
   return marks.sort((one, other) => one.atUs - other.atUs || one.index - other.index);
 }
 

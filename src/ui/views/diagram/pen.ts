@@ -3,6 +3,7 @@ import { hueOf, TERM_HUES, type TermHues } from '../../../timeline/view/term-hue
 import type { DrawingContext } from '../../widgets/svg-context.ts';
 import type { EventTables } from './event-tables.ts';
 import type { Lanes } from './lanes.ts';
+import { unfoldedPxPerUs } from './quiet-time.ts';
 import { isPartial, type TimeWindow } from './time-window.ts';
 
 /** The colours of the page for a canvas, which knows no CSS variables. */
@@ -68,9 +69,10 @@ export interface Pen {
 /** A stretch of this share of the window gets one unit of room, and each doubling one more. */
 const STRETCH_SHARE = 1 / 200;
 
-export function scaleOf(window: TimeWindow, { left, right, moments }: Lanes): ScaleLinear<number, number> {
+export function scaleOf(window: TimeWindow, lanes: Lanes): ScaleLinear<number, number> {
+  const { left, right, moments } = lanes;
   const { fromUs, toUs } = window;
-  if (moments === undefined || isPartial(window)) return scaleLinear([fromUs, toUs], [left, right]);
+  if (moments === undefined || isPartial(window)) return foldedScaleOf(window, lanes);
   const domain = [...new Set([fromUs, ...moments.filter((atUs) => atUs < toUs), toUs])];
   let sum = 0;
   const rooms = domain.map(
@@ -80,6 +82,26 @@ export function scaleOf(window: TimeWindow, { left, right, moments }: Lanes): Sc
     domain,
     rooms.map((room) => left + (room / sum) * (right - left)),
   );
+}
+
+function foldedScaleOf(window: TimeWindow, { left, right, folds = [] }: Lanes): ScaleLinear<number, number> {
+  if (folds.length === 0) return scaleLinear([window.fromUs, window.toUs], [left, right]);
+  const pxPerUs = unfoldedPxPerUs(window, right - left, folds);
+  const places = new Map([[window.fromUs, left]]);
+  let [lastUs, lastX] = [window.fromUs, left];
+  for (const { fromUs, toUs, widthPx } of folds) {
+    const fromX = lastX + (fromUs - lastUs) * pxPerUs;
+    [lastUs, lastX] = [toUs, fromX + widthPx];
+    places.set(fromUs, fromX).set(toUs, lastX);
+  }
+  places.set(window.toUs, right);
+  return scaleLinear([...places.keys()], [...places.values()]);
+}
+
+/** Returns the lanes with the quiet time of that window folded. */
+export function foldLanes(lanes: Lanes, tables: EventTables, window: TimeWindow, endUs: number): Lanes {
+  const seenUs = tables.isComplete && tables.timeline === tables.whole ? endUs : 0;
+  return { ...lanes, folds: tables.quietTime.fold(window, lanes.right - lanes.left, seenUs) };
 }
 
 export function colorOfTerm({ palette, tables }: Pen, term: number): string {

@@ -18,7 +18,7 @@ export const MIN_WINDOW_US = 10;
 /** The part of a window after the end of the run, so that what happens there does not stick to the border. */
 const MARGIN = 0.015;
 /** The free part of a window that has just made room for the run. The picture stands still until the run has filled it. */
-const AHEAD = 0.2;
+export const AHEAD = 0.2;
 
 /** The length of the window when a run starts. */
 const FIRST_WINDOW_US = 1_000_000;

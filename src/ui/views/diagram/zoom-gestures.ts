@@ -1,11 +1,13 @@
 import { select } from 'd3-selection';
 import { type D3ZoomEvent, zoom, zoomIdentity } from 'd3-zoom';
 import type { Lanes } from './lanes.ts';
+import { unfoldedPxPerUs } from './quiet-time.ts';
 import { isPartial, isZoomed, limitWindow, panWindow, type TimeWindowStore } from './time-window.ts';
 
 interface Zoomable {
   readonly lanes: Lanes | undefined;
   readonly endUs: number;
+  momentAt(x: number): number;
 }
 
 /** True if a drag from that height moves the window. Every other drag moves the playhead. */
@@ -22,6 +24,17 @@ export function listenToGestures(canvas: HTMLCanvasElement, window: TimeWindowSt
     const { left = 0, right = 1 } = diagram.lanes ?? {};
     const factor = ((right - left) / (toUs - fromUs)) * 1e6;
     selection.property('__zoom', zoomIdentity.translate(left - (fromUs / 1e6) * factor, 0).scale(factor));
+  };
+  // A zoomed diagram has no folds. So zooming in starts from the scale between them, at the moment under the pointer.
+  const startGesture = (event: MouseEvent | TouchEvent): void => {
+    keepTransform();
+    const { left = 0, right = 1, folds = [] } = diagram.lanes ?? {};
+    const shown = window.getState();
+    if (folds.length === 0 || isZoomed(shown) || (event instanceof WheelEvent && event.deltaY >= 0)) return;
+    const { clientX } = 'touches' in event ? (event.touches[0] ?? { clientX: 0 }) : event;
+    const x = clientX - canvas.getBoundingClientRect().left;
+    const pxPerUs = unfoldedPxPerUs(shown, right - left, folds);
+    selection.property('__zoom', zoomIdentity.translate(x - diagram.momentAt(x) * pxPerUs, 0).scale(pxPerUs * 1e6));
   };
   const isGesture = (event: MouseEvent | TouchEvent): boolean => {
     // A wheel that cannot zoom out any further scrolls the page.
@@ -52,14 +65,14 @@ export function listenToGestures(canvas: HTMLCanvasElement, window: TimeWindowSt
   };
   // Before the behavior, which starts from this transform. The width can have changed since the last gesture.
   const starts = ['wheel', 'mousedown', 'touchstart', 'dblclick'] as const;
-  for (const type of starts) canvas.addEventListener(type, keepTransform, { capture: true, passive: true });
+  for (const type of starts) canvas.addEventListener(type, startGesture, { capture: true, passive: true });
   selection.call(behavior);
   const unsubscribe = window.subscribe(keepTransform);
   canvas.addEventListener('wheel', pan, { passive: false });
   return () => {
     selection.on('.zoom', null);
     unsubscribe();
-    for (const type of starts) canvas.removeEventListener(type, keepTransform, { capture: true });
+    for (const type of starts) canvas.removeEventListener(type, startGesture, { capture: true });
     canvas.removeEventListener('wheel', pan);
   };
 }

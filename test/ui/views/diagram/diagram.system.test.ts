@@ -10,7 +10,7 @@ import { EventTables, fates, type MessageTable } from '../../../../src/ui/views/
 import { drawDiagram } from '../../../../src/ui/views/diagram/draw.ts';
 import { summarizeWindow } from '../../../../src/ui/views/diagram/describe-window.ts';
 import { layOutLanes } from '../../../../src/ui/views/diagram/lanes.ts';
-import { type Palette, scaleOf, Targets } from '../../../../src/ui/views/diagram/pen.ts';
+import { foldLanes, type Palette, scaleOf, Targets } from '../../../../src/ui/views/diagram/pen.ts';
 import {
   defaultWindow,
   followEnd,
@@ -166,19 +166,21 @@ interface DrawOptions {
   readonly width?: number;
   readonly height?: number;
   readonly isSummary?: boolean;
+  readonly isFolded?: boolean;
 }
 
 /** Draws the events up to `untilUs` without a screen. Returns the texts, and where the marks are. */
 function draw(
   events: readonly TimelineEvent[],
   untilUs: number,
-  { width = 1_000, isSummary = false, height = isSummary ? 150 : 600 }: DrawOptions = {},
+  { width = 1_000, isSummary = false, isFolded = false, height = isSummary ? 150 : 600 }: DrawOptions = {},
 ) {
   const timeline = new Timeline(defaultRunConfig);
   timeline.append(events);
   const tables = readAll(timeline, isSummary ? 'summary' : 'all');
-  const lanes = layOutLanes(tables, width, height);
   const window = wholeRun(untilUs);
+  const plain = layOutLanes(tables, width, height);
+  const lanes = isFolded ? foldLanes(plain, tables, window, untilUs) : plain;
   const written: Written[] = [];
   const methods: Record<string | symbol, unknown> = {
     measureText: (text: string) => ({ width: LETTER_PX * text.length }),
@@ -346,6 +348,43 @@ describe('Marks that are close together', () => {
         expect(own, `seed ${seed}`).toEqual(expect.arrayContaining(covered));
       }
     }
+  });
+});
+
+describe('A run with a long wait', () => {
+  const simulator = new Simulator({ seed: 5, config: defaultRunConfig });
+  simulator.advance(500_000);
+  simulator.act({ type: 'kill', node: 'n3' });
+  simulator.act({ type: 'request', client: 'c1', requestId: 'r1', operation: { type: 'set', key: 'x', value: '5' } });
+  simulator.advance(8_000_000);
+  const operation = { type: 'set', key: 'x', value: '6', node: 'n3' } as const;
+  simulator.act({ type: 'request', client: 'c1', requestId: 'r2', operation });
+  simulator.advance(8_100_000);
+  const events = simulator.takeEvents();
+
+  it.each([390, 1_000])('gives most of %i pixels to its events, at one scale', (width) => {
+    const { x, ticks } = draw(events, 8_100_000, { width, isSummary: true, isFolded: true });
+    expect(x(7_800_000) - x(1_200_000)).toBeLessThan(width / 4);
+    expect(x(8_100_000) - x(8_000_000)).toBeCloseTo(x(100_000) - x(0));
+    expect(ticks.filter(({ text }) => text.endsWith('folded'))).toHaveLength(1);
+    expectApart(ticks);
+  });
+
+  it('folds the wait while it lasts', () => {
+    const before = events.filter(({ atUs }) => atUs < 7_000_000);
+    expect(draw(before, 7_000_000, { isFolded: true }).x(1_200_000)).toBeGreaterThan(750);
+  });
+
+  it('names its writes above the lane of the client', () => {
+    expect(draw(events, 8_100_000).labels.map(({ text }) => text)).toEqual(['Kill n3', '+ x=5', 'x=6']);
+  });
+
+  it('has the cross of a lost request at its receiver', () => {
+    const sent = events.findIndex(({ atUs, actor, event }) => atUs >= 8_000_000 && actor === 'c1' && event.type === 'message-sent');
+    const event = events[sent]?.event;
+    if (event?.type !== 'message-sent') throw new Error('The client sent nothing.');
+    const { lanes, find } = draw(events, 8_100_000, { width: 3_000 });
+    expect(find(event.dueUs, (lanes.nodes[2]?.y ?? 0) - 12, 1)).toBe(sent);
   });
 });
 
