@@ -1,18 +1,71 @@
 import { csvCellOf } from '../../base/csv-cell.ts';
+import type { ActorId, AnyMessage, EventBody } from '../events/event.ts';
 import { describeRow, type Excerpt, type Row } from './excerpt.ts';
 
-const HEADER = ['index', 'time_us', 'actor', 'kind', 'type', 'text'];
+/** Programs can read columns by their position, so a new one goes to the end. */
+const HEADER = ['index', 'time_us', 'actor', 'kind', 'type', 'text', 'term', 'peer', 'log_index'];
 
 /** A table with a row per event (RFC 4180). */
-export function* writeCsv(_: Excerpt, pieces: Iterable<readonly Row[]>): Generator<string, void, void> {
+export function* writeCsv({ knowsRoles }: Excerpt, pieces: Iterable<readonly Row[]>): Generator<string, void, void> {
   yield `${HEADER.join(',')}\r\n`;
   for (const rows of pieces) {
-    yield rows.map((row) => (row.isExported ? lineOf(row) : '')).join('');
+    yield rows.map((row) => (row.isExported ? lineOf(row, knowsRoles) : '')).join('');
   }
 }
 
-function lineOf(row: Row): string {
-  const { index, event } = row;
+function lineOf(row: Row, knowsTerms: boolean): string {
+  const { atUs, actor, event } = row.event;
   const { text, kind } = describeRow(row);
-  return `${[index, event.atUs, event.actor, kind, event.event.type, text].map(csvCellOf).join(',')}\r\n`;
+  const term = knowsTerms ? row.after.nodes[actor]?.term : undefined;
+  const cells = [row.index, atUs, actor, kind, event.type, text, term ?? '', peerOf(event) ?? '', logIndexOf(row) ?? ''];
+  return `${cells.map(csvCellOf).join(',')}\r\n`;
+}
+
+/** The other node or client that the event names. */
+function peerOf(event: EventBody): ActorId | undefined {
+  if (event.type === 'commit-advanced') return undefined;
+  if (event.type === 'action') return 'node' in event.action ? event.action.node : undefined;
+  if ('to' in event) return event.to;
+  if ('from' in event) return event.from;
+  if ('peer' in event) return event.peer;
+  if ('candidate' in event) return event.candidate;
+  if ('leader' in event) return event.leader;
+  if ('by' in event) return event.by;
+  return 'node' in event ? event.node : undefined;
+}
+
+/** The index of the entry that the event is about. Of several it is the last, but of deleted ones the first. */
+function logIndexOf({ event: { event }, before }: Row): number | undefined {
+  switch (event.type) {
+    case 'message-sent':
+      return logIndexIn(event.message);
+    case 'message-received':
+      return logIndexIn(before.messages.get(event.messageId)?.message);
+    case 'entries-appended':
+      return event.entries.at(-1)?.index;
+    case 'entries-truncated':
+      return event.fromIndex;
+    case 'append-accepted':
+    case 'progress-changed':
+      return event.matchIndex;
+    case 'append-refused':
+      return event.prevLogIndex;
+    case 'durable':
+      return event.durableIndex;
+    case 'commit-advanced':
+      return event.commitIndex;
+    case 'applied':
+      return event.entry.index;
+    case 'request-ended':
+      return event.outcome.type === 'committed' ? event.outcome.index : undefined;
+    default:
+      return 'index' in event ? event.index : undefined;
+  }
+}
+
+function logIndexIn(message: AnyMessage | undefined): number | undefined {
+  if (message?.type === 'append-entries') return message.entries.at(-1)?.index;
+  if (message?.type === 'append-entries-reply') return message.success ? message.matchIndex : message.prevLogIndex;
+  if (message?.type === 'client-reply') return 'index' in message.outcome ? message.outcome.index : undefined;
+  return message !== undefined && 'lastIndex' in message ? message.lastIndex : undefined;
 }
