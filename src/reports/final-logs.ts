@@ -29,7 +29,7 @@ export interface LogCell {
   readonly isCommitted: boolean;
 }
 
-export const MAX_LOG_COLUMNS = 5;
+const MAX_LOG_COLUMNS = 5;
 const MAX_CELL_LENGTH = 40;
 
 /** Undefined if all logs are empty. */

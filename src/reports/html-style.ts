@@ -1,5 +1,4 @@
 import { tableStyle } from '../timeline/export/html-style.ts';
-import { MAX_LOG_COLUMNS } from './final-logs.ts';
 
 /** The style of the tables of events, and on top of it that of the summary, the diagram and the episodes. */
 export const reportStyle = `${tableStyle}
@@ -49,8 +48,9 @@ details[open] { grid-area: 4 / 1 / auto / -1; }
 pre.events { margin: 0; contain-intrinsic-size: auto 20000px; font: 12px/20px ui-monospace, monospace; white-space: pre-wrap; overflow-wrap: anywhere; }
 @supports selector(::details-content) { details { display: contents; } summary { grid-area: 3 / 1; align-self: start; } details::details-content { grid-area: 4 / 1 / auto / -1; min-width: 0; } }
 summary { width: fit-content; padding-block: 4px; color: var(--ink-soft); cursor: pointer; }
-.logs { display: grid; grid-area: 1 / 2 / 4; gap: 3px; align-content: start; width: 400px; font-size: 14px; }
-.logs > div { display: grid; grid-template-columns: 72px repeat(${MAX_LOG_COLUMNS}, minmax(0, 1fr)); gap: 4px; align-items: center; }
+.logs { display: grid; grid-area: 1 / 2 / 4; grid-template-columns: 72px repeat(var(--columns), minmax(44px, max-content)); gap: 3px 4px; align-content: start; align-items: center; min-width: 400px; max-width: min(560px, 55vw); font-size: 14px; }
+.logs > div { display: contents; }
+.logs > div > :first-child { grid-column: 1; }
 .logs .index, .logs .behind { color: var(--ink-soft); font-size: 12px; line-height: 16px; text-align: center; }
 .logs .behind { grid-column: 2 / -1; text-align: left; }
 .logs .node { font-weight: 600; line-height: 30px; white-space: nowrap; }
@@ -71,15 +71,14 @@ footer p { margin: 0 0 4px; }
   dl { grid-template-columns: 68px 1fr; font-size: 14px; line-height: 20px; }
   figure { padding-left: 28px; }
   article { display: block; }
-  .logs { width: auto; margin: 8px 0; }
-  .logs > div { grid-template-columns: 64px repeat(${MAX_LOG_COLUMNS}, minmax(0, 1fr)); }
+  .logs { min-width: 0; max-width: none; margin: 8px 0; }
 }
 @page { margin: 14mm; }
 @media print {
   body { padding: 0; font-size: 14px; line-height: 20px; }
   article { gap: 0 16px; }
   article:not(:has(details[open])) { break-inside: avoid; }
-  .logs { width: 330px; }
+  .logs { min-width: 330px; }
   .events { content-visibility: visible; }
 }
 `;

@@ -71,9 +71,9 @@ function writeHead({ about, title, facts, caveat }: Report, { link }: Excerpt): 
 function openEpisode(episode: ToldEpisode, number: number, excerpt: Excerpt): string {
   const { title, time, sentences, events } = episode;
   const fold = events > 0 ? `<details><summary>${pluralize(events, 'event')}</summary>\n` : '';
+  const story = sentences.length === 0 ? '' : `<p>${escapeHtml(sentences.join(' '))}</p>\n`;
   return `<article><h2><span class="number">${number}</span> ${escapeHtml(title)} <small>${time}</small></h2>
-<p>${escapeHtml(sentences.join(' '))}</p>
-${drawLogs(episode, excerpt)}${fold}`;
+${story}${drawLogs(episode, excerpt)}${fold}`;
 }
 
 function drawLogs({ after }: ToldEpisode, excerpt: Excerpt): string {
@@ -82,7 +82,7 @@ function drawLogs({ after }: ToldEpisode, excerpt: Excerpt): string {
   const { indexes, rows } = logs;
   const heads = indexes.map((index) => `<span class="index">${index}</span>`).join('');
   const lines = rows.map((row) => `<div>${drawLog(row, indexes, excerpt.termHues)}</div>`);
-  return `<div class="logs" role="group" aria-label="Logs at the end"><div><span></span>${heads}</div>${lines.join('')}</div>\n`;
+  return `<div class="logs" role="group" aria-label="Logs at the end" style="--columns: ${indexes.length}"><div><span></span>${heads}</div>${lines.join('')}</div>\n`;
 }
 
 const CROWN =

@@ -94,7 +94,8 @@ function writeHead({ title, about, caveat, facts }: Report, { link }: Excerpt): 
 }
 
 function writeEpisode({ title, time, sentences, after }: ToldEpisode, number: number, excerpt: Excerpt): string {
-  const story = `## ${number}. ${escapeMarkdown(title)}\n\n_${time}._ ${escapeMarkdown(sentences.join(' '))}\n\n`;
+  const text = [`_${time}._`, ...sentences.map(escapeMarkdown)].join(' ');
+  const story = `## ${number}. ${escapeMarkdown(title)}\n\n${text}\n\n`;
   const logs = findFinalLogs(after, excerpt);
   if (logs === undefined) return story;
   const { indexes, rows } = logs;
