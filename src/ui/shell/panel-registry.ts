@@ -67,14 +67,13 @@ const loadPanel: Panel = {
 
 const eventsPanel: Panel = {
   id: 'timeline',
-  title: 'Events',
+  title: 'Timeline',
   question: 'What happened, and why?',
   Content: lazyPart('The events', async () => (await import('../views/events/events-panel.tsx')).EventsPanel),
 };
 
 const timelinePanel: Panel = {
   ...eventsPanel,
-  title: 'Timeline',
   Content: lazyPart('The timeline', async () => (await import('../views/timeline/timeline-panel.tsx')).TimelinePanel),
   request: 'timeline',
 };

@@ -13,7 +13,7 @@ export const frameParts: readonly FramePart[] = [
   { id: 'client', title: 'Write box' },
   { id: 'logs', title: 'Logs' },
   { id: 'state', title: 'Data' },
-  { id: 'timeline', title: 'Events' },
+  { id: 'timeline', title: 'Timeline' },
   { id: 'changes', title: 'Changes' },
   { id: 'invariants', title: 'Checks' },
   { id: 'diagram', title: 'Diagram' },

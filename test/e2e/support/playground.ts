@@ -183,10 +183,11 @@ export async function saveShared(dialog: Locator): Promise<Buffer> {
 /** Saves the events in that format with the dialog, and returns the file. */
 export async function saveExport(page: Page, format: FormatName): Promise<string> {
   const dialog = await openShare(page, 'Event timeline');
-  const { subject, encoding = 'Text' } = formatOf(format);
+  const { subject, encoding = 'Text', hasOneNode = false } = formatOf(format);
   const choice = dialog.getByRole('radio', { name: `${subject} ${encoding}` });
   await dialog.getByRole('radio').first().waitFor();
   if ((await choice.count()) === 0) await dialog.getByRole('button', { name: /^More/ }).click();
+  if (hasOneNode) await dialog.getByRole('button', { name: 'Files of one node' }).click();
   await choice.click();
   return (await saveShared(dialog)).toString();
 }

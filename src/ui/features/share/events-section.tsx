@@ -11,6 +11,7 @@ import {
   formatOf,
 } from '../../../reports/formats.ts';
 import { TOO_LONG } from '../../state/runs/copy-link.ts';
+import { Button } from '../../widgets/button.tsx';
 import { download } from '../../widgets/download.ts';
 import { EventFilter } from './event-filter.tsx';
 import { SectionForm, type SectionProps } from './section.tsx';
@@ -20,6 +21,8 @@ import { useLink } from './use-link.ts';
 
 /** A person reads the first two, and Whitewater opens the third again. The others need another tool. */
 const mainFormats: readonly FormatName[] = ['html', 'markdown', 'ndjson'];
+const allFormats = [...new Set([...mainFormats, ...clusterFormatNames])];
+const nodeFormats = formatNames.filter((name) => !allFormats.includes(name));
 
 /** Exports chosen events of the timeline, for people or for other tools. */
 export function EventsSection({ playground }: SectionProps) {
@@ -30,8 +33,7 @@ export function EventsSection({ playground }: SectionProps) {
   const linked = useLink(playground);
   const { events, bytes, start, pieces, remark, problem } = useExport(playground, options, linked);
   const { nodes } = playground.view.world;
-  const offered = hasNodeFiles(provenanceOf(playground.clock)) ? formatNames : clusterFormatNames;
-  const allFormats = [...new Set([...mainFormats, ...offered])];
+  const offered = hasOneNode ? nodeFormats : showsAll ? allFormats : mainFormats;
   const name = `whitewater-${playground.seed}${hasOneNode ? `-${filter.node ?? nodes[0]}` : ''}.${extension}`;
   const size = `${describeSize(format, events, bytes)}${pieces === undefined ? ' so far…' : '.'}`;
   const warning = events > slowFrom ? ' The tool can take very long to open that many. Choose a shorter time.' : '';
@@ -62,7 +64,7 @@ export function EventsSection({ playground }: SectionProps) {
         value={format}
         onValueChange={(next) => choose(next as FormatName)}
       >
-        {(showsAll ? allFormats : mainFormats).map((one) => (
+        {offered.map((one) => (
           <FormatChoice key={one} format={one} />
         ))}
         {!showsAll && (
@@ -71,7 +73,10 @@ export function EventsSection({ playground }: SectionProps) {
           </button>
         )}
       </RadioGroup.Root>
-      <p className="note">{hint}</p>
+      <p className="note">{hint}{' '}
+{showsAll && hasNodeFiles(provenanceOf(playground.clock)) && (
+<Button look="link" onClick={() => choose(hasOneNode ? 'html' : 'logs')}>{hasOneNode ? 'Files of the cluster' : 'Files of one node'}</Button>
+)}</p>
       {format === 'html' ? (
         <div className="share-preview page-preview" inert>
           <iframe title="Start of the file" sandbox="" srcDoc={start} />
