@@ -11,6 +11,8 @@ import { listFacts } from '../facts/fact.ts';
 /** The first screen of a report: what failed, for how long, and whether a write was lost. */
 export interface Summary {
   readonly title: string;
+  /** The title with its verdict first, for a place that can cut off its end. */
+  readonly verdictFirstTitle: string;
   readonly facts: readonly SummaryFact[];
 }
 
@@ -26,7 +28,7 @@ export function summarize(chronicle: Chronicle, fates: WriteFates, excerpt: Exce
   const named = excerpt.nodes.filter((id) => excerpt.provenance.deviceNames?.[id] !== undefined);
   const contact = tellContact(chronicle, excerpt);
   return {
-    title: titleOf(chronicle, fates, excerpt, isBroken),
+    ...titlesOf(chronicle, fates, excerpt, isBroken),
     facts: [
       ...(named.length === 0
         ? []
@@ -45,14 +47,21 @@ export function laterOutages({ outages }: Chronicle): readonly Stretch[] {
   return outages.filter(({ isFirstWait }) => isFirstWait !== true);
 }
 
-function titleOf(chronicle: Chronicle, fates: WriteFates, excerpt: Excerpt, isBroken: boolean): string {
-  if (excerpt.provenance.examFailure !== undefined) return 'The program broke a rule of Raft';
+function titlesOf(chronicle: Chronicle, fates: WriteFates, excerpt: Excerpt, isBroken: boolean): Omit<Summary, 'facts'> {
+  if (excerpt.provenance.examFailure !== undefined) {
+    const title = 'The program broke a rule of Raft';
+    return { title, verdictFirstTitle: title };
+  }
   const faults = nameFaults(chronicle);
   const result = nameResult(fates, excerpt, isBroken);
-  const clauses = [
-    ...(faults.length > 0 ? faults : [nameCalm(chronicle, excerpt)]),
-    ...(result === undefined ? [] : [result]),
-  ];
+  const story = faults.length > 0 ? faults : [nameCalm(chronicle, excerpt)];
+  return {
+    title: joinClauses(result === undefined ? story : [...story, result]),
+    verdictFirstTitle: result === undefined ? joinClauses(story) : `${capitalize(result)}. ${joinClauses(story)}.`,
+  };
+}
+
+function joinClauses([...clauses]: readonly string[]): string {
   const last = clauses.pop() ?? '';
   return capitalize(clauses.length === 0 ? last : `${clauses.join(', ')}, and ${last}`);
 }

@@ -16,7 +16,7 @@ export async function findReportTitle({
 }: Pick<Playground, 'liveTimeline' | 'seed' | 'clock'>): Promise<string> {
   const checked = await finishInSlices(checkTimeline(liveTimeline, clock));
   const context = { seed, provenance: provenanceOf(clock), untilUs: clock.nowUs, checked };
-  return (await finishInSlices(createReport(excerptOf(liveTimeline, {}, context)))).title;
+  return (await finishInSlices(createReport(excerptOf(liveTimeline, {}, context)))).verdictFirstTitle;
 }
 
 async function finishInSlices<Result>(steps: Generator<unknown, Result, void>): Promise<Result> {
