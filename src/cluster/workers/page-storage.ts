@@ -1,9 +1,8 @@
-import { expose } from 'comlink';
-import { PageDisks, type UsePageDisks } from '../../../workers/page-disks.ts';
 import { SLOW_STORAGE_MS, type StorageDelay, type StorageIsDelayed } from '../../../workers/slow-storage.ts';
 import { canUseIndexedDb } from '../browser/indexed-db-check.ts';
-import { ClusterError } from '../cluster-control.ts';
+import { ClusterError, loadChunk } from '../cluster-control.ts';
 import { deleteDatabase, type SlotKind, takeSlot } from './node-database.ts';
+import type { SharedDisks } from './shared-disks.ts';
 
 const BLOCKED = 'This browser blocks storage, so a reload loses your cluster and your saved runs.';
 
@@ -20,7 +19,7 @@ interface Waiting {
 export class PageStorage {
   /** Resolves to the reason why the page stores nothing, if it does not. */
   #decided: Promise<string | undefined> | undefined;
-  #disks: PageDisks | undefined;
+  #disks: SharedDisks | undefined;
   #isProblemTaken = false;
   /** Weak, so that a closed cluster is freed. */
   #clusters: readonly WeakRef<Waiting>[] = [];
@@ -53,10 +52,7 @@ export class PageStorage {
       this.#toldMs = performance.now();
       for (const cluster of this.#clusters) cluster.deref()?.reportDelay(delays[data.storageDelay]);
     });
-    if (this.#disks === undefined) return;
-    const { port1, port2 } = new MessageChannel();
-    expose(this.#disks, port1);
-    worker.postMessage({ pageDisks: port2 } satisfies UsePageDisks, [port2]);
+    this.#disks?.connect(worker);
   }
 
   async deleteDatabase(name: string): Promise<void> {
@@ -71,7 +67,9 @@ export class PageStorage {
       (error: unknown) =>
         error instanceof ClusterError ? `A reload loses this cluster, because ${error.message}` : BLOCKED,
     );
-    if (problem !== undefined) this.#disks = new PageDisks();
+    if (problem === undefined) return undefined;
+    const chunk = await loadChunk(import('./shared-disks.ts'));
+    this.#disks = new chunk.SharedDisks();
     return problem;
   }
 }

@@ -1,6 +1,6 @@
 import type { Report, StartOptions } from '../../../workers/protocol.ts';
 import type { NodeId } from '../../raft/types.ts';
-import { openDatabase } from './node-database.ts';
+import { openDatabase } from './database-access.ts';
 import { NodeWorkerHandle } from './node-worker-handle.ts';
 import { errorMessage } from '../../base/errors.ts';
 import { actorRank } from '../../host/simulated/actor.ts';

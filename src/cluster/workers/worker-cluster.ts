@@ -1,4 +1,3 @@
-import type { Recovered } from '../../host/ports.ts';
 import type { NodeId } from '../../raft/types.ts';
 import { newClusterConfig, type Run } from '../../timeline/run/run.ts';
 import { initialWorld, nodesOfRun } from '../../timeline/run/world.ts';
@@ -6,15 +5,16 @@ import { createRandomId } from '../browser/random-id.ts';
 import { type ClusterControl, loadChunk } from '../cluster-control.ts';
 import { playFrames } from '../run/clock.ts';
 import { EngineCluster } from '../run/engine-cluster.ts';
-import type { FastForward, RestoredRun, SubstituteRun } from '../run/engine.ts';
+import type { Engine, FastForward, RestoredRun, SubstituteRun } from '../run/engine.ts';
 import type { SavedRun } from '../run/journal.ts';
 import type { ActionLog } from '../run/action-log.ts';
 import type { Replay, RunSession } from '../run/run-session.ts';
 import { BrowserJournal } from './browser-journal.ts';
+import { DeferredEngine } from './deferred-engine.ts';
 import type { FastForwardOptions } from './fast-forward.ts';
-import { claimCluster, copyName, databaseName, readDatabase } from './node-database.ts';
+import { claimCluster, copyName, databaseName } from './node-database.ts';
 import { PageStorage } from './page-storage.ts';
-import { type Resume, type SimulatedStart, WorkerEngine } from './worker-engine.ts';
+import type { Resume, SimulatedStart } from './worker-engine.ts';
 import { shouldFastForward } from './jump-costs.ts';
 
 /** With this seed the first election needs one candidate and little time, and so does the one after its leader dies. */
@@ -32,6 +32,8 @@ const MIN_STAND_IN_US = 5_000_000;
 const MAX_STAND_IN_NODES = 9;
 
 const storage = new PageStorage();
+
+const loadEngine = () => loadChunk(import('./engine-chunk.ts'));
 
 /**
  * Restores the cluster that this page had, or creates one. Each node has a web worker and an IndexedDB database. `opened` is the run of a
@@ -51,7 +53,10 @@ export function createWorkerCluster(opened?: Run | 'last'): ClusterControl {
     prepare: () => storage.takeProblem(),
     createEngine: (seed, config, name) => {
       claimCluster(name);
-      return new WorkerEngine({ seed, config, cluster: name, createWorker });
+      return new DeferredEngine(initialWorld(config), async () => {
+const { WorkerEngine } = await loadEngine();
+return new WorkerEngine({ seed, config, cluster: name, createWorker });
+});
     },
     fastForward,
     simulate,
@@ -91,7 +96,7 @@ async function fastForward(
   if (!shouldFastForward(session, untilUs)) return undefined;
   // If the simulator cannot be loaded, the nodes compute the jump themselves.
   const chunk = await import('./fast-forward.ts').catch(() => undefined);
-  return chunk?.WorkerFastForward.start(session, fastForwardOptions(session.actionLog), onProgress);
+  return chunk?.WorkerFastForward.start(session, await fastForwardOptions(session.actionLog), onProgress);
 }
 
 async function simulate(actionLog: ActionLog, replay: Replay, untilUs: number): Promise<FastForward | undefined> {
@@ -100,11 +105,12 @@ async function simulate(actionLog: ActionLog, replay: Replay, untilUs: number): 
   const isWorthIt = untilUs >= MIN_STAND_IN_US && config.nodes <= MAX_STAND_IN_NODES;
   if (!isWorthIt && !shouldFastForward(start, untilUs)) return undefined;
   const chunk = await import('./fast-forward.ts').catch(() => undefined);
-  return chunk?.WorkerFastForward.create({ seed, config }, fastForwardOptions(actionLog));
+  return chunk?.WorkerFastForward.create({ seed, config }, await fastForwardOptions(actionLog));
 }
 
-function fastForwardOptions({ seed, config }: ActionLog): FastForwardOptions {
-  const createEngine = (cluster: string, simulated: SimulatedStart): WorkerEngine =>
+async function fastForwardOptions({ seed, config }: ActionLog): Promise<FastForwardOptions> {
+  const { WorkerEngine } = await loadEngine();
+  const createEngine = (cluster: string, simulated: SimulatedStart): Engine =>
     new WorkerEngine({ seed, config, cluster, createWorker, simulated });
   return { createWorker, createEngine, claimCluster };
 }
@@ -113,15 +119,10 @@ async function restore(saved: SavedRun, onProgress: (share: number) => void): Pr
   const { cluster, run } = saved;
   const { seed, config } = run;
   claimCluster(cluster);
-  const databases = new Map<NodeId, Recovered>();
-  await Promise.all(
-    (saved.hasNoDatabases === true ? [] : nodesOfRun(run)).map(async (node) => {
-      const content = await readDatabase(node, cluster, createWorker);
-      if (content !== undefined) databases.set(node, content);
-    }),
-  );
+  const { readDatabases, WorkerEngine } = await loadEngine();
+  const databases = await readDatabases(saved.hasNoDatabases === true ? [] : nodesOfRun(run), cluster, createWorker);
   const { restoreFromDatabases } = await loadChunk(import('../run/restore.ts'));
-  const createEngine = (resume: Resume): WorkerEngine =>
+  const createEngine = (resume: Resume): Engine =>
     new WorkerEngine({ seed, config, cluster, createWorker, resume });
   return restoreFromDatabases(saved, databases, createEngine, onProgress);
 }

@@ -11,7 +11,7 @@ import { changeWorld, initialWorld, smallestLatencyUs, withKnownNodes, type Worl
 import { linkKey } from '../../timeline/run/links.ts';
 import { loadChunk } from '../cluster-control.ts';
 import type { Engine, Progress } from '../run/engine.ts';
-import { isDiskAction, performOnDatabase, readLastWrite } from './node-database.ts';
+import { isDiskAction, performOnDatabase, readLastWrite } from './database-access.ts';
 import type { NodeWorkerHandle } from './node-worker-handle.ts';
 import { askWorkers, type StartedNode, startNodes } from './start-nodes.ts';
 import { errorMessage } from '../../base/errors.ts';
