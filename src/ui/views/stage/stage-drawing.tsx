@@ -5,7 +5,7 @@ import { lazyPart } from '../../state/lazy-part.tsx';
 import { cutOff } from './cut-off.ts';
 import { CutPreview } from './cut-preview.tsx';
 import { type Scene, splitAlong, targetAt } from './geometry.ts';
-import { useMotion } from './motion.ts';
+import type { FindMarks } from './motion-layer.ts';
 import { NetworkLayer } from './network-layer.tsx';
 import { NodeLayer } from './node-layer.tsx';
 import type { MenuRequest } from './stage-menu.tsx';
@@ -14,6 +14,7 @@ import { focusNode, useNodeKeys } from './use-node-keys.ts';
 import { enlarge } from './layout.ts';
 import { useEmphasis } from '../../state/emphasis.ts';
 
+const MotionLayer = lazyPart('The messages', async () => (await import('./motion-layer.ts')).MotionLayer);
 const Moments = lazyPart('The waves', async () => (await import('./moments.tsx')).Moments);
 const StageTooltip = lazyPart('The tooltip', async () => (await import('./stage-tooltip.tsx')).StageTooltip);
 const NodeToolbar = lazyPart('The toolbar', async () => (await import('./node-toolbar.tsx')).NodeToolbar);
@@ -47,7 +48,8 @@ export function StageDrawing({ scene, zoom, mode, map }: StageDrawingProps) {
   const canvas = useRef<HTMLCanvasElement>(null);
   const actions = useActions();
   const store = usePlaygroundStore();
-  const marks = useMotion(scene, canvas, zoom);
+  const marksRef = useRef<FindMarks>(null);
+  const marks: FindMarks = () => marksRef.current?.() ?? [];
   const [tabStop, setTabStop] = useState<NodeId>('n1');
   const { menu, setMenu, openMenu } = useMenu();
   const cutting = usePlayground((playground) => playground.cutting);
@@ -136,6 +138,7 @@ export function StageDrawing({ scene, zoom, mode, map }: StageDrawingProps) {
         {map?.routes}
         <Moments scene={scene} />
         <canvas ref={canvas} className="messages" aria-hidden="true" />
+        <MotionLayer scene={scene} canvas={canvas} zoom={zoom} marksRef={marksRef} />
         <NodeLayer
           hasClients={hasClients && map === undefined}
           scene={scene}
