@@ -39,7 +39,18 @@ const fileGroups: Rolldown.CodeSplittingGroup[] = [
   // The other icons would be forty tiny files.
   { name: 'icons', test: /lucide-react/, includeDependenciesRecursively: false },
   // Every visit of Play loads these modules and their imports just after the stage. Apart they are over a hundred requests.
-  { name: 'engine', test: matchModules('engine-chunk', 'shared-disks', 'motion-layer', 'slowdown', 'cluster-status', 'client-host', 'timing-warnings') },
+  {
+    name: 'engine',
+    test: matchModules(
+      'engine-chunk',
+      'shared-disks',
+      'motion-layer',
+      'slowdown',
+      'cluster-status',
+      'client-host',
+      'timing-warnings',
+    ),
+  },
   { name: 'stage', test: matchModules('stage-words', 'cut-controls', 'stage/moments') },
   {
     name: 'panels',

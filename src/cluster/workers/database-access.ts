@@ -34,7 +34,11 @@ export function readLastWrite(
 }
 
 /** The contents of the disks of nodes that are down, without those that cannot be read. */
-export async function readDatabases(nodes: readonly NodeId[], cluster: string, createWorker: (id: NodeId) => Worker): Promise<Map<NodeId, Recovered>> {
+export async function readDatabases(
+  nodes: readonly NodeId[],
+  cluster: string,
+  createWorker: (id: NodeId) => Worker,
+): Promise<Map<NodeId, Recovered>> {
   const databases = new Map<NodeId, Recovered>();
   await Promise.all(
     nodes.map(async (node) => {
@@ -106,4 +110,3 @@ export async function performOnDatabase(
     handle.terminate();
   }
 }
-

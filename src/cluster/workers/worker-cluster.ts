@@ -54,9 +54,9 @@ export function createWorkerCluster(opened?: Run | 'last'): ClusterControl {
     createEngine: (seed, config, name) => {
       claimCluster(name);
       return new DeferredEngine(initialWorld(config), async () => {
-const { WorkerEngine } = await loadEngine();
-return new WorkerEngine({ seed, config, cluster: name, createWorker });
-});
+        const { WorkerEngine } = await loadEngine();
+        return new WorkerEngine({ seed, config, cluster: name, createWorker });
+      });
     },
     fastForward,
     simulate,
@@ -122,7 +122,6 @@ async function restore(saved: SavedRun, onProgress: (share: number) => void): Pr
   const { readDatabases, WorkerEngine } = await loadEngine();
   const databases = await readDatabases(saved.hasNoDatabases === true ? [] : nodesOfRun(run), cluster, createWorker);
   const { restoreFromDatabases } = await loadChunk(import('../run/restore.ts'));
-  const createEngine = (resume: Resume): Engine =>
-    new WorkerEngine({ seed, config, cluster, createWorker, resume });
+  const createEngine = (resume: Resume): Engine => new WorkerEngine({ seed, config, cluster, createWorker, resume });
   return restoreFromDatabases(saved, databases, createEngine, onProgress);
 }

@@ -4,7 +4,15 @@ import type { Excerpt } from '../../timeline/export/excerpt.ts';
 import { hasAllRequests } from '../../timeline/export/provenance.ts';
 import { type ActionWords, commandOf, wordsOf } from './action-titles.ts';
 import { type Chronicle, lengthOf, type NotedRequest, type Stop, type Stretch } from './chronicle.ts';
-import { listNodes, momentOf, nameLeaderless, nameQuorum, nameRequest, stopsWrites, timesOf } from '../names/report-names.ts';
+import {
+  listNodes,
+  momentOf,
+  nameLeaderless,
+  nameQuorum,
+  nameRequest,
+  stopsWrites,
+  timesOf,
+} from '../names/report-names.ts';
 import { resolveUnanswered, type WriteFates } from './write-fates.ts';
 import { listFacts } from '../facts/fact.ts';
 
@@ -47,7 +55,12 @@ export function laterOutages({ outages }: Chronicle): readonly Stretch[] {
   return outages.filter(({ isFirstWait }) => isFirstWait !== true);
 }
 
-function titlesOf(chronicle: Chronicle, fates: WriteFates, excerpt: Excerpt, isBroken: boolean): Omit<Summary, 'facts'> {
+function titlesOf(
+  chronicle: Chronicle,
+  fates: WriteFates,
+  excerpt: Excerpt,
+  isBroken: boolean,
+): Omit<Summary, 'facts'> {
   if (excerpt.provenance.examFailure !== undefined) {
     const title = 'The program broke a rule of Raft';
     return { title, verdictFirstTitle: title };
@@ -261,7 +274,11 @@ function tellOutages(chronicle: Chronicle, excerpt: Excerpt): string {
   return `${subject} ${once}${tellStretches(later, toUs)}.${longest}${open}`;
 }
 
-function tellWrites({ kept, lost, unproven, refused, unanswered }: WriteFates, chronicle: Chronicle, excerpt: Excerpt): string {
+function tellWrites(
+  { kept, lost, unproven, refused, unanswered }: WriteFates,
+  chronicle: Chronicle,
+  excerpt: Excerpt,
+): string {
   const { provenance } = excerpt;
   const { committed, overwritten } = resolveUnanswered(unanswered, chronicle);
   const acknowledged = kept.length + lost.length + unproven.length;
@@ -276,7 +293,8 @@ function tellWrites({ kept, lost, unproven, refused, unanswered }: WriteFates, c
     kept.length > 0 && `${name(kept)} ${was(kept)} acknowledged, and the cluster still has ${them(kept)}.`,
     unproven.length > 0 &&
       `${name(unproven)} ${was(unproven)} acknowledged. Whether the cluster keeps ${them(unproven)} is unknown.`,
-    unanswered.length > 0 && `${name(unanswered)} ${was(unanswered)} not acknowledged, so the client cannot know the outcome.`,
+    unanswered.length > 0 &&
+      `${name(unanswered)} ${was(unanswered)} not acknowledged, so the client cannot know the outcome.`,
     committed.length > 0 && `In fact ${name(committed)} ${was(committed)} committed.`,
     overwritten.length > 0 && `In fact ${name(overwritten)} ${was(overwritten)} overwritten.`,
     refused.length > 0 && `${name(refused)} changed nothing, and the client was told so.`,

@@ -17,7 +17,17 @@ function lineOf(row: Row, knowsTerms: boolean): string {
   const { atUs, actor, event } = row.event;
   const { text, kind } = describeRow(row);
   const term = knowsTerms ? row.after.nodes[actor]?.term : undefined;
-  const cells = [row.index, atUs, actor, kind, event.type, text, term ?? '', peerOf(event) ?? '', logIndexOf(row) ?? ''];
+  const cells = [
+    row.index,
+    atUs,
+    actor,
+    kind,
+    event.type,
+    text,
+    term ?? '',
+    peerOf(event) ?? '',
+    logIndexOf(row) ?? '',
+  ];
   return `${cells.map(csvCellOf).join(',')}\r\n`;
 }
 

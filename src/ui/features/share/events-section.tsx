@@ -3,13 +3,7 @@ import { RadioGroup } from 'radix-ui';
 import { type MouseEvent, useState } from 'react';
 import { provenanceOf } from '../../../check/run-checker.ts';
 import { hasNodeFiles } from '../../../timeline/export/node-files.ts';
-import {
-  clusterFormatNames,
-  describeSize,
-  type FormatName,
-  formatNames,
-  formatOf,
-} from '../../../reports/formats.ts';
+import { clusterFormatNames, describeSize, type FormatName, formatNames, formatOf } from '../../../reports/formats.ts';
 import { TOO_LONG } from '../../state/runs/copy-link.ts';
 import { Button } from '../../widgets/button.tsx';
 import { download } from '../../widgets/download.ts';
@@ -73,10 +67,14 @@ export function EventsSection({ playground }: SectionProps) {
           </button>
         )}
       </RadioGroup.Root>
-      <p className="note">{hint}{' '}
-{showsAll && hasNodeFiles(provenanceOf(playground.clock)) && (
-<Button look="link" onClick={() => choose(hasOneNode ? 'html' : 'logs')}>{hasOneNode ? 'Files of the cluster' : 'Files of one node'}</Button>
-)}</p>
+      <p className="note">
+        {hint}{' '}
+        {showsAll && hasNodeFiles(provenanceOf(playground.clock)) && (
+          <Button look="link" onClick={() => choose(hasOneNode ? 'html' : 'logs')}>
+            {hasOneNode ? 'Files of the cluster' : 'Files of one node'}
+          </Button>
+        )}
+      </p>
       {format === 'html' ? (
         <div className="share-preview page-preview" inert>
           <iframe title="Start of the file" sandbox="" srcDoc={start} />

@@ -380,7 +380,9 @@ describe('A run with a long wait', () => {
   });
 
   it('has the cross of a lost request at its receiver', () => {
-    const sent = events.findIndex(({ atUs, actor, event }) => atUs >= 8_000_000 && actor === 'c1' && event.type === 'message-sent');
+    const sent = events.findIndex(
+      ({ atUs, actor, event }) => atUs >= 8_000_000 && actor === 'c1' && event.type === 'message-sent',
+    );
     const event = events[sent]?.event;
     if (event?.type !== 'message-sent') throw new Error('The client sent nothing.');
     const { lanes, find } = draw(events, 8_100_000, { width: 3_000 });
