@@ -47,7 +47,7 @@ const fileGroups: Rolldown.CodeSplittingGroup[] = [
       'motion-layer',
       'slowdown',
       'cluster-status',
-      'client-host',
+
       'timing-warnings',
     ),
   },

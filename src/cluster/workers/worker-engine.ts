@@ -1,5 +1,5 @@
 import { emptyReport, endReport, type Grant, type Report } from '../../../workers/protocol.ts';
-import type { ClientHost } from '../../host/simulated/client-host.ts';
+import { ClientHost } from '../../host/simulated/client-host.ts';
 import type { OutboxPorts } from '../../host/simulated/outbox.ts';
 import type { Envelope } from '../../host/ports.ts';
 import type { NodeId } from '../../raft/types.ts';
@@ -9,7 +9,6 @@ import { loadClients } from '../../timeline/run/load.ts';
 import type { RunConfig } from '../../timeline/run/run.ts';
 import { changeWorld, initialWorld, smallestLatencyUs, withKnownNodes, type World } from '../../timeline/run/world.ts';
 import { linkKey } from '../../timeline/run/links.ts';
-import { loadChunk } from '../cluster-control.ts';
 import type { Engine, Progress } from '../run/engine.ts';
 import { isDiskAction, performOnDatabase, readLastWrite } from './database-access.ts';
 import type { NodeWorkerHandle } from './node-worker-handle.ts';
@@ -58,9 +57,6 @@ interface NodeReport {
   readonly report: Report;
 }
 
-/** The first screen has no requests, so it does not need the code of the clients. */
-const importClientHost = () => import('../../host/simulated/client-host.ts');
-
 /**
  * Runs each node in its own worker, and the clients in the page.
  *
@@ -81,8 +77,6 @@ export class WorkerEngine implements Engine {
   /** Workers of crashed nodes. They end when their peers have received what they sent. */
   readonly #crashed = new Map<NodeId, NodeWorkerHandle>();
   readonly #clients = new Map<ActorId, ClientHost>();
-  /** Undefined until the first action or load, before which a client does nothing. */
-  #clientClass: typeof ClientHost | undefined;
   /** Nodes that have a database. If it is empty, it was lost. */
   readonly #begun: Set<NodeId>;
   #world: World;
@@ -136,7 +130,7 @@ export class WorkerEngine implements Engine {
   }
 
   async start(): Promise<Progress> {
-    if (this.#world.load !== undefined) await this.#prepareClients();
+    if (this.#world.load !== undefined) this.#startClients();
     const up = this.#world.nodes.filter((node) => this.#world.machines[node]?.status !== 'down');
     const failures = new Map<NodeId, string>();
     const open = this.#openSimulated;
@@ -148,8 +142,6 @@ export class WorkerEngine implements Engine {
     for (const [id, { report }] of started) this.#take(id, report, batch);
     this.#addEvents(batch);
     for (const [node, reason] of inOrderOfNodes([...failures])) this.#crash(node, reason, this.#nowUs);
-    // So that the first action does not wait for the network. That action reports a failure.
-    importClientHost().catch(() => undefined);
     return this.#takeProgress();
   }
 
@@ -163,7 +155,7 @@ export class WorkerEngine implements Engine {
   }
 
   async act(action: Action): Promise<Progress> {
-    await this.#prepareClients();
+    this.#startClients();
     await this.#crashFailedWorkers();
     const reason = await this.#performOnDisk(action);
     if (reason !== undefined) await this.#perform(reason);
@@ -369,10 +361,10 @@ export class WorkerEngine implements Engine {
 
   /** Tells all nodes and clients of an action. Nodes answer after they have received what was sent to them. */
   async #broadcast(action: Action, atUs: number): Promise<readonly NodeReport[]> {
-    const clientClass = this.#clientClass ?? (await this.#prepareClients());
-    if (action.type === 'request') this.#startClient(clientClass, action.client);
+    this.#startClients();
+    if (action.type === 'request') this.#startClient(action.client);
     if (action.type === 'set-load') {
-      for (const client of loadClients(action.load)) this.#startClient(clientClass, client);
+      for (const client of loadClients(action.load)) this.#startClient(client);
     }
     // Nodes learn of a request by the client's message.
     const nodes = action.type === 'request' ? [] : [...this.#nodes];
@@ -442,20 +434,16 @@ export class WorkerEngine implements Engine {
     }
   }
 
-  /** Loads the code of the clients once, and starts those that the world has. */
-  async #prepareClients(): Promise<typeof ClientHost> {
-    if (this.#clientClass !== undefined) return this.#clientClass;
-    const clientClass = (await loadChunk(importClientHost())).ClientHost;
-    this.#clientClass = clientClass;
-    for (const client of ['c1', ...loadClients(this.#world.load)]) this.#startClient(clientClass, client);
-    return clientClass;
+  /** Starts the clients that the world has. Before the first action or load a client does nothing. */
+  #startClients(): void {
+    for (const client of ['c1', ...loadClients(this.#world.load)]) this.#startClient(client);
   }
 
-  #startClient(Client: typeof ClientHost, id: ActorId): void {
+  #startClient(id: ActorId): void {
     if (this.#clients.has(id)) return;
     const { config, seed } = this.#options;
     const options = { id, config, seed, world: this.#world, nowUs: this.#nowUs, incarnation: this.#clientIncarnation };
-    this.#clients.set(id, new Client({ ...options, ...this.#clientPorts }));
+    this.#clients.set(id, new ClientHost({ ...options, ...this.#clientPorts }));
   }
 }
 
