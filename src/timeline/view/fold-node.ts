@@ -16,7 +16,8 @@ import {
 } from './view.ts';
 import type { ActorId, HostEvent, NodeStateReport, PeerView } from '../events/event.ts';
 import { foldApplied } from './fold-applied.ts';
-import { colorTerm, leaveTerm, MAX_COLORED_TERMS } from './term-hues.ts';
+import { findTermEnds } from './term-ends.ts';
+import { colorTerm, leaveTerm, MAX_COLORED_TERMS, TERM_HUES } from './term-hues.ts';
 
 /** The events that change only the node that they happen to. */
 export type NodeEvent =
@@ -118,12 +119,25 @@ function noteCommitted(draft: Draft, node: NodeView, last: number): void {
   draft.committed = spans.slice(-MAX_COMMITTED_SPANS);
 }
 
-/** Gives new terms their hues. `left` is the term that the node was in before. */
+/**
+ * Gives new terms their hues. `left` is the term that the node was in before. Failed elections use up terms that leave no entry, so
+ * their hues are reused before those of the terms in a log.
+ */
 function colorTerms(draft: Draft, terms: readonly number[], left: number): void {
-  const { nodes, world } = draft;
-  const live = world.nodes.flatMap((id) => (world.machines[id]?.status === 'down' ? [] : (nodes[id]?.term ?? [])));
   draft.termHues = leaveTerm(draft.termHues, left);
-  for (const term of terms) draft.termHues = colorTerm(draft.termHues, term, live);
+  if (terms.every((term) => term <= 0 || draft.termHues.byTerm.has(term))) return;
+  const nodes = draft.world.nodes.flatMap((id) => draft.nodes[id] ?? []);
+  const live = nodes.flatMap(({ id, term }) => (draft.world.machines[id]?.status === 'down' ? [] : term));
+  const logged = [...new Set(nodes.flatMap(listLoggedTerms))].sort((one, other) => other - one);
+  for (const [place, term] of terms.entries()) {
+    // Terms that arrive together are in no log yet.
+    const before = terms.slice(Math.max(0, place - TERM_HUES), place).reverse();
+    draft.termHues = colorTerm(draft.termHues, term, [...live, left, ...before, ...logged]);
+  }
+}
+
+function listLoggedTerms(node: NodeView): readonly number[] {
+  return [node.base.term, ...findTermEnds(node, TERM_HUES).flatMap((index) => termAt(node, index) ?? [])];
 }
 
 /** For each type of event how it changes its node; undefined if it changes nothing. */

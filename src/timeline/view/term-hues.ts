@@ -30,12 +30,13 @@ export function termColor(term: number, hues: TermHues): string {
 }
 
 /**
- * Gives a term that appears for the first time the hue that is unused for the longest time and that no term of `liveTerms` has.
+ * Gives a term that appears for the first time the hue that is unused for the longest time and that no term of `shownTerms` has.
+ * Those start with the most important one. If they have all hues, the new term shares the hue that comes last among them.
  */
-export function colorTerm(hues: TermHues, term: number, liveTerms: readonly number[]): TermHues {
+export function colorTerm(hues: TermHues, term: number, shownTerms: readonly number[]): TermHues {
   if (term <= 0 || hues.byTerm.has(term)) return hues;
-  const live = new Set(liveTerms.map((one) => hues.byTerm.get(one)));
-  const hue = hues.unused.find((one) => !live.has(one)) ?? hues.unused[0] ?? 0;
+  const taken = new Set(shownTerms.flatMap((one) => hues.byTerm.get(one) ?? []));
+  const hue = hues.unused.find((one) => !taken.has(one)) ?? [...taken].at(-1) ?? 0;
   const byTerm = hues.byTerm.set(term, hue);
   const oldest = byTerm.keySeq().first();
   return {

@@ -57,3 +57,15 @@ it('the hues of the first terms are forgotten when there are too many terms', ()
   expect(hues.byTerm.has(5)).toBe(false);
   expect(hues.byTerm.has(6)).toBe(true);
 });
+
+it('failed elections never take the hue of a term that is in a log', () => {
+  const simulator = new Simulator({ seed: 5, config: defaultRunConfig });
+  simulator.advance(600_000);
+  for (const node of ['n1', 'n2', 'n3', 'n4', 'n5']) simulator.act({ type: 'kill', node });
+  simulator.act({ type: 'revive', node: 'n1' });
+  simulator.advance(6_000_000);
+  const { nodes, termHues } = fold(initialView(defaultRunConfig), simulator.takeEvents());
+  const logged = nodes['n1']?.log.first()?.term ?? 0;
+  expect(termHues.byTerm.size).toBeGreaterThan(16);
+  expect([...termHues.byTerm.filter((hue) => hue === hueOf(logged, termHues)).keys()]).toEqual([logged]);
+});

@@ -1,5 +1,6 @@
 import { entryAt, lastIndexOf, type NodeView, termAt, type View } from '../../../timeline/view/view.ts';
 import { firstWhere } from '../../../timeline/view/outline.ts';
+import { findTermEnds } from '../../../timeline/view/term-ends.ts';
 import type { Entry } from '../../../raft/types.ts';
 import { isCommitted } from './log-details.tsx';
 
@@ -41,7 +42,7 @@ export function findLogPlaces(logs: readonly ShownLog[]): LogPlaces {
     ends,
     overwritten: highestFirst(logs.flatMap(({ struck }) => [...struck.keys()])),
     bases: highestFirst(logs.map(({ base }) => base.index)),
-    termEnds: longestFirst.slice(0, 1).flatMap(findTermEnds),
+    termEnds: longestFirst.slice(0, 1).flatMap((log) => findTermEnds(log, MAX_TERM_ENDS + 1).slice(1)),
   };
 }
 
@@ -94,16 +95,4 @@ function findLastCommitted(log: ShownLog): number {
     return entry === undefined || !isCommitted(entry, commitIndex, committed);
   };
   return bisect(base.index + 1, lastIndexOf(log), isOpen) - 1;
-}
-
-function findTermEnds(log: ShownLog): readonly number[] {
-  const ends: number[] = [];
-  let end = lastIndexOf(log);
-  while (ends.length < MAX_TERM_ENDS) {
-    const term = termAt(log, end);
-    end = bisect(log.base.index + 1, end, (index) => termAt(log, index) === term) - 1;
-    if (end <= log.base.index) break;
-    ends.push(end);
-  }
-  return ends;
 }
