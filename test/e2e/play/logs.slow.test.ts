@@ -30,7 +30,7 @@ describe('The write box and the logs', () => {
     await writeKey(page, 'grade', 'B');
     await playUntil(page, ({ nodes }) => nodes.every(({ store }) => store['grade'] === 'B'), 'all nodes apply it');
     await expect
-      .poll(async () => (await findWholeTexts(page, '.log-grid', '.log-cell')).filter((text) => text !== '1no-op'))
+      .poll(async () => (await findWholeTexts(page, '.log-grid', '.log-cell')).filter((text) => text !== '1'))
       .toEqual(Array.from({ length: 5 }, () => ['1grade=A', '1user:42=Ada', '1grade=B']).flat());
     await expect.poll(() => findWholeTexts(page, '.key-list', 'dt')).toEqual(['grade', 'user:42']);
     await runCommand(page, 'kill leader');

@@ -28,6 +28,10 @@ interface ColumnSizes {
   readonly hasTransfer: boolean;
   /** The widths with which the commands at an index can be drawn, the best one first. */
   readonly measure: (index: number) => readonly number[];
+  /** The same for long commands, which get only the room that nothing else needs. */
+  readonly measureLong: (index: number) => readonly number[];
+  /** True if all logs have only a no-op at an index. It is a square, unless its place matters or a person opens it. */
+  readonly isNoOp: (index: number) => boolean;
 }
 
 /** A fold that shows only its colour, and what a fold that shows its term has more than a square. */
@@ -81,6 +85,7 @@ export function foldLogs(
   const square = (index: number): boolean => exists(index) && sizes.measure(index).length > 0 && single(index, 0);
   const entry = (index: number): boolean => exists(index) && sizes.measure(index).some((px) => single(index, px));
   const whole = (index: number): boolean => exists(index) && single(index, sizes.measure(index)[0] ?? Infinity);
+  const lengthen = (index: number): boolean => sizes.measureLong(index).some((px) => single(index, px));
   const widenSnapshot = (width: number): boolean => wish({ snapshot: { index: bases.at(-1) ?? 0, width } });
   const walk = (grant: (index: number) => boolean, from: number, step: number, most = Infinity): void => {
     let count = 0;
@@ -109,12 +114,14 @@ export function foldLogs(
   // The last entry of a log that has parted is often the write that will be lost.
   for (const index of ends) if (partings.some((parting) => parting < index)) entry(index);
   if (bases.length > 0 && !widenSnapshot(sizes.snapshotPx)) widenSnapshot(sizes.snapshotPx / 2);
-  entry(newest - 1);
+  const recent = Array.from({ length: RECENT_ENTRIES }, (_, back) => newest - 1 - back);
+  entry(recent.find((index) => !sizes.isNoOp(index)) ?? 0);
   walk(square, newest, -1, RECENT_ENTRIES);
   for (const index of termEnds.slice(0, 2)) cut(index);
-  walk((index) => whole(index) || (plan.singles.get(index) ?? 0) > 0, last, -1);
+  walk((index) => (sizes.isNoOp(index) ? square(index) : whole(index) || (plan.singles.get(index) ?? 0) > 0), last, -1);
   for (const index of termEnds) cut(index);
   walk(square, last, -1);
+  for (const [index, width] of plan.singles) if (width > 0) lengthen(index);
   return placeColumns(plan, sizes);
 }
 

@@ -79,7 +79,7 @@ export function layOutLogs(content: LogContent, places: LogPlaces = findLogPlace
 
   const measured = new Map<number, readonly number[]>();
   const measure = (index: number): readonly number[] => {
-    const widths = measured.get(index) ?? measureColumn(content, index).map((px) => plain?.columnPx ?? px);
+    const widths = measured.get(index) ?? measureColumn(content, index, LETTER_LIMITS).map((px) => plain?.columnPx ?? px);
     measured.set(index, widths);
     return widths;
   };
@@ -91,8 +91,15 @@ export function layOutLogs(content: LogContent, places: LogPlaces = findLogPlace
     snapshotPx: Math.ceil(snapshotLetters * SNAPSHOT_LETTER_PX * scale),
     hasTransfer,
     measure,
+    // The columns of a story have one width, and its text can speak of any no-op.
+    measureLong: (index: number) => (plain === undefined ? measureColumn(content, index, LONG_LETTER_LIMITS) : []),
+    isNoOp: (index: number) => plain === undefined && logs.every((log) => hasNoCommandAt(log, index)),
   };
   return { ...frame, columns: foldLogs(places, sizes, content.opening, content.pointed) };
+}
+
+function hasNoCommandAt(log: ShownLog, index: number): boolean {
+  return [entryAt(log, index), log.struck.get(index)].every((entry) => entry === undefined || entry.type === 'no-op');
 }
 
 function spreadEvenly(length: number, { columnPx: width }: PlainLayout): readonly LogColumn[] {
@@ -125,10 +132,12 @@ export function findCells(content: LogContent, log: ShownLog, index: number): re
 }
 
 const LETTER_LIMITS = [MAX_COMMAND_LETTERS, SHORT_LETTERS];
+const LONG_LETTER_LIMITS = [60, 40, 30];
+const ALL_LETTER_LIMITS = [...LONG_LETTER_LIMITS, ...LETTER_LIMITS];
 
 /** The most letters of a command with which the cells fit side by side into a width. */
 export function fitLetters(cells: readonly CellContent[], width: number, scale: number): number {
-  return LETTER_LIMITS.find((letters) => measureCells(cells, letters, scale) <= width) ?? SHORT_LETTERS;
+  return ALL_LETTER_LIMITS.find((letters) => measureCells(cells, letters, scale) <= width) ?? SHORT_LETTERS;
 }
 
 export function measureCells(cells: readonly CellContent[], letters: number, scale: number): number {
@@ -145,10 +154,10 @@ function countLetters({ text, isLabel }: CellContent, most: number): number {
   return isLabel ? text.length : Math.min(most, text.length + (text.match(/[\u2600-\uDBFF]/g)?.length ?? 0));
 }
 
-/** The widths with whole and with short commands. None if only snapshots cover the index. */
-function measureColumn(content: LogContent, index: number): readonly number[] {
+/** The width for each limit on the letters of a command. None if only snapshots cover the index. */
+function measureColumn(content: LogContent, index: number, limits: readonly number[]): readonly number[] {
   const rows = content.logs.map((log) => findCells(content, log, index));
-  return LETTER_LIMITS.map((letters) =>
+  return limits.map((letters) =>
     Math.max(...rows.map((cells) => measureCells(cells, letters, content.scale))),
   ).filter((width) => width > 0);
 }

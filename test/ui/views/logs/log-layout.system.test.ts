@@ -6,7 +6,7 @@ import { drawRun } from '../../../../src/sim/fuzz/draw-run.ts';
 import { playRun } from '../../../../src/sim/simulator.ts';
 import { fold, initialView } from '../../../../src/timeline/view/fold.ts';
 import { lastIndexOf, termAt } from '../../../../src/timeline/view/view.ts';
-import { type LogLayout, layOutLogs } from '../../../../src/ui/views/logs/log-layout.ts';
+import { type LogLayout, layOutLogs, LETTER_PX } from '../../../../src/ui/views/logs/log-layout.ts';
 import type { ShownLog } from '../../../../src/ui/views/logs/log-places.ts';
 import { ShownLogs } from '../../../../src/ui/views/logs/shown-logs.ts';
 import { listSeeds } from '../../../support/scale.ts';
@@ -163,4 +163,20 @@ test('a long command widens only its own column', () => {
 test('logs that differ and then agree again, as with a broken rule, show where they differ', () => {
   const logs = [80, 81].map((first, at) => makeLog(at + 1, 100, 100, (index) => (index < first ? 1 : 2)));
   expect(layOut(logs).columns).toContainEqual(expect.objectContaining({ type: 'entry', from: 80 }));
+});
+
+test('old no-ops leave their room to the writes, unless a person opens them or a story shows them', () => {
+  const written = makeLog(1, 6, 6, () => 1);
+  const log = written.log.map((entry): Entry => ([2, 4].includes(entry.index) ? entry : { type: 'no-op', index: entry.index, term: 1 }));
+  const content = { logs: [{ ...written, log }], width: 390, scale: 1, labels: {} };
+  const worded = [content, { ...content, opening: { index: 1, step: 1 } as const }, { ...content, plainHeight: 200, width: 800 }].map(
+    (one) => layOutLogs(one).columns.flatMap(({ type, to }) => (type === 'entry' ? to : [])),
+  );
+  expect(worded).toEqual([[2, 4, 6], expect.arrayContaining([1, 3]), [1, 2, 3, 4, 5, 6]]);
+});
+
+test('a long command is whole if there is room to spare', () => {
+  const text = 'greeting=Hello there everyone';
+  const { columns } = layOut([makeLog(1, 1, 1, () => 1, () => text)]);
+  expect(columns[0]?.width).toBeGreaterThan(text.length * LETTER_PX);
 });

@@ -19,7 +19,7 @@ describe('the logs', () => {
     const rows = [...root.querySelectorAll('.log-row')];
     expect(rows).toHaveLength(5);
     for (const row of rows) {
-      expect(texts(row.querySelectorAll('.log-cell'))).toEqual(['1no-op', '1x=5']);
+      expect(texts(row.querySelectorAll('.log-cell'))).toEqual(['1', '1x=5']);
       expect(row.querySelectorAll('.uncommitted, .volatile, .gone')).toHaveLength(0);
     }
   });
@@ -190,6 +190,6 @@ describe('the logs', () => {
     await drawn.control.kill(old);
     await drawn.playTo(4_500);
     const cells = drawn.root.querySelectorAll(`[data-node=${leaderIn(drawn)}] .log-cell > :not(.log-term)`);
-    expect(texts(cells)).toEqual(['no-op', 'x=5', 'x=5', 'no-op', 'x=5', 'duplicate']);
+    expect(texts(cells)).toEqual(['x=5', 'x=5', 'x=5', 'duplicate']);
   });
 });
