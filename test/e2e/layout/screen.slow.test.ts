@@ -118,7 +118,7 @@ describe('The screen', () => {
     await written;
     await expect.poll(() => page.locator('.key-row').innerText()).toContain('<img');
     expect(await page.locator('img, #root script').count()).toBe(0);
-    await page.getByRole('button', { name: /by node$/ }).click();
+    await page.locator('.key-row').getByRole('button').click();
     await expect.poll(() => page.getByRole('rowheader', { name: '<img' }).count()).toBeGreaterThan(0);
     expect(await page.locator('img, #root script').count()).toBe(0);
     expect(await page.title()).toMatch(/^Whitewater/);

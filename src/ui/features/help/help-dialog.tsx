@@ -101,7 +101,7 @@ export function HelpDialog() {
 
 function KeyList({ keys }: { readonly keys: readonly (readonly [key: string, effect: string])[] }) {
   return (
-    <dl className="key-list">
+    <dl className="shortcut-list">
       {keys.map(([key, effect]) => (
         <div key={key}>
           <dt>

@@ -116,6 +116,12 @@ const screenItems: readonly (PaletteItem & { readonly programLimit?: string })[]
     keywords: ['who can become leader?'],
   },
   requestItem('Leader changes and outages', 'Run', 'leader-changes'),
+  {
+    label: 'All keys, by node',
+    group: 'Page',
+    run: ({ store }) => store.setState({ maximized: 'logs' }),
+    reason: undefined,
+  },
   requestItem('Legend of the stage', 'Run', 'legend'),
   { ...requestItem('Fuzz for bugs…', 'Checks', 'fuzz'), programLimit: FIXED_CLUSTER },
   { ...requestItem('Break rules on purpose…', 'Checks', 'break-rules'), programLimit: FIXED_CLUSTER },

@@ -33,7 +33,7 @@ export function KeyList({ showAll }: { readonly showAll: () => void }) {
               key={key === changed ? JSON.stringify([key, groups[0]?.value]) : JSON.stringify(key)}
               className={key === changed ? 'key-row changed' : 'key-row'}
             >
-              <dt title={key}>{shortenMiddle(makeVisible(key), MAX_KEY_LETTERS)}</dt>
+              <dt><Button look="link" title={`Show ${makeVisible(key)} on each node`} onClick={showAll}>{shortenMiddle(makeVisible(key), MAX_KEY_LETTERS)}</Button></dt>
               <dd>
                 {groups.map(({ value, nodes, state }) => (
                   <span key={nodes[0]} className={`key-group ${state}`}>
@@ -51,15 +51,13 @@ export function KeyList({ showAll }: { readonly showAll: () => void }) {
         </dl>
       )}
       <div className="key-foot">
-        {keys.length > 0 && (
+        {keys.length > SHOWN_KEYS && (
           <Button look="link" onClick={showAll}>
-            {`${keys.length > 1 ? 'All ' : ''}${pluralize(keys.length, 'key')}, by node`}
+            {`All ${pluralize(keys.length, 'key')}, by node`}
           </Button>
         )}
         <p
           className={keys.length > 0 && showsAllDifferences ? 'state-summary visually-hidden' : 'state-summary'}
-          // Under load it changes too often to be read aloud.
-          role={isBusy(view) ? undefined : 'status'}
           title={summary}
         >
           {summary}

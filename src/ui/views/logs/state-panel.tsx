@@ -23,8 +23,8 @@ export function StatePanel() {
   return (
     <section className="panel state" aria-label="Data">
       {hasKeys && <StateGrid key={scale} scale={scale} view={view} rows={rows} prefix={prefix} setPrefix={setPrefix} />}
-      {/* Under load it changes too often to be read aloud. */}
-      <p className="state-summary" role={isBusy(view) ? undefined : 'status'} title={summary}>
+      {/* Only the result of the filter is read aloud. The nodes differ during each healthy write. */}
+      <p className="state-summary" role={prefix === '' || isBusy(view) ? undefined : 'status'} title={summary}>
         {summary}
       </p>
     </section>

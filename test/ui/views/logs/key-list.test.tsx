@@ -38,3 +38,10 @@ test('a node that differs has its own column, until it stops', async () => {
   await drawn.frame();
   expect(columns()).toEqual(['7 on all running nodes', '6 on all running nodes']);
 });
+
+test('a single key is one row that opens the table, and neither is read aloud when it changes', async () => {
+  const drawn = await withKey(<LogsAndData />);
+  expect(texts(drawn.root.querySelectorAll('.key-list :is(button, [role=status])'))).toEqual(['x']);
+  await drawn.click(drawn.root.querySelector('.key-row button'));
+  expect(texts(drawn.root.querySelectorAll('.state-row, .state [role=status]'))).toEqual(['x55555']);
+});
