@@ -253,11 +253,12 @@ export function explainText(text: string): readonly TextPart[] {
 export interface TipContent {
   readonly anchor: { readonly left: number; readonly top: number; readonly bottom: number; readonly width: number };
   readonly content: ReactNode;
+  readonly prefersBelow?: boolean;
 }
 
 const GAP_PX = 6;
 
-/** A tooltip above its anchor, or below it if there is no room. */
+/** A tooltip above or below its anchor, within the window. */
 export function Tip({ tip }: { readonly tip: TipContent | undefined }) {
   const box = useRef<HTMLDivElement>(null);
   useLayoutEffect(() => {
@@ -268,7 +269,9 @@ export function Tip({ tip }: { readonly tip: TipContent | undefined }) {
     const left = anchor.left + anchor.width / 2 - width / 2;
     const above = anchor.top - height - GAP_PX;
     element.style.left = `${Math.max(GAP_PX, Math.min(left, globalThis.innerWidth - width - GAP_PX))}px`;
-    element.style.top = `${above >= GAP_PX ? above : anchor.bottom + GAP_PX}px`;
+    const [below, lowest] = [anchor.bottom + GAP_PX, globalThis.innerHeight - height - GAP_PX];
+    const isBelow = above < GAP_PX || (tip.prefersBelow === true && below <= lowest);
+    element.style.top = `${isBelow ? Math.min(below, lowest) : above}px`;
   }, [tip]);
   if (tip === undefined) return null;
   return createPortal(

@@ -30,7 +30,8 @@ export function useLogPointing(
     explained.current = element.id;
     const from = element.getAttribute('data-from');
     setTip({
-      anchor: element.getBoundingClientRect(),
+      anchor: measureColumnOf(element),
+      prefersBelow: true,
       content: <PlaceDetails place={place} foldedFrom={from === null ? undefined : Number(from)} />,
     });
   }, []);
@@ -93,6 +94,14 @@ export function useLogPointing(
     [point, hide, onArrowKey, reveal, scroll, close],
   );
   return { active, tip, handlers };
+}
+
+/** The explanation of an entry counts its copies, so it must leave all rows in sight. */
+function measureColumnOf(cell: Element): TipContent['anchor'] {
+  const grid = cell.closest('.log-grid') ?? cell;
+  const { left, width } = cell.getBoundingClientRect();
+  const { top, bottom } = grid.getBoundingClientRect();
+  return { left, width, top, bottom: Math.min(bottom, (grid.lastElementChild ?? grid).getBoundingClientRect().bottom) };
 }
 
 function useArrowKeys(active: LogPlace | undefined, last: number, move: (place: LogPlace) => void) {

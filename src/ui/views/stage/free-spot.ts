@@ -11,10 +11,11 @@ const NODE_WEIGHT = 4;
 /** How far the timer and the term reach beyond a node, in pixels. */
 const RIM = 8;
 
-/** Returns the first of the boxes that cover the least of the nodes, their labels, the clients and the names of regions. */
-function findFreest(scene: Scene, boxes: readonly Box[]): Box | undefined {
+/** Returns the first of the boxes that cover the least of the nodes, their labels, the clients, the names of regions and `texts`. */
+function findFreest(scene: Scene, boxes: readonly Box[], texts: readonly Box[] = []): Box | undefined {
   const discs = [...scene.nodes, ...scene.clients].map((place) => squareAround(place, scene.nodeRadius + RIM));
   const words = [
+    ...texts,
     ...scene.nodes.map((place) => labelBox(place, scene)),
     ...(scene.signs ?? []),
     ...(scene.notes ? [scene.notes] : []),
@@ -57,7 +58,7 @@ export function placeToolbar(scene: Scene, node: NodeId, size: Size, stage: Size
 }
 
 /** Returns the box of a node's tooltip: the nearest one that covers the least. It can reach beyond the stage, within `bounds`. */
-export function placeTooltip(scene: Scene, node: NodeId, size: Size, bounds: Box): Box | undefined {
+export function placeTooltip(scene: Scene, node: NodeId, size: Size, bounds: Box, texts: readonly Box[]): Box | undefined {
   const place = scene.places.get(node);
   if (place === undefined) return undefined;
   const spread = (start: number, room: number): readonly number[] =>
@@ -69,5 +70,6 @@ export function placeTooltip(scene: Scene, node: NodeId, size: Size, bounds: Box
   return findFreest(
     scene,
     boxes.sort((one, other) => wayTo(one) - wayTo(other)),
+    texts,
   );
 }

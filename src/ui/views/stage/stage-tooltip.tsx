@@ -54,8 +54,11 @@ function Tooltip({ target, at, isByKey = false, stage, scene, zoom, isGuided }: 
     placed.current = { target, scene, height };
     const { left, top } = stage.current.getBoundingClientRect();
     const bounds = { x: -left, y: -top, width: innerWidth, height: innerHeight };
+    const texts = [...stage.current.closest('.stage-area')?.querySelectorAll('.headline > *, .caption > *') ?? []]
+      .map((part) => part.getBoundingClientRect())
+      .map((part) => ({ x: part.x - left, y: part.y - top, width: part.width, height: part.height }));
     const free =
-      target.type === 'node' ? placeTooltip(enlarge(scene, zoom), target.node, { width, height }, bounds) : undefined;
+      target.type === 'node' ? placeTooltip(enlarge(scene, zoom), target.node, { width, height }, bounds, texts) : undefined;
     const below = at.y * zoom + 18;
     const x = free?.x ?? Math.min(at.x * zoom + 18, innerWidth - left - width - 8);
     const y = free?.y ?? (top + below + height + 8 > innerHeight ? below - height - 32 : below);

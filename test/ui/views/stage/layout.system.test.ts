@@ -165,11 +165,12 @@ describe('A control over the stage', () => {
     }
   });
 
-  it('covers no node if it is the tooltip of one', () => {
+  it('covers neither a node nor the headline if it is the tooltip of a node', () => {
+    const headline = { x: 24, y: 16, width: 326, height: 50 };
     const scene = sceneWith(5, [], laptop);
     for (const { id } of scene.nodes) {
-      const box = placeTooltip(scene, id, { width: 320, height: 170 }, { x: 0, y: -52, width: 1366, height: 650 });
-      expect(discsOf(scene).filter((disc) => box === undefined || overlaps(disc, box))).toEqual([]);
+      const box = placeTooltip(scene, id, { width: 320, height: 170 }, { x: 0, y: -52, width: 1366, height: 650 }, [headline]);
+      expect([headline, ...discsOf(scene)].filter((disc) => box === undefined || overlaps(disc, box))).toEqual([]);
     }
   });
 });
