@@ -1,15 +1,25 @@
 import { expect, it } from 'vitest';
 import { type Box, overlaps } from '../../../src/ui/views/stage/geometry.ts';
-import { openPausedPlayground, playUntil, writeKey } from '../support/playground.ts';
+import { openPausedPlayground, playUntil } from '../support/playground.ts';
 import { settle } from '../support/screen-checks.ts';
 
 it('on a phone a long write fits beside its neighbours, and the toolbar of a node hides no name', async () => {
   const { page } = await openPausedPlayground({ viewport: { width: 390, height: 844 } });
-  await playUntil(page, ({ leader }) => leader !== undefined, 'a node leads');
-  const letAllCommit = () =>
-    page.evaluate(async () => whitewater.advanceTo((await whitewater.status()).clock.nowUs / 1_000 + 100));
-  await writeKey(page, 'colour', 'blue');
-  await letAllCommit();
+  // Followers show a write only until they know of its commit.
+  const spread = (value: string, copies: number) =>
+    page.evaluate(async ([text, wanted]) => {
+      let now = await whitewater.status();
+      const index = Math.max(...now.nodes.map(({ commitIndex }) => commitIndex)) + 1;
+      whitewater.set('colour', text).catch(() => undefined);
+      while (now.nodes.filter(({ log }) => log.length >= index).length < wanted) {
+        await whitewater.advanceTo(now.clock.nowUs / 1_000 + 5);
+        now = await whitewater.status();
+      }
+    }, [value, copies] as const);
+  const commit = (index: number) =>
+    playUntil(page, ({ nodes }) => nodes.every(({ commitIndex }) => commitIndex === index), 'all nodes commit');
+  await commit(1);
+  await spread('blue', 5);
   const boxesOf = (selector: string) =>
     page.locator(selector).evaluateAll((all) => all.map((one) => one.getBoundingClientRect().toJSON() as Box));
   await settle(page);
@@ -22,12 +32,12 @@ it('on a phone a long write fits beside its neighbours, and the toolbar of a nod
   expect(names).toHaveLength(5);
   expect((await boxesOf('.node-toolbar')).filter((bar) => names.some((name) => overlaps(bar, name)))).toEqual([]);
   await page.keyboard.press('Escape');
+  await commit(2);
   await page.evaluate(async () => {
     const { leader, nodes } = await whitewater.status();
     await whitewater.split([nodes.flatMap(({ id }) => (id === leader ? [] : id)).slice(0, 2)]);
   });
-  await writeKey(page, 'colour', 'pink');
-  await letAllCommit();
+  await spread('pink', 3);
   await settle(page);
   const split = await boxesOf('.write-badge > rect');
   expect(split.filter((one) => split.some((other) => other !== one && overlaps(one, other)))).toEqual([]);

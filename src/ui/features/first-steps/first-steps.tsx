@@ -5,7 +5,7 @@ import { useActions, usePlayground, usePlaygroundStore, useShown } from '../../s
 import { openPlace } from '../../state/places.ts';
 import type { Playground } from '../../state/store.ts';
 import { halves } from '../../views/actions/cluster-actions.ts';
-import { between, type Lane, type Point, type Scene, SMALL_RADIUS } from '../../views/stage/geometry.ts';
+import { type Point, type Scene, SMALL_RADIUS } from '../../views/stage/geometry.ts';
 import { IconButton } from '../../widgets/button.tsx';
 import { recall, remember } from '../../widgets/memory.ts';
 import { nextOffer, type Step, steps, stepsTaken } from './next-step.ts';
@@ -76,12 +76,10 @@ export function FirstSteps({ scene }: { readonly scene: Scene }) {
     if (!clock.playing) actions.playback.play();
   };
   const place = scene.places.get(node);
-  const line = step === 'split' ? lineAcross(scene, halves(store.getState().view)[0] ?? []) : undefined;
   return (
     <>
       <svg className="first-step-hint" aria-hidden="true">
         {place && <path d={arcAround(place, scene.nodeRadius)} />}
-        {line && <line x1={line.from.x} y1={line.from.y} x2={line.to.x} y2={line.to.y} />}
       </svg>
       <div key={step} className="first-step floating" role="group" aria-label="First steps">
         <button type="button" onClick={accept}>
@@ -101,13 +99,4 @@ function arcAround({ x, y }: Point, nodeRadius: number): string {
   const [out, up] = [radius * 0.8, radius * 0.6];
   const arc = `A${radius},${radius} 0 0 1`;
   return `M${x - out},${y + up} ${arc} ${x - out},${y - up} M${x + out},${y - up} ${arc} ${x + out},${y + up}`;
-}
-
-/** Returns a line that takes these neighbours from the rest of the ring. */
-function lineAcross({ nodes }: Scene, side: readonly string[]): Lane | undefined {
-  const [one, other] = nodes.flatMap((node, place): Point[] => {
-    const next = nodes[(place + 1) % nodes.length] ?? node;
-    return side.includes(node.id) === side.includes(next.id) ? [] : [between(node, next, 0.5)];
-  });
-  return one && other && { from: between(one, other, -0.15), to: between(one, other, 1.15) };
 }

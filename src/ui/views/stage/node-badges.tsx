@@ -57,7 +57,7 @@ export function VoteBadge({ votes, unit, radius, maxWidth }: VoteBadgeProps) {
   );
 }
 
-/** How long a committed write stays on the nodes: in real milliseconds, and at least in virtual microseconds. */
+/** How long a committed write stays on the stage: in real milliseconds, and at least in virtual microseconds. */
 const LOCKED_MS = 3_000;
 const MIN_LOCKED_US = 300_000;
 
@@ -70,13 +70,15 @@ interface WriteOnNode {
 }
 
 /** Finds the newest followed write that a node has. */
-function findWriteOn(id: NodeId, playground: Playground, { hide, labels }: Emphasis): WriteOnNode | undefined {
+function findWriteOn(id: NodeId, playground: Playground, { hide, labels }: Emphasis, isGuided: boolean): WriteOnNode | undefined {
   const { view, shownUs, playback, clock } = playground;
   const node = view.nodes[id];
   if (node === undefined) return undefined;
   for (const { request, entry } of followedWrites(playground)) {
     if (entry === undefined || termAt(node, entry.index) !== entry.term) continue;
     const isLocked = node.commitIndex >= entry.index;
+    // The logs show who knows of a commit. A story can be without them.
+    if (isLocked && !isGuided && (node.role !== 'leader' || node.term !== entry.term)) return undefined;
     const stayUs = Math.max(MIN_LOCKED_US, LOCKED_MS * 1_000 * (playback?.speed ?? clock.speed));
     // A node that restarts has forgotten what is committed, but such a write is old news.
     if ((isLocked || request.outcome?.type === 'committed') && shownUs > (request.endedUs ?? shownUs) + stayUs) {
@@ -94,16 +96,17 @@ function findWriteOn(id: NodeId, playground: Playground, { hide, labels }: Empha
 }
 
 /** Returns a selector that keeps its result while that stays equal, so that the badge is drawn only when it changes. */
-function selectWriteOn(id: NodeId, emphasis: Emphasis): (playground: Playground) => WriteOnNode | undefined {
+function selectWriteOn(id: NodeId, emphasis: Emphasis, isGuided: boolean): (playground: Playground) => WriteOnNode | undefined {
   let last: WriteOnNode | undefined;
   return (playground) => {
-    const next = findWriteOn(id, playground, emphasis);
+    const next = findWriteOn(id, playground, emphasis, isGuided);
     if (!isSameData(last, next)) last = next;
     return last;
   };
 }
 
 interface WriteBadgeProps {
+  readonly isGuided: boolean;
   readonly id: NodeId;
   readonly radius: number;
   readonly maxWidth: number;
@@ -112,10 +115,10 @@ interface WriteBadgeProps {
 /** A label that has to be cut keeps this many characters. */
 const MIN_LABEL_LENGTH = 3;
 
-/** A write that has landed on a node. The leader counts its copies, and it locks when the node knows that it is committed. */
-export const WriteBadge = memo(function WriteBadge({ id, radius, maxWidth }: WriteBadgeProps) {
+/** A write that has landed on a node. The leader counts its copies, and locks it when it is committed. */
+export const WriteBadge = memo(function WriteBadge({ id, radius, maxWidth, isGuided }: WriteBadgeProps) {
   const emphasis = useEmphasis();
-  const write = usePlayground(useMemo(() => selectWriteOn(id, emphasis), [id, emphasis]));
+  const write = usePlayground(useMemo(() => selectWriteOn(id, emphasis, isGuided), [id, emphasis, isGuided]));
   if (write === undefined) return null;
   const { state, hue, label: whole, copies } = write;
   // The words of a story are never cut. They take the room of the lock, and the copies move to a line above them.

@@ -45,7 +45,7 @@ export function RingLegend() {
     <div className="ring-legend">
       <h2>Legend</h2>
       <p>
-        <ExplainedText text="Colour and number show the term. A write is a chip with its key and value: dashed until it is committed, then filled and locked." />
+        <ExplainedText text="Colour and number show the term. A write is a chip with its key and value: dashed until it is committed, then filled and locked on the leader." />
       </p>
       <ul>
         {nodeSamples.map(([status, meaning]) => (

@@ -36,7 +36,7 @@ test('a first visit gets one hint at a time, and none while the last one plays',
   expect(offered()).toEqual([`Revive ${leader}`]);
   await accept();
   expect(offered()).toEqual(['Partition the network']);
-  expect(screen.root.querySelectorAll('.first-step-hint line')).toHaveLength(1);
+  expect(screen.root.querySelectorAll('.first-step-hint > *')).toHaveLength(0);
   await accept();
   await advanceBy(2_000);
   expect(offered()).toEqual([]);

@@ -57,7 +57,7 @@ test('a write travels as a chip, lands, is counted by the leader, locks and goes
       'open x=5 2 copies, needs 3',
       'locked x=5',
     ]);
-    expect(seen.follower).toEqual(['', 'open x=5', 'locked x=5']);
+    expect(seen.follower).toEqual(['', 'open x=5', '']);
     expect([...seen.chips]).toEqual(expect.arrayContaining(['client-request x=5', 'append-entries x=5']));
     await advanceBy(5_000);
     expect(texts('.write-badge')).toEqual([]);
