@@ -131,17 +131,41 @@ export function laneOf(scene: Scene, from: string, to: string): Lane | undefined
   if (length === 0) return undefined;
   const along = { x: (end.x - start.x) / length, y: (end.y - start.y) / length };
   const aside = { x: -along.y * LANE_OFFSET, y: along.x * LANE_OFFSET };
-  const rimOf = (id: string): number =>
-    (scene.clients.some((client) => client.id === id) ? CLIENT_RADIUS : scene.nodeRadius) + 8;
-  const [near, far] = [rimOf(from), rimOf(to)];
-  if (scene.bendOf !== undefined) {
+  const isClient = (id: string): boolean => scene.clients.some((client) => client.id === id);
+  const [isRequest, isReply] = [isClient(from), isClient(to)];
+  const near = (isRequest ? CLIENT_RADIUS : scene.nodeRadius) + 8;
+  const far = (isReply ? CLIENT_RADIUS : scene.nodeRadius) + 8;
+  const bend = scene.bendOf?.(from, to) ?? (isRequest ? detourOf(scene, start, end) : isReply ? -detourOf(scene, end, start) : 0);
+  if (bend !== 0) {
     const shift = ({ x, y }: Point): Point => ({ x: x + aside.x, y: y + aside.y });
-    return partOf(bendLane(shift(start), shift(end), scene.bendOf(from, to)), near / length, 1 - far / length);
+    return partOf(bendLane(shift(start), shift(end), bend), near / length, 1 - far / length);
   }
   return {
     from: { x: start.x + along.x * near + aside.x, y: start.y + along.y * near + aside.y },
     to: { x: end.x - along.x * far + aside.x, y: end.y - along.y * far + aside.y },
   };
+}
+
+/** The bends that are tried for the way of a client, the straightest one first. */
+const DETOUR_BENDS = [0, ...[0.08, 0.16, 0.24, 0.32, 0.4, 0.5, 0.6].flatMap((bend) => [bend, -bend])];
+/** The distance that this way keeps from the rims of other nodes if it can, in pixels. */
+const DETOUR_GAP = 24;
+/** By the places of the client and of the node. Each scene has its own places. */
+const detours = new WeakMap<Point, Map<Point, number>>();
+
+/** Returns the bend that leads a client's message around the other nodes. A message that passes below one seems to come from it. */
+function detourOf({ nodes, nodeRadius, box }: Scene, client: Point, node: Point): number {
+  const known = detours.get(client)?.get(node);
+  if (known !== undefined) return known;
+  const others = nodes.filter((other) => distance(other, node) > 0);
+  const gaps = DETOUR_BENDS.map((bend) => {
+    const lane = bendLane(client, node, bend);
+    if (!piecesOf(lane).every(({ from }) => contains(box, squareAround(from, 0)))) return 0;
+    return Math.min(nodeRadius + DETOUR_GAP, ...others.map((other) => distanceToLane(other, lane)));
+  });
+  const best = DETOUR_BENDS[gaps.indexOf(Math.max(...gaps))] ?? 0;
+  detours.set(client, (detours.get(client) ?? new Map<Point, number>()).set(node, best));
+  return best;
 }
 
 export function between(from: Point, to: Point, share: number): Point {

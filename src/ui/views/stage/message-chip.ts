@@ -34,8 +34,8 @@ export function chipOf(message: AnyMessage, labels?: Emphasis['labels']): Chip |
       for (const entry of message.entries) {
         const operation = personalOperation(entry);
         if (operation === undefined) continue;
-        const more = message.entries.length > 1 ? ` +${message.entries.length - 1}` : '';
-        return { label: chipLabel(operation, labels) + more, term: entry.term, kind: 'data' };
+        const { length } = message.entries;
+        return { label: length > 1 ? `${length} entries` : chipLabel(operation, labels), term: entry.term, kind: 'data' };
       }
       return undefined;
     default:

@@ -7,7 +7,7 @@ import type { MessageView, NodeView, View } from '../../../timeline/view/view.ts
 import type { DrawingContext } from '../../widgets/svg-context.ts';
 import { usePlaygroundStore, useScheduler } from '../../state/hooks.ts';
 import { isBusy, isFlooded } from '../../../timeline/view/busy.ts';
-import { type Box, lineOf, type Point, pointOn, type Scene, SMALL_RADIUS } from './geometry.ts';
+import { type Box, laneOf, lineOf, type Point, pointOn, type Scene, SMALL_RADIUS } from './geometry.ts';
 import { dotOf, Dots } from './message-dots.ts';
 import { type Chip, chipOf, drawChip, measureChip } from './message-chip.ts';
 import { createStamps, drawBurst, type DrawMark, drawMessage, flightOf, shapeOf } from './message-mark.ts';
@@ -15,7 +15,7 @@ import { moveOffTermBadge } from './term-badge.ts';
 import { createInk, type Ink } from '../../widgets/ink.ts';
 import { themeStore } from '../../widgets/theme.ts';
 import { useMedia } from '../../widgets/use-media.ts';
-import { drawPointedMessages } from './pointed-messages.ts';
+import { drawArrow, drawPointedMessages } from './pointed-messages.ts';
 import { type Emphasis, NO_EMPHASIS, useEmphasis } from '../../state/emphasis.ts';
 import { isMessagePointed } from '../pointing.ts';
 
@@ -198,6 +198,7 @@ export function drawMessages(
       drawAt(context, at, () => drawBurst(context, isStepwise ? 0.4 : flight.share, ink));
       continue;
     }
+    if (chip !== undefined && chip.term === undefined) drawClientPath(context, message, scene, ink);
     const isFaded = flight.state === 'flying' && flight.faded;
     const dot = isCrowded && chip === undefined ? dotOf(message.message, isFaded) : undefined;
     if (chip !== undefined) chips.push([chip, at, isFaded ? 0.4 : 1]);
@@ -217,6 +218,15 @@ export function drawMessages(
     places.push(...drawPointedMessages(context, pointed, { scene, ink, hues: view.termHues, labels }));
   }
   return places;
+}
+
+/** The ring has no links to the clients, so a request shows its own way. The map has them. */
+function drawClientPath(context: DrawingContext, { from, to }: MessageView, scene: Scene, ink: Ink): void {
+  const lane = scene.bendOf === undefined ? laneOf(scene, from, to) : undefined;
+  if (lane === undefined) return;
+  context.globalAlpha = 0.55;
+  drawArrow(context, lane, true, ink);
+  context.globalAlpha = 1;
 }
 
 /** Keeps a chip clear of the terms of its sender and its receiver, which would cover its label. */

@@ -127,7 +127,7 @@ function drawPointer(context: DrawingContext, tip: Point, ink: Ink): void {
 }
 
 /** The arrow of a message that does not arrive ends in a cross. */
-function drawArrow(context: DrawingContext, lane: Lane, isDelivered: boolean, ink: Ink): void {
+export function drawArrow(context: DrawingContext, lane: Lane, isDelivered: boolean, ink: Ink): void {
   const { from, to } = lane;
   context.save();
   context.strokeStyle = ink('var(--ink-soft)');

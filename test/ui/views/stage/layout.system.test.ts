@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { nodeIds } from '../../../../src/timeline/run/world.ts';
-import { type Box, distance, overlaps, type Scene } from '../../../../src/ui/views/stage/geometry.ts';
+import { type Box, distance, distanceToLane, laneOf, overlaps, type Scene } from '../../../../src/ui/views/stage/geometry.ts';
 import { blend, layOut, titleBox } from '../../../../src/ui/views/stage/layout.ts';
 import { placeToolbar, placeTooltip } from '../../../../src/ui/views/stage/free-spot.ts';
 import { findScale } from '../../../../src/ui/views/stage/stage-zoom.ts';
@@ -95,6 +95,20 @@ describe('The ring', () => {
     for (const groups of [[], [[1, 2]]]) {
       expect(sceneWith(5, groups, turnedPhone).nodeRadius).toBeGreaterThanOrEqual(17);
       expectNoOverlap(sceneWith(5, groups, turnedPhone), turnedPhone);
+    }
+  });
+});
+
+describe('The way of a client', () => {
+  it('passes below no other node, in both directions', () => {
+    for (const groups of [[], [[5]], [[1]], [[1, 2]]]) {
+      const scene = sceneWith(5, groups, laptop);
+      for (const { id } of scene.nodes) {
+        for (const lane of [laneOf(scene, 'c1', id), laneOf(scene, id, 'c1')]) {
+          const crossed = scene.nodes.filter((node) => lane === undefined || distanceToLane(node, lane) < scene.nodeRadius);
+          expect(crossed, `to ${id}, with ${groups.join()} cut off`).toEqual([]);
+        }
+      }
     }
   });
 });
