@@ -88,10 +88,8 @@ const scenes = {
 
   async map(page, siteUrl) {
     await openCluster(page, siteUrl);
-    await page
-      .getByRole('radio', { name: 'Map' })
-      .or(page.getByRole('button', { name: 'Show the map' }))
-      .click();
+    await page.getByRole('banner').getByRole('button', { name: 'More' }).click();
+    await page.getByRole('menuitem', { name: 'Map of regions' }).click();
     await click(page, /^Three continents/);
     await page.getByRole('group', { name: 'Map of nodes' }).waitFor();
     // A preset starts with a random seed.

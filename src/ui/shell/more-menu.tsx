@@ -4,6 +4,7 @@ import {
   CirclePlus,
   FolderOpen,
   Footprints,
+  Globe,
   Keyboard,
   type LucideIcon,
   Monitor,
@@ -17,9 +18,10 @@ import { type RefObject, useState } from 'react';
 import { FIXED_CLUSTER } from '../../exam/browser/program-limits.ts';
 import { hasRun } from '../../cluster/cluster-control.ts';
 import { chooseTheme, type ThemeChoice, themeChoices, useTheme } from '../widgets/theme.ts';
-import { useActions, usePlayground } from '../state/hooks.ts';
+import { useActions, usePlayground, usePlaygroundStore } from '../state/hooks.ts';
 import { type PlaceId, usePlace } from '../state/places.ts';
 import { setPresenting, usePresenting } from '../state/presenting.ts';
+import { canShowMap, chooseStageView } from '../state/stage-view.ts';
 import type { ScreenRequest } from '../state/store.ts';
 
 const themeIcons: Readonly<Record<ThemeChoice, LucideIcon>> = { light: Sun, dark: Moon, system: Monitor };
@@ -73,6 +75,7 @@ export function MoreMenu({ isOpen, close, button }: MoreMenuProps) {
         >
           <Item icon={CirclePlus} label="New cluster…" request="new-cluster" reason={fixed} />
           <Item icon={FolderOpen} label="Open file…" request="open-run" />
+<MapItem />
           <DropdownMenu.Item className="menu-item" onSelect={() => setPresenting(!isPresenting)}>
             <ItemLabel icon={Presentation} label={isPresenting ? 'Stop presenting' : 'Present'} />
           </DropdownMenu.Item>
@@ -105,6 +108,21 @@ export function MoreMenu({ isOpen, close, button }: MoreMenuProps) {
         </DropdownMenu.Content>
       </DropdownMenu.Portal>
     </DropdownMenu.Root>
+  );
+}
+
+function MapItem() {
+  const store = usePlaygroundStore();
+  const actions = useActions();
+  const isPossible = usePlayground(canShowMap);
+  const show = (): void => {
+    chooseStageView(store, 'map');
+    actions.show('stage');
+  };
+  return isPossible && (
+    <DropdownMenu.Item className="menu-item" onSelect={show}>
+      <ItemLabel icon={Globe} label="Map of regions" />
+    </DropdownMenu.Item>
   );
 }
 

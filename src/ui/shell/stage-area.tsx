@@ -20,6 +20,7 @@ export function StageArea() {
   const hidesDiagram = useMedia('(min-width: 820px) and (max-height: 859px)');
   const view = usePlayground(stageViewOf);
   const isHosted = usePlayground(({ clock }) => clock.real?.hosted !== undefined);
+  const hasRegions = usePlayground((playground) => playground.view.world.regions !== undefined);
   useRememberedChoice();
   return (
     <Stage
@@ -28,7 +29,7 @@ export function StageArea() {
       renderTools={(ring, shape) => (
         <>
           <StageTools />
-          {isHosted ? <HostedTools /> : <StageSwitch isNarrow={shape === 'narrow'} />}
+          {isHosted ? <HostedTools /> : (hasRegions || view === 'map') && <StageSwitch isNarrow={shape === 'narrow'} />}
           {ring && !isPresenting && <FirstSteps scene={ring} />}
         </>
       )}

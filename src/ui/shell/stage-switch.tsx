@@ -2,7 +2,7 @@ import { Globe, Pentagon } from 'lucide-react';
 import { IconButton } from '../widgets/button.tsx';
 import { Segmented } from '../widgets/segmented.tsx';
 import { usePlayground, usePlaygroundStore } from '../state/hooks.ts';
-import { canShowMap, placementOf, type StageView, stageViewOf } from '../state/stage-view.ts';
+import { chooseStageView, type StageView, stageViewOf } from '../state/stage-view.ts';
 
 const choices = [
   { value: 'ring', label: 'Ring' },
@@ -13,11 +13,9 @@ const choices = [
 export function StageSwitch({ isNarrow }: { readonly isNarrow: boolean }) {
   const store = usePlaygroundStore();
   const shown = usePlayground(stageViewOf);
-  const hasChoice = usePlayground(canShowMap);
-  if (!hasChoice) return null;
   const other = shown === 'map' ? 'ring' : 'map';
   const choose = (view: StageView): void =>
-    store.setState(({ config }) => ({ stageChoice: { view, placement: placementOf(config) }, cutting: undefined }));
+chooseStageView(store, view);
   return (
     <div className="stage-switch floating">
       {isNarrow ? (

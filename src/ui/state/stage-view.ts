@@ -1,6 +1,6 @@
 import { hasRun } from '../../cluster/cluster-control.ts';
 import type { RunConfig } from '../../timeline/run/run.ts';
-import type { Playground } from './store.ts';
+import type { Playground, PlaygroundStore } from './store.ts';
 
 export type StageView = NonNullable<Playground['stageChoice']>['view'];
 
@@ -19,6 +19,10 @@ export function stageViewOf(playground: Playground): StageView {
   const { stageChoice, config, view } = playground;
   if (stageChoice?.placement === placementOf(config) && canShowMap(playground)) return stageChoice.view;
   return view.world.regions === undefined ? 'ring' : 'map';
+}
+
+export function chooseStageView(store: PlaygroundStore, view: StageView): void {
+  store.setState(({ config }) => ({ stageChoice: { view, placement: placementOf(config) }, cutting: undefined, maximized: undefined }));
 }
 
 /** The view for a picture, a link or a frame. A map without regions has no nodes to show. */

@@ -1,6 +1,6 @@
 import { readFile } from 'node:fs/promises';
 import { expect, it } from 'vitest';
-import { getRun, getStatus, openPausedPlayground } from '../support/playground.ts';
+import { getRun, getStatus, openMap, openPausedPlayground } from '../support/playground.ts';
 import { settle } from '../support/screen-checks.ts';
 
 it('plots how long there is no leader after a crash, and opens a run that shows one', async () => {
@@ -102,7 +102,7 @@ it('shares a link to the measurement and its data, and stays in the lab', async 
 
 it('takes the regions of the map, and starts its own there', async () => {
   const { page, pageErrors } = await openPausedPlayground({ viewport: { width: 1366, height: 650 } });
-  await page.getByRole('radio', { name: 'Map' }).click();
+  await openMap(page);
   await page.getByRole('button', { name: 'Five nodes in three regions' }).click();
   await page.getByRole('tabpanel', { name: 'Latency' }).waitFor();
   await page.getByRole('link', { name: 'Lab' }).click();

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { configForRegions } from '../../../src/timeline/run/region-presets.ts';
-import { openPausedPlayground, playUntil, stopClock, waitForStatus } from '../support/playground.ts';
+import { openMap, openPausedPlayground, playUntil, stopClock, waitForStatus } from '../support/playground.ts';
 
 it('recommends a leader for a cluster with regions, moves it there, and follows the clients', async () => {
   const { page, consoleErrors, pageErrors } = await openPausedPlayground({ viewport: { width: 1440, height: 900 } });
@@ -28,7 +28,7 @@ it('recommends a leader for a cluster with regions, moves it there, and follows 
 
 it('opens with a preset of the map, and says when a fault makes its figures untrue', async () => {
   const { page } = await openPausedPlayground({ viewport: { width: 1440, height: 900 } });
-  await page.getByRole('radio', { name: 'Map' }).click();
+  await openMap(page);
   await page.getByRole('button', { name: 'your own round trips' }).click();
   await page.getByRole('dialog', { name: 'New cluster' }).getByRole('button', { name: 'Cancel' }).click();
   await page.getByRole('button', { name: 'Three continents' }).click();

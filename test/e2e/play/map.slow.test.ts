@@ -2,15 +2,7 @@ import type { Locator, Page } from 'playwright-core';
 import { expect, it } from 'vitest';
 import type { Point } from '../../../src/ui/views/stage/geometry.ts';
 import { openPage } from '../support/browser.ts';
-import {
-  getStatus,
-  openPausedPlayground,
-  openPlayground,
-  openShare,
-  reloadPage,
-  saveShared,
-  stopClock,
-} from '../support/playground.ts';
+import { getStatus, openMap, openPausedPlayground, openPlayground, openShare, reloadPage, saveShared, stopClock } from '../support/playground.ts';
 import { findViolations } from '../support/screen-checks.ts';
 
 const mapOf = (page: Page): Locator => page.getByRole('group', { name: 'Map of nodes' });
@@ -23,10 +15,7 @@ async function findMiddle(part: Locator): Promise<Point> {
 }
 
 async function startPreset(page: Page, name: RegExp): Promise<void> {
-  await page
-    .getByRole('radio', { name: 'Map' })
-    .or(page.getByRole('button', { name: 'Show the map' }))
-    .click();
+  await openMap(page);
   await page.getByRole('button', { name }).click();
   await mapOf(page).waitFor();
   await page.locator('.map-route[data-kind=majority]').waitFor({ state: 'attached' });

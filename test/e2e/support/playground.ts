@@ -216,3 +216,8 @@ export async function findCenter(page: Page, node: string | undefined): Promise<
   if (box === null) throw new Error(`${node} is not on the stage.`);
   return { x: box.x + box.width / 2, y: box.y + box.height / 2 };
 }
+
+export async function openMap(page: Page): Promise<void> {
+  await page.getByRole('banner').getByRole('button', { name: 'More' }).click();
+  await page.getByRole('menuitem', { name: 'Map of regions' }).click();
+}

@@ -19,6 +19,7 @@ import { copyLink } from '../../state/runs/copy-link.ts';
 import { openSample, sampleTraces, saveRun } from '../../state/runs/files.ts';
 import { returnToOwnCluster } from '../../state/runs/own-cluster.ts';
 import { recallTypedNames } from '../../state/runs/typed-run-memory.ts';
+import { canShowMap, chooseStageView } from '../../state/stage-view.ts';
 import { jumpKinds } from '../../state/clock-keys.ts';
 import type {
   PlaybackActions,
@@ -253,6 +254,15 @@ export function paletteItems(playground: Playground): readonly PaletteItem[] {
       keepsPlace: true,
     },
     ...screenItems.map((item) => ({ ...item, reason: program && item.programLimit })),
+    {
+      label: 'Map of regions',
+      group: 'Page',
+      run: ({ store, actions }) => {
+        chooseStageView(store, 'map');
+        actions.show('stage');
+      },
+      reason: canShowMap(playground) ? undefined : 'This cluster has no regions.',
+    },
     {
       label: 'Reset the sizes of the panels',
       group: 'Page',
