@@ -5,7 +5,7 @@ export function useIsPhone(): boolean {
   return useMedia('(max-width: 819px)');
 }
 
-/** True if Play has its panels in a sheet: on a phone, also when it is turned. */
+/** True if Play has its panels in a sheet: on a phone, also when it is turned, and in a window that is zoomed in. */
 export function useHasSheet(): boolean {
-  return useMedia('(max-width: 819px), (max-height: 499px)');
+  return useMedia('(max-width: 819px), (max-height: 499px), (max-width: 999px) and (max-height: 599px)');
 }

@@ -72,6 +72,9 @@ it('a phone shows the nodes, the caption, all logs and the write box together, a
     { width: 664, height: 390 },
     { width: 750, height: 342 },
     { width: 844, height: 390 },
+    // 1920 x 1000 and 1366 x 650 at a zoom of 200 %.
+    { width: 960, height: 500 },
+    { width: 683, height: 325 },
   ]) {
     await page.setViewportSize(size);
     for (const part of ['.stage', '.caption', '.log-row[data-node=n5]', '.command-line', '.clock-play']) {

@@ -144,7 +144,7 @@ it('a search marks events in the diagram, and leads from one to the next', async
 });
 
 it('the controls of the clock stay apart in narrow windows', async () => {
-  const { page } = await openFailover({ width: 911, height: 512 });
+  const { page } = await openFailover({ width: 911, height: 700 });
   await page.evaluate(async () => {
     await whitewater.restart('n1');
     await whitewater.setBreakpoints([{ event: 'became-leader' }]);
