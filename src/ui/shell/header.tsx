@@ -3,11 +3,11 @@ import { useCallback, useRef, useState } from 'react';
 import { Button, IconButton } from '../widgets/button.tsx';
 import { useActions } from '../state/hooks.ts';
 import { lazyPart } from '../state/lazy-part.tsx';
-import { addressOf, openPlace, places, usePlace } from '../state/places.ts';
 import { usePresenting } from '../state/presenting.ts';
 import { commandKey } from '../state/shortcuts.ts';
 import { Notices } from '../views/notices.tsx';
 import { useNoticePlace } from './notice-place.ts';
+import { PlaceLinks } from './place-links.tsx';
 import { StopPresenting } from './stop-presenting.tsx';
 import { Tagline } from './tagline.tsx';
 import './header.css';
@@ -54,28 +54,6 @@ export function Header() {
         <MoreButton />
       </div>
     </header>
-  );
-}
-
-function PlaceLinks() {
-  const shown = usePlace();
-  return (
-    <nav className="places" aria-label="Places">
-      {places.map(({ id, title }) => (
-        <a
-          key={id}
-          href={addressOf(id)}
-          aria-current={id === shown ? 'page' : undefined}
-          onClick={(event) => {
-            if (event.ctrlKey || event.metaKey || event.shiftKey) return;
-            event.preventDefault();
-            openPlace(id);
-          }}
-        >
-          {title}
-        </a>
-      ))}
-    </nav>
   );
 }
 

@@ -1,7 +1,7 @@
 import {
   BookOpen,
   Check,
-  CirclePlus,
+  FilePlus,
   FolderOpen,
   Footprints,
   Globe,
@@ -73,7 +73,7 @@ export function MoreMenu({ isOpen, close, button }: MoreMenuProps) {
             if (document.activeElement === document.body) button.current?.focus();
           }}
         >
-          <Item icon={CirclePlus} label="New cluster…" request="new-cluster" reason={fixed} />
+          <Item icon={FilePlus} label="New cluster…" request="new-cluster" reason={fixed} />
           <Item icon={FolderOpen} label="Open file…" request="open-run" />
 <MapItem />
           <DropdownMenu.Item className="menu-item" onSelect={() => setPresenting(!isPresenting)}>

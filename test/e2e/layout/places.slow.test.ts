@@ -113,14 +113,27 @@ describe('The places', () => {
 });
 
 describe('The header', () => {
-  it('says what the page is in every window that is wider than a phone', async () => {
+  it('says what the page is in every window', async () => {
     const { page } = await openPausedPlayground();
     await page.getByRole('banner').waitFor();
     for (const size of windows) {
       await page.setViewportSize(size);
-      expect(await page.getByText('A live Raft cluster. Try to break it.').isVisible()).toBe(size.width > 390);
+      expect(await page.getByText('A live Raft cluster. Try to break it.').isVisible()).toBe(true);
       expect(await findOverlaps(page, HEADER_PARTS, HEADER_PARTS), String(size.width)).toEqual([]);
     }
+  });
+
+  it('has the places in one menu on a phone, which a choice, Escape and a click elsewhere close', async () => {
+    const { page } = await openPausedPlayground({ viewport: { width: 390, height: 664 } });
+    const menu = page.getByRole('button', { name: /^Place:/ });
+    const link = linkTo(page, 'Inspect');
+    for (const close of [() => link.press('Escape'), () => page.locator('.header h1').click(), () => link.click()]) {
+      await menu.click();
+      await link.waitFor();
+      await close();
+      await link.waitFor({ state: 'hidden' });
+    }
+    expect(await menu.innerText()).toBe('Inspect');
   });
 
   it('has room for a long name, broken rules and the way back, when a link is pasted in another place', async () => {

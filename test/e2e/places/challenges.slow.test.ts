@@ -2,7 +2,7 @@ import type { Locator, Page } from 'playwright-core';
 import { expect, it } from 'vitest';
 import { encodeStory } from '../../../src/cluster/run/run-link.ts';
 import { openPage } from '../support/browser.ts';
-import { getEvents, getRun, openPlayground, readLink, runCommand, waitForStatus } from '../support/playground.ts';
+import { getEvents, getRun, goToPlace, openPlayground, readLink, runCommand, waitForStatus } from '../support/playground.ts';
 
 const reducedMotion = 'reduce';
 const TASK = 'Crown <b>two</b> nodes.';
@@ -27,7 +27,7 @@ async function waitForStart(page: Page): Promise<Locator> {
 }
 
 async function startFromLadder(page: Page, title: string): Promise<Locator> {
-  await page.getByRole('link', { name: 'Learn' }).click();
+  await goToPlace(page, 'Learn');
   await page.getByRole('button', { name: new RegExp(`^${title}`) }).click();
   return waitForStart(page);
 }
@@ -110,7 +110,7 @@ it('saves the result on a phone, and leads to the next challenge', async () => {
   await card.getByText('Challenge 2:').waitFor();
   await waitForStart(page);
   expect(await page.evaluate(() => document.documentElement.scrollWidth)).toBe(390);
-  await page.getByRole('link', { name: 'Learn' }).click();
+  await goToPlace(page, 'Learn');
   await page.reload();
   await page.getByRole('button', { name: /^No leader.*Solved in 3 moves/ }).waitFor();
 });
@@ -131,6 +131,6 @@ it('plays a solution past a violated invariant, and saves no result for it', asy
   await card.getByRole('button', { name: 'Watch the solution' }).click();
   await card.getByText('The solution takes').waitFor();
   expect(await page.getByRole('tab', { name: /violation found/ }).getAttribute('aria-selected')).toBe('false');
-  await page.getByRole('link', { name: 'Learn' }).click();
+  await goToPlace(page, 'Learn');
   expect(await page.getByRole('button', { name: /^Break Raft/ }).innerText()).not.toContain('Solved');
 });

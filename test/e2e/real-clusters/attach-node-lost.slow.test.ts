@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { type RunningCommand, startCluster } from '../../cli/run-whitewater.ts';
-import { waitForAllParts } from '../support/playground.ts';
+import { goToPlace, waitForAllParts } from '../support/playground.ts';
 import { openCalmPage, waitForStatus } from './calm-page.ts';
 
 let command: RunningCommand;
@@ -43,10 +43,10 @@ describe('A page that a node of a real cluster serves', () => {
       await page.getByRole('dialog', { name }).waitFor({ state: 'hidden' });
     }
     for (const [place, name] of Object.entries({ Learn: 'Challenges', Inspect: 'Attach to a real cluster' })) {
-      await page.getByRole('link', { name: place }).click();
+      await goToPlace(page, place);
       await page.getByRole('region', { name }).waitFor();
     }
-    await page.getByRole('link', { name: 'Play' }).click();
+    await goToPlace(page, 'Play');
     await page.getByRole('banner').getByRole('button', { name: 'More' }).click();
     await page.getByRole('menuitem', { name: 'New cluster…' }).click();
     await page.getByText('A real cluster cannot be reset').waitFor();

@@ -3,7 +3,7 @@ import { afterAll, expect, it } from 'vitest';
 import { clusterFormatNames } from '../../../src/reports/formats.ts';
 import { Room } from '../../ops/hosted/room.ts';
 import { openAndCountBytes } from '../support/fetched-bytes.ts';
-import { chooseForNode, openShare, saveExport, saveShared, writeUntilCommitted } from '../support/playground.ts';
+import { chooseForNode, goToPlace, openShare, saveExport, saveShared, writeUntilCommitted } from '../support/playground.ts';
 import { openCalmPage, waitForStatus } from './calm-page.ts';
 
 const room = new Room();
@@ -49,7 +49,7 @@ it('a phone that joins fetches at most 1 MB, and plays and exports after its ser
   await exportEverything(page);
   expect(failed.filter((address) => address.includes('/assets/'))).toEqual([]);
 
-  await page.getByRole('link', { name: 'Lab', exact: true }).click();
+  await goToPlace(page, 'Lab');
   await page
     .getByText('The lab could not be loaded, because the machine that served this page does not answer.')
     .waitFor();

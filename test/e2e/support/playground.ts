@@ -221,3 +221,11 @@ export async function openMap(page: Page): Promise<void> {
   await page.getByRole('banner').getByRole('button', { name: 'More' }).click();
   await page.getByRole('menuitem', { name: 'Map of regions' }).click();
 }
+
+/** Follows the link to a place. A phone has it in a menu. */
+export async function goToPlace(page: Page, name: string): Promise<void> {
+  const places = page.getByRole('navigation', { name: 'Places' });
+  await places.waitFor();
+  if (await places.getByRole('button').isVisible()) await places.getByRole('button').click();
+  await places.getByRole('link', { name }).click();
+}

@@ -1,4 +1,4 @@
-import { type LucideIcon, Plus, RotateCcw, Scissors, Zap } from 'lucide-react';
+import { FilePlus, type LucideIcon, Plus, Scissors, Zap } from 'lucide-react';
 import { DropdownMenu, Popover } from 'radix-ui';
 import { type ComponentProps, type ReactNode, useState } from 'react';
 import { FIXED_CLUSTER } from '../../../exam/browser/program-limits.ts';
@@ -71,7 +71,7 @@ export function StageTools() {
       {!isHosted && menu(<Tool icon={Plus} label="Add" title="Add a node" />, <MemberItems />)}
       {!isHosted && (
         <Tool
-          icon={RotateCcw}
+          icon={FilePlus}
           label="New"
           aria-label="New cluster"
           title={isProgram ? FIXED_CLUSTER : 'Start a new cluster'}

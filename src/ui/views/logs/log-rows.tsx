@@ -9,7 +9,7 @@ import { isRemoved } from '../../../narration/moment/node-status.ts';
 import { GAP_PX, LogCells, type LogDrawing } from './log-cells.tsx';
 import type { LogPlace } from './log-details.tsx';
 import { rightEdgeOf } from './log-columns.ts';
-import { SNAPSHOT_LETTER_PX } from './log-layout.ts';
+import { DIGIT_PX, SNAPSHOT_LETTER_PX } from './log-layout.ts';
 import type { ShownLog } from './log-places.ts';
 import { isUnreachable } from '../../../narration/names/devices.ts';
 import { RoleMark, roleWord } from './role-mark.tsx';
@@ -94,7 +94,7 @@ const LogRow = memo(function LogRow(props: LogRowProps) {
           activeIndex={props.activeIndex}
         />
         {node.commitIndex > 0 && !hide.includes('commits') && (
-          <div className="log-commit" style={{ left: rightEdgeOf(columns, node.commitIndex) }} />
+          <div className="log-commit" aria-hidden="true" data-name={nameCommitBar(props)} style={{ left: rightEdgeOf(columns, node.commitIndex) }} />
         )}
         {props.showsProgress && (
           <div className="log-applied" style={{ width: rightEdgeOf(columns, node.lastApplied) }} />
@@ -117,6 +117,16 @@ const LogRow = memo(function LogRow(props: LogRowProps) {
     </div>
   );
 });
+
+/** The name of the bar, if the row has room for it behind the bar. */
+function nameCommitBar({ node, log, drawing, nextIndex }: LogRowProps): string | undefined {
+  const { commitIndex, receiving } = node;
+  const { columns, content, namesPx } = drawing;
+  const name = `commit ${commitIndex}`;
+  const isLast = commitIndex === lastIndexOf(node) && !log.struck.has(commitIndex + 1) && (receiving ?? nextIndex) === undefined;
+  const endPx = namesPx + rightEdgeOf(columns, commitIndex) + name.length * DIGIT_PX * content.scale;
+  return isLast && endPx <= content.width ? name : undefined;
+}
 
 function LogName({ node, status, isGone, drawing, showsProgress, activeIndex }: LogRowProps) {
   const color = termColor(node.term, drawing.hues);

@@ -1,7 +1,7 @@
 import { PRESENTING_SCALE } from '../type-scale.ts';
 import type { Room } from './layout.ts';
 
-/** `narrow` has a column of icons at each side. `low` has no caption and a headline of one line. stage.css follows this. */
+/** `narrow` has small tools at each side. `low` has no caption and a headline of one line. stage.css follows this. */
 export type StageShape = 'wide' | 'narrow' | 'low';
 
 export function stageShapeOf(width: number, height: number): StageShape {
@@ -9,7 +9,7 @@ export function stageShapeOf(width: number, height: number): StageShape {
   return height < 330 ? 'low' : 'wide';
 }
 
-/** True if a narrow stage has no room for labels, or for the second line of its headline. */
+/** True if a narrow stage has no room for full labels, or for the second line of its headline. */
 export function isShort(stageHeight: number): boolean {
   return stageHeight < 380;
 }
@@ -22,7 +22,7 @@ const FIRST_STEP = { width: 250, height: 124 };
 const SWITCH = { width: 140, height: 56 };
 const HOSTED_TOOLS = { width: 250, height: 60 };
 const TOOLS = { width: 92, height: 204 };
-const TOOL_ICONS = { width: 52, height: 152 };
+const SMALL_TOOLS = { width: 60, height: 152 };
 const CHIP_ROW_HEIGHT = { wide: 24, narrow: 32, low: 24 };
 const CAPTION_HEIGHT = { wide: 56, narrow: 40, low: 4 };
 const CLIENT_WIDTH = 64;
@@ -83,10 +83,10 @@ export function roomOf(stageWidth: number, stageHeight: number, parts: StagePart
 /** The caption starts at `floor`, and the nodes end at `bottom`. */
 function narrowRoomOf(width: number, floor: number, bottom: number, isCompact: boolean, hasTools: boolean): Room {
   const top = isCompact ? 32 : 68;
-  const left = hasTools ? TOOL_ICONS.width : 8;
+  const left = hasTools ? SMALL_TOOLS.width : 8;
   const right = width - 46;
   const tools = [
-    { ...TOOL_ICONS, x: 0, y: floor - TOOL_ICONS.height - 4 },
+    { ...SMALL_TOOLS, x: 0, y: floor - SMALL_TOOLS.height - 4 },
     { x: right, y: 0, width: width - right, height: 120 },
   ];
   return {
