@@ -11,7 +11,7 @@ it('on a phone a long write fits beside its neighbours, and the toolbar of a nod
       let now = await whitewater.status();
       const index = Math.max(...now.nodes.map(({ commitIndex }) => commitIndex)) + 1;
       whitewater.set('colour', text).catch(() => undefined);
-      while (now.nodes.filter(({ log }) => log.length >= index).length < wanted) {
+      while (now.nodes.filter(({ lastLogIndex }) => lastLogIndex >= index).length < wanted) {
         await whitewater.advanceTo(now.clock.nowUs / 1_000 + 5);
         now = await whitewater.status();
       }

@@ -148,7 +148,10 @@ function isQuiet({ view, scene, emphasis = NO_EMPHASIS }: Omit<DrawnMoment, 'ink
 function extentOf(scene: Scene, marginPx: number): Box {
   const { nodes, clients, nodeRadius, bendOf } = scene;
   const ends = [...nodes, ...clients];
-  const middles = bendOf ? ends.flatMap((from) => nodes.map((to) => pointOn(lineOf(scene, { from, to }), 0.5))) : [];
+  const lanes = bendOf
+    ? ends.flatMap((from) => nodes.map((to) => lineOf(scene, { from, to })))
+    : clients.flatMap((from) => nodes.flatMap((to) => laneOf(scene, from.id, to.id) ?? []));
+  const middles = lanes.map((lane) => pointOn(lane, 0.5));
   const places = [...ends, ...middles];
   const margin = nodeRadius + marginPx;
   const [xs, ys] = [places.map(({ x }) => x), places.map(({ y }) => y)];
