@@ -75,7 +75,7 @@ export function MoreMenu({ isOpen, close, button }: MoreMenuProps) {
         >
           <Item icon={FilePlus} label="New cluster…" request="new-cluster" reason={fixed} />
           <Item icon={FolderOpen} label="Open file…" request="open-run" />
-<MapItem />
+          <MapItem />
           <DropdownMenu.Item className="menu-item" onSelect={() => setPresenting(!isPresenting)}>
             <ItemLabel icon={Presentation} label={isPresenting ? 'Stop presenting' : 'Present'} />
           </DropdownMenu.Item>
@@ -119,10 +119,12 @@ function MapItem() {
     chooseStageView(store, 'map');
     actions.show('stage');
   };
-  return isPossible && (
-    <DropdownMenu.Item className="menu-item" onSelect={show}>
-      <ItemLabel icon={Globe} label="Map of regions" />
-    </DropdownMenu.Item>
+  return (
+    isPossible && (
+      <DropdownMenu.Item className="menu-item" onSelect={show}>
+        <ItemLabel icon={Globe} label="Map of regions" />
+      </DropdownMenu.Item>
+    )
   );
 }
 

@@ -30,7 +30,13 @@ export function PlaceLinks() {
   const name = places.find(({ id }) => id === shown)?.title;
   return (
     <nav className="places" aria-label="Places">
-      <Button ref={button} look="quiet" aria-label={`Place: ${name}`} aria-expanded={isOpen} onClick={() => setOpen(!isOpen)}>
+      <Button
+        ref={button}
+        look="quiet"
+        aria-label={`Place: ${name}`}
+        aria-expanded={isOpen}
+        onClick={() => setOpen(!isOpen)}
+      >
         {name}
         <ChevronDown size={14} aria-hidden="true" />
       </Button>

@@ -14,8 +14,7 @@ export function StageSwitch({ isNarrow }: { readonly isNarrow: boolean }) {
   const store = usePlaygroundStore();
   const shown = usePlayground(stageViewOf);
   const other = shown === 'map' ? 'ring' : 'map';
-  const choose = (view: StageView): void =>
-chooseStageView(store, view);
+  const choose = (view: StageView): void => chooseStageView(store, view);
   return (
     <div className="stage-switch floating">
       {isNarrow ? (

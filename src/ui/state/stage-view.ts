@@ -22,7 +22,11 @@ export function stageViewOf(playground: Playground): StageView {
 }
 
 export function chooseStageView(store: PlaygroundStore, view: StageView): void {
-  store.setState(({ config }) => ({ stageChoice: { view, placement: placementOf(config) }, cutting: undefined, maximized: undefined }));
+  store.setState(({ config }) => ({
+    stageChoice: { view, placement: placementOf(config) },
+    cutting: undefined,
+    maximized: undefined,
+  }));
 }
 
 /** The view for a picture, a link or a frame. A map without regions has no nodes to show. */

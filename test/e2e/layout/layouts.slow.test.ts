@@ -7,15 +7,18 @@ it('on a phone a long write fits beside its neighbours, and the toolbar of a nod
   const { page } = await openPausedPlayground({ viewport: { width: 390, height: 844 } });
   // Followers show a write only until they know of its commit.
   const spread = (value: string, copies: number) =>
-    page.evaluate(async ([text, wanted]) => {
-      let now = await whitewater.status();
-      const index = Math.max(...now.nodes.map(({ commitIndex }) => commitIndex)) + 1;
-      whitewater.set('colour', text).catch(() => undefined);
-      while (now.nodes.filter(({ lastLogIndex }) => lastLogIndex >= index).length < wanted) {
-        await whitewater.advanceTo(now.clock.nowUs / 1_000 + 5);
-        now = await whitewater.status();
-      }
-    }, [value, copies] as const);
+    page.evaluate(
+      async ([text, wanted]) => {
+        let now = await whitewater.status();
+        const index = Math.max(...now.nodes.map(({ commitIndex }) => commitIndex)) + 1;
+        whitewater.set('colour', text).catch(() => undefined);
+        while (now.nodes.filter(({ lastLogIndex }) => lastLogIndex >= index).length < wanted) {
+          await whitewater.advanceTo(now.clock.nowUs / 1_000 + 5);
+          now = await whitewater.status();
+        }
+      },
+      [value, copies] as const,
+    );
   const commit = (index: number) =>
     playUntil(page, ({ nodes }) => nodes.every(({ commitIndex }) => commitIndex === index), 'all nodes commit');
   await commit(1);

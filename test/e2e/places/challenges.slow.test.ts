@@ -2,7 +2,15 @@ import type { Locator, Page } from 'playwright-core';
 import { expect, it } from 'vitest';
 import { encodeStory } from '../../../src/cluster/run/run-link.ts';
 import { openPage } from '../support/browser.ts';
-import { getEvents, getRun, goToPlace, openPlayground, readLink, runCommand, waitForStatus } from '../support/playground.ts';
+import {
+  getEvents,
+  getRun,
+  goToPlace,
+  openPlayground,
+  readLink,
+  runCommand,
+  waitForStatus,
+} from '../support/playground.ts';
 
 const reducedMotion = 'reduce';
 const TASK = 'Crown <b>two</b> nodes.';

@@ -2,7 +2,16 @@ import type { Locator, Page } from 'playwright-core';
 import { expect, it } from 'vitest';
 import type { Point } from '../../../src/ui/views/stage/geometry.ts';
 import { openPage } from '../support/browser.ts';
-import { getStatus, openMap, openPausedPlayground, openPlayground, openShare, reloadPage, saveShared, stopClock } from '../support/playground.ts';
+import {
+  getStatus,
+  openMap,
+  openPausedPlayground,
+  openPlayground,
+  openShare,
+  reloadPage,
+  saveShared,
+  stopClock,
+} from '../support/playground.ts';
 import { findViolations } from '../support/screen-checks.ts';
 
 const mapOf = (page: Page): Locator => page.getByRole('group', { name: 'Map of nodes' });

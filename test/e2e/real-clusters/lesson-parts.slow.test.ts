@@ -3,7 +3,14 @@ import { afterAll, expect, it } from 'vitest';
 import { clusterFormatNames } from '../../../src/reports/formats.ts';
 import { Room } from '../../ops/hosted/room.ts';
 import { openAndCountBytes } from '../support/fetched-bytes.ts';
-import { chooseForNode, goToPlace, openShare, saveExport, saveShared, writeUntilCommitted } from '../support/playground.ts';
+import {
+  chooseForNode,
+  goToPlace,
+  openShare,
+  saveExport,
+  saveShared,
+  writeUntilCommitted,
+} from '../support/playground.ts';
 import { openCalmPage, waitForStatus } from './calm-page.ts';
 
 const room = new Room();

@@ -33,7 +33,11 @@ export function KeyList({ showAll }: { readonly showAll: () => void }) {
               key={key === changed ? JSON.stringify([key, groups[0]?.value]) : JSON.stringify(key)}
               className={key === changed ? 'key-row changed' : 'key-row'}
             >
-              <dt><Button look="link" title={`Show ${makeVisible(key)} on each node`} onClick={showAll}>{shortenMiddle(makeVisible(key), MAX_KEY_LETTERS)}</Button></dt>
+              <dt>
+                <Button look="link" title={`Show ${makeVisible(key)} on each node`} onClick={showAll}>
+                  {shortenMiddle(makeVisible(key), MAX_KEY_LETTERS)}
+                </Button>
+              </dt>
               <dd>
                 {groups.map(({ value, nodes, state }) => (
                   <span key={nodes[0]} className={`key-group ${state}`}>

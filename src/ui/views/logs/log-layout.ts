@@ -79,7 +79,8 @@ export function layOutLogs(content: LogContent, places: LogPlaces = findLogPlace
 
   const measured = new Map<number, readonly number[]>();
   const measure = (index: number): readonly number[] => {
-    const widths = measured.get(index) ?? measureColumn(content, index, LETTER_LIMITS).map((px) => plain?.columnPx ?? px);
+    const widths =
+      measured.get(index) ?? measureColumn(content, index, LETTER_LIMITS).map((px) => plain?.columnPx ?? px);
     measured.set(index, widths);
     return widths;
   };
@@ -157,9 +158,9 @@ function countLetters({ text, isLabel }: CellContent, most: number): number {
 /** The width for each limit on the letters of a command. None if only snapshots cover the index. */
 function measureColumn(content: LogContent, index: number, limits: readonly number[]): readonly number[] {
   const rows = content.logs.map((log) => findCells(content, log, index));
-  return limits.map((letters) =>
-    Math.max(...rows.map((cells) => measureCells(cells, letters, content.scale))),
-  ).filter((width) => width > 0);
+  return limits
+    .map((letters) => Math.max(...rows.map((cells) => measureCells(cells, letters, content.scale))))
+    .filter((width) => width > 0);
 }
 
 function countPlainLetters(content: LogContent): number {

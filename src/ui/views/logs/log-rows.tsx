@@ -94,7 +94,12 @@ const LogRow = memo(function LogRow(props: LogRowProps) {
           activeIndex={props.activeIndex}
         />
         {node.commitIndex > 0 && !hide.includes('commits') && (
-          <div className="log-commit" aria-hidden="true" data-name={nameCommitBar(props)} style={{ left: rightEdgeOf(columns, node.commitIndex) }} />
+          <div
+            className="log-commit"
+            aria-hidden="true"
+            data-name={nameCommitBar(props)}
+            style={{ left: rightEdgeOf(columns, node.commitIndex) }}
+          />
         )}
         {props.showsProgress && (
           <div className="log-applied" style={{ width: rightEdgeOf(columns, node.lastApplied) }} />
@@ -123,7 +128,8 @@ function nameCommitBar({ node, log, drawing, nextIndex }: LogRowProps): string |
   const { commitIndex, receiving } = node;
   const { columns, content, namesPx } = drawing;
   const name = `commit ${commitIndex}`;
-  const isLast = commitIndex === lastIndexOf(node) && !log.struck.has(commitIndex + 1) && (receiving ?? nextIndex) === undefined;
+  const isLast =
+    commitIndex === lastIndexOf(node) && !log.struck.has(commitIndex + 1) && (receiving ?? nextIndex) === undefined;
   const endPx = namesPx + rightEdgeOf(columns, commitIndex) + name.length * DIGIT_PX * content.scale;
   return isLast && endPx <= content.width ? name : undefined;
 }

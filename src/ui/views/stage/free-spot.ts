@@ -58,7 +58,13 @@ export function placeToolbar(scene: Scene, node: NodeId, size: Size, stage: Size
 }
 
 /** Returns the box of a node's tooltip: the nearest one that covers the least. It can reach beyond the stage, within `bounds`. */
-export function placeTooltip(scene: Scene, node: NodeId, size: Size, bounds: Box, texts: readonly Box[]): Box | undefined {
+export function placeTooltip(
+  scene: Scene,
+  node: NodeId,
+  size: Size,
+  bounds: Box,
+  texts: readonly Box[],
+): Box | undefined {
   const place = scene.places.get(node);
   if (place === undefined) return undefined;
   const spread = (start: number, room: number): readonly number[] =>

@@ -135,7 +135,8 @@ export function laneOf(scene: Scene, from: string, to: string): Lane | undefined
   const [isRequest, isReply] = [isClient(from), isClient(to)];
   const near = (isRequest ? CLIENT_RADIUS : scene.nodeRadius) + 8;
   const far = (isReply ? CLIENT_RADIUS : scene.nodeRadius) + 8;
-  const bend = scene.bendOf?.(from, to) ?? (isRequest ? detourOf(scene, start, end) : isReply ? -detourOf(scene, end, start) : 0);
+  const bend =
+    scene.bendOf?.(from, to) ?? (isRequest ? detourOf(scene, start, end) : isReply ? -detourOf(scene, end, start) : 0);
   if (bend !== 0) {
     const shift = ({ x, y }: Point): Point => ({ x: x + aside.x, y: y + aside.y });
     return partOf(bendLane(shift(start), shift(end), bend), near / length, 1 - far / length);

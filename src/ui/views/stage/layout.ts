@@ -64,7 +64,10 @@ const nodeSizes = [
   ...sizesOf('small-role', [22, 20, 18]),
   ...sizesOf('none', [20, 17, 15, 13, 11, 9]),
 ];
-const compactSizes = [...sizesOf('small-role', [27, SMALL_RADIUS]), ...sizesOf('none', [27, SMALL_RADIUS, 22, 20, 17, 15, 13, 11, 9])];
+const compactSizes = [
+  ...sizesOf('small-role', [27, SMALL_RADIUS]),
+  ...sizesOf('none', [27, SMALL_RADIUS, 22, 20, 17, 15, 13, 11, 9]),
+];
 const deviceSizes = [
   ...sizesOf('device', [42, 38, 34, 30, 27, SMALL_RADIUS]),
   ...sizesOf('small-device', [30, 27, SMALL_RADIUS, 20]),

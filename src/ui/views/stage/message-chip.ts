@@ -35,7 +35,11 @@ export function chipOf(message: AnyMessage, labels?: Emphasis['labels']): Chip |
         const operation = personalOperation(entry);
         if (operation === undefined) continue;
         const { length } = message.entries;
-        return { label: length > 1 ? `${length} entries` : chipLabel(operation, labels), term: entry.term, kind: 'data' };
+        return {
+          label: length > 1 ? `${length} entries` : chipLabel(operation, labels),
+          term: entry.term,
+          kind: 'data',
+        };
       }
       return undefined;
     default:

@@ -70,7 +70,12 @@ interface WriteOnNode {
 }
 
 /** Finds the newest followed write that a node has. */
-function findWriteOn(id: NodeId, playground: Playground, { hide, labels }: Emphasis, isGuided: boolean): WriteOnNode | undefined {
+function findWriteOn(
+  id: NodeId,
+  playground: Playground,
+  { hide, labels }: Emphasis,
+  isGuided: boolean,
+): WriteOnNode | undefined {
   const { view, shownUs, playback, clock } = playground;
   const node = view.nodes[id];
   if (node === undefined) return undefined;
@@ -96,7 +101,11 @@ function findWriteOn(id: NodeId, playground: Playground, { hide, labels }: Empha
 }
 
 /** Returns a selector that keeps its result while that stays equal, so that the badge is drawn only when it changes. */
-function selectWriteOn(id: NodeId, emphasis: Emphasis, isGuided: boolean): (playground: Playground) => WriteOnNode | undefined {
+function selectWriteOn(
+  id: NodeId,
+  emphasis: Emphasis,
+  isGuided: boolean,
+): (playground: Playground) => WriteOnNode | undefined {
   let last: WriteOnNode | undefined;
   return (playground) => {
     const next = findWriteOn(id, playground, emphasis, isGuided);

@@ -140,7 +140,9 @@ export const NodeMark = memo(function NodeMark({ scene, place, isTabStop, isPick
           ? votes.length > 0 && (
               <VoteBadge votes={votes} unit={unit} radius={radius} maxWidth={badgeRoom(scene, place)} />
             )
-          : status !== 'down' && <WriteBadge id={id} isGuided={scene.isGuided} radius={radius} maxWidth={badgeRoom(scene, place)} />)}
+          : status !== 'down' && (
+              <WriteBadge id={id} isGuided={scene.isGuided} radius={radius} maxWidth={badgeRoom(scene, place)} />
+            ))}
       {scene.labels.includes('device') ? (
         <DeviceLabel
           scene={scene}

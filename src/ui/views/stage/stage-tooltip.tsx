@@ -54,11 +54,13 @@ function Tooltip({ target, at, isByKey = false, stage, scene, zoom, isGuided }: 
     placed.current = { target, scene, height };
     const { left, top } = stage.current.getBoundingClientRect();
     const bounds = { x: -left, y: -top, width: innerWidth, height: innerHeight };
-    const texts = [...stage.current.closest('.stage-area')?.querySelectorAll('.headline > *, .caption > *') ?? []]
+    const texts = [...(stage.current.closest('.stage-area')?.querySelectorAll('.headline > *, .caption > *') ?? [])]
       .map((part) => part.getBoundingClientRect())
       .map((part) => ({ x: part.x - left, y: part.y - top, width: part.width, height: part.height }));
     const free =
-      target.type === 'node' ? placeTooltip(enlarge(scene, zoom), target.node, { width, height }, bounds, texts) : undefined;
+      target.type === 'node'
+        ? placeTooltip(enlarge(scene, zoom), target.node, { width, height }, bounds, texts)
+        : undefined;
     const below = at.y * zoom + 18;
     const x = free?.x ?? Math.min(at.x * zoom + 18, innerWidth - left - width - 8);
     const y = free?.y ?? (top + below + height + 8 > innerHeight ? below - height - 32 : below);
@@ -68,7 +70,7 @@ function Tooltip({ target, at, isByKey = false, stage, scene, zoom, isGuided }: 
   const [title, ...lines] = last.split('\n');
   // Outside of the stage, which would clip it.
   return createPortal(
-    <div ref={box} className="tooltip stage-tooltip" role="tooltip">
+    <div ref={box} className="tooltip stage-tooltip" role="tooltip" data-target={target.type}>
       <strong>{title}</strong>
       {lines.map((line) => (
         <p key={line}>{line}</p>

@@ -167,16 +167,28 @@ test('logs that differ and then agree again, as with a broken rule, show where t
 
 test('old no-ops leave their room to the writes, unless a person opens them or a story shows them', () => {
   const written = makeLog(1, 6, 6, () => 1);
-  const log = written.log.map((entry): Entry => ([2, 4].includes(entry.index) ? entry : { type: 'no-op', index: entry.index, term: 1 }));
-  const content = { logs: [{ ...written, log }], width: 390, scale: 1, labels: {} };
-  const worded = [content, { ...content, opening: { index: 1, step: 1 } as const }, { ...content, plainHeight: 200, width: 800 }].map(
-    (one) => layOutLogs(one).columns.flatMap(({ type, to }) => (type === 'entry' ? to : [])),
+  const log = written.log.map((entry): Entry =>
+    [2, 4].includes(entry.index) ? entry : { type: 'no-op', index: entry.index, term: 1 },
   );
+  const content = { logs: [{ ...written, log }], width: 390, scale: 1, labels: {} };
+  const worded = [
+    content,
+    { ...content, opening: { index: 1, step: 1 } as const },
+    { ...content, plainHeight: 200, width: 800 },
+  ].map((one) => layOutLogs(one).columns.flatMap(({ type, to }) => (type === 'entry' ? to : [])));
   expect(worded).toEqual([[2, 4, 6], expect.arrayContaining([1, 3]), [1, 2, 3, 4, 5, 6]]);
 });
 
 test('a long command is whole if there is room to spare', () => {
   const text = 'greeting=Hello there everyone';
-  const { columns } = layOut([makeLog(1, 1, 1, () => 1, () => text)]);
+  const { columns } = layOut([
+    makeLog(
+      1,
+      1,
+      1,
+      () => 1,
+      () => text,
+    ),
+  ]);
   expect(columns[0]?.width).toBeGreaterThan(text.length * LETTER_PX);
 });

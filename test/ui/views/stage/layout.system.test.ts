@@ -1,6 +1,13 @@
 import { describe, expect, it } from 'vitest';
 import { nodeIds } from '../../../../src/timeline/run/world.ts';
-import { type Box, distance, distanceToLane, laneOf, overlaps, type Scene } from '../../../../src/ui/views/stage/geometry.ts';
+import {
+  type Box,
+  distance,
+  distanceToLane,
+  laneOf,
+  overlaps,
+  type Scene,
+} from '../../../../src/ui/views/stage/geometry.ts';
 import { blend, layOut, titleBox } from '../../../../src/ui/views/stage/layout.ts';
 import { placeToolbar, placeTooltip } from '../../../../src/ui/views/stage/free-spot.ts';
 import { findScale } from '../../../../src/ui/views/stage/stage-zoom.ts';
@@ -105,7 +112,9 @@ describe('The way of a client', () => {
       const scene = sceneWith(5, groups, laptop);
       for (const { id } of scene.nodes) {
         for (const lane of [laneOf(scene, 'c1', id), laneOf(scene, id, 'c1')]) {
-          const crossed = scene.nodes.filter((node) => lane === undefined || distanceToLane(node, lane) < scene.nodeRadius);
+          const crossed = scene.nodes.filter(
+            (node) => lane === undefined || distanceToLane(node, lane) < scene.nodeRadius,
+          );
           expect(crossed, `to ${id}, with ${groups.join()} cut off`).toEqual([]);
         }
       }
@@ -183,7 +192,9 @@ describe('A control over the stage', () => {
     const headline = { x: 24, y: 16, width: 326, height: 50 };
     const scene = sceneWith(5, [], laptop);
     for (const { id } of scene.nodes) {
-      const box = placeTooltip(scene, id, { width: 320, height: 170 }, { x: 0, y: -52, width: 1366, height: 650 }, [headline]);
+      const box = placeTooltip(scene, id, { width: 320, height: 170 }, { x: 0, y: -52, width: 1366, height: 650 }, [
+        headline,
+      ]);
       expect([headline, ...discsOf(scene)].filter((disc) => box === undefined || overlaps(disc, box))).toEqual([]);
     }
   });
