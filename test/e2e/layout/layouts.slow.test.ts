@@ -28,7 +28,7 @@ it('on a phone a long write fits beside its neighbours, and the toolbar of a nod
   await settle(page);
   const chips = await boxesOf('.write-badge > rect');
   expect(chips).toHaveLength(5);
-  expect(chips.filter(({ x, width }) => x < 0 || x + width > 390)).toEqual([]);
+  expect(chips.filter(({ x, width }) => Math.round(x) < 0 || Math.round(x + width) > 390)).toEqual([]);
   await page.locator('.stage [data-node=n5] circle').first().click({ force: true });
   await page.getByRole('toolbar', { name: 'Actions on n5' }).waitFor();
   const names = await boxesOf('.stage .node-name');

@@ -131,7 +131,7 @@ describe('the views of a story', () => {
   test('show the whole label of a write in cells, badges, requests and chips', async () => {
     await draw(
       <>
-        <Drawing />
+        <Drawing isGuided />
         <PlainLogs />
         <PlainRequests />
         <PlainData />

@@ -7,10 +7,10 @@ import { usePlayground } from '../../../../src/ui/state/hooks.ts';
 await IslandMark.load();
 
 /** The drawing in a room of this size, because happy-dom has no layout. */
-export function Drawing(): ReactNode {
+export function Drawing({ isGuided = false }: { readonly isGuided?: boolean }): ReactNode {
   const scene = sceneOf(
     usePlayground((playground) => playground.view),
-    emptyRoom({ x: 0, y: 0, width: 900, height: 600 }),
+    { ...emptyRoom({ x: 0, y: 0, width: 900, height: 600 }), isGuided },
   );
   return (
     <>
