@@ -20,6 +20,8 @@ const wordings: Wordings<Fact['type']> = {
   ...outcomeWords,
 };
 
+export const factTypes: readonly string[] = Object.keys(wordings);
+
 /** Pass only facts of the same type to the result. */
 export function wordingOf({ type }: Fact): Wording<Fact> {
   return wordings[type];

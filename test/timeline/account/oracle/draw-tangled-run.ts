@@ -16,7 +16,7 @@ import { nextNode } from '../../../../src/timeline/run/world.ts';
 // The fuzzer's faults end soon and ignore who leads. A person's faults last, overlap, and aim at the leader. These runs are like that.
 
 /** Plays a run while it is drawn, so that an action can depend on the state. */
-class Author {
+export class Author {
   readonly simulator: Simulator;
   readonly #seed: number;
   readonly #config: RunConfig;
@@ -69,7 +69,7 @@ class Author {
   }
 }
 
-function drawSettings(random: Random): Partial<RunConfig> {
+export function drawSettings(random: Random): Partial<RunConfig> {
   const hasPreVote = chance(random, 0.4);
   return {
     orderedLinks: chance(random, 0.7),

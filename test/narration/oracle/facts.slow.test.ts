@@ -1,0 +1,27 @@
+import { expect, it } from 'vitest';
+import { factTypes } from '../../../src/narration/words/fact-words.ts';
+import { listSeeds } from '../../support/scale.ts';
+import { checkSeed } from './check-facts.ts';
+
+// Without TEST_SCALE these are 500.
+const seeds = listSeeds(5_000);
+const BATCH = 50;
+
+const causes = {
+  'step-down': ['return', 'new-leader', 'transfer', 'removed-node', 'candidate', 'higher-term', 'own-removal', 'quorum-lost', 'lease-lost'],
+  campaign: ['timeout', 'action', 'transfer', 'pre-vote'],
+  outage: ['new-leader', 'same-leader', 'no-quorum', 'leader-stayed', 'failed-transfer'],
+  retry: ['no-answer', 'no-leader', 'leadership-lost', 'refused'],
+};
+
+const judged: Record<string, number> = {};
+
+it.each(seeds.filter((_, place) => place % BATCH === 0))(`no fact is false or missing in the ${BATCH} runs from seed %i`, (first) => {
+  expect(seeds.filter((seed) => seed >= first && seed < first + BATCH).flatMap((seed) => checkSeed(seed, judged))).toEqual([]);
+});
+
+it('those runs have each kind of fact, and each cause', async ({ annotate }) => {
+  await annotate(`Judged: ${JSON.stringify(judged)}`);
+  const kinds = [...factTypes, ...Object.entries(causes).flatMap(([type, all]) => all.map((cause) => `${type}: ${cause}`))];
+  expect(kinds.filter((kind) => judged[kind] === undefined)).toEqual([]);
+});
