@@ -99,7 +99,7 @@ export class ChronicleWriter {
   /** The commands that a leader appended during each outage. */
   readonly #appendedDuring = new WeakMap<Outage, Set<string>>();
   /** The last index of the newest leader's log when it was elected. */
-  #electedAfter = 0;
+  #electedAfter: number;
   #hasLoad = false;
 
   constructor(excerpt: Start) {
@@ -122,6 +122,8 @@ export class ChronicleWriter {
     };
     const start = { index: firstIndex, atUs: fromUs };
     this.#start = start;
+    const newest = before.nodes[before.leaderChanges.at(-1)?.leader ?? ''];
+    this.#electedAfter = (newest?.log.find(({ term }) => term === newest.term)?.index ?? 1) - 1;
     follow(this.chronicle.blindSpots, before.leadership.state === 'unknown', start);
     this.#followWorld(before, start);
     if (this.#hasOutage(before)) {

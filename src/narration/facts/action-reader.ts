@@ -17,7 +17,8 @@ export class ActionReader {
   #last: (TimedAction & { readonly index: number }) | undefined;
   /** The nodes that actions have started at the moment of the last one. */
   readonly #started = new Set<NodeId>();
-  /** The last committed entry before a restart of all nodes, until a leader has committed it again. */
+  readonly #askedForSnapshot = new Set<NodeId>();
+/** The last committed entry before a restart of all nodes, until a leader has committed it again. */
   #restart: { readonly index: number; readonly upTo: number; readonly term: number } | undefined;
 
   constructor(note: NoteFact) {
@@ -30,8 +31,14 @@ export class ActionReader {
       case 'action':
         if (event.action.type !== 'request') this.#seeAction(row, event.action);
         return;
-      case 'membership-refused':
-      case 'snapshot-refused':
+      case 'snapshot-taken':
+this.#askedForSnapshot.delete(node);
+return;
+case 'snapshot-refused':
+// A node also starts snapshots by itself, and drops those that have become useless.
+if (this.#askedForSnapshot.delete(node) || event.reason === 'too-large') { this.#note({ type: 'refusal', node, event }); }
+return;
+case 'membership-refused':
       case 'transfer-refused':
         this.#note({ type: 'refusal', node, event });
         return;
@@ -54,7 +61,9 @@ export class ActionReader {
 
   #seeAction({ index, event: { atUs }, before, after }: Row, action: FactOf<'action'>['action']): void {
     const isContact = regainsContact(action, before.world);
-    const message = action.type === 'change-message' ? before.messages.get(action.messageId)?.message : undefined;
+    const sent = action.type === 'change-message' ? before.messages.get(action.messageId) : undefined;
+const message = sent?.delivery === 'sent' && sent.dueUs >= atUs ? sent.message : undefined;
+if (action.type === 'snapshot') this.#askedForSnapshot.add(action.node);
     this.#note({ type: 'action', action, isContact, message, harm: findHarm(before, after) });
     const last = this.#last;
     this.#last = { atUs, action, index };

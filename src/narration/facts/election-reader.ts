@@ -5,7 +5,8 @@ import { listReached, runningAmong } from '../../timeline/account/network.ts';
 import type { Situation } from '../../timeline/account/situation.ts';
 import type { Row } from '../../timeline/export/excerpt.ts';
 import { isOutOfSight } from '../../timeline/view/contact.ts';
-import { isQuorum, tally } from '../../timeline/view/quorum.ts';
+import { hasOtherDisk } from '../../timeline/view/membership.ts';
+import { isQuorum, rulesIn, tally, tallyVoters } from '../../timeline/view/quorum.ts';
 import { nodesOf } from '../../timeline/view/selectors.ts';
 import type { NodeView, View } from '../../timeline/view/view.ts';
 import type { FactOf, NoteFact } from './fact.ts';
@@ -101,13 +102,14 @@ export class ElectionReader {
     if (rivals.length < 2) return;
     const view = row.after;
     if (view.world.nodes.some((id) => isOutOfSight(view, id))) return;
-    const shares = [];
+    if (miscountsVotes(view) || view.sabotages?.includes('votes-for-everyone') === true) return;
+const shares = [];
     for (const [candidate, { grants }] of rivals) {
       const node = view.nodes[candidate];
       if (node?.role !== 'candidate' || node.term !== term) return;
       const hasVoted = (id: NodeId): boolean =>
         !isVoter(node.configuration, id) || rivals.some(([, one]) => one.grants.has(id));
-      const granted = [...grants].filter(([id]) => isVoter(node.configuration, id));
+      const granted = [...grants].filter(([id]) => isVoter(node.configuration, id) && !hasOtherDisk(view, node.configuration, id));
       const tallies = tally({ view }, node.configuration, (id) => grants.has(id));
       if (tallies.length === 0 || isQuorum(tallies) || !listReached(view, candidate).every(hasVoted)) return;
       shares.push({ candidate, granted, tallies });
@@ -126,13 +128,16 @@ export class ElectionReader {
     );
   }
 
-  #seeWin({ event: { actor }, after: view }: Row): void {
+  #seeWin({ event: { actor }, before, after: view }: Row): void {
     const winner = view.nodes[actor];
     if (winner === undefined) return;
     const { term, configuration } = winner;
-    const granted = view.world.nodes.filter((id) => winner.votes[id] === true && isVoter(configuration, id));
-    const votes = tally({ view }, configuration, (id) => granted.includes(id));
-    const campaign = this.#campaigns.get(actor);
+    const was = before.nodes[actor];
+// The candidacy of a member of etcd can be missing. Its votes are then those of a pre-vote or of an earlier term.
+const isShown = was?.term === term && was.role !== 'pre-candidate' && !miscountsVotes(view);
+const granted = view.world.nodes.filter((id) => isShown && winner.votes[id] === true && isVoter(configuration, id));
+const votes = tallyVoters(rulesIn(view), configuration, (id) => granted.includes(id));
+const campaign = this.#campaigns.get(actor);
     const oldLeaders = runningAmong(view, view.world.nodes)
       .filter((node) => node.role === 'leader' && node.term < term)
       .map(({ id }) => id);
@@ -141,8 +146,14 @@ export class ElectionReader {
       campaign?.term === term ? [campaign.index, ...granted.map((id) => campaign.grants.get(id))] : [],
     );
     this.#settledTerm = Math.max(this.#settledTerm, term);
+if (this.#splitTerm === term) this.#splitTerm = undefined;
     this.#repeating.clear();
   }
+}
+
+/** With these rules broken, a candidate credits votes to nodes that have not cast them. */
+function miscountsVotes({ sabotages = [] }: View): boolean {
+return sabotages.includes('votes-counted-twice') || sabotages.includes('old-votes-counted');
 }
 
 /** False if the voters are unknown. A node that is out of sight may run. */

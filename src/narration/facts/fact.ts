@@ -96,7 +96,7 @@ export type ElectionFact =
     };
 
 export type StepDownCause =
-  /** `by` came into reach with a higher term, while the leader had its majority (thesis §9.6). So did all of `returned`. */
+  /** `by` came into reach with the higher `term`, while the leader had its majority (thesis §9.6). So did all of `returned`. */
   | { readonly type: 'return'; readonly by: NodeId; readonly term: number; readonly returned: readonly NodeId[] }
   /** `by` had won that term, or campaigned in it: as the target of a transfer, as a removed node, or otherwise. Else it only passed the term on. */
   | {
@@ -176,13 +176,13 @@ export type RequestFact = { readonly requestId: string; readonly operation: Oper
       readonly type: 'outcome';
       readonly outcome: RequestOutcome;
       readonly lengthUs: number;
-      /** The last node that the client asked. */
+      /** The node that sent the result, if that is known. Without a result, the last node that the client asked. */
       readonly node: NodeId | undefined;
       /** Why the last attempt brought no result. */
       readonly lastSetback: Setback | undefined;
       /** An attempt that may have reached a log, and was repeated. */
       readonly doubt: Setback | undefined;
-      /** The first committed entry of a write. */
+      /** The first entry of a write that the store has executed. */
       readonly commit: Commit | undefined;
       /** A second entry was applied before the answer, and changed nothing. */
       readonly isDuplicate: boolean;

@@ -2,7 +2,7 @@ import type { Configuration } from '../../raft/types.ts';
 import type { Origin } from '../../timeline/events/origin.ts';
 import type { Row } from '../../timeline/export/excerpt.ts';
 import { rulesIn, tallyVoters } from '../../timeline/view/quorum.ts';
-import { entryAt, termAt } from '../../timeline/view/view.ts';
+import { termAt } from '../../timeline/view/view.ts';
 import type { FactBody, NoteFact } from './fact.ts';
 
 type Change = Extract<FactBody, { readonly type: 'configuration' }>;
@@ -37,8 +37,8 @@ export class MembershipReader {
   #seeChange({ index, event: { actor }, before }: Row, entryIndex: number, to: Configuration): void {
     const leader = before.nodes[actor];
     if (leader?.role !== 'leader' || leader.configuration.voters.length === 0 || this.#origin === 'program') return;
-    // A member of etcd tells no entries, and uses a configuration only once it is committed.
-    const isCommitted = this.#origin === 'real' && entryAt(leader, entryIndex)?.type !== 'configuration';
+    // A member of etcd uses a configuration only once it is committed.
+    const isCommitted = entryIndex <= leader.commitIndex;
     const voters = tallyVoters(rulesIn(before), to, () => true);
     const change: Change = { type: 'configuration', leader: actor, entryIndex, from: leader.configuration, to, voters, isCommitted };
     this.#note(change);

@@ -1,7 +1,7 @@
 import { isTimeoutClause } from '../../kv/attempt-reasons.ts';
 import type { ClientReply, RequestEvent, RequestOutcome } from '../../kv/client-message.ts';
 import type { NodeId } from '../../raft/types.ts';
-import type { AnyMessage } from '../../timeline/events/event.ts';
+import type { HostEvent } from '../../timeline/events/event.ts';
 import type { Origin } from '../../timeline/events/origin.ts';
 import type { Row } from '../../timeline/export/excerpt.ts';
 import { isLoadClient } from '../../timeline/run/load.ts';
@@ -15,6 +15,8 @@ interface OpenRequest extends Write, Pick<RequestView, 'client' | 'submittedUs'>
   attempts: number;
   /** The last attempt, with what has come of it so far. */
   attempt: Setback | undefined;
+/** The node whose reply has brought the result. It need not be that of the last attempt. */
+source?: NodeId;
 }
 
 /** Follows each request as its client sees it, and lets a {@link WriteReader} follow it through the logs. */
@@ -58,7 +60,10 @@ export class RequestReader {
       case 'message-received': {
         const reply = this.#replies.get(event.messageId);
         const request = reply && this.#open.get(reply.requestId);
-        if (reply === undefined || request?.attempt?.from !== event.from) return;
+        if (reply === undefined || request === undefined) return;
+if ('result' in reply.outcome) request.source = event.from;
+// The client acts on the first reply to an attempt.
+if (request.attempt?.from !== event.from || request.attempt.cause !== this.#silence) return;
         // A node that passes a reply on has not decided it.
         const isPassedOn = (reply.answeredBy ?? event.from) !== event.from;
         request.attempt = { from: event.from, cause: isPassedOn ? 'unknown' : classifyReply(reply) };
@@ -77,7 +82,8 @@ export class RequestReader {
     if (request === undefined) return;
     const last = request.attempt;
     request.attempts = attempt;
-    request.attempt = { from: node, cause: this.#silence };
+    // A reply from before the first event can still arrive.
+request.attempt = { from: node, cause: request.index === undefined ? 'unknown' : this.#silence };
     if (last === undefined || last.cause === 'redirect') return;
     const setback: Setback = last.cause === 'unknown' && isTimeoutClause(reason) ? { ...last, cause: 'no-answer' } : last;
     // The attempt at the node that has logged the write says the most.
@@ -87,7 +93,7 @@ export class RequestReader {
     this.#note({ type: 'retry', ...request.subject, ...setback, to: node }, [request.index]);
   }
 
-  #seeMessage(node: NodeId, { message, messageId, to }: { readonly message: AnyMessage; readonly messageId: string; readonly to: string }): void {
+  #seeMessage(node: NodeId, { message, messageId, to, isDuplicate }: Extract<HostEvent, { readonly type: 'message-sent' }>): void {
     const request = 'requestId' in message ? this.#open.get(message.requestId) : undefined;
     if (request === undefined) return;
     const { subject, index, client, attempts, attempt } = request;
@@ -95,7 +101,8 @@ export class RequestReader {
     if (message.type === 'client-request' && index !== undefined) this.#writes.follow(request, message.command);
     if (message.type !== 'client-reply' || to !== client) return;
     this.#replies.set(messageId, message);
-    const { outcome, answeredBy = node } = message;
+    if (isDuplicate) return;
+const { outcome, answeredBy = node } = message;
     if (outcome.type === 'not-leader' && outcome.leader !== undefined && answeredBy === node && attempt?.from === node) {
       this.#note({ type: 'redirect', ...subject, node, leader: outcome.leader, isFirstAttempt: attempts === 1 }, [index]);
     }
@@ -107,14 +114,14 @@ export class RequestReader {
     this.#open.delete(requestId);
     for (const [id, reply] of this.#replies) if (reply.requestId === requestId) this.#replies.delete(id);
     const { subject, index, submittedUs, attempt, doubt, commit, duplicate, isOverwritten = false } = request;
-    request.outcome = outcome.type;
+    this.#writes.end(request, outcome.type);
     this.#note(
       {
         type: 'outcome',
         ...subject,
         outcome,
         lengthUs: atUs - submittedUs,
-        node: attempt?.from,
+        node: outcome.type === 'committed' ? findSource(request) : attempt?.from,
         lastSetback: outcome.type === 'committed' ? undefined : attempt,
         doubt,
         commit: commit?.fact,
@@ -124,6 +131,10 @@ export class RequestReader {
       [index, commit?.index, duplicate],
     );
   }
+}
+
+function findSource({ source, attempt, attempts }: OpenRequest): NodeId | undefined {
+return source ?? (attempts === 1 ? attempt?.from : undefined);
 }
 
 function classifyReply({ outcome }: ClientReply): Setback['cause'] {

@@ -2,11 +2,12 @@ import type { RequestOutcome } from '../../kv/client-message.ts';
 import { parseCommand } from '../../kv/parse-command.ts';
 import type { Entry, LogPlace, NodeId } from '../../raft/types.ts';
 import { runningAmong } from '../../timeline/account/network.ts';
+import type { HostEvent } from '../../timeline/events/event.ts';
 import type { Row } from '../../timeline/export/excerpt.ts';
 import { MAX_REQUESTS, termAt } from '../../timeline/view/view.ts';
 import type { Commit, FactOf, NoteFact, RequestFact, Setback } from './fact.ts';
 
-/** The state of a request in the logs. The numbers are indexes of events. */
+/** The state of a request in the logs. `index`, `deletion` and `duplicate` are indexes of events. */
 export interface Write {
   readonly subject: Pick<RequestFact, 'requestId' | 'operation'>;
   readonly entries: { readonly entry: LogPlace; readonly author: NodeId; readonly index: number; deletion?: number }[];
@@ -14,7 +15,11 @@ export interface Write {
   commit?: { readonly fact: Commit; readonly index: number };
   duplicate?: number;
   isOverwritten?: boolean;
-  outcome?: RequestOutcome['type'];
+  /** One of its entries was applied, or can have been out of sight. */
+mayBeApplied?: boolean;
+outcome?: RequestOutcome['type'];
+/** The highest commit index at its outcome. */
+knownCommit?: number;
 }
 
 /** Follows writes through the logs, also after their clients have given up. */
@@ -26,7 +31,8 @@ export class WriteReader {
   readonly #deleted = new Set<Write>();
   /** The last entry that any node has applied. */
   #applied: LogPlace = { index: 0, term: 0 };
-  /** False once an append has found only one leader, until the next election. It saves a view for each write. */
+  #commitIndex = 0;
+/** False once an append has found only one leader, until the next election. It saves a view for each write. */
   #mayHaveRivals = true;
 
   constructor(note: NoteFact) {
@@ -40,7 +46,12 @@ export class WriteReader {
     if (this.#writes.size > MAX_REQUESTS) this.#writes.delete(this.#writes.keys().next().value ?? '');
   }
 
-  see(row: Row): void {
+  end(write: Write, outcome: RequestOutcome['type']): void {
+write.outcome = outcome;
+write.knownCommit = this.#commitIndex;
+}
+
+see(row: Row): void {
     const { event } = row.event;
     switch (event.type) {
       case 'became-leader':
@@ -56,8 +67,11 @@ export class WriteReader {
       case 'snapshot-installed':
         if (!event.keepsLog) this.#seeDeletion(row, 0);
         return;
-      case 'applied':
-        if (event.entry.index > this.#applied.index) this.#seeApplied(row, event.entry, event.isDuplicate);
+      case 'commit-advanced':
+this.#commitIndex = Math.max(this.#commitIndex, event.commitIndex);
+return;
+case 'applied':
+        if (event.entry.index > this.#applied.index) this.#seeApplied(row, event);
         return;
       default:
     }
@@ -91,7 +105,7 @@ export class WriteReader {
     const node = row.before.nodes[row.event.actor];
     if (node === undefined) return;
     for (const write of this.#writes.values()) {
-      for (const one of write.commit === undefined && write.isOverwritten !== true ? write.entries : []) {
+      for (const one of write.mayBeApplied !== true && write.isOverwritten !== true ? write.entries : []) {
         if (one.entry.index < fromIndex || termAt(node, one.entry.index) !== one.entry.term) continue;
         one.deletion ??= row.index;
         this.#deleted.add(write);
@@ -100,20 +114,21 @@ export class WriteReader {
     this.#findOverwrites();
   }
 
-  #seeApplied({ index, event: { actor } }: Row, applied: Entry, isDuplicate: boolean): void {
-    // Entries were applied out of sight, and any write can be among them.
-    if (applied.index > this.#applied.index + 1) this.#forgetUpTo(applied.index - 1);
+  #seeApplied({ index, event: { actor } }: Row, { entry: applied, result, isDuplicate }: Extract<HostEvent, { readonly type: 'applied' }>): void {
+    if (applied.index > this.#applied.index + 1) this.#skipTo(applied.index);
     this.#applied = applied;
     const write = this.#findWrite(applied);
     const own = write?.entries.find(({ entry }) => entry.index === applied.index && entry.term === applied.term);
-    if (write !== undefined) this.#deleted.delete(write);
+    if (write !== undefined) this.#keep(write);
     this.#findOverwrites();
     if (write === undefined || own === undefined) return;
-    const { subject, commit, outcome } = write;
+    // The store has not executed it, for example because its client has gone on to later writes.
+if (result?.type === 'refused' || result?.type === 'expired') return;
+const { subject, commit, outcome, knownCommit = 0 } = write;
     if (commit === undefined && !isDuplicate) {
       const fact = { entry: own.entry, author: own.author, by: actor };
       write.commit = { fact, index };
-      if (outcome === 'unknown') this.#note({ type: 'late-commit', ...subject, ...fact }, [own.index]);
+      if (outcome === 'unknown' && applied.index > knownCommit) { this.#note({ type: 'late-commit', ...subject, ...fact }, [own.index]); }
     } else if (commit !== undefined && isDuplicate && write.duplicate === undefined) {
       write.duplicate = index;
       if (outcome === undefined) return;
@@ -121,22 +136,27 @@ export class WriteReader {
     }
   }
 
-  #forgetUpTo(last: number): void {
-    for (const [name, write] of this.#writes) {
-      if (!write.entries.some(({ entry }) => entry.index > this.#applied.index && entry.index <= last)) continue;
-      this.#writes.delete(name);
-      this.#deleted.delete(write);
-    }
-  }
+  /** Any write can be among entries that were applied out of sight. Those before the first applied entry are older than the reading. */
+#skipTo(index: number): void {
+for (const write of this.#writes.values()) {
+if (this.#applied.index > 0 || write.entries.some(({ entry }) => entry.index < index)) this.#keep(write);
+}
+}
 
-  /**
+#keep(write: Write): void {
+write.mayBeApplied = true;
+write.isOverwritten = false;
+this.#deleted.delete(write);
+}
+
+/**
    * A deletion alone decides nothing, because another log can still have the entry (Figure 8). An entry that was not applied is ruled
    * out once its index is applied. Terms never fall along a log, so it is also ruled out behind an applied entry of a later term.
    */
   #findOverwrites(): void {
     const applied = this.#applied;
     for (const write of this.#deleted) {
-      const own = write.entries.find(({ deletion }) => deletion !== undefined);
+      const own = write.entries.filter(({ deletion }) => deletion !== undefined).at(-1);
       if (own === undefined || !write.entries.every(({ entry }) => entry.index <= applied.index || entry.term < applied.term)) continue;
       this.#deleted.delete(write);
       if (write.outcome === 'committed') continue;
