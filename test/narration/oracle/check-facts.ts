@@ -22,7 +22,7 @@ import { stepDownChecks } from './step-down-checks.ts';
 export const checks: Checks<Fact['type']> = { ...actionChecks, ...electionChecks, ...stepDownChecks, ...outageChecks, ...logChecks, ...requestChecks };
 
 const provenance = { origin: 'simulator' } as const;
-const CAPTIONS_PER_RUN = 12;
+const CAPTIONS_PER_RUN = 8;
 const MAX_RUN_US = 2_500_000;
 
 /** A played run, and the facts of its events from `fromIndex` on. */

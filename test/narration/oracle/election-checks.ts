@@ -68,7 +68,7 @@ export const electionChecks: Checks<'campaign' | 'split-vote' | 'election'> = {
       const nodes = counted.map(({ node }) => node);
       const isUncounted = run.config.sabotages !== undefined && voters.length + votes.length === 0;
       return {
-        leader: was.role === 'candidate' && was.term === term && step.after.nodes.get(leader)?.role === 'leader',
+        leader: was.role === 'candidate' && was.term === term && recording.wins.some((win) => win.step === step && win.node.id === leader),
         voters: isUncounted || isEqual([...voters].sort(), [...idsOf(nodes)].sort()),
         votes: isUncounted || isEqual(votes, countVoters(rules, was.configuration, nodes)),
         oldLeaders: isEqual(new Set(oldLeaders), new Set(idsOf(listLeaders(step.after).filter((node) => node.term < term)))),
@@ -102,7 +102,7 @@ function completesSplit(recording: Recording, { step, node: { term } }: Deed): b
   const all = step.after.world.nodes.length;
   const votes = listUpTo(recording.votes, step).filter(({ node }) => node.term === term);
   const isConnected = ({ step: { after } }: Deed): boolean => after.world.nodes.every((id) => listPeers(after, id).length === all);
-  if (votes.length !== all || !votes.every(isConnected)) return false;
+  if (recording.run.config.sabotages !== undefined || votes.length !== all || !votes.every(isConnected)) return false;
   const nodes = [...step.after.nodes.values()];
   return nodes.every((voter) => {
     const candidate = step.after.nodes.get(voter.votedFor ?? '');

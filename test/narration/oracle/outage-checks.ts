@@ -1,4 +1,4 @@
-import { listFacts } from '../../../src/narration/facts/fact.ts';
+
 import { isVoter } from '../../../src/raft/types.ts';
 import type { Checks } from './check.ts';
 import { listUpTo, type Recording } from './recording.ts';
@@ -7,7 +7,7 @@ import { areQuorum, hasFollowers, listLeaders, listPeers, listRunning, type Node
 export const outageChecks: Checks<'outage'> = {
   outage: {
     needsSafety: true,
-    judge({ lengthUs, isLowerBound, cause, evidence }, { recording, step, earlier, facts, fromIndex }) {
+    judge({ lengthUs, isLowerBound, cause }, { recording, step, earlier, fromIndex }) {
       const { steps, appends, applied, wins } = recording;
       const fromUs = step.atUs - lengthUs;
       const [start = step] = earlier;
@@ -29,9 +29,10 @@ export const outageChecks: Checks<'outage'> = {
         'failed-transfer': hasStayed && step.before.nodes.get(leader.id)?.transfer !== undefined,
         unknown: leader !== undefined || applied.some((one) => one.step === step),
       };
-      const continues = listFacts(facts, 'outage').some(({ atUs }) => atUs === fromUs);
+      // A write that commits during an outage divides it.
+const continues = applied.some((one) => one.step === start);
       return {
-        start: isLowerBound ? fromIndex > 0 && evidence[0] === fromIndex : start.atUs === fromUs && (continues || findReadyLeader(recording, start.before) !== undefined),
+        start: isLowerBound ? fromIndex > 0 && start === recording.stepOf[fromIndex] : start.atUs === fromUs && (continues || findReadyLeader(recording, start.before) !== undefined),
         noLeader: lengthUs > 0 && during.every((one) => !isInside(one) || steps[one.number + 1]?.atUs === one.atUs || findReadyLeader(recording, one.after) === undefined),
         noWrite: !served.some(({ append, first }) => isInside(append.step) && isInside(first.step)),
         cause: causes[cause],

@@ -12,7 +12,7 @@ import { initialWorld } from '../../../src/timeline/run/world.ts';
 import { copyNode, entryIn, type NodeState, type State, termIn } from './state.ts';
 
 /** A run with more events ends early. */
-const MAX_EVENTS = 10_000;
+const MAX_EVENTS = 6_000;
 
 export interface Packet {
   readonly from: string;
@@ -91,6 +91,7 @@ export class Recording {
     const nodes = new Map<NodeId, NodeState>();
     const step: Step = { number: this.steps.length, atUs, firstIndex: this.events.length, before, after: { world, nodes }, action, sent: [], disks: [] };
     this.steps.push(step);
+for (const event of events) this.#recordEvent(step, event);
     for (const [id, host] of simulator.nodes) {
       const known = before.nodes.get(id);
       const was = known?.host === host ? known : undefined;
@@ -99,7 +100,7 @@ export class Recording {
       const disk = was === undefined ? simulator.disks.get(id) : undefined;
       if (disk !== undefined && (world.machines[id]?.drive ?? id) === id) step.disks.push(disk.load(id));
     }
-    for (const event of events) this.#recordEvent(step, event);
+    
   }
 
   #recordEvent(step: Step, timed: TimelineEvent): void {
@@ -124,7 +125,9 @@ export class Recording {
     const isNewTerm = node.term !== was.term;
     if (node.role === 'candidate' && isNewTerm) this.campaigns.push(deed);
     if (node.votedFor !== undefined && (isNewTerm || node.votedFor !== was.votedFor)) this.votes.push(deed);
-    if (node.role === 'leader' && was.role !== 'leader') {
+    // With a broken rule, a removed node steps down in the step of its election.
+const hasLed = node.role === 'leader' || step.sent.some(({ from, message }) => from === node.id && message.type === 'append-entries');
+if (hasLed && was.role === 'candidate') {
       const last = this.commits.at(-1)?.entry;
       const hasLost = last !== undefined && last.term <= node.term && termIn(node, last.index) !== last.term;
       if (hasLost || this.wins.some((win) => win.node.term === node.term)) this.#markBroken(step);

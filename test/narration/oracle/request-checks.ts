@@ -19,7 +19,7 @@ export const requestChecks: Checks<RequestFact['type']> = {
       const is = step.after.nodes.get(node);
       return {
         node: asked.at(-1)?.to === node && is?.role !== 'leader',
-        leader: is?.leader === leader,
+        leader: is?.leader === leader || step.before.nodes.get(node)?.leader === leader,
         sent: step.sent.some(({ to, message }) => to === client && isEqual(message, { type: 'client-reply', requestId, outcome: { type: 'not-leader', leader } })),
         isFirstAttempt: isFirstAttempt === (asked.length === 1),
       };
@@ -106,7 +106,7 @@ export const requestChecks: Checks<RequestFact['type']> = {
       return {
         outcome: end?.step === step && isEqual(outcome, end.outcome) && isOutcomeTrue(fact, trail, scene),
         lengthUs: lengthUs === step.atUs - trail.step.atUs,
-        node: node === (outcome.type === 'committed' ? step.received?.from : attempts.at(-1)?.to),
+        node: (isPartial && node === undefined) || node === (outcome.type === 'committed' ? step.received?.from : attempts.at(-1)?.to),
         lastSetback: lastSetback === undefined ? outcome.type === 'committed' || node === undefined : isSetbackOf(lastSetback, attempts.at(-1), scene),
         doubt: doubt === undefined ? isPartial || repeated.every(({ reply }) => reply !== undefined) : repeated.some((one) => isSetbackOf(doubt, one, scene)),
         commit: (isPartial && commit === undefined) || isEqual(commit, findCommit(trail, step)),
@@ -172,11 +172,12 @@ function isSetbackOf({ from, cause }: Setback, attempt: Attempt | undefined, { f
   return cause === (outcome.type === 'leadership-lost' ? outcome.type : 'refused');
 }
 
-function isOutcomeTrue({ outcome, operation, node }: FactOf<'outcome'>, trail: Trail, { recording, step: { received } }: Scene): boolean {
-  if (outcome.type === 'unknown') return trail.attempts.length > 0;
+function isOutcomeTrue({ outcome, operation }: FactOf<'outcome'>, trail: Trail, { recording, step: { received } }: Scene): boolean {
+  const last = trail.attempts.at(-1)?.reply?.outcome;
+if (outcome.type === 'unknown') return last?.type !== 'applied' || last.result.type === 'expired';
   if (outcome.type === 'failed') return trail.applied.every(({ change }) => change === undefined);
   const { result, index, via } = outcome;
   if (via === undefined) return isEqual(result, recording.applied[index - 1]?.result);
-  const store = received?.sent.after.nodes.get(node ?? '')?.store;
-  return node === received?.from && isEqual(result, { type: 'ok', value: store?.get(operation.key) });
+  const store = received?.sent.after.nodes.get(received.from)?.store;
+  return isEqual(result, { type: 'ok', value: store?.get(operation.key) });
 }

@@ -10,7 +10,8 @@ export const stepDownChecks: Checks<'step-down' | 'quiet-return'> = {
     evidence: ['action', 'term-advanced', 'became-follower'],
     judge({ node, term, cause }, scene) {
       const [was, is] = [scene.step.before.nodes.get(node), scene.step.after.nodes.get(node)];
-      if (was?.role !== 'leader' || is === undefined || is.role === 'leader') return { node: false };
+      const hasLed = was?.role === 'leader' || scene.recording.wins.some(({ step }) => step === scene.step);
+if (!hasLed || was === undefined || is === undefined || is.role === 'leader') return { node: false };
       return { term: was.term === term, ...('by' in cause ? judgeHigherTerm(cause, is, was, scene) : { sameTerm: is.term === term, cause: isOwnReason(cause, is, was, scene) }) };
     },
     listDue: ({ steps }) =>
