@@ -9,13 +9,23 @@ import { Timeline } from '../../src/timeline/timeline.ts';
 // The simulator never writes these orders of events, so the oracle does not see them.
 
 const nodes = ['n1', 'n2', 'n3'];
-const started = { type: 'started', term: 0, votedFor: undefined, configuration: configurationOf(nodes), deadlineUs: 0, lastIndex: 0, lastTerm: 0 } as const;
+const started = {
+  type: 'started',
+  term: 0,
+  votedFor: undefined,
+  configuration: configurationOf(nodes),
+  deadlineUs: 0,
+  lastIndex: 0,
+  lastTerm: 0,
+} as const;
 const elected = { type: 'became-leader', term: 1, lastIndex: 0, peers: ['n2', 'n3'], rule: 'majority' } as const;
 const committed = { type: 'commit-advanced', from: 0, commitIndex: 1, rule: 'commit-majority' } as const;
 
 function readFacts(...events: readonly (readonly [actor: string, event: EventBody])[]): readonly Fact[] {
   const timeline = new Timeline({ ...defaultRunConfig, nodes: 3 });
-  timeline.append([...nodes.map((id) => [id, started] as const), ...events].map(([actor, event], atUs) => ({ atUs, actor, event })));
+  timeline.append(
+    [...nodes.map((id) => [id, started] as const), ...events].map(([actor, event], atUs) => ({ atUs, actor, event })),
+  );
   const episodes = new LiveEpisodes(timeline, { origin: 'real' });
   episodes.advance(() => true);
   return episodes.facts;
@@ -25,7 +35,14 @@ it('a configuration that a member of etcd applies is committed, also if its log 
   const configuration = configurationOf(['n1', 'n2']);
   const facts = readFacts(
     ['n1', elected],
-    ['n1', { type: 'entries-appended', from: undefined, entries: [{ type: 'configuration', index: 1, term: 1, configuration }] }],
+    [
+      'n1',
+      {
+        type: 'entries-appended',
+        from: undefined,
+        entries: [{ type: 'configuration', index: 1, term: 1, configuration }],
+      },
+    ],
     ['n1', committed],
     ['n1', { type: 'configuration-changed', index: 1, configuration, rule: 'membership' }],
   );
@@ -41,7 +58,10 @@ it('pre-votes do not count as the votes of a leader whose candidacy was not seen
   expect(listFacts(facts, 'election')).toMatchObject([{ voters: [], votes: [] }]);
 });
 
-it.each([[0, 1], [1, 0]])('a node that starts with %i of 1 entries on its disk catches up %i times', (lastIndex, count) => {
+it.each([
+  [0, 1],
+  [1, 0],
+])('a node that starts with %i of 1 entries on its disk catches up %i times', (lastIndex, count) => {
   const facts = readFacts(
     ['n1', elected],
     ['n1', { type: 'entries-appended', from: undefined, entries: [{ type: 'no-op', index: 1, term: 1 }] }],

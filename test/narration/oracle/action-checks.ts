@@ -25,16 +25,22 @@ export const actionChecks: Checks<ActionFact['type']> = {
       const nodes = [...step.after.nodes.values()];
       const disks = moment.flatMap((one) => one.disks);
       const last = moment.at(-2);
-      const hasReloaded = step.action?.type === 'power-return' && last?.action?.type === 'power-failure' && last.action.clients;
+      const hasReloaded =
+        step.action?.type === 'power-return' && last?.action?.type === 'power-failure' && last.action.clients;
       return {
         started: nodes.every(({ id, host }) => moment[0]?.before.nodes.get(id)?.host !== host),
         all: isReload || nodes.length === step.after.world.nodes.length,
-        fromDisks: nodes.every(({ term, log }) => disks.some((disk) => disk.term === term && isEqual(disk.entries, log))),
-        forgotten: nodes.every(({ role, commitIndex, snapshot }) => role === 'follower' && commitIndex === (snapshot?.index ?? 0)),
+        fromDisks: nodes.every(({ term, log }) =>
+          disks.some((disk) => disk.term === term && isEqual(disk.entries, log)),
+        ),
+        forgotten: nodes.every(
+          ({ role, commitIndex, snapshot }) => role === 'follower' && commitIndex === (snapshot?.index ?? 0),
+        ),
         isReload: isReload ? hasReloaded && earlier[0] === last : !hasReloaded || fromIndex > 0,
       };
     },
-    listDue: ({ steps }) => steps.filter(({ action, disks, after }) => action !== undefined && disks.length === after.world.nodes.length),
+    listDue: ({ steps }) =>
+      steps.filter(({ action, disks, after }) => action !== undefined && disks.length === after.world.nodes.length),
   },
   refusal: {
     evidence: ['membership-refused', 'snapshot-refused', 'transfer-refused'],
@@ -42,12 +48,23 @@ export const actionChecks: Checks<ActionFact['type']> = {
       const [was, is] = [step.before.nodes.get(node), step.after.nodes.get(node)];
       if (event.type === 'snapshot-refused') {
         const asked = steps.slice(0, step.number + 1).some(({ action }) => isEqual(action, { type: 'snapshot', node }));
-        return { asked, unchanged: was?.snapshot === is?.snapshot, reason: (event.reason === 'nothing-new') === event.index <= (was?.snapshot?.index ?? 0) };
+        return {
+          asked,
+          unchanged: was?.snapshot === is?.snapshot,
+          reason: (event.reason === 'nothing-new') === event.index <= (was?.snapshot?.index ?? 0),
+        };
       }
       const isTransfer = event.type === 'transfer-refused';
       return {
-        asked: isEqual(step.action, isTransfer ? { type: 'transfer', from: node, to: event.to } : { ...step.action, type: 'change-membership', from: node }),
-        unchanged: isTransfer ? is?.transfer === undefined || is.transfer === was?.transfer : was?.configuration === is?.configuration,
+        asked: isEqual(
+          step.action,
+          isTransfer
+            ? { type: 'transfer', from: node, to: event.to }
+            : { ...step.action, type: 'change-membership', from: node },
+        ),
+        unchanged: isTransfer
+          ? is?.transfer === undefined || is.transfer === was?.transfer
+          : was?.configuration === is?.configuration,
         reason: (event.reason === 'not-leader') === (was?.role !== 'leader'),
       };
     },
@@ -56,7 +73,11 @@ export const actionChecks: Checks<ActionFact['type']> = {
     evidence: ['halted'],
     judge: ({ node, reason }, { step }) => ({ reason: step.after.nodes.get(node)?.halted === reason }),
     listDue: ({ steps }) =>
-      steps.filter(({ before, after }) => [...after.nodes.values()].some(({ id, halted }) => halted !== undefined && before.nodes.get(id)?.halted === undefined)),
+      steps.filter(({ before, after }) =>
+        [...after.nodes.values()].some(
+          ({ id, halted }) => halted !== undefined && before.nodes.get(id)?.halted === undefined,
+        ),
+      ),
   },
 };
 

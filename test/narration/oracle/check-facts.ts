@@ -19,7 +19,14 @@ import { Recording } from './recording.ts';
 import { requestChecks } from './request-checks.ts';
 import { stepDownChecks } from './step-down-checks.ts';
 
-export const checks: Checks<Fact['type']> = { ...actionChecks, ...electionChecks, ...stepDownChecks, ...outageChecks, ...logChecks, ...requestChecks };
+export const checks: Checks<Fact['type']> = {
+  ...actionChecks,
+  ...electionChecks,
+  ...stepDownChecks,
+  ...outageChecks,
+  ...logChecks,
+  ...requestChecks,
+};
 
 const provenance = { origin: 'simulator' } as const;
 const CAPTIONS_PER_RUN = 8;
@@ -58,11 +65,19 @@ export function checkSeed(seed: number, judged: Record<string, number> = {}): re
   const whole = readSeed(seed);
   const random = createRandom(seed, 'moments');
   const part = readFrom(whole.recording, whole.timeline, drawInteger(random, 1, whole.timeline.length - 1));
-  const mistakes = [...findFalseFacts(whole, judged), ...findMissingFacts(whole), ...findFalseFacts(part), ...findBrokenWords(whole, random)];
+  const mistakes = [
+    ...findFalseFacts(whole, judged),
+    ...findMissingFacts(whole),
+    ...findFalseFacts(part),
+    ...findBrokenWords(whole, random),
+  ];
   return mistakes.map((mistake) => `seed ${seed}: ${mistake}`);
 }
 
-export function findFalseFacts({ recording, facts, fromIndex }: Reading, judged: Record<string, number> = {}): readonly string[] {
+export function findFalseFacts(
+  { recording, facts, fromIndex }: Reading,
+  judged: Record<string, number> = {},
+): readonly string[] {
   const { events, stepOf, brokenStep } = recording;
   return facts.flatMap((fact) => {
     const { type, index, atUs, evidence } = fact;
@@ -71,16 +86,22 @@ export function findFalseFacts({ recording, facts, fromIndex }: Reading, judged:
     if (step === undefined) return [`${type} has no event`];
     const check: Check<Fact> = checks[type];
     if (check.needsSafety === true && step.number >= brokenStep) return [];
-    const kinds = 'cause' in fact ? [type, `${type}: ${typeof fact.cause === 'string' ? fact.cause : fact.cause.type}`] : [type];
+    const kinds =
+      'cause' in fact ? [type, `${type}: ${typeof fact.cause === 'string' ? fact.cause : fact.cause.type}`] : [type];
     for (const kind of kinds) judged[kind] = (judged[kind] ?? 0) + 1;
     const earlier = evidence.slice(0, -1).flatMap((one) => stepOf[one] ?? []);
     const claims = {
       atUs: atUs === step.atUs,
-      evidenceOrder: evidence.at(-1) === index && evidence.every((one, place) => one > (evidence[place - 1] ?? fromIndex - 1)),
-      evidenceTypes: evidence.every((one) => check.evidence?.some((allowed) => allowed === events[one]?.event.type) ?? true),
+      evidenceOrder:
+        evidence.at(-1) === index && evidence.every((one, place) => one > (evidence[place - 1] ?? fromIndex - 1)),
+      evidenceTypes: evidence.every(
+        (one) => check.evidence?.some((allowed) => allowed === events[one]?.event.type) ?? true,
+      ),
       ...check.judge(fact, { recording, step, earlier, facts, fromIndex }),
     };
-    return Object.entries(claims).flatMap(([name, isTrue]) => (isTrue ? [] : `${type}.${name} is false, read from event ${fromIndex}: ${JSON.stringify(fact)}`));
+    return Object.entries(claims).flatMap(([name, isTrue]) =>
+      isTrue ? [] : `${type}.${name} is false, read from event ${fromIndex}: ${JSON.stringify(fact)}`,
+    );
   });
 }
 
@@ -102,10 +123,24 @@ export function findBrokenWords({ timeline, facts }: Reading, random: Random): r
   const source = { config, provenance };
   const texts = facts.map((fact) => wordingOf(fact).long(fact, source));
   const lastOfKinds = [...new Map(facts.map((fact) => [fact.type, fact])).values()];
-  for (const last of lastOfKinds) texts.push(wordingOf(last).together?.(facts.filter(({ type }) => type === last.type), last, source));
-  for (const { index, atUs } of pickSome(random, lastOfKinds, CAPTIONS_PER_RUN, CAPTIONS_PER_RUN).sort((one, other) => one.index - other.index)) {
-    const { text, why } = captionOf({ ...narratedOf(timeline, config, atUs), view: timeline.viewAfter(timeline.indexAt(atUs)) }, index);
+  for (const last of lastOfKinds)
+    texts.push(
+      wordingOf(last).together?.(
+        facts.filter(({ type }) => type === last.type),
+        last,
+        source,
+      ),
+    );
+  for (const { index, atUs } of pickSome(random, lastOfKinds, CAPTIONS_PER_RUN, CAPTIONS_PER_RUN).sort(
+    (one, other) => one.index - other.index,
+  )) {
+    const { text, why } = captionOf(
+      { ...narratedOf(timeline, config, atUs), view: timeline.viewAfter(timeline.indexAt(atUs)) },
+      index,
+    );
     texts.push(text, ...why);
   }
-  return texts.flatMap((text) => (text !== undefined && /^$|undefined|NaN|Infinity|\[object /.test(text) ? `broken words: ${text}` : []));
+  return texts.flatMap((text) =>
+    text !== undefined && /^$|undefined|NaN|Infinity|\[object /.test(text) ? `broken words: ${text}` : [],
+  );
 }

@@ -23,11 +23,17 @@ export const electionChecks: Checks<'campaign' | 'split-vote' | 'election'> = {
         unknown: fromIndex > step.firstIndex || (run.config.sabotages !== undefined && message?.type === 'timeout-now'),
       };
       return {
-        term: isPreVote && isAlone ? is.term === term + 1 : is.term === term && is.role === (isPreVote ? 'pre-candidate' : 'candidate'),
+        term:
+          isPreVote && isAlone
+            ? is.term === term + 1
+            : is.term === term && is.role === (isPreVote ? 'pre-candidate' : 'candidate'),
         began: isPreVote ? isAlone || step.sent.some((packet) => packet.message.type === 'pre-vote') : was.term < term,
         cause: causes[cause],
         isInMinority: isInMinority !== reachesQuorum(recording, { step, node: is }),
-        followsSplit: !followsSplit || (listFacts(facts, 'split-vote').some((split) => split.term === lastTerm) && !listUpTo(wins, step).some((win) => win.node.term === lastTerm)),
+        followsSplit:
+          !followsSplit ||
+          (listFacts(facts, 'split-vote').some((split) => split.term === lastTerm) &&
+            !listUpTo(wins, step).some((win) => win.node.term === lastTerm)),
       };
     },
     listDue: (recording) => recording.campaigns.filter((one) => reachesQuorum(recording, one)).map(({ step }) => step),
@@ -42,12 +48,23 @@ export const electionChecks: Checks<'campaign' | 'split-vote' | 'election'> = {
       const win = wins.find(({ node }) => node.term === term);
       return {
         candidates: shares.length > 1 && candidates.every((node) => node.role === 'candidate' && node.term === term),
-        shares: isEqual(shares.map(({ votes }) => votes), ballots.map(({ length }) => length)),
+        shares: isEqual(
+          shares.map(({ votes }) => votes),
+          ballots.map(({ length }) => length),
+        ),
         order: shares.every(({ votes }, place) => votes >= (shares[place + 1]?.votes ?? 0)),
-        needed: isEqual(needed, candidates[0] && countVoters(rules, candidates[0].configuration, []).map((tally) => tally.needed)),
+        needed: isEqual(
+          needed,
+          candidates[0] && countVoters(rules, candidates[0].configuration, []).map((tally) => tally.needed),
+        ),
         noQuorum: !candidates.some((candidate) => hasVotes(recording, step, candidate)),
-        allVoted: candidates.every((one) => listPeers(step.after, one.id).every((peer) => !canVote(one, peer) || voted.includes(peer.id) || peer.votedFor === peer.id)),
-        final: win === undefined || steps.slice(step.number, win.step.number).some(({ action }) => action !== undefined),
+        allVoted: candidates.every((one) =>
+          listPeers(step.after, one.id).every(
+            (peer) => !canVote(one, peer) || voted.includes(peer.id) || peer.votedFor === peer.id,
+          ),
+        ),
+        final:
+          win === undefined || steps.slice(step.number, win.step.number).some(({ action }) => action !== undefined),
         evidence: ballots.flat().every((vote) => vote.step === step || earlier.includes(vote.step)),
       };
     },
@@ -58,21 +75,40 @@ export const electionChecks: Checks<'campaign' | 'split-vote' | 'election'> = {
     judge({ leader, term, voters, votes, oldLeaders }, { recording, step, earlier, fromIndex }) {
       const { rules, steps, campaigns, run } = recording;
       const was = step.before.nodes.get(leader);
-      const campaign = listUpTo(campaigns, step).filter(({ node }) => node.id === leader).at(-1);
+      const campaign = listUpTo(campaigns, step)
+        .filter(({ node }) => node.id === leader)
+        .at(-1);
       if (was === undefined || campaign === undefined) return { leader: false };
       const hasReplied = (id: NodeId): boolean =>
-        steps.slice(campaign.step.number, step.number + 1).some(({ received }) =>
-          received?.from === id && received.to === leader && received.message.type === 'request-vote-reply' && received.message.granted && received.message.term === term);
+        steps
+          .slice(campaign.step.number, step.number + 1)
+          .some(
+            ({ received }) =>
+              received?.from === id &&
+              received.to === leader &&
+              received.message.type === 'request-vote-reply' &&
+              received.message.granted &&
+              received.message.term === term,
+          );
       const cast = listVotes(recording, step, was);
       const counted = cast.filter(({ node }) => node.id === leader || hasReplied(node.id));
       const nodes = counted.map(({ node }) => node);
       const isUncounted = run.config.sabotages !== undefined && voters.length + votes.length === 0;
       return {
-        leader: was.role === 'candidate' && was.term === term && recording.wins.some((win) => win.step === step && win.node.id === leader),
+        leader:
+          was.role === 'candidate' &&
+          was.term === term &&
+          recording.wins.some((win) => win.step === step && win.node.id === leader),
         voters: isUncounted || isEqual([...voters].sort(), [...idsOf(nodes)].sort()),
         votes: isUncounted || isEqual(votes, countVoters(rules, was.configuration, nodes)),
-        oldLeaders: isEqual(new Set(oldLeaders), new Set(idsOf(listLeaders(step.after).filter((node) => node.term < term)))),
-        evidence: isUncounted || campaign.step.firstIndex < fromIndex || [campaign, ...counted].every((one) => earlier.includes(one.step)),
+        oldLeaders: isEqual(
+          new Set(oldLeaders),
+          new Set(idsOf(listLeaders(step.after).filter((node) => node.term < term))),
+        ),
+        evidence:
+          isUncounted ||
+          campaign.step.firstIndex < fromIndex ||
+          [campaign, ...counted].every((one) => earlier.includes(one.step)),
       };
     },
     listDue: ({ wins }) => wins.map(({ step }) => step),
@@ -89,23 +125,35 @@ function canVote({ configuration }: NodeState, { id, disk }: NodeState): boolean
 
 /** The first vote of each voter for the candidate in its term. */
 function listVotes({ votes }: Recording, step: Step, candidate: NodeState): readonly Deed[] {
-  const own = listUpTo(votes, step).filter(({ node }) => node.term === candidate.term && node.votedFor === candidate.id && canVote(candidate, node));
+  const own = listUpTo(votes, step).filter(
+    ({ node }) => node.term === candidate.term && node.votedFor === candidate.id && canVote(candidate, node),
+  );
   return own.filter((vote) => vote === own.find(({ node }) => node.id === vote.node.id));
 }
 
 function hasVotes(recording: Recording, step: Step, candidate: NodeState): boolean {
-  return areQuorum(recording.rules, candidate.configuration, listVotes(recording, step, candidate).map(({ node }) => node));
+  return areQuorum(
+    recording.rules,
+    candidate.configuration,
+    listVotes(recording, step, candidate).map(({ node }) => node),
+  );
 }
 
 /** Returns true for the last vote of a term in which all nodes are connected voters, and no candidate has a quorum. */
 function completesSplit(recording: Recording, { step, node: { term } }: Deed): boolean {
   const all = step.after.world.nodes.length;
   const votes = listUpTo(recording.votes, step).filter(({ node }) => node.term === term);
-  const isConnected = ({ step: { after } }: Deed): boolean => after.world.nodes.every((id) => listPeers(after, id).length === all);
+  const isConnected = ({ step: { after } }: Deed): boolean =>
+    after.world.nodes.every((id) => listPeers(after, id).length === all);
   if (recording.run.config.sabotages !== undefined || votes.length !== all || !votes.every(isConnected)) return false;
   const nodes = [...step.after.nodes.values()];
   return nodes.every((voter) => {
     const candidate = step.after.nodes.get(voter.votedFor ?? '');
-    return voter.term === term && candidate?.role === 'candidate' && nodes.every((node) => canVote(candidate, node)) && !hasVotes(recording, step, candidate);
+    return (
+      voter.term === term &&
+      candidate?.role === 'candidate' &&
+      nodes.every((node) => canVote(candidate, node)) &&
+      !hasVotes(recording, step, candidate)
+    );
   });
 }

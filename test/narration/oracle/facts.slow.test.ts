@@ -8,7 +8,17 @@ const seeds = listSeeds(5_000);
 const BATCH = 50;
 
 const causes = {
-  'step-down': ['return', 'new-leader', 'transfer', 'removed-node', 'candidate', 'higher-term', 'own-removal', 'quorum-lost', 'lease-lost'],
+  'step-down': [
+    'return',
+    'new-leader',
+    'transfer',
+    'removed-node',
+    'candidate',
+    'higher-term',
+    'own-removal',
+    'quorum-lost',
+    'lease-lost',
+  ],
   campaign: ['timeout', 'action', 'transfer', 'pre-vote'],
   outage: ['new-leader', 'same-leader', 'no-quorum', 'leader-stayed', 'failed-transfer'],
   retry: ['no-answer', 'no-leader', 'leadership-lost', 'refused'],
@@ -16,12 +26,20 @@ const causes = {
 
 const judged: Record<string, number> = {};
 
-it.each(seeds.filter((_, place) => place % BATCH === 0))(`no fact is false or missing in the ${BATCH} runs from seed %i`, (first) => {
-  expect(seeds.filter((seed) => seed >= first && seed < first + BATCH).flatMap((seed) => checkSeed(seed, judged))).toEqual([]);
-});
+it.each(seeds.filter((_, place) => place % BATCH === 0))(
+  `no fact is false or missing in the ${BATCH} runs from seed %i`,
+  (first) => {
+    expect(
+      seeds.filter((seed) => seed >= first && seed < first + BATCH).flatMap((seed) => checkSeed(seed, judged)),
+    ).toEqual([]);
+  },
+);
 
 it('those runs have each kind of fact, and each cause', async ({ annotate }) => {
   await annotate(`Judged: ${JSON.stringify(judged)}`);
-  const kinds = [...factTypes, ...Object.entries(causes).flatMap(([type, all]) => all.map((cause) => `${type}: ${cause}`))];
+  const kinds = [
+    ...factTypes,
+    ...Object.entries(causes).flatMap(([type, all]) => all.map((cause) => `${type}: ${cause}`)),
+  ];
   expect(kinds.filter((kind) => judged[kind] === undefined)).toEqual([]);
 });

@@ -3,7 +3,15 @@ import type { Fact } from '../../../src/narration/facts/fact.ts';
 import { factTypes } from '../../../src/narration/words/fact-words.ts';
 import { createRandom } from '../../../src/raft/random.ts';
 import { listSeeds } from '../../support/scale.ts';
-import { checks, checkSeed, findBrokenWords, findFalseFacts, findMissingFacts, type Reading, readSeed } from './check-facts.ts';
+import {
+  checks,
+  checkSeed,
+  findBrokenWords,
+  findFalseFacts,
+  findMissingFacts,
+  type Reading,
+  readSeed,
+} from './check-facts.ts';
 
 const readings = new Map<number, Reading>();
 
@@ -12,7 +20,9 @@ function plant(type: Fact['type'], change: object | undefined, find: (reading: R
   for (let seed = 1; seed < 200; seed += 2) {
     const reading = readings.get(seed) ?? readSeed(seed);
     readings.set(seed, reading);
-    const facts = reading.facts.flatMap((fact) => (fact.type === type ? (change === undefined ? [] : { ...fact, ...change }) : fact));
+    const facts = reading.facts.flatMap((fact) =>
+      fact.type === type ? (change === undefined ? [] : { ...fact, ...change }) : fact,
+    );
     const mistakes = find({ ...reading, facts });
     if (mistakes.length > 0) return mistakes.join('\n');
   }
@@ -47,7 +57,17 @@ describe('The oracle notices', () => {
     expect(plant(type, change, findFalseFacts)).toContain(`${type}.${claim} is false`);
   });
 
-  it.each(['election', 'split-vote', 'step-down', 'outage', 'truncation', 'catch-up', 'overwrite', 'late-commit', 'outcome'] as const)('a missing %s', (type) => {
+  it.each([
+    'election',
+    'split-vote',
+    'step-down',
+    'outage',
+    'truncation',
+    'catch-up',
+    'overwrite',
+    'late-commit',
+    'outcome',
+  ] as const)('a missing %s', (type) => {
     expect(plant(type, undefined, findMissingFacts)).toContain(`${type} is missing`);
   });
 
@@ -56,6 +76,8 @@ describe('The oracle notices', () => {
   });
 
   it('a sentence with a gap', () => {
-    expect(plant('election', { term: undefined }, (reading) => findBrokenWords(reading, createRandom(1, 'moments')))).toContain('undefined');
+    expect(
+      plant('election', { term: undefined }, (reading) => findBrokenWords(reading, createRandom(1, 'moments'))),
+    ).toContain('undefined');
   });
 });

@@ -40,21 +40,32 @@ export const logChecks: Checks<LogFact['type']> = {
     judge({ node, missed, upTo, others, index }, { recording, step, earlier: [arrival], facts }) {
       const returned = arrival?.after.nodes.get(node);
       if (arrival?.action === undefined || returned === undefined) return { evidence: false };
-      const lastAction = listFacts(facts, 'action').filter((one) => one.index < index).at(-1)?.index ?? 0;
+      const lastAction =
+        listFacts(facts, 'action')
+          .filter((one) => one.index < index)
+          .at(-1)?.index ?? 0;
       return {
         upTo: upTo === listUpTo(recording.commits, arrival).length,
         missed: missed > 0 && missed === countMissed(recording, arrival, returned),
         committed: hasReached(step, node, upTo),
-        others: isEqual(others, listFacts(facts, 'catch-up').filter((one) => one.index > lastAction && one.index < index).map((one) => one.node)),
+        others: isEqual(
+          others,
+          listFacts(facts, 'catch-up')
+            .filter((one) => one.index > lastAction && one.index < index)
+            .map((one) => one.node),
+        ),
       };
     },
     // A revived node that lacked entries commits them before the next fault.
     listDue: (recording) =>
       recording.steps.flatMap((step) => {
-        const node = step.action?.type === 'revive' && step.disks.length > 0 ? step.after.nodes.get(step.action.node) : undefined;
+        const node =
+          step.action?.type === 'revive' && step.disks.length > 0 ? step.after.nodes.get(step.action.node) : undefined;
         if (node === undefined || countMissed(recording, step, node) === 0) return [];
         const upTo = listUpTo(recording.commits, step).length;
-        const end = recording.steps.slice(step.number + 1).find((one) => (one.action?.type ?? 'request') !== 'request' || hasReached(one, node.id, upTo));
+        const end = recording.steps
+          .slice(step.number + 1)
+          .find((one) => (one.action?.type ?? 'request') !== 'request' || hasReached(one, node.id, upTo));
         return end === undefined || end.action !== undefined ? [] : [end];
       }),
   },
@@ -62,9 +73,13 @@ export const logChecks: Checks<LogFact['type']> = {
     evidence: ['snapshot-taken'],
     judge({ node, upTo }, { step: { before, after } }) {
       const is = after.nodes.get(node);
-      return { upTo: is?.snapshot?.index === upTo && upTo <= is.lastApplied, isNew: (before.nodes.get(node)?.snapshot?.index ?? 0) < upTo };
+      return {
+        upTo: is?.snapshot?.index === upTo && upTo <= is.lastApplied,
+        isNew: (before.nodes.get(node)?.snapshot?.index ?? 0) < upTo,
+      };
     },
-    listDue: ({ steps }) => steps.filter((step) => step.received?.message.type !== 'install-snapshot' && hasNewSnapshot(step)),
+    listDue: ({ steps }) =>
+      steps.filter((step) => step.received?.message.type !== 'install-snapshot' && hasNewSnapshot(step)),
   },
   'snapshot-install': {
     evidence: ['snapshot-installed'],
@@ -93,18 +108,31 @@ export const logChecks: Checks<LogFact['type']> = {
   configuration: {
     evidence: ['configuration-changed', 'commit-advanced'],
     needsSafety: true,
-    judge({ leader, entryIndex, from, to, voters, isCommitted }, { recording: { rules, appends, commits }, step, earlier }) {
-      const append = appends.find((one) => one.step === (isCommitted ? earlier[0] : step) && one.entry.index === entryIndex);
+    judge(
+      { leader, entryIndex, from, to, voters, isCommitted },
+      { recording: { rules, appends, commits }, step, earlier },
+    ) {
+      const append = appends.find(
+        (one) => one.step === (isCommitted ? earlier[0] : step) && one.entry.index === entryIndex,
+      );
       if (append?.entry.type !== 'configuration') return { entryIndex: false };
       const deed = isCommitted ? commits[entryIndex - 1] : append;
       return {
         leader: deed?.step === step && deed.node.id === leader && deed.entry.term === append.entry.term,
         from: isEqual(from, append.step.before.nodes.get(append.node.id)?.configuration),
         to: isEqual(to, append.entry.configuration),
-        voters: isEqual(voters, countVoters(rules, to, membersOf(to).map((id) => ({ id, disk: to.disks?.[id] })))),
+        voters: isEqual(
+          voters,
+          countVoters(
+            rules,
+            to,
+            membersOf(to).map((id) => ({ id, disk: to.disks?.[id] })),
+          ),
+        ),
       };
     },
-    listDue: ({ appends, commits }) => [...appends, ...commits].filter(({ entry }) => entry.type === 'configuration').map(({ step }) => step),
+    listDue: ({ appends, commits }) =>
+      [...appends, ...commits].filter(({ entry }) => entry.type === 'configuration').map(({ step }) => step),
   },
 };
 
@@ -113,7 +141,9 @@ function hasReached({ before, after }: Step, id: string, index: number): boolean
 }
 
 function countMissed({ commits }: Recording, step: Step, node: NodeState): number {
-  return listUpTo(commits, step).filter(({ entry }) => entry.index > node.base.index && termIn(node, entry.index) !== entry.term).length;
+  return listUpTo(commits, step).filter(
+    ({ entry }) => entry.index > node.base.index && termIn(node, entry.index) !== entry.term,
+  ).length;
 }
 
 /** The end of a log from its first conflict with an append, if the log no longer has it. */
@@ -121,17 +151,28 @@ function listDeleted({ received, before, after }: Step): readonly Entry[] {
   if (received?.message.type !== 'append-entries') return [];
   const [was, is] = [before.nodes.get(received.to), after.nodes.get(received.to)];
   const conflict = received.message.entries.find(({ index, term }) => (termIn(was, index) ?? term) !== term);
-  if (conflict === undefined || termIn(is, conflict.index) === termIn(was, conflict.index) || is?.term !== received.message.term) return [];
+  if (
+    conflict === undefined ||
+    termIn(is, conflict.index) === termIn(was, conflict.index) ||
+    is?.term !== received.message.term
+  )
+    return [];
   return was?.log.filter(({ index }) => index >= conflict.index) ?? [];
 }
 
 function hasNewSnapshot({ before, after }: Step): boolean {
-  return [...after.nodes.values()].some(({ id, host, snapshot }) => before.nodes.get(id)?.host === host && before.nodes.get(id)?.snapshot !== snapshot);
+  return [...after.nodes.values()].some(
+    ({ id, host, snapshot }) => before.nodes.get(id)?.host === host && before.nodes.get(id)?.snapshot !== snapshot,
+  );
 }
 
 function isInstall(step: Step): boolean {
   const { received, before, after } = step;
   if (received?.message.type !== 'install-snapshot') return false;
   const { lastIndex, lastTerm } = received.message;
-  return hasNewSnapshot(step) && after.nodes.get(received.to)?.snapshot?.index === lastIndex && termIn(before.nodes.get(received.to), lastIndex) !== lastTerm;
+  return (
+    hasNewSnapshot(step) &&
+    after.nodes.get(received.to)?.snapshot?.index === lastIndex &&
+    termIn(before.nodes.get(received.to), lastIndex) !== lastTerm
+  );
 }

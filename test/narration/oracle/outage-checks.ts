@@ -1,4 +1,3 @@
-
 import { isVoter } from '../../../src/raft/types.ts';
 import type { Checks } from './check.ts';
 import { listUpTo, type Recording } from './recording.ts';
@@ -13,27 +12,40 @@ export const outageChecks: Checks<'outage'> = {
       const [start = step] = earlier;
       const during = steps.slice(Math.max(0, start.number - 1), step.number + 1);
       const isInside = ({ atUs }: { readonly atUs: number }): boolean => atUs > fromUs && atUs < step.atUs;
-      const served = appends.filter(({ entry, step: { atUs } }) => entry.type === 'command' && atUs >= fromUs).flatMap((append) => {
-        const first = applied[append.entry.index - 1];
-        return first?.entry.term === append.entry.term ? [{ append, first }] : [];
-      });
+      const served = appends
+        .filter(({ entry, step: { atUs } }) => entry.type === 'command' && atUs >= fromUs)
+        .flatMap((append) => {
+          const first = applied[append.entry.index - 1];
+          return first?.entry.term === append.entry.term ? [{ append, first }] : [];
+        });
       const leader = findReadyLeader(recording, step.after);
       const [win, formerWin] = [...listUpTo(wins, step)].sort((one, other) => other.node.term - one.node.term);
-      const isElected = win !== undefined && win.node.term === leader?.term && (win.step.atUs >= fromUs || isLowerBound);
+      const isElected =
+        win !== undefined && win.node.term === leader?.term && (win.step.atUs >= fromUs || isLowerBound);
       const hasStayed = leader !== undefined && start.before.nodes.get(leader.id)?.term === leader.term;
       const causes = {
         'new-leader': isElected && formerWin?.node.id !== leader?.id,
         'same-leader': isElected && formerWin?.node.id === leader?.id,
-        'no-quorum': leader !== undefined && (isLowerBound || during.some(({ after }) => lacksQuorum(recording, after))),
+        'no-quorum':
+          leader !== undefined && (isLowerBound || during.some(({ after }) => lacksQuorum(recording, after))),
         'leader-stayed': hasStayed,
         'failed-transfer': hasStayed && step.before.nodes.get(leader.id)?.transfer !== undefined,
         unknown: leader !== undefined || applied.some((one) => one.step === step),
       };
       // A write that commits during an outage divides it.
-const continues = applied.some((one) => one.step === start);
+      const continues = applied.some((one) => one.step === start);
       return {
-        start: isLowerBound ? fromIndex > 0 && start === recording.stepOf[fromIndex] : start.atUs === fromUs && (continues || findReadyLeader(recording, start.before) !== undefined),
-        noLeader: lengthUs > 0 && during.every((one) => !isInside(one) || steps[one.number + 1]?.atUs === one.atUs || findReadyLeader(recording, one.after) === undefined),
+        start: isLowerBound
+          ? fromIndex > 0 && start === recording.stepOf[fromIndex]
+          : start.atUs === fromUs && (continues || findReadyLeader(recording, start.before) !== undefined),
+        noLeader:
+          lengthUs > 0 &&
+          during.every(
+            (one) =>
+              !isInside(one) ||
+              steps[one.number + 1]?.atUs === one.atUs ||
+              findReadyLeader(recording, one.after) === undefined,
+          ),
         noWrite: !served.some(({ append, first }) => isInside(append.step) && isInside(first.step)),
         cause: causes[cause],
       };
@@ -41,7 +53,10 @@ const continues = applied.some((one) => one.step === start);
     // The first commit of each leader but the first, if no other leader was ready just before it.
     listDue: (recording) =>
       recording.commits
-        .filter(({ entry, node, step }) => entry.type === 'no-op' && entry.term === node.term && findReadyLeader(recording, step.after) === node)
+        .filter(
+          ({ entry, node, step }) =>
+            entry.type === 'no-op' && entry.term === node.term && findReadyLeader(recording, step.after) === node,
+        )
         .slice(1)
         .map(({ step }) => step),
   },
@@ -51,11 +66,22 @@ const continues = applied.some((one) => one.step === start);
 function findReadyLeader({ rules }: Recording, state: State): NodeState | undefined {
   const [leader] = listLeaders(state);
   if (leader === undefined || leader.transfer !== undefined || !hasFollowers(rules, state, leader)) return undefined;
-  return leader.log.some(({ type, term, index }) => type === 'no-op' && term === leader.term && index > leader.commitIndex) ? undefined : leader;
+  return leader.log.some(
+    ({ type, term, index }) => type === 'no-op' && term === leader.term && index > leader.commitIndex,
+  )
+    ? undefined
+    : leader;
 }
 
 /** Returns true if no voter reaches a quorum, in the configuration of some node. */
 function lacksQuorum({ rules }: Recording, state: State): boolean {
-  const known = [...state.nodes.values()].map(({ configuration }) => configuration).filter(({ voters }) => voters.length > 0);
-  return known.length === 0 || known.some((one) => !listRunning(state).some(({ id }) => isVoter(one, id) && areQuorum(rules, one, listPeers(state, id))));
+  const known = [...state.nodes.values()]
+    .map(({ configuration }) => configuration)
+    .filter(({ voters }) => voters.length > 0);
+  return (
+    known.length === 0 ||
+    known.some(
+      (one) => !listRunning(state).some(({ id }) => isVoter(one, id) && areQuorum(rules, one, listPeers(state, id))),
+    )
+  );
 }

@@ -73,7 +73,10 @@ export class Recording {
     this.rules = rulesOf(config.sabotages);
     this.#store = new KvStateMachine(driverSettingsOf(config).store);
     const simulator = new Simulator({ seed, config, afterStep: (played) => this.#record(played) });
-    for (const { atUs, action } of [...actions.filter((timed) => timed.atUs < untilUs), { atUs: untilUs, action: undefined }]) {
+    for (const { atUs, action } of [
+      ...actions.filter((timed) => timed.atUs < untilUs),
+      { atUs: untilUs, action: undefined },
+    ]) {
       while (simulator.nowUs < atUs) {
         if (this.events.length > MAX_EVENTS) return;
         simulator.advance(Math.min(atUs, simulator.nowUs + 50_000));
@@ -87,11 +90,23 @@ export class Recording {
     if (events.length === 0) return;
     const { world, nowUs: atUs } = simulator;
     const action = simulator.takePerformed()[0]?.action;
-    const before = this.steps.at(-1)?.after ?? { world: initialWorld(this.run.config), nodes: new Map<NodeId, NodeState>() };
+    const before = this.steps.at(-1)?.after ?? {
+      world: initialWorld(this.run.config),
+      nodes: new Map<NodeId, NodeState>(),
+    };
     const nodes = new Map<NodeId, NodeState>();
-    const step: Step = { number: this.steps.length, atUs, firstIndex: this.events.length, before, after: { world, nodes }, action, sent: [], disks: [] };
+    const step: Step = {
+      number: this.steps.length,
+      atUs,
+      firstIndex: this.events.length,
+      before,
+      after: { world, nodes },
+      action,
+      sent: [],
+      disks: [],
+    };
     this.steps.push(step);
-for (const event of events) this.#recordEvent(step, event);
+    for (const event of events) this.#recordEvent(step, event);
     for (const [id, host] of simulator.nodes) {
       const known = before.nodes.get(id);
       const was = known?.host === host ? known : undefined;
@@ -100,7 +115,6 @@ for (const event of events) this.#recordEvent(step, event);
       const disk = was === undefined ? simulator.disks.get(id) : undefined;
       if (disk !== undefined && (world.machines[id]?.drive ?? id) === id) step.disks.push(disk.load(id));
     }
-    
   }
 
   #recordEvent(step: Step, timed: TimelineEvent): void {
@@ -126,8 +140,10 @@ for (const event of events) this.#recordEvent(step, event);
     if (node.role === 'candidate' && isNewTerm) this.campaigns.push(deed);
     if (node.votedFor !== undefined && (isNewTerm || node.votedFor !== was.votedFor)) this.votes.push(deed);
     // With a broken rule, a removed node steps down in the step of its election.
-const hasLed = node.role === 'leader' || step.sent.some(({ from, message }) => from === node.id && message.type === 'append-entries');
-if (hasLed && was.role === 'candidate') {
+    const hasLed =
+      node.role === 'leader' ||
+      step.sent.some(({ from, message }) => from === node.id && message.type === 'append-entries');
+    if (hasLed && was.role === 'candidate') {
       const last = this.commits.at(-1)?.entry;
       const hasLost = last !== undefined && last.term <= node.term && termIn(node, last.index) !== last.term;
       if (hasLost || this.wins.some((win) => win.node.term === node.term)) this.#markBroken(step);
@@ -144,7 +160,8 @@ if (hasLed && was.role === 'candidate') {
     for (let index = (was?.commitIndex ?? 0) + 1; index <= node.commitIndex; index += 1) {
       const known = this.commits[index - 1]?.entry;
       const entry = entryIn(node, index) ?? known ?? entryIn(was, index);
-      if (entry === undefined || (known === undefined ? was === undefined : known.term !== entry.term)) this.#markBroken(step);
+      if (entry === undefined || (known === undefined ? was === undefined : known.term !== entry.term))
+        this.#markBroken(step);
       else if (index === this.commits.length + 1) this.commits.push({ ...deed, entry });
     }
     for (const { entry } of this.commits.slice(this.applied.length, node.lastApplied)) {

@@ -20,7 +20,11 @@ export const requestChecks: Checks<RequestFact['type']> = {
       return {
         node: asked.at(-1)?.to === node && is?.role !== 'leader',
         leader: is?.leader === leader || step.before.nodes.get(node)?.leader === leader,
-        sent: step.sent.some(({ to, message }) => to === client && isEqual(message, { type: 'client-reply', requestId, outcome: { type: 'not-leader', leader } })),
+        sent: step.sent.some(
+          ({ to, message }) =>
+            to === client &&
+            isEqual(message, { type: 'client-reply', requestId, outcome: { type: 'not-leader', leader } }),
+        ),
         isFirstAttempt: isFirstAttempt === (asked.length === 1),
       };
     }),
@@ -31,7 +35,9 @@ export const requestChecks: Checks<RequestFact['type']> = {
       const place = attempts.findIndex(({ step }) => step === scene.step);
       return { to: attempts[place]?.to === fact.to, cause: isSetbackOf(fact, attempts[place - 1], scene) };
     }),
-    listDue: inTrails(({ attempts }) => attempts.slice(1).filter((_, place) => attempts[place]?.reply?.outcome.type !== 'not-leader')),
+    listDue: inTrails(({ attempts }) =>
+      attempts.slice(1).filter((_, place) => attempts[place]?.reply?.outcome.type !== 'not-leader'),
+    ),
   },
   append: {
     evidence: ['entries-appended'],
@@ -91,7 +97,11 @@ export const requestChecks: Checks<RequestFact['type']> = {
       };
     }),
     listDue: inTrails((trail) =>
-      trail.applied.filter(({ isDuplicate }) => isDuplicate).slice(0, 1).filter(({ step }) => findEffect(trail) !== undefined && step.number > (trail.end?.step.number ?? Infinity))),
+      trail.applied
+        .filter(({ isDuplicate }) => isDuplicate)
+        .slice(0, 1)
+        .filter(({ step }) => findEffect(trail) !== undefined && step.number > (trail.end?.step.number ?? Infinity)),
+    ),
   },
   outcome: {
     evidence: ['request-submitted', 'applied', 'request-ended'],
@@ -106,28 +116,44 @@ export const requestChecks: Checks<RequestFact['type']> = {
       return {
         outcome: end?.step === step && isEqual(outcome, end.outcome) && isOutcomeTrue(fact, trail, scene),
         lengthUs: lengthUs === step.atUs - trail.step.atUs,
-        node: (isPartial && node === undefined) || node === (outcome.type === 'committed' ? step.received?.from : attempts.at(-1)?.to),
-        lastSetback: lastSetback === undefined ? outcome.type === 'committed' || node === undefined : isSetbackOf(lastSetback, attempts.at(-1), scene),
-        doubt: doubt === undefined ? isPartial || repeated.every(({ reply }) => reply !== undefined) : repeated.some((one) => isSetbackOf(doubt, one, scene)),
+        node:
+          (isPartial && node === undefined) ||
+          node === (outcome.type === 'committed' ? step.received?.from : attempts.at(-1)?.to),
+        lastSetback:
+          lastSetback === undefined
+            ? outcome.type === 'committed' || node === undefined
+            : isSetbackOf(lastSetback, attempts.at(-1), scene),
+        doubt:
+          doubt === undefined
+            ? isPartial || repeated.every(({ reply }) => reply !== undefined)
+            : repeated.some((one) => isSetbackOf(doubt, one, scene)),
         commit: (isPartial && commit === undefined) || isEqual(commit, findCommit(trail, step)),
         isDuplicate: isDuplicate === (commit !== undefined && hasDuplicate),
         isOverwritten: !isOverwritten || isLost(trail, step, recording),
-        evidence: isPartial || (earlier[0] === trail.step && (commit === undefined || earlier[1] === findEffect(trail)?.step)),
+        evidence:
+          isPartial || (earlier[0] === trail.step && (commit === undefined || earlier[1] === findEffect(trail)?.step)),
       };
     }),
     listDue: inTrails(({ end }) => [end]),
   },
 };
 
-function withTrail<Told extends RequestFact>(judge: (fact: Told, trail: Trail, scene: Scene) => Claims): (fact: Told, scene: Scene) => Claims {
+function withTrail<Told extends RequestFact>(
+  judge: (fact: Told, trail: Trail, scene: Scene) => Claims,
+): (fact: Told, scene: Scene) => Claims {
   return (fact, scene) => {
     const trail = trailsOf(scene.recording).get(fact.requestId);
-    return trail === undefined ? { requestId: false } : { operation: isEqual(fact.operation, trail.operation), ...judge(fact, trail, scene) };
+    return trail === undefined
+      ? { requestId: false }
+      : { operation: isEqual(fact.operation, trail.operation), ...judge(fact, trail, scene) };
   };
 }
 
-function inTrails(list: (trail: Trail, recording: Recording) => readonly ({ readonly step: Step } | undefined)[]): (recording: Recording) => readonly Step[] {
-  return (recording) => [...trailsOf(recording).values()].flatMap((trail) => list(trail, recording).flatMap((one) => one?.step ?? []));
+function inTrails(
+  list: (trail: Trail, recording: Recording) => readonly ({ readonly step: Step } | undefined)[],
+): (recording: Recording) => readonly Step[] {
+  return (recording) =>
+    [...trailsOf(recording).values()].flatMap((trail) => list(trail, recording).flatMap((one) => one?.step ?? []));
 }
 
 function isAt({ entry }: Logged, { index, term }: LogPlace): boolean {
@@ -135,14 +161,25 @@ function isAt({ entry }: Logged, { index, term }: LogPlace): boolean {
 }
 
 function deletes({ received, before, after }: Step, { index, term }: LogPlace): boolean {
-  return received !== undefined && termIn(before.nodes.get(received.to), index) === term && termIn(after.nodes.get(received.to), index) !== term;
+  return (
+    received !== undefined &&
+    termIn(before.nodes.get(received.to), index) === term &&
+    termIn(after.nodes.get(received.to), index) !== term
+  );
 }
 
 /** Returns true if the committed log already rules out each entry that the write has so far, and none commits later in the run. */
 function isLost({ appends }: Trail, step: Step, { commits, brokenStep }: Recording): boolean {
   const last = listUpTo(commits, step).at(-1)?.entry ?? { index: 0, term: 0 };
   const own = listUpTo(appends, step);
-  return own.length > 0 && own.every(({ entry }) => (entry.index <= last.index || entry.term < last.term) && !commits.some((one) => one.step.number < brokenStep && isAt(one, entry)));
+  return (
+    own.length > 0 &&
+    own.every(
+      ({ entry }) =>
+        (entry.index <= last.index || entry.term < last.term) &&
+        !commits.some((one) => one.step.number < brokenStep && isAt(one, entry)),
+    )
+  );
 }
 
 /** The first entry of a write that the store has executed. */
@@ -154,7 +191,11 @@ function findCommit(trail: Trail, step: Step): Commit | undefined {
   const effect = findEffect(trail);
   if (effect === undefined || effect.step.number > step.number) return undefined;
   const { index, term } = effect.entry;
-  return { entry: { index, term }, author: trail.appends.find((one) => isAt(one, effect.entry))?.node.id ?? '', by: effect.node.id };
+  return {
+    entry: { index, term },
+    author: trail.appends.find((one) => isAt(one, effect.entry))?.node.id ?? '',
+    by: effect.node.id,
+  };
 }
 
 function isLate(trail: Trail, { commits }: Recording): boolean {
@@ -172,9 +213,13 @@ function isSetbackOf({ from, cause }: Setback, attempt: Attempt | undefined, { f
   return cause === (outcome.type === 'leadership-lost' ? outcome.type : 'refused');
 }
 
-function isOutcomeTrue({ outcome, operation }: FactOf<'outcome'>, trail: Trail, { recording, step: { received } }: Scene): boolean {
+function isOutcomeTrue(
+  { outcome, operation }: FactOf<'outcome'>,
+  trail: Trail,
+  { recording, step: { received } }: Scene,
+): boolean {
   const last = trail.attempts.at(-1)?.reply?.outcome;
-if (outcome.type === 'unknown') return last?.type !== 'applied' || last.result.type === 'expired';
+  if (outcome.type === 'unknown') return last?.type !== 'applied' || last.result.type === 'expired';
   if (outcome.type === 'failed') return trail.applied.every(({ change }) => change === undefined);
   const { result, index, via } = outcome;
   if (via === undefined) return isEqual(result, recording.applied[index - 1]?.result);

@@ -39,18 +39,27 @@ function followRequests({ steps, events, stepOf, appends, applied }: Recording):
   for (const step of steps) {
     const { action, received, sent } = step;
     if (action?.type === 'request') {
-      trails.set(action.requestId, { step, client: action.client, operation: action.operation, attempts: [], appends: [], applied: [] });
+      trails.set(action.requestId, {
+        step,
+        client: action.client,
+        operation: action.operation,
+        attempts: [],
+        appends: [],
+        applied: [],
+      });
     }
     if (received?.message.type === 'client-reply') {
       const trail = trails.get(received.message.requestId);
       const attempt = trail?.attempts.at(-1);
-      if (trail?.client === received.to && trail.end === undefined && attempt?.to === received.from) attempt.reply ??= received.message;
+      if (trail?.client === received.to && trail.end === undefined && attempt?.to === received.from)
+        attempt.reply ??= received.message;
     }
     for (const { from, to, message, isCopy } of sent) {
       const trail = 'requestId' in message ? trails.get(message.requestId) : undefined;
       if (trail?.client !== from || isCopy) continue;
       trail.attempts.push({ step, to });
-      if (message.type === 'client-request' && trail.operation.type !== 'get') writes.set(identify(message.command), trail);
+      if (message.type === 'client-request' && trail.operation.type !== 'get')
+        writes.set(identify(message.command), trail);
     }
     for (let index = step.firstIndex; stepOf[index] === step; index += 1) {
       const event = events[index]?.event;
@@ -59,7 +68,8 @@ function followRequests({ steps, events, stepOf, appends, applied }: Recording):
       if (trail !== undefined) trail.end = { step, outcome: event.outcome };
     }
   }
-  const findWrite = ({ entry }: Logged): Trail | undefined => (entry.type === 'command' ? writes.get(identify(entry.command)) : undefined);
+  const findWrite = ({ entry }: Logged): Trail | undefined =>
+    entry.type === 'command' ? writes.get(identify(entry.command)) : undefined;
   for (const one of appends) findWrite(one)?.appends.push(one);
   for (const one of applied) findWrite(one)?.applied.push(one);
   return trails;

@@ -6,7 +6,21 @@ import type { Configuration, Entry, LogPlace, NodeId } from '../../../src/raft/t
 import { isLinkCut } from '../../../src/timeline/run/links.ts';
 import { momentOfReading, qualityOf, type World } from '../../../src/timeline/run/world.ts';
 
-type Copied = 'id' | 'disk' | 'role' | 'term' | 'votedFor' | 'leader' | 'commitIndex' | 'lastApplied' | 'lastIndex' | 'configuration' | 'configurationIndex' | 'halted' | 'transfer' | 'snapshot';
+type Copied =
+  | 'id'
+  | 'disk'
+  | 'role'
+  | 'term'
+  | 'votedFor'
+  | 'leader'
+  | 'commitIndex'
+  | 'lastApplied'
+  | 'lastIndex'
+  | 'configuration'
+  | 'configurationIndex'
+  | 'halted'
+  | 'transfer'
+  | 'snapshot';
 
 export interface NodeState extends Pick<RaftNode, Copied> {
   /** It changes with each start. */
@@ -26,11 +40,43 @@ export interface State {
 }
 
 export function copyNode(host: NodeHost, was: NodeState | undefined): NodeState {
-  const { id, disk, role, term, votedFor, leader, commitIndex, lastApplied, lastIndex, configuration, configurationIndex, halted, transfer, snapshot, log } = host.core;
+  const {
+    id,
+    disk,
+    role,
+    term,
+    votedFor,
+    leader,
+    commitIndex,
+    lastApplied,
+    lastIndex,
+    configuration,
+    configurationIndex,
+    halted,
+    transfer,
+    snapshot,
+    log,
+  } = host.core;
   const { base } = log;
   return {
-    id, disk, role, term, votedFor, leader, commitIndex, lastApplied, lastIndex, configuration, configurationIndex, halted, transfer, snapshot, host, base,
-    log: was?.base === base && was.log.at(-1) === log.entryAt(lastIndex) ? was.log : log.slice(base.index + 1, lastIndex),
+    id,
+    disk,
+    role,
+    term,
+    votedFor,
+    leader,
+    commitIndex,
+    lastApplied,
+    lastIndex,
+    configuration,
+    configurationIndex,
+    halted,
+    transfer,
+    snapshot,
+    host,
+    base,
+    log:
+      was?.base === base && was.log.at(-1) === log.entryAt(lastIndex) ? was.log : log.slice(base.index + 1, lastIndex),
     store: was?.lastApplied === lastApplied ? was.store : new Map(host.store.entries()),
     deadlineUs: momentOfReading(host.clock, host.core.deadlineUs),
     leaseUntilUs: momentOfReading(host.clock, host.core.lease.heldUntilUs),
@@ -46,17 +92,22 @@ export function termIn(node: NodeState | undefined, index: number): number | und
 }
 
 export function listRunning({ world, nodes }: State): readonly NodeState[] {
-  return world.nodes.flatMap((id) => nodes.get(id) ?? []).filter(({ id, halted }) => halted === undefined && world.machines[id]?.status === 'up');
+  return world.nodes
+    .flatMap((id) => nodes.get(id) ?? [])
+    .filter(({ id, halted }) => halted === undefined && world.machines[id]?.status === 'up');
 }
 
 /** The running leaders, the one of the highest term first. */
 export function listLeaders(state: State): readonly NodeState[] {
-  return listRunning(state).filter(({ role }) => role === 'leader').sort((one, other) => other.term - one.term);
+  return listRunning(state)
+    .filter(({ role }) => role === 'leader')
+    .sort((one, other) => other.term - one.term);
 }
 
 /** The running nodes with a link to that node in both directions, and the node itself. */
 export function listPeers(state: State, own: NodeId): readonly NodeState[] {
-  const canPass = (from: NodeId, to: NodeId): boolean => !isLinkCut(state.world, from, to) && qualityOf(state.world, from, to).loss < 1;
+  const canPass = (from: NodeId, to: NodeId): boolean =>
+    !isLinkCut(state.world, from, to) && qualityOf(state.world, from, to).loss < 1;
   return listRunning(state).filter(({ id }) => id === own || (canPass(own, id) && canPass(id, own)));
 }
 
@@ -64,17 +115,32 @@ export function idsOf(nodes: readonly { readonly id: NodeId }[]): readonly NodeI
   return nodes.map(({ id }) => id);
 }
 
-export function countVoters(rules: Rules, { outgoing, voters, disks }: Configuration, nodes: readonly Pick<NodeState, 'id' | 'disk'>[]): Tallies {
+export function countVoters(
+  rules: Rules,
+  { outgoing, voters, disks }: Configuration,
+  nodes: readonly Pick<NodeState, 'id' | 'disk'>[],
+): Tallies {
   const counted = idsOf(nodes.filter(({ id, disk }) => disks?.[id] === disk));
   return [outgoing, voters]
     .filter((set) => set.length > 0)
-    .map((set) => ({ count: set.filter((id) => counted.includes(id)).length, voters: set.length, needed: rules.majoritySize(set.length) }));
+    .map((set) => ({
+      count: set.filter((id) => counted.includes(id)).length,
+      voters: set.length,
+      needed: rules.majoritySize(set.length),
+    }));
 }
 
 export function areQuorum(rules: Rules, configuration: Configuration, nodes: readonly NodeState[]): boolean {
-  return configuration.voters.length > 0 && countVoters(rules, configuration, nodes).every(({ count, needed = Infinity }) => count >= needed);
+  return (
+    configuration.voters.length > 0 &&
+    countVoters(rules, configuration, nodes).every(({ count, needed = Infinity }) => count >= needed)
+  );
 }
 
 export function hasFollowers(rules: Rules, state: State, { id, term, configuration }: NodeState): boolean {
-  return areQuorum(rules, configuration, listPeers(state, id).filter((peer) => peer.term <= term));
+  return areQuorum(
+    rules,
+    configuration,
+    listPeers(state, id).filter((peer) => peer.term <= term),
+  );
 }
