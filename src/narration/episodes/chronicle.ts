@@ -191,7 +191,10 @@ export class ChronicleWriter {
     const { after } = row;
     // A member of etcd reports its no-op only after its election.
     const isEarly = this.#origin === 'real' && row.event.event.type === 'became-leader';
-    const isLowerBound = isEarly || last.start === this.#start || after.world.nodes.some((id) => isOutOfSight(after, id));
+    // The reading can begin between an election and its no-op.
+    const { atUs: firstUs } = this.#start;
+    const isCut = last.start.atUs === firstUs && after.leaderChanges.some(({ electedUs }) => electedUs === firstUs);
+    const isLowerBound = isEarly || isCut || last.start === this.#start || after.world.nodes.some((id) => isOutOfSight(after, id));
     const cause = this.#hasOutage(after) ? 'unknown' : findOutageCause(after, last.start.atUs);
     this.#facts.note({ type: 'outage', lengthUs: atUs - last.start.atUs, isLowerBound, cause }, [last.start.index]);
   }

@@ -18,7 +18,7 @@ export class ActionReader {
   /** The nodes that actions have started at the moment of the last one. */
   readonly #started = new Set<NodeId>();
   readonly #askedForSnapshot = new Set<NodeId>();
-/** The last committed entry before a restart of all nodes, until a leader has committed it again. */
+  /** The last committed entry before a restart of all nodes, until a leader has committed it again. */
   #restart: { readonly index: number; readonly upTo: number; readonly term: number } | undefined;
 
   constructor(note: NoteFact) {
@@ -32,13 +32,15 @@ export class ActionReader {
         if (event.action.type !== 'request') this.#seeAction(row, event.action);
         return;
       case 'snapshot-taken':
-this.#askedForSnapshot.delete(node);
-return;
-case 'snapshot-refused':
-// A node also starts snapshots by itself, and drops those that have become useless.
-if (this.#askedForSnapshot.delete(node) || event.reason === 'too-large') { this.#note({ type: 'refusal', node, event }); }
-return;
-case 'membership-refused':
+        this.#askedForSnapshot.delete(node);
+        return;
+      case 'snapshot-refused':
+        // A node also starts snapshots by itself, and drops those that have become useless.
+        if (this.#askedForSnapshot.delete(node) || event.reason === 'too-large') {
+          this.#note({ type: 'refusal', node, event });
+        }
+        return;
+      case 'membership-refused':
       case 'transfer-refused':
         this.#note({ type: 'refusal', node, event });
         return;
@@ -51,7 +53,8 @@ case 'membership-refused':
         const leader = row.after.nodes[node];
         // A lying disk can have lost the entries.
         const isKept = leader !== undefined && termAt(leader, upTo) === term;
-        if (isKept && event.from < upTo && event.commitIndex >= upTo) this.#note({ type: 'recovery', leader: node, upTo }, [index]);
+        if (isKept && event.from < upTo && event.commitIndex >= upTo)
+          this.#note({ type: 'recovery', leader: node, upTo }, [index]);
         this.#restart = undefined;
         return;
       }
@@ -62,8 +65,8 @@ case 'membership-refused':
   #seeAction({ index, event: { atUs }, before, after }: Row, action: FactOf<'action'>['action']): void {
     const isContact = regainsContact(action, before.world);
     const sent = action.type === 'change-message' ? before.messages.get(action.messageId) : undefined;
-const message = sent?.delivery === 'sent' && sent.dueUs >= atUs ? sent.message : undefined;
-if (action.type === 'snapshot') this.#askedForSnapshot.add(action.node);
+    const message = sent?.delivery === 'sent' && sent.dueUs >= atUs ? sent.message : undefined;
+    if (action.type === 'snapshot') this.#askedForSnapshot.add(action.node);
     this.#note({ type: 'action', action, isContact, message, harm: findHarm(before, after) });
     const last = this.#last;
     this.#last = { atUs, action, index };
@@ -73,7 +76,8 @@ if (action.type === 'snapshot') this.#askedForSnapshot.add(action.node);
     if (started.length === 0) return;
     for (const id of started) this.#started.add(id);
     const wasReloaded = last !== undefined && isReload([last, { atUs, action }]);
-    const isFresh = (id: NodeId): boolean => (after.world.machines[id]?.status === 'down' ? wasReloaded : this.#started.has(id));
+    const isFresh = (id: NodeId): boolean =>
+      after.world.machines[id]?.status === 'down' ? wasReloaded : this.#started.has(id);
     if (!nodes.every(isFresh)) return;
     this.#note({ type: 'restart-of-all', isReload: wasReloaded }, wasReloaded ? [last.index] : []);
     const committed = after.committed.at(-1);
@@ -90,7 +94,8 @@ function findHarm(before: View, after: View): Harm | undefined {
   const led = workingLeader(before);
   if (led === undefined || isOutOfSight(after, led.id)) return undefined;
   const { id: leader, term, configuration } = led;
-  if (after.world.machines[leader]?.status !== 'up' || hasStarted(before, after, leader)) return { leader, term, reach: 'stopped' };
+  if (after.world.machines[leader]?.status !== 'up' || hasStarted(before, after, leader))
+    return { leader, term, reach: 'stopped' };
   if (after.world.nodes.some((id) => isOutOfSight(after, id))) return undefined;
   const countIn = (view: View): Tallies => {
     const reached = listReached(view, leader);

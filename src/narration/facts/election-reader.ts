@@ -75,7 +75,15 @@ export class ElectionReader {
     const key = `${node} ${candidate.role}`;
     if (!this.#repeating.has(key) || !(isPreVote || isInMinority)) {
       const followsSplit = this.#splitTerm === (isPreVote ? term : term - 1);
-      this.#note({ type: 'campaign', node, term, isPreVote, cause: this.#findCause(row, rule), isInMinority, followsSplit });
+      this.#note({
+        type: 'campaign',
+        node,
+        term,
+        isPreVote,
+        cause: this.#findCause(row, rule),
+        isInMinority,
+        followsSplit,
+      });
     }
     this.#repeating.add(key);
     if (isPreVote) return;
@@ -103,13 +111,15 @@ export class ElectionReader {
     const view = row.after;
     if (view.world.nodes.some((id) => isOutOfSight(view, id))) return;
     if (miscountsVotes(view) || view.sabotages?.includes('votes-for-everyone') === true) return;
-const shares = [];
+    const shares = [];
     for (const [candidate, { grants }] of rivals) {
       const node = view.nodes[candidate];
       if (node?.role !== 'candidate' || node.term !== term) return;
       const hasVoted = (id: NodeId): boolean =>
         !isVoter(node.configuration, id) || rivals.some(([, one]) => one.grants.has(id));
-      const granted = [...grants].filter(([id]) => isVoter(node.configuration, id) && !hasOtherDisk(view, node.configuration, id));
+      const granted = [...grants].filter(
+        ([id]) => isVoter(node.configuration, id) && !hasOtherDisk(view, node.configuration, id),
+      );
       const tallies = tally({ view }, node.configuration, (id) => grants.has(id));
       if (tallies.length === 0 || isQuorum(tallies) || !listReached(view, candidate).every(hasVoted)) return;
       shares.push({ candidate, granted, tallies });
@@ -133,27 +143,33 @@ const shares = [];
     if (winner === undefined) return;
     const { term, configuration } = winner;
     const was = before.nodes[actor];
-// The candidacy of a member of etcd can be missing. Its votes are then those of a pre-vote or of an earlier term.
-const isShown = was?.term === term && was.role !== 'pre-candidate' && !miscountsVotes(view);
-const granted = view.world.nodes.filter((id) => isShown && winner.votes[id] === true && isVoter(configuration, id));
-const votes = tallyVoters(rulesIn(view), configuration, (id) => granted.includes(id));
-const campaign = this.#campaigns.get(actor);
+    // The candidacy of a member of etcd can be missing. Its votes are then those of a pre-vote or of an earlier term.
+    const isShown = was?.term === term && was.role !== 'pre-candidate' && !miscountsVotes(view);
+    const granted = view.world.nodes.filter((id) => isShown && winner.votes[id] === true && isVoter(configuration, id));
+    const votes = tallyVoters(rulesIn(view), configuration, (id) => granted.includes(id));
+    const campaign = this.#campaigns.get(actor);
     const oldLeaders = runningAmong(view, view.world.nodes)
       .filter((node) => node.role === 'leader' && node.term < term)
       .map(({ id }) => id);
     this.#note(
-      { type: 'election', leader: actor, term, oldLeaders, ...(isQuorum(votes) ? { voters: granted, votes } : { voters: [], votes: [] }) },
+      {
+        type: 'election',
+        leader: actor,
+        term,
+        oldLeaders,
+        ...(isQuorum(votes) ? { voters: granted, votes } : { voters: [], votes: [] }),
+      },
       campaign?.term === term ? [campaign.index, ...granted.map((id) => campaign.grants.get(id))] : [],
     );
     this.#settledTerm = Math.max(this.#settledTerm, term);
-if (this.#splitTerm === term) this.#splitTerm = undefined;
+    if (this.#splitTerm === term) this.#splitTerm = undefined;
     this.#repeating.clear();
   }
 }
 
 /** With these rules broken, a candidate credits votes to nodes that have not cast them. */
 function miscountsVotes({ sabotages = [] }: View): boolean {
-return sabotages.includes('votes-counted-twice') || sabotages.includes('old-votes-counted');
+  return sabotages.includes('votes-counted-twice') || sabotages.includes('old-votes-counted');
 }
 
 /** False if the voters are unknown. A node that is out of sight may run. */

@@ -42,7 +42,10 @@ export type ActionFact =
   | {
       readonly type: 'refusal';
       readonly node: NodeId;
-      readonly event: Extract<RaftEvent, { readonly type: 'membership-refused' | 'snapshot-refused' | 'transfer-refused' }>;
+      readonly event: Extract<
+        RaftEvent,
+        { readonly type: 'membership-refused' | 'snapshot-refused' | 'transfer-refused' }
+      >;
     }
   | { readonly type: 'halt'; readonly node: NodeId; readonly reason: string };
 

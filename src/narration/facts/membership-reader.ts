@@ -40,7 +40,15 @@ export class MembershipReader {
     // A member of etcd uses a configuration only once it is committed.
     const isCommitted = entryIndex <= leader.commitIndex;
     const voters = tallyVoters(rulesIn(before), to, () => true);
-    const change: Change = { type: 'configuration', leader: actor, entryIndex, from: leader.configuration, to, voters, isCommitted };
+    const change: Change = {
+      type: 'configuration',
+      leader: actor,
+      entryIndex,
+      from: leader.configuration,
+      to,
+      voters,
+      isCommitted,
+    };
     this.#note(change);
     if (!isCommitted) this.#uncommitted.add({ change, term: leader.term, index });
   }

@@ -34,17 +34,19 @@ export class RepairReader {
         if (event.action.type !== 'request') this.#findGaps(row);
         return;
       case 'started': {
-// The disk of a real node can have entries of which the page has not heard.
-const known = this.#gaps.has(node) ? row.before.nodes[node] : undefined;
-if (known !== undefined && lastIndexOf(known) !== event.lastIndex) this.#gaps.delete(node);
-return;
-}
-case 'state-report': {
-// The node may have caught up out of sight, and before its first report its log is unknown.
-const gap = this.#gaps.get(node);
-if (gap !== undefined && (event.report.commitIndex >= gap.upTo || row.before.nodes[node]?.term === 0)) { this.#gaps.delete(node); }
-return;
-}
+        // The disk of a real node can have entries of which the page has not heard.
+        const known = this.#gaps.has(node) ? row.before.nodes[node] : undefined;
+        if (known !== undefined && lastIndexOf(known) !== event.lastIndex) this.#gaps.delete(node);
+        return;
+      }
+      case 'state-report': {
+        // The node may have caught up out of sight, and before its first report its log is unknown.
+        const gap = this.#gaps.get(node);
+        if (gap !== undefined && (event.report.commitIndex >= gap.upTo || row.before.nodes[node]?.term === 0)) {
+          this.#gaps.delete(node);
+        }
+        return;
+      }
       case 'append-refused': {
         const gap = this.#gaps.get(node);
         const isConflict = event.rule === 'log-conflict';
@@ -56,11 +58,13 @@ return;
       case 'entries-truncated': {
         const { fromIndex, lastIndex, by: leader } = event;
         // The leader is unknown, or a new leader breaks a rule.
-if (leader === node) return;
-const own = row.before.nodes[node];
+        if (leader === node) return;
+        const own = row.before.nodes[node];
         const entries = own?.log.slice(Math.max(0, fromIndex - own.base.index - 1)).toArray() ?? [];
         const wasCommitted = entries.some((entry) => isCommitted(row.before, entry));
-        this.#note({ type: 'truncation', node, leader, fromIndex, lastIndex, entries, wasCommitted }, [this.#gaps.get(node)?.refusal]);
+        this.#note({ type: 'truncation', node, leader, fromIndex, lastIndex, entries, wasCommitted }, [
+          this.#gaps.get(node)?.refusal,
+        ]);
         return;
       }
       case 'snapshot-taken':

@@ -15,8 +15,8 @@ interface OpenRequest extends Write, Pick<RequestView, 'client' | 'submittedUs'>
   attempts: number;
   /** The last attempt, with what has come of it so far. */
   attempt: Setback | undefined;
-/** The node whose reply has brought the result. It need not be that of the last attempt. */
-source?: NodeId;
+  /** The node whose reply has brought the result. It need not be that of the last attempt. */
+  source?: NodeId;
 }
 
 /** Follows each request as its client sees it, and lets a {@link WriteReader} follow it through the logs. */
@@ -36,7 +36,15 @@ export class RequestReader {
     for (const { requestId, operation, client, submittedUs, outcome, attempts, node } of before.requests) {
       if (outcome !== undefined || isLoadClient(client)) continue;
       const attempt = node === undefined ? undefined : ({ from: node, cause: 'unknown' } as const);
-      this.#open.set(requestId, { subject: { requestId, operation }, client, submittedUs, index: undefined, attempts, attempt, entries: [] });
+      this.#open.set(requestId, {
+        subject: { requestId, operation },
+        client,
+        submittedUs,
+        index: undefined,
+        attempts,
+        attempt,
+        entries: [],
+      });
     }
   }
 
@@ -47,7 +55,15 @@ export class RequestReader {
         if (isLoadClient(actor)) return;
         const { requestId, operation } = event;
         const subject = { requestId, operation };
-        this.#open.set(requestId, { subject, client: actor, submittedUs: atUs, index: row.index, attempts: 0, attempt: undefined, entries: [] });
+        this.#open.set(requestId, {
+          subject,
+          client: actor,
+          submittedUs: atUs,
+          index: row.index,
+          attempts: 0,
+          attempt: undefined,
+          entries: [],
+        });
         this.#note({ type: 'submission', ...subject });
         return;
       }
@@ -61,9 +77,9 @@ export class RequestReader {
         const reply = this.#replies.get(event.messageId);
         const request = reply && this.#open.get(reply.requestId);
         if (reply === undefined || request === undefined) return;
-if ('result' in reply.outcome) request.source = event.from;
-// The client acts on the first reply to an attempt.
-if (request.attempt?.from !== event.from || request.attempt.cause !== this.#silence) return;
+        if ('result' in reply.outcome) request.source = event.from;
+        // The client acts on the first reply to an attempt.
+        if (request.attempt?.from !== event.from || request.attempt.cause !== this.#silence) return;
         // A node that passes a reply on has not decided it.
         const isPassedOn = (reply.answeredBy ?? event.from) !== event.from;
         request.attempt = { from: event.from, cause: isPassedOn ? 'unknown' : classifyReply(reply) };
@@ -77,15 +93,21 @@ if (request.attempt?.from !== event.from || request.attempt.cause !== this.#sile
     }
   }
 
-  #seeAttempt({ requestId, node, attempt, reason }: Extract<RequestEvent, { readonly type: 'request-attempted' }>): void {
+  #seeAttempt({
+    requestId,
+    node,
+    attempt,
+    reason,
+  }: Extract<RequestEvent, { readonly type: 'request-attempted' }>): void {
     const request = this.#open.get(requestId);
     if (request === undefined) return;
     const last = request.attempt;
     request.attempts = attempt;
     // A reply from before the first event can still arrive.
-request.attempt = { from: node, cause: request.index === undefined ? 'unknown' : this.#silence };
+    request.attempt = { from: node, cause: request.index === undefined ? 'unknown' : this.#silence };
     if (last === undefined || last.cause === 'redirect') return;
-    const setback: Setback = last.cause === 'unknown' && isTimeoutClause(reason) ? { ...last, cause: 'no-answer' } : last;
+    const setback: Setback =
+      last.cause === 'unknown' && isTimeoutClause(reason) ? { ...last, cause: 'no-answer' } : last;
     // The attempt at the node that has logged the write says the most.
     const isAuthor = request.entries[0]?.author === last.from && request.doubt?.from !== last.from;
     if (isAuthor) request.doubt = setback;
@@ -93,7 +115,10 @@ request.attempt = { from: node, cause: request.index === undefined ? 'unknown' :
     this.#note({ type: 'retry', ...request.subject, ...setback, to: node }, [request.index]);
   }
 
-  #seeMessage(node: NodeId, { message, messageId, to, isDuplicate }: Extract<HostEvent, { readonly type: 'message-sent' }>): void {
+  #seeMessage(
+    node: NodeId,
+    { message, messageId, to, isDuplicate }: Extract<HostEvent, { readonly type: 'message-sent' }>,
+  ): void {
     const request = 'requestId' in message ? this.#open.get(message.requestId) : undefined;
     if (request === undefined) return;
     const { subject, index, client, attempts, attempt } = request;
@@ -102,9 +127,16 @@ request.attempt = { from: node, cause: request.index === undefined ? 'unknown' :
     if (message.type !== 'client-reply' || to !== client) return;
     this.#replies.set(messageId, message);
     if (isDuplicate) return;
-const { outcome, answeredBy = node } = message;
-    if (outcome.type === 'not-leader' && outcome.leader !== undefined && answeredBy === node && attempt?.from === node) {
-      this.#note({ type: 'redirect', ...subject, node, leader: outcome.leader, isFirstAttempt: attempts === 1 }, [index]);
+    const { outcome, answeredBy = node } = message;
+    if (
+      outcome.type === 'not-leader' &&
+      outcome.leader !== undefined &&
+      answeredBy === node &&
+      attempt?.from === node
+    ) {
+      this.#note({ type: 'redirect', ...subject, node, leader: outcome.leader, isFirstAttempt: attempts === 1 }, [
+        index,
+      ]);
     }
   }
 
@@ -134,7 +166,7 @@ const { outcome, answeredBy = node } = message;
 }
 
 function findSource({ source, attempt, attempts }: OpenRequest): NodeId | undefined {
-return source ?? (attempts === 1 ? attempt?.from : undefined);
+  return source ?? (attempts === 1 ? attempt?.from : undefined);
 }
 
 function classifyReply({ outcome }: ClientReply): Setback['cause'] {

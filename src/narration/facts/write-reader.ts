@@ -16,10 +16,10 @@ export interface Write {
   duplicate?: number;
   isOverwritten?: boolean;
   /** One of its entries was applied, or can have been out of sight. */
-mayBeApplied?: boolean;
-outcome?: RequestOutcome['type'];
-/** The highest commit index at its outcome. */
-knownCommit?: number;
+  mayBeApplied?: boolean;
+  outcome?: RequestOutcome['type'];
+  /** The highest commit index at its outcome. */
+  knownCommit?: number;
 }
 
 /** Follows writes through the logs, also after their clients have given up. */
@@ -32,7 +32,7 @@ export class WriteReader {
   /** The last entry that any node has applied. */
   #applied: LogPlace = { index: 0, term: 0 };
   #commitIndex = 0;
-/** False once an append has found only one leader, until the next election. It saves a view for each write. */
+  /** False once an append has found only one leader, until the next election. It saves a view for each write. */
   #mayHaveRivals = true;
 
   constructor(note: NoteFact) {
@@ -47,11 +47,11 @@ export class WriteReader {
   }
 
   end(write: Write, outcome: RequestOutcome['type']): void {
-write.outcome = outcome;
-write.knownCommit = this.#commitIndex;
-}
+    write.outcome = outcome;
+    write.knownCommit = this.#commitIndex;
+  }
 
-see(row: Row): void {
+  see(row: Row): void {
     const { event } = row.event;
     switch (event.type) {
       case 'became-leader':
@@ -68,9 +68,9 @@ see(row: Row): void {
         if (!event.keepsLog) this.#seeDeletion(row, 0);
         return;
       case 'commit-advanced':
-this.#commitIndex = Math.max(this.#commitIndex, event.commitIndex);
-return;
-case 'applied':
+        this.#commitIndex = Math.max(this.#commitIndex, event.commitIndex);
+        return;
+      case 'applied':
         if (event.entry.index > this.#applied.index) this.#seeApplied(row, event);
         return;
       default:
@@ -78,7 +78,9 @@ case 'applied':
   }
 
   #findWrite(entry: Entry): Write | undefined {
-    return entry.type === 'command' && this.#writes.size > 0 ? this.#writes.get(nameCommand(entry.command) ?? '') : undefined;
+    return entry.type === 'command' && this.#writes.size > 0
+      ? this.#writes.get(nameCommand(entry.command) ?? '')
+      : undefined;
   }
 
   #seeAppend(row: Row, appended: Entry): void {
@@ -114,7 +116,10 @@ case 'applied':
     this.#findOverwrites();
   }
 
-  #seeApplied({ index, event: { actor } }: Row, { entry: applied, result, isDuplicate }: Extract<HostEvent, { readonly type: 'applied' }>): void {
+  #seeApplied(
+    { index, event: { actor } }: Row,
+    { entry: applied, result, isDuplicate }: Extract<HostEvent, { readonly type: 'applied' }>,
+  ): void {
     if (applied.index > this.#applied.index + 1) this.#skipTo(applied.index);
     this.#applied = applied;
     const write = this.#findWrite(applied);
@@ -123,33 +128,38 @@ case 'applied':
     this.#findOverwrites();
     if (write === undefined || own === undefined) return;
     // The store has not executed it, for example because its client has gone on to later writes.
-if (result?.type === 'refused' || result?.type === 'expired') return;
-const { subject, commit, outcome, knownCommit = 0 } = write;
+    if (result?.type === 'refused' || result?.type === 'expired') return;
+    const { subject, commit, outcome, knownCommit = 0 } = write;
     if (commit === undefined && !isDuplicate) {
       const fact = { entry: own.entry, author: own.author, by: actor };
       write.commit = { fact, index };
-      if (outcome === 'unknown' && applied.index > knownCommit) { this.#note({ type: 'late-commit', ...subject, ...fact }, [own.index]); }
+      if (outcome === 'unknown' && applied.index > knownCommit) {
+        this.#note({ type: 'late-commit', ...subject, ...fact }, [own.index]);
+      }
     } else if (commit !== undefined && isDuplicate && write.duplicate === undefined) {
       write.duplicate = index;
       if (outcome === undefined) return;
-      this.#note({ type: 'duplicate', ...subject, entryIndex: applied.index, firstIndex: commit.fact.entry.index }, [commit.index, own.index]);
+      this.#note({ type: 'duplicate', ...subject, entryIndex: applied.index, firstIndex: commit.fact.entry.index }, [
+        commit.index,
+        own.index,
+      ]);
     }
   }
 
   /** Any write can be among entries that were applied out of sight. Those before the first applied entry are older than the reading. */
-#skipTo(index: number): void {
-for (const write of this.#writes.values()) {
-if (this.#applied.index > 0 || write.entries.some(({ entry }) => entry.index < index)) this.#keep(write);
-}
-}
+  #skipTo(index: number): void {
+    for (const write of this.#writes.values()) {
+      if (this.#applied.index > 0 || write.entries.some(({ entry }) => entry.index < index)) this.#keep(write);
+    }
+  }
 
-#keep(write: Write): void {
-write.mayBeApplied = true;
-write.isOverwritten = false;
-this.#deleted.delete(write);
-}
+  #keep(write: Write): void {
+    write.mayBeApplied = true;
+    write.isOverwritten = false;
+    this.#deleted.delete(write);
+  }
 
-/**
+  /**
    * A deletion alone decides nothing, because another log can still have the entry (Figure 8). An entry that was not applied is ruled
    * out once its index is applied. Terms never fall along a log, so it is also ruled out behind an applied entry of a later term.
    */
@@ -157,11 +167,18 @@ this.#deleted.delete(write);
     const applied = this.#applied;
     for (const write of this.#deleted) {
       const own = write.entries.filter(({ deletion }) => deletion !== undefined).at(-1);
-      if (own === undefined || !write.entries.every(({ entry }) => entry.index <= applied.index || entry.term < applied.term)) continue;
+      if (
+        own === undefined ||
+        !write.entries.every(({ entry }) => entry.index <= applied.index || entry.term < applied.term)
+      )
+        continue;
       this.#deleted.delete(write);
       if (write.outcome === 'committed') continue;
       write.isOverwritten = true;
-      this.#note({ type: 'overwrite', ...write.subject, leader: own.author, entry: own.entry }, [own.index, own.deletion]);
+      this.#note({ type: 'overwrite', ...write.subject, leader: own.author, entry: own.entry }, [
+        own.index,
+        own.deletion,
+      ]);
     }
   }
 }

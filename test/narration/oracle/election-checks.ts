@@ -16,7 +16,7 @@ export const electionChecks: Checks<'campaign' | 'split-vote' | 'election'> = {
       const isAlone = areQuorum(rules, is.configuration, [is]);
       const lastTerm = isPreVote ? term : term - 1;
       const causes = {
-        timeout: step.action === undefined && message === undefined && was.deadlineUs <= step.atUs,
+        timeout: step.action === undefined && was.deadlineUs <= step.atUs,
         action: isEqual(step.action, { type: 'time-out-now', node }),
         transfer: message?.type === 'timeout-now',
         'pre-vote': run.config.preVote === true && (isAlone || (message?.type === 'pre-vote-reply' && message.granted)),
@@ -79,17 +79,15 @@ export const electionChecks: Checks<'campaign' | 'split-vote' | 'election'> = {
         .filter(({ node }) => node.id === leader)
         .at(-1);
       if (was === undefined || campaign === undefined) return { leader: false };
-      const hasReplied = (id: NodeId): boolean =>
-        steps
-          .slice(campaign.step.number, step.number + 1)
-          .some(
-            ({ received }) =>
-              received?.from === id &&
-              received.to === leader &&
-              received.message.type === 'request-vote-reply' &&
-              received.message.granted &&
-              received.message.term === term,
-          );
+      const replies = steps
+        .slice(campaign.step.number, step.number + 1)
+        .flatMap(({ received }) =>
+          received?.to === leader && received.message.type === 'request-vote-reply' && received.message.term === term
+            ? [{ from: received.from, granted: received.message.granted }]
+            : [],
+        );
+      // A candidate counts only the first reply of each voter.
+      const hasReplied = (id: NodeId): boolean => replies.find(({ from }) => from === id)?.granted === true;
       const cast = listVotes(recording, step, was);
       const counted = cast.filter(({ node }) => node.id === leader || hasReplied(node.id));
       const nodes = counted.map(({ node }) => node);
@@ -123,12 +121,13 @@ function canVote({ configuration }: NodeState, { id, disk }: NodeState): boolean
   return isVoter(configuration, id) && configuration.disks?.[id] === disk;
 }
 
-/** The first vote of each voter for the candidate in its term. */
+/** The first vote of each voter for the candidate in its term. After a crash, a node can campaign in a term again. */
 function listVotes({ votes }: Recording, step: Step, candidate: NodeState): readonly Deed[] {
   const own = listUpTo(votes, step).filter(
     ({ node }) => node.term === candidate.term && node.votedFor === candidate.id && canVote(candidate, node),
   );
-  return own.filter((vote) => vote === own.find(({ node }) => node.id === vote.node.id));
+  const since = own.slice(Math.max(0, own.map(({ node }) => node.id).lastIndexOf(candidate.id)));
+  return since.filter((vote) => vote === since.find(({ node }) => node.id === vote.node.id));
 }
 
 function hasVotes(recording: Recording, step: Step, candidate: NodeState): boolean {

@@ -43,7 +43,7 @@ describe('The oracle notices', () => {
     ['campaign', 'cause', { cause: 'timeout' }],
     ['split-vote', 'needed', { needed: [1] }],
     ['election', 'voters', { voters: ['n1', 'n2', 'n3'] }],
-    ['step-down', 'cause', { cause: { type: 'quorum-lost' } }],
+    ['step-down', 'cause', { cause: { type: 'own-removal', isLearner: true } }],
     ['outage', 'start', { lengthUs: 100_000 }],
     ['truncation', 'wasCommitted', { wasCommitted: true }],
     ['catch-up', 'missed', { missed: 1 }],
