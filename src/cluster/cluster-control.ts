@@ -10,6 +10,7 @@ import type {
   DiskDamage,
   DiskWrites,
   LinkQuality,
+  TimedAction,
   Timing,
 } from '../timeline/run/action.ts';
 import type { Breakpoint } from '../timeline/analysis/breakpoint.ts';
@@ -127,6 +128,10 @@ export interface ClockStatus {
   /** The action that {@link ClusterControl.takeBack} would take back, and the one that {@link ClusterControl.redo} would restore. */
   readonly lastAction?: Action | undefined;
   readonly redoable?: Action | undefined;
+  /** All actions of the command, if `undoable`, `lastAction` or `redoable` is the first of several. */
+  readonly undoableGroup?: readonly TimedAction[] | undefined;
+  readonly lastGroup?: readonly TimedAction[] | undefined;
+  readonly redoableGroup?: readonly TimedAction[] | undefined;
   readonly breakpoints?: readonly Breakpoint[];
   /** Set for an opened file, which is read-only. Its time has stopped at its last event. */
   readonly file?: OpenedFile;
@@ -335,7 +340,7 @@ export type ClusterUpdate =
  * use nothing else. Actions happen at the present virtual moment, and their promises resolve when they are done. All
  * methods reject with a {@link ClusterError} if something is impossible, such as killing a node that is down.
  */
-export interface ClusterControl extends Paced {
+export interface ClusterControl extends ScreenControl {
   /** The clock, the leader, the state of each node, and what each change of leader cost. */
   status(): Promise<ClusterStatus>;
   /** Performs any action. Resolves to the actions that reverse it, or to none if nothing does. */
@@ -500,9 +505,14 @@ export interface ClusterControl extends Paced {
   dispose(): Promise<void>;
 }
 
-/** The part of a simulated cluster that is for the screen, and not for scripts. */
-interface Paced {
+/** The part of a cluster that is for the screen, and not for scripts. */
+interface ScreenControl {
   readonly pacer?: PacerControl;
+  /**
+   * Performs actions as one step of Undo. In a simulation no time passes from the view that `plan` gets to the last action.
+   * A refusal does not stop the others. Resolves to the reason for each action that was refused, in its place.
+   */
+  actAsOne(plan: (view: View) => readonly Action[]): Promise<readonly (string | undefined)[]>;
 }
 
 /** Virtual time per real time, or Auto. */

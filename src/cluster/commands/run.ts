@@ -1,12 +1,12 @@
-import { errorMessage } from '../../base/errors.ts';
 import { capitalize, listed } from '../../base/text.ts';
 import type { RequestOutcome } from '../../kv/client-message.ts';
 import { isSentOnce, type Operation, type OperationResult } from '../../kv/command.ts';
 import { assertUnreachable } from '../../raft/types.ts';
 import { changesTiming } from '../../timeline/analysis/timing-warnings.ts';
-import type { Action } from '../../timeline/run/action.ts';
+import type { Action, TimedAction } from '../../timeline/run/action.ts';
+import { isSameData } from '../../timeline/run/world.ts';
 import { describeBreakpoint, withBreakpoint } from '../../timeline/analysis/breakpoint.ts';
-import { describeAction } from '../../timeline/describe/describe-action.ts';
+import { nameStep } from '../../timeline/describe/name-action.ts';
 import { describe } from '../../timeline/describe/describe.ts';
 import { electionWarning } from '../../timeline/analysis/election-warning.ts';
 import { isNoise } from '../../timeline/view/step.ts';
@@ -24,7 +24,8 @@ type MembershipCommand = Extract<Command, { readonly type: 'membership' }>['chan
 
 /**
  * Runs a command and resolves to one sentence that says what happened (`help`: several lines). An operation on the store
- * resolves when the request has its outcome. Rejects as {@link ClusterControl} does.
+ * resolves when the request has its outcome. An action has an empty answer unless it needs a warning, because the stage shows
+ * its effect. Rejects as {@link ClusterControl} does.
  */
 export async function runCommand(
   control: ClusterControl,
@@ -40,7 +41,7 @@ export async function runCommand(
     case 'action': {
       const isReplacing = command.action.type === 'split' && (await control.status()).cuts.length > 0;
       await control.act(command.action);
-      return `Done: ${describeAction(command.action)}.${isReplacing ? ' It replaces the earlier cuts.' : ''}${await warningAfter(control, command.action)}`;
+      return isReplacing ? 'The split replaces the earlier cuts.' : warningAfter(control, command.action);
     }
     case 'several-nodes':
       return runOnSeveral(control, command);
@@ -76,8 +77,10 @@ export async function runCommand(
       await control.speed(command.timesRealTime);
       if (command.timesRealTime === 'auto') return 'The clock slows down for your requests, elections and repairs.';
       return `The clock runs at ${speedInWords(command.timesRealTime)}.`;
-    case 'undo':
-      return describeUndone(await control.undo());
+    case 'undo': {
+      const { undoableGroup } = (await control.status()).clock;
+      return describeUndone(await control.undo(), undoableGroup);
+    }
     case 'reset': {
       const { nodes, seed, config } = command;
       await control.reset({
@@ -118,25 +121,18 @@ async function runOnSeveral(control: ClusterControl, command: SeveralNodes): Pro
     nodes.filter(({ id }) => !removed.has(id)),
   );
   if ('error' in actions) throw new ClusterError(actions.error);
-  const attempts: Promise<string | undefined>[] = [];
-  for (const action of actions) {
-    // In a simulation no time passes between calls that are made together. A real cluster needs a running node for each call.
-    if (clock.real !== undefined) await attempts.at(-1);
-    attempts.push(control.act(action).then(() => undefined, errorMessage));
-  }
-  const refusals = await Promise.all(attempts);
+  const refusals = await control.actAsOne(() => actions);
   const done = actions.filter((_, at) => refusals[at] === undefined).map(({ node }) => node);
-  const said = done.length === 0 ? undefined : `Done: ${command.verb} ${listed(done)}.`;
-  const text = [said, ...new Set(refusals)].filter((part) => part !== undefined).join(' ');
-  if (done.length < actions.length) throw new ClusterError(text);
-  return text;
+  if (done.length === actions.length) return '';
+  const said = done.length === 0 ? undefined : `You ${command.verb === 'kill' ? 'killed' : 'revived'} only ${listed(done)}.`;
+  throw new ClusterError([said, ...new Set(refusals)].filter((part) => part !== undefined).join(' '));
 }
 
 /** Actions that change timeouts or latencies can make elections fail. */
 async function warningAfter(control: ClusterControl, action: Action): Promise<string> {
   if (!changesTiming(action)) return '';
   const { timingWarning } = await control.status();
-  return timingWarning === undefined ? '' : ` ${timingWarning}`;
+  return timingWarning ?? '';
 }
 
 /** The leader cannot know that its target does not run, so it starts the transfer. */
@@ -276,6 +272,8 @@ function helpText(topic: string | undefined): string {
   return [line, ...(help.options ?? []).map(([way, meaning]) => `${way}: ${meaning}`)].join('\n');
 }
 
-export function describeUndone(undone: Action | undefined): string {
-  return undone === undefined ? 'There is nothing to undo.' : `Undone: ${describeAction(undone)}.`;
+/** `group` is that of the last step. Undo skips that step if reversing it would change nothing. */
+export function describeUndone(undone: Action | undefined, group: readonly TimedAction[] | undefined): string {
+  if (undone === undefined) return 'There is nothing to undo.';
+  return `Undone: ${nameStep(undone, isSameData(undone, group?.[0]?.action) ? group : undefined)}.`;
 }

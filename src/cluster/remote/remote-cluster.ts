@@ -278,7 +278,7 @@ export class RemoteCluster extends ClusterBase implements AttachedCluster {
     return timeline.view;
   }
 
-  protected async perform(given: Action, undone?: Undoable): Promise<readonly Action[]> {
+  protected async perform(given: Action, undone?: Undoable, isJoined = false): Promise<readonly Action[]> {
     const { view, introduction, dispatcher } = this.#open;
     const action = structuredClone(given);
     const latest = this.catchUp();
@@ -295,7 +295,9 @@ export class RemoteCluster extends ClusterBase implements AttachedCluster {
     else await dispatcher.act(action);
     this.#requireOpen();
     // A real cluster has no run, so positions mean nothing.
-    if (inverse.length > 0 && undone === undefined) this.undoStack.push({ atUs, action, inverse, position: 0 });
+    if (inverse.length > 0 && undone === undefined) {
+      this.undoStack.push({ atUs, action, inverse, position: 0 }, isJoined);
+    }
     view.catchUp();
     this.emitClock();
     return inverse;
@@ -329,6 +331,7 @@ export class RemoteCluster extends ClusterBase implements AttachedCluster {
       replay: undefined,
       busy: undefined,
       undoable: this.undoStack.top,
+      undoableGroup: this.undoStack.last?.group,
       inverse: this.undoStack.inverse,
       breakpoints: view.breakpoints,
       real: {

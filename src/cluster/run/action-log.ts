@@ -6,12 +6,14 @@ import { inverseOf } from '../../timeline/run/inverse.ts';
 import { changeWorld, initialWorld, type World } from '../../timeline/run/world.ts';
 import { ClusterError } from '../cluster-control.ts';
 
-/** Where an action came from, if neither a person nor a failure of the machine caused it. */
+/** How an action relates to other actions. */
 export interface ActionMark {
   /** Undo did it: the position of the undone action. */
   readonly undoes?: number;
   /** A replay did it: its position in the recorded run. */
   readonly replays?: number;
+  /** It is one step with the action before it, because one command did both. */
+  readonly isJoined?: boolean;
 }
 
 /** An action with its mark, which run files leave out. */
@@ -49,14 +51,14 @@ export class ActionLog {
     const position = this.#actions.length;
     // An inverse can have several actions.
     const isSameUndo = mark?.undoes !== undefined && mark.undoes === this.#actions.at(-1)?.mark?.undoes;
-    if (!isByMachine(action) && !isSameUndo) this.steps.push({ atUs, action, inverse: [], position });
+    if (!isByMachine(action) && !isSameUndo) this.steps.push({ atUs, action, inverse: [], position }, mark?.isJoined);
     this.#actions.push(mark === undefined ? { atUs, action } : { atUs, action, mark });
     if (action.type === 'request') this.requestIds.add(action.requestId);
     const before = this.#world;
     this.#world = changeWorld(before, action, atUs);
     if (mark?.undoes !== undefined) this.undo.removeFrom(mark.undoes);
     else if (isUndoable(action, this.#world !== before)) {
-      this.undo.push({ atUs, action, inverse: inverseOf(before, action, atUs), position });
+      this.undo.push({ atUs, action, inverse: inverseOf(before, action, atUs), position }, mark?.isJoined);
     }
   }
 
@@ -99,6 +101,8 @@ export interface Undoable {
   readonly inverse: readonly Action[];
   /** Its position among the run's actions. */
   readonly position: number;
+  /** All actions of a command that did several. The fields above then name the first, and `inverse` reverses all. */
+  readonly group?: readonly TimedAction[];
 }
 
 /** The actions that can be undone, the last one on top. */
@@ -129,8 +133,15 @@ export class UndoStack {
     return last?.inverse.length === 0 ? last.atUs : undefined;
   }
 
-  push(undoable: Undoable): void {
+  push(undoable: Undoable, isJoined = false): void {
     const { atUs, action, inverse } = undoable;
+    const step = isJoined ? this.pop() : undefined;
+    if (step !== undefined) {
+      const group = [...(step.group ?? [{ atUs: step.atUs, action: step.action }]), { atUs, action }];
+      const isReversible = inverse.length > 0 && step.inverse.length > 0;
+      this.#undoables.push({ ...step, group, inverse: isReversible ? [...inverse, ...step.inverse] : [] });
+      return;
+    }
     const starts = action.type === 'change-membership' ? this.#takeStarts(addedBy(action.change), atUs) : [];
     const reverted = starts.filter((start, at) => at === 0 || start.action.type === 'cut');
     const stops = inverse.length === 0 ? [] : reverted.flatMap((start) => start.inverse);

@@ -48,8 +48,8 @@ export abstract class ClusterBase {
   protected abstract exclusive<Value>(work: () => Promise<Value>): Promise<Value>;
   /** Puts everything that has happened on the timeline, and returns the view after it. */
   protected abstract catchUp(): View;
-  /** Does an action now, and resolves to its inverse. `undone` is the action that it undoes, if it does. */
-  protected abstract perform(action: Action, undone?: Undoable): Promise<readonly Action[]>;
+  /** Does an action now, and resolves to its inverse. `undone` is the action that it undoes, if it does. `isJoined` makes it one step with the last action. */
+  protected abstract perform(action: Action, undone?: Undoable, isJoined?: boolean): Promise<readonly Action[]>;
   /** Restores the cluster as it was before an action that has no inverse. */
   protected abstract goBackBefore(undoable: Undoable): Promise<void>;
   protected abstract get world(): World;
@@ -84,6 +84,22 @@ export abstract class ClusterBase {
 
   act(action: Action): Promise<readonly Action[]> {
     return this.exclusive(() => this.perform(withAutoLeave(action)));
+  }
+
+  actAsOne(plan: (view: View) => readonly Action[]): Promise<readonly (string | undefined)[]> {
+    return this.exclusive(async () => {
+      const refusals: (string | undefined)[] = [];
+      for (const action of plan(this.catchUp())) {
+        try {
+          await this.perform(action, undefined, refusals.includes(undefined));
+          refusals.push(undefined);
+        } catch (error) {
+          if (!(error instanceof ClusterError)) throw error;
+          refusals.push(error.message);
+        }
+      }
+      return refusals;
+    });
   }
 
   readonly kill = (node: NodeId): Promise<void> => this.#do({ type: 'kill', node });

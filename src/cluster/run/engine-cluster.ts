@@ -251,7 +251,7 @@ export class EngineCluster extends ClusterBase implements ClusterControl {
     return this.#session.timeline.view;
   }
 
-  protected async perform(action: Action, undone?: Undoable): Promise<readonly Action[]> {
+  protected async perform(action: Action, undone?: Undoable, isJoined = false): Promise<readonly Action[]> {
     const session = this.#session;
     const { engine, actionLog, timeline } = session;
     const view = this.catchUp();
@@ -272,8 +272,9 @@ export class EngineCluster extends ClusterBase implements ClusterControl {
     }
     const inverse = inverseOf(engine.world, action, engine.nowUs);
     const { length } = timeline;
+    const mark = isJoined ? { isJoined } : undone && { undoes: undone.position };
     // A copy, because the caller may change its object afterwards.
-    const failure = await session.perform(structuredClone(action), undone && { undoes: undone.position });
+    const failure = await session.perform(structuredClone(action), mark);
     // There can be many requests, and none has an outcome before time advances, so they are written together.
     if (action.type === 'request') this.#writeSoon();
     else await session.writeDown();

@@ -1,4 +1,3 @@
-import type { Action } from '../../timeline/run/action.ts';
 import type { Timeline } from '../../timeline/timeline.ts';
 import type { BranchListener, Preview } from '../cluster-control.ts';
 import { ActionLog, MAX_UNDO, type Undoable } from './action-log.ts';
@@ -26,9 +25,9 @@ interface Fork {
   readonly listener: BranchListener;
 }
 
-/** One Undo or Redo: its action, and where it leads. */
+/** One Undo or Redo: its step, and where it leads. */
 interface Move {
-  readonly action: Action;
+  readonly step: Undoable;
   readonly to: RunPoint;
   /** Set if it leads out of a branch, or back into it. */
   readonly fork?: Fork | undefined;
@@ -40,8 +39,8 @@ export class RunHistory {
   #forks: readonly Fork[] = [];
   #keptTimelines: readonly Timeline[] = [];
 
-  get redoable(): Action | undefined {
-    return this.#redoables.at(-1)?.action;
+  get redoable(): Undoable | undefined {
+    return this.#redoables.at(-1)?.step;
   }
 
   /** Returns the present moment of a session, so that a move can lead back to it. */
@@ -63,11 +62,11 @@ export class RunHistory {
     const before = pointBefore(from, step);
     const last = before.forks.at(-1);
     const fork = last !== undefined && (before.lastStep?.position ?? -1) < last.position ? last : undefined;
-    this.#redoables = [...this.#redoables, { action: step.action, to: from, fork }].slice(-MAX_UNDO);
+    this.#redoables = [...this.#redoables, { step, to: from, fork }].slice(-MAX_UNDO);
     const to = fork?.parent ?? before;
     this.#forks = to.forks;
     fork?.listener.onUndo?.();
-    return { action: step.action, to };
+    return { step, to };
   }
 
   redo(): Move | undefined {

@@ -87,7 +87,10 @@ export class RunLoop {
       undoable: actionLog.undo.top,
       undoBackToUs: actionLog.undo.backToUs,
       lastAction: actionLog.steps.top,
-      redoable: this.history.redoable,
+      redoable: this.history.redoable?.action,
+      undoableGroup: actionLog.undo.last?.group,
+      lastGroup: actionLog.steps.last?.group,
+      redoableGroup: this.history.redoable?.group,
       breakpoints: this.breakpoints,
       ...(this.options.program && { program: this.options.program }),
     };

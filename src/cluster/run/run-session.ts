@@ -238,8 +238,7 @@ export class Replay {
   takeDue(nowUs: number): { readonly action: Action; readonly mark: ActionMark } | undefined {
     const next: RecordedAction | undefined = this.recording.actions[this.#next];
     if (next === undefined || next.atUs > nowUs) return undefined;
-    const undoes = next.mark?.undoes;
-    const mark = { replays: this.#next, ...(undoes !== undefined && { undoes }) };
+    const mark = { ...next.mark, replays: this.#next };
     this.#next += 1;
     return { action: next.action, mark };
   }

@@ -95,7 +95,7 @@ export class UndoQueue {
     for (const direction of batch.presses.slice(batch.actions.length)) {
       const from = batch.target ?? loop.history.mark(loop.session);
       const move = loop.history[direction](from);
-      batch.actions.push(move?.action);
+      batch.actions.push(move?.step.action);
       if (move === undefined) continue;
       batch.target = move.to;
       batch.isRebuildDue = true;
@@ -103,7 +103,7 @@ export class UndoQueue {
       this.#owner.stopRebuild();
       void loop.setTarget(move.to);
       loop.setBusy('going-to-moment');
-      const clock = { ...loop.clockStatus, lastAction: move.to.lastStep?.action };
+      const clock = { ...loop.clockStatus, lastAction: move.to.lastStep?.action, lastGroup: move.to.lastStep?.group };
       this.#owner.emit({ type: 'clock', clock, preview: previewOf(move.to) });
     }
   }

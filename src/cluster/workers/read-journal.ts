@@ -77,8 +77,9 @@ function markOf(record: unknown): ActionMark | undefined {
   const mark = propertyOf(record, 'mark');
   const undoes = propertyOf(mark, 'undoes');
   const replays = propertyOf(mark, 'replays');
-  if (!isWholeNumber(undoes) && !isWholeNumber(replays)) return undefined;
-  return { ...(isWholeNumber(undoes) && { undoes }), ...(isWholeNumber(replays) && { replays }) };
+  const isJoined = propertyOf(mark, 'isJoined') === true;
+  if (!isWholeNumber(undoes) && !isWholeNumber(replays) && !isJoined) return undefined;
+  return { ...(isWholeNumber(undoes) && { undoes }), ...(isWholeNumber(replays) && { replays }), ...(isJoined && { isJoined }) };
 }
 
 function isWholeNumber(value: unknown): value is number {

@@ -1,6 +1,7 @@
+import { capitalize } from '../../base/text.ts';
 import { describe, type EventDescription } from '../../timeline/describe/describe.ts';
 import type { ActorId, TimelineEvent } from '../../timeline/events/event.ts';
-import { describeAction } from '../../timeline/describe/describe-action.ts';
+import { describeBriefly } from '../../timeline/describe/name-action.ts';
 import type { Action } from '../../timeline/run/action.ts';
 import type { View } from '../../timeline/view/view.ts';
 
@@ -20,6 +21,10 @@ interface Wording {
 export function describeOnScreen(timed: TimelineEvent, { isFile, isReal, before }: Wording): EventDescription {
   const description = describe(timed, before, isFile ? undefined : OWN_CLIENT);
   const { event } = timed;
+  if (event.type === 'action' && event.action.type === 'change-membership') {
+    const change = describeBriefly(event.action);
+    return { ...description, text: isFile ? capitalize(change) : `You ${change}` };
+  }
   if (isReal !== true || event.type !== 'action' || event.action.type !== 'crash') return description;
   const text = event.isInitial === true ? description.text : describeActionOnScreen(event.action, true);
   return { ...description, text, why: UNREACHABLE_MEANING };
@@ -28,5 +33,5 @@ export function describeOnScreen(timed: TimelineEvent, { isFile, isReal, before 
 export const UNREACHABLE_MEANING = 'A node that does not answer can be down, or only cut off from this page.';
 
 export function describeActionOnScreen(action: Action, isReal: boolean): string {
-  return isReal && action.type === 'crash' ? `${action.node} becomes unreachable` : describeAction(action);
+  return isReal && action.type === 'crash' ? `${action.node} becomes unreachable` : describeBriefly(action);
 }

@@ -3,9 +3,8 @@ import type { ActorId, AnyMessage, TimelineEvent } from '../events/event.ts';
 import { commonPart } from '../run/common-part.ts';
 import type { Run } from '../run/run.ts';
 import type { Steps } from '../view/step.ts';
-import { describeAction } from '../describe/describe-action.ts';
 import { nounOf } from '../describe/describe-message.ts';
-import { nameAction } from '../describe/name-action.ts';
+import { describeBriefly, nameAction } from '../describe/name-action.ts';
 import { describe } from '../describe/describe.ts';
 import { isSameData } from '../run/world.ts';
 import { countOf } from '../../base/text.ts';
@@ -132,7 +131,7 @@ export function describeDifference(one: Steps, other: Steps, index: number | und
 function howTheyDiffer(one: Steps, other: Steps, index: number, first: TimelineEvent, second: TimelineEvent): string {
   const [action, otherAction] = [actionOf(first), actionOf(second)];
   if (action !== undefined && otherAction !== undefined) {
-    return `the first run has the action “${describeAction(action)}”, and the second one “${describeAction(otherAction)}”`;
+    return `the first run has the action “${describeBriefly(action)}”, and the second one “${describeBriefly(otherAction)}”`;
   }
   const only = action ?? otherAction;
   if (only === undefined) return `${describe(first).text} in the first run, and ${describe(second).text} in the second`;
@@ -145,7 +144,7 @@ function howTheyDiffer(one: Steps, other: Steps, index: number, first: TimelineE
       ? `${only.to} received ${name} in the ${unchanged} run; it ${fate} in the ${changed}`
       : `${name} ${fate} in the ${changed} run`;
   }
-  return `only the ${changed} run has the action “${describeAction(only)}”`;
+  return `only the ${changed} run has the action “${describeBriefly(only)}”`;
 }
 
 /** Completes `a message ...`: `was lost`, `came 100 ms later`. */

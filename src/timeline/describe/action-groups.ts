@@ -15,9 +15,20 @@ export function isReload(actions: readonly TimedAction[]): boolean {
   );
 }
 
+/** It claims no result, because the actions alone do not show that they include all voters. */
+export const TRY_SPLIT_VOTE = 'Try a split vote';
+
+/** A node restarts, and times out together with others. */
+function triesSplitVote([first, ...rest]: readonly TimedAction[]): boolean {
+  if (first?.action.type !== 'restart' || rest.length < 2) return false;
+  const nodes = new Set(rest.flatMap(({ atUs, action }) => (action.type === 'time-out-now' && atUs === first.atUs ? [action.node] : [])));
+  return nodes.size === rest.length && nodes.has(first.action.node);
+}
+
 /** One name for actions that a person knows as one: `Reload`, `Add n6 to n9`, `Kill n1 and n4`. Undefined for a mix. */
 export function nameAsOne(actions: readonly TimedAction[]): string | undefined {
   if (isReload(actions)) return 'Reload';
+  if (triesSplitVote(actions)) return TRY_SPLIT_VOTE;
   const added = actions.flatMap(({ action }) => {
     const change = action.type === 'change-membership' ? action.change : undefined;
     return change?.type === 'add-voter' || change?.type === 'add-learner' ? [change.node] : [];

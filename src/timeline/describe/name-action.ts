@@ -1,11 +1,24 @@
-import type { Action } from '../run/action.ts';
+import type { Action, TimedAction } from '../run/action.ts';
 import type { View } from '../view/view.ts';
+import { nameAsOne } from './action-groups.ts';
 import { describeAction } from './describe-action.ts';
+import { describeChange } from './describe-membership.ts';
 import { describeOperation } from './describe-message.ts';
 
 /** Names an action as the person who did it would: a request without its client. */
 export function nameAction(action: Action, view?: View): string {
   return action.type === 'request'
     ? describeOperation(action.operation)
-    : describeAction(action, action.type === 'time-out-now' ? view : undefined);
+    : describeBriefly(action, action.type === 'time-out-now' ? view : undefined);
+}
+
+/** Describes an action without the node that was asked for a change of the members. */
+export function describeBriefly(action: Action, before?: View): string {
+  return action.type === 'change-membership' ? describeChange(action.change) : describeAction(action, before);
+}
+
+/** Names a step of Undo: its action, or the group that starts with it. */
+export function nameStep(action: Action, group: readonly TimedAction[] | undefined, view?: View): string {
+  const name = group && nameAsOne(group);
+  return name === undefined ? nameAction(action, view) : name.charAt(0).toLowerCase() + name.slice(1);
 }

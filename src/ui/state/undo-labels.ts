@@ -1,5 +1,5 @@
 import { capitalize } from '../../base/text.ts';
-import { nameAction } from '../../timeline/describe/name-action.ts';
+import { nameAction, nameStep } from '../../timeline/describe/name-action.ts';
 import { isDemonstration } from './demonstration.ts';
 import type { Playground } from './store.ts';
 
@@ -11,9 +11,9 @@ export function describeUndo(playground: Playground): string | undefined {
   if (clock.real !== undefined) {
     return clock.inverse && capitalize(clock.inverse.map((action) => nameAction(action)).join(', '));
   }
-  return clock.lastAction && `Undo ${nameAction(clock.lastAction, view)}`;
+  return clock.lastAction && `Undo ${nameStep(clock.lastAction, clock.lastGroup, view)}`;
 }
 
 export function describeRedo({ clock, view }: Playground): string | undefined {
-  return clock.redoable && `Redo ${nameAction(clock.redoable, view)}`;
+  return clock.redoable && `Redo ${nameStep(clock.redoable, clock.redoableGroup, view)}`;
 }

@@ -19,7 +19,7 @@ type Row = readonly [line: string, page: string, shell: string, code?: number];
 
 const down = ['failed:', 'n3: http://', EXIT.unavailable] as const;
 const changed = ['The leader accepted the change', 'The leader has started the change.'] as const;
-const done = (line: string, what: string): Row => [line, `Done: ${what}`, `Done: ${what}`];
+const done = (line: string, what: string): Row => [line, '', `Done: ${what}`];
 
 /** The rows run in order on three nodes. n1 leads until the last transfer. */
 const rows: readonly Row[] = [
@@ -48,13 +48,13 @@ const rows: readonly Row[] = [
   done('pause 3', 'pause n3.'),
   done('resume 3', 'resume n3.'),
   ['get x on 3', 'x is 6.', '6\n'],
-  ['snapshot 1', 'Done:', 'n1 took a snapshot.'],
+  ['snapshot 1', '', 'n1 took a snapshot.'],
   done('isolate 3', 'isolate n3.'),
   ['x=8', 'x is 8.', 'OK'],
   ['get x via stale on 3', 'x is 6.', '6\n'],
   done('heal', 'heal all cuts.'),
   done('cut 2 > 3', 'cut'),
-  done('split 1 2 | 3', 'split'),
+  ['split 1 2 | 3', 'replaces the earlier cuts', 'Done: split'],
   done('heal 3', 'heal'),
   done('latency 2 1 on 2 3', 'set'),
   done('loss 10% on 2 3', 'set'),
@@ -94,7 +94,7 @@ it('the page answers each line of the table', async () => {
     const parsed = parseCommandLine(line, nodes, 'n1');
     const answer = 'error' in parsed ? parsed.error : runCommand(control, parsed.command).catch(errorMessage);
     await advance();
-    expect.soft(await answer, `the answer to ${line}`).toContain(page);
+    expect.soft(await answer, `the answer to ${line}`).toMatch(page === '' ? /^$/ : page);
   }
   await control.dispose();
 });

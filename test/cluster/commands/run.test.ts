@@ -2,6 +2,7 @@ import { expect, test } from 'vitest';
 import { type ClusterControl, speedInWords } from '../../../src/cluster/cluster-control.ts';
 import { parseCommandLine } from '../../../src/cluster/commands/parse.ts';
 import { runCommand } from '../../../src/cluster/commands/run.ts';
+import { describeAction } from '../../../src/timeline/describe/describe-action.ts';
 import { createSimulatedCluster } from '../../support/simulated-cluster.ts';
 
 const nodes = ['n1', 'n2', 'n3', 'n4', 'n5'];
@@ -16,15 +17,20 @@ async function transcript(lines: readonly string[]): Promise<readonly string[]> 
   return said;
 }
 
+/** The answer to a line. If the line is an action, the actions that the run has gained precede it in brackets. */
 async function say(control: ClusterControl, line: string): Promise<string> {
   const parsed = parseCommandLine(line, nodes);
   if ('error' in parsed) return parsed.error;
+  const { length } = (await control.run()).actions;
   const answer = runCommand(control, parsed.command).catch((error: unknown) => `! ${(error as Error).message}`);
   if (parsed.command.type === 'operation') {
     const { clock } = await control.status();
     await control.advanceTo(clock.nowUs / 1_000 + 6_000);
   }
-  return answer;
+  const text = await answer;
+  if (parsed.command.type !== 'action' && parsed.command.type !== 'several-nodes') return text;
+  const done = (await control.run()).actions.slice(length).map(({ action }) => `[${describeAction(action)}]`);
+  return [...done, text].join(' ').trim();
 }
 
 test('attach does not repeat the token of an address that is pasted', async () => {
@@ -66,34 +72,34 @@ test('every operation reports its result', async () => {
   ]);
 });
 
-test('every action and every undo reports what it did', async () => {
+test('an action has no echo, and an undo reports what it did', async () => {
   const dead = ['kill 3', 'kill 3', 'restore 3', 'copy 3', 'restore 3', 'undo', 'undo', 'undo'];
   const lines = [...dead, 'cut 1 > 2', 'cut 4 5', 'heal', 'split 1 2 | 3 4 5', 'heal', 'isolate 2'];
   expect(await transcript(lines)).toEqual([
-    'Done: kill n3.',
+    '[kill n3]',
     '! n3 is down already.',
     '! The disk of n3 has no backup.',
-    'Done: back up the disk of n3.',
-    'Done: restore the disk of n3 from its backup.',
+    '[back up the disk of n3]',
+    '[restore the disk of n3 from its backup]',
     'Undone: restore the disk of n3 from its backup.',
     'Undone: back up the disk of n3.',
     'Undone: kill n3.',
-    'Done: cut n1→n2.',
-    'Done: cut n4–n5.',
-    'Done: heal all cuts.',
-    'Done: split n1 n2 | n3 n4 n5.',
-    'Done: heal all cuts.',
-    'Done: isolate n2.',
+    '[cut n1→n2]',
+    '[cut n4–n5]',
+    '[heal all cuts]',
+    '[split n1 n2 | n3 n4 n5]',
+    '[heal all cuts]',
+    '[isolate n2]',
   ]);
 });
 
-test('settings of links, disks and the clock are reported with their values', async () => {
+test('settings of links, disks and the clock get their values', async () => {
   const lines = ['latency 20 10', 'loss 12.5% on 1 2', 'duplicate 5%', 'disk 50 on 2', 'speed 1/10', 'pause', 'undo'];
   expect(await transcript(lines)).toEqual([
-    'Done: set all links to 20 ± 10 ms latency.',
-    'Done: set n1–n2 to 12.5 % loss.',
-    'Done: set all links to 5 % duplication.',
-    'Done: set the disk latency of n2 to 50 ms.',
+    '[set all links to 20 ± 10 ms latency]',
+    '[set n1–n2 to 12.5 % loss]',
+    '[set all links to 5 % duplication]',
+    '[set the disk latency of n2 to 50 ms]',
     'The clock runs at 1/10 of real time.',
     'The clock is paused.',
     'Undone: set the disk latency of n2 to 50 ms.',
@@ -111,12 +117,12 @@ test('timeouts that are too short for the heartbeat or the latency are reported 
     'timing 1000-2000',
   ];
   expect(await transcript(lines)).toEqual([
-    'Done: set the election timeout of n3 to 60–120 ms. The election timeout (from 60 ms) is shorter than two heartbeat intervals (50 ms each): one lost heartbeat starts an election.',
-    'Done: set the election timeout of n3 to 40–80 ms. The election timeout (from 40 ms) is not longer than the heartbeat interval (50 ms): followers start elections while the leader runs.',
-    'Done: set the election timeout of all nodes to 150–300 ms.',
-    'Done: set all links to 60 ms latency. The election timeout (from 150 ms) is close to the 123 ms that a message, a disk write and the answer take, so elections can fail and repeat. The paper recommends ten times as much (§5.6).',
-    'Done: set the election timeout of all nodes to 1,000–1,000 ms. The election timeouts (1,000 to 1,000 ms) are too close together: nodes become candidates at the same time, and their votes split. Let each node draw from a wider range, for example 1,000 to 2,000 ms (§5.2).',
-    'Done: set the election timeout of all nodes to 1,000–2,000 ms.',
+    '[set the election timeout of n3 to 60–120 ms] The election timeout (from 60 ms) is shorter than two heartbeat intervals (50 ms each): one lost heartbeat starts an election.',
+    '[set the election timeout of n3 to 40–80 ms] The election timeout (from 40 ms) is not longer than the heartbeat interval (50 ms): followers start elections while the leader runs.',
+    '[set the election timeout of all nodes to 150–300 ms]',
+    '[set all links to 60 ms latency] The election timeout (from 150 ms) is close to the 123 ms that a message, a disk write and the answer take, so elections can fail and repeat. The paper recommends ten times as much (§5.6).',
+    '[set the election timeout of all nodes to 1,000–1,000 ms] The election timeouts (1,000 to 1,000 ms) are too close together: nodes become candidates at the same time, and their votes split. Let each node draw from a wider range, for example 1,000 to 2,000 ms (§5.2).',
+    '[set the election timeout of all nodes to 1,000–2,000 ms]',
     '! The nodes use these times already.',
   ]);
 });
@@ -148,7 +154,7 @@ test('snapshot is refused if it would change nothing', async () => {
   const control = createSimulatedCluster({ seed: 11 });
   expect(await say(control, 'snapshot 3')).toBe('! n3 has applied nothing that a snapshot could hold.');
   await control.advanceTo(1_000);
-  expect(await say(control, 'snapshot 3')).toBe('Done: take a snapshot on n3.');
+  expect(await say(control, 'snapshot 3')).toBe('[take a snapshot on n3]');
   expect(await say(control, 'snapshot 3')).toBe('! n3 has applied nothing since its last snapshot, up to index 1.');
 });
 
@@ -172,7 +178,7 @@ test('transfer makes another node the leader, and is refused without a leader', 
 test('a split says that it replaces earlier cuts', async () => {
   const [first, second] = await transcript(['split 1 | 2 3', 'split 2 | 1 3']);
   expect(first).not.toContain('earlier');
-  expect(second).toMatch(/ It replaces the earlier cuts\.$/);
+  expect(second).toMatch(/ The split replaces the earlier cuts\.$/);
 });
 
 test('kill and revive take several nodes or all, and say what they did', async () => {
@@ -186,15 +192,19 @@ test('kill and revive take several nodes or all, and say what they did', async (
       'kill all',
       'revive 2 3',
       'revive ALL',
+      'undo',
+      'revive all',
     ]),
   ).toEqual([
     '! No node is down.',
     'There is no node “9”: the nodes are n1 to n5.',
-    'Done: kill n1 and n4.',
-    expect.stringMatching(/^! Done: kill n2\. n1 is /),
-    'Done: kill n3 and n5.',
+    '[kill n1] [kill n4]',
+    '[kill n2] ! You killed only n2. n1 is down already.',
+    '[kill n3] [kill n5]',
     '! All nodes are down already.',
-    'Done: revive n2 and n3.',
-    'Done: revive n1, n4 and n5.',
+    '[revive n2] [revive n3]',
+    '[revive n1] [revive n4] [revive n5]',
+    'Undone: revive 3 nodes.',
+    '[revive n1] [revive n4] [revive n5]',
   ]);
 });

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { ClusterControl } from '../../../src/cluster/cluster-control.ts';
+import { runCommand } from '../../../src/cluster/commands/run.ts';
 import { createSimulatedCluster } from '../../support/simulated-cluster.ts';
 import { MAX_UNDO } from '../../../src/cluster/run/action-log.ts';
 import type { TimedAction } from '../../../src/timeline/run/action.ts';
@@ -17,6 +18,23 @@ async function undoAll(cluster: ClusterControl): Promise<string[]> {
 }
 
 describe('Undo', () => {
+  it('takes one command on several nodes as one step, also after a reload and after Redo', async () => {
+    const journal = new MemoryJournal();
+    const before = await openPage(journal);
+    await before.cluster.advanceTo(100);
+    await before.cluster.kill('n1');
+    const killing = runCommand(before.cluster, { type: 'several-nodes', verb: 'kill', nodes: ['n1', 'n2', 'n3'] });
+    await expect(killing).rejects.toThrow('n1 is down already');
+    await runCommand(before.cluster, { type: 'several-nodes', verb: 'revive', nodes: 'all' });
+    const { cluster } = await openPage(journal);
+    const downCounts: number[] = [];
+    for (const move of ['takeBack', 'takeBack', 'redo', 'redo', 'takeBack', 'undo', 'takeBack'] as const) {
+      await cluster[move]();
+      downCounts.push((await cluster.status()).nodes.filter(({ status }) => status === 'down').length);
+    }
+    expect(downCounts).toEqual([3, 1, 3, 0, 3, 1, 3]);
+  });
+
   it('undoes the same actions after a reload as before', async () => {
     const journal = new MemoryJournal();
     const before = await openPage(journal);

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { RUN_KEY } from '../../../src/cluster/run/journal.ts';
+import { keyOf, RUN_KEY } from '../../../src/cluster/run/journal.ts';
 import { readJournal } from '../../../src/cluster/workers/read-journal.ts';
 import { defaultRunConfig } from '../../../src/timeline/run/run.ts';
 
@@ -14,4 +14,13 @@ it.each([
 ])('a journal continues from %s', (_, clock, untilUs) => {
   const { saved } = readJournal(new Map([[RUN_KEY, { cluster: 'mine', run }]]), clock);
   expect(saved).toMatchObject({ hasNoDatabases: false, run: { untilUs } });
+});
+
+it('a journal keeps which actions are one step', () => {
+  const records = new Map<string, unknown>([
+    [RUN_KEY, { cluster: 'mine', run }],
+    [keyOf(0), { atUs: 9, action: { type: 'kill', node: 'n1' } }],
+    [keyOf(1), { atUs: 9, action: { type: 'kill', node: 'n2' }, mark: { isJoined: true } }],
+  ]);
+  expect(readJournal(records, undefined).saved?.marks).toEqual(new Map([[1, { isJoined: true }]]));
 });

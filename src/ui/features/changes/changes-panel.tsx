@@ -2,7 +2,7 @@ import { ArrowRight, Pin } from 'lucide-react';
 import { useMemo } from 'react';
 import { compareViews, type NodeChanges } from '../../../timeline/analysis/changes.ts';
 import { describeActionOnScreen } from '../../../narration/names/event-words.ts';
-import { describeAction } from '../../../timeline/describe/describe-action.ts';
+import { describeBriefly } from '../../../timeline/describe/name-action.ts';
 import { initialView } from '../../../timeline/view/fold.ts';
 import { termColor, type TermHues } from '../../../timeline/view/term-hues.ts';
 import type { View } from '../../../timeline/view/view.ts';
@@ -105,7 +105,7 @@ function Done({ before, after }: { readonly before: View; readonly after: View }
   const observed = done.filter(({ action, isContact }) => action.type === 'crash' || isContact === true);
   const own = done.filter(({ action, isContact }) => action.type !== 'crash' && isContact !== true);
   const more = own.length - MAX_LISTED;
-  const names = own.slice(-MAX_LISTED).map(({ action }) => describeAction(action));
+  const names = own.slice(-MAX_LISTED).map(({ action }) => describeBriefly(action));
   return (
     <>
       {own.length > 0 && <p>{`You: ${more > 0 ? `${countOf(more)} actions, then ` : ''}${names.join(', then ')}.`}</p>}

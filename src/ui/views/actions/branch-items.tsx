@@ -4,7 +4,7 @@ import { type ReactNode, useState } from 'react';
 import { hasRun, isSimulated } from '../../../cluster/cluster-control.ts';
 import { useActions, usePlayground, usePlaygroundStore } from '../../state/hooks.ts';
 import { type BranchPoint, findSending, messageOf } from '../../../timeline/analysis/branch.ts';
-import { describeAction } from '../../../timeline/describe/describe-action.ts';
+import { describeBriefly } from '../../../timeline/describe/name-action.ts';
 import { isByMachine, type MessageChange } from '../../../timeline/run/action.ts';
 import type { ActorId } from '../../../timeline/events/event.ts';
 import type { Steps } from '../../../timeline/view/step.ts';
@@ -120,7 +120,7 @@ export function branchOffers(events: Steps, index: number): readonly BranchOffer
       if (isByMachine(event.action)) return [goOn];
       return [
         goOn,
-        { label: `What if without “${describeAction(event.action)}”?`, point: { index, change: 'leave-out' } },
+        { label: `What if without “${describeBriefly(event.action)}”?`, point: { index, change: 'leave-out' } },
       ];
     case 'message-sent':
       if (event.delivery !== 'sent') return [goOn];

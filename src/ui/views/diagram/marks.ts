@@ -1,5 +1,5 @@
 import { nameAsOne } from '../../../timeline/describe/action-groups.ts';
-import { describeAction } from '../../../timeline/describe/describe-action.ts';
+import { describeBriefly } from '../../../timeline/describe/name-action.ts';
 import { type ActionMark, firstWhere, type OutlineMark, type ViolationMark } from '../../../timeline/view/outline.ts';
 import type { EventTables, WriteMark } from './event-tables.ts';
 import type { TimeWindow } from './time-window.ts';
@@ -75,7 +75,7 @@ export function describeMarkedAction({ action, isContact }: Pick<ActionMark, 'ac
   if (action.type === 'revive' && isContact === true) return `${action.node} answers again`;
   // The election timers may have been stopped, and then none runs out.
   if (action.type === 'time-out-now') return `Start election on ${action.node}`;
-  return action.type === 'crash' ? `${action.node} stops answering` : capitalize(describeAction(action));
+  return action.type === 'crash' ? `${action.node} stops answering` : capitalize(describeBriefly(action));
 }
 
 /** The full name in a list of marks. */
