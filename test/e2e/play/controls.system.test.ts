@@ -46,6 +46,20 @@ it('a double click acts once, and the space bar then belongs to the clock', asyn
   expect(await listActions(page)).toEqual(['kill']);
 });
 
+it('Faults splits the vote, as one step of Undo and Redo', async () => {
+  const page = await openPaused();
+  await playUntil(page, ({ nodes }) => nodes.every(({ commitIndex }) => commitIndex > 0), 'all nodes follow');
+  const split = page.locator('.caption').getByText(/was split/);
+  await findButton(page, 'Faults').click();
+  await page.getByRole('menuitem', { name: 'Try a split vote' }).click();
+  await split.waitFor();
+  await findButton(page, 'Undo try a split vote').click();
+  await expect.poll(() => listActions(page)).toEqual([]);
+  await findButton(page, 'Redo try a split vote').click();
+  await split.waitFor();
+  await expect.poll(() => listActions(page)).toHaveLength(6);
+});
+
 it('typing starts a line, also after a click on a node, and the empty box passes keys on', async () => {
   const page = await openPaused();
   await clickNode(page, 'n2');

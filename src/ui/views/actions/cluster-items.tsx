@@ -3,6 +3,7 @@ import { DropdownMenu } from 'radix-ui';
 import { programLimitOf } from '../../../exam/browser/program-limits.ts';
 import { hasRun } from '../../../cluster/cluster-control.ts';
 import { runCommand } from '../../../cluster/commands/run.ts';
+import { TRY_SPLIT_VOTE } from '../../../timeline/describe/action-groups.ts';
 import { shownDelay } from '../../../timeline/describe/words.ts';
 import { nodesIn, tableOf } from '../../../timeline/regions/regions.ts';
 import { defaultLoad } from '../../../timeline/run/load.ts';
@@ -14,6 +15,7 @@ import { addNodeItems, leaveJointAction } from './action-list.ts';
 import { addInTurn } from './addition-queue.ts';
 import { ActionMenu, MenuFold } from './action-menu.tsx';
 import { clusterActions, limitOf, withLimits } from './cluster-actions.ts';
+import { planSplitVote, splitVote } from './split-vote.ts';
 import { useReviveAll } from './use-revive-all.ts';
 import { percent, pluralize } from '../../../base/text.ts';
 
@@ -122,10 +124,31 @@ export function FaultItems() {
         onSelect={() => actions.show('load')}
       />
       <ManualElectionsItem />
+      <SplitVoteItem />
       <DropdownMenu.Separator className="menu-separator" />
       <ActionMenu groups={[withLimits(clusterActions(view), clock)]} onChoose={actions.act} />
       {reviveAll && <Item label="Revive all" onSelect={reviveAll} />}
     </>
+  );
+}
+
+function SplitVoteItem() {
+  const actions = useActions();
+  const view = usePlayground((playground) => playground.view);
+  const config = usePlayground((playground) => playground.config);
+  const clock = usePlayground((playground) => playground.clock);
+  const plan = planSplitVote(view, config, clock);
+  const start = async (): Promise<void> => {
+    if ('reason' in plan) return;
+    await actions.change({ type: 'action', action: plan.actions[0] }, (control) => splitVote(control, config));
+  };
+  return (
+    <Item
+      label={TRY_SPLIT_VOTE}
+      note={'reason' in plan ? plan.reason : 'Restart the leader, time out all voters'}
+      isDisabled={'reason' in plan}
+      onSelect={() => actions.attempt(start)}
+    />
   );
 }
 
