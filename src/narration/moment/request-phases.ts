@@ -5,17 +5,20 @@ import { isQuorum } from '../../timeline/view/quorum.ts';
 import type { RequestView } from '../../timeline/view/view.ts';
 import { waitsForClock } from './request-words.ts';
 
-/** How far a write has come: to a leader, to a majority, to its commit. */
+/** How far a write, or a read through the log, has come: to a leader, to a majority, to its commit. */
 export interface Phases {
   readonly doneCount: 0 | 1 | 2 | 3;
   /** Empty while they are unknown. */
   readonly copies: Tallies;
 }
 
-/** Undefined if the request needs a sentence: it returns a value, has not succeeded, or waits for something that no phase shows. */
+/** Undefined if the request needs a sentence: it has returned a value, has not succeeded, or waits for something that no phase shows. */
 export function findPhases(situation: Situation, request: RequestView, isPaused = false): Phases | undefined {
   const { operation, outcome } = request;
-  if (operation.type === 'get') return undefined;
+  if (operation.type === 'get') {
+    const isLogged = (operation.mode ?? situation.config.reads ?? 'log') === 'log';
+    if (!isLogged || outcome !== undefined) return undefined;
+  }
   const { stage, copies } = accountOfRequest(situation, request);
   switch (stage.type) {
     case 'sent':

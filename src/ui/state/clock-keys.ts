@@ -8,8 +8,8 @@ import type { JumpKind } from './store.ts';
 const KEEPS_SPACE =
   'input:not([type="range"], [type="checkbox"], [type="radio"]), textarea, [contenteditable="true"], .dialog';
 
-/** Elements that handle the space bar, if they got the focus by the keyboard. */
-const PRESSABLE = 'button, a[href], summary, [role="button"], [role="menuitem"], [role="option"]';
+/** Elements that handle the space bar, if they got the focus by the keyboard. A node takes only Enter. */
+const PRESSABLE = 'button, a[href], summary, [role="button"]:not([data-node]), [role="menuitem"], [role="option"]';
 
 /** The kinds of moments to jump to, with the key for the next one. With Shift it jumps to the one before. */
 export const jumpKinds = [

@@ -1,6 +1,6 @@
 import type { Page } from 'playwright-core';
 import { expect, it } from 'vitest';
-import { findCenter, getRun, openPausedPlayground, playUntil, waitForStatus } from '../support/playground.ts';
+import { findCenter, getRun, getStatus, openPausedPlayground, playUntil, waitForStatus } from '../support/playground.ts';
 
 async function openPaused(): Promise<Page> {
   const { page } = await openPausedPlayground({ viewport: { width: 1366, height: 650 } });
@@ -58,6 +58,31 @@ it('Faults splits the vote, as one step of Undo and Redo', async () => {
   await findButton(page, 'Redo try a split vote').click();
   await split.waitFor();
   await expect.poll(() => listActions(page)).toHaveLength(6);
+});
+
+it('the stage offers a write to the old leader while there are two', async () => {
+  const page = await openPaused();
+  const { leader: node = '' } = await getStatus(page);
+  const offer = findButton(page, `Write to ${node}`);
+  await page.evaluate((id) => whitewater.isolate(id), node);
+  await page.locator('.island').nth(1).waitFor();
+  expect(await offer.count()).toBe(0);
+  await playUntil(page, ({ leader }) => leader !== node, 'another node leads');
+  await offer.click();
+  await expect.poll(async () => (await getRun(page)).actions.at(-1)?.action).toMatchObject({ operation: { key: 'x', value: '5', node } });
+  await page.evaluate(() => whitewater.heal());
+  await playUntil(page, ({ nodes }) => nodes.filter(({ role }) => role === 'leader').length === 1, 'one node leads');
+  await offer.waitFor({ state: 'detached' });
+});
+
+it('a double click on Write sends only the typed line, and the space bar on a node belongs to the clock', async () => {
+  const page = await openPaused();
+  await findBox(page).fill('x=1');
+  await findButton(page, 'Write').dblclick();
+  await page.keyboard.press('Tab');
+  await page.locator('.stage [data-node][tabindex="0"]').focus();
+  await playAndPauseBySpace(page);
+  expect(await listActions(page)).toEqual(['request']);
 });
 
 it('typing starts a line, also after a click on a node, and the empty box passes keys on', async () => {

@@ -2,6 +2,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Locator, Page } from 'playwright-core';
 import { describe, expect, it, onTestFinished } from 'vitest';
+import { noteAnnouncements, readAnnouncements } from '../support/announcements.ts';
 import { openPage } from '../support/browser.ts';
 import { noteCaptions, steps, type Visitor } from '../support/tour-steps.ts';
 
@@ -46,12 +47,18 @@ describe('The first tour in the README', () => {
     ['laptop', { width: 1366, height: 650 }, false],
     ['phone', { width: 390, height: 664 }, true],
   ])(
-    'works on a %s, with the stage, the caption, the logs and the write box in sight',
+    'works on a %s, with the stage, the caption, the logs and the write box in sight, and announces only captions',
     async (name, viewport, hasTouch) => {
-      const { page, pageErrors } = await openPage({ viewport, hasTouch, initScript: noteCaptions });
+      const { page, pageErrors } = await openPage({ viewport, hasTouch, initScript: `${noteCaptions};${noteAnnouncements}` });
       saveStrip(page, name);
       for (const [heading, step] of Object.entries(steps)) {
         await step(createVisitor(page, hasTouch));
+        if (heading === 'Kill the leader.') {
+          await expect
+            .poll(async () => (await readAnnouncements(page)).map(({ text }) => text).join('\n'))
+            .toMatch(/The leader n\d is down.*timed out.*n\d won the election/s);
+        }
+        expect.soft((await readAnnouncements(page)).filter(({ isCaption }) => !isCaption), heading).toEqual([]);
         for (const part of ['.stage', '.caption', '.log-row[data-node=n5]', '.command-line']) {
           await page.locator(part).waitFor();
           const { y = NaN, height = NaN } = (await page.locator(part).boundingBox()) ?? {};

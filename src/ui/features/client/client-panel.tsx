@@ -30,6 +30,7 @@ function Client({ isFull, isMaximized }: { readonly isFull: boolean; readonly is
   const [isUnfolded, setUnfolded] = useState(false);
   const { answer, runLine } = useCommands((command) => setHelp(command.type === 'help' ? command : undefined));
   const isFile = usePlayground(({ clock }) => clock.file !== undefined);
+  const hasCaption = usePlayground(({ maximized }) => !isFull && maximized === undefined);
   const hasRequests = usePlayground(({ view }) => view.requests.size > 0);
   const hasHadLoad = usePlayground(({ liveTimeline }) =>
     liveTimeline.outline.actions.some(({ action }) => action.type === 'set-load'),
@@ -45,7 +46,7 @@ function Client({ isFull, isMaximized }: { readonly isFull: boolean; readonly is
     <section className="client" data-size={isFull ? 'full' : isOpen ? 'open' : 'small'} aria-label="Write box">
       {!isFile && <CommandInput runLine={runLine} />}
       <div className="latest">
-        <LatestLines answer={answer} hint={isOpen || (isFile && !hasRequests) ? hint : undefined} hasGraph={isFull} />
+        <LatestLines answer={answer} hint={isOpen || (isFile && !hasRequests) ? hint : undefined} hasGraph={isFull} hasCaption={hasCaption} />
         {help !== undefined && <IconButton icon={X} label="Close help" onClick={() => setHelp(undefined)} />}
         {help === undefined && !isFull && canUnfold && (
           <IconButton

@@ -5,6 +5,7 @@ import { parseBoxLine } from '../../../cluster/commands/typed-line.ts';
 import { usePlayground, usePlaygroundStore } from '../../state/hooks.ts';
 import { recallTypedNames } from '../../state/runs/typed-run-memory.ts';
 import type { Playground } from '../../state/store.ts';
+import { chooseSampleWrite } from '../../views/requests/sample-write.ts';
 import { Button } from '../../widgets/button.tsx';
 import type { Suggestion } from './suggestions.ts';
 import { type LineEditing, useLineEditing } from './use-line-editing.ts';
@@ -55,6 +56,12 @@ export function CommandInput({ runLine }: { readonly runLine: (line: string) => 
     input.current?.focus();
     editing.suggest();
   };
+  const writeSample = (): void => {
+    const { key, value, needsConfirmation } = chooseSampleWrite(store.getState());
+    const sample = `${key}=${value}`;
+    if (needsConfirmation) store.setState({ draft: sample });
+    else runLine(sample);
+  };
   return (
     <div className="command-line">
       <input
@@ -82,7 +89,7 @@ export function CommandInput({ runLine }: { readonly runLine: (line: string) => 
         onClick={suggestIfEmpty}
         onBlur={editing.close}
       />
-      <Button look="primary" onClick={submit}>
+      <Button look="primary" onClick={line.trim() === '' ? writeSample : submit}>
         {nameButton(line, store.getState())}
       </Button>
       <SuggestionList id={list} suggestions={suggestions} chosen={chosen} onTake={take} />

@@ -3,6 +3,7 @@ import type { CSSProperties } from 'react';
 import { type Load, loadRate } from '../../../timeline/run/load.ts';
 import { useActions, usePlayground } from '../../state/hooks.ts';
 import { RequestLine } from '../../views/requests/request-line.tsx';
+import { isToldByCaption } from './told-by-caption.ts';
 import type { Answer } from './use-commands.ts';
 import { countOf, percent, pluralize } from '../../../base/text.ts';
 import { Button } from '../../widgets/button.tsx';
@@ -16,25 +17,29 @@ interface LatestLinesProps {
   readonly hint: string | undefined;
   /** True if the graph of a load is right below. */
   readonly hasGraph: boolean;
+  /** False if the stage is hidden, or may be absent as in a frame. */
+  readonly hasCaption: boolean;
 }
 
 /** The latest request, or the answer to a command, or the running load. Two of them share the row if both are short. */
-export function LatestLines({ answer, hint, hasGraph }: LatestLinesProps) {
+export function LatestLines({ answer, hint, hasGraph, hasCaption }: LatestLinesProps) {
   const request = usePlayground(({ view }) => view.requests.last());
   const load = usePlayground(({ view }) => view.world.load);
   const isAnswerShown = answer !== undefined && !hasOwnLine(answer);
+  const isSilent = usePlayground((playground) => hasCaption && answer !== undefined && isToldByCaption(answer, playground));
   const hasRoom = !isAnswerShown || answer.text.length <= SHORT_ANSWER;
   const isLoadShown = load !== undefined && hasRoom;
-  // A write that is under way stays in sight while a person types faults.
-  const staysBelowAnswer = hasRoom && !isLoadShown && request?.outcome === undefined;
+  // A write that is under way stays in sight while a person types commands. Its result is then newer than their answer.
+  const staysBelowAnswer = !isLoadShown && (request?.outcome === undefined ? hasRoom : request.requestId === answer?.pendingId);
   const isRequestShown = request !== undefined && hint === undefined && (!isAnswerShown || staysBelowAnswer);
   const count = [isAnswerShown, isLoadShown, isRequestShown].filter(Boolean).length;
+  const text = isSilent && !isAnswerShown ? undefined : answer?.text;
   const Icon = answer?.tone === 'problem' ? TriangleAlert : Info;
   return (
     <div className="latest-lines" style={{ '--lines': count > 1 ? 1 : 2 } as CSSProperties}>
-      <p className={isAnswerShown ? `said ${answer.tone}` : 'said visually-hidden'} role="status" title={answer?.text}>
+      <p className={isAnswerShown ? `said ${answer.tone}` : 'said visually-hidden'} role="status" aria-live={isSilent && isAnswerShown ? 'off' : 'polite'} title={text}>
         {isAnswerShown && <Icon size={16} aria-hidden="true" />}
-        <span>{answer?.text}</span>
+        <span>{text}</span>
       </p>
       {isRequestShown && <RequestLine request={request} hasTicks />}
       {isLoadShown && <LoadLine load={load} hasGraph={hasGraph} />}
@@ -43,11 +48,9 @@ export function LatestLines({ answer, hint, hasGraph }: LatestLinesProps) {
   );
 }
 
-/** The line of a request or a load says more than its answer, which is then only for screen readers. */
+/** The line of a request says more than its answer, which is then only for screen readers. */
 function hasOwnLine({ tone, command }: Answer): boolean {
-  if (tone === 'problem') return false;
-  if (command?.type !== 'action') return command?.type === 'operation';
-  return command.action.type === 'set-load' && command.action.load !== undefined;
+  return tone === 'info' && command?.type === 'operation';
 }
 
 function LoadLine({ load, hasGraph }: { readonly load: Load; readonly hasGraph: boolean }) {

@@ -17,6 +17,8 @@ export interface Answer {
   readonly text: string;
   /** Absent if the line is not a valid command. */
   readonly command?: Command;
+  /** The request that was under way when the line was typed. */
+  readonly pendingId?: string | undefined;
 }
 
 interface Commands {
@@ -76,12 +78,14 @@ export function useCommands(onRun: (command: Command) => void): Commands {
     const parsed = parseBoxLine(line, view, recallTypedNames(store.getState()));
     latest.current += 1;
     const mine = latest.current;
-    setAnswer('error' in parsed ? { tone: 'problem', text: parsed.error } : undefined);
+    const request = view.requests.last();
+    const pendingId = request?.outcome === undefined ? request?.requestId : undefined;
+    setAnswer('error' in parsed ? { tone: 'problem', text: parsed.error, pendingId } : undefined);
     if ('error' in parsed) return false;
     const note = describeOptionInText(line);
     if (note !== undefined) actions.notify('info', note);
     onRun(parsed.command);
-    run(parsed.command, (next) => latest.current === mine && setAnswer(next));
+    run(parsed.command, (next) => latest.current === mine && next.text !== '' && setAnswer({ ...next, pendingId }));
     return true;
   };
   const correction = usePlayground(

@@ -19,7 +19,7 @@ export const ClockState = memo(function ClockState() {
   const share = usePlayground(({ clock, replayedShare }) => clock.progress?.share ?? replayedShare);
   return (
     <div className="clock-state">
-      <span className="one-line" role="status" title={phrase}>
+      <span className="one-line" title={phrase}>
         {phrase}
       </span>
       {share !== undefined && <progress value={share} aria-label={phrase} />}

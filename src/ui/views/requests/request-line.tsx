@@ -27,7 +27,7 @@ function isClockPaused({ clock, cursor }: Playground): boolean {
 
 interface RequestLineProps {
   readonly request: RequestView;
-  /** True to show the phases of a write in place of its sentence. */
+  /** True to show the phases of a request in place of its sentence. */
   readonly hasTicks?: boolean;
   /** More facts, which the same click leads to. */
   readonly children?: ReactNode;

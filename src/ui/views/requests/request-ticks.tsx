@@ -2,12 +2,14 @@ import { Check, ChevronRight } from 'lucide-react';
 import type { Phases } from '../../../narration/moment/request-phases.ts';
 import { MajorityMark } from '../../widgets/majority-mark.tsx';
 
-/** A phase that is under way has a name of its own, so that it does not read as done. */
+/** A phase has another name until it ends, so that it does not read as done. */
 const PHASES = [
-  { label: 'At the leader', current: 'To the leader', short: 'Leader' },
-  { label: 'Copies', current: 'Copies', short: 'Copies' },
-  { label: 'Committed', current: 'Commit', short: 'Commit' },
+  { label: 'At the leader', pending: 'To the leader', short: 'Leader' },
+  { label: 'Copies', pending: 'Copies', short: 'Copies' },
+  { label: 'Committed', pending: 'Commit', short: 'Commit' },
 ] as const;
+
+const spokenStates = { done: 'done', current: 'under way', ahead: 'not yet' } as const;
 
 interface RequestTicksProps {
   readonly phases: Phases;
@@ -17,9 +19,9 @@ interface RequestTicksProps {
   readonly isShort: boolean;
 }
 
-/** The phases of a write in a row. Those that are done have a tick, and the current one is bold. */
+/** The phases of a request in a row. Those that are done have a tick, and the current one is bold. */
 export function RequestTicks({ phases: { doneCount, copies }, color, isShort }: RequestTicksProps) {
-  return PHASES.map(({ label, current, short }, place) => {
+  return PHASES.map(({ label, pending, short }, place) => {
     const state = place < doneCount ? 'done' : place === doneCount ? 'current' : 'ahead';
     const hasDots = label === 'Copies' && copies.length > 0;
     return (
@@ -27,8 +29,9 @@ export function RequestTicks({ phases: { doneCount, copies }, color, isShort }: 
         {place > 0 && <ChevronRight className="phase-arrow" size={14} aria-hidden="true" />}
         {state === 'done' && !hasDots && <Check size={14} strokeWidth={3} aria-hidden="true" />}
         <span className="phase-label" data-short={short}>
-          <span>{isShort ? short : state === 'current' ? current : label}</span>
+          <span>{isShort ? short : state === 'done' ? label : pending}</span>
         </span>
+        <span className="visually-hidden">{`: ${spokenStates[state]}. `}</span>
         {hasDots && <MajorityMark tallies={copies} unit="copy" />}
       </span>
     );

@@ -10,6 +10,11 @@ import { Button, IconButton } from '../../widgets/button.tsx';
 import { captionOf, type CaptionText } from '../../../narration/moment/caption.ts';
 import type { Narrated } from '../../../narration/narrated.ts';
 import { headlineOf } from '../../../narration/moment/headline.ts';
+import { findOldLeader } from '../../../narration/words/election-words.ts';
+import type { NodeId } from '../../../raft/types.ts';
+import { findLeaders } from '../../../timeline/account/leaders.ts';
+import type { Playground } from '../../state/store.ts';
+import { chooseSampleWrite } from '../requests/sample-write.ts';
 import { keepMovedFocus } from '../../widgets/keep-moved-focus.ts';
 import { useEmphasis } from '../../state/emphasis.ts';
 import { selectTurn, usePacedCaption, WORD_INTERVAL_MS } from './word-pace.ts';
@@ -93,6 +98,7 @@ export function Caption({ canOpenRuns = false }: CaptionProps) {
       <p ref={line} data-room={asked?.takesRoom === true ? asked.side : undefined}>
         <span aria-live="polite" aria-atomic="true">{markWords(caption.text)}</span>{' '}
         {canOpenRuns && caption.deposal && <PreVoteOffer deposal={caption.deposal} />}
+        {canOpenRuns && <OldLeaderOffer />}
         <Popover.Trigger asChild>
           <Button look="link">Why?</Button>
         </Popover.Trigger>
@@ -118,6 +124,32 @@ export function Caption({ canOpenRuns = false }: CaptionProps) {
         </Popover.Portal>
       )}
     </Popover.Root>
+  );
+}
+
+/** The old one of two leaders. A file takes no write, and a challenge gives no hint. */
+function selectOldLeader(playground: Playground): NodeId | undefined {
+  const { view, clock, challenge } = playground;
+  if (clock.file !== undefined || challenge !== undefined) return undefined;
+  const leaders = findLeaders(playground);
+  return leaders.length > 1 ? findOldLeader({ leaders, view }) : undefined;
+}
+
+function OldLeaderOffer() {
+  const store = usePlaygroundStore();
+  const actions = useActions();
+  const node = useThrottledSelector(selectOldLeader, WORD_INTERVAL_MS, selectTurn);
+  if (node === undefined) return null;
+  const write = async (): Promise<void> => {
+    const { key, value, needsConfirmation } = chooseSampleWrite(store.getState());
+    const operation = { type: 'set', key, value, node } as const;
+    if (needsConfirmation) actions.draft(`${key}=${value} on ${node}`);
+    else await actions.change({ type: 'operation', operation }, (control) => control.set(key, value, { node }));
+  };
+  return (
+    <Button look="link" className="caption-offer" onClick={() => actions.attempt(write)}>
+      Write to {node}
+    </Button>
   );
 }
 

@@ -58,9 +58,9 @@ describe('the client', () => {
   test('the answer to a line disappears with the cluster that it was about', async () => {
     const drawn = await drawForTest(<ClientPanel />);
     await drawn.playTo(1_000);
-    await drawn.type(field(drawn), 'kill 3');
+    await drawn.type(field(drawn), 'timing 60-120');
     await drawn.press(field(drawn), 'Enter');
-    expect(drawn.text('.said')).toBe('Done: kill n3.');
+    await drawn.until(() => drawn.text('.said')?.match(/^The election timeout/));
     await act(() => drawn.control.reset({ seed: 2 }));
     await drawn.frame();
     expect(drawn.text('.said')).toBe('');
@@ -148,15 +148,15 @@ describe('the client', () => {
     expect(drawn.text('.explained strong')).toContain(`${leader} deletes entr`);
   });
 
-  test('an action that is undone is no longer called done', async () => {
+  test('the warning about an action disappears when that is undone', async () => {
     const drawn = await withKey(<ClientPanel />);
-    await drawn.type(field(drawn), 'kill n2');
+    await drawn.type(field(drawn), 'timing 60-120');
     await drawn.press(field(drawn), 'Enter');
     await drawn.playTo(2_100);
-    expect(drawn.text('.said')).toBe('Done: kill n2.');
+    await drawn.until(() => drawn.text('.said')?.match(/^The election timeout/));
     await drawn.control.undo();
     await drawn.frame();
-    expect(drawn.text('.said')).not.toContain('Done');
+    expect(drawn.text('.said')).toBe('');
   });
 
   test('a request that needed a second attempt says why', async () => {

@@ -30,10 +30,41 @@ describe('the lines below the box', () => {
     await drawn.playTo(2_100);
     const states = [...drawn.root.querySelectorAll('.request-phase')].map((phase) => phase.getAttribute('data-state'));
     expect(states).toEqual(['done', 'current', 'ahead']);
+    expect(lines(drawn)[0]).toContain('At the leader: done. Copies: under way. Commit: not yet.');
     expect(drawn.root.querySelector('.majority-mark')?.getAttribute('aria-label')).toBe('2 copies, needs 3');
     expect(drawn.root.querySelector('.request')?.getAttribute('title')).toContain(
       `x=7 is on ${leader}, with 2 copies, and needs 3`,
     );
+  });
+
+  test('tick a read through the log until it has its value', async () => {
+    const drawn = await withKey(<WriteBox />);
+    await enter(drawn, 'get x');
+    await drawn.playTo(2_030);
+    expect(lines(drawn)[0]).toContain('Copies: under way');
+    await drawn.playTo(2_500);
+    expect(lines(drawn)).toEqual(['get x returned 5.']);
+  });
+
+  test.each(['kill 1', 'pause', 'kil 3'])('show the result of a write that ends after "%s"', async (line) => {
+    const drawn = await withKey(<WriteBox />);
+    await enter(drawn, 'x=6');
+    await enter(drawn, line);
+    await drawn.playTo(2_500);
+    expect(lines(drawn)[0]).toMatch(/^x=6.*Committed: done/);
+  });
+
+  test.each([
+    ['x=6', ''],
+    ['remove 1', ''],
+    ['get x', 'x is 5.'],
+    ['cas x 6 7', 'Nothing was written: x is 5.'],
+    ['revive 1', expect.stringMatching(/^n1 /)],
+  ])('announce only what the caption lacks after "%s"', async (line, announced) => {
+    const drawn = await withKey(<WriteBox />);
+    await enter(drawn, line);
+    await drawn.playTo(2_500);
+    expect(drawn.text('[role=status]:not([aria-live=off])') ?? '').toEqual(announced);
   });
 
   test('drop the answer to a command at the next action', async () => {
@@ -121,13 +152,14 @@ describe('the suggestions', () => {
     expect(read).toEqual({ type: 'get', key: 'x', mode: 'stale', node: 'n2', notBefore: 'seen' });
   });
 
-  test('kill the leader by keyboard alone, and do not cover the answer', async () => {
+  test('kill the leader by keyboard alone, and close without an echo', async () => {
     const drawn = await withKey(<WriteBox />);
     const leader = leaderIn(drawn);
     await drawn.click(field(drawn));
     for (let row = 0; row < 8; row += 1) await drawn.press(field(drawn), 'ArrowDown');
     await drawn.press(field(drawn), 'Enter');
-    expect(drawn.text('.said')).toBe(`Done: kill ${leader}.`);
+    expect((await drawn.control.run()).actions.at(-1)?.action).toEqual({ type: 'kill', node: leader });
+    expect(drawn.text('.said')).toBe('');
     expect(field(drawn)?.getAttribute('aria-expanded')).toBe('false');
   });
 });
@@ -138,4 +170,16 @@ test('a draft fills the box, focuses it and selects its value', async () => {
   await drawn.frame();
   expect(document.activeElement).toBe(field(drawn));
   expect(field(drawn)).toMatchObject({ value: 'x=7 on 3', selectionStart: 2, selectionEnd: 3 });
+});
+
+test('Write with an empty box sends a new value each time, but only fills the box for a real cluster', async () => {
+  const drawn = await withKey(<WriteBox />);
+  const { store } = drawn.playground;
+  const write = () => drawn.click(drawn.root.querySelector('.command-line > button'));
+  await write();
+  await write();
+  await act(async () => store.setState(({ clock }) => ({ clock: { ...clock, real: {} as never } })));
+  await write();
+  expect(store.getState().view.requests.toArray()).toMatchObject(['5', '6', '7'].map((value) => ({ operation: { key: 'x', value } })));
+  expect(field(drawn)?.value).toBe('x=8');
 });
