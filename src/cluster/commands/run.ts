@@ -124,7 +124,8 @@ async function runOnSeveral(control: ClusterControl, command: SeveralNodes): Pro
   const refusals = await control.actAsOne(() => actions);
   const done = actions.filter((_, at) => refusals[at] === undefined).map(({ node }) => node);
   if (done.length === actions.length) return '';
-  const said = done.length === 0 ? undefined : `You ${command.verb === 'kill' ? 'killed' : 'revived'} only ${listed(done)}.`;
+  const said =
+    done.length === 0 ? undefined : `You ${command.verb === 'kill' ? 'killed' : 'revived'} only ${listed(done)}.`;
   throw new ClusterError([said, ...new Set(refusals)].filter((part) => part !== undefined).join(' '));
 }
 

@@ -79,7 +79,11 @@ function markOf(record: unknown): ActionMark | undefined {
   const replays = propertyOf(mark, 'replays');
   const isJoined = propertyOf(mark, 'isJoined') === true;
   if (!isWholeNumber(undoes) && !isWholeNumber(replays) && !isJoined) return undefined;
-  return { ...(isWholeNumber(undoes) && { undoes }), ...(isWholeNumber(replays) && { replays }), ...(isJoined && { isJoined }) };
+  return {
+    ...(isWholeNumber(undoes) && { undoes }),
+    ...(isWholeNumber(replays) && { replays }),
+    ...(isJoined && { isJoined }),
+  };
 }
 
 function isWholeNumber(value: unknown): value is number {

@@ -21,7 +21,9 @@ export const TRY_SPLIT_VOTE = 'Try a split vote';
 /** A node restarts, and times out together with others. */
 function triesSplitVote([first, ...rest]: readonly TimedAction[]): boolean {
   if (first?.action.type !== 'restart' || rest.length < 2) return false;
-  const nodes = new Set(rest.flatMap(({ atUs, action }) => (action.type === 'time-out-now' && atUs === first.atUs ? [action.node] : [])));
+  const nodes = new Set(
+    rest.flatMap(({ atUs, action }) => (action.type === 'time-out-now' && atUs === first.atUs ? [action.node] : [])),
+  );
   return nodes.size === rest.length && nodes.has(first.action.node);
 }
 

@@ -1,6 +1,13 @@
 import type { Page } from 'playwright-core';
 import { expect, it } from 'vitest';
-import { findCenter, getRun, getStatus, openPausedPlayground, playUntil, waitForStatus } from '../support/playground.ts';
+import {
+  findCenter,
+  getRun,
+  getStatus,
+  openPausedPlayground,
+  playUntil,
+  waitForStatus,
+} from '../support/playground.ts';
 
 async function openPaused(): Promise<Page> {
   const { page } = await openPausedPlayground({ viewport: { width: 1366, height: 650 } });
@@ -69,7 +76,9 @@ it('the stage offers a write to the old leader while there are two', async () =>
   expect(await offer.count()).toBe(0);
   await playUntil(page, ({ leader }) => leader !== node, 'another node leads');
   await offer.click();
-  await expect.poll(async () => (await getRun(page)).actions.at(-1)?.action).toMatchObject({ operation: { key: 'x', value: '5', node } });
+  await expect
+    .poll(async () => (await getRun(page)).actions.at(-1)?.action)
+    .toMatchObject({ operation: { key: 'x', value: '5', node } });
   await page.evaluate(() => whitewater.heal());
   await playUntil(page, ({ nodes }) => nodes.filter(({ role }) => role === 'leader').length === 1, 'one node leads');
   await offer.waitFor({ state: 'detached' });

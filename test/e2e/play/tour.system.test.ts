@@ -49,7 +49,11 @@ describe('The first tour in the README', () => {
   ])(
     'works on a %s, with the stage, the caption, the logs and the write box in sight, and announces only captions',
     async (name, viewport, hasTouch) => {
-      const { page, pageErrors } = await openPage({ viewport, hasTouch, initScript: `${noteCaptions};${noteAnnouncements}` });
+      const { page, pageErrors } = await openPage({
+        viewport,
+        hasTouch,
+        initScript: `${noteCaptions};${noteAnnouncements}`,
+      });
       saveStrip(page, name);
       for (const [heading, step] of Object.entries(steps)) {
         await step(createVisitor(page, hasTouch));
@@ -58,7 +62,12 @@ describe('The first tour in the README', () => {
             .poll(async () => (await readAnnouncements(page)).map(({ text }) => text).join('\n'))
             .toMatch(/The leader n\d is down.*timed out.*n\d won the election/s);
         }
-        expect.soft((await readAnnouncements(page)).filter(({ isCaption }) => !isCaption), heading).toEqual([]);
+        expect
+          .soft(
+            (await readAnnouncements(page)).filter(({ isCaption }) => !isCaption),
+            heading,
+          )
+          .toEqual([]);
         for (const part of ['.stage', '.caption', '.log-row[data-node=n5]', '.command-line']) {
           await page.locator(part).waitFor();
           const { y = NaN, height = NaN } = (await page.locator(part).boundingBox()) ?? {};

@@ -46,7 +46,12 @@ function Client({ isFull, isMaximized }: { readonly isFull: boolean; readonly is
     <section className="client" data-size={isFull ? 'full' : isOpen ? 'open' : 'small'} aria-label="Write box">
       {!isFile && <CommandInput runLine={runLine} />}
       <div className="latest">
-        <LatestLines answer={answer} hint={isOpen || (isFile && !hasRequests) ? hint : undefined} hasGraph={isFull} hasCaption={hasCaption} />
+        <LatestLines
+          answer={answer}
+          hint={isOpen || (isFile && !hasRequests) ? hint : undefined}
+          hasGraph={isFull}
+          hasCaption={hasCaption}
+        />
         {help !== undefined && <IconButton icon={X} label="Close help" onClick={() => setHelp(undefined)} />}
         {help === undefined && !isFull && canUnfold && (
           <IconButton

@@ -26,18 +26,26 @@ export function LatestLines({ answer, hint, hasGraph, hasCaption }: LatestLinesP
   const request = usePlayground(({ view }) => view.requests.last());
   const load = usePlayground(({ view }) => view.world.load);
   const isAnswerShown = answer !== undefined && !hasOwnLine(answer);
-  const isSilent = usePlayground((playground) => hasCaption && answer !== undefined && isToldByCaption(answer, playground));
+  const isSilent = usePlayground(
+    (playground) => hasCaption && answer !== undefined && isToldByCaption(answer, playground),
+  );
   const hasRoom = !isAnswerShown || answer.text.length <= SHORT_ANSWER;
   const isLoadShown = load !== undefined && hasRoom;
   // A write that is under way stays in sight while a person types commands. Its result is then newer than their answer.
-  const staysBelowAnswer = !isLoadShown && (request?.outcome === undefined ? hasRoom : request.requestId === answer?.pendingId);
+  const staysBelowAnswer =
+    !isLoadShown && (request?.outcome === undefined ? hasRoom : request.requestId === answer?.pendingId);
   const isRequestShown = request !== undefined && hint === undefined && (!isAnswerShown || staysBelowAnswer);
   const count = [isAnswerShown, isLoadShown, isRequestShown].filter(Boolean).length;
   const text = isSilent && !isAnswerShown ? undefined : answer?.text;
   const Icon = answer?.tone === 'problem' ? TriangleAlert : Info;
   return (
     <div className="latest-lines" style={{ '--lines': count > 1 ? 1 : 2 } as CSSProperties}>
-      <p className={isAnswerShown ? `said ${answer.tone}` : 'said visually-hidden'} role="status" aria-live={isSilent && isAnswerShown ? 'off' : 'polite'} title={text}>
+      <p
+        className={isAnswerShown ? `said ${answer.tone}` : 'said visually-hidden'}
+        role="status"
+        aria-live={isSilent && isAnswerShown ? 'off' : 'polite'}
+        title={text}
+      >
         {isAnswerShown && <Icon size={16} aria-hidden="true" />}
         <span>{text}</span>
       </p>

@@ -34,7 +34,8 @@ export function planSplitVote(view: View, { preVote }: RunConfig, limits: Limits
 
 function findObstacle(view: View, leader: NodeView, voters: readonly NodeView[]): string | undefined {
   const { configuration, log, base, durableIndex } = leader;
-  const isMajority = (nodes: readonly NodeId[]): boolean => isQuorum(tally({ view }, configuration, (id) => nodes.includes(id)));
+  const isMajority = (nodes: readonly NodeId[]): boolean =>
+    isQuorum(tally({ view }, configuration, (id) => nodes.includes(id)));
   const lostInRestart = log.slice(Math.max(0, durableIndex - base.index));
   if (!isVoter(configuration, leader.id) || lostInRestart.some(({ type }) => type === 'configuration')) {
     return 'A change of the members is under way.';

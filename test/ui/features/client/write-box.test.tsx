@@ -178,8 +178,10 @@ test('Write with an empty box sends a new value each time, but only fills the bo
   const write = () => drawn.click(drawn.root.querySelector('.command-line > button'));
   await write();
   await write();
-  await act(async () => store.setState(({ clock }) => ({ clock: { ...clock, real: {} as never } })));
+  await act(async () => store.setState(({ clock }) => ({ clock: { ...clock, real: { nodes: [] } as never } })));
   await write();
-  expect(store.getState().view.requests.toArray()).toMatchObject(['5', '6', '7'].map((value) => ({ operation: { key: 'x', value } })));
+  expect(store.getState().view.requests.toArray()).toMatchObject(
+    ['5', '6', '7'].map((value) => ({ operation: { key: 'x', value } })),
+  );
   expect(field(drawn)?.value).toBe('x=8');
 });

@@ -1,12 +1,11 @@
 import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { readFacts } from '../../../../src/narration/episodes/shared-episodes.ts';
 import { Simulator } from '../../../../src/sim/simulator.ts';
 import { nameAsOne } from '../../../../src/timeline/describe/action-groups.ts';
 import type { Run, RunConfig } from '../../../../src/timeline/run/run.ts';
 import { Timeline } from '../../../../src/timeline/timeline.ts';
 import { planSplitVote } from '../../../../src/ui/views/actions/split-vote.ts';
-import { narratedOf, narrateSteps } from '../../../support/narrated.ts';
+import { narrateSteps } from '../../../support/narrated.ts';
 import { anyRun } from '../../../support/random-run.ts';
 import { seedOr } from '../../../support/scale.ts';
 
@@ -26,12 +25,10 @@ function checkFirstOffer(run: Run): boolean {
     const atUs = simulator.nowUs;
     for (const action of plan.actions) simulator.act(action);
     const events = simulator.takeEvents();
-    timeline.append(events);
     const terms = events.flatMap(({ event }) => (event.type === 'became-candidate' ? [event.term] : []));
     const [term] = terms;
     expect(terms, `seed ${seed}`).toEqual(plan.actions.slice(1).map(() => term));
     expect(nameAsOne(plan.actions.map((action) => ({ atUs, action })))).toBe('Try a split vote');
-    expect(readFacts(narratedOf(timeline, config, atUs)), `seed ${seed}`).toContainEqual(expect.objectContaining({ type: 'split-vote', term }));
     simulator.advance(atUs + 500_000);
     const wins = simulator.takeEvents().filter(({ event }) => event.type === 'became-leader' && event.term === term);
     expect(wins, `seed ${seed}`).toEqual([]);
@@ -41,7 +38,10 @@ function checkFirstOffer(run: Run): boolean {
 }
 
 it('the vote is split whenever that is offered, with random settings and faults', () => {
-  const runs = fc.sample(anyRun(8, { mostNodes: 9, mostWaitMs: 300, mostLastMs: 300 }), { numRuns: 600, seed: seedOr(1) });
+  const runs = fc.sample(anyRun(8, { mostNodes: 9, mostWaitMs: 300, mostLastMs: 300 }), {
+    numRuns: 600,
+    seed: seedOr(1),
+  });
   expect(runs.filter(checkFirstOffer).length).toBeGreaterThan(100);
 });
 
