@@ -226,6 +226,7 @@ describe('A failed start shows a sentence', () => {
 
   it.each([
     ['the first script', '', /\.js$/, 'Whitewater has not started yet.'],
+    ['the engine', '', /\/engine-[^/]*\.js$/, 'The cluster stopped: A part of this page could not be loaded'],
     ['the script of a frame', '?embed=ring', /\/embed-[^/]*\.js$/, 'Whitewater stopped because of an error'],
   ])('if %s does not load', async (_, path, script, sentence) => {
     const { page } = await openPage({ path: 'about:blank' });
