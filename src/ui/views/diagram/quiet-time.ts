@@ -60,7 +60,7 @@ export class QuietTime {
       .sort((one, other) => lengthOf(other) - lengthOf(one))
       .slice(0, Math.floor((widthPx * FOLDS_SHARE) / MIN_FOLD_PX))
       .sort((one, other) => one.fromUs - other.fromUs);
-    const foldPx = Math.min(FOLD_PX, (widthPx * FOLDS_SHARE) / closed.length);
+    const foldPx = Math.min(FOLD_PX, widthPx / 6, (widthPx * FOLDS_SHARE) / closed.length);
     const folds = closed.map((stretch): Fold => ({ ...stretch, widthPx: foldPx, isOpen: false }));
     if (Math.min(seenUs, window.toUs - lengthOf(window) * AHEAD) - this.#sinceUs >= MIN_QUIET_US) {
       const rest = clip({ fromUs: this.#sinceUs + MARGIN_US, toUs: Infinity });
