@@ -5,6 +5,7 @@ import { sidesOf } from '../../timeline/run/links.ts';
 import { changeWorld, regainsContact } from '../../timeline/run/world.ts';
 import { workingLeader } from '../../timeline/view/membership.ts';
 import type { NotedAction } from './chronicle.ts';
+import { findContactChange } from './contact.ts';
 import { type Fault, findFault } from '../../timeline/run/action-traits.ts';
 import { describeChange } from '../../timeline/describe/describe-membership.ts';
 
@@ -19,6 +20,8 @@ export interface ActionWords {
 }
 
 export function commandOf({ action, before }: NotedAction): string {
+  const contact = findContactChange(action, before);
+  if (contact !== undefined) return `${contact.isLoss ? 'lost' : 'regained'} contact with ${contact.node}`;
   return action.type === 'change-membership' ? describeChange(action.change) : describeAction(action, before);
 }
 

@@ -9,6 +9,7 @@ import { firstWhere } from '../../timeline/view/outline.ts';
 import { isNoise } from '../../timeline/view/step.ts';
 import { entryAt, type View } from '../../timeline/view/view.ts';
 import { type Excerpt, type Row, rowsOf } from '../../timeline/export/excerpt.ts';
+import { isInitialState } from './contact.ts';
 import { type Cut, EpisodeCutter, type Start } from './episode-cuts.ts';
 import { isOutOfSight } from '../../timeline/view/contact.ts';
 import { FactReader } from '../facts/fact-reader.ts';
@@ -46,6 +47,8 @@ export interface BlindSpot extends Stretch {
 export interface Stop extends Stretch {
   readonly node: NodeId;
   readonly state: 'down' | 'unreachable' | 'paused' | 'halted';
+  /** The page found the node so when it attached. */
+  readonly isInitial: boolean;
 }
 
 /** The facts, actions, requests and outages of an excerpt, in the order of time. */
@@ -144,7 +147,8 @@ export class ChronicleWriter {
     const { atUs, event } = row.event;
     const noted = { index: row.index, atUs };
     const hadOutage = isOpen(outages);
-    if (!isQuiet) this.#note(row, noted);
+    if (isInitialState(event)) this.#followWorld(row.after, noted, true);
+    else if (!isQuiet) this.#note(row, noted);
     if (canChangeOutage(event, hadOutage)) {
       this.#followOutage(row, this.#hasOutage(row.after));
       follow(blindSpots, row.after.leadership.state === 'unknown', noted);
@@ -270,7 +274,7 @@ export class ChronicleWriter {
     outages.push({ start: noted, end: undefined });
   }
 
-  #followWorld(view: View, noted: Noted): void {
+  #followWorld(view: View, noted: Noted, isInitial = false): void {
     this.#hasLoad = view.world.load !== undefined;
     follow(this.chronicle.partitions, view.world.cuts.size > 0, noted);
     for (const node of new Set([...view.world.nodes, ...this.#openStops.keys()])) {
@@ -280,7 +284,7 @@ export class ChronicleWriter {
       if (open !== undefined) open.end = noted;
       this.#openStops.delete(node);
       if (state === undefined) continue;
-      const stop = { start: noted, end: undefined, node, state };
+      const stop = { start: noted, end: undefined, node, state, isInitial };
       this.chronicle.stops.push(stop);
       this.#openStops.set(node, stop);
     }

@@ -3,6 +3,7 @@ import type { EventBody } from '../../timeline/events/event.ts';
 import { workingLeader } from '../../timeline/view/membership.ts';
 import type { View } from '../../timeline/view/view.ts';
 import type { Excerpt, Row } from '../../timeline/export/excerpt.ts';
+import { type ContactChange, findContactChange, isInitialState } from './contact.ts';
 
 /** The start of an episode. Every event belongs to the last episode that has started. */
 export interface Cut {
@@ -33,6 +34,8 @@ interface Seen {
 
 /** Actions that follow each other this closely are one episode, because no message arrives between them. */
 const BURST_US = 5_000;
+/** A page notices within this time that its other connections have ended too, or work again. */
+const CONTACT_BURST_US = 7_000_000;
 /** An election this many timeouts after an action is no longer told as its consequence. */
 const CONSEQUENCE_TIMEOUTS = 4;
 
@@ -54,6 +57,8 @@ export class EpisodeCutter {
   readonly cuts: Cut[];
   #current: Cut;
   readonly #consequenceUs: number;
+  /** Set if a change of contact began the current episode: the nodes lost in it, and the time of the last change. */
+  #gap: { readonly lost: Set<string>; lastUs: number } | undefined;
 
   constructor({ before, firstIndex: index, fromUs, config }: Start) {
     const outages = before.leadership.lostUs === undefined ? 0 : 1;
@@ -64,8 +69,13 @@ export class EpisodeCutter {
 
   see(row: Row, seen: Seen): void {
     const { index, event } = row;
-    const cause = seen.isQuiet ? undefined : this.#findCause(row, seen);
+    const body = event.event;
+    const isAction = body.type === 'action' && body.action.type !== 'request';
+    const contact = isAction ? findContactChange(body.action, row.before) : undefined;
+    const continues = isInitialState(body) || (contact !== undefined && this.#continuesGap(contact, event.atUs));
+    const cause = seen.isQuiet || continues ? undefined : this.#findCause(row, seen);
     if (cause !== undefined) {
+      this.#gap = contact && { lost: new Set(), lastUs: event.atUs };
       const outages = seen.hadOutage ? 1 : 0;
       // An excerpt can begin with an action, and then has no episode before it.
       if (this.#current.index === index) this.cuts.pop();
@@ -73,11 +83,20 @@ export class EpisodeCutter {
       this.#current = { cause, index, fromUs, before: row.before, toUs: fromUs, settledUs: fromUs, events: 0, outages };
       this.cuts.push(this.#current);
     }
+    if (contact !== undefined && this.#gap !== undefined) {
+      this.#gap.lastUs = event.atUs;
+      if (contact.isLoss) this.#gap.lost.add(contact.node);
+    }
     const current = this.#current;
     if (!seen.isQuiet) current.toUs = event.atUs;
     if (progressEvents.has(event.event.type)) current.settledUs = event.atUs;
     if (row.isExported) current.events += 1;
     if (seen.hasOutage && !seen.hadOutage) current.outages += 1;
+  }
+
+  #continuesGap({ node, isLoss }: ContactChange, atUs: number): boolean {
+    const gap = this.#gap;
+    return gap !== undefined && (atUs - gap.lastUs <= CONTACT_BURST_US || (!isLoss && gap.lost.has(node)));
   }
 
   #findCause(row: Row, { hadOutage, hasOutage, hasLoad }: Seen): Cut['cause'] | undefined {

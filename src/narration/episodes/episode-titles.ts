@@ -9,7 +9,7 @@ import { type Episode, MAX_NAMED_REQUESTS } from './episodes.ts';
 import { listNodes, nameNode, nameRequest } from '../names/report-names.ts';
 import { isByMachine } from '../../timeline/run/action.ts';
 import { type FactOf, listFacts } from '../facts/fact.ts';
-import { regainsContact } from '../../timeline/run/world.ts';
+import { type ContactChange, findContactChange } from './contact.ts';
 
 /** The events around an episode. */
 export interface EpisodeContext extends Pick<Excerpt, 'provenance' | 'config' | 'knowsRoles' | 'toUs'> {
@@ -72,18 +72,31 @@ function nameActions(actions: readonly NotedAction[], context: EpisodeContext): 
   if (first !== undefined && actions.length === 1) return wordsOf(first, (id) => nameNode(context, id)).clause;
   if (isReload(actions)) return 'The page reloads';
   const nodes = actions.flatMap(({ action }) => ('node' in action ? [action.node] : []));
-  if (first !== undefined && actions.every(({ action, before }) => regainsContact(action, before.world))) {
-    return `The page hears ${listNodes(context, nodes, 4)} again`;
-  }
+  const contacts = listContactChanges(actions);
+  if (contacts.length > 0) return nameContactChanges(contacts, context);
   const areAll = (type: string): boolean => actions.every(({ action }) => action.type === type);
   if (areAll('kill') && new Set(nodes).size === nodes.length) return `${listNodes(context, nodes, 4)} are killed`;
   if (areAll('revive') && new Set(nodes).size === nodes.length) return `${listNodes(context, nodes, 4)} return`;
   if (areAll('restart') && new Set(nodes).size === nodes.length) return `${listNodes(context, nodes, 5)} restart`;
-  if (actions.every(({ action }) => action.type === 'crash' && action.isUnreachable === true)) {
-    return `The page loses contact with ${listNodes(context, nodes, 4)}`;
-  }
   const isPowerCycle = actions.map(({ action }) => action.type).join() === 'power-failure,power-return';
   return isPowerCycle && actions.every(({ action }) => isByMachine(action)) ? 'The power fails and returns' : undefined;
+}
+
+/** Empty unless all actions are such changes. */
+function listContactChanges(actions: readonly NotedAction[]): readonly ContactChange[] {
+  const changes = actions.flatMap(({ action, before }) => findContactChange(action, before) ?? []);
+  return changes.length === actions.length ? changes : [];
+}
+
+function nameContactChanges(changes: readonly ContactChange[], context: EpisodeContext): string {
+  const lost = [...new Set(changes.flatMap(({ node, isLoss }) => (isLoss ? [node] : [])))];
+  const isLost = new Map(changes.map(({ node, isLoss }) => [node, isLoss]));
+  const heard = [...isLost.keys()].filter((node) => isLost.get(node) === false);
+  const again = `hears ${listNodes(context, heard, 4)} again`;
+  if (lost.length === 0) return `The page ${again}`;
+  const loss = `The page loses contact with ${listNodes(context, lost, 4)}`;
+  if (heard.length === 0) return loss;
+  return heard.length === isLost.size && heard.length === lost.length ? `${loss} for a time` : `${loss}, and ${again}`;
 }
 
 function nameOutcome(
@@ -131,6 +144,8 @@ function chooseLabel(episode: Episode): string {
   const [action] = actions;
   const [request] = requests;
   if (violations.length > 0) return 'Violation';
+  const contacts = listContactChanges(actions);
+  if (contacts.length > 1) return contacts.some(({ isLoss }) => isLoss) ? 'Lost contact' : 'Reconnection';
   if (action !== undefined) {
     return actions.length > 1 ? (nameAsOne(actions) ?? pluralize(actions.length, 'action')) : labelOf(action);
   }

@@ -1,4 +1,5 @@
 import { countOf, durationOf, listed } from '../../base/text.ts';
+import { workingLeader } from '../../timeline/view/membership.ts';
 import type { View } from '../../timeline/view/view.ts';
 import { type Episode, MAX_NAMED_REQUESTS } from './episodes.ts';
 import { nameLeaderless, nameNode, nameRequest, stopsWrites } from '../names/report-names.ts';
@@ -30,6 +31,7 @@ export function tellEpisode(episode: Episode, context: EpisodeContext): EpisodeW
   const atEnd = (rank: number, text: string | undefined): Sentence => ({ text, rank, order: episode.facts.length });
   const all = [
     { text: listActions(episode, context), rank: 11, order: -1 },
+    { text: tellInitialLeader(episode, context), rank: 8, order: -1 },
     ...tellFacts(selectFacts(episode), context),
     atEnd(9, tellRequests(episode, context)),
     atEnd(8, context.knowsRoles ? tellOpenOutage(episode, context) : 'The file does not say which nodes led.'),
@@ -71,6 +73,12 @@ function tellFacts(facts: readonly Fact[], context: EpisodeContext): readonly Se
     if (text !== undefined) return [{ text, rank, order: facts.indexOf(wording.part === 'step' || type === 'step-down' ? first : last) }];
     return same.slice(-MAX_TOLD_FACTS).map((fact) => ({ text: wording.long(fact, context), rank, order: facts.lastIndexOf(fact) }));
   });
+}
+
+function tellInitialLeader({ firstIndex, after }: Episode, context: EpisodeContext): string | undefined {
+  if (context.provenance.origin !== 'real' || firstIndex > 0 || after.leaderChanges.length > 0) return undefined;
+  const leader = workingLeader(after);
+  return leader && `The page found ${nameNode(context, leader.id)} as the leader of term ${leader.term}.`;
 }
 
 function tellOpenOutage({ outages, endIndex, after }: Episode, context: EpisodeContext): string | undefined {

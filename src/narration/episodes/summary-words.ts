@@ -2,6 +2,7 @@ import { capitalize, countOf, durationOf, listed, oneLine, percent, pluralize } 
 import { describeRecordedFailure } from '../../timeline/describe/recorded-failure.ts';
 import type { Excerpt } from '../../timeline/export/excerpt.ts';
 import { hasAllRequests } from '../../timeline/export/provenance.ts';
+import { operationOf } from '../../timeline/view/selectors.ts';
 import { type ActionWords, commandOf, wordsOf } from './action-titles.ts';
 import { type Chronicle, lengthOf, type NotedRequest, type Stop, type Stretch } from './chronicle.ts';
 import {
@@ -67,7 +68,8 @@ function titlesOf(
   }
   const faults = nameFaults(chronicle);
   const result = nameResult(fates, excerpt, isBroken);
-  const story = faults.length > 0 ? faults : [nameCalm(chronicle, excerpt)];
+  const story = faults.length > 0 ? [...faults] : [nameCalm(chronicle, excerpt)];
+  if (excerpt.provenance.origin === 'real' && hasLostMajority(chronicle)) story.push('the majority was lost');
   return {
     title: joinClauses(result === undefined ? story : [...story, result]),
     verdictFirstTitle: result === undefined ? joinClauses(story) : `${capitalize(result)}. ${joinClauses(story)}.`,
@@ -77,6 +79,10 @@ function titlesOf(
 function joinClauses([...clauses]: readonly string[]): string {
   const last = clauses.pop() ?? '';
   return capitalize(clauses.length === 0 ? last : `${clauses.join(', ')}, and ${last}`);
+}
+
+function hasLostMajority({ cuts, after }: Chronicle): boolean {
+  return [...cuts.map(({ before }) => before), after].some(({ leadership }) => leadership.state === 'no-quorum');
 }
 
 function nameResult(
@@ -126,7 +132,8 @@ function nameCalm(chronicle: Chronicle, { knowsRoles, provenance }: Excerpt): st
   const elections = listFacts(facts, 'election');
   const known = stops.filter((stop) => !isLostContact(stop));
   if (known.length > 0) return nameStops(known);
-  if (stops.length > 0) return `the page lost contact with ${countNodes(stops)}`;
+  const losses = stops.filter(({ isInitial }) => !isInitial);
+  if (losses.length > 0) return `the page lost contact with ${countNodes(losses)}`;
   if (partitions.length > 0) return 'links were cut';
   if (!knowsRoles) return 'nodes exchanged messages';
   if (elections.length > 1) return `${countOf(elections.length)} leaders were elected`;
@@ -197,8 +204,11 @@ function tellContact({ stops, blindSpots }: Chronicle, excerpt: Excerpt): string
   const losses = stops.filter(isLostContact);
   if (losses.length === 0) return undefined;
   const commits = blindSpots.reduce((sum, spot) => sum + (spot.commits ?? 0), 0);
+  const absent = losses.filter(({ isInitial }) => isInitial).map(({ node }) => node);
+  const later = losses.filter(({ isInitial }) => !isInitial);
   const sentences = [
-    ...tellStops(losses, 'became unreachable', excerpt),
+    absent.length > 0 && `The page did not reach ${listNodes(excerpt, absent, MAX_NAMED)} when it attached.`,
+    ...tellStops(later, 'became unreachable', excerpt),
     'An unreachable node may have kept running, and the page itself may have been offline.',
     blindSpots.length > 0 && `The leader or its majority was out of sight ${tellStretches(blindSpots, excerpt.toUs)}.`,
     commits > 0 && `Meanwhile a leader committed ${pluralize(commits, 'entry', 'entries')}, so it had a majority then.`,
@@ -281,6 +291,7 @@ function tellWrites(
 ): string {
   const { provenance } = excerpt;
   const { committed, overwritten } = resolveUnanswered(unanswered, chronicle);
+  const logged = provenance.origin === 'real' ? countAppliedWrites(chronicle) : 0;
   const acknowledged = kept.length + lost.length + unproven.length;
   const name = (writes: readonly NotedRequest[]): string =>
     writes.length <= 2
@@ -298,11 +309,17 @@ function tellWrites(
     committed.length > 0 && `In fact ${name(committed)} ${was(committed)} committed.`,
     overwritten.length > 0 && `In fact ${name(overwritten)} ${was(overwritten)} overwritten.`,
     refused.length > 0 && `${name(refused)} changed nothing, and the client was told so.`,
-    acknowledged + unanswered.length + refused.length === 0 &&
+    acknowledged + unanswered.length + refused.length + logged === 0 &&
       (hasAllRequests(provenance) ? 'No client sent a write.' : 'The events show no write of a client.'),
+    logged > 0 && `The page saw the nodes apply ${pluralize(logged, 'committed write')}, counting all clients and their retries.`,
     provenance.origin === 'real' && 'Other clients of a real cluster can have sent writes that the events do not show.',
   ];
   return sentences.filter((sentence) => sentence !== false).join(' ');
+}
+
+function countAppliedWrites({ applied }: Chronicle): number {
+  const operations = [...applied.values()].flat().map((entry) => operationOf(entry));
+  return operations.filter((operation) => operation !== undefined && operation.type !== 'get').length;
 }
 
 function tellChecks({ requests }: Chronicle, excerpt: Excerpt): string {
