@@ -78,7 +78,7 @@ it('a write of a program is called committed, because its disk is unknown', () =
 
 it('the caption tells that the client sent a write again', () => {
   expect(wordsOf(after('x=0; wait 300ms; split 1 2 | 3 4 5; a=1; until answered')).caption).toBe(
-    'n1 did not answer, so you sent a=1 again, and it is safe.',
+    'n1 did not answer in time, so you sent a=1 again, and it is safe.',
   );
 });
 

@@ -50,7 +50,7 @@ export const actionWords: Wordings<ActionFact['type']> = {
       text: isReload ? 'Reloading the page restarted the nodes, like a power failure.' : 'All nodes restarted from their disks, and none of them as the leader.',
       why: [markIfBroken({ config }, RESTART_RULE, ['vote-not-on-disk', 'term-not-on-disk', 'log-committed-at-start']), ...(view.world.manualElections === true ? [NO_CAMPAIGN] : [])],
     }),
-    long: (_fact, { provenance }) => `The nodes started again from their disks${provenance.origin === 'simulator' ? ', as followers that had forgotten their commit indexes' : ''}.`,
+    long: (_fact, { provenance }) => `The nodes started again from their disks${provenance.origin === 'simulator' ? ', as followers that had to learn again what is committed' : ''}.`,
   },
   refusal: {
     part: 'result',

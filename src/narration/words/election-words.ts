@@ -27,10 +27,10 @@ export const electionWords: Wordings<'campaign' | 'split-vote' | 'election'> = {
     part: 'step',
     rank: 5,
     short: tellCampaign,
-    long: (fact, source) => `${nameNode(source, fact.node)} ${nameCampaign(fact)}${fact.isInMinority ? ', but reached no majority' : ''}.`,
+    long: (fact, source) => `${nameNode(source, fact.node)} ${nameCampaign(fact)}${fact.isInMinority ? ', without a majority in reach' : ''}.`,
     together(facts, last, source) {
       const names = listNodes(source, facts.map(({ node }) => node), 4);
-      if (facts.every(({ isInMinority }) => isInMinority)) return `${names} campaigned, but reached no majority.`;
+      if (facts.every(({ isInMinority }) => isInMinority)) return `${names} campaigned without a majority in reach.`;
       const cause = facts.every((fact) => fact.cause === 'timeout') ? 'timed out, and ' : '';
       return `${names} ${cause}asked for ${last.isPreVote ? 'pre-votes' : 'votes'}.`;
     },
@@ -85,7 +85,7 @@ export function findOldLeader({ leaders, view }: Pick<Now, 'leaders' | 'view'>):
 function tellWin({ leader, term, voters, votes, oldLeaders }: FactOf<'election'>, source: Source): string {
   const whose = [...(voters.includes(leader) ? ['its own'] : []), ...voters.flatMap((id) => (id === leader ? [] : [`${id}’s`]))];
   const count = votes.length === 0 ? '' : ` with ${nameShare(votes, (tally) => tally.count, 'votes')}: ${listedFew(whose, 5)}`;
-  const old = oldLeaders.length === 0 ? '' : ` ${listed(oldLeaders)} had not heard of that term, and still led too.`;
+  const old = oldLeaders.length === 0 ? '' : ` ${listed(oldLeaders)} still led an earlier term.`;
   return `${nameNode(source, leader)} won term ${term}${count}.${old}`;
 }
 

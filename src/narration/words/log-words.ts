@@ -1,5 +1,6 @@
 import { countOf, pluralize } from '../../base/text.ts';
 import type { NodeId } from '../../raft/types.ts';
+import { hasBrokenRules, hasLyingDisk } from '../../timeline/account/situation.ts';
 import { entryRange } from '../../timeline/describe/words.ts';
 import { isBusy } from '../../timeline/view/busy.ts';
 import { type FactOf, listFacts } from '../facts/fact.ts';
@@ -29,15 +30,19 @@ export const logWords: Wordings<'log-mismatch' | 'truncation' | 'catch-up' | 'sn
     short({ node, entries, fromIndex, lastIndex, wasCommitted }, now) {
       const write = entries.map(personalOperation).find((operation) => operation !== undefined && operation.type !== 'get');
       const what = write === undefined ? entryRange(fromIndex, lastIndex) : chipLabel(write);
+      // The copy need not be a spare one then.
+      if (wasCommitted && (hasBrokenRules(now) || hasLyingDisk(now) || now.origin === 'program')) {
+        return { text: `${now.name(node)} deleted its copy of ${what}.`, why: cite(now, 'overwrite-conflict') };
+      }
       const text = wasCommitted
         ? `${now.name(node)} dropped a spare copy of ${what}, because an old leader sent other entries.`
         : `${now.name(node)} replaced its uncommitted copy of ${what} with the leader’s entries.`;
       return { text, why: cite(now, 'overwrite-conflict', 'commit-majority') };
     },
-    long: ({ node, leader, fromIndex, lastIndex }) => `${node} deleted ${entryRange(fromIndex, lastIndex)}, where ${leader}’s log differed from its own.`,
+    long: ({ node, leader, fromIndex, lastIndex }) => `${node} deleted ${entryRange(fromIndex, lastIndex)} to follow the log of ${leader}.`,
     together(facts, _last, source) {
       const count = facts.reduce((sum, { fromIndex, lastIndex }) => sum + lastIndex - fromIndex + 1, 0);
-      return `${listAll(facts, source)} deleted ${pluralize(count, 'entry', 'entries')} in all that conflicted with the leader’s log.`;
+      return `${listAll(facts, source)} deleted ${pluralize(count, 'entry', 'entries')} in all to follow the leader’s log.`;
     },
   },
   'catch-up': {
@@ -63,9 +68,9 @@ export const logWords: Wordings<'log-mismatch' | 'truncation' | 'catch-up' | 'sn
     short({ node, upTo, atUs }, now) {
       // A busy cluster takes snapshots all the time.
       if (isBusy(now.view) && !listFacts(now.scene, 'action').some((fact) => fact.atUs === atUs)) return undefined;
-      return { text: `${now.name(node)} saved its keys as a snapshot, which stands for ${entryRange(1, upTo)}.`, why: cite(now, 'snapshot') };
+      return { text: `${now.name(node)} took a snapshot of its keys, which stands for ${entryRange(1, upTo)}.`, why: cite(now, 'snapshot') };
     },
-    long: ({ node, upTo }) => `${node} saved its keys as a snapshot, so it no longer needs ${entryRange(1, upTo)} to restart.`,
+    long: ({ node, upTo }) => `${node} took a snapshot of its keys, which stands for ${entryRange(1, upTo)}.`,
     together: (facts, { upTo }, source) => `${listAll(facts, source)} took snapshots, the last one up to entry ${upTo}.`,
   },
   'snapshot-install': {

@@ -56,9 +56,10 @@ function listChanged({ from, to }: Change): readonly NodeId[] {
   return [...new Set([...membersOf(from), ...membersOf(to)])].filter((id) => membershipIn(from, id) !== membershipIn(to, id));
 }
 
-/** Outside a joint configuration, one node changes at a time. */
+/** Outside a joint configuration, one node changes at a time, unless a rule is broken. */
 function nameChange(fact: Change, name: NameNode): string {
-  const [node] = listChanged(fact);
+  const [node, other] = listChanged(fact);
+  if (other !== undefined) return nameVoters(fact, name);
   if (node === undefined) return 'the voters stay the same';
   const membership = membershipIn(fact.to, node);
   if (membership === 'outsider') return `${name(node)} is removed`;

@@ -15,7 +15,7 @@ import { always, type Line, type Now, type Wordings } from './wording.ts';
 const TO_THE_LEADER = 'Clients send writes to the leader. A node that does not lead names the leader (§8).';
 
 const setbacks: Readonly<Record<Setback['cause'], string>> = {
-  'no-answer': 'did not answer',
+  'no-answer': 'did not answer in time',
   redirect: 'was not the leader',
   'no-leader': 'knew no leader',
   'leadership-lost': 'answered that it no longer leads',

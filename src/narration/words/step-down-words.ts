@@ -27,7 +27,7 @@ export const stepDownWords: Wordings<'step-down' | 'quiet-return'> = {
     rank: 8,
     short(fact, now) {
       const { node, cause } = fact;
-      const away = cause.type === 'return' ? [`While ${cause.by} was away, failed elections raised its term.`] : [];
+      const away = cause.type === 'return' ? [`While ${cause.by} was away, failed elections on its side raised the term.`] : [];
       const refusals = findCandidates(now).flatMap((candidate) => explainRefusals(now.view, candidate));
       const why = [...away, ...cite(now, ...rules[cause.type]), ...refusals];
       const text = tellStepDown(fact, now.name);
