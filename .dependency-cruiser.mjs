@@ -60,7 +60,10 @@ const folders = {
   },
   'src/narration': { folders: ['src/cluster', 'src/timeline', 'src/kv', 'src/raft'], packages: [] },
   'src/reports': { folders: ['src/narration', 'src/timeline', 'src/kv', 'src/raft'], packages: [] },
-  'src/learn': { folders: ['src/narration', 'src/cluster', 'src/yaml', 'src/typed-logs', ...simulator], packages: ['valibot', 'yaml'] },
+  'src/learn': {
+    folders: ['src/narration', 'src/cluster', 'src/yaml', 'src/typed-logs', ...simulator],
+    packages: ['valibot', 'yaml'],
+  },
   'src/exam/browser': {
     folders: ['src/cluster', 'workers', 'src/exam/sandbox', 'src/exam/core', 'src/attach', ...simulator],
     packages: ['valibot'],

@@ -31,7 +31,10 @@ export function situationOf({ timeline, view, config, shownUs, clock }: Narrated
   return { timeline, view, config, nowUs: shownUs, origin, page, measured: measuredRoundTrips(real) };
 }
 
-export function sourceOf({ clock, config }: Pick<Narrated, 'clock' | 'config'>): Pick<Excerpt, 'provenance' | 'config'> {
+export function sourceOf({
+  clock,
+  config,
+}: Pick<Narrated, 'clock' | 'config'>): Pick<Excerpt, 'provenance' | 'config'> {
   const { isPartial, examFailure } = clock.file ?? {};
   const deviceNames = (clock.real ?? clock.file)?.deviceNames;
   return { config, provenance: { origin: originOf(clock), isPartial, examFailure, deviceNames } };

@@ -15,7 +15,13 @@ import {
 } from '../timeline/export/excerpt.ts';
 import { writeHistory, writeRegisterHistory } from '../timeline/export/history.ts';
 import { writeNdjson } from '../timeline/export/ndjson.ts';
-import { chooseNode, describeNodeState, writeNodeEvents, writeNodeLog, writeNodeMetadata } from '../timeline/export/node-files.ts';
+import {
+  chooseNode,
+  describeNodeState,
+  writeNodeEvents,
+  writeNodeLog,
+  writeNodeMetadata,
+} from '../timeline/export/node-files.ts';
 import { writeRaftTrace } from '../timeline/export/raft-trace.ts';
 import { chooseRegisterKey } from '../timeline/export/register-key.ts';
 import { writeHtmlReport } from './html.ts';

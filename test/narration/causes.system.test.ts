@@ -43,7 +43,9 @@ describe('The first write', () => {
 
   it.each([{}, { forwarding: true }])('is said to be redirected only if a node refuses it, with %o', (settings) => {
     const end = after('x=5; wait 300ms; y=6; wait 300ms', 1, settings);
-    const claims = listFacts(readFacts(end), 'redirect').map(({ requestId, node, leader }) => `${requestId} ${node} ${leader}`);
+    const claims = listFacts(readFacts(end), 'redirect').map(
+      ({ requestId, node, leader }) => `${requestId} ${node} ${leader}`,
+    );
     const refusals = end.timeline.slice().flatMap(({ actor, event }) => {
       if (event.type !== 'message-sent' || event.message.type !== 'client-reply') return [];
       const { requestId, outcome } = event.message;
@@ -144,7 +146,9 @@ it('the caption names all writes that one repair overwrites', () => {
 });
 
 it('a node that returns with a higher term is not said to have missed entries', () => {
-  expect(captionOf(after('isolate 1; wait 600ms; kill 1; heal; revive 1; wait 1ms')).text).toMatch(/^n1 is back with term \d, which is higher/);
+  expect(captionOf(after('isolate 1; wait 600ms; kill 1; heal; revive 1; wait 1ms')).text).toMatch(
+    /^n1 is back with term \d, which is higher/,
+  );
 });
 
 it('the caption at the end of a long run reads only its last events', () => {

@@ -210,7 +210,11 @@ describe('The caption', () => {
       'split 1 2 | 3 4 5; x=1; wait 350ms; kill 1; split 2 3 4 5 | 1; timeout 2; until n2 leads; wait 8ms',
       /is from an earlier term, so it commits only with a newer entry\.$/,
     ],
-    ['does not report a refused change as done', 'kill 3; wait 200ms; add 3; wait 50ms', /^n1 does not add n3 as a voter: /],
+    [
+      'does not report a refused change as done',
+      'kill 3; wait 200ms; add 3; wait 50ms',
+      /^n1 does not add n3 as a voter: /,
+    ],
     [
       'does not say that wiped nodes are still starting',
       [1, 2, 3, 4, 5].map((node) => `kill ${node}; wipe ${node}; revive ${node}`).join('; '),

@@ -14,9 +14,16 @@ const scenes: Readonly<Record<string, readonly [steps: string, ...Fact['type'][]
   'returning-node': ['split 1 2 | 3 4 5; +500; x=6 on 5; +500; heal; +1500', 'step-down', 'election', 'catch-up'],
   'two-leaders': ['isolate 5; +600; x=7 on 5; +100; x=8; +400; heal; +900', 'step-down', 'overwrite'],
   'late-commit': ['kill 1 2 3; +50; b=2; +4200; revive all; +900', 'late-commit'],
-  'retry-at-a-new-leader': ['elections manual; split 4 5 | 1 2 3; +50; x=1; +150; kill 5; heal; timeout 4; +1000', 'retry'],
+  'retry-at-a-new-leader': [
+    'elections manual; split 4 5 | 1 2 3; +50; x=1; +150; kill 5; heal; timeout 4; +1000',
+    'retry',
+  ],
   'retry-at-a-slow-leader': ['disk 800; +50; append y 7; +1500', 'retry'],
-  'log-repair': ['isolate 5; x=1 on 5; +50; kill 5; +1000; y=2; +300; heal; +50; revive 5; +900', 'truncation', 'catch-up'],
+  'log-repair': [
+    'isolate 5; x=1 on 5; +50; kill 5; +1000; y=2; +300; heal; +50; revive 5; +900',
+    'truncation',
+    'catch-up',
+  ],
   read: ['x=8; +400; get x; +400; get y via stale on 2; +300', 'outcome'],
   snapshot: ['kill 3; +50; x=1; +400; snapshot 5; +300; revive 3; +700', 'snapshot', 'snapshot-install'],
   'joint-configuration': ['members 3 4 5 joint; +400; leave; +1200', 'configuration'],
@@ -73,5 +80,9 @@ it.each(Object.entries(scenes))('the scene %s is told as recorded', async (name,
   await page.play(2_000);
   const before = readFacts(page.shown).length;
   await expect(await transcribe(page, steps)).toMatchFileSnapshot(`scenes/${name}.txt`);
-  expect(readFacts(page.shown).slice(before).map(({ type }) => type)).toEqual(expect.arrayContaining(types));
+  expect(
+    readFacts(page.shown)
+      .slice(before)
+      .map(({ type }) => type),
+  ).toEqual(expect.arrayContaining(types));
 });

@@ -122,7 +122,10 @@ function paceRequest(situation: Situation, leader: NodeView, request: RequestVie
 function findPacedRequests({ requests, traffic }: View): readonly RequestView[] {
   const last = requests.last();
   if (last === undefined || traffic.pending === 0) return [];
-  const overlapping = requests.slice(-RECENT_REQUESTS).toArray().filter(({ endedUs = Infinity }) => endedUs > last.submittedUs);
+  const overlapping = requests
+    .slice(-RECENT_REQUESTS)
+    .toArray()
+    .filter(({ endedUs = Infinity }) => endedUs > last.submittedUs);
   return overlapping.length > MAX_PACED_REQUESTS ? [] : overlapping.filter(({ outcome }) => outcome === undefined);
 }
 

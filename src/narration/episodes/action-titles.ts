@@ -104,7 +104,11 @@ export function wordsOf({ action, before, atUs }: NotedAction, name = (id: NodeI
         ? { clause: `${name(action.node)} becomes unreachable`, fault: undefined }
         : onNode(action.node, 'crashes', 'crashed');
     case 'revive':
-      return say(regainsContact(action, before.world) ? `The page hears ${name(action.node)} again` : `${name(action.node)} returns`);
+      return say(
+        regainsContact(action, before.world)
+          ? `The page hears ${name(action.node)} again`
+          : `${name(action.node)} returns`,
+      );
     case 'time-out-now':
       return say(`${name(action.node)} times out`);
     case 'resume':

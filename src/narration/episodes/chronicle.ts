@@ -177,7 +177,10 @@ export class ChronicleWriter {
 
   /** Removes the facts before an event, and those that a busy cluster repeats before another. */
   forgetFacts(allBefore: number, routineBefore: number): void {
-    takeWhere(this.chronicle.facts, (fact) => fact.index < (isRoutine(fact) || fact.type === 'snapshot' ? routineBefore : allBefore));
+    takeWhere(
+      this.chronicle.facts,
+      (fact) => fact.index < (isRoutine(fact) || fact.type === 'snapshot' ? routineBefore : allBefore),
+    );
   }
 
   #followOutage(row: Row, hasOutage: boolean): void {
@@ -198,7 +201,8 @@ export class ChronicleWriter {
     // The reading can begin between an election and its no-op.
     const { atUs: firstUs } = this.#start;
     const isCut = last.start.atUs === firstUs && after.leaderChanges.some(({ electedUs }) => electedUs === firstUs);
-    const isLowerBound = isEarly || isCut || last.start === this.#start || after.world.nodes.some((id) => isOutOfSight(after, id));
+    const isLowerBound =
+      isEarly || isCut || last.start === this.#start || after.world.nodes.some((id) => isOutOfSight(after, id));
     const cause = this.#hasOutage(after) ? 'unknown' : findOutageCause(after, last.start.atUs);
     this.#facts.note({ type: 'outage', lengthUs: atUs - last.start.atUs, isLowerBound, cause }, [last.start.index]);
   }
@@ -312,7 +316,10 @@ export class ChronicleWriter {
   }
 }
 
-function findOutageCause({ leadership, leaderChanges, interruptions, atUs }: View, fromUs: number): FactOf<'outage'>['cause'] {
+function findOutageCause(
+  { leadership, leaderChanges, interruptions, atUs }: View,
+  fromUs: number,
+): FactOf<'outage'>['cause'] {
   const [change, interruption] = [leaderChanges.at(-1), interruptions.at(-1)];
   if (leadership.state !== 'leader') return 'unknown';
   if (change !== undefined && change.electedUs >= fromUs) {

@@ -27,7 +27,10 @@ export function titleOf(episode: Episode, context: EpisodeContext): string {
   const { actions, facts, requests, violations } = episode;
   const elections = listFacts(facts, 'election');
   const [first] = actions;
-  const outcome = violations.length > 0 ? 'safety is violated' : (nameOutcome(episode, context) ?? (first && nameConsequence(episode)));
+  const outcome =
+    violations.length > 0
+      ? 'safety is violated'
+      : (nameOutcome(episode, context) ?? (first && nameConsequence(episode)));
   if (first !== undefined) {
     const clause = nameActions(actions, context);
     if (clause === undefined) {
@@ -43,7 +46,8 @@ export function titleOf(episode: Episode, context: EpisodeContext): string {
     if (outcome !== undefined) return `${clause}, and ${outcome}`;
     const isSubject = actions.length === 1 && first.action.type !== 'start-node';
     const { action } = first;
-    const hasCaughtUp = isSubject && 'node' in action && listFacts(facts, 'catch-up').some(({ node }) => node === action.node);
+    const hasCaughtUp =
+      isSubject && 'node' in action && listFacts(facts, 'catch-up').some(({ node }) => node === action.node);
     return hasCaughtUp ? `${clause} and catches up` : clause;
   }
   if (outcome !== undefined && (elections.length > 0 || requests.length === 0)) return capitalize(outcome);
@@ -129,7 +133,10 @@ function nameRequests(episode: Episode): string | undefined {
   const { all, reads, succeeded } = episode.counts;
   if (all === 0) return undefined;
   const ranks = new Set(listFacts(episode.facts, 'append').map(({ rank }) => rank));
-  const names = all > MAX_NAMED_REQUESTS ? nameCount(episode) : listed(episode.requests.map(({ operation }) => nameRequest(operation)));
+  const names =
+    all > MAX_NAMED_REQUESTS
+      ? nameCount(episode)
+      : listed(episode.requests.map(({ operation }) => nameRequest(operation)));
   if (all > 1 && ranks.has('old') && ranks.has('new')) return `Two leaders take ${names}`;
   const verb = succeeded < all ? 'sent' : reads > 0 ? 'answered' : 'committed';
   return `${names} ${all > 1 ? 'are' : 'is'} ${verb}`;
@@ -149,7 +156,8 @@ function chooseLabel(episode: Episode): string {
   if (action !== undefined) {
     return actions.length > 1 ? (nameAsOne(actions) ?? pluralize(actions.length, 'action')) : labelOf(action);
   }
-  if (facts.some(({ type }) => type === 'election' || (type === 'campaign' && request === undefined))) return 'Election';
+  if (facts.some(({ type }) => type === 'election' || (type === 'campaign' && request === undefined)))
+    return 'Election';
   const hasOutage = outages.some(({ isFirstWait }) => isFirstWait !== true);
   if (request === undefined) return hasOutage && firstIndex > 0 ? 'Outage' : 'Start';
   if (requests.length > 1) return nameCount(episode);
@@ -167,8 +175,12 @@ export function listActions({ actions }: Episode, context: EpisodeContext): stri
 /** The greatest consequence of an episode without an election. */
 function nameConsequence({ facts, counts }: Episode): string | undefined {
   const mayBeRetried = ({ requestId, index }: FactOf<'overwrite' | 'late-commit'>): boolean =>
-    counts.all > MAX_NAMED_REQUESTS || listFacts(facts, 'append').some((fact) => fact.requestId === requestId && fact.index > index);
-  for (const [type, fate] of [['overwrite', 'overwritten'], ['late-commit', 'committed']] as const) {
+    counts.all > MAX_NAMED_REQUESTS ||
+    listFacts(facts, 'append').some((fact) => fact.requestId === requestId && fact.index > index);
+  for (const [type, fate] of [
+    ['overwrite', 'overwritten'],
+    ['late-commit', 'committed'],
+  ] as const) {
     const [first, ...others] = listFacts(facts, type).filter((fact) => type !== 'overwrite' || !mayBeRetried(fact));
     if (first === undefined) continue;
     return `${others.length === 0 ? `${nameRequest(first.operation)} is` : 'writes are'} ${fate}`;

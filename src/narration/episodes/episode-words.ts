@@ -50,12 +50,17 @@ export function tellEpisode(episode: Episode, context: EpisodeContext): EpisodeW
 /** Leaves out the facts that a later one includes, and those that are beside the point. */
 function selectFacts({ facts, cause }: Episode): readonly Fact[] {
   const splitTerms = new Set(listFacts(facts, 'split-vote').map(({ term }) => term));
-  const committed = new Set(listFacts(facts, 'configuration').flatMap((one) => (one.isCommitted ? [one.entryIndex] : [])));
+  const committed = new Set(
+    listFacts(facts, 'configuration').flatMap((one) => (one.isCommitted ? [one.entryIndex] : [])),
+  );
   const wonTerm = listFacts(facts, 'election').at(-1)?.term ?? 0;
   const has = new Set(facts.map(({ type }) => type));
   const isElecting = facts.some((fact) => fact.type === 'campaign' && !fact.isInMinority);
   return facts.filter((fact) => {
-    if (fact.type === 'campaign') return fact.isInMinority ? cause !== 'request' && !isElecting : !splitTerms.has(fact.term) && fact.term >= wonTerm;
+    if (fact.type === 'campaign')
+      return fact.isInMinority
+        ? cause !== 'request' && !isElecting
+        : !splitTerms.has(fact.term) && fact.term >= wonTerm;
     if (fact.type === 'configuration') return fact.isCommitted || !committed.has(fact.entryIndex);
     return !(fact.type === 'action' && has.has('restart-of-all'));
   });
@@ -70,8 +75,11 @@ function tellFacts(facts: readonly Fact[], context: EpisodeContext): readonly Se
     const { rank } = wording;
     const text = same.length > 1 ? wording.together?.(same, last, context) : undefined;
     // Causes stand where they began, and results where they were complete.
-    if (text !== undefined) return [{ text, rank, order: facts.indexOf(wording.part === 'step' || type === 'step-down' ? first : last) }];
-    return same.slice(-MAX_TOLD_FACTS).map((fact) => ({ text: wording.long(fact, context), rank, order: facts.lastIndexOf(fact) }));
+    if (text !== undefined)
+      return [{ text, rank, order: facts.indexOf(wording.part === 'step' || type === 'step-down' ? first : last) }];
+    return same
+      .slice(-MAX_TOLD_FACTS)
+      .map((fact) => ({ text: wording.long(fact, context), rank, order: facts.lastIndexOf(fact) }));
   });
 }
 
@@ -119,12 +127,15 @@ function tellRequests(episode: Episode, { isOngoing }: EpisodeContext): string |
   const { requests, facts, endIndex } = episode;
   const { all: total, ended, succeeded, unknown, slowestUs } = episode.counts;
   if (total <= MAX_NAMED_REQUESTS && listFacts(facts, 'outcome').length === ended) {
-    const open = requests.flatMap(({ end, operation }) => (end === undefined || end.index >= endIndex ? [nameRequest(operation)] : []));
+    const open = requests.flatMap(({ end, operation }) =>
+      end === undefined || end.index >= endIndex ? [nameRequest(operation)] : [],
+    );
     if (open.length === 0) return undefined;
     return `${listed(open)} ${isOngoing ? `${open.length === 1 ? 'has' : 'have'} no answer yet` : 'had no answer by the end of this episode'}.`;
   }
   const all = nameCount(episode);
-  if (succeeded === total) return `${total === 1 ? '' : 'All '}${all} succeeded, the slowest after ${durationOf(slowestUs)}.`;
+  if (succeeded === total)
+    return `${total === 1 ? '' : 'All '}${all} succeeded, the slowest after ${durationOf(slowestUs)}.`;
   const waiting = total - ended;
   const counts: readonly (readonly [number, string])[] = [
     [succeeded, 'succeeded'],
@@ -146,4 +157,3 @@ function tellViolation({ violations: [first], endIndex }: Episode, context: Epis
   }
   return first && `The check “${first.property}” failed: ${first.description}`;
 }
-

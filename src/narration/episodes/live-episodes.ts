@@ -139,7 +139,15 @@ export class LiveEpisodes {
       firstIndex,
       fromUs: before.atUs,
     });
-    return { firstIndex, index: firstIndex, writer, finished: [], finishedCuts: 0, firstNumber: 1, forgotten: noRequests };
+    return {
+      firstIndex,
+      index: firstIndex,
+      writer,
+      finished: [],
+      finishedCuts: 0,
+      firstNumber: 1,
+      forgotten: noRequests,
+    };
   }
 
   #read(event: TimelineEvent): void {

@@ -30,7 +30,8 @@ export function readFacts(narrated: Narrated): readonly Fact[] {
   const { timeline, view } = narrated;
   const whole = shareEpisodes(narrated);
   const isNear = ({ firstIndex, endIndex }: LiveEpisodes): boolean =>
-    firstIndex <= Math.max(timeline.first, view.eventCount - WINDOW_EVENTS / 2) && view.eventCount - endIndex <= MAX_AWAITED_EVENTS;
+    firstIndex <= Math.max(timeline.first, view.eventCount - WINDOW_EVENTS / 2) &&
+    view.eventCount - endIndex <= MAX_AWAITED_EVENTS;
   const reader =
     [whole, windows.get(timeline)].find((one) => one !== undefined && isNear(one)) ??
     new LiveEpisodes(timeline, whole.provenance, view.eventCount - WINDOW_EVENTS);

@@ -311,7 +311,8 @@ function tellWrites(
     refused.length > 0 && `${name(refused)} changed nothing, and the client was told so.`,
     acknowledged + unanswered.length + refused.length + logged === 0 &&
       (hasAllRequests(provenance) ? 'No client sent a write.' : 'The events show no write of a client.'),
-    logged > 0 && `The page saw the nodes apply ${pluralize(logged, 'committed write')}, counting all clients and their retries.`,
+    logged > 0 &&
+      `The page saw the nodes apply ${pluralize(logged, 'committed write')}, counting all clients and their retries.`,
     provenance.origin === 'real' && 'Other clients of a real cluster can have sent writes that the events do not show.',
   ];
   return sentences.filter((sentence) => sentence !== false).join(' ');

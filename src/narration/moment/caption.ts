@@ -54,7 +54,8 @@ export function captionOf(narrated: Narrated, unreadIndex = Infinity): CaptionTe
     const lost = 'No running node knows the members, because its disk is new.';
     return { text: hasLostMembers(view) ? lost : 'The nodes start, and read their disks.', why: [] };
   }
-  const trouble = problem && (tellAbsence(now, problem) ?? tellProblem(now, problem, challenge === undefined, now.name));
+  const trouble =
+    problem && (tellAbsence(now, problem) ?? tellProblem(now, problem, challenge === undefined, now.name));
   const isStuck = trouble !== undefined && problem?.type !== 'snapshot-loop';
   const deposal = listFacts(now.scene, 'step-down').find(({ cause }) => cause.type === 'return');
   const offer = deposal !== undefined && narrated.config.preVote !== true && { deposal };
@@ -65,7 +66,9 @@ export function captionOf(narrated: Narrated, unreadIndex = Infinity): CaptionTe
   const news = findLatest(all, now);
   if (now.leader === undefined) return { ...(news ?? tellLeaderless(now)), ...offer };
   const loop = trouble && problem?.type === 'snapshot-loop' ? { ...trouble, atUs: problem.installedUs } : undefined;
-  const state = [loop, tellOwnTermWait(now), tellFlood(now)].find((one) => one !== undefined && one.atUs >= (news?.fact.atUs ?? 0));
+  const state = [loop, tellOwnTermWait(now), tellFlood(now)].find(
+    (one) => one !== undefined && one.atUs >= (news?.fact.atUs ?? 0),
+  );
   return { ...(state ?? news ?? tellCalm(now)), ...offer };
 }
 
@@ -73,15 +76,26 @@ function nowOf(narrated: Narrated, unreadIndex: number): Now {
   const situation = situationOf(narrated);
   const hosted = narrated.clock.real?.hosted;
   const leaders = findLeaders(situation);
-  return { ...situation, scene: findScene(narrated, unreadIndex), hosted, name: namesIn(hosted), leaders, leader: leaders.find(({ state }) => state === 'working') };
+  return {
+    ...situation,
+    scene: findScene(narrated, unreadIndex),
+    hosted,
+    name: namesIn(hosted),
+    leaders,
+    leader: leaders.find(({ state }) => state === 'working'),
+  };
 }
 
 /** Undefined unless a hosted cluster waits for devices that the page cannot bring back. */
 function tellAbsence(now: Now, problem: Problem): Line | undefined {
   const loss = findMissingMajority(problem);
   if (now.hosted === undefined || loss === undefined || problem.type !== 'no-quorum') return undefined;
-  const isAway = listAbsences(now.hosted, loss).some(({ remedy }) => ['open-tab', 'reach-machine', 'start-machine'].includes(remedy));
-  return isAway ? { text: `Too few voters run: ${describeReturns(loss, now.name)}`, why: cite(now, 'majority') } : undefined;
+  const isAway = listAbsences(now.hosted, loss).some(({ remedy }) =>
+    ['open-tab', 'reach-machine', 'start-machine'].includes(remedy),
+  );
+  return isAway
+    ? { text: `Too few voters run: ${describeReturns(loss, now.name)}`, why: cite(now, 'majority') }
+    : undefined;
 }
 
 function tellFlood(now: Now): (Line & { readonly atUs: number }) | undefined {
@@ -95,5 +109,8 @@ function tellFlood(now: Now): (Line & { readonly atUs: number }) | undefined {
 function tellCalm(now: Now): Line {
   const { nodes, manualElections = false } = now.view.world;
   const calm = manualElections ? NO_CAMPAIGN : 'The leader sends heartbeats, so that no other node starts an election.';
-  return { text: nodes.length === 1 ? 'The only node leads, and commits each write by itself.' : calm, why: cite(now, 'election-timeout') };
+  return {
+    text: nodes.length === 1 ? 'The only node leads, and commits each write by itself.' : calm,
+    why: cite(now, 'election-timeout'),
+  };
 }

@@ -19,12 +19,18 @@ export function tellLeaderless(situation: Now): Line {
   if (candidates.length > 0) {
     const names = candidates.map(({ id }) => name(id));
     const refusals = candidates.flatMap((node) => explainRefusals(view, node));
-    return { text: `${nameNodes(names)} ${verbFor(names, 'waits', 'wait')} for votes.`, why: [...refusals, ...cite(situation, 'majority')] };
+    return {
+      text: `${nameNodes(names)} ${verbFor(names, 'waits', 'wait')} for votes.`,
+      why: [...refusals, ...cite(situation, 'majority')],
+    };
   }
   const isManual = view.world.manualElections === true;
   const next = isManual ? 'so the nodes wait for you to start an election' : 'so the nodes wait for a timer to run out';
   const why = isManual
-    ? ['The election timers are stopped. Click a node, and choose Start election.', ...cite(situation, 'election-timeout')]
+    ? [
+        'The election timers are stopped. Click a node, and choose Start election.',
+        ...cite(situation, 'election-timeout'),
+      ]
     : cite(situation, 'election-timeout');
   const term = Math.max(...nodesOf(view).map((node) => node.term));
   const losers = runningAmong(view, view.world.nodes).filter(
@@ -74,4 +80,3 @@ export function tellLeaderless(situation: Now): Line {
       return { text: `${former} has stopped leading, ${next}.`, why };
   }
 }
-

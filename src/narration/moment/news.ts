@@ -22,7 +22,9 @@ export function findScene(narrated: Narrated, unreadIndex: number): readonly Fac
   const { view } = narrated;
   const facts = readFacts(narrated);
   const end = firstWhere(facts.length, (place) => (facts[place]?.index ?? 0) >= view.eventCount);
-  const recent = facts.slice(Math.max(0, end - MAX_SCENE_FACTS), end).filter((fact) => !(isFlooded(view) && isRoutine(fact)));
+  const recent = facts
+    .slice(Math.max(0, end - MAX_SCENE_FACTS), end)
+    .filter((fact) => !(isFlooded(view) && isRoutine(fact)));
   const start = recent.map(({ type }) => type === 'action' || type === 'submission').lastIndexOf(true);
   return recent.filter((fact, place) => place >= start || (fact.index >= unreadIndex && isFate(fact)));
 }
@@ -54,11 +56,16 @@ export function findUnread(all: readonly News[], unreadIndex: number): News | un
 export function findLatest(all: readonly News[], now: Now): News | undefined {
   const { leader, scene, view } = now;
   if (leader !== undefined) return all.at(-1);
-  const round = scene.filter((fact) => fact.type === 'election' || (fact.type === 'campaign' && !fact.isInMinority)).at(-1);
+  const round = scene
+    .filter((fact) => fact.type === 'election' || (fact.type === 'campaign' && !fact.isInMinority))
+    .at(-1);
   const isCurrent = ({ fact }: News): boolean => {
     if (fact.type === 'campaign') return true;
     if (fact.index < (round?.index ?? 0)) return false;
-    if (fact.type === 'outcome') return fact.outcome.type === 'committed' && fact.outcome.via !== undefined && fact.atUs > (view.leadership.lostUs ?? 0);
+    if (fact.type === 'outcome')
+      return (
+        fact.outcome.type === 'committed' && fact.outcome.via !== undefined && fact.atUs > (view.leadership.lostUs ?? 0)
+      );
     // With stopped timers, the person must learn that the nodes wait.
     if (fact.type === 'step-down') return view.world.manualElections !== true || findCandidates(now).length > 0;
     return fact.type === 'split-vote' || fact.type === 'restart-of-all';
@@ -77,11 +84,16 @@ function partOf(fact: Fact): Wording<Fact>['part'] {
 
 /** A result stays in place of a detail. A catch-up repeats the overwrite that it ends, so nothing is lost by it. */
 function hides(before: Fact, fact: Fact): boolean {
-  return partOf(before) === 'result' && partOf(fact) === 'detail' && !(before.type === 'overwrite' && fact.type === 'catch-up');
+  return (
+    partOf(before) === 'result' &&
+    partOf(fact) === 'detail' &&
+    !(before.type === 'overwrite' && fact.type === 'catch-up')
+  );
 }
 
 /** Returns true if a fact says all that the one before it does. */
 function replaces(fact: Fact, before: Fact): boolean {
-  if (fact.type === 'overwrite') return before.type === 'truncation' || (before.type === 'overwrite' && before.leader === fact.leader);
+  if (fact.type === 'overwrite')
+    return before.type === 'truncation' || (before.type === 'overwrite' && before.leader === fact.leader);
   return fact.type === before.type && !('requestId' in fact);
 }

@@ -27,7 +27,8 @@ import type { Line, Now, Source, Wordings } from './wording.ts';
 /** A longer reason for a crash, such as a panic, would cover the nodes on a phone. */
 const MAX_REASON_LENGTH = 60;
 
-const RESTART_RULE = 'A node keeps its term, its vote and its log on disk. It learns again from a leader what is committed (Figure 2).';
+const RESTART_RULE =
+  'A node keeps its term, its vote and its log on disk. It learns again from a leader what is committed (Figure 2).';
 
 export const actionWords: Wordings<ActionFact['type']> = {
   action: {
@@ -47,10 +48,16 @@ export const actionWords: Wordings<ActionFact['type']> = {
     part: 'turn',
     rank: 9,
     short: ({ isReload }, { view, config }) => ({
-      text: isReload ? 'Reloading the page restarted the nodes, like a power failure.' : 'All nodes restarted from their disks, and none of them as the leader.',
-      why: [markIfBroken({ config }, RESTART_RULE, ['vote-not-on-disk', 'term-not-on-disk', 'log-committed-at-start']), ...(view.world.manualElections === true ? [NO_CAMPAIGN] : [])],
+      text: isReload
+        ? 'Reloading the page restarted the nodes, like a power failure.'
+        : 'All nodes restarted from their disks, and none of them as the leader.',
+      why: [
+        markIfBroken({ config }, RESTART_RULE, ['vote-not-on-disk', 'term-not-on-disk', 'log-committed-at-start']),
+        ...(view.world.manualElections === true ? [NO_CAMPAIGN] : []),
+      ],
     }),
-    long: (_fact, { provenance }) => `The nodes started again from their disks${provenance.origin === 'simulator' ? ', as followers that had to learn again what is committed' : ''}.`,
+    long: (_fact, { provenance }) =>
+      `The nodes started again from their disks${provenance.origin === 'simulator' ? ', as followers that had to learn again what is committed' : ''}.`,
   },
   refusal: {
     part: 'result',
@@ -61,9 +68,17 @@ export const actionWords: Wordings<ActionFact['type']> = {
   halt: {
     part: 'result',
     rank: 10,
-    short: ({ node, reason }, now) => ({ text: `${now.name(node)} has halted, because it cannot trust its state.`, why: [reason] }),
+    short: ({ node, reason }, now) => ({
+      text: `${now.name(node)} has halted, because it cannot trust its state.`,
+      why: [reason],
+    }),
     long: ({ node, reason }) => `${node} halted: ${oneLine(reason).replace(/\.$/, '')}.`,
-    together: (facts, _last, source) => `${listNodes(source, facts.map(({ node }) => node), 4)} halted.`,
+    together: (facts, _last, source) =>
+      `${listNodes(
+        source,
+        facts.map(({ node }) => node),
+        4,
+      )} halted.`,
   },
 };
 
@@ -116,7 +131,10 @@ function tellEffect(now: Now, action: Action, leader: NodeId): Line | undefined 
         ? { text: `${name(action.node)} crashed: ${action.reason}`, why: [] }
         : { text: `${name(action.node)} stopped with an error.`, why: [action.reason] };
     case 'power-failure':
-      return { text: `${action.region ?? nameNodes(action.nodes)} lost power, but ${nameMajority(now)} are enough to go on.`, why: cite(now, 'commit-majority') };
+      return {
+        text: `${action.region ?? nameNodes(action.nodes)} lost power, but ${nameMajority(now)} are enough to go on.`,
+        why: cite(now, 'commit-majority'),
+      };
     case 'power-return':
       return { text: `The power is back for ${nameNodes(action.nodes)}.`, why: [] };
     case 'revive':
@@ -124,13 +142,17 @@ function tellEffect(now: Now, action: Action, leader: NodeId): Line | undefined 
     case 'resume':
       return tellReturn(now, action.node, leader, name);
     case 'time-out-now':
-      if (action.node === leader) return { text: `${name(leader)} leads, so it has no election timer that could run out.`, why: [] };
+      if (action.node === leader)
+        return { text: `${name(leader)} leads, so it has no election timer that could run out.`, why: [] };
       return view.nodes[action.node]?.role.endsWith('candidate') === true
         ? { text: `${name(action.node)} campaigns, but ${name(leader)} still leads.`, why: cite(now, 'majority') }
         : undefined;
     case 'transfer':
       if (view.nodes[leader]?.transferTo !== action.to) return undefined;
-      return { text: `${name(leader)} takes no writes while it hands its leadership to ${name(action.to)}.`, why: cite(now, 'transfer') };
+      return {
+        text: `${name(leader)} takes no writes while it hands its leadership to ${name(action.to)}.`,
+        why: cite(now, 'transfer'),
+      };
     case 'cut':
     case 'split':
     case 'isolate':
@@ -146,12 +168,18 @@ function tellLinks(now: Now, type: Action['type'], leader: NodeId): Line | undef
   if (world.cuts.size === 0 && linksAmong(world.nodes).every(({ from, to }) => canTalk(world, from, to))) {
     return { text: 'The links work again.', why: [], holds: ({ view }) => view.world.cuts.size === 0 };
   }
-  const partial = type === 'split' ? { text: `Some links are cut, but ${leader} keeps its majority.`, why: cite(now, 'commit-majority') } : undefined;
+  const partial =
+    type === 'split'
+      ? { text: `Some links are cut, but ${leader} keeps its majority.`, why: cite(now, 'commit-majority') }
+      : undefined;
   return type === 'heal' ? undefined : (tellCut(now, leader) ?? partial);
 }
 
 function nameMajority(situation: Situation): string {
-  return nameShare(tally(situation, presentConfiguration(situation.view), () => true), neededIn);
+  return nameShare(
+    tally(situation, presentConfiguration(situation.view), () => true),
+    neededIn,
+  );
 }
 
 function nameLead(situation: Situation, id: NodeId): string {
@@ -206,9 +234,15 @@ function tellReturn(situation: Situation, id: NodeId, leader: NodeId, name: Name
     };
   }
   if (node.term > (view.nodes[leader]?.term ?? 0)) {
-    return { text: `${name(id)} is back with term ${node.term}, which is higher than the leader’s.`, why: cite(situation, 'higher-term') };
+    return {
+      text: `${name(id)} is back with term ${node.term}, which is higher than the leader’s.`,
+      why: cite(situation, 'higher-term'),
+    };
   }
-  const say = (state: string): Line => ({ text: `${name(id)} is back, and ${state}.`, why: cite(situation, 'log-matches') });
+  const say = (state: string): Line => ({
+    text: `${name(id)} is back, and ${state}.`,
+    why: cite(situation, 'log-matches'),
+  });
   if (view.world.load !== undefined) return say('receives the log again');
   if (node.leader === leader && !lacksCommits) {
     return { ...say(`follows ${name(leader)}`), holds: (later) => later.view.nodes[id]?.leader === leader };
@@ -226,4 +260,3 @@ function tellCut(situation: Situation, leader: NodeId): Line | undefined {
   if (others.some(({ voters }) => isQuorum(voters))) return { text: `${subject} from the leader ${leader}.`, why };
   return { text: `${subject}, but ${leader} keeps its majority.`, why };
 }
-

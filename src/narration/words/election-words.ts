@@ -13,7 +13,6 @@ import { always, type Line, type Now, type Source, type Wordings } from './wordi
 const NO_OP =
   'A new leader writes a no-op, an entry without a command. When that commits, so do all entries before it (§5.4.2, §8).';
 
-
 const campaignRules: Readonly<Record<FactOf<'campaign'>['cause'], readonly RuleId[]>> = {
   timeout: ['election-timeout'],
   action: [],
@@ -27,9 +26,14 @@ export const electionWords: Wordings<'campaign' | 'split-vote' | 'election'> = {
     part: 'step',
     rank: 5,
     short: tellCampaign,
-    long: (fact, source) => `${nameNode(source, fact.node)} ${nameCampaign(fact)}${fact.isInMinority ? ', without a majority in reach' : ''}.`,
+    long: (fact, source) =>
+      `${nameNode(source, fact.node)} ${nameCampaign(fact)}${fact.isInMinority ? ', without a majority in reach' : ''}.`,
     together(facts, last, source) {
-      const names = listNodes(source, facts.map(({ node }) => node), 4);
+      const names = listNodes(
+        source,
+        facts.map(({ node }) => node),
+        4,
+      );
       if (facts.every(({ isInMinority }) => isInMinority)) return `${names} campaigned without a majority in reach.`;
       const cause = facts.every((fact) => fact.cause === 'timeout') ? 'timed out, and ' : '';
       return `${names} ${cause}asked for ${last.isPreVote ? 'pre-votes' : 'votes'}.`;
@@ -43,13 +47,19 @@ export const electionWords: Wordings<'campaign' | 'split-vote' | 'election'> = {
       // A voter that returned has decided it after all.
       if (now.view.leaderChanges.some((change) => change.term === term)) return undefined;
       const counts = shares.length > 5 ? `among ${shares.length} nodes` : shares.map(({ votes }) => votes).join(', ');
-      return { text: `The vote of term ${term} was split ${counts}, and nobody got ${nameNeeded(fact)}.`, why: [...cite(now, 'vote-free'), explainNextRound(now)] };
+      return {
+        text: `The vote of term ${term} was split ${counts}, and nobody got ${nameNeeded(fact)}.`,
+        why: [...cite(now, 'vote-free'), explainNextRound(now)],
+      };
     },
     long(fact) {
       const { term, shares } = fact;
       const counts = shares.every(({ votes }) => votes === 1)
         ? `each of ${shares.length} candidates had one vote`
-        : listedFew(shares.map(({ candidate, votes }) => `${candidate} had ${votes}`), 5);
+        : listedFew(
+            shares.map(({ candidate, votes }) => `${candidate} had ${votes}`),
+            5,
+          );
       return `The vote of term ${term} was split: ${counts}, and a leader needs ${nameNeeded(fact)}.`;
     },
     together: (facts, { term }) => `The vote was split ${timesOf(facts.length)}, last in term ${term}.`,
@@ -67,13 +77,15 @@ export const electionWords: Wordings<'campaign' | 'split-vote' | 'election'> = {
         const text = `${name(leader)} won the election, but ${name(old)} still believes that it leads.`;
         return { text, why: cite(now, 'commit-majority', 'higher-term'), change };
       }
-      const count = votes.length === 0 ? `for term ${term}` : `with ${nameShare(votes, (tally) => tally.count, 'votes')}`;
+      const count =
+        votes.length === 0 ? `for term ${term}` : `with ${nameShare(votes, (tally) => tally.count, 'votes')}`;
       const noOp = hasNoOp(node) ? [NO_OP] : [];
       const text = `${name(leader)} won the election ${count}${noOp.length > 0 ? ', and wrote a no-op' : ''}.`;
       return { text, why: [...cite(now, 'majority'), ...noOp], change };
     },
     long: tellWin,
-    together: (facts, last, source) => `${countOf(facts.length)} leaders were elected, and at last ${tellWin(last, source)}`,
+    together: (facts, last, source) =>
+      `${countOf(facts.length)} leaders were elected, and at last ${tellWin(last, source)}`,
   },
 };
 
@@ -83,8 +95,12 @@ export function findOldLeader({ leaders, view }: Pick<Now, 'leaders' | 'view'>):
 }
 
 function tellWin({ leader, term, voters, votes, oldLeaders }: FactOf<'election'>, source: Source): string {
-  const whose = [...(voters.includes(leader) ? ['its own'] : []), ...voters.flatMap((id) => (id === leader ? [] : [`${id}’s`]))];
-  const count = votes.length === 0 ? '' : ` with ${nameShare(votes, (tally) => tally.count, 'votes')}: ${listedFew(whose, 5)}`;
+  const whose = [
+    ...(voters.includes(leader) ? ['its own'] : []),
+    ...voters.flatMap((id) => (id === leader ? [] : [`${id}’s`])),
+  ];
+  const count =
+    votes.length === 0 ? '' : ` with ${nameShare(votes, (tally) => tally.count, 'votes')}: ${listedFew(whose, 5)}`;
   const old = oldLeaders.length === 0 ? '' : ` ${listed(oldLeaders)} still led an earlier term.`;
   return `${nameNode(source, leader)} won term ${term}${count}.${old}`;
 }
@@ -95,7 +111,9 @@ function nameNeeded({ needed }: FactOf<'split-vote'>): string {
 
 function explainNextRound({ view: { world } }: Now): string {
   if (world.manualElections === true) return 'The election timers are stopped, so the next election waits for you.';
-  return Object.values(world.machines).some(({ timing: { electionTimeoutMs } }) => electionTimeoutMs.max > electionTimeoutMs.min)
+  return Object.values(world.machines).some(
+    ({ timing: { electionTimeoutMs } }) => electionTimeoutMs.max > electionTimeoutMs.min,
+  )
     ? 'Each node has drawn a new random timeout. The more they differ, the likelier one node asks first in the next term (§5.2).'
     : 'Raft ends split votes with random timeouts (§5.2). The timeouts of this run are fixed, so the split can repeat.';
 }
@@ -123,11 +141,16 @@ function tellCampaign(fact: FactOf<'campaign'>, now: Now): Line | undefined {
   ];
   const names = nameNodes(candidates.map(({ id }) => now.name(id)));
   if (candidates.length > 1) {
-    const asked = candidates.every(({ role }) => role === 'pre-candidate') ? 'asked whether the others would vote for them' : 'each asked for votes';
+    const asked = candidates.every(({ role }) => role === 'pre-candidate')
+      ? 'asked whether the others would vote for them'
+      : 'each asked for votes';
     return { text: `${names} ${asked}.`, why, holds: always };
   }
   return chanceOf(now, fact.node).type === 'log-behind'
-    ? { text: `${names} cannot win, because too many voters have newer logs.`, why: [...why, ...cite(now, 'log-behind')] }
+    ? {
+        text: `${names} cannot win, because too many voters have newer logs.`,
+        why: [...why, ...cite(now, 'log-behind')],
+      }
     : { text: `${names} ${nameCampaign(fact)}.`, why, holds: always };
 }
 
@@ -150,4 +173,3 @@ export function explainRefusals(view: View, candidate: NodeView): readonly strin
       return hasVoted ? `${start}: it has voted for ${voter.votedFor} in term ${voter.term} (§5.2).` : `${start}.`;
     });
 }
-

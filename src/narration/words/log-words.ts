@@ -11,7 +11,9 @@ import { tellOverwritten } from './outcome-words.ts';
 import { cite } from './rules.ts';
 import type { Source, Wordings } from './wording.ts';
 
-export const logWords: Wordings<'log-mismatch' | 'truncation' | 'catch-up' | 'snapshot' | 'snapshot-install' | 'recovery'> = {
+export const logWords: Wordings<
+  'log-mismatch' | 'truncation' | 'catch-up' | 'snapshot' | 'snapshot-install' | 'recovery'
+> = {
   'log-mismatch': {
     part: 'step',
     rank: 2,
@@ -19,16 +21,23 @@ export const logWords: Wordings<'log-mismatch' | 'truncation' | 'catch-up' | 'sn
       // In an election or a write, it is not what the person watches.
       if (now.leader?.id !== fact.leader || now.view.leaderChanges.at(-1)?.committedUs === undefined) return undefined;
       const why = cite(now, fact.isConflict ? 'log-conflict' : 'log-too-short', 'next-index-back-off');
-      return { text: `${now.name(fact.node)} ${nameMismatch(fact)} and refused an append, so ${now.name(fact.leader)} had to go back in its log.`, why };
+      return {
+        text: `${now.name(fact.node)} ${nameMismatch(fact)} and refused an append, so ${now.name(fact.leader)} had to go back in its log.`,
+        why,
+      };
     },
-    long: (fact) => `${fact.node} ${nameMismatch(fact)} and refused an append, so ${fact.leader} had to go back in its log.`,
-    together: (facts, _last, source) => `${listAll(facts, source)} refused an append, because the logs did not match before it.`,
+    long: (fact) =>
+      `${fact.node} ${nameMismatch(fact)} and refused an append, so ${fact.leader} had to go back in its log.`,
+    together: (facts, _last, source) =>
+      `${listAll(facts, source)} refused an append, because the logs did not match before it.`,
   },
   truncation: {
     part: 'detail',
     rank: 5,
     short({ node, entries, fromIndex, lastIndex, wasCommitted }, now) {
-      const write = entries.map(personalOperation).find((operation) => operation !== undefined && operation.type !== 'get');
+      const write = entries
+        .map(personalOperation)
+        .find((operation) => operation !== undefined && operation.type !== 'get');
       const what = write === undefined ? entryRange(fromIndex, lastIndex) : chipLabel(write);
       // The copy need not be a spare one then.
       if (wasCommitted && (hasBrokenRules(now) || hasLyingDisk(now) || now.origin === 'program')) {
@@ -39,7 +48,8 @@ export const logWords: Wordings<'log-mismatch' | 'truncation' | 'catch-up' | 'sn
         : `${now.name(node)} replaced its uncommitted copy of ${what} with the leader’s entries.`;
       return { text, why: cite(now, 'overwrite-conflict', 'commit-majority') };
     },
-    long: ({ node, leader, fromIndex, lastIndex }) => `${node} deleted ${entryRange(fromIndex, lastIndex)} to follow the log of ${leader}.`,
+    long: ({ node, leader, fromIndex, lastIndex }) =>
+      `${node} deleted ${entryRange(fromIndex, lastIndex)} to follow the log of ${leader}.`,
     together(facts, _last, source) {
       const count = facts.reduce((sum, { fromIndex, lastIndex }) => sum + lastIndex - fromIndex + 1, 0);
       return `${listAll(facts, source)} deleted ${pluralize(count, 'entry', 'entries')} in all to follow the leader’s log.`;
@@ -54,7 +64,10 @@ export const logWords: Wordings<'log-mismatch' | 'truncation' | 'catch-up' | 'sn
       const done = `${nameNodes(nodes.map(now.name))} ${verbFor(nodes, 'has', 'have')} caught up`;
       const overwrites = listFacts(now.scene, 'overwrite').filter((fact) => fact.index <= index);
       if (overwrites.length > 0) {
-        return { text: `${tellOverwritten(overwrites)}, and ${done} with the leader’s log.`, why: cite(now, 'overwrite-conflict', 'commit-majority') };
+        return {
+          text: `${tellOverwritten(overwrites)}, and ${done} with the leader’s log.`,
+          why: cite(now, 'overwrite-conflict', 'commit-majority'),
+        };
       }
       const entries = others.length === 0 ? nameMissed(missed) : 'the entries that they had missed';
       return { text: `${done} on ${entries}.`, why: cite(now, 'next-index-back-off', 'commit-from-leader') };
@@ -68,19 +81,29 @@ export const logWords: Wordings<'log-mismatch' | 'truncation' | 'catch-up' | 'sn
     short({ node, upTo, atUs }, now) {
       // A busy cluster takes snapshots all the time.
       if (isBusy(now.view) && !listFacts(now.scene, 'action').some((fact) => fact.atUs === atUs)) return undefined;
-      return { text: `${now.name(node)} took a snapshot of its keys, which stands for ${entryRange(1, upTo)}.`, why: cite(now, 'snapshot') };
+      return {
+        text: `${now.name(node)} took a snapshot of its keys, which stands for ${entryRange(1, upTo)}.`,
+        why: cite(now, 'snapshot'),
+      };
     },
     long: ({ node, upTo }) => `${node} took a snapshot of its keys, which stands for ${entryRange(1, upTo)}.`,
-    together: (facts, { upTo }, source) => `${listAll(facts, source)} took snapshots, the last one up to entry ${upTo}.`,
+    together: (facts, { upTo }, source) =>
+      `${listAll(facts, source)} took snapshots, the last one up to entry ${upTo}.`,
   },
   'snapshot-install': {
     part: 'result',
     rank: 7,
     short: ({ node, leader }, now) => ({
-      text: now.origin === 'program' ? `${node} installed ${leader}’s snapshot.` : `${now.name(node)} installed a snapshot, because ${now.name(leader)} had discarded the entries that it needed.`,
+      text:
+        now.origin === 'program'
+          ? `${node} installed ${leader}’s snapshot.`
+          : `${now.name(node)} installed a snapshot, because ${now.name(leader)} had discarded the entries that it needed.`,
       why: cite(now, 'snapshot-needed', 'snapshot-replaces-log'),
     }),
-    long: ({ node, leader, upTo }, { provenance }) => provenance.origin === 'program' ? `${node} installed ${leader}’s snapshot up to entry ${upTo}.` : `${leader} had discarded entries that ${node} needed, so its snapshot up to entry ${upTo} replaced ${node}’s log.`,
+    long: ({ node, leader, upTo }, { provenance }) =>
+      provenance.origin === 'program'
+        ? `${node} installed ${leader}’s snapshot up to entry ${upTo}.`
+        : `${leader} had discarded entries that ${node} needed, so its snapshot up to entry ${upTo} replaced ${node}’s log.`,
     together: (facts, _last, source) => `${listAll(facts, source)} received snapshots in place of the missed entries.`,
   },
   recovery: {
@@ -90,7 +113,8 @@ export const logWords: Wordings<'log-mismatch' | 'truncation' | 'catch-up' | 'sn
       text: `The log survived the restart: ${now.name(leader)} knows again that it is committed up to entry ${upTo}.`,
       why: cite(now, 'commit-at-start', 'commit-majority'),
     }),
-    long: ({ leader, upTo }) => `With its first commit, ${leader} learned again that the log is committed up to entry ${upTo}.`,
+    long: ({ leader, upTo }) =>
+      `With its first commit, ${leader} learned again that the log is committed up to entry ${upTo}.`,
   },
 };
 
@@ -103,5 +127,9 @@ function nameMissed(count: number): string {
 }
 
 function listAll(facts: readonly { readonly node: NodeId }[], source: Source): string {
-  return listNodes(source, facts.map(({ node }) => node), 4);
+  return listNodes(
+    source,
+    facts.map(({ node }) => node),
+    4,
+  );
 }

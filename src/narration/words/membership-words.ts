@@ -20,16 +20,23 @@ export const membershipWords: Wordings<'configuration'> = {
       const { from, to, isCommitted, entryIndex } = fact;
       const leader = now.view.nodes[now.leader?.id ?? ''];
       const present = presentConfiguration(now.view);
-      const isInForce = [...membersOf(from), ...membersOf(to)].every((id) => membershipIn(present, id) === membershipIn(to, id));
+      const isInForce = [...membersOf(from), ...membersOf(to)].every(
+        (id) => membershipIn(present, id) === membershipIn(to, id),
+      );
       if (leader === undefined || !isInForce || (!isCommitted && leader.commitIndex >= entryIndex)) return undefined;
       const [text, rule] = tellChange(fact, now.name);
-      return { text, why: cite(now, rule, 'configuration-on-append'), ...(rule === 'removed-leader' && { holds: always }) };
+      return {
+        text,
+        why: cite(now, rule, 'configuration-on-append'),
+        ...(rule === 'removed-leader' && { holds: always }),
+      };
     },
     long(fact, source) {
       const { leader, from, to, isCommitted, entryIndex } = fact;
       const name: NameNode = (id) => nameNode(source, id);
       const did = `${name(leader)} ${isCommitted ? 'committed' : 'appended'}`;
-      if (isJoint(to)) return `${did} a joint configuration as entry ${entryIndex}, in which a decision needs ${nameMajority(fact)}.`;
+      if (isJoint(to))
+        return `${did} a joint configuration as entry ${entryIndex}, in which a decision needs ${nameMajority(fact)}.`;
       const clause = isJoint(from) ? `only ${nameVoters(fact, name)}` : nameChange(fact, name);
       return `${did} the configuration in which ${clause}, and a majority is ${nameMajority(fact)}.`;
     },
@@ -46,14 +53,17 @@ function tellChange(fact: Change, name: NameNode): readonly [text: string, rule:
     return [`${name(leader)} has ended the joint configuration, so only ${nameVoters(fact, name)}.`, 'joint-left'];
   }
   const [joining] = listChanged(fact).filter((id) => to.joining?.includes(id));
-  if (joining !== undefined) return [`${name(joining)} is a new learner, and gets a vote once it has caught up.`, 'learner-caught-up'];
+  if (joining !== undefined)
+    return [`${name(joining)} is a new learner, and gets a vote once it has caught up.`, 'learner-caught-up'];
   const rest = isCommitted ? `and a majority is now ${nameMajority(fact)}` : 'but the change is not committed yet';
   const clause = nameChange(fact, name);
   return [`${listChanged(fact).length === 0 ? capitalize(clause) : clause}, ${rest}.`, 'membership'];
 }
 
 function listChanged({ from, to }: Change): readonly NodeId[] {
-  return [...new Set([...membersOf(from), ...membersOf(to)])].filter((id) => membershipIn(from, id) !== membershipIn(to, id));
+  return [...new Set([...membersOf(from), ...membersOf(to)])].filter(
+    (id) => membershipIn(from, id) !== membershipIn(to, id),
+  );
 }
 
 /** Outside a joint configuration, one node changes at a time, unless a rule is broken. */

@@ -25,7 +25,8 @@ export const outageWords: Wordings<'outage'> = {
       if (cause === 'unknown' || now.origin === 'program' || now.leader === undefined) return undefined;
       const text = `${causes[cause]} stopped all writes for ${sumUp([fact])}`;
       if (cause === 'leader-stayed' || cause === 'failed-transfer') {
-        const why = cause === 'leader-stayed' ? cite(now, 'commit-majority') : cite(now, 'transfer', 'transfer-timeout');
+        const why =
+          cause === 'leader-stayed' ? cite(now, 'commit-majority') : cite(now, 'transfer', 'transfer-timeout');
         return { text: `${text}, but the leader stayed.`, why, holds: always };
       }
       // Two leaders are the greater news.
@@ -34,7 +35,8 @@ export const outageWords: Wordings<'outage'> = {
       return { text: `${text}.`, why: cite(now, 'election-timeout', 'majority'), change, holds: always };
     },
     long: (fact, source) => `${nameEffect(source)} for ${sumUp([fact])}.`,
-    together: (facts, _last, source) => `${nameEffect(source)} during ${pluralize(facts.length, 'outage')}, of ${sumUp(facts)} in total.`,
+    together: (facts, _last, source) =>
+      `${nameEffect(source)} during ${pluralize(facts.length, 'outage')}, of ${sumUp(facts)} in total.`,
   },
 };
 

@@ -14,7 +14,8 @@ import { explainRead, findRequest, nameSetback } from './request-words.ts';
 
 const ONCE = 'A client numbers its commands. If one reaches the log twice, only its first entry has an effect (§8).';
 
-const UNKNOWN = 'A write succeeds when its entry is committed and applied. Without that answer, its client cannot know its outcome (§5.3, §8).';
+const UNKNOWN =
+  'A write succeeds when its entry is committed and applied. Without that answer, its client cannot know its outcome (§5.3, §8).';
 
 type Outcome = FactOf<'outcome'>;
 type Success = Extract<RequestOutcome, { readonly type: 'committed' }>;
@@ -33,11 +34,17 @@ export const outcomeWords: Wordings<'outcome' | 'overwrite' | 'late-commit' | 'd
     part: 'result',
     rank: 11,
     short(fact, now) {
-      const earlier = listFacts(now.scene, 'overwrite').filter((one) => one !== fact && one.leader === fact.leader && one.index <= fact.index);
+      const earlier = listFacts(now.scene, 'overwrite').filter(
+        (one) => one !== fact && one.leader === fact.leader && one.index <= fact.index,
+      );
       const cause = `${fact.leader} was replaced before it could commit ${earlier.length === 0 ? 'it' : 'them'}`;
-      return { text: `${tellOverwritten([...earlier, fact])}, because ${cause}.`, why: cite(now, 'overwrite-conflict', 'commit-majority') };
+      return {
+        text: `${tellOverwritten([...earlier, fact])}, because ${cause}.`,
+        why: cite(now, 'overwrite-conflict', 'commit-majority'),
+      };
     },
-    long: ({ operation, leader, entry }) => `${nameRequest(operation)} was overwritten: ${leader} took it as entry ${entry.index} in term ${entry.term}, but never committed it.`,
+    long: ({ operation, leader, entry }) =>
+      `${nameRequest(operation)} was overwritten: ${leader} took it as entry ${entry.index} in term ${entry.term}, but never committed it.`,
     together: (facts) => `The uncommitted entries of ${listWrites(facts)} were overwritten.`,
   },
   'late-commit': {
@@ -47,7 +54,8 @@ export const outcomeWords: Wordings<'outcome' | 'overwrite' | 'late-commit' | 'd
       text: `${chipLabel(operation)} is committed after all, although you had given up and were never told.`,
       why: [UNKNOWN, ...cite(now, 'commit-majority')],
     }),
-    long: ({ operation, entry, by }) => `${nameRequest(operation)} was committed as entry ${entry.index} after its client had given up, because ${by} still had it.`,
+    long: ({ operation, entry, by }) =>
+      `${nameRequest(operation)} was committed as entry ${entry.index} after its client had given up, because ${by} still had it.`,
     together: (facts) => `${listWrites(facts)} were committed after their clients had given up.`,
   },
   duplicate: {
@@ -57,7 +65,8 @@ export const outcomeWords: Wordings<'outcome' | 'overwrite' | 'late-commit' | 'd
       text: `${chipLabel(operation)} is in the log again as entry ${entryIndex}, but that copy changed nothing.`,
       why: explainOnce(now),
     }),
-    long: ({ operation, entryIndex, firstIndex }) => `Entry ${entryIndex} repeated ${nameRequest(operation)} and changed nothing, because entry ${firstIndex} had applied it.`,
+    long: ({ operation, entryIndex, firstIndex }) =>
+      `Entry ${entryIndex} repeated ${nameRequest(operation)} and changed nothing, because entry ${firstIndex} had applied it.`,
   },
 };
 
@@ -68,7 +77,10 @@ export function tellOverwritten(facts: readonly FactOf<'overwrite'>[]): string {
 }
 
 function listWrites(facts: readonly RequestFact[]): string {
-  return listedFew([...new Map(facts.map(({ requestId, operation }) => [requestId, nameRequest(operation)])).values()], 3);
+  return listedFew(
+    [...new Map(facts.map(({ requestId, operation }) => [requestId, nameRequest(operation)])).values()],
+    3,
+  );
 }
 
 function explainOnce(now: Now): readonly string[] {
@@ -83,29 +95,46 @@ function tellOutcome(fact: Outcome, now: Now): Line | undefined {
   }
   if (operation.type === 'get') {
     const why = explainRead(now, outcome.type === 'committed' ? outcome.via : (operation.mode ?? now.config.reads));
-    return { text: outcome.type === 'committed' ? tellRead(fact, outcome, now) : `The read of ${shown(operation.key)} got no result.`, why };
+    return {
+      text:
+        outcome.type === 'committed'
+          ? tellRead(fact, outcome, now)
+          : `The read of ${shown(operation.key)} got no result.`,
+      why,
+    };
   }
   if (outcome.type === 'committed') return tellWrite(fact, outcome, now);
   const why = [UNKNOWN];
   if (commit !== undefined) return { text: `${label} is committed, although you were never told.`, why };
   if (lastSetback?.cause === 'leadership-lost') {
     return isOverwritten
-      ? { text: `${nameSetback(lastSetback)}, and ${label} was overwritten.`, why: [...why, ...cite(now, 'overwrite-conflict')] }
+      ? {
+          text: `${nameSetback(lastSetback)}, and ${label} was overwritten.`,
+          why: [...why, ...cite(now, 'overwrite-conflict')],
+        }
       : { text: `${nameSetback(lastSetback)}, so the outcome of ${label} is unknown to you.`, why };
   }
   // The overwrite says more than the timeout.
-  return isOverwritten ? undefined : { text: `No node confirmed ${label}, so you cannot know whether it was written.`, why };
+  return isOverwritten
+    ? undefined
+    : { text: `No node confirmed ${label}, so you cannot know whether it was written.`, why };
 }
 
 function tellWrite(fact: Outcome, { result }: Success, now: Now): Line {
   const { operation, doubt, commit, isDuplicate } = fact;
   const label = chipLabel(operation);
   if (result.type !== 'ok') {
-    return { text: `${label} changed nothing, because ${result.type === 'mismatch' ? 'its comparison failed' : 'the cluster refused it'}.`, why: [] };
+    return {
+      text: `${label} changed nothing, because ${result.type === 'mismatch' ? 'its comparison failed' : 'the cluster refused it'}.`,
+      why: [],
+    };
   }
   const why = [...cite(now, 'commit-majority'), ...(doubt === undefined ? [] : explainOnce(now))];
   if (doubt !== undefined && isDuplicate && commit !== undefined) {
-    return { text: `${commit.by} had ${label} and committed it as entry ${commit.entry.index}, so your retry changed nothing.`, why };
+    return {
+      text: `${commit.by} had ${label} and committed it as entry ${commit.entry.index}, so your retry changed nothing.`,
+      why,
+    };
   }
   const request = findRequest(now, fact);
   const account = request && accountOfRequest(now, request);
@@ -122,7 +151,8 @@ function nameHolders({ copies }: RequestAccount): string {
 function tellRead({ operation: { key }, node }: Outcome, { result, via }: Success, now: Now): string {
   if (result.type !== 'ok') return `The cluster refused the read of ${shown(key)}.`;
   const { value } = result;
-  const read = value === undefined ? `You read the unset key ${shown(key)}` : `You read ${chipLabel({ type: 'set', key, value })}`;
+  const read =
+    value === undefined ? `You read the unset key ${shown(key)}` : `You read ${chipLabel({ type: 'set', key, value })}`;
   if (via === 'stale') return `${read} from ${node ?? 'one node'}, which asked no other node.`;
   return now.origin === 'program' || hasBrokenRules(now) ? `${read}.` : `${read} ${readMethods[via ?? 'log']}.`;
 }
@@ -133,16 +163,22 @@ function reportOutcome(fact: Outcome, source: Source): string {
   if (outcome.type === 'committed') return reportSuccess(fact, outcome, source);
   const cause = lastSetback?.cause;
   if (outcome.type === 'failed') {
-    const reason = lastSetback && (cause === 'redirect' || cause === 'no-leader') ? `: ${nameSetback(lastSetback)}` : '';
+    const reason =
+      lastSetback && (cause === 'redirect' || cause === 'no-leader') ? `: ${nameSetback(lastSetback)}` : '';
     return `${name} failed after ${time}, and was never applied${reason}.`;
   }
-  if (commit !== undefined) return `${name} was committed as entry ${commit.entry.index}, but its client gave up after ${time} without learning that.`;
+  if (commit !== undefined)
+    return `${name} was committed as entry ${commit.entry.index}, but its client gave up after ${time} without learning that.`;
   return lastSetback && cause === 'leadership-lost'
     ? `${nameSetback(lastSetback)}, so the client of ${name} could not know its outcome.`
     : `The client gave up on ${name} after ${time}, without knowing its outcome.`;
 }
 
-function reportSuccess({ operation, lengthUs, doubt, commit, isDuplicate, node }: Outcome, { result, index, via }: Success, source: Source): string {
+function reportSuccess(
+  { operation, lengthUs, doubt, commit, isDuplicate, node }: Outcome,
+  { result, index, via }: Success,
+  source: Source,
+): string {
   const [name, time] = [nameRequest(operation), durationOf(lengthUs)];
   if (result.type !== 'ok') return `${name} was answered after ${time}, but changed nothing.`;
   if (operation.type === 'get') {

@@ -31,12 +31,18 @@ export const requestWords: Wordings<'submission' | 'redirect' | 'retry' | 'appen
     short: (fact, now) =>
       tellPending(fact, now, ({ operation, node, forwardedTo }, account) => {
         if (operation.type === 'get') {
-          return { text: `You asked for ${shown(operation.key)}.`, why: explainRead(now, operation.mode ?? now.config.reads), holds: always };
+          return {
+            text: `You asked for ${shown(operation.key)}.`,
+            why: explainRead(now, operation.mode ?? now.config.reads),
+            holds: always,
+          };
         }
         const label = chipLabel(operation);
         if (account.stage.type !== 'sent') return tellCopying(now, account, label);
         const text =
-          forwardedTo === undefined ? `You sent ${label} to ${node ?? 'the cluster'}.` : `${node} did not lead, so it passed ${label} on to ${forwardedTo}.`;
+          forwardedTo === undefined
+            ? `You sent ${label} to ${node ?? 'the cluster'}.`
+            : `${node} did not lead, so it passed ${label} on to ${forwardedTo}.`;
         return { text, why: forwardedTo === undefined ? [TO_THE_LEADER] : cite(now, 'forwarding'), holds: always };
       }),
     long: () => undefined,
@@ -49,10 +55,16 @@ export const requestWords: Wordings<'submission' | 'redirect' | 'retry' | 'appen
         const { operation, node, leader, isFirstAttempt } = fact;
         if (operation.type === 'get' || !isFirstAttempt) return undefined;
         const whom = now.leader?.id === leader ? `the leader ${leader}` : leader;
-        return { text: `You sent ${chipLabel(operation)} to ${node}, which pointed you to ${whom}.`, why: [TO_THE_LEADER], holds: always };
+        return {
+          text: `You sent ${chipLabel(operation)} to ${node}, which pointed you to ${whom}.`,
+          why: [TO_THE_LEADER],
+          holds: always,
+        };
       }),
     long: ({ operation, node, leader, isFirstAttempt }) =>
-      isFirstAttempt ? `${nameRequest(operation)} went to ${node} first, which named ${leader} as the leader.` : undefined,
+      isFirstAttempt
+        ? `${nameRequest(operation)} went to ${node} first, which named ${leader} as the leader.`
+        : undefined,
   },
   retry: {
     part: 'step',
@@ -68,7 +80,10 @@ export const requestWords: Wordings<'submission' | 'redirect' | 'retry' | 'appen
   append: {
     part: 'step',
     rank: 7,
-    short: (fact, now) => tellPending(fact, now, (_request, account) => (fact.isRetry ? undefined : tellCopying(now, account, chipLabel(fact.operation)))),
+    short: (fact, now) =>
+      tellPending(fact, now, (_request, account) =>
+        fact.isRetry ? undefined : tellCopying(now, account, chipLabel(fact.operation)),
+      ),
     long: ({ operation, leader, rank }) => rank && `The ${rank} leader ${leader} took ${nameRequest(operation)}.`,
   },
 };
@@ -83,7 +98,11 @@ export function findRequest({ view }: Situation, { requestId }: RequestFact): Re
 }
 
 /** The reason why a request is stuck says more than its last step. Without a leader, the election is the news. */
-function tellPending(fact: RequestFact, now: Now, tellStep: (request: RequestView, account: RequestAccount) => Line | undefined): Line | undefined {
+function tellPending(
+  fact: RequestFact,
+  now: Now,
+  tellStep: (request: RequestView, account: RequestAccount) => Line | undefined,
+): Line | undefined {
   const request = findRequest(now, fact);
   if (request === undefined || request.outcome !== undefined || now.leader === undefined) return undefined;
   const idle = findIdleLeader(now, request);
@@ -94,7 +113,9 @@ function tellPending(fact: RequestFact, now: Now, tellStep: (request: RequestVie
   const account = accountOfRequest(now, request);
   const { stage } = account;
   const isLogged = stage.type === 'logged' && fact.operation.type !== 'get';
-  return (isLogged ? tellObstacle(now, stage, account, chipLabel(fact.operation)) : undefined) ?? tellStep(request, account);
+  return (
+    (isLogged ? tellObstacle(now, stage, account, chipLabel(fact.operation)) : undefined) ?? tellStep(request, account)
+  );
 }
 
 /** The ticks follow the replies, so that one sentence can stay for the whole round. */
@@ -108,7 +129,12 @@ function tellCopying(now: Now, { stage, entry, copies }: RequestAccount, label: 
     return { text: `No reply has told you yet that ${label} is committed.`, why };
   }
   const isAlone = copies.length === 1 && copies[0]?.voters === 1;
-  return { text: isAlone ? `${leader} is the only voter, so ${label} needs no other copy.` : `${leader} copies ${label} to its followers.`, why };
+  return {
+    text: isAlone
+      ? `${leader} is the only voter, so ${label} needs no other copy.`
+      : `${leader} copies ${label} to its followers.`,
+    why,
+  };
 }
 
 /** Undefined if the entry only takes its time. */
@@ -142,7 +168,10 @@ function tellObstacle(
         why: cite(situation, 'overwrite-conflict'),
       };
     case 'lease':
-      return { text: `${node} cannot commit ${label} until the previous leader’s lease ends.`, why: cite(situation, 'lease-wait') };
+      return {
+        text: `${node} cannot commit ${label} until the previous leader’s lease ends.`,
+        why: cite(situation, 'lease-wait'),
+      };
     case 'replies':
     case 'copies':
       return undefined;
@@ -157,7 +186,10 @@ export function explainRead(situation: Situation, mode: ClientReadMode | undefin
   return [
     mode === 'stale'
       ? 'A stale read skips the check with a majority. The node answers from its own data, which can lack committed writes (§8).'
-      : markIfBroken(situation, 'A read must see every write that was committed before it, so the leader first confirms that it still leads (§8).', ['read-before-commit', 'late-answer-confirms-read', 'read-before-applied']),
+      : markIfBroken(
+          situation,
+          'A read must see every write that was committed before it, so the leader first confirms that it still leads (§8).',
+          ['read-before-commit', 'late-answer-confirms-read', 'read-before-applied'],
+        ),
   ];
 }
-

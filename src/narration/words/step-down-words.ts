@@ -27,7 +27,8 @@ export const stepDownWords: Wordings<'step-down' | 'quiet-return'> = {
     rank: 8,
     short(fact, now) {
       const { node, cause } = fact;
-      const away = cause.type === 'return' ? [`While ${cause.by} was away, failed elections on its side raised the term.`] : [];
+      const away =
+        cause.type === 'return' ? [`While ${cause.by} was away, failed elections on its side raised the term.`] : [];
       const refusals = findCandidates(now).flatMap((candidate) => explainRefusals(now.view, candidate));
       const why = [...away, ...cite(now, ...rules[cause.type]), ...refusals];
       const text = tellStepDown(fact, now.name);
@@ -36,16 +37,20 @@ export const stepDownWords: Wordings<'step-down' | 'quiet-return'> = {
       return cause.type === 'return' ? { text: `${text.slice(0, -1)}, and won again.`, why } : undefined;
     },
     long: (fact, source) => tellStepDown(fact, (id) => nameNode(source, id)),
-    together: ([first, , third], _last, source) => (first && third && tellStepDown(first, (id) => nameNode(source, id))),
+    together: ([first, , third], _last, source) => first && third && tellStepDown(first, (id) => nameNode(source, id)),
   },
   'quiet-return': {
     part: 'result',
     rank: 8,
     short({ nodes, leader, term }, now) {
       if (now.leader?.term !== term) return undefined;
-      return { text: `Pre-vote kept ${nameNodes(nodes)} in term ${term}, so ${leader} still leads.`, why: cite(now, 'pre-vote', 'higher-term') };
+      return {
+        text: `Pre-vote kept ${nameNodes(nodes)} in term ${term}, so ${leader} still leads.`,
+        why: cite(now, 'pre-vote', 'higher-term'),
+      };
     },
-    long: ({ nodes, leader, term }) => `Pre-vote had kept ${nameNodes(nodes)} in term ${term}, the term of the leader ${leader}.`,
+    long: ({ nodes, leader, term }) =>
+      `Pre-vote had kept ${nameNodes(nodes)} in term ${term}, the term of the leader ${leader}.`,
   },
 };
 

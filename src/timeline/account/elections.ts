@@ -106,4 +106,3 @@ export function findCandidates(situation: Situation): readonly NodeView[] {
 export function hasNoOp({ log, term }: NodeView): boolean {
   return log.get(firstWhere(log.size, (place) => (log.get(place)?.term ?? 0) >= term))?.type === 'no-op';
 }
-

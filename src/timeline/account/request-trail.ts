@@ -71,11 +71,7 @@ export function findTrail(timeline: Timeline, request: RequestView, end: number)
   };
 }
 
-function follow(
-  search: Search,
-  { requestId, submittedUs }: RequestView,
-  { actor, event, atUs }: TimelineEvent,
-): void {
+function follow(search: Search, { requestId, submittedUs }: RequestView, { actor, event, atUs }: TimelineEvent): void {
   switch (event.type) {
     case 'request-submitted':
       search.isLatest = event.requestId === requestId;

@@ -13,7 +13,6 @@ import { dialogs, InvariantWatcher, LogEditor, placePages } from './registry.ts'
 import { useShortcuts } from '../state/shortcuts.ts';
 import './app.css';
 
-
 export function App({ playground }: { readonly playground: WiredPlayground }) {
   return (
     <PlaygroundContext value={playground}>

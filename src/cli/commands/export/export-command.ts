@@ -1,12 +1,6 @@
 import { InvalidArgumentError, Option } from 'commander';
 import { type EventKind, eventKinds } from '../../../timeline/describe/describe.ts';
-import {
-  describeSize,
-  type FormatName,
-  formatNames,
-  formatOf,
-  prepareExport,
-} from '../../../reports/formats.ts';
+import { describeSize, type FormatName, formatNames, formatOf, prepareExport } from '../../../reports/formats.ts';
 import { Timeline } from '../../../timeline/timeline.ts';
 import type { ReadOptions } from '../../../check/traces/trace.ts';
 import { readInputFile, recordingOf, timeUnitOption } from '../../files/recording.ts';

@@ -96,7 +96,9 @@ export function Caption({ canOpenRuns = false }: CaptionProps) {
   return (
     <Popover.Root open={asked !== undefined} onOpenChange={(isOpen) => (isOpen ? ask() : close())}>
       <p ref={line} data-room={asked?.takesRoom === true ? asked.side : undefined}>
-        <span aria-live="polite" aria-atomic="true">{markWords(caption.text)}</span>{' '}
+        <span aria-live="polite" aria-atomic="true">
+          {markWords(caption.text)}
+        </span>{' '}
         {canOpenRuns && caption.deposal && <PreVoteOffer deposal={caption.deposal} />}
         {canOpenRuns && <OldLeaderOffer />}
         <Popover.Trigger asChild>

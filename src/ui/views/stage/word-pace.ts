@@ -76,7 +76,8 @@ export function usePacedCaption(): CaptionText {
       if (before === undefined || printCaption(held.caption) !== printCaption(before.caption)) setCaption(held.caption);
       clearTimeout(timer);
       // A hold must end even if nothing else changes.
-      timer = held === before || held.caption.unreadIndex !== undefined ? setTimeout(update, WORD_INTERVAL_MS) : undefined;
+      timer =
+        held === before || held.caption.unreadIndex !== undefined ? setTimeout(update, WORD_INTERVAL_MS) : undefined;
     };
     update();
     const unsubscribe = store.subscribe((now, before) => {
