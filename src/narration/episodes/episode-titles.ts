@@ -4,7 +4,7 @@ import { isReload, nameAsOne } from '../../timeline/describe/action-groups.ts';
 import { workingLeader } from '../../timeline/view/membership.ts';
 import type { Excerpt } from '../../timeline/export/excerpt.ts';
 import { commandOf, labelOf, wordsOf } from './action-titles.ts';
-import type { Election, NotedAction } from './chronicle.ts';
+import type { NotedAction } from './chronicle.ts';
 import { type Episode, MAX_NAMED_REQUESTS } from './episodes.ts';
 import { listNodes, nameNode, nameRequest } from '../names/report-names.ts';
 import { isByMachine } from '../../timeline/run/action.ts';

@@ -65,7 +65,7 @@ export function captionOf(narrated: Narrated, unreadIndex = Infinity): CaptionTe
   if (isStuck) return trouble;
   const news = findLatest(all, now);
   if (now.leader === undefined) return { ...(news ?? tellLeaderless(now)), ...offer };
-  const loop = trouble && problem?.type === 'snapshot-loop' ? { ...trouble, atUs: problem.installedUs } : undefined;
+  const loop = trouble && problem.type === 'snapshot-loop' ? { ...trouble, atUs: problem.installedUs } : undefined;
   const state = [loop, tellOwnTermWait(now), tellFlood(now)].find(
     (one) => one !== undefined && one.atUs >= (news?.fact.atUs ?? 0),
   );
