@@ -135,7 +135,7 @@ it('a challenge gets no advice', () => {
   const narrated = after('kill 2; kill 3; kill 4');
   const cause = 'Too few nodes can answer, so nothing new can commit.';
   expect(captionOf(narrated).text).toBe('Too few nodes can answer: revive one of n2, n3 and n4.');
-  expect(captionOf({ ...narrated, challenge: {} } as Narrated).text).toBe(cause);
+  expect(captionOf({ ...narrated, challenge: {} }).text).toBe(cause);
 });
 
 it('the caption tells that a reload has restarted the nodes', () => {

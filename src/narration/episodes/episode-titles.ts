@@ -156,8 +156,9 @@ function chooseLabel(episode: Episode): string {
   if (action !== undefined) {
     return actions.length > 1 ? (nameAsOne(actions) ?? pluralize(actions.length, 'action')) : labelOf(action);
   }
-  if (facts.some(({ type }) => type === 'election' || (type === 'campaign' && request === undefined)))
+  if (facts.some(({ type }) => type === 'election' || (type === 'campaign' && request === undefined))) {
     return 'Election';
+  }
   const hasOutage = outages.some(({ isFirstWait }) => isFirstWait !== true);
   if (request === undefined) return hasOutage && firstIndex > 0 ? 'Outage' : 'Start';
   if (requests.length > 1) return nameCount(episode);

@@ -57,10 +57,11 @@ function selectFacts({ facts, cause }: Episode): readonly Fact[] {
   const has = new Set(facts.map(({ type }) => type));
   const isElecting = facts.some((fact) => fact.type === 'campaign' && !fact.isInMinority);
   return facts.filter((fact) => {
-    if (fact.type === 'campaign')
+    if (fact.type === 'campaign') {
       return fact.isInMinority
         ? cause !== 'request' && !isElecting
         : !splitTerms.has(fact.term) && fact.term >= wonTerm;
+    }
     if (fact.type === 'configuration') return fact.isCommitted || !committed.has(fact.entryIndex);
     return !(fact.type === 'action' && has.has('restart-of-all'));
   });
@@ -75,8 +76,9 @@ function tellFacts(facts: readonly Fact[], context: EpisodeContext): readonly Se
     const { rank } = wording;
     const text = same.length > 1 ? wording.together?.(same, last, context) : undefined;
     // Causes stand where they began, and results where they were complete.
-    if (text !== undefined)
+    if (text !== undefined) {
       return [{ text, rank, order: facts.indexOf(wording.part === 'step' || type === 'step-down' ? first : last) }];
+    }
     return same
       .slice(-MAX_TOLD_FACTS)
       .map((fact) => ({ text: wording.long(fact, context), rank, order: facts.lastIndexOf(fact) }));
@@ -134,8 +136,9 @@ function tellRequests(episode: Episode, { isOngoing }: EpisodeContext): string |
     return `${listed(open)} ${isOngoing ? `${open.length === 1 ? 'has' : 'have'} no answer yet` : 'had no answer by the end of this episode'}.`;
   }
   const all = nameCount(episode);
-  if (succeeded === total)
+  if (succeeded === total) {
     return `${total === 1 ? '' : 'All '}${all} succeeded, the slowest after ${durationOf(slowestUs)}.`;
+  }
   const waiting = total - ended;
   const counts: readonly (readonly [number, string])[] = [
     [succeeded, 'succeeded'],

@@ -34,8 +34,9 @@ export function resolveUnanswered(
 ): Readonly<Record<'committed' | 'overwritten', readonly NotedRequest[]>> {
   const [committed, overwritten] = [new Set<string>(), new Set<string>()];
   for (const fact of facts) {
-    if (fact.type === 'late-commit' || (fact.type === 'outcome' && fact.commit !== undefined))
+    if (fact.type === 'late-commit' || (fact.type === 'outcome' && fact.commit !== undefined)) {
       committed.add(fact.requestId);
+    }
     if (fact.type === 'overwrite') overwritten.add(fact.requestId);
     // A retry has given it another chance.
     if (fact.type === 'append') overwritten.delete(fact.requestId);

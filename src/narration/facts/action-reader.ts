@@ -53,8 +53,9 @@ export class ActionReader {
         const leader = row.after.nodes[node];
         // A lying disk can have lost the entries.
         const isKept = leader !== undefined && termAt(leader, upTo) === term;
-        if (isKept && event.from < upTo && event.commitIndex >= upTo)
+        if (isKept && event.from < upTo && event.commitIndex >= upTo) {
           this.#note({ type: 'recovery', leader: node, upTo }, [index]);
+        }
         this.#restart = undefined;
         return;
       }
@@ -94,8 +95,9 @@ function findHarm(before: View, after: View): Harm | undefined {
   const led = workingLeader(before);
   if (led === undefined || isOutOfSight(after, led.id)) return undefined;
   const { id: leader, term, configuration } = led;
-  if (after.world.machines[leader]?.status !== 'up' || hasStarted(before, after, leader))
+  if (after.world.machines[leader]?.status !== 'up' || hasStarted(before, after, leader)) {
     return { leader, term, reach: 'stopped' };
+  }
   if (after.world.nodes.some((id) => isOutOfSight(after, id))) return undefined;
   const countIn = (view: View): Tallies => {
     const reached = listReached(view, leader);

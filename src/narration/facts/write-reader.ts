@@ -170,8 +170,9 @@ export class WriteReader {
       if (
         own === undefined ||
         !write.entries.every(({ entry }) => entry.index <= applied.index || entry.term < applied.term)
-      )
+      ) {
         continue;
+      }
       this.#deleted.delete(write);
       if (write.outcome === 'committed') continue;
       write.isOverwritten = true;

@@ -62,10 +62,11 @@ export function findLatest(all: readonly News[], now: Now): News | undefined {
   const isCurrent = ({ fact }: News): boolean => {
     if (fact.type === 'campaign') return true;
     if (fact.index < (round?.index ?? 0)) return false;
-    if (fact.type === 'outcome')
+    if (fact.type === 'outcome') {
       return (
         fact.outcome.type === 'committed' && fact.outcome.via !== undefined && fact.atUs > (view.leadership.lostUs ?? 0)
       );
+    }
     // With stopped timers, the person must learn that the nodes wait.
     if (fact.type === 'step-down') return view.world.manualElections !== true || findCandidates(now).length > 0;
     return fact.type === 'split-vote' || fact.type === 'restart-of-all';
@@ -93,7 +94,8 @@ function hides(before: Fact, fact: Fact): boolean {
 
 /** Returns true if a fact says all that the one before it does. */
 function replaces(fact: Fact, before: Fact): boolean {
-  if (fact.type === 'overwrite')
+  if (fact.type === 'overwrite') {
     return before.type === 'truncation' || (before.type === 'overwrite' && before.leader === fact.leader);
+  }
   return fact.type === before.type && !('requestId' in fact);
 }

@@ -67,10 +67,12 @@ const effects: { readonly [Type in keyof ActionByType]: Effect<Type> } = {
   'set-handling': ({ nodes, delay }) =>
     `Each message now takes ${shownDelay(delay)} to handle on ${listedNodes(nodes)}`,
   'set-timing': ({ nodes, electionTimeoutMs: timeout, heartbeatMs, leaseMs }) => {
-    if (timeout !== undefined)
+    if (timeout !== undefined) {
       return `The election timer of ${listedNodes(nodes)} now runs for ${countOf(timeout.min)} to ${countOf(timeout.max)} ms`;
-    if (heartbeatMs === undefined)
+    }
+    if (heartbeatMs === undefined) {
       return leaseMs === undefined ? undefined : `A lease now lasts ${countOf(leaseMs)} ms`;
+    }
     return `Heartbeats ${nodes === undefined ? '' : `of ${listedNodes(nodes)} `}now leave every ${countOf(heartbeatMs)} ms`;
   },
   'set-clock': ({ nodes, driftPpm }) => `The timers of ${listedNodes(nodes)} now run ${shownDrift(driftPpm)}`,
@@ -106,7 +108,8 @@ function tellDisk({
   if (writes === 'kept') return `Disk writes succeed again on ${names}`;
   if (writes !== undefined) return `The next disk write will fail, and stop ${names}`;
   if (unsynced === 0) return `Each new disk write on ${names} now survives a crash`;
-  if (unsynced !== undefined)
+  if (unsynced !== undefined) {
     return `A crash of ${names} can now lose ${pluralize(unsynced, 'acknowledged disk write')}`;
+  }
   return latency && `Saving a vote or an entry now takes ${shownDelay(latency)} on ${names}`;
 }

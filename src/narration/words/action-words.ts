@@ -142,8 +142,9 @@ function tellEffect(now: Now, action: Action, leader: NodeId): Line | undefined 
     case 'resume':
       return tellReturn(now, action.node, leader, name);
     case 'time-out-now':
-      if (action.node === leader)
+      if (action.node === leader) {
         return { text: `${name(leader)} leads, so it has no election timer that could run out.`, why: [] };
+      }
       return view.nodes[action.node]?.role.endsWith('candidate') === true
         ? { text: `${name(action.node)} campaigns, but ${name(leader)} still leads.`, why: cite(now, 'majority') }
         : undefined;

@@ -35,8 +35,9 @@ export const membershipWords: Wordings<'configuration'> = {
       const { leader, from, to, isCommitted, entryIndex } = fact;
       const name: NameNode = (id) => nameNode(source, id);
       const did = `${name(leader)} ${isCommitted ? 'committed' : 'appended'}`;
-      if (isJoint(to))
+      if (isJoint(to)) {
         return `${did} a joint configuration as entry ${entryIndex}, in which a decision needs ${nameMajority(fact)}.`;
+      }
       const clause = isJoint(from) ? `only ${nameVoters(fact, name)}` : nameChange(fact, name);
       return `${did} the configuration in which ${clause}, and a majority is ${nameMajority(fact)}.`;
     },
@@ -53,8 +54,9 @@ function tellChange(fact: Change, name: NameNode): readonly [text: string, rule:
     return [`${name(leader)} has ended the joint configuration, so only ${nameVoters(fact, name)}.`, 'joint-left'];
   }
   const [joining] = listChanged(fact).filter((id) => to.joining?.includes(id));
-  if (joining !== undefined)
+  if (joining !== undefined) {
     return [`${name(joining)} is a new learner, and gets a vote once it has caught up.`, 'learner-caught-up'];
+  }
   const rest = isCommitted ? `and a majority is now ${nameMajority(fact)}` : 'but the change is not committed yet';
   const clause = nameChange(fact, name);
   return [`${listChanged(fact).length === 0 ? capitalize(clause) : clause}, ${rest}.`, 'membership'];

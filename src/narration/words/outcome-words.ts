@@ -167,8 +167,9 @@ function reportOutcome(fact: Outcome, source: Source): string {
       lastSetback && (cause === 'redirect' || cause === 'no-leader') ? `: ${nameSetback(lastSetback)}` : '';
     return `${name} failed after ${time}, and was never applied${reason}.`;
   }
-  if (commit !== undefined)
+  if (commit !== undefined) {
     return `${name} was committed as entry ${commit.entry.index}, but its client gave up after ${time} without learning that.`;
+  }
   return lastSetback && cause === 'leadership-lost'
     ? `${nameSetback(lastSetback)}, so the client of ${name} could not know its outcome.`
     : `The client gave up on ${name} after ${time}, without knowing its outcome.`;

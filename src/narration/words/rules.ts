@@ -33,8 +33,9 @@ function citeRule(run: Run, { text, section, setting, hypothetical, brokenBy, ca
   const statement = text.slice(0, -1);
   const clause = statement.charAt(0).toLowerCase() + statement.slice(1);
   const say = (sentence: string): string => markIfBroken(run, `${sentence} (${section}).`, brokenBy);
-  if (setting === undefined)
+  if (setting === undefined) {
     return say(canDifferElsewhere === true && !isKnown ? `In Whitewater, ${clause}` : statement);
+  }
   const [name, verb, isOn] = settings[setting];
   if (isKnown && !isOn(run)) return `With ${name}, which ${verb} off here, ${hypothetical ?? clause} (${section}).`;
   // Every Raft has election timers.

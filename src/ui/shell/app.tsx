@@ -3,7 +3,8 @@ import { setPlayHidden } from '../../cluster/run/clock.ts';
 import { ChallengeEmphasis } from './challenge-emphasis.tsx';
 import { FilePicker, useFileDrop } from './file-input.tsx';
 import { Header } from './header.tsx';
-import { PlaygroundContext } from '../state/hooks.ts';
+import { PlaygroundContext, usePlayground } from '../state/hooks.ts';
+import { lazyPart } from '../state/lazy-part.tsx';
 import { NoticeStrip } from './notice-strip.tsx';
 import { PaletteOpener } from './palette-opener.tsx';
 import { useIsEditingLogs, usePlace } from '../state/places.ts';
@@ -12,6 +13,8 @@ import type { WiredPlayground } from '../state/playground.ts';
 import { dialogs, InvariantWatcher, LogEditor, placePages } from './registry.ts';
 import { useShortcuts } from '../state/shortcuts.ts';
 import './app.css';
+
+const Announcer = lazyPart('The text for screen readers', async () => (await import('./announcer.tsx')).Announcer);
 
 export function App({ playground }: { readonly playground: WiredPlayground }) {
   return (
@@ -27,6 +30,7 @@ function Screen({ playground }: { readonly playground: WiredPlayground }) {
   const isEditingLogs = useIsEditingLogs();
   const Page = place !== 'play' ? placePages[place] : isEditingLogs ? LogEditor : undefined;
   useShortcuts();
+  const isStageHidden = usePlayground(({ maximized }) => maximized !== undefined);
   useEffect(() => setPlayHidden(Page !== undefined), [Page]);
   return (
     <div className="app" {...drop.handlers}>
@@ -37,6 +41,7 @@ function Screen({ playground }: { readonly playground: WiredPlayground }) {
           <ChallengeEmphasis>
             <PlayPlace playground={playground} />
           </ChallengeEmphasis>
+          {isStageHidden && <Announcer />}
         </Activity>
         {Page && <Page showsLoadFailure />}
       </main>

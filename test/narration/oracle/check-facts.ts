@@ -123,7 +123,7 @@ export function findBrokenWords({ timeline, facts }: Reading, random: Random): r
   const source = { config, provenance };
   const texts = facts.map((fact) => wordingOf(fact).long(fact, source));
   const lastOfKinds = [...new Map(facts.map((fact) => [fact.type, fact])).values()];
-  for (const last of lastOfKinds)
+  for (const last of lastOfKinds) {
     texts.push(
       wordingOf(last).together?.(
         facts.filter(({ type }) => type === last.type),
@@ -131,6 +131,7 @@ export function findBrokenWords({ timeline, facts }: Reading, random: Random): r
         source,
       ),
     );
+  }
   for (const { index, atUs } of pickSome(random, lastOfKinds, CAPTIONS_PER_RUN, CAPTIONS_PER_RUN).sort(
     (one, other) => one.index - other.index,
   )) {

@@ -50,14 +50,14 @@ export function drawScenes(seed: number): Run {
   for (let scenes = drawInteger(random, 2, 3); scenes > 0; scenes -= 1) {
     for (const move of [...drawScene(random, author), 450]) {
       if (typeof move === 'number') author.wait(drawInteger(random, Math.round(move / 2), Math.round(move * 1.5)));
-      else if ('ask' in move)
+      else if ('ask' in move) {
         author.simulator.act({
           type: 'request',
           client: pick(random, ['c1', 'c1', 'c2']),
           requestId: `r${++requests}`,
           operation: move.ask,
         });
-      else author.simulator.act(move);
+      } else author.simulator.act(move);
     }
   }
   return author.finish();

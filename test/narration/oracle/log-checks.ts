@@ -155,8 +155,9 @@ function listDeleted({ received, before, after }: Step): readonly Entry[] {
     conflict === undefined ||
     termIn(is, conflict.index) === termIn(was, conflict.index) ||
     is?.term !== received.message.term
-  )
+  ) {
     return [];
+  }
   return was?.log.filter(({ index }) => index >= conflict.index) ?? [];
 }
 

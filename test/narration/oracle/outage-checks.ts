@@ -24,8 +24,8 @@ export const outageChecks: Checks<'outage'> = {
         win !== undefined && win.node.term === leader?.term && (win.step.atUs >= fromUs || isLowerBound);
       const hasStayed = leader !== undefined && start.before.nodes.get(leader.id)?.term === leader.term;
       const causes = {
-        'new-leader': isElected && formerWin?.node.id !== leader?.id,
-        'same-leader': isElected && formerWin?.node.id === leader?.id,
+        'new-leader': isElected && formerWin?.node.id !== leader.id,
+        'same-leader': isElected && formerWin?.node.id === leader.id,
         'no-quorum':
           leader !== undefined && (isLowerBound || during.some(({ after }) => lacksQuorum(recording, after))),
         'leader-stayed': hasStayed,

@@ -160,9 +160,9 @@ export class Recording {
     for (let index = (was?.commitIndex ?? 0) + 1; index <= node.commitIndex; index += 1) {
       const known = this.commits[index - 1]?.entry;
       const entry = entryIn(node, index) ?? known ?? entryIn(was, index);
-      if (entry === undefined || (known === undefined ? was === undefined : known.term !== entry.term))
+      if (entry === undefined || (known === undefined ? was === undefined : known.term !== entry.term)) {
         this.#markBroken(step);
-      else if (index === this.commits.length + 1) this.commits.push({ ...deed, entry });
+      } else if (index === this.commits.length + 1) this.commits.push({ ...deed, entry });
     }
     for (const { entry } of this.commits.slice(this.applied.length, node.lastApplied)) {
       this.applied.push({ ...deed, entry, ...this.#store.apply(entry) });

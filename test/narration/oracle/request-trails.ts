@@ -51,15 +51,17 @@ function followRequests({ steps, events, stepOf, appends, applied }: Recording):
     if (received?.message.type === 'client-reply') {
       const trail = trails.get(received.message.requestId);
       const attempt = trail?.attempts.at(-1);
-      if (trail?.client === received.to && trail.end === undefined && attempt?.to === received.from)
+      if (trail?.client === received.to && trail.end === undefined && attempt?.to === received.from) {
         attempt.reply ??= received.message;
+      }
     }
     for (const { from, to, message, isCopy } of sent) {
       const trail = 'requestId' in message ? trails.get(message.requestId) : undefined;
       if (trail?.client !== from || isCopy) continue;
       trail.attempts.push({ step, to });
-      if (message.type === 'client-request' && trail.operation.type !== 'get')
+      if (message.type === 'client-request' && trail.operation.type !== 'get') {
         writes.set(identify(message.command), trail);
+      }
     }
     for (let index = step.firstIndex; stepOf[index] === step; index += 1) {
       const event = events[index]?.event;

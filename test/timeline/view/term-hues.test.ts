@@ -65,7 +65,7 @@ it('failed elections never take the hue of a term that is in a log', () => {
   simulator.act({ type: 'revive', node: 'n1' });
   simulator.advance(6_000_000);
   const { nodes, termHues } = fold(initialView(defaultRunConfig), simulator.takeEvents());
-  const logged = nodes['n1']?.log.first()?.term ?? 0;
+  const logged = nodes['n1']?.log.get(0)?.term ?? 0;
   expect(termHues.byTerm.size).toBeGreaterThan(16);
   expect([...termHues.byTerm.filter((hue) => hue === hueOf(logged, termHues)).keys()]).toEqual([logged]);
 });

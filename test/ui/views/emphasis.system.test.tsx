@@ -1,9 +1,8 @@
 // @vitest-environment happy-dom
 import type { ReactNode } from 'react';
 import { afterEach, describe, expect, test, vi } from 'vitest';
-import { details } from '../../../src/narration/names/story-terms.ts';
+import { details, findLabel } from '../../../src/narration/names/story-terms.ts';
 import { type Emphasis, EmphasisContext, NO_EMPHASIS } from '../../../src/ui/state/emphasis.ts';
-import { findLabel } from '../../../src/narration/names/story-terms.ts';
 import { LogsPanel } from '../../../src/ui/views/logs/logs-panel.tsx';
 import { PlainData } from '../../../src/ui/views/logs/plain-data.tsx';
 import { layOutPlainLogs } from '../../../src/ui/views/logs/plain-layout.ts';

@@ -28,9 +28,12 @@ export function ClientPanel() {
 function Client({ isFull, isMaximized }: { readonly isFull: boolean; readonly isMaximized: boolean }) {
   const [help, setHelp] = useState<{ readonly topic: string | undefined }>();
   const [isUnfolded, setUnfolded] = useState(false);
-  const { answer, runLine } = useCommands((command) => setHelp(command.type === 'help' ? command : undefined));
-  const isFile = usePlayground(({ clock }) => clock.file !== undefined);
   const hasCaption = usePlayground(({ maximized }) => !isFull && maximized === undefined);
+  const { answer, runLine } = useCommands(
+    (command) => setHelp(command.type === 'help' ? command : undefined),
+    hasCaption,
+  );
+  const isFile = usePlayground(({ clock }) => clock.file !== undefined);
   const hasRequests = usePlayground(({ view }) => view.requests.size > 0);
   const hasHadLoad = usePlayground(({ liveTimeline }) =>
     liveTimeline.outline.actions.some(({ action }) => action.type === 'set-load'),

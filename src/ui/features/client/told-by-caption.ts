@@ -4,7 +4,7 @@ import type { Answer } from './use-commands.ts';
 
 /**
  * Returns true if the caption tells what an answer says, so that a screen reader need not hear both. Reads and writes without success
- * do not count, because the caption shortens values, and tells a lost quorum in place of any request.
+ * do not count, because the caption shortens values, and leaves the reason of a failure to "Why?".
  */
 export function isToldByCaption({ tone, command }: Answer, playground: Playground): boolean {
   if (tone === 'problem') return false;

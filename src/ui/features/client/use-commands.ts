@@ -28,7 +28,7 @@ interface Commands {
 }
 
 /** Runs lines on the cluster, and keeps the answer to the last one while it is true. `onRun` shows the help. */
-export function useCommands(onRun: (command: Command) => void): Commands {
+export function useCommands(onRun: (command: Command) => void, hasCaption: boolean): Commands {
   const control = useControl();
   const actions = useActions();
   const store = usePlaygroundStore();
@@ -85,7 +85,11 @@ export function useCommands(onRun: (command: Command) => void): Commands {
     const note = describeOptionInText(line);
     if (note !== undefined) actions.notify('info', note);
     onRun(parsed.command);
-    run(parsed.command, (next) => latest.current === mine && next.text !== '' && setAnswer({ ...next, pendingId }));
+    run(parsed.command, (next) => {
+      // Without a stage, nothing else shows that an action was done.
+      const text = next.text === '' && !hasCaption ? `Done: ${line.trim()}.` : next.text;
+      if (latest.current === mine && text !== '') setAnswer({ ...next, text, pendingId });
+    });
     return true;
   };
   const correction = usePlayground(

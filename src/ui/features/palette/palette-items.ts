@@ -153,6 +153,18 @@ const screenItems: readonly (PaletteItem & { readonly programLimit?: string })[]
   })),
 ];
 
+function mapItem(playground: Playground): PaletteItem {
+  return {
+    label: 'Map of regions',
+    group: 'Page',
+    run: ({ store, actions }) => {
+      chooseStageView(store, 'map');
+      actions.show('stage');
+    },
+    reason: canShowMap(playground) ? undefined : 'This cluster has no regions.',
+  };
+}
+
 /** Lists every action by name, the most frequent first. */
 export function paletteItems(playground: Playground): readonly PaletteItem[] {
   const { view, clock, cursor, timeline, playback, opened } = playground;
@@ -254,15 +266,7 @@ export function paletteItems(playground: Playground): readonly PaletteItem[] {
       keepsPlace: true,
     },
     ...screenItems.map((item) => ({ ...item, reason: program && item.programLimit })),
-    {
-      label: 'Map of regions',
-      group: 'Page',
-      run: ({ store, actions }) => {
-        chooseStageView(store, 'map');
-        actions.show('stage');
-      },
-      reason: canShowMap(playground) ? undefined : 'This cluster has no regions.',
-    },
+    mapItem(playground),
     {
       label: 'Reset the sizes of the panels',
       group: 'Page',

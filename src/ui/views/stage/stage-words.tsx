@@ -166,7 +166,7 @@ function PreVoteOffer({ deposal }: { readonly deposal: FactOf<'step-down'> }) {
     await tryPreVote({ store, actions }, node, cause.returned);
   };
   return (
-    <Button look="link" className="caption-offer" onClick={() => actions.attempt(accept)}>
+    <Button look="link" className="caption-offer run-offer" onClick={() => actions.attempt(accept)}>
       Try it with pre-vote
     </Button>
   );

@@ -111,8 +111,8 @@ export function Stage({
       {hasChips && (
         <ConditionChips isNeeded conditions={conditions} hasManualElections={hasManualElections} canEnd={hasTools} />
       )}
-      {!isGuided && !isTold && cutting === undefined && (
-        <div className="caption">
+      {!isGuided && !isTold && (
+        <div className={cutting === undefined && shape !== 'low' ? 'caption' : 'spoken-caption visually-hidden'}>
           <Caption canOpenRuns={hasTools} />
         </div>
       )}

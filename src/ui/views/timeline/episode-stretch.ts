@@ -12,7 +12,10 @@ export function stretchOfEpisode(
 ): { readonly fromUs: number; readonly toUs: number } {
   const endUs = next === undefined ? Math.max(clock.nowUs, liveTimeline.view.atUs) : next.fromUs - 1;
   // A fault without progress after it shows in the heartbeats, and in the first election that fails.
-  const effectUs = cause === 'request' ? fromUs : (facts.find(({ type }) => type === 'campaign')?.atUs ?? fromUs + 2_000 * config.heartbeatMs);
+  const effectUs =
+    cause === 'request'
+      ? fromUs
+      : (facts.find(({ type }) => type === 'campaign')?.atUs ?? fromUs + 2_000 * config.heartbeatMs);
   return {
     fromUs: Math.max(0, fromUs - MARGIN_US),
     toUs: Math.max(fromUs, Math.min(endUs, Math.max(settledUs, effectUs) + MARGIN_US)),

@@ -18,7 +18,11 @@ function checkFirstOffer(run: Run): boolean {
     simulator.advance(atUs);
     simulator.act(action);
   }
-  for (const endUs = simulator.nowUs + 600_000; simulator.nowUs < endUs; simulator.advance(simulator.nowUs + 2_000)) {
+  for (
+    const endUs = simulator.nowUs + 600_000;
+    simulator.nowUs < endUs;
+    void simulator.advance(simulator.nowUs + 2_000)
+  ) {
     timeline.append(simulator.takeEvents());
     const plan = planSplitVote(timeline.view, config);
     if ('reason' in plan) continue;

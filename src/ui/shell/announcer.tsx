@@ -1,0 +1,10 @@
+import { usePacedCaption } from '../views/stage/word-pace.ts';
+
+/** Gives screen readers the caption while a maximised panel hides the stage. */
+export function Announcer() {
+  return (
+    <p className="visually-hidden" aria-live="polite">
+      {usePacedCaption().text}
+    </p>
+  );
+}
