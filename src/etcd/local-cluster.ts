@@ -443,7 +443,7 @@ async function readCluster(options: LocalEtcdOptions): Promise<SavedCluster> {
   if (text !== undefined) {
     const saved = v.parse(clusterSchema, JSON.parse(text));
     const members = saved.members.filter(({ isMember }) => isMember);
-    return { token: token ?? saved.token, port: givenPort ?? saved.port, members };
+    return { ...saved, token: token ?? saved.token, port: givenPort ?? saved.port, members };
   }
   const first = await findFreePorts(nodes * 3);
   const members = nodeIds(nodes).map((node, at) => portsFrom(node, first + at * 3, true));
