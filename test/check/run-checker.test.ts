@@ -126,9 +126,9 @@ describe('The checker of a real cluster', () => {
     expect(judged(applies('n1', 5, 2), applies('n2', 5, 3))?.invariant).toBe('state-machine-safety');
   });
 
-  it('finds the harm that a lost disk does', () => {
-    const twice = judged(leads('n1', 2), leads('n2', 3), stateReport('n2', 0, 0), leads('n3', 2));
-    expect(twice?.invariant).toBe('election-safety');
+  it('forgets a cluster that has lost its disks', () => {
+    expect(judged(leads('n1', 2), leads('n2', 3), stateReport('n2', 0, 0), leads('n3', 2))).toBeUndefined();
+    expect(judged(applies('n1', 5, 1), stateReport('n1', 1, 0), applies('n1', 5, 2))).toBeUndefined();
     // A killed node still has its log, and can only apply it again.
     const broken = judged(applies('n1', 5, 1), stateReport('n1', 1, 5), applies('n1', 5, 2));
     expect(broken?.invariant).toBe('state-machine-safety');

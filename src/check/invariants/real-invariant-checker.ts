@@ -1,3 +1,4 @@
+import type { NodeId } from '../../raft/types.ts';
 import type { EventBody, TimelineEvent } from '../../timeline/events/event.ts';
 import type { RunConfig } from '../../timeline/run/run.ts';
 import type { InvariantName, Violation } from './invariant-catalog.ts';
@@ -9,9 +10,20 @@ export const realInvariantNames: readonly InvariantName[] = ['election-safety', 
 /** These events suffice to check them. */
 const realEventTypes: ReadonlySet<EventBody['type']> = new Set(['became-leader', 'applied', 'started', 'halted']);
 
+/** The least term and applied index that a node has while it keeps its disk. */
+interface Progress {
+  readonly term: number;
+  readonly applied: number;
+}
+
 /** Checks {@link realInvariantNames} on the events that the nodes of a real cluster report. */
 export class RealInvariantChecker {
-  readonly #checker: InvariantChecker;
+  readonly #config: RunConfig;
+  readonly #only: readonly InvariantName[];
+  readonly #continues: boolean;
+  readonly #progress = new Map<NodeId, Progress>();
+  #checker: InvariantChecker;
+  #index: number;
 
   /** `first` is the timeline's index of the first event to come. A file of chosen events has `only` some of the invariants. */
   constructor(
@@ -20,7 +32,11 @@ export class RealInvariantChecker {
     only: readonly InvariantName[] = realInvariantNames,
     continues = false,
   ) {
-    this.#checker = new InvariantChecker(config, { dropped: first, only, continues });
+    this.#continues = continues;
+    this.#only = only;
+    this.#config = config;
+    this.#index = first;
+    this.#checker = this.#createChecker();
   }
 
   get violation(): Violation | undefined {
@@ -36,7 +52,33 @@ export class RealInvariantChecker {
   }
 
   see(event: TimelineEvent): void {
+    this.#recordProgress(event);
     if (realEventTypes.has(event.event.type)) this.#checker.see(event);
     else this.#checker.skip();
+    this.#index += 1;
+  }
+
+  #createChecker(): InvariantChecker {
+    return new InvariantChecker(this.#config, { dropped: this.#index, only: this.#only, continues: this.#continues });
+  }
+
+  /**
+   * Starts the check anew where one timeline spans two clusters. A page starts a new timeline when the cluster id changes, but stored
+   * timelines of earlier releases go on. So do those of older nodes, which name no id, and of a watched etcd.
+   */
+  #recordProgress({ actor, event }: TimelineEvent): void {
+    const known = this.#progress.get(actor) ?? { term: 0, applied: 0 };
+    if (event.type === 'became-leader') this.#progress.set(actor, { ...known, term: event.term });
+    else if (event.type === 'applied') this.#progress.set(actor, { ...known, applied: event.entry.index });
+    else if (event.type === 'state-report') {
+      const { term, base, entries } = event.report;
+      // A node that knows less than before has lost its disk: this is another cluster with the same name.
+      const hasLostDisk = term < known.term || base.index + entries.length < known.applied;
+      if (hasLostDisk && this.violation === undefined) {
+        this.#progress.clear();
+        this.#checker = this.#createChecker();
+      }
+      this.#progress.set(actor, { term, applied: 0 });
+    }
   }
 }
