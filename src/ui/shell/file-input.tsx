@@ -1,5 +1,6 @@
 import { type DragEvent, useEffect, useEffectEvent, useRef, useState } from 'react';
 import { useActions, usePlaygroundStore, useShown } from '../state/hooks.ts';
+import { holdsUnsavedData } from '../state/notice.ts';
 import { onOpenRequest } from '../state/open-requests.ts';
 import { loadFileOpener, loadStoryOpener } from './registry.ts';
 
@@ -16,7 +17,9 @@ function useOpenFiles(): (entries: readonly (FileSystemEntry | File)[]) => void 
   return (entries) => {
     if (entries.length === 0) return;
     // The errors of earlier files would cover what this one shows.
-    for (const { id, level } of store.getState().notices) if (level === 'problem') actions.dismiss(id);
+    for (const notice of store.getState().notices) {
+      if (notice.level === 'problem' && !holdsUnsavedData(notice)) actions.dismiss(notice.id);
+    }
     actions.attempt(async () => (await loadFileOpener()).openDropped(store, actions, entries, openStory));
   };
 }

@@ -4,12 +4,13 @@ import { isServedPage } from '../../cluster/remote/served-page.ts';
 import { describeLoadFailure } from './load-failure.ts';
 import { errorMessage } from '../../base/errors.ts';
 import type { Action } from '../../timeline/run/action.ts';
+import type { Timeline } from '../../timeline/timeline.ts';
 import { leaderOf } from '../../timeline/view/selectors.ts';
 import type { View } from '../../timeline/view/view.ts';
-import type { Crash, Notice, NoticeCause } from './notice.ts';
+import { type Crash, holdsUnsavedData, type Notice, type NoticeCause } from './notice.ts';
 import type { Playground, PlaygroundStore } from './store.ts';
 
-/** The most notices on the screen; the oldest make room. */
+/** The most notices on the screen; the oldest make room. Those with unsaved data do not count. */
 const MAX_NOTICES = 3;
 
 /** Keeps the notices of a playground: merges equal ones, and ends each with its cause. */
@@ -39,9 +40,11 @@ export class NoticeBoard {
     );
     const cause = given.type === 'crash' ? addCrash(alike.flatMap(crashesOf), given, message) : given;
     const text = cause.type === 'crashes' ? describeCrashes(cause.crashes) : message;
-    const others = notices.filter((one) => one.message !== text && !alike.includes(one));
+    const others = notices.filter((one) => holdsUnsavedData(one) || (one.message !== text && !alike.includes(one)));
     this.#lastId += 1;
-    this.#set([...others, { id: this.#lastId, level, message: text, offer, cause }].slice(-MAX_NOTICES));
+    const all = [...others, { id: this.#lastId, level, message: text, offer, cause }];
+    const evicted = all.filter((one) => !holdsUnsavedData(one)).slice(0, -MAX_NOTICES);
+    this.#set(all.filter((one) => !evicted.includes(one)));
   };
 
   /** Shows the message of an error for as long as it is true. */
@@ -55,11 +58,25 @@ export class NoticeBoard {
     if (typeof refused === 'object') void this.#tieToRefusal(this.#lastId, refused);
   };
 
+  /** Offers to save a timeline that nothing else keeps, and again if that fails. */
+  offerTimeline(message: string, timeline: Timeline): void {
+    const accept = (): void =>
+      void loadChunk(import('./save-real-timeline.ts'))
+        .then(({ saveRealTimeline }) => saveRealTimeline(timeline))
+        .catch((error: unknown) => {
+          // The usual advice to reload would lose the timeline.
+          const reason =
+            error instanceof ChunkLoadError ? 'A part of this page could not be loaded.' : errorMessage(error);
+          this.offerTimeline(`The old timeline was not saved. ${reason}`, timeline);
+        });
+    this.notify('problem', message, { label: 'Save old timeline', accept }, { type: 'unsaved' });
+  }
+
   readonly dismiss = (noticeId: number): void => this.#keep(({ id }) => id !== noticeId);
 
   /** Call it when another run replaces the one shown. */
   endRun(): void {
-    this.#keep(({ cause }) => cause.type === 'page');
+    this.#keep((notice) => notice.cause.type === 'page' || holdsUnsavedData(notice));
   }
 
   /** Call it when the cluster has changed. */

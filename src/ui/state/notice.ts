@@ -8,10 +8,12 @@ export interface Crash {
   readonly reason: string;
 }
 
-/** What a notice is about. The notice ends with it. Every cause except `page` also ends when another run is shown. */
+/** What a notice is about. The notice ends with it. Every cause except `page` and `unsaved` also ends when another run is shown. */
 export type NoticeCause =
   | Exclude<ClusterNoticeCause, { readonly type: 'crash' }>
   | { readonly type: 'run' }
+  /** Its offer holds the only copy of some data, so only the person ends it. */
+  | { readonly type: 'unsaved' }
   /** Ends when a node leads. */
   | { readonly type: 'no-leader' }
   /** An impossible action. Ends when the action is possible, or impossible for another reason. */
@@ -30,4 +32,8 @@ export interface Notice {
   /** Something that the person can do about it. */
   readonly offer?: { readonly label: string; readonly accept: () => void } | undefined;
   readonly cause: NoticeCause;
+}
+
+export function holdsUnsavedData({ cause }: Notice): boolean {
+  return cause.type === 'unsaved';
 }

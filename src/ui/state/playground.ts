@@ -196,14 +196,8 @@ function collectUpdates(store: PlaygroundStore, queue: InputQueue, board: Notice
     take: (update: ClusterUpdate): void => {
       if (update.type === 'notice') {
         const { level, message, cause, formerTimeline } = update;
-        const offer = formerTimeline && {
-          label: 'Save old timeline',
-          accept: () =>
-            void loadChunk(import('./save-real-timeline.ts'))
-              .then(({ saveRealTimeline }) => saveRealTimeline(formerTimeline))
-              .catch(board.fail),
-        };
-        board.notify(level, message, offer, cause);
+        if (formerTimeline === undefined) board.notify(level, message, undefined, cause);
+        else board.offerTimeline(message, formerTimeline);
         return;
       }
       next = { ...next, clock: update.clock };

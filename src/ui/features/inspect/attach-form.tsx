@@ -2,6 +2,7 @@ import { Plug } from 'lucide-react';
 import { type SyntheticEvent, useRef, useState } from 'react';
 import { isServedPage, servedAddress } from '../../../cluster/remote/served-page.ts';
 import { useActions, usePlaygroundStore, useShown } from '../../state/hooks.ts';
+import { holdsUnsavedData } from '../../state/notice.ts';
 import { openPlace } from '../../state/places.ts';
 import { Button } from '../../widgets/button.tsx';
 import { errorMessage } from '../../../base/errors.ts';
@@ -22,7 +23,9 @@ export function AttachForm() {
   useShown('attach', () => (isServedPage() ? tokenField : addressField).current?.focus());
   const showCluster = (): void => {
     // An earlier refusal, such as that of a missing token, is no longer true.
-    for (const { id, level } of store.getState().notices) if (level === 'problem') actions.dismiss(id);
+    for (const notice of store.getState().notices) {
+      if (notice.level === 'problem' && !holdsUnsavedData(notice)) actions.dismiss(notice.id);
+    }
     openPlace('play');
   };
   const submit = (event: SyntheticEvent): void => {

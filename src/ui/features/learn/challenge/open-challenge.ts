@@ -6,6 +6,7 @@ import { createWorkerCluster } from '../../../../cluster/workers/worker-cluster.
 import { checkRun } from '../../../../timeline/input/run-file.ts';
 import type { Run } from '../../../../timeline/run/run.ts';
 import { openPlace } from '../../../state/places.ts';
+import { holdsUnsavedData } from '../../../state/notice.ts';
 import { showBeside } from '../../../state/runs/links.ts';
 import { savedRunsOf } from '../../../state/runs/saved-runs.ts';
 import { recall, remember } from '../../../widgets/memory.ts';
@@ -66,7 +67,7 @@ function readTask(yaml: string): Task {
 
 async function playFromStart(page: ChallengePage, task: Task, run: Run, origin: Origin): Promise<ClusterControl> {
   const control = await showBeside(page, run, task.challenge.title);
-  page.store.setState({ maximized: undefined, notices: [] });
+  page.store.setState(({ notices }) => ({ maximized: undefined, notices: notices.filter(holdsUnsavedData) }));
   await beginSession(page, task, task.start.untilUs, origin);
   savedRunsOf(page.store, page.actions).startAnew();
   openPlace('play');
