@@ -282,7 +282,7 @@ export interface NodeStatus {
   readonly commitIndex: number;
   readonly lastApplied: number;
   readonly lastLogIndex: number;
-  /** The index of the last entry that was compacted away, or 0. */
+  /** The index of the last entry that was compacted away, or 0. Only an upper bound for a real node, which may hold more entries than it reports. */
   readonly logBaseIndex: number;
   /** The last index in its snapshot, or 0. */
   readonly snapshotIndex: number;
