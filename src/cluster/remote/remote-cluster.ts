@@ -19,7 +19,7 @@ import {
 } from '../cluster-control.ts';
 import { parseBreakpoints } from '../parse-breakpoints.ts';
 import { statusOf } from '../cluster-status.ts';
-import { RequestIds, type Undoable, UndoStack } from '../run/action-log.ts';
+import { RequestIds, type CommandPart, type Undoable, UndoStack } from '../run/action-log.ts';
 import type { FrameSource } from '../run/clock.ts';
 import { CLOSED, ClusterBase, requirePossible } from '../run/cluster-base.ts';
 import type { OpenSocket } from '../../attach/page-socket.ts';
@@ -38,7 +38,7 @@ import { EventMerge } from './event-merge.ts';
 import { RemoteClerk } from './remote-clerk.ts';
 
 const NO_RUN = 'A real cluster has no run that could be replayed. Save its timeline instead.';
-const REPLACED = 'A new cluster has replaced the one that this page showed';
+const REPLACED = 'Another cluster has replaced the one that this page showed';
 /** A node that has just lost its data may have been the leader, so its removal waits this long for another one, milliseconds. */
 const ELECTION_WAIT_MS = 20_000;
 
@@ -91,8 +91,8 @@ export class RemoteCluster extends ClusterBase implements AttachedCluster {
   #isClosed = false;
   /** A problem for the first listener. */
   #problem: string | undefined;
-  /** The notice of a replacement waits while the page shows a file. */
-  #unreadNotice: ClusterUpdate | undefined;
+  /** The notices of replacements wait while the page shows a file. */
+  readonly #unreadNotices: ClusterUpdate[] = [];
   #listenerCount = 0;
 
   private constructor(options: RemoteClusterOptions, merge: EventMerge) {
@@ -204,8 +204,7 @@ export class RemoteCluster extends ClusterBase implements AttachedCluster {
     const unsubscribe = super.subscribe(listener);
     if (this.#problem !== undefined) listener({ type: 'notice', level: 'problem', message: this.#problem });
     this.#problem = undefined;
-    if (this.#unreadNotice !== undefined) listener(this.#unreadNotice);
-    this.#unreadNotice = undefined;
+    for (const notice of this.#unreadNotices.splice(0)) listener(notice);
     this.#listenerCount += 1;
     return () => {
       this.#listenerCount -= 1;
@@ -278,7 +277,7 @@ export class RemoteCluster extends ClusterBase implements AttachedCluster {
     return timeline.view;
   }
 
-  protected async perform(given: Action, undone?: Undoable, isJoined = false): Promise<readonly Action[]> {
+  protected async perform(given: Action, undone?: Undoable, part?: CommandPart): Promise<readonly Action[]> {
     const { view, introduction, dispatcher } = this.#open;
     const action = structuredClone(given);
     const latest = this.catchUp();
@@ -296,7 +295,9 @@ export class RemoteCluster extends ClusterBase implements AttachedCluster {
     this.#requireOpen();
     // A real cluster has no run, so positions mean nothing.
     if (inverse.length > 0 && undone === undefined) {
-      this.undoStack.push({ atUs, action, inverse, position: 0 }, isJoined);
+      // Other actions and undos can come between those of a command. Its rest is then a new step, so that undo keeps the order.
+      const isJoined = part !== undefined && this.undoStack.last?.command === part.command;
+      this.undoStack.push({ atUs, action, inverse, position: 0, command: part?.command }, isJoined);
     }
     view.catchUp();
     this.emitClock();
@@ -418,7 +419,10 @@ export class RemoteCluster extends ClusterBase implements AttachedCluster {
     const introduction = await nodes.introduction.catch(() => undefined);
     this.#successor = undefined;
     const isNew = nodes.clusterId !== undefined && nodes.clusterId !== this.#nodes.clusterId;
-    if (introduction === undefined || !isNew || this.#isClosed) return nodes.close();
+    if (introduction === undefined || !isNew || this.#isClosed) {
+      nodes.close();
+      return;
+    }
     const { breakpoints } = this.#attached.view;
     const notice = this.#endReplaced();
     this.#nodes = nodes;
@@ -427,7 +431,7 @@ export class RemoteCluster extends ClusterBase implements AttachedCluster {
     this.#start(introduction, merge, `${this.#options.clientName}-${this.#replacementCount}`);
     this.#attached.view.breakpoints = breakpoints;
     this.emit(this.started);
-    if (this.#listenerCount === 0) this.#unreadNotice = notice;
+    if (this.#listenerCount === 0) this.#unreadNotices.push(notice);
     else this.emit(notice);
   }
 
@@ -450,7 +454,7 @@ export class RemoteCluster extends ClusterBase implements AttachedCluster {
     this.undoStack = new UndoStack();
     this.#rates = new RateMeter();
     const message = sentences.filter((sentence) => sentence !== false).join(' ');
-    return { type: 'notice', level: 'problem', message, cause: { type: 'page' }, formerTimeline: timeline };
+    return { type: 'notice', level: 'problem', message, formerTimeline: timeline };
   }
 
   /** If this page was a member before it was reloaded, starts the same node again. */

@@ -45,6 +45,8 @@ const AFTER_WAKE_US = 3_000_000;
 const RECONNECT_US = (SILENCE_LIMIT_MS + 3_000) * 1_000;
 /** The nodes of the page's cluster get this time to answer, before a node of another cluster counts as their replacement. */
 const REPLACED_AFTER_US = 2_000_000;
+/** A dropped node of another cluster is dialled at least once a second. It counts as answering for this long. */
+const FOREIGN_ANSWER_US = 3_000_000;
 /** A node that has refused a tab with a key may still be connected to its earlier page. */
 const REJOIN_MS = 1_000;
 /** A node answers a ping each second. Without any news for this long, the picture is not live, milliseconds. */
@@ -68,7 +70,7 @@ export interface RemoteNodesOptions {
   readonly onReply: (from: NodeId, reply: Frame<'reply'>) => void;
   readonly onNodesChanged: () => void;
   readonly onProblem: (message: string) => void;
-  /** Only nodes of another cluster answer, such as at that address. It is called again at each attempt. */
+  /** More nodes of another cluster answer than of this one, such as at that address. It is called again at each attempt. */
   readonly onReplaced?: ((address: string) => void) | undefined;
 }
 
@@ -140,7 +142,9 @@ export class RemoteNodes {
   /** The connections whose node has last named that id. */
   readonly #ownConnections = new WeakSet<NodeConnection>();
   readonly #reportedStrays = new WeakSet<NodeConnection>();
-  /** Since when only nodes of another cluster have answered. */
+  /** The connections whose node has last named another id. */
+  readonly #foreignAnswers = new Map<NodeConnection, { readonly clusterId: string; readonly atUs: number }>();
+  /** Since when more nodes of another cluster have answered than of this one. */
   #foreignSinceUs: number | undefined;
   /** Whether a node has proved that it knows the token. */
   #hasProof = false;
@@ -547,6 +551,7 @@ export class RemoteNodes {
       return this.#options.onProblem(message);
     }
     this.#ownConnections.delete(connection);
+    this.#foreignAnswers.delete(connection);
     if (clusterId !== undefined && !this.#admit(connection, clusterId)) return;
     this.#noteAnswer(connection);
     this.#cluster = cluster;
@@ -564,23 +569,35 @@ export class RemoteNodes {
 
   /**
    * Returns false for a node of another cluster, and drops it. Its events would contradict the timeline, and the log of this page's node
-   * would corrupt its cluster. One such node may only have the wrong folder, so the cluster is replaced only if none of its own answers.
+   * would corrupt its cluster. Either side may have the wrong folder, so the page follows the id that more nodes name, and stays in a tie.
+   * Only nodes that answer count, because a new cluster can be smaller than the old one.
    */
   #admit(connection: NodeConnection, clusterId: string): boolean {
     this.clusterId ??= clusterId;
+    const nowUs = this.#nowUs();
     if (clusterId === this.clusterId) this.#ownConnections.add(connection);
-    else connection.drop('it belongs to another cluster');
-    const hasOwn = [connection, ...this.#connections.values()].some(
+    else {
+      connection.drop('it belongs to another cluster');
+      this.#foreignAnswers.set(connection, { clusterId, atUs: nowUs });
+    }
+    const own = [...new Set([connection, ...this.#connections.values()])].filter(
       (one) => one.isAttached && this.#ownConnections.has(one),
     );
-    const nowUs = this.#nowUs();
-    this.#foreignSinceUs = hasOwn ? undefined : (this.#foreignSinceUs ?? nowUs);
+    const foreignIds = [...this.#foreignAnswers.values()].flatMap((one) =>
+      nowUs - one.atUs <= FOREIGN_ANSWER_US ? one.clusterId : [],
+    );
+    const outnumbersOwn = (id: string): boolean => foreignIds.filter((one) => one === id).length > own.length;
+    this.#foreignSinceUs = foreignIds.some(outnumbersOwn) ? (this.#foreignSinceUs ?? nowUs) : undefined;
     if (clusterId === this.clusterId) return true;
-    if (hasOwn && !this.#reportedStrays.has(connection)) {
+    const [shown] = own;
+    if (shown !== undefined && !this.#reportedStrays.has(connection)) {
       this.#reportedStrays.add(connection);
-      this.#options.onProblem(`The node at ${connection.address} belongs to another cluster. Check its data folder.`);
+      this.#options.onProblem(
+        `The nodes at ${shown.address} and ${connection.address} belong to different clusters. This page shows the cluster of the first.`,
+      );
     }
-    if (nowUs - (this.#foreignSinceUs ?? nowUs) >= REPLACED_AFTER_US) this.#options.onReplaced?.(connection.address);
+    const hasWaited = nowUs - (this.#foreignSinceUs ?? nowUs) >= REPLACED_AFTER_US;
+    if (hasWaited && outnumbersOwn(clusterId)) this.#options.onReplaced?.(connection.address);
     return false;
   }
 

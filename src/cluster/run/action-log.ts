@@ -103,6 +103,15 @@ export interface Undoable {
   readonly position: number;
   /** All actions of a command that did several. The fields above then name the first, and `inverse` reverses all. */
   readonly group?: readonly TimedAction[];
+  /** Identifies that command in a real cluster. */
+  readonly command?: symbol | undefined;
+}
+
+/** Marks an action as one of several that a command does. */
+export interface CommandPart {
+  readonly command: symbol;
+  /** No earlier action of the command has succeeded. */
+  readonly isFirst: boolean;
 }
 
 /** The actions that can be undone, the last one on top. */

@@ -32,7 +32,7 @@ import {
   type ReadOptions,
   type WriteOptions,
 } from '../cluster-control.ts';
-import type { RequestIds, Undoable, UndoStack } from './action-log.ts';
+import type { CommandPart, RequestIds, Undoable, UndoStack } from './action-log.ts';
 
 export const CLOSED = 'The cluster was closed.';
 
@@ -48,8 +48,8 @@ export abstract class ClusterBase {
   protected abstract exclusive<Value>(work: () => Promise<Value>): Promise<Value>;
   /** Puts everything that has happened on the timeline, and returns the view after it. */
   protected abstract catchUp(): View;
-  /** Does an action now, and resolves to its inverse. `undone` is the action that it undoes, if it does. `isJoined` makes it one step with the last action. */
-  protected abstract perform(action: Action, undone?: Undoable, isJoined?: boolean): Promise<readonly Action[]>;
+  /** Does an action now, and resolves to its inverse. `undone` is the action that it undoes, if it does. `part` makes it one step with the others of its command. */
+  protected abstract perform(action: Action, undone?: Undoable, part?: CommandPart): Promise<readonly Action[]>;
   /** Restores the cluster as it was before an action that has no inverse. */
   protected abstract goBackBefore(undoable: Undoable): Promise<void>;
   protected abstract get world(): World;
@@ -88,10 +88,11 @@ export abstract class ClusterBase {
 
   actAsOne(plan: (view: View) => readonly Action[]): Promise<readonly (string | undefined)[]> {
     return this.exclusive(async () => {
+      const command = Symbol('command');
       const refusals: (string | undefined)[] = [];
       for (const action of plan(this.catchUp())) {
         try {
-          await this.perform(action, undefined, refusals.includes(undefined));
+          await this.perform(action, undefined, { command, isFirst: !refusals.includes(undefined) });
           refusals.push(undefined);
         } catch (error) {
           if (!(error instanceof ClusterError)) throw error;

@@ -18,7 +18,7 @@ import {
   requireSpeed,
   type Speed,
 } from '../cluster-control.ts';
-import type { RequestIds, Undoable, UndoStack } from './action-log.ts';
+import type { RequestIds, CommandPart, Undoable, UndoStack } from './action-log.ts';
 import { CLOSED, ClusterBase, describeRefusal, requirePossible } from './cluster-base.ts';
 import type { Recording, RunMoment } from './journal.ts';
 import { loadPacingRules } from './pacer.ts';
@@ -251,7 +251,7 @@ export class EngineCluster extends ClusterBase implements ClusterControl {
     return this.#session.timeline.view;
   }
 
-  protected async perform(action: Action, undone?: Undoable, isJoined = false): Promise<readonly Action[]> {
+  protected async perform(action: Action, undone?: Undoable, part?: CommandPart): Promise<readonly Action[]> {
     const session = this.#session;
     const { engine, actionLog, timeline } = session;
     const view = this.catchUp();
@@ -272,7 +272,7 @@ export class EngineCluster extends ClusterBase implements ClusterControl {
     }
     const inverse = inverseOf(engine.world, action, engine.nowUs);
     const { length } = timeline;
-    const mark = isJoined ? { isJoined } : undone && { undoes: undone.position };
+    const mark = part?.isFirst === false ? { isJoined: true } : undone && { undoes: undone.position };
     // A copy, because the caller may change its object afterwards.
     const failure = await session.perform(structuredClone(action), mark);
     // There can be many requests, and none has an outcome before time advances, so they are written together.

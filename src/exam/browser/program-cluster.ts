@@ -9,7 +9,7 @@ import { defaultRunConfig, newClusterConfig, type Run, type RunConfig } from '..
 import { changeWorld, initialWorld } from '../../timeline/run/world.ts';
 import type { Timeline } from '../../timeline/timeline.ts';
 import { ClusterError, DEFAULT_SPEED, MAX_SPEED, MIN_SPEED } from '../../cluster/cluster-control.ts';
-import type { Undoable } from '../../cluster/run/action-log.ts';
+import type { CommandPart, Undoable } from '../../cluster/run/action-log.ts';
 import type { FrameSource } from '../../cluster/run/clock.ts';
 import { EngineCluster } from '../../cluster/run/engine-cluster.ts';
 import type { RunOptions } from '../../cluster/run/run-options.ts';
@@ -99,10 +99,10 @@ export class ProgramCluster extends EngineCluster {
     throw new ClusterError(type === 'transfer' ? NO_TRANSFER : FIXED_MEMBERS);
   }
 
-  protected override async perform(action: Action, undone?: Undoable): Promise<readonly Action[]> {
+  protected override async perform(action: Action, undone?: Undoable, part?: CommandPart): Promise<readonly Action[]> {
     // An inverse also names the settings that its action has left as they were.
     if (undone === undefined) requireSupported(action);
-    return super.perform(this.#addressed(action), undone);
+    return super.perform(this.#addressed(action), undone, part);
   }
 
   /** Each node that believes it leads takes a write that names no node. So among several, the write names the latest. */

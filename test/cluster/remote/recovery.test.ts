@@ -19,10 +19,13 @@ const sleep = (milliseconds: number): unknown => vi.setSystemTime(Date.now() + m
 class FakeNode {
   readonly id: string;
   clusterId = 'old';
+  peers = ['n1', 'n2'];
   term = 1;
   aheadUs = 0;
   isReachable = true;
   dials = 0;
+  /** How long a command takes. */
+  commandMs = 1;
   /** The reasons for which it refuses the next handshakes. */
   refusals: string[] = [];
   readonly commands: Action[] = [];
@@ -60,7 +63,14 @@ class FakeNode {
 
   #answer(frame: PageFrame): void {
     if (frame.type === 'ping') this.send({ type: 'pong', id: frame.id, atUs: nowUs() + this.aheadUs });
-    if (frame.type === 'command') this.commands.push(frame.action);
+    if (frame.type === 'command') {
+      this.commands.push(frame.action);
+      const { id, action } = frame;
+      setTimeout(() => {
+        this.send({ type: 'events', events: [{ atUs: nowUs(), actor: 'cluster', event: { type: 'action', action } }] });
+        this.send({ type: 'command-done', id });
+      }, this.commandMs);
+    }
     if (frame.type === 'join' && this.id === 'n1') {
       this.report(7, frame.node);
       this.send({ type: 'join-refused', node: frame.node, reason: 'Another page runs that node already.' });
@@ -69,7 +79,7 @@ class FakeNode {
     const reason = this.refusals.shift();
     if (reason !== undefined) return this.send({ type: 'rejected', reason });
     const { socket } = this;
-    const nodes = ['n1', 'n2'].map((id) => ({ id, addresses: [`${id}:1`] }));
+    const nodes = this.peers.map((id) => ({ id, addresses: [`${id}:1`] }));
     this.send({
       type: 'welcome',
       cluster: 'c',
@@ -194,7 +204,7 @@ describe('A page', () => {
     expect(states).toEqual([false, false, false, false, true, false]);
   });
 
-  it('follows a node of another cluster only when no node of its own answers', async () => {
+  it('follows a node of another cluster only when fewer nodes of its own answer', async () => {
     await attach();
     const first = timeline;
     Object.assign(n2, { clusterId: 'new', term: 9 }).socket?.close();
@@ -205,6 +215,58 @@ describe('A page', () => {
     n1.isReachable = false;
     await pass(10_000);
     expect([timeline === first, timeline.view.nodes['n2']?.term]).toEqual([false, 9]);
+  });
+
+  it('leaves a stray node when more nodes of another cluster return', async () => {
+    const n3 = new FakeNode('n3');
+    const all = [n1, n2, n3];
+    for (const node of all) node.peers = ['n1', 'n2', 'n3'];
+    await attach({ openSocket: (url) => (all.find(({ id }) => url.includes(id)) ?? n1).accept() });
+    for (const node of [n1, n2]) node.isReachable = false;
+    Object.assign(n3, { clusterId: 'stray' }).socket?.close();
+    await pass(10_000);
+    const connected = (): unknown => clock.real?.nodes.flatMap(({ id, isConnected }) => (isConnected ? id : []));
+    expect(connected()).toEqual(['n3']);
+    for (const node of [n1, n2]) node.isReachable = true;
+    await pass(6_000);
+    expect(connected()).toEqual(['n1', 'n2']);
+    const followed = timeline;
+    await pass(10_000);
+    expect(timeline === followed).toBe(true);
+  });
+
+  it.each([
+    ['nothing', ['set-links n2, set-links n1', 'heal n2']],
+    ['a cut', ['set-links n2', 'heal n1', 'set-links n1', 'heal n2']],
+    ['an undo', ['set-links n2', 'heal n2']],
+  ])('joins only the actions of one slow command for undo, with %s in between', async (between, expected) => {
+    await attach();
+    // Loads the rules for actions, which takes real time.
+    await page.heal().catch(() => undefined);
+    const finish = (work: Promise<unknown>): Promise<unknown> => Promise.all([work, pass(100)]);
+    const lossOn = (from: string, to: string): Action => ({
+      type: 'set-links',
+      links: [{ from, to }],
+      quality: { loss: 0.5 },
+    });
+    await finish(page.cut([{ from: 'n2', to: 'n1' }]));
+    n2.commandMs = 500;
+    const command = page.actAsOne(() => [lossOn('n1', 'n2'), lossOn('n2', 'n1')]);
+    await pass(100);
+    if (between === 'a cut') await finish(page.cut([{ from: 'n1', to: 'n2' }]));
+    if (between === 'an undo') await finish(page.undo());
+    await pass(500);
+    expect(await command).toEqual([undefined, undefined]);
+    n2.commandMs = 1;
+    for (const step of expected) {
+      const names = clock.inverse?.map((action) => {
+        const from = 'links' in action ? action.links?.[0]?.from : undefined;
+        return `${action.type} ${from}`;
+      });
+      expect(names?.join(', ')).toBe(step);
+      await finish(page.undo());
+      await pass(100);
+    }
   });
 
   it('dials again when older nodes refuse a slow handshake', async () => {
