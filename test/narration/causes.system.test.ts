@@ -84,13 +84,13 @@ it('an old leader is said to step down after a heal, from the moment at which it
 });
 
 describe('A node that returns with a high term', () => {
-  it.each(SEEDS)('is named with the term to which the leader moved, with seed %i', (seed) => {
+  it.each(SEEDS)('is named with the term that it had at its return, with seed %i', (seed) => {
     const end = after('split 1 2 | 3 4 5; wait 1500ms; heal; wait 1500ms', seed);
-    const [term] = end.timeline
-      .slice()
-      .flatMap(({ actor, event }) => (actor === 'n5' && event.type === 'term-advanced' ? [event.term] : []));
+    const healed = end.timeline.viewAfter(end.timeline.outline.actions.at(-1)?.index ?? 0);
+    const [, node = '', term] =
+      /(n[12]) came back with term (\d+), so n5 had to step down/.exec(captionsOf(end).join()) ?? [];
+    expect(Number(term)).toBe(healed.nodes[node]?.term);
     const { text, deposal } = captionOf(end);
-    expect(captionsOf(end).join()).toMatch(new RegExp(`n[12] came back with term ${term}, so n5 had to step down\\.`));
     expect(text).toContain('stopped all writes');
     expect(deposal?.cause).toMatchObject({ returned: ['n1', 'n2'] });
   });

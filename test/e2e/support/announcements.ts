@@ -14,7 +14,7 @@ export const noteAnnouncements = `(() => {
     for (const region of document.querySelectorAll('[aria-live], [role=status], [role=alert], [role=log], output')) {
       const text = region.textContent.trim();
       if (text !== '' && text !== texts.get(region) && region.getAttribute('aria-live') !== 'off') {
-        announcements.push({ text, isCaption: region.matches('.caption *') && region.querySelector('button') === null });
+        announcements.push({ text, isCaption: region.matches(':is(.caption, .spoken-caption) *') && region.querySelector('button') === null });
       }
       texts.set(region, text);
     }

@@ -18,7 +18,7 @@ it('the run with pre-vote is saved only if a person has changed it', async () =>
     createFrameScheduler(() => 0),
   );
   const { store, actions } = page;
-  await tryPreVote(page, { leader: 'n5', node: 'n1', term: 9, returned: ['n1'], atUs: 0 });
+  await tryPreVote(page, 'n5', ['n1']);
   await store.getState().control.advanceTo(1_500);
   expect(await saveChanges(store, actions)).toBe(false);
 

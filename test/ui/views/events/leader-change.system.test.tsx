@@ -47,7 +47,7 @@ test('if a removed node deposed a leader that worked, the advice is pre-vote and
     return drawn.root.textContent;
   };
   const advice = await adviceAfterRemoval();
-  expect(advice).toMatch(/(n\d) still worked, but n\d asked for votes in term 2, so \1 stepped down \(thesis §4.2.3\)/);
+  expect(advice).toMatch(/The removed n\d started an election for term 2, so n\d had to step down/);
   expect(advice).toContain('Pre-vote and check quorum (in New cluster…) prevent this.');
   expect(advice).not.toContain('shorter election timeout');
   await act(() => control.reset({ config: { preVote: true, checkQuorum: true } }));

@@ -62,15 +62,17 @@ describe('The timeline', () => {
   test('tells an opened file with the episodes of its run, the last one as ended', async () => {
     const drawn = await withKey(<TimelinePanel />);
     const { store, actions } = drawn.playground;
+    drawn.control.set('y', '6').catch(() => undefined);
+    await drawn.playTo(store.getState().shownUs / 1_000 + 1);
+    await drawn.until(() => drawn.text('.episode-words')?.includes('y=6 has no answer yet.') === true || undefined);
     const before = titles();
-    expect(drawn.text('.episode-words')).toContain('That entry is on all 5 nodes.');
     const pieces = [...exportTimeline(store.getState().timeline, { format: 'ndjson', seed: 7 })].map(
       ({ text }) => text,
     );
     await act(() => openFile(store, new File(pieces, 'run.ndjson'), actions));
     await drawn.frame();
     expect(titles()).toEqual(before);
-    expect(drawn.text('.episode-words')).toContain('At the end, all 5 nodes had that entry.');
+    expect(drawn.text('.episode-words')).toContain('y=6 had no answer by the end');
   });
 
   test('loses an episode that is undone, and those after a branch', async () => {
