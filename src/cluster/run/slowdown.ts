@@ -46,6 +46,7 @@ const MAX_PACED_REQUESTS = 3;
 export type SlowdownCause =
   | { readonly type: 'request'; readonly operation: Operation }
   | { readonly type: 'election' }
+  | { readonly type: 'members' }
   | { readonly type: 'repair' | 'return'; readonly nodes: readonly NodeId[] };
 
 export interface Slowdown {
@@ -64,7 +65,7 @@ export function findSlowdown(situation: Situation): Slowdown | undefined {
   if (leader === undefined) return paceElection(situation);
   // The oldest request that makes progress sets the pace.
   const [request] = findPacedRequests(view).flatMap((one) => paceRequest(situation, leader, one) ?? []);
-  return request ?? paceNoOp(situation, leader) ?? paceRepair(situation, leader);
+  return request ?? paceNoOp(situation, leader) ?? paceMembers(situation, leader) ?? paceRepair(situation, leader);
 }
 
 /**
@@ -181,6 +182,15 @@ function paceNoOp(situation: Situation, leader: NodeView): Slowdown | undefined 
   // A long election has used up the reader's time.
   if (change.electedUs > sinceUs + longestTimeoutUs(view) + tripUs) return undefined;
   return stretch({ type: 'election' }, sinceUs, tripUs, phaseMs.noOp);
+}
+
+/** A change of the members is copied like a write. */
+function paceMembers(situation: Situation, leader: NodeView): Slowdown | undefined {
+  const [entry, last] = [leader.log.get(-1), findLastAction(situation)];
+  if (last?.action.type !== 'change-membership' || entry?.type !== 'configuration') return undefined;
+  const tripUs = quorumTripUs(situation.view, leader);
+  const isOver = leader.commitIndex >= entry.index || situation.nowUs >= last.atUs + PATIENCE * tripUs;
+  return isOver ? undefined : stretch({ type: 'members' }, last.atUs, tripUs, phaseMs.copy);
 }
 
 /** Returns true if the leader at that place of the leader changes was lost soon, although the person has done nothing since. */

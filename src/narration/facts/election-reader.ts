@@ -15,6 +15,7 @@ import type { FactOf, NoteFact } from './fact.ts';
 interface Campaign {
   readonly term: number;
   readonly index: number;
+  readonly atUs: number;
   readonly isInMinority: boolean;
   /** The nodes that have voted for it, with the index of that event. */
   readonly grants: Map<NodeId, number>;
@@ -87,7 +88,7 @@ export class ElectionReader {
     }
     this.#repeating.add(key);
     if (isPreVote) return;
-    this.#campaigns.set(node, { term, index, isInMinority, grants: new Map([[node, index]]) });
+    this.#campaigns.set(node, { term, atUs: row.event.atUs, index, isInMinority, grants: new Map([[node, index]]) });
     this.#findSplit(row, term);
   }
 
@@ -127,11 +128,13 @@ export class ElectionReader {
     shares.sort((one, other) => other.granted.length - one.granted.length);
     this.#settledTerm = term;
     this.#splitTerm = term;
+    const startsUs = rivals.map(([, { atUs }]) => atUs);
     this.#note(
       {
         type: 'split-vote',
         term,
         shares: shares.map(({ candidate, granted }) => ({ candidate, votes: granted.length })),
+        spreadUs: Math.max(...startsUs) - Math.min(...startsUs),
         needed: shares[0]?.tallies.map(neededIn) ?? [],
       },
       shares.flatMap(({ granted }) => granted.map(([, index]) => index)),

@@ -74,6 +74,8 @@ export type ElectionFact =
       readonly term: number;
       readonly shares: readonly { readonly candidate: NodeId; readonly votes: number }[];
       readonly needed: readonly number[];
+      /** The time between the first and the last of these candidacies. */
+      readonly spreadUs: number;
     }
   | {
       readonly type: 'election';

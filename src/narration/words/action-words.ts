@@ -88,7 +88,7 @@ function tellRefusal({ atUs, node, event }: FactOf<'refusal'>): string {
 
 function tellHarm({ leader, term, reach }: Harm, source: Source): string {
   const name = nameNode(source, leader);
-  if (reach === 'stopped') return `${name} was the leader of term ${term}, so its heartbeats stopped.`;
+  if (reach === 'stopped') return `The leader ${name} stopped, and so did the heartbeats of term ${term}.`;
   const voters = nameShare(reach, ({ count }) => count, 'voters');
   return isQuorum(reach)
     ? `The leader ${name} still had a ${nameQuorum(source)} on its side: ${voters}.`

@@ -46,21 +46,22 @@ export const electionWords: Wordings<'campaign' | 'split-vote' | 'election'> = {
       const { term, shares } = fact;
       // A voter that returned has decided it after all.
       if (now.view.leaderChanges.some((change) => change.term === term)) return undefined;
-      const counts = shares.length > 5 ? `among ${shares.length} nodes` : shares.map(({ votes }) => votes).join(', ');
+      const counts = shares.length > 5 ? '' : ` ${shares.map(({ votes }) => votes).join(', ')}`;
+      const result = shares.every(({ votes }) => votes === 1) ? ': each got only one' : counts;
       return {
-        text: `The vote of term ${term} was split ${counts}, and nobody got ${nameNeeded(fact)}.`,
+        text: `${nameRivalry(fact)}, so the vote was split${result}.`,
         why: [...cite(now, 'vote-free'), explainNextRound(now)],
       };
     },
     long(fact) {
       const { term, shares } = fact;
       const counts = shares.every(({ votes }) => votes === 1)
-        ? `each of ${shares.length} candidates had one vote`
+        ? 'Each had one vote'
         : listedFew(
             shares.map(({ candidate, votes }) => `${candidate} had ${votes}`),
             5,
           );
-      return `The vote of term ${term} was split: ${counts}, and a leader needs ${nameNeeded(fact)}.`;
+      return `${nameRivalry(fact)}, so the vote of term ${term} was split. ${counts}, and a leader needs ${nameNeeded(fact)}.`;
     },
     together: (facts, { term }) => `The vote was split ${timesOf(facts.length)}, last in term ${term}.`,
   },
@@ -105,6 +106,10 @@ function tellWin({ leader, term, voters, votes, oldLeaders }: FactOf<'election'>
   return `${nameNode(source, leader)} won term ${term}${count}.${old}`;
 }
 
+function nameRivalry({ shares, spreadUs }: FactOf<'split-vote'>): string {
+  return `${shares.length} nodes became candidates ${spreadUs === 0 ? 'at once' : `within ${countOf(Math.ceil(spreadUs / 1_000))} ms`}`;
+}
+
 function nameNeeded({ needed }: FactOf<'split-vote'>): string {
   return needed.length === 1 ? `${needed[0]} votes` : 'both majorities';
 }
@@ -129,10 +134,24 @@ function nameCampaign({ cause, isPreVote, followsSplit }: FactOf<'campaign'>): s
   return `${causes[cause]}asked ${isPreVote ? 'whether the others would vote for it' : 'for votes'}`;
 }
 
+/** It is news only as the first consequence of an action, while a leader works on the other side. */
+function tellMinority(fact: FactOf<'campaign'>, now: Now): Line | undefined {
+  const previous = now.scene[now.scene.indexOf(fact) - 1];
+  if (now.leader === undefined || previous?.type !== 'action' || fact.isPreVote || now.origin === 'program') {
+    return undefined;
+  }
+  if (chanceOf(now, fact.node).type !== 'no-majority') return undefined;
+  return {
+    text: `${now.name(fact.node)} reaches no majority, so each election that it starts only raises its term.`,
+    why: cite(now, ...campaignRules[fact.cause], 'majority', 'pre-vote'),
+  };
+}
+
 /** Undefined once the campaign is over. */
 function tellCampaign(fact: FactOf<'campaign'>, now: Now): Line | undefined {
+  if (fact.isInMinority) return tellMinority(fact, now);
   const candidates = findCandidates(now);
-  if (fact.isInMinority || !candidates.some(({ id, term }) => id === fact.node && term === fact.term)) return undefined;
+  if (!candidates.some(({ id, term }) => id === fact.node && term === fact.term)) return undefined;
   if (fact.term < (now.leader?.term ?? 0) + (fact.isPreVote ? 0 : 1)) return undefined;
   const why = [
     ...candidates.flatMap((node) => explainRefusals(now.view, node)),

@@ -110,7 +110,7 @@ export const logWords: Wordings<
     part: 'result',
     rank: 8,
     short: ({ leader, upTo }, now) => ({
-      text: `The log survived the restart: ${now.name(leader)} knows again that it is committed up to entry ${upTo}.`,
+      text: `The log survived the restart: ${now.name(leader)} knows again that ${entryRange(1, upTo)} ${upTo === 1 ? 'is' : 'are'} committed.`,
       why: cite(now, 'commit-at-start', 'commit-majority'),
     }),
     long: ({ leader, upTo }) =>

@@ -8,7 +8,7 @@ import type { NameNode } from '../names/devices.ts';
 import { nameNodes, nameShare, verbFor } from '../names/node-names.ts';
 import { nameNode } from '../names/report-names.ts';
 import { cite } from './rules.ts';
-import { always, type Wordings } from './wording.ts';
+import type { Wordings } from './wording.ts';
 
 type Change = FactOf<'configuration'>;
 
@@ -28,7 +28,6 @@ export const membershipWords: Wordings<'configuration'> = {
       return {
         text,
         why: cite(now, rule, 'configuration-on-append'),
-        ...(rule === 'removed-leader' && { holds: always }),
       };
     },
     long(fact, source) {
@@ -48,7 +47,7 @@ function tellChange(fact: Change, name: NameNode): readonly [text: string, rule:
   const { leader, from, to, isCommitted } = fact;
   if (isJoint(to)) return [`The configuration is joint: a decision needs ${nameMajority(fact)}.`, 'joint-consensus'];
   if (!isCommitted && !to.voters.includes(leader)) {
-    return [`${name(leader)} appended a configuration in which it has no vote, and went on leading.`, 'removed-leader'];
+    return [`${name(leader)} has no vote any more, but leads until that change is committed.`, 'removed-leader'];
   }
   if (isJoint(from)) {
     return [`${name(leader)} has ended the joint configuration, so only ${nameVoters(fact, name)}.`, 'joint-left'];

@@ -1,12 +1,12 @@
 import type { RuleId } from '../../raft/rule-catalog.ts';
-import { findCandidates } from '../../timeline/account/elections.ts';
+import { chanceOf, findCandidates } from '../../timeline/account/elections.ts';
 import type { FactOf, StepDownCause } from '../facts/fact.ts';
 import type { NameNode } from '../names/devices.ts';
 import { nameNodes } from '../names/node-names.ts';
 import { nameNode } from '../names/report-names.ts';
 import { explainRefusals } from './election-words.ts';
 import { cite } from './rules.ts';
-import type { Wordings } from './wording.ts';
+import type { Now, Wordings } from './wording.ts';
 
 const rules: Readonly<Record<StepDownCause['type'], readonly RuleId[]>> = {
   return: ['higher-term', 'pre-vote'],
@@ -27,10 +27,7 @@ export const stepDownWords: Wordings<'step-down' | 'quiet-return'> = {
     rank: 8,
     short(fact, now) {
       const { node, cause } = fact;
-      const away =
-        cause.type === 'return' ? [`While ${cause.by} was away, failed elections on its side raised the term.`] : [];
-      const refusals = findCandidates(now).flatMap((candidate) => explainRefusals(now.view, candidate));
-      const why = [...away, ...cite(now, ...rules[cause.type]), ...refusals];
+      const why = [...cite(now, ...rules[cause.type]), ...explainRivals(cause, now)];
       const text = tellStepDown(fact, now.name);
       if (now.view.nodes[node]?.role !== 'leader') return { text, why };
       // The headline names this node as the leader again.
@@ -53,6 +50,18 @@ export const stepDownWords: Wordings<'step-down' | 'quiet-return'> = {
       `Pre-vote had kept ${nameNodes(nodes)} in term ${term}, the term of the leader ${leader}.`,
   },
 };
+
+/** Says why the node with the higher term need not become the leader. */
+function explainRivals(cause: StepDownCause, now: Now): readonly string[] {
+  if (cause.type !== 'return') return findCandidates(now).flatMap((candidate) => explainRefusals(now.view, candidate));
+  const behind = cause.returned.filter((id) => chanceOf(now, id).type === 'log-behind');
+  return [
+    `While ${cause.by} was away, failed elections on its side raised the term.`,
+    ...(behind.length === 0
+      ? []
+      : [`${nameNodes(behind)} still cannot win, because too many voters have newer logs (§5.4.1).`]),
+  ];
+}
 
 function tellStepDown({ node, term, cause }: FactOf<'step-down'>, name: NameNode): string {
   const leader = name(node);

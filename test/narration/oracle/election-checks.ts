@@ -40,13 +40,20 @@ export const electionChecks: Checks<'campaign' | 'split-vote' | 'election'> = {
   },
   'split-vote': {
     evidence: ['became-candidate', 'vote-cast'],
-    judge({ term, shares, needed }, { recording, step, earlier }) {
+    judge({ term, shares, needed, spreadUs }, { recording, step, earlier }) {
       const { rules, steps, wins } = recording;
       const candidates = shares.flatMap(({ candidate }) => step.after.nodes.get(candidate) ?? []);
       const ballots = candidates.map((candidate) => listVotes(recording, step, candidate));
       const voted = ballots.flat().map(({ node }) => node.id);
       const win = wins.find(({ node }) => node.term === term);
+      const startsUs = candidates.map(
+        ({ id }) =>
+          listUpTo(recording.campaigns, step)
+            .filter(({ node }) => node.id === id)
+            .at(-1)?.step.atUs ?? NaN,
+      );
       return {
+        spreadUs: spreadUs === Math.max(...startsUs) - Math.min(...startsUs),
         candidates: shares.length > 1 && candidates.every((node) => node.role === 'candidate' && node.term === term),
         shares: isEqual(
           shares.map(({ votes }) => votes),

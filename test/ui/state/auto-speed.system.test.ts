@@ -24,6 +24,7 @@ describe('The speed Auto', () => {
       ['get x', 'get x'],
       ['kill 5', 'the election'],
       ['revive 5', 'the log of n5'],
+      ['demote 5', 'the change of members'],
     ] as const) {
       await page.type(line);
       await page.play(300);

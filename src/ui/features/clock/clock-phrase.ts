@@ -14,6 +14,8 @@ export function slowdownPhrase({ clock, playback, challenge }: Playground): stri
       return `slowed down for ${chipLabel(cause.operation, challenge?.labels)}`;
     case 'election':
       return 'slowed down for the election';
+    case 'members':
+      return 'slowed down for the change of members';
     case 'repair':
       return `slowed down for the ${cause.nodes.length === 1 ? 'log' : 'logs'} of ${nameNodes(cause.nodes, 2)}`;
     case 'return':

@@ -41,6 +41,7 @@ function Explanation({ position, isListed }: { readonly position: number; readon
   const isFile = usePlayground(({ clock }) => clock.file !== undefined);
   const isReal = usePlayground(({ clock }) => clock.real !== undefined);
   const origin = usePlayground((playground) => situationOf(playground).origin);
+  const isReplaying = usePlayground(({ playback }) => playback?.isPlaying === true);
   const event = timeline.at(position);
   if (event === undefined) return null;
   const description = describeOnScreen(event, { isFile, isReal });
@@ -49,7 +50,7 @@ function Explanation({ position, isListed }: { readonly position: number; readon
   const causing = cause === undefined ? undefined : timeline.at(cause);
   const sent = event.event.type === 'message-received' ? causing : event;
   return (
-    <div className="explained" role="status">
+    <div className="explained" role="status" aria-live={isReplaying ? 'off' : 'polite'}>
       <div className="explained-head">
         <WhatIfButton index={position} />
         <strong>{description.text}.</strong> {!isListed && <span className="note">Not in the list.</span>}

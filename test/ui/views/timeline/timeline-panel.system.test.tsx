@@ -28,7 +28,7 @@ describe('The timeline', () => {
     expect(titles().join('; ')).toMatch(
       /^n\d wins the first election; x=5 is committed; n\d is killed, and n\d takes over$/,
     );
-    expect(drawn.text('.episode-words')).toContain('its heartbeats stopped');
+    expect(drawn.text('.episode-words')).toContain('and so did the heartbeats');
     await drawn.click(button('first election'));
     expect(openNumber(drawn)).toBe('1');
     await act(async () => drawn.playground.actions.playback.goTo(1_500_000));
