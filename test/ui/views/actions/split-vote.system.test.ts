@@ -18,11 +18,9 @@ function checkFirstOffer(run: Run): boolean {
     simulator.advance(atUs);
     simulator.act(action);
   }
-  for (
-    const endUs = simulator.nowUs + 600_000;
-    simulator.nowUs < endUs;
-    void simulator.advance(simulator.nowUs + 2_000)
-  ) {
+  const endUs = simulator.nowUs + 600_000;
+  for (let nextUs = simulator.nowUs; nextUs < endUs; nextUs += 2_000) {
+    simulator.advance(nextUs);
     timeline.append(simulator.takeEvents());
     const plan = planSplitVote(timeline.view, config);
     if ('reason' in plan) continue;
