@@ -1,7 +1,6 @@
 import type { TimelineEvent } from '../../timeline/events/event.ts';
 import type { Timeline } from '../../timeline/timeline.ts';
 import { noMessages } from '../../timeline/view/fold-messages.ts';
-import { isNoise } from '../../timeline/view/step.ts';
 import type { View } from '../../timeline/view/view.ts';
 import type { Provenance } from '../../timeline/export/provenance.ts';
 import { ChronicleWriter } from './chronicle.ts';
@@ -19,6 +18,7 @@ import {
 import { addCounts, countRequests, noRequests, type RequestCounts } from './request-counts.ts';
 import { LazyRow, ViewFinder } from './view-finder.ts';
 import type { Fact } from '../facts/fact.ts';
+import { canShowFact } from '../facts/fact-reader.ts';
 
 /** The most finished episodes that are kept. Later ones keep their numbers when the oldest are dropped. */
 export const MAX_LIVE_EPISODES = 1_000;
@@ -152,7 +152,7 @@ export class LiveEpisodes {
 
   #read(event: TimelineEvent): void {
     const { index, writer } = this.#reading;
-    if (isRead(event)) {
+    if (canShowFact(event)) {
       writer.see(new LazyRow(this.#views, index, event), false);
       this.#revision += 1;
       const [cut, next] = writer.chronicle.cuts;
@@ -197,12 +197,6 @@ export class LiveEpisodes {
     const answered = reading.writer.takeAnswered(MAX_NAMED_REQUESTS);
     if (answered.length > 0) reading.forgotten = addCounts(reading.forgotten, countRequests(answered, Infinity));
   }
-}
-
-/** Of all messages, the facts need only those of clients. */
-function isRead({ event }: TimelineEvent): boolean {
-  if (event.type === 'message-sent') return 'requestId' in event.message;
-  return event.type === 'message-received' ? event.messageType === 'client-reply' : !isNoise(event, undefined);
 }
 
 /** The state of a pass over events without a gap. */

@@ -1,5 +1,7 @@
 import type { Situation } from '../../timeline/account/situation.ts';
+import type { TimelineEvent } from '../../timeline/events/event.ts';
 import type { Row } from '../../timeline/export/excerpt.ts';
+import { isNoise } from '../../timeline/view/step.ts';
 import type { View } from '../../timeline/view/view.ts';
 import { ActionReader } from './action-reader.ts';
 import { ElectionReader } from './election-reader.ts';
@@ -10,7 +12,7 @@ import { RequestReader } from './request-reader.ts';
 import { StepDownReader } from './step-down-reader.ts';
 
 /**
- * Derives the facts from the events after the view `before`. It needs no heartbeats, and of the messages only those of clients.
+ * Derives the facts from the events after the view `before`.
  * The views of a row can cost a fold, so the readers use them only at events that a steady load does not repeat.
  */
 export class FactReader {
@@ -36,7 +38,14 @@ export class FactReader {
   };
 
   see(row: Row): void {
+    if (!canShowFact(row.event)) return;
     this.#at = { index: row.index, atUs: row.event.atUs };
     for (const reader of this.#readers) reader.see(row);
   }
+}
+
+/** The facts need no heartbeats, and of the messages only those of clients. */
+export function canShowFact({ event }: TimelineEvent): boolean {
+  if (event.type === 'message-sent') return 'requestId' in event.message;
+  return event.type === 'message-received' ? event.messageType === 'client-reply' : !isNoise(event, undefined);
 }
