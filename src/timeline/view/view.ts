@@ -320,8 +320,27 @@ export interface Draft extends Mutable<View> {
   readonly owns: Set<object>;
 }
 
+/** It names each field, because a spread with a further field is slow, and an export opens a draft for each event. */
 export function openDraft(view: View): Draft {
-  return { ...view, owns: new Set() };
+  const draft: Draft = {
+    atUs: view.atUs,
+    eventCount: view.eventCount,
+    world: view.world,
+    nodes: view.nodes,
+    messages: view.messages,
+    requests: view.requests,
+    leadership: view.leadership,
+    committed: view.committed,
+    termHues: view.termHues,
+    leaderChanges: view.leaderChanges,
+    interruptions: view.interruptions,
+    traffic: view.traffic,
+    applied: view.applied,
+    owns: new Set(),
+  };
+  if (view.lacksNoOp !== undefined) draft.lacksNoOp = view.lacksNoOp;
+  if (view.sabotages !== undefined) draft.sabotages = view.sabotages;
+  return draft;
 }
 
 export function closeDraft(draft: Draft): View {
