@@ -13,7 +13,8 @@ import { findCandidates } from '../../timeline/account/elections.ts';
 import { type Narrated, situationOf } from '../narrated.ts';
 import { nameProblem } from './problem-words.ts';
 import { tellTask } from './task-words.ts';
-import { countWord, nameViolation } from './violation-words.ts';
+import { nameViolation } from './violation-words.ts';
+import { countWord } from '../names/node-names.ts';
 
 /** The state of the cluster, as a title and one line below it. */
 export interface HeadlineText {

@@ -1,6 +1,7 @@
 import { listed } from '../../base/text.ts';
 import type { Damage, Violation } from '../../timeline/account/violation.ts';
 import type { Line } from '../words/wording.ts';
+import { countWord } from '../names/node-names.ts';
 
 /** Returns the title and the detail of the headline. */
 export function nameViolation({ found, damage }: Violation): readonly [title: string, detail: string] {
@@ -35,8 +36,4 @@ function describeDamage(damage: Damage): string {
   return damage.type === 'two-commits'
     ? `${nodes} have committed different entries at index ${damage.index}.`
     : `${nodes} lead in the same term, although a term has at most one leader in Raft.`;
-}
-
-export function countWord(count: number): string {
-  return ['Two', 'Three', 'Four'][count - 2] ?? String(count);
 }

@@ -17,3 +17,8 @@ export function nameShare(tallies: Tallies, countIn: (tally: Tally) => number, u
   const [first, second] = tallies.map((tally) => `${countIn(tally)} of ${tally.voters}`);
   return second === undefined ? `${first} ${unit}`.trim() : `${first} old and ${second} new voters`;
 }
+
+/** A count at the start of a sentence. */
+export function countWord(count: number): string {
+  return ['Two', 'Three', 'Four', 'Five', 'Six', 'Seven', 'Eight', 'Nine'][count - 2] ?? String(count);
+}

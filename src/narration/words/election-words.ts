@@ -5,7 +5,7 @@ import { chanceOf, endOfLog, findCandidates, hasNoOp } from '../../timeline/acco
 import { nodesOf } from '../../timeline/view/selectors.ts';
 import type { NodeView, View } from '../../timeline/view/view.ts';
 import type { FactOf } from '../facts/fact.ts';
-import { nameNodes, nameShare } from '../names/node-names.ts';
+import { countWord, nameNodes, nameShare } from '../names/node-names.ts';
 import { listedFew, listNodes, nameNode, timesOf } from '../names/report-names.ts';
 import { cite } from './rules.ts';
 import { always, type Line, type Now, type Source, type Wordings } from './wording.ts';
@@ -86,7 +86,7 @@ export const electionWords: Wordings<'campaign' | 'split-vote' | 'election'> = {
     },
     long: tellWin,
     together: (facts, last, source) =>
-      `${countOf(facts.length)} leaders were elected, and at last ${tellWin(last, source)}`,
+      `${countWord(facts.length)} leaders were elected, and at last ${tellWin(last, source)}`,
   },
 };
 
@@ -107,7 +107,7 @@ function tellWin({ leader, term, voters, votes, oldLeaders }: FactOf<'election'>
 }
 
 function nameRivalry({ shares, spreadUs }: FactOf<'split-vote'>): string {
-  return `${shares.length} nodes became candidates ${spreadUs === 0 ? 'at once' : `within ${countOf(Math.ceil(spreadUs / 1_000))} ms`}`;
+  return `${countWord(shares.length)} nodes became candidates ${spreadUs === 0 ? 'at once' : `within ${countOf(Math.ceil(spreadUs / 1_000))} ms`}`;
 }
 
 function nameNeeded({ needed }: FactOf<'split-vote'>): string {

@@ -8,7 +8,7 @@ export interface Crash {
   readonly reason: string;
 }
 
-/** What a notice is about. The notice ends with it. Every cause except `page` and `unsaved` also ends when another run is shown. */
+/** The subject of a notice. The notice ends with it. Every cause except `page` and `unsaved` also ends when another run is shown. */
 export type NoticeCause =
   | Exclude<ClusterNoticeCause, { readonly type: 'crash' }>
   | { readonly type: 'run' }

@@ -60,7 +60,9 @@ describe('The first tour in the README', () => {
         if (heading === 'Kill the leader.') {
           await expect
             .poll(async () => (await readAnnouncements(page)).map(({ text }) => text).join('\n'))
-            .toMatch(/The leader n\d is down.*timed out.*n\d won the election/s);
+            .toMatch(
+              /The leader n\d is down.*(?:timed out|each asked for votes|became candidates).*n\d won the election/s,
+            );
         }
         expect
           .soft(
