@@ -10,7 +10,10 @@ export function advanceCommit(core: RaftCore): void {
   // Most replies do not complete a majority.
   if (!mayHaveReached(core, own, matchIndexOf, core.commitIndex + 1)) return;
   const index = quorumIndex(core, own, matchIndexOf);
-  if (index > core.commitIndex && core.rules.canCommit(core.log.termAt(index) ?? 0, core.term)) {
+  if (
+    core.rules.raisesCommitIndex(index, core.commitIndex) &&
+    core.rules.canCommit(core.log.termAt(index) ?? 0, core.term)
+  ) {
     core.commitTo(index, 'commit-majority');
   }
 }

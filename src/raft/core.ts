@@ -315,7 +315,7 @@ export class RaftCore {
   /** Never decreases. Only a broken rule can lead past the end of the log, and that stops the node. */
   commitTo(index: number, rule: RuleId): void {
     const { commitIndex: from, log } = this;
-    if (index <= from) return;
+    if (!this.rules.raisesCommitIndex(index, from)) return;
     if (index > log.lastIndex) {
       this.halt(`It had to commit up to entry ${index}, but its log ends at ${log.lastIndex}.`);
       return;

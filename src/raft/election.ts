@@ -225,7 +225,7 @@ export function handlePreVoteReply(core: RaftCore, from: NodeId, message: PreVot
     advanceTerm(core, message.term, from);
     return;
   }
-  if (core.role !== 'pre-candidate' || message.forTerm !== term + 1 || votes.has(from)) {
+  if (!rules.countsPreVote(core.role, term, message.forTerm, votes.has(from))) {
     core.ignore(from, message.type, 'late-reply');
     return;
   }

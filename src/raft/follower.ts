@@ -3,6 +3,8 @@ import type { AppendEntries, AppendEntriesReply, InstallSnapshot } from './messa
 import { echoRound, onLeaderContact } from './reads.ts';
 import { advanceTerm, becomeFollower } from './step-down.ts';
 import type { Entry, NodeId } from './types.ts';
+import type { ReadonlyLog } from './log.ts';
+import type { Rules } from './rules.ts';
 
 /** A follower accepts or refuses entries (§5.3; Figure 2, AppendEntries RPC, receiver implementation). */
 export function handleAppendEntries(core: RaftCore, from: NodeId, message: AppendEntries): void {
@@ -13,11 +15,9 @@ export function handleAppendEntries(core: RaftCore, from: NodeId, message: Appen
     return;
   }
   if (!followLeader(core, from, message)) return;
-  // Compacted entries are committed, so they are the same in every leader's log (§5.4, §7).
-  const match =
-    message.prevLogIndex < log.base.index
-      ? 'log-matches'
-      : rules.matchesPrevLog(message.prevLogTerm, log.termAt(message.prevLogIndex));
+  const match = rules.isCompacted(message.prevLogIndex, log.base.index)
+    ? 'log-matches'
+    : rules.matchesPrevLog(message.prevLogTerm, log.termAt(message.prevLogIndex));
   if (match === 'log-matches') accept(core, from, message);
   else refuse(core, from, message, match);
 }
@@ -74,21 +74,20 @@ function accept(core: RaftCore, from: NodeId, message: AppendEntries): void {
  * holds. A late message with fewer entries than the log must not remove any that match.
  */
 function removeConflicts(core: RaftCore, from: NodeId, entries: readonly Entry[]): number {
-  const { log, rules } = core;
-  let known = 0;
-  for (const { index, term } of entries) {
-    // Compacted entries are committed, so they match.
-    if (index >= log.base.index) {
-      const ownTerm = log.termAt(index);
-      if (ownTerm === undefined) break;
-      if (rules.conflicts(ownTerm, term)) {
-        core.truncateFrom(index, from);
-        break;
-      }
-    }
-    known++;
-  }
+  const known = countKnown(core.rules, core.log, entries);
+  const next = entries[known];
+  if (next !== undefined && core.log.termAt(next.index) !== undefined) core.truncateFrom(next.index, from);
   return known;
+}
+
+/** Counts the entries before the first one that the log lacks, or that conflicts with it. */
+export function countKnown(rules: Rules, log: Pick<ReadonlyLog, 'base' | 'termAt'>, entries: readonly Entry[]): number {
+  const first = entries.findIndex(({ index, term }) => {
+    if (rules.isCompacted(index, log.base.index)) return false;
+    const ownTerm = log.termAt(index);
+    return ownTerm === undefined || rules.conflicts(ownTerm, term);
+  });
+  return first === -1 ? entries.length : first;
 }
 
 /**

@@ -14,7 +14,9 @@ export function becomeLeader(core: RaftCore): void {
   core.leader = config.id;
   const lastIndex = rules.lastIndexAfterElection(log.lastIndex, core.commitIndex);
   if (lastIndex < log.lastIndex) core.truncateFrom(lastIndex + 1, config.id);
-  for (const peer of core.peers) peer.reset(log.lastIndex + 1, core.nowUs);
+  for (const peer of core.peers) {
+    peer.reset(log.lastIndex + 1, rules.matchIndexAfterElection(peer.matchIndex), core.nowUs);
+  }
   core.quorumCheckUs = 0;
   if (core.observe) {
     const peers = core.peers.map(({ id }) => id);
@@ -174,10 +176,7 @@ export function handleAppendEntriesReply(core: RaftCore, from: NodeId, message: 
 function backOff(core: RaftCore, peer: Peer, message: AppendEntriesReply): void {
   const { log, rules } = core;
   const { prevLogIndex, conflictIndex, conflictTerm } = message;
-  const isFresh =
-    peer.state !== 'snapshot' &&
-    (peer.state === 'probe' ? prevLogIndex === peer.nextIndex - 1 : prevLogIndex < peer.nextIndex);
-  if (!isFresh || prevLogIndex <= peer.matchIndex) {
+  if (!rules.isFreshRefusal(prevLogIndex, peer.nextIndex, peer.matchIndex, peer.state)) {
     core.ignore(peer.id, message.type, 'late-reply');
     return;
   }

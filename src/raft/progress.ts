@@ -35,7 +35,7 @@ export function acceptReply(
     return undefined;
   }
   const peer = core.findPeer(from);
-  if (comparison === 'stale' || core.role !== 'leader' || peer === undefined) {
+  if (comparison === 'stale' || !core.rules.actsAsLeader(core.role) || peer === undefined) {
     core.ignore(from, message.type, comparison === 'stale' ? 'stale-term' : 'late-reply');
     return undefined;
   }
@@ -64,16 +64,17 @@ export function updateMatchIndex(core: RaftCore, peer: Peer, messageType: string
     peer.state = 'replicate';
     peer.probeSent = false;
   }
-  if (matchIndex <= peer.matchIndex) {
+  const comparison = core.rules.compareMatchIndex(matchIndex, peer.matchIndex);
+  if (comparison !== 'higher') {
     if (endsSnapshot) emitProgress(core, peer, 'match-index');
-    else if (matchIndex < peer.matchIndex) core.ignore(peer.id, messageType, 'late-reply');
+    else if (comparison === 'lower') core.ignore(peer.id, messageType, 'late-reply');
     return;
   }
   peer.matchIndex = matchIndex;
   recordAcknowledgement(core, peer);
   if (peer.nextIndex <= matchIndex) peer.nextIndex = matchIndex + 1;
   emitProgress(core, peer, 'match-index');
-  if (matchIndex > core.commitIndex) advanceCommit(core);
+  if (core.rules.raisesCommitIndex(matchIndex, core.commitIndex)) advanceCommit(core);
   if (core.transfer?.to === peer.id) completeTransferIfCaughtUp(core);
 }
 

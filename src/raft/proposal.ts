@@ -5,7 +5,7 @@ import type { Command } from './types.ts';
 /** Appends a client's command to the leader's log (§5.3). `leader.ts` sends it, and `commit.ts` commits it. */
 export function handleProposal(core: RaftCore, proposalId: number, command: Command): void {
   const { leader, log, role, term, transfer } = core;
-  if (role !== 'leader' || transfer !== undefined) {
+  if (!core.rules.actsAsLeader(role) || transfer !== undefined) {
     const reason = role === 'leader' ? 'transferring' : 'not-leader';
     core.addEffect({ type: 'proposal-refused', proposalId, reason, leader });
     return;

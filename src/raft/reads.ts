@@ -27,7 +27,7 @@ const RETRY_HEARTBEATS = 2;
 
 /** Accepts a read. It ends with a `read-ready` or a `read-refused` effect. */
 export function handleRead(core: RaftCore, readId: number, mode: ReadMode): void {
-  if (mode === 'follower' ? core.leader === undefined : core.role !== 'leader') {
+  if (mode === 'follower' ? core.leader === undefined : !core.rules.actsAsLeader(core.role)) {
     refuseNewRead(core, readId, undefined, mode === 'follower' ? 'no-leader' : 'not-leader');
   } else if (mode === 'lease' && holdsLease(core) && !isWaitingForLease(core) && knowsCommitIndex(core)) {
     const { commitIndex: index, reads } = core;

@@ -1,4 +1,4 @@
-import type { Transfer } from './state.ts';
+import type { ReplicationState, Transfer } from './state.ts';
 import type { Configuration, DiskId, NodeId, Role } from './types.ts';
 
 /**
@@ -30,6 +30,10 @@ export const defaultRules = {
   /** §5.2: only a candidate counts votes, only those of its own term, and each voter once. */
   countsVote: (role: Role, currentTerm: number, replyTerm: number, isCounted: boolean): boolean =>
     role === 'candidate' && replyTerm === currentTerm && !isCounted,
+  /** Thesis 9.6: only a pre-candidate counts pre-votes, only those for its next term, and each voter once. */
+  countsPreVote: (role: Role, currentTerm: number, forTerm: number, isCounted: boolean): boolean =>
+    role === 'pre-candidate' && forTerm === currentTerm + 1 && !isCounted,
+
   /** §5.2: the node whose vote a reply is: its sender. `missing` is a voter that has not replied, if there is one. */
   creditVoteTo: (from: NodeId, _isCounted: boolean, _missing: NodeId | undefined): NodeId => from,
   /** Figure 2, persistent state: the term that is written to disk. It can be later than that of the last entry. */
@@ -55,6 +59,12 @@ export const defaultRules = {
 
   /** §5.3, Leader Append-Only: a new leader keeps its log up to this index, which is all of it. */
   lastIndexAfterElection: (lastIndex: number, _commitIndex: number): number => lastIndex,
+  /** Figure 2, volatile state on leaders: a new leader forgets how far a peer's log matched in its earlier terms. */
+  matchIndexAfterElection: (_matchIndex: number): number => 0,
+
+  /** §5.3, §8: only a leader accepts commands, and tracks the logs of others. */
+  actsAsLeader: (role: Role): boolean => role === 'leader',
+
   /** §8: a new leader appends a no-op, through which it learns what is committed. */
   appendsNoOp: (): boolean => true,
   /**
@@ -68,6 +78,9 @@ export const defaultRules = {
     if (ownTerm === undefined) return 'log-too-short';
     return ownTerm === prevLogTerm ? 'log-matches' : 'log-conflict';
   },
+  /** §5.4, §7: entries before the base of a log are committed, so they are the same in every leader's log. */
+  isCompacted: (index: number, baseIndex: number): boolean => index < baseIndex,
+
   /** §5.3: entries with the same index conflict if their terms differ. A follower removes only conflicting entries. */
   conflicts: (ownTerm: number, leaderTerm: number): boolean => ownTerm !== leaderTerm,
   /**
@@ -76,6 +89,21 @@ export const defaultRules = {
    */
   nextIndexAfterRefusal: (conflictIndex: number, lastIndexOfTerm: number): number =>
     lastIndexOfTerm > 0 ? lastIndexOfTerm + 1 : conflictIndex,
+  /** Figure 2, "increases monotonically": replies may be late or repeated, so only a higher index changes `matchIndex`. */
+  compareMatchIndex: (reported: number, known: number): 'lower' | 'same' | 'higher' => {
+    if (reported === known) return 'same';
+    return reported < known ? 'lower' : 'higher';
+  },
+
+  /** Not in Figure 2: a refusal is late if the leader has gone back since, or knows that the refused entry matches. */
+  isFreshRefusal: (prevLogIndex: number, nextIndex: number, matchIndex: number, state: ReplicationState): boolean => {
+    if (state === 'snapshot' || prevLogIndex <= matchIndex) return false;
+    return state === 'probe' ? prevLogIndex === nextIndex - 1 : prevLogIndex < nextIndex;
+  },
+
+  /** Figure 2, "increases monotonically": only a higher index changes `commitIndex`. */
+  raisesCommitIndex: (index: number, commitIndex: number): boolean => index > commitIndex,
+
   /** Thesis 10.2.1: a leader counts its own log only as far as it is durable. */
   ownMatchIndex: (durableIndex: number, _lastIndex: number): number => durableIndex,
   /** §5.4.2, Figure 8: a leader commits only entries of its own term by counting replicas. */

@@ -59,9 +59,9 @@ export class Peer implements Progress {
   }
 
   /** This node became the leader and knows nothing about the peer's log yet (Figure 2, volatile state on leaders). */
-  reset(nextIndex: number, nowUs: number): void {
+  reset(nextIndex: number, matchIndex: number, nowUs: number): void {
     this.nextIndex = nextIndex;
-    this.matchIndex = 0;
+    this.matchIndex = matchIndex;
     this.state = 'replicate';
     this.inFlight.clear();
     this.sending = undefined;
