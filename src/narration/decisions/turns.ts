@@ -1,0 +1,130 @@
+import type { NodeId } from '../../raft/types.ts';
+import type { EventBody } from '../../timeline/events/event.ts';
+import type { Timeline } from '../../timeline/timeline.ts';
+
+/** The events with which a node reacts to an input: from the index `from` up to but not including `to`. */
+export interface Turn {
+  readonly node: NodeId;
+  readonly atUs: number;
+  readonly from: number;
+  readonly to: number;
+  /** More than 1 if the node handles its inputs in batches. */
+  readonly inputs: number;
+}
+
+/** Returns the turn that contains the event. Undefined for actions, and for the events of clients. */
+export function turnAt(timeline: Timeline, index: number): Turn | undefined {
+  const { actor: node, atUs } = timeline.at(index) ?? {};
+  if (node === undefined || atUs === undefined || timeline.view.nodes[node] === undefined) return undefined;
+  const belongs = (other: number): boolean => {
+    const event = timeline.at(other);
+    return event?.actor === node && event.atUs === atUs;
+  };
+  let [first, end] = [index, index + 1];
+  while (belongs(first - 1)) first -= 1;
+  while (belongs(end)) end += 1;
+  const events = timeline.slice(first, end).map(({ event }) => event);
+  const found = splitTurns(events, timeline.config.batchesInputs === true).find(({ to }) => first + to > index);
+  return found && { node, atUs, from: first + found.from, to: first + found.to, inputs: found.inputs };
+}
+
+/**
+ * No event marks the end of a turn, so the events of one node at one moment are split where an input shows. Messages and disk writes
+ * have an event of their own. A timer has none, but its first effect cannot follow from the input before it. A batch reports all its
+ * messages first, and takes a timer that is due along.
+ */
+function splitTurns(events: readonly EventBody[], isBatching: boolean): readonly Omit<Turn, 'node' | 'atUs'>[] {
+  let turn = { from: 0, to: events.length, inputs: 1 };
+  const turns = [turn];
+  for (const [place, { type }] of events.entries()) {
+    if (place === 0) continue;
+    const isTimer = startsTimerTurn(events, turn.from, place);
+    if (!isTimer && type !== 'message-received' && type !== 'durable') continue;
+    const follows = events[isTimer ? turn.from : place - 1]?.type;
+    if (isBatching && type !== 'durable' && follows === 'message-received') turn.inputs += 1;
+    else {
+      turn.to = place;
+      turn = { from: place, to: events.length, inputs: 1 };
+      turns.push(turn);
+    }
+  }
+  return turns;
+}
+
+function startsTimerTurn(events: readonly EventBody[], from: number, place: number): boolean {
+  const [input, event] = [events[from], events[place]];
+  if (event?.type === 'timer-set') return startsHeartbeat(events, from, place);
+  if (input?.type === 'message-received' && input.messageType === 'timeout-now') return false;
+  // A node that times out first refuses its waiting reads.
+  if (endsReads(event)) return isTimeout(events[place + 1]);
+  return isTimeout(event) && !endsReads(events[place - 1]);
+}
+
+const endsReads = (event: EventBody | undefined): boolean =>
+  event?.type === 'reads-refused' && event.rule === 'read-ends';
+
+export function isTimeout(event: EventBody | undefined): boolean {
+  return (
+    event?.type === 'became-pre-candidate' || (event?.type === 'became-candidate' && event.rule === 'election-timeout')
+  );
+}
+
+/** A leader sets its timer after it has sent appends. It does so before only at a heartbeat, and when it starts or ends leading. */
+function startsHeartbeat(events: readonly EventBody[], from: number, place: number): boolean {
+  let sendsAppends = false;
+  for (let at = from; at < events.length; at += 1) {
+    const event = events[at];
+    if (event === undefined) break;
+    const { type } = event;
+    if (at > place && (type === 'message-received' || type === 'durable' || type === 'timer-set')) break;
+    if (type === 'became-leader' || type === 'became-follower' || type === 'transfer-started') return false;
+    sendsAppends ||= at > place && event.type === 'message-sent' && isFromLeader(event.message.type);
+  }
+  return sendsAppends;
+}
+
+const isFromLeader = (type: string): boolean => type === 'append-entries' || type === 'install-snapshot';
+
+/** Returns true for the events of a heartbeat that changes nothing, on both of its sides. */
+function isIdle(event: EventBody): boolean {
+  switch (event.type) {
+    case 'timer-set':
+    case 'lease-extended':
+    case 'lease-promised':
+    case 'state-report':
+      return true;
+    case 'message-sent':
+      return isFromLeader(event.message.type) || event.message.type === 'append-entries-reply';
+    case 'message-received':
+      return event.messageType === 'append-entries' || event.messageType === 'append-entries-reply';
+    case 'append-accepted':
+      return event.entries === 0;
+    default:
+      return false;
+  }
+}
+
+/** For each node, the last stretch of events in which it was idle. The page asks several times a second, and a stretch can be long. */
+const idleStretches = new WeakMap<Timeline, Map<NodeId, { readonly first: number; readonly last: number }>>();
+
+/**
+ * Returns the nearest turn of the node from the event `start` on, towards earlier (-1) or later (1) events. It skips heartbeats that
+ * changed nothing.
+ */
+export function findTurn(timeline: Timeline, node: NodeId, start: number, direction: -1 | 1): Turn | undefined {
+  const stretches = idleStretches.get(timeline) ?? new Map<NodeId, { readonly first: number; readonly last: number }>();
+  idleStretches.set(timeline, stretches);
+  const known = stretches.get(node) ?? { first: 0, last: -1 };
+  const begin = direction < 0 ? Math.min(start, timeline.length - 1) : Math.max(start, timeline.first);
+  let index = begin;
+  for (; index >= timeline.first && index < timeline.length; index += direction) {
+    if (index >= known.first && index <= known.last) index = direction < 0 ? known.first : known.last;
+    else {
+      const found = timeline.at(index);
+      if (found?.actor === node && !isIdle(found.event)) break;
+    }
+  }
+  const idle = direction < 0 ? { first: index + 1, last: begin } : { first: begin, last: index - 1 };
+  if (idle.last - idle.first > known.last - known.first || idle.last > known.last) stretches.set(node, idle);
+  return turnAt(timeline, index);
+}
