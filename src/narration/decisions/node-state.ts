@@ -1,0 +1,87 @@
+import type { NodeId, Role } from '../../raft/types.ts';
+import type { Provenance } from '../../timeline/export/provenance.ts';
+import { isOutOfSight } from '../../timeline/view/contact.ts';
+import { lastIndexOf, type NodeView, tellsLog, type View } from '../../timeline/view/view.ts';
+import { tellsVotes } from '../moment/node-status.ts';
+
+/** Each field is `unknown` where the events do not tell it. */
+type Told<Fields> = { readonly [Name in keyof Fields]: Fields[Name] | 'unknown' };
+
+interface Persistent {
+  currentTerm: number;
+  votedFor: NodeId | undefined;
+  lastIndex: number;
+  /** The last index of the snapshot. */
+  snapshot: number | undefined;
+}
+
+interface Volatile extends Pick<NodeView, 'commitIndex' | 'lastApplied' | 'votes' | 'progress'> {
+  role: Role;
+}
+
+/** The state of Figure 2. The persistent state is also in memory, where it is ahead of the disk until a write is durable. */
+export interface NodeState {
+  readonly disk: Told<Persistent>;
+  /** Undefined if the node is down. */
+  readonly memory: Told<Persistent & Volatile> | undefined;
+}
+
+const unknownDisk = { currentTerm: 'unknown', votedFor: 'unknown', lastIndex: 'unknown', snapshot: 'unknown' } as const;
+
+const unknownState: NodeState = {
+  disk: unknownDisk,
+  memory: {
+    ...unknownDisk,
+    role: 'unknown',
+    commitIndex: 'unknown',
+    lastApplied: 'unknown',
+    votes: 'unknown',
+    progress: 'unknown',
+  },
+};
+
+/**
+ * A view has a value for every field, also where no event has told one. Only our own nodes report their writes; the real ones among
+ * them name their disks, and members of etcd do not. A node that is out of sight may be running, so it has a memory.
+ */
+export function readNodeState(view: View, id: NodeId, { origin, invariants }: Provenance): NodeState {
+  const node = view.nodes[id];
+  if (node === undefined || isOutOfSight(view, id) || invariants?.length === 0) return unknownState;
+  const isOurs = origin === 'simulator' || (origin === 'real' && node.diskId !== undefined);
+  const disk = isOurs ? readPersistent(node.disk) : unknownDisk;
+  if (view.world.machines[id]?.status === 'down') return { disk, memory: undefined };
+  const { role, commitIndex, lastApplied, votes, progress } = node;
+  const memory = { ...readPersistent(node), role, commitIndex, lastApplied, votes, progress };
+  if (isOurs) return { disk, memory };
+  return { disk, memory: { ...memory, ...(origin === 'program' ? readProgram(node) : readEtcd(node)) } };
+}
+
+function readPersistent(state: NodeView['disk']): Persistent {
+  const { term, votedFor, snapshot } = state;
+  return { currentTerm: term, votedFor, lastIndex: lastIndexOf(state), snapshot: snapshot?.index };
+}
+
+type Corrections = Partial<Told<Persistent & Volatile>>;
+
+/** A trace can leave out any field, so a first value proves nothing. No program tells its matchIndex and nextIndex. */
+function readProgram(node: NodeView): Corrections {
+  const lastIndex = lastIndexOf(node);
+  return {
+    votedFor: node.votedFor ?? 'unknown',
+    lastIndex: lastIndex > 0 && tellsLog(node) ? lastIndex : 'unknown',
+    snapshot: node.snapshot?.index ?? 'unknown',
+    commitIndex: node.commitIndex > 0 ? node.commitIndex : 'unknown',
+    lastApplied: node.lastApplied > 0 ? node.lastApplied : 'unknown',
+    votes: Object.keys(node.votes).length > 1 ? node.votes : 'unknown',
+    progress: 'unknown',
+  };
+}
+
+/** The status of a member has its term, vote, commit index and progress. The rest comes from its files, if they can be read. */
+function readEtcd(node: NodeView): Corrections {
+  return {
+    snapshot: 'unknown',
+    votes: tellsVotes(node) ? node.votes : 'unknown',
+    ...(!tellsLog(node) && { lastIndex: 'unknown', lastApplied: 'unknown' }),
+  };
+}
