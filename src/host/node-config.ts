@@ -68,6 +68,7 @@ export function raftConfigOf(id: NodeId, config: RunConfig, disk?: DiskId, timin
     transfersWhenRemoved: config.transfersWhenRemoved,
     maxAppliedPerStep: config.maxAppliedPerStep,
     maxSnapshotBytes: config.unlimitedSnapshots === true ? Infinity : undefined,
+    plainReplication: config.plainReplication,
     pipelining: config.pipelining,
     probeSilent: config.probeSilent,
     eagerCommit: config.eagerCommit,

@@ -35,6 +35,11 @@ export interface RaftConfig extends RaftTiming {
   readonly maxBytesPerAppend?: number | undefined;
   /** A leader refuses proposals while this many bytes of entries are uncommitted. Default: no limit. */
   readonly maxUncommittedBytes?: number | undefined;
+  /**
+   * Replicate as in Figure 2: `nextIndex` moves only with replies and goes back by one after a refusal, so each append repeats the
+   * unacknowledged entries. `pipelining`, the windows of peers and `probeSilent` then have no effect. Default: false.
+   */
+  readonly plainReplication?: boolean | undefined;
   /** Send entries to a peer before it has acknowledged earlier ones (thesis 10.2.2). Default: true. */
   readonly pipelining?: boolean | undefined;
   /** The maximum number of unacknowledged appends with entries to one peer, at least 1. Default: 256. */
@@ -117,6 +122,13 @@ export function inFlightLimit({
   maxInflightMessages = MAX_INFLIGHT_MESSAGES,
 }: Pick<RaftConfig, 'pipelining' | 'maxInflightMessages'>): number {
   return pipelining === false ? 1 : maxInflightMessages;
+}
+
+/** Returns true if an append can start after entries that the peer has not acknowledged. */
+export function isPipelining(
+  config: Pick<RaftConfig, 'plainReplication' | 'pipelining' | 'maxInflightMessages'>,
+): boolean {
+  return config.plainReplication !== true && inFlightLimit(config) > 1;
 }
 
 /** The content of a node's disk when it started. `entries[i].index === base.index + i + 1`. */

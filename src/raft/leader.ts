@@ -5,7 +5,7 @@ import { addRound } from './reads.ts';
 import type { Peer } from './state.ts';
 import type { NodeId } from './types.ts';
 import { needsSnapshot, sendSnapshot } from './snapshot-sender.ts';
-import { acceptReply, emitProgress, updateMatchIndex } from './progress.ts';
+import { acceptReply, emitProgress, lastMatchOf, updateMatchIndex } from './progress.ts';
 
 /** A candidate won the election (§5.2). It appends a no-op, because it can commit earlier entries only with one of its own (§5.4.2, §8). */
 export function becomeLeader(core: RaftCore): void {
@@ -21,6 +21,8 @@ export function becomeLeader(core: RaftCore): void {
   if (core.observe) {
     const peers = core.peers.map(({ id }) => id);
     core.emit({ type: 'became-leader', term, lastIndex: log.lastIndex, peers, rule: 'majority' });
+    // That event implies a `matchIndex` of 0, which only a broken rule changes.
+    for (const peer of core.peers) if (peer.matchIndex > 0) emitProgress(core, peer, 'match-index-reset');
   }
   reads.round = 0;
   reads.confirmedRound = 0;
@@ -57,6 +59,10 @@ export function sendAppends(core: RaftCore): void {
     }
     const lacksEntries = peer.nextIndex <= lastIndex;
     if (!lacksEntries && !heartbeatDue && !eager) continue;
+    if (config.plainReplication === true) {
+      if (sendPlainAppend(core, peer, heartbeatDue || (eager && lacksCommit(core, peer)))) sent++;
+      continue;
+    }
     const isFull = isWindowFull(core, peer);
     if (!heartbeatDue && !(lacksEntries && !isFull) && !(eager && lacksCommit(core, peer))) continue;
     const prevLogIndex = peer.nextIndex - 1;
@@ -76,6 +82,22 @@ export function sendAppends(core: RaftCore): void {
   if (eagerCommit && !eager && peers.some((peer) => lacksCommit(core, peer))) {
     core.setDeadline(Math.min(core.deadlineUs, core.nowUs + commitDelayUs));
   }
+}
+
+/**
+ * Figure 2: sends the entries from `nextIndex` on, and leaves `nextIndex` to the reply. Returns true if it sent an append.
+ *
+ * The figure does not say how often to send. An append in every turn would answer each reply with more messages. So one that is not
+ * due leaves only after a refusal, or if it reaches further than the one before. The heartbeat repeats lost appends.
+ */
+function sendPlainAppend(core: RaftCore, peer: Peer, isDue: boolean): boolean {
+  const prevLogIndex = peer.nextIndex - 1;
+  const end = endOfAppend(core, prevLogIndex);
+  if (!isDue && end <= Math.max(prevLogIndex, peer.sentIndex)) return false;
+  core.send(peer.id, createAppend(core, prevLogIndex, end));
+  peer.sentIndex = end;
+  peer.commitSent = core.commitIndex;
+  return true;
 }
 
 /** Several small appends keep a slow link as busy as a large one, but the peer hears the leader and answers after each. */
@@ -150,7 +172,7 @@ function probeIfSilent(core: RaftCore, peer: Peer): void {
   if (nowUs - peer.lastContactUs < config.electionTimeoutMinUs) return;
   if (config.probeSilent !== true && !isWindowFull(core, peer)) return;
   // If the peer lacks compacted entries, its refusal says so.
-  peer.probeFrom(Math.max(peer.matchIndex, core.log.base.index) + 1);
+  peer.probeFrom(Math.max(lastMatchOf(core, peer), core.log.base.index) + 1);
   emitProgress(core, peer, 'probe-silent');
 }
 
@@ -159,7 +181,8 @@ function probeIfSilent(core: RaftCore, peer: Peer): void {
  * their answer triggers, carries it.
  */
 function lacksCommit({ commitIndex }: RaftCore, peer: Peer): boolean {
-  return peer.commitSent < commitIndex && peer.state === 'replicate' && peer.matchIndex === peer.nextIndex - 1;
+  if (peer.commitSent >= commitIndex || peer.state !== 'replicate') return false;
+  return peer.matchIndex === peer.nextIndex - 1 && peer.sentIndex <= peer.matchIndex;
 }
 
 export function handleAppendEntriesReply(core: RaftCore, from: NodeId, message: AppendEntriesReply): void {
@@ -178,6 +201,13 @@ function backOff(core: RaftCore, peer: Peer, message: AppendEntriesReply): void 
   const { prevLogIndex, conflictIndex, conflictTerm } = message;
   if (!rules.isFreshRefusal(prevLogIndex, peer.nextIndex, peer.matchIndex, peer.state)) {
     core.ignore(peer.id, message.type, 'late-reply');
+    return;
+  }
+  if (core.config.plainReplication === true) {
+    // All unanswered appends now start after `nextIndex`, so their refusals are late without the state `probe`.
+    peer.nextIndex -= 1;
+    peer.sentIndex = 0;
+    emitProgress(core, peer, 'next-index-decrement');
     return;
   }
   const lastIndexOfTerm = conflictTerm === undefined ? 0 : log.lastIndexOf(conflictTerm);

@@ -23,6 +23,11 @@ export function emitProgress(core: RaftCore, peer: Peer, rule: RuleId): void {
   });
 }
 
+/** With a broken rule, `matchIndex` can lie beyond the leader's log, where no append can start. */
+export function lastMatchOf({ log }: RaftCore, { matchIndex }: Peer): number {
+  return Math.min(matchIndex, log.lastIndex);
+}
+
 /** Does what every reply to the leader requires. Returns its sender, or undefined if the reply has no further effect. */
 export function acceptReply(
   core: RaftCore,
@@ -55,7 +60,7 @@ export function updateMatchIndex(core: RaftCore, peer: Peer, messageType: string
     // The log holds everything that the peer still lacks.
     peer.sending = undefined;
     peer.state = 'replicate';
-    peer.nextIndex = Math.max(matchIndex, peer.matchIndex) + 1;
+    peer.nextIndex = Math.max(matchIndex, lastMatchOf(core, peer)) + 1;
   } else if (peer.state === 'snapshot' && matchIndex >= (peer.sending?.snapshot.index ?? 0)) {
     // The log was compacted further during the transfer, so the peer needs the next snapshot.
     peer.sending = undefined;

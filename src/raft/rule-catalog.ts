@@ -105,7 +105,20 @@ export const ruleCatalog = {
     brokenBy: ['commit-past-message'],
     canDifferElsewhere: true,
   },
-  'match-index': { section: '§5.3', text: 'The leader tracks how far each follower’s log matches its own.' },
+  'next-index-decrement': {
+    section: 'Figure 2',
+    text: 'After a refusal the leader goes back by one entry, until the logs match.',
+  },
+  'match-index': {
+    section: '§5.3',
+    text: 'The leader tracks how far each follower’s log matches its own.',
+    brokenBy: ['match-index-kept'],
+  },
+  'match-index-reset': {
+    section: 'Figure 2',
+    text: 'A new leader sets the matchIndex of each follower to 0.',
+    brokenBy: ['match-index-kept'],
+  },
   'commit-majority': {
     section: '§5.3, §5.4.2',
     text: 'An entry of the current term is committed once a majority holds it, and so are all earlier entries.',
@@ -115,6 +128,7 @@ export const ruleCatalog = {
       'learner-counted',
       'undurable-entries-counted',
       'acknowledged-before-disk',
+      'match-index-kept',
     ],
   },
   'commit-from-leader': {
@@ -239,7 +253,7 @@ export const ruleCatalog = {
   'learner-caught-up': {
     section: 'thesis §4.2.1',
     text: 'A learner must have the log before it gets a vote, so that it does not delay commits.',
-    brokenBy: ['learner-counted'],
+    brokenBy: ['learner-counted', 'match-index-kept'],
   },
   'removed-leader': {
     section: 'thesis §4.2.2',

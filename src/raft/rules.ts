@@ -259,6 +259,7 @@ const brokenRules = {
     matchesPrevLog: (_prevLogTerm, ownTerm) => (ownTerm === undefined ? 'log-too-short' : 'log-matches'),
   },
   'new-leader-drops-tail': { lastIndexAfterElection: (_lastIndex, commitIndex) => commitIndex },
+  'match-index-kept': { matchIndexAfterElection: (matchIndex) => matchIndex },
   'acknowledged-before-disk': { acknowledgeAfterWrite: () => 0 },
   'undurable-entries-counted': { ownMatchIndex: (_durableIndex, lastIndex) => lastIndex },
   'commit-past-log': { followerCommitIndex: (leaderCommit) => leaderCommit },

@@ -245,6 +245,13 @@ export const sabotageCatalog: Readonly<Record<SabotageName, Sabotage>> = {
     kind: 'replication',
     needs: [],
   },
+  'match-index-kept': {
+    description:
+      'A node that leads again keeps each matchIndex of its earlier term, so it counts copies that are gone.',
+    section: 'Figure 2',
+    kind: 'replication',
+    needs: ['elections'],
+  },
   'acknowledged-before-disk': {
     description: 'A follower acknowledges entries before they are on its disk.',
     section: 'Figure 2',

@@ -58,7 +58,8 @@ function findSnapshotToContinue({ config, log, nowUs }: RaftCore, peer: Peer): S
 function startSnapshotTransfer(core: RaftCore, peer: Peer): SentSnapshot | undefined {
   const { snapshot } = core;
   if (snapshot === undefined) return undefined;
-  peer.probeFrom(snapshot.index + 1);
+  if (core.config.plainReplication === true) peer.sentIndex = 0;
+  else peer.probeFrom(snapshot.index + 1);
   peer.state = 'snapshot';
   // Before chunks can grow, a single byte measures the latency.
   const canGrow = Math.min(core.config.snapshotChunkBytes ?? 0, snapshot.data.length) > SNAPSHOT_CHUNK_BYTES;

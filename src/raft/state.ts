@@ -4,7 +4,7 @@ import type { DiskId, LogPlace, NodeId, Snapshot } from './types.ts';
 /**
  * How a leader sends entries to a peer.
  * - `replicate`: continuously, without waiting for answers.
- * - `probe`: one append at a time, until the peer's log matches.
+ * - `probe`: one append at a time, until the peer's log matches. Never with `plainReplication`.
  * - `snapshot`: the peer needs entries that the leader has compacted, so it gets the snapshot first.
  */
 export type ReplicationState = 'probe' | 'replicate' | 'snapshot';
@@ -40,6 +40,8 @@ export class Peer implements Progress {
   sending: SentSnapshot | undefined = undefined;
   /** In state `probe`: an append is unanswered. The next one waits for the answer or the heartbeat. */
   probeSent = false;
+  /** With `plainReplication`: where the latest append ended. 0 if the peer has refused it. */
+  sentIndex = 0;
   /** When the peer last answered this leader, or when this node became the leader. */
   lastContactUs: number;
   /** The last commit index that the leader sent to the peer. */
@@ -67,6 +69,7 @@ export class Peer implements Progress {
     this.sending = undefined;
     this.probeSent = false;
     this.lastContactUs = nowUs;
+    this.sentIndex = 0;
     this.commitSent = 0;
     this.round = 0;
     this.catchUpRound = undefined;

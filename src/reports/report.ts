@@ -87,6 +87,7 @@ function describeConfig(config: RunConfig): string {
     `disk ${shownDelay(disk)}`,
     config.manualElections === true && 'manual elections',
     config.noOp === false && 'no no-op',
+    config.plainReplication === true && 'plain replication',
     config.preVote === true && 'pre-vote',
     config.checkQuorum === true && 'check quorum',
     config.leaderStickiness === true && 'leader stickiness',

@@ -354,6 +354,31 @@ export const harmScripts: Readonly<Partial<Record<SabotageName, HarmScript>>> = 
     ],
     untilMs: 890,
   },
+  'match-index-kept': {
+    title: 'A matchIndex outlives its term',
+    config: { nodes: 5, noOp: false },
+    steps: [
+      firstElection,
+      [
+        150,
+        'n1 reaches only n2, and sends it entries 1 and 2.',
+        split(['n1', 'n2'], ['n3', 'n4', 'n5']),
+        write('c1', 'a', '1', 'n1'),
+        write('c2', 'b', '1', 'n1'),
+      ],
+      [300, 'n3 starts an election for term 2.', timeOut('n3')],
+      [450, 'The network heals. A client writes y=1 on n3, also as entry 1.', heal, write('c3', 'y', '1', 'n3')],
+      [600, 'n1 starts an election for term 3. In term 1, its matchIndex for n2 was 2.', timeOut('n1')],
+      [
+        750,
+        'n1 reaches only n3, and gets x=7 as entry 2.',
+        split(['n1', 'n3'], ['n2', 'n4', 'n5']),
+        write('c4', 'x', '7', 'n1'),
+      ],
+      [900, 'n2 starts an election for term 4. No node on its side has x=7.', timeOut('n2')],
+    ],
+    untilMs: 1_100,
+  },
   'log-committed-at-start': {
     title: 'A restart commits the whole log',
     config: { noOp: false },

@@ -1,4 +1,4 @@
-import { inFlightLimit } from '../../raft/config.ts';
+import { isPipelining } from '../../raft/config.ts';
 import { accountOf, type Problem } from '../../timeline/account/account.ts';
 import { findLeaders } from '../../timeline/account/leaders.ts';
 import { findViolation } from '../../timeline/account/violation.ts';
@@ -101,7 +101,7 @@ function tellAbsence(now: Now, problem: Problem): Line | undefined {
 function tellFlood(now: Now): (Line & { readonly atUs: number }) | undefined {
   const { view, config, origin } = now;
   if (!isFlooded(view)) return undefined;
-  const pipelining = inFlightLimit(config) > 1 && origin !== 'program' ? cite(now, 'pipelining') : [];
+  const pipelining = isPipelining(config) && origin !== 'program' ? cite(now, 'pipelining') : [];
   const why = [...pipelining, ...cite(now, 'commit-majority')];
   return { atUs: view.requests.last()?.submittedUs ?? 0, text: 'Requests arrive faster than one can follow.', why };
 }

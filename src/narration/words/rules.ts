@@ -1,4 +1,4 @@
-import { inFlightLimit } from '../../raft/config.ts';
+import { isPipelining } from '../../raft/config.ts';
 import { type Rule, ruleCatalog, type RuleId, type RuleSetting } from '../../raft/rule-catalog.ts';
 import type { SabotageName } from '../../raft/rules.ts';
 import type { Situation } from '../../timeline/account/situation.ts';
@@ -14,14 +14,15 @@ const settings: Readonly<
   preVote: ['pre-vote', 'is', ({ config }) => config.preVote === true],
   checkQuorum: ['check quorum', 'is', ({ config }) => config.checkQuorum === true],
   leaderStickiness: ['leader stickiness', 'is', ({ config }) => config.leaderStickiness === true],
-  pipelining: ['pipelining', 'is', ({ config }) => inFlightLimit(config) > 1],
+  pipelining: ['pipelining', 'is', ({ config }) => isPipelining(config)],
   forwarding: ['forwarding', 'is', ({ config }) => config.forwarding === true],
   leases: ['leases', 'are', ({ config }) => config.leases !== undefined],
 };
 
 /** Returns the rules as sentences that are true of this run, each with its section. */
 export function cite(run: Run, ...rules: readonly RuleId[]): readonly string[] {
-  return rules.map((rule) => citeRule(run, ruleCatalog[rule]));
+  const backOff = run.config.plainReplication === true ? 'next-index-decrement' : 'next-index-back-off';
+  return rules.map((rule) => citeRule(run, ruleCatalog[rule === 'next-index-back-off' ? backOff : rule]));
 }
 
 /**

@@ -313,6 +313,7 @@ const OPTIONAL = [
   'preVote',
   'checkQuorum',
   'leaderStickiness',
+  'plainReplication',
   'pipelining',
   'maxInflightMessages',
   'maxInflightBytes',

@@ -110,6 +110,7 @@ const replication = {
       : `${node} accepts ${pluralize(entries, 'entry', 'entries')} from ${from} and matches it up to index ${matchIndex}`,
   'append-refused': (event, node) => `${node} rejects ${event.from}'s entries: ${describeConflict(event)}`,
   'progress-changed': ({ peer, matchIndex, nextIndex, inFlight, rule }, node) => {
+    if (rule === 'match-index-reset') return `${node} keeps match index ${matchIndex} for ${peer} from an earlier term`;
     const progress = `${node}: ${peer} matches up to ${matchIndex}, next index ${nextIndex}`;
     if (rule === 'window-full') return `${progress}; window full, ${pluralize(inFlight.messages, 'append')} in flight`;
     return rule === 'probe-silent' ? `${progress}; ${peer} is silent, one append at a time` : progress;

@@ -127,6 +127,7 @@ export const configFields = {
   preVote: v.exactOptional(yesOrNo),
   checkQuorum: v.exactOptional(yesOrNo),
   leaderStickiness: v.exactOptional(yesOrNo),
+  plainReplication: v.exactOptional(yesOrNo),
   pipelining: v.exactOptional(yesOrNo),
   maxInflightMessages: v.exactOptional(wholeWithin(1, MAX_ENTRIES_LIMIT)),
   maxInflightBytes: v.exactOptional(wholeWithin(1, MAX_BYTES_LIMIT)),

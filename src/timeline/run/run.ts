@@ -88,6 +88,8 @@ export interface RunConfig extends Timing {
   readonly checkQuorum?: boolean;
   /** A node that has just heard from a leader ignores vote requests (thesis 4.2.3). Left out: `false`. */
   readonly leaderStickiness?: boolean;
+  /** As in Figure 2, `nextIndex` moves only with replies and goes back by one, and appends repeat unacknowledged entries. It overrides `pipelining`, `probeSilent` and the limits in flight. Left out: `false`. */
+  readonly plainReplication?: boolean;
   /** The leader sends further entries before earlier ones are acknowledged (thesis 10.2.2). Left out: `true`. */
   readonly pipelining?: boolean;
   /** The most appends with entries in flight to one follower. Left out: `256`. */

@@ -56,6 +56,7 @@ const harms: Readonly<Partial<Record<SabotageName, Pick<Harm, 'type'> & Readonly
   },
   'commit-past-message': { type: 'different-commands', index: 2, applied: [applies('n3', '2'), applies('n1', '1')] },
   'log-committed-at-start': { type: 'different-commands', index: 1, applied: [applies('n1', '1'), applies('n2', '2')] },
+  'match-index-kept': { ...lost('7', 'n2'), index: 2 },
   'old-leader-obeyed': lost('2', 'n1'),
   'removes-what-agrees': { type: 'lost-write', write: { operation: { key: 'y' } }, leader: 'n2' },
   'votes-for-everyone': twoLeaders,

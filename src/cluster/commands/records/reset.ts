@@ -47,6 +47,11 @@ const resetSwitches: Readonly<
   'check-quorum': { config: { checkQuorum: true }, meaning: 'a leader without contact to a majority steps down' },
   stickiness: { config: { leaderStickiness: true }, meaning: 'nodes that hear a leader ignore vote requests' },
   'manual-elections': { config: { manualElections: true }, meaning: 'only timeout starts an election' },
+  paper: {
+    config: { plainReplication: true, noOp: false },
+    meaning: 'nearest to Figure 2: plain replication, no no-op',
+  },
+  'plain-replication': { config: { plainReplication: true }, meaning: 'nextIndex moves as in Figure 2' },
   'without-no-op': { config: { noOp: false }, meaning: 'a new leader appends no no-op' },
   'no-pipelining': { config: { pipelining: false }, meaning: 'each append waits for its reply' },
   'probe-silent': { config: { probeSilent: true }, meaning: 'a silent follower gets one append at a time' },
@@ -179,6 +184,8 @@ function printConfig(config: Partial<RunConfig>): Words {
   const switches = Object.entries(resetSwitches).filter(
     ([name, one]) => name !== 'leases' && isSameData({ ...config, ...one?.config }, config),
   );
+  const names = switches.map(([name]) => name);
+  const implied = names.includes('paper') ? ['plain-replication', 'without-no-op'] : [];
   return [
     ...printOption('regions', regions && Object.values(regions.nodes).map(quoteWord).join(' ')),
     ...printOption('clients', regions && quoteWord(regions.clients)),
@@ -186,7 +193,7 @@ function printConfig(config: Partial<RunConfig>): Words {
     ...printOption('heartbeat', heartbeatMs),
     ...printOption('lease', leases?.durationMs),
     ...Object.entries(resetLimits).flatMap(([name, limit]) => printOption(name, limit && config[limit.name])),
-    ...switches.map(([name]) => name),
+    ...names.filter((name) => !implied.includes(name)),
     ...sabotages.flatMap((name) => ['sabotage', name]),
   ];
 }

@@ -99,6 +99,7 @@ const switchGroups: readonly (readonly [legend: string, switches: readonly Switc
     'Replication',
     [
       { name: 'Without the no-op', effect: 'a new leader appends nothing', section: '§8', on: { noOp: false } },
+      { name: 'Plain replication', effect: 'nextIndex moves as in Figure 2', on: { plainReplication: true } },
       { name: 'No pipelining', effect: 'each append waits for its reply', on: { pipelining: false } },
       {
         // Few enough that a handful of writes reaches the limit.
@@ -148,7 +149,7 @@ export function switchesOf(config: RunConfig): readonly Switch[] {
 }
 
 /** The settings nearest to Figure 2 of the paper. docs/play/figure-2.md lists the differences that remain. */
-const paperConfig: RunConfig = { ...newClusterConfig, noOp: false, pipelining: false };
+const paperConfig: RunConfig = { ...newClusterConfig, noOp: false, plainReplication: true };
 
 const limits = [
   ['maxInflightBytes', 'In flight to one follower'],
@@ -341,13 +342,28 @@ function ChecksNote({ close }: { readonly close: () => void }) {
   );
 }
 
+function replicationWarning({
+  plainReplication,
+  pipelining,
+  maxInflightMessages,
+  probeSilent,
+}: Partial<RunConfig>): string | undefined {
+  return plainReplication === true && (pipelining ?? maxInflightMessages ?? probeSilent) !== undefined
+    ? 'Plain replication overrides No pipelining, Narrow window and Probe silent nodes.'
+    : undefined;
+}
+
 interface SwitchListProps {
   readonly selected: readonly Switch[];
   readonly onChange: (selected: readonly Switch[]) => void;
 }
 
 function SwitchList({ selected, onChange }: SwitchListProps) {
-  const warning = electionWarning(Object.assign({}, ...selected.map(({ on }) => on)) as Partial<RunConfig>);
+  const config = selected.reduce<Partial<RunConfig>>((all, { on }) => ({ ...all, ...on }), {});
+  const warnings: Readonly<Record<string, string | undefined>> = {
+    Elections: electionWarning(config),
+    Replication: replicationWarning(config),
+  };
   return switchGroups.map(([legend, group]) => (
     <fieldset key={legend} className="new-cluster-switches">
       <legend>{legend}</legend>
@@ -360,9 +376,9 @@ function SwitchList({ selected, onChange }: SwitchListProps) {
           <SwitchLabel {...one} />
         </Checkbox>
       ))}
-      {legend === 'Elections' && warning !== undefined && (
+      {warnings[legend] !== undefined && (
         <p className="warning" role="status">
-          {warning}
+          {warnings[legend]}
         </p>
       )}
     </fieldset>

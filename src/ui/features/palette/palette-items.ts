@@ -89,7 +89,7 @@ const screenItems: readonly (PaletteItem & { readonly programLimit?: string })[]
   placeItem('Go to Inspect: files, traces and logs of broken clusters', 'inspect'),
   {
     ...requestItem('New cluster…', 'Run', 'new-cluster'),
-    keywords: ['without the no-op', 'noop', 'nearest to the paper', 'no pipelining'],
+    keywords: ['without the no-op', 'noop', 'nearest to the paper', 'no pipelining', 'plain replication'],
     programLimit: FIXED_CLUSTER,
   },
   {

@@ -60,7 +60,7 @@ test('one choice sets what is nearest to the paper, and drops other switches, si
     ...newClusterConfig,
     nodes: 3,
     noOp: false,
-    pipelining: false,
+    plainReplication: true,
   });
 });
 
