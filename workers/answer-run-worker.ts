@@ -8,10 +8,12 @@ interface RunTask {
   readonly history: History;
   /** The entry that is lost after the history. */
   readonly lost: EntryPlace | undefined;
+  /** The history is played with `plainReplication`. */
+  readonly isPlain: boolean;
 }
 
-exposeJob(({ position, history, lost }: RunTask) =>
+exposeJob(({ position, history, lost, isPlain }: RunTask) =>
   lost === undefined
-    ? { ...stageHistory(position, history), fromUs: 0 }
+    ? { ...stageHistory(position, history, undefined, isPlain), fromUs: 0 }
     : runOfLoss(position, history, lost.node, lost.index),
 );

@@ -2,7 +2,7 @@ import type { Run, RunConfig } from '../timeline/run/run.ts';
 import { lastIndexOf, termAt } from '../timeline/view/view.ts';
 import { applyStep, emptyLogs, type History, type Step } from './history.ts';
 import { beginsWith, type Log, type Position } from './position.ts';
-import { idOf, PAUSE_US, StagedCluster } from './staged-cluster.ts';
+import { idOf, PAUSE_US, plainSettings, StagedCluster } from './staged-cluster.ts';
 
 export interface StagedRun {
   readonly run: Run;
@@ -10,7 +10,7 @@ export interface StagedRun {
   readonly differences: readonly string[];
 }
 
-type Settings = Required<Pick<RunConfig, 'checkQuorum' | 'pipelining'>>;
+type Settings = Partial<RunConfig> & { readonly checkQuorum: boolean; readonly mutesReplies?: boolean };
 
 /**
  * The first settings follow every history. The others can stray from it, but reach more commit indexes. With the quorum check, a
@@ -19,14 +19,18 @@ type Settings = Required<Pick<RunConfig, 'checkQuorum' | 'pipelining'>>;
 const SETTINGS: readonly Settings[] = [
   { checkQuorum: false, pipelining: false },
   { checkQuorum: true, pipelining: false },
-  { checkQuorum: false, pipelining: true },
-  { checkQuorum: true, pipelining: true },
+  { checkQuorum: false, pipelining: true, mutesReplies: true },
+  { checkQuorum: true, pipelining: true, mutesReplies: true },
 ];
 
+const PLAIN_SETTINGS = plainSettings.flatMap((plain) =>
+  SETTINGS.map((settings): Settings => ({ ...settings, ...plain })),
+);
+
 /** Plays a history so that it ends with the logs, the leaders and the current terms, and as near to the commit indexes as it can. */
-export function stageFacts(position: Position, history: History, seed: number): StagedRun {
+export function stageFacts(position: Position, history: History, seed: number, isPlain: boolean): StagedRun {
   let best: StagedRun | undefined;
-  for (const settings of SETTINGS) {
+  for (const settings of isPlain ? PLAIN_SETTINGS : SETTINGS) {
     const staged = new FactDirector(position, seed, settings).play(history);
     if (staged !== undefined && staged.differences.length < (best?.differences.length ?? Infinity)) best = staged;
     if (best?.differences.length === 0) break;
@@ -44,7 +48,8 @@ class FactDirector {
   constructor({ nodes }: Position, seed: number, settings: Settings) {
     this.#nodes = nodes;
     this.#settings = settings;
-    this.#cluster = new StagedCluster(nodes.length, seed, settings);
+    const { mutesReplies: _mutesReplies, ...config } = settings;
+    this.#cluster = new StagedCluster(nodes.length, seed, config);
   }
 
   /** Undefined if the nodes stray from the history. */
@@ -55,9 +60,7 @@ class FactDirector {
     for (const step of history) {
       logs = applyStep(logs, step);
       this.#lead(step, logs, this.#elect(step));
-      if (!logs.every((log, node) => this.#has(node, log) && lastIndexOf(cluster.node(node)) === log.length)) {
-        return undefined;
-      }
+      if (!cluster.hasLogs(logs)) return undefined;
     }
     for (const node of logs.keys()) this.#settle(node);
     cluster.wait(PAUSE_US / 4);
@@ -108,7 +111,7 @@ class FactDirector {
     const first = own.length - appends;
     const replicate = (length: number): void => {
       release(length);
-      const isMuted = this.#settings.pipelining && length > Math.max(first, limit, commits);
+      const isMuted = this.#settings.mutesReplies === true && length > Math.max(first, limit, commits);
       if (isMuted) this.#setLinks('cut', leader, connected, true);
       if (length > first) cluster.write(idOf(leader));
       const pauses = !isMuted && (length === first || length <= commits || length === own.length);

@@ -1,20 +1,22 @@
-import type { Run } from '../timeline/run/run.ts';
+import type { Run, RunConfig } from '../timeline/run/run.ts';
 import { termAt } from '../timeline/view/view.ts';
 import { lossAfter } from './analyze.ts';
 import { stageFacts, type StagedRun } from './fact-run.ts';
 import { nameFacts } from './fact-words.ts';
 import { applyStep, emptyLogs, type History, type Step } from './history.ts';
 import { hasFacts, type Log, type Position } from './position.ts';
-import { idOf, PAUSE_US, StagedCluster } from './staged-cluster.ts';
+import { idOf, PAUSE_US, plainSettings, StagedCluster } from './staged-cluster.ts';
 
 const SEED = 1;
 
-/** Plays a history on our nodes, which are n1, n2 and so on. The run ends with the logs of the position. */
-export function stageHistory(position: Position, history: History, seed = SEED): StagedRun {
-  if (hasFacts(position)) return stageFacts(position, history, seed);
-  const director = new HistoryDirector(position.nodes.length, seed);
-  director.reach(position, history);
-  return { run: director.run, differences: [] };
+/** Plays a history on our nodes, which are n1, n2 and so on. The run ends with the logs of the position. `isPlain` turns on `plainReplication`. */
+export function stageHistory(position: Position, history: History, seed = SEED, isPlain = false): StagedRun {
+  if (hasFacts(position)) return stageFacts(position, history, seed, isPlain);
+  for (const settings of isPlain ? plainSettings : [{}]) {
+    const director = new HistoryDirector(position.nodes.length, seed, settings);
+    if (director.reach(position, history)) return { run: director.run, differences: [] };
+  }
+  throw new Error('The nodes did not follow the history.');
 }
 
 /** Continues the run of the history until no log has that entry. `fromUs` is the moment with the logs of the position. */
@@ -38,8 +40,8 @@ class HistoryDirector {
   readonly #cluster: StagedCluster;
   #logs: readonly Log[];
 
-  constructor(nodes: number, seed: number) {
-    this.#cluster = new StagedCluster(nodes, seed);
+  constructor(nodes: number, seed: number, settings: Partial<RunConfig> = {}) {
+    this.#cluster = new StagedCluster(nodes, seed, settings);
     this.#logs = emptyLogs(nodes);
   }
 
@@ -47,10 +49,12 @@ class HistoryDirector {
     return this.#cluster.run;
   }
 
-  reach({ nodes }: Position, history: History): void {
-    this.play(history);
+  /** Returns false if the nodes stray from the history, which takes several entries in one append. */
+  reach({ nodes }: Position, history: History): boolean {
+    if (!this.play(history)) return false;
     for (const [node, { isDown }] of nodes.entries()) if (isDown) this.#cluster.act({ type: 'kill', node: idOf(node) });
     this.#cluster.wait(PAUSE_US / 4);
+    return true;
   }
 
   reviveAll(): void {
@@ -60,9 +64,13 @@ class HistoryDirector {
     }
   }
 
-  play(history: History): void {
-    for (const step of history) this.#playStep(step);
+  play(history: History): boolean {
+    for (const step of history) {
+      this.#playStep(step);
+      if (this.run.config.maxEntriesPerAppend > 1 && !this.#cluster.hasLogs(this.#logs)) return false;
+    }
     this.#cluster.until(() => this.#cluster.view.traffic.pending === 0);
+    return true;
   }
 
   #playStep(step: Step): void {

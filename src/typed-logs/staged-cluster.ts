@@ -3,12 +3,22 @@ import type { Action, TimedAction } from '../timeline/run/action.ts';
 import { newClusterConfig, type Run, RUN_VERSION, type RunConfig } from '../timeline/run/run.ts';
 import { fold, initialView } from '../timeline/view/fold.ts';
 import { nodesOf } from '../timeline/view/selectors.ts';
-import { lastIndexOf, type NodeView, type View } from '../timeline/view/view.ts';
+import { lastIndexOf, type NodeView, termAt, type View } from '../timeline/view/view.ts';
+import type { Log } from './position.ts';
 
 /** The pause after each term, in which the followers learn the commit index and a person reads the caption. */
 export const PAUSE_US = 120_000;
 /** No wait of a possible history comes close to this. */
 const MAX_WAIT_US = 60_000_000;
+
+/**
+ * The settings to try for plain replication, best first. In Figure 2 an append has all entries from `nextIndex` on. That cannot
+ * follow a history in which a follower gets only some of the entries that it lacks.
+ */
+export const plainSettings: readonly Partial<RunConfig>[] = [
+  { plainReplication: true, pipelining: true, maxEntriesPerAppend: newClusterConfig.maxEntriesPerAppend },
+  { plainReplication: true, pipelining: true, maxEntriesPerAppend: 1 },
+];
 
 /** A simulated cluster that keeps what is done to it as a run. */
 export class StagedCluster {
@@ -54,6 +64,13 @@ export class StagedCluster {
 
   get nowUs(): number {
     return this.#simulator.nowUs;
+  }
+
+  hasLogs(logs: readonly Log[]): boolean {
+    return logs.every(
+      (log, node) =>
+        lastIndexOf(this.node(node)) === log.length && termAt(this.node(node), log.length) === (log.at(-1) ?? 0),
+    );
   }
 
   waitForDisks(): void {

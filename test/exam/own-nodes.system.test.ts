@@ -56,6 +56,7 @@ const catches: readonly (readonly [SabotageName, scenario: string, ExamRuleId, O
   ['old-leader-obeyed', 'refuses-an-old-leader', 'stale-append'],
   ['previous-term-unchecked', 'repairs-a-conflict', 'accepts-gap'],
   ['new-leader-drops-tail', 'keeps-uncommitted-entries', 'leader-rewrites-log'],
+  ['match-index-kept', 'forgets-old-progress', 'commit-without-majority'],
   ['acknowledged-before-disk', 'saves-before-it-acknowledges', 'answers-before-saving'],
   // A leader that saves in the step of the write has no undurable entries when a reply arrives.
   ['undurable-entries-counted', 'saves-before-it-commits', 'log-not-saved', { savesLate: true }],

@@ -13,6 +13,12 @@ it('a story starts from typed logs', () => {
   expect(tryStory(parseStory(head(FIGURE_8) + steps))).toHaveProperty('run.config.nodes', 5);
 });
 
+it.each([true, false])('a story with typed logs can set plainReplication to %s', (isPlain) => {
+  const story = parseStory(`${head(FIGURE_8)}config: { plainReplication: ${isPlain} }\nsteps:\n  - say: Look.\n`);
+  expect(story.config.plainReplication ?? false).toBe(isPlain);
+  expect(tryStory(story)).toHaveProperty('run.config.maxEntriesPerAppend', isPlain ? 64 : 1);
+});
+
 it.each([
   '\n  n1: 1 2\n  n2: [1, 2]\n  n3: 1',
   '\n  1 2\n  1 2\n  1',

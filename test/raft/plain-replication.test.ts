@@ -21,6 +21,13 @@ test.each([{}, { pipelining: false }])('with %o a new entry leaves at once with 
   expect(one.node.progress('n2')).toMatchObject({ nextIndex: 2, matchIndex: 1 });
 });
 
+test('only the heartbeat sends unacknowledged entries again', () => {
+  const one = leader().propose(1).propose(2);
+  expect(one.flush().all('send')).toEqual([]);
+  expect(one.receive('n2', success(1, 2)).all('send')).toEqual([]);
+  expect(sentBy(one.timeOut())).toEqual([[3], [2, 3]]);
+});
+
 test('an append that reached its limit is continued after the reply', () => {
   const one = leader({ maxEntriesPerAppend: 2 }).propose(1).propose(2).propose(3);
   expect(one.all('send')).toEqual([]);

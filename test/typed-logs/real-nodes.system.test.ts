@@ -30,10 +30,10 @@ function replay(run: Run): Timeline {
   return timeline;
 }
 
-function expectHistoryToEndIn(position: Position): boolean {
+function expectHistoryToEndIn(position: Position, isPlain = false): boolean {
   const { possibility, safe = 0 } = analyze(position);
   if (possibility.type !== 'possible') return false;
-  const { run } = stageHistory(position, possibility.history);
+  const { run } = stageHistory(position, possibility.history, 1, isPlain);
   const timeline = replay(run);
   const { view } = timeline;
   const name = printLogs(position);
@@ -51,11 +51,17 @@ function expectHistoryToEndIn(position: Position): boolean {
 }
 
 describe('The history of a possible position ends in exactly its logs on real nodes', () => {
-  it('for random positions', () => {
+  it('for random positions, with and without plain replication', () => {
     const random = createRandom(seedOr(3));
     for (let played = 0; played < scaled(500);) {
       const { nodes } = positionOf(drawLogs(random, 3 + (played % 5), 6, 6));
-      if (expectHistoryToEndIn({ nodes: nodes.map((node) => ({ ...node, isDown: chance(random, 0.1) })) })) played += 1;
+      if (
+        expectHistoryToEndIn(
+          { nodes: nodes.map((node) => ({ ...node, isDown: chance(random, 0.1) })) },
+          played % 3 === 0,
+        )
+      )
+        played += 1;
     }
   });
 
@@ -167,7 +173,7 @@ it('a run ends with the leaders and terms of a position, and names each commit i
     const position = drawState(random, 1 + (count % 5));
     const { possibility } = analyze(position);
     if (possibility.type !== 'possible') continue;
-    const { run, differences } = stageHistory(position, possibility.history);
+    const { run, differences } = stageHistory(position, possibility.history, 1, count % 3 === 0);
     const { view } = replay(run);
     const reached = nodesOf(view).map(({ log, role, term, commitIndex }) => ({
       log: log.map((entry) => entry.term).toArray(),

@@ -91,5 +91,6 @@ function measure(config: RunConfig, leader: NodeId, operation: Operation, down?:
 /** A read index waits for the round of an earlier read. An entry waits for an earlier one only in a narrow window. */
 function canOverlap(config: RunConfig, mode: ClientReadMode | undefined): boolean {
   if (mode !== 'log') return mode === 'lease' || mode === 'stale';
+  if (config.plainReplication === true) return true;
   return config.pipelining !== false && (config.maxInflightMessages ?? config.maxInflightBytes) === undefined;
 }

@@ -10,7 +10,12 @@ import type { Run } from '../../timeline/run/run.ts';
 import type { YamlFile } from '../../yaml/yaml-file.ts';
 
 /** Returns the run that leads to the `logs` of a story or a challenge, or why there is none. */
-export function openWithLogs(file: YamlFile, logs: unknown, seed: number): Run | { readonly error: string } {
+export function openWithLogs(
+  file: YamlFile,
+  logs: unknown,
+  seed: number,
+  isPlain: boolean,
+): Run | { readonly error: string } {
   const text = typeof logs === 'string' ? withPlainHeadings(unfold(file, logs)) : linesOfMap(logs);
   if (text === undefined) {
     return { error: 'logs must have one line for each node. Write “logs: |”, and lines such as “n1: 1 2” below it.' };
@@ -24,7 +29,7 @@ export function openWithLogs(file: YamlFile, logs: unknown, seed: number): Run |
   }
   const possibility = searchHistory(position);
   if (possibility.type === 'possible') {
-    const { run, differences } = stageHistory(position, possibility.history, seed);
+    const { run, differences } = stageHistory(position, possibility.history, seed, isPlain);
     return differences.length === 0 ? run : { error: `logs cannot be played exactly. ${differences.join(' ')}` };
   }
   const { headline, possible } = tellAnalysis(position, { possibility });

@@ -119,17 +119,21 @@ export function readStoryFile<Fields>(
     })),
     world: areNodesKnown && config.success ? initialWorld(config.output) : undefined,
   };
-  return withLogs(result);
+  return withLogs(result, config.success && config.output.plainReplication === true);
 }
 
-function withLogs<Fields>(read: StoryFile<Fields>): StoryFile<Fields> {
+function withLogs<Fields>(read: StoryFile<Fields>, isPlain: boolean): StoryFile<Fields> {
   const { file } = read;
   const [logs, given] = [valueAt(file, ['logs']), v.safeParse(seed, valueAt(file, ['seed']))];
   if (logs === undefined) return read;
+  const config = valueAt(file, ['config']);
   const opening =
-    valueAt(file, ['config']) === undefined
-      ? openWithLogs(file, logs, given.success ? given.output : 0)
-      : { error: 'A file with logs has no config, because the logs decide the settings of the cluster.' };
+    config === undefined || (isRecord(config) && Object.keys(config).join() === 'plainReplication')
+      ? openWithLogs(file, logs, given.success ? given.output : 0, isPlain)
+      : {
+          error:
+            'A file with logs has no config but plainReplication, because the logs decide the other settings of the cluster.',
+        };
   if (!('error' in opening)) {
     return { ...read, world: initialWorld(opening.config), fromLogs: { opening, config: opening.config } };
   }

@@ -42,9 +42,13 @@ export function drawRun(seed: number, { nodes: size, sabotages = [] }: DrawOptio
   const hasBacklog = needs.has('apply-backlog');
   const rates = adaptFaultRates(drawFaultRates(seed), needs);
   const drawn = drawConfig(createRandom(seed, 'fuzz', 'config'), size ?? neededSize(needs));
+  // Real nodes lack this setting, and the search for a sabotage keeps the runs that docs/play/sabotages.md lists.
+  const canBePlain = use !== 'all' && sabotages.length === 0 && !hasBacklog;
+  const isPlain = canBePlain && chance(createRandom(seed, 'fuzz', 'plain-replication'), 0.2);
   const config = {
     ...adaptConfig(drawRealSettings(seed, use, drawn), needs),
     ...(sabotages.length > 0 && { sabotages }),
+    ...(isPlain && { plainReplication: true }),
   };
   const random = createRandom(seed, 'fuzz', 'run');
   const newNodes = drawInteger(random, 0, MAX_NEW_NODES);

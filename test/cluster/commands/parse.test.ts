@@ -244,6 +244,10 @@ describe('the command language', () => {
     ],
     ['reset seed=42', { type: 'reset', nodes: undefined, seed: 42 }],
     [
+      'reset paper',
+      { type: 'reset', nodes: undefined, seed: undefined, config: { plainReplication: true, noOp: false } },
+    ],
+    [
       'reset nodes 3 window=4 forwarding no-pipelining',
       {
         type: 'reset',

@@ -25,8 +25,9 @@ describe('Why?', () => {
       viewport: { width: 1366, height: 650 },
       path: `#logs=${encodeURIComponent('1 2 4|1 2|1 2|1|1 3')}`,
     });
+    await page.getByRole('checkbox', { name: 'Replicate as in Figure 2' }).click();
     await page.getByRole('button', { name: 'Continue in Play' }).click();
-    await page.getByRole('region', { name: 'Typed logs' }).waitFor();
+    await page.getByRole('region', { name: 'Typed logs' }).getByText('nextIndex moves as in Figure 2').waitFor();
     await runAndAdvance(page, 'timeout 1', 1_000);
     const why = await askWhy(page, 'A majority has entry 3, but n1 needs an entry of its own term');
     expect(await why.textContent()).toContain('Entry 3 is from term 4');

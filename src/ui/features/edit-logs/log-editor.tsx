@@ -5,9 +5,11 @@ import { ASSUMPTIONS } from '../../../typed-logs/answer-words.ts';
 import { findLimit, type Position } from '../../../typed-logs/position.ts';
 import { printLogs } from '../../../typed-logs/print-logs.ts';
 import { readLogs } from '../../../typed-logs/read-logs.ts';
+import { usePlayground } from '../../state/hooks.ts';
 import { useIsPhone } from '../../state/phone.ts';
 import { openPlace, useTypedLogs } from '../../state/places.ts';
 import { Button, IconButton } from '../../widgets/button.tsx';
+import { Checkbox } from '../../widgets/checkbox.tsx';
 import { Answers } from './answers.tsx';
 import { originOf } from './editor-opener.ts';
 import { addNode } from './edits.ts';
@@ -15,7 +17,7 @@ import { ExamplesMenu } from './examples-menu.tsx';
 import { LogsShareDialog } from './logs-share-dialog.tsx';
 import { ReadingNotes, summarizeNotes } from './reading-notes.tsx';
 import { TypedGrid } from './typed-grid.tsx';
-import { useAnswerRuns } from './use-answer-runs.ts';
+import { type AnswerRuns, useAnswerRuns } from './use-answer-runs.ts';
 import { useAnswers } from './use-answers.ts';
 import { useHeldClock } from './use-held-clock.ts';
 import { useUndo } from './use-undo.ts';
@@ -103,15 +105,7 @@ export function LogEditor() {
           <Button look="quiet" icon={Undo2} aria-disabled={undo === undefined} onClick={undo}>
             Undo
           </Button>
-          <Button
-            className="editor-continue"
-            aria-disabled={analyzed?.analysis.possibility.type !== 'possible' || runs.pending === 'continue'}
-            title="Start a cluster with these logs. That needs logs that can happen."
-            onClick={() => runs.play?.({ type: 'continue' })}
-          >
-            Continue in Play
-            <ArrowRight size={16} aria-hidden="true" />
-          </Button>
+          <ContinueInPlay runs={runs} isPossible={analyzed?.analysis.possibility.type === 'possible'} />
         </div>
       </div>
       <section
@@ -168,4 +162,24 @@ function usePastedLogs(change: (text: string) => void): void {
     addEventListener('paste', onPaste);
     return () => removeEventListener('paste', onPaste);
   }, []);
+}
+
+function ContinueInPlay({ runs, isPossible }: { readonly runs: AnswerRuns; readonly isPossible: boolean }) {
+  const isClusterPlain = usePlayground(({ config }) => config.plainReplication === true);
+  const [isPlain, setPlain] = useState(isClusterPlain);
+  return (
+    <div className="editor-continue">
+      <Checkbox checked={isPlain} onChange={setPlain}>
+        Replicate as in Figure 2
+      </Checkbox>
+      <Button
+        aria-disabled={!isPossible || runs.pending === 'continue'}
+        title="Start a cluster with these logs. That needs logs that can happen."
+        onClick={() => runs.play?.({ type: 'continue', isPlain })}
+      >
+        Continue in Play
+        <ArrowRight size={16} aria-hidden="true" />
+      </Button>
+    </div>
+  );
 }

@@ -1,6 +1,7 @@
 import { useEffect, useRef, useState } from 'react';
 import { listed } from '../../../base/text.ts';
 import { runJob } from '../../../cluster/jobs/run-jobs.ts';
+import { isPipelining } from '../../../raft/config.ts';
 import { tellAnalysis, tellLoss } from '../../../typed-logs/answer-words.ts';
 import { type EntryPlace, hasFacts, type Position } from '../../../typed-logs/position.ts';
 import type { StagedRun } from '../../../typed-logs/fact-run.ts';
@@ -9,7 +10,10 @@ import { termAt } from './marks.ts';
 import { showTypedRun } from './typed-run.ts';
 import type { Analyzed } from './use-analysis.ts';
 
-type AnswerRun = { readonly type: 'history' | 'continue' } | { readonly type: 'loss'; readonly entry: EntryPlace };
+type AnswerRun =
+  | { readonly type: 'history' }
+  | { readonly type: 'continue'; readonly isPlain: boolean }
+  | { readonly type: 'loss'; readonly entry: EntryPlace };
 
 export interface AnswerRuns {
   /** The run that is being prepared. */
@@ -36,14 +40,15 @@ export function useAnswerRuns(text: string, analyzed: Analyzed | undefined): Ans
   const prepare = async (wanted: AnswerRun): Promise<void> => {
     job.current = new AbortController();
     const { signal } = job.current;
-    const task = { position, history, lost: wanted.type === 'loss' ? wanted.entry : undefined };
+    const isPlain = wanted.type === 'continue' && wanted.isPlain;
+    const task = { position, history, isPlain, lost: wanted.type === 'loss' ? wanted.entry : undefined };
     try {
       const { run, fromUs, differences } = await runJob<never, StagedRun & { fromUs: number }>(task, {
         subject: 'The run',
         startWorker,
         signal,
       });
-      const { title, lead } = tellRun(position, wanted);
+      const { title, lead } = tellRun(position, wanted, run);
       await showTypedRun(page, {
         run,
         text,
@@ -71,7 +76,11 @@ export function useAnswerRuns(text: string, analyzed: Analyzed | undefined): Ans
   };
 }
 
-function tellRun(position: Position, wanted: AnswerRun): { readonly title: string; readonly lead: string } {
+function tellRun(
+  position: Position,
+  wanted: AnswerRun,
+  { config }: StagedRun['run'],
+): { readonly title: string; readonly lead: string } {
   if (wanted.type === 'loss') {
     const { node, index } = wanted.entry;
     return {
@@ -79,11 +88,12 @@ function tellRun(position: Position, wanted: AnswerRun): { readonly title: strin
       lead: tellLoss(position, node, index),
     };
   }
+  const limit = config.maxEntriesPerAppend === 1 ? ' Leaders send one entry per append.' : '';
   return wanted.type === 'history'
     ? { title: 'How it happens', lead: 'The run starts with empty logs, and pauses at yours.' }
     : {
         title: 'A cluster with your logs',
-        lead: `${hasFacts(position) ? 'It starts paused.' : 'Click a node to start an election.'} Leaders send one entry per append.`,
+        lead: `${hasFacts(position) ? 'It starts paused.' : 'Click a node to start an election.'}${limit}`,
       };
 }
 
@@ -91,9 +101,12 @@ function tellRun(position: Position, wanted: AnswerRun): { readonly title: strin
 function tellSettings({ config }: StagedRun['run']): readonly string[] {
   const used = [
     ...(config.checkQuorum === true ? ['check quorum'] : []),
-    ...(config.pipelining === false ? [] : ['pipelining']),
+    ...(isPipelining(config) ? ['pipelining'] : []),
   ];
-  return used.length === 0 ? [] : [`This run uses ${listed(used)}.`];
+  return [
+    ...(config.plainReplication === true ? ['nextIndex moves as in Figure 2.'] : []),
+    ...(used.length === 0 ? [] : [`This run uses ${listed(used)}.`]),
+  ];
 }
 
 /** The nodes of a run are always n1, n2 and so on. */

@@ -96,7 +96,7 @@ const topics: readonly Row[] = [
       'XIndex',
       'XLen',
     ],
-    'A follower that refuses entries says where its log ends or the conflicting term begins. The leader then skips many entries at once (§5.3). Whitewater’s nodes do this.',
+    'A follower that refuses entries says where its log ends or the conflicting term begins. The leader then skips many entries at once (§5.3). Whitewater’s nodes do this, except with plain replication.',
   ],
   [
     ['Election restriction', 'who can become leader', 'who can be elected'],
