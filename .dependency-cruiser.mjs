@@ -204,6 +204,7 @@ const layers = {
     'narrated.ts', // The moment that the screen shows
     'names/', // The names of nodes, requests and events
     'facts/', // Derives typed facts from the events
+    'decisions/', // Derives the checks and effects of one turn of a node
     'words/', // The short and the long wording of each kind of fact, and the rules that they cite
     'episodes/', // Cuts a run into episodes, and selects the facts of each
     'moment/', // The headline, the caption and the other words of one moment

@@ -2,7 +2,7 @@ import type { ClientReply } from '../../kv/client-message.ts';
 import type { Rules, SabotageName } from '../../raft/rules.ts';
 import type { LogPlace, NodeId, Role } from '../../raft/types.ts';
 import type { ActorId, AnyMessage, TimelineEvent } from '../../timeline/events/event.ts';
-import type { Tallies } from '../../timeline/view/membership.ts';
+import type { Tallies } from '../../base/tally.ts';
 import type { View } from '../../timeline/view/view.ts';
 import type { Turn } from './turns.ts';
 
@@ -33,7 +33,13 @@ export type Input =
  * Why a decision has only its events. `foreign`: the node is not one of the simulator, or events are missing. `unexplained`: the
  * checks do not lead to the events.
  */
-export type Gap = 'several-inputs' | 'other-input' | 'foreign' | 'unexplained';
+export type Gap = (typeof gaps)[number];
+
+const gaps = ['several-inputs', 'other-input', 'foreign', 'unexplained'] as const;
+
+export function isGap(verdict: Verdict): verdict is Gap {
+  return gaps.some((gap) => gap === verdict);
+}
 
 export type Verdict =
   | Gap
