@@ -376,8 +376,9 @@ export const harmScripts: Readonly<Partial<Record<SabotageName, HarmScript>>> = 
         write('c4', 'x', '7', 'n1'),
       ],
       [900, 'n2 starts an election for term 4. No node on its side has x=7.', timeOut('n2')],
+      [1_050, 'A client writes z=1 on n2, also as entry 2.', write('c5', 'z', '1', 'n2')],
     ],
-    untilMs: 1_100,
+    untilMs: 1_250,
   },
   'log-committed-at-start': {
     title: 'A restart commits the whole log',
