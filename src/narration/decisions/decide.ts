@@ -207,7 +207,7 @@ const proofs: Readonly<Record<Exclude<Verdict, Gap>, Proof>> = {
   'notes-match': both(hasRule('match-index'), lacks('commit-advanced')),
   commits: has('commit-advanced'),
   'does-not-commit': lacks('commit-advanced'),
-  'goes-back': hasRule('next-index-back-off'),
+  'goes-back': (turn) => hasRule('next-index-back-off')(turn) || hasRule('next-index-decrement')(turn),
   'refuses-snapshot': lacks('snapshot-chunk-received'),
   'keeps-chunk': both(has('snapshot-chunk-received'), lacks('snapshot-installed')),
   'installs-snapshot': has('snapshot-installed'),

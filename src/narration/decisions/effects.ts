@@ -34,8 +34,8 @@ export function listEffects(list: CheckList): readonly Effect[] {
   const deleted = findEvent(turn, 'entries-truncated');
   if (deleted !== undefined) effects.push({ type: 'delete', first: deleted.fromIndex, last: deleted.lastIndex });
   for (const event of events) {
-    if (event.type !== 'progress-changed' || (event.rule !== 'next-index-back-off' && event.rule !== 'probe-silent'))
-      continue;
+    if (event.type !== 'progress-changed') continue;
+    if (!['next-index-back-off', 'next-index-decrement', 'probe-silent'].includes(event.rule)) continue;
     const { peer, nextIndex: to } = event;
     effects.push({ type: 'next-index', peer, from: node.progress[peer]?.nextIndex ?? to, to });
   }

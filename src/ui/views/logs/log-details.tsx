@@ -140,7 +140,8 @@ type Known = Pick<Progress, 'matchIndex' | 'nextIndex' | 'state' | 'inFlight'>;
 export function explainProgress(view: View, config: RunConfig, nodeId: string): readonly string[] {
   const node = view.nodes[nodeId];
   if (node === undefined) return [];
-  const limit = inFlightLimit(config);
+  // With plain replication, a leader does not count the appends in flight.
+  const limit = config.plainReplication === true ? undefined : inFlightLimit(config);
   if (node.role === 'leader' && view.world.machines[nodeId]?.status !== 'down') {
     const peers = Object.entries(node.progress);
     const lines = peers.map(([peer, known]) => describePeer(peer, known, limit));
@@ -158,7 +159,11 @@ function leaderFor(view: View, nodeId: string): NodeView | undefined {
   return id === undefined || id === nodeId ? undefined : view.nodes[id];
 }
 
-function describePeer(peer: string, { matchIndex, nextIndex, state, inFlight }: Known, limit: number): string {
+function describePeer(
+  peer: string,
+  { matchIndex, nextIndex, state, inFlight }: Known,
+  limit: number | undefined,
+): string {
   const agrees = `${peer}: matches up to ${matchIndex}, next index ${nextIndex}`;
   switch (state) {
     case 'probe':
@@ -166,6 +171,7 @@ function describePeer(peer: string, { matchIndex, nextIndex, state, inFlight }: 
     case 'snapshot':
       return `${agrees}; receives the snapshot first.`;
     case 'replicate': {
+      if (limit === undefined) return `${agrees}.`;
       const bytes = inFlight.bytes > 0 ? `, ${byteCount(inFlight.bytes)}` : '';
       return `${agrees}; ${inFlight.messages} of ${limit} appends in flight${bytes}.`;
     }
