@@ -3,6 +3,7 @@ import { gzipSync } from 'node:zlib';
 import type { Browser, CDPSession, Page } from 'playwright-core';
 import { measureBranch } from './page-branch.ts';
 import { measureBusyClusters } from './page-busy.ts';
+import { measureDecision } from './page-decision.ts';
 import { measureManyEpisodes } from './page-episodes.ts';
 import { measureIdle } from './page-idle.ts';
 import { measureLogScrolling } from './page-logs.ts';
@@ -33,6 +34,7 @@ export function run(report: Report): Promise<void> {
     logs: measureLogScrolling,
     busy: measureBusyClusters,
     episodes: measureManyEpisodes,
+    decision: measureDecision,
     branch: measureBranch,
     undo: measureUndo,
   };

@@ -78,6 +78,14 @@ const timelinePanel: Panel = {
   request: 'timeline',
 };
 
+export const nodePanel: Panel = {
+  id: 'node',
+  title: 'Node',
+  question: 'What does this node know, and why did it decide so?',
+  Content: lazyPart('The state of the node', async () => (await import('../features/node/node-panel.tsx')).NodePanel),
+  request: 'node',
+};
+
 export const diagramPanel: Panel = {
   id: DIAGRAM_ID,
   title: 'Diagram',
@@ -116,6 +124,7 @@ const runsPanel: Panel = {
 /** The tabs beside the stage. */
 export const sideTabs: readonly [Panel, ...Panel[]] = [
   timelinePanel,
+  nodePanel,
   statePanel,
   latencyPanel,
   loadPanel,

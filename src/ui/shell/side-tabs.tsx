@@ -4,11 +4,12 @@ import { useEffect, useRef } from 'react';
 import { useActions, usePlayground, usePlaygroundStore, useShown } from '../state/hooks.ts';
 import { MaximizeButton } from '../views/maximize-button.tsx';
 import { findMaximizedBox } from './maximized-box.ts';
-import { diagramPanel, type Panel, sideTabs } from './panel-registry.ts';
+import { diagramPanel, nodePanel, type Panel, sideTabs } from './panel-registry.ts';
 import type { Playground, ScreenRequest } from '../state/store.ts';
 import { Button, IconButton } from '../widgets/button.tsx';
 import type { Sheet } from './use-sheet.ts';
 import { useSheetDrag } from './use-sheet-drag.ts';
+import { attachNodeTab, useInspectedNode } from '../state/inspection.ts';
 
 /** The ids of the tabs, as one text, so that it stays the same while the cluster runs. */
 function listTabs({ view, panels, maximized }: Playground, hasSheet: boolean): string {
@@ -33,6 +34,8 @@ export function SideTabs({ sheet }: { readonly sheet: Sheet | undefined }) {
   const ids = usePlayground((playground) => listTabs(playground, sheet !== undefined)).split(',');
   const shown = usePlayground((playground) => shownTab(playground, ids));
   const tabs = sideTabs.filter(({ id }) => ids.includes(id));
+  const node = useInspectedNode();
+  useEffect(() => attachNodeTab(store), [store]);
   const dragHandlers = useSheetDrag(sheet);
   const list = useRef<HTMLDivElement>(null);
   // Many tabs scroll sideways. `scrollIntoView` would also move the page.
@@ -58,6 +61,7 @@ export function SideTabs({ sheet }: { readonly sheet: Sheet | undefined }) {
           {tabs.map(({ id, title, question, Mark }) => (
             <Tabs.Trigger key={id} className="tab" value={id} title={question} onClick={() => sheet?.setOpen(true)}>
               {title}
+              {id === nodePanel.id && <span className="tab-node"> {node}</span>}
               {Mark && <Mark />}
             </Tabs.Trigger>
           ))}

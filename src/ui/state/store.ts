@@ -258,6 +258,7 @@ export type ScreenRequest =
   | 'changes'
   | 'diagram'
   | 'timeline'
+  | 'node'
   | 'stage'
   | 'client'
   | 'runs'

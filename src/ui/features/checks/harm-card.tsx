@@ -6,10 +6,11 @@ import { sabotageCatalog } from '../../../raft/sabotage.ts';
 import { useActions, usePlayground, usePlaygroundStore } from '../../state/hooks.ts';
 import { chosenSpeedOf } from '../../state/playback.ts';
 import { showHarm } from '../../state/runs/show-harm.ts';
-import { IconButton } from '../../widgets/button.tsx';
+import { Button, IconButton } from '../../widgets/button.tsx';
 import { GuideCard } from '../../widgets/guide-card.tsx';
 import { Segmented } from '../../widgets/segmented.tsx';
 import { describeHarm, describeWithRule } from './harm-words.ts';
+import { useInspection } from '../../state/inspection.ts';
 import './harm-card.css';
 
 const choices = [
@@ -17,11 +18,15 @@ const choices = [
   { value: 'kept', label: 'Rule in place' },
 ] as const;
 
+/** The link that led here is gone. */
+const takeFocus = (button: HTMLButtonElement | null): void => button?.focus();
+
 /** Says which rule the run breaks, what is being done, and what comes of it. A switch plays the same actions with the rule. */
 export function HarmCard() {
   const actions = useActions();
   const store = usePlaygroundStore();
   const shown = usePlayground(({ harm }) => harm);
+  const goBack = useInspection((inspection) => inspection.goBack);
   if (shown === undefined) return null;
   const { name, run, harm, withRule, hasRule } = shown;
   const { description, section } = sabotageCatalog[name];
@@ -35,7 +40,16 @@ export function HarmCard() {
       icon={Unlink}
       title={script?.title ?? name}
       aria-label="Broken rule"
-      tools={<IconButton icon={List} label="All rules" onClick={() => actions.show('break-rules')} />}
+      tools={
+        <>
+          {goBack !== undefined && (
+            <Button ref={takeFocus} onClick={() => actions.attempt(goBack)}>
+              Back to the decision
+            </Button>
+          )}
+          <IconButton icon={List} label="All rules" onClick={() => actions.show('break-rules')} />
+        </>
+      }
     >
       <p className="note harm-rule">{`The bug: ${description.replace(/\.$/, '')} (${section}).`}</p>
       <Segmented

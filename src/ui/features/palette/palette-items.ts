@@ -111,6 +111,7 @@ const screenItems: readonly (PaletteItem & { readonly programLimit?: string })[]
   { ...requestItem('Record as a story…', 'Run', 'record-story'), programLimit: NO_PROGRAM_RUN },
   requestItem('Open file…', 'Run', 'open-run'),
   requestItem('Save picture or animation…', 'Run', 'picture'),
+  requestItem('Look inside a node: its state and decisions', 'Run', 'node'),
   requestItem('Saved runs and branches', 'Run', 'runs'),
   {
     ...requestItem('Edit logs: can this happen, who can win, what is safe?', 'Run', 'edit-logs'),

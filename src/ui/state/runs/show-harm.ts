@@ -53,14 +53,18 @@ export async function showHarm(
   );
   // A person has asked for another rule meanwhile.
   if (store.getState().harm !== harm) return;
-  // A branch or another run has another outcome.
-  const { liveTimeline } = store.getState();
+  endHarmWithRun(store);
+  const speed = Math.max(MIN_SPEED, Math.round((20 * run.untilUs) / WATCH_US) / 20);
+  actions.show('stage');
+  actions.playback.watch({ fromUs: 0, untilUs: run.untilUs, speed });
+}
+
+/** Removes the card when the run shown is replaced, because a branch or another run has another outcome. */
+export function endHarmWithRun(store: PlaygroundContextValue['store']): void {
+  const { liveTimeline, harm } = store.getState();
   const unsubscribe = store.subscribe((next) => {
     if (next.liveTimeline === liveTimeline) return;
     unsubscribe();
     if (next.harm === harm) store.setState({ harm: undefined });
   });
-  const speed = Math.max(MIN_SPEED, Math.round((20 * run.untilUs) / WATCH_US) / 20);
-  actions.show('stage');
-  actions.playback.watch({ fromUs: 0, untilUs: run.untilUs, speed });
 }

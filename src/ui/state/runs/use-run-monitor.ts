@@ -2,6 +2,7 @@ import { useEffect, useState, useSyncExternalStore } from 'react';
 import { useActions, useControl, usePlaygroundStore, useScheduler } from '../hooks.ts';
 import { RunMonitor } from './run-monitor.ts';
 import type { PlaygroundStore } from '../store.ts';
+import { inspectionOf } from '../inspection.ts';
 
 /** One for each playground, because the checks continue while the panel is closed. */
 const monitors = new WeakMap<PlaygroundStore, RunMonitor>();
@@ -13,7 +14,10 @@ export function useRunMonitor(): RunMonitor {
   const actions = useActions();
   const scheduler = useScheduler();
   const [monitor] = useState(() => {
-    const isQuiet = (): boolean => (store.getState().challenge ?? store.getState().harm) !== undefined;
+    const isQuiet = (): boolean => {
+      const { challenge, harm, liveTimeline } = store.getState();
+      return (challenge ?? harm) !== undefined || liveTimeline.view === inspectionOf(store).getState().revisited;
+    };
     const known =
       monitors.get(store) ?? new RunMonitor({ control, actions, scheduler, isQuiet, wallMs: () => performance.now() });
     monitors.set(store, known);

@@ -15,6 +15,7 @@ import { WatchAgain } from '../events/leader-change.tsx';
 import { useRunDiagram } from './run-diagram.ts';
 import { windowAround } from './time-window.ts';
 import { durationOf, pluralize } from '../../../base/text.ts';
+import { EventDecisionLink } from '../decision/decision-link.tsx';
 
 interface SelectedEventProps {
   readonly trace: EventTrace;
@@ -40,6 +41,7 @@ export function SelectedEvent({ trace, onSelect }: SelectedEventProps) {
         </p>
       </div>
       <div className="diagram-offers">
+        <EventDecisionLink index={trace.index} />
         <WhatIfOffer index={trace.index} />
         {change !== undefined && <WatchAgain change={change} />}
         {change !== undefined && <AffectedRequests change={change} />}

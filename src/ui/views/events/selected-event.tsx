@@ -13,6 +13,7 @@ import { describeOnScreen } from '../../../narration/names/event-words.ts';
 import { situationOf } from '../../../narration/narrated.ts';
 import { explainReason } from './explain-event.tsx';
 import { WatchAgain } from './leader-change.tsx';
+import { EventDecisionLink } from '../decision/decision-link.tsx';
 
 /** Explains the selected event. While the clock is paused it explains the last one, so that each step is explained. */
 export function SelectedEvent({ index }: { readonly index: EventIndex }) {
@@ -56,7 +57,8 @@ function Explanation({ position, isListed }: { readonly position: number; readon
         <strong>{description.text}.</strong> {!isListed && <span className="note">Not in the list.</span>}
       </div>
       <p>
-        <ExplainedText text={explainReason(timeline, position, origin, description)} />
+        <ExplainedText text={explainReason(timeline, position, origin, description)} />{' '}
+        {!isReplaying && <EventDecisionLink index={position} look="link" />}
       </p>
       {sent?.event.type === 'message-sent' && <MessageFields from={sent.actor} message={sent.event.message} />}
       {change !== undefined && (

@@ -1,5 +1,8 @@
 import type { LogPlaces } from './log-places.ts';
 
+/** Beside a decision, this many of the last entries show their terms. The logs of Figure 7 have as many. */
+const COMPARED_ENTRIES = 12;
+
 // All sizes are in pixels, and include the gap to the next column.
 
 /** An `entry` shows its term and its command, a `square` only its term. A `fold` stands for a stretch of entries. */
@@ -66,6 +69,7 @@ export function foldLogs(
   sizes: ColumnSizes,
   opening?: Opening,
   pointed: readonly number[] = [],
+  compared?: readonly number[],
 ): readonly LogColumn[] {
   const { newest, partings, commits, ends, overwritten, bases, termEnds } = places;
   const last = Math.max(newest, overwritten[0] ?? 0);
@@ -94,6 +98,11 @@ export function foldLogs(
 
   square(newest);
   for (const index of pointed) entry(index);
+  // A decision compares terms, so those come before the commands.
+  if (compared !== undefined && opening === undefined) {
+    for (const index of compared) square(index);
+    walk(square, newest, -1, COMPARED_ENTRIES);
+  }
   if (opening !== undefined) {
     wish({ detail: 'terms' });
     entry(opening.index);

@@ -22,10 +22,11 @@ import { usePacedView } from './use-paced-view.ts';
 import { useBoxSize } from '../../widgets/use-box-size.ts';
 import { useEmphasis } from '../../state/emphasis.ts';
 import { useTypeScale } from '../type-scale.ts';
+import { useInspection } from '../../state/inspection.ts';
+import { measureAside } from './inspection-marks.tsx';
 import '../emphasis.css';
 
 interface LogGridProps {
-  readonly showsProgress: boolean;
   /** The height of the grid in a story, in pixels. It then has large type, and no breakpoints. */
   readonly plainHeight?: number;
   readonly opening: Opening | undefined;
@@ -34,11 +35,12 @@ interface LogGridProps {
 
 /** One row per node, with the whole log in sight. The stretches between the places that matter are folded. */
 export function LogGrid(props: LogGridProps) {
-  const { showsProgress, opening, open } = props;
+  const { opening, open } = props;
   const { hide } = useEmphasis();
   const view = usePacedView();
   const box = useRef<HTMLDivElement>(null);
-  const drawing = useLogDrawing(view, useBoxSize(box).width, props);
+  const asidePx = useInspection(measureAside) * useTypeScale();
+  const drawing = useLogDrawing(view, Math.max(0, useBoxSize(box).width - asidePx), props);
   const { plain } = drawing;
   const { newest } = drawing.places;
   const opener = useLogOpening(drawing, open);
@@ -46,6 +48,7 @@ export function LogGrid(props: LogGridProps) {
   const hint = useId();
   const style = {
     '--gutter': `${drawing.gutterPx}px`,
+    '--aside': `${asidePx}px`,
     '--names': `${drawing.namesPx}px`,
     ...(plain && { '--column': `${plain.columnPx}px`, '--row': `${plain.rowPx}px`, '--font': `${plain.fontPx}px` }),
   } as CSSProperties;
@@ -66,7 +69,7 @@ export function LogGrid(props: LogGridProps) {
       {...pointing.handlers}
     >
       <LogHeads layout={drawing} />
-      <LogRows view={view} drawing={drawing} active={pointing.active} showsProgress={showsProgress} />
+      <LogRows view={view} drawing={drawing} active={pointing.active} />
     </div>
   );
   return (
@@ -99,6 +102,7 @@ export function LogGrid(props: LogGridProps) {
 function useLogDrawing(view: View, width: number, { plainHeight, opening }: LogGridProps): LogDrawing {
   const { point, labels } = useEmphasis();
   const scale = useTypeScale();
+  const compared = useInspection((inspection) => inspection.compared);
   const firstVoters = usePlayground(countFirstVoters);
   const [shown] = useState(() => new ShownLogs());
   const logs = shown.of(view, plainHeight !== undefined || point.length > 0);
@@ -110,8 +114,9 @@ function useLogDrawing(view: View, width: number, { plainHeight, opening }: LogG
   const [hues, isAnimated] = [view.termHues, !isBusy(view)];
   return useMemo(() => {
     const pointed = point.flatMap((target) => (target.type === 'entry' ? target.index : []));
+    const indexes = compared?.map(({ index }) => index);
     const content = { logs, width, scale, plainHeight, labels, firstVoters, duplicates, hasTransfer, opening, pointed };
-    return { ...layOutLogs(content, places), hues, isAnimated };
+    return { ...layOutLogs({ compared: indexes, ...content }, places), hues, isAnimated };
   }, [
     logs,
     places,
@@ -124,6 +129,7 @@ function useLogDrawing(view: View, width: number, { plainHeight, opening }: LogG
     hasTransfer,
     opening,
     point,
+    compared,
     hues,
     isAnimated,
   ]);

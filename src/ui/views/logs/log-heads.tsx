@@ -1,6 +1,7 @@
 import { memo } from 'react';
 import { type LogColumn, measureHead, nameStretch } from './log-columns.ts';
 import { DIGIT_PX, type LogLayout } from './log-layout.ts';
+import { ProgressHeads } from './inspection-marks.tsx';
 
 /** The indexes above the columns. An index at which logs part is bold. */
 export const LogHeads = memo(function LogHeads({ layout }: { readonly layout: LogLayout }) {
@@ -20,6 +21,7 @@ export const LogHeads = memo(function LogHeads({ layout }: { readonly layout: Lo
             {named.includes(column) && nameStretch(column)}
           </div>
         ))}
+        <ProgressHeads />
       </div>
     </div>
   );

@@ -43,6 +43,8 @@ interface LogContent {
   readonly opening?: Opening | undefined;
   /** The indexes that a story points at. */
   readonly pointed?: readonly number[];
+  /** The indexes that the decision shown has compared. Undefined if none is shown. */
+  readonly compared?: readonly number[] | undefined;
 }
 
 export interface LogLayout {
@@ -96,7 +98,7 @@ export function layOutLogs(content: LogContent, places: LogPlaces = findLogPlace
     measureLong: (index: number) => (plain === undefined ? measureColumn(content, index, LONG_LETTER_LIMITS) : []),
     isNoOp: (index: number) => plain === undefined && logs.every((log) => hasNoCommandAt(log, index)),
   };
-  return { ...frame, columns: foldLogs(places, sizes, content.opening, content.pointed) };
+  return { ...frame, columns: foldLogs(places, sizes, content.opening, content.pointed, content.compared) };
 }
 
 function hasNoCommandAt(log: ShownLog, index: number): boolean {

@@ -1,34 +1,12 @@
 import { SlidersHorizontal } from 'lucide-react';
 import { Popover } from 'radix-ui';
-import { memo, type ReactNode, useMemo, useState } from 'react';
+import { memo, type ReactNode } from 'react';
 import { nodesOf } from '../../../timeline/view/selectors.ts';
 import { lastIndexOf } from '../../../timeline/view/view.ts';
 import { usePlayground } from '../../state/hooks.ts';
 import { IconButton } from '../../widgets/button.tsx';
-import { Checkbox } from '../../widgets/checkbox.tsx';
-import { recall, remember } from '../../widgets/memory.ts';
 import { keepMovedFocus } from '../../widgets/keep-moved-focus.ts';
 import './log-options.css';
-
-/** A choice that the browser remembers. */
-interface Switch {
-  readonly isOn: boolean;
-  readonly set: (isOn: boolean) => void;
-}
-
-export function useSwitch(key: string): Switch {
-  const [isOn, setOn] = useState(() => recall(key) === 'true');
-  return useMemo(
-    () => ({
-      isOn,
-      set(next) {
-        setOn(next);
-        remember(key, String(next));
-      },
-    }),
-    [isOn, key],
-  );
-}
 
 const entryMarks = [
   ['solid', 'Known to be committed. Colour and number are the term.'],
@@ -43,22 +21,19 @@ const entryMarks = [
 ] as const;
 
 const progressMarks = [
-  ['applied', 'Entries that the node has applied'],
   ['match', 'Match index: the follower has the log up to here'],
-  ['next', 'Next index: the leader sends this entry next'],
-  ['probe', 'The leader probes, one append at a time'],
+  ['probe', 'Next index: the leader probes, one append at a time'],
   ['block', 'The leader sends its snapshot first'],
 ] as const;
 
 interface LogOptionsProps {
-  readonly progress: Switch;
   readonly goTo: (index: number) => void;
   /** Further controls. */
   readonly children: ReactNode;
 }
 
 /** The options of the logs, and the meaning of all marks. */
-export const LogOptions = memo(function LogOptions({ progress, goTo, children }: LogOptionsProps) {
+export const LogOptions = memo(function LogOptions({ goTo, children }: LogOptionsProps) {
   return (
     <Popover.Root>
       <Popover.Trigger asChild>
@@ -74,9 +49,6 @@ export const LogOptions = memo(function LogOptions({ progress, goTo, children }:
           collisionPadding={8}
         >
           {children}
-          <Checkbox checked={progress.isOn} onChange={progress.set}>
-            Match, next and applied index
-          </Checkbox>
           <IndexField goTo={goTo} />
           <ul>
             {[...entryMarks, ...progressMarks].map(([mark, meaning]) => (

@@ -20,17 +20,16 @@ import { useHiddenDetails } from '../../state/hidden-details.ts';
 import { usePlayground } from '../../state/hooks.ts';
 import { tellsStorage } from '../../state/tells-storage.ts';
 import { isNodePointed } from '../pointing.ts';
+import { InspectionMarks } from './inspection-marks.tsx';
 
 interface LogRowsProps {
   readonly view: View;
   readonly drawing: LogDrawing;
   readonly active: LogPlace | undefined;
-  /** True to draw the match, next and applied index of every node. Otherwise only a follower that the leader repairs has them. */
-  readonly showsProgress: boolean;
 }
 
-/** One row per node. */
-export function LogRows({ view, drawing, active, showsProgress }: LogRowsProps) {
+/** One row per node. A follower that the leader repairs has marks for its match and next index. */
+export function LogRows({ view, drawing, active }: LogRowsProps) {
   const leader = view.nodes[leaderOf(view) ?? ''];
   const hasStorage = usePlayground(tellsStorage);
   return drawing.content.logs.map((log) => {
@@ -39,7 +38,7 @@ export function LogRows({ view, drawing, active, showsProgress }: LogRowsProps) 
     const status = view.world.machines[id]?.status;
     if (node === undefined || status === undefined) return null;
     const progress = leader?.progress[id];
-    const known = showsProgress || (status !== 'down' && progress?.state !== 'replicate') ? progress : undefined;
+    const known = status !== 'down' && progress?.state !== 'replicate' ? progress : undefined;
     return (
       <LogRow
         key={id}
@@ -48,7 +47,6 @@ export function LogRows({ view, drawing, active, showsProgress }: LogRowsProps) 
         drawing={drawing}
         log={log}
         isGone={isRemoved(view, id)}
-        showsProgress={showsProgress}
         showsDisk={hasStorage}
         leaderTerm={known && leader?.term}
         matchIndex={known?.matchIndex}
@@ -68,7 +66,6 @@ interface LogRowProps {
   /** The node was removed from the cluster. */
   readonly isGone: boolean;
   readonly showsDisk: boolean;
-  readonly showsProgress: boolean;
   /** The leader's progress for this node, if it is drawn. Separate values, so that `memo` can compare them. */
   readonly leaderTerm: number | undefined;
   readonly matchIndex: number | undefined;
@@ -101,9 +98,7 @@ const LogRow = memo(function LogRow(props: LogRowProps) {
             style={{ left: rightEdgeOf(columns, node.commitIndex) }}
           />
         )}
-        {props.showsProgress && (
-          <div className="log-applied" style={{ width: rightEdgeOf(columns, node.lastApplied) }} />
-        )}
+        <InspectionMarks log={props.log} layout={drawing} />
         {matchIndex > 0 && (
           <span
             className="log-match"
@@ -134,7 +129,7 @@ function nameCommitBar({ node, log, drawing, nextIndex }: LogRowProps): string |
   return isLast && endPx <= content.width ? name : undefined;
 }
 
-function LogName({ node, status, isGone, drawing, showsProgress, activeIndex }: LogRowProps) {
+function LogName({ node, status, isGone, drawing, activeIndex }: LogRowProps) {
   const color = termColor(node.term, drawing.hues);
   const { point } = useEmphasis();
   const hide = useHiddenDetails();
@@ -167,28 +162,8 @@ function LogName({ node, status, isGone, drawing, showsProgress, activeIndex }: 
           {isLost ? 'no news' : absence}
         </span>
       )}
-      {showsProgress && absence === undefined && node.role === 'leader' && (
-        <LogProgress progress={node.progress} color={color} />
-      )}
       <span className="visually-hidden">{facts.filter(Boolean).join(', ')}</span>
     </div>
-  );
-}
-
-const MOST_MARKS = 4;
-
-/** Shows the replication state of each follower on the leader's row. With many followers, each state appears once. */
-function LogProgress({ progress, color }: Pick<NodeView, 'progress'> & { readonly color: string }) {
-  const peers = Object.entries(progress);
-  const states = peers.map(([, { state }]) => state);
-  const marks = states.length > MOST_MARKS ? [...new Set(states)] : states;
-  return (
-    <span className="log-progress" style={{ color }}>
-      {marks.map((state, place) => (
-        <span key={peers[place]?.[0]} className={`progress-mark ${state}`} data-state={state} aria-hidden="true" />
-      ))}
-      <span className="visually-hidden">{peers.map(([peer, { state }]) => `${peer}: ${state}`).join(', ')}</span>
-    </span>
   );
 }
 

@@ -6,9 +6,10 @@ import { hasOnlyMessages } from '../../state/hidden-details.ts';
 import { useActions, usePlayground } from '../../state/hooks.ts';
 import type { Opening } from './log-columns.ts';
 import { LogGrid } from './log-grid.tsx';
-import { LogOptions, useSwitch } from './log-options.tsx';
+import { LogOptions } from './log-options.tsx';
 import { countOf } from '../../../base/text.ts';
 import { Button } from '../../widgets/button.tsx';
+import { useInspection } from '../../state/inspection.ts';
 import './logs.css';
 
 interface LogsPanelProps {
@@ -19,7 +20,6 @@ interface LogsPanelProps {
 
 /** The logs of all nodes. Its height depends only on their number. */
 export function LogsPanel({ canEdit = false, isCompact = false }: LogsPanelProps) {
-  const progress = useSwitch('log-progress');
   const [opening, open] = useState<Opening>();
   const goTo = useCallback((index: number) => open({ index, step: 1 }), []);
   const untold = usePlayground(({ clock }) => clock.real?.unsupported.others?.['log']);
@@ -29,11 +29,7 @@ export function LogsPanel({ canEdit = false, isCompact = false }: LogsPanelProps
   const isNew = usePlayground(({ view }) => nodesOf(view).every((node) => lastIndexOf(node) <= 1));
   const areLogsUnknown = usePlayground(hasOnlyMessages);
   const edit = canEdit && <EditButton />;
-  const options = (
-    <LogOptions progress={progress} goTo={goTo}>
-      {isCompact && edit}
-    </LogOptions>
-  );
+  const options = <LogOptions goTo={goTo}>{isCompact && edit}</LogOptions>;
   return (
     <section
       className="panel logs"
@@ -45,7 +41,7 @@ export function LogsPanel({ canEdit = false, isCompact = false }: LogsPanelProps
         <CommitIndexes reason={untold} />
       ) : (
         <>
-          <LogGrid showsProgress={progress.isOn} opening={opening} open={open} />
+          <LogGrid opening={opening} open={open} />
           {isEmpty && (
             <p className="log-empty">
               {areLogsUnknown ? 'This file does not tell the logs.' : 'Entries appear here when a leader appends them.'}
@@ -62,7 +58,7 @@ export function LogsPanel({ canEdit = false, isCompact = false }: LogsPanelProps
                   </>
                 )}
               </p>
-              {(!isNew || progress.isOn) && options}
+              {!isNew && options}
               {edit}
             </div>
           )}
@@ -90,12 +86,15 @@ function EditButton() {
 /** The known facts about the logs of nodes that do not report their entries. */
 function CommitIndexes({ reason }: { readonly reason: string }) {
   const nodes = usePlayground(({ view }) => view.nodes);
+  const peers = useInspection(({ progress }) => progress?.peers);
   return (
     <div className="commit-indexes">
       {Object.values(nodes).map(({ id, commitIndex }) => (
         <p key={id}>
           <strong>{id}</strong>
           {`: ${commitIndex === 0 ? 'unknown' : `committed up to index ${countOf(commitIndex)}`}`}
+          {peers?.[id] !== undefined &&
+            `, matchIndex ${peers[id].matchIndex.value}, nextIndex ${peers[id].nextIndex.value}`}
         </p>
       ))}
       <p className="note">{reason}</p>

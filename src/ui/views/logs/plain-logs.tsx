@@ -12,7 +12,7 @@ export function PlainLogs() {
   const [opening, open] = useState<Opening>();
   return (
     <section ref={panel} className="panel logs plain-logs" aria-label="Logs">
-      <LogGrid plainHeight={height} showsProgress={false} opening={opening} open={open} />
+      <LogGrid plainHeight={height} opening={opening} open={open} />
     </section>
   );
 }

@@ -4,13 +4,20 @@ import { type Configuration, isVoter, membersOf, type NodeId } from '../../../ra
 import { describeDamage } from '../../../timeline/describe/describe-action.ts';
 import { heldUntilUs, linkKey, linkState } from '../../../timeline/run/links.ts';
 import { clockReading, isSameData, isSlow, type Machine, qualityOf, type World } from '../../../timeline/run/world.ts';
-import { lastIndexOf, type NodeView, tellsLog, type View } from '../../../timeline/view/view.ts';
+import type { NodeView, View } from '../../../timeline/view/view.ts';
 import { shareOf, shownDelay, shownDrift, shownLateness } from '../../../timeline/describe/words.ts';
 import { membershipOf, roleText, tallyVotes, tellsVotes } from '../../../narration/moment/node-status.ts';
 import { byteCount, countOf, listed, percent, pluralize } from '../../../base/text.ts';
 import { type Rules, rulesOf } from '../../../raft/rules.ts';
 
-/** Returns the lines of a node's tooltip at the moment shown. `present` is the cluster's configuration at that moment. */
+/** Returns the lines of a node's tooltip: its role, and its faults. */
+export function summarizeNode(node: NodeView, machine: Machine | undefined): readonly string[] {
+  const role = roleText(node, machine);
+  const fault = node.halted ?? machine?.failure ?? machineFacts(node.id, machine).join(' ');
+  return [`${role.charAt(0).toUpperCase()}${role.slice(1)}.`, ...(fault === '' ? [] : [fault])];
+}
+
+/** Returns the notes about a node at the moment shown. `present` is the cluster's configuration at that moment. */
 export function nodeFacts(
   node: NodeView,
   machine: Machine | undefined,
@@ -19,13 +26,12 @@ export function nodeFacts(
   rules: Rules = rulesOf(),
   { hasStorage = true, isTimerStopped = false } = {},
 ): readonly string[] {
-  const role = roleText(node, machine);
   const isDown = machine?.status === 'down';
-  const lines = [`${role.charAt(0).toUpperCase()}${role.slice(1)}.`, membershipFact(node, present, isDown)];
+  const lines = [membershipFact(node, present, isDown)];
   if (node.halted !== undefined) lines.push(node.halted);
   if (machine?.failure !== undefined) lines.push(machine.failure);
   lines.push(...machineFacts(node.id, machine));
-  if (isDown) return [...lines, 'Data that was not yet on its disk is lost.'];
+  if (isDown) return [...lines, 'Data that was not yet on its disk is lost.', ...snapshotFacts(node)];
   if (node.role === 'pre-candidate') lines.push('Asks for pre-votes.');
   if (node.role === 'candidate' || node.role === 'pre-candidate') lines.push(votesFact(node, rules));
   if (node.transferTo !== undefined) lines.push(`Transfers its leadership to ${node.transferTo}.`);
@@ -41,7 +47,7 @@ export function nodeFacts(
   else if (hasElectionTimer && node.deadlineUs > nowUs) {
     lines.push(`Election timer: ${timeLeft(node.deadlineUs, nowUs)} left (§5.2).`);
   }
-  return [...lines, ...leaseFacts(node, machine, nowUs), logFact(node, hasStorage), ...snapshotFacts(node)];
+  return [...lines, ...leaseFacts(node, machine, nowUs), ...snapshotFacts(node)];
 }
 
 function votesFact(node: NodeView, rules: Rules): string {
@@ -58,13 +64,6 @@ function votesFact(node: NodeView, rules: Rules): string {
     (refused.length > 0 ? ` Refused by ${listed(refused)}.` : '');
   // A trace need not say who the voters are.
   return `${votes.length === 0 ? pluralize(granted.length, unit) : describeTallies(votes, unit)}.${answers}`;
-}
-
-function logFact(node: NodeView, hasStorage: boolean): string {
-  const { durableIndex, commitIndex, lastApplied } = node;
-  if (!tellsLog(node)) return `Committed ${commitIndex}.`;
-  if (!hasStorage) return `Log up to ${lastIndexOf(node)}, committed ${commitIndex}.`;
-  return `Log up to ${lastIndexOf(node)}, on disk up to ${durableIndex}, committed ${commitIndex}, applied ${lastApplied}.`;
 }
 
 function snapshotFacts({ snapshot, receiving, progress }: NodeView): readonly string[] {

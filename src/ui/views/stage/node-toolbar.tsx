@@ -1,4 +1,4 @@
-import { Bandage, Ellipsis, Pause, Play, Power, Unplug, Vote } from 'lucide-react';
+import { Bandage, Ellipsis, Pause, Play, Power, ScanSearch, Unplug, Vote } from 'lucide-react';
 import { Toolbar } from 'radix-ui';
 import { useEffect, useLayoutEffect, useRef } from 'react';
 import type { NodeId } from '../../../raft/types.ts';
@@ -11,6 +11,7 @@ import { useReviveAll } from '../actions/use-revive-all.ts';
 import { listNodeButtons } from './click-hints.ts';
 import { placeToolbar } from './free-spot.ts';
 import type { Point, Scene } from './geometry.ts';
+import { useInspection } from '../../state/inspection.ts';
 
 interface NodeToolbarProps {
   readonly node: NodeId;
@@ -40,6 +41,7 @@ export function NodeToolbar({ node, scene, onMore, onClose }: NodeToolbarProps) 
   const world = usePlayground(({ view }) => view.world);
   const view = useThrottledSelector((playground) => playground.view, 250, selectWorld);
   const clock = useThrottledSelector((playground) => playground.clock, 250);
+  const canInspect = useInspection(({ hasTab }) => hasTab);
   const reviveAll = useReviveAll();
   const offersAll = reviveAll !== undefined && world.machines[node]?.status === 'down';
   const buttons = [...(world.manualElections === true ? [startElection] : []), ...listNodeButtons({ world }, node)]
@@ -116,6 +118,18 @@ export function NodeToolbar({ node, scene, onMore, onClose }: NodeToolbarProps) 
           >
             Revive all
           </Button>
+        </Toolbar.Button>
+      )}
+      {canInspect && (
+        <Toolbar.Button asChild>
+          <IconButton
+            icon={ScanSearch}
+            label="Look inside"
+            onClick={() => {
+              onClose(!isFocusByPointer());
+              actions.show('node');
+            }}
+          />
         </Toolbar.Button>
       )}
       <Toolbar.Button asChild>

@@ -1,7 +1,6 @@
 import { type RefObject, useLayoutEffect, useRef, useState } from 'react';
 import { createPortal } from 'react-dom';
 import { describeMessage } from '../../../timeline/describe/describe-message.ts';
-import { presentConfiguration } from '../../../timeline/view/membership.ts';
 import type { View } from '../../../timeline/view/view.ts';
 import { usePlayground, usePlaygroundStore, useThrottledSelector } from '../../state/hooks.ts';
 import type { Playground } from '../../state/store.ts';
@@ -10,16 +9,12 @@ import { describeClick, describeKeys } from './click-hints.ts';
 import { placeTooltip } from './free-spot.ts';
 import { enlarge } from './layout.ts';
 import type { Scene, Target } from './geometry.ts';
-import { tellsStorage } from '../../state/tells-storage.ts';
-import { diskSpeedFacts, linkFacts, nodeFacts } from './node-facts.ts';
+import { linkFacts, summarizeNode } from './node-facts.ts';
 import type { Pointed } from './stage-pointer.ts';
 import { membershipNow, nodeLabel } from '../../../narration/moment/node-status.ts';
-import { noteOwnTermWait } from '../../../narration/moment/own-term-words.ts';
-import { describeChance } from '../../../narration/moment/side-words.ts';
 import { describeSilence, findDevice, isUnreachable } from '../../../narration/names/devices.ts';
 import { nameMessage } from './pointed-messages.ts';
 import { type Emphasis, useEmphasis } from '../../state/emphasis.ts';
-import { rulesIn } from '../../../timeline/view/quorum.ts';
 import { hasOnlyMessages } from '../../state/hidden-details.ts';
 
 interface TooltipProps {
@@ -118,7 +113,7 @@ function explainPlainly(target: NonNullable<Target>, view: View, { hide, labels 
 /** Returns a title and sentences, or nothing if the target no longer exists. */
 function explain(target: NonNullable<Target>, playground: Playground): readonly string[] {
   if (target.type === 'node' && hasOnlyMessages(playground)) return [target.node, 'The file does not tell its state.'];
-  const { view, shownUs, config } = playground;
+  const { view, shownUs } = playground;
   switch (target.type) {
     case 'node': {
       const node = view.nodes[target.node];
@@ -130,17 +125,7 @@ function explain(target: NonNullable<Target>, playground: Playground): readonly 
       if (silence !== undefined) {
         return [title, `Unreachable for ${silence}.`, machine?.failure ?? '', 'This page cannot tell whether it runs.'];
       }
-      const facts = nodeFacts(node, machine, shownUs, presentConfiguration(view), rulesIn(config), {
-        hasStorage: tellsStorage(playground),
-        isTimerStopped: view.world.manualElections === true,
-      });
-      return [
-        title,
-        ...facts,
-        ...noteOwnTermWait(playground, node.id),
-        ...describeChance(playground, node.id),
-        ...diskSpeedFacts(node.id, view.world),
-      ];
+      return [title, ...summarizeNode(node, machine)];
     }
     case 'message': {
       const found = view.messages.get(target.messageId);

@@ -4,8 +4,12 @@ import { Button } from '../../widgets/button.tsx';
 import { ExplainedText } from '../../widgets/explained-text.tsx';
 import { LeaderChangeCost, stretchOf } from '../events/leader-change.tsx';
 import type { CaptionText } from '../../../narration/moment/caption.ts';
-import type { Narrated } from '../../../narration/narrated.ts';
+import { type Narrated, situationOf } from '../../../narration/narrated.ts';
 import { explainCaption, explainDepartures, listEvidence } from '../../../narration/moment/why-words.ts';
+import { findTurn, type Turn, turnAt } from '../../../narration/decisions/turns.ts';
+import { tellStep } from '../../../narration/moment/step-news.ts';
+import { findOwnTermWait } from '../../../timeline/account/own-term-wait.ts';
+import { DecisionLink } from '../decision/decision-link.tsx';
 
 interface WhyProps {
   readonly caption: CaptionText;
@@ -13,6 +17,31 @@ interface WhyProps {
   readonly moment: Narrated;
   /** Called when a person has chosen something that the explanation would cover. */
   readonly onDone: () => void;
+}
+
+/** The turn of each event that shows the caption's fact. Without a fact: the step, or the decision that keeps the cluster waiting. */
+function listTurns({ fact }: CaptionText, moment: Narrated): readonly (Turn | undefined)[] {
+  const { timeline, view } = moment;
+  if (fact !== undefined)
+    return fact.evidence.filter((index) => index >= timeline.first).map((index) => turnAt(timeline, index));
+  if (tellStep(moment) !== undefined) return [turnAt(timeline, view.eventCount - 1)];
+  const wait = findOwnTermWait(situationOf(moment));
+  return [wait === undefined ? findRefusal(moment) : findTurn(timeline, wait.leader, view.eventCount - 1, -1)];
+}
+
+/** How far back a refused vote is searched, in events. */
+const MAX_LOOK_BACK = 2_000;
+
+/** The last refusal in an election that is still open, while there is no leader. */
+function findRefusal({ timeline, view }: Narrated): Turn | undefined {
+  if (view.leadership.state === 'leader') return undefined;
+  for (let index = view.eventCount - 1; index >= view.eventCount - MAX_LOOK_BACK; index -= 1) {
+    const event = timeline.at(index)?.event;
+    if (event?.type !== 'vote-cast' || event.granted) continue;
+    const candidate = view.nodes[event.candidate];
+    if (candidate?.role === 'candidate' && candidate.term === event.term) return turnAt(timeline, index);
+  }
+  return undefined;
 }
 
 /** The exact rules behind a caption, with their sections of the paper. */
@@ -23,6 +52,9 @@ export function Why({ caption, moment, onDone }: WhyProps) {
   const reasons = explainCaption(caption, moment);
   const evidence = useMemo(() => listEvidence(caption, moment), [caption, moment]);
   const departures = useMemo(() => explainDepartures(moment), [moment]);
+  const turns = useMemo(() => listTurns(caption, moment), [caption, moment]);
+  const link = (turn: Turn | undefined) =>
+    timeline === moment.timeline && <DecisionLink turn={turn} look="link" onFollow={onDone} />;
   const offer = (label: string, accept: () => void) => (
     <Button
       onClick={() => {
@@ -42,6 +74,7 @@ export function Why({ caption, moment, onDone }: WhyProps) {
           <ExplainedText text={reason} />
         </p>
       ))}
+      <p className="why-decision">{link(turns.filter(Boolean).at(-1))}</p>
       {departures.length > 0 && (
         <p>
           <a href="manual/play/figure-2.html" target="_blank" rel="noreferrer">
@@ -53,8 +86,10 @@ export function Why({ caption, moment, onDone }: WhyProps) {
         <details className="why-events">
           <summary>The events that show it</summary>
           <ol>
-            {evidence.map((line) => (
-              <li key={line}>{line}</li>
+            {evidence.map((line, place) => (
+              <li key={line}>
+                {line} {link(turns[place])}
+              </li>
             ))}
           </ol>
         </details>

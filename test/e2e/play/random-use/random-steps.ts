@@ -32,7 +32,7 @@ export function chooseStep(random: Random, look: Look, state: TrueState): Step {
   };
   // The cluster can refuse these, and in the past the test could not tell a refusal from a slow branch.
   const inPresent = (step: Step | '' | undefined): Step | '' | undefined => (look.isLive ? step : undefined);
-  const tab = pick(['Timeline', 'Checks', 'Runs']) ?? '';
+  const tab = pick(['Timeline', 'Node', 'Checks', 'Runs']) ?? '';
   const weighted: readonly (readonly [weight: number, step: Step | '' | undefined])[] = [
     [10, type(`${key}=${below(random, 10)}`)],
     [10, stored.length > 0 ? type(`del ${pick(stored)}`) : undefined],

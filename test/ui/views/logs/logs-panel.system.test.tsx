@@ -1,12 +1,8 @@
 // @vitest-environment happy-dom
-import { afterEach, describe, expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { LogsPanel } from '../../../../src/ui/views/logs/logs-panel.tsx';
 import { drawForTest, leaderIn, removeFollower, texts, withKey } from '../../with-key.ts';
 import { act } from '../../act.ts';
-
-afterEach(() => localStorage.clear());
-
-const showProgress = (): void => localStorage.setItem('whitewater.log-progress', 'true');
 
 describe('the logs', () => {
   test('an empty panel says what will appear and how', async () => {
@@ -22,16 +18,6 @@ describe('the logs', () => {
       expect(texts(row.querySelectorAll('.log-cell'))).toEqual(['1', '1x=5']);
       expect(row.querySelectorAll('.uncommitted, .volatile, .gone')).toHaveLength(0);
     }
-  });
-
-  test('the match index of each follower is marked in the row of that follower, not in that of the leader', async () => {
-    showProgress();
-    const drawn = await withKey(<LogsPanel />);
-    const leader = leaderIn(drawn);
-    const marked = [...drawn.root.querySelectorAll('.log-row:has([data-mark="match"])')];
-    expect(marked.map((row) => row.getAttribute('data-node'))).toEqual(
-      ['n1', 'n2', 'n3', 'n4', 'n5'].filter((id) => id !== leader),
-    );
   });
 
   test('an entry that only an isolated leader has is dashed, and struck out when another leader overwrites it', async () => {
@@ -52,14 +38,9 @@ describe('the logs', () => {
     await isolatedWrite;
   });
 
-  test('the leader’s row has a mark per follower, and the tooltip of its name shows the progress of each', async () => {
-    showProgress();
+  test('the tooltip of the leader’s name shows the progress of each follower', async () => {
     const drawn = await withKey(<LogsPanel />);
     const leader = leaderIn(drawn);
-    const row = drawn.root.querySelector('.log-row:has(.log-progress)');
-    expect(row?.getAttribute('data-node')).toBe(leader);
-    const marks = [...(row?.querySelectorAll('.progress-mark') ?? [])];
-    expect(marks.map((mark) => mark.getAttribute('data-state'))).toEqual(Array(4).fill('replicate'));
     const grid = drawn.root.querySelector('.log-grid');
     await drawn.press(grid, 'Home');
     await drawn.press(grid, 'ArrowLeft');
@@ -71,8 +52,7 @@ describe('the logs', () => {
     expect(lines[0]).toMatch(/^n\d: matches up to 2, next index 3; 0 of 256 appends in flight\.$/);
   });
 
-  test('a follower that does not reply is shown as probed in its own row and in that of the leader', async () => {
-    showProgress();
+  test('a follower that does not reply is shown as probed in its own row', async () => {
     const screen = await drawForTest(<LogsPanel />);
     await screen.control.reset({ nodes: 3, seed: 7, config: { maxInflightMessages: 2, probeSilent: true } });
     await screen.playTo(1_000);
@@ -83,7 +63,6 @@ describe('the logs', () => {
     await screen.playTo(2_000);
     await write;
     await screen.frame();
-    expect(screen.text(`[data-node="${leader}"] .log-progress`)).toContain(`${away}: probe`);
     expect(screen.root.querySelector(`[data-node="${away}"] .log-next`)?.classList).toContain('probe');
   });
 

@@ -15,7 +15,7 @@ import {
 
 const config = { ...defaultRunConfig, nodes: 3, leases: leasesToSee };
 
-test('the tooltip of a node shows the rest of a lease, and the drift of its clock', () => {
+test('the notes on a node show the rest of a lease, and the drift of its clock', () => {
   const simulator = new Simulator({ seed: 4, config });
   simulator.act({ type: 'time-out-now', node: 'n1' });
   simulator.advance(400_000);
@@ -35,7 +35,7 @@ test('the tooltip of a node shows the rest of a lease, and the drift of its cloc
   expect(factsOf('n2', simulator.nowUs + 1_000_000)).toEqual(['Its clock runs 2 % slow and is 20 ms behind.']);
 });
 
-test('the tooltip of a node shows its election timer, unless the node is halted', () => {
+test('the notes on a node show its election timer, unless the node is halted', () => {
   const { nodes, world } = initialView(config);
   const node = nodes['n1'];
   if (node === undefined) throw new Error('There is no n1.');
@@ -47,7 +47,7 @@ test('the tooltip of a node shows its election timer, unless the node is halted'
   expect(factsOf('Its state is invalid.', Infinity)).not.toContain('Election timer');
 });
 
-test('the tooltip of a candidate counts its votes, unless another program runs it that does not tell them', () => {
+test('the notes on a candidate count its votes, unless another program runs it that does not tell them', () => {
   const { nodes, world } = initialView(config);
   const node = nodes['n1'];
   if (node === undefined) throw new Error('There is no n1.');
@@ -76,7 +76,7 @@ test('the tooltips of links and nodes show their faults', () => {
   expect(machineFacts('n1', faulty.world.machines['n1'])).toEqual(['Its disk is full: the next write stops it.']);
 });
 
-test('the tooltip of a node shows the latency of its disk if the disks differ', () => {
+test('the notes on a node show the latency of its disk if the disks differ', () => {
   const { world } = initialView(config);
   expect(diskSpeedFacts('n1', world)).toEqual([]);
   const latency = { meanMs: 200, spreadMs: 10 };

@@ -1,0 +1,94 @@
+import { ChevronLeft, ChevronRight } from 'lucide-react';
+import { type ReactNode, useMemo } from 'react';
+import { secondsOf } from '../../../base/text.ts';
+import type { Decision } from '../../../narration/decisions/decision.ts';
+import { findTurn, type Turn } from '../../../narration/decisions/turns.ts';
+import { sourceOf } from '../../../narration/narrated.ts';
+import { wordDecision } from '../../../narration/words/decision-words.ts';
+import type { SabotageName } from '../../../raft/rules.ts';
+import type { NodeId } from '../../../raft/types.ts';
+import { useActions, usePlayground, usePlaygroundStore } from '../../state/hooks.ts';
+import { showTurn } from '../../state/inspection.ts';
+import type { Playground } from '../../state/store.ts';
+import { DecisionSteps } from '../../views/decision/decision-steps.tsx';
+import { Button, IconButton } from '../../widgets/button.tsx';
+import { canVisitHarm, visitHarm } from './visit-harm.ts';
+
+interface DecisionCardProps {
+  readonly node: NodeId;
+  readonly decision: Decision | undefined;
+  readonly isPlaying: boolean;
+}
+
+export function DecisionCard({ node, decision, isPlaying }: DecisionCardProps): ReactNode {
+  const store = usePlaygroundStore();
+  const actions = useActions();
+  const page = { store, actions };
+  const turn = decision?.turn;
+  const words = useMemo(() => {
+    const shown = store.getState();
+    return decision && wordDecision(decision, sourceOf(shown), shown.clock.file !== undefined);
+  }, [store, decision]);
+  const canLeave = usePlayground(canVisitHarm);
+  const isHalfway = usePlayground(({ view }) => !isPlaying && view.eventCount < (turn?.to ?? 0));
+  const isWhole = usePlayground(({ timeline }) => timeline.first === 0);
+  const showHarm = (rule: SabotageName): void => {
+    if (isPlaying && turn !== undefined) showTurn(page, turn);
+    actions.attempt(() => visitHarm(page, rule));
+  };
+  return (
+    <div className="decision-card">
+      <div className="decision-arrows">
+        {turn !== undefined && (
+          <Button look="quiet" title="Show the moment of this decision" onClick={() => showTurn(page, turn)}>
+            {`${secondsOf(turn.atUs)} s`}
+          </Button>
+        )}
+        <Arrow node={node} turn={turn} direction={-1} />
+        <Arrow node={node} turn={turn} direction={1} />
+      </div>
+      <div aria-live={isPlaying ? 'off' : 'polite'} aria-atomic="true">
+        <h2>{words?.title ?? (isWhole ? 'No decision yet' : 'No decision in the recent events')}</h2>
+        {words?.input !== undefined && <p className="note">{words.input}</p>}
+        {words !== undefined && <DecisionSteps words={words} onShowHarm={canLeave ? showHarm : undefined} />}
+        {isHalfway && <p className="note">At the moment shown, only a part of this has happened.</p>}
+      </div>
+    </div>
+  );
+}
+
+interface ArrowProps {
+  readonly node: NodeId;
+  readonly turn: Turn | undefined;
+  readonly direction: -1 | 1;
+}
+
+function findNeighbor({ timeline, view }: Playground, { node, turn, direction }: ArrowProps): Turn | undefined {
+  if (direction === 1) return findTurn(timeline, node, turn?.to ?? view.eventCount, 1);
+  return turn && findTurn(timeline, node, turn.from - 1, -1);
+}
+
+/** It keeps the focus at the first and the last decision, which a disabled button would lose. */
+function Arrow(props: ArrowProps) {
+  const store = usePlaygroundStore();
+  const actions = useActions();
+  const from = props.turn?.from;
+  const { node, direction } = props;
+  const timeline = usePlayground((playground) => playground.timeline);
+  const hasEarlier = useMemo(
+    () => direction === -1 && from !== undefined && findTurn(timeline, node, from - 1, -1) !== undefined,
+    [timeline, node, from, direction],
+  );
+  const hasLater = usePlayground((playground) => direction === 1 && findNeighbor(playground, props) !== undefined);
+  return (
+    <IconButton
+      icon={direction === 1 ? ChevronRight : ChevronLeft}
+      label={direction === 1 ? 'Later decision' : 'Earlier decision'}
+      aria-disabled={!hasEarlier && !hasLater}
+      onClick={() => {
+        const next = findNeighbor(store.getState(), props);
+        if (next !== undefined) showTurn({ store, actions }, next);
+      }}
+    />
+  );
+}

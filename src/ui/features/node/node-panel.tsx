@@ -1,0 +1,62 @@
+import { type ReactNode, useEffect, useLayoutEffect, useMemo, useRef } from 'react';
+import { listCompared } from '../../../narration/decisions/compared-entries.ts';
+import { decide } from '../../../narration/decisions/decide.ts';
+import type { Decision } from '../../../narration/decisions/decision.ts';
+import { findTurn, turnAt } from '../../../narration/decisions/turns.ts';
+import { sourceOf } from '../../../narration/narrated.ts';
+import type { NodeId } from '../../../raft/types.ts';
+import { usePlayground, usePlaygroundStore, useThrottledSelector } from '../../state/hooks.ts';
+import { inspectionOf, useInspectedNode, useInspection } from '../../state/inspection.ts';
+import type { Playground } from '../../state/store.ts';
+import { DecisionCard } from './decision-card.tsx';
+import { NodeNotes } from './node-notes.tsx';
+import { NodeVariables } from './node-variables.tsx';
+import './node-panel.css';
+
+/** While the clock runs, a decision stays this long, in real milliseconds. */
+const READING_MS = 2_000;
+
+/** The state of one node at the moment shown, and its latest decision. */
+export function NodePanel(): ReactNode {
+  const node = useInspectedNode();
+  return node !== undefined && <InspectedNode node={node} />;
+}
+
+function InspectedNode({ node }: { readonly node: NodeId }) {
+  const inspection = inspectionOf(usePlaygroundStore());
+  const isPlaying = usePlayground(({ playback, clock }) => playback?.isPlaying ?? clock.playing);
+  const decision = useDecision(node, isPlaying);
+  const panel = useRef<HTMLElement>(null);
+  useLayoutEffect(() => {
+    inspection.setState({ compared: decision && listCompared(decision) });
+    return () => inspection.setState({ compared: undefined });
+  }, [inspection, decision]);
+  // A link that leads here disappears with its tab or its card, and the focus would be lost.
+  const asked = useInspection(({ turn }) => turn);
+  useEffect(() => {
+    if (asked !== undefined && document.activeElement === document.body) panel.current?.focus();
+  }, [asked]);
+  return (
+    <section ref={panel} className="panel node-panel" aria-label={`Inside ${node}`} tabIndex={-1}>
+      <NodeVariables node={node} decision={decision} />
+      <DecisionCard node={node} decision={decision} isPlaying={isPlaying} />
+      <NodeNotes node={node} />
+    </section>
+  );
+}
+
+/** Another run, or a jump within the past, must not wait for the reader. */
+const selectJump = ({ timeline, playback }: Playground): unknown => playback ?? timeline;
+
+function useDecision(node: NodeId, isPlaying: boolean): Decision | undefined {
+  const store = usePlaygroundStore();
+  const { timeline, view } = useThrottledSelector((playground) => playground, isPlaying ? READING_MS : 0, selectJump);
+  const asked = useInspection(({ turn }) => turn);
+  const last = view.eventCount - 1;
+  const isAsked = asked?.to === view.eventCount && timeline.at(last)?.actor === node;
+  const end = (isAsked ? turnAt(timeline, last) : findTurn(timeline, node, last, -1))?.to;
+  return useMemo(() => {
+    const turn = end === undefined ? undefined : turnAt(timeline, end - 1);
+    return turn && decide(timeline, turn, sourceOf(store.getState()).provenance);
+  }, [store, timeline, end]);
+}

@@ -1,0 +1,54 @@
+import { type ReactNode, useLayoutEffect } from 'react';
+import type { Decision } from '../../../narration/decisions/decision.ts';
+import { sourceOf } from '../../../narration/narrated.ts';
+import type { NodeId } from '../../../raft/types.ts';
+import { isSameData } from '../../../timeline/run/world.ts';
+import { usePlayground, usePlaygroundStore } from '../../state/hooks.ts';
+import { inspectionOf } from '../../state/inspection.ts';
+import { ChangedValue } from '../../views/decision/changed-value.tsx';
+import { usePacedView } from '../../views/logs/use-paced-view.ts';
+import { Select } from '../../widgets/select.tsx';
+import { describeState } from './shown-state.ts';
+
+interface NodeVariablesProps {
+  readonly node: NodeId;
+  readonly decision: Decision | undefined;
+}
+
+/** The state of Figure 2. The logs draw a leader's indexes, so both follow the same view. */
+export function NodeVariables({ node, decision }: NodeVariablesProps): ReactNode {
+  const inspection = inspectionOf(usePlaygroundStore());
+  const view = usePacedView();
+  const origin = usePlayground((playground) => sourceOf(playground).provenance.origin);
+  const invariants = usePlayground(({ clock }) => clock.file?.invariants);
+  const { summary, rows, progress } = describeState(view, node, { origin, invariants }, decision);
+  useLayoutEffect(() => {
+    if (!isSameData(inspection.getState().progress, progress)) inspection.setState({ progress });
+  }, [inspection, progress]);
+  useLayoutEffect(() => () => inspection.setState({ progress: undefined }), [inspection]);
+  return (
+    <>
+      <div className="node-summary">
+        <Select
+          label="Node to look inside"
+          choices={view.world.nodes.map((id) => ({ value: id, label: id }))}
+          value={node}
+          onChange={(id) => inspection.setState({ node: id })}
+        />
+        <p>{summary}</p>
+      </div>
+      <dl className="node-variables">
+        {rows.map(({ title, variables }) => (
+          <div key={title}>
+            <dt>{title}</dt>
+            {variables.map(({ name, isUnsaved, ...value }) => (
+              <dd key={name} data-unsaved={isUnsaved}>
+                {name} <ChangedValue {...value} />
+              </dd>
+            ))}
+          </div>
+        ))}
+      </dl>
+    </>
+  );
+}

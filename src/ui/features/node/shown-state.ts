@@ -1,0 +1,94 @@
+import { listed } from '../../../base/text.ts';
+import type { Decision } from '../../../narration/decisions/decision.ts';
+import { type NodeState, readNodeState } from '../../../narration/decisions/node-state.ts';
+import type { NodeId } from '../../../raft/types.ts';
+import type { Provenance } from '../../../timeline/export/provenance.ts';
+import { isOutOfSight } from '../../../timeline/view/contact.ts';
+import { lastIndexOf, termAt, type View } from '../../../timeline/view/view.ts';
+import { statusOf } from '../../../narration/moment/node-status.ts';
+import type { ShownProgress, ShownValue } from '../../state/inspection.ts';
+
+interface Variable extends ShownValue {
+  readonly name: string;
+  /** The disk still has the former value. */
+  readonly isUnsaved?: boolean;
+}
+
+interface ShownState {
+  /** The role, the votes of a candidate, and the state that is not on disk yet. */
+  readonly summary: string;
+  readonly rows: readonly { readonly title: string; readonly variables: readonly Variable[] }[];
+  readonly progress: ShownProgress | undefined;
+}
+
+type Read = (state: NodeState) => string | number | undefined;
+
+/** A value is marked if the decision has changed it, and nothing has changed it since. */
+export function describeState(
+  view: View,
+  id: NodeId,
+  provenance: Provenance,
+  decision: Decision | undefined,
+): ShownState {
+  const now = readNodeState(view, id, provenance);
+  const before = readNodeState(decision?.before ?? view, id, provenance);
+  const after = readNodeState(decision?.after ?? view, id, provenance);
+  const show = (read: Read): ShownValue => {
+    const [former, value] = [read(before), read(now)];
+    const isChanged = former !== undefined && former !== 'unknown' && former !== value && read(after) === value;
+    return { value: String(value ?? 'unknown'), former: isChanged ? String(former) : undefined };
+  };
+  const { disk, memory } = now;
+  const tellsDisk = disk.currentTerm !== 'unknown';
+  const persistent = (['currentTerm', 'votedFor'] as const).map((name): Variable => {
+    if (!tellsDisk) return { name, ...show((state) => state.memory && (state.memory[name] ?? 'none')) };
+    if (memory === undefined || memory[name] === disk[name])
+      return { name, ...show((state) => state.disk[name] ?? 'none') };
+    return { name, former: String(disk[name] ?? 'none'), value: String(memory[name] ?? 'none'), isUnsaved: true };
+  });
+  const volatile = (['commitIndex', 'lastApplied'] as const).map((name) => ({
+    name,
+    ...show((state) => state.memory?.[name]),
+  }));
+  const showIndex = (peer: NodeId, name: 'matchIndex' | 'nextIndex'): ShownValue =>
+    show(({ memory: known }) => (known?.progress === 'unknown' ? undefined : known?.progress[peer]?.[name]));
+  const peers = Object.keys(view.nodes[id]?.progress ?? {}).map(
+    (peer) => [peer, { matchIndex: showIndex(peer, 'matchIndex'), nextIndex: showIndex(peer, 'nextIndex') }] as const,
+  );
+  return {
+    summary: summarize(view, id, now),
+    rows: [
+      { title: tellsDisk ? 'On disk' : 'Persistent', variables: persistent },
+      ...(memory === undefined ? [] : [{ title: tellsDisk ? 'In memory' : 'Volatile', variables: volatile }]),
+    ],
+    progress: memory?.role === 'leader' ? { leader: id, peers: Object.fromEntries(peers) } : undefined,
+  };
+}
+
+function summarize(view: View, id: NodeId, { disk, memory }: NodeState): string {
+  const node = view.nodes[id];
+  if (isOutOfSight(view, id)) return 'unreachable, and may be running';
+  if (node === undefined || memory?.role === 'unknown') return 'role unknown';
+  const status = statusOf(node, view.world.machines[id]);
+  if (memory === undefined) return `${status}: only its disk is left`;
+  const { role, votes } = memory;
+  const parts: string[] = [status === role ? role : `${status} ${role}`];
+  if (role === 'candidate' || role === 'pre-candidate') {
+    const voters =
+      votes === 'unknown'
+        ? votes
+        : Object.keys(votes)
+            .filter((voter) => votes[voter] === true)
+            .join(', ');
+    parts.push(`${role === 'candidate' ? 'votes' : 'pre-votes'}: ${voters}`);
+  }
+  const last = lastIndexOf(node);
+  const unsaved = [
+    ...(disk.currentTerm === memory.currentTerm ? [] : ['term']),
+    ...(disk.votedFor === memory.votedFor ? [] : ['vote']),
+    ...(disk.lastIndex === last && termAt(node.disk, last) === termAt(node, last) ? [] : ['log']),
+  ];
+  // Not "saving": a broken rule or a disk that does not sync may never save it.
+  if (disk.currentTerm !== 'unknown' && unsaved.length > 0) parts.push(`${listed(unsaved)} not saved yet`);
+  return parts.join(' · ');
+}

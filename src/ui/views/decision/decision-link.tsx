@@ -1,0 +1,48 @@
+import { type ReactNode, useMemo } from 'react';
+import { type Turn, turnAt } from '../../../narration/decisions/turns.ts';
+import type { Timeline } from '../../../timeline/timeline.ts';
+import { useActions, usePlayground, usePlaygroundStore } from '../../state/hooks.ts';
+import { showTurn, useInspection } from '../../state/inspection.ts';
+import { Button } from '../../widgets/button.tsx';
+
+/** How far the receipt of a message is searched, in events. */
+const MAX_LOOK_AHEAD = 20_000;
+
+interface DecisionLinkProps {
+  readonly turn: Turn | undefined;
+  readonly look?: 'link' | undefined;
+  readonly onFollow?: () => void;
+}
+
+/** Opens a turn in the tab Node, if the screen has that tab. */
+export function DecisionLink({ turn, look, onFollow }: DecisionLinkProps): ReactNode {
+  const store = usePlaygroundStore();
+  const actions = useActions();
+  const isOffered = useInspection(({ hasTab }) => hasTab);
+  if (!isOffered || turn === undefined) return null;
+  const follow = (): void => {
+    onFollow?.();
+    showTurn({ store, actions }, turn);
+  };
+  return <Button look={look} className="decision-link" onClick={follow}>{`See ${turn.node}’s decision`}</Button>;
+}
+
+/** Leads to the turn of an event. For a message that has arrived, this is the turn of its receiver. */
+export function EventDecisionLink({
+  index,
+  look,
+}: Pick<DecisionLinkProps, 'look'> & { readonly index: number }): ReactNode {
+  const timeline = usePlayground((playground) => playground.timeline);
+  const turn = useMemo(() => findReceipt(timeline, index) ?? turnAt(timeline, index), [timeline, index]);
+  return <DecisionLink turn={turn} look={look} />;
+}
+
+function findReceipt(timeline: Timeline, index: number): Turn | undefined {
+  const sent = timeline.at(index)?.event;
+  if (sent?.type !== 'message-sent' || sent.delivery !== 'sent') return undefined;
+  for (let later = index; later < Math.min(timeline.length, index + MAX_LOOK_AHEAD); later += 1) {
+    const event = timeline.at(later)?.event;
+    if (event?.type === 'message-received' && event.messageId === sent.messageId) return turnAt(timeline, later);
+  }
+  return undefined;
+}

@@ -1,0 +1,53 @@
+import { ArrowRight, Check, Minus, Unlink, X } from 'lucide-react';
+import type { ReactNode } from 'react';
+import type { DecisionWords } from '../../../narration/words/decision-words.ts';
+import type { SabotageName } from '../../../raft/rules.ts';
+import { Button } from '../../widgets/button.tsx';
+import { ExplainedText } from '../../widgets/explained-text.tsx';
+import './decision-steps.css';
+
+const icons = { passed: Check, failed: X, noted: Minus, broken: Unlink };
+
+interface DecisionStepsProps {
+  readonly words: Pick<DecisionWords, 'checks' | 'effects' | 'gap'>;
+  /** Left out where a person cannot leave for another run. */
+  readonly onShowHarm?: ((rule: SabotageName) => void) | undefined;
+}
+
+/** The checks of a decision in their order, and then its effects. */
+export function DecisionSteps({ words: { checks, effects, gap }, onShowHarm }: DecisionStepsProps): ReactNode {
+  const results = gap === undefined && effects.length > 0 ? [effects.join(' ')] : effects;
+  return (
+    <>
+      {gap !== undefined && <p className="note">{gap}</p>}
+      <ol className="decision-steps">
+        {checks.map(({ mark, text, section, isDeciding, broken, sabotage }, place) => {
+          const Icon = icons[mark];
+          return (
+            <li key={`${String(place)} ${text}`} data-mark={mark}>
+              <Icon size={16} role="img" aria-label={mark} />
+              <div>
+                <span className="decision-section">
+                  <ExplainedText text={section} />
+                </span>
+                {isDeciding ? <strong>{text}</strong> : text}{' '}
+                {broken !== undefined && <p className="decision-broken">{broken}</p>}
+                {sabotage !== undefined && onShowHarm !== undefined && (
+                  <Button look="link" onClick={() => onShowHarm(sabotage)}>
+                    What goes wrong without this rule?
+                  </Button>
+                )}
+              </div>
+            </li>
+          );
+        })}
+        {results.map((text, place) => (
+          <li key={`${String(place)} ${text}`}>
+            <ArrowRight size={16} role="img" aria-label="then" />
+            <div>{text}</div>
+          </li>
+        ))}
+      </ol>
+    </>
+  );
+}

@@ -1,0 +1,41 @@
+import { expect, it } from 'vitest';
+import { chooseForNode, getRun, openPausedPlayground, stopClock } from '../support/playground.ts';
+import { findViolations } from '../support/screen-checks.ts';
+
+it.each([
+  { name: 'the page’s own run', viewport: { width: 1366, height: 650 }, logs: undefined },
+  { name: 'typed logs on a phone', viewport: { width: 390, height: 664 }, logs: '1 1|1 1|1' },
+])('a refused vote leads to the harm of its rule, and one click returns to $name', async ({ viewport, logs }) => {
+  const path = logs === undefined ? '' : `#logs=${encodeURIComponent(logs)}`;
+  const { page } = await openPausedPlayground({ viewport, path });
+  if (logs === undefined) {
+    await page.evaluate(async () => {
+      await whitewater.reset({ nodes: 3, seed: 1, config: { manualElections: true } });
+      await whitewater.isolate('n3');
+      await whitewater.act({ type: 'time-out-now', node: 'n1' });
+      await whitewater.advanceTo(500);
+      await whitewater.kill('n1');
+      await whitewater.heal();
+      await whitewater.act({ type: 'time-out-now', node: 'n3' });
+      await whitewater.advanceTo(1_000);
+    });
+  } else {
+    await page.getByRole('button', { name: 'Continue in Play' }).click();
+    await page.getByRole('region', { name: 'Typed logs' }).waitFor();
+    await stopClock(page);
+  }
+  await page.evaluate(async () => {
+    await whitewater.act({ type: 'time-out-now', node: 'n3' });
+    await whitewater.advanceTo((await whitewater.status()).clock.nowUs / 1_000 + 200);
+  });
+  await chooseForNode(page, 'n2', 'Look inside');
+  await page.getByRole('button', { name: 'Earlier decision' }).click();
+  await page.locator('.log-compared').first().waitFor();
+  expect(await findViolations(page)).toEqual([]);
+  const read = async () => [await page.locator('.node-panel, .side-guide').allInnerTexts(), await getRun(page)];
+  const before = await read();
+  await page.getByRole('button', { name: 'What goes wrong without this rule?' }).click();
+  await page.getByRole('button', { name: 'Back to the decision' }).click();
+  await page.getByRole('region', { name: 'Broken rule' }).waitFor({ state: 'detached' });
+  await expect.poll(read).toEqual(before);
+});
