@@ -70,3 +70,8 @@ test('the reasons of events mark broken rules, and call no rule off that a node 
   expect(reasons.filter((reason) => reason.includes('off here'))).toEqual([]);
   expect(reasons).toContainEqual(expect.stringMatching(/^Term, vote and log must be on disk.* on purpose\.$/));
 });
+
+test('with plain replication the leader is said to go back by one entry', () => {
+  expect(say('next-index-back-off', {})).toContain('a whole term');
+  expect(say('next-index-back-off', { plainReplication: true })).toContain('by one entry');
+});
