@@ -23,7 +23,7 @@ it('the first screen says that this is Raft, has few controls and large text, an
   expect(await page.getByText('A live Raft cluster').isVisible()).toBe(true);
   const { controls, largeTextShare, collisions } = await measureScreen(page);
   // Among them is the first episode with its three links.
-  expect(controls.length, controls.join(', ')).toBeLessThanOrEqual(38);
+  expect(controls.length, controls.join(', ')).toBeLessThanOrEqual(39);
   expect(largeTextShare).toBeGreaterThan(2 / 3);
   expect(collisions).toEqual([]);
   const [stage = 0, ...others] = await page

@@ -98,11 +98,7 @@ export function foldLogs(
 
   square(newest);
   for (const index of pointed) entry(index);
-  // A decision compares terms, so those come before the commands.
-  if (compared !== undefined && opening === undefined) {
-    for (const index of compared) square(index);
-    walk(square, newest, -1, COMPARED_ENTRIES);
-  }
+  for (const index of compared ?? []) square(index);
   if (opening !== undefined) {
     wish({ detail: 'terms' });
     entry(opening.index);
@@ -115,6 +111,8 @@ export function foldLogs(
 
   for (const index of bases) cut(index);
   if (sizes.hasTransfer && bases.length > 0) widenSnapshot(sizes.snapshotPx);
+  // A decision compares terms, so those come before the commands.
+  if (compared !== undefined) walk(square, newest, -1, COMPARED_ENTRIES);
   entry(newest);
   if (plan.detail === 'colors') wish({ detail: 'terms' });
   for (const index of [...commits, ...ends]) square(index);
