@@ -24,6 +24,7 @@ import {
   type Stretch,
 } from './protocol.ts';
 import { errorMessage } from '../src/base/errors.ts';
+import { isWaiting } from '../src/timeline/run/waiting.ts';
 
 /** Simulated events are dropped after this much virtual time, in microseconds, so that they need little memory. */
 const SLICE_US = 100_000;
@@ -220,14 +221,14 @@ export class NodeWorkerService implements NodeWorkerControl {
     if (host.failure !== undefined) {
       node.failure ??= { atUs: host.failure.atUs, message: errorMessage(host.failure.error) };
     }
-    for (const envelope of this.#sent) if (!isForClient(envelope)) this.#links.post(envelope);
+    for (const envelope of this.#sent) if (!isForPage(envelope)) this.#links.post(envelope);
     const writes = disk.takeWrites();
     const complete: Report = {
       ...emptyReport,
       events: this.#events,
       nextDueUs: host.nextDueUs(),
       posted: this.#links.takePosted(),
-      envelopes: this.#sent.filter(isForClient),
+      envelopes: this.#sent.filter(isForPage),
       writes: writes.map(({ atUs }) => atUs),
       missing,
     };
@@ -238,8 +239,8 @@ export class NodeWorkerService implements NodeWorkerControl {
   }
 }
 
-function isForClient({ to }: Envelope): boolean {
-  return to.startsWith('c');
+function isForPage(envelope: Envelope): boolean {
+  return envelope.to.startsWith('c') || isWaiting(envelope);
 }
 
 function openFailure(id: NodeId, error: unknown): OpenResult {

@@ -13,7 +13,7 @@ export type Expected = Readonly<Record<ActorId, number>>;
 
 interface GrantBase {
   readonly expected: Expected;
-  /** Messages from clients, which live in the page. */
+  /** Messages from the page: those of clients, and those that have waited there. */
   readonly envelopes: readonly Envelope[];
 }
 
@@ -57,7 +57,7 @@ export interface Report {
   readonly events: readonly TimelineEvent[];
   readonly nextDueUs: number;
   readonly posted: readonly Posted[];
-  /** Messages to clients. */
+  /** Messages to clients, and messages that wait. */
   readonly envelopes: readonly Envelope[];
   /** The moments of the writes to the disk. */
   readonly writes: readonly number[];

@@ -466,9 +466,11 @@ export interface ClusterControl extends ScreenControl {
   /**
    * Pauses, and shows the next event. Events that the timeline hides, such as heartbeats, come with the event of the same
    * node and time. Resolves to the new events. An action, `play` and `advanceTo` first show the remaining events of that
-   * time.
+   * time. By hand, it delivers the oldest message that is not held.
    */
   step(): Promise<readonly TimelineEvent[]>;
+  /** By hand: delivers messages, oldest first, until the cluster is quiet or 500 have arrived. Held ones stay. Resolves to their number. */
+  deliverAll(): Promise<number>;
   /** Plays as fast as possible until that virtual time, in milliseconds. */
   advanceTo(virtualMs: number): Promise<void>;
 

@@ -59,6 +59,7 @@ export function raftConfigOf(id: NodeId, config: RunConfig, disk?: DiskId, timin
     maxEntriesPerAppend: config.maxEntriesPerAppend,
     maxUncommittedEntries: config.maxUncommittedEntries,
     manualElections: config.manualElections,
+    manualTimers: undefined,
     noOp: config.noOp,
     preVote: config.preVote ?? false,
     checkQuorum: config.checkQuorum ?? false,
@@ -90,7 +91,11 @@ export function raftConfigOf(id: NodeId, config: RunConfig, disk?: DiskId, timin
 /** The same with the times and the kind of elections that actions have set. */
 export function presentRaftConfigOf(id: NodeId, config: RunConfig, world: World): RaftConfig {
   const { timing, diskId } = world.machines[id] ?? {};
-  const raft = { ...raftConfigOf(id, config, diskId, timing), manualElections: world.manualElections };
+  const raft = {
+    ...raftConfigOf(id, config, diskId, timing),
+    manualElections: world.manualElections,
+    manualTimers: world.byHand,
+  };
   const { leaseMs, longestLeaseMs } = world;
   if (raft.lease === undefined || leaseMs === undefined || longestLeaseMs === undefined) return raft;
   return {

@@ -95,6 +95,8 @@ export type DriverInput =
           | 'timer'
           | 'time-out-now'
           | 'set-elections'
+          | 'set-timers'
+          | 'heartbeat-now'
           | 'set-timing'
           | 'transfer-leadership'
           | 'change-membership';

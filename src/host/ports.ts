@@ -83,7 +83,9 @@ export interface Envelope {
   readonly disk?: DiskId | undefined;
   readonly to: ActorId;
   readonly sentUs: number;
+  /** Infinity if it waits for a person. */
   readonly dueUs: number;
+  readonly isHeld?: boolean | undefined;
   readonly message: LinkMessage | ForeignMessage;
 }
 

@@ -13,8 +13,11 @@ export function noAnswerClause(node: NodeId, timeoutUs: number): string {
   return `no answer from ${node} within ${plainMilliseconds(timeoutUs)}`;
 }
 
+/** A person repeats a request. */
+export const RESENT_CLAUSE = 'no answer had arrived';
+
 /**
- * Returns true if the reason for an attempt is one of the two clauses above. It has to read the words: the events of
+ * Returns true if the reason for an attempt is one of the three clauses above. It has to read the words: the events of
  * saved runs and timelines have no other record of the reason, and must stay the same.
  */
 export function isTimeoutClause(reason: string): boolean {

@@ -40,7 +40,7 @@ export interface PendingRequest {
   /** Undefined for the request that opens a session. */
   readonly operation: Operation | undefined;
   /** When the clerk gives the request up. */
-  readonly endUs: number;
+  endUs: number;
   readonly ownNumber: OwnNumber | undefined;
   /** Set for a read outside the log. It changes nothing, so its outcome is never unknown. */
   readonly read: PlannedRead | undefined;

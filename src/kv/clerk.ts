@@ -1,4 +1,4 @@
-import { noAnswerClause, unreachableClause } from './attempt-reasons.ts';
+import { noAnswerClause, RESENT_CLAUSE, unreachableClause } from './attempt-reasons.ts';
 import { assertUnreachable, type NodeId } from '../raft/types.ts';
 import type { ClientEvent, ClientRead, ClientReply, ClientRequest, RequestOutcome } from './client-message.ts';
 import {
@@ -95,6 +95,7 @@ export class Clerk {
   /** When the last command got its name. */
   #namedUs = Infinity;
   #linksMayDuplicate = false;
+  #isManual = false;
   /** The highest log index in any answer. */
   #seenIndex = 0;
   #effects: ClerkEffect[] = [];
@@ -149,6 +150,51 @@ export class Clerk {
       }
     }
     this.#linksMayDuplicate = may;
+  }
+
+  /**
+   * A manual clerk repeats a request only at {@link resend}, and its host calls no {@link handleTimer}. So all timers start anew
+   * at a change.
+   */
+  setManual(nowUs: number, isManual: boolean): void {
+    this.#isManual = isManual;
+    const { deadlineUs, attemptTimeoutUs, retryDelayUs } = this.#config;
+    for (const request of this.#pending.values()) request.endUs = nowUs + deadlineUs;
+    for (const request of [...this.#pending.values(), this.#opening]) {
+      if (request === undefined || request.progress.type === 'queued') continue;
+      const untilUs = nowUs + (request.progress.type === 'asked' ? attemptTimeoutUs : retryDelayUs);
+      request.progress = { ...request.progress, untilUs };
+    }
+  }
+
+  /** The next attempts that need a leader go to that node. */
+  assumeLeader(node: NodeId): void {
+    this.#selector.setLeader(node);
+  }
+
+  /** Tells the clerk that a message of its pending requests may have been duplicated. */
+  suspectCopies(): void {
+    for (const request of this.#pending.values()) {
+      if (request.lastNode !== undefined) suspectAcceptance(request, request.lastNode, 'may receive a copy');
+    }
+  }
+
+  /** Repeats a request now. For one that waits for its session, it repeats the request for that session. */
+  resend(nowUs: number, requestId: string): readonly ClerkEffect[] {
+    const pending = this.#pending.get(requestId);
+    const request = pending?.progress.type === 'queued' ? this.#opening : pending;
+    if (request === undefined || isSentOnce(request.operation)) return [];
+    const { progress } = request;
+    if (progress.type === 'asked' && progress.isUnreachable !== true)
+      suspectAcceptance(request, progress.node, 'did not answer');
+    request.refusedBy.length = 0;
+    this.#ask(
+      nowUs,
+      request,
+      this.#selector.next(nowUs, request),
+      progress.type === 'resting' ? progress.why : RESENT_CLAUSE,
+    );
+    return this.#takeEffects();
   }
 
   /**
@@ -413,7 +459,8 @@ export class Clerk {
     }
     this.#selector.setLeader(hint);
     request.lastProblem = why;
-    this.#ask(nowUs, request, hint, why);
+    if (this.#isManual) this.#wait(nowUs, request, why);
+    else this.#ask(nowUs, request, hint, why);
   }
 
   /** Waits before the next attempt. A write that is sent once has none, so it ends. */

@@ -17,7 +17,7 @@ export interface RaftTiming {
   readonly heartbeatUs: number;
 }
 
-/** The configuration of one node. Only its {@link RaftTiming}, `manualElections` and the length of its lease can change while the node runs. Times are in microseconds. */
+/** The configuration of one node. Only its {@link RaftTiming}, `manualElections`, `manualTimers` and the length of its lease can change while the node runs. Times are in microseconds. */
 export interface RaftConfig extends RaftTiming {
   readonly id: NodeId;
   /** The voters of a new cluster, in a fixed order. Empty for a node that joins a running cluster. */
@@ -72,6 +72,8 @@ export interface RaftConfig extends RaftTiming {
   readonly maxAppliedPerStep?: number | undefined;
   /** The election timer never expires, so only `time-out-now` or a transfer starts an election. It can change while the node runs. Default: false. */
   readonly manualElections?: boolean | undefined;
+  /** No timer runs, not even that of a leader, which waits for `heartbeat-now`. It can change while the node runs. Default: false. */
+  readonly manualTimers?: boolean | undefined;
   /**
    * A new leader appends a no-op (§8). Without one it commits earlier entries, serves reads outside the log and changes the
    * membership only after a client has written in its term. Default: true.

@@ -331,11 +331,11 @@ export class RaftCore {
 
   /** With manual elections only a leader has a timer, for its heartbeats. `deadlineUs` of the other nodes means nothing. */
   get isTimerStopped(): boolean {
-    return this.config.manualElections === true && this.role !== 'leader';
+    return this.config.manualTimers === true || (this.config.manualElections === true && this.role !== 'leader');
   }
 
   setDeadline(deadlineUs: number): void {
-    if (deadlineUs === this.deadlineUs) return;
+    if (deadlineUs === this.deadlineUs || this.config.manualTimers === true) return;
     this.deadlineUs = deadlineUs;
     if (this.observe) this.emit({ type: 'timer-set', deadlineUs });
   }

@@ -32,6 +32,10 @@ export type Input =
   | { readonly type: 'time-out-now' }
   /** Stop the election timer, or start it again. */
   | { readonly type: 'set-elections'; readonly isManual: boolean }
+  /** Stop the timers of elections and heartbeats, or start them again. */
+  | { readonly type: 'set-timers'; readonly isManual: boolean }
+  /** The heartbeat timer of a leader expires now. */
+  | { readonly type: 'heartbeat-now' }
   /** Use these times from now on. */
   | { readonly type: 'set-timing'; readonly timing: RaftTiming; readonly leaseUs?: number | undefined }
   /** Transfer leadership to `to` (thesis 3.10). If the node cannot start that, it answers with `transfer-refused`. */

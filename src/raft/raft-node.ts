@@ -258,6 +258,14 @@ function handleInput(core: RaftCore, input: Input): void {
       core.config = { ...core.config, manualElections: input.isManual };
       if (core.role !== 'leader') core.resetElectionTimer();
       break;
+    case 'set-timers':
+      core.config = { ...core.config, manualTimers: input.isManual };
+      if (core.role === 'leader') core.setDeadline(core.nowUs + core.config.heartbeatUs);
+      else core.resetElectionTimer();
+      break;
+    case 'heartbeat-now':
+      if (core.role === 'leader') requestHeartbeat(core);
+      break;
     case 'set-timing':
       core.setTiming(input.timing);
       if (input.leaseUs !== undefined) setLeaseLength(core, input.leaseUs);

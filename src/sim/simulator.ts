@@ -10,6 +10,8 @@ import { loadClients } from '../timeline/run/load.ts';
 import type { Run, RunConfig } from '../timeline/run/run.ts';
 import { changeWorld, initialWorld, withKnownNodes, type World } from '../timeline/run/world.ts';
 import { type Actor, actorRank } from '../host/simulated/actor.ts';
+import { WaitingMessages } from '../host/simulated/waiting-messages.ts';
+import { isWaiting } from '../timeline/run/waiting.ts';
 
 /** A node that the simulator can run. */
 export interface SimulatedNode extends Omit<Actor, 'advance'> {
@@ -51,6 +53,7 @@ export class Simulator {
   readonly disks = new Map<NodeId, MemoryDisk>();
   /** By owner of the disk. */
   readonly backups = new Map<NodeId, MemoryDisk>();
+  readonly waiting = new WaitingMessages();
   /** Nodes, then clients, each in order of number. */
   #actors: (SimulatedNode | ClientHost)[] = [];
   /** The time of the next event of each actor. Updated when the actor handles or receives something, and after each action. */
@@ -193,7 +196,9 @@ export class Simulator {
     if (action.type === 'set-load') for (const client of loadClients(action.load)) this.#startClient(client);
     const known = withKnownNodes(action, this.#world);
     this.#orderActors();
+    const released = this.waiting.act(this.#nowUs, action, this.#world);
     for (const actor of this.#actors) actor.act(this.#nowUs, known, this.#world);
+    for (const envelope of released) this.#deliver(envelope);
     if (hasChanged) this.#startMissingNodes();
     if (action.type === 'power-failure' && action.clients) this.clientIncarnation += 1;
     this.#updateActors();
@@ -233,6 +238,7 @@ export class Simulator {
     this.#performed.push({ atUs, action });
     this.#events.splice(this.#momentStart, 0, { atUs, actor: 'cluster', event: { type: 'action', action } });
     this.#momentStart += 1;
+    this.waiting.act(atUs, action, this.#world);
     this.#stopNode(node);
     this.#updateActors();
   }
@@ -332,6 +338,7 @@ export class Simulator {
 
   /** A message to a stopped node is lost. One in flight is lost with the inbox of its receiver. */
   readonly #deliver = (envelope: Envelope): void => {
+    if (isWaiting(envelope)) return this.waiting.add(envelope, this.#world);
     const place = this.#positions.get(envelope.to);
     if (place === undefined) return;
     const receiver = this.#actors[place];

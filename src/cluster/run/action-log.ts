@@ -51,14 +51,19 @@ export class ActionLog {
     const position = this.#actions.length;
     // An inverse can have several actions.
     const isSameUndo = mark?.undoes !== undefined && mark.undoes === this.#actions.at(-1)?.mark?.undoes;
-    if (!isByMachine(action) && !isSameUndo) this.steps.push({ atUs, action, inverse: [], position }, mark?.isJoined);
+    // A link has no marks, but its moves show in its actions.
+    const isSameMove =
+      this.#world.byHand === true &&
+      (action.type === 'deliver' ? (action.part ?? 0) > 0 : this.steps.last?.atUs === atUs);
+    const isJoined = mark?.isJoined === true || isSameMove;
+    if (!isByMachine(action) && !isSameUndo) this.steps.push({ atUs, action, inverse: [], position }, isJoined);
     this.#actions.push(mark === undefined ? { atUs, action } : { atUs, action, mark });
     if (action.type === 'request') this.requestIds.add(action.requestId);
     const before = this.#world;
     this.#world = changeWorld(before, action, atUs);
     if (mark?.undoes !== undefined) this.undo.removeFrom(mark.undoes);
     else if (isUndoable(action, this.#world !== before)) {
-      this.undo.push({ atUs, action, inverse: inverseOf(before, action, atUs), position }, mark?.isJoined);
+      this.undo.push({ atUs, action, inverse: inverseOf(before, action, atUs), position }, isJoined);
     }
   }
 
@@ -81,6 +86,11 @@ function isUndoable(action: Action, hasChangedWorld: boolean): boolean {
     case 'request':
       return false;
     case 'change-message':
+    case 'deliver':
+    case 'drop-waiting':
+    case 'heartbeat':
+    case 'resend':
+    case 'wait':
     case 'time-out-now':
     case 'transfer':
     case 'snapshot':

@@ -75,6 +75,10 @@ export abstract class ClusterBase {
     throw new ClusterError('Only a simulated cluster can go back in time.');
   }
 
+  async deliverAll(): Promise<number> {
+    throw new ClusterError('Only the messages of a simulated cluster can wait.');
+  }
+
   async redo(): Promise<Action | undefined> {
     return undefined;
   }
@@ -361,9 +365,9 @@ async function loadValidation(): Promise<typeof Validation> {
 }
 
 /** Rejects with a {@link ClusterError} that gives the reason if the action is impossible or would change nothing. */
-export async function requirePossible(world: World, action: Action, view?: View): Promise<void> {
+export async function requirePossible(world: World, action: Action, view?: View, nowUs?: number): Promise<void> {
   const { validateAction } = await loadValidation();
-  const availability = validateAction(world, action, view);
+  const availability = validateAction(world, action, view, nowUs);
   if (!availability.possible) throw new ClusterError(availability.reason, { refused: action });
 }
 

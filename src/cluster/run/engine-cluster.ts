@@ -31,11 +31,20 @@ import { countOf, secondsOf } from '../../base/text.ts';
 import { errorMessage } from '../../base/errors.ts';
 import { commonPart } from '../../timeline/run/common-part.ts';
 import { UndoQueue } from './undo-queue.ts';
+import type * as Moves from '../../timeline/input/moves.ts';
 
 /** How long a simulator stands in for the nodes before their workers begin to replay the run, in real milliseconds. */
 const HAND_OVER_AFTER_MS = 250;
 
 const REPLACED = 'The cluster was replaced before the request ended.';
+
+let moves: typeof Moves | undefined;
+
+/** The first picture does not need them. */
+async function loadMoves(): Promise<typeof Moves> {
+  moves ??= await loadChunk(import('../../timeline/input/moves.ts'));
+  return moves;
+}
 
 /** {@link ClusterControl} over an engine. It does one thing at a time. */
 export class EngineCluster extends ClusterBase implements ClusterControl {
@@ -108,6 +117,7 @@ export class EngineCluster extends ClusterBase implements ClusterControl {
   }
 
   async play(): Promise<void> {
+    if (this.#awaitsMove) await this.act({ type: 'set-by-hand', isOn: false });
     this.#loop.frames.clock.playing = !this.#session.showToBreak();
     this.emitClock();
   }
@@ -155,9 +165,41 @@ export class EngineCluster extends ClusterBase implements ClusterControl {
     this.#loop.frames.clock.playing = false;
     this.#jumps.pause();
     return this.exclusive(async () => {
-      const events = await this.#session.step();
+      const events = await (this.#awaitsMove ? this.#deliverOldest() : this.#session.step());
       this.emitClock();
       return events;
+    });
+  }
+
+  /** True at the live end of a run by hand. */
+  get #awaitsMove(): boolean {
+    return this.world.byHand === true && this.#session.replay === undefined;
+  }
+
+  async #deliverOldest(): Promise<readonly TimelineEvent[]> {
+    const { deliveryOf, describeNoDelivery, findNextDelivery } = await loadMoves();
+    const { engine, timeline } = this.#session;
+    const view = this.catchUp();
+    const oldest = findNextDelivery(view, engine.nowUs);
+    if (oldest === undefined) throw new ClusterError(describeNoDelivery(view, engine.nowUs));
+    await this.perform(deliveryOf(oldest));
+    await this.#session.finishMove();
+    return timeline.slice(view.eventCount);
+  }
+
+  override deliverAll(): Promise<number> {
+    return this.exclusive(async () => {
+      const { describeNoDelivery, planDeliverAll } = await loadMoves();
+      const { engine } = this.#session;
+      let count = 0;
+      for (const action of planDeliverAll(() => ({ view: this.catchUp(), nowUs: engine.nowUs }))) {
+        await this.perform(action);
+        await this.#session.finishMove();
+        count += 1;
+      }
+      if (count === 0) throw new ClusterError(describeNoDelivery(this.catchUp(), engine.nowUs));
+      this.emitClock();
+      return count;
     });
   }
 
@@ -224,7 +266,9 @@ export class EngineCluster extends ClusterBase implements ClusterControl {
       try {
         return await work();
       } finally {
-        this.#pendingCalls -= 1;
+        // All actions of one call are one move.
+        const hasMoved = await this.#session.finishMove().finally(() => void (this.#pendingCalls -= 1));
+        if (hasMoved) this.emitClock();
       }
     });
   }
@@ -257,7 +301,8 @@ export class EngineCluster extends ClusterBase implements ClusterControl {
     const view = this.catchUp();
     // A move can leave only stopped nodes in a region. That region then counts as failed, but must not block the undo.
     const isMoveBack = undone !== undefined && action.type === 'move';
-    await requirePossible(engine.world, action, isMoveBack ? undefined : view);
+    await requirePossible(engine.world, action, isMoveBack ? undefined : view, engine.nowUs);
+    const { completeAction } = await loadMoves();
     if (actionLog.isFull) {
       throw new ClusterError(`This run has reached its limit of ${countOf(MAX_ACTIONS)} actions: start a new cluster.`);
     }
@@ -274,7 +319,8 @@ export class EngineCluster extends ClusterBase implements ClusterControl {
     const { length } = timeline;
     const mark = part?.isFirst === false ? { isJoined: true } : undone && { undoes: undone.position };
     // A copy, because the caller may change its object afterwards.
-    const failure = await session.perform(structuredClone(action), mark);
+    const failure = await session.perform(structuredClone(completeAction(action, view, engine.nowUs)), mark);
+    if (engine.world.byHand === true) this.#loop.frames.clock.pause();
     // There can be many requests, and none has an outcome before time advances, so they are written together.
     if (action.type === 'request') this.#writeSoon();
     else await session.writeDown();

@@ -88,7 +88,7 @@ export async function restoreCluster(
   const nodes = world.nodes.filter((node) => running.includes(node) || withoutPower.has(node));
   const powerReturn = nodes.length === 0 ? undefined : ({ type: 'power-return', nodes } as const);
   return {
-    engine: createEngine({ world, nowUs, clientIncarnation, begun }),
+    engine: createEngine({ world, nowUs, clientIncarnation, begun, waiting: simulator.waiting.envelopes }),
     // With the crashes that simulated disks caused after the last saved action.
     actions: simulator.takePerformed(),
     timeline,

@@ -9,6 +9,7 @@ import type { ActionLog, ActionMark, RecordedAction } from './action-log.ts';
 import type { Engine, Progress } from './engine.ts';
 import type { SessionJournal } from './journal-writer.ts';
 import type { Recording, RunMoment, SavedRun } from './journal.ts';
+import { momentsOfMove, waitOfMove } from '../../timeline/run/waiting.ts';
 
 /** How far the engine advances before the session looks at the real clock, in virtual microseconds. */
 const STRETCH_US = 24_000;
@@ -51,6 +52,8 @@ export class RunSession {
   readonly #options: SessionOptions;
   readonly #playhead: Playhead;
   #replay: Replay | undefined;
+  /** Set from a move by hand until its reaction: the time that the move lets pass first. */
+  #moveWaitUs: number | undefined;
 
   constructor({ cluster, engine, actionLog, timeline, replay, playhead }: SessionParts, options: SessionOptions) {
     this.engine = engine;
@@ -94,8 +97,21 @@ export class RunSession {
   /** Does an action that is possible. Resolves to the reason if the machine failed a node instead. */
   async perform(action: Action, mark?: ActionMark): Promise<string | undefined> {
     const progress = this.#take(await this.engine.act(action), mark);
+    const { world } = this.engine;
+    this.#moveWaitUs =
+      world.byHand && Math.max(this.#moveWaitUs ?? 0, waitOfMove(action, world, this.actionLog.config));
     this.show();
     return action.type === 'crash' ? undefined : this.#reportFailures(progress)[0];
+  }
+
+  /** Lets the whole reaction to the last move by hand happen. Resolves to false if there is no such move. */
+  async finishMove(): Promise<boolean> {
+    const waitUs = this.#moveWaitUs;
+    this.#moveWaitUs = undefined;
+    if (waitUs === undefined) return false;
+    for (const untilUs of momentsOfMove(this.engine, waitUs)) await this.#advance(untilUs, Infinity);
+    this.show();
+    return true;
   }
 
   /**

@@ -109,8 +109,9 @@ export class WorkerFastForward implements FastForward {
       if (result instanceof NodeWorkerHandle) return result;
       throw result ?? new Error(`${id} was not simulated.`);
     };
+    const waiting = this.#simulator.waiting.envelopes;
     const begun = new Set(disks.keys());
-    return this.#options.createEngine(cluster, { world, nowUs, clientIncarnation, begun, clients, open });
+    return this.#options.createEngine(cluster, { world, nowUs, clientIncarnation, begun, clients, open, waiting });
   }
 
   dispose(): void {

@@ -15,6 +15,8 @@ import type { NodeWorkerHandle } from './node-worker-handle.ts';
 import { askWorkers, type StartedNode, startNodes } from './start-nodes.ts';
 import { errorMessage } from '../../base/errors.ts';
 import { actorRank } from '../../host/simulated/actor.ts';
+import { WaitingMessages } from '../../host/simulated/waiting-messages.ts';
+import { isWaiting } from '../../timeline/run/waiting.ts';
 
 export interface WorkerEngineOptions {
   readonly seed: number;
@@ -34,6 +36,8 @@ export interface Resume {
   readonly clientIncarnation: number;
   /** Nodes that have written to their disks. */
   readonly begun: ReadonlySet<NodeId>;
+  /** The messages that wait for a person. */
+  readonly waiting: readonly Envelope[];
 }
 
 export interface SimulatedStart extends Resume {
@@ -48,7 +52,7 @@ interface RunningNode {
   nextDueUs: number;
   /** The number of messages that each peer has sent it over the present channels, according to confirmed reports. */
   expected: Readonly<Record<NodeId, number>>;
-  /** Messages from clients, for the next grant. None is due yet, so their number is bounded by the clients' links. */
+  /** Messages from the page, for the next grant. None is due yet, so the clients' links and the waiting messages bound their number. */
   envelopes: Envelope[];
 }
 
@@ -79,6 +83,7 @@ export class WorkerEngine implements Engine {
   readonly #clients = new Map<ActorId, ClientHost>();
   /** Nodes that have a database. If it is empty, it was lost. */
   readonly #begun: Set<NodeId>;
+  readonly #waiting: WaitingMessages;
   #world: World;
   #nowUs: number;
   #clientIncarnation: number;
@@ -90,12 +95,7 @@ export class WorkerEngine implements Engine {
   /** Events of clients that are not in {@link #events} yet. */
   readonly #clientEvents: TimelineEvent[] = [];
   readonly #clientPorts: OutboxPorts = {
-    deliver: (envelope) => {
-      const node = this.#nodes.get(envelope.to);
-      if (node === undefined) return;
-      node.envelopes.push(envelope);
-      node.nextDueUs = Math.min(node.nextDueUs, envelope.dueUs);
-    },
+    deliver: (envelope) => this.#route(envelope),
     emit: (event) => this.#clientEvents.push(event),
   };
 
@@ -107,6 +107,7 @@ export class WorkerEngine implements Engine {
     this.#nowUs = resume?.nowUs ?? 0;
     this.#clientIncarnation = resume?.clientIncarnation ?? 1;
     this.#lookaheadUs = smallestLatencyUs(this.#world);
+    this.#waiting = new WaitingMessages(resume?.waiting);
     this.#begun = new Set(resume?.begun);
     for (const [id, client] of simulated?.clients ?? []) {
       client.moveTo(this.#clientPorts);
@@ -255,7 +256,21 @@ export class WorkerEngine implements Engine {
       if (receiver.expected[id] !== count) receiver.expected = { ...receiver.expected, [id]: count };
       receiver.nextDueUs = Math.min(receiver.nextDueUs, dueUs);
     }
-    for (const envelope of report.envelopes) this.#clients.get(envelope.to)?.receive(envelope);
+    for (const envelope of report.envelopes) this.#route(envelope);
+  }
+
+  /** Passes on a message that is in the page. */
+  #route(envelope: Envelope): void {
+    if (isWaiting(envelope)) return this.#waiting.add(envelope, this.#world);
+    const node = this.#nodes.get(envelope.to);
+    if (node !== undefined) {
+      node.envelopes.push(envelope);
+      node.nextDueUs = Math.min(node.nextDueUs, envelope.dueUs);
+    } else if (envelope.to.startsWith('c')) {
+      // A held answer can be older than a reload, after which its client has not started yet.
+      this.#startClient(envelope.to);
+      this.#clients.get(envelope.to)?.receive(envelope);
+    }
   }
 
   #addEvents(batch: TimelineEvent[]): void {
@@ -271,6 +286,7 @@ export class WorkerEngine implements Engine {
     if (running !== undefined) this.#crashed.set(node, running.handle);
     this.#nodes.delete(node);
     this.#world = changeWorld(this.#world, action, atUs);
+    this.#waiting.act(atUs, action, this.#world);
     this.#performed.push({ atUs, action });
     batch.push({ atUs, actor: 'cluster', event: { type: 'action', action } });
   }
@@ -342,6 +358,7 @@ export class WorkerEngine implements Engine {
   async #perform(action: Action, started: ReadonlyMap<NodeId, StartedNode> = new Map()): Promise<void> {
     const atUs = this.#nowUs;
     const after = changeWorld(this.#world, action, atUs);
+    const released = this.#waiting.act(atUs, action, after);
     const reports = await this.#broadcast(action, atUs);
     const batch = this.#clientEvents.splice(0);
     const isStopped = (id: NodeId): boolean => after.machines[id]?.status === 'down';
@@ -354,6 +371,7 @@ export class WorkerEngine implements Engine {
     // Of a node that the action stops only the earlier messages count.
     for (const { id, report } of reports) this.#take(id, isStopped(id) ? { ...report, events: [] } : report, batch);
     for (const [id, { report }] of started) this.#take(id, report, batch);
+    for (const envelope of released) this.#route(envelope);
     this.#addEvents(batch);
     for (const node of this.#world.nodes) if (this.#world.machines[node]?.status === 'down') this.#stopNode(node);
     await this.#terminateCrashed();
@@ -366,8 +384,9 @@ export class WorkerEngine implements Engine {
     if (action.type === 'set-load') {
       for (const client of loadClients(action.load)) this.#startClient(client);
     }
-    // Nodes learn of a request by the client's message.
-    const nodes = action.type === 'request' ? [] : [...this.#nodes];
+    // Nodes learn of these by the message.
+    const nodes =
+      action.type === 'request' || action.type === 'resend' || action.type === 'deliver' ? [] : [...this.#nodes];
     const known = withKnownNodes(action, this.#world);
     const reports = nodes.map(([id, node]) => this.#grant(id, node, { type: 'act', atUs, action: known }));
     for (const client of this.#clients.values()) client.act(atUs, action);

@@ -61,6 +61,7 @@ export class ClientHost implements Actor {
   }
 
   nextDueUs(): number {
+    if (this.#world.byHand === true) return this.#inbox.nextDueUs();
     return Math.min(this.#inbox.nextDueUs(), this.#clerkDueUs, this.#load.nextDueUs(this.#pending.size));
   }
 
@@ -71,12 +72,26 @@ export class ClientHost implements Actor {
   act(atUs: number, action: Action, world = changeWorld(this.#world, action, atUs)): void {
     if (world !== this.#world) this.#setWorld(atUs, world);
     this.#updateStopped(action);
-    if (action.type === 'change-message') this.#inbox.change(atUs, action.messageId, action.change);
+    this.#inbox.act(atUs, action, this.#outbox.giveBack);
+    if (this.#mayRepeatRequest(action)) this.#clerk.suspectCopies();
     if (action.type === 'start-node') this.#clerk.setNodes(this.#world.nodes);
-    if (action.type === 'request' && action.client === this.id) {
-      this.#apply(atUs, this.#clerk.submit(atUs, action.requestId, action.operation));
+    if ((action.type === 'request' || action.type === 'resend') && action.client === this.id) {
+      const clerk = this.#clerk;
+      if (action.to !== undefined) clerk.assumeLeader(action.to);
+      const { requestId } = action;
+      this.#apply(
+        atUs,
+        action.type === 'resend' ? clerk.resend(atUs, requestId) : clerk.submit(atUs, requestId, action.operation),
+      );
     }
     if (action.type === 'power-failure' && action.clients) this.#losePower(atUs);
+  }
+
+  /** After a duplicate of a request or of a refusal, a refusal no longer proves that a node did not accept the request. */
+  #mayRepeatRequest(action: Action): boolean {
+    if (this.#world.byHand !== true || action.type !== 'change-message' || action.change.type !== 'duplicate')
+      return false;
+    return this.#forwarding || action.from === this.id || action.to === this.id;
   }
 
   #setWorld(atUs: number, world: World): void {
@@ -84,7 +99,11 @@ export class ClientHost implements Actor {
     this.#world = world;
     if (world.regions !== before.regions) this.#clerk.setNearestNodes(this.#nearestNodes());
     if (world.cuts !== before.cuts) this.#inbox.dropDueFrom(atUs, (from) => isLinkCut(world, from, this.id));
-    this.#load.setLoad(atUs, world.load);
+    if (world.byHand !== before.byHand) {
+      this.#clerk.setManual(atUs, world.byHand === true);
+      this.#clerkDueUs = this.#clerk.nextDeadlineUs;
+    }
+    this.#load.setLoad(atUs, world.byHand === true ? undefined : world.load);
     this.#clerk.setLinksMayDuplicate(this.#linksMayDuplicate());
   }
 
@@ -150,7 +169,7 @@ export class ClientHost implements Actor {
 
   #createLoad(nowUs: number): LoadGenerator {
     const load = new LoadGenerator(this.#options.seed, this.id, this.#incarnation);
-    load.setLoad(nowUs, this.#world.load);
+    load.setLoad(nowUs, this.#world.byHand === true ? undefined : this.#world.load);
     return load;
   }
 
@@ -174,6 +193,7 @@ export class ClientHost implements Actor {
     });
     clerk.setLinksMayDuplicate(this.#linksMayDuplicate());
     clerk.setNearestNodes(this.#nearestNodes());
+    clerk.setManual(0, this.#world.byHand === true);
     return clerk;
   }
 

@@ -1,7 +1,8 @@
 import type { Envelope } from '../ports.ts';
-import type { MessageChange } from '../../timeline/run/action.ts';
+import type { Action, MessageChange } from '../../timeline/run/action.ts';
 import { changeMessage } from '../../timeline/run/links.ts';
 import { actorRank } from './actor.ts';
+import { stopMessage, stopsInFlight } from '../../timeline/run/waiting.ts';
 
 /** The most messages that wait for a paused or slow node. Beyond it the oldest are dropped. */
 export const MAX_BACKLOG = 1_000;
@@ -52,8 +53,20 @@ export class Inbox {
     this.#envelopes.splice(0, this.#envelopes.length, ...kept);
   }
 
-  /** Drops, delays or duplicates a message that is due at `atUs` or later. */
-  change(atUs: number, messageId: string, change: MessageChange): void {
+  /** Applies an action to the messages that are due at `atUs` or later. Those that wait from now on leave through `wait`. */
+  act(atUs: number, action: Action, wait: (envelope: Envelope) => void): void {
+    if (action.type !== 'change-message' && action.type !== 'set-by-hand') return;
+    for (const envelope of this.#envelopes.splice(0)) {
+      if (envelope.dueUs < atUs || !stopsInFlight(action, envelope)) this.#envelopes.push(envelope);
+      else {
+        const stopped = stopMessage(envelope, action, atUs);
+        if (stopped !== undefined) wait(stopped);
+      }
+    }
+    if (action.type === 'change-message') this.#change(atUs, action.messageId, action.change);
+  }
+
+  #change(atUs: number, messageId: string, change: MessageChange): void {
     const place = this.#envelopes.findIndex((one) => one.messageId === messageId && one.dueUs >= atUs);
     const [envelope] = place === -1 ? [] : this.#envelopes.splice(place, 1);
     if (envelope !== undefined) for (const changed of changeMessage(envelope, change, atUs)) this.add(changed);

@@ -26,6 +26,7 @@ import { HandlingQueue } from './handling-queue.ts';
 import type { Actor } from './actor.ts';
 import { injectedWriteError, UnsyncedWriteCache } from './disk-faults.ts';
 import { SnapshotStaging } from './snapshot-staging.ts';
+import { waitOfMove } from '../../timeline/run/waiting.ts';
 
 /** The shortest time after which a node continues to apply entries or to answer long reads, microseconds. */
 const STEP_FLOOR_US = 1_000;
@@ -87,6 +88,10 @@ export class NodeHost implements Actor {
   #timing: Timing | undefined;
   #leaseMs: number | undefined;
   #hasManualElections: boolean;
+  #hasManualTimers: boolean;
+  readonly #config: RunConfig;
+  /** The turn that the node gets when a move has let time pass. */
+  #afterWait: { readonly dueUs: number; readonly type: 'timer' | 'time-out-now' } | undefined;
   #writing: { readonly write: Persist; readonly dueUs: number } | undefined;
   /** Nothing is handled before this moment. A resumed node then handles everything that became due during the pause. */
   #wakeUs: number;
@@ -106,6 +111,8 @@ export class NodeHost implements Actor {
     this.#timing = timing;
     this.#leaseMs = world.leaseMs;
     this.#hasManualElections = world.manualElections === true;
+    this.#hasManualTimers = world.byHand === true;
+    this.#config = config;
     this.#wakeUs = nowUs;
     this.#batchesInputs = config.batchesInputs === true;
     if (recovered.torn !== undefined) this.#emit(nowUs, { type: 'torn-write-dropped', index: recovered.torn });
@@ -172,6 +179,7 @@ export class NodeHost implements Actor {
       this.#driver.snapshotDueUs,
       this.#staging.dueUs,
       this.#stepDueUs,
+      this.#afterWait?.dueUs ?? Infinity,
     );
     return due < this.#wakeUs ? this.#wakeUs : due;
   }
@@ -197,11 +205,9 @@ export class NodeHost implements Actor {
     if (this.#world.cuts !== before.cuts) {
       this.#inbox.dropDueFrom(atUs, (from) => isLinkCut(this.#world, from, this.id));
     }
-    if (action.type === 'change-message') this.#inbox.change(atUs, action.messageId, action.change);
+    this.#inbox.act(atUs, action, this.#outbox.giveBack);
     if (action.type === 'resume' && action.node === this.id && wasPaused) this.#resume(atUs);
-    if (action.type === 'time-out-now' && action.node === this.id) {
-      this.#driver.handle(atUs, [{ type: 'time-out-now' }]);
-    }
+    this.#moveTimers(atUs, action);
     const { timing } = this.#world.machines[this.id] ?? {};
     const { leaseMs } = this.#world;
     if (timing !== undefined && (timing !== this.#timing || leaseMs !== this.#leaseMs) && !this.#isPaused) {
@@ -226,6 +232,25 @@ export class NodeHost implements Actor {
     this.#scheduleStep(atUs);
   }
 
+  /** Stops or starts all timers, or makes one expire. */
+  #moveTimers(atUs: number, action: Action): void {
+    const isManual = this.#world.byHand === true;
+    if (isManual !== this.#hasManualTimers && !this.#isPaused) {
+      this.#hasManualTimers = isManual;
+      this.#driver.handle(atUs, [{ type: 'set-timers', isManual }]);
+    }
+    const timesOut = action.type === 'time-out-now' && action.node === this.id;
+    const waitUs = waitOfMove(action, this.#world, this.#config);
+    if (waitUs === 0 && timesOut) this.#driver.handle(atUs, [{ type: 'time-out-now' }]);
+    // One move can time out several nodes.
+    if (waitUs > 0 && this.#afterWait?.type !== 'time-out-now') {
+      this.#afterWait = { dueUs: atUs + waitUs, type: timesOut ? 'time-out-now' : 'timer' };
+    }
+    if (action.type === 'heartbeat' && action.node === this.id && !this.#isPaused) {
+      this.#driver.handle(atUs, [{ type: 'heartbeat-now' }]);
+    }
+  }
+
   advance(untilUs: number): void | Promise<void> {
     for (;;) {
       const due = this.nextDueUs();
@@ -247,7 +272,7 @@ export class NodeHost implements Actor {
     const momentOf = (readingUs: number): number | undefined =>
       readingUs === 0 ? undefined : momentOfReading(this.#clock, readingUs);
     // Files cannot hold the infinite deadline of a stopped timer.
-    const isStopped = this.#hasManualElections && role !== 'leader';
+    const isStopped = this.#hasManualTimers || (this.#hasManualElections && role !== 'leader');
     this.#emit(atUs, {
       type: 'clock-changed',
       deadlineUs: isStopped ? atUs : this.#deadlineUs(),
@@ -273,7 +298,11 @@ export class NodeHost implements Actor {
     else if (this.#inbox.nextDueUs() <= nowUs) this.#handleArrival(nowUs);
     else if (this.#driver.snapshotDueUs <= nowUs) this.#driver.continueSnapshot(nowUs);
     else if (this.#staging.dueUs <= nowUs) this.#staging.completeWrite(nowUs, this.#driver);
-    else {
+    else if (this.#afterWait !== undefined && this.#afterWait.dueUs <= nowUs) {
+      const { type } = this.#afterWait;
+      this.#afterWait = undefined;
+      this.#driver.handle(nowUs, [{ type }]);
+    } else {
       this.#stepDueUs = Infinity;
       this.#driver.handle(nowUs, [{ type: 'timer' }]);
     }

@@ -6,6 +6,7 @@ import { heldUntilUs, isFlappedDown, isLinkCut, linkKey } from '../../timeline/r
 import { LATENCY_FLOOR_US } from '../../timeline/run/run.ts';
 import { qualityOf, type World } from '../../timeline/run/world.ts';
 import type { Envelope } from '../ports.ts';
+import { DELIVERY_US } from '../../timeline/run/waiting.ts';
 
 /**
  * The most messages in flight on one link, in one direction and from one incarnation of the sender. A full link loses further
@@ -93,6 +94,8 @@ export class Outbox {
     const link = this.#linkTo(to, world);
     const { key, random } = link;
     const { quality, isCut, hasTrouble } = link.conditions;
+    const isDown = isCut || (hasTrouble && isFlappedDown(world, key, nowUs));
+    if (world.byHand === true) return this.#sendByHand(nowUs, link, message, isDown);
     // Every message makes the same draws, so that a change of the loss rate does not change later latencies.
     const latencyUs = drawDelayUs(random, quality.latency, LATENCY_FLOOR_US);
     const lost = chance(random, quality.loss);
@@ -100,7 +103,6 @@ export class Outbox {
     const copyLatencyUs = drawDelayUs(random, quality.latency, LATENCY_FLOOR_US);
     const heldBackUs = quality.reordering && this.#drawLateUs(link, quality.reordering);
     const replayedUs = quality.replay && this.#drawLateUs(link, quality.replay);
-    const isDown = isCut || (hasTrouble && isFlappedDown(world, key, nowUs));
     const stopped = isDown ? 'cut' : lost ? 'lost' : undefined;
     const arrivesUs = nowUs + latencyUs;
     const inOrderUs = this.#isOrdered ? Math.max(arrivesUs, link.lastDueUs) : arrivesUs;
@@ -111,6 +113,44 @@ export class Outbox {
     if (duplicated) this.#sendCopy(nowUs, link, message, nowUs + copyLatencyUs, undefined, true);
     if (replayedUs === undefined) return;
     this.#sendCopy(nowUs, link, message, nowUs + copyLatencyUs + replayedUs, undefined, true);
+  }
+
+  /** Hands a message of the actor's inbox back to the network, where it waits. */
+  readonly giveBack = (envelope: Envelope): void => this.#ports.deliver(envelope);
+
+  /** Latency, chance and order do not apply. The request of a client arrives at once, and all other messages wait. */
+  #sendByHand(nowUs: number, { to }: Link, message: Envelope['message'], isCut: boolean): void {
+    const from = this.#id;
+    const waits = !from.startsWith('c');
+    this.#sequence += 1;
+    const sequence = this.#sequence;
+    const messageId = this.#prefix + sequence;
+    const dueUs = waits ? nowUs : nowUs + DELIVERY_US;
+    const summary = message.type === 'foreign' ? message.summary : summarizeMessage(message);
+    const sent = {
+      messageId,
+      to,
+      dueUs,
+      delivery: isCut ? 'cut' : 'sent',
+      isDuplicate: false,
+      message: summary,
+    } as const;
+    this.#ports.emit({
+      atUs: nowUs,
+      actor: from,
+      event: { type: 'message-sent', ...sent, ...(waits && { isByHand: true }) },
+    });
+    if (isCut) return;
+    this.#ports.deliver({
+      messageId,
+      sequence,
+      from,
+      disk: this.#disk,
+      to,
+      sentUs: nowUs,
+      dueUs: waits ? Infinity : dueUs,
+      message,
+    });
   }
 
   #sendCopy(

@@ -33,6 +33,12 @@ const effects: { readonly [Type in keyof ActionByType]: Effect<Type> } = {
   'power-return': depends,
   isolate: ({ node }) => `${node} can exchange no message with another node`,
   split: depends,
+  'set-by-hand': depends,
+  deliver: depends,
+  'drop-waiting': depends,
+  heartbeat: depends,
+  resend: depends,
+  wait: depends,
   cut: ({ links }) => `No message passes ${nameLinks(links)} any more`,
   heal: ({ links }) => `${capitalize(nameLinks(links))} can carry messages again`,
   'set-elections': ({ isManual }) => (isManual ? NO_CAMPAIGN.slice(0, -1) : 'The election timers run again'),
@@ -55,7 +61,7 @@ const effects: { readonly [Type in keyof ActionByType]: Effect<Type> } = {
     const fate =
       change.type === 'delay'
         ? `delayed by ${countOf(change.byMs)} ms`
-        : { drop: 'dropped', duplicate: 'duplicated' }[change.type];
+        : { drop: 'dropped', hold: 'held', duplicate: 'duplicated' }[change.type];
     return `${capitalize(nameMessage(message))} from ${from} to ${to} was ${fate}`;
   },
   'set-disk': tellDisk,

@@ -6,7 +6,7 @@ import { type Load, MAX_PENDING_LOAD } from '../run/load.ts';
 import { describeOperation, nameMessage } from './describe-message.ts';
 import { describeRegions } from './describe-regions.ts';
 import { CLIENTS } from '../run/links.ts';
-import type { View } from '../view/view.ts';
+import type { MessageView, View } from '../view/view.ts';
 import { entryRange, listedLinks, listedNodes, shownDelay, shownDrift } from './words.ts';
 import { countOf, listed, percent, pluralize } from '../../base/text.ts';
 
@@ -44,9 +44,14 @@ const commands: {
     downMs === 0
       ? `stop flapping ${listedLinks(links)}`
       : `flap ${listedLinks(links)}: ${countOf(downMs)} ms down, ${countOf(upMs)} ms up`,
-  'change-message': ({ messageId, from, to, change }, before) => {
-    const message = before?.messages.get(messageId)?.message;
-    const name = `${message === undefined ? 'a message' : nameMessage(message)} from ${from} to ${to}`;
+  'set-by-hand': ({ isOn }) => (isOn ? 'go on by hand' : 'return to the running clock'),
+  deliver: (action, before) => `deliver ${nameCarried(action, before)}`,
+  'drop-waiting': () => 'drop all waiting messages',
+  heartbeat: ({ node }) => `make ${node} send heartbeats`,
+  resend: () => 'send a request again',
+  wait: ({ forMs }) => `wait ${countOf(forMs)} ms`,
+  'change-message': ({ change, ...action }, before) => {
+    const name = nameCarried(action, before);
     return change.type === 'delay' ? `delay ${name} by ${countOf(change.byMs)} ms` : `${change.type} ${name}`;
   },
   'set-service': ({ node, holdAfter }) =>
@@ -135,6 +140,15 @@ const effects: { readonly [Type in Action['type']]: (action: ActionByType[Type])
     downMs === 0
       ? 'The links no longer go down by themselves.'
       : 'The links go down and up periodically. A message sent or due while a link is down is lost.',
+  'set-by-hand': ({ isOn }) =>
+    isOn
+      ? 'Each message of a node waits until it is delivered, and all timers stand still.'
+      : 'The timers start again, and waiting messages travel on unless they are held.',
+  deliver: () => 'Raft is safe in any order of messages, however late they arrive (§2).',
+  'drop-waiting': () => 'They never arrive, as if their links had lost them. Held messages stay.',
+  heartbeat: () => 'The leader sends every other member an append, even an empty one (§5.2).',
+  resend: () => 'The request keeps its number, so that the nodes can recognise it (§8).',
+  wait: () => 'No timer expires. But leases, check quorum and transfers follow the clock.',
   'change-message': ({ change }) => messageEffects[change.type],
   'set-service': () => 'A held service takes no entries or snapshots from its node.',
   'set-disk': explainDisk,
@@ -183,8 +197,17 @@ function describeLoad({ clients, intervalMs, readShare, reads }: Load): string {
   return `${pluralize(clients, 'client')}, each every ${countOf(intervalMs)} ms, ${percent(readShare)} reads${reads === undefined ? '' : ` (${reads})`}`;
 }
 
+function nameCarried(
+  { messageId, from, to }: Pick<MessageView, 'messageId' | 'from' | 'to'>,
+  before: View | undefined,
+): string {
+  const message = before?.messages.get(messageId)?.message;
+  return `${message === undefined ? 'a message' : nameMessage(message)} from ${from} to ${to}`;
+}
+
 const messageEffects: Readonly<Record<MessageChange['type'], string>> = {
   drop: 'It never arrives, as if the link had lost it.',
+  hold: 'It waits until it is delivered or dropped, and survives a kill and a cut.',
   delay: 'It arrives that much later, so later messages can overtake it.',
   duplicate: 'It arrives twice. A repeated RPC does no harm (§5.5).',
 };

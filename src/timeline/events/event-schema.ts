@@ -197,6 +197,7 @@ const host = {
     delivery: v.picklist(['sent', 'lost', 'cut']),
     isDuplicate: yesOrNo,
     message: messageSchema,
+    isByHand: v.exactOptional(v.literal(true, 'must be true')),
   }),
   'message-received': of('message-received', { messageId: shortName, from: actorName, messageType: messageTypeSchema }),
   'inbox-overflow': of('inbox-overflow', { count: whole }),

@@ -38,7 +38,8 @@ export type HostEvent =
   /**
    * The actor sent a message. `messageId` is unique in the run. `dueUs` is when it arrives, or would have arrived. `delivery`: `lost`
    * by the link, `cut` because the link is cut, or `sent`. A sent message is still lost if its receiver stops or the link is cut
-   * before it arrives. `isDuplicate`: the link duplicated the message.
+   * before it arrives. `isDuplicate`: the link duplicated the message. `isByHand`: it waits until an action delivers it, so `dueUs` is
+   * only the moment at which it was sent.
    */
   | {
       readonly type: 'message-sent';
@@ -48,6 +49,7 @@ export type HostEvent =
       readonly delivery: 'sent' | 'lost' | 'cut';
       readonly isDuplicate: boolean;
       readonly message: AnyMessage;
+      readonly isByHand?: true;
     }
   /** The actor handles the message: at `dueUs`, or later if it was paused or is slow. */
   | {

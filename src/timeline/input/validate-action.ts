@@ -23,6 +23,9 @@ import { addedBy, hasOtherDisk, missingVotes, obstacleOf, presentConfiguration }
 import { type NodeView, tellsLog, termAt, type View } from '../view/view.ts';
 import { changeWorld, runningMachine, type World } from '../run/world.ts';
 import { countOf, listed } from '../../base/text.ts';
+import { MAX_REQUEST_ID_LENGTH } from '../../kv/client-message.ts';
+import { isWaiting } from '../run/waiting.ts';
+import { cannotAddMessages, cannotDeliver, cannotDropAll, cannotResend } from './moves.ts';
 
 /** Describes what is wrong with an action regardless of the cluster, in one sentence; undefined if it is valid. */
 function shapeFault(action: unknown): string | undefined {
@@ -113,6 +116,7 @@ function nodesOf(action: Action): readonly NodeId[] {
   switch (action.type) {
     case 'start-node':
     case 'change-message':
+    case 'deliver':
       // A new node is not there yet, and clients are no nodes.
       return [];
     case 'swap-disks':
@@ -124,13 +128,18 @@ function nodesOf(action: Action): readonly NodeId[] {
     case 'split':
       return action.groups.flat();
     case 'request':
-      return action.operation.node === undefined ? [] : [action.operation.node];
+      return [action.operation.node ?? [], action.to ?? []].flat();
+    case 'resend':
+      return action.to === undefined ? [] : [action.to];
     case 'move':
       return [action.actor];
     case 'set-regions':
       return Object.keys(action.regions?.nodes ?? {});
     case 'set-load':
     case 'set-elections':
+    case 'set-by-hand':
+    case 'drop-waiting':
+    case 'wait':
       return [];
     default:
       if ('node' in action) return [action.node];
@@ -155,14 +164,18 @@ export type Availability = { readonly possible: true } | { readonly possible: fa
 
 /**
  * Checks whether an action is possible and would change anything. `reason` is one sentence. With `view` it also checks the state
- * of the nodes, such as who leads, and the outages of regions. A valid request is always possible.
+ * of the nodes, such as who leads, and the outages of regions. `nowUs` is the moment of the action, which can be after the view's.
  */
-export function validateAction(world: World, action: Action, view?: View): Availability {
-  const reason = shapeFault(action) ?? unknownNode(action, world.nodes) ?? reasonAgainst(world, action, view);
+export function validateAction(world: World, action: Action, view?: View, nowUs = view?.atUs ?? 0): Availability {
+  const reason =
+    shapeFault(action) ??
+    unknownNode(action, world.nodes) ??
+    (view && cannotAddMessages(view, action)) ??
+    reasonAgainst(world, action, view, nowUs);
   return reason === undefined ? { possible: true } : { possible: false, reason };
 }
 
-function reasonAgainst(world: World, action: Action, view: View | undefined): string | undefined {
+function reasonAgainst(world: World, action: Action, view: View | undefined, nowUs: number): string | undefined {
   switch (action.type) {
     case 'request':
       return undefined;
@@ -180,6 +193,26 @@ function reasonAgainst(world: World, action: Action, view: View | undefined): st
       return cannotChange(world, action, view);
     case 'change-message':
       return view && cannotChangeMessage(view, action);
+    case 'deliver':
+      return view && cannotDeliver(view, action.messageId, nowUs);
+    case 'drop-waiting':
+      return view && cannotDropAll(view);
+    case 'heartbeat':
+      return cannotSendHeartbeat(world, action.node, view);
+    case 'resend':
+      return world.byHand === true
+        ? view && cannotResend(view, action.requestId)
+        : 'On the running clock, the client repeats its requests by itself.';
+    case 'wait':
+      return world.byHand === true ? undefined : 'On the running clock, time passes by itself.';
+    case 'set-by-hand':
+      if (action.isOn && world.load !== undefined)
+        return 'A load sends more messages than you could deliver by hand: stop it first.';
+      break;
+    case 'set-load':
+      if (world.byHand === true && action.load !== undefined)
+        return 'A load needs the running clock: press Play first.';
+      break;
     case 'power-failure':
       if (action.clients) return undefined;
       break;
@@ -237,6 +270,11 @@ function cannotTimeOut(world: World, node: NodeId, view: View | undefined): stri
     : undefined;
 }
 
+function cannotSendHeartbeat(world: World, node: NodeId, view: View | undefined): string | undefined {
+  const leads = view === undefined || view.nodes[node]?.role === 'leader';
+  return standsStill(world, node, view) ?? (leads ? undefined : `${node} is not a leader, so it sends no heartbeats.`);
+}
+
 function standsStill(world: World, node: NodeId, view: View | undefined): string | undefined {
   const status = world.machines[node]?.status;
   if (status === 'down') return `${node} is down.`;
@@ -257,13 +295,20 @@ function cannotSnapshot(world: World, id: NodeId, view: View | undefined): strin
 
 function cannotChangeMessage(
   view: View,
-  { messageId, to }: Extract<Action, { readonly type: 'change-message' }>,
+  { messageId, to, change }: Extract<Action, { readonly type: 'change-message' }>,
 ): string | undefined {
   const message = view.messages.get(messageId);
   if (message === undefined) return `The message has reached ${to}.`;
+  // The id of a copy contains that of its original.
+  if (change.type === 'duplicate' && messageId.length > MAX_REQUEST_ID_LENGTH / 2)
+    return 'This is a copy of too many copies: duplicate an earlier one.';
+  if (isWaiting(message)) {
+    if (change.type === 'delay') return 'The message waits until you deliver it, so it needs no delay.';
+    return change.type === 'hold' && message.isHeld === true ? 'The message is held already.' : undefined;
+  }
   if (isInFlight(message, view.world, view.atUs)) return undefined;
-  const isWaiting = message.delivery === 'sent' && view.world.machines[to]?.status !== 'down';
-  return isWaiting ? `The message has reached ${to}, which has not handled it yet.` : 'The message is lost already.';
+  const hasArrived = message.delivery === 'sent' && view.world.machines[to]?.status !== 'down';
+  return hasArrived ? `The message has reached ${to}, which has not handled it yet.` : 'The message is lost already.';
 }
 
 /** The target may be down or cut off: the leader cannot know, and the transfer times out. */
@@ -366,6 +411,11 @@ type TriedAction = Exclude<
       | 'start-node'
       | 'change-membership'
       | 'change-message'
+      | 'deliver'
+      | 'drop-waiting'
+      | 'heartbeat'
+      | 'resend'
+      | 'wait'
       | 'damage-disk';
   }
 >;
@@ -414,6 +464,7 @@ const noChanges: { readonly [Type in TriedAction['type']]: (action: TriedByType[
   'set-handling': () => 'The message delay is set to this already.',
   'set-timing': () => 'The nodes use these times already.',
   'set-elections': ({ isManual }) => `The election timers are ${isManual ? 'stopped' : 'running'} already.`,
+  'set-by-hand': ({ isOn }) => `By hand is ${isOn ? 'on' : 'off'} already.`,
   'set-clock': () => 'The clock speed is set to this already.',
   'jump-clock': () => 'The clock would not move.',
   'set-load': (_, world) => (world.load === undefined ? 'There is no load.' : 'The load is set to this already.'),

@@ -56,8 +56,14 @@ export interface LinkQuality {
   readonly replay?: Lateness;
 }
 
-/** A change to one message in flight. A duplicate arrives `byMs` after the message. */
-export type MessageChange = { readonly type: 'drop' } | { readonly type: 'delay' | 'duplicate'; readonly byMs: number };
+/** A change to one message that is in flight or waits. */
+export type MessageChange =
+  | { readonly type: 'drop' }
+  /** The message waits until an action delivers or drops it. */
+  | { readonly type: 'hold' }
+  | { readonly type: 'delay'; readonly byMs: number }
+  /** The copy arrives `byMs` after the message, or waits like it. `copy` numbers further copies of the same moment, from 2. */
+  | { readonly type: 'duplicate'; readonly byMs: number; readonly copy?: number };
 
 /**
  * An action of a user, a script or the fuzzer on the cluster. Runs store actions with their virtual time. If `links` or `nodes`
@@ -85,6 +91,30 @@ export type Action =
   | { readonly type: 'time-out-now'; readonly node: NodeId }
   /** With `isManual`, no election timer expires by itself. Otherwise all timers start again. */
   | { readonly type: 'set-elections'; readonly isManual: boolean }
+  /**
+   * By hand, the messages of nodes wait and all timers stand still. Messages in flight wait too, except those in `dropped`. When it ends,
+   * the timers start again, and messages that are not held travel on.
+   */
+  | { readonly type: 'set-by-hand'; readonly isOn: boolean; readonly dropped?: readonly string[] }
+  /**
+   * A waiting message arrives 0.1 ms later, if its receiver runs and its link is open. `part` counts the deliveries of one
+   * _Deliver all_, from 0.
+   */
+  | {
+      readonly type: 'deliver';
+      readonly messageId: string;
+      readonly from: string;
+      readonly to: string;
+      readonly part?: number;
+    }
+  /** Drops all waiting messages that are not held. */
+  | { readonly type: 'drop-waiting' }
+  /** The heartbeat timer of a leader expires now. */
+  | { readonly type: 'heartbeat'; readonly node: NodeId }
+  /** The client repeats a request that has no outcome. It takes `to` for the leader. */
+  | { readonly type: 'resend'; readonly client: string; readonly requestId: string; readonly to?: NodeId }
+  /** By hand: time passes. Then each leader checks its lease, its quorum and its transfer. */
+  | { readonly type: 'wait'; readonly forMs: number }
   /** `from`, if it is the leader, transfers leadership to `to` (thesis 3.10). */
   | { readonly type: 'transfer'; readonly from: NodeId; readonly to: NodeId }
   /** The node takes a snapshot of its applied state and compacts its log (§7). */
@@ -158,8 +188,14 @@ export type Action =
   | { readonly type: 'set-clock'; readonly nodes: readonly NodeId[] | undefined; readonly driftPpm: number }
   /** The clocks jump ahead. They never go back. */
   | { readonly type: 'jump-clock'; readonly nodes: readonly NodeId[] | undefined; readonly byMs: number }
-  /** A client requests an operation. `requestId` is unique in the run. */
-  | { readonly type: 'request'; readonly client: string; readonly requestId: string; readonly operation: Operation }
+  /** A client requests an operation. `requestId` is unique in the run. The client takes `to` for the leader. */
+  | {
+      readonly type: 'request';
+      readonly client: string;
+      readonly requestId: string;
+      readonly operation: Operation;
+      readonly to?: NodeId;
+    }
   /** Clients keep sending requests until the next `set-load`. Their requests follow from the seed. Without `load` they stop. */
   | { readonly type: 'set-load'; readonly load?: Load }
   /**

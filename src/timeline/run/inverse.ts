@@ -56,6 +56,12 @@ export function inverseOf(world: World, action: Action, atUs: number): readonly 
       return [{ type: 'set-load', ...(world.load && { load: world.load }) }];
     case 'jump-clock':
     case 'change-message':
+    case 'set-by-hand':
+    case 'deliver':
+    case 'drop-waiting':
+    case 'heartbeat':
+    case 'resend':
+    case 'wait':
     case 'time-out-now':
     case 'transfer':
     case 'snapshot':

@@ -191,9 +191,15 @@ export function changeMessage<Message extends { readonly messageId: string; read
   atUs: number,
 ): readonly Message[] {
   if (change.type === 'drop') return [];
+  if (change.type === 'hold') return [message];
   const dueUs = message.dueUs + microseconds(change.byMs);
   if (change.type === 'delay') return [{ ...message, dueUs }];
-  return [message, { ...message, dueUs, messageId: `${message.messageId}.${atUs}` }];
+  return [message, { ...message, dueUs, messageId: nameCopy(message.messageId, change, atUs) }];
+}
+
+/** The id of the duplicate that is made of a message at that moment. */
+export function nameCopy(messageId: string, { copy }: { readonly copy?: number }, atUs: number): string {
+  return `${messageId}.${atUs}${copy === undefined ? '' : `-${copy}`}`;
 }
 
 /** Converts to whole microseconds. */

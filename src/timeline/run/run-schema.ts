@@ -6,7 +6,7 @@ import { regionName, regionsSchema } from '../regions/regions-schema.ts';
 import type { Action } from './action.ts';
 import { MAX_LOAD_CLIENTS, MAX_LOAD_INTERVAL_MS, MAX_PENDING_LOAD } from './load.ts';
 import { MAX_DRIFT_PPM, MAX_JUMP_MS, nodeIds, STOPPED_PPM } from './world.ts';
-import { MAX_SEED, type RunConfig } from './run.ts';
+import { MAX_ACTIONS, MAX_SEED, type RunConfig } from './run.ts';
 import { countOf } from '../../base/text.ts';
 import { mustHave, type ValuelessIssue } from '../../base/must-have.ts';
 
@@ -270,9 +270,14 @@ const messageChange = v.variant(
   'type',
   [
     strictOf('drop', {}),
-    v.strictObject({ type: v.picklist(['delay', 'duplicate']), byMs: numberWithin(0.001, MAX_DELAY_MS) }, object),
+    strictOf('hold', {}),
+    strictOf('delay', { byMs: numberWithin(0.001, MAX_DELAY_MS) }),
+    strictOf('duplicate', {
+      byMs: numberWithin(0.001, MAX_DELAY_MS),
+      copy: v.exactOptional(wholeWithin(2, MAX_ACTIONS)),
+    }),
   ],
-  'must be drop, delay or duplicate',
+  'must be drop, hold, delay or duplicate',
 );
 
 /** A node can be in several groups, so only the number of groups is limited. */
@@ -286,7 +291,10 @@ export const actionSchema: v.GenericSchema<unknown, Action> = v.variant(
   'type',
   [
     v.strictObject({ type: v.picklist(['kill', 'revive', 'restart', 'pause', 'resume']), node }, object),
-    v.strictObject({ type: v.picklist(['time-out-now', 'isolate', 'snapshot', 'start-node']), node }, object),
+    v.strictObject(
+      { type: v.picklist(['time-out-now', 'heartbeat', 'isolate', 'snapshot', 'start-node']), node },
+      object,
+    ),
     v.strictObject({ type: v.picklist(['copy-disk', 'restore-copy', 'empty-disk']), node }, object),
     strictOf('transfer', { from: node, to: node }),
     strictOf('change-membership', { from: node, change: membershipChangeSchema }),
@@ -323,7 +331,25 @@ export const actionSchema: v.GenericSchema<unknown, Action> = v.variant(
     strictOf('set-elections', { isManual: yesOrNo }),
     strictOf('set-clock', { nodes: maybe(nodes), driftPpm: wholeWithin(STOPPED_PPM, MAX_DRIFT_PPM) }),
     strictOf('jump-clock', { nodes: maybe(nodes), byMs: numberWithin(0.001, MAX_JUMP_MS) }),
-    strictOf('request', { client, requestId: shortText(MAX_REQUEST_ID_LENGTH), operation: operationSchema }),
+    strictOf('request', {
+      client,
+      requestId: shortText(MAX_REQUEST_ID_LENGTH),
+      operation: operationSchema,
+      to: v.exactOptional(node),
+    }),
+    strictOf('set-by-hand', {
+      isOn: yesOrNo,
+      dropped: v.exactOptional(v.array(shortText(MAX_REQUEST_ID_LENGTH), list)),
+    }),
+    strictOf('deliver', {
+      messageId: shortText(MAX_REQUEST_ID_LENGTH),
+      from: actor,
+      to: actor,
+      part: v.exactOptional(wholeWithin(0, MAX_ACTIONS)),
+    }),
+    strictOf('drop-waiting', {}),
+    strictOf('resend', { client, requestId: shortText(MAX_REQUEST_ID_LENGTH), to: v.exactOptional(node) }),
+    strictOf('wait', { forMs: numberWithin(0.001, MAX_DELAY_MS) }),
     strictOf('set-load', { load: v.exactOptional(load) }),
     strictOf('power-failure', { nodes, clients: yesOrNo, region }),
     strictOf('power-return', { nodes, region }),

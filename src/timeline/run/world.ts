@@ -37,6 +37,8 @@ export interface World extends LinkTroubles {
   readonly newTiming: Timing;
   /** No election timer expires by itself. */
   readonly manualElections?: boolean;
+  /** The messages of nodes wait until an action delivers them, and no timer expires by itself. */
+  readonly byHand?: true;
   /** The length of a leader's lease, virtual milliseconds. Undefined without leases. */
   readonly leaseMs: number | undefined;
   /** The longest lease so far, if the length has changed. A node that restarts may have promised it. */
@@ -217,6 +219,7 @@ export function hasLinkFault(world: World, one: NodeId, other: NodeId): boolean 
 
 /** The smallest latency that any link can have, virtual microseconds. */
 export function smallestLatencyUs(world: World): number {
+  if (world.byHand === true) return LATENCY_FLOOR_US;
   const qualities =
     world.regions === undefined
       ? [world.network, ...Object.values(world.linkQualities)]
@@ -302,6 +305,8 @@ export function changeWorld(world: World, action: Action, atUs: number): World {
       return withLease(withTiming(world, action.nodes, action), action.leaseMs);
     case 'set-elections':
       return withElections(world, action.isManual);
+    case 'set-by-hand':
+      return withByHand(world, action.isOn);
     case 'set-clock':
       return withClocks(world, action.nodes, (clock) => clockWithDrift(clock, action.driftPpm, atUs));
     case 'jump-clock':
@@ -311,6 +316,11 @@ export function changeWorld(world: World, action: Action, atUs: number): World {
     case 'set-load':
       return isSameData(world.load, action.load) ? world : { ...world, load: action.load };
     case 'change-message':
+    case 'deliver':
+    case 'drop-waiting':
+    case 'heartbeat':
+    case 'resend':
+    case 'wait':
     case 'time-out-now':
     case 'transfer':
     case 'snapshot':
@@ -327,6 +337,17 @@ function withElections(world: World, isManual: boolean): World {
   const { manualElections = false, ...rest } = world;
   if (manualElections === isManual) return world;
   return isManual ? { ...rest, manualElections: true } : rest;
+}
+
+function withByHand(world: World, isOn: boolean): World {
+  const { byHand = false, ...rest } = world;
+  if (byHand === isOn) return world;
+  return isOn ? { ...rest, byHand: true } : rest;
+}
+
+/** Returns true if only an action starts an election. */
+export function hasStoppedTimers({ manualElections, byHand }: World): boolean {
+  return manualElections === true || byHand === true;
 }
 
 function withMove(world: World, actor: NodeId, region: string): World {

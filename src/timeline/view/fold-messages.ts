@@ -3,17 +3,20 @@ import { assertUnreachable, type NodeId } from '../../raft/types.ts';
 import { type Draft, MAX_MESSAGES, MAX_REQUESTS, type MessageView, opened, type RequestView } from './view.ts';
 import type { ActorId, HostEvent } from '../events/event.ts';
 import { isLoadClient } from '../run/load.ts';
-import type { MessageChange } from '../run/action.ts';
+import type { Action } from '../run/action.ts';
 import { changeMessage, isLinkCut } from '../run/links.ts';
 import type { World } from '../run/world.ts';
 import type { RequestEvent } from '../../kv/client-message.ts';
+import { changeWaiting, isWaiting, stopMessage, stopsInFlight, WAITING_OVERFLOW } from '../run/waiting.ts';
 
 type MessageSent = Extract<HostEvent, { readonly type: 'message-sent' }>;
 
 export const noMessages: OrderedMap<string, MessageView> = OrderedMap();
 
 export function foldMessageSent(draft: Draft, from: ActorId, event: MessageSent): void {
-  const { messageId, to, dueUs, delivery, message } = event;
+  const { messageId, to, delivery, message } = event;
+  const waits = event.isByHand === true && delivery === 'sent' && draft.world.machines[to]?.status !== 'down';
+  const dueUs = waits ? Infinity : event.dueUs;
   const sentUs = draft.atUs;
   const lostUs = delivery === 'sent' ? undefined : delivery === 'cut' ? sentUs : Math.floor((sentUs + dueUs) / 2);
   const messages = opened(draft.messages);
@@ -22,7 +25,7 @@ export function foldMessageSent(draft: Draft, from: ActorId, event: MessageSent)
 }
 
 function forgetOldest(draft: Draft): void {
-  const oldest = draft.messages.first();
+  const oldest = draft.messages.find((message) => !isWaiting(message)) ?? draft.messages.first();
   if (oldest !== undefined) draft.messages = draft.messages.delete(oldest.messageId);
 }
 
@@ -39,20 +42,52 @@ export function foldMessageReceived(draft: Draft, messageId: string): void {
   if (draft.messages.has(messageId)) forget(draft, messageId);
 }
 
+/** Applies an action to the messages, in the order of the engines: first to those that wait, then to those in flight. */
+export function foldMessageAction(draft: Draft, action: Action): void {
+  const { world, atUs } = draft;
+  const all = [...draft.messages.values()];
+  const waiting = all.filter(isWaiting);
+  const replace = (message: MessageView, changed: readonly MessageView[]): void => {
+    const lost: MessageView = { ...message, delivery: 'lost', dueUs: atUs, lostUs: atUs };
+    for (const one of changed.length === 0 ? [lost] : changed) {
+      if (one !== message) draft.messages = opened(draft.messages).set(one.messageId, withChange(one, action));
+    }
+  };
+  for (const message of waiting) {
+    replace(message, waiting.length > WAITING_OVERFLOW ? [] : changeWaiting(message, action, world, atUs));
+  }
+  for (const message of all) {
+    if (!stopsInFlight(action, message) || !isInFlight(message, world, atUs)) continue;
+    const stopped = stopMessage(message, action, atUs);
+    if (stopped === undefined) forget(draft, message.messageId);
+    else replace(message, [stopped]);
+  }
+  if (action.type === 'change-message') foldMessageChange(draft, action);
+}
+
+function withChange(message: MessageView, action: Action): MessageView {
+  return action.type === 'change-message' && action.change.type !== 'drop'
+    ? { ...message, change: action.change.type }
+    : message;
+}
+
 /** Changes a message in flight. A delayed one continues from where it is. */
-export function foldMessageChange(draft: Draft, messageId: string, change: MessageChange): void {
+function foldMessageChange(draft: Draft, action: Extract<Action, { readonly type: 'change-message' }>): void {
+  const { messageId, change } = action;
   const message = draft.messages.get(messageId);
   if (message === undefined || !isInFlight(message, draft.world, draft.atUs)) return;
   const changed = changeMessage(message, change, draft.atUs);
   const messages = opened(draft.messages);
   if (changed.length === 0) messages.set(messageId, { ...message, delivery: 'lost', lostUs: draft.atUs });
-  for (const one of changed) messages.set(one.messageId, one === message ? one : movedOn(message, one, draft.atUs));
+  for (const one of changed) {
+    if (one !== message) messages.set(one.messageId, withChange(movedOn(message, one, draft.atUs), action));
+  }
   draft.messages = messages;
 }
 
-/** Returns true if the message can still arrive, and has not arrived yet. */
+/** Returns true if the message is on its way, and can still arrive. */
 export function isInFlight({ delivery, dueUs, to }: MessageView, world: World, atUs: number): boolean {
-  return delivery === 'sent' && dueUs >= atUs && world.machines[to]?.status !== 'down';
+  return delivery === 'sent' && dueUs >= atUs && dueUs < Infinity && world.machines[to]?.status !== 'down';
 }
 
 /** Moves the start of the flight, so that the message is at the same place now, although it is due later. */
@@ -76,7 +111,9 @@ export function cutMessagesOn(draft: Draft, links: ReadonlySet<string>): void {
 }
 
 function loseWhere(draft: Draft, delivery: 'down' | 'cut', lost: (message: MessageView) => boolean): void {
-  const found = [...draft.messages.values()].filter((message) => message.delivery === 'sent' && lost(message));
+  const found = [...draft.messages.values()].filter(
+    (message) => message.delivery === 'sent' && !isWaiting(message) && lost(message),
+  );
   for (const message of found) {
     draft.messages = opened(draft.messages).set(message.messageId, { ...message, delivery, lostUs: draft.atUs });
   }

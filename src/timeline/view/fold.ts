@@ -1,6 +1,6 @@
 import { List } from 'immutable';
 import type { NodeId } from '../../raft/types.ts';
-import type { Action } from '../run/action.ts';
+import { type Action, isByMachine } from '../run/action.ts';
 import {
   closeDraft,
   type Draft,
@@ -18,7 +18,7 @@ import {
   cutMessagesOn,
   dropBacklog,
   foldClientEvent,
-  foldMessageChange,
+  foldMessageAction,
   foldMessageReceived,
   foldMessageSent,
   loseMessagesTo,
@@ -132,10 +132,20 @@ function foldAction(draft: Draft, action: Action): void {
     const cuts = new Set([...after.cuts].filter((link) => !before.cuts.has(link)));
     if (cuts.size > 0) cutMessagesOn(draft, cuts);
   }
-  if (action.type === 'change-message') foldMessageChange(draft, action.messageId, action.change);
+  // A run can have very many requests, and they change no message.
+  if (action.type !== 'request' || after.byHand === true) foldMessageAction(draft, action);
+  foldMove(draft, action);
   if (action.type === 'power-failure' && action.clients) {
     loseMessagesTo(draft, (receiver) => after.machines[receiver] === undefined);
   }
+}
+
+/** The actions of one moment are one move, and so are those of _Deliver all_. */
+function foldMove(draft: Draft, action: Action): void {
+  const { move, atUs, eventCount, world } = draft;
+  const continues = move?.atUs === atUs || isByMachine(action) || (action.type === 'deliver' && (action.part ?? 0) > 0);
+  if (world.byHand !== true) draft.move = undefined;
+  else if (!continues) draft.move = { number: (move?.number ?? -1) + 1, index: eventCount - 1, atUs };
 }
 
 /** Removes the node from the view. */

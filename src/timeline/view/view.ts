@@ -35,6 +35,8 @@ export interface View {
   readonly committed: readonly CommittedSpan[];
   /** Absent until an entry has changed a key. */
   readonly applied?: AppliedEntries | undefined;
+  /** The last move by hand: its number, and the index of its first event. Switching it on is move 0. Absent on the running clock. */
+  readonly move?: { readonly number: number; readonly index: number; readonly atUs: number } | undefined;
   readonly termHues: TermHues;
   /** The last {@link MAX_LEADER_CHANGES}, oldest first. */
   readonly leaderChanges: readonly LeaderChange[];
@@ -255,7 +257,11 @@ export interface MessageView {
   readonly from: ActorId;
   readonly to: ActorId;
   readonly sentUs: number;
+  /** Infinity while it waits for a person. See `isWaiting`. */
   readonly dueUs: number;
+  readonly isHeld?: boolean | undefined;
+  /** The last change that an action has made to it. A `duplicate` is the copy. */
+  readonly change?: 'delay' | 'duplicate' | 'hold';
   /**
    * `lost` by chance, `cut` by a cut link, or `down` because its receiver stopped, at `lostUs`. A message `lost` by chance is
    * drawn up to the middle of its link.
@@ -336,6 +342,7 @@ export function openDraft(view: View): Draft {
     interruptions: view.interruptions,
     traffic: view.traffic,
     applied: view.applied,
+    move: view.move,
     owns: new Set(),
   };
   if (view.lacksNoOp !== undefined) draft.lacksNoOp = view.lacksNoOp;
@@ -367,6 +374,7 @@ export function closeDraft(draft: Draft): View {
     interruptions,
     traffic,
     ...(draft.applied && { applied: draft.applied }),
+    ...(draft.move && { move: draft.move }),
     ...(draft.lacksNoOp && { lacksNoOp: true }),
     ...(draft.sabotages && { sabotages: draft.sabotages }),
   };

@@ -152,7 +152,7 @@ export class ProgramNode implements SimulatedNode {
     if (this.#world.cuts !== before.cuts) {
       this.#inbox.dropDueFrom(atUs, (from) => this.#world.cuts.has(linkKey(from, this.id)));
     }
-    if (action.type === 'change-message') this.#inbox.change(atUs, action.messageId, action.change);
+    this.#inbox.act(atUs, action, this.#outbox.giveBack);
     if (this.#clock !== clock && this.#wakeAtMs < Infinity) {
       const leases = { heldUntilUs: undefined, promisedUntilUs: undefined, waitUntilUs: undefined };
       this.#emit(atUs, { type: 'clock-changed', deadlineUs: Math.max(atUs, this.#deadlineUs), ...leases });
