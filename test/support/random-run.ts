@@ -11,6 +11,8 @@ import { addRegions } from '../../src/sim/fuzz/draw-regions.ts';
 import { Simulator } from '../../src/sim/simulator.ts';
 import { nodeIds } from '../../src/timeline/run/world.ts';
 import { seedOr } from './scale.ts';
+import { drawHandRun } from '../../src/sim/fuzz/draw-moves.ts';
+import { completeAction } from '../../src/timeline/input/moves.ts';
 
 /** The most nodes that a run starts. */
 const MAX_NEW = 2;
@@ -425,7 +427,10 @@ export function withChangedMessages(run: Run): Run {
     const type = pick(random, ['drop', 'delay', 'duplicate'] as const);
     const change = type === 'drop' ? { type } : { type, byMs: below(random, 100) + 0.001 };
     if (messageId !== undefined && from !== undefined && to !== undefined && chance(random, 0.5)) {
-      act({ atUs: timed.atUs, action: { type: 'change-message', messageId, from, to, change } });
+      act({
+        atUs: timed.atUs,
+        action: completeAction({ type: 'change-message', messageId, from, to, change }, view, timed.atUs),
+      });
     }
     act(timed);
   }
@@ -442,7 +447,10 @@ export function smallRuns(): readonly Run[] {
     .slice(0, 20)
     .map((run) => addRegions(run, Math.floor(run.untilUs / 1_000)));
   const staged = runs.slice(0, 10).map((run, place) => withStoppedTimers(run, place % 2 === 0));
-  return [...runs, ...inRegions, ...staged].map((run, place) => (place % 2 === 0 ? withChangedMessages(run) : run));
+  const changed = [...runs, ...inRegions, ...staged].map((run, place) =>
+    place % 2 === 0 ? withChangedMessages(run) : run,
+  );
+  return [...changed, ...[1, 2, 3, 4].map((seed) => drawHandRun(seed, { nodes: 3 }))];
 }
 
 /** Stops the election timers for the middle third of the run. */

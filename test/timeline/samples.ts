@@ -275,7 +275,20 @@ export const actions: Each<Action> = {
     { type: 'change-message', messageId: 'n1.1.7', from: 'n1', to: 'n3', change: { type: 'drop' } },
     { type: 'change-message', messageId: 'n1.1.7', from: 'n1', to: 'c1', change: { type: 'delay', byMs: 100 } },
     { type: 'change-message', messageId: 'c1.1.7', from: 'c1', to: 'n3', change: { type: 'duplicate', byMs: 10 } },
+    { type: 'change-message', messageId: 'n1.1.7', from: 'n1', to: 'n3', change: { type: 'hold' } },
   ],
+  'set-by-hand': [
+    { type: 'set-by-hand', isOn: true, dropped: ['n1.1.7'] },
+    { type: 'set-by-hand', isOn: false },
+  ],
+  deliver: [
+    { type: 'deliver', messageId: 'n1.1.7', from: 'n1', to: 'n3' },
+    { type: 'deliver', messageId: 'n1.1.8', from: 'n1', to: 'c1', part: 1 },
+  ],
+  'drop-waiting': [{ type: 'drop-waiting' }],
+  heartbeat: [{ type: 'heartbeat', node: 'n1' }],
+  resend: [{ type: 'resend', client: 'c1', requestId: 'r1', to: 'n2' }],
+  wait: [{ type: 'wait', forMs: 100 }],
   'set-disk': [
     { type: 'set-disk', nodes: ['n2'], latency: { meanMs: 50, spreadMs: 0 } },
     { type: 'set-disk', nodes: ['n2'], writes: 'fail-next' },

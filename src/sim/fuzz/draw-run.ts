@@ -185,14 +185,14 @@ function drawTargets(random: Random, nodes: readonly NodeId[], requests: readonl
   });
 }
 
-function drawRead(random: Random, nodes: readonly NodeId[], key: string): Operation {
+export function drawRead(random: Random, nodes: readonly NodeId[], key: string): Operation {
   const kind = drawInteger(random, 1, 10);
   if (kind <= 6) return { type: 'get', key };
   if (kind === 7) return { type: 'get', key, mode: 'follower', node: pick(random, nodes) };
   return { type: 'get', key, mode: pick(random, ['log', 'read-index', 'lease', 'follower'] as const) };
 }
 
-function drawWrite(random: Random, key: string, number: number): Operation {
+export function drawWrite(random: Random, key: string, number: number): Operation {
   const value = String(number);
   const kind = drawInteger(random, 1, 10);
   if (kind <= 5) return { type: 'set', key, value };

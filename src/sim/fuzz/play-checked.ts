@@ -186,7 +186,7 @@ export function addCounts(counts: FaultCounts, others: Readonly<FaultCounts>): v
 }
 
 function countAction(counts: FaultCounts, { type }: Action, hasEffect: boolean): void {
-  if (!uncountedActions.has(type) && (hasEffect || type === 'time-out-now')) add(counts, type, 1);
+  if (!uncountedActions.has(type) && (hasEffect || type === 'time-out-now' || type === 'deliver')) add(counts, type, 1);
 }
 
 function countEvent(counts: FaultCounts, event: EventBody): void {

@@ -2,6 +2,7 @@ import type { Run } from '../../timeline/run/run.ts';
 import { type DrawOptions, drawRun } from './draw-run.ts';
 import { addCounts, type Failure, type FaultCounts, playChecked } from './play-checked.ts';
 import type { Shrunk } from './shrink.ts';
+import { drawHandRun, withRecovery } from './draw-moves.ts';
 
 export interface SeedsPlayed {
   readonly seeds: number;
@@ -19,6 +20,16 @@ export interface FailingSeed {
   readonly run: Run;
 }
 
+/** One of this many seeds also has a run by hand. */
+const SEEDS_PER_HAND_RUN = 8;
+
+/** The search for a sabotage keeps the runs that docs/play/sabotages.md lists. */
+function* drawRuns(seed: number, options: DrawOptions): Generator<Run, void, void> {
+  yield drawRun(seed, options);
+  if (seed % SEEDS_PER_HAND_RUN === 0 && (options.sabotages?.length ?? 0) === 0)
+    yield withRecovery(drawHandRun(seed, options));
+}
+
 /** Plays `count` seeds, or up to the first one that fails. */
 export function playSeeds(from: number, count: number, options: DrawOptions): SeedsPlayed {
   const faults: FaultCounts = {};
@@ -26,13 +37,14 @@ export function playSeeds(from: number, count: number, options: DrawOptions): Se
   let events = 0;
   for (let place = 0; place < count; place += 1) {
     const seed = from + place;
-    const run = drawRun(seed, options);
-    const played = playChecked(run);
-    playedUs += played.playedUs;
-    events += played.events;
-    addCounts(faults, played.faults);
-    const { failure } = played;
-    if (failure !== undefined) return { seeds: place + 1, playedUs, events, faults, found: { seed, failure, run } };
+    for (const run of drawRuns(seed, options)) {
+      const played = playChecked(run);
+      playedUs += played.playedUs;
+      events += played.events;
+      addCounts(faults, played.faults);
+      const { failure } = played;
+      if (failure !== undefined) return { seeds: place + 1, playedUs, events, faults, found: { seed, failure, run } };
+    }
   }
   return { seeds: count, playedUs, events, faults, found: undefined };
 }

@@ -9,7 +9,7 @@ import type { Finding } from '../rules/exam-rules.ts';
 import { nameEntry } from '../rules/known-entries.ts';
 import type { Sentence } from './sentences.ts';
 
-const fates = { drop: 'loses', delay: 'holds back', duplicate: 'repeats' };
+const fates = { drop: 'loses', hold: 'holds back', delay: 'holds back', duplicate: 'repeats' };
 
 /** Tells the messages that matter: those that the network changes, and those that show a stuck node. */
 export class MessageSentences {
