@@ -10,7 +10,10 @@ export function handleProposal(core: RaftCore, proposalId: number, command: Comm
     core.addEffect({ type: 'proposal-refused', proposalId, reason, leader });
     return;
   }
-  const limit = findReachedLimit(core) ?? findAdaptiveLimit(core);
+  // Without a no-op, only a command of this term can commit the entries that fill the limit (§5.4.2). Saved runs without plain
+  // replication must keep their refusals.
+  const isNeeded = core.config.plainReplication === true && log.lastTerm < term;
+  const limit = isNeeded ? undefined : (findReachedLimit(core) ?? findAdaptiveLimit(core));
   if (limit !== undefined) {
     core.addEffect({ type: 'proposal-refused', proposalId, reason: 'too-many-pending', leader, limit });
     return;
