@@ -29,6 +29,8 @@ describe('A cluster of processes', () => {
     expect(page.workers()).toEqual([]);
     await runCommand(page, 'x=5');
     // The killed leader may be the node that serves the page, so the page must be complete before.
+    await page.getByRole('tab', { name: 'Node' }).click();
+    await page.locator('.decision-card').waitFor();
     await waitForAllParts(page);
     await waitForStatus(page, 'all nodes store x', ({ nodes }) => nodes.every(({ store }) => store['x'] === '5'));
     await page.locator(`.stage [data-node=${first}] circle`).first().click({ force: true });
@@ -36,6 +38,9 @@ describe('A cluster of processes', () => {
       .getByRole('toolbar', { name: `Actions on ${first}` })
       .getByRole('button', { name: 'Kill' })
       .click();
+    await page.getByText('only its disk is left').waitFor();
+    expect(await page.locator('.node-variables').textContent()).toMatch(/^On diskcurrentTerm [1-9]/);
+    await page.getByRole('tab', { name: 'Timeline' }).click();
     await waitForStatus(page, 'the old leader is down', ({ nodes }) =>
       nodes.some(({ id, status: is }) => id === first && is === 'down'),
     );
