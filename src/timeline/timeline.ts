@@ -36,6 +36,7 @@ interface Block {
   before: View | undefined;
   events: TimelineEvent[] | WeakRef<TimelineEvent[]>;
   packed?: Packer.PackedEvents;
+  busyActors?: ReadonlySet<string>;
 }
 
 /** Loads after the page has started. Parts that are complete before that stay as they are. */
@@ -62,6 +63,7 @@ function pack(block: Block): void {
   if (packer === undefined) return;
   const events = eventsOf(block);
   block.packed = packer.packEvents(events);
+  block.busyActors = packer.listBusyActors(events);
   block.events = new WeakRef(events);
 }
 
@@ -166,6 +168,13 @@ export class Timeline {
   at(index: number): TimelineEvent | undefined {
     const block = this.#blockOf(index);
     return block && eventsOf(block)[index - block.first];
+  }
+
+  /** The packed part with that index, if the actor has only idle heartbeats in it. */
+  findIdlePart(index: number, actor: string): { readonly first: number; readonly last: number } | undefined {
+    const block = this.#blockOf(index);
+    if (block?.busyActors?.has(actor) !== false) return undefined;
+    return { first: block.first, last: block.first + this.#blockEvents - 1 };
   }
 
   /** The events from `from` up to but not including `to`, without dropped ones. */

@@ -1,6 +1,7 @@
 import type { NodeId } from '../../raft/types.ts';
 import type { EventBody } from '../../timeline/events/event.ts';
 import type { Timeline } from '../../timeline/timeline.ts';
+import { isFromLeader, isIdle } from '../../timeline/events/idle.ts';
 
 /** The events with which a node reacts to an input: from the index `from` up to but not including `to`. */
 export interface Turn {
@@ -83,27 +84,6 @@ function startsHeartbeat(events: readonly EventBody[], from: number, place: numb
   return sendsAppends;
 }
 
-const isFromLeader = (type: string): boolean => type === 'append-entries' || type === 'install-snapshot';
-
-/** Returns true for the events of a heartbeat that changes nothing, on both of its sides. */
-function isIdle(event: EventBody): boolean {
-  switch (event.type) {
-    case 'timer-set':
-    case 'lease-extended':
-    case 'lease-promised':
-    case 'state-report':
-      return true;
-    case 'message-sent':
-      return isFromLeader(event.message.type) || event.message.type === 'append-entries-reply';
-    case 'message-received':
-      return event.messageType === 'append-entries' || event.messageType === 'append-entries-reply';
-    case 'append-accepted':
-      return event.entries === 0;
-    default:
-      return false;
-  }
-}
-
 /** For each node, the last stretch of events in which it was idle. The page asks several times a second, and a stretch can be long. */
 const idleStretches = new WeakMap<Timeline, Map<NodeId, { readonly first: number; readonly last: number }>>();
 
@@ -118,7 +98,8 @@ export function findTurn(timeline: Timeline, node: NodeId, start: number, direct
   const begin = direction < 0 ? Math.min(start, timeline.length - 1) : Math.max(start, timeline.first);
   let index = begin;
   for (; index >= timeline.first && index < timeline.length; index += direction) {
-    if (index >= known.first && index <= known.last) index = direction < 0 ? known.first : known.last;
+    const skipped = index >= known.first && index <= known.last ? known : timeline.findIdlePart(index, node);
+    if (skipped !== undefined) index = direction < 0 ? skipped.first : skipped.last;
     else {
       const found = timeline.at(index);
       if (found?.actor === node && !isIdle(found.event)) break;

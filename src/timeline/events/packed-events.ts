@@ -1,5 +1,6 @@
 import { deflateSync, inflateSync, strFromU8, strToU8 } from 'fflate';
 import type { TimelineEvent } from './event.ts';
+import { isIdle } from './idle.ts';
 
 /** Events in about a twentieth of the memory. */
 export interface PackedEvents {
@@ -30,6 +31,13 @@ export function packEvents(events: readonly TimelineEvent[]): PackedEvents {
   const column = packer.addColumn(EVENT);
   for (const event of events) packer.write(event, column);
   return packer.finish(events.length);
+}
+
+/** The actors with more than idle heartbeats. A search for another one need not unpack these events. */
+export function listBusyActors(events: readonly TimelineEvent[]): ReadonlySet<string> {
+  const busy = new Set<string>();
+  for (const { actor, event } of events) if (!isIdle(event)) busy.add(actor);
+  return busy;
 }
 
 export function unpackEvents(packed: PackedEvents): TimelineEvent[] {
