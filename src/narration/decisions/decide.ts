@@ -19,7 +19,7 @@ import {
 import { checkAppend, checkSnapshot } from './follower-checks.ts';
 import { checkCommit, checkEndOfTurn, checkReply } from './leader-checks.ts';
 import { checkCommand, checkRead } from './request-checks.ts';
-import { isTimeout, type Turn } from './turns.ts';
+import { endsReads, isTimeout, type Turn } from './turns.ts';
 
 /**
  * Derives the decision of a turn from the view before it, its input and its events. The checks call the rules of the run with the
@@ -31,7 +31,7 @@ export function decide(timeline: Timeline, turn: Turn, { origin, isPartial = fal
   const before = timeline.viewAfter(turn.from - 1);
   const after = fold(before, events);
   const isForeign = origin !== 'simulator' || isPartial;
-  const input = turn.inputs > 1 ? other : findInput(events, before, timeline.at(turn.from - 1), isForeign);
+  const input = turn.inputs > 1 ? other : findInput(timeline, turn, events, before, isForeign);
   const known = { turn, events, before, after, input };
   const gap = (verdict: Gap): Decision => ({ ...known, verdict, checks: [], deciding: undefined, effects: [] });
   const [node, nodeAfter, machine] = [
@@ -59,7 +59,7 @@ export function decide(timeline: Timeline, turn: Turn, { origin, isPartial = fal
   if (!isBorneOut(verdict, list.turn)) return gap('unexplained');
 
   const effects = [...listEffects(list)];
-  const restarts = list.restartsTimer || node.role === 'leader';
+  const restarts = list.restartsTimer || node.role === 'leader' || verdict === 'wins';
   const isFromPeer = input.type === 'message' && 'term' in input.message;
   if (nodeAfter.role !== 'leader' && verdict !== 'halts' && (restarts || isFromPeer)) {
     effects.push({ type: 'timer', restarts, isStopped: before.world.manualElections === true });
@@ -69,10 +69,24 @@ export function decide(timeline: Timeline, turn: Turn, { origin, isPartial = fal
 
 const other: Input = { type: 'other' };
 
+/** Returns true if an action has changed the timers since the node's last event. A paused node gets such a change when it resumes. */
+function resetsTimers(timeline: Timeline, { node, from }: Turn): boolean {
+  for (let index = from - 1; index >= timeline.first; index -= 1) {
+    const timed = timeline.at(index);
+    if (timed === undefined || timed.actor === node) return false;
+    if (timed.event.type !== 'action') continue;
+    const { type } = timed.event.action;
+    if (type === 'set-elections' || type === 'set-timing') return true;
+  }
+  return false;
+}
+
 function findInput(
+  timeline: Timeline,
+  turn: Turn,
   events: readonly TimelineEvent[],
   before: View,
-  previous: TimelineEvent | undefined,
+
   isForeign: boolean,
 ): Input {
   const [first] = events;
@@ -86,13 +100,16 @@ function findInput(
   }
   const node = before.nodes[actor];
   if (isForeign || node === undefined) return other;
+  const previous = timeline.at(turn.from - 1);
   const action = previous?.atUs === atUs && previous.event.type === 'action' ? previous.event.action : undefined;
   const isForced = action?.type === 'time-out-now' && action.node === actor;
-  const setsTimer = event.type === 'timer-set' || event.type === 'reads-refused';
-  if (node.role === 'leader')
-    return setsTimer && node.deadlineUs <= atUs ? { type: 'heartbeat-timer', isForced: false } : other;
-  // A timer that was stopped has a deadline in the past, so only its exact moment shows that it has expired.
-  const hasExpired = setsTimer && (isForced || node.deadlineUs === atUs);
+  const setsTimer = event.type === 'timer-set' || events.some((one) => endsReads(one.event));
+  if (node.role === 'leader') {
+    return event.type === 'timer-set' && node.deadlineUs <= atUs ? { type: 'heartbeat-timer', isForced: false } : other;
+  }
+  // A timer that starts again also had a deadline in the past.
+  const hasExpired =
+    setsTimer && (isForced || node.deadlineUs === atUs || (node.deadlineUs < atUs && !resetsTimers(timeline, turn)));
   return hasExpired || events.some((one) => isTimeout(one.event)) ? { type: 'election-timer', isForced } : other;
 }
 

@@ -92,7 +92,8 @@ export type Duty =
   | 'keep-log'
   | 'reset-match-index'
   | 'append-no-op'
-  | 'skip-pre-vote';
+  | 'skip-pre-vote'
+  | 'end-transfer';
 
 /** For each kind of check, the values that a rule of `src/raft/rules.ts` compares, and its result. */
 interface RuledChecks {
@@ -124,13 +125,21 @@ interface RuledChecks {
     last: number;
     next: LogPlace | undefined;
     ownTerm: number | undefined;
-    result: 'new' | 'known' | 'conflict';
+    /** `rewritten`: a broken rule takes a matching entry for a conflict. */
+    result: 'new' | 'known' | 'conflict' | 'rewritten';
   };
   /** `confirmed` is the last entry that the message confirms. The result is the commit index afterwards. */
   'leader-commit': { leaderCommit: number; commitIndex: number; confirmed: number; result: number };
   leads: { role: Role; term: number; leader: NodeId | undefined; result: boolean };
   'match-index': { peer: NodeId; reported: number; known: number; result: ResultOf<'compareMatchIndex'> };
-  refusal: { peer: NodeId; prevLogIndex: number; nextIndex: number; matchIndex: number; result: boolean };
+  refusal: {
+    peer: NodeId;
+    prevLogIndex: number;
+    nextIndex: number;
+    matchIndex: number;
+    getsSnapshot: boolean;
+    result: boolean;
+  };
   uncommitted: { index: number; commitIndex: number; result: boolean };
   'earlier-lease': { remainingUs: number; result: boolean };
   /** `holders` have the entry, as far as the leader knows. `isOwnUnsaved`: its own copy is not on its disk yet. */
@@ -161,8 +170,8 @@ type Checks = RuledChecks & ToldChecks;
 export type CheckKind = keyof Checks;
 export type Comparison<Kind extends CheckKind> = Readonly<Checks[Kind]>;
 
-export type CheckOf<Kind extends CheckKind> = {
-  readonly [One in Kind]: {
+type ChecksByKind = {
+  readonly [One in CheckKind]: {
     readonly kind: One;
     readonly values: Comparison<One>;
     /** The result by the rules of Raft, if a broken rule has led to another one. */
@@ -170,9 +179,11 @@ export type CheckOf<Kind extends CheckKind> = {
     /** A way to break the rule of this check. If there is one that changes this result, it is that one. */
     readonly sabotage: SabotageName | undefined;
   };
-}[Kind];
+};
 
-export type Check = CheckOf<CheckKind>;
+export type CheckOf<Kind extends CheckKind> = ChecksByKind[Kind];
+
+export type Check = ChecksByKind[CheckKind];
 
 export interface IndexRange {
   readonly first: number;

@@ -1,6 +1,6 @@
-import type { EventBody } from '../../timeline/events/event.ts';
-import { lastIndexOf, termAt } from '../../timeline/view/view.ts';
-import { type CheckList, findEvent, type TurnFacts } from './check-list.ts';
+import type { AnyMessage, EventBody } from '../../timeline/events/event.ts';
+import { lastIndexOf, type NodeView, termAt } from '../../timeline/view/view.ts';
+import { type CheckList, findEvent } from './check-list.ts';
 import type { Effect } from './decision.ts';
 
 /** These events are effects as they are. */
@@ -19,6 +19,14 @@ const toldEvents: ReadonlySet<EventBody['type']> = new Set([
   'outbox-overflow',
 ]);
 
+/** A reply or its absence moves `nextIndex` by these rules. By the others, it only follows the entries that are sent. */
+const nextIndexRules: ReadonlySet<string> = new Set([
+  'match-index',
+  'next-index-back-off',
+  'next-index-decrement',
+  'probe-silent',
+]);
+
 /** Lists what a turn changes, saves and sends. It adds the checks for the duties of saving. */
 export function listEffects(list: CheckList): readonly Effect[] {
   const { turn, owed } = list;
@@ -34,10 +42,10 @@ export function listEffects(list: CheckList): readonly Effect[] {
   const deleted = findEvent(turn, 'entries-truncated');
   if (deleted !== undefined) effects.push({ type: 'delete', first: deleted.fromIndex, last: deleted.lastIndex });
   for (const event of events) {
-    if (event.type !== 'progress-changed') continue;
-    if (!['next-index-back-off', 'next-index-decrement', 'probe-silent'].includes(event.rule)) continue;
+    if (event.type !== 'progress-changed' || !nextIndexRules.has(event.rule)) continue;
     const { peer, nextIndex: to } = event;
-    effects.push({ type: 'next-index', peer, from: node.progress[peer]?.nextIndex ?? to, to });
+    const from = node.progress[peer]?.nextIndex ?? to;
+    if (from !== to) effects.push({ type: 'next-index', peer, from, to });
   }
   const committed = findEvent(turn, 'commit-advanced');
   if (committed !== undefined) effects.push({ type: 'commit', first: committed.from + 1, last: after.commitIndex });
@@ -48,8 +56,9 @@ export function listEffects(list: CheckList): readonly Effect[] {
   if (save !== undefined) effects.push(save);
   const sent = events.flatMap((event) => (event.type === 'message-sent' && !event.isDuplicate ? event : []));
   if (owed !== undefined) {
-    if (!sent.some(({ message }) => message.type === owed.messageType)) effects.push(owed);
-    else if (save !== undefined) requireSaveFirst(list);
+    const paid = sent.find(({ message }) => message.type === owed.messageType);
+    if (paid === undefined) effects.push(owed);
+    else requireSaveFirst(list, paid.message);
   }
   return [...effects, ...sent.map(({ to, message }): Effect => ({ type: 'send', to, message })), ...told];
 }
@@ -78,18 +87,18 @@ function findSave(list: CheckList): Effect | undefined {
   };
 }
 
-/** The message has left in the turn that asks for its write. */
-function requireSaveFirst(list: CheckList): void {
-  if (acknowledges(list.turn))
+/** The message has left in this turn, so all that it promises must be on disk. */
+function requireSaveFirst(list: CheckList, message: AnyMessage): void {
+  const { after } = list.turn;
+  const index = 'matchIndex' in message ? message.matchIndex : 0;
+  if (!isVoteUnsaved(after) && index <= after.durableIndex) return;
+  if (index > 0 || ('success' in message && message.success)) {
     list.require('save-before-acknowledging', (rules) => rules.acknowledgeAfterWrite(1, 0) > 0);
-  else list.require('save-before-sending', (rules) => rules.sendAfterWrite(1, 0) > 0);
+  } else list.require('save-before-sending', (rules) => rules.sendAfterWrite(1, 0) > 0);
 }
 
-function acknowledges({ events }: TurnFacts): boolean {
-  return events.some(
-    (event) =>
-      event.type === 'append-accepted' ||
-      event.type === 'snapshot-installed' ||
-      (event.type === 'message-ignored' && event.rule === 'snapshot-stale'),
-  );
+/** Returns true while the write of its term and vote is pending. */
+export function isVoteUnsaved({ term, votedFor, disk, unsynced, diskWrite }: NodeView): boolean {
+  const saved = unsynced.at(-1) ?? disk;
+  return diskWrite !== undefined && (saved.term !== term || saved.votedFor !== votedFor);
 }

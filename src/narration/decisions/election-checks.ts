@@ -1,8 +1,11 @@
+import type { Tallies } from '../../base/tally.ts';
+import type { Rules } from '../../raft/rules.ts';
 import { isVoter, membersOf, type NodeId } from '../../raft/types.ts';
 import { isQuorum, tallyVoters } from '../../timeline/view/quorum.ts';
-import { lastIndexOf, termAt } from '../../timeline/view/view.ts';
+import { lastIndexOf, type NodeView, termAt } from '../../timeline/view/view.ts';
 import { type CheckList, findEvent, type MessageOf, type TurnFacts } from './check-list.ts';
 import type { Comparison, Verdict } from './decision.ts';
+import { isVoteUnsaved } from './effects.ts';
 
 // The checks of src/raft/election.ts, in its order.
 
@@ -13,13 +16,11 @@ export function checkVoteRequest(list: CheckList, from: NodeId, message: Message
     list.restartsTimer = isGranted;
     return isGranted ? 'grants-vote' : 'refuses-vote';
   };
-  // Stickiness comes before the node adopts the term.
-  const isSticky = config.leaderStickiness === true && message.transfer !== true;
-  if (isSticky && rules.compareTerms(message.term, node.term) !== 'stale' && !hasNoRecentLeader(list, false)) {
-    return 'ignores';
-  }
   const comparison = list.compareTerms(message.term);
   if (comparison === 'stale') return list.answersStaleTerm() ? answer(false) : 'ignores';
+  // Stickiness comes before the node adopts the term.
+  const isSticky = config.leaderStickiness === true && message.transfer !== true;
+  if (isSticky && !hasNoRecentLeader(list, false)) return 'ignores';
   const isNewTerm = comparison === 'higher';
   const votedFor = isNewTerm ? rules.voteAfterStepDown(node.votedFor, node.term, message.term) : node.votedFor;
   return answer(
@@ -116,6 +117,7 @@ export function checkElection(list: CheckList, votes: Readonly<Record<NodeId, bo
     list.tell('own-vote-saved', { result: false }, 'vote-before-disk');
     return 'lacks-votes';
   }
+  if (isVoteUnsaved(after)) list.require('save-before-sending', (rules) => rules.sendAfterWrite(1, 0) > 0);
   const lastIndex = lastIndexOf(node);
   list.require('keep-log', (rules) => rules.lastIndexAfterElection(lastIndex, node.commitIndex) === lastIndex);
   const kept = Math.max(0, ...Object.values(after.progress).map(({ matchIndex }) => matchIndex));
@@ -127,9 +129,15 @@ export function checkElection(list: CheckList, votes: Readonly<Record<NodeId, bo
 function hasMajority(list: CheckList, votes: Readonly<Record<NodeId, boolean>>, isPreVote: boolean): boolean {
   const voters = listCounted(list.turn).filter((id) => votes[id] === true);
   return list.judge('vote-majority', (rules) => {
-    const tallies = tallyVoters(rules, list.turn.node.configuration, (id) => voters.includes(id));
+    const tallies = tallyCounted(rules, list.turn.node, voters);
     return { voters, tallies, isPreVote, result: isQuorum(tallies) };
   });
+}
+
+/** A node that counts learners also takes the other old voters of a joint configuration for new ones. */
+export function tallyCounted(rules: Rules, { id: self, configuration }: NodeView, nodes: readonly NodeId[]): Tallies {
+  const learners = membersOf(configuration).filter((id) => id !== self);
+  return tallyVoters(rules, { ...configuration, learners }, (id) => nodes.includes(id));
 }
 
 /** The members whose votes and copies this node counts. */

@@ -31,7 +31,8 @@ export function checkAppend(list: CheckList, leader: NodeId, message: MessageOf<
   if (findEvent(list.turn, 'append-accepted')?.matchIndex !== confirmed) return 'unexplained';
   const consistency = list.deciding;
   const entries = message.entries.length === 0 ? undefined : compareEntries(list, leader, message);
-  if (entries === 'conflict' && findEvent(list.turn, 'entries-truncated') === undefined) return 'halts';
+  if ((entries === 'conflict' || entries === 'rewritten') && findEvent(list.turn, 'entries-truncated') === undefined)
+    return 'halts';
   const deciding = entries === 'new' ? consistency : list.deciding;
 
   const { leaderCommit } = message;
@@ -47,12 +48,17 @@ export function checkAppend(list: CheckList, leader: NodeId, message: MessageOf<
   });
   if (committed > lastIndexOf(after)) return 'halts';
   list.owe([leader], 'append-entries-reply', true);
+  if (entries !== undefined || leaderCommit === commitIndex) list.deciding = deciding;
   if (entries === undefined) return committed > commitIndex ? 'commits' : 'accepts-heartbeat';
-  list.deciding = deciding;
   return verdictsOfEntries[entries];
 }
 
-const verdictsOfEntries = { new: 'accepts-entries', known: 'has-entries', conflict: 'replaces-entries' } as const;
+const verdictsOfEntries = {
+  new: 'accepts-entries',
+  known: 'has-entries',
+  conflict: 'replaces-entries',
+  rewritten: 'replaces-entries',
+} as const;
 
 /** Returns false if the node halts at once, because it knows another leader of that term. */
 function follows(list: CheckList): boolean {
@@ -72,7 +78,8 @@ function compareEntries(
     const entry = entries[countKnown(rules, log, entries)];
     const next = entry && { index: entry.index, term: entry.term };
     const ownTerm = next && termAt(node, next.index);
-    const change = ownTerm === undefined ? 'new' : 'conflict';
+    const deletion = ownTerm === next?.term ? 'rewritten' : 'conflict';
+    const change = ownTerm === undefined ? 'new' : deletion;
     const range = { first: prevLogIndex + 1, last: prevLogIndex + entries.length };
     return { leader, ...range, next, ownTerm, result: next === undefined ? 'known' : change };
   });

@@ -1,10 +1,10 @@
 import type { Rules } from '../../raft/rules.ts';
 import type { NodeId } from '../../raft/types.ts';
-import { isQuorum, tallyVoters } from '../../timeline/view/quorum.ts';
+import { isQuorum } from '../../timeline/view/quorum.ts';
 import { lastIndexOf, termAt } from '../../timeline/view/view.ts';
 import { type CheckList, findEvent, type MessageOf } from './check-list.ts';
 import type { Comparison, Verdict } from './decision.ts';
-import { listCounted } from './election-checks.ts';
+import { listCounted, tallyCounted } from './election-checks.ts';
 
 // The checks of src/raft/progress.ts, leader.ts, snapshot-sender.ts and commit.ts, in their order.
 
@@ -29,6 +29,7 @@ export function checkReply(
       prevLogIndex,
       nextIndex,
       matchIndex: known,
+      getsSnapshot: state === 'snapshot',
       result: rules.isFreshRefusal(prevLogIndex, nextIndex, known, state),
     }));
     return isFresh ? 'goes-back' : 'ignores';
@@ -80,7 +81,7 @@ export function checkCommit(list: CheckList, learned: Readonly<Record<NodeId, nu
       : (learned[id] ?? node.progress[id]?.matchIndex ?? 0);
   const count = (rules: Rules, index: number): Comparison<'replicas'> => {
     const holders = counted.filter((id) => matchOf(rules, id) >= index);
-    const tallies = tallyVoters(rules, node.configuration, (id) => holders.includes(id));
+    const tallies = tallyCounted(rules, node, holders);
     const isOwnUnsaved = counted.includes(node.id) && durableIndex < index && index <= lastIndexOf(node);
     return { index, holders, tallies, isOwnUnsaved, result: isQuorum(tallies) };
   };

@@ -8,10 +8,16 @@ import type { Verdict } from './decision.ts';
 export function checkCommand(list: CheckList, { requestId }: MessageOf<'client-request'>): Verdict {
   const { turn } = list;
   const isLeader = list.leads();
-  if (turn.events.length === 1) return ignoreRepeat(list);
+  if (isRepeat(turn, requestId)) return ignoreRepeat(list);
   const answer = findAnswer(turn, requestId);
   if (answer === 'busy' || answer === 'full' || answer === 'transferring') {
     list.tell('admission', { result: answer });
+    if (answer === 'transferring' && turn.node.transferTo === undefined) {
+      list.require(
+        'end-transfer',
+        (rules) => rules.transferAfterStepDown({ to: turn.node.id, untilUs: 0 }) === undefined,
+      );
+    }
     return 'refuses-request';
   }
   if (isLeader) return 'appends-command';
@@ -23,7 +29,7 @@ export function checkRead(list: CheckList, { requestId, mode }: MessageOf<'clien
   const { node, atUs, config } = turn;
   // A stale read passes no rule of Raft.
   if (mode === 'stale') return 'other-input';
-  if (turn.events.length === 1) return ignoreRepeat(list);
+  if (isRepeat(turn, requestId)) return ignoreRepeat(list);
   if (findAnswer(turn, requestId) === 'busy') {
     list.tell('admission', { result: 'busy' });
     return 'refuses-request';
@@ -53,6 +59,18 @@ export function checkRead(list: CheckList, { requestId, mode }: MessageOf<'clien
   }));
   if (knows && deciding?.kind !== 'leads') list.deciding = deciding;
   return hasLease && knows ? 'confirms-read' : 'queues-read';
+}
+
+const takingEvents: ReadonlySet<string> = new Set([
+  'entries-appended',
+  'request-forwarded',
+  'read-queued',
+  'reads-ready',
+]);
+
+/** A node neither takes nor answers a request that it has already. */
+function isRepeat(turn: TurnFacts, requestId: string): boolean {
+  return findAnswer(turn, requestId) === undefined && !turn.events.some(({ type }) => takingEvents.has(type));
 }
 
 function ignoreRepeat(list: CheckList): Verdict {

@@ -37,10 +37,15 @@ export function turnAt(timeline: Timeline, index: number): Turn | undefined {
 function splitTurns(events: readonly EventBody[], isBatching: boolean): readonly Omit<Turn, 'node' | 'atUs'>[] {
   let turn = { from: 0, to: events.length, inputs: 1 };
   const turns = [turn];
+  const timeoutStarts = findTimeouts(events);
   for (const [place, { type }] of events.entries()) {
     if (place === 0) continue;
-    const isTimer = startsTimerTurn(events, turn.from, place);
-    if (!isTimer && type !== 'message-received' && type !== 'durable') continue;
+    const isTimer =
+      timeoutStarts.has(place) ||
+      (type === 'timer-set' &&
+        (startsHeartbeat(events, turn.from, place) || hasKeptTimer(events.slice(turn.from, place))));
+    if (!isTimer && events[place - 1]?.type !== 'clock-changed' && type !== 'message-received' && type !== 'durable')
+      continue;
     const follows = events[isTimer ? turn.from : place - 1]?.type;
     if (isBatching && type !== 'durable' && follows === 'message-received') turn.inputs += 1;
     else {
@@ -52,16 +57,33 @@ function splitTurns(events: readonly EventBody[], isBatching: boolean): readonly
   return turns;
 }
 
-function startsTimerTurn(events: readonly EventBody[], from: number, place: number): boolean {
-  const [input, event] = [events[from], events[place]];
-  if (event?.type === 'timer-set') return startsHeartbeat(events, from, place);
-  if (input?.type === 'message-received' && input.messageType === 'timeout-now') return false;
-  // A node that times out first refuses its waiting reads.
-  if (endsReads(event)) return isTimeout(events[place + 1]);
-  return isTimeout(event) && !endsReads(events[place - 1]);
+/** Returns the places at which the turns of election timeouts start. */
+function findTimeouts(events: readonly EventBody[]): ReadonlySet<number> {
+  const starts = new Set<number>();
+  let isTransfer = false;
+  for (const [place, event] of events.entries()) {
+    if (event.type === 'message-received') isTransfer = event.messageType === 'timeout-now';
+    if (event.type === 'message-ignored') isTransfer = false;
+    if (!isTimeout(event) || (isTransfer && event.type === 'became-pre-candidate')) continue;
+    // A node that times out first refuses its waiting reads, with one message for each.
+    const refusal = events[place - 1];
+    let unanswered = refusal?.type === 'reads-refused' && endsReads(refusal) ? refusal.reads : 0;
+    let start = unanswered > 0 ? place - 1 : place;
+    for (let sent = events[start - 1]; unanswered > 0 && sent?.type === 'message-sent'; sent = events[start - 1]) {
+      if (!sent.isDuplicate) unanswered -= 1;
+      start -= 1;
+    }
+    // A new term or a refusal of the leader ends reads too.
+    const cause = events[start - 1];
+    const isEarlier =
+      cause?.type === 'term-advanced' ||
+      (cause?.type === 'message-received' && cause.messageType === 'read-index-reply');
+    starts.add(isEarlier ? place : start);
+  }
+  return starts;
 }
 
-const endsReads = (event: EventBody | undefined): boolean =>
+export const endsReads = (event: EventBody | undefined): boolean =>
   event?.type === 'reads-refused' && event.rule === 'read-ends';
 
 export function isTimeout(event: EventBody | undefined): boolean {
@@ -70,18 +92,35 @@ export function isTimeout(event: EventBody | undefined): boolean {
   );
 }
 
-/** A leader sets its timer after it has sent appends. It does so before only at a heartbeat, and when it starts or ends leading. */
+/** A leader sets its timer after it has sent appends. It does so before only at a heartbeat, a change of members, and when it starts or ends leading. */
 function startsHeartbeat(events: readonly EventBody[], from: number, place: number): boolean {
+  if (events[place - 1]?.type === 'configuration-changed') return false;
   let sendsAppends = false;
   for (let at = from; at < events.length; at += 1) {
     const event = events[at];
     if (event === undefined) break;
     const { type } = event;
-    if (at > place && (type === 'message-received' || type === 'durable' || type === 'timer-set')) break;
+    if (
+      at > place &&
+      (type === 'message-received' || type === 'durable' || type === 'timer-set' || type === 'snapshot-taken')
+    )
+      break;
     if (type === 'became-leader' || type === 'became-follower' || type === 'transfer-started') return false;
     sendsAppends ||= at > place && event.type === 'message-sent' && isFromLeader(event.message.type);
   }
   return sendsAppends;
+}
+
+/** Returns true if a node has only refused or forwarded requests. That sets no timer, so a new deadline shows that the timer has expired. */
+function hasKeptTimer(events: readonly EventBody[]): boolean {
+  return (
+    events[0]?.type === 'message-received' &&
+    events.every((event) => {
+      if (event.type === 'message-received') return event.messageType.startsWith('client-');
+      if (event.type === 'message-sent') return event.message.type.startsWith('client-');
+      return event.type === 'reads-refused' || event.type === 'request-forwarded';
+    })
+  );
 }
 
 /** For each node, the last stretch of events in which it was idle. The page asks several times a second, and a stretch can be long. */

@@ -35,6 +35,12 @@ const duties: Readonly<Record<Duty, readonly [section: string, fact: string, wro
   'reset-match-index': ['Figure 2', 'It has a matchIndex from an earlier term', 'keep that value', 'start from 0'],
   'append-no-op': ['§8', 'It has no entry of its new term', 'wait for a client', 'append a no-op'],
   'skip-pre-vote': ['thesis §3.10', 'The leader has asked it to take over', 'start a pre-vote', 'start the election'],
+  'end-transfer': [
+    'thesis §3.10',
+    'That transfer began in an earlier term',
+    'continue the transfer',
+    'end a transfer when it steps down',
+  ],
 };
 
 const wordings: { readonly [Kind in CheckKind]: CheckWording<Kind> } = {
@@ -44,10 +50,7 @@ const wordings: { readonly [Kind in CheckKind]: CheckWording<Kind> } = {
       messageTerm === currentTerm
         ? `Term ${messageTerm} is its own term`
         : `Term ${messageTerm} is ${messageTerm > currentTerm ? 'newer' : 'older'} than its term ${currentTerm}`,
-    so: ({ result, isPreVote, messageTerm }) => {
-      if (result !== 'higher') return undefined;
-      return isPreVote ? '. A pre-vote changes no term' : `, so it moves to term ${messageTerm}`;
-    },
+    so: ({ result, isPreVote }) => (result === 'higher' && isPreVote ? '. A pre-vote changes no term' : undefined),
     mark: ({ result }) => failedIf(result === 'stale'),
     act: (result) => (result === 'stale' ? 'reject the message' : 'treat the message as current'),
   },
@@ -62,6 +65,10 @@ const wordings: { readonly [Kind in CheckKind]: CheckWording<Kind> } = {
   'up-to-date': {
     section: '§5.4.1',
     fact: compareLogEnds,
+    so: ({ candidate, candidateEnd, ownEnd, result }) =>
+      candidateEnd.index === ownEnd.index && candidateEnd.term === ownEnd.term
+        ? undefined
+        : `, so ${candidate}’s is ${result ? 'more' : 'less'} up to date`,
     act: (result) => (result ? 'accept that log as up to date' : 'refuse'),
   },
   'counts-vote': {
@@ -72,7 +79,9 @@ const wordings: { readonly [Kind in CheckKind]: CheckWording<Kind> } = {
         return `The answer is for term ${replyTerm}, and it ${isPreVote ? 'asks about' : 'is in'} term ${term}`;
       if (role === 'leader') return `It has already won term ${term}`;
       if (!isPreVote && role !== 'candidate') return `It is not a candidate in term ${term}`;
-      return isCounted ? `It has already counted ${voter}’s answer` : `It is ${voter}’s first answer for term ${term}`;
+      return isCounted
+        ? `It has already counted ${voter}’s answer`
+        : `This is ${voter}’s first answer for term ${term}`;
     },
     act: (result) => `${result ? 'count' : 'ignore'} this answer`,
   },
@@ -89,13 +98,13 @@ const wordings: { readonly [Kind in CheckKind]: CheckWording<Kind> } = {
   },
   'prev-log': {
     section: ({ result }) => (result === 'compacted' ? '§7' : '§5.3'),
-    fact: ({ leader, prev, ownTerm, lastIndex, result }) => {
+    fact: ({ prev, ownTerm, lastIndex, result }) => {
       if (prev.index === 0) return 'prevLogIndex is 0, so no earlier entry has to match';
       if (result === 'compacted') return `Entry ${prev.index} is in its snapshot, so it counts as matching`;
       if (ownTerm === undefined) {
         return `It has no entry ${prev.index}: its log ${lastIndex === 0 ? 'is empty' : `ends at entry ${lastIndex}`}`;
       }
-      const theirs = ownTerm === prev.term ? `like ${leader}’s` : `and ${leader}’s of term ${prev.term}`;
+      const theirs = ownTerm === prev.term ? 'which matches prevLogTerm' : `but prevLogTerm is ${prev.term}`;
       return `Its entry ${prev.index} is of term ${ownTerm}, ${theirs}`;
     },
     mark: ({ result }) => failedIf(result === 'log-conflict' || result === 'log-too-short'),
@@ -107,16 +116,16 @@ const wordings: { readonly [Kind in CheckKind]: CheckWording<Kind> } = {
       if (next === undefined) return `It already has ${entryRange(first, last)}`;
       if (ownTerm === next.term) return `Its entry ${next.index} is of term ${ownTerm}, like ${leader}’s`;
       if (ownTerm !== undefined)
-        return `Its entry ${next.index} is of term ${ownTerm}, and ${leader}’s of term ${next.term}`;
+        return `Its entry ${next.index} is of term ${ownTerm}, but ${leader}’s is of term ${next.term}`;
       const known = next.index > first ? `It already has ${entryRange(first, next.index - 1)}. ` : '';
       return `${known}${capitalize(entryRange(next.index, last))} ${next.index === last ? 'is' : 'are'} new`;
     },
-    so: ({ result, next, ownTerm }) => {
-      if (result === 'conflict') return ownTerm === next?.term ? ', but a broken rule deletes it' : ': a conflict';
+    so: ({ result }) => {
+      if (result === 'conflict') return ': a conflict';
       return result === 'known' ? ', so its log stays as it is' : undefined;
     },
     mark: ({ result }) => (result === 'new' ? 'passed' : 'noted'),
-    act: (result) => (result === 'conflict' ? 'delete its log from there' : 'keep the entries that match'),
+    act: (result) => (result === 'rewritten' ? 'delete its log from there' : 'keep the entries that match'),
   },
   'leader-commit': {
     section: 'Figure 2',
@@ -140,20 +149,25 @@ const wordings: { readonly [Kind in CheckKind]: CheckWording<Kind> } = {
   'match-index': {
     section: 'Figure 2',
     fact: ({ peer, reported, known, result }) => {
-      if (result === 'same') return `${peer}’s matchIndex is ${known} already`;
-      const claim = `${peer} confirms ${reported === 0 ? 'no entry' : `entry ${reported}`}`;
+      if (result === 'same') return `matchIndex[${peer}] is ${known} already`;
+      const claim = `${peer} confirms ${reported === 0 ? 'no entry' : `the log up to entry ${reported}`}`;
       return result === 'higher'
-        ? `${claim}, so its matchIndex rises from ${known} to ${reported}`
-        : `${claim}, but its matchIndex is ${known} already, and never falls`;
+        ? `${claim}, so matchIndex[${peer}] rises from ${known} to ${reported}`
+        : `${claim}, but matchIndex[${peer}] is ${known} already, and never falls`;
     },
     mark: ({ result }) => (result === 'same' ? 'noted' : failedIf(result === 'lower')),
   },
   refusal: {
     section: ({ result }) => (result ? '§5.3' : OURS),
-    fact: ({ peer, prevLogIndex, nextIndex, matchIndex, result }) => {
+    fact: ({ peer, prevLogIndex, nextIndex, matchIndex, getsSnapshot, result }) => {
       const refused = `${peer} has refused an append with prevLogIndex ${prevLogIndex}`;
       if (result) return refused;
-      return `${refused}, but its ${prevLogIndex <= matchIndex ? `matchIndex is ${matchIndex}` : `nextIndex is ${nextIndex}`} by now`;
+      if (getsSnapshot) return `${refused}, but a snapshot is being sent to it`;
+      const now =
+        prevLogIndex <= matchIndex
+          ? `matchIndex[${peer}] is ${matchIndex} already`
+          : `the leader now tries ${nextIndex - 1}`;
+      return `This refusal is out of date: it is for prevLogIndex ${prevLogIndex}, and ${now}`;
     },
     mark: ({ result }) => (result ? 'noted' : 'failed'),
   },
@@ -164,7 +178,7 @@ const wordings: { readonly [Kind in CheckKind]: CheckWording<Kind> } = {
       remainingUs > 0
         ? `An earlier leader may hold a lease for another ${durationOf(remainingUs)}`
         : 'Its wait for the lease of an earlier leader is over',
-    act: (result) => (result ? 'go on' : 'wait'),
+    act: (result) => (result ? 'ignore that lease' : 'wait until that lease ends'),
   },
   replicas: {
     section: ({ tallies }) => (tallies.length > 1 ? '§6' : '§5.3'),
@@ -190,13 +204,13 @@ const wordings: { readonly [Kind in CheckKind]: CheckWording<Kind> } = {
   'next-chunk': {
     section: 'variant of Figure 13',
     fact: ({ offset, heldBytes }) =>
-      `The chunk has offset ${countOf(offset)}, and it holds ${byteCount(heldBytes)} of this snapshot`,
+      `It holds ${byteCount(heldBytes)} of this snapshot, ${offset === heldBytes ? 'and' : 'but'} the chunk starts at offset ${countOf(offset)}`,
   },
   'snapshot-log': {
     section: 'Figure 13',
     fact: ({ last, ownTerm }) =>
-      `Its log ${ownTerm === last.term ? 'has' : 'lacks'} the snapshot’s last entry, ${last.index} of term ${last.term}`,
-    so: ({ result }) => (result ? ', so later entries stay' : ', so the snapshot replaces it'),
+      `Its log ${ownTerm === last.term ? 'has' : 'lacks'} the snapshot’s last entry (index ${last.index}, term ${last.term})`,
+    so: ({ result }) => (result ? ', so later entries stay' : ', so the snapshot replaces the whole log'),
     mark: noted,
     act: (result) => (result ? 'keep the later entries' : 'discard its whole log'),
   },
@@ -220,13 +234,12 @@ const wordings: { readonly [Kind in CheckKind]: CheckWording<Kind> } = {
     section: OURS,
     fact: ({ from, result }) =>
       result === 'other-disk'
-        ? `${from} has another disk than the member of that name`
+        ? `${from} does not have the disk that the configuration names`
         : `${from} is not among the members that it knows`,
   },
   removal: {
     section: OURS,
-    fact: ({ from, index }) =>
-      `${from} says that the members of entry ${index} are committed, and it is not one of them`,
+    fact: ({ from, index }) => `${from} reports a committed configuration without this node, in entry ${index}`,
   },
   'no-recent-leader': {
     section: ({ isPreVote }) => (isPreVote ? 'thesis §9.6' : 'thesis §4.2.3'),
@@ -242,7 +255,7 @@ const wordings: { readonly [Kind in CheckKind]: CheckWording<Kind> } = {
       ({ voter: '§5.2', learner: 'thesis §4.2.1', outsider: 'thesis §4.2.2', removed: OURS })[standing],
     fact: ({ standing, result }) => {
       if (standing === 'voter') return 'It is a voter, and does not lead';
-      if (result) return 'It has lost its vote, but does not know that change to be committed';
+      if (result) return 'It is no longer a voter, but does not know whether that change is committed';
       if (standing === 'removed') return 'It knows that it was removed';
       return standing === 'learner' ? 'It is a learner, without a vote' : 'It is not a member, as far as it knows';
     },

@@ -4,6 +4,7 @@ import { describeOperation, nameMessage, nounOf } from '../../timeline/describe/
 import { entryRange } from '../../timeline/describe/words.ts';
 import type { AnyMessage } from '../../timeline/events/event.ts';
 import { isNoise } from '../../timeline/view/step.ts';
+import { lastIndexOf } from '../../timeline/view/view.ts';
 import { type Decision, type Gap, type IndexRange, isGap, type Verdict } from '../decisions/decision.ts';
 import { describeOnScreen } from '../names/event-words.ts';
 import { type CheckSentence, wordCheck } from './check-words.ts';
@@ -42,9 +43,12 @@ export function wordDecision(decision: Decision, { provenance }: Source, isFile:
     const context = timed?.event.type === 'message-received' ? before : undefined;
     return timed === undefined
       ? ''
-      : describeOnScreen(timed, { isFile, isReal: provenance.origin === 'real', before: context }).text;
+      : describeOnScreen(timed, { isFile, isReal: provenance.origin === 'real', before: context }).text.replace(
+          /\.$/,
+          '',
+        );
   };
-  const input = wordInput(decision);
+  const input = wordInput(decision, provenance.origin === 'program');
   if (isGap(verdict)) {
     const notable = events.flatMap(({ event }, place) => (isNoise(event, before) ? [] : place));
     const [first = 0, ...others] = notable.length === 0 ? events.keys() : notable;
@@ -103,7 +107,7 @@ function wordVerdict({ turn, input, after, checks, effects }: Decision, verdict:
     'accepts-heartbeat': `accepts ${theirs}`,
     'accepts-entries': `appends ${rangeOf(saved)}`,
     'replaces-entries': `replaces its ${rangeFor('delete')}`,
-    'has-entries': `has ${theirs} already`,
+    'has-entries': `already has ${theirs}`,
     'refuses-append': `refuses ${theirs}`,
     'learns-nothing': `learns nothing new about ${from}’s log`,
     'notes-match': `raises ${from}’s matchIndex`,
@@ -113,7 +117,7 @@ function wordVerdict({ turn, input, after, checks, effects }: Decision, verdict:
     'refuses-snapshot': `refuses ${from}’s snapshot`,
     'keeps-chunk': `keeps a chunk of ${from}’s snapshot`,
     'installs-snapshot': `installs ${from}’s snapshot`,
-    'continues-snapshot': `goes on with the snapshot for ${from}`,
+    'continues-snapshot': `continues the snapshot for ${from}`,
     'sends-heartbeats': effects.some(({ type }) => type === 'send')
       ? 'sends heartbeats'
       : 'has no follower for a heartbeat',
@@ -122,7 +126,7 @@ function wordVerdict({ turn, input, after, checks, effects }: Decision, verdict:
     'appends-command': `appends the request as entry ${saved?.first}`,
     'forwards-request': 'forwards the request',
     'refuses-request': 'refuses the request',
-    'confirms-read': 'confirms the read alone',
+    'confirms-read': 'confirms the read by its lease',
     'queues-read': 'needs a confirmation for the read',
   };
   return words[verdict];
@@ -135,11 +139,11 @@ function nameReceived(message: AnyMessage): string {
   return nounOf(message).name;
 }
 
-function wordInput(decision: Decision): string | undefined {
+function wordInput(decision: Decision, isProgram: boolean): string | undefined {
   const { input } = decision;
   switch (input.type) {
     case 'message':
-      return wordMessage(input.message, input.from);
+      return wordMessage(input.message, input.from, isProgram);
     case 'election-timer':
       return input.isForced ? 'Its election timer was made to expire' : 'Its election timer has expired';
     case 'heartbeat-timer':
@@ -151,23 +155,24 @@ function wordInput(decision: Decision): string | undefined {
   }
 }
 
-function wordWrite({ events: [first] }: Decision): string | undefined {
-  if (first?.event.type !== 'durable') return undefined;
-  // A broken rule can leave the term or the vote out of the write, so the event is no proof of them.
-  const { durableIndex } = first.event;
-  return `Its disk reports a finished write${durableIndex > 0 ? `: the log up to entry ${durableIndex}` : ''}`;
+function wordWrite({ turn, after, verdict }: Decision): string {
+  const node = after.nodes[turn.node];
+  if (node === undefined || verdict === 'foreign') return 'Its disk confirms a write';
+  const saved = node.unsynced.at(-1) ?? node.disk;
+  const log = lastIndexOf(saved) === 0 ? 'an empty log' : `the log up to entry ${lastIndexOf(saved)}`;
+  return `Its disk confirms: currentTerm ${saved.term}, votedFor ${saved.votedFor ?? 'none'}, ${log}`;
 }
 
-function wordMessage(message: AnyMessage, from: string): string {
+function wordMessage(message: AnyMessage, from: string, isProgram: boolean): string {
   const say = (name: string, ...fields: readonly string[]): string => `${name}: ${fields.join(', ')}`;
   const term = 'term' in message ? `term ${message.term}` : '';
-  const replyTo = (name: string): string => `Reply of ${from} to ${name}`;
+  const replyTo = (name: string): string => `${name} reply from ${from}`;
   switch (message.type) {
     case 'request-vote':
     case 'pre-vote': {
       const name = message.type === 'pre-vote' ? 'PreVote' : 'RequestVote';
       return say(
-        `${name} of ${from}`,
+        `${name} from ${from}`,
         term,
         `lastLogIndex ${message.lastLogIndex}`,
         `lastLogTerm ${message.lastLogTerm}`,
@@ -187,9 +192,10 @@ function wordMessage(message: AnyMessage, from: string): string {
         `prevLogIndex ${prevLogIndex}`,
         `prevLogTerm ${prevLogTerm}`,
         content,
-        `leaderCommit ${leaderCommit}`,
+        // A trace that leaves it out is read as 0.
+        ...(isProgram && leaderCommit === 0 ? [] : [`leaderCommit ${leaderCommit}`]),
       ];
-      return say(`AppendEntries of ${from}`, term, ...fields);
+      return say(`AppendEntries from ${from}`, term, ...fields);
     }
     case 'append-entries-reply':
       return say(
@@ -206,7 +212,7 @@ function wordMessage(message: AnyMessage, from: string): string {
         `offset ${offset}`,
         `done ${done}`,
       ];
-      return say(`InstallSnapshot of ${from}`, term, ...fields);
+      return say(`InstallSnapshot from ${from}`, term, ...fields);
     }
     case 'install-snapshot-reply':
       return say(
@@ -215,14 +221,14 @@ function wordMessage(message: AnyMessage, from: string): string {
         message.matchIndex > 0 ? `up to entry ${message.matchIndex}` : `next offset ${message.nextOffset}`,
       );
     case 'timeout-now':
-      return say(`TimeoutNow of ${from}`, term);
+      return say(`TimeoutNow from ${from}`, term);
     case 'client-request':
       return say(
-        'Request of a client',
+        'Request from a client',
         'operation' in message.command ? describeOperation(message.command.operation) : 'open a session',
       );
     case 'client-read':
-      return say('Request of a client', describeOperation({ type: 'get', key: message.key, mode: message.mode }));
+      return say('Request from a client', describeOperation({ type: 'get', key: message.key, mode: message.mode }));
     default:
       return `${capitalize(nameMessage(message))} from ${from}`;
   }

@@ -2,6 +2,7 @@ import { listed } from '../../base/text.ts';
 import { nameMessage } from '../../timeline/describe/describe-message.ts';
 import { entryRange } from '../../timeline/describe/words.ts';
 import type { ActorId, AnyMessage } from '../../timeline/events/event.ts';
+import { lastIndexOf } from '../../timeline/view/view.ts';
 import type { Decision, Effect, IndexRange } from '../decisions/decision.ts';
 import { nameNodes } from '../names/node-names.ts';
 
@@ -17,23 +18,54 @@ export function wordEffects(decision: Decision, tellEvent: (place: number) => st
   const [commit] = all('commit');
   const [apply] = all('apply');
   const isSameRange = commit !== undefined && apply !== undefined && rangeOf(commit) === rangeOf(apply);
+  const [was, is] = [decision.before, decision.after].map(({ nodes }) => nodes[decision.turn.node]?.term);
   const changes = [
+    ...(is !== was && all('role').length === 0 ? [`moves to term ${is}`] : []),
     ...all('role').map(({ role, term }) =>
       role === 'leader' ? `becomes the leader of term ${term}` : `becomes a ${role} in term ${term}`,
     ),
     ...all('delete').map((range) => `deletes ${rangeOf(range)}`),
-    ...all('next-index').map(({ peer, from, to }) => `lowers ${peer}’s nextIndex from ${from} to ${to}`),
+    ...all('next-index').map(
+      ({ peer, from, to }) => `${to < from ? 'lowers' : 'raises'} nextIndex[${peer}] from ${from} to ${to}`,
+    ),
+  ];
+  const commits = [
     ...all('commit').map((range) => `commits ${isSameRange ? 'and applies ' : ''}${rangeOf(range)}`),
     ...(isSameRange ? [] : all('apply').map((range) => `applies ${rangeOf(range)}`)),
   ];
   const waits = verdict === 'does-not-commit' && deciding?.kind === 'own-term';
   const sentences = [
     changes.length > 0 && `It ${listed(changes)}.`,
+    ...wordConsequences(decision),
+    commits.length > 0 && `It ${listed(commits)}.`,
     waits && `It waits until a majority has an entry of term ${deciding.values.term}.`,
     ...wordOutput(decision, all('save')[0], all('send-after-save')[0], all('send')),
     ...all('event').map(({ place }) => tellEvent(place)),
   ].filter((sentence) => sentence !== false);
-  return [...(sentences.length === 0 ? ['It saves and sends nothing.'] : sentences), ...all('timer').map(wordTimer)];
+  return [
+    ...(sentences.length === 0 ? ['It saves nothing and sends nothing.'] : sentences),
+    ...all('timer').map(wordTimer),
+  ];
+}
+
+/** Steps of Figures 2 and 13 that have no check, and entries that a reader might expect to be deleted. */
+function wordConsequences({ turn, events, after, verdict }: Decision): readonly string[] {
+  const node = after.nodes[turn.node];
+  if (node === undefined || verdict === 'halts') return [];
+  return events.flatMap(({ event }) => {
+    if (event.type === 'became-leader' && event.peers.length > 0) {
+      const isReset = Object.values(node.progress).every(({ matchIndex }) => matchIndex === 0);
+      return `It sets each nextIndex to ${event.lastIndex + 1}${isReset ? ', and each matchIndex to 0' : ''}.`;
+    }
+    if (event.type === 'entries-appended' && event.from === undefined && event.entries[0]?.type === 'no-op') {
+      return `It appends a no-op as entry ${event.entries[0].index}.`;
+    }
+    if (event.type === 'append-accepted' && Math.max(event.matchIndex, node.base.index) < lastIndexOf(node)) {
+      const kept = entryRange(Math.max(event.matchIndex, node.base.index) + 1, lastIndexOf(node));
+      return `It keeps ${kept}, because only a conflict deletes entries.`;
+    }
+    return event.type === 'snapshot-installed' && !event.keepsLog ? 'It loads its store from the snapshot.' : [];
+  });
 }
 
 function wordOutput(
@@ -75,7 +107,8 @@ function nameSends(sends: readonly EffectOf<'send'>[]): string {
   }
   if (receivers.size > MAX_NAMED_SENDS) return `sends ${sends.length} messages`;
   const parts = [...receivers].map(([name, to]) => `${name} to ${nameReceivers([...to])}`);
-  return `sends ${parts.join(', and ')}`;
+  const verb = [...receivers.keys()].every((name) => name === 'yes' || name === 'no') ? 'answers' : 'sends';
+  return `${verb} ${parts.join(', and ')}`;
 }
 
 function nameReceivers(receivers: readonly ActorId[]): string {
@@ -85,12 +118,18 @@ function nameReceivers(receivers: readonly ActorId[]): string {
 }
 
 function nameSent(message: AnyMessage): string {
-  if ('granted' in message) return message.granted ? 'its yes' : 'its no';
-  if ('success' in message) return message.success ? 'its yes' : 'its no';
+  if ('granted' in message) return message.granted ? 'yes' : 'no';
+  if ('success' in message) return message.success ? 'yes' : 'no';
+  if (message.type === 'client-request') return 'the request';
+  if (message.type === 'client-reply') {
+    const { type } = message.outcome;
+    if (type === 'leadership-lost') return '“outcome unknown”';
+    return type === 'applied' || type === 'read' ? 'the result' : 'a refusal';
+  }
   return nameMessage(message);
 }
 
 function wordTimer({ restarts, isStopped }: EffectOf<'timer'>): string {
-  if (isStopped) return `Its election timer would ${restarts ? '' : 'not '}restart, if it ran.`;
+  if (isStopped) return `Its election timer would ${restarts ? '' : 'not '}restart if it ran.`;
   return `Its election timer ${restarts ? 'restarts' : 'does not restart'}.`;
 }

@@ -1,6 +1,7 @@
 import { List, Map as ImmutableMap } from 'immutable';
 import { type Configuration, configurationOf, type LogPlace, membersOf } from '../../raft/types.ts';
 import type { RaftEvent } from '../../raft/event.ts';
+import type { RuleId } from '../../raft/rule-catalog.ts';
 import {
   type Draft,
   lastIndexOf,
@@ -16,6 +17,7 @@ import {
 } from './view.ts';
 import type { ActorId, HostEvent, NodeStateReport, PeerView } from '../events/event.ts';
 import { foldApplied } from './fold-applied.ts';
+import { rulesIn } from './quorum.ts';
 import { findTermEnds } from './term-ends.ts';
 import { colorTerm, leaveTerm, MAX_COLORED_TERMS, TERM_HUES } from './term-hues.ts';
 
@@ -87,6 +89,13 @@ export function losePower(node: NodeDraft): void {
   node.durableIndex = lastIndexOf(node);
 }
 
+/** A halted node reports nothing, but its disk still completes the write that it has begun. */
+export function completeSilentWrite(node: NodeDraft, draft: Draft): void {
+  const { halted, diskWrite, term, votedFor, durableIndex } = node;
+  if (halted === undefined || diskWrite === undefined || diskWrite.dueUs > draft.atUs) return;
+  foldDurable(node, { type: 'durable', sequence: diskWrite.sequence, term, votedFor, durableIndex }, draft);
+}
+
 type NodeEventByType = { readonly [Event in NodeEvent as Event['type']]: Event };
 type NodeFold<Event> = (node: NodeDraft, event: Event, draft: Draft) => void;
 
@@ -96,6 +105,7 @@ export function foldNodeEvent<Type extends NodeEvent['type']>(
   type: Type,
   event: NodeEventByType[Type],
 ): void {
+  if (draft.nodes[actor]?.isRemoved === true) foldReturn(draft, actor, event);
   // Most accepted appends change nothing, and the node must then keep its identity.
   if (type === 'append-accepted' && draft.nodes[actor]?.installs === undefined) return;
   const foldInto = nodeFolds[type];
@@ -106,6 +116,21 @@ export function foldNodeEvent<Type extends NodeEvent['type']>(
   if (node.term !== term) colorTerms(draft, [node.term], term);
   const last = Math.min(node.commitIndex, lastIndexOf(node));
   if (last > (draft.committed.at(-1)?.to ?? 0)) noteCommitted(draft, node, last);
+}
+
+const followerRules: ReadonlySet<RuleId | undefined> = new Set([
+  'log-matches',
+  'log-too-short',
+  'log-conflict',
+  'snapshot-chunk',
+  'snapshot-stale',
+] as const);
+
+/** A node no longer counts itself as removed once it follows a leader, also one that it knew before. */
+function foldReturn(draft: Draft, actor: ActorId, event: NodeEvent): void {
+  const follows = 'rule' in event && followerRules.has(event.rule);
+  const node = follows ? nodeDraft(draft, actor) : undefined;
+  if (node !== undefined) node.isRemoved = false;
 }
 
 /** A stopped node has no commit index, so the view remembers which entries were committed, up to `last`. */
@@ -181,9 +206,9 @@ const nodeFolds: { readonly [Type in NodeEvent['type']]: NodeFold<NodeEventByTyp
     node.leader = undefined;
     node.progress = nothing;
   },
-  'became-follower': (node, { term, leader }) => {
+  'became-follower': (node, { term, leader }, draft) => {
     // A member of etcd enters a term without the event `term-advanced`.
-    if (term > node.term) node.votedFor = undefined;
+    node.votedFor = rulesIn(draft).voteAfterStepDown(node.votedFor, node.term, term);
     node.term = term;
     node.leader = leader;
     node.formerRole = undefined;
@@ -247,12 +272,13 @@ const nodeFolds: { readonly [Type in NodeEvent['type']]: NodeFold<NodeEventByTyp
   },
   'message-ignored': undefined,
 
-  'disk-write-started': (node, { sequence, dueUs }, { atUs }) => {
+  'disk-write-started': (node, { sequence, dueUs }, draft) => {
+    completeSilentWrite(node, draft);
     node.log = node.log.asImmutable();
     const { base, log, snapshot } = node;
-    node.diskWrite = { sequence, startedUs: atUs, dueUs, base, log, snapshot };
+    node.diskWrite = { sequence, startedUs: draft.atUs, dueUs, base, log, snapshot };
   },
-  durable: (node, event, { world }) => foldDurable(node, event, world.machines[node.id]?.unsynced ?? 0),
+  durable: foldDurable,
 
   applied: (node, event, draft) => {
     const { entry, change, more = [] } = event;
@@ -368,13 +394,16 @@ function initialProgress(lastIndex: number): PeerView {
   return { nextIndex: lastIndex + 1, matchIndex: 0, state: 'replicate', inFlight: { messages: 0, bytes: 0 } };
 }
 
-/** A leader keeps the progress of the members that stay. */
+/** A leader keeps the progress of the members that stay with the same disk. */
 function foldConfiguration(node: NodeDraft, configuration: Configuration): void {
+  const { disks } = node.configuration;
   node.configuration = configuration;
   if (node.role !== 'leader') return;
   const peers = membersOf(configuration).filter((id) => id !== node.id);
   const start = initialProgress(lastIndexOf(node));
-  node.progress = Object.fromEntries(peers.map((id) => [id, node.progress[id] ?? start]));
+  node.progress = Object.fromEntries(
+    peers.map((id) => [id, disks?.[id] === configuration.disks?.[id] ? (node.progress[id] ?? start) : start]),
+  );
 }
 
 /** Changes the log in memory only: the disk holds the deleted entries until the next write is durable. */
@@ -390,7 +419,8 @@ function foldTruncated(node: NodeDraft, { fromIndex }: { readonly fromIndex: num
  * The disk now holds the log as it was when the write started, which may include entries deleted since. The last `unsynced`
  * writes are only acknowledged, not durable.
  */
-function foldDurable(node: NodeDraft, event: NodeEventByType['durable'], unsynced: number): void {
+function foldDurable(node: NodeDraft, event: NodeEventByType['durable'], draft: Draft): void {
+  const unsynced = draft.world.machines[node.id]?.unsynced ?? 0;
   const write = node.diskWrite;
   const { base, snapshot } = write?.sequence === event.sequence ? write : node;
   const log =
@@ -398,7 +428,10 @@ function foldDurable(node: NodeDraft, event: NodeEventByType['durable'], unsynce
       ? write.log
       : node.log.asImmutable().slice(0, Math.max(0, event.durableIndex - base.index));
   node.durableIndex = event.durableIndex;
-  const acknowledged = [...node.unsynced, { term: event.term, votedFor: event.votedFor, base, log, snapshot }];
+  // The event has the term and the vote in memory, which a broken rule leaves out of the write.
+  const rules = rulesIn(draft);
+  const term = rules.termToPersist(event.term, (log.last() ?? base).term);
+  const acknowledged = [...node.unsynced, { term, votedFor: rules.voteToPersist(event.votedFor), base, log, snapshot }];
   const synced = acknowledged.splice(0, Math.max(0, acknowledged.length - unsynced)).at(-1);
   if (synced !== undefined) node.disk = synced;
   if (acknowledged.length > 0 || node.unsynced.length > 0) node.unsynced = acknowledged;

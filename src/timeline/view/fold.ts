@@ -25,7 +25,7 @@ import {
   noMessages,
   sweepMessages,
 } from './fold-messages.ts';
-import { foldNodeEvent, initialNode, losePower } from './fold-node.ts';
+import { completeSilentWrite, foldNodeEvent, initialNode, losePower } from './fold-node.ts';
 import type { RunConfig } from '../run/run.ts';
 import { noTermHues } from './term-hues.ts';
 import { changeWorld, initialWorld, withoutMachine, type World } from '../run/world.ts';
@@ -189,7 +189,9 @@ function loseStopped(draft: Draft, before: World, after: World): void {
   loseMessagesTo(draft, (receiver) => stopped.includes(receiver));
   for (const id of stopped) {
     const node = nodeDraft(draft, id);
-    if (node !== undefined) losePower(node);
+    if (node === undefined) continue;
+    completeSilentWrite(node, draft);
+    losePower(node);
   }
 }
 

@@ -1,0 +1,80 @@
+import { readFileSync } from 'node:fs';
+import { expect, it } from 'vitest';
+import { readTrace } from '../../../src/check/traces/read-content.ts';
+import { decide } from '../../../src/narration/decisions/decide.ts';
+import { findTurn, turnAt } from '../../../src/narration/decisions/turns.ts';
+import { Simulator } from '../../../src/sim/simulator.ts';
+import { defaultRunConfig, type RunConfig } from '../../../src/timeline/run/run.ts';
+import type { Timeline } from '../../../src/timeline/timeline.ts';
+import { listTurns, timelineOf } from './list-turns.ts';
+import { simulated, transcribe } from './transcribe.ts';
+
+/** An election in which both votes arrive at the same moment, and then two idle seconds. */
+function elect(settings: Partial<RunConfig> = {}): { readonly timeline: Timeline; readonly simulator: Simulator } {
+  const network = { latency: { meanMs: 10, spreadMs: 0 }, loss: 0, duplication: 0 };
+  const config = { ...defaultRunConfig, nodes: 3, network, disk: { meanMs: 2, spreadMs: 0 }, ...settings };
+  const simulator = new Simulator({ seed: 1, config });
+  simulator.act({ type: 'time-out-now', node: 'n1' });
+  simulator.advance(2_000_000);
+  return { timeline: timelineOf(config, simulator.takeEvents()), simulator };
+}
+
+it('both arrows visit the same turns, and skip heartbeats that change nothing', () => {
+  const { timeline } = elect();
+  const turns = listTurns(timeline, 'n2');
+  expect(turns.map((turn) => decide(timeline, turn, simulated).verdict)).toEqual([
+    'other-input',
+    'grants-vote',
+    'has-saved',
+    'accepts-entries',
+    'has-saved',
+    'commits',
+  ]);
+  expect(listTurns(timeline, 'n2', -1).reverse()).toEqual(turns);
+});
+
+it('finds a turn that follows an idle stretch which was searched before', () => {
+  const { timeline, simulator } = elect();
+  const { length } = timeline;
+  expect(findTurn(timeline, 'n2', length, -1)?.atUs).toBeLessThan(500_000);
+  simulator.act({ type: 'time-out-now', node: 'n2' });
+  timeline.append(simulator.takeEvents());
+  expect(turnAt(timeline, length)).toBeUndefined();
+  expect(findTurn(timeline, 'n2', length - 100, 1)?.from).toBe(length + 1);
+});
+
+it.each([
+  [false, ['wins', 'ignores']],
+  [true, ['several-inputs']],
+])('with batchesInputs %s, two votes at one moment give %j', (batchesInputs, verdicts) => {
+  const { timeline } = elect({ batchesInputs });
+  const turns = listTurns(timeline, 'n1').filter(({ atUs }) => atUs === 24_000);
+  expect(turns.map((turn) => decide(timeline, turn, simulated).verdict)).toEqual(verdicts);
+});
+
+it.each(['real-failover.ndjson', 'exam-failure.ndjson', 'trace.ndjson'])(
+  'the turns in %s have only their events',
+  (name) => {
+    const read = readTrace(readFileSync(new URL(`../../promises/fixtures/${name}`, import.meta.url), 'utf8'));
+    if (read === undefined || 'error' in read) throw new Error(`${name} cannot be read.`);
+    const { trace } = read;
+    const timeline = timelineOf(trace.config, trace.events);
+    const turns = timeline.view.world.nodes.flatMap((node) => listTurns(timeline, node));
+    expect(turns.length).toBeGreaterThan(5);
+    for (const turn of turns) {
+      const decision = decide(timeline, turn, trace);
+      expect([decision.verdict, decision.checks, decision.effects]).toEqual(['foreign', [], []]);
+      const text = transcribe(decision, trace.config, trace);
+      expect(text).toContain('Its checks are unknown');
+      expect(trace.origin === 'program' && text.includes('leaderCommit 0')).toBe(false);
+      expect(text).not.toMatch(/undefined|NaN|has expired/);
+    }
+  },
+);
+
+it('names no input for a member of etcd, which reports only its new role', () => {
+  const event = { type: 'became-follower', term: 3, leader: 'n2', rule: 'higher-term' } as const;
+  const timeline = timelineOf(defaultRunConfig, [{ atUs: 5, actor: 'n1', event }]);
+  const decisions = listTurns(timeline, 'n1').map((turn) => decide(timeline, turn, { origin: 'real' }));
+  expect(decisions).toMatchObject([{ verdict: 'foreign', input: { type: 'other' }, checks: [] }]);
+});
