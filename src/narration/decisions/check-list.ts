@@ -120,7 +120,9 @@ export class CheckList {
     return this.judge('leads', (rules) => ({ role, term, leader, result: rules.actsAsLeader(role) }));
   }
 
-  #add<Kind extends CheckKind>(check: CheckOf<Kind>): void {
+  /** TypeScript does not see that a check of a generic kind is one of the union. */
+  #add<Kind extends CheckKind>(check: CheckOf<Kind>): void;
+  #add(check: Check): void {
     this.checks.push(check);
     this.deciding = check;
   }

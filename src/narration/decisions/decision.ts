@@ -170,8 +170,8 @@ type Checks = RuledChecks & ToldChecks;
 export type CheckKind = keyof Checks;
 export type Comparison<Kind extends CheckKind> = Readonly<Checks[Kind]>;
 
-type ChecksByKind = {
-  readonly [One in CheckKind]: {
+export type CheckOf<Kind extends CheckKind> = {
+  readonly [One in Kind]: {
     readonly kind: One;
     readonly values: Comparison<One>;
     /** The result by the rules of Raft, if a broken rule has led to another one. */
@@ -179,11 +179,9 @@ type ChecksByKind = {
     /** A way to break the rule of this check. If there is one that changes this result, it is that one. */
     readonly sabotage: SabotageName | undefined;
   };
-};
+}[Kind];
 
-export type CheckOf<Kind extends CheckKind> = ChecksByKind[Kind];
-
-export type Check = ChecksByKind[CheckKind];
+export type Check = CheckOf<CheckKind>;
 
 export interface IndexRange {
   readonly first: number;
