@@ -15,6 +15,7 @@ import {
   checkTimeoutNow,
   checkVoteReply,
   checkVoteRequest,
+  findStanding,
 } from './election-checks.ts';
 import { checkAppend, checkSnapshot } from './follower-checks.ts';
 import { checkCommit, checkEndOfTurn, checkReply } from './leader-checks.ts';
@@ -73,7 +74,7 @@ const other: Input = { type: 'other' };
 function resetsTimers(timeline: Timeline, { node, from }: Turn): boolean {
   for (let index = from - 1; index >= timeline.first; index -= 1) {
     const timed = timeline.at(index);
-    if (timed === undefined || timed.actor === node) return false;
+    if (timed === undefined || (timed.actor === node && timed.event.type !== 'clock-changed')) return false;
     if (timed.event.type !== 'action') continue;
     const { type } = timed.event.action;
     if (type === 'set-elections' || type === 'set-timing') return true;
@@ -107,9 +108,12 @@ function findInput(
   if (node.role === 'leader') {
     return event.type === 'timer-set' && node.deadlineUs <= atUs ? { type: 'heartbeat-timer', isForced: false } : other;
   }
+  const staysOut = node.isRemoved || findStanding({ node, rules: rulesIn(before) }) !== 'voter';
   // A timer that starts again also had a deadline in the past.
   const hasExpired =
-    setsTimer && (isForced || node.deadlineUs === atUs || (node.deadlineUs < atUs && !resetsTimers(timeline, turn)));
+    setsTimer &&
+    staysOut &&
+    (isForced || node.deadlineUs === atUs || (node.deadlineUs < atUs && !resetsTimers(timeline, turn)));
   return hasExpired || events.some((one) => isTimeout(one.event)) ? { type: 'election-timer', isForced } : other;
 }
 

@@ -148,7 +148,10 @@ export function listCounted(turn: TurnFacts): readonly NodeId[] {
   );
 }
 
-function findStanding({ node, rules }: TurnFacts): Comparison<'may-campaign'>['standing'] {
+export function findStanding({
+  node,
+  rules,
+}: Pick<TurnFacts, 'node' | 'rules'>): Comparison<'may-campaign'>['standing'] {
   const { id, configuration, diskId } = node;
   if (!membersOf(configuration).includes(id) || !rules.isDiskOfMember(configuration.disks?.[id], diskId))
     return 'outsider';

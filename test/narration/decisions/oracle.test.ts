@@ -3,7 +3,7 @@ import type { Decision } from '../../../src/narration/decisions/decision.ts';
 import { drawRun } from '../../../src/sim/fuzz/draw-run.ts';
 import { checkRun, checkSeed } from './check-run.ts';
 
-it.each([1, 7, 36, 49])('states and decisions agree with the nodes in seed %i', (seed) => {
+it.each([1, 7, 36, 49, 809, 845])('states and decisions agree with the nodes in seed %i', (seed) => {
   expect(checkSeed(seed, new Map())).toEqual([]);
 });
 
