@@ -123,28 +123,19 @@ function hasKeptTimer(events: readonly EventBody[]): boolean {
   );
 }
 
-/** For each node, the last stretch of events in which it was idle. The page asks several times a second, and a stretch can be long. */
-const idleStretches = new WeakMap<Timeline, Map<NodeId, { readonly first: number; readonly last: number }>>();
-
 /**
  * Returns the nearest turn of the node from the event `start` on, towards earlier (-1) or later (1) events. It skips heartbeats that
  * changed nothing.
  */
 export function findTurn(timeline: Timeline, node: NodeId, start: number, direction: -1 | 1): Turn | undefined {
-  const stretches = idleStretches.get(timeline) ?? new Map<NodeId, { readonly first: number; readonly last: number }>();
-  idleStretches.set(timeline, stretches);
-  const known = stretches.get(node) ?? { first: 0, last: -1 };
-  const begin = direction < 0 ? Math.min(start, timeline.length - 1) : Math.max(start, timeline.first);
-  let index = begin;
+  let index = direction < 0 ? Math.min(start, timeline.length - 1) : Math.max(start, timeline.first);
   for (; index >= timeline.first && index < timeline.length; index += direction) {
-    const skipped = index >= known.first && index <= known.last ? known : timeline.findIdlePart(index, node);
+    const skipped = timeline.findIdlePart(index, node);
     if (skipped !== undefined) index = direction < 0 ? skipped.first : skipped.last;
     else {
       const found = timeline.at(index);
       if (found?.actor === node && !isIdle(found.event)) break;
     }
   }
-  const idle = direction < 0 ? { first: index + 1, last: begin } : { first: begin, last: index - 1 };
-  if (idle.last - idle.first > known.last - known.first || idle.last > known.last) stretches.set(node, idle);
   return turnAt(timeline, index);
 }
