@@ -3,6 +3,7 @@ import { CommandParseError, passOver, truncate, type Word } from './arguments.ts
 import { type CommandRecord, inPage } from './command-record.ts';
 import { type Choice, offerWords } from './offers.ts';
 import { printType } from './printed-words.ts';
+import { byHandCommands } from './records/by-hand.ts';
 import { dataCommands } from './records/data.ts';
 import { membershipCommands } from './records/membership.ts';
 import { networkCommands } from './records/network.ts';
@@ -32,7 +33,7 @@ const helpCommand: CommandRecord = {
   },
   print: printType('help', ({ topic }) => [topic]),
   complete: (typing) => {
-    const topics = commandRecords.map(({ name, summary }): Choice => [name, summary]);
+    const topics = listByName().map(({ name, summary }): Choice => [name, summary]);
     return typing.named.length === 0 ? offerWords(typing, topics) : [];
   },
 };
@@ -43,6 +44,7 @@ export const commandRecords: readonly CommandRecord[] = [
   ...nodeCommands,
   ...membershipCommands,
   ...networkCommands,
+  ...byHandCommands,
   ...machineCommands,
   ...regionCommands,
   ...timeCommands,
@@ -57,14 +59,28 @@ export function findCommand(word: string): CommandRecord | undefined {
   return commandRecords.find(({ name, aliases }) => name === lower || aliases?.includes(lower) === true);
 }
 
+/** One record for each name. */
+export function listByName(): readonly CommandRecord[] {
+  return commandRecords.filter((record) => commandRecords.find(({ name }) => name === record.name) === record);
+}
+
+/** The command of a verb, and then the second meanings of its verbs: `drop 10%` and `drop 1>2`. */
+export function listMeanings(verb: string): readonly CommandRecord[] {
+  const first = findCommand(verb);
+  return commandRecords.filter(({ name }) => findCommand(name) === first);
+}
+
 /** Finds the command that a line starts with, and its arguments. `x=5` is a `set` without the verb. */
 export function findCommandOfLine(
   line: readonly Word[],
 ): { readonly record: CommandRecord; readonly words: readonly Word[] } | undefined {
   const [first, second] = line;
   const isAssignment = second?.text === '=' && !second.quoted;
-  const record = findCommand(isAssignment ? 'set' : first?.quoted === false ? first.text : '');
-  return record && { record, words: isAssignment ? line : line.slice(1) };
+  const verb = isAssignment ? 'set' : first?.quoted === false ? first.text.toLowerCase() : '';
+  const words = isAssignment ? line : line.slice(1);
+  const record =
+    commandRecords.find(({ name, claims }) => name === verb && claims?.(words) === true) ?? findCommand(verb);
+  return record && { record, words };
 }
 
 /** The names of all commands, and then their aliases. */

@@ -1,4 +1,4 @@
-import type { Arguments } from './arguments.ts';
+import type { Arguments, Word } from './arguments.ts';
 import type { Command } from './command.ts';
 import type { Completion, Typing } from './offers.ts';
 import type { Printer } from './printed-words.ts';
@@ -16,7 +16,7 @@ export const inSimulator: readonly CommandPlace[] = ['simulator', 'story', 'chal
 export const inPage: readonly CommandPlace[] = ['simulator', 'real-cluster'];
 
 export type CommandGroup =
-  'data' | 'nodes' | 'membership' | 'network' | 'disks and clocks' | 'regions' | 'time' | 'runs' | 'help';
+  'data' | 'nodes' | 'membership' | 'network' | 'by hand' | 'disks and clocks' | 'regions' | 'time' | 'runs' | 'help';
 
 /** One command of the playground's language. The parser, help, completion, stories, challenges, docs and the shell all read it. */
 export interface CommandRecord {
@@ -36,6 +36,8 @@ export interface CommandRecord {
   readonly move?: string;
   /** So many words after the verb are keys and values, and only a word after `on` is a node. Left out: any word can be a node. */
   readonly textCount?: number;
+  /** Only for a second meaning of an earlier record's verb: returns true if the words after the verb have this one. */
+  readonly claims?: (words: readonly Word[]) => boolean;
   /** Throws a CommandParseError. */
   readonly parse: (given: Arguments) => Command;
   readonly print: Printer;

@@ -2,13 +2,23 @@ import type { NodeId } from '../../raft/types.ts';
 import type { MembershipChange } from '../../raft/membership-change.ts';
 import type { Operation } from '../../kv/command.ts';
 import type { Breakpoint } from '../../timeline/analysis/breakpoint.ts';
-import type { Action } from '../../timeline/run/action.ts';
+import type { Action, MessageChange } from '../../timeline/run/action.ts';
 import type { RunConfig } from '../../timeline/run/run.ts';
+import type { MessageChoice, Rank } from './message-choice.ts';
 
 /** What a typed line means. */
 export type Command =
-  | { readonly type: 'operation'; readonly operation: Operation }
+  /** `isDetached`: the command ends when the request is sent. By hand it always does. */
+  | { readonly type: 'operation'; readonly operation: Operation; readonly isDetached?: true }
   | { readonly type: 'action'; readonly action: Action }
+  /** Its message is chosen when its turn comes, see `planMove`. */
+  | {
+      readonly type: 'message';
+      readonly choice: MessageChoice;
+      readonly change: MessageChange | { readonly type: 'deliver' };
+    }
+  | { readonly type: 'deliver-all' }
+  | { readonly type: 'resend'; readonly rank: Rank; readonly to: NodeId | undefined }
   /** One action for each node. `all`: each node that is not in that state yet. */
   | { readonly type: 'several-nodes'; readonly verb: 'kill' | 'revive'; readonly nodes: readonly NodeId[] | 'all' }
   | { readonly type: 'transfer'; readonly to: NodeId }

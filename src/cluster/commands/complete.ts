@@ -1,6 +1,6 @@
 import type { NodeId } from '../../raft/types.ts';
 import { splitWords } from './arguments.ts';
-import { commandRecords, findCommandOfLine } from './catalog.ts';
+import { commandRecords, findCommandOfLine, listByName } from './catalog.ts';
 import type { Completion, CompletionContext } from './offers.ts';
 
 export const MAX_COMPLETIONS = 50;
@@ -23,14 +23,19 @@ export function completeLine(
   if (before.at(-1)?.text === '=') return [];
   const named = before.slice(1).map((word) => word.text.toLowerCase());
   const stem = text.slice(0, unfinished?.start);
-  const offers = findCommandOfLine(before)?.record.complete?.({ ...context, nodes, named, typed, stem }) ?? [];
+  const second = commandRecords.find(
+    ({ name, claims }) => claims !== undefined && name === before[0]?.text.toLowerCase(),
+  );
+  const offers = [...new Set([findCommandOfLine(before)?.record, second])].flatMap(
+    (record) => record?.complete?.({ ...context, nodes, named, typed, stem }) ?? [],
+  );
   return offers.slice(0, MAX_COMPLETIONS);
 }
 
 /** Aliases count only if no name starts with the typed text. */
 function completeVerb(typed: string): readonly Completion[] {
   const isBegun = (word: string): boolean => word.startsWith(typed);
-  const begun = commandRecords.filter(({ name }) => isBegun(name));
+  const begun = listByName().filter(({ name }) => isBegun(name));
   const matching = begun.length > 0 ? begun : commandRecords.filter(({ aliases = [] }) => aliases.some(isBegun));
   return matching.map(({ name, usage, summary }) => ({
     line: usage === name ? name : `${name} `,

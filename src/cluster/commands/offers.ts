@@ -1,5 +1,6 @@
 import type { NodeId } from '../../raft/types.ts';
 import { type Regions, simplifyName } from '../../timeline/regions/regions.ts';
+import type { View } from '../../timeline/view/view.ts';
 import { quoteWord, readModes } from './arguments.ts';
 
 export interface Completion {
@@ -13,6 +14,8 @@ export interface Completion {
 export interface CompletionContext {
   readonly leader?: NodeId | undefined;
   readonly regions?: Regions | undefined;
+  /** For the messages that wait or are in flight. */
+  readonly view?: View;
   readonly keys?: readonly string[] | undefined;
 }
 

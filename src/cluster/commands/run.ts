@@ -1,4 +1,4 @@
-import { capitalize, listed } from '../../base/text.ts';
+import { capitalize, listed, pluralize } from '../../base/text.ts';
 import type { RequestOutcome } from '../../kv/client-message.ts';
 import { isSentOnce, type Operation, type OperationResult } from '../../kv/command.ts';
 import { assertUnreachable } from '../../raft/types.ts';
@@ -12,11 +12,15 @@ import { electionWarning } from '../../timeline/analysis/election-warning.ts';
 import { isNoise } from '../../timeline/view/step.ts';
 import { describeChange } from '../../timeline/describe/describe-membership.ts';
 import type { TimelineEvent } from '../../timeline/events/event.ts';
+import { findNextDelivery, listWaiting } from '../../timeline/input/moves.ts';
 import { quoteWord } from './arguments.ts';
-import { commandRecords, groupCommands } from './catalog.ts';
+import { commandRecords, groupCommands, listMeanings } from './catalog.ts';
 import type { Command } from './command.ts';
+import { planMove } from './plan-move.ts';
+import { readPresent } from './read-present.ts';
 import { nameOf } from './print.ts';
 import { planSeveral, type SeveralNodes } from './several-nodes.ts';
+import { NOT_BY_HAND } from './records/by-hand.ts';
 import { printText } from './records/data.ts';
 import { type ClusterControl, ClusterError, speedInWords, type ClusterSwitcher } from '../cluster-control.ts';
 
@@ -24,7 +28,8 @@ type MembershipCommand = Extract<Command, { readonly type: 'membership' }>['chan
 
 /**
  * Runs a command and resolves to one sentence that says what happened (`help`: several lines). An operation on the store
- * resolves when the request has its outcome. An action has an empty answer unless it needs a warning, because the stage shows
+ * resolves when the request has its outcome, or by hand when it is sent.
+ * An action has an empty answer unless it needs a warning, because the stage shows
  * its effect. Rejects as {@link ClusterControl} does.
  */
 export async function runCommand(
@@ -36,9 +41,18 @@ export async function runCommand(
     case 'operation': {
       const { operation } = command;
       const addressed = isSentOnce(operation) ? await addressToLeader(control, operation) : operation;
-      return outcomeText(operation, await submit(control, addressed));
+      const answer = submit(control, addressed).then((outcome) => outcomeText(operation, outcome));
+      if (command.isDetached !== true && readPresent(control).view.world.byHand !== true) return answer;
+      // The empty command has its turn after the request, so a refusal comes first.
+      return Promise.race([answer, control.actAsOne(() => []).then(() => '')]);
     }
+    case 'message':
+    case 'resend':
+      return runMove(control, command);
+    case 'deliver-all':
+      return deliverAll(control);
     case 'action': {
+      if (command.action.type === 'wait') return wait(control, command.action);
       const isReplacing = command.action.type === 'split' && (await control.status()).cuts.length > 0;
       await control.act(command.action);
       return isReplacing ? 'The split replaces the earlier cuts.' : warningAfter(control, command.action);
@@ -110,6 +124,36 @@ export async function runCommand(
     default:
       return assertUnreachable(command);
   }
+}
+
+/** The message is chosen in the turn of the command, so that quick lines never mean the same one. */
+async function runMove(control: ClusterControl, command: Parameters<typeof planMove>[0]): Promise<string> {
+  if (readPresent(control).clock.real !== undefined) throw new ClusterError(NOT_BY_HAND);
+  let answer = '';
+  const [refusal] = await control.actAsOne((view) => {
+    const planned = planMove(command, view);
+    if ('error' in planned) throw new ClusterError(planned.error);
+    ({ answer } = planned);
+    return [planned.action];
+  });
+  if (refusal !== undefined) throw new ClusterError(refusal);
+  return answer;
+}
+
+async function deliverAll(control: ClusterControl): Promise<string> {
+  const done = `Delivered ${pluralize(await control.deliverAll(), 'message')}`;
+  const { view, clock } = readPresent(control);
+  if (findNextDelivery(view, clock.nowUs) !== undefined) return `${done}, which is the most at once.`;
+  const { length } = listWaiting(view);
+  return length === 0 ? `${done}.` : `${done}. ${pluralize(length, 'message still waits', 'messages still wait')}.`;
+}
+
+/** By hand it is a move. Otherwise the clock advances, as in a story. */
+async function wait(control: ClusterControl, action: Extract<Action, { readonly type: 'wait' }>): Promise<string> {
+  const { clock } = await control.status();
+  if (clock.real !== undefined || readPresent(control).view.world.byHand === true) await control.act(action);
+  else await control.advanceTo(clock.nowUs / 1_000 + action.forMs);
+  return '';
 }
 
 /** A node that refuses does not stop the others. The error then says what was done. */
@@ -267,10 +311,11 @@ function helpText(topic: string | undefined): string {
     ]);
     return ['Write a node as 3, n3 or leader. Quote text that contains spaces.', ...lines].join('\n');
   }
-  const help = commandRecords.find(({ name }) => name === topic);
-  if (help === undefined) return `There is no command ${topic}.`;
-  const line = `${help.usage}: ${help.summary}. Example: ${help.example}`;
-  return [line, ...(help.options ?? []).map(([way, meaning]) => `${way}: ${meaning}`)].join('\n');
+  const lines = listMeanings(topic).flatMap(({ usage, summary, example, options = [] }) => [
+    `${usage}: ${summary}. Example: ${example}`,
+    ...options.map(([way, meaning]) => `${way}: ${meaning}`),
+  ]);
+  return lines.length === 0 ? `There is no command ${topic}.` : lines.join('\n');
 }
 
 /** `group` is that of the last step. Undo skips that step if reversing it would change nothing. */

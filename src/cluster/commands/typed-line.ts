@@ -2,8 +2,6 @@ import { closestWord } from '../../base/closest-word.ts';
 import type { View } from '../../timeline/view/view.ts';
 import { findNamedNode, isOn, quoteWord, splitWords, truncate, type Word } from './arguments.ts';
 import { findCommand, findCommandOfLine, listVerbs } from './catalog.ts';
-import { actionCommand } from './command.ts';
-import { describeMissingMessage, findMessageAction, messageLineHelp, parseMessageLine } from './message-change.ts';
 import { parseLineInView, type ParsedLine } from './parse.ts';
 
 interface Prompt {
@@ -27,23 +25,31 @@ export function parseTypedLine<Parsed extends ParsedLine>(
 ): Parsed | { readonly error: string } {
   const parsed = parse(line);
   const split = splitWords(line);
-  if ('command' in parsed || 'error' in split) return parsed;
+  if ('error' in split) return parsed;
   const [first, second] = split.words;
   if (first === undefined) return parsed;
+  const read = `get ${quoteWord(first.text)}`;
+  if (second === undefined && isVerbByHand(first.text) && prompt.hasKey?.(first.text) !== false) return parse(read);
+  if ('command' in parsed) return parsed;
   if (second !== undefined) {
     const write = quoteRestOfLine(line, split.words, prompt);
     return write === undefined ? (refuseSpacedKey(line, first, prompt) ?? parsed) : parse(write);
   }
-  const read = `get ${quoteWord(first.text)}`;
   if (first.quoted) return parse(read);
   const isKey = prompt.hasKey?.(first.text) === true;
   const toRead = `To read the key, type ${truncate(read)}.`;
   if (findCommand(first.text) !== undefined) {
     return isKey && 'error' in parsed ? { error: `${parsed.error} ${toRead}` } : parsed;
   }
-  const meant = isKey ? undefined : closestWord(first.text, [...listVerbs(), ...prompt.ownVerbs]);
+  const verbs = listVerbs().filter((verb) => prompt.hasKey !== undefined || !isVerbByHand(verb));
+  const meant = isKey ? undefined : closestWord(first.text, [...verbs, ...prompt.ownVerbs]);
   if (meant === undefined) return parse(read);
   return { error: `Unknown command “${truncate(first.text)}”. Did you mean ${meant}? ${toRead}` };
+}
+
+/** Verbs such as `heartbeat` and `delay` are common keys, so such a word alone reads a key that may exist. */
+function isVerbByHand(word: string): boolean {
+  return findCommand(word)?.group === 'by hand';
 }
 
 /** `my key=1` is a write whose key lacks its quotes, unless it starts with a verb or a mistyped `set`. */
@@ -84,27 +90,11 @@ function quoteRestOfLine(line: string, words: readonly Word[], { names = [] }: P
   return `${line.slice(0, start.start)}${quoteWord(line.slice(start.start, end).trimEnd())} ${line.slice(end)}`;
 }
 
-/** Parses a line of the write box, which also knows the keys and the messages in flight. */
+/** Parses a line of the write box, which also knows the keys. */
 export function parseBoxLine(line: string, view: View, names: readonly string[] = []): ParsedLine {
-  const parsed = parseTypedLine(line, (text) => parseLineInView(text, view, names), {
+  return parseTypedLine(line, (text) => parseLineInView(text, view, names), {
     names,
-    ownVerbs: ['delay'],
+    ownVerbs: [],
     hasKey: (key) => Object.values(view.nodes).some(({ store }) => store.has(key)),
   });
-  if ('command' in parsed) return parsed;
-  const withIds = line.replace(/[^\s>]+/g, (word) => findNamedNode(names, word) ?? word);
-  return parseChangeOfMessage(withIds.trim().toLowerCase(), view) ?? parsed;
-}
-
-/** Returns undefined if the line is not about one message. `drop` and `duplicate` also take a percentage. */
-function parseChangeOfMessage(line: string, view: View): ParsedLine | undefined {
-  const wanted = parseMessageLine(line);
-  if (typeof wanted === 'object') {
-    const action = findMessageAction(wanted, view);
-    return action === undefined ? { error: describeMissingMessage(wanted, view) } : { command: actionCommand(action) };
-  }
-  const [verb, next = ''] = line.split(/\s+/);
-  const help = messageLineHelp.find(({ name }) => name === verb);
-  if (help === undefined || next.startsWith('=') || (verb !== 'delay' && !/^[a-z]/.test(next))) return undefined;
-  return { error: `${help.name} needs the form ${help.usage}, for example ${help.example}.` };
 }

@@ -5,7 +5,7 @@ import { ClusterError } from '../../cluster/cluster-control.ts';
 import type { Condition } from '../conditions/condition.ts';
 import { describeCondition } from '../conditions/describe-condition.ts';
 import { parseCondition } from '../conditions/parse-condition.ts';
-import { parseScenarioLine } from '../stories/scenario-line.ts';
+import { parseScenarioCommand, parseScenarioLine } from '../stories/scenario-line.ts';
 import { findScriptFaults, type StoryFault } from '../stories/script-faults.ts';
 import {
   lines,
@@ -27,7 +27,7 @@ import {
   type Story,
 } from '../stories/story.ts';
 import { type GoalPart, parseGoalPart } from './goal.ts';
-import { moveNames } from './moves.ts';
+import { BY_HAND, moveNames } from './moves.ts';
 import { mustHave } from '../../base/must-have.ts';
 
 /** A story with a goal, as docs/learn/challenges.md describes its file. `summary` is the task. */
@@ -94,7 +94,11 @@ export function readChallenge(yaml: string): Challenge | { readonly faults: read
   const faults = [...[read, goal, keep, ...written].flatMap((one) => one.faults), ...findScriptFaults(scripts, world)];
   if (read.fields === undefined || faults.length > 0) return { faults };
   const { allow, forbid = [], ...fields } = read.fields;
-  const allowedMoves = (allow ?? moveNames).filter((name) => !forbid.includes(name));
+  const named = allow ?? moveNames.filter((name) => name !== BY_HAND);
+  const startsByHand = [...start, ...written.flatMap(({ parts }) => parts.do)].some(switchesToHand);
+  const allowedMoves = (startsByHand && !named.includes(BY_HAND) ? [...named, BY_HAND] : named).filter(
+    (name) => !forbid.includes(name),
+  );
   const limits = keep.parts.map(({ condition }) => `At all times, ${describeCondition(condition)}.`);
   if (allow !== undefined) limits.unshift(`Allowed moves: ${listed(allowedMoves) || 'none'}.`);
   else if (forbid.length > 0) limits.unshift(`Forbidden moves: ${listed(forbid)}.`);
@@ -147,9 +151,15 @@ export function findAwaitedGoal(written: string): GoalPart | undefined {
   return 'error' in part ? undefined : part;
 }
 
+function switchesToHand(written: TextLine): boolean {
+  const line = parseScenarioLine(written.text);
+  const meant = 'command' in line ? parseScenarioCommand(line.command, []) : line;
+  return 'action' in meant && meant.action.type === 'set-by-hand' && meant.action.isOn;
+}
+
 function isMove(written: TextLine): boolean {
   const line = parseScenarioLine(written.text);
-  return 'type' in line && !['wait', 'until', 'show'].includes(line.type);
+  return 'type' in line && !['wait', 'advance', 'until', 'show'].includes(line.type);
 }
 
 function readConditions(

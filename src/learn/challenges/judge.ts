@@ -11,7 +11,7 @@ import { History } from '../conditions/history.ts';
 import type { Target } from '../stories/picture.ts';
 import type { Challenge } from './challenge.ts';
 import { describeGoalPart, type GoalPart } from './goal.ts';
-import { nameMove } from './moves.ts';
+import { isCounted, nameMove } from './moves.ts';
 
 export interface Win {
   readonly atUs: number;
@@ -178,7 +178,7 @@ export class Judge {
   #countMove(action: Action): void {
     const name = nameMove(action);
     if (name === undefined) return;
-    this.#moves += 1;
+    if (isCounted(action)) this.#moves += 1;
     if (!this.#challenge.allowedMoves.includes(name)) {
       this.#end = { broken: `This challenge does not allow “${name}”.` };
     }

@@ -75,7 +75,11 @@ function playLine(player: ScenarioPlayer, line: TextLine, challenge: Challenge, 
     const goal = [{ ...line, ...awaited }];
     const judge = new Judge({ ...challenge, goal }, startUs, player.view.eventCount);
     const { win, parts } = awaitGoal(judge, player, goal, PATIENCE_US);
-    return win === undefined ? `After ten seconds of virtual time, ${parts[0]?.found}.` : undefined;
+    const when =
+      player.view.world.byHand === true
+        ? 'By hand nothing happens without a move, and'
+        : 'After ten seconds of virtual time,';
+    return win === undefined ? `${when} ${parts[0]?.found}.` : undefined;
   }
   try {
     player.step(line.text);
@@ -92,6 +96,8 @@ function catchUp(judge: Judge, player: ScenarioPlayer): Verdict {
 function awaitGoal(judge: Judge, player: ScenarioPlayer, goal: readonly GoalPart[], patienceUs: number): Verdict {
   const endUs = goal.reduce((sum, { forUs }) => sum + forUs, player.run.untilUs + patienceUs);
   let verdict = catchUp(judge, player);
+  // By hand, no time passes without a move.
+  if (player.view.world.byHand === true) return verdict;
   while (verdict.win === undefined && verdict.broken === undefined && player.run.untilUs < endUs) {
     player.step('wait 50ms');
     verdict = catchUp(judge, player);

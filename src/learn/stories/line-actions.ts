@@ -1,5 +1,6 @@
-import { findMessageAction } from '../../cluster/commands/message-change.ts';
+import { planMove } from '../../cluster/commands/plan-move.ts';
 import { listNodeStates, planSeveral } from '../../cluster/commands/several-nodes.ts';
+import { isSentOnce } from '../../kv/command.ts';
 import type { MembershipChange } from '../../raft/membership-change.ts';
 import { planCutsOfNewNodes } from '../../timeline/run/region-actions.ts';
 import type { Action } from '../../timeline/run/action.ts';
@@ -9,7 +10,8 @@ import { leaderOf } from '../../timeline/view/selectors.ts';
 import type { View } from '../../timeline/view/view.ts';
 import { parseScenarioCommand, type ScenarioLine } from './scenario-line.ts';
 
-type Planned = readonly Action[] | { readonly error: string };
+/** The actions of `deliver all` are known only one by one. */
+export type Planned = readonly Action[] | { readonly type: 'deliver-all' } | { readonly error: string };
 
 /** The actions that a line means in this state of the cluster. A request gets `requestId`. */
 export function planActions(line: ScenarioLine, view: View, requestId: string): Planned {
@@ -20,9 +22,7 @@ export function planActions(line: ScenarioLine, view: View, requestId: string): 
     const error = action.type === 'start-node' ? cannotStart(action.node, nodes) : unknownNode(action, nodes);
     return error === undefined ? [action] : { error };
   }
-  if (line.type !== 'change-message') return [];
-  const action = findMessageAction(line, view);
-  return action === undefined ? { error: 'There is no such message in flight.' } : [action];
+  return line.type === 'wait' && line.ms > 0 && view.world.byHand === true ? [{ type: 'wait', forMs: line.ms }] : [];
 }
 
 /** `follower` means the first running node that does not lead. */
@@ -34,10 +34,19 @@ function planCommand(
   const leader = leaderOf(view);
   const follower = view.world.nodes.find((id) => id !== leader && view.world.machines[id]?.status === 'up');
   const wanted = parseScenarioCommand(command, view.world.nodes, leader, follower, view.world);
-  if ('error' in wanted) return wanted;
+  if ('error' in wanted || wanted.type === 'deliver-all') return wanted;
+  if (wanted.type === 'message' || wanted.type === 'resend') {
+    const planned = planMove(wanted, view);
+    return 'error' in planned ? planned : [planned.action];
+  }
   if (wanted.type === 'action') return [wanted.action];
   if (wanted.type === 'several-nodes') return planSeveral(wanted, listNodeStates(view.world));
-  if (wanted.type === 'operation') return [{ type: 'request', client, requestId, operation: wanted.operation }];
+  if (wanted.type === 'operation') {
+    const { operation } = wanted;
+    // By hand, the line means the same as in the write box.
+    const node = view.world.byHand === true && isSentOnce(operation) ? (operation.node ?? leader) : undefined;
+    return [{ type: 'request', client, requestId, operation: node === undefined ? operation : { ...operation, node } }];
+  }
   if (wanted.type === 'transfer') return [{ type: 'transfer', from: leader ?? 'n1', to: wanted.to }];
   if (wanted.type === 'membership') return planChange(wanted.change, view);
   const type = wanted.voter ? 'add-voter' : 'add-learner';

@@ -25,6 +25,8 @@ const SETTLING_TIMEOUTS = 3;
 const SLICE_US = 1_000_000;
 /** The most actions, and the most stopped nodes, that a step names. */
 const MAX_NAMED = 3;
+/** After so many moves by hand that did not fit, the others are written as JSON at once, because each costs a replay. */
+const MAX_MISFITS = 8;
 const MAX_DESCRIPTION = 200;
 
 const HEADER = `# Replace the title, the summary and each "say" by your own words.
@@ -35,11 +37,13 @@ const HEADER = `# Replace the title, the summary and each "say" by your own word
 export async function recordStory(run: Run): Promise<{ readonly yaml: string; readonly steps: number }> {
   const endUs = Math.max(run.untilUs, run.actions.at(-1)?.atUs ?? 0);
   if (endUs > MAX_WAIT_MS * 1_000) refuse('lasts more than an hour of virtual time');
-  const recorder = new Recorder(run);
+  const recorder = new Recorder(run, endUs);
   const start = await recorder.recordUntil(1);
   const steps: string[] = [];
   // The closing step takes the last microsecond.
   for (const untilUs of [...findStepStarts(run, endUs), Math.max(endUs - 1, (run.actions.at(-1)?.atUs ?? 0) + 1)]) {
+    // A move by hand is never divided, so the step before can have gone beyond this one.
+    if (steps.length > 0 && recorder.nowUs >= untilUs) continue;
     const before = recorder.view;
     const { lines, descriptions } = await recorder.recordUntil(untilUs);
     const isFirst = steps.length === 0;
@@ -84,76 +88,130 @@ function findStepStarts({ actions, config }: Run, endUs: number): readonly numbe
   const quiet = gaps
     .filter(({ lengthUs }) => lengthUs > 3 * settlingUs)
     .map(({ toUs, lengthUs }) => toUs - lengthUs + settlingUs);
-  return [...acting, ...quiet].slice(0, MAX_STEPS - 2).sort((one, other) => one - other);
+  return [...new Set([...acting, ...findMoveStarts(actions), ...quiet])]
+    .slice(0, MAX_STEPS - 2)
+    .sort((one, other) => one - other);
+}
+
+/** The moments of the moves by hand. Those on messages come last, so that they share a step if there are too many. */
+function findMoveStarts(actions: readonly TimedAction[]): readonly number[] {
+  const onMessages: number[] = [];
+  const others: number[] = [];
+  let isByHand = false;
+  for (const { atUs, action } of actions) {
+    const isLaterPart = action.type === 'deliver' && (action.part ?? 0) > 0;
+    if (isByHand && !isLaterPart && atUs > 1) ('messageId' in action ? onMessages : others).push(atUs);
+    if (action.type === 'set-by-hand') isByHand = action.isOn;
+  }
+  return [...others, ...onMessages];
 }
 
 /** Writes the lines of a run and plays them, because the meaning of a command depends on the state of the cluster. */
 class Recorder {
-  readonly #player: ScenarioPlayer;
-  readonly #actions: readonly TimedAction[];
-  #next = 0;
-  #nowUs = 0;
+  #player: ScenarioPlayer;
+  readonly #run: Run;
+  readonly #endUs: number;
+  /** The lines that the player has played, with undefined for each pause. */
+  readonly #played: (string | undefined)[] = [];
+  #misfits = 0;
   /** The state at the end of the last part, which its checks see. */
   view: View;
 
-  constructor(run: Run) {
+  constructor(run: Run, endUs: number) {
     this.#player = new ScenarioPlayer(run);
-    this.#actions = run.actions;
+    this.#run = run;
+    this.#endUs = endUs;
     this.view = this.#player.view;
+  }
+
+  get nowUs(): number {
+    return this.#player.run.untilUs;
+  }
+
+  /** The position of the next action. */
+  get #next(): number {
+    return this.#player.run.actions.length;
   }
 
   /** Records one part of the story, so that the next one begins at `untilUs`. */
   async recordUntil(untilUs: number): Promise<{ readonly lines: string[]; readonly descriptions: string[] }> {
     const lines: string[] = [];
     const descriptions: string[] = [];
-    for (let next = this.#actions[this.#next]; next && next.atUs < untilUs; next = this.#actions[this.#next]) {
+    const { actions } = this.#run;
+    for (let next = actions[this.#next]; next && next.atUs < untilUs; next = actions[this.#next]) {
       lines.push(...(await this.#waitUntil(next.atUs)));
       const { action } = next;
-      descriptions.push(
-        action.type === 'request' ? describeOperation(action.operation) : describeAction(action, this.#player.view),
-      );
-      const { line, count } = this.#spell(next);
-      this.#play(line);
-      lines.push(line);
-      this.#next += count;
+      const description =
+        action.type === 'request' ? describeOperation(action.operation) : describeAction(action, this.#player.view);
+      const command = this.#playCommand(next);
+      if (command === undefined) this.#play(spellAsJson(action));
+      lines.push(command ?? spellAsJson(action));
+      descriptions.push(command === 'deliver all' ? 'deliver all messages' : description);
     }
     lines.push(...(await this.#waitUntil(untilUs - 1)));
     this.view = this.#player.view;
-    this.#nowUs = this.#player.pause() + 1;
+    this.#player.pause();
+    this.#played.push(undefined);
     return { lines, descriptions };
   }
 
-  /** The line for the next `count` actions. One command starts new nodes and adds them. */
-  #spell({ atUs, action }: TimedAction): { readonly line: string; readonly count: number } {
-    const due = this.#actions
+  /** Plays and returns the command for the next actions, if there is one. One command starts new nodes and adds them. */
+  #playCommand({ atUs, action }: TimedAction): string | undefined {
+    const { view } = this.#player;
+    const due = this.#run.actions
       .slice(this.#next, this.#next + MAX_NODES)
       .flatMap((one) => (one.atUs === atUs ? [one.action] : []));
     const count = Math.max(1, due.findIndex(({ type }) => type !== 'start-node') + 1);
-    const line = spellAsCommand(due[count - 1] ?? action, this.#player.view);
-    return isSameData(this.#player.plan(line), due.slice(0, count))
-      ? { line, count }
-      : { line: spellAsJson(action), count: 1 };
+    const line = spellAsCommand(due[count - 1] ?? action, view);
+    const planned = this.#player.plan(line);
+    if (!('type' in planned) && !isSameData(planned, due.slice(0, count))) return undefined;
+    const takesTime = action.type === 'set-by-hand' ? action.isOn : view.world.byHand === true;
+    if ((takesTime && due.length > count) || this.#misfits >= MAX_MISFITS) return undefined;
+    return this.#tryLine(line) ? line : undefined;
+  }
+
+  /**
+   * By hand, a command is checked, and its whole reaction follows. But a run can have an impossible move, or an action in the middle of
+   * a reaction, as a branch does. That shows only afterwards, so the line is then taken back by a replay.
+   */
+  #tryLine(line: string): boolean {
+    const { actions } = this.#run;
+    const [first, { length }] = [this.#next, this.#played];
+    try {
+      this.#play(line);
+    } catch (error) {
+      if (error instanceof ClusterError) throw error;
+      // The player refuses a move before it changes anything.
+      return false;
+    }
+    const isSame = isSameData(this.#player.run.actions.slice(first), actions.slice(first, this.#next));
+    if (isSame && this.nowUs <= (actions[this.#next]?.atUs ?? this.#endUs)) return true;
+    this.#misfits += 1;
+    this.#played.length = length;
+    this.#player = new ScenarioPlayer(this.#run);
+    for (const earlier of this.#played) {
+      if (earlier === undefined) this.#player.pause();
+      else this.#player.step(earlier);
+    }
+    return false;
   }
 
   async #waitUntil(untilUs: number): Promise<readonly string[]> {
-    const lines = untilUs > this.#nowUs ? [spellWait(untilUs - this.#nowUs)] : [];
-    while (this.#nowUs < untilUs) {
-      const sliceUs = Math.min(untilUs - this.#nowUs, SLICE_US - (this.#nowUs % SLICE_US));
-      this.#play(spellWait(sliceUs));
-      this.#nowUs += sliceUs;
-      if (this.#nowUs % SLICE_US === 0) await yieldToEventLoop();
+    const spell = (us: number): string =>
+      `${this.#player.view.world.byHand === true ? 'advance' : 'wait'} ${us / 1_000}ms`;
+    const lines = untilUs > this.nowUs ? [spell(untilUs - this.nowUs)] : [];
+    while (this.nowUs < untilUs) {
+      this.#play(spell(Math.min(untilUs - this.nowUs, SLICE_US - (this.nowUs % SLICE_US))));
+      if (this.nowUs % SLICE_US === 0) await yieldToEventLoop();
     }
     return lines;
   }
 
   #play(line: string): void {
     this.#player.step(line);
+    this.#played.push(line);
     if (this.#player.view.eventCount > MAX_EVENTS) refuse(`has more than ${countOf(MAX_EVENTS)} events`);
   }
-}
-
-function spellWait(us: number): string {
-  return `wait ${us / 1_000}ms`;
 }
 
 function findStopped({ world }: View): readonly string[] {

@@ -9,7 +9,6 @@ import type { World } from '../../timeline/run/world.ts';
 import { isOn, splitWords } from '../../cluster/commands/arguments.ts';
 import { commandRecords, findCommand, findCommandOfLine } from '../../cluster/commands/catalog.ts';
 import type { Command } from '../../cluster/commands/command.ts';
-import { type MessageLine, parseMessageLine } from '../../cluster/commands/message-change.ts';
 import { parseCommandLine } from '../../cluster/commands/parse.ts';
 
 /** The longest `wait`, virtual milliseconds. */
@@ -18,20 +17,20 @@ export const MAX_WAIT_MS = 3_600_000;
 /**
  * A line of a scenario or a story.
  *
- * - `wait 100ms`, `wait 0.125ms`: time passes.
+ * - `wait 100ms`, `wait 0.125ms`: time passes. By hand it is a move.
+ * - `advance 5ms`: time passes, and by hand it is no move.
  * - `until …`: time passes until the condition is true, see `parseCondition`.
  * - `show …`: nothing. Tests print a table.
- * - `drop append-entries 1>2`, `delay … by 40`, `duplicate … by 40`: changes the oldest such message in flight on that link.
  * - `c2: x=5`: a request by client c2, by default c1. The next step does not wait for its outcome.
- * - `action {…}`: an action in JSON, as a run file has it.
+ * - `action {…}`: an action in JSON, as a run file has it. No time passes, also by hand.
  * - Anything else is a line of the command language.
  */
 export type ScenarioLine =
   | { readonly type: 'show' }
   | { readonly type: 'action'; readonly action: Action }
   | { readonly type: 'wait'; readonly ms: number }
+  | { readonly type: 'advance'; readonly ms: number }
   | { readonly type: 'until'; readonly condition: string }
-  | ({ readonly type: 'change-message' } & MessageLine)
   | { readonly type: 'command'; readonly client: string; readonly command: string };
 
 /** Finds the kind of a line. The arguments of a command depend on the cluster, so `parseScenarioCommand` reads them. */
@@ -41,15 +40,13 @@ export function parseScenarioLine(line: string): ScenarioLine | { readonly error
   if (word === 'show') return { type: 'show' };
   if (word === 'action' && !rest.startsWith('=')) return parseAction(rest);
   if (word === 'until') return { type: 'until', condition: rest };
-  if (word === 'wait') {
+  if (word === 'wait' || (word === 'advance' && !rest.startsWith('='))) {
     const ms = Number(/^(\d+(?:\.\d{1,3})?) ?ms$/.exec(rest)?.[1]);
-    if (ms <= MAX_WAIT_MS) return { type: 'wait', ms };
+    if (ms <= MAX_WAIT_MS) return { type: word, ms };
     return {
-      error: `wait needs a duration such as 100ms, up to ${countOf(MAX_WAIT_MS)} ms, but has “${oneLine(rest)}”.`,
+      error: `${word} needs a duration such as 100ms, up to ${countOf(MAX_WAIT_MS)} ms, but has “${oneLine(rest)}”.`,
     };
   }
-  const messageLine = parseMessageLine(line);
-  if (typeof messageLine === 'object') return { type: 'change-message', ...messageLine };
   const [, client = 'c1', command = line] = /^(c\d+): (.*)$/.exec(line) ?? [];
   if (!/^c[1-9]/.test(client) || Number(client.slice(1)) > MAX_CLIENTS) {
     return { error: `There is no client ${client}: the clients are c1 to c${MAX_CLIENTS}.` };
@@ -57,15 +54,11 @@ export function parseScenarioLine(line: string): ScenarioLine | { readonly error
   const split = splitWords(command);
   if ('error' in split) return split;
   const [name = '', second] = split.words.map(({ text }) => text);
-  if (messageLine === undefined && (second === '=' || findCommand(name) !== undefined)) {
+  if (second === '=' || findCommand(name) !== undefined) {
     return { type: 'command', client, command };
   }
-  if (['drop', 'delay', 'duplicate'].includes(word)) {
-    const example = `${word} append-entries 1>2${word === 'drop' ? '' : ' by 40'}`;
-    return { error: `“${oneLine(line)}” must have the form “${example}”.` };
-  }
   const verbs = commandRecords.filter(({ places }) => places.includes('story')).map((record) => record.name);
-  const meant = closestWord(name, ['wait', 'until', 'drop', 'delay', ...verbs]);
+  const meant = closestWord(name, ['until', ...verbs]);
   const hint = meant === undefined || meant === name ? '' : ` Did you mean ${meant}?`;
   return { error: `“${oneLine(name)}” is not a known command.${hint}` };
 }
@@ -81,7 +74,17 @@ function parseAction(json: string): ScenarioLine | { readonly error: string } {
   return error === undefined ? { type: 'action', action: read.output } : { error };
 }
 
-const playableTypes = ['action', 'several-nodes', 'transfer', 'add-node', 'membership', 'operation'] as const;
+const playableTypes = [
+  'action',
+  'several-nodes',
+  'transfer',
+  'add-node',
+  'membership',
+  'operation',
+  'message',
+  'deliver-all',
+  'resend',
+] as const;
 
 /** The commands that act on a cluster. The others control the page. */
 type ScenarioCommand = Extract<Command, { readonly type: (typeof playableTypes)[number] }>;

@@ -1,6 +1,9 @@
+import { HandPlayer } from '../../sim/hand-player.ts';
 import { playInParts, Simulator } from '../../sim/simulator.ts';
 import type { Action, TimedAction } from '../../timeline/run/action.ts';
 import type { TimelineEvent } from '../../timeline/events/event.ts';
+import { completeAction, describeNoDelivery, findNextDelivery, isMoveByHand } from '../../timeline/input/moves.ts';
+import { validateAction } from '../../timeline/input/validate-action.ts';
 import { fold, initialView } from '../../timeline/view/fold.ts';
 import { type Run, RUN_VERSION } from '../../timeline/run/run.ts';
 import { leaderOf } from '../../timeline/view/selectors.ts';
@@ -11,7 +14,7 @@ import { evaluate } from '../conditions/evaluate.ts';
 import type { Finding } from '../conditions/evidence.ts';
 import { History } from '../conditions/history.ts';
 import { parseCondition } from '../conditions/parse-condition.ts';
-import { planActions } from './line-actions.ts';
+import { planActions, type Planned } from './line-actions.ts';
 import { parseScenarioLine } from './scenario-line.ts';
 
 /** How long an `until` may take, in virtual microseconds. */
@@ -54,6 +57,8 @@ export class ScenarioPlayer {
   /** Follows the events only when a condition asks for it. */
   readonly #history: History;
   readonly #requestIds = new RequestIds();
+  /** When the reaction to the last action ended, if that was a move by hand. */
+  #moveEndUs: number | undefined;
 
   constructor(start: ScenarioStart) {
     this.#start = start;
@@ -77,19 +82,57 @@ export class ScenarioPlayer {
     this.#steps.push({ line, begins: this.#eventCount });
     const parsed = parseScenarioLine(line);
     if ('error' in parsed) throw new Error(parsed.error);
-    if (parsed.type === 'wait') this.#wait(parsed.ms);
+    if (parsed.type === 'advance' || (parsed.type === 'wait' && !this.#isByHand)) this.#wait(parsed.ms);
     else if (parsed.type === 'until') this.#until(requireCondition(parsed.condition));
     else {
       const actions = planActions(parsed, this.#view, this.#requestIds.next());
       if ('error' in actions) throw new Error(actions.error);
-      for (const action of actions) this.#act(action);
+      if ('type' in actions) this.#deliverAll();
+      else if (parsed.type === 'action') this.#act(parsed.action);
+      else this.#move(actions);
     }
   }
 
+  get #isByHand(): boolean {
+    return this.#view.world.byHand === true;
+  }
+
+  /** On the running clock, a story may have a fault that changes nothing. By hand, it is refused as on the page. */
+  #move(actions: readonly Action[]): void {
+    const [first] = actions;
+    if (first === undefined) return;
+    if (this.#isByHand || isMoveByHand(first) || first.type === 'drop-waiting') {
+      const availability = validateAction(this.#view.world, first, this.#view, this.#simulator.nowUs);
+      if (!availability.possible) throw new Error(availability.reason);
+    }
+    this.#play((hand) => hand.move(...actions));
+  }
+
+  #deliverAll(): void {
+    const { nowUs } = this.#simulator;
+    if (findNextDelivery(this.#view, nowUs) === undefined) throw new Error(describeNoDelivery(this.#view, nowUs));
+    this.#play((hand) => hand.deliverAll());
+  }
+
+  #play(moves: (hand: HandPlayer) => void): void {
+    const simulator = this.#simulator;
+    const readView = (): View => {
+      this.#updateView();
+      return this.#view;
+    };
+    simulator.takePerformed();
+    moves(new HandPlayer(simulator, this.#start.config, readView));
+    // A disk that fails does so in the replay too.
+    for (const timed of simulator.takePerformed()) if (timed.action.type !== 'crash') this.#record(timed);
+    if (readView().world.byHand === true) this.#moveEndUs = simulator.nowUs;
+  }
+
   /** The actions that a line would cause now. */
-  plan(line: string): readonly Action[] | { readonly error: string } {
+  plan(line: string): Planned {
     const parsed = parseScenarioLine(line);
-    return 'error' in parsed ? parsed : planActions(parsed, this.#view, this.#requestIds.next());
+    const planned = 'error' in parsed ? parsed : planActions(parsed, this.#view, this.#requestIds.next());
+    if ('error' in planned || 'type' in planned) return planned;
+    return planned.map((action) => completeAction(action, this.#view, this.#simulator.nowUs));
   }
 
   get view(): View {
@@ -106,6 +149,8 @@ export class ScenarioPlayer {
   pause(): number {
     const atUs = this.#simulator.nowUs;
     this.#startEvents ??= this.#eventCount;
+    // A move ends with an idle microsecond, so the next one has the same moment as on the page.
+    if (atUs === this.#moveEndUs) return atUs - 1;
     this.#simulator.advance(atUs + 1);
     this.#updateView();
     return atUs;
@@ -165,6 +210,8 @@ export class ScenarioPlayer {
     let finding = this.#evaluate(condition, []);
     while (!finding.isMet) {
       const nextUs = this.#simulator.nextDueUs();
+      if (nextUs > endUs && this.#isByHand)
+        throw new Error(`By hand nothing happens without a move, and ${finding.found}.`);
       if (nextUs > endUs) throw new Error(`After a minute of virtual time, ${finding.found}.`);
       // Past the present moment, because a later action must come after its events.
       this.#simulator.advance(nextUs + 1);
@@ -173,12 +220,17 @@ export class ScenarioPlayer {
     this.#leaderBefore = leaderOf(this.#view) ?? this.#leaderBefore;
   }
 
-  #act(action: Action): void {
+  #record({ atUs, action }: TimedAction): void {
     if (action.type === 'request') {
       this.#requestIds.requireUnused(action.requestId);
       this.#requestIds.add(action.requestId);
     }
-    this.#actions.push({ atUs: this.#simulator.nowUs, action });
+    this.#actions.push({ atUs, action });
+    this.#moveEndUs = undefined;
+  }
+
+  #act(action: Action): void {
+    this.#record({ atUs: this.#simulator.nowUs, action });
     this.#simulator.act(action);
     this.#updateView();
   }

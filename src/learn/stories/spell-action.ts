@@ -1,4 +1,8 @@
+import type { Command } from '../../cluster/commands/command.ts';
+import { choiceOf } from '../../cluster/commands/message-choice.ts';
 import { commandOf, printCommand } from '../../cluster/commands/print.ts';
+import { listResendable } from '../../timeline/input/moves.ts';
+import { leaderOf } from '../../timeline/view/selectors.ts';
 import type { Action } from '../../timeline/run/action.ts';
 import type { View } from '../../timeline/view/view.ts';
 
@@ -13,11 +17,19 @@ export function spellAsJson(action: Action): string {
 
 /** The command that a person would type for an action. Commands cannot say everything, so the caller checks its meaning. */
 export function spellAsCommand(action: Action, view: View): string {
-  if (action.type === 'change-message') {
-    const { messageId, from, to, change } = action;
-    const by = change.type === 'drop' ? '' : ` by ${change.byMs}`;
-    return `${change.type} ${view.messages.get(messageId)?.message.type ?? ''} ${from.slice(1)}>${to.slice(1)}${by}`;
-  }
   const client = action.type === 'request' && action.client !== 'c1' ? `${action.client}: ` : '';
-  return `${client}${printCommand(commandOf(action))?.line ?? ''}`.replace(unprintable, '');
+  return `${client}${printCommand(commandInView(action, view))?.line ?? ''}`.replace(unprintable, '');
+}
+
+function commandInView(action: Action, view: View): Command {
+  if (action.type === 'resend') {
+    const rank = listResendable(view).findIndex(({ requestId }) => requestId === action.requestId) + 1;
+    const isAddressed = listResendable(view)[rank - 1]?.operation.node !== undefined;
+    return { type: 'resend', rank, to: isAddressed || action.to === leaderOf(view) ? undefined : action.to };
+  }
+  if (action.type === 'deliver' && action.part === 0) return { type: 'deliver-all' };
+  const message = 'messageId' in action ? view.messages.get(action.messageId) : undefined;
+  if (message === undefined) return commandOf(action);
+  const change = action.type === 'change-message' ? action.change : ({ type: 'deliver' } as const);
+  return { type: 'message', choice: choiceOf(message, view), change };
 }

@@ -14,6 +14,12 @@ import { type MessageView, type RequestView, termAt, type View } from '../view/v
 /** The most messages that one _Deliver all_ delivers. */
 export const MAX_DELIVERED_AT_ONCE = 500;
 
+/** Returns true for the mode and the moves that come with it. Dropping and duplicating are faults of the running clock too. */
+export function isMoveByHand(action: Action): boolean {
+  if (action.type === 'change-message') return action.change.type === 'hold';
+  return ['set-by-hand', 'deliver', 'heartbeat', 'resend', 'wait'].includes(action.type);
+}
+
 /** The messages that wait, the held ones too, oldest first. */
 export function listWaiting({ messages }: Pick<View, 'messages'>): readonly MessageView[] {
   return [...messages.values()].filter(isWaiting);

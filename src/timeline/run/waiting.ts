@@ -120,4 +120,6 @@ export function* momentsOfMove(
 ): Generator<number, void, void> {
   yield engine.nowUs + Math.max(DELIVERY_US, waitUs) + 1;
   for (let dueUs = engine.nextDueUs(); dueUs < Infinity; dueUs = engine.nextDueUs()) yield dueUs + 1;
+  // A story pauses in this idle microsecond, after the whole reaction and before the next move.
+  yield engine.nowUs + 1;
 }

@@ -446,7 +446,7 @@ describe('completion', () => {
   const lines = (text: string, context = {}) => completeLine(text, nodes, context).map(({ line }) => line);
 
   test('an empty line offers every command', () => {
-    expect(lines('')).toHaveLength(commandRecords.length);
+    expect(lines('')).toHaveLength(new Set(commandRecords.map(({ name }) => name)).size);
   });
 
   test('the start of a word completes commands and aliases', () => {
@@ -465,6 +465,7 @@ describe('completion', () => {
       'replace ',
       'reorder ',
       'replay ',
+      'resend ',
       'restore ',
       'reconnect ',
       'reset ',

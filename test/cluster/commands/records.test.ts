@@ -31,6 +31,8 @@ const printedLines = [
   ['latency 40 10 on n1 n2', 'loss 0.7% on n1>n2', 'reorder 0% 0 0', 'replay 5% 20 10 on n1 n2'],
   ['disk full on n1 n2', 'disk ok', 'disk fails', 'disk lies 3', 'damage n1 lost 3 5', 'damage n1 torn'],
   ['damage n1 state', 'timing 150-300 heartbeat 50 lease 400 on n1', 'drift -5', 'move clients London'],
+  ['by-hand off', 'deliver all', 'drop all', 'drop 1>c1', 'deliver 12th held RequestVoteReply 2>1'],
+  ['hold newest entries 1>2', 'duplicate 23rd 1>2 by 0.5', 'resend 2nd on n3', 'duplicate 5% on n1>n2'],
   ['break off', 'break commit 7 on n3', 'load off', 'load 3 every 20 reads 50% via lease', 'branch', 'help'],
   ['attach 127.0.0.1:4101 "a=b"', 'reset', 'reset seed 4 lease 500 window 2 pre-vote snapshots sabotage figure-8'],
 ].flat();
@@ -97,8 +99,8 @@ describe('printing and parsing', () => {
 });
 
 describe('the records', () => {
-  test('no verb belongs to two commands', () => {
-    for (const record of commandRecords) {
+  test('no verb belongs to two commands, unless one claims its lines', () => {
+    for (const record of commandRecords.filter(({ claims }) => claims === undefined)) {
       for (const verb of [record.name, ...(record.aliases ?? [])]) expect(findCommand(verb)).toBe(record);
     }
   });
@@ -158,7 +160,14 @@ describe('moves', () => {
       flap: [[{ type: 'flap', links, downMs: 1, upMs: 1 }, 'flap']],
       'change-message': [
         [{ type: 'change-message', messageId: '1', from: node, to: 'n2', change: { type: 'drop' } }, 'message'],
+        [{ type: 'change-message', messageId: '1', from: node, to: 'n2', change: { type: 'hold' } }, 'by-hand'],
       ],
+      'set-by-hand': [[{ type: 'set-by-hand', isOn: true }, 'by-hand']],
+      deliver: [[{ type: 'deliver', messageId: '1', from: node, to: 'n2' }, 'by-hand']],
+      'drop-waiting': [[{ type: 'drop-waiting' }, 'message']],
+      heartbeat: [[{ type: 'heartbeat', node }, 'by-hand']],
+      resend: [[{ ...request, type: 'resend' }, 'by-hand']],
+      wait: [[{ type: 'wait', forMs: 1 }, 'by-hand']],
       'set-disk': [[{ type: 'set-disk', nodes, writes: 'full' }, 'disk']],
       'damage-disk': [[{ type: 'damage-disk', node, damage: { type: 'torn-write' } }, 'damage']],
       'empty-disk': [[{ type: 'empty-disk', node }, 'wipe']],

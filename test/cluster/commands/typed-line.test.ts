@@ -2,12 +2,11 @@ import { Map as ImmutableMap } from 'immutable';
 import { describe, expect, it } from 'vitest';
 import { commandRecords } from '../../../src/cluster/commands/catalog.ts';
 import { parseCommandLine } from '../../../src/cluster/commands/parse.ts';
-import { describeOptionInText, parseBoxLine } from '../../../src/cluster/commands/typed-line.ts';
+import { describeOptionInText, parseBoxLine, parseTypedLine } from '../../../src/cluster/commands/typed-line.ts';
 import { parseScenarioCommand, parseScenarioLine } from '../../../src/learn/stories/scenario-line.ts';
 import { planActions } from '../../../src/learn/stories/line-actions.ts';
-import { Simulator } from '../../../src/sim/simulator.ts';
 import { defaultRunConfig as config } from '../../../src/timeline/run/run.ts';
-import { fold, initialView } from '../../../src/timeline/view/fold.ts';
+import { initialView } from '../../../src/timeline/view/fold.ts';
 import type { View } from '../../../src/timeline/view/view.ts';
 
 const empty = initialView(config);
@@ -58,37 +57,40 @@ describe('A line in the write box', () => {
     ['x = on 3', 'The value is missing. For an empty value, type x="".'],
     ['x=', 'The value is missing. For an empty value, type x="".'],
     ['drop', 'loss needs a percentage, for example loss 10%.'],
-    ['drop append-entries', 'drop needs the form drop MESSAGE NODE>NODE, for example drop append-entries 1>2.'],
-    ['drop append-entries 1>2', 'No append-entries from n1 to n2 is in flight. Pause, and step until one is.'],
+    ['drop append-entries', 'drop needs a sender and a receiver with > between them, for example drop 1>2.'],
+    ['deliver RequestVot 1>2', '“RequestVot” is not a kind of message. Did you mean RequestVote?'],
+    ['delay 1>2', 'delay needs “by” and milliseconds, for example delay AppendEntries 1>2 by 40.'],
+    ['hold 1>9', 'There is no node “9”: the nodes are n1 to n5.'],
   ])('is refused if it is %s', (line, error) => {
     expect(parseBoxLine(line, withKeys('speed'))).toEqual({ error });
   });
 
   it('keeps the meaning of every command, also if a key has its name', () => {
-    const view = withKeys(...commandRecords.map(({ name }) => name));
+    const view = withKeys(...commandRecords.filter(({ group }) => group !== 'by hand').map(({ name }) => name));
     for (const line of commandRecords.flatMap(({ name, example }) => [name, example])) {
       const parsed = parseCommandLine(line, nodes, undefined, view.world);
       expect(parseBoxLine(line, view)).toEqual('command' in parsed ? parsed : { error: expect.any(String) as string });
     }
   });
 
-  it('changes a message in flight as a story does', () => {
-    const simulator = new Simulator({ seed: 4, config });
-    simulator.act({ type: 'time-out-now', node: 'n1' });
-    simulator.advance(8_000);
-    const view = fold(empty, simulator.takeEvents());
-    const messageId = view.messages.find(({ to }) => to === 'n2')?.messageId;
-    for (const [line, change] of [
-      ['drop request-vote 1>2', { type: 'drop' }],
-      ['delay request-vote n1 > n2 by 40', { type: 'delay', byMs: 40 }],
-      ['duplicate request-vote 1>2 by 40', { type: 'duplicate', byMs: 40 }],
-    ] as const) {
-      const action = { type: 'change-message', messageId, from: 'n1', to: 'n2', change };
-      expect(parseBoxLine(line, view)).toEqual({ command: { type: 'action', action } });
-    }
-    expect(parseBoxLine('drop vote 1>2', view)).toEqual({
-      error: 'No vote from n1 to n2 is in flight. That link carries request-vote.',
-    });
+  it.each(['resend', 'heartbeat', 'deliver', 'hold', 'delay', 'wait', 'by-hand', 'heartbeats'])(
+    'reads the key %s, also in a shell',
+    (key) => {
+      const parse = (line: string) => parseCommandLine(line, nodes);
+      expect(parseBoxLine(key, withKeys(key))).toEqual(parse(`get ${key}`));
+      expect(parseTypedLine(key, parse, { ownVerbs: [] })).toEqual(parse(`get ${key}`));
+    },
+  );
+
+  it.each([
+    ['drop 10%', 'loss 10%'],
+    ['drop 10 on n1>n2', 'loss 10% on 1>2'],
+    ['DROP appendentries n1 -> N2', 'drop append-entries 1>2'],
+    ['deliver RequestVote reply held 2>1', 'deliver oldest held request-vote-reply 2>1'],
+    ['wait 100 ms', 'wait 0.1s'],
+  ])('means the same with “%s” and “%s”', (line, other) => {
+    expect(parseBoxLine(line, empty)).toHaveProperty('command');
+    expect(parseBoxLine(line, empty)).toEqual(parseBoxLine(other, empty));
   });
 });
 
@@ -148,6 +150,7 @@ describe('The names of typed logs', () => {
     ['timeout S2', 'timeout 3'],
     ['kill s0 S1', 'kill 1 2'],
     ['revive S1', 'revive 2'],
+    ['deliver S0>S1', 'deliver 1>2'],
     ['heal S1', 'heal 2'],
     ['cut S0>a', 'cut 1>4'],
     ['split S0 S1 | S2 (a) server5', 'split 1 2 | 3 4 5'],

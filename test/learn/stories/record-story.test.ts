@@ -52,7 +52,7 @@ describe('A recorded story', () => {
 
   it('writes the commands that a person would type', async () => {
     const commands =
-      `timeout n1; drop request-vote 1>2; x="a b"; c2: get x via stale on n2; del x; append x y; cas x none 1;
+      `timeout n1; drop RequestVote 1>2; x="a b"; c2: get x via stale on n2; del x; append x y; cas x none 1;
       add n4; add learner n5; promote n5; demote n2; remove n2 force; replace n2; members n1 n6 n7 joint; leave; transfer n2;
       load 2 every 100 reads 7%; load off; pause n1; resume n1; restart n1; snapshot n1; isolate n1; heal n1; cut n1>n2;
       heal n1 n2; split n1 | n2 n3; heal; clog 5; flap 5 6 on n1 n2; latency 9 2; loss 7% on n1>n2; duplicate 1%; reorder 5% 9 1;

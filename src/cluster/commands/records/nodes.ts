@@ -7,7 +7,8 @@ import { findRegionAction } from '../parse-regions.ts';
 import { printAction, printType } from '../printed-words.ts';
 
 /** The actions that consist of a node alone. */
-type NodeActionType = 'restart' | 'resume' | 'time-out-now' | 'snapshot' | 'empty-disk' | 'copy-disk' | 'restore-copy';
+type NodeActionType =
+  'restart' | 'resume' | 'time-out-now' | 'heartbeat' | 'snapshot' | 'empty-disk' | 'copy-disk' | 'restore-copy';
 
 /** The parts of a record for a command such as `restart 3`. */
 export function actOnNode(type: NodeActionType): Pick<CommandRecord, 'parse' | 'print' | 'complete'> {

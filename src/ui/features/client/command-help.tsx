@@ -1,8 +1,7 @@
 import { ChevronRight } from 'lucide-react';
 import { capitalize } from '../../../base/text.ts';
-import { commandRecords, groupCommands } from '../../../cluster/commands/catalog.ts';
+import { commandRecords, groupCommands, listMeanings } from '../../../cluster/commands/catalog.ts';
 import type { CommandRecord } from '../../../cluster/commands/command-record.ts';
-import { messageLineHelp } from '../../../cluster/commands/message-change.ts';
 import { Button } from '../../widgets/button.tsx';
 
 interface CommandHelpProps {
@@ -13,17 +12,14 @@ interface CommandHelpProps {
 
 type HelpEntry = Pick<CommandRecord, 'name' | 'usage' | 'example' | 'summary' | 'options'>;
 
-const groups = groupCommands([
-  ...commandRecords,
-  ...messageLineHelp.map((entry) => ({ ...entry, group: 'one message' })),
-]);
+const groups = groupCommands(commandRecords);
 
 /** The commands in groups that unfold, each with an example to run. */
 export function CommandHelp({ topic, runLine }: CommandHelpProps) {
-  const record = commandRecords.find(({ name }) => name === topic);
+  const meanings = listMeanings(topic ?? '');
   return (
     <div className="command-help" role="region" aria-label="Commands">
-      {record === undefined ? (
+      {meanings.length === 0 ? (
         groups.map(([group, entries]) => (
           <details key={group}>
             <summary>
@@ -35,22 +31,14 @@ export function CommandHelp({ topic, runLine }: CommandHelpProps) {
           </details>
         ))
       ) : (
-        <Entries entries={listEntriesOf(record)} options={record.options} runLine={runLine} />
+        <Entries entries={meanings} options={meanings.flatMap(({ options = [] }) => options)} runLine={runLine} />
       )}
       <p className="note">
         Write a node as 3, n3 or leader. A key alone reads it. After = the rest of the line is the value. Elsewhere,
-        quote text that contains spaces.
+        quote text that contains spaces. Several pasted lines run in order.
       </p>
     </div>
   );
-}
-
-/** `drop` and `duplicate` have a second form for one message. */
-function listEntriesOf(record: CommandRecord): readonly HelpEntry[] {
-  return [
-    record,
-    ...messageLineHelp.filter(({ name }) => name === record.name || record.aliases?.includes(name) === true),
-  ];
 }
 
 interface EntriesProps extends Pick<CommandHelpProps, 'runLine'> {

@@ -1,5 +1,5 @@
 import { CornerDownLeft } from 'lucide-react';
-import { type KeyboardEvent, useEffect, useEffectEvent, useId, useRef } from 'react';
+import { type ClipboardEvent, type KeyboardEvent, useEffect, useEffectEvent, useId, useRef } from 'react';
 import { findCommand } from '../../../cluster/commands/catalog.ts';
 import { parseBoxLine } from '../../../cluster/commands/typed-line.ts';
 import { usePlayground, usePlaygroundStore } from '../../state/hooks.ts';
@@ -8,11 +8,12 @@ import type { Playground } from '../../state/store.ts';
 import { chooseSampleWrite } from '../../views/requests/sample-write.ts';
 import { Button } from '../../widgets/button.tsx';
 import type { Suggestion } from './suggestions.ts';
+import type { Commands } from './use-commands.ts';
 import { type LineEditing, useLineEditing } from './use-line-editing.ts';
 import { useTypeToWrite } from './use-type-to-write.ts';
 
-/** The field for writes and commands, with its suggestions and its button. `runLine` returns false for an invalid line. */
-export function CommandInput({ runLine }: { readonly runLine: (line: string) => boolean }) {
+/** The field for writes and commands, with its suggestions and its button. */
+export function CommandInput({ runLine, runPasted }: Omit<Commands, 'answer'>) {
   const editing = useLineEditing(runLine);
   const { line, suggestions, chosen } = editing;
   const list = useId();
@@ -56,6 +57,16 @@ export function CommandInput({ runLine }: { readonly runLine: (line: string) => 
     input.current?.focus();
     editing.suggest();
   };
+  const paste = (event: ClipboardEvent<HTMLInputElement>): void => {
+    const text = event.clipboardData.getData('text/plain');
+    const { selectionStart, selectionEnd } = event.currentTarget;
+    const kept = line.slice(0, selectionStart ?? 0) + line.slice(selectionEnd ?? 0);
+    // After `x = `, the text is a value.
+    if (kept.trim() !== '' || !/[\r\n]/.test(text.trim())) return;
+    event.preventDefault();
+    editing.type('');
+    runPasted(text);
+  };
   const writeSample = (): void => {
     const { key, value, needsConfirmation } = chooseSampleWrite(store.getState());
     const sample = `${key}=${value}`;
@@ -85,6 +96,7 @@ export function CommandInput({ runLine }: { readonly runLine: (line: string) => 
         onKeyDown={(event) => {
           if (handleKey(event, { ...editing, take, submit })) event.preventDefault();
         }}
+        onPaste={paste}
         onFocus={suggestIfEmpty}
         onClick={suggestIfEmpty}
         onBlur={editing.close}

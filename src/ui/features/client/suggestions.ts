@@ -37,6 +37,7 @@ function keysIn(view: View): readonly string[] {
 export function suggestCompletions(line: string, { view }: Playground): readonly Suggestion[] {
   return completeLine(line, view.world.nodes, {
     leader: leaderOf(view),
+    view,
     keys: keysIn(view),
     regions: view.world.regions,
   });

@@ -1,6 +1,7 @@
 import { useCallback, useEffect, useRef, useState } from 'react';
 import type { Command } from '../../../cluster/commands/command.ts';
 import { nameOf } from '../../../cluster/commands/print.ts';
+import { runLines } from '../../../cluster/commands/run-lines.ts';
 import { describeOptionInText, parseBoxLine } from '../../../cluster/commands/typed-line.ts';
 import { isSameData } from '../../../timeline/run/world.ts';
 import { useActions, useControl, usePlayground, usePlaygroundStore } from '../../state/hooks.ts';
@@ -19,12 +20,16 @@ export interface Answer {
   readonly command?: Command;
   /** The request that was under way when the line was typed. */
   readonly pendingId?: string | undefined;
+  /** The last request of pasted lines. The screen can show it later than their answer. */
+  readonly lastRequestId?: string | undefined;
 }
 
-interface Commands {
+export interface Commands {
   readonly answer: Answer | undefined;
   /** Returns false if the line is not a valid command. */
   readonly runLine: (line: string) => boolean;
+  /** Runs several lines in order. */
+  readonly runPasted: (text: string) => void;
 }
 
 /** Runs lines on the cluster, and keeps the answer to the last one while it is true. `onRun` shows the help. */
@@ -34,6 +39,8 @@ export function useCommands(onRun: (command: Command) => void, hasCaption: boole
   const store = usePlaygroundStore();
   const [answer, setAnswer] = useState<Answer>();
   const latest = useRef(0);
+  /** Settles when all pasted lines have run. */
+  const pasting = useRef(Promise.resolve());
   // The answer is about the previous run.
   useEffect(() => control.subscribe(({ type }) => type === 'started' && setAnswer(undefined)), [control]);
   useEffect(() => {
@@ -78,8 +85,7 @@ export function useCommands(onRun: (command: Command) => void, hasCaption: boole
     const parsed = parseBoxLine(line, view, recallTypedNames(store.getState()));
     latest.current += 1;
     const mine = latest.current;
-    const request = view.requests.last();
-    const pendingId = request?.outcome === undefined ? request?.requestId : undefined;
+    const pendingId = findPendingId(view);
     setAnswer('error' in parsed ? { tone: 'problem', text: parsed.error, pendingId } : undefined);
     if ('error' in parsed) return false;
     const note = describeOptionInText(line);
@@ -87,23 +93,53 @@ export function useCommands(onRun: (command: Command) => void, hasCaption: boole
     onRun(parsed.command);
     run(parsed.command, (next) => {
       // Without a stage, nothing else shows that an action was done.
-      const text = next.text === '' && !hasCaption ? `Done: ${line.trim()}.` : next.text;
+      const text =
+        next.text === '' && !hasCaption && next.command?.type !== 'operation' ? `Done: ${line.trim()}.` : next.text;
       if (latest.current === mine && text !== '') setAnswer({ ...next, text, pendingId });
     });
     return true;
   };
+  const runPasted = (text: string): void => {
+    latest.current += 1;
+    setAnswer(undefined);
+    const say = (tone: Answer['tone'], said: string): void => {
+      const { view } = store.getState().liveTimeline;
+      setAnswer({ tone, text: said, pendingId: findPendingId(view), lastRequestId: view.requests.last()?.requestId });
+    };
+    const runAll = (): Promise<string> =>
+      runLines(text, {
+        control,
+        parse(line, present) {
+          const shown = store.getState();
+          return parseBoxLine(line, shown.cursor === undefined ? present : shown.view, recallTypedNames(shown));
+        },
+        run(command) {
+          onRun(command);
+          return runOnPage(store.getState(), actions, command);
+        },
+      });
+    pasting.current = pasting.current.then(runAll).then(
+      (said) => say('info', said),
+      (error: unknown) => say('problem', errorMessage(error)),
+    );
+  };
   const correction = usePlayground(
     (playground) => describeFailedTransfer(answer, playground) ?? describeLostWrite(answer, playground),
   );
-  return { answer: answer && { ...answer, text: correction ?? answer.text }, runLine };
+  return { answer: answer && { ...answer, text: correction ?? answer.text }, runLine, runPasted };
+}
+
+function findPendingId({ requests }: Playground['view']): string | undefined {
+  const request = requests.last();
+  return request?.outcome === undefined ? request?.requestId : undefined;
 }
 
 /** Returns true if this change of the playground makes the answer untrue, or brings something newer to show. */
-function isOutdated({ command }: Answer, now: Playground, before: Playground): boolean {
+function isOutdated({ command, lastRequestId }: Answer, now: Playground, before: Playground): boolean {
   if (now.cursor !== undefined && before.cursor === undefined) return true;
   const newest = now.view.requests.last();
   const isNewRequest = newest?.requestId !== before.view.requests.last()?.requestId;
-  if (isNewRequest && command?.type !== 'operation') return true;
+  if (isNewRequest && newest?.requestId !== lastRequestId && command?.type !== 'operation') return true;
   const isPlaying = ({ playback, clock }: Playground): boolean => playback?.isPlaying ?? clock.playing;
   switch (command?.type) {
     case 'action': {

@@ -4,6 +4,7 @@ import {
   NO_LEADER_TO_CHANGE,
   NO_LEADER_TO_TRANSFER,
 } from '../../../cluster/cluster-control.ts';
+import { planMove } from '../../../cluster/commands/plan-move.ts';
 import { listNodeStates, planSeveral } from '../../../cluster/commands/several-nodes.ts';
 import type { Command } from '../../../cluster/commands/command.ts';
 import { programLimitOf } from '../../../exam/browser/program-limits.ts';
@@ -79,6 +80,12 @@ function actionOf(command: Command, view: View): Action | undefined {
       const actions = planSeveral(command, listNodeStates(view.world));
       if ('error' in actions) throw new ClusterError(actions.error);
       return actions[0];
+    }
+    case 'message':
+    case 'resend': {
+      const planned = planMove(command, view);
+      if ('error' in planned) throw new ClusterError(planned.error);
+      return planned.action;
     }
     case 'operation':
       return { type: 'request', client: 'c1', requestId: '', operation: command.operation };

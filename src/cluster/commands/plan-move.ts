@@ -1,0 +1,93 @@
+import { countOf, listed, pluralize } from '../../base/text.ts';
+import { describeOperation, nameMessage } from '../../timeline/describe/describe-message.ts';
+import { cannotResend, deliveryOf, listResendable } from '../../timeline/input/moves.ts';
+import type { Action } from '../../timeline/run/action.ts';
+import { isHeartbeat } from '../../timeline/view/step.ts';
+import type { MessageView, View } from '../../timeline/view/view.ts';
+import type { Command } from './command.ts';
+import {
+  choiceOf,
+  listChoosable,
+  listMatching,
+  type MessageChoice,
+  nameKind,
+  pickByRank,
+  printChoice,
+  printRank,
+} from './message-choice.ts';
+
+type MessageCommand = Extract<Command, { readonly type: 'message' }>;
+type ResendCommand = Extract<Command, { readonly type: 'resend' }>;
+
+/** `answer` names what the action is done to. */
+export type PlannedMove = { readonly action: Action; readonly answer: string } | { readonly error: string };
+
+/** The most messages that an error lists. */
+const MAX_LISTED = 4;
+
+const pastTenses = { deliver: 'Delivered', drop: 'Dropped', hold: 'Held', delay: 'Delayed', duplicate: 'Duplicated' };
+
+/** Finds the message or the request that a command means in this view. The caller checks whether the action is possible. */
+export function planMove(command: MessageCommand | ResendCommand, view: View): PlannedMove {
+  if (command.type === 'resend') return planResend(command, view);
+  const { choice, change } = command;
+  const matching = listMatching(choice, view);
+  const found = pickByRank(matching, choice.rank);
+  if (found === undefined) return { error: describeMiss(choice, view) };
+  const delivery = deliveryOf(found);
+  const hasPassedEntries = change.type !== 'deliver' && isHeartbeat(found.message) && matching.some(hasEntries);
+  const hint = hasPassedEntries
+    ? ` The append with entries is “${printChoice({ ...choice, kind: 'entries', rank: 1 })}”.`
+    : '';
+  return {
+    action: change.type === 'deliver' ? delivery : { ...delivery, type: 'change-message', change },
+    answer: `${pastTenses[change.type]} ${describeCarried(found)}.${hint}`,
+  };
+}
+
+function hasEntries({ message }: MessageView): boolean {
+  return message.type === 'append-entries' && !isHeartbeat(message);
+}
+
+/** The term is that of the message. Its entries can be older. */
+export function describeCarried({ message, from, to }: MessageView): string {
+  const isTermOfSender = 'term' in message && message.term !== undefined && !message.type.startsWith('pre-vote');
+  return `${nameMessage(message)} from ${from} to ${to}${isTermOfSender ? `, sent in term ${message.term}` : ''}`;
+}
+
+/** Lists the messages of that link, or else of all links, as a line names them. */
+function describeMiss({ from, to, kind, isHeld, rank }: MessageChoice, view: View): string {
+  const isByHand = view.world.byHand === true;
+  const noun = kind === 'entries' ? 'append with entries' : nameKind(kind ?? 'message');
+  const name = [rank === 'newest' ? undefined : printRank(rank), isHeld ? 'held' : undefined, noun]
+    .filter(Boolean)
+    .join(' ');
+  const all = listChoosable(view);
+  const onLink = all.filter((one) => one.from === from && one.to === to);
+  const except = !isHeld && onLink.some((one) => one.isHeld === true) ? ', apart from held ones' : '';
+  const miss = `No ${name} from ${from} to ${to} ${isByHand || isHeld ? 'waits' : 'is in flight'}${except}.`;
+  const others = onLink.length > 0 ? onLink : all.filter((one) => isByHand || one.isHeld === true);
+  if (others.length === 0) {
+    if (isByHand) return `${miss} No other message waits.`;
+    return isHeld ? miss : `${miss} With by-hand on, each message waits for you.`;
+  }
+  const names = others.slice(0, MAX_LISTED).map((one) => printChoice(choiceOf(one, view)));
+  const more = others.length > MAX_LISTED ? [`${countOf(others.length - MAX_LISTED)} more`] : [];
+  return `${miss} ${onLink.length > 0 ? 'That link has' : 'Other links have'} ${listed([...names, ...more])}.`;
+}
+
+function planResend({ rank, to }: ResendCommand, view: View): PlannedMove {
+  const pending = listResendable(view);
+  const request = pickByRank(pending, rank);
+  if (request === undefined) {
+    if (pending.length > 0) return { error: `Only ${pluralize(pending.length, 'request')} can be sent again.` };
+    const open = view.requests.find(({ outcome }) => outcome === undefined);
+    return { error: (open && cannotResend(view, open.requestId)) ?? 'No request waits for an answer.' };
+  }
+  const { client, requestId, operation } = request;
+  if (to !== undefined && (operation.node ?? to) !== to) return { error: `That request asks only ${operation.node}.` };
+  return {
+    action: { type: 'resend', client, requestId, ...(to !== undefined && { to }) },
+    answer: `Sent again: ${describeOperation(operation)}.`,
+  };
+}
