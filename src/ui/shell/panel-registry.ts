@@ -17,8 +17,8 @@ export interface Panel {
   readonly request?: ScreenRequest;
   /** True if that request leaves the sheet of a phone closed, because it comes with a new picture on the stage. */
   readonly isQuiet?: boolean;
-  /** Its tab is there only in a cluster with regions, in the sheet of a phone, or after its request. */
-  readonly needs?: 'regions' | 'sheet' | 'request';
+  /** Its tab is there only in a cluster with regions, in the sheet of a phone, after its request, or while messages can wait. */
+  readonly needs?: 'regions' | 'sheet' | 'request' | 'waiting';
 }
 
 const clientPanel: Panel = {
@@ -86,6 +86,18 @@ export const nodePanel: Panel = {
   request: 'node',
 };
 
+export const messagesPanel: Panel = {
+  id: 'messages',
+  title: 'Messages',
+  question: 'Which message arrives next?',
+  Content: lazyPart(
+    'The list of messages',
+    async () => (await import('../views/waiting/waiting-panel.tsx')).WaitingPanel,
+  ),
+  request: 'messages',
+  needs: 'waiting',
+};
+
 export const diagramPanel: Panel = {
   id: DIAGRAM_ID,
   title: 'Diagram',
@@ -124,6 +136,7 @@ const runsPanel: Panel = {
 /** The tabs beside the stage. */
 export const sideTabs: readonly [Panel, ...Panel[]] = [
   timelinePanel,
+  messagesPanel,
   nodePanel,
   statePanel,
   latencyPanel,

@@ -4,18 +4,24 @@ import { useEffect, useRef } from 'react';
 import { useActions, usePlayground, usePlaygroundStore, useShown } from '../state/hooks.ts';
 import { MaximizeButton } from '../views/maximize-button.tsx';
 import { findMaximizedBox } from './maximized-box.ts';
-import { diagramPanel, nodePanel, type Panel, sideTabs } from './panel-registry.ts';
+import { diagramPanel, messagesPanel, nodePanel, type Panel, sideTabs } from './panel-registry.ts';
 import type { Playground, ScreenRequest } from '../state/store.ts';
 import { Button, IconButton } from '../widgets/button.tsx';
 import type { Sheet } from './use-sheet.ts';
 import { useSheetDrag } from './use-sheet-drag.ts';
 import { attachNodeTab, useInspectedNode } from '../state/inspection.ts';
+import { isWaiting } from '../../timeline/run/waiting.ts';
+import { pluralize } from '../../base/text.ts';
+import { showsWaiting } from '../state/waiting.ts';
+import { useMessageSheet } from './use-message-sheet.ts';
 
 /** The ids of the tabs, as one text, so that it stays the same while the cluster runs. */
-function listTabs({ view, panels, maximized }: Playground, hasSheet: boolean): string {
+function listTabs(playground: Playground, hasSheet: boolean): string {
+  const { view, panels, maximized } = playground;
   const isPresent: Readonly<Record<NonNullable<Panel['needs']>, (id: string) => boolean>> = {
     regions: () => view.world.regions !== undefined,
     sheet: () => hasSheet,
+    waiting: () => showsWaiting(playground),
     request: (id) => id === maximized || panels.includes(id),
   };
   return sideTabs.flatMap(({ id, needs }) => (needs === undefined || isPresent[needs](id) ? id : [])).join();
@@ -54,13 +60,14 @@ export function SideTabs({ sheet }: { readonly sheet: Sheet | undefined }) {
     if (id !== diagramPanel.id || sheet !== undefined) choose(id);
     if (isQuiet !== true) sheet?.setOpen(true);
   };
+  useMessageSheet(sheet, () => show(messagesPanel));
   return (
-    <Tabs.Root className="side-tabs" value={shown} onValueChange={choose}>
+    <Tabs.Root className="side-tabs" data-tab={shown} value={shown} onValueChange={choose}>
       <div className="tab-row" {...dragHandlers}>
         <Tabs.List ref={list} className="tab-list" aria-label="Panels">
           {tabs.map(({ id, title, question, Mark }) => (
             <Tabs.Trigger key={id} className="tab" value={id} title={question} onClick={() => sheet?.setOpen(true)}>
-              {title}
+              {id === messagesPanel.id ? <MessageCount /> : title}
               {id === nodePanel.id && <span className="tab-node"> {node}</span>}
               {Mark && <Mark />}
             </Tabs.Trigger>
@@ -99,6 +106,11 @@ export function SideTabs({ sheet }: { readonly sheet: Sheet | undefined }) {
       )}
     </Tabs.Root>
   );
+}
+
+function MessageCount() {
+  const count = usePlayground(({ view }) => view.messages.count(isWaiting));
+  return <span className="tab-messages">{pluralize(count, 'message')}</span>;
 }
 
 /** Opens a tab when another part of the screen needs it. */

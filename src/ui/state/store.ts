@@ -34,6 +34,8 @@ export interface ShownChallenge {
   readonly labels: Readonly<Record<string, string>>;
   /** The winning event, and the damage to point at while it is shown. */
   readonly win?: { readonly index: number; readonly targets: readonly Target[] } | undefined;
+  /** False if its rules do not allow holding a message. */
+  readonly canHold?: boolean;
   readonly lastMove?: Action | undefined;
   /** Takes the last move back, in place of {@link ClusterControl.undo}. */
   readonly undo: () => Promise<Action | undefined>;
@@ -259,6 +261,7 @@ export type ScreenRequest =
   | 'diagram'
   | 'timeline'
   | 'node'
+  | 'messages'
   | 'stage'
   | 'client'
   | 'runs'

@@ -9,6 +9,7 @@ import { CommandHelp } from './command-help.tsx';
 import { CommandInput } from './command-input.tsx';
 import { LatestLines } from './latest-lines.tsx';
 import { useCommands } from './use-commands.ts';
+import { ResendButton } from '../../views/requests/resend-button.tsx';
 import './client.css';
 
 /** Two lines can cut a longer answer, in letters. */
@@ -55,6 +56,7 @@ function Client({ isFull, isMaximized }: { readonly isFull: boolean; readonly is
           hasGraph={isFull}
           hasCaption={hasCaption}
         />
+        <ResendButton />
         {help !== undefined && <IconButton icon={X} label="Close help" onClick={() => setHelp(undefined)} />}
         {help === undefined && !isFull && canUnfold && (
           <IconButton

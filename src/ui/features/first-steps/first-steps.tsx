@@ -23,9 +23,10 @@ const texts: Readonly<Record<Step, { readonly title: string; readonly hint: stri
 };
 
 /** Only a person's own cluster with the standard rules gets hints, and only at its live end. */
-function isOwnCluster({ clock, opened, cursor, config }: Playground): boolean {
+function isOwnCluster({ clock, opened, cursor, config, view }: Playground): boolean {
   return (
     hasRun(clock) &&
+    view.world.byHand !== true &&
     clock.busy === undefined &&
     clock.replay === undefined &&
     opened === undefined &&

@@ -52,7 +52,7 @@ function nodeKeys(): readonly (readonly [key: string, effect: string])[] {
   const actions = items.flatMap((item): [string, string][] =>
     item.type === 'item' && item.key !== undefined ? [[item.key, item.label]] : [],
   );
-  return [...actions, [WRITE_KEY, 'Write here'], [MESSAGE_KEY, 'Drop, delay or duplicate a message in flight']];
+  return [...actions, [WRITE_KEY, 'Write here'], [MESSAGE_KEY, 'Drop, hold or duplicate a message in flight']];
 }
 
 /** Lists the gestures and keys of the page, and explains its words. */

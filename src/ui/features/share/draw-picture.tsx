@@ -28,6 +28,7 @@ import { standaloneMarkup } from '../../widgets/standalone-svg.ts';
 import { measureText, SvgContext } from '../../widgets/svg-context.ts';
 import { MONO, SANS } from '../../widgets/svg-values.ts';
 import { secondsOf } from '../../../base/text.ts';
+import { WaitingPicture } from '../../views/waiting/waiting-picture.tsx';
 
 export type Subject = 'ring' | 'logs' | 'diagram';
 
@@ -78,7 +79,7 @@ export async function createDrawer(context: PlaygroundContextValue, theme: Theme
     const { view, shownUs } = playground;
     flushSync(() => store.setState({ ...playground, selection: undefined, cutting: undefined }, true));
     const room = {
-      ...roomOf(WIDTH, HEIGHT, { hasTools: false }),
+      ...roomOf(WIDTH, HEIGHT, { hasTools: false, isByHand: view.world.byHand === true }),
       hasDevices: playground.clock.real?.hosted !== undefined,
     };
     const map = drawMap?.(view, { room, width: WIDTH, height: HEIGHT });
@@ -89,7 +90,13 @@ export async function createDrawer(context: PlaygroundContextValue, theme: Theme
     drawMessages(marks, moment, createOutlines(marks, ink));
     const network = markupOf(map?.ground) + markupOf(<NetworkLayer scene={scene} />) + markupOf(map?.routes);
     const nodes = markupOf(<NodeLayer scene={scene} hasClients={map === undefined} />) + markupOf(map?.signs);
-    return network + marks.markup + nodes + drawWords(playground, WIDTH, HEIGHT, ink);
+    return (
+      network +
+      marks.markup +
+      nodes +
+      markupOf(<WaitingPicture scene={scene} />) +
+      drawWords(playground, WIDTH, HEIGHT, ink)
+    );
   };
 
   const drawStretch = (playground: Playground, { fromUs, toUs }: Stretch): { markup: string; height: number } => {

@@ -2,21 +2,13 @@ import { NO_LEADER_TO_CHANGE, NO_LEADER_TO_TRANSFER } from '../../../cluster/clu
 import type { Command } from '../../../cluster/commands/command.ts';
 import type { MembershipChange } from '../../../raft/membership-change.ts';
 import type { NodeId } from '../../../raft/types.ts';
-import type {
-  Action,
-  Delay,
-  DirectedLink,
-  DiskDamage,
-  DiskWrites,
-  LinkQuality,
-  MessageChange,
-} from '../../../timeline/run/action.ts';
+import type { Action, Delay, DirectedLink, DiskDamage, DiskWrites, LinkQuality } from '../../../timeline/run/action.ts';
 import { changedQuality, notLate, sameQuality, linkKey } from '../../../timeline/run/links.ts';
 import { describeForceRisk } from '../../../timeline/describe/describe-membership.ts';
 import { hasOtherDisk, membershipIn, presentConfiguration } from '../../../timeline/view/membership.ts';
 import { findMembershipRefusal, validateAction } from '../../../timeline/input/validate-action.ts';
 import { leaderOf } from '../../../timeline/view/selectors.ts';
-import type { MessageView, View } from '../../../timeline/view/view.ts';
+import type { View } from '../../../timeline/view/view.ts';
 import { shownDelay, shownDrift } from '../../../timeline/describe/words.ts';
 import { changeWorld, isSameData, nextNode, noDelay, settingsOfLink } from '../../../timeline/run/world.ts';
 import {
@@ -39,7 +31,7 @@ export function nodeActions(view: View, node: NodeId): ActionGroups {
       status === 'down' ? one('Revive', { type: 'revive', node }, 'K') : one('Kill', { type: 'kill', node }, 'K'),
       one('Restart', { type: 'restart', node }, 'R'),
       status === 'paused' ? one('Resume', { type: 'resume', node }, 'P') : one('Pause', { type: 'pause', node }, 'P'),
-      one(view.world.manualElections === true ? 'Start election' : 'Time out', { type: 'time-out-now', node }, 'T'),
+      timerItem(view, node),
       transferItem(view, node),
     ],
     [
@@ -62,6 +54,17 @@ export function itemOfKey(view: View, node: NodeId, key: string, limits: Limits)
   return withLimits(nodeActions(view, node).flat(), limits).find(
     (entry): entry is ActionItem => entry.type === 'item' && entry.key === key,
   );
+}
+
+/** Lets the timer of a node expire. By hand, that of a leader sends its heartbeats. */
+function timerItem(view: View, node: NodeId): ActionItem {
+  const action: Action = { type: nameTimerAction(view, node) === 'Heartbeat' ? 'heartbeat' : 'time-out-now', node };
+  return actionItem(view, nameTimerAction(view, node), action, 'T');
+}
+
+export function nameTimerAction({ world, nodes }: View, node: NodeId): 'Heartbeat' | 'Time out' | 'Start election' {
+  if (world.byHand === true) return nodes[node]?.role === 'leader' ? 'Heartbeat' : 'Time out';
+  return world.manualElections === true ? 'Start election' : 'Time out';
 }
 
 function transferItem(view: View, node: NodeId): ActionItem {
@@ -103,18 +106,6 @@ function bothWays(one: NodeId, other: NodeId): readonly [DirectedLink, DirectedL
   return [
     { from: one, to: other },
     { from: other, to: one },
-  ];
-}
-
-/** Lists the actions on one message in flight. */
-export function messageActions(view: View, { messageId, from, to }: MessageView): readonly ActionItem[] {
-  const one = (label: string, change: MessageChange): ActionItem =>
-    actionItem(view, label, { type: 'change-message', messageId, from, to, change });
-  return [
-    one('Drop', { type: 'drop' }),
-    one('Delay by 100 ms', { type: 'delay', byMs: 100 }),
-    one('Delay by 1,000 ms', { type: 'delay', byMs: 1_000 }),
-    one('Duplicate', { type: 'duplicate', byMs: 10 }),
   ];
 }
 

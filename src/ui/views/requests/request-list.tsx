@@ -7,6 +7,7 @@ import { RequestLine } from './request-line.tsx';
 import { situationOf } from '../../../narration/narrated.ts';
 import { describeDetails } from '../../../narration/moment/request-words.ts';
 import { durationOf } from '../../../base/text.ts';
+import { ResendButton } from './resend-button.tsx';
 
 const REQUEST_PX = 72;
 
@@ -74,6 +75,7 @@ const RequestRow = memo(function RequestRow({ request, nowUs, place, count }: Re
         <span className="request-details">{hasOptions ? `${nameOf(operation)}: ${details}` : details}</span>
         <span className="request-latency">{`${outcome === undefined ? 'for ' : ''}${durationOf(latencyUs)}`}</span>
       </RequestLine>
+      <ResendButton requestId={request.requestId} />
     </li>
   );
 });

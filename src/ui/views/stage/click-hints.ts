@@ -1,11 +1,14 @@
 import { listed } from '../../../base/text.ts';
 import type { NodeId } from '../../../raft/types.ts';
-import type { Action, MessageChange } from '../../../timeline/run/action.ts';
+import type { MessageChange } from '../../../timeline/run/action.ts';
 import { sidesOf } from '../../../timeline/run/links.ts';
 import type { View } from '../../../timeline/view/view.ts';
 import { itemOfKey } from '../actions/action-list.ts';
 import { limitOf, type Limits } from '../actions/cluster-actions.ts';
 import type { Target } from './geometry.ts';
+import { hasStoppedTimers } from '../../../timeline/run/world.ts';
+import type { ShownChallenge } from '../../state/store.ts';
+import { canHold, changeOf } from '../actions/message-actions.ts';
 
 /** A button on the toolbar of a node, with the key of its action. */
 interface NodeButton {
@@ -39,30 +42,32 @@ function listPossibleButtons(view: View, node: NodeId, limits: Limits): readonly
   });
 }
 
-const messageChanges: readonly MessageChange[] = [
-  { type: 'drop' },
-  { type: 'delay', byMs: 1 },
-  { type: 'duplicate', byMs: 1 },
-];
-
 /** Says what a click on the target offers. It names only actions that are possible now, so it is undefined in a file. */
-export function describeClick(target: NonNullable<Target>, view: View, limits: Limits): string | undefined {
+export function describeClick(
+  target: NonNullable<Target>,
+  view: View,
+  limits: Limits,
+  challenge?: ShownChallenge,
+): string | undefined {
   if (limits.file !== undefined) return undefined;
   switch (target.type) {
     case 'node': {
-      const election = view.world.manualElections === true ? itemOfKey(view, target.node, 'T', limits) : undefined;
+      const election = hasStoppedTimers(view.world) ? itemOfKey(view, target.node, 'T', limits) : undefined;
       if (election !== undefined && election.reason === undefined) {
-        return 'Click to start its election, or for other actions.';
+        return `Click to ${election.action.type === 'heartbeat' ? 'send its heartbeats' : 'start its election'}, or for other actions.`;
       }
       return offer(listPossibleButtons(view, target.node, limits).map(({ label }) => label.toLowerCase()));
     }
     case 'message': {
       const found = view.messages.get(target.messageId);
       if (found?.delivery !== 'sent') return undefined;
-      const { messageId, from, to } = found;
-      const actionOf = (change: MessageChange): Action => ({ type: 'change-message', messageId, from, to, change });
+      const changes: readonly MessageChange[] = [
+        { type: 'drop' },
+        canHold(found, limits, challenge) ? { type: 'hold' } : { type: 'delay', byMs: 1 },
+        { type: 'duplicate', byMs: 1 },
+      ];
       return offer(
-        messageChanges.filter((one) => limitOf(actionOf(one), limits) === undefined).map(({ type }) => type),
+        changes.filter((one) => limitOf(changeOf(found, one), limits) === undefined).map(({ type }) => type),
       );
     }
     case 'region':

@@ -31,7 +31,13 @@ const GAP = 22;
 const EDGE = 6;
 
 /** Returns the box of a node's toolbar: above or below the node, else beside it, else beyond all nodes. */
-export function placeToolbar(scene: Scene, node: NodeId, size: Size, stage: Size): Box | undefined {
+export function placeToolbar(
+  scene: Scene,
+  node: NodeId,
+  size: Size,
+  stage: Size,
+  chips: readonly Box[] = [],
+): Box | undefined {
   const place = scene.nodes.find(({ id }) => id === node);
   if (place === undefined) return undefined;
   const { width, height } = size;
@@ -54,6 +60,7 @@ export function placeToolbar(scene: Scene, node: NodeId, size: Size, stage: Size
   return findFreest(
     scene,
     corners.map(({ x, y }) => ({ x: inside(x, stage.width - width), y: inside(y, stage.height - height), ...size })),
+    chips,
   );
 }
 

@@ -48,6 +48,12 @@ export interface Scene {
   readonly signs?: readonly (Box & { readonly region: string })[];
   /** On the map: the lines below it. */
   readonly notes?: Box;
+  /** The parts of the box that the headline and the tools cover. */
+  readonly covered?: readonly Box[];
+  /** True if each label is one line, raised above the messages that wait beside its node. */
+  readonly hasRaisedLabels?: boolean;
+  /** True while the nodes move to new places. */
+  readonly isGliding?: boolean;
 }
 
 const BADGE_HEIGHT = 24;

@@ -32,6 +32,8 @@ export interface Room {
   readonly isCompact?: boolean;
   /** Smaller nodes leave more room for messages. */
   readonly maxRadius?: number;
+  /** True if messages wait beside the nodes. */
+  readonly isByHand?: boolean;
 }
 
 /** A room in which nothing but the clients stands beside the nodes. */
@@ -113,6 +115,9 @@ export function layOut(
   return {
     ...found,
     box: room.box,
+    covered: room.covered,
+    hasRaisedLabels:
+      room.isByHand === true && sides.length < 2 && nodes.length < 7 && found.labels === 'full' && room.box.width > 740,
     isGuided: room.isGuided === true,
     nodes: ordered,
     clients: clientPlaces,
@@ -131,7 +136,7 @@ export function blend(from: Scene, to: Scene, share: number): Scene {
   if (share >= 1) return to;
   const nodes = to.nodes.map((node) => ({ ...node, ...between(from.places.get(node.id) ?? node, node, share) }));
   const nodeRadius = from.nodeRadius + (to.nodeRadius - from.nodeRadius) * share;
-  return { ...to, nodeRadius, nodes, places: placesOf(nodes, to.clients) };
+  return { ...to, nodeRadius, isGliding: true, nodes, places: placesOf(nodes, to.clients) };
 }
 
 /** Returns the scene of an enlarged drawing in the pixels of the page, for the controls that lie over it. */

@@ -5,6 +5,7 @@ import { hasInboxDelay, type World } from '../../../timeline/run/world.ts';
 import type { DrawingContext } from '../../widgets/svg-context.ts';
 import type { Ink } from '../../widgets/ink.ts';
 import { angleOn, cutShare, laneOf, type Point, pointOn, type Scene } from './geometry.ts';
+import { isWaiting } from '../../../timeline/run/waiting.ts';
 
 /**
  * The mark of a message. Its form is the kind of message, and its hue is the term. A hollow mark is a reply, a crossed one a
@@ -181,16 +182,19 @@ type Flight =
 export function flightOf(message: MessageView, world: World, scene: Scene, nowUs: number): Flight {
   const { sentUs, dueUs, delivery } = message;
   const lane = laneOf(scene, message.from, message.to);
-  if (lane === undefined || nowUs < sentUs) return undefined;
+  if (lane === undefined || nowUs < sentUs || isWaiting(message)) return undefined;
   const endUs = endOf(message, scene);
   const shareAt = (us: number): number => (us - sentUs) / Math.max(1, dueUs - sentUs);
   const angle = angleOn(lane, Math.min(1, shareAt(nowUs)));
   const placeAt = (us: number): Point => pointOn(lane, shareAt(us));
+  const isQueued = delivery === 'sent' && hasInboxDelay(world, message.to);
+  // By hand the clock stands between moves, so a flight or a burst would stay on the stage.
+  if (world.byHand === true && !isQueued) return undefined;
   const isDown = world.machines[message.to]?.status === 'down';
   if (nowUs < endUs) {
     return { state: 'flying', at: placeAt(nowUs), angle, faded: delivery === 'down' || isDown };
   }
-  if (delivery === 'sent' && hasInboxDelay(world, message.to)) return { state: 'waiting', at: lane.to, angle };
+  if (isQueued) return { state: 'waiting', at: lane.to, angle };
   if ((delivery === 'sent' && !isDown) || nowUs >= endUs + BURST_US) return undefined;
   return { state: 'burst', at: placeAt(endUs), share: (nowUs - endUs) / BURST_US };
 }

@@ -18,6 +18,8 @@ import { useMedia } from '../../widgets/use-media.ts';
 import { drawArrow, drawPointedMessages } from './pointed-messages.ts';
 import { type Emphasis, NO_EMPHASIS, useEmphasis } from '../../state/emphasis.ts';
 import { isMessagePointed } from '../pointing.ts';
+import { isWaiting } from '../../../timeline/run/waiting.ts';
+import { hasStoppedTimers } from '../../../timeline/run/world.ts';
 
 /** The most messages drawn at once, the oldest first. */
 const MAX_MARKS = 400;
@@ -141,7 +143,10 @@ export function createMotion(canvas: HTMLCanvasElement): Motion {
 function isQuiet({ view, scene, emphasis = NO_EMPHASIS }: Omit<DrawnMoment, 'ink'>): boolean {
   // An arc of the map can reach beyond its ends and its middle.
   if (scene.bendOf !== undefined) return false;
-  return emphasis.point.length === 0 && view.messages.find(({ message }) => !isHeartbeat(message)) === undefined;
+  return (
+    emphasis.point.length === 0 &&
+    view.messages.find((sent) => !isHeartbeat(sent.message) && !isWaiting(sent)) === undefined
+  );
 }
 
 /** Returns the box around all nodes, clients and arcs, in whole pixels. */
@@ -187,6 +192,7 @@ export function drawMessages(
     (scene.nodeRadius >= SMALL_RADIUS || scene.isGuided || scene.signs !== undefined) && !isFlooded(view);
   for (const message of view.messages.values()) {
     if (places.length >= MAX_MARKS) break;
+    if (isWaiting(message)) continue;
     if (pointed.length < MAX_CHIPS && isMessagePointed(point, message, nowUs)) {
       pointed.push(message);
       continue;
@@ -323,7 +329,7 @@ function timerLeft(
   if (role === 'leader') {
     return lease.heldUntilUs === undefined ? 0 : shareLeft(lease.extendedUs, lease.heldUntilUs, nowUs);
   }
-  if (view.world.manualElections === true) return 0;
+  if (hasStoppedTimers(view.world)) return 0;
   // The timer of a node without a vote has no effect.
   const canVote = (isVoter(configuration, id) && !isRemoved) || presentConfiguration(view).voters.length === 0;
   return canVote ? shareLeft(timerSetUs, deadlineUs, nowUs) : 0;

@@ -85,8 +85,11 @@ function findWriteOn(
     // The logs show who knows of a commit. A story can be without them.
     if (isLocked && !isGuided && (node.role !== 'leader' || node.term !== entry.term)) return undefined;
     const stayUs = Math.max(MIN_LOCKED_US, LOCKED_MS * 1_000 * (playback?.speed ?? clock.speed));
+    const endedUs = request.endedUs ?? shownUs;
+    // By hand almost no time passes, so it stays until the next move.
+    const isOld = shownUs > endedUs + stayUs || (view.move?.atUs ?? 0) > endedUs;
     // A node that restarts has forgotten what is committed, but such a write is old news.
-    if ((isLocked || request.outcome?.type === 'committed') && shownUs > (request.endedUs ?? shownUs) + stayUs) {
+    if ((isLocked || request.outcome?.type === 'committed') && isOld) {
       return undefined;
     }
     const isCounting = node.role === 'leader' && !isLocked && !hide.includes('commits');

@@ -242,6 +242,13 @@ const NodeLabel = memo(function NodeLabel({ scene, place, word, commit, silence 
     ));
   }
   const detail = commit === undefined ? silence : `commit ${commit}`;
+  if (scene.hasRaisedLabels === true) {
+    return (
+      <text textAnchor={textAnchor} x={x} y={box.y + 14}>
+        <tspan className="node-role">{word}</tspan> <tspan className="node-commit">{detail}</tspan>
+      </text>
+    );
+  }
   return (
     <g textAnchor={textAnchor}>
       <text className="node-role" x={x} y={box.y + (detail === undefined && labelAt !== 'below' ? 23 : 14)}>

@@ -1,4 +1,4 @@
-import { Bandage, Ellipsis, Pause, Play, Power, ScanSearch, Unplug, Vote } from 'lucide-react';
+import { AlarmClock, Bandage, Ellipsis, HeartPulse, Pause, Play, Power, ScanSearch, Unplug, Vote } from 'lucide-react';
 import { Toolbar } from 'radix-ui';
 import { useEffect, useLayoutEffect, useRef } from 'react';
 import type { NodeId } from '../../../raft/types.ts';
@@ -6,12 +6,13 @@ import { useActions, usePlayground, useThrottledSelector } from '../../state/hoo
 import type { Playground } from '../../state/store.ts';
 import { Button, IconButton } from '../../widgets/button.tsx';
 import { isFocusByPointer } from '../../widgets/focus-origin.ts';
-import { itemOfKey } from '../actions/action-list.ts';
+import { itemOfKey, nameTimerAction } from '../actions/action-list.ts';
 import { useReviveAll } from '../actions/use-revive-all.ts';
 import { listNodeButtons } from './click-hints.ts';
 import { placeToolbar } from './free-spot.ts';
 import type { Point, Scene } from './geometry.ts';
 import { useInspection } from '../../state/inspection.ts';
+import { hasStoppedTimers } from '../../../timeline/run/world.ts';
 
 interface NodeToolbarProps {
   readonly node: NodeId;
@@ -22,10 +23,10 @@ interface NodeToolbarProps {
   readonly onClose: (isByKey: boolean) => void;
 }
 
-const startElection = { key: 'T', label: 'Start election' } as const;
-
 const icons = {
   'Start election': Vote,
+  'Time out': AlarmClock,
+  Heartbeat: HeartPulse,
   Kill: Power,
   Revive: Power,
   Isolate: Unplug,
@@ -44,9 +45,12 @@ export function NodeToolbar({ node, scene, onMore, onClose }: NodeToolbarProps) 
   const canInspect = useInspection(({ hasTab }) => hasTab);
   const reviveAll = useReviveAll();
   const offersAll = reviveAll !== undefined && world.machines[node]?.status === 'down';
-  const buttons = [...(world.manualElections === true ? [startElection] : []), ...listNodeButtons({ world }, node)]
+  const timer = { key: 'T', label: nameTimerAction(view, node) };
+  const buttons = [...(hasStoppedTimers(world) ? [timer] : []), ...listNodeButtons({ world }, node)]
     // "Revive all" takes the place of Pause, which a node that is down does not need.
-    .filter(({ key }) => !offersAll || key !== 'P');
+    .filter(({ key }) => !offersAll || key !== 'P')
+    // By hand every node waits anyway.
+    .filter(({ label }) => world.byHand !== true || label !== 'Pause');
   // The labels decide the width.
   const labels = buttons.map(({ label }) => label).join();
 
@@ -54,7 +58,11 @@ export function NodeToolbar({ node, scene, onMore, onClose }: NodeToolbarProps) 
     const [element, stage] = [bar.current, bar.current?.parentElement];
     if (!element || !stage) return;
     const size = { width: element.offsetWidth, height: element.offsetHeight };
-    const box = placeToolbar(scene, node, size, { width: stage.clientWidth, height: stage.clientHeight });
+    const frame = stage.getBoundingClientRect();
+    const chips = [...stage.querySelectorAll('.chip-target')]
+      .map((chip) => chip.getBoundingClientRect())
+      .map(({ x, y, width, height }) => ({ x: x - frame.x, y: y - frame.y, width, height }));
+    const box = placeToolbar(scene, node, size, { width: stage.clientWidth, height: stage.clientHeight }, chips);
     if (box === undefined) return;
     element.style.left = `${box.x}px`;
     element.style.top = `${box.y}px`;

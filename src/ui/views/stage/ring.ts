@@ -11,7 +11,7 @@ import {
   squareAround,
 } from './geometry.ts';
 
-export type NodeSize = Pick<Scene, 'nodeRadius' | 'labels'>;
+export type NodeSize = Pick<Scene, 'nodeRadius' | 'labels' | 'hasRaisedLabels'>;
 
 const labelSizes = {
   full: { width: 92, height: 36 },
@@ -24,6 +24,8 @@ const labelSizes = {
   'device-name': { width: 72, height: 15 },
 };
 
+const RAISED_LABEL = { width: 140, height: 18 };
+
 /** The room that the timer and the badges need around a node: a write at its top, and its term at its bottom. */
 function marginsOf({ nodeRadius }: NodeSize): { readonly top: number; readonly side: number; readonly bottom: number } {
   return nodeRadius < SMALL_RADIUS ? { top: 8, side: 7, bottom: 10 } : { top: 19, side: 14, bottom: 14 };
@@ -31,13 +33,14 @@ function marginsOf({ nodeRadius }: NodeSize): { readonly top: number; readonly s
 
 /** Returns the box of a node's label. */
 export function labelBox({ x, y, labelAt }: NodePlace, size: NodeSize): Box {
-  const { width, height } = labelSizes[size.labels];
+  const isRaised = size.hasRaisedLabels === true;
+  const { width, height } = isRaised ? RAISED_LABEL : labelSizes[size.labels];
   const { top, side, bottom } = marginsOf(size);
   const radius = size.nodeRadius;
   if (labelAt === 'left' || labelAt === 'right') {
     return {
       x: labelAt === 'left' ? x - radius - side - 2 - width : x + radius + side + 2,
-      y: y - height / 2,
+      y: y - (isRaised ? radius - 6 : height / 2),
       width,
       height,
     };

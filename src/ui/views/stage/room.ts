@@ -18,7 +18,7 @@ export function isShort(stageHeight: number): boolean {
 const HEADLINE = { width: 350, height: 84 };
 /** With the switch between ring and map above it. */
 const FIRST_STEP = { width: 250, height: 124 };
-/** A presenter gets no hint. */
+/** There is no hint while presenting, or by hand. */
 const SWITCH = { width: 140, height: 56 };
 const HOSTED_TOOLS = { width: 250, height: 60 };
 const TOOLS = { width: 92, height: 204 };
@@ -42,13 +42,14 @@ export interface StageParts {
   readonly hasTools: boolean;
   readonly hasChips?: boolean;
   readonly hasDevices?: boolean;
+  readonly isByHand?: boolean;
   /** Above 1 while presenting: the factor for the headline and the caption. The tools keep their size. */
   readonly typeScale?: number;
 }
 
 /** Returns the room for the nodes on a stage of this size, in the units of a drawing that is enlarged by `zoom`. */
 export function roomOf(stageWidth: number, stageHeight: number, parts: StageParts, zoom = 1): Room {
-  const { hasTools, hasChips = false, hasDevices = false, typeScale = 1 } = parts;
+  const { hasTools, hasChips = false, hasDevices = false, isByHand = false, typeScale = 1 } = parts;
   const shape = stageShapeOf(stageWidth, stageHeight);
   const [width, height] = [stageWidth / zoom, stageHeight / zoom];
   const scale = (size: typeof TOOLS, factor: number): typeof TOOLS => ({
@@ -62,7 +63,9 @@ export function roomOf(stageWidth: number, stageHeight: number, parts: StagePart
   const headline = scale(shape === 'low' ? { ...HEADLINE, height: 40 } : HEADLINE, wordScale);
   const column = scale(TOOLS, 1);
   const left = hasTools ? column.width + 4 : 20;
-  const corner = hasDevices ? scale(HOSTED_TOOLS, typeScale) : scale(typeScale > 1 ? SWITCH : FIRST_STEP, typeScale);
+  const corner = hasDevices
+    ? scale(HOSTED_TOOLS, typeScale)
+    : scale(typeScale > 1 || isByHand ? SWITCH : FIRST_STEP, typeScale);
   const top = wordScale > typeScale ? Math.max(headline.height, corner.height) : headline.height;
   const tools = [
     { ...column, x: 0, y: floor - column.height },
@@ -70,6 +73,7 @@ export function roomOf(stageWidth: number, stageHeight: number, parts: StagePart
   ];
   return {
     hasDevices,
+    ...(isByHand && { isByHand, maxRadius: 30 }),
     box:
       shape === 'low'
         ? { x: 8, y: 4, width: width - 16, height: bottom - 8 }

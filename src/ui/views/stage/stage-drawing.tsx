@@ -13,11 +13,16 @@ import { type Carried, useStagePointer } from './stage-pointer.ts';
 import { focusNode, useNodeKeys } from './use-node-keys.ts';
 import { enlarge } from './layout.ts';
 import { useEmphasis } from '../../state/emphasis.ts';
+import { showMessagesTo, showsWaiting } from '../../state/waiting.ts';
 
 const MotionLayer = lazyPart('The messages', async () => (await import('./motion-layer.ts')).MotionLayer);
 const Moments = lazyPart('The waves', async () => (await import('./moments.tsx')).Moments);
 const StageTooltip = lazyPart('The tooltip', async () => (await import('./stage-tooltip.tsx')).StageTooltip);
 const NodeToolbar = lazyPart('The toolbar', async () => (await import('./node-toolbar.tsx')).NodeToolbar);
+const WaitingLayer = lazyPart(
+  'The waiting messages',
+  async () => (await import('../waiting/waiting-layer.tsx')).WaitingLayer,
+);
 const StageMenu = lazyPart('The menu', async () => (await import('./stage-menu.tsx')).StageMenu);
 
 /** What the map adds to the drawing. */
@@ -54,6 +59,7 @@ export function StageDrawing({ scene, zoom, mode, map }: StageDrawingProps) {
   const { menu, setMenu, openMenu } = useMenu();
   const cutting = usePlayground((playground) => playground.cutting);
   const selected = usePlayground(({ selection }) => (selection?.type === 'node' ? selection.node : undefined));
+  const hasWaiting = usePlayground(showsWaiting);
   const hasClients = usePlayground(({ view }) => !isGuided || view.requests.size > 0);
 
   const chooseNode = (node: NodeId): void => {
@@ -72,7 +78,8 @@ export function StageDrawing({ scene, zoom, mode, map }: StageDrawingProps) {
     const place = message && places.get(message.messageId);
     const { left, top } = area.current?.getBoundingClientRect() ?? { left: 0, top: 0 };
     if (message === undefined || place === undefined) {
-      actions.notify('info', `No message from or to ${node} is in flight.`);
+      if (hasWaiting) showMessagesTo(node, actions);
+      else actions.notify('info', `No message from or to ${node} is in flight.`);
       return;
     }
     const target = { type: 'message', messageId: message.messageId } as const;
@@ -157,6 +164,7 @@ export function StageDrawing({ scene, zoom, mode, map }: StageDrawingProps) {
         />
       </div>
       {/* Beside the stage, because the stage would otherwise handle their keys and clicks. */}
+      {hasWaiting && <WaitingLayer isNeeded scene={scene} zoom={zoom} mode={mode} onMenu={setMenu} />}
       {hasToolbar && (
         <NodeToolbar
           isNeeded

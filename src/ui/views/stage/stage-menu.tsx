@@ -3,7 +3,7 @@ import { type KeyboardEvent, useEffect, useState } from 'react';
 import { isSimulated } from '../../../cluster/cluster-control.ts';
 import type { NodeId } from '../../../raft/types.ts';
 import { nameMessage } from '../../../timeline/describe/describe-message.ts';
-import { linkActions, messageActions, nodeActions } from '../actions/action-list.ts';
+import { linkActions, nodeActions } from '../actions/action-list.ts';
 import { type ActionGroups, withLimits } from '../actions/cluster-actions.ts';
 import { FaultItems, MemberItems } from '../actions/cluster-items.tsx';
 import { ActionMenu, MenuFold, NodeBreakItems } from '../actions/action-menu.tsx';
@@ -13,6 +13,7 @@ import { clientItems, moveItems, regionItems } from './region-items.ts';
 import type { Point, Target } from './geometry.ts';
 import { MESSAGE_KEY, WRITE_KEY, writeLineFor } from './use-node-keys.ts';
 import { useMedia } from '../../widgets/use-media.ts';
+import { messageActions } from '../actions/message-actions.ts';
 
 /** The target of a menu and its place, in CSS pixels of the window. */
 export interface MenuRequest {
@@ -150,7 +151,9 @@ function NodeMenuItems({ node, onMessages }: { readonly node: NodeId } & Pick<St
       <MenuFold label="More">
         <ActionMenu groups={groups.slice(-1)} onChoose={actions.act} />
         <DropdownMenu.Item className="menu-item" onSelect={() => onMessages(node)}>
-          <span className="menu-item-label">Messages in flight…</span>
+          <span className="menu-item-label">
+            {view.world.byHand === true ? 'Waiting messages…' : 'Messages in flight…'}
+          </span>
           <kbd aria-hidden="true">{MESSAGE_KEY}</kbd>
         </DropdownMenu.Item>
         <NodeBreakItems node={node} />
@@ -164,8 +167,8 @@ function MessageMenuItems({ messageId }: { readonly messageId: string }) {
   const actions = useActions();
   const control = useControl();
   const store = usePlaygroundStore();
-  const view = usePlayground((playground) => playground.view);
-  const clock = usePlayground((playground) => playground.clock);
+  const playground = usePlayground((all) => all);
+  const { view } = playground;
   const [message, setMessage] = useState(() => view.messages.get(messageId));
   useEffect(() => {
     const { playing, real } = store.getState().clock;
@@ -185,7 +188,7 @@ function MessageMenuItems({ messageId }: { readonly messageId: string }) {
     <>
       <DropdownMenu.Label className="menu-label">{`${from} → ${to}: ${nameMessage(message.message)}`}</DropdownMenu.Label>
       <MessageFields from={from} message={message.message} />
-      <ActionMenu groups={[withLimits(messageActions(view, message), clock)]} onChoose={actions.act} />
+      <ActionMenu groups={[messageActions(playground, message)]} onChoose={actions.act} />
       <DropdownMenu.Separator className="menu-separator" />
       <DropdownMenu.Item
         className="menu-item"

@@ -47,7 +47,7 @@ export interface Pointed {
 /** A pressed pointer that moves this far draws a line, in pixels. */
 const DRAG_THRESHOLD = 6;
 /** A finger that rests this long asks for the menu, in real milliseconds; some browsers send no event for it. */
-const LONG_PRESS_MS = 600;
+export const LONG_PRESS_MS = 600;
 
 /** Handles clicks, right clicks, long presses and drags on the stage. A press on a node does not start a line. */
 export function useStagePointer({

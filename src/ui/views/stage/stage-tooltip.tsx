@@ -91,8 +91,10 @@ const selectWorld = ({ view }: Playground): unknown => view.world;
 
 function ClickHint({ target, isByKey }: Required<Pick<Pointed, 'target' | 'isByKey'>>) {
   const hint = useThrottledSelector(
-    ({ view, clock }) =>
-      isByKey && target.type === 'node' ? describeKeys(target.node, view, clock) : describeClick(target, view, clock),
+    ({ view, clock, challenge }) =>
+      isByKey && target.type === 'node'
+        ? describeKeys(target.node, view, clock)
+        : describeClick(target, view, clock, challenge),
     HINT_INTERVAL_MS,
     selectWorld,
   );
@@ -145,7 +147,9 @@ function explain(target: NonNullable<Target>, playground: Playground): readonly 
       return [
         client === 'c1' ? 'You, the client' : client,
         pending === 0 ? 'No pending request.' : `${pending} pending ${pending === 1 ? 'request' : 'requests'}.`,
-        'The client finds the leader and retries.',
+        view.world.byHand === true
+          ? 'By hand, only Send again repeats a request.'
+          : 'The client finds the leader and retries.',
       ];
     }
     case 'region':

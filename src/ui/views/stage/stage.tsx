@@ -55,12 +55,16 @@ export function Stage({
   const shape = stageShapeOf(size.width, size.height);
   const presentingScale = useTypeScale();
   const conditions = useLinkConditions();
+  const isByHand = usePlayground(({ view }) => view.world.byHand === true);
   const isTold = usePlayground(isToldByCard);
-  const hasManualElections = usePlayground(({ view }) => view.world.manualElections === true) && !isTold;
+  const hasManualElections = usePlayground(({ view }) => view.world.manualElections === true) && !isTold && !isByHand;
   const hasChips = !isGuided && (conditions.length > 0 || hasManualElections);
   const hasDevices = usePlayground(({ clock }) => clock.real?.hosted !== undefined);
   const isMap = usePlayground(({ view }) => prefersMap && (hasTools || view.world.regions !== undefined));
-  const parts = useMemo(() => ({ hasTools, hasChips, hasDevices }), [hasTools, hasChips, hasDevices]);
+  const parts = useMemo(
+    () => ({ hasTools, hasChips, hasDevices, isByHand }),
+    [hasTools, hasChips, hasDevices, isByHand],
+  );
   const { nodes, sides } = useNetwork();
   const { zoom, typeScale } = useMemo(() => {
     const wanted = isGuided

@@ -28,7 +28,7 @@ test.each([
 test('no tooltip offers an action in a file', () => {
   const view = viewAfter({ type: 'time-out-now', node: 'n1' });
   const message = { type: 'message', messageId: view.messages.find(() => true)?.messageId ?? '' } as const;
-  expect(describeClick(message, view, {})).toBe('Click to drop, delay or duplicate it.');
+  expect(describeClick(message, view, {})).toBe('Click to drop, hold or duplicate it.');
   const inFile = { file: {} } as Limits;
   for (const target of [node, message, { type: 'region', region: 'London' } as const]) {
     expect(describeClick(target, view, inFile)).toBeUndefined();

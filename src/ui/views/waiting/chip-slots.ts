@@ -1,0 +1,150 @@
+import {
+  type Box,
+  CLIENT_RADIUS,
+  contains,
+  type NodePlace,
+  overlaps,
+  type Point,
+  type Scene,
+  SMALL_RADIUS,
+  squareAround,
+} from '../stage/geometry.ts';
+import { titleBox } from '../stage/layout.ts';
+import { labelBox } from '../stage/ring.ts';
+
+// A person aims at the next chip while the last click still takes effect. So a chip keeps its slot for as long as its message waits,
+// and no chip takes a slot under the pointer. A click then hits the message that the person saw there, or nothing.
+
+export const CHIP_HEIGHT = 24;
+const GAP = 4;
+const ROW = CHIP_HEIGHT + GAP;
+/** The most chips beside one receiver. A badge counts the other messages. */
+export const MAX_CHIPS_EACH = 6;
+
+export interface SlotRequest {
+  readonly messageId: string;
+  readonly to: string;
+  readonly width: number;
+}
+
+/** The boxes of chips by the ids of their messages. */
+export type Slots = ReadonlyMap<string, Box>;
+
+/** Gives each message a free box beside its receiver, oldest first, while there is one. `before` must be for the same scene. */
+export function assignSlots(scene: Scene, requests: readonly SlotRequest[], before?: Slots, pointer?: Point): Slots {
+  const slots = new Map<string, Box>();
+  const stacks = new Map<string, readonly Box[]>();
+  const taken = [...listObstacles(scene), ...(pointer ? [squareAround(pointer, GAP / 2)] : [])];
+  const take = ({ messageId, to }: SlotRequest, box: Box): void => {
+    slots.set(messageId, box);
+    stacks.set(to, [...(stacks.get(to) ?? []), box]);
+    taken.push(grow(box, GAP - 1));
+  };
+  for (const request of requests) {
+    const kept = before?.get(request.messageId);
+    if (kept?.width === request.width) take(request, kept);
+  }
+  const full = new Set<string>();
+  for (const request of requests) {
+    const stack = stacks.get(request.to) ?? [];
+    if (slots.has(request.messageId) || full.has(request.to) || stack.length >= MAX_CHIPS_EACH) continue;
+    const ground = groundOf(scene, request.to);
+    const free = listCandidates(scene, request).find(
+      (box) =>
+        contains(ground, box) && !taken.some((one) => overlaps(one, box)) && isBeside(scene, request.to, box, stack),
+    );
+    if (free === undefined) full.add(request.to);
+    else take(request, free);
+  }
+  return slots;
+}
+
+/** A chip stays on the island of its receiver. */
+function groundOf({ islands, box }: Scene, to: string): Box {
+  return grow(islands.find(({ nodes }) => nodes.includes(to)) ?? box, 2 * GAP);
+}
+
+/** Everything that a chip must leave in sight. */
+function listObstacles(scene: Scene): readonly Box[] {
+  const { nodes, clients, nodeRadius, islands, covered = [] } = scene;
+  const isLarge = nodeRadius >= SMALL_RADIUS;
+  return [
+    ...covered,
+    ...islands.flatMap((island) => titleBox(island) ?? []),
+    ...clients.map((place) => ({ ...squareAround(place, CLIENT_RADIUS + GAP), height: 2 * CLIENT_RADIUS + 24 })),
+    ...nodes.flatMap((place) => [
+      squareAround(place, nodeRadius + (isLarge ? 11 : 8)),
+      labelBox(place, scene),
+      // The badge of its votes or of a write.
+      ...(isLarge ? [{ x: place.x - 64, y: place.y - nodeRadius - 17, width: 128, height: 24 }] : []),
+    ]),
+  ];
+}
+
+/** Lists boxes around the receiver, the best first: a column at its outer side, then one below or above it, then at its inner side. */
+function listCandidates(scene: Scene, { to, width }: SlotRequest): readonly Box[] {
+  const node = scene.nodes.find(({ id }) => id === to);
+  const center = scene.places.get(to);
+  if (center === undefined) return [];
+  const column = (x: number, top: number, rows: readonly number[]): readonly Box[] =>
+    rows.map((row) => ({ x: Math.round(x), y: Math.round(top) + row * ROW, width, height: CHIP_HEIGHT }));
+  const level = center.y - CHIP_HEIGHT / 2;
+  if (node === undefined) {
+    return [
+      ...column(center.x + CLIENT_RADIUS + GAP - width, level - 36, [0, -1, -2]),
+      ...column(center.x - CLIENT_RADIUS - 2 * GAP - width, level, [0, 1, -1]),
+    ];
+  }
+  const reach = scene.nodeRadius + (scene.nodeRadius >= SMALL_RADIUS ? 16 : 10);
+  const beside = (side: number, away = 0): number => center.x + side * (reach + away) - (side < 0 ? width : 0);
+  const outward = outerSideOf(scene, node);
+  const label = labelBox(node, scene);
+  const belowLabel = label.y + label.height + GAP;
+  const hasSideLabel = label.width > 0 && (node.labelAt === 'left' || node.labelAt === 'right');
+  const around = [0, 1, -1, 2, -2, 3, -3];
+  const centered = center.x - width / 2;
+  return [
+    ...(hasSideLabel
+      ? [...column(beside(outward), belowLabel, [0, 1, 2, 3, 4]), ...column(beside(outward), label.y, [-1, -2])]
+      : column(beside(outward), level, around)),
+    ...column(centered, Math.max(center.y + reach, belowLabel), [0, 1, 2, 3]),
+    ...column(centered, Math.min(center.y - reach - 2, label.y), [-1, -2, -3, -4]),
+    ...column(beside(-outward), level, around),
+    ...(hasSideLabel ? column(beside(outward, label.width + GAP), level, around) : []),
+  ];
+}
+
+function outerSideOf(scene: Scene, { id, x, labelAt }: NodePlace): number {
+  if (labelAt === 'left' || labelAt === 'right') return labelAt === 'left' ? -1 : 1;
+  const ground = groundOf(scene, id);
+  return x < ground.x + ground.width / 2 - 1 ? -1 : 1;
+}
+
+/** A chip does not name its receiver. So it continues a column of that node, or is clearly nearer to it than to any other. */
+function isBeside(scene: Scene, to: string, box: Box, stack: readonly Box[]): boolean {
+  const center = scene.places.get(to);
+  if (center === undefined) return false;
+  const lead = stack.some((other) => overlaps(grow(other, 2 * GAP), box)) ? -ROW : GAP;
+  const own = distanceToBox(center, box);
+  return scene.nodes.every((other) => other.id === to || distanceToBox(other, box) >= own + lead);
+}
+
+function distanceToBox({ x, y }: Point, box: Box): number {
+  return Math.hypot(Math.max(box.x - x, 0, x - box.x - box.width), Math.max(box.y - y, 0, y - box.y - box.height));
+}
+
+function grow({ x, y, width, height }: Box, by: number): Box {
+  return { x: x - by, y: y - by, width: width + 2 * by, height: height + 2 * by };
+}
+
+export function centerOf({ x, y, width, height }: Box): Point {
+  return { x: x + width / 2, y: y + height / 2 };
+}
+
+/** The center of the badge that counts the messages without a chip. */
+export function placeCount(scene: Scene, to: string): Point | undefined {
+  const center = scene.places.get(to);
+  const radius = scene.clients.some(({ id }) => id === to) ? CLIENT_RADIUS - 4 : scene.nodeRadius;
+  // A large node has the badge of its votes at the top.
+  return center && { x: center.x + radius, y: center.y - (radius >= SMALL_RADIUS ? radius - 18 : radius * 0.8) };
+}

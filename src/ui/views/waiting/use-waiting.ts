@@ -1,0 +1,47 @@
+import { useRef, useState } from 'react';
+import { cannotDeliver, listWaiting } from '../../../timeline/input/moves.ts';
+import type { Action } from '../../../timeline/run/action.ts';
+import type { MessageView } from '../../../timeline/view/view.ts';
+import { useActions, usePlayground } from '../../state/hooks.ts';
+import type { Playground } from '../../state/store.ts';
+
+export interface Waiting {
+  readonly sent: MessageView;
+  /** Why it cannot be delivered now. */
+  readonly reason: string | undefined;
+}
+
+/** Keeps its result while that stays equal, because a running clock changes the view in every frame. */
+function createSelector(): (playground: Playground) => readonly Waiting[] {
+  let last: readonly Waiting[] = [];
+  return ({ view, shownUs }) => {
+    const next = listWaiting(view).map((sent) => ({ sent, reason: cannotDeliver(view, sent.messageId, shownUs) }));
+    const isSame = ({ sent, reason }: Waiting, at: number): boolean =>
+      last[at]?.sent === sent && last[at].reason === reason;
+    if (next.length !== last.length || !next.every(isSame)) last = next;
+    return last;
+  };
+}
+
+/** The messages that wait at the moment shown, oldest first. */
+export function useWaiting(): readonly Waiting[] {
+  const [selector] = useState(createSelector);
+  return usePlayground(selector);
+}
+
+/** Returns a function that makes a move, or says why it cannot. A second click on a move that is under way does nothing. */
+export function useMove(): (action: Action, reason?: string) => void {
+  const actions = useActions();
+  const underWay = useRef(new Set<string>());
+  return (action, reason) => {
+    const key = JSON.stringify(action);
+    if (reason !== undefined) actions.notify('info', reason);
+    if (reason !== undefined || underWay.current.has(key)) return;
+    underWay.current.add(key);
+    actions.attempt(() =>
+      actions
+        .change({ type: 'action', action }, (control) => control.act(action))
+        .finally(() => underWay.current.delete(key)),
+    );
+  };
+}

@@ -1,0 +1,214 @@
+import { type KeyboardEvent, type ReactElement, useEffect, useRef, useState } from 'react';
+import { useStore } from 'zustand';
+import { pluralize } from '../../../base/text.ts';
+import { deliveryOf } from '../../../timeline/input/moves.ts';
+import { useEmphasis } from '../../state/emphasis.ts';
+import { useActions, usePlayground } from '../../state/hooks.ts';
+import { isFocusByPointer } from '../../widgets/focus-origin.ts';
+import { isMessagePointed } from '../pointing.ts';
+import type { Box, Point } from '../stage/geometry.ts';
+import type { StageDrawingProps } from '../stage/stage-drawing.tsx';
+import type { MenuRequest } from '../stage/stage-menu.tsx';
+import { focusNode, focusRingFrom } from '../stage/use-node-keys.ts';
+import type { Count } from './arrangement.ts';
+import { attentionStore, showMessagesTo } from '../../state/waiting.ts';
+import { nameActor, nameWaiting } from './chip-face.ts';
+import { centerOf } from './chip-slots.ts';
+import { MessageCard } from './message-card.tsx';
+import { startAt, TripMark } from './trips.tsx';
+import { useArrangement } from './use-arrangement.ts';
+import { usePress } from './use-press.ts';
+import { useMove, type Waiting } from './use-waiting.ts';
+import { ChipMark, CountMark, moveTo, WayMark } from './waiting-marks.tsx';
+
+interface WaitingLayerProps extends Omit<StageDrawingProps, 'map'> {
+  readonly onMenu: (request: MenuRequest) => void;
+}
+
+/** The card follows the pointer after this many real milliseconds, so that the way to it can cross other chips. */
+const CARD_DELAY_MS = 280;
+
+/** The messages that wait, each beside its receiver. */
+export function WaitingLayer({ scene, zoom, mode, onMenu }: WaitingLayerProps): ReactElement {
+  const layer = useRef<SVGSVGElement>(null);
+  const { waiting, slots, counts, trips, added } = useArrangement(layer, scene, zoom, mode === 'free');
+  const { point } = useEmphasis();
+  const canAct = usePlayground(({ clock }) => clock.file === undefined) && mode === 'free';
+  const isCutting = usePlayground(({ cutting }) => cutting !== undefined);
+  const selected = usePlayground(({ selection }) => (selection?.type === 'message' ? selection.messageId : undefined));
+  const inList = useStore(attentionStore, ({ pointed }) => pointed);
+  const [over, setOver] = useState<string>();
+  const [explained, setExplained] = useState<string>();
+  useEffect(() => {
+    const timer = setTimeout(() => setExplained(over), CARD_DELAY_MS);
+    return () => clearTimeout(timer);
+  }, [over]);
+  // A chip that has gone gets no event when the pointer leaves.
+  if (over !== undefined && !slots.has(over)) setOver(undefined);
+  const close = (): void => {
+    setOver(undefined);
+    setExplained(undefined);
+  };
+  const marked = waiting.filter(
+    ({ sent }) => sent.messageId === (selected ?? over ?? inList ?? explained) || isMessagePointed(point, sent, 0),
+  );
+  const card = selected === undefined ? waiting.find(({ sent }) => sent.messageId === explained) : undefined;
+  return (
+    <>
+      <svg
+        ref={layer}
+        className="stage-drawing waiting-layer"
+        role="group"
+        aria-label="Messages beside their receivers"
+        data-inert={mode === 'inert' || isCutting ? '' : undefined}
+      >
+        <g transform={`scale(${zoom})`}>
+          {marked.map(({ sent }) => (
+            <WayMark key={sent.messageId} scene={scene} sent={sent} />
+          ))}
+          {waiting.map((message) => {
+            const { messageId, from } = message.sent;
+            const box = slots.get(messageId);
+            return (
+              box && (
+                <Chip
+                  key={messageId}
+                  message={message}
+                  box={box}
+                  origin={added.has(messageId) ? scene.places.get(from) : undefined}
+                  isMarked={marked.includes(message)}
+                  canAct={canAct}
+                  onPoint={setOver}
+                  onDone={close}
+                  onMenu={onMenu}
+                />
+              )
+            );
+          })}
+          {trips.map((trip) => (
+            <TripMark key={trip.index} trip={trip} />
+          ))}
+          {counts.map((count) => (
+            <CountBadge key={count.to} count={count} hasList={mode === 'free'} />
+          ))}
+        </g>
+      </svg>
+      {card && (
+        <MessageCard key={explained} message={card} layer={layer} canAct={canAct} onPoint={setOver} onClose={close} />
+      )}
+    </>
+  );
+}
+
+/** Returns true for a key that presses a button, and keeps it from the clock. */
+function takePress(event: KeyboardEvent): boolean {
+  if (event.key !== 'Enter' && (event.key !== ' ' || isFocusByPointer())) return false;
+  event.preventDefault();
+  event.stopPropagation();
+  return true;
+}
+
+interface ChipProps extends Pick<WaitingLayerProps, 'onMenu'> {
+  readonly message: Waiting;
+  readonly box: Box;
+  /** The place from which a new chip flies in. Its target is in its slot from the start. */
+  readonly origin: Point | undefined;
+  readonly isMarked: boolean;
+  readonly canAct: boolean;
+  readonly onPoint: (messageId: string | undefined) => void;
+  readonly onDone: () => void;
+}
+
+function Chip({ message, box, origin, isMarked, canAct, onPoint, onDone, onMenu }: ChipProps) {
+  const { sent, reason } = message;
+  const { messageId } = sent;
+  const actions = useActions();
+  const move = useMove();
+  const [start] = useState(() => origin && startAt(origin, centerOf(box)));
+  const deliver = (): void => {
+    if (reason === undefined) onDone();
+    move(deliveryOf(sent), reason);
+  };
+  const openMenu = (opener: SVGGElement): void => {
+    const { right, top } = opener.getBoundingClientRect();
+    const target = { type: 'message', messageId } as const;
+    onDone();
+    actions.select(target);
+    onMenu({ target, at: { x: right, y: top }, opener });
+  };
+  const press = usePress(deliver, openMenu);
+  const onKeyDown = (event: KeyboardEvent<SVGGElement>): void => {
+    const chip = event.currentTarget;
+    if (event.key === 'ArrowDown') {
+      event.preventDefault();
+      openMenu(chip);
+    }
+    if (!takePress(event)) return;
+    deliver();
+    if (reason === undefined) passFocus(chip, sent.to);
+  };
+  return (
+    <g
+      className="waiting-chip"
+      transform={moveTo(centerOf(box))}
+      role={canAct ? 'button' : 'img'}
+      aria-label={`${canAct ? 'Deliver ' : ''}${nameWaiting(sent)}`}
+      aria-description={reason}
+      data-message={messageId}
+      data-marked={isMarked ? '' : undefined}
+      data-blocked={reason && ''}
+      onPointerEnter={({ pointerType }) => (pointerType !== 'touch' || !canAct) && onPoint(messageId)}
+      onPointerLeave={() => onPoint(undefined)}
+      {...(canAct && {
+        ...press,
+        tabIndex: 0,
+        onKeyDown,
+        onFocus: () => !isFocusByPointer() && onPoint(messageId),
+        onBlur: () => !isFocusByPointer() && onPoint(undefined),
+      })}
+    >
+      <rect
+        className="chip-target"
+        x={-box.width / 2 - 2}
+        y={-box.height / 2 - 2}
+        width={box.width + 4}
+        height={box.height + 4}
+        rx={9}
+      />
+      <g className={start && 'chip-flight'} style={start}>
+        <ChipMark {...message} />
+      </g>
+    </g>
+  );
+}
+
+/** Moves the focus from a chip that is about to go: to a neighbour, else to its receiver, else to any node. */
+function passFocus(chip: Element, receiver: string): void {
+  const next = [chip.nextElementSibling, chip.previousElementSibling].find((one) => one?.matches('.waiting-chip'));
+  if (next instanceof SVGElement) next.focus();
+  else focusNode(chip.closest('.stage-area'), receiver);
+  if (document.activeElement === chip) focusRingFrom(chip);
+}
+
+function CountBadge({
+  count: { to, at, label, total },
+  hasList,
+}: {
+  readonly count: Count;
+  readonly hasList: boolean;
+}) {
+  const actions = useActions();
+  const show = (): void => showMessagesTo(to, actions);
+  return (
+    <g
+      className="waiting-count"
+      transform={moveTo(at)}
+      role={hasList ? 'button' : 'img'}
+      aria-label={`${pluralize(total, 'message')} to ${nameActor(to)}`}
+      {...(hasList && { tabIndex: 0, onClick: show, onKeyDown: (event: KeyboardEvent) => takePress(event) && show() })}
+    >
+      <circle className="chip-target" r={13} />
+      <CountMark key={label} label={label} />
+    </g>
+  );
+}

@@ -1,0 +1,31 @@
+import type { ReactElement } from 'react';
+import type { Scene } from '../stage/geometry.ts';
+import { arrange } from './arrangement.ts';
+import { centerOf } from './chip-slots.ts';
+import { useWaiting } from './use-waiting.ts';
+import { ChipMark, CountMark, moveTo } from './waiting-marks.tsx';
+
+/** The waiting messages in a saved picture. */
+export function WaitingPicture({ scene }: { readonly scene: Scene }): ReactElement | null {
+  const { waiting, slots, counts } = arrange(scene, useWaiting());
+  if (waiting.length === 0) return null;
+  return (
+    <svg className="stage-drawing">
+      {waiting.map((one) => {
+        const box = slots.get(one.sent.messageId);
+        return (
+          box && (
+            <g key={one.sent.messageId} transform={moveTo(centerOf(box))}>
+              <ChipMark {...one} />
+            </g>
+          )
+        );
+      })}
+      {counts.map(({ to, at, label }) => (
+        <g key={to} transform={moveTo(at)}>
+          <CountMark label={label} />
+        </g>
+      ))}
+    </svg>
+  );
+}

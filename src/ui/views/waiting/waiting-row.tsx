@@ -1,0 +1,100 @@
+import { Ellipsis, X } from 'lucide-react';
+import { DropdownMenu } from 'radix-ui';
+import { type ReactElement, useEffect, useState } from 'react';
+import { deliveryOf } from '../../../timeline/input/moves.ts';
+import { findObstacle } from '../../../timeline/run/waiting.ts';
+import { useEmphasis } from '../../state/emphasis.ts';
+import { usePlayground } from '../../state/hooks.ts';
+import { IconButton } from '../../widgets/button.tsx';
+import { ActionMenu } from '../actions/action-menu.tsx';
+import { changeOf, messageActions } from '../actions/message-actions.ts';
+import { attentionStore, pointAt } from '../../state/waiting.ts';
+import { faceOf, measureFace, nameActor, nameWaiting } from './chip-face.ts';
+import { CHIP_HEIGHT } from './chip-slots.ts';
+import { MessageDetails } from './message-card.tsx';
+import { usePress } from './use-press.ts';
+import { useMove, type Waiting } from './use-waiting.ts';
+import { ChipMark } from './waiting-marks.tsx';
+
+const obstacles = { down: 'is down', paused: 'is paused', cut: 'link cut', clogged: 'clogged' };
+
+export function WaitingRow({ message }: { readonly message: Waiting }): ReactElement {
+  const { sent, reason } = message;
+  const { messageId } = sent;
+  const move = useMove();
+  const canAct = usePlayground(({ clock }) => clock.file === undefined);
+  const obstacle = usePlayground(({ view, shownUs }) => findObstacle(view.world, sent, shownUs));
+  const [isOpen, setOpen] = useState(false);
+  const press = usePress<HTMLButtonElement>(
+    () => (canAct ? move(deliveryOf(sent), reason) : setOpen(true)),
+    () => setOpen(true),
+  );
+  useEffect(
+    () => () => {
+      if (attentionStore.getState().pointed === messageId) pointAt(undefined);
+    },
+    [messageId],
+  );
+  const width = measureFace(faceOf(sent, useEmphasis().labels));
+  const name = nameWaiting(sent);
+  const [enter, leave] = [(): void => pointAt(messageId), (): void => pointAt(undefined)];
+  return (
+    <div
+      className="waiting-row"
+      role="presentation"
+      onPointerEnter={enter}
+      onPointerLeave={() => !isOpen && leave()}
+      onFocus={enter}
+      onBlur={leave}
+    >
+      <button
+        type="button"
+        className="waiting-deliver"
+        aria-label={canAct ? `Deliver ${name}` : name}
+        title={reason}
+        {...press}
+      >
+        <svg
+          width={width}
+          height={CHIP_HEIGHT}
+          viewBox={`${-width / 2} ${-CHIP_HEIGHT / 2} ${width} ${CHIP_HEIGHT}`}
+          aria-hidden="true"
+        >
+          <ChipMark {...message} />
+        </svg>
+        <span>
+          to <b>{nameActor(sent.to)}</b>
+        </span>
+        {obstacle === undefined ? (
+          canAct && <span className="waiting-verb">Deliver</span>
+        ) : (
+          <span className="waiting-reason">{obstacles[obstacle]}</span>
+        )}
+      </button>
+      {canAct && (
+        <IconButton
+          icon={X}
+          label={`Drop ${name}`}
+          title="Drop"
+          onClick={() => move(changeOf(sent, { type: 'drop' }))}
+        />
+      )}
+      <DropdownMenu.Root open={isOpen} onOpenChange={setOpen} modal={false}>
+        <DropdownMenu.Trigger asChild>
+          <IconButton icon={Ellipsis} label={`More on ${name}`} title="Fields and more actions" />
+        </DropdownMenu.Trigger>
+        <DropdownMenu.Portal>
+          <DropdownMenu.Content className="menu waiting-menu" align="end" collisionPadding={8}>
+            <MessageDetails sent={sent} />
+            {canAct && <MoveItems sent={sent} />}
+          </DropdownMenu.Content>
+        </DropdownMenu.Portal>
+      </DropdownMenu.Root>
+    </div>
+  );
+}
+
+function MoveItems({ sent }: Pick<Waiting, 'sent'>) {
+  const playground = usePlayground((all) => all);
+  return <ActionMenu groups={[messageActions(playground, sent)]} onChoose={useMove()} />;
+}
