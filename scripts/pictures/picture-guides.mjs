@@ -22,6 +22,29 @@ const scenes = {
     return capture(page);
   },
 
+  async 'by-hand'(page, siteUrl) {
+    await openCluster(page, siteUrl);
+    // Only a wide stage has room for all chips.
+    await page.setViewportSize({ width: 1366, height: 680 });
+    /** @param {string} link */
+    const chip = (link) => page.getByRole('button', { name: `Deliver ${link}` });
+    await page.evaluate(async () => {
+      await whitewater.advanceTo(1_000);
+      await whitewater.act({ type: 'set-by-hand', isOn: true });
+      void whitewater.set('x', '6');
+    });
+    await chip('n5 to n2').click();
+    await chip('n2 to n5').waitFor();
+    await page.evaluate(async () => {
+      await whitewater.kill('n5');
+      await whitewater.act({ type: 'time-out-now', node: 'n4' });
+    });
+    await page.getByRole('tab', { name: /^Node/ }).click();
+    await chip('n4 to n1').click();
+    await chip('n4 to n2').click();
+    return capture(page);
+  },
+
   async learn(page, siteUrl) {
     await open(page, `${siteUrl}#/learn`);
     await page.getByRole('link', { name: /Partitions/ }).click();

@@ -1,5 +1,5 @@
 import type { NodeId } from '../../../raft/types.ts';
-import { type Box, distance, type Point, type Scene, sharedArea, squareAround } from './geometry.ts';
+import { type Box, distance, distanceToBox, type Point, type Scene, sharedArea, squareAround } from './geometry.ts';
 import { labelBox } from './ring.ts';
 
 // Places for the controls that float over the stage.
@@ -12,7 +12,12 @@ const NODE_WEIGHT = 4;
 const RIM = 8;
 
 /** Returns the first of the boxes that cover the least of the nodes, their labels, the clients, the names of regions and `texts`. */
-function findFreest(scene: Scene, boxes: readonly Box[], texts: readonly Box[] = []): Box | undefined {
+function findFreest(
+  scene: Scene,
+  boxes: readonly Box[],
+  texts: readonly Box[] = [],
+  costOf?: (box: Box) => number,
+): Box | undefined {
   const discs = [...scene.nodes, ...scene.clients].map((place) => squareAround(place, scene.nodeRadius + RIM));
   const words = [
     ...texts,
@@ -22,21 +27,24 @@ function findFreest(scene: Scene, boxes: readonly Box[], texts: readonly Box[] =
   ];
   const sumOf = (parts: readonly Box[], box: Box): number =>
     parts.reduce((sum, part) => sum + sharedArea(part, box), 0);
-  const costs = boxes.map((box) => NODE_WEIGHT * sumOf(discs, box) + sumOf(words, box));
+  const costs = boxes.map((box) => NODE_WEIGHT * sumOf(discs, box) + sumOf(words, box) + (costOf?.(box) ?? 0));
   return boxes[costs.indexOf(Math.min(...costs))];
 }
 
 /** The distance of a toolbar from the rim of its node, and from the edge of the stage, in pixels. */
 const GAP = 22;
 const EDGE = 6;
+const NEAR_STEPS = Array.from({ length: 41 }, (_, step) => 8 * (step - 20));
+/** One pixel between a toolbar and its node costs as much as this many covered square pixels of a label. */
+const WAY_WEIGHT = 20;
 
-/** Returns the box of a node's toolbar: above or below the node, else beside it, else beyond all nodes. */
+/** Returns the box of a node's toolbar: above or below the node, else beside it, else beyond all nodes. By hand it also avoids `chips`. */
 export function placeToolbar(
   scene: Scene,
   node: NodeId,
   size: Size,
   stage: Size,
-  chips: readonly Box[] = [],
+  chips?: readonly Box[],
 ): Box | undefined {
   const place = scene.nodes.find(({ id }) => id === node);
   if (place === undefined) return undefined;
@@ -57,11 +65,23 @@ export function placeToolbar(
       .map((y) => ({ x: centered, y })),
   ];
   const inside = (at: number, room: number): number => Math.max(EDGE, Math.min(at, room - EDGE));
-  return findFreest(
-    scene,
-    corners.map(({ x, y }) => ({ x: inside(x, stage.width - width), y: inside(y, stage.height - height), ...size })),
-    chips,
+  const boxes = corners.map(({ x, y }) => ({
+    x: inside(x, stage.width - width),
+    y: inside(y, stage.height - height),
+    ...size,
+  }));
+  if (chips === undefined) return findFreest(scene, boxes);
+  // Chips take the usual places, and the only free one can be far from the node. So a near place may cover a label.
+  const near = [-1, -0.75, -0.5, -0.25, 0].flatMap((share) =>
+    NEAR_STEPS.map((step) => ({
+      x: inside(place.x + reach + share * (width + 2 * reach), stage.width - width),
+      y: inside(place.y + step - height / 2, stage.height - height),
+      ...size,
+    })),
   );
+  const costOf = (box: Box): number =>
+    chips.reduce((sum, chip) => sum + NODE_WEIGHT * sharedArea(chip, box), WAY_WEIGHT * distanceToBox(place, box));
+  return findFreest(scene, [...boxes, ...near], [], costOf);
 }
 
 /** Returns the box of a node's tooltip: the nearest one that covers the least. It can reach beyond the stage, within `bounds`. */

@@ -98,12 +98,17 @@ export function layOut(
     y: room.client.y - position * step,
   }));
   const covered = [...room.covered, ...clientPlaces.map((place) => squareAround(place, CLIENT_RADIUS + 18))];
+  const isSparse = room.isByHand === true && sides.length < 2 && nodes.length < 7 && room.box.width > 800;
+  // By hand the nodes leave room for the messages beside them, also next to the tools and above the caption.
+  const { x, y, width, height } = room.box;
+  const ringBox = isSparse ? { x: x + 64, y, width: width - 64, height: height - 24 } : room.box;
+  const maxRadius = room.isByHand === true ? (nodes.length > 6 ? 22 : isSparse ? 30 : SMALL_RADIUS) : room.maxRadius;
   const arrange = (size: NodeSize): Arrangement | undefined =>
-    sides.length < 2 ? arrangeRing(nodes, room.box, covered, size) : arrangeIslands(nodes, sides, room.clear, size);
+    sides.length < 2 ? arrangeRing(nodes, ringBox, covered, size) : arrangeIslands(nodes, sides, room.clear, size);
   const findBest = (): NodeSize & Arrangement => {
     const sizes = room.hasDevices === true ? deviceSizes : room.isCompact === true ? compactSizes : nodeSizes;
     for (const size of [...(room.isGuided === true ? guidedSizes : sizes), SMALLEST]) {
-      if (size.nodeRadius > (room.maxRadius ?? Infinity)) continue;
+      if (size.nodeRadius > (maxRadius ?? Infinity)) continue;
       const fitting = arrange(size);
       if (fitting !== undefined) return { ...size, ...fitting };
     }
@@ -116,8 +121,7 @@ export function layOut(
     ...found,
     box: room.box,
     covered: room.covered,
-    hasRaisedLabels:
-      room.isByHand === true && sides.length < 2 && nodes.length < 7 && found.labels === 'full' && room.box.width > 740,
+    hasRaisedLabels: isSparse && found.labels === 'full',
     isGuided: room.isGuided === true,
     nodes: ordered,
     clients: clientPlaces,

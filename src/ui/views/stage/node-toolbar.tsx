@@ -62,7 +62,13 @@ export function NodeToolbar({ node, scene, onMore, onClose }: NodeToolbarProps) 
     const chips = [...stage.querySelectorAll('.chip-target')]
       .map((chip) => chip.getBoundingClientRect())
       .map(({ x, y, width, height }) => ({ x: x - frame.x, y: y - frame.y, width, height }));
-    const box = placeToolbar(scene, node, size, { width: stage.clientWidth, height: stage.clientHeight }, chips);
+    const box = placeToolbar(
+      scene,
+      node,
+      size,
+      { width: stage.clientWidth, height: stage.clientHeight },
+      chips.length > 0 ? chips : undefined,
+    );
     if (box === undefined) return;
     element.style.left = `${box.x}px`;
     element.style.top = `${box.y}px`;

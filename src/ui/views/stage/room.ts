@@ -73,7 +73,7 @@ export function roomOf(stageWidth: number, stageHeight: number, parts: StagePart
   ];
   return {
     hasDevices,
-    ...(isByHand && { isByHand, maxRadius: 30 }),
+    isByHand,
     box:
       shape === 'low'
         ? { x: 8, y: 4, width: width - 16, height: bottom - 8 }

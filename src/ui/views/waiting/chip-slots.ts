@@ -2,6 +2,7 @@ import {
   type Box,
   CLIENT_RADIUS,
   contains,
+  distanceToBox,
   type NodePlace,
   overlaps,
   type Point,
@@ -61,7 +62,7 @@ export function assignSlots(scene: Scene, requests: readonly SlotRequest[], befo
 
 /** A chip stays on the island of its receiver. */
 function groundOf({ islands, box }: Scene, to: string): Box {
-  return grow(islands.find(({ nodes }) => nodes.includes(to)) ?? box, 2 * GAP);
+  return grow(islands.find(({ nodes }) => nodes.includes(to)) ?? box, GAP + 2);
 }
 
 /** Everything that a chip must leave in sight. */
@@ -103,11 +104,15 @@ function listCandidates(scene: Scene, { to, width }: SlotRequest): readonly Box[
   const hasSideLabel = label.width > 0 && (node.labelAt === 'left' || node.labelAt === 'right');
   const around = [0, 1, -1, 2, -2, 3, -3];
   const centered = center.x - width / 2;
+  const below = column(centered, Math.max(center.y + reach, belowLabel), [0, 1, 2, 3]);
+  // Beside the top of a ring, its neighbour leaves room for only one chip.
+  const isTop = scene.hasRaisedLabels === true && scene.nodes.length > 3 && node === scene.nodes[0];
   return [
+    ...(isTop ? below : []),
     ...(hasSideLabel
       ? [...column(beside(outward), belowLabel, [0, 1, 2, 3, 4]), ...column(beside(outward), label.y, [-1, -2])]
       : column(beside(outward), level, around)),
-    ...column(centered, Math.max(center.y + reach, belowLabel), [0, 1, 2, 3]),
+    ...below,
     ...column(centered, Math.min(center.y - reach - 2, label.y), [-1, -2, -3, -4]),
     ...column(beside(-outward), level, around),
     ...(hasSideLabel ? column(beside(outward, label.width + GAP), level, around) : []),
@@ -124,13 +129,9 @@ function outerSideOf(scene: Scene, { id, x, labelAt }: NodePlace): number {
 function isBeside(scene: Scene, to: string, box: Box, stack: readonly Box[]): boolean {
   const center = scene.places.get(to);
   if (center === undefined) return false;
-  const lead = stack.some((other) => overlaps(grow(other, 2 * GAP), box)) ? -ROW : GAP;
+  const lead = stack.some((other) => overlaps(grow(other, 2 * GAP), box)) ? -ROW : 3 * GAP;
   const own = distanceToBox(center, box);
   return scene.nodes.every((other) => other.id === to || distanceToBox(other, box) >= own + lead);
-}
-
-function distanceToBox({ x, y }: Point, box: Box): number {
-  return Math.hypot(Math.max(box.x - x, 0, x - box.x - box.width), Math.max(box.y - y, 0, y - box.y - box.height));
 }
 
 function grow({ x, y, width, height }: Box, by: number): Box {

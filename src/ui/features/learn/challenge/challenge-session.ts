@@ -11,6 +11,7 @@ import { waitFor } from '../../../state/runs/links.ts';
 import type { ShownChallenge } from '../../../state/store.ts';
 import { saveResult } from './results.ts';
 import { isSameData } from '../../../../timeline/run/world.ts';
+import { BY_HAND } from '../../../../learn/challenges/moves.ts';
 
 export type ChallengePage = Pick<PlaygroundContextValue, 'store' | 'actions'>;
 
@@ -62,7 +63,14 @@ export class ChallengeSession {
     this.#control = store.getState().control;
     this.#run = task.start;
     this.#judge = new Judge(task.challenge, task.start.untilUs);
-    store.setState({ challenge: { yaml: task.yaml, labels: task.challenge.labels, undo: () => this.#undo() } });
+    store.setState({
+      challenge: {
+        yaml: task.yaml,
+        labels: task.challenge.labels,
+        canHold: task.challenge.allowedMoves.includes(BY_HAND),
+        undo: () => this.#undo(),
+      },
+    });
     this.#unsubscribes = [
       this.#control.subscribe((update) => this.#take(update)),
       store.subscribe(({ control }) => control === this.#control || this.end()),

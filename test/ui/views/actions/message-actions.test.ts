@@ -1,0 +1,33 @@
+import { expect, it } from 'vitest';
+import type { MessageView } from '../../../../src/timeline/view/view.ts';
+import { defaultRunConfig } from '../../../../src/timeline/run/run.ts';
+import { Timeline } from '../../../../src/timeline/timeline.ts';
+import { messageActions } from '../../../../src/ui/views/actions/message-actions.ts';
+
+function listPossible(dueUs: number, canHold: boolean): readonly string[] {
+  const sent: MessageView = {
+    messageId: 'm',
+    from: 'n1',
+    to: 'n2',
+    sentUs: 0,
+    dueUs,
+    delivery: 'sent',
+    lostUs: undefined,
+    message: { type: 'named', name: 'Ping', term: 1 },
+  };
+  const { view } = new Timeline(defaultRunConfig);
+  const challenge = { yaml: '', labels: {}, canHold, undo: async () => undefined };
+  return messageActions(
+    { view: { ...view, messages: view.messages.set('m', sent) }, shownUs: 0, clock: {}, challenge },
+    sent,
+  ).flatMap(({ label, reason }) => (reason === undefined ? label : []));
+}
+
+it('offers fixed delays only where a message in flight cannot be held', () => {
+  expect(listPossible(1_000, true)).toEqual(['Drop', 'Hold', 'Duplicate']);
+  expect(listPossible(1_000, false)).toEqual(['Drop', 'Delay by 100 ms', 'Delay by 1,000 ms', 'Duplicate']);
+});
+
+it('offers to deliver a message that waits', () => {
+  expect(listPossible(Infinity, true)).toEqual(['Deliver', 'Drop', 'Hold', 'Duplicate']);
+});
