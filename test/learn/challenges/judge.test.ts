@@ -101,3 +101,22 @@ describe('The judge', () => {
     });
   });
 });
+
+describe('Moves by hand', () => {
+  const solution = 'by-hand on, timeout 2, wait 5ms, deliver all';
+
+  it.each([solution, 'timeout 2, wait 7ms, hold 2>1', 'heartbeat 1'])('end an attempt that does not name them: %s', (lines) => {
+    expect(judge('n2 leads', lines)).toBe('Lost: This challenge does not allow “by-hand”.');
+  });
+
+  it('count once for each line except wait, if they are allowed', () => {
+    const challenge = challengeOf('n2 leads', solution, 'allow: [by-hand, timeout]');
+    expect([trySolution(challenge), challenge.par]).toMatchObject([{ moves: 3 }, 3]);
+  });
+
+  it('are allowed by a start that has them, unless they are forbidden', () => {
+    const file = 'title: A\nsummary: B\nseed: 1\nstart: by-hand on\ngoal: leader\nsolution: [timeout 1, deliver all]\n';
+    expect(trySolution(parseChallenge(`${file}allow: timeout`))).toHaveProperty('win');
+    expect(trySolution(parseChallenge(`${file}forbid: by-hand`))).toHaveProperty('failures');
+  });
+});
