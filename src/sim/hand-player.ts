@@ -1,5 +1,5 @@
 import { completeAction, planDeliverAll } from '../timeline/input/moves.ts';
-import type { Action } from '../timeline/run/action.ts';
+import type { Action, TimedAction } from '../timeline/run/action.ts';
 import type { RunConfig } from '../timeline/run/run.ts';
 import { momentsOfMove, waitOfMove } from '../timeline/run/waiting.ts';
 import type { View } from '../timeline/view/view.ts';
@@ -18,20 +18,24 @@ export class HandPlayer {
     this.#readView = readView;
   }
 
-  /** Does the actions at one moment. By hand, their whole reaction follows. */
-  move(...actions: readonly Action[]): void {
+  /** Does the actions at one moment. By hand, their whole reaction follows. Returns them as a run records them. */
+  move(...actions: readonly Action[]): readonly TimedAction[] {
     const simulator = this.#simulator;
+    const done: TimedAction[] = [];
     let waitUs = 0;
     for (const action of actions) {
-      simulator.act(completeAction(action, this.#readView(), simulator.nowUs));
+      const completed = completeAction(action, this.#readView(), simulator.nowUs);
+      done.push({ atUs: simulator.nowUs, action: completed });
+      simulator.act(completed);
       waitUs = Math.max(waitUs, waitOfMove(action, simulator.world, this.#config));
     }
-    if (simulator.world.byHand !== true) return;
+    if (simulator.world.byHand !== true) return done;
     for (const untilUs of momentsOfMove(simulator, waitUs)) simulator.advance(untilUs);
+    return done;
   }
 
-  deliverAll(): void {
-    for (const action of planDeliverAll(() => ({ view: this.#readView(), nowUs: this.#simulator.nowUs })))
-      this.move(action);
+  deliverAll(): readonly TimedAction[] {
+    const actions = planDeliverAll(() => ({ view: this.#readView(), nowUs: this.#simulator.nowUs }));
+    return Array.from(actions, (action) => this.move(action)).flat();
   }
 }

@@ -114,16 +114,13 @@ export class ScenarioPlayer {
     this.#play((hand) => hand.deliverAll());
   }
 
-  #play(moves: (hand: HandPlayer) => void): void {
+  #play(moves: (hand: HandPlayer) => readonly TimedAction[]): void {
     const simulator = this.#simulator;
     const readView = (): View => {
       this.#updateView();
       return this.#view;
     };
-    simulator.takePerformed();
-    moves(new HandPlayer(simulator, this.#start.config, readView));
-    // A disk that fails does so in the replay too.
-    for (const timed of simulator.takePerformed()) if (timed.action.type !== 'crash') this.#record(timed);
+    for (const timed of moves(new HandPlayer(simulator, this.#start.config, readView))) this.#record(timed);
     if (readView().world.byHand === true) this.#moveEndUs = simulator.nowUs;
   }
 

@@ -118,8 +118,11 @@ export function* momentsOfMove(
   engine: { readonly nowUs: number; nextDueUs(): number },
   waitUs = 0,
 ): Generator<number, void, void> {
-  yield engine.nowUs + Math.max(DELIVERY_US, waitUs) + 1;
-  for (let dueUs = engine.nextDueUs(); dueUs < Infinity; dueUs = engine.nextDueUs()) yield dueUs + 1;
+  let lastUs = engine.nowUs + Math.max(DELIVERY_US, waitUs);
+  for (let dueUs = lastUs; dueUs < Infinity; dueUs = engine.nextDueUs()) {
+    lastUs = dueUs;
+    yield dueUs + 1;
+  }
   // A story pauses in this idle microsecond, after the whole reaction and before the next move.
-  yield engine.nowUs + 1;
+  yield lastUs + 2;
 }

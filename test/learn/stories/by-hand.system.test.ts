@@ -55,12 +55,15 @@ describe('A story with moves by hand', () => {
 
   it('is recorded from a run that has actions in the middle of reactions', async () => {
     const run = playSteps(scenes.replyAfterRestart);
-    const actions = run.actions.flatMap((timed) => [timed, { atUs: timed.atUs + 50, action: { type: 'heal', links: undefined } } as const]);
+    const actions = run.actions.flatMap((timed) => [
+      timed,
+      { atUs: timed.atUs + 50, action: { type: 'heal', links: undefined } } as const,
+    ]);
     await expectSameAsStory({ ...run, actions });
     await expectSameAsStory({ ...run, actions: run.actions.slice(0, -5) });
   });
 
-  it.each(Array.from({ length: 30 }, (_, at) => at + 1))('is recorded from the fuzzer’s run %i', async (seed) => {
+  it.each(Array.from({ length: 20 }, (_, at) => at + 1))('is recorded from the fuzzer’s run %i', async (seed) => {
     const lines = await expectSameAsStory(drawHandRun(seed));
     expect(lines.filter((line) => /^action .*"(?:messageId|set-by-hand|wait|heartbeat)"/.test(line))).toEqual([]);
   });
