@@ -5,6 +5,7 @@ import { canTalk, runningAmong } from '../../timeline/account/network.ts';
 import { findLastAction } from '../../timeline/account/recent-actions.ts';
 import { findTrailOf } from '../../timeline/account/request-entry.ts';
 import type { Situation } from '../../timeline/account/situation.ts';
+import { isWaiting } from '../../timeline/run/waiting.ts';
 import { qualityOf, type World } from '../../timeline/run/world.ts';
 import { workingLeader } from '../../timeline/view/membership.ts';
 import { type NodeView, type RequestView, termAt, type View } from '../../timeline/view/view.ts';
@@ -29,7 +30,11 @@ const phaseMs = {
   shortVote: 900,
   noOp: 1_500,
   longestRepair: 4_500,
+  changedMessage: 1_500,
 };
+
+/** The last part of the flight of a message that a person has changed, in virtual microseconds. */
+const APPROACH_US = 20_000;
 
 /** A phase is stuck after this many times its expected length. */
 const PATIENCE = 1.4;
@@ -47,6 +52,7 @@ export type SlowdownCause =
   | { readonly type: 'request'; readonly operation: Operation }
   | { readonly type: 'election' }
   | { readonly type: 'members' }
+  | { readonly type: 'message' }
   | { readonly type: 'repair' | 'return'; readonly nodes: readonly NodeId[] };
 
 export interface Slowdown {
@@ -60,7 +66,9 @@ export interface Slowdown {
 /** Returns what a person should have time to watch at this moment, if anything. */
 export function findSlowdown(situation: Situation): Slowdown | undefined {
   const { view } = situation;
-  if (isCrowded(view)) return undefined;
+  if (view.world.byHand === true) return undefined;
+  const arrival = paceArrival(situation);
+  if (arrival !== undefined || isCrowded(view)) return arrival;
   const leader = view.leadership.state === 'leader' ? workingLeader(view) : undefined;
   if (leader === undefined) return paceElection(situation);
   // The oldest request that makes progress sets the pace.
@@ -74,7 +82,8 @@ export function findSlowdown(situation: Situation): Slowdown | undefined {
  */
 export function findNextPhaseUs(situation: Situation, nextActionUs: number): number {
   const { view, nowUs, config } = situation;
-  if (isCrowded(view)) return Infinity;
+  const approachUs = Math.min(...listApproaches(view).filter((atUs) => atUs >= nowUs));
+  if (isCrowded(view)) return approachUs + 1;
   const nodes = runningAmong(view, view.world.nodes);
   const moments = nodes.filter(({ role }) => role !== 'leader').map(({ deadlineUs }) => deadlineUs);
   const requests = findPacedRequests(view);
@@ -87,7 +96,23 @@ export function findNextPhaseUs(situation: Situation, nextActionUs: number): num
       if ('requestId' in message || message.type === 'timeout-now') moments.push(dueUs);
     }
   }
-  return Math.min(nextActionUs, ...moments.filter((atUs) => atUs >= nowUs)) + 1;
+  return Math.min(nextActionUs, approachUs, ...moments.filter((atUs) => atUs >= nowUs)) + 1;
+}
+
+function listApproaches({ messages }: View): readonly number[] {
+  return [...messages.values()].flatMap(({ change, delivery, dueUs }) =>
+    change !== undefined && delivery === 'sent' ? dueUs - APPROACH_US : [],
+  );
+}
+
+/** A held message arrives at once, so the time after its delivery is slowed down instead. */
+function paceArrival(situation: Situation): Slowdown | undefined {
+  const { view, nowUs } = situation;
+  const last = findLastAction(situation);
+  const sinceUs = [...(last?.action.type === 'deliver' ? [last.atUs] : []), ...listApproaches(view)].find(
+    (atUs) => atUs <= nowUs && nowUs <= atUs + APPROACH_US,
+  );
+  return sinceUs === undefined ? undefined : stretch({ type: 'message' }, sinceUs, APPROACH_US, phaseMs.changedMessage);
 }
 
 function isCrowded({ world, traffic }: View): boolean {
@@ -108,7 +133,7 @@ function paceRequest(situation: Situation, leader: NodeView, request: RequestVie
     stretch({ type: 'request', operation }, submittedUs, lengthUs, realMs);
   const sent = view.messages.findLast(({ message }) => 'requestId' in message && message.requestId === requestId);
   if (sent !== undefined && sent.sentUs >= attempt.atUs) {
-    if (sent.delivery !== 'sent' || sent.dueUs < nowUs) return undefined;
+    if (sent.delivery !== 'sent' || sent.dueUs < nowUs || isWaiting(sent)) return undefined;
     const lengthUs = sent.dueUs - sent.sentUs;
     if (sent.message.type === 'client-reply' && isAtLeader) return slow(lengthUs, phaseMs.answer);
     return slow(lengthUs, node === leader.id && earlier.length === 0 ? phaseMs.toLeader : phaseMs.redirectMessage);

@@ -32,6 +32,7 @@ export function labelOf(noted: NotedAction): string {
   if (action.type === 'revive' && noted.before.world.machines[action.node]?.isUnreachable === true) {
     return `${action.node} answers`;
   }
+  if (action.type === 'set-by-hand') return action.isOn ? 'By hand' : 'Clock runs';
   return shortLabels[action.type] ?? capitalize(commandOf(noted));
 }
 
@@ -111,6 +112,8 @@ export function wordsOf({ action, before, atUs }: NotedAction, name = (id: NodeI
       );
     case 'time-out-now':
       return say(`${name(action.node)} times out`);
+    case 'set-by-hand':
+      return say(action.isOn ? 'The run goes on by hand' : 'The clock runs again');
     case 'resume':
       return say(`${name(action.node)} resumes`);
     case 'power-failure':

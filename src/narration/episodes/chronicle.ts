@@ -82,7 +82,8 @@ export function* readChronicle(excerpt: Excerpt): Generator<string, Chronicle, v
       const isQuiet = isNoise(row.event.event, row.before);
       const isLeftOut = row.isExported && isQuiet && filter.heartbeats !== true;
       if (isLeftOut) chronicle.heartbeats += 1;
-      else writer.see(row, isQuiet);
+      if (isQuiet && writer.awaits(row.event)) writer.see({ ...row, isExported: row.isExported && !isLeftOut }, false);
+      else if (!isLeftOut) writer.see(row, isQuiet);
       chronicle.after = row.after;
     }
     yield '';
@@ -104,6 +105,8 @@ export class ChronicleWriter {
   /** The last index of the newest leader's log when it was elected. */
   #electedAfter: number;
   #hasLoad = false;
+  /** The index of the last move by hand. */
+  #movedIndex = -1;
 
   constructor(excerpt: Start) {
     const { before, firstIndex, fromUs } = excerpt;
@@ -140,6 +143,11 @@ export class ChronicleWriter {
         operation,
       });
     }
+  }
+
+  /** Returns true for an event that must be seen, even if it is only a heartbeat. */
+  awaits(event: Row['event']): boolean {
+    return this.#facts.awaits(event);
   }
 
   see(row: Row, isQuiet: boolean): void {
@@ -204,7 +212,11 @@ export class ChronicleWriter {
     const isLowerBound =
       isEarly || isCut || last.start === this.#start || after.world.nodes.some((id) => isOutOfSight(after, id));
     const cause = this.#hasOutage(after) ? 'unknown' : findOutageCause(after, last.start.atUs);
-    this.#facts.note({ type: 'outage', lengthUs: atUs - last.start.atUs, isLowerBound, cause }, [last.start.index]);
+    const isByHand = after.world.byHand === true || this.#movedIndex >= last.start.index;
+    this.#facts.note(
+      { type: 'outage', lengthUs: atUs - last.start.atUs, isLowerBound, cause, ...(isByHand && { isByHand }) },
+      [last.start.index],
+    );
   }
 
   #note(row: Row, noted: Noted): void {
@@ -214,6 +226,7 @@ export class ChronicleWriter {
     switch (event.type) {
       case 'action': {
         if (event.action.type === 'request') return;
+        if (row.before.world.byHand === true) this.#movedIndex = row.index;
         chronicle.actions.push({ ...noted, action: event.action, before: row.before });
         this.#followWorld(row.after, noted);
         return;

@@ -3,6 +3,7 @@ import type { EventBody } from '../../timeline/events/event.ts';
 import { workingLeader } from '../../timeline/view/membership.ts';
 import type { View } from '../../timeline/view/view.ts';
 import type { Excerpt, Row } from '../../timeline/export/excerpt.ts';
+import { isSmallMove } from '../moves/small-moves.ts';
 import { type ContactChange, findContactChange, isInitialState } from './contact.ts';
 
 /** The start of an episode. Every event belongs to the last episode that has started. */
@@ -104,6 +105,9 @@ export class EpisodeCutter {
     const { cause, fromUs, outages } = this.#current;
     const sinceUs = atUs - fromUs;
     if (event.type === 'action' && event.action.type !== 'request') {
+      if (isSmallMove(event.action, row)) return undefined;
+      // Moves follow each other within microseconds.
+      if (row.before.world.byHand === true && sinceUs > 0) return 'action';
       const isSetUp = cause === 'start' && hadOutage && sinceUs <= BURST_US;
       return isSetUp || (cause === 'action' && sinceUs <= BURST_US) ? undefined : 'action';
     }

@@ -62,6 +62,7 @@ function selectFacts({ facts, cause }: Episode): readonly Fact[] {
         ? cause !== 'request' && !isElecting
         : !splitTerms.has(fact.term) && fact.term >= wonTerm;
     }
+    if (fact.type === 'outage') return fact.isByHand !== true;
     if (fact.type === 'configuration') return fact.isCommitted || !committed.has(fact.entryIndex);
     return !(fact.type === 'action' && has.has('restart-of-all'));
   });

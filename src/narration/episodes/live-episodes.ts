@@ -152,7 +152,7 @@ export class LiveEpisodes {
 
   #read(event: TimelineEvent): void {
     const { index, writer } = this.#reading;
-    if (canShowFact(event)) {
+    if (canShowFact(event) || writer.awaits(event)) {
       writer.see(new LazyRow(this.#views, index, event), false);
       this.#revision += 1;
       const [cut, next] = writer.chronicle.cuts;
@@ -216,7 +216,7 @@ interface Reading {
 function withoutTraffic(episode: Episode): Episode {
   const strip = (view: View): View => ({ ...view, messages: noMessages, requests: view.requests.clear() });
   const actions = episode.actions.map((one) =>
-    one.action.type === 'change-message' ? one : { ...one, before: strip(one.before) },
+    'messageId' in one.action ? one : { ...one, before: strip(one.before) },
   );
   return { ...episode, actions, before: strip(episode.before), after: strip(episode.after) };
 }

@@ -4,6 +4,8 @@ import { isVoter, type NodeId } from '../../raft/types.ts';
 import { listReached, runningAmong } from '../../timeline/account/network.ts';
 import type { Situation } from '../../timeline/account/situation.ts';
 import type { Row } from '../../timeline/export/excerpt.ts';
+import { waitOfMove } from '../../timeline/run/waiting.ts';
+import { hasStoppedTimers } from '../../timeline/run/world.ts';
 import { isOutOfSight } from '../../timeline/view/contact.ts';
 import { hasOtherDisk } from '../../timeline/view/membership.ts';
 import { isQuorum, rulesIn, tally, tallyVoters } from '../../timeline/view/quorum.ts';
@@ -45,7 +47,9 @@ export class ElectionReader {
     const { actor, event, atUs } = row.event;
     switch (event.type) {
       case 'action':
-        if (event.action.type === 'time-out-now') this.#forcedUs.set(event.action.node, atUs);
+        if (event.action.type === 'time-out-now') {
+          this.#forcedUs.set(event.action.node, atUs + waitOfMove(event.action, row.before.world, this.#run.config));
+        }
         if (event.action.type !== 'request') this.#repeating.clear();
         return;
       case 'became-pre-candidate':
@@ -97,7 +101,7 @@ export class ElectionReader {
     if (rule === 'timeout-now') return 'transfer';
     if (rule === 'pre-vote-tally') return 'pre-vote';
     if (this.#forcedUs.get(actor) === atUs) return 'action';
-    const isDue = before.world.manualElections !== true && (before.nodes[actor]?.deadlineUs ?? Infinity) <= atUs + 1;
+    const isDue = !hasStoppedTimers(before.world) && (before.nodes[actor]?.deadlineUs ?? Infinity) <= atUs + 1;
     return isDue ? 'timeout' : 'unknown';
   }
 

@@ -3,10 +3,12 @@ import type { TimelineEvent } from '../../timeline/events/event.ts';
 import type { Row } from '../../timeline/export/excerpt.ts';
 import { isNoise } from '../../timeline/view/step.ts';
 import type { View } from '../../timeline/view/view.ts';
+import { isSmallMove } from '../moves/small-moves.ts';
 import { ActionReader } from './action-reader.ts';
 import { ElectionReader } from './election-reader.ts';
 import type { Fact, Noted, NoteFact } from './fact.ts';
 import { MembershipReader } from './membership-reader.ts';
+import { MessageReader } from './message-reader.ts';
 import { RepairReader } from './repair-reader.ts';
 import { RequestReader } from './request-reader.ts';
 import { StepDownReader } from './step-down-reader.ts';
@@ -18,10 +20,12 @@ import { StepDownReader } from './step-down-reader.ts';
 export class FactReader {
   readonly facts: Fact[] = [];
   readonly #readers: readonly { see(row: Row): void }[];
+  readonly #messages: MessageReader;
   #at: Noted = { index: 0, atUs: 0 };
 
   constructor(run: Pick<Situation, 'config' | 'origin'>, before: View) {
     const { note } = this;
+    this.#messages = new MessageReader(note, before);
     this.#readers = [
       new ActionReader(note),
       new StepDownReader(note, run),
@@ -37,10 +41,19 @@ export class FactReader {
     this.facts.push({ ...fact, ...this.#at, evidence: [...indexes].sort((one, other) => one - other) });
   };
 
+  /** Returns true for the arrival of a message that a person has changed. It can be a heartbeat. */
+  awaits({ event }: TimelineEvent): boolean {
+    return this.#messages.awaits(event);
+  }
+
   see(row: Row): void {
-    if (!canShowFact(row.event)) return;
+    if (!canShowFact(row.event) && !this.awaits(row.event)) return;
     this.#at = { index: row.index, atUs: row.event.atUs };
-    for (const reader of this.#readers) reader.see(row);
+    const { event } = row.event;
+    if (event.type !== 'action' || !isSmallMove(event.action, row)) {
+      for (const reader of this.#readers) reader.see(row);
+    }
+    this.#messages.see(row);
   }
 }
 

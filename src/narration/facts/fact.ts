@@ -5,6 +5,7 @@ import type { RaftEvent } from '../../raft/event.ts';
 import type { Configuration, Entry, LogPlace, NodeId } from '../../raft/types.ts';
 import type { AnyMessage } from '../../timeline/events/event.ts';
 import type { Action } from '../../timeline/run/action.ts';
+import type { MessageView } from '../../timeline/view/view.ts';
 
 /** The place of an event in the timeline. */
 export interface Noted {
@@ -20,7 +21,7 @@ export interface Noted {
  */
 export type Fact = FactBody & Noted & { readonly evidence: readonly number[] };
 
-export type FactBody = ActionFact | ElectionFact | LogFact | RequestFact;
+export type FactBody = ActionFact | ElectionFact | LogFact | MessageFact | RequestFact;
 export type FactOf<Type extends Fact['type']> = Extract<Fact, { readonly type: Type }>;
 
 /** Records a fact at the event that is being read. `earlier` are the indexes of other events that show it. */
@@ -55,6 +56,16 @@ export interface Harm {
   readonly term: number;
   readonly reach: Tallies | 'stopped';
 }
+
+export type ToldMessage = Pick<MessageView, 'messageId' | 'from' | 'to' | 'message'> & {
+  readonly change: MessageView['change'];
+};
+
+export type MessageFact =
+  /** A message that a person has changed is received. A client has no `receiverTerm`. */
+  | ({ readonly type: 'arrival'; readonly receiverTerm: number | undefined } & ToldMessage)
+  /** A fault has lost such messages, or the end of By hand has lost waiting ones. */
+  | { readonly type: 'message-loss'; readonly messages: readonly (ToldMessage & { readonly cause: 'down' | 'cut' })[] };
 
 export type ElectionFact =
   /** Pre-votes and campaigns without a majority in reach repeat without end. Only a node's first after an action or election is a fact. */
@@ -97,6 +108,8 @@ export type ElectionFact =
       readonly lengthUs: number;
       /** The start or the end was out of sight. */
       readonly isLowerBound: boolean;
+      /** Time stood still in a part of it, so its length says nothing about Raft. */
+      readonly isByHand?: true;
       readonly cause: 'new-leader' | 'same-leader' | 'no-quorum' | 'leader-stayed' | 'failed-transfer' | 'unknown';
     };
 
@@ -195,10 +208,10 @@ export type RequestFact = { readonly requestId: string; readonly operation: Oper
     }
 );
 
-/** An attempt without a result. `refused`: the node was busy, full, behind, or in a transfer. */
+/** An attempt without a result. `refused`: the node was busy, full, behind, or in a transfer. `resent`: a person did not wait for the answer. */
 export interface Setback {
   readonly from: NodeId;
-  readonly cause: 'no-answer' | 'redirect' | 'no-leader' | 'leadership-lost' | 'refused' | 'unknown';
+  readonly cause: 'no-answer' | 'resent' | 'redirect' | 'no-leader' | 'leadership-lost' | 'refused' | 'unknown';
 }
 
 /** `author` appended the entry, and `by` applied it first. */

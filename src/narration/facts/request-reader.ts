@@ -1,4 +1,4 @@
-import { isTimeoutClause } from '../../kv/attempt-reasons.ts';
+import { isTimeoutClause, RESENT_CLAUSE } from '../../kv/attempt-reasons.ts';
 import type { ClientReply, RequestEvent, RequestOutcome } from '../../kv/client-message.ts';
 import type { NodeId } from '../../raft/types.ts';
 import type { HostEvent } from '../../timeline/events/event.ts';
@@ -106,12 +106,12 @@ export class RequestReader {
     // A reply from before the first event can still arrive.
     request.attempt = { from: node, cause: request.index === undefined ? 'unknown' : this.#silence };
     if (last === undefined || last.cause === 'redirect') return;
-    const setback: Setback =
-      last.cause === 'unknown' && isTimeoutClause(reason) ? { ...last, cause: 'no-answer' } : last;
+    const isSilent = last.cause === 'no-answer' || (last.cause === 'unknown' && isTimeoutClause(reason));
+    const setback: Setback = isSilent ? { ...last, cause: reason === RESENT_CLAUSE ? 'resent' : 'no-answer' } : last;
     // The attempt at the node that has logged the write says the most.
     const isAuthor = request.entries[0]?.author === last.from && request.doubt?.from !== last.from;
     if (isAuthor) request.doubt = setback;
-    else if (setback.cause === 'no-answer' || setback.cause === 'leadership-lost') request.doubt ??= setback;
+    else if (isSilent || setback.cause === 'leadership-lost') request.doubt ??= setback;
     this.#note({ type: 'retry', ...request.subject, ...setback, to: node }, [request.index]);
   }
 

@@ -5,6 +5,8 @@ import { findViolation } from '../../timeline/account/violation.ts';
 import { isFlooded } from '../../timeline/view/busy.ts';
 import { hasLostMembers, presentConfiguration } from '../../timeline/view/membership.ts';
 import { type Fact, type FactOf, listFacts } from '../facts/fact.ts';
+import { tellMove } from '../moves/move-words.ts';
+import { readMove } from '../moves/move.ts';
 import { describeReturns, findMissingMajority, listAbsences, namesIn } from '../names/devices.ts';
 import { type Narrated, situationOf } from '../narrated.ts';
 import { NO_CAMPAIGN } from '../words/action-effects.ts';
@@ -12,12 +14,15 @@ import { wordingOf } from '../words/fact-words.ts';
 import { cite } from '../words/rules.ts';
 import type { Line, Now } from '../words/wording.ts';
 import { tellLeaderless } from './leaderless-words.ts';
-import { findLatest, findScene, findUnread, isFate, listNews } from './news.ts';
+import { findLatest, findScene, findUnread, isFate, isOfMessage, listNews } from './news.ts';
 import { tellOwnTermWait } from './own-term-words.ts';
 import { tellProblem } from './problem-words.ts';
 import { tellStep } from './step-news.ts';
 import { tellTask } from './task-words.ts';
 import { tellViolation } from './violation-words.ts';
+
+/** How long the fate of a changed message outranks a lasting problem, in virtual microseconds. */
+const MESSAGE_NEWS_US = 200_000;
 
 export interface CaptionText extends Line {
   /** Undefined if the caption tells a state. */
@@ -37,7 +42,7 @@ export function isStillTrue({ text, holds, fact }: CaptionText, narrated: Narrat
 }
 
 /**
- * Returns the caption of a moment: a violation, or else a lasting problem, or else the latest news. With `unreadIndex`, the news
+ * Returns the caption of a moment: a violation, a move by hand, a lasting problem, or else the latest news. With `unreadIndex`, the news
  * from that event on come first.
  */
 export function captionOf(narrated: Narrated, unreadIndex = Infinity): CaptionText {
@@ -48,6 +53,8 @@ export function captionOf(narrated: Narrated, unreadIndex = Infinity): CaptionTe
   const now = nowOf(narrated, unreadIndex);
   const { violation, problem } = accountOf(now);
   if (violation !== undefined) return tellViolation(violation);
+  const move = readMove(narrated);
+  if (move !== undefined) return tellMove(move, now);
   const step = tellStep(narrated);
   if (step !== undefined) return step;
   if (presentConfiguration(view).voters.length === 0 && problem?.type !== 'offline') {
@@ -62,6 +69,9 @@ export function captionOf(narrated: Narrated, unreadIndex = Infinity): CaptionTe
   const all = listNews(isStuck ? { ...now, scene: now.scene.filter(isFate) } : now);
   const unread = findUnread(all, unreadIndex);
   if (unread !== undefined) return { ...unread, ...offer, unreadIndex: unread.fact.index + 1 };
+  const last = all.at(-1);
+  if (last !== undefined && isOfMessage(last.fact) && now.nowUs < last.fact.atUs + MESSAGE_NEWS_US)
+    return { ...last, ...offer };
   if (isStuck) return trouble;
   const news = findLatest(all, now);
   if (now.leader === undefined) return { ...(news ?? tellLeaderless(now)), ...offer };

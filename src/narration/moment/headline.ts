@@ -3,14 +3,15 @@ import { countOf, listed, pluralize } from '../../base/text.ts';
 import type { Detail } from '../names/story-terms.ts';
 import { type Account, accountOf } from '../../timeline/account/account.ts';
 import type { Leader } from '../../timeline/account/leaders.ts';
-import { tally } from '../../timeline/view/quorum.ts';
+import { rulesIn, tally } from '../../timeline/view/quorum.ts';
 import { hasBrokenRules, type Situation } from '../../timeline/account/situation.ts';
 import { nearestMajority } from '../../timeline/analysis/nearest-majority.ts';
 import { hasLostMembers, obstacleOf, presentConfiguration } from '../../timeline/view/membership.ts';
-import type { View } from '../../timeline/view/view.ts';
+import { type NodeView, type View } from '../../timeline/view/view.ts';
 import { isReconnecting, type NameNode, namesIn } from '../names/devices.ts';
 import { findCandidates } from '../../timeline/account/elections.ts';
 import { type Narrated, situationOf } from '../narrated.ts';
+import { tallyVotes } from './node-status.ts';
 import { nameProblem } from './problem-words.ts';
 import { tellTask } from './task-words.ts';
 import { nameViolation } from './violation-words.ts';
@@ -100,7 +101,7 @@ function describeLeader(
   if (view.leadership.state === 'unknown') {
     return say(title, `Term ${term}, with a majority partly out of sight.`);
   }
-  const wait = region === undefined ? undefined : describeWait(view, id);
+  const wait = region === undefined || view.world.byHand === true ? undefined : describeWait(view, id);
   return say(
     title,
     wait ?? `Term ${term}, ${describeReach(reach, configuration.learners.length > 0 ? 'voters' : 'nodes')}.`,
@@ -111,19 +112,37 @@ function describeLeaderless(situation: Situation, { leaders, problem }: Account,
   const { view, nowUs } = situation;
   const { sinceUs, leaderlessUs = sinceUs } = view.leadership;
   const wait = `${(Math.max(0, nowUs - leaderlessUs) / 1_000_000).toFixed(1)} s`;
-  const isElecting = findCandidates(situation).length > 0;
+  const candidates = findCandidates(situation);
+  const isElecting = candidates.length > 0;
+  // By hand, the time that has passed means nothing.
+  const isByHand = view.world.byHand === true;
   // While a node wears the crown on the ring, the headline names it and does not say "No leader".
   const [crowned] = leaders;
   if (crowned !== undefined) {
     const isPaused = view.world.machines[crowned.id]?.status === 'paused';
     const trouble = isPaused ? `The leader ${name(crowned.id)} is paused` : `${name(crowned.id)} has lost its majority`;
     if (isElecting) return say('Electing a new leader', `${trouble}.`);
-    return say(trouble, `No working leader for ${wait}.`);
+    return say(trouble, isByHand ? 'No working leader.' : `No working leader for ${wait}.`);
   }
+  if (isByHand) return describeCandidates(view, candidates);
   if (problem?.type === 'old-messages') return say('No leader', `Old messages delay the election, for ${wait} now.`);
   if (isElecting) return say('Electing a leader', `No leader for ${wait}.`);
   if (view.world.manualElections === true) return say('No leader', `For ${wait} now. The election timers are stopped.`);
   return say('No leader', `For ${wait} now. The election timers run.`);
+}
+
+function describeCandidates(view: View, [first, ...rivals]: readonly NodeView[]): HeadlineText {
+  if (first === undefined) return say('No leader', 'No timer runs. Time out a node.');
+  if (rivals.length > 0) return say('Electing a leader', `${countWord(rivals.length + 1)} nodes campaign.`);
+  const [votes, incoming] = tallyVotes(first, rulesIn(view));
+  const count =
+    votes === undefined || incoming !== undefined
+      ? ''
+      : ` It has ${votes.count} of the ${neededIn(votes)} that it needs.`;
+  return say(
+    `${first.id} asks for ${first.role === 'candidate' ? 'votes' : 'pre-votes'}`,
+    `Term ${first.term}.${count}`,
+  );
 }
 
 /** Names the farthest region of the leader's nearest majority. */

@@ -49,7 +49,10 @@ export function listNews(now: Now): readonly News[] {
  */
 export function findUnread(all: readonly News[], unreadIndex: number): News | undefined {
   const unread = all.filter(({ fact }) => fact.index >= unreadIndex && partOf(fact) !== 'step');
-  return unread.filter(({ fact }) => unread.length <= MAX_WAITING || partOf(fact) !== 'detail').slice(-MAX_WAITING)[0];
+  const kept = unread
+    .filter(({ fact }) => unread.length <= MAX_WAITING || partOf(fact) !== 'detail')
+    .slice(-MAX_WAITING);
+  return unread.find((news) => kept.includes(news) || isOfMessage(news.fact));
 }
 
 /** Without a leader, only the latest round of the election and an answer since then say more than that there is none. */
@@ -69,14 +72,18 @@ export function findLatest(all: readonly News[], now: Now): News | undefined {
     }
     // With stopped timers, the person must learn that the nodes wait.
     if (fact.type === 'step-down') return view.world.manualElections !== true || findCandidates(now).length > 0;
-    return fact.type === 'split-vote' || fact.type === 'restart-of-all';
+    return isOfMessage(fact) || fact.type === 'split-vote' || fact.type === 'restart-of-all';
   };
   return all.filter(isCurrent).at(-1);
 }
 
-/** Returns true for the end of a request. */
+export function isOfMessage({ type }: Fact): boolean {
+  return type === 'arrival' || type === 'message-loss';
+}
+
+/** Returns true for the end of a request, or of a message that a person has changed. */
 export function isFate(fact: Fact): boolean {
-  return 'requestId' in fact && partOf(fact) === 'result';
+  return isOfMessage(fact) || ('requestId' in fact && partOf(fact) === 'result');
 }
 
 function partOf(fact: Fact): Wording<Fact>['part'] {
@@ -97,5 +104,5 @@ function replaces(fact: Fact, before: Fact): boolean {
   if (fact.type === 'overwrite') {
     return before.type === 'truncation' || (before.type === 'overwrite' && before.leader === fact.leader);
   }
-  return fact.type === before.type && !('requestId' in fact);
+  return fact.type === before.type && !('requestId' in fact) && !isOfMessage(fact);
 }

@@ -3,7 +3,7 @@ import { accountOfRequest } from '../../timeline/account/request.ts';
 import type { Situation } from '../../timeline/account/situation.ts';
 import { isQuorum } from '../../timeline/view/quorum.ts';
 import type { RequestView } from '../../timeline/view/view.ts';
-import { waitsForClock } from './request-words.ts';
+import { describeWaiting, waitsForClock } from './request-words.ts';
 
 /** How far a write, or a read through the log, has come: to a leader, to a majority, to its commit. */
 export interface Phases {
@@ -20,6 +20,7 @@ export function findPhases(situation: Situation, request: RequestView, isPaused 
     if (!isLogged || outcome !== undefined) return undefined;
   }
   const { stage, copies } = accountOfRequest(situation, request);
+  if (describeWaiting(situation, request, stage) !== undefined) return undefined;
   switch (stage.type) {
     case 'sent':
       if (stage.delay !== undefined || (isPaused && waitsForClock(situation, request, stage))) return undefined;

@@ -8,6 +8,7 @@ import {
   type RequestAccount,
   type Stage,
 } from '../../timeline/account/request.ts';
+import { isWaiting } from '../../timeline/run/waiting.ts';
 import { isQuorum } from '../../timeline/view/quorum.ts';
 import { hasBrokenRules, type Situation } from '../../timeline/account/situation.ts';
 import { findViolation } from '../../timeline/account/violation.ts';
@@ -33,8 +34,27 @@ export function describeProgress(situation: Situation, request: RequestView, isP
     // After a violation, nodes can disagree on what is committed.
     return `may or may not happen. A log has it${findViolation(situation) === undefined ? ', without a commit' : ''}.`;
   }
+  const waiting = describeWaiting(situation, request, stage);
+  if (waiting !== undefined) return waiting;
   if (isPaused && waitsForClock(situation, request, stage)) return 'waits, because the clock is paused. Press Play.';
   return describePending(account);
+}
+
+/** Undefined unless the request depends on a move. A client repeats nothing by hand, so it does not wait for a node or a leader. */
+export function describeWaiting(
+  { view }: Situation,
+  { requestId, client }: RequestView,
+  stage: Stage,
+): string | undefined {
+  const isByHand = view.world.byHand === true;
+  if (stage.type !== 'committed' && !(stage.type === 'sent' && isByHand)) return undefined;
+  const hasAnswer = view.messages.some(
+    (one) =>
+      isWaiting(one) && one.to === client && one.message.type === 'client-reply' && one.message.requestId === requestId,
+  );
+  if (!hasAnswer && !isByHand) return undefined;
+  if (stage.type === 'sent') return hasAnswer ? 'has an answer that waits for delivery' : 'has no result yet';
+  return hasAnswer ? 'is committed; an answer waits for delivery' : 'is committed, but you have no answer';
 }
 
 /** Play helps only if nothing else is wrong. */

@@ -46,9 +46,10 @@ export function explainOwnTermWait(narrated: Narrated): readonly string[] {
 export function explainDepartures(narrated: Narrated): readonly string[] {
   const { timeline, view, shownUs } = narrated;
   const fromIndex =
-    tellStep(narrated) === undefined
+    view.move?.index ??
+    (tellStep(narrated) === undefined
       ? timeline.indexAt(shownUs - RECENT_US) + 1
-      : stepStart(timeline, view.eventCount - 1);
+      : stepStart(timeline, view.eventCount - 1));
   return findDepartures(situationOf(narrated), fromIndex).map(describeDeparture);
 }
 

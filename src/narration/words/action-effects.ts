@@ -33,7 +33,7 @@ const effects: { readonly [Type in keyof ActionByType]: Effect<Type> } = {
   'power-return': depends,
   isolate: ({ node }) => `${node} can exchange no message with another node`,
   split: depends,
-  'set-by-hand': depends,
+  'set-by-hand': ({ isOn }) => (isOn ? undefined : 'Messages travel by themselves again, unless they are held'),
   deliver: depends,
   'drop-waiting': depends,
   heartbeat: depends,

@@ -13,6 +13,7 @@ import { describe } from '../../timeline/describe/describe.ts';
 import { shownDelay } from '../../timeline/describe/words.ts';
 import type { Action } from '../../timeline/run/action.ts';
 import { linksAmong } from '../../timeline/run/links.ts';
+import { hasStoppedTimers } from '../../timeline/run/world.ts';
 import { hasOtherDisk, membershipIn, presentConfiguration } from '../../timeline/view/membership.ts';
 import { isQuorum, tally } from '../../timeline/view/quorum.ts';
 import type { ActionFact, FactOf, Harm } from '../facts/fact.ts';
@@ -53,7 +54,7 @@ export const actionWords: Wordings<ActionFact['type']> = {
         : 'All nodes restarted from their disks, and none of them as the leader.',
       why: [
         markIfBroken({ config }, RESTART_RULE, ['vote-not-on-disk', 'term-not-on-disk', 'log-committed-at-start']),
-        ...(view.world.manualElections === true ? [NO_CAMPAIGN] : []),
+        ...(hasStoppedTimers(view.world) ? [NO_CAMPAIGN] : []),
       ],
     }),
     long: (_fact, { provenance }) =>

@@ -2,6 +2,7 @@ import { countOf, listed } from '../../base/text.ts';
 import type { RuleId } from '../../raft/rule-catalog.ts';
 import type { NodeId } from '../../raft/types.ts';
 import { chanceOf, endOfLog, findCandidates, hasNoOp } from '../../timeline/account/elections.ts';
+import { hasStoppedTimers } from '../../timeline/run/world.ts';
 import { nodesOf } from '../../timeline/view/selectors.ts';
 import type { NodeView, View } from '../../timeline/view/view.ts';
 import type { FactOf } from '../facts/fact.ts';
@@ -115,7 +116,7 @@ function nameNeeded({ needed }: FactOf<'split-vote'>): string {
 }
 
 function explainNextRound({ view: { world } }: Now): string {
-  if (world.manualElections === true) return 'The election timers are stopped, so the next election waits for you.';
+  if (hasStoppedTimers(world)) return 'The election timers are stopped, so the next election waits for you.';
   return Object.values(world.machines).some(
     ({ timing: { electionTimeoutMs } }) => electionTimeoutMs.max > electionTimeoutMs.min,
   )

@@ -3,6 +3,7 @@ import { actionWords } from './action-words.ts';
 import { electionWords } from './election-words.ts';
 import { logWords } from './log-words.ts';
 import { membershipWords } from './membership-words.ts';
+import { messageWords } from './message-words.ts';
 import { outageWords } from './outage-words.ts';
 import { outcomeWords } from './outcome-words.ts';
 import { requestWords } from './request-words.ts';
@@ -16,6 +17,7 @@ const wordings: Wordings<Fact['type']> = {
   ...outageWords,
   ...logWords,
   ...membershipWords,
+  ...messageWords,
   ...requestWords,
   ...outcomeWords,
 };

@@ -14,7 +14,7 @@ import { always, type Line, type Now, type Wordings } from './wording.ts';
 
 const TO_THE_LEADER = 'Clients send writes to the leader. A node that does not lead names the leader (§8).';
 
-const setbacks: Readonly<Record<Setback['cause'], string>> = {
+const setbacks: Readonly<Record<Exclude<Setback['cause'], 'resent'>, string>> = {
   'no-answer': 'did not answer in time',
   redirect: 'was not the leader',
   'no-leader': 'knew no leader',
@@ -89,7 +89,7 @@ export const requestWords: Wordings<'submission' | 'redirect' | 'retry' | 'appen
 };
 
 export function nameSetback({ from, cause }: Setback): string {
-  return `${from} ${setbacks[cause]}`;
+  return cause === 'resent' ? `No answer from ${from} had arrived` : `${from} ${setbacks[cause]}`;
 }
 
 /** Undefined if the view no longer has it. */

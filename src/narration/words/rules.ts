@@ -3,13 +3,14 @@ import { type Rule, ruleCatalog, type RuleId, type RuleSetting } from '../../raf
 import type { SabotageName } from '../../raft/rules.ts';
 import type { Situation } from '../../timeline/account/situation.ts';
 import type { AnyMessage, EventBody } from '../../timeline/events/event.ts';
+import { hasStoppedTimers } from '../../timeline/run/world.ts';
 
 type Run = Pick<Situation, 'config' | 'origin' | 'view'>;
 
 const settings: Readonly<
   Record<RuleSetting, readonly [name: string, verb: 'is' | 'are', isOn: (run: Run) => boolean]>
 > = {
-  electionTimers: ['election timers', 'are', ({ view }) => view.world.manualElections !== true],
+  electionTimers: ['election timers', 'are', ({ view }) => !hasStoppedTimers(view.world)],
   noOp: ['the no-op', 'is', ({ config }) => config.noOp !== false],
   preVote: ['pre-vote', 'is', ({ config }) => config.preVote === true],
   checkQuorum: ['check quorum', 'is', ({ config }) => config.checkQuorum === true],

@@ -3,6 +3,7 @@ import type { Leader } from '../../timeline/account/leaders.ts';
 import type { Situation } from '../../timeline/account/situation.ts';
 import type { Excerpt } from '../../timeline/export/excerpt.ts';
 import type { LeaderChange } from '../../timeline/view/view.ts';
+import type { Turn } from '../decisions/turns.ts';
 import type { Fact, FactOf } from '../facts/fact.ts';
 import type { NameNode } from '../names/devices.ts';
 
@@ -14,6 +15,8 @@ export interface Line {
   readonly holds?: (later: Situation) => boolean;
   /** The election that the line is about, which a person can watch again. */
   readonly change?: LeaderChange | undefined;
+  /** The turn whose decision the line tells. */
+  readonly turn?: Turn;
 }
 
 /** A sentence about the past stays true. */

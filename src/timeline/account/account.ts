@@ -98,6 +98,8 @@ function findProblem(situation: Situation, leaders: readonly Leader[], sides: re
   if (causes.every((cause) => cause !== undefined)) {
     return causes.find((cause) => cause.type !== 'no-majority') ?? findLostQuorum(situation);
   }
+  // The remaining problems come from timers and latencies.
+  if (view.world.byHand === true) return undefined;
   const isManual = view.world.manualElections === true;
   const short = findShortTiming(view, config, nowUs, measured);
   // Stopped timers cause no elections, and nothing delays them.

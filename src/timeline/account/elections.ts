@@ -1,4 +1,5 @@
 import { isVoter, type LogPlace, type NodeId } from '../../raft/types.ts';
+import { hasStoppedTimers } from '../run/world.ts';
 import { entryAt, lastIndexOf, type NodeView, tellsLog } from '../view/view.ts';
 import { canTalk, isRunning, runningAmong } from './network.ts';
 import { firstWhere } from '../view/outline.ts';
@@ -39,7 +40,7 @@ const voteMessages: ReadonlySet<string> = new Set(['request-vote', 'request-vote
 
 /** Returns true for a candidate that has all the answers that it will get, and whose stopped timer starts no new election. */
 export function hasGivenUp({ view }: Situation, { id, role }: NodeView): boolean {
-  if (view.world.manualElections !== true || (role !== 'candidate' && role !== 'pre-candidate')) return false;
+  if (!hasStoppedTimers(view.world) || (role !== 'candidate' && role !== 'pre-candidate')) return false;
   // Requests and votes leave a node only once they are on its disk.
   const isSaving = ({ term, votedFor, disk }: NodeView): boolean => disk.term !== term || disk.votedFor !== votedFor;
   return (

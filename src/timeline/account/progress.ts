@@ -1,6 +1,6 @@
 import { type Configuration, isJoint, type NodeId } from '../../raft/types.ts';
 import { findShortTiming } from '../analysis/short-timing.ts';
-import { isSameData } from '../run/world.ts';
+import { hasStoppedTimers, isSameData } from '../run/world.ts';
 import { presentConfiguration } from '../view/membership.ts';
 import type { MessageView, NodeView } from '../view/view.ts';
 import { canCampaign, chanceOf, isUpToDate } from './elections.ts';
@@ -14,7 +14,7 @@ import { isUnseen } from './unseen.ts';
 
 /**
  * Whether a group of nodes commits a write that is sent from now on, if no new fault happens. `can` means within 50 election
- * timeouts. Elections are random, so that is very likely, not certain. `cannot` means never.
+ * timeouts. Elections are random, so that is very likely, not certain. `cannot` means never. By hand, no group `can`, because that depends on the moves.
  */
 export type Progress =
   /** `leader` is undefined if an election must come first. */
@@ -60,8 +60,8 @@ export function judgeByRaft(situation: Situation, side: readonly NodeId[]): Prog
   if (presentConfiguration(view).voters.length === 0) return unknown;
   if (!nodes.some(isConnected)) return { type: 'cannot', cause: { type: 'no-majority' } };
   const group: Group = { situation, nodes, configurations, isPrompt: connectPromptly(situation, nodes) };
-  const can = view.world.manualElections === true ? findLastingLeader(group) : findWay(group);
-  if (can !== undefined) return mayBeFull(situation, nodes) ? unknown : can;
+  const can = hasStoppedTimers(view.world) ? findLastingLeader(group) : findWay(group);
+  if (can !== undefined) return view.world.byHand === true || mayBeFull(situation, nodes) ? unknown : can;
   const cause = findBlockage(group, nodes.filter(isConnected));
   return cause === undefined ? unknown : { type: 'cannot', cause };
 }
@@ -263,7 +263,7 @@ function findBlockage(group: Group, connected: readonly NodeView[]): Blockage | 
       : { type: 'logs-behind', candidates: candidates.map(({ id }) => id) };
   }
   // Heartbeats do not keep a person from starting an election.
-  if (view.world.manualElections === true) return undefined;
+  if (hasStoppedTimers(view.world)) return undefined;
   const [leader] = leaders;
   if (leader === undefined || leaders.length > 1 || config.checkQuorum === true || config.leases !== undefined) {
     return undefined;

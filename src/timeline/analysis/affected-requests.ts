@@ -1,7 +1,7 @@
 import type { TimelineEvent } from '../events/event.ts';
 import type { Timeline } from '../timeline.ts';
 import { type Interruption, type LeaderChange, leaderChangeAt, type RequestView } from '../view/view.ts';
-import { isTimeoutClause } from '../../kv/attempt-reasons.ts';
+import { isTimeoutClause, RESENT_CLAUSE } from '../../kv/attempt-reasons.ts';
 
 /** A change of leader, or an interruption in the same form. That has no term, and `electedUs` is its end. */
 export type OutageCost = Omit<LeaderChange, 'term' | 'leader'> & { readonly term?: number };
@@ -75,7 +75,7 @@ export function hasAttemptTimedOut(timeline: Timeline, requests: readonly Affect
     const { actor, event } = timed;
     if (event.type === 'request-ended') open.delete(keyOf(actor, event));
     if (event.type !== 'request-attempted' || !open.has(keyOf(actor, event))) continue;
-    if (isTimeoutClause(event.reason)) return true;
+    if (isTimeoutClause(event.reason) && event.reason !== RESENT_CLAUSE) return true;
   }
   return false;
 }

@@ -150,7 +150,7 @@ function howTheyDiffer(one: Steps, other: Steps, index: number, first: TimelineE
 /** Completes `a message ...`: `was lost`, `came 100 ms later`. */
 function fateOf(change: MessageChange): string {
   if (change.type === 'delay') return `came ${countOf(change.byMs)} ms later`;
-  return change.type === 'drop' ? 'was lost' : 'came twice';
+  return { drop: 'was lost', hold: 'was held', duplicate: 'came twice' }[change.type];
 }
 
 /** Names a message by its sender: `n1’s vote`, `n1’s heartbeat`. */

@@ -13,7 +13,7 @@ import {
 import type { ActorId, EventBody } from '../events/event.ts';
 import type { View } from '../view/view.ts';
 import { isByMachine } from '../run/action.ts';
-import { regainsContact } from '../run/world.ts';
+import { hasStoppedTimers, regainsContact } from '../run/world.ts';
 import { nameOf, possessiveOf, type Reader, subjectDoes } from './point-of-view.ts';
 import { entryRange } from './words.ts';
 import { byteCount, capitalize, countOf, milliseconds, oneLine, pluralize, shown } from '../../base/text.ts';
@@ -210,7 +210,7 @@ const fault = {
     return `${node} reports its state: ${role} in term ${term}, ${log}`;
   },
   'clock-changed': ({ deadlineUs }, node, atUs, before) => {
-    if (before?.world.manualElections === true) return `${node}'s clock changes`;
+    if (before !== undefined && hasStoppedTimers(before.world)) return `${node}'s clock changes`;
     // A halted node has no timer.
     if (deadlineUs === Infinity) return `${node}'s clock changes`;
     return `${node}'s clock changes; its timer expires in ${milliseconds(Math.max(0, deadlineUs - atUs))}`;
@@ -230,8 +230,16 @@ const message = {
   'message-ignored': ({ from, messageType, rule }, node) => {
     const type = messageType.endsWith('-reply') ? 'reply' : 'message';
     const name = { 'request-vote': 'vote request', 'install-snapshot': 'snapshot chunk' }[messageType] ?? type;
-    const reason = rule === 'other-disk' ? `: the cluster does not know ${from}'s disk` : '';
-    return `${node} ignores ${from}'s ${name}${reason}`;
+    const reasons: Partial<Record<typeof rule, string>> = {
+      'other-disk': `: the cluster does not know ${from}'s disk`,
+      'stale-term': ': it is from an earlier term',
+      'late-reply': ': it is out of date',
+      'not-counted': ': the election is over, or that voter is counted',
+      'leader-heard': ': a leader was active too recently',
+      'snapshot-stale': ': all its entries are committed here',
+      'snapshot-chunk': ': it is out of order',
+    };
+    return `${node} ignores ${from}'s ${name}${reasons[rule] ?? ''}`;
   },
   'inbox-overflow': ({ count }, actor, _atUs, _before, reader) =>
     `${subjectDoes(actor, 'drop', reader)} the oldest ${pluralize(count, 'message')} of ${actor === reader ? 'your' : 'its'} inbox unread`,

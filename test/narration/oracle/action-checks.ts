@@ -1,5 +1,6 @@
 import { isDeepStrictEqual as isEqual } from 'node:util';
 import type { ActionFact, Harm } from '../../../src/narration/facts/fact.ts';
+import { isSmallMove } from '../../../src/narration/moves/small-moves.ts';
 import type { Checks } from './check.ts';
 import type { Recording, Step } from './recording.ts';
 import { countVoters, listLeaders, listPeers, listRunning } from './state.ts';
@@ -8,7 +9,7 @@ export const actionChecks: Checks<ActionFact['type']> = {
   action: {
     evidence: ['action'],
     judge({ action, isContact, message, harm }, { recording, step }) {
-      const packet = action.type === 'change-message' ? recording.packets.get(action.messageId) : undefined;
+      const packet = action.type === 'change-message' ? recording.findPacket(action.messageId) : undefined;
       return {
         action: isEqual(action, step.action),
         isContact: !isContact,
@@ -16,7 +17,10 @@ export const actionChecks: Checks<ActionFact['type']> = {
         harm: isEqual(harm, measureHarm(recording, step)),
       };
     },
-    listDue: ({ steps }) => steps.filter(({ action }) => action !== undefined && action.type !== 'request'),
+    listDue: ({ steps }) =>
+      steps.filter(
+        ({ action, before }) => action !== undefined && action.type !== 'request' && !isSmallMove(action, { before }),
+      ),
   },
   'restart-of-all': {
     evidence: ['action'],

@@ -14,6 +14,7 @@ import type { Check, Checks } from './check.ts';
 import { drawScenes } from './draw-scenes.ts';
 import { electionChecks } from './election-checks.ts';
 import { logChecks } from './log-checks.ts';
+import { messageChecks } from './message-checks.ts';
 import { outageChecks } from './outage-checks.ts';
 import { Recording } from './recording.ts';
 import { requestChecks } from './request-checks.ts';
@@ -25,6 +26,7 @@ export const checks: Checks<Fact['type']> = {
   ...stepDownChecks,
   ...outageChecks,
   ...logChecks,
+  ...messageChecks,
   ...requestChecks,
 };
 
@@ -48,7 +50,11 @@ function drawSampledRun(seed: number): Run {
 }
 
 export function readSeed(seed: number): Reading {
-  const recording = new Recording(drawSampledRun(seed));
+  return readRun(drawSampledRun(seed));
+}
+
+export function readRun(run: Run): Reading {
+  const recording = new Recording(run);
   const timeline = new Timeline(recording.run.config);
   timeline.append(recording.events);
   return readFrom(recording, timeline, 0);
@@ -62,7 +68,11 @@ function readFrom(recording: Recording, timeline: Timeline, fromIndex: number): 
 
 /** Returns the mistakes in the run of a seed, read from its start and from a random event. Counts the judged facts by kind and cause. */
 export function checkSeed(seed: number, judged: Record<string, number> = {}): readonly string[] {
-  const whole = readSeed(seed);
+  return checkReading(readSeed(seed), judged);
+}
+
+export function checkReading(whole: Reading, judged: Record<string, number>): readonly string[] {
+  const { seed } = whole.recording.run;
   const random = createRandom(seed, 'moments');
   const part = readFrom(whole.recording, whole.timeline, drawInteger(random, 1, whole.timeline.length - 1));
   const mistakes = [

@@ -15,9 +15,17 @@ export const electionChecks: Checks<'campaign' | 'split-vote' | 'election'> = {
       const message = step.received?.message;
       const isAlone = areQuorum(rules, is.configuration, [is]);
       const lastTerm = isPreVote ? term : term - 1;
+      // By hand, a timeout can first let time pass.
+      const move =
+        step.before.world.byHand === true
+          ? recording.steps
+              .slice(0, step.number + 1)
+              .filter(({ action }) => action !== undefined)
+              .at(-1)
+          : step;
       const causes = {
-        timeout: step.action === undefined && was.deadlineUs <= step.atUs,
-        action: isEqual(step.action, { type: 'time-out-now', node }),
+        timeout: move?.action === undefined && was.deadlineUs <= step.atUs,
+        action: isEqual(move?.action, { type: 'time-out-now', node }),
         transfer: message?.type === 'timeout-now',
         'pre-vote': run.config.preVote === true && (isAlone || (message?.type === 'pre-vote-reply' && message.granted)),
         unknown: fromIndex > step.firstIndex || (run.config.sabotages !== undefined && message?.type === 'timeout-now'),

@@ -38,7 +38,8 @@ it.each(seeds.filter((_, place) => place % BATCH === 0))(
 it('those runs have each kind of fact, and each cause', async ({ annotate }) => {
   await annotate(`Judged: ${JSON.stringify(judged)}`);
   const kinds = [
-    ...factTypes,
+    // moves.slow.test.ts has these two.
+    ...factTypes.filter((type) => type !== 'arrival' && type !== 'message-loss'),
     ...Object.entries(causes).flatMap(([type, all]) => all.map((cause) => `${type}: ${cause}`)),
   ];
   expect(kinds.filter((kind) => judged[kind] === undefined)).toEqual([]);

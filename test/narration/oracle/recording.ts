@@ -56,6 +56,8 @@ export class Recording {
   /** By the index of an event. */
   readonly stepOf: Step[] = [];
   readonly packets = new Map<string, Packet>();
+  /** By the id of a message. */
+  readonly receipts = new Map<string, Step>();
   readonly campaigns: Deed[] = [];
   readonly votes: Deed[] = [];
   readonly wins: Deed[] = [];
@@ -65,6 +67,8 @@ export class Recording {
   readonly applied: (Logged & Applied)[] = [];
   /** The first step after which the cluster has no single history, because a rule is broken or a disk has lied. */
   brokenStep = Infinity;
+  /** A node has handled several messages in one step. */
+  hasBatches = false;
   readonly #store: KvStateMachine;
 
   constructor(run: Run) {
@@ -83,6 +87,11 @@ export class Recording {
       }
       if (action !== undefined) simulator.act(action);
     }
+  }
+
+  /** The copy that an action makes of a message has a longer id. */
+  findPacket(messageId: string): Packet | undefined {
+    return this.packets.get(messageId.split('.', 3).join('.'));
   }
 
   #record(simulator: Simulator): void {
@@ -127,8 +136,10 @@ export class Recording {
       this.packets.set(event.messageId, packet);
       step.sent.push(packet);
     }
-    // The copy that an action makes of a message has a longer id.
-    if (event.type === 'message-received') step.received = this.packets.get(event.messageId.split('.', 3).join('.'));
+    if (event.type !== 'message-received') return;
+    this.hasBatches ||= step.received !== undefined;
+    step.received = this.findPacket(event.messageId);
+    this.receipts.set(event.messageId, step);
   }
 
   #recordNode(step: Step, host: NodeHost, was: NodeState | undefined): NodeState {

@@ -9,6 +9,8 @@ export interface Attempt {
   readonly step: Step;
   readonly to: NodeId;
   reply?: ClientReply;
+  /** A person has ended it. */
+  isResent?: true;
 }
 
 /** All that became of one request, on the network and in the logs. */
@@ -58,6 +60,8 @@ function followRequests({ steps, events, stepOf, appends, applied }: Recording):
     for (const { from, to, message, isCopy } of sent) {
       const trail = 'requestId' in message ? trails.get(message.requestId) : undefined;
       if (trail?.client !== from || isCopy) continue;
+      const last = trail.attempts.at(-1);
+      if (last !== undefined && action?.type === 'resend') last.isResent = true;
       trail.attempts.push({ step, to });
       if (message.type === 'client-request' && trail.operation.type !== 'get') {
         writes.set(identify(message.command), trail);

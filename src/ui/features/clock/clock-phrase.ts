@@ -14,6 +14,8 @@ export function slowdownPhrase({ clock, playback, challenge }: Playground): stri
       return `slowed down for ${chipLabel(cause.operation, challenge?.labels)}`;
     case 'election':
       return 'slowed down for the election';
+    case 'message':
+      return 'slowed down for your message';
     case 'members':
       return 'slowed down for the change of members';
     case 'repair':

@@ -20,8 +20,9 @@ interface WhyProps {
 }
 
 /** The turn of each event that shows the caption's fact. Without a fact: the step, or the decision that keeps the cluster waiting. */
-function listTurns({ fact }: CaptionText, moment: Narrated): readonly (Turn | undefined)[] {
+function listTurns({ fact, turn }: CaptionText, moment: Narrated): readonly (Turn | undefined)[] {
   const { timeline, view } = moment;
+  if (turn !== undefined || view.move !== undefined) return [turn];
   if (fact !== undefined)
     return fact.evidence.filter((index) => index >= timeline.first).map((index) => turnAt(timeline, index));
   if (tellStep(moment) !== undefined) return [turnAt(timeline, view.eventCount - 1)];

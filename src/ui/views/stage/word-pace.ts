@@ -13,6 +13,7 @@ export const WORD_INTERVAL_MS = 200;
 export function selectTurn(playground: Playground): unknown {
   const { view, cursor, playback, timeline } = playground;
   if (playback?.isPlaying === false) return cursor;
+  if (view.move !== undefined) return view;
   return `${view.leadership.state} ${findLastAction(playground)?.index} ${timeline.outline.violations.length}`;
 }
 
@@ -49,6 +50,8 @@ function isPlayingOn(before: Shown, now: Shown): boolean {
   return (
     (now.playback?.isPlaying ?? now.clock.playing) &&
     now.timeline === before.timeline &&
+    now.view.move === undefined &&
+    before.view.move === undefined &&
     now.shownUs >= before.shownUs &&
     (now.playback === undefined) === (before.playback === undefined)
   );
@@ -92,6 +95,6 @@ export function usePacedCaption(): CaptionText {
   return caption;
 }
 
-function printCaption({ text, why, change, fact, deposal }: CaptionText): string {
-  return JSON.stringify([text, why, change, fact?.index, deposal?.index]);
+function printCaption({ text, why, change, fact, deposal, turn }: CaptionText): string {
+  return JSON.stringify([text, why, change, fact?.index, deposal?.index, turn?.from]);
 }

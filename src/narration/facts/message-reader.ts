@@ -1,0 +1,51 @@
+import type { EventBody } from '../../timeline/events/event.ts';
+import type { Row } from '../../timeline/export/excerpt.ts';
+import type { Action } from '../../timeline/run/action.ts';
+import type { MessageView, View } from '../../timeline/view/view.ts';
+import type { NoteFact, ToldMessage } from './fact.ts';
+
+/** Follows the messages that a person has held, delayed or duplicated, and those that wait when By hand ends. */
+export class MessageReader {
+  readonly #note: NoteFact;
+  #changed: ReadonlyMap<string, MessageView>;
+
+  constructor(note: NoteFact, before: View) {
+    this.#note = note;
+    this.#changed = selectChanged(before);
+  }
+
+  /** Such an event has a fact, even if its message is only a heartbeat. */
+  awaits(event: EventBody): boolean {
+    return event.type === 'message-received' && this.#changed.has(event.messageId);
+  }
+
+  see(row: Row): void {
+    const { event } = row.event;
+    if (event.type === 'action' && event.action.type !== 'request') this.#seeAction(row, event.action);
+    const arrived = event.type === 'message-received' ? this.#changed.get(event.messageId) : undefined;
+    if (arrived === undefined) return;
+    this.#note({ type: 'arrival', ...selectTold(arrived), receiverTerm: row.before.nodes[arrived.to]?.term });
+  }
+
+  #seeAction({ before, after }: Row, action: Action): void {
+    this.#changed = selectChanged(after);
+    // The action itself says what it drops.
+    if (action.type === 'change-message' || action.type === 'drop-waiting') return;
+    const followed = action.type === 'set-by-hand' && !action.isOn ? before.messages : selectChanged(before);
+    const messages = [...followed.values()].flatMap((one) => {
+      const { delivery = 'sent' } = after.messages.get(one.messageId) ?? {};
+      if (one.delivery !== 'sent' || delivery === 'sent') return [];
+      const hasStopped = delivery === 'down' || after.world.machines[one.to]?.status === 'down';
+      return { ...selectTold(one), cause: hasStopped ? 'down' : 'cut' } as const;
+    });
+    if (messages.length > 0) this.#note({ type: 'message-loss', messages });
+  }
+}
+
+function selectChanged({ messages }: View): ReadonlyMap<string, MessageView> {
+  return new Map([...messages].filter(([, { change, delivery }]) => change !== undefined && delivery === 'sent'));
+}
+
+function selectTold({ messageId, from, to, message, change }: MessageView): ToldMessage {
+  return { messageId, from, to, message, change };
+}

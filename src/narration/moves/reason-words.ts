@@ -1,0 +1,232 @@
+import { neededIn, type Tallies } from '../../base/tally.ts';
+import type { Entry } from '../../raft/types.ts';
+import { entryRange } from '../../timeline/describe/words.ts';
+import { entryAt } from '../../timeline/view/view.ts';
+import type { Check, Decision, IndexRange } from '../decisions/decision.ts';
+import { chipLabel, personalOperation } from '../names/followed-writes.ts';
+import { nameSent } from '../names/message-names.ts';
+import { nameShare } from '../names/node-names.ts';
+import { wordDecision } from '../words/decision-words.ts';
+import type { Line, Source } from '../words/wording.ts';
+import { findInherited, findRepeated, listCommitted } from './move.ts';
+
+/** A decision with the names that its sentence needs. `theirs` is the message: `n3’s vote`. */
+interface Told extends Decision {
+  readonly title: string;
+  readonly node: string;
+  readonly from: string;
+  readonly theirs: string;
+}
+
+/** Tells a decision with its reason in one sentence for a beginner. `why` has all its checks. */
+export function tellDecision(decision: Decision, source: Source): Line {
+  const { turn, input, deciding } = decision;
+  const { title, checks, effects, gap } = wordDecision(decision, source, false);
+  const [from, theirs] = input.type === 'message' ? [input.from, nameSent(input)] : [turn.node, 'the message'];
+  const told = { ...decision, title, node: turn.node, from, theirs };
+  const text = checks.some(({ mark }) => mark === 'broken')
+    ? `${title}, under a rule that this run breaks`
+    : (tellVerdict(told) ??
+      (deciding && (tellElection(told, deciding) ?? tellReplication(told, deciding) ?? tellLimit(told, deciding))) ??
+      title);
+  const reasons = checks.map((one) => `${one.text.slice(0, -1)} (${one.section}). ${one.broken ?? ''}`.trim());
+  const why = [input.type === 'message' ? `${turn.node} receives ${theirs}.` : '', ...reasons, gap ?? '']
+    .join(' ')
+    .trim();
+  return { text: `${text}.`, why: [why, effects.join(' ')].filter(Boolean), turn };
+}
+
+function nameEntry(entry: Entry): string {
+  const operation = personalOperation(entry);
+  if (operation !== undefined) return chipLabel(operation);
+  return entry.type === 'no-op' ? 'the no-op' : `entry ${entry.index}`;
+}
+
+function nameRange(told: Told, range: IndexRange | undefined, view = told.after): string {
+  const node = view.nodes[told.node];
+  if (range === undefined || node === undefined) return 'entries';
+  const entry = range.first === range.last ? entryAt(node, range.first) : undefined;
+  return entry === undefined ? entryRange(range.first, range.last) : nameEntry(entry);
+}
+
+function nameCount(tallies: Tallies, unit: string): string {
+  const [tally] = tallies;
+  if (tally === undefined || tallies.length > 1) return `too few ${unit} among the old or the new voters`;
+  return `${tally.count} of the ${neededIn(tally)} ${unit} that it needs`;
+}
+
+/** The verdicts that have only one reason. */
+function tellVerdict(told: Told): string | undefined {
+  const { title, node, from, theirs, input, before, after, effects, checks } = told;
+  const saved = effects.find((effect) => effect.type === 'save')?.entries;
+  const rangeOf = (type: 'commit' | 'delete'): IndexRange | undefined =>
+    effects.flatMap((one) => (one.type === type ? one : []))[0];
+  const message = input.type === 'message' ? input.message : undefined;
+  const term = after.nodes[node]?.term;
+  const hasLed = before.nodes[node]?.role === 'leader';
+  switch (told.verdict) {
+    case 'halts':
+      return `${node} halts, because it cannot trust its state`;
+    case 'adopts-term':
+      return `${theirs} is from the newer term ${term}, so ${node} ${hasLed ? 'steps down' : 'moves to that term as a follower'}`;
+    case 'grants-vote':
+      return checks.some(({ values }) => values.result === 'vote-repeat')
+        ? `${node} repeats the vote that it gave ${from} in term ${term}`
+        : `${node} ${hasLed ? 'steps down and ' : ''}votes for ${from}, because its vote is free and its own log is not newer`;
+    case 'grants-pre-vote':
+      return `${title}, because it misses a working leader and its own log is not newer`;
+    case 'starts-pre-vote':
+    case 'starts-election': {
+      const cause =
+        message === undefined
+          ? 'it has timed out'
+          : message.type === 'timeout-now'
+            ? `${from} told it to`
+            : 'it has won the pre-vote';
+      return `${title}, because ${cause}`;
+    }
+    case 'accepts-heartbeat':
+      if (before.nodes[node]?.leader !== from || before.nodes[node]?.term !== term)
+        return `${node} ${hasLed ? 'steps down and ' : ''}follows ${from}, because the heartbeat is from the leader of term ${term}`;
+      return checks.some((one) => one.kind === 'leader-commit' && one.values.leaderCommit < one.values.commitIndex)
+        ? `${theirs} has a lower commit index, but ${node} never takes a commit back`
+        : `${title}, which changes nothing in its log`;
+    case 'accepts-entries':
+      return `${node} stores ${nameRange(told, saved)}, because its log matches ${from}’s up to there`;
+    case 'replaces-entries':
+      return `${node} overwrites ${nameRange(told, rangeOf('delete'), before)}, because ${from}’s log has an entry of another term there`;
+    case 'has-entries':
+      return `${node} already has all of ${theirs}, so its log stays as it is`;
+    case 'commits':
+      return message?.type === 'append-entries' && told.deciding?.kind === 'leader-commit'
+        ? `${node} commits ${nameRange(told, rangeOf('commit'), before)}, because ${from} has done so`
+        : tellCommit(told);
+    case 'goes-back':
+      return `${from}’s log did not match, so ${node} goes back to an earlier entry`;
+    case 'installs-snapshot':
+      return `${title}, because it goes beyond what ${node} has committed`;
+    case 'appends-command':
+      return message?.type === 'client-request' && 'operation' in message.command
+        ? `${node} leads, so it adds ${chipLabel(message.command.operation)} to its log as entry ${saved?.first}`
+        : `The client needs a session first, so ${node} adds one to its log as entry ${saved?.first}`;
+    case 'queues-read':
+      return hasLed ? undefined : `${node} does not lead, so it needs the leader’s commit index for the read`;
+    default:
+      return undefined;
+  }
+}
+
+function tellCommit(told: Told): string | undefined {
+  const { node, before, checks } = told;
+  const [repeated, inherited, entries] = [findRepeated(told), findInherited(told), listCommitted(told)];
+  const last = entries.at(-1);
+  const tallies = checks.find((check) => check.kind === 'replicas')?.values.tallies;
+  if (last === undefined || tallies === undefined) return undefined;
+  if (repeated !== undefined)
+    return `${node} commits ${nameEntry(repeated)} again, but applies it only once, because it is the same request`;
+  if (inherited !== undefined) {
+    const author = before.leaderChanges.find(({ term }) => term === inherited.term)?.leader ?? node;
+    const origin = author === node ? `term ${inherited.term}` : `leader ${author}`;
+    return `${node} commits ${nameEntry(inherited)} of the earlier ${origin}, because a majority has a later entry of its own term`;
+  }
+  const holders = tallies.every(({ voters }) => voters === 1)
+    ? 'it is the only voter'
+    : `${nameShare(tallies, ({ count }) => count, 'voters')} have stored it`;
+  return `${node} commits ${entries.length > 1 ? 'its log up to ' : ''}${nameEntry(last)}, because ${holders}`;
+}
+
+function tellElection({ title, node, from, theirs, verdict }: Told, { kind, values }: Check): string | undefined {
+  const reacts = `${node} ${verdict === 'ignores' ? 'ignores' : 'refuses'} it`;
+  switch (kind) {
+    case 'term':
+      return values.result === 'stale'
+        ? `${theirs} is ${values.isPreVote ? 'for' : 'from'} the old term ${values.messageTerm}, so ${reacts}`
+        : undefined;
+    case 'vote':
+      return `${node} refuses, because it has voted for ${values.votedFor === node ? 'itself' : values.votedFor} in term ${values.term}`;
+    case 'up-to-date':
+      return `${node} refuses, because its own log is newer than ${from}’s`;
+    case 'no-recent-leader':
+      return `${title}, because it ${values.isLeader ? 'still leads a majority' : 'has just heard from a leader'}`;
+    case 'counts-vote': {
+      const { role, term, replyTerm, isPreVote } = values;
+      if (isPreVote && role !== 'pre-candidate') return `${title}, because its pre-vote is over`;
+      if (replyTerm !== term)
+        return `${theirs} is ${isPreVote ? 'for' : 'from the old'} term ${replyTerm}, so ${reacts}`;
+      if (role === 'leader') return `${title}, because it has already won`;
+      return `${title}, because it ${isPreVote || role === 'candidate' ? 'counts each voter only once' : 'is no longer a candidate'}`;
+    }
+    case 'vote-majority':
+      return verdict === 'wins'
+        ? `${title}, because it has ${nameShare(values.tallies, ({ count }) => count, 'votes')}`
+        : `${node} gets ${theirs}, and has ${nameCount(values.tallies, values.isPreVote ? 'pre-votes' : 'votes')}`;
+    case 'own-vote-saved':
+      return `${node} has enough votes, but its own is not on disk yet`;
+    case 'may-campaign':
+      return `${title}, because it is not a voter`;
+    default:
+      return undefined;
+  }
+}
+
+function tellReplication(told: Told, { kind, values }: Check): string | undefined {
+  const { title, node, from, theirs } = told;
+  const nameAt = (index: number): string => nameRange(told, { first: index, last: index });
+  switch (kind) {
+    case 'prev-log': {
+      const { index } = values.prev;
+      return `${node} refuses ${theirs}, because ${values.ownTerm === undefined ? `it lacks entry ${index}` : `its own entry ${index} is from another term`}`;
+    }
+    case 'match-index':
+      if (values.result === 'same') return `${theirs} tells ${node} nothing new about its log`;
+      return values.result === 'lower'
+        ? `${node} ignores ${from}’s old reply, because ${from} has already confirmed entry ${values.known}`
+        : `${node} learns that ${from} has entry ${values.reported}, which is committed already`;
+    case 'refusal':
+      return `${title}, because it is out of date`;
+    case 'replicas':
+      return `${node} cannot commit ${nameAt(values.index)} yet: it knows of ${nameCount(values.tallies, 'copies')}`;
+    case 'own-term':
+      return values.result
+        ? undefined
+        : `A majority has stored ${nameAt(values.entry.index)}, but it is from the earlier term ${values.entry.term}, so ${node} does not commit it`;
+    case 'new-snapshot':
+      return `${title}, because it has committed all of that already`;
+    case 'next-chunk':
+    case 'awaited-chunk':
+      return values.result ? undefined : `${title}, because it is out of order`;
+    default:
+      return undefined;
+  }
+}
+
+const admissions = {
+  repeat: 'it works on the same one already',
+  busy: 'too much work waits there',
+  full: 'its store is full',
+  transferring: 'it hands over its leadership',
+};
+
+/** The checks of who may lead, read and write. */
+function tellLimit({ title, node, from }: Told, { kind, values }: Check): string | undefined {
+  switch (kind) {
+    case 'leads':
+      return values.result ? undefined : `${title}, because it does not lead`;
+    case 'admission':
+      return `${title}, because ${admissions[values.result]}`;
+    case 'sender':
+      return `${title}, because it does not know ${values.result === 'other-disk' ? `${from}’s disk` : `${from} as a member`}`;
+    case 'quorum-contact':
+      return values.result ? undefined : `${title}, because no majority has answered it in time`;
+    case 'lease-renewed':
+      return `${title}, because no majority has renewed its lease`;
+    case 'earlier-lease':
+      return values.result ? undefined : `${title}, because an earlier leader may still hold a lease`;
+    case 'lease':
+      return values.result ? undefined : `${title}, because it holds no lease`;
+    case 'knows-commit':
+      return `${node} answers the read only after ${values.result ? 'a majority confirms that it leads' : 'it commits an entry of its own term'}`;
+    default:
+      return undefined;
+  }
+}

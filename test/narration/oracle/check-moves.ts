@@ -1,0 +1,73 @@
+import { captionOf, type CaptionText } from '../../../src/narration/moment/caption.ts';
+import { headlineOf } from '../../../src/narration/moment/headline.ts';
+import { describeProgress } from '../../../src/narration/moment/request-words.ts';
+import { situationOf } from '../../../src/narration/narrated.ts';
+import { isByMachine } from '../../../src/timeline/run/action.ts';
+import { narratedOf } from '../../support/narrated.ts';
+import { type Claim, decisionClaims, moveClaims } from './caption-claims.ts';
+import type { Reading } from './check-facts.ts';
+import type { Step } from './recording.ts';
+
+/** Gaps, and words that are true only while the clock runs or a reaction is incomplete. */
+const FORBIDDEN = /undefined|NaN|Infinity|\[object |timers run|on its way|Press Play|has not reached|no longer waits/;
+
+/** Compares the words after each move by hand with the simulator. Counts the judged phrases. A test can `distort` the captions. */
+export function findFalseCaptions(
+  { recording, timeline }: Reading,
+  judged: Record<string, number> = {},
+  distort = (text: string): string => text,
+): readonly string[] {
+  const mistakes: string[] = [];
+  const judge = <Subject>(text: string, claims: readonly Claim<Subject>[], subject: Subject): void => {
+    for (const [phrase, isTrue] of claims) {
+      const found = phrase.exec(text);
+      if (found === null) continue;
+      judged[phrase.source] = (judged[phrase.source] ?? 0) + 1;
+      if (!isTrue(subject, ...found.slice(1))) mistakes.push(`“${found[0]}” is false in: ${text}`);
+    }
+  };
+  const judgeDecision = ({ text, turn }: CaptionText, steps: readonly Step[]): void => {
+    if (turn === undefined) return;
+    const step = steps.find((one) => one === recording.stepOf[turn.from]);
+    const [was, is] = [step?.before.nodes.get(turn.node), step?.after.nodes.get(turn.node)];
+    if (step === undefined || was === undefined || is === undefined) mistakes.push(`not of this move: ${text}`);
+    else
+      judge(distort(text), decisionClaims, {
+        recording,
+        step,
+        was,
+        is,
+        from: step.received?.from,
+        message: step.received?.message,
+      });
+  };
+  let steps: Step[] = [];
+  for (const step of recording.steps) {
+    steps.push(step);
+    const next = recording.steps[step.number + 1];
+    if (next === undefined || !beginsMove(next)) continue;
+    if (step.after.world.byHand === true) {
+      const view = timeline.viewAfter(next.firstIndex - 1);
+      const narrated = { ...narratedOf(timeline, timeline.config, next.atUs), view };
+      const caption = captionOf(narrated);
+      const { title, detail } = headlineOf(narrated);
+      const request = view.requests.last();
+      const texts = [
+        caption.text,
+        ...caption.why,
+        title,
+        detail,
+        request === undefined ? '' : describeProgress(situationOf(narrated), request, true),
+      ];
+      mistakes.push(...texts.filter((text) => FORBIDDEN.test(text)).map((text) => `wrong by hand: ${text}`));
+      judge(distort(caption.text), moveClaims, { ...step.after, recording, steps });
+      judgeDecision(caption, steps);
+    }
+    steps = [];
+  }
+  return mistakes;
+}
+
+function beginsMove({ action }: Step): boolean {
+  return action !== undefined && !isByMachine(action) && !(action.type === 'deliver' && (action.part ?? 0) > 0);
+}
