@@ -23,7 +23,7 @@ import type { Membership } from '../timeline/view/membership.ts';
 import type { Run, RunConfig } from '../timeline/run/run.ts';
 import type { Timeline } from '../timeline/timeline.ts';
 import type { AffectedRequest } from '../timeline/analysis/affected-requests.ts';
-import type { LeaderChange, View } from '../timeline/view/view.ts';
+import type { LeaderChange, MessageView, View } from '../timeline/view/view.ts';
 import type { UnsupportedCommands } from '../attach/attach-protocol.ts';
 import type { Slowdown } from './run/slowdown.ts';
 
@@ -54,6 +54,11 @@ export interface ChangeMembersOptions extends ForceOptions {
   readonly autoLeave?: boolean;
   /** The name of `autoLeave` in version 1 of the run format. */
   readonly leavesByItself?: boolean;
+}
+
+export interface PlayOptions {
+  /** For a caller that only resumes the clock: at the live end of a run by hand, nothing happens. */
+  readonly staysByHand?: boolean;
 }
 
 export interface LoadOptions {
@@ -119,6 +124,8 @@ export interface ClockStatus {
   /** What the cluster is busy with. It is set exactly while {@link busy} is. */
   readonly task?: ClockTask | undefined;
   readonly progress?: BusyProgress | undefined;
+  /** Set between the deliveries of {@link ClusterControl.deliverAll}. */
+  readonly isDeliveringAll?: boolean;
   /** The action that {@link ClusterControl.undo} would undo. */
   readonly undoable?: Action | undefined;
   /** The moment to which undo goes back, if that action has no inverse. */
@@ -305,6 +312,10 @@ export interface ClusterStatus {
   readonly nodes: readonly NodeStatus[];
   /** The leader's configuration. Without a leader, that of the node with the most up-to-date log. */
   readonly configuration: Configuration;
+  /** The number of the last move. Set only by hand. */
+  readonly move?: number;
+  /** The messages that wait for a person, oldest first. */
+  readonly waiting: readonly Pick<MessageView, 'messageId' | 'from' | 'to' | 'isHeld' | 'message'>[];
   /** Cut directed links, as `n1>n2`. */
   readonly cuts: readonly string[];
   /** Where the nodes and the clients are now. */
@@ -450,8 +461,8 @@ export interface ClusterControl extends ScreenControl {
   /** Makes clients send requests steadily, instead of an earlier load. Without `load` they stop. */
   setLoad(load?: Load): Promise<void>;
 
-  /** Runs the clock. */
-  play(): Promise<void>;
+  /** Runs the clock, or shows the recorded moves of a replay. At the live end it ends By hand, unless `staysByHand` is true. */
+  play(options?: PlayOptions): Promise<void>;
   /** Pauses the clock when it reaches that virtual time, in milliseconds, once. Has no effect on a real cluster. */
   pauseAt(virtualMs: number): Promise<void>;
   /** Pauses the clock. */
@@ -466,12 +477,16 @@ export interface ClusterControl extends ScreenControl {
   /**
    * Pauses, and shows the next event. Events that the timeline hides, such as heartbeats, come with the event of the same
    * node and time. Resolves to the new events. An action, `play` and `advanceTo` first show the remaining events of that
-   * time. By hand, it delivers the oldest message that is not held.
+   * time. By hand, it shows the next recorded move, or else delivers the oldest message that is not held.
    */
   step(): Promise<readonly TimelineEvent[]>;
+  /** Goes on by hand: messages wait, and timers stand still. `status().waiting` lists the messages. `false` ends it. */
+  byHand(isOn?: boolean): Promise<void>;
+  /** Delivers one of `status().waiting`. By hand, it resolves after the whole reaction. */
+  deliver(message: Pick<MessageView, 'messageId' | 'from' | 'to'>): Promise<void>;
   /** By hand: delivers messages, oldest first, until the cluster is quiet or 500 have arrived. Held ones stay. Resolves to their number. */
   deliverAll(): Promise<number>;
-  /** Plays as fast as possible until that virtual time, in milliseconds. */
+  /** Plays as fast as possible until that virtual time, in milliseconds. By hand it is the move `wait`, and a replay stops at its end. */
   advanceTo(virtualMs: number): Promise<void>;
 
   /** The events on the timeline, as plain data. A long timeline has dropped its oldest ones. */
@@ -491,7 +506,7 @@ export interface ClusterControl extends ScreenControl {
   load(run: Run, options?: LoadOptions): Promise<void>;
   /** Ends the replay of a loaded run: its remaining actions are left out. */
   endReplay(): Promise<void>;
-  /** Performs the inverse of the last action that can be undone. Resolves to that action, or to undefined if there is none. */
+  /** Performs the inverse of the last action that can be undone. Resolves to that action, or to undefined if there is none. By hand it takes back one move. */
   undo(): Promise<Action | undefined>;
   /**
    * Goes back to the moment before the last action or request, as the Undo button does. Resolves to that action, or to undefined

@@ -1,5 +1,6 @@
 import { findAffectedRequests } from '../timeline/analysis/affected-requests.ts';
 import { presentTimingWarning } from '../timeline/analysis/timing-warnings.ts';
+import { listWaiting } from '../timeline/input/moves.ts';
 import type { Timeline } from '../timeline/timeline.ts';
 import { membershipIn, presentConfiguration } from '../timeline/view/membership.ts';
 import type { RunConfig } from '../timeline/run/run.ts';
@@ -49,7 +50,20 @@ export function statusOf(timeline: Timeline, clock: ClockStatus, seed: number, c
       : undefined;
   const leader = leaderOf(view);
   const status = { clock, seed, config, leader, term, leaderChanges, interruptions, nodes, configuration, cuts };
-  return withVersion1Names({ ...status, timingWarning, ...(world.regions && { regions: world.regions }) });
+  const waiting = listWaiting(view).map(({ messageId, from, to, isHeld = false, message }) => ({
+    messageId,
+    from,
+    to,
+    isHeld,
+    message,
+  }));
+  return withVersion1Names({
+    ...status,
+    timingWarning,
+    waiting,
+    ...(view.move && { move: view.move.number }),
+    ...(world.regions && { regions: world.regions }),
+  });
 }
 
 /** Adds the names that fields had while runs had version 1, because scripts read them. */

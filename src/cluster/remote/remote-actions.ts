@@ -1,3 +1,4 @@
+import { NOT_BY_HAND } from '../../timeline/input/not-by-hand.ts';
 import type { NodeId } from '../../raft/types.ts';
 import { type Action, type DirectedLink, isProcessAction } from '../../timeline/run/action.ts';
 import { CLIENTS, linksOfKeys } from '../../timeline/run/links.ts';
@@ -54,6 +55,13 @@ function unsupportedKind(action: Action, unsupported: UnsupportedCommands): stri
       return (
         unsupported.links ?? 'The links of a real cluster cannot clog or flap. Cut them or slow them down instead.'
       );
+    case 'set-by-hand':
+    case 'deliver':
+    case 'drop-waiting':
+    case 'heartbeat':
+    case 'resend':
+    case 'wait':
+      return NOT_BY_HAND.real;
     case 'set-elections':
       return 'The election timers of real nodes cannot be stopped.';
     case 'set-timing':

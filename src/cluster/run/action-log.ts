@@ -4,7 +4,9 @@ import { type Action, isByMachine, type TimedAction } from '../../timeline/run/a
 import { MAX_ACTIONS, type Run, RUN_VERSION, type RunConfig } from '../../timeline/run/run.ts';
 import { inverseOf } from '../../timeline/run/inverse.ts';
 import { changeWorld, initialWorld, type World } from '../../timeline/run/world.ts';
+import { waitOfMove } from '../../timeline/run/waiting.ts';
 import { ClusterError } from '../cluster-control.ts';
+import { partOf } from './move-pace.ts';
 
 /** How an action relates to other actions. */
 export interface ActionMark {
@@ -31,6 +33,7 @@ export class ActionLog {
   readonly requestIds = new RequestIds();
   readonly #actions: RecordedAction[] = [];
   #world: World;
+  #move = { atUs: 0, waitUs: 0 };
 
   constructor(seed: number, config: RunConfig) {
     this.seed = seed;
@@ -40,6 +43,11 @@ export class ActionLog {
 
   get length(): number {
     return this.#actions.length;
+  }
+
+  /** The moment of the last move by hand, and the time that it lets pass before the nodes react. */
+  get move(): { readonly atUs: number; readonly waitUs: number } {
+    return this.#move;
   }
 
   /** True if people may do nothing more in this run. Failures of the machine are still added. */
@@ -52,16 +60,21 @@ export class ActionLog {
     // An inverse can have several actions.
     const isSameUndo = mark?.undoes !== undefined && mark.undoes === this.#actions.at(-1)?.mark?.undoes;
     // A link has no marks, but its moves show in its actions.
-    const isSameMove =
-      this.#world.byHand === true &&
-      (action.type === 'deliver' ? (action.part ?? 0) > 0 : this.steps.last?.atUs === atUs);
+    const isMove = this.#world.byHand === true && !isByMachine(action);
+    const isSameMove = isMove && (partOf(action) > 0 || this.steps.last?.atUs === atUs);
     const isJoined = mark?.isJoined === true || isSameMove;
     if (!isByMachine(action) && !isSameUndo) this.steps.push({ atUs, action, inverse: [], position }, isJoined);
     this.#actions.push(mark === undefined ? { atUs, action } : { atUs, action, mark });
     if (action.type === 'request') this.requestIds.add(action.requestId);
     const before = this.#world;
     this.#world = changeWorld(before, action, atUs);
+    if (this.#world.byHand === true && action.type !== 'crash') {
+      const earlierUs = this.#move.atUs === atUs ? this.#move.waitUs : 0;
+      this.#move = { atUs, waitUs: Math.max(earlierUs, waitOfMove(action, this.#world, this.config)) };
+    }
     if (mark?.undoes !== undefined) this.undo.removeFrom(mark.undoes);
+    // An inverse would be one more move.
+    else if (isMove) this.undo.push({ atUs, action, inverse: [], position }, isJoined);
     else if (isUndoable(action, this.#world !== before)) {
       this.undo.push({ atUs, action, inverse: inverseOf(before, action, atUs), position }, isJoined);
     }

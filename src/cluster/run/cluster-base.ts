@@ -23,6 +23,7 @@ import {
   type AddOptions,
   type ChangeMembersOptions,
   type ClockStatus,
+  type ClusterControl,
   ClusterError,
   type ClusterUpdate,
   type ForceOptions,
@@ -147,6 +148,10 @@ export abstract class ClusterBase {
     this.#do({ type: 'set-clock', nodes, driftPpm });
   readonly jumpClock = (byMs: number, nodes?: readonly NodeId[]): Promise<void> =>
     this.#do({ type: 'jump-clock', nodes, byMs });
+
+  readonly byHand = (isOn = true): Promise<void> => this.#do({ type: 'set-by-hand', isOn });
+  readonly deliver: ClusterControl['deliver'] = async ({ messageId, from, to }) =>
+    this.#do({ type: 'deliver', messageId, from, to });
 
   readonly setLoad = (load?: Load): Promise<void> => this.#do({ type: 'set-load', ...(load && { load }) });
 

@@ -15,6 +15,7 @@ import {
   type LoadOptions,
   momentOf,
   type PacerControl,
+  type PlayOptions,
   requireSpeed,
   type Speed,
 } from '../cluster-control.ts';
@@ -31,10 +32,12 @@ import { countOf, secondsOf } from '../../base/text.ts';
 import { errorMessage } from '../../base/errors.ts';
 import { commonPart } from '../../timeline/run/common-part.ts';
 import { UndoQueue } from './undo-queue.ts';
-import type * as Moves from '../../timeline/input/moves.ts';
+import type * as Moves from './hand-moves.ts';
 
 /** How long a simulator stands in for the nodes before their workers begin to replay the run, in real milliseconds. */
 const HAND_OVER_AFTER_MS = 250;
+/** By hand they wait for a break between moves, because a move cannot happen while they take over. */
+const HAND_OVER_AFTER_MOVE_MS = 2_000;
 
 const REPLACED = 'The cluster was replaced before the request ended.';
 
@@ -42,7 +45,7 @@ let moves: typeof Moves | undefined;
 
 /** The first picture does not need them. */
 async function loadMoves(): Promise<typeof Moves> {
-  moves ??= await loadChunk(import('../../timeline/input/moves.ts'));
+  moves ??= await loadChunk(import('./hand-moves.ts'));
   return moves;
 }
 
@@ -90,12 +93,18 @@ export class EngineCluster extends ClusterBase implements ClusterControl {
       try {
         await openFirstRun(loop, this.#jumps, () => this.#pendingReplacements > 0);
       } finally {
-        const playFrame = (): Promise<boolean> => this.#guard(() => loop.frames.play(loop.session));
+        const playFrame = (): Promise<boolean> => this.#guard(() => this.#playFrame());
         if (!loop.isClosed) this.#stopFrames = loop.frames.clock.start(options.frames, options.wallMs, playFrame);
       }
     });
     // `#guard` has reported the error.
     started.catch(() => undefined);
+  }
+
+  async #playFrame(): Promise<boolean> {
+    if (!this.#session.isByHand) return this.#loop.frames.play(this.#session);
+    await (await loadMoves()).playMoves(this.#loop);
+    return true;
   }
 
   async status(): Promise<ClusterStatus> {
@@ -116,9 +125,13 @@ export class EngineCluster extends ClusterBase implements ClusterControl {
     return this.#session.run;
   }
 
-  async play(): Promise<void> {
-    if (this.#awaitsMove) await this.act({ type: 'set-by-hand', isOn: false });
-    this.#loop.frames.clock.playing = !this.#session.showToBreak();
+  async play({ staysByHand = false }: PlayOptions = {}): Promise<void> {
+    if (this.#session.awaitsMove && !staysByHand) {
+      await this.exclusive(async () => this.#session.awaitsMove && this.perform({ type: 'set-by-hand', isOn: false }));
+    }
+    const { clock, movePace } = this.#loop.frames;
+    if (!clock.playing) movePace.skip();
+    clock.playing = !this.#session.awaitsMove && !this.#session.showToBreak();
     this.emitClock();
   }
 
@@ -165,47 +178,25 @@ export class EngineCluster extends ClusterBase implements ClusterControl {
     this.#loop.frames.clock.playing = false;
     this.#jumps.pause();
     return this.exclusive(async () => {
-      const events = await (this.#awaitsMove ? this.#deliverOldest() : this.#session.step());
+      const events = this.#session.isByHand
+        ? await (await loadMoves()).stepByHand(this.#loop, (action) => this.perform(action))
+        : await this.#session.step();
       this.emitClock();
       return events;
     });
   }
 
-  /** True at the live end of a run by hand. */
-  get #awaitsMove(): boolean {
-    return this.world.byHand === true && this.#session.replay === undefined;
-  }
-
-  async #deliverOldest(): Promise<readonly TimelineEvent[]> {
-    const { deliveryOf, describeNoDelivery, findNextDelivery } = await loadMoves();
-    const { engine, timeline } = this.#session;
-    const view = this.catchUp();
-    const oldest = findNextDelivery(view, engine.nowUs);
-    if (oldest === undefined) throw new ClusterError(describeNoDelivery(view, engine.nowUs));
-    await this.perform(deliveryOf(oldest));
-    await this.#session.finishMove();
-    return timeline.slice(view.eventCount);
-  }
-
   override deliverAll(): Promise<number> {
-    return this.exclusive(async () => {
-      const { describeNoDelivery, planDeliverAll } = await loadMoves();
-      const { engine } = this.#session;
-      let count = 0;
-      for (const action of planDeliverAll(() => ({ view: this.catchUp(), nowUs: engine.nowUs }))) {
-        await this.perform(action);
-        await this.#session.finishMove();
-        count += 1;
-      }
-      if (count === 0) throw new ClusterError(describeNoDelivery(this.catchUp(), engine.nowUs));
-      this.emitClock();
-      return count;
-    });
+    return this.exclusive(async () => (await loadMoves()).deliverAll(this.#loop, (action) => this.perform(action)));
   }
 
   async advanceTo(virtualMs: number): Promise<void> {
     const untilUs = momentOf(virtualMs);
-    await this.exclusive(() => this.#jumps.jumpTo(untilUs, 'fast-forwarding'));
+    await this.exclusive(async () => {
+      const { awaitsMove, engine } = this.#session;
+      if (!awaitsMove) await this.#jumps.jumpTo(untilUs, 'fast-forwarding');
+      else if (untilUs > engine.nowUs) await this.perform({ type: 'wait', forMs: (untilUs - engine.nowUs) / 1_000 });
+    });
   }
 
   async reset(options: { nodes?: number; seed?: number; config?: Partial<RunConfig> } = {}): Promise<void> {
@@ -228,6 +219,10 @@ export class EngineCluster extends ClusterBase implements ClusterControl {
     const { seed, config, untilUs, actions } = checked.run;
     await this.replaceRun(seed, config, { untilUs, actions }, atUs, how);
     if (checked.remark !== undefined) this.notify('info', checked.remark);
+  }
+
+  override undo(): Promise<Action | undefined> {
+    return this.#session.isByHand ? this.takeBack() : super.undo();
   }
 
   override takeBack(): Promise<Action | undefined> {
@@ -266,11 +261,23 @@ export class EngineCluster extends ClusterBase implements ClusterControl {
       try {
         return await work();
       } finally {
-        // All actions of one call are one move.
-        const hasMoved = await this.#session.finishMove().finally(() => void (this.#pendingCalls -= 1));
-        if (hasMoved) this.emitClock();
+        try {
+          if (this.#session.awaitsMove && !this.#loop.isClosed) await this.#endMove();
+        } finally {
+          this.#pendingCalls -= 1;
+        }
       }
     });
+  }
+
+  /** All actions of one call are one move. Whatever leads to the live end of a run by hand leaves it paused, after a whole reaction. */
+  async #endMove(): Promise<void> {
+    const session = this.#session;
+    this.#loop.frames.clock.pause();
+    await session.finishMove();
+    this.emitClock();
+    await session.writeDown();
+    session.saveClock();
   }
 
   /** Does the work in its turn. An unexpected error stops the cluster. */
@@ -298,6 +305,7 @@ export class EngineCluster extends ClusterBase implements ClusterControl {
   protected async perform(action: Action, undone?: Undoable, part?: CommandPart): Promise<readonly Action[]> {
     const session = this.#session;
     const { engine, actionLog, timeline } = session;
+    if (session.replay !== undefined) await session.finishMove();
     const view = this.catchUp();
     // A move can leave only stopped nodes in a region. That region then counts as failed, but must not block the undo.
     const isMoveBack = undone !== undefined && action.type === 'move';
@@ -320,10 +328,10 @@ export class EngineCluster extends ClusterBase implements ClusterControl {
     const mark = part?.isFirst === false ? { isJoined: true } : undone && { undoes: undone.position };
     // A copy, because the caller may change its object afterwards.
     const failure = await session.perform(structuredClone(completeAction(action, view, engine.nowUs)), mark);
-    if (engine.world.byHand === true) this.#loop.frames.clock.pause();
     // There can be many requests, and none has an outcome before time advances, so they are written together.
     if (action.type === 'request') this.#writeSoon();
-    else await session.writeDown();
+    // The deliveries of a move are written at its end, or before a client learns an outcome.
+    else if (action.type !== 'deliver' || !session.isByHand || action.to.startsWith('c')) await session.writeDown();
     this.emitClock();
     const reason = failure ?? (await refusalIn(timeline.slice(length), action));
     if (reason !== undefined) throw new ClusterError(reason);
@@ -353,9 +361,13 @@ export class EngineCluster extends ClusterBase implements ClusterControl {
     await jumps.rebuildEagerly(target, 'going-to-moment', (events) => this.#endRequests(events));
     const handOver = async (): Promise<void> => {
       // The workers would take the cores from the first picture and the first action.
-      await new Promise((resolve) => {
-        setTimeout(resolve, HAND_OVER_AFTER_MS);
-      });
+      let movedUs: number;
+      do {
+        movedUs = this.#session.engine.nowUs;
+        await new Promise((resolve) => {
+          setTimeout(resolve, this.#session.isByHand ? HAND_OVER_AFTER_MOVE_MS : HAND_OVER_AFTER_MS);
+        });
+      } while (this.#session.awaitsMove && this.#session.engine.nowUs !== movedUs);
       if (await jumps.prepareNodes()) await this.#guard(() => jumps.startNodes());
     };
     // `#guard` has reported the error.

@@ -26,6 +26,7 @@ export async function openFirstRun(loop: RunLoop, jumps: RunJumps, isUnwanted: (
     if (saved === undefined && openedAtMs !== undefined) loop.frames.clock.countFrom(openedAtMs);
   } else if ('recording' in restored) {
     await jumps.rebuild(restored, 'restoring');
+    await loop.session.finishMove();
     loop.deleteDatabases(saved.cluster, nodesOfRun(saved.run));
     if (restored.remark !== undefined) loop.notify('info', restored.remark);
   } else await restartNodes(loop, saved, restored);

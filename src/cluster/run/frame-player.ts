@@ -1,5 +1,6 @@
 import { smallestLatencyUs } from '../../timeline/run/world.ts';
 import { FrameClock } from './clock.ts';
+import { MovePace } from './move-pace.ts';
 import { Pacer } from './pacer.ts';
 import type { RunOptions } from './run-options.ts';
 import type { RunSession } from './run-session.ts';
@@ -12,6 +13,7 @@ export const FRAME_WALL_MS = 12;
 export class FramePlayer {
   readonly clock: FrameClock;
   readonly pacer = new Pacer();
+  readonly movePace = new MovePace();
   /** The moment at which the clock pauses, once. Microseconds. */
   pauseAtUs = Infinity;
   /** Why the last frame was slow. */
@@ -42,16 +44,20 @@ export class FramePlayer {
     const lengthUs = Math.min(unplayed.virtualUs, Math.max(1, plannedUs - fromUs));
     const untilUs = Math.min(fromUs + lengthUs, Math.max(fromUs, pauseAtUs));
     const isBreak = await session.runTo(untilUs, this.#wallMs() + FRAME_WALL_MS);
+    this.movePace.restart();
+    await session.finishMove(pauseAtUs);
+    const share = session.isByHand ? 1 : (engine.nowUs - fromUs) / lengthUs;
+    this.clock.note(unplayed.wallMs, share);
+    return this.endFrame(session, pauseAtUs, isBreak) || share >= 1;
+  }
+
+  /** Pauses the clock if that is due, and returns true then. `pauseAtUs` is the one with which the frame began. */
+  endFrame({ engine, awaitsMove }: RunSession, pauseAtUs: number, isBreak: boolean): boolean {
     const isPauseDue = engine.nowUs >= pauseAtUs;
     if (isPauseDue && this.pauseAtUs === pauseAtUs) this.pauseAtUs = Infinity;
-    if (isBreak || isPauseDue) {
-      this.clock.pause();
-      this.#onPlayed();
-      return true;
-    }
-    const share = (engine.nowUs - fromUs) / lengthUs;
-    this.clock.note(unplayed.wallMs, share);
+    const shouldPause = isBreak || isPauseDue || awaitsMove;
+    if (shouldPause) this.clock.pause();
     this.#onPlayed();
-    return share >= 1;
+    return shouldPause;
   }
 }

@@ -26,11 +26,27 @@ export async function restoreFromDatabases(
   onProgress: (share: number) => void,
 ): Promise<RestoredRun | SubstituteRun> {
   if (saved.hasNoDatabases === true) return restoreFromRecording(saved, createEngine, onProgress);
+  if (endsByHand(saved.run)) return continueByHand(saved);
   const lastWrites = new Map([...databases].map(([node, { atUs }]) => [node, atUs]));
   const restored = await restoreCluster(saved, lastWrites, createEngine, onProgress);
   const substitute = await findSubstitute(saved, restored, databases);
   if (substitute !== undefined) await restored.engine.dispose();
   return substitute ?? restored;
+}
+
+function endsByHand({ actions }: Run): boolean {
+  return actions.flatMap(({ action }) => (action.type === 'set-by-hand' ? [action.isOn] : [])).at(-1) === true;
+}
+
+/** A power failure would spoil the sequence that the person is staging. By hand the moves decide everything, so the run is played again. */
+function continueByHand(saved: SavedRun): SubstituteRun {
+  const { run, remark } = withPlausibleClock(saved.run, new Map());
+  const { seed, config, actions } = run;
+  const { recording, atUs: movedUs } = continueReplay(saved, { actions, powerReturn: undefined });
+  // In a replay the next move is due at the saved clock, and must not happen yet.
+  if (recording.actions.length > actions.length) return { seed, config, recording, atUs: movedUs, remark };
+  const atUs = Math.max(recording.untilUs, run.untilUs);
+  return { seed, config, recording: { ...recording, untilUs: atUs }, atUs, remark };
 }
 
 /** Returns the recording of a run without databases, with a power failure at the moment that it had reached. */
@@ -49,6 +65,7 @@ async function restoreFromRecording(
       ? untilUs
       : (actions.at(-1)?.atUs ?? 0) + config.client.deadlineMs * 1_000;
   const played = { ...saved, run: { ...saved.run, actions }, marks };
+  if (endsByHand(played.run)) return continueByHand(played);
   const restored = await restoreCluster(played, new Map(), createEngine, onProgress, Math.min(untilUs, endedUs));
   await restored.engine.dispose();
   return { seed, config, ...continueReplay(played, restored), remark: restored.remark };

@@ -207,7 +207,7 @@ export class RunJumps {
         loop.frames.clock.pause();
         return;
       }
-    } while (session.engine.nowUs < untilUs && !this.#mustEnd);
+    } while (session.engine.nowUs < untilUs && !session.awaitsMove && !this.#mustEnd);
   }
 
   #deleteDatabases({ parts: { cluster, engine } }: RunSession): void {

@@ -47,6 +47,7 @@ export class RunLoop {
   readonly history = new RunHistory();
   /** The clock pauses at these events. */
   breakpoints: readonly Breakpoint[] = [];
+  isDeliveringAll = false;
   readonly #emit: (update: ClusterUpdate) => void;
   readonly #journal: JournalWriter;
   #session: RunSession;
@@ -84,6 +85,7 @@ export class RunLoop {
       pace,
       replay: replay && { untilUs: replay.recording.untilUs, actionsLeft: replay.actionsLeft },
       ...this.#work,
+      ...(this.isDeliveringAll && { isDeliveringAll: true }),
       undoable: actionLog.undo.top,
       undoBackToUs: actionLog.undo.backToUs,
       lastAction: actionLog.steps.top,
@@ -185,6 +187,11 @@ export class RunLoop {
     this.#emit({ type: 'notice', level, message, ...(cause && { cause }) });
   }
 
+  reportBreak(breakpoint: Breakpoint): void {
+    const atUs = this.session.engine.nowUs;
+    this.notify('info', `Paused: ${describeBreakpoint(breakpoint)}.`, { type: 'breakpoint', atUs });
+  }
+
   #enter(state: RunState): void {
     // Until the journal is replaced, a reload returns to the end of the old state.
     if ('journal' in this.#state) this.#state.journal.saveClock();
@@ -198,11 +205,7 @@ export class RunLoop {
       onShown: (events) => this.#emit({ type: 'events', events, clock: this.clockStatus }),
       onFailure: (reason, cause) => this.notify('problem', reason, cause),
       breakpoints: () => (this.state === 'rebuilding' ? [] : this.breakpoints),
-      onBreak: (breakpoint) =>
-        this.notify('info', `Paused: ${describeBreakpoint(breakpoint)}.`, {
-          type: 'breakpoint',
-          atUs: parts.engine.nowUs,
-        }),
+      onBreak: (breakpoint) => this.reportBreak(breakpoint),
     });
   }
 }

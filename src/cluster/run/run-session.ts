@@ -9,7 +9,7 @@ import type { ActionLog, ActionMark, RecordedAction } from './action-log.ts';
 import type { Engine, Progress } from './engine.ts';
 import type { SessionJournal } from './journal-writer.ts';
 import type { Recording, RunMoment, SavedRun } from './journal.ts';
-import { momentsOfMove, waitOfMove } from '../../timeline/run/waiting.ts';
+import { momentsOfMove } from '../../timeline/run/waiting.ts';
 
 /** How far the engine advances before the session looks at the real clock, in virtual microseconds. */
 const STRETCH_US = 24_000;
@@ -52,8 +52,6 @@ export class RunSession {
   readonly #options: SessionOptions;
   readonly #playhead: Playhead;
   #replay: Replay | undefined;
-  /** Set from a move by hand until its reaction: the time that the move lets pass first. */
-  #moveWaitUs: number | undefined;
 
   constructor({ cluster, engine, actionLog, timeline, replay, playhead }: SessionParts, options: SessionOptions) {
     this.engine = engine;
@@ -72,6 +70,15 @@ export class RunSession {
 
   get replay(): Replay | undefined {
     return this.#replay;
+  }
+
+  get isByHand(): boolean {
+    return this.engine.world.byHand === true;
+  }
+
+  /** True at the live end of a run by hand. Only a move lets time pass there. */
+  get awaitsMove(): boolean {
+    return this.isByHand && this.#replay === undefined;
   }
 
   /** The run so far, up to the end of the present moment. */
@@ -97,26 +104,40 @@ export class RunSession {
   /** Does an action that is possible. Resolves to the reason if the machine failed a node instead. */
   async perform(action: Action, mark?: ActionMark): Promise<string | undefined> {
     const progress = this.#take(await this.engine.act(action), mark);
-    const { world } = this.engine;
-    this.#moveWaitUs =
-      world.byHand && Math.max(this.#moveWaitUs ?? 0, waitOfMove(action, world, this.actionLog.config));
     this.show();
     return action.type === 'crash' ? undefined : this.#reportFailures(progress)[0];
   }
 
-  /** Lets the whole reaction to the last move by hand happen. Resolves to false if there is no such move. */
-  async finishMove(): Promise<boolean> {
-    const waitUs = this.#moveWaitUs;
-    this.#moveWaitUs = undefined;
-    if (waitUs === undefined) return false;
-    for (const untilUs of momentsOfMove(this.engine, waitUs)) await this.#advance(untilUs, Infinity);
+  /** Lets the rest of the reaction to the last move by hand happen. */
+  async finishMove(untilUs = Infinity): Promise<void> {
+    if (!this.isByHand) return;
+    const { engine } = this;
+    const { atUs, waitUs } = this.actionLog.move;
+    const limitUs = Math.min(untilUs, this.#replay?.nextUs ?? Infinity);
+    for (const momentUs of momentsOfMove({ nowUs: atUs, nextDueUs: () => engine.nextDueUs() }, waitUs)) {
+      await this.#passByHand(Math.min(momentUs, limitUs));
+      if (momentUs >= limitUs) break;
+    }
     this.show();
-    return true;
+  }
+
+  /** Shows one recorded reaction, or the rest of it. The next move is due when it ends, but has not happened. */
+  async replayMove(untilUs = Infinity): Promise<void> {
+    const { engine, timeline } = this;
+    const { length } = timeline;
+    const passToNext = (): Promise<void> => this.#passByHand(Math.min(untilUs, this.#replay?.nextStopUs ?? 0));
+    await passToNext();
+    this.show();
+    if (timeline.length === length && engine.nowUs < untilUs) await this.#replayDue();
+    if (this.isByHand) await passToNext();
+    await this.finishMove(untilUs);
+    await this.writeDown();
+    this.show();
   }
 
   /**
    * Lets time pass until `untilUs`, until the real clock reaches `untilWallMs`, or until a breakpoint. Resolves to true at a
-   * breakpoint: its event is then the last one on the timeline.
+   * breakpoint: its event is then the last one on the timeline. It also stops where the run goes on by hand, and where it awaits a move.
    */
   async runTo(untilUs: number, untilWallMs: number): Promise<boolean> {
     if (this.showToBreak()) return true;
@@ -136,7 +157,7 @@ export class RunSession {
   async step(): Promise<readonly TimelineEvent[]> {
     while (!this.#playhead.isBehind) {
       const next = Math.min(this.engine.nextDueUs(), this.#replay?.nextUs ?? Infinity);
-      if (next === Infinity) return [];
+      if (next === Infinity || this.awaitsMove) return [];
       await this.#advance(next + 1, Infinity);
     }
     const events = this.#playhead.showStep();
@@ -167,18 +188,27 @@ export class RunSession {
   }
 
   async #advance(untilUs: number, untilWallMs: number, breakpoints: readonly Breakpoint[] = []): Promise<void> {
+    const wasByHand = this.isByHand;
     await this.#replayDue();
-    while (this.engine.nowUs < untilUs) {
+    while (this.engine.nowUs < untilUs && !this.awaitsMove && (wasByHand || !this.isByHand)) {
       const stretchUs = this.#cluster === undefined ? SIMULATED_STRETCH_US : STRETCH_US;
+      const endUs = this.isByHand ? (this.#replay?.nextStopUs ?? 0) : this.engine.nowUs + stretchUs;
       // A breakpoint can be at any moment, and nothing may happen after it.
       const momentUs = breakpoints.length === 0 ? Infinity : this.engine.nextDueUs() + 1;
-      const target = Math.min(untilUs, this.#replay?.nextUs ?? Infinity, this.engine.nowUs + stretchUs, momentUs);
+      const target = Math.min(untilUs, this.#replay?.nextUs ?? Infinity, endUs, momentUs);
       await this.writeDown();
       this.#reportFailures(this.#take(await this.engine.advance(target)));
       await this.#replayDue();
       if (this.#options.wallMs() > untilWallMs || this.#playhead.hasBreak(breakpoints)) break;
     }
     await this.writeDown();
+  }
+
+  /** The journal can wait, because a reload by hand replays the run and does not read the databases. */
+  async #passByHand(untilUs: number): Promise<void> {
+    const { engine } = this;
+    while (engine.nowUs < untilUs) this.#reportFailures(this.#take(await engine.advance(untilUs)));
+    if (this.#replay?.isOver(engine.nowUs) === true) this.#replay = undefined;
   }
 
   /** Does the recorded actions that are due, without validation, because some changed nothing when recorded. */
@@ -244,6 +274,15 @@ export class Replay {
   /** The moment of the next action, or Infinity. */
   get nextUs(): number {
     return this.recording.actions[this.#next]?.atUs ?? Infinity;
+  }
+
+  /** The moment of the next action, or else the end. */
+  get nextStopUs(): number {
+    return this.actionsLeft > 0 ? this.nextUs : this.recording.untilUs;
+  }
+
+  get nextAction(): Action | undefined {
+    return this.recording.actions[this.#next]?.action;
   }
 
   isOver(nowUs: number): boolean {

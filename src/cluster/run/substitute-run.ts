@@ -107,7 +107,10 @@ function isSameKeys(one: Keys, other: Keys): boolean {
 }
 
 /** The saved run with its power failure, the return of the power, and the rest of a replay that was in progress. */
-export function continueReplay(saved: SavedRun, restored: RestoredRun): Pick<SubstituteRun, 'recording' | 'atUs'> {
+export function continueReplay(
+  saved: SavedRun,
+  restored: Pick<RestoredRun, 'actions' | 'powerReturn'>,
+): Pick<SubstituteRun, 'recording' | 'atUs'> {
   const atUs = restored.actions.at(-1)?.atUs ?? 0;
   const actions = restored.actions.map((timed, position): RecordedAction => {
     const mark = saved.marks.get(position);

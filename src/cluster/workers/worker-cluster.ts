@@ -102,7 +102,9 @@ async function fastForward(
 async function simulate(actionLog: ActionLog, replay: Replay, untilUs: number): Promise<FastForward | undefined> {
   const { seed, config } = actionLog;
   const start = { engine: { nowUs: 0, world: initialWorld(config) }, actionLog, replay };
-  const isWorthIt = untilUs >= MIN_STAND_IN_US && config.nodes <= MAX_STAND_IN_NODES;
+  // Moves take almost no virtual time, and the next one should not wait for new workers.
+  const hasMoves = replay.recording.actions.some(({ action }) => action.type === 'set-by-hand');
+  const isWorthIt = (hasMoves || untilUs >= MIN_STAND_IN_US) && config.nodes <= MAX_STAND_IN_NODES;
   if (!isWorthIt && !shouldFastForward(start, untilUs)) return undefined;
   const chunk = await import('./fast-forward.ts').catch(() => undefined);
   return chunk?.WorkerFastForward.create({ seed, config }, await fastForwardOptions(actionLog));

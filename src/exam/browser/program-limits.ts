@@ -1,3 +1,4 @@
+import { NOT_BY_HAND } from '../../timeline/input/not-by-hand.ts';
 import { type Action, isProcessAction } from '../../timeline/run/action.ts';
 
 // Menus need these sentences, so this file imports nothing of the exam.
@@ -26,6 +27,11 @@ export function programLimitOf(action: Action): string | undefined {
       return NO_TRANSFER;
     case 'time-out-now':
       return 'Your program runs its own timers: let the clock of the node jump ahead instead.';
+    case 'set-by-hand':
+    case 'heartbeat':
+    case 'resend':
+    case 'wait':
+      return NOT_BY_HAND.program;
     case 'set-elections':
       return 'Your program runs its own timers, so the playground cannot stop them.';
     case 'set-timing':

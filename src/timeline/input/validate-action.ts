@@ -26,6 +26,7 @@ import { countOf, listed } from '../../base/text.ts';
 import { MAX_REQUEST_ID_LENGTH } from '../../kv/client-message.ts';
 import { isWaiting } from '../run/waiting.ts';
 import { cannotAddMessages, cannotDeliver, cannotDropAll, cannotResend } from './moves.ts';
+import { NOT_BY_HAND } from './not-by-hand.ts';
 
 /** Describes what is wrong with an action regardless of the cluster, in one sentence; undefined if it is valid. */
 function shapeFault(action: unknown): string | undefined {
@@ -206,8 +207,7 @@ function reasonAgainst(world: World, action: Action, view: View | undefined, now
     case 'wait':
       return world.byHand === true ? undefined : 'On the running clock, time passes by itself.';
     case 'set-by-hand':
-      if (action.isOn && world.load !== undefined)
-        return 'A load sends more messages than you could deliver by hand: stop it first.';
+      if (action.isOn && world.load !== undefined) return NOT_BY_HAND.load;
       break;
     case 'set-load':
       if (world.byHand === true && action.load !== undefined)

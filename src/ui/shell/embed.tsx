@@ -53,7 +53,7 @@ export async function startEmbed(root: Root): Promise<void> {
   const restart = (): void =>
     playground.actions.attempt(async () => {
       await (run === undefined ? control.reset(config && { config }) : control.load(run));
-      await control.play();
+      await control.play({ staysByHand: true });
     });
   root.render(
     <StrictMode>

@@ -88,7 +88,7 @@ export function createChangeGate({ store, queue, cluster, actions, savesRuns }: 
           started.result.catch(() => undefined);
           // The change comes first, so that it happens at the moment in the name of the branch.
           await control.status();
-          await control.play();
+          await control.play({ staysByHand: true });
           return started;
         });
         return result;
@@ -99,7 +99,7 @@ export function createChangeGate({ store, queue, cluster, actions, savesRuns }: 
         // After a second click the first branch is there already, and the point is not one of its own.
         if (store.getState().timeline !== timeline) return;
         await (await loadBranches()).startBranch(page, point);
-        await cluster().play();
+        await cluster().play({ staysByHand: true });
       });
     },
     async undo() {

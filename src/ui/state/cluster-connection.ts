@@ -96,7 +96,7 @@ export class ClusterConnection implements ClusterSwitcher {
     this.#own ??= this.#createOwn?.();
     if (this.#own === undefined) throw new ClusterError('This page has no cluster of its own.');
     this.#show(this.#own);
-    if (this.#wasPlaying) await this.#own.play();
+    if (this.#wasPlaying) await this.#own.play({ staysByHand: true });
   }
 
   get #attached(): AttachedCluster {

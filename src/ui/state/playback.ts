@@ -1,5 +1,6 @@
 import { hasRun, isSimulated, loadChunk, type Speed } from '../../cluster/cluster-control.ts';
 import { MAX_FRAME_MS } from '../../cluster/run/clock.ts';
+import { MovePace } from '../../cluster/run/move-pace.ts';
 import { findUsualSpeed, loadPacingRules, Pacer } from '../../cluster/run/pacer.ts';
 import { isSameData } from '../../timeline/run/world.ts';
 import { findMoment, type Moment, type Timeline } from '../../timeline/timeline.ts';
@@ -7,6 +8,7 @@ import { stepEnd, stepStart } from '../../timeline/view/step.ts';
 import type { FoundMoment, OlderEvents } from '../../cluster/run/older-events.ts';
 import type { InputQueue } from './input-queue.ts';
 import { findJump } from './jumps.ts';
+import { findNextMove, paceMoves } from './past-moves.ts';
 import type { Playback, PlaybackActions, Playground, PlaygroundActions, PlaygroundStore } from './store.ts';
 
 /** Returns the playground with the `view` and `shownUs` of its cursor. */
@@ -43,7 +45,7 @@ function planFrame(
   pacer: Pacer,
   elapsedMs: number,
 ): { readonly atUs: number } & Pick<Playback, 'slowdown'> {
-  const plan = isAuto === true ? pacer.plan({ timeline, view, config, nowUs }) : undefined;
+  const plan = isAuto === true && view.move === undefined ? pacer.plan({ timeline, view, config, nowUs }) : undefined;
   const lengthUs = Math.max(1, Math.round(elapsedMs * 1_000 * (plan?.speed ?? speed)));
   return { atUs: Math.min(nowUs + lengthUs, plan?.untilUs ?? Infinity), slowdown: plan?.slowdown };
 }
@@ -78,6 +80,7 @@ export function createPlayback(
   /** The speed that the person has chosen since then. */
   let chosen: Speed | undefined;
   const pacer = new Pacer();
+  const movePace = new MovePace();
   const measureFrame = createFrameTimer();
   /** Rises with each moment that is asked for, so that only the last one is shown. */
   let request = 0;
@@ -102,6 +105,7 @@ export function createPlayback(
     const { clock, control, timeline, liveTimeline, cursor, playback: before } = store.getState();
     if (before === undefined) [ranBefore, chosen] = [clock.playing, undefined];
     pacer.forgetSkip();
+    movePace.restart();
     if (clock.playing && clock.real === undefined) attempt(() => control.pause());
     const playback = {
       isPlaying: false,
@@ -144,7 +148,7 @@ export function createPlayback(
       show({ index: Math.max(0, cursor) });
       return;
     }
-    if (cursor === undefined && playback !== undefined && ranBefore) attempt(() => control.play());
+    if (cursor === undefined && playback !== undefined && ranBefore) attempt(() => control.play({ staysByHand: true }));
     showLive();
   };
 
@@ -154,7 +158,7 @@ export function createPlayback(
     showLive();
     if (!isSimulated(clock)) return;
     if (speed !== undefined) attempt(() => control.speed(speed));
-    attempt(() => control.play());
+    attempt(() => control.play({ staysByHand: true }));
   };
 
   const playTo = (atUs: number, playback: Playback): void => {
@@ -174,11 +178,12 @@ export function createPlayback(
   return {
     rewind,
     playback: {
-      play() {
+      play(options) {
+        movePace.skip();
         const { clock, control, playback, shownUs } = store.getState();
         // An opened file ends where a cluster would go on.
         if (playback === undefined && clock.file !== undefined) show({ atUs: 0 }, { isPlaying: true });
-        else if (playback === undefined) attempt(() => control.play());
+        else if (playback === undefined) attempt(() => control.play(options));
         else setPlayback({ isPlaying: true, ...(shownUs >= (playback.untilUs ?? 0) && { untilUs: undefined }) });
       },
       pause() {
@@ -216,7 +221,8 @@ export function createPlayback(
       if (playback?.isPlaying !== true || replayedShare !== undefined || elapsedMs <= 0) return;
       const { atUs, slowdown } = planFrame(store.getState(), playback, pacer, elapsedMs);
       if (!isSameData(slowdown, playback.slowdown)) setPlayback({ slowdown });
-      playTo(atUs, playback);
+      const pacedUs = paceMoves(store.getState(), movePace, elapsedMs, atUs);
+      if (pacedUs !== undefined) playTo(pacedUs, playback);
     },
   };
 }
@@ -227,6 +233,11 @@ function takeStep(
   direction: 1 | -1,
 ): void {
   const { control, cursor, timeline } = store.getState();
+  const { move } = cursor === undefined ? timeline.view : timeline.viewAfter(cursor);
+  if (move !== undefined) {
+    if (direction === -1) return rewind(move.index - 1);
+    return cursor === undefined ? attempt(() => control.step()) : rewind(findNextMove(timeline, cursor));
+  }
   const mark = ({ atUs, eventCount }: Playground['view']): void => store.setState({ stepped: { atUs, eventCount } });
   if (direction === -1) rewind(stepStart(timeline, cursor ?? timeline.length - 1) - 1);
   else if (cursor === undefined) return attempt(() => control.step().then(() => mark(timeline.view)));
@@ -244,7 +255,7 @@ export function queuePlayback(
   return {
     rewind: (cursor) => queue.move(() => rewind(cursor)),
     playback: {
-      play: () => inTurn(playback.play),
+      play: (options) => inTurn(() => playback.play(options)),
       pause: () => inTurn(playback.pause),
       step: (direction) => inTurn(() => playback.step(direction)),
       setSpeed: (speed) => inTurn(() => playback.setSpeed(speed)),

@@ -226,7 +226,8 @@ function collectUpdates(store: PlaygroundStore, queue: InputQueue, board: Notice
     /** Returns true if an update waits for a later frame. */
     publish: (frameMs: number): boolean => {
       if (next === undefined) return false;
-      if (next.clock?.progress !== undefined && frameMs - publishedMs < PROGRESS_INTERVAL_MS) return true;
+      const isCatchingUp = next.clock?.progress !== undefined || next.clock?.isDeliveringAll === true;
+      if (isCatchingUp && frameMs - publishedMs < PROGRESS_INTERVAL_MS) return true;
       publishedMs = frameMs;
       if (!queue.isHeld) {
         publishNow();
@@ -303,9 +304,10 @@ function createActions(
     outOfSight: (work) => queue.during(work),
     whenShown: (work) => queue.take(work),
     act(action) {
-      const { cursor, clock, shownUs } = store.getState();
-      // The fate of a message is decided when it is sent, so that branch begins earlier.
-      if (action.type === 'change-message' && cursor !== undefined && isSimulated(clock)) {
+      const { cursor, clock, shownUs, view, playback: past } = store.getState();
+      const isInFlight = action.type === 'change-message' && view.messages.get(action.messageId)?.dueUs !== Infinity;
+      // The fate of a message that does not wait is decided when it is sent, so that branch begins earlier.
+      if (isInFlight && past !== undefined && cursor !== undefined && isSimulated(clock)) {
         branch({ index: cursor, atUs: shownUs, change: action });
         return;
       }

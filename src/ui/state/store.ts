@@ -1,7 +1,14 @@
 import type { HarmComparison } from '../../check/harm/harm.ts';
 import type { TimeUnit } from '../../check/traces/trace.ts';
 import { createStore } from 'zustand/vanilla';
-import type { ClockStatus, ClusterControl, ClusterSwitcher, RunControl, Speed } from '../../cluster/cluster-control.ts';
+import type {
+  ClockStatus,
+  ClusterControl,
+  ClusterSwitcher,
+  PlayOptions,
+  RunControl,
+  Speed,
+} from '../../cluster/cluster-control.ts';
 import type { Command } from '../../cluster/commands/command.ts';
 import type { Target } from '../../learn/stories/picture.ts';
 import type { NodeId } from '../../raft/types.ts';
@@ -34,8 +41,8 @@ export interface ShownChallenge {
   readonly labels: Readonly<Record<string, string>>;
   /** The winning event, and the damage to point at while it is shown. */
   readonly win?: { readonly index: number; readonly targets: readonly Target[] } | undefined;
-  /** False if its rules do not allow holding a message. */
-  readonly canHold?: boolean;
+  /** False if its rules allow neither By hand nor holding a message. */
+  readonly allowsByHand?: boolean;
   readonly lastMove?: Action | undefined;
   /** Takes the last move back, in place of {@link ClusterControl.undo}. */
   readonly undo: () => Promise<Action | undefined>;
@@ -201,9 +208,9 @@ export interface PlaygroundActions {
 /** Play, pause, steps and speed of what the screen shows: the live cluster or its past. */
 export interface PlaybackActions {
   /** At the live end, the past goes over into the running cluster. */
-  readonly play: () => void;
+  readonly play: (options?: PlayOptions) => void;
   readonly pause: () => void;
-  /** Shows the next or previous event. */
+  /** Shows the next or previous event, or move by hand. At the live end by hand it delivers the oldest message. */
   readonly step: (direction: 1 | -1) => void;
   /** In the past it does not change the speed of the cluster. */
   readonly setSpeed: (speed: Speed) => void;

@@ -77,5 +77,5 @@ export async function replayCounterexample(
       actions.rewind(failure.events - 1);
     });
   });
-  await control.play();
+  await control.play({ staysByHand: true });
 }

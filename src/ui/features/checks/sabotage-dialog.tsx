@@ -59,7 +59,7 @@ function SabotageForm({ close }: { readonly close: () => void }) {
     actions.rewind(undefined);
     actions.attempt(async () => {
       await actions.replaceRun(() => control.reset(wanted));
-      await control.play();
+      await control.play({ staysByHand: true });
     });
     close();
   };

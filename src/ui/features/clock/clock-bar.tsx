@@ -1,6 +1,7 @@
 import { Pause, Play, StepBack, StepForward } from 'lucide-react';
 import { memo, useCallback } from 'react';
 import { useActions, usePlayground, usePlaygroundStore, useThrottledSelector } from '../../state/hooks.ts';
+import { awaitsMove } from '../../state/by-hand.ts';
 import { lazyPart } from '../../state/lazy-part.tsx';
 import { MaximizeButton } from '../../views/maximize-button.tsx';
 import { usePresenting } from '../../state/presenting.ts';
@@ -8,6 +9,7 @@ import { useClockKeys } from '../../state/clock-keys.ts';
 import type { Playground } from '../../state/store.ts';
 import { IconButton } from '../../widgets/button.tsx';
 import { ClockState } from './clock-state.tsx';
+import { HandState } from './hand-state.tsx';
 import { Scrubber } from './scrubber.tsx';
 import { SpeedMenu } from './speed-menu.tsx';
 import { TimeTools } from './time-tools.tsx';
@@ -28,6 +30,7 @@ export function ClockBar({ isCompact = false, hasScrubber = false }: ClockBarPro
   const isPlaying = usePlayground(isClockPlaying);
   const isMaximized = usePlayground(({ maximized }) => maximized === 'diagram');
   const isPresenting = usePresenting();
+  const isMoveAwaited = usePlayground(awaitsMove);
   if (isCompact) {
     return (
       <section className="clock-bar compact" aria-label="Clock">
@@ -44,6 +47,17 @@ export function ClockBar({ isCompact = false, hasScrubber = false }: ClockBarPro
       {isPresenting ? <MomentButtons /> : <TimeTools />}
     </>
   );
+  if (hasScrubber && isMoveAwaited) {
+    return (
+      <section className="clock-bar with-scrubber" aria-label="Clock">
+        <PlayButton />
+        <SpeedMenu />
+        <HandState />
+        {maximize}
+        <UndoButton />
+      </section>
+    );
+  }
   if (hasScrubber) {
     return (
       <section className="clock-bar with-scrubber" aria-label="Clock">
@@ -73,22 +87,27 @@ export function ClockBar({ isCompact = false, hasScrubber = false }: ClockBarPro
       <StepButton />
       <CurrentTime />
       <SpeedMenu />
-      <ClockState />
+      {isMoveAwaited ? <HandState /> : <ClockState />}
       {tools}
       {maximize}
     </section>
   );
 }
 
+function nameStepUnit({ view }: Playground): string {
+  return view.move === undefined ? 'event' : 'move';
+}
+
 function StepBackButton() {
+  const unit = usePlayground(nameStepUnit);
   const { playback } = useActions();
   const isAtStart = usePlayground(({ cursor, timeline }) => (cursor ?? timeline.length) === 0);
   return (
     <IconButton
       className="clock-step"
       icon={StepBack}
-      label="Step back one event"
-      title="Step back one event (,)"
+      label={`Step back one ${unit}`}
+      title={`Step back one ${unit} (,)`}
       aria-keyshortcuts=","
       disabled={isAtStart}
       onClick={() => playback.step(-1)}
@@ -99,12 +118,14 @@ function StepBackButton() {
 function StepButton() {
   const { playback } = useActions();
   const isRewound = usePlayground(({ cursor }) => cursor !== undefined);
+  const unit = usePlayground(nameStepUnit);
+  const delivery = usePlayground(awaitsMove) ? 'Step: deliver the oldest message' : undefined;
   return (
     <IconButton
       className="clock-step"
       icon={StepForward}
-      label={isRewound ? 'Step forward one event' : 'Step to the next event'}
-      title="Step forward one event (.)"
+      label={delivery ?? (isRewound ? `Step forward one ${unit}` : `Step to the next ${unit}`)}
+      title={`${delivery ?? `Step forward one ${unit}`} (.)`}
       aria-keyshortcuts="."
       onClick={() => playback.step(1)}
     />
@@ -115,6 +136,7 @@ function PlayButton() {
   const store = usePlaygroundStore();
   const { playback } = useActions();
   const isPlaying = usePlayground(isClockPlaying);
+  const isMoveAwaited = usePlayground(awaitsMove);
   const togglePlaying = useCallback(() => {
     if (isClockPlaying(store.getState())) playback.pause();
     else playback.play();
@@ -125,7 +147,7 @@ function PlayButton() {
       className="clock-play"
       icon={isPlaying ? Pause : Play}
       label={isPlaying ? 'Pause' : 'Play'}
-      title="Play or pause (space bar)"
+      title={`${isMoveAwaited ? 'Return to the running clock' : 'Play or pause'} (space bar)`}
       aria-keyshortcuts="Space"
       onClick={togglePlaying}
     />
@@ -147,7 +169,11 @@ function formatTime(playground: Playground): string {
 
 const CurrentTime = memo(function CurrentTime() {
   const shown = useThrottledSelector(formatTime);
+  const move = usePlayground(({ view }) => view.move?.number);
   const isReal = usePlayground(({ clock }) => clock.real !== undefined);
+  if (move !== undefined) {
+    return <span className="clock-time clock-move" title={`Virtual time: ${shown}`}>{`Move ${move}`}</span>;
+  }
   return (
     <span
       className="clock-time"

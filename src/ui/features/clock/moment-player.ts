@@ -30,6 +30,7 @@ export class MomentPlayer {
   next(): void {
     const { timeline, liveTimeline, cursor, playback, shownUs, clock, notices } = this.#store.getState();
     for (const { id, level } of notices) if (level === 'info') this.#actions.dismiss(id);
+    if (this.#isByHand) return this.#actions.playback.step(1);
     const find = (held: Timeline): KeyMoment | undefined =>
       cursor === undefined ? undefined : findKeyMoment(held, Math.max(cursor, held.first - 1), 1);
     const moment = find(timeline) ?? find(liveTimeline);
@@ -49,6 +50,7 @@ export class MomentPlayer {
   /** Shows the moment before the one shown, or else the start of the run. */
   back(): void {
     this.stop();
+    if (this.#isByHand) return this.#actions.playback.step(-1);
     const { timeline, cursor, shownUs } = this.#store.getState();
     let moment = findKeyMoment(timeline, cursor ?? timeline.length, -1);
     if (cursor === undefined && moment !== undefined && shownUs - moment.atUs <= MAX_LATE_US) {
@@ -60,6 +62,11 @@ export class MomentPlayer {
   stop(): void {
     this.#wait?.end();
     this.#wait = undefined;
+  }
+
+  /** Each move is a key moment then. */
+  get #isByHand(): boolean {
+    return this.#store.getState().view.move !== undefined;
   }
 
   #playLive(): void {
@@ -103,6 +110,6 @@ export class MomentPlayer {
       });
     });
     this.#wait = { skip, end };
-    attempt(() => control.play());
+    attempt(() => control.play({ staysByHand: true }));
   }
 }

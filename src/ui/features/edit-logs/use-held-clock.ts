@@ -14,7 +14,7 @@ function afterHeld(work: (paused: RunControl | undefined) => Promise<RunControl 
 /** Lets the clock run again, if the editor has paused it and that cluster is still the one in Play. */
 export function releaseClock(shown: RunControl): Promise<unknown> {
   return afterHeld(async (paused) => {
-    if (paused === shown) await paused.play();
+    if (paused === shown) await paused.play({ staysByHand: true });
     return undefined;
   });
 }

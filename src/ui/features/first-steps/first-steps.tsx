@@ -74,7 +74,7 @@ export function FirstSteps({ scene }: { readonly scene: Scene }) {
       const operation = { type: 'set', key: 'x', value: '5' } as const;
       actions.attempt(() => actions.change({ type: 'operation', operation }, (cluster) => cluster.set('x', '5')));
     } else actions.act(step === 'split' ? { type: 'split', groups: halves(view) } : { type: step, node });
-    if (!clock.playing) actions.playback.play();
+    if (!clock.playing) actions.playback.play({ staysByHand: true });
   };
   const place = scene.places.get(node);
   return (

@@ -89,7 +89,7 @@ function PageStory({ chapterId, hasCluster = true, ending, ...screen }: PageStor
       const control = await showBeside({ store, actions }, run, story.title);
       await control.advanceTo((atUs ?? run.untilUs) / 1_000);
       await control.endReplay();
-      if (atUs === undefined) await control.play();
+      if (atUs === undefined) await control.play({ staysByHand: true });
     });
   };
   return (

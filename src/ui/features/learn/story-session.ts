@@ -158,6 +158,6 @@ export class StorySession {
     const untilUs = this.#momentOf(step + 1);
     await control.pauseAt(untilUs / 1_000);
     await control.speed(Math.min(1, Math.max(SLOWEST, (untilUs - atUs) / 1e6 / STEP_SECONDS)));
-    await control.play();
+    await control.play({ staysByHand: true });
   }
 }

@@ -29,7 +29,7 @@ export async function openFile(
     const { control } = store.getState();
     await control.load(run);
     if (remark !== undefined) notify('info', remark);
-    await control.play();
+    await control.play({ staysByHand: true });
   }, run);
 }
 

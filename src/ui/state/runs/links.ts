@@ -28,7 +28,7 @@ export async function showLinked(
   });
   if (remark !== undefined) actions.notify('info', remark);
   if (moment === undefined) {
-    await control.play();
+    await control.play({ staysByHand: true });
     return;
   }
   const isShown = (): boolean => store.getState().control === control;

@@ -174,7 +174,7 @@ function MessageMenuItems({ messageId }: { readonly messageId: string }) {
     const { playing, real } = store.getState().clock;
     if (!playing || real !== undefined) return undefined;
     actions.attempt(() => control.pause());
-    return () => actions.attempt(() => control.play());
+    return () => actions.attempt(() => control.play({ staysByHand: true }));
   }, [actions, control, store]);
   if (message === undefined) return <p className="menu-note">The message has arrived.</p>;
   const { from, to } = message;

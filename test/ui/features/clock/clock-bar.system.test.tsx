@@ -39,7 +39,7 @@ describe('The clock bar', () => {
     await screen.frame();
     expect(clock).toMatchObject({ nowUs: 800_000, replay: undefined });
     expect(nodes.find(({ id }) => id === 'n2')?.status).toBe('down');
-    expect(screen.root.querySelector('.clock-state button')).toBeNull();
+    expect(named('Skip to end')).toBeUndefined();
   });
 
   it('shows the progress of a long operation, and stops it', async () => {
@@ -99,7 +99,7 @@ describe('The clock bar', () => {
     await screen.frame();
     expect(screen.text('.clock-speed')).toBe('1/8 speed');
     await screen.press(screen.root.querySelector('.clock-speed'), 'Enter');
-    expect(document.querySelectorAll('[role="menuitemradio"]')).toHaveLength(6);
+    expect(document.querySelectorAll('[role="menuitemradio"]')).toHaveLength(7);
     await choose('More speeds');
     const choices = [...document.querySelectorAll('[role="menuitemradio"]')].map(({ textContent }) => textContent);
     expect([choices[0], choices.at(-1)]).toEqual(['1/1000', '20×']);

@@ -159,7 +159,7 @@ export class ChallengeSession {
     const wasWon = this.#shownWin !== undefined;
     this.#shownWin = undefined;
     const move = await this.#control.takeBack();
-    if (wasWon && this.verdict.win === undefined) await this.#control.play();
+    if (wasWon && this.verdict.win === undefined) await this.#control.play({ staysByHand: true });
     return move;
   }
 

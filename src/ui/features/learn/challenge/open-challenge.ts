@@ -35,7 +35,7 @@ export async function continueChallenge(page: ChallengePage, yaml: string, run: 
   const session = await beginSession(page, readTask(yaml), run.untilUs, 'link');
   if (session.verdict.win !== undefined) return;
   session.origin = 'own';
-  if (session.verdict.moves === 0) await control.play();
+  if (session.verdict.moves === 0) await control.play({ staysByHand: true });
 }
 
 const keptSchema = v.object({ yaml: v.string(), origin: v.picklist(['own', 'solution', 'link']), run: v.unknown() });
@@ -51,7 +51,8 @@ export async function resumeChallenge(
   if ('error' in checked) throw new ClusterError(`The challenge cannot be restored: ${checked.error}`);
   const control = createWorkerCluster(origin === 'solution' ? solutionRun(task.challenge) : checked.run);
   const { verdict } = await beginSession(startPage(control, task.challenge.title), task, checked.run.untilUs, origin);
-  if (verdict.win === undefined && recall('playing', 'sessionStorage') !== 'false') await control.play();
+  if (verdict.win === undefined && recall('playing', 'sessionStorage') !== 'false')
+    await control.play({ staysByHand: true });
 }
 
 function keepForReload(): void {
@@ -71,7 +72,7 @@ async function playFromStart(page: ChallengePage, task: Task, run: Run, origin: 
   await beginSession(page, task, task.start.untilUs, origin);
   savedRunsOf(page.store, page.actions).startAnew();
   openPlace('play');
-  await control.play();
+  await control.play({ staysByHand: true });
   return control;
 }
 
