@@ -4,7 +4,7 @@ import { defaultRunConfig } from '../../../../src/timeline/run/run.ts';
 import { Timeline } from '../../../../src/timeline/timeline.ts';
 import { messageActions } from '../../../../src/ui/views/actions/message-actions.ts';
 
-function listPossible(dueUs: number, canHold: boolean): readonly string[] {
+function listPossible(dueUs: number, allowsByHand: boolean): readonly string[] {
   const sent: MessageView = {
     messageId: 'm',
     from: 'n1',
@@ -16,7 +16,7 @@ function listPossible(dueUs: number, canHold: boolean): readonly string[] {
     message: { type: 'named', name: 'Ping', term: 1 },
   };
   const { view } = new Timeline(defaultRunConfig);
-  const challenge = { yaml: '', labels: {}, canHold, undo: async () => undefined };
+  const challenge = { yaml: '', labels: {}, allowsByHand, undo: async () => undefined };
   return messageActions(
     { view: { ...view, messages: view.messages.set('m', sent) }, shownUs: 0, clock: {}, challenge },
     sent,

@@ -67,7 +67,7 @@ export class ChallengeSession {
       challenge: {
         yaml: task.yaml,
         labels: task.challenge.labels,
-        canHold: task.challenge.allowedMoves.includes(BY_HAND),
+        allowsByHand: task.challenge.allowedMoves.includes(BY_HAND),
         undo: () => this.#undo(),
       },
     });
