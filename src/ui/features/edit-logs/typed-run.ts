@@ -22,6 +22,8 @@ interface TypedRun {
   readonly names: readonly string[];
   /** The run plays from this moment, and pauses at its end. Without it the cluster continues from the end. */
   readonly fromUs: number | undefined;
+  /** The cluster continues by hand. */
+  readonly isByHand: boolean;
 }
 
 const TITLE = 'Typed logs';
@@ -35,7 +37,7 @@ export async function showTypedRun(
   typed: TypedRun,
 ): Promise<void> {
   const { store, actions } = page;
-  const { run, title, lead, lines, text, names, fromUs } = typed;
+  const { run, title, lead, lines, text, names, fromUs, isByHand } = typed;
   const link = `#${(await encodeLink(run)) ?? ''}`;
   await releaseClock(store.getState().control);
   await actions.outOfSight(async () => {
@@ -48,10 +50,11 @@ export async function showTypedRun(
       'sessionStorage',
     );
     await control.advanceTo(run.untilUs / 1_000);
+    if (isByHand) await control.byHand();
     savedRunsOf(store, actions).startAnew();
   });
   store.setState({ maximized: undefined });
-  if (fromUs === undefined) actions.playback.play();
+  if (fromUs === undefined) actions.playback.play({ staysByHand: true });
   else {
     const speed = SPEEDS.find((one) => (run.untilUs - fromUs) / one <= MAX_WATCH_US) ?? 1;
     actions.playback.watch({ fromUs, untilUs: run.untilUs, speed });

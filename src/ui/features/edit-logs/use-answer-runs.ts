@@ -12,7 +12,7 @@ import type { Analyzed } from './use-analysis.ts';
 
 type AnswerRun =
   | { readonly type: 'history' }
-  | { readonly type: 'continue'; readonly isPlain: boolean }
+  | { readonly type: 'continue'; readonly isPlain: boolean; readonly isByHand?: true }
   | { readonly type: 'loss'; readonly entry: EntryPlace };
 
 export interface AnswerRuns {
@@ -57,6 +57,7 @@ export function useAnswerRuns(text: string, analyzed: Analyzed | undefined): Ans
         lead: [lead + tellNames(position), ...tellSettings(run), ...differences].join(' '),
         lines: wanted.type === 'history' ? tellAnalysis(withRunNames(position), analysis).possible.history : [],
         fromUs: wanted.type === 'continue' ? undefined : fromUs,
+        isByHand: wanted.type === 'continue' && wanted.isByHand === true,
       });
       // A leader would change the logs before a person has seen them.
       if (wanted.type === 'continue' && hasFacts(position)) page.actions.playback.pause();
@@ -93,8 +94,13 @@ function tellRun(
     ? { title: 'How it happens', lead: 'The run starts with empty logs, and pauses at yours.' }
     : {
         title: 'A cluster with your logs',
-        lead: `${hasFacts(position) ? 'It starts paused.' : 'Click a node to start an election.'}${limit}`,
+        lead: `${tellStart(position, wanted.isByHand === true)}${limit}`,
       };
+}
+
+function tellStart(position: Position, isByHand: boolean): string {
+  if (!hasFacts(position)) return 'Click a node to start an election.';
+  return isByHand ? 'Click a node to make the first move.' : 'It starts paused.';
 }
 
 /** Some commit indexes are reached only with settings that Figure 2 lacks. */

@@ -10,6 +10,7 @@ import { hasRun } from '../../../cluster/cluster-control.ts';
 import type { Command } from '../../../cluster/commands/command.ts';
 import { reviveAll } from '../../../cluster/commands/several-nodes.ts';
 import { parseCommandLine, parseLineInView } from '../../../cluster/commands/parse.ts';
+import { planMove } from '../../../cluster/commands/plan-move.ts';
 import { defaultLoad } from '../../../timeline/run/load.ts';
 import { validateAction } from '../../../timeline/input/validate-action.ts';
 import type { View } from '../../../timeline/view/view.ts';
@@ -34,6 +35,7 @@ import { type ActionItem, canReviveSeveral, clusterActions, withLimits } from '.
 import { chooseTheme, themeChoices } from '../../widgets/theme.ts';
 import { describeRedo, describeUndo } from '../../state/undo-labels.ts';
 import { runOnPage } from '../../state/run-on-page.ts';
+import { listHandCommands } from './hand-commands.ts';
 import { listRegionCommands } from './region-commands.ts';
 import { chosenSpeedOf } from '../../state/playback.ts';
 
@@ -211,6 +213,7 @@ export function paletteItems(playground: Playground): readonly PaletteItem[] {
       run: ({ actions }) => actions.redo(),
       reason: redo === undefined ? 'There is nothing to redo.' : undefined,
     },
+    ...listHandCommands(playground).map(({ label, command, reason, keywords }) => ({ ...commandItem('By hand', label, command, reason), keywords })),
     ...withLimits(clusterActions(view), clock).map((item) => actionItem('Network', item.label, item)),
     ...(canReviveSeveral(view, clock) ? [commandItem('Cluster', 'Revive all', reviveAll)] : []),
     ...withLimits([electionsItem(view)], clock).map((item) => actionItem('Cluster', item.label, item)),
@@ -356,7 +359,7 @@ function commandItem(group: string, label: string, command: Command, reason?: st
     if (command.type === 'play' || command.type === 'step') actions.rewind(undefined);
     const perform = async (): Promise<void> => {
       const answer = await runOnPage(store.getState(), actions, command);
-      if (['operation', 'undo', 'reset'].includes(command.type)) actions.notify('info', answer);
+      if (answer !== '' && ['operation', 'undo', 'reset'].includes(command.type)) actions.notify('info', answer);
     };
     if (command.type === 'add-node') addInTurn(store, actions, perform);
     else actions.attempt(perform);
@@ -392,7 +395,10 @@ export function findItems(
 
 function typedItem(text: string, command: Command, view: View): readonly PaletteItem[] {
   if (['help', 'fuzz', 'runs', 'branch'].includes(command.type)) return [];
-  const change = command.type === 'action' ? validateAction(view.world, command.action, view) : undefined;
+  const planned = command.type === 'message' || command.type === 'resend' ? planMove(command, view) : command;
+  if ('error' in planned) return [commandItem('Run this command', text, command, planned.error)];
+  // On the running clock, the command `wait` needs no action.
+  const change = 'action' in planned && planned.action.type !== 'wait' ? validateAction(view.world, planned.action, view) : undefined;
   const group = command.type === 'reset' ? 'Start a new cluster' : 'Run this command';
   return [commandItem(group, text, command, change?.possible === false ? change.reason : undefined)];
 }
