@@ -20,7 +20,7 @@ import { planMove } from './plan-move.ts';
 import { readPresent } from './read-present.ts';
 import { nameOf } from './print.ts';
 import { planSeveral, type SeveralNodes } from './several-nodes.ts';
-import { NOT_BY_HAND } from './records/by-hand.ts';
+import { NOT_BY_HAND } from '../../timeline/input/not-by-hand.ts';
 import { printText } from './records/data.ts';
 import { type ClusterControl, ClusterError, speedInWords, type ClusterSwitcher } from '../cluster-control.ts';
 
@@ -128,7 +128,7 @@ export async function runCommand(
 
 /** The message is chosen in the turn of the command, so that quick lines never mean the same one. */
 async function runMove(control: ClusterControl, command: Parameters<typeof planMove>[0]): Promise<string> {
-  if (readPresent(control).clock.real !== undefined) throw new ClusterError(NOT_BY_HAND);
+  if (readPresent(control).clock.real !== undefined) throw new ClusterError(NOT_BY_HAND.real);
   let answer = '';
   const [refusal] = await control.actAsOne((view) => {
     const planned = planMove(command, view);

@@ -1,6 +1,15 @@
+import { ClusterError } from '../../cluster/cluster-control.ts';
 import type { Command } from '../../cluster/commands/command.ts';
 import { describeUndone, runCommand } from '../../cluster/commands/run.ts';
+import { isMoveByHand } from '../../timeline/input/moves.ts';
+import { NOT_BY_HAND } from '../../timeline/input/not-by-hand.ts';
 import type { Playground, PlaygroundActions } from './store.ts';
+
+/** On the running clock, `wait` only advances the clock. */
+function needsByHand(command: Command): boolean {
+  if (command.type === 'message') return command.change.type === 'hold' || command.change.type === 'deliver';
+  return command.type === 'action' && command.action.type !== 'wait' && isMoveByHand(command.action);
+}
 
 /** Runs a command at the moment shown. Before another run replaces the present one, that is saved. */
 export function runOnPage(
@@ -12,6 +21,9 @@ export function runOnPage(
     return actions
       .whenShown(() => actions.outOfSight(challenge.undo))
       .then((undone) => describeUndone(undone, clock.lastGroup));
+  }
+  if (challenge !== undefined && challenge.allowsByHand !== true && needsByHand(command)) {
+    return Promise.reject(new ClusterError(NOT_BY_HAND.challenge));
   }
   return actions.change(command, (control) => {
     const run = (): Promise<string> => runCommand(control, command, actions.clusters);

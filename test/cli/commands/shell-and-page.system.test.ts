@@ -155,6 +155,8 @@ describe('the shell', () => {
     ['keys x on 2', 'Type “keys [PREFIX]” without further words.\n'],
     ['greeting', 'Unknown command “greeting”. Type help to list the commands.\n'],
     ['x=a b', 'A value with spaces needs quotes: x="a …".\n'],
+    ['by-hand on', 'The messages and timers of a real cluster cannot wait for you.\n'],
+    ['drop 1>2', 'The messages and timers of a real cluster cannot wait for you.\n'],
     ['pause', 'This command works only in the playground, on a simulated cluster.\n'],
   ])('refuses “%s” in one sentence', async (line, sentence) => {
     expect(await run(line)).toEqual({ line, code: EXIT.invalid, output: sentence });

@@ -83,6 +83,11 @@ describe('Edit logs', () => {
     await readVerdicts(page);
     await click(page, 'Continue in Play');
     expect(await readRealLogs(page)).toEqual([[1, 2, 4], [1, 2], [1, 2], [1], [1, 3]]);
+    await click(page, 'Back to the editor');
+    await readVerdicts(page);
+    await click(page, 'Continue by hand');
+    expect(await readRealLogs(page)).toEqual([[1, 2, 4], [1, 2], [1, 2], [1], [1, 3]]);
+    expect((await getRun(page)).actions.at(-1)?.action).toMatchObject({ type: 'set-by-hand', isOn: true });
     await click(page, 'Back to my cluster');
     await page.getByRole('region', { name: 'Typed logs' }).waitFor({ state: 'detached' });
     expect((await getRun(page)).actions.slice(0, own.actions.length)).toEqual(own.actions);

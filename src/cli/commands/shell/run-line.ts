@@ -4,7 +4,7 @@ import { ClusterError } from '../../../cluster/cluster-control.ts';
 import type { Command } from '../../../cluster/commands/command.ts';
 import { parseWithNote } from '../../../cluster/commands/parse.ts';
 import { planSeveral, type SeveralNodes } from '../../../cluster/commands/several-nodes.ts';
-import { NOT_BY_HAND } from '../../../cluster/commands/records/by-hand.ts';
+import { NOT_BY_HAND } from '../../../timeline/input/not-by-hand.ts';
 import { parseTypedLine } from '../../../cluster/commands/typed-line.ts';
 import { isSentOnce, type Operation } from '../../../kv/command.ts';
 import type { NodeId } from '../../../raft/types.ts';
@@ -111,7 +111,7 @@ async function runCommand(command: Command, context: ShellContext): Promise<numb
     case 'message':
     case 'deliver-all':
     case 'resend':
-      throw new CommandError(NOT_BY_HAND, EXIT.invalid);
+      throw new CommandError(NOT_BY_HAND.real, EXIT.invalid);
     case 'help': {
       const rows = helpRows(command.topic);
       const text = formatHelp(rows);
@@ -242,7 +242,7 @@ async function runAction(action: Action, context: ShellContext): Promise<number>
     case 'drop-waiting':
     case 'heartbeat':
     case 'wait':
-      throw new CommandError(NOT_BY_HAND, EXIT.invalid);
+      throw new CommandError(NOT_BY_HAND.real, EXIT.invalid);
     case 'set-load':
       throw new CommandError('Only the playground can run a load.', EXIT.invalid);
     default:

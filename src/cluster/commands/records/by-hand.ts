@@ -18,8 +18,6 @@ import { actOnNode } from './nodes.ts';
 
 type Verb = Extract<Command, { readonly type: 'message' }>['change']['type'];
 
-export const NOT_BY_HAND = 'A real cluster cannot go by hand, because its network and its timers do not wait.';
-
 const common = { group: 'by hand', places: inSimulator, move: 'by-hand' } as const;
 
 const messageOptions = [

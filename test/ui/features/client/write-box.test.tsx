@@ -19,6 +19,16 @@ function choose(drawn: TestScreen, label: string): Promise<void> {
   return drawn.click([...drawn.root.querySelectorAll('.offer-label')].find((one) => one.textContent === label) ?? null);
 }
 
+test('several pasted lines run, and the box says where they stopped', async () => {
+  const drawn = await withKey(<WriteBox />);
+  const clipboardData = new DataTransfer();
+  clipboardData.setData('text/plain', 'by-hand on\r\ny=1\r\ndeliver all\r\ndeliver all\r\n');
+  field(drawn)?.dispatchEvent(new ClipboardEvent('paste', { clipboardData, bubbles: true }));
+  await expect
+    .poll(() => drawn.root.querySelector('.said')?.textContent, { timeout: 30_000 })
+    .toBe('Stopped at line 4, “deliver all”: No message waits.');
+});
+
 describe('the lines below the box', () => {
   test('count the copies of a write that cannot commit, and tick its phases', async () => {
     const drawn = await withKey(<WriteBox />);

@@ -20,10 +20,10 @@ steps:
 `);
 const played = playStory(story);
 
-function start(bookmark = START) {
-  const control = createSimulatedCluster({ seed: story.seed, config: story.config, recording: played.run });
+function start(bookmark = START, file = { story, played }) {
+  const control = createSimulatedCluster({ seed: story.seed, config: story.config, recording: file.played.run });
   const onError = vi.fn<(error: unknown) => void>();
-  const session = new StorySession({ story, played }, control, bookmark, onError);
+  const session = new StorySession(file, control, bookmark, onError);
   onTestFinished(() => control.dispose());
   /** Presses the buttons without a pause, and resolves to what the screen then shows. */
   const press = async (...buttons: readonly ('next' | 'back' | 'replay' | 'restart')[]) => {
@@ -47,6 +47,19 @@ it('shows the outcome of a step that takes no time, and undoes it with Back', as
   const before = await press();
   expect(before.leader).toBe('n3');
   expect(await press('next')).toMatchObject({ step: 2, phase: 'reading', leader: undefined });
+  expect(await press('back')).toEqual(before);
+});
+
+it('shows the whole reaction to a move by hand, and nothing of the next move', async () => {
+  const steps = ['timeout 1', 'deliver 1>2', 'kill 1'].map((line) => ({ say: 'Next.', do: line }));
+  const moves = parseStory(
+    JSON.stringify({ title: 'A', summary: 'B', seed: 77, config: { nodes: 3 }, start: 'by-hand on', steps }),
+  );
+  const { press, control } = start({ ...START, step: 2 }, { story: moves, played: playStory(moves) });
+  const before = await press();
+  expect(before.nodes[0]).toMatchObject({ status: 'up' });
+  expect((await control.status()).waiting).toMatchObject([{ to: 'n3' }, { from: 'n2' }]);
+  expect((await press('next', 'next')).nodes[0]).toMatchObject({ status: 'down' });
   expect(await press('back')).toEqual(before);
 });
 
