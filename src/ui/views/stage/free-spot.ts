@@ -8,6 +8,8 @@ type Size = Pick<Box, 'width' | 'height'>;
 
 /** A covered node is worse than a covered label. */
 const NODE_WEIGHT = 4;
+/** A covered chip cannot be clicked. */
+const CHIP_WEIGHT = 40;
 /** How far the timer and the term reach beyond a node, in pixels. */
 const RIM = 8;
 
@@ -80,7 +82,7 @@ export function placeToolbar(
     })),
   );
   const costOf = (box: Box): number =>
-    chips.reduce((sum, chip) => sum + NODE_WEIGHT * sharedArea(chip, box), WAY_WEIGHT * distanceToBox(place, box));
+    chips.reduce((sum, chip) => sum + CHIP_WEIGHT * sharedArea(chip, box), WAY_WEIGHT * distanceToBox(place, box));
   return findFreest(scene, [...boxes, ...near], [], costOf);
 }
 

@@ -1,5 +1,8 @@
 import {
+  between,
   type Box,
+  distance,
+  type Lane,
   CLIENT_RADIUS,
   contains,
   distanceToBox,
@@ -62,7 +65,8 @@ export function assignSlots(scene: Scene, requests: readonly SlotRequest[], befo
 
 /** A chip stays on the island of its receiver. */
 function groundOf({ islands, box }: Scene, to: string): Box {
-  return grow(islands.find(({ nodes }) => nodes.includes(to)) ?? box, GAP + 2);
+  const island = islands.find(({ nodes }) => nodes.includes(to));
+  return island === undefined ? grow(box, 2 * GAP) : grow(island, GAP);
 }
 
 /** Everything that a chip must leave in sight. */
@@ -106,13 +110,14 @@ function listCandidates(scene: Scene, { to, width }: SlotRequest): readonly Box[
   const centered = center.x - width / 2;
   const below = column(centered, Math.max(center.y + reach, belowLabel), [0, 1, 2, 3]);
   // Beside the top of a ring, its neighbour leaves room for only one chip.
-  const isTop = scene.hasRaisedLabels === true && scene.nodes.length > 3 && node === scene.nodes[0];
+  const isTop = scene.islands.length === 0 && scene.nodes.length > 3 && node === scene.nodes[0];
   return [
     ...(isTop ? below : []),
     ...(hasSideLabel
       ? [...column(beside(outward), belowLabel, [0, 1, 2, 3, 4]), ...column(beside(outward), label.y, [-1, -2])]
       : column(beside(outward), level, around)),
     ...below,
+    ...column(beside(-outward, GAP - 2 * reach), belowLabel, [2]),
     ...column(centered, Math.min(center.y - reach - 2, label.y), [-1, -2, -3, -4]),
     ...column(beside(-outward), level, around),
     ...(hasSideLabel ? column(beside(outward, label.width + GAP), level, around) : []),
@@ -125,13 +130,23 @@ function outerSideOf(scene: Scene, { id, x, labelAt }: NodePlace): number {
   return x < ground.x + ground.width / 2 - 1 ? -1 : 1;
 }
 
-/** A chip does not name its receiver. So it continues a column of that node, or is clearly nearer to it than to any other. */
+/** A chip does not name its receiver. So it continues a column of that node, or is nearer to it than to any other. */
 function isBeside(scene: Scene, to: string, box: Box, stack: readonly Box[]): boolean {
-  const center = scene.places.get(to);
-  if (center === undefined) return false;
-  const lead = stack.some((other) => overlaps(grow(other, 2 * GAP), box)) ? -ROW : 3 * GAP;
-  const own = distanceToBox(center, box);
-  return scene.nodes.every((other) => other.id === to || distanceToBox(other, box) >= own + lead);
+  return stack.some((other) => overlaps(grow(other, 2 * GAP), box)) || measureLead(scene, to, box) >= 0;
+}
+
+/** How much nearer a box is to the receiver than to the next node. */
+function measureLead({ places, nodes }: Scene, to: string, box: Box): number {
+  const others = nodes.filter(({ id }) => id !== to).map((other) => distanceToBox(other, box));
+  return Math.min(...others) - distanceToBox(places.get(to) ?? box, box);
+}
+
+/** The line from a chip to its receiver, if it could be taken for the chip of another node. */
+export function findConnector(scene: Scene, to: string, box: Box): Lane | undefined {
+  const center = scene.nodes.find(({ id }) => id === to);
+  if (center === undefined || measureLead(scene, to, box) > 4 * GAP) return undefined;
+  const from = { x: Math.max(box.x + 2 * GAP, Math.min(center.x, box.x + box.width - 2 * GAP)), y: centerOf(box).y };
+  return { from, to: between(center, from, (scene.nodeRadius + 10) / distance(center, from)) };
 }
 
 function grow({ x, y, width, height }: Box, by: number): Box {

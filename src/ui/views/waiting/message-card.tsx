@@ -19,7 +19,12 @@ interface MessageCardProps {
 }
 
 /** A card over another chip would take the click that is meant for that chip. */
-const weights = { '.chip-target, .node-toolbar': 40, '.node-halo': 3, '.caption p, .headline h2': 0.5 };
+const weights = {
+  '.chip-target, .node-toolbar': 40,
+  '.node-halo': 3,
+  '.caption p, .headline h2': 0.5,
+  '.stage-tools': 0.3,
+};
 
 /** The fields of the message that a person points at, and the moves on it. */
 export function MessageCard({

@@ -19,7 +19,7 @@ import { startAt, TripMark } from './trips.tsx';
 import { useArrangement } from './use-arrangement.ts';
 import { usePress } from './use-press.ts';
 import { useMove, type Waiting } from './use-waiting.ts';
-import { ChipMark, CountMark, moveTo, WayMark } from './waiting-marks.tsx';
+import { ChipMark, Connectors, CountMark, moveTo, WayMark } from './waiting-marks.tsx';
 
 interface WaitingLayerProps extends Omit<StageDrawingProps, 'map'> {
   readonly onMenu: (request: MenuRequest) => void;
@@ -66,6 +66,7 @@ export function WaitingLayer({ scene, zoom, mode, onMenu }: WaitingLayerProps): 
           {marked.map(({ sent }) => (
             <WayMark key={sent.messageId} scene={scene} sent={sent} />
           ))}
+          <Connectors scene={scene} waiting={waiting} slots={slots} />
           {waiting.map((message) => {
             const { messageId, from } = message.sent;
             const box = slots.get(messageId);

@@ -7,8 +7,9 @@ import { usePlayground } from '../../state/hooks.ts';
 import { angleOn, laneOf, pathOf, type Point, type Scene } from '../stage/geometry.ts';
 import { shapeOf } from '../stage/message-mark.ts';
 import { faceOf, measureFace, measureTerm } from './chip-face.ts';
-import { CHIP_HEIGHT } from './chip-slots.ts';
+import { CHIP_HEIGHT, findConnector } from './chip-slots.ts';
 import type { Waiting } from './use-waiting.ts';
+import type { Arrangement } from './arrangement.ts';
 import './waiting.css';
 
 export function useHue({ message }: MessageView): string {
@@ -73,6 +74,14 @@ export function CountMark({ label }: { readonly label: string }): ReactElement {
       <text y={4}>{label}</text>
     </g>
   );
+}
+
+export function Connectors({ scene, waiting, slots }: Omit<Arrangement, 'counts'>): ReactElement {
+  const lanes = waiting.flatMap(({ sent }) => {
+    const box = slots.get(sent.messageId);
+    return (box && findConnector(scene, sent.to, box)) ?? [];
+  });
+  return <path className="chip-connectors" d={lanes.map(pathOf).join('')} />;
 }
 
 /** The dashed line from the sender of a message to its receiver. */

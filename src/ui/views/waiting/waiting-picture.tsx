@@ -3,7 +3,7 @@ import type { Scene } from '../stage/geometry.ts';
 import { arrange } from './arrangement.ts';
 import { centerOf } from './chip-slots.ts';
 import { useWaiting } from './use-waiting.ts';
-import { ChipMark, CountMark, moveTo } from './waiting-marks.tsx';
+import { ChipMark, Connectors, CountMark, moveTo } from './waiting-marks.tsx';
 
 /** The waiting messages in a saved picture. */
 export function WaitingPicture({ scene }: { readonly scene: Scene }): ReactElement | null {
@@ -11,6 +11,7 @@ export function WaitingPicture({ scene }: { readonly scene: Scene }): ReactEleme
   if (waiting.length === 0) return null;
   return (
     <svg className="stage-drawing">
+      <Connectors scene={scene} waiting={waiting} slots={slots} />
       {waiting.map((one) => {
         const box = slots.get(one.sent.messageId);
         return (
