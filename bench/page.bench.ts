@@ -3,6 +3,7 @@ import { gzipSync } from 'node:zlib';
 import type { Browser, CDPSession, Page } from 'playwright-core';
 import { measureBranch } from './page-branch.ts';
 import { measureBusyClusters } from './page-busy.ts';
+import { measureByHand } from './page-by-hand.ts';
 import { measureDecision } from './page-decision.ts';
 import { measureManyEpisodes } from './page-episodes.ts';
 import { measureIdle } from './page-idle.ts';
@@ -37,6 +38,7 @@ export function run(report: Report): Promise<void> {
     decision: measureDecision,
     branch: measureBranch,
     undo: measureUndo,
+    hand: measureByHand,
   };
   const wanted = process.env['PAGE_CASES']?.split(',');
   return withBuiltSite(async (browser, url) => {

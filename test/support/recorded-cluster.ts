@@ -38,8 +38,9 @@ export class RecordedCluster {
   }
 
   async advance(untilMs: number): Promise<void> {
-    do this.#take(await this.engine.advance(untilMs * 1_000));
-    while (this.engine.nowUs < untilMs * 1_000);
+    const untilUs = Math.round(untilMs * 1_000);
+    do this.#take(await this.engine.advance(untilUs));
+    while (this.engine.nowUs < untilUs);
   }
 
   async act(action: Action): Promise<void> {

@@ -119,6 +119,8 @@ export class RunSession {
       if (momentUs >= limitUs) break;
     }
     this.show();
+    // A branch can begin after the last event of a reaction, but before its idle microsecond.
+    await this.#passByHand(Math.min(this.timeline.view.atUs + 2, limitUs));
   }
 
   /** Shows one recorded reaction, or the rest of it. The next move is due when it ends, but has not happened. */

@@ -19,6 +19,7 @@ export function describeBriefly(action: Action, before?: View): string {
 
 /** Names a step of Undo: its action, or the group that starts with it. */
 export function nameStep(action: Action, group: readonly TimedAction[] | undefined, view?: View): string {
+  if (action.type === 'deliver' && action.part !== undefined) return 'deliver all';
   const name = group && nameAsOne(group);
   return name === undefined ? nameAction(action, view) : name.charAt(0).toLowerCase() + name.slice(1);
 }

@@ -4,6 +4,7 @@ import type { RunStart, RunJournal } from '../../../src/cluster/run/journal.ts';
 import { restoreCluster } from '../../../src/cluster/run/restore.ts';
 import { WorkerEngine, type SimulatedStart } from '../../../src/cluster/workers/worker-engine.ts';
 import { StorageError } from '../../../src/host/ports.ts';
+import { drawHandRun } from '../../../src/sim/fuzz/draw-moves.ts';
 import { playRun, Simulator } from '../../../src/sim/simulator.ts';
 import { defaultRunConfig, type Run, RUN_VERSION } from '../../../src/timeline/run/run.ts';
 import { defaultLoad } from '../../../src/timeline/run/load.ts';
@@ -69,6 +70,22 @@ describe('A fast-forwarded run', () => {
       expect(await cluster.events(), what).toEqual(playRun(await cluster.run()));
       await cluster.dispose();
     }
+  });
+
+  it('hands waiting messages over to its nodes, also in the middle of a move', async () => {
+    let waited = 0;
+    for (let seed = 1; seed <= Math.max(10, RUNS); seed += 1) {
+      const run = drawHandRun(seed);
+      const { cluster } = openPage();
+      await cluster.load(run, { atMs: (run.actions[Math.floor(run.actions.length / 2)]?.atUs ?? 0) / 1_000 });
+      waited += (await cluster.status()).waiting.length;
+      while ((await cluster.status()).clock.replay?.actionsLeft) await cluster.step();
+      // This shows the remaining events of the moment.
+      await cluster.advanceTo(0);
+      expect(await cluster.events(), `seed ${seed}`).toEqual(playRun(await cluster.run()));
+      await cluster.dispose();
+    }
+    expect(waited).toBeGreaterThan(10);
   });
 
   it('names its new databases in the journal only after they are complete, and can be restored from them', async () => {

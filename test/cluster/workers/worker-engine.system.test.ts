@@ -3,6 +3,7 @@ import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { defaultRealNodeConfig, realNodeSettings } from '../../../src/host/real-node-config.ts';
 import { sabotageNames } from '../../../src/raft/rules.ts';
+import { drawHandRun } from '../../../src/sim/fuzz/draw-moves.ts';
 import { drawRun } from '../../../src/sim/fuzz/draw-run.ts';
 import { playRun } from '../../../src/sim/simulator.ts';
 import type { Run } from '../../../src/timeline/run/run.ts';
@@ -77,6 +78,20 @@ describe('The worker engine gives the same events as the simulator', () => {
     const run = { ...drawn, untilUs, actions: drawn.actions.filter(({ atUs }) => atUs < untilUs) };
     expect(run.config.regions).toBeDefined();
     expect((await playInWorkers(run)).events).toEqual(playRun(run));
+  });
+
+  it('in random runs by hand, with kills, snapshots and holds on the running clock', async () => {
+    const done = new Set<string>();
+    for (let seed = 1; seed <= Math.max(30, scaled(200)); seed += 1) {
+      const run = drawHandRun(seed);
+      expect((await playInWorkers(run)).events, `seed ${seed}`).toEqual(playRun(run));
+      let isByHand = false;
+      for (const { action } of run.actions) {
+        if (action.type === 'set-by-hand') isByHand = action.isOn;
+        done.add(`${action.type === 'change-message' ? action.change.type : action.type}${isByHand ? ' by hand' : ''}`);
+      }
+    }
+    expect([...done]).toEqual(expect.arrayContaining(['hold', 'kill by hand', 'snapshot by hand', 'resend by hand']));
   });
 
   it('when more messages wait for a paused node than its inbox can hold', async () => {

@@ -1,9 +1,18 @@
 import type { Page } from 'playwright-core';
 import { beforeAll, describe, expect, it } from 'vitest';
+import { drawHandRun } from '../../../src/sim/fuzz/draw-moves.ts';
 import { playRun } from '../../../src/sim/simulator.ts';
 import { smallRuns } from '../../support/random-run.ts';
 import { scaled } from '../../support/scale.ts';
-import { getEvents, getRun, getStatus, playInWorkers, playUntil, toPlainData } from '../support/playground.ts';
+import {
+  getEvents,
+  getRun,
+  getStatus,
+  playInWorkers,
+  playUntil,
+  reloadPage,
+  toPlainData,
+} from '../support/playground.ts';
 import { openWorkers } from './open-workers.ts';
 
 /** The runs that test/cluster/workers/worker-engine.system.test.ts plays in Node.js. */
@@ -47,6 +56,46 @@ describe('Web workers and the simulator produce the same events', () => {
     ]);
     expect(events.length).toBeGreaterThan(500);
     expect(toPlainData(playRun(run))).toEqual(events);
+  });
+
+  it('in moves by hand, over an Undo and two reloads', async () => {
+    await page.evaluate(async () => {
+      await whitewater.reset({ nodes: 3, seed: 4 });
+      await whitewater.byHand();
+      await whitewater.timeOutNow('n1');
+      await whitewater.deliverAll();
+      void whitewater.set('x', '5');
+      for (const { messageId, from, to } of (await whitewater.status()).waiting.slice(1)) {
+        await whitewater.act({ type: 'change-message', messageId, from, to, change: { type: 'hold' } });
+      }
+      await whitewater.restart('n3');
+      await whitewater.step();
+    });
+    const before = await getEvents(page);
+    await reloadPage(page);
+    expect(await getEvents(page)).toEqual(before);
+    await page.evaluate(async () => {
+      await whitewater.takeBack();
+      await whitewater.byHand(false);
+      // The workers take over from the simulator before a jump.
+      await whitewater.advanceTo(400);
+    });
+    expect(await getEvents(page)).toEqual(toPlainData(playRun(await getRun(page))));
+    await reloadPage(page);
+    const { waiting } = await getStatus(page);
+    expect(waiting).toMatchObject([{ to: 'n3', isHeld: true }]);
+    for (const held of waiting) await page.evaluate((message) => whitewater.deliver(message), held);
+    await page.evaluate(() => whitewater.advanceTo(500));
+    const events = await getEvents(page);
+    const received = events.flatMap(({ event }) => (event.type === 'message-received' ? [event.messageId] : []));
+    expect(received).toContain(waiting[0]?.messageId);
+    expect(events).toEqual(toPlainData(playRun(await getRun(page))));
+  });
+
+  it.each(Array.from({ length: scaled(40) }, (_, place) => place + 1))('in the random run by hand %i', async (seed) => {
+    const run = drawHandRun(seed);
+    await playInWorkers(page, run);
+    expect(await getEvents(page)).toEqual(toPlainData(playRun(run)));
   });
 
   it.each([...small.entries()])('in the small random run %i', async (_, run) => {

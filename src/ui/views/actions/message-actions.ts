@@ -10,7 +10,7 @@ export function changeOf({ messageId, from, to }: MessageView, change: MessageCh
   return { type: 'change-message', messageId, from, to, change };
 }
 
-export function allowsByHand(message: MessageView, limits: Limits, challenge: Playground['challenge']): boolean {
+export function canHold(message: MessageView, limits: Limits, challenge: Playground['challenge']): boolean {
   return challenge?.allowsByHand !== false && limitOf(changeOf(message, { type: 'hold' }), limits) === undefined;
 }
 
@@ -36,7 +36,7 @@ export function messageActions(
   return [
     ...(waits ? [item('Deliver', deliveryOf(message))] : []),
     one('Drop', { type: 'drop' }),
-    ...(allowsByHand(message, clock, challenge) ? [one('Hold', { type: 'hold' })] : delays),
+    ...(canHold(message, clock, challenge) ? [one('Hold', { type: 'hold' })] : delays),
     one('Duplicate', { type: 'duplicate', byMs: waits ? 1 : 10 }),
   ];
 }

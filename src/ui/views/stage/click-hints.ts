@@ -8,7 +8,7 @@ import { limitOf, type Limits } from '../actions/cluster-actions.ts';
 import type { Target } from './geometry.ts';
 import { hasStoppedTimers } from '../../../timeline/run/world.ts';
 import type { ShownChallenge } from '../../state/store.ts';
-import { allowsByHand, changeOf } from '../actions/message-actions.ts';
+import { canHold, changeOf } from '../actions/message-actions.ts';
 
 /** A button on the toolbar of a node, with the key of its action. */
 interface NodeButton {
@@ -63,7 +63,7 @@ export function describeClick(
       if (found?.delivery !== 'sent') return undefined;
       const changes: readonly MessageChange[] = [
         { type: 'drop' },
-        allowsByHand(found, limits, challenge) ? { type: 'hold' } : { type: 'delay', byMs: 1 },
+        canHold(found, limits, challenge) ? { type: 'hold' } : { type: 'delay', byMs: 1 },
         { type: 'duplicate', byMs: 1 },
       ];
       return offer(

@@ -1,5 +1,6 @@
 // @vitest-environment happy-dom
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import { defaultLoad } from '../../../../src/timeline/run/load.ts';
 import { ClockBar } from '../../../../src/ui/features/clock/clock-bar.tsx';
 import { drawScreen, type TestScreen } from '../../screen.tsx';
 import { act } from '../../act.ts';
@@ -40,6 +41,33 @@ describe('The clock bar', () => {
     expect(clock).toMatchObject({ nowUs: 800_000, replay: undefined });
     expect(nodes.find(({ id }) => id === 'n2')?.status).toBe('down');
     expect(named('Skip to end')).toBeUndefined();
+  });
+
+  it('goes on by hand, counts moves and messages, and returns to the running clock with a speed', async () => {
+    const waitForMove = (move: number) =>
+      screen.until(() => screen.text('.clock-time') === `Move ${move}` || undefined);
+    await act(() => screen.control.reset());
+    await choose('Go on by hand');
+    await waitForMove(0);
+    await act(() => screen.control.timeOutNow('n1'));
+    await choose('Step: deliver the oldest message');
+    await waitForMove(2);
+    expect(screen.text('.clock-state span')).toBe('4 messages wait');
+    await choose('Deliver all');
+    await screen.until(() => screen.text('.clock-state span') === 'No message waits' || undefined);
+    expect(screen.text('.clock-speed')).toBe('By hand');
+    await screen.press(screen.root.querySelector('.clock-speed'), 'Enter');
+    await choose('1× Real time');
+    await screen.until(() => named('Pause'));
+    expect(screen.text('.clock-speed')).toBe('1× speed');
+  });
+
+  it('says why it cannot go on by hand under a load', async () => {
+    await act(() => screen.control.setLoad(defaultLoad));
+    await screen.frame();
+    expect(named('Go on by hand')).toBeUndefined();
+    await screen.press(screen.root.querySelector('.clock-speed'), 'Enter');
+    expect(document.querySelector('[role="menuitemradio"][data-disabled]')?.textContent).toMatch(/^By hand A load/);
   });
 
   it('shows the progress of a long operation, and stops it', async () => {
