@@ -1,6 +1,9 @@
 import { membersOf } from '../../raft/types.ts';
 import type { EventBody, TimelineEvent } from '../../timeline/events/event.ts';
 import type { Provenance } from '../../timeline/export/provenance.ts';
+import type { Action } from '../../timeline/run/action.ts';
+import { waitOfMove } from '../../timeline/run/waiting.ts';
+import { hasStoppedTimers } from '../../timeline/run/world.ts';
 import type { Timeline } from '../../timeline/timeline.ts';
 import { fold } from '../../timeline/view/fold.ts';
 import { rulesIn } from '../../timeline/view/quorum.ts';
@@ -56,14 +59,16 @@ export function decide(timeline: Timeline, turn: Turn, { origin, isPartial = fal
   const first = checkInput(list, input);
   if (isGap(first)) return gap(first);
   const verdict =
-    (node.role === 'leader' ? checkEndOfTurn(list, input.type === 'heartbeat-timer') : undefined) ?? first;
+    (node.role === 'leader' && input.type !== 'wait'
+      ? checkEndOfTurn(list, input.type === 'heartbeat-timer')
+      : undefined) ?? first;
   if (!isBorneOut(verdict, list.turn)) return gap('unexplained');
 
   const effects = [...listEffects(list)];
   const restarts = list.restartsTimer || node.role === 'leader' || verdict === 'wins';
   const isFromPeer = input.type === 'message' && 'term' in input.message;
   if (nodeAfter.role !== 'leader' && verdict !== 'halts' && (restarts || isFromPeer)) {
-    effects.push({ type: 'timer', restarts, isStopped: before.world.manualElections === true });
+    effects.push({ type: 'timer', restarts, isStopped: hasStoppedTimers(before.world) });
   }
   return { ...known, verdict, checks: list.checks, deciding: list.deciding, effects };
 }
@@ -71,13 +76,16 @@ export function decide(timeline: Timeline, turn: Turn, { origin, isPartial = fal
 const other: Input = { type: 'other' };
 
 /** Returns true if an action has changed the timers since the node's last event. A paused node gets such a change when it resumes. */
-function resetsTimers(timeline: Timeline, { node, from }: Turn): boolean {
+function resetsTimers(
+  timeline: Timeline,
+  { node, from }: Turn,
+  types: readonly Action['type'][] = ['set-elections', 'set-timing', 'set-by-hand'],
+): boolean {
   for (let index = from - 1; index >= timeline.first; index -= 1) {
     const timed = timeline.at(index);
     if (timed === undefined || (timed.actor === node && timed.event.type !== 'clock-changed')) return false;
     if (timed.event.type !== 'action') continue;
-    const { type } = timed.event.action;
-    if (type === 'set-elections' || type === 'set-timing') return true;
+    if (types.includes(timed.event.action.type)) return true;
   }
   return false;
 }
@@ -101,12 +109,17 @@ function findInput(
   }
   const node = before.nodes[actor];
   if (isForeign || node === undefined) return other;
+  if (before.move !== undefined) return findMovedTimer(timeline, turn, before, before.move);
   const previous = timeline.at(turn.from - 1);
   const action = previous?.atUs === atUs && previous.event.type === 'action' ? previous.event.action : undefined;
   const isForced = action?.type === 'time-out-now' && action.node === actor;
   const setsTimer = event.type === 'timer-set' || events.some((one) => endsReads(one.event));
   if (node.role === 'leader') {
-    return event.type === 'timer-set' && node.deadlineUs <= atUs ? { type: 'heartbeat-timer', isForced: false } : other;
+    if (action?.type === 'heartbeat' && action.node === actor) return { type: 'heartbeat-timer', isForced: true };
+    const hasRestarted = events.length === 1 && resetsTimers(timeline, turn, ['set-by-hand']);
+    return event.type === 'timer-set' && node.deadlineUs <= atUs && !hasRestarted
+      ? { type: 'heartbeat-timer', isForced: false }
+      : other;
   }
   const staysOut = node.isRemoved || findStanding({ node, rules: rulesIn(before) }) !== 'voter';
   // A timer that starts again also had a deadline in the past.
@@ -115,6 +128,26 @@ function findInput(
     staysOut &&
     (isForced || node.deadlineUs === atUs || (node.deadlineUs < atUs && !resetsTimers(timeline, turn)));
   return hasExpired || events.some((one) => isTimeout(one.event)) ? { type: 'election-timer', isForced } : other;
+}
+
+/** By hand no timer expires by itself, and none has an event. So the actions of the move tell the input. */
+function findMovedTimer(
+  timeline: Timeline,
+  { node, atUs, from, to }: Turn,
+  before: View,
+  move: NonNullable<View['move']>,
+): Input {
+  if (timeline.slice(from, to).some(({ event }) => isTimeout(event))) return { type: 'election-timer', isForced: true };
+  const actions = timeline
+    .slice(move.index, from)
+    .flatMap(({ event }) => (event.type === 'action' ? event.action : []));
+  const last = actions.at(-1);
+  if (last === undefined || before.nodes[node]?.role !== 'leader') return other;
+  if (atUs > move.atUs)
+    return atUs === move.atUs + waitOfMove(last, before.world, timeline.config) ? { type: 'wait' } : other;
+  return actions.some((one) => one.type === 'heartbeat' && one.node === node)
+    ? { type: 'heartbeat-timer', isForced: true }
+    : other;
 }
 
 function checkInput(list: CheckList, input: Input): Verdict {
@@ -127,6 +160,8 @@ function checkInput(list: CheckList, input: Input): Verdict {
     case 'heartbeat-timer':
       list.leads();
       return 'sends-heartbeats';
+    case 'wait':
+      return checkEndOfTurn(list, false) ?? 'other-input';
     case 'disk':
       if (node.role === 'leader' && lastIndexOf(node) > node.commitIndex) return checkCommit(list);
       return node.role === 'candidate' && checkElection(list, node.votes) === 'wins' ? 'wins' : 'has-saved';

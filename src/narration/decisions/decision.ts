@@ -26,6 +26,8 @@ export type Input =
   /** `isForced`: an action made the timer expire. */
   | { readonly type: 'election-timer' | 'heartbeat-timer'; readonly isForced: boolean }
   | { readonly type: 'disk' }
+  /** By hand, a move has let time pass. */
+  | { readonly type: 'wait' }
   /** A start, an action, a snapshot, several inputs, or a message whose fields are unknown. */
   | { readonly type: 'other' };
 

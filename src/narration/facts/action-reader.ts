@@ -65,7 +65,7 @@ export class ActionReader {
 
   #seeAction({ index, event: { atUs }, before, after }: Row, action: FactOf<'action'>['action']): void {
     const isContact = regainsContact(action, before.world);
-    const sent = action.type === 'change-message' ? before.messages.get(action.messageId) : undefined;
+    const sent = 'messageId' in action ? before.messages.get(action.messageId) : undefined;
     const message = sent?.delivery === 'sent' && sent.dueUs >= atUs ? sent.message : undefined;
     if (action.type === 'snapshot') this.#askedForSnapshot.add(action.node);
     this.#note({ type: 'action', action, isContact, message, harm: findHarm(before, after) });

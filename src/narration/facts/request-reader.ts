@@ -74,9 +74,12 @@ export class RequestReader {
         this.#seeMessage(actor, event);
         return;
       case 'message-received': {
-        const reply = this.#replies.get(event.messageId);
-        const request = reply && this.#open.get(reply.requestId);
-        if (reply === undefined || request === undefined) return;
+        if (event.messageType !== 'client-reply' || this.#open.size === 0 || isLoadClient(actor)) return;
+        // The copy that a person makes of a reply has no event.
+        const reply = this.#replies.get(event.messageId) ?? row.before.messages.get(event.messageId)?.message;
+        if (reply?.type !== 'client-reply') return;
+        const request = this.#open.get(reply.requestId);
+        if (request === undefined) return;
         if ('result' in reply.outcome) request.source = event.from;
         // The client acts on the first reply to an attempt.
         if (request.attempt?.from !== event.from || request.attempt.cause !== this.#silence) return;

@@ -1,8 +1,10 @@
 import { capitalize, countOf, pluralize } from '../../base/text.ts';
+import { canCampaign } from '../../timeline/account/elections.ts';
 import { nameAsOne } from '../../timeline/describe/action-groups.ts';
 import { describeAction, explainAction } from '../../timeline/describe/describe-action.ts';
 import { findNextDelivery, listWaiting } from '../../timeline/input/moves.ts';
 import type { Action } from '../../timeline/run/action.ts';
+import { isWaiting } from '../../timeline/run/waiting.ts';
 import type { MessageView } from '../../timeline/view/view.ts';
 import { type Fact, listFacts } from '../facts/fact.ts';
 import { chipLabel } from '../names/followed-writes.ts';
@@ -95,9 +97,9 @@ function tellAction(action: Action, move: Move, now: Now): string {
     case 'deliver':
       return message === undefined ? 'That message no longer waits' : tellDelivery(message, now);
     case 'change-message':
-      return message?.delivery === 'sent'
+      return message !== undefined && isWaiting(message)
         ? `${capitalize(nameSent(message))} to ${nameReceiver(message.to)} ${changes[action.change.type]}`
-        : 'That message no longer waits';
+        : 'That message has left the network, so the move changes nothing';
     case 'drop-waiting': {
       const held = listWaiting(view).length;
       const dropped = pluralize(listWaiting(before).length - held, 'message is', 'messages are');
@@ -156,7 +158,8 @@ function tellRequest(
     : `${label} is sent to ${to}`;
 }
 
-function tellFault(action: Action, { view }: Now): string | undefined {
+function tellFault(action: Action, now: Now): string | undefined {
+  const { view } = now;
   const node = 'node' in action ? view.nodes[action.node] : undefined;
   const isUp = node !== undefined && view.world.machines[node.id]?.status === 'up';
   switch (action.type) {
@@ -172,7 +175,8 @@ function tellFault(action: Action, { view }: Now): string | undefined {
     case 'resume':
       return isUp ? `${node.id} runs again, and can take messages` : undefined;
     case 'time-out-now':
-      return node?.role === 'leader' ? `${node.id} leads, so it has no election timer that could run out` : undefined;
+      if (node?.role === 'leader') return `${node.id} leads, so it has no election timer that could run out`;
+      return isUp && !canCampaign(now, node) ? `${node.id} starts no election, because it is not a voter` : undefined;
     case 'transfer':
       return view.nodes[action.from]?.transferTo === action.to
         ? `${action.from} takes no writes while it hands its leadership to ${action.to}`

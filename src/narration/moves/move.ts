@@ -1,13 +1,12 @@
 import type { Entry, NodeId } from '../../raft/types.ts';
 import type { TimelineEvent } from '../../timeline/events/event.ts';
 import type { Action } from '../../timeline/run/action.ts';
+import type { Timeline } from '../../timeline/timeline.ts';
 import type { View } from '../../timeline/view/view.ts';
 import { decide } from '../decisions/decide.ts';
 import type { Decision, Verdict } from '../decisions/decision.ts';
-import { type Turn, turnAt } from '../decisions/turns.ts';
-import type { Narrated } from '../narrated.ts';
-
-type Shown = Pick<Narrated, 'timeline' | 'view'>;
+import { findTurn, turnAt } from '../decisions/turns.ts';
+import { type Narrated, sourceOf } from '../narrated.ts';
 
 /** The last move by hand, as far as it has happened in a view. */
 export interface Move {
@@ -16,51 +15,64 @@ export interface Move {
   readonly before: View;
   readonly events: readonly TimelineEvent[];
   readonly actions: readonly Action[];
+  readonly decisions: readonly Decision[];
   /** The decision that matters most. */
   readonly decision: Decision | undefined;
 }
 
-const moves = new WeakMap<View, Move>();
+/** The move that was read last, with its decisions by the ends of their turns. The page asks after each part of a _Deliver all_. */
+const readings = new WeakMap<Timeline, Pick<Move, 'index' | 'before'> & { readonly known: Map<number, Decision> }>();
 
 /** Undefined on the running clock. */
-export function readMove({ timeline, view }: Shown): Move | undefined {
+export function readMove(narrated: Narrated): Move | undefined {
+  const { timeline, view } = narrated;
   if (view.move === undefined) return undefined;
-  if (moves.has(view)) return moves.get(view);
   const index = Math.max(view.move.index, timeline.first);
+  const last = readings.get(timeline);
+  const { before, known } =
+    last?.index === index ? last : { before: timeline.viewAfter(index - 1), known: new Map<number, Decision>() };
+  readings.set(timeline, { index, before, known });
+  const decisions: Decision[] = [];
+  let next = index;
+  while (next < view.eventCount) {
+    const turn = turnAt(timeline, next);
+    next = turn?.to ?? next + 1;
+    if (turn === undefined) continue;
+    const decision = known.get(turn.to) ?? decide(timeline, turn, sourceOf(narrated).provenance);
+    known.set(turn.to, decision);
+    decisions.push(decision);
+  }
   const events = timeline.slice(index, view.eventCount);
-  const turn = findMainTurn({ timeline, view });
-  const move = {
-    index,
-    before: timeline.viewAfter(index - 1),
-    events,
-    actions: events.flatMap(({ event }) => (event.type === 'action' ? event.action : [])),
-    decision: turn && decide(timeline, turn, { origin: 'simulator' }),
-  };
-  moves.set(view, move);
-  return move;
+  const actions = events.flatMap(({ event }) => (event.type === 'action' ? event.action : []));
+  return { index, before, events, actions, decisions, decision: chooseDecision(decisions, view) };
 }
 
-/** By the first event of a turn. The page asks after each delivery of a _Deliver all_, which can have hundreds. */
-const weights = new WeakMap<TimelineEvent, { readonly rank: number; readonly term: number | undefined }>();
-
-/** The latest turn of the highest rank in the last move, of one node or of any. */
-export function findMainTurn({ timeline, view }: Shown, node?: NodeId): Turn | undefined {
-  let best: { readonly turn?: Turn; readonly rank: number } = { rank: 1 };
-  for (let index = Math.max(view.move?.index ?? Infinity, timeline.first); index < view.eventCount;) {
-    const [first, turn] = [timeline.at(index), turnAt(timeline, index)];
-    index = turn?.to ?? index + 1;
-    if (first === undefined || turn === undefined || turn.node !== (node ?? turn.node)) continue;
-    let weight = weights.get(first);
-    if (weight === undefined) {
-      const decision = decide(timeline, turn, { origin: 'simulator' });
-      weight = { rank: rankDecision(decision), term: decision.after.nodes[turn.node]?.term };
-      weights.set(first, weight);
-    }
-    // A later term of the same move has made the decision obsolete.
-    const rank = weight.term === view.nodes[turn.node]?.term ? weight.rank : Math.min(weight.rank, 1);
-    if (rank >= best.rank) best = { turn, rank };
+/** The latest decision of the highest rank. */
+function chooseDecision(decisions: readonly Decision[], view: View): Decision | undefined {
+  let best: { readonly decision?: Decision; readonly rank: number } = { rank: 1 };
+  for (const decision of decisions) {
+    const { node } = decision.turn;
+    const isObsolete = decision.after.nodes[node]?.term !== view.nodes[node]?.term;
+    const rank = Math.min(rankDecision(decision), isObsolete ? 1 : Infinity);
+    if (rank >= best.rank) best = { decision, rank };
   }
-  return best.turn;
+  return best.decision;
+}
+
+/** By hand: the main decision of a node in the last move, or else its latest. A disk write that only finishes one does not count. */
+export function findDecisionOf(narrated: Narrated, node: NodeId): Decision | undefined {
+  const { timeline, view } = narrated;
+  const main = chooseDecision(readMove(narrated)?.decisions.filter(({ turn }) => turn.node === node) ?? [], view);
+  if (main !== undefined) return main;
+  for (
+    let turn = findTurn(timeline, node, view.eventCount - 1, -1);
+    turn !== undefined;
+    turn = findTurn(timeline, node, turn.from - 1, -1)
+  ) {
+    const decision = decide(timeline, turn, sourceOf(narrated).provenance);
+    if (decision.input.type !== 'disk' || rankDecision(decision) > 0) return decision;
+  }
+  return undefined;
 }
 
 const ranks: Readonly<Partial<Record<Verdict, number>>> = {
@@ -91,8 +103,10 @@ function rankDecision(decision: Decision): number {
   }
   if (verdict === 'halts' || verdict === 'wins' || verdict === 'replaces-entries') return ranks[verdict] ?? 0;
   if (leads && after.nodes[turn.node]?.role !== 'leader') return 6;
-  if (input.type === 'disk' || (input.type === 'other' && verdict === 'other-input')) return 0;
-  return deciding?.kind === 'own-term' ? 8 : (ranks[verdict] ?? 2);
+  if (input.type === 'disk' || (input.type !== 'message' && verdict === 'other-input')) return 0;
+  return deciding?.kind === 'own-term' && deciding.values.entry.index > (before.committed.at(-1)?.to ?? 0)
+    ? 8
+    : (ranks[verdict] ?? 2);
 }
 
 /** The entries that a node has had before a turn, and commits in it. */

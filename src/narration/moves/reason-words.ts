@@ -1,7 +1,8 @@
 import { neededIn, type Tallies } from '../../base/tally.ts';
 import type { Entry } from '../../raft/types.ts';
+import { isCommitted } from '../../timeline/account/copies.ts';
 import { entryRange } from '../../timeline/describe/words.ts';
-import { entryAt } from '../../timeline/view/view.ts';
+import { entryAt, termAt } from '../../timeline/view/view.ts';
 import type { Check, Decision, IndexRange } from '../decisions/decision.ts';
 import { chipLabel, personalOperation } from '../names/followed-writes.ts';
 import { nameSent } from '../names/message-names.ts';
@@ -93,8 +94,11 @@ function tellVerdict(told: Told): string | undefined {
         : `${title}, which changes nothing in its log`;
     case 'accepts-entries':
       return `${node} stores ${nameRange(told, saved)}, because its log matches ${from}’s up to there`;
-    case 'replaces-entries':
-      return `${node} overwrites ${nameRange(told, rangeOf('delete'), before)}, because ${from}’s log has an entry of another term there`;
+    case 'replaces-entries': {
+      const deleted = rangeOf('delete');
+      const isUncommitted = (deleted?.first ?? 0) > (before.committed.at(-1)?.to ?? 0);
+      return `${node} overwrites ${nameRange(told, deleted, before)}, ${isUncommitted ? 'which was never committed, ' : ''}because the leader ${from} has another entry there`;
+    }
     case 'has-entries':
       return `${node} already has all of ${theirs}, so its log stays as it is`;
     case 'commits':
@@ -171,6 +175,9 @@ function tellElection({ title, node, from, theirs, verdict }: Told, { kind, valu
 
 function tellReplication(told: Told, { kind, values }: Check): string | undefined {
   const { title, node, from, theirs } = told;
+  const own = told.before.nodes[node];
+  const wasCommitted = (index: number): boolean =>
+    own !== undefined && isCommitted(told.before, { index, term: termAt(own, index) ?? 0 });
   const nameAt = (index: number): string => nameRange(told, { first: index, last: index });
   switch (kind) {
     case 'prev-log': {
@@ -185,8 +192,14 @@ function tellReplication(told: Told, { kind, values }: Check): string | undefine
     case 'refusal':
       return `${title}, because it is out of date`;
     case 'replicas':
+      if (wasCommitted(values.index)) {
+        return `${node} has not learned yet that entry ${values.index} is committed`;
+      }
       return `${node} cannot commit ${nameAt(values.index)} yet: it knows of ${nameCount(values.tallies, 'copies')}`;
     case 'own-term':
+      if (!values.result && wasCommitted(values.entry.index)) {
+        return `${node} needs an entry of its own term to learn that entry ${values.entry.index} is committed`;
+      }
       return values.result
         ? undefined
         : `A majority has stored ${nameAt(values.entry.index)}, but it is from the earlier term ${values.entry.term}, so ${node} does not commit it`;

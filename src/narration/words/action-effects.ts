@@ -34,7 +34,7 @@ const effects: { readonly [Type in keyof ActionByType]: Effect<Type> } = {
   isolate: ({ node }) => `${node} can exchange no message with another node`,
   split: depends,
   'set-by-hand': ({ isOn }) => (isOn ? undefined : 'Messages travel by themselves again, unless they are held'),
-  deliver: depends,
+  deliver: ({ from, to }, { message }) => message && `You released ${nameMessage(message)} from ${from} to ${to}`,
   'drop-waiting': depends,
   heartbeat: depends,
   resend: depends,

@@ -148,6 +148,8 @@ function wordInput(decision: Decision, isProgram: boolean): string | undefined {
       return input.isForced ? 'Its election timer was made to expire' : 'Its election timer has expired';
     case 'heartbeat-timer':
       return input.isForced ? 'Its heartbeat timer was made to expire' : 'Its heartbeat timer has expired';
+    case 'wait':
+      return 'Time has passed';
     case 'disk':
       return wordWrite(decision);
     case 'other':

@@ -23,7 +23,7 @@ export const messageWords: Wordings<MessageFact['type']> = {
       const line = arrivals.get(fact) ?? tellDecision(decide(timeline, turn, provenance), { config, provenance });
       // A single step can end within the turn.
       if (turn.to < timeline.length) arrivals.set(fact, line);
-      return { ...line, text: `The ${adjectiveOf(fact)} message arrives. ${line.text}`, holds: always };
+      return { ...line, text: `The ${adjectiveOf(fact)} message arrived. ${line.text}`, holds: always };
     },
     long: tellArrival,
     together: (facts, last) =>

@@ -23,7 +23,11 @@ const SWITCH_CHANCE = { byHand: 0.025, running: 0.25 };
  * Draws a run that switches between moves by hand and the running clock. A move names a message, so the run is played while it is
  * drawn. It has only actions that the page would accept. The same seed and options give the same run.
  */
-export function drawHandRun(seed: number, { nodes, sabotages = [] }: DrawOptions = {}): Run {
+export function drawHandRun(
+  seed: number,
+  { nodes, sabotages = [] }: DrawOptions = {},
+  settings: Partial<RunConfig> = {},
+): Run {
   const random = createRandom(seed, 'fuzz', 'moves');
   const drawn = drawConfig(random, nodes ?? pick(random, [1, 2, 3, 3, 3, 3, 4, 5, 5, 5]));
   const config: RunConfig = {
@@ -31,6 +35,7 @@ export function drawHandRun(seed: number, { nodes, sabotages = [] }: DrawOptions
       ? { ...drawn, plainReplication: true, noOp: false }
       : drawRealSettings(seed, drawRealSettingsUse(seed), drawn)),
     ...(sabotages.length > 0 && { sabotages }),
+    ...settings,
   };
   const simulator = new Simulator({ seed, config });
   let view = initialView(config);

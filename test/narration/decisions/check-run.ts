@@ -162,7 +162,7 @@ function hasCause({ verdict, input, events }: Decision, { inputs, before, calls,
     return (
       !isHeartbeat &&
       !calls.some(({ rule }) => rule === 'canCampaign') &&
-      inputs.every(({ type }) => type !== 'persisted' && type !== 'message')
+      inputs.every(({ type }) => type !== 'persisted' && type !== 'heartbeat-now' && type !== 'message')
     );
   }
   const taken = inputs.find((one) => one.type === 'message')?.message;

@@ -75,11 +75,19 @@ export function compareEffects({ effects, verdict, input }: Decision, step: Step
 
   const [timer] = all('timer');
   compare('the timer', timer?.restarts ?? false, step.resetsTimer);
-  if (timer !== undefined) compare('the stop of the timer', timer.isStopped, after.config.manualElections === true);
+  if (timer !== undefined)
+    compare(
+      'the stop of the timer',
+      timer.isStopped,
+      after.config.manualElections === true || after.config.manualTimers === true,
+    );
   if ('isForced' in input)
     compare(
       'the input',
       true,
-      step.inputs.some(({ type }) => type === (input.isForced ? 'time-out-now' : 'timer')),
+      step.inputs.some(
+        ({ type }) =>
+          type === (input.isForced ? (input.type === 'election-timer' ? 'time-out-now' : 'heartbeat-now') : 'timer'),
+      ),
     );
 }

@@ -9,7 +9,7 @@ export const actionChecks: Checks<ActionFact['type']> = {
   action: {
     evidence: ['action'],
     judge({ action, isContact, message, harm }, { recording, step }) {
-      const packet = action.type === 'change-message' ? recording.findPacket(action.messageId) : undefined;
+      const packet = 'messageId' in action ? recording.findPacket(action.messageId) : undefined;
       return {
         action: isEqual(action, step.action),
         isContact: !isContact,

@@ -113,7 +113,7 @@ export const decisionClaims: readonly Claim<Reaction>[] = [
     ({ was, is }, name) => is.base.index > was.lastIndex || hasName(entryIn(is, was.lastIndex + 1), name),
   ],
   [
-    /overwrites (.+), because/,
+    /overwrites (.+?), (?:which|because)/,
     ({ was, is }, name) => was.log.some((entry) => hasName(entry, name) && termIn(is, entry.index) !== entry.term),
   ],
   [
@@ -133,6 +133,19 @@ export const decisionClaims: readonly Claim<Reaction>[] = [
   [
     /^n\d+ commits (?:its log up to )?(.+?)(?:, because| again| of the earlier)/,
     (one, name) => listCommits(one).some((entry) => hasName(entry, name)),
+  ],
+  [
+    /never committed/,
+    ({ recording, step, was, is }) =>
+      listUpTo(recording.commits, step).every(
+        ({ entry: { index, term } }) => termIn(was, index) !== term || (termIn(is, index) ?? term) === term,
+      ),
+  ],
+  [
+    /that entry (\d+) is committed/,
+    ({ recording, step, is }, index) =>
+      is.commitIndex < Number(index) &&
+      listUpTo(recording.commits, step)[Number(index) - 1]?.entry.term === termIn(is, Number(index)),
   ],
   [/has done so/, ({ is, message }) => fieldOf(message, 'leaderCommit') >= is.commitIndex],
   [

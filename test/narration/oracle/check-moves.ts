@@ -3,6 +3,7 @@ import { headlineOf } from '../../../src/narration/moment/headline.ts';
 import { describeProgress } from '../../../src/narration/moment/request-words.ts';
 import { situationOf } from '../../../src/narration/narrated.ts';
 import { isByMachine } from '../../../src/timeline/run/action.ts';
+import { Timeline } from '../../../src/timeline/timeline.ts';
 import { narratedOf } from '../../support/narrated.ts';
 import { type Claim, decisionClaims, moveClaims } from './caption-claims.ts';
 import type { Reading } from './check-facts.ts';
@@ -13,11 +14,13 @@ const FORBIDDEN = /undefined|NaN|Infinity|\[object |timers run|on its way|Press 
 
 /** Compares the words after each move by hand with the simulator. Counts the judged phrases. A test can `distort` the captions. */
 export function findFalseCaptions(
-  { recording, timeline }: Reading,
+  { recording }: Reading,
   judged: Record<string, number> = {},
   distort = (text: string): string => text,
 ): readonly string[] {
   const mistakes: string[] = [];
+  // It grows like that of the page.
+  const timeline = new Timeline(recording.run.config);
   const judge = <Subject>(text: string, claims: readonly Claim<Subject>[], subject: Subject): void => {
     for (const [phrase, isTrue] of claims) {
       const found = phrase.exec(text);
@@ -47,11 +50,11 @@ export function findFalseCaptions(
     const next = recording.steps[step.number + 1];
     if (next === undefined || !beginsMove(next)) continue;
     if (step.after.world.byHand === true) {
-      const view = timeline.viewAfter(next.firstIndex - 1);
-      const narrated = { ...narratedOf(timeline, timeline.config, next.atUs), view };
+      timeline.append(recording.events.slice(timeline.length, next.firstIndex));
+      const narrated = narratedOf(timeline, timeline.config, next.atUs);
       const caption = captionOf(narrated);
       const { title, detail } = headlineOf(narrated);
-      const request = view.requests.last();
+      const request = timeline.view.requests.last();
       const texts = [
         caption.text,
         ...caption.why,

@@ -2,7 +2,7 @@ import { isDeepStrictEqual as isEqual } from 'node:util';
 import type { MessageFact, ToldMessage } from '../../../src/narration/facts/fact.ts';
 import { isLinkCut, nameCopy } from '../../../src/timeline/run/links.ts';
 import type { Checks } from './check.ts';
-import type { Recording, Step } from './recording.ts';
+import { listUpTo, type Recording, type Step } from './recording.ts';
 
 export const messageChecks: Checks<MessageFact['type']> = {
   arrival: {
@@ -12,7 +12,11 @@ export const messageChecks: Checks<MessageFact['type']> = {
       received: recording.receipts.get(fact.messageId) === step,
       receiverTerm: fact.receiverTerm === step.before.nodes.get(fact.to)?.term,
     }),
-    listDue: (recording) => [...listChanges(recording).keys()].flatMap((id) => recording.receipts.get(id) ?? []),
+    listDue: (recording) => [
+      ...new Set(
+        listChanges(recording).flatMap(({ id, isCertain }) => (isCertain ? (recording.receipts.get(id) ?? []) : [])),
+      ),
+    ],
   },
   'message-loss': {
     evidence: ['action'],
@@ -31,20 +35,23 @@ export const messageChecks: Checks<MessageFact['type']> = {
 
 function isTold({ messageId, from, to, message, change }: ToldMessage, recording: Recording, step: Step): boolean {
   const packet = recording.findPacket(messageId);
-  return isEqual(
-    [from, to, message, change],
-    [packet?.from, packet?.to, packet?.message, listChanges(recording, step).get(messageId)],
+  const own = listUpTo(listChanges(recording), step).filter(({ id }) => id === messageId);
+  const possible = [own.filter(({ isCertain }) => isCertain).at(-1), ...own.filter(({ isCertain }) => !isCertain)];
+  return (
+    isEqual([from, to, message], [packet?.from, packet?.to, packet?.message]) &&
+    possible.some((one) => one?.type === change)
   );
 }
 
-/** The last change of each message, by its id. */
-function listChanges({ steps, receipts }: Recording, until?: Step): ReadonlyMap<string, string> {
-  const changes = new Map<string, string>();
-  for (const { action, atUs, number } of steps.slice(0, until?.number)) {
-    if (action?.type !== 'change-message' || action.change.type === 'drop') continue;
-    const { messageId, change } = action;
-    if ((receipts.get(messageId)?.number ?? Infinity) < number) continue;
-    changes.set(change.type === 'duplicate' ? nameCopy(messageId, change, atUs) : messageId, change.type);
-  }
-  return changes;
+/** A change is too late for a message that has arrived at a paused or slow node. */
+function listChanges({ steps, receipts }: Recording) {
+  return steps.flatMap((step) => {
+    const { action, atUs, number, before } = step;
+    if (action?.type !== 'change-message' || action.change.type === 'drop') return [];
+    const { messageId, change, to } = action;
+    if ((receipts.get(messageId)?.number ?? Infinity) < number) return [];
+    const { status, handling } = before.world.machines[to] ?? {};
+    const id = change.type === 'duplicate' ? nameCopy(messageId, change, atUs) : messageId;
+    return { step, id, type: change.type, isCertain: status !== 'paused' && (handling?.meanMs ?? 0) === 0 };
+  });
 }

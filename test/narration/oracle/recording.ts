@@ -67,8 +67,7 @@ export class Recording {
   readonly applied: (Logged & Applied)[] = [];
   /** The first step after which the cluster has no single history, because a rule is broken or a disk has lied. */
   brokenStep = Infinity;
-  /** A node has handled several messages in one step. */
-  hasBatches = false;
+
   readonly #store: KvStateMachine;
 
   constructor(run: Run) {
@@ -137,7 +136,6 @@ export class Recording {
       step.sent.push(packet);
     }
     if (event.type !== 'message-received') return;
-    this.hasBatches ||= step.received !== undefined;
     step.received = this.findPacket(event.messageId);
     this.receipts.set(event.messageId, step);
   }

@@ -207,7 +207,9 @@ function isSetbackOf({ from, cause }: Setback, attempt: Attempt | undefined, { f
   if (attempt?.to !== from) return false;
   const { outcome, answeredBy = from } = attempt.reply ?? {};
   if (cause === 'unknown') return fromIndex > 0 || answeredBy !== from || outcome?.type === 'applied';
-  if (outcome === undefined) return cause === (attempt.isResent === true ? 'resent' : 'no-answer');
+  if (outcome === undefined) {
+    return cause === 'resent' ? attempt.resent !== undefined : cause === 'no-answer' && attempt.resent !== 'by-hand';
+  }
   if (answeredBy !== from) return false;
   if (outcome.type === 'not-leader') return cause === (outcome.leader === undefined ? 'no-leader' : 'redirect');
   return cause === (outcome.type === 'leadership-lost' ? outcome.type : 'refused');

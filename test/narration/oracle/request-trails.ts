@@ -9,8 +9,8 @@ export interface Attempt {
   readonly step: Step;
   readonly to: NodeId;
   reply?: ClientReply;
-  /** A person has ended it. */
-  isResent?: true;
+  /** A person has ended it. `by-hand`: no timer has run meanwhile. */
+  resent?: 'by-hand' | 'after-clock';
 }
 
 /** All that became of one request, on the network and in the logs. */
@@ -61,7 +61,11 @@ function followRequests({ steps, events, stepOf, appends, applied }: Recording):
       const trail = 'requestId' in message ? trails.get(message.requestId) : undefined;
       if (trail?.client !== from || isCopy) continue;
       const last = trail.attempts.at(-1);
-      if (last !== undefined && action?.type === 'resend') last.isResent = true;
+      if (last !== undefined && action?.type === 'resend') {
+        last.resent = steps.slice(last.step.number, step.number).every(({ after }) => after.world.byHand === true)
+          ? 'by-hand'
+          : 'after-clock';
+      }
       trail.attempts.push({ step, to });
       if (message.type === 'client-request' && trail.operation.type !== 'get') {
         writes.set(identify(message.command), trail);

@@ -3,7 +3,7 @@ import { listed } from '../../../base/text.ts';
 import { noteOwnTermWait } from '../../../narration/moment/own-term-words.ts';
 import { describeChance } from '../../../narration/moment/side-words.ts';
 import type { NodeId } from '../../../raft/types.ts';
-import { isSameData } from '../../../timeline/run/world.ts';
+import { hasStoppedTimers, isSameData } from '../../../timeline/run/world.ts';
 import { isOutOfSight } from '../../../timeline/view/contact.ts';
 import { presentConfiguration } from '../../../timeline/view/membership.ts';
 import { rulesIn } from '../../../timeline/view/quorum.ts';
@@ -28,7 +28,7 @@ function listNotes(playground: Playground, id: NodeId): readonly string[] {
   return [
     ...nodeFacts(node, machine, shownUs, presentConfiguration(view), rulesIn(config), {
       hasStorage: tellsStorage(playground),
-      isTimerStopped: view.world.manualElections === true,
+      isTimerStopped: hasStoppedTimers(view.world),
     }),
     ...(machine?.status === 'down' ? [] : describeMembers(node, view)),
     ...noteOwnTermWait(playground, id),

@@ -3,6 +3,7 @@ import { listCompared } from '../../../narration/decisions/compared-entries.ts';
 import { decide } from '../../../narration/decisions/decide.ts';
 import type { Decision } from '../../../narration/decisions/decision.ts';
 import { findTurn, turnAt } from '../../../narration/decisions/turns.ts';
+import { findDecisionOf } from '../../../narration/moves/move.ts';
 import { sourceOf } from '../../../narration/narrated.ts';
 import type { NodeId } from '../../../raft/types.ts';
 import { usePlayground, usePlaygroundStore, useThrottledSelector } from '../../state/hooks.ts';
@@ -45,8 +46,9 @@ function InspectedNode({ node }: { readonly node: NodeId }) {
   );
 }
 
-/** Another run, or a jump within the past, must not wait for the reader. */
-const selectJump = ({ timeline, playback }: Playground): unknown => playback ?? timeline;
+/** Another run, a move, or a jump within the past, must not wait for the reader. */
+const selectJump = ({ timeline, playback, view }: Playground): unknown =>
+  view.move === undefined ? (playback ?? timeline) : view;
 
 function useDecision(node: NodeId, isPlaying: boolean): Decision | undefined {
   const store = usePlaygroundStore();
@@ -55,8 +57,10 @@ function useDecision(node: NodeId, isPlaying: boolean): Decision | undefined {
   const last = view.eventCount - 1;
   const isAsked = asked?.to === view.eventCount && timeline.at(last)?.actor === node;
   const end = (isAsked ? turnAt(timeline, last) : findTurn(timeline, node, last, -1))?.to;
+  const moved = view.move === undefined || isAsked ? undefined : view;
   return useMemo(() => {
+    if (moved !== undefined) return findDecisionOf({ ...store.getState(), timeline, view: moved }, node);
     const turn = end === undefined ? undefined : turnAt(timeline, end - 1);
     return turn && decide(timeline, turn, sourceOf(store.getState()).provenance);
-  }, [store, timeline, end]);
+  }, [store, timeline, end, moved, node]);
 }

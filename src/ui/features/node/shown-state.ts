@@ -32,7 +32,9 @@ export function describeState(
 ): ShownState {
   const now = readNodeState(view, id, provenance);
   const before = readNodeState(decision?.before ?? view, id, provenance);
-  const after = readNodeState(decision?.after ?? view, id, provenance);
+  const decided = readNodeState(decision?.after ?? view, id, provenance);
+  // The disk gets the values of a decision only in a later turn.
+  const after = { ...decided, disk: decided.memory ?? decided.disk };
   const show = (read: Read): ShownValue => {
     const [former, value] = [read(before), read(now)];
     const isChanged = former !== undefined && former !== 'unknown' && former !== value && read(after) === value;

@@ -1,8 +1,9 @@
 import { type ReactNode, useMemo } from 'react';
 import { type Turn, turnAt } from '../../../narration/decisions/turns.ts';
+import { readMove } from '../../../narration/moves/move.ts';
 import type { Timeline } from '../../../timeline/timeline.ts';
 import { useActions, usePlayground, usePlaygroundStore } from '../../state/hooks.ts';
-import { showTurn, useInspection } from '../../state/inspection.ts';
+import { inspectionOf, showTurn, useInspection } from '../../state/inspection.ts';
 import { Button } from '../../widgets/button.tsx';
 
 /** How far the receipt of a message is searched, in events. */
@@ -22,7 +23,11 @@ export function DecisionLink({ turn, look, onFollow }: DecisionLinkProps): React
   if (!isOffered || turn === undefined) return null;
   const follow = (): void => {
     onFollow?.();
-    showTurn({ store, actions }, turn);
+    if (readMove(store.getState())?.decision?.turn.from === turn.from) {
+      // The tab has this decision without a step into the past, so the next move can follow.
+      inspectionOf(store).setState({ node: turn.node, turn });
+      actions.show('node');
+    } else showTurn({ store, actions }, turn);
   };
   return <Button look={look} className="decision-link" onClick={follow}>{`See ${turn.node}’s decision`}</Button>;
 }

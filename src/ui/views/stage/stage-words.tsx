@@ -14,6 +14,7 @@ import { findOldLeader } from '../../../narration/words/election-words.ts';
 import type { NodeId } from '../../../raft/types.ts';
 import { findLeaders } from '../../../timeline/account/leaders.ts';
 import type { Playground } from '../../state/store.ts';
+import { useFollowedMoves } from '../decision/follow-moves.ts';
 import { chooseSampleWrite } from '../requests/sample-write.ts';
 import { keepMovedFocus } from '../../widgets/keep-moved-focus.ts';
 import { useEmphasis } from '../../state/emphasis.ts';
@@ -78,6 +79,7 @@ interface CaptionProps {
 export function Caption({ canOpenRuns = false }: CaptionProps) {
   const store = usePlaygroundStore();
   const caption = usePacedCaption();
+  useFollowedMoves();
   const line = useRef<HTMLParagraphElement>(null);
   const [asked, setAsked] = useState<Asked>();
   const ask = (): void => {

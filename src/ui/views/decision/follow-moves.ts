@@ -1,0 +1,25 @@
+import { useEffect } from 'react';
+import { readMove } from '../../../narration/moves/move.ts';
+import { usePlaygroundStore } from '../../state/hooks.ts';
+import { inspectionOf } from '../../state/inspection.ts';
+import type { Playground } from '../../state/store.ts';
+
+/** By hand, makes the tab Node follow the node of the last move. */
+export function useFollowedMoves(): void {
+  const store = usePlaygroundStore();
+  useEffect(() => {
+    const inspection = inspectionOf(store);
+    const follow = (shown: Playground): void => {
+      const { hasTab, turn } = inspection.getState();
+      // The arrows of the tab go through the past of one node.
+      const isAsked = shown.playback !== undefined && turn?.to === shown.view.eventCount;
+      const move = hasTab && !isAsked ? readMove(shown) : undefined;
+      const node = move?.decision?.turn.node ?? move?.actions.find((action) => 'node' in action)?.node;
+      if (node !== undefined) inspection.setState({ node, turn: undefined });
+    };
+    follow(store.getState());
+    return store.subscribe((now, before) => {
+      if (now.view !== before.view) follow(now);
+    });
+  }, [store]);
+}

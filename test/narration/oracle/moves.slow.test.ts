@@ -1,0 +1,56 @@
+import { expect, it } from 'vitest';
+import { drawHandRun } from '../../../src/sim/fuzz/draw-moves.ts';
+import { listSeeds } from '../../support/scale.ts';
+import { checkRun } from '../decisions/check-run.ts';
+import { decisionClaims, moveClaims } from './caption-claims.ts';
+import { checkReading, findFalseFacts, findMissingFacts, readRun } from './check-facts.ts';
+import { findFalseCaptions } from './check-moves.ts';
+
+// Without TEST_SCALE these are 200.
+const seeds = listSeeds(2_000);
+const BATCH = 50;
+const judged: Record<string, number> = {};
+
+function checkSeed(seed: number): readonly string[] {
+  // A batch hides the state between its inputs.
+  const run = drawHandRun(seed, {}, { batchesInputs: false });
+  const decisions = checkRun(run, new Map());
+  const reading = readRun(run);
+  const mistakes = [
+    ...findFalseFacts(reading, judged),
+    ...findMissingFacts(reading),
+    ...findFalseCaptions(reading, judged),
+  ];
+  // Some runs are also read from a random event, and worded on the running clock.
+  return [
+    ...decisions,
+    ...mistakes.map((one) => `seed ${seed}: ${one}`),
+    ...(seed % 8 === 0 ? checkReading(reading, {}) : []),
+  ];
+}
+
+it.each(seeds.filter((_, place) => place % BATCH === 0))(
+  `facts, decisions and captions are true in the ${BATCH} runs by hand from seed %i`,
+  (first) => {
+    expect(seeds.filter((seed) => seed >= first && seed < first + BATCH).flatMap(checkSeed)).toEqual([]);
+  },
+);
+
+it('those runs have the facts of messages, and each phrase of a caption', () => {
+  const phrases = [...decisionClaims, ...moveClaims].map(([{ source }]) => source);
+  expect(['arrival', 'message-loss', 'retry: resent', ...phrases].filter((kind) => judged[kind] === undefined)).toEqual(
+    [],
+  );
+});
+
+it.each([
+  ['is not newer', 'is newer'],
+  ['the old term ', 'the old term 1'],
+  ['is held', 'is dropped'],
+  [' stores ', ' commits '],
+])('the oracle notices if a caption turns “%s” into “%s”', (right, wrong) => {
+  const distort = (text: string): string => text.replace(right, wrong);
+  expect(
+    seeds.some((seed) => findFalseCaptions(readRun(drawHandRun(seed)), {}, distort).some((one) => one.includes(wrong))),
+  ).toBe(true);
+});
