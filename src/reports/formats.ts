@@ -3,11 +3,12 @@ import type { Timeline } from '../timeline/timeline.ts';
 import { writeChromeTrace } from '../timeline/export/chrome-trace.ts';
 import { writeCsv } from '../timeline/export/csv.ts';
 import {
-  type ExportContext,
-  type ExportFilter,
   describeRow,
   type Excerpt,
   excerptOf,
+  type ExportContext,
+  type ExportFilter,
+  findCopies,
   isActorExported,
   receivedMessages,
   type Row,
@@ -29,6 +30,8 @@ import { describeLongRun, writeMarkdownReport } from './markdown.ts';
 import type { ActorId } from '../timeline/events/event.ts';
 import { summarizeMessage } from '../timeline/describe/describe-message.ts';
 import { byteCount, pluralize, withoutBreaks } from '../base/text.ts';
+import { describeSending } from './move-list.ts';
+import type { HandMessage } from '../timeline/analysis/hand-messages.ts';
 
 interface ExportFormat {
   /** What the file contains. */
@@ -272,7 +275,10 @@ export const MAX_MERMAID_CHARACTERS = 50_000;
 /** The characters reserved for the note that says what is left out. */
 const NOTE_CHARACTERS = 200;
 
-/** A sequence diagram: arrows for messages, crossed out if they were lost, and notes for all other events. */
+/**
+ * A sequence diagram: arrows for messages, crossed out if they were lost, and notes for all other events. Its arrows are level, so a
+ * message whose arrival a person decided stands where it ends, and says when it was sent.
+ */
 function* writeMermaid(excerpt: Excerpt, pieces: Iterable<readonly Row[]>): Generator<string, void, void> {
   const { events, nodes, filter } = excerpt;
   const received = receivedMessages(events);
@@ -282,9 +288,13 @@ function* writeMermaid(excerpt: Excerpt, pieces: Iterable<readonly Row[]>): Gene
   // The keywords of Mermaid are no names, even with a number behind them. So participants get names of their own.
   const names = new Map(actors.map((actor, position) => [actor, `p${position + 1}`]));
   const everybody = [...new Set([names.get(actors[0] ?? ''), names.get(actors.at(-1) ?? '')])].join(',');
+  const handIds = new Set(excerpt.handMessages.map(({ messageId }) => messageId));
+  const handArrows = drawHandArrows(excerpt, names);
   const lineOf = (row: Row): string | undefined => {
     const { actor, event } = row.event;
     if (event.type === 'message-received') return undefined;
+    if (event.type === 'message-sent' && handIds.has(event.messageId)) return undefined;
+    if (event.type === 'action' && event.action.type === 'deliver') return undefined;
     const place = actor === 'cluster' ? everybody : names.get(actor);
     if (event.type !== 'message-sent') return `  Note over ${place}: ${escapeMermaid(describeRow(row).text)}\n`;
     const arrow = event.delivery !== 'sent' ? '-x' : received.has(event.messageId) ? '->>' : '-)';
@@ -297,21 +307,36 @@ function* writeMermaid(excerpt: Excerpt, pieces: Iterable<readonly Row[]>): Gene
   yield head;
   let room = MAX_MERMAID_CHARACTERS - NOTE_CHARACTERS - head.length;
   let omitted = 0;
-  for (const rows of pieces) {
-    let piece = '';
-    for (const row of rows) {
-      const line = row.isExported ? lineOf(row) : undefined;
-      if (line === undefined) continue;
-      if (omitted === 0 && line.length <= room) {
-        piece += line;
-        room -= line.length;
-      } else omitted += 1;
-    }
-    yield piece;
-  }
+  const fit = (line: string | undefined): string => {
+    if (line === undefined) return '';
+    if (omitted > 0 || line.length > room) omitted += 1;
+    room -= line.length;
+    return omitted === 0 ? line : '';
+  };
+  const arrowsAt = (index: number): string => (handArrows.get(index) ?? []).map(fit).join('');
+  for (const rows of pieces)
+    yield rows.map((row) => (row.isExported ? fit(lineOf(row)) : '') + arrowsAt(row.index)).join('');
+  yield arrowsAt(Infinity);
   if (omitted === 0) return;
   const limit = 'Mermaid draws no longer diagram';
   yield `  Note over ${everybody}: ${pluralize(omitted, 'further event')} left out, because ${limit}\n`;
+}
+
+/** The lines of the messages by the index of the event that ends them, which is Infinity if none does. */
+function drawHandArrows(excerpt: Excerpt, names: ReadonlyMap<ActorId, string>): ReadonlyMap<number, readonly string[]> {
+  const lines = new Map<number, readonly string[]>();
+  const chosen: readonly HandMessage[] =
+    excerpt.filter.kinds?.includes('message') === false ? [] : excerpt.handMessages;
+  for (const subject of chosen) {
+    const { from, to, message, end } = subject;
+    if (!names.has(from) || !names.has(to)) continue;
+    const arrow = end === undefined ? '--)' : end.isReceived ? '->>' : '-x';
+    const remark = `${describeSending(excerpt, subject)}${end === undefined ? ', not received yet' : ''}`;
+    const text = escapeMermaid(`${summarizeMessage(message, from, to)} (${remark})`);
+    const index = end?.index ?? Infinity;
+    lines.set(index, [...(lines.get(index) ?? []), `  ${names.get(from)}${arrow}${names.get(to)}: ${text}\n`]);
+  }
+  return lines;
 }
 
 /** Writes all characters as entities that end a statement, begin markup or a formula, or are eaten at the start of a text. */
@@ -327,10 +352,11 @@ type Clock = Readonly<Record<ActorId, number>>;
  * A log for ShiViz: two lines per event, its text and then its host with a vector clock. ShiViz refuses a host whose own count leaves
  * out a number, so only chosen events count. A message passes on the clock of its sender, whether or not its events are chosen.
  */
-function* writeShiviz(_: Excerpt, pieces: Iterable<readonly Row[]>): Generator<string, void, void> {
+function* writeShiviz(excerpt: Excerpt, pieces: Iterable<readonly Row[]>): Generator<string, void, void> {
   // ShiViz takes the first two lines of a file for its parser expression and its delimiter. Empty lines choose the defaults.
   yield '\n\n';
   const clocks = new Map<ActorId, Clock>();
+  const copies = findCopies(excerpt);
   const carried = new Map<string, Clock>();
   for (const rows of pieces) {
     let piece = '';
@@ -347,6 +373,7 @@ function* writeShiviz(_: Excerpt, pieces: Iterable<readonly Row[]>): Generator<s
       }
       clocks.set(actor, clock);
       if (event.type === 'message-sent' && event.delivery === 'sent') carried.set(event.messageId, clock);
+      for (const messageId of copies.get(row.index) ?? []) carried.set(messageId, clock);
     }
     yield piece;
   }

@@ -1,14 +1,20 @@
 import { escapeHtml } from '../base/html.ts';
 import { durationOf } from '../base/text.ts';
-import type { NodeSpan } from '../timeline/view/outline.ts';
+import { type NodeSpan, spanAt } from '../timeline/view/outline.ts';
 import { hueOf } from '../timeline/view/term-hues.ts';
 import type { Excerpt } from '../timeline/export/excerpt.ts';
 import { lengthOf, type Stretch } from '../narration/episodes/chronicle.ts';
 import type { Report } from './report.ts';
 import { laterOutages } from '../narration/episodes/summary-words.ts';
+import { toSpaced } from '../timeline/view/spacing.ts';
+import { findMoveNumber, listMoves, toSpacedStretch } from '../timeline/view/move-columns.ts';
+import { nameHandMessage } from './move-list.ts';
+import { DELIVERY_US } from '../timeline/run/waiting.ts';
 
 const LANE_HEIGHT = 24;
 const AXIS_HEIGHT = 24;
+/** More messages would be a smear. */
+const MAX_ARROWS = 400;
 /** The diagram has this many steps from left to right. Spans that are shorter than one are left out. */
 const STEPS = 1_000;
 
@@ -22,20 +28,26 @@ type Scale = (atUs: number) => number;
 
 /** Draws the nodes' terms and roles over time. All places are in percent, so the drawing fits any width and its text keeps its size. */
 export function drawDiagram(report: Report, excerpt: Excerpt): string {
-  const { fromUs, toUs, spans } = excerpt;
+  const { fromUs, toUs, spans, spacing } = excerpt;
   if (toUs <= fromUs) return '';
-  const scale: Scale = (atUs) =>
-    (Math.round((STEPS * (Math.min(Math.max(atUs, fromUs), toUs) - fromUs)) / (toUs - fromUs)) * 100) / STEPS;
+  const spaced = toSpacedStretch(spacing, excerpt);
+  const scale: Scale = (atUs) => {
+    const offsetUs = toSpaced(spacing, Math.min(Math.max(atUs, fromUs), toUs)) - spaced.fromUs;
+    return (Math.round((STEPS * offsetUs) / (spaced.toUs - spaced.fromUs)) * 100) / STEPS;
+  };
+  const hasArrows = excerpt.handMessages.length > 0 && excerpt.handMessages.length <= MAX_ARROWS;
+  const laneHeight = hasArrows ? 2 * LANE_HEIGHT : LANE_HEIGHT;
   const { partitions, stops } = report.chronicle;
   const names = [...spans.keys(), ...(partitions.length > 0 ? ['cut'] : [])];
-  const height = names.length * LANE_HEIGHT;
-  const middleOf = (lane: number): number => (lane + 0.5) * LANE_HEIGHT;
+  const height = names.length * laneHeight;
+  const middleOf = (lane: number): number => (lane + 0.5) * laneHeight;
   const outages = excerpt.knowsRoles ? laterOutages(report.chronicle) : [];
   const shapes = [
     ...drawStretches(outages, scale, (box, one) => {
       const title = `<title>Outage: ${durationOf(lengthOf(one, toUs))}</title>`;
       return `<rect class="outage" ${box} height="${height}">${title}</rect>`;
     }),
+    ...(hasArrows ? drawArrows(excerpt, scale, (node) => middleOf(names.indexOf(node))) : []),
     ...[...spans.values()].flatMap((all, lane) => all.map((span) => drawSpan(span, middleOf(lane), scale, excerpt))),
     ...new Set(
       stops
@@ -61,6 +73,7 @@ export function drawDiagram(report: Report, excerpt: Excerpt): string {
       ? '<span><em class="stop">×</em>stopped</span>'
       : '',
     stops.some(({ state }) => state === 'paused') ? '<span><em class="paused"></em>paused</span>' : '',
+    hasArrows ? '<span>A thin line is a message: ● received, ○ not yet, × lost</span>' : '',
     outages.length > 0 ? '<span><em class="outage"></em>outage</span>' : '',
   ];
   const label = 'The terms and leaders of the nodes over time. The episodes below tell the same.';
@@ -101,14 +114,45 @@ function drawSpan({ fromUs, toUs, role, term, status }: NodeSpan, y: number, sca
   return `<svg x="${left}%" y="${y - 8}" width="${(right - left).toFixed(1)}%" height="16">${bar}${name}</svg>`;
 }
 
-function drawAxis({ fromUs, toUs }: Excerpt, scale: Scale, y: number): readonly string[] {
+/** The messages between nodes whose arrival a person decided. Each ends beside the lane of its receiver, clear of a leader's bar. */
+function drawArrows(excerpt: Excerpt, scale: Scale, heightOf: (node: string) => number): readonly string[] {
+  const { handMessages, spans, termHues } = excerpt;
+  return handMessages
+    .filter(({ from, to }) => spans.has(from) && spans.has(to))
+    .map((subject) => {
+      const { from, to, message, sent, end } = subject;
+      const isLost = end?.isReceived === false;
+      const endUs = Math.min(end?.atUs ?? Infinity, excerpt.toUs);
+      const gap = isLost || spanAt(spans.get(to) ?? [], endUs)?.role === 'leader' ? 11 : 0;
+      const [x, y] = [
+        `${scale(endUs + (isLost ? DELIVERY_US : 0))}%`,
+        heightOf(to) - Math.sign(heightOf(to) - heightOf(from)) * gap,
+      ];
+      const hue = 'term' in message ? hueOf(message.term, termHues) : undefined;
+      const look = `message h${hue ?? 'none'}${end === undefined ? ' waits' : isLost ? ' dropped' : ''}`;
+      const line = `<line x1="${scale(sent.atUs)}%" y1="${heightOf(from)}" x2="${x}" y2="${y}"/>`;
+      const tip = isLost ? `<text x="${x}" y="${y}">×</text>` : `<circle cx="${x}" cy="${y}" r="3"/>`;
+      return `<g class="${look}"><title>${escapeHtml(nameHandMessage(excerpt, subject))}</title>${line}${tip}</g>`;
+    });
+}
+
+/** Two labels of the axis are this far apart, in percent, so that they have room on a phone. */
+const LABEL_GAP = 18;
+
+function drawAxis(excerpt: Excerpt, scale: Scale, y: number): readonly string[] {
+  const { fromUs, toUs, spacing } = excerpt;
+  const moves = listMoves(spacing, excerpt).filter(({ number }) => number > 0);
   const power = 10 ** Math.floor(Math.log10(Math.max(1, (toUs - fromUs) / 5)));
   const stepUs = [1, 2, 5, 10].map((factor) => factor * power).find((step) => (toUs - fromUs) / step <= 5.5) ?? power;
-  const ticks: string[] = [];
+  const ticks: { readonly x: number; readonly text: string }[] = [];
+  const add = (x: number, text: string): void => {
+    if (moves.length === 0 || ticks.every((tick) => Math.abs(tick.x - x) >= LABEL_GAP)) ticks.push({ x, text });
+  };
+  for (const move of moves) add(scale(move.fromUs + DELIVERY_US), `move ${move.number}`);
   for (let atUs = Math.ceil(fromUs / stepUs) * stepUs; atUs <= toUs; atUs += stepUs) {
-    ticks.push(`<text class="tick" x="${scale(atUs)}%" y="${y}">${atUs / 1_000_000} s</text>`);
+    if (findMoveNumber(spacing, atUs) === undefined) add(scale(atUs), `${atUs / 1_000_000} s`);
   }
-  return ticks;
+  return ticks.map(({ x, text }) => `<text class="tick" x="${x}%" y="${y}">${text}</text>`);
 }
 
 /** The numbers of the episodes. One that would cover its neighbour moves aside, and a line leads to its moment. */

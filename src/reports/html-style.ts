@@ -82,3 +82,18 @@ footer p { margin: 0 0 4px; }
   .events { content-visibility: visible; }
 }
 `;
+
+/** Only a report with moves or held messages has these rules. */
+export const movesStyle = `
+figure .message line { stroke: var(--hue, var(--ink-soft)); stroke-width: 1; }
+figure .message circle { fill: var(--hue, var(--ink-soft)); stroke: var(--hue, var(--ink-soft)); }
+figure .waits line { stroke-dasharray: 2 3; }
+figure .waits circle { fill: var(--paper); }
+figure .dropped line { opacity: 0.25; }
+figure .dropped text { fill: var(--broken); text-anchor: middle; }
+.moves { padding: 16px 0; border-top: 1px solid var(--line); font-size: 14px; overflow-wrap: anywhere; }
+.moves h2 { padding: 0; }
+.moves ol { columns: 420px; column-gap: 48px; margin: 8px 0; }
+.moves li { break-inside: avoid; }
+.moves p { margin: 0; }
+`;

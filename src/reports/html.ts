@@ -7,7 +7,7 @@ import { EventTables, openBody } from '../timeline/export/event-table.ts';
 import type { Excerpt, Row } from '../timeline/export/excerpt.ts';
 import { findFinalLogs, type LogRow } from './final-logs.ts';
 import { drawDiagram } from './html-diagram.ts';
-import { reportStyle } from './html-style.ts';
+import { movesStyle, reportStyle } from './html-style.ts';
 import { createReport, type Report, type ToldEpisode } from './report.ts';
 
 /** A report with more events lists them as text, so that it opens quickly. */
@@ -23,8 +23,13 @@ export function* writeHtmlReport(excerpt: Excerpt, pieces: Iterable<readonly Row
   const report = yield* createReport(excerpt);
   const { episodes } = report;
   const columns = { time: 'Time (ms)', timeWidth: 96, lanes: [...excerpt.nodes, 'clients'] };
-  yield htmlHead(`${report.title} · Whitewater timeline`, reportStyle) + openBody(columns);
-  yield writeHead(report, excerpt) + drawDiagram(report, excerpt);
+  yield (
+    htmlHead(
+      `${report.title} · Whitewater timeline`,
+      reportStyle + (report.moves === undefined && excerpt.handMessages.length === 0 ? '' : movesStyle),
+    ) + openBody(columns)
+  );
+  yield writeHead(report, excerpt) + drawDiagram(report, excerpt) + writeMoves(report);
   const hasTables = episodes.reduce((sum, { events }) => sum + events, 0) <= MAX_TABLE_EVENTS;
   const tables = hasTables ? new EventTables(columns) : new EventLists();
   let opened = 0;
@@ -66,6 +71,15 @@ function writeHead({ about, title, facts, caveat }: Report, { link }: Excerpt): 
 <h1>${escapeHtml(title)}</h1>${caveat === undefined ? '' : `<p>${escapeHtml(caveat)}</p>`}
 <dl>${list.join('')}</dl></header>
 `;
+}
+
+function writeMoves({ moves }: Report): string {
+  if (moves === undefined) return '';
+  const lists = moves.lists.map(
+    (list) => `<ol start="${list.start}">${list.moves.map((move) => `<li>${escapeHtml(move)}</li>`).join('')}</ol>`,
+  );
+  const notes = moves.notes.map((note) => `<p>${escapeHtml(note)}</p>`);
+  return `<section class="moves"><h2>Moves by hand</h2>${[...lists, ...notes].join('\n')}</section>\n`;
 }
 
 function openEpisode(episode: ToldEpisode, number: number, excerpt: Excerpt): string {

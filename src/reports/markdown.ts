@@ -6,6 +6,8 @@ import { findFinalLogs, type LogRow } from './final-logs.ts';
 import { createReport, type Report, type ToldEpisode } from './report.ts';
 import { laterOutages } from '../narration/episodes/summary-words.ts';
 import { nameNode } from '../narration/names/report-names.ts';
+import { toSpaced } from '../timeline/view/spacing.ts';
+import { listMoves } from '../timeline/view/move-columns.ts';
 
 /** GitHub takes no longer issue or comment. */
 export const MAX_MARKDOWN_LENGTH = 65_536;
@@ -23,7 +25,7 @@ export function* writeMarkdownReport(
 ): Generator<string, void, void> {
   const report = yield* createReport(excerpt);
   const { episodes } = report;
-  const head = writeHead(report, excerpt) + drawGantt(report, excerpt);
+  const head = writeHead(report, excerpt) + drawGantt(report, excerpt) + writeMoves(report);
   const stories = episodes.map((episode, place) => writeEpisode(episode, place + 1, excerpt));
   const foot = ['---', ...report.notes.map(escapeMarkdown), LOGS_LEGEND].join('\n\n');
   const comment = writeRunComment(excerpt);
@@ -93,6 +95,19 @@ function writeHead({ title, about, caveat, facts }: Report, { link }: Excerpt): 
   ].join('\n\n');
 }
 
+function writeMoves({ moves }: Report): string {
+  if (moves === undefined) return '';
+  const lists = moves.lists.map((list) =>
+    list.moves.map((move, place) => `${list.start + place}. ${escapeMarkdown(move)}`).join('\n'),
+  );
+  return [
+    '## Moves by hand',
+    lists.join('\n\nThe clock ran, and then:\n\n'),
+    ...moves.notes.map(escapeMarkdown),
+    '',
+  ].join('\n\n');
+}
+
 function writeEpisode({ title, time, sentences, after }: ToldEpisode, number: number, excerpt: Excerpt): string {
   const text = [`_${time}._`, ...sentences.map(escapeMarkdown)].join(' ');
   const story = `## ${number}. ${escapeMarkdown(title)}\n\n${text}\n\n`;
@@ -125,9 +140,14 @@ function escapeMarkdown(text: string): string {
 
 /** A Gantt chart with a row for each node. It has only our own words and the names of nodes, so nothing needs an escape. */
 function drawGantt({ chronicle, episodes }: Report, excerpt: Excerpt): string {
-  const { fromUs, toUs, spans, knowsRoles } = excerpt;
+  const { fromUs, toUs, spans, knowsRoles, spacing } = excerpt;
   if (toUs <= fromUs) return '';
-  const timeOf = (atUs: number): string => clockTimeOf(Math.min(Math.max(atUs, fromUs), toUs));
+  const moves = listMoves(spacing, excerpt);
+  const placeOf = (atUs: number): number => (moves.length === 0 ? atUs : toSpaced(spacing, atUs));
+  const timeOf = (atUs: number): string => clockTimeOf(placeOf(Math.min(Math.max(atUs, fromUs), toUs)));
+  const every = Math.ceil(moves.length / MAX_BARS);
+  const counted = moves.filter(({ number }) => number > 0 && number % every === 0);
+  const timeFormat = toUs < 60_000_000 ? '%-S.%L s' : toUs < 3_600_000_000 ? '%-M:%S min' : '%-H:%M h';
   interface Bar {
     readonly name: string;
     readonly tag: string;
@@ -141,7 +161,7 @@ function drawGantt({ chronicle, episodes }: Report, excerpt: Excerpt): string {
     toUs: end?.atUs ?? toUs,
   });
   const section = (title: string, bars: readonly Bar[]): readonly string[] => {
-    const lengthOf = (bar: Bar): number => Math.min(bar.toUs, toUs) - bar.fromUs;
+    const lengthOf = (bar: Bar): number => placeOf(Math.min(bar.toUs, toUs)) - placeOf(bar.fromUs);
     const longest = new Set([...bars].sort((one, other) => lengthOf(other) - lengthOf(one)).slice(0, MAX_BARS));
     const lines = bars
       .filter((bar) => longest.has(bar))
@@ -153,8 +173,13 @@ function drawGantt({ chronicle, episodes }: Report, excerpt: Excerpt): string {
   const lines = [
     '---\ndisplayMode: compact\n---\ngantt',
     '  dateFormat YYYY-MM-DDTHH:mm:ss.SSS',
-    `  axisFormat ${toUs < 60_000_000 ? '%-S.%L s' : toUs < 3_600_000_000 ? '%-M:%S min' : '%-H:%M h'}`,
+    // Moves are spaced evenly, so times on the axis would be wrong. A row counts the moves.
+    `  axisFormat ${moves.length === 0 ? timeFormat : '.'}`,
     '  todayMarker off',
+    ...section(
+      'Moves',
+      counted.map((move) => ({ ...move, name: String(move.number), tag: 'done, ' })),
+    ),
     '  section Episodes',
     ...episodes.map((one, place) => `  ${place + 1} :done, ${timeOf(one.fromUs)}, ${timeOf(one.untilUs)}`),
     ...[...spans].flatMap(([node, all]) =>

@@ -9,6 +9,8 @@ import { type Episode, findEpisodes } from '../narration/episodes/episodes.ts';
 import { momentOf } from '../narration/names/report-names.ts';
 import { type Summary, summarize } from '../narration/episodes/summary-words.ts';
 import { findWriteFates } from '../narration/episodes/write-fates.ts';
+import { createMoveList, type MoveList } from './move-list.ts';
+import { findHandStartUs, findMoveNumber } from '../timeline/view/move-columns.ts';
 
 /** A timeline as a story. The HTML page and the Markdown file only lay it out. */
 export interface Report extends Summary {
@@ -17,13 +19,14 @@ export interface Report extends Summary {
   /** Set if the report does not begin with the run. */
   readonly caveat: string | undefined;
   readonly episodes: readonly ToldEpisode[];
+  readonly moves: MoveList | undefined;
   readonly chronicle: Chronicle;
   /** The paragraphs at the end: the count of events, and the settings. */
   readonly notes: readonly string[];
 }
 
 export interface ToldEpisode extends Episode, EpisodeWords {
-  /** `0.60 to 0.68 s`. */
+  /** `0.60 to 0.68 s`, or `Moves 3 to 7`. */
   readonly time: string;
 }
 
@@ -33,7 +36,7 @@ export function* createReport(excerpt: Excerpt): Generator<string, Report, void>
   const episodes: ToldEpisode[] = [];
   const context = { ...excerpt, endIndex: excerpt.firstIndex + excerpt.events.length, isOngoing: false };
   for (const episode of findEpisodes(chronicle, excerpt)) {
-    episodes.push({ ...episode, ...tellEpisode(episode, context), time: describeTime(episode) });
+    episodes.push({ ...episode, ...tellEpisode(episode, context), time: describeTime(episode, excerpt) });
     yield '';
   }
   const { seed, nodes, fromUs, toUs, provenance } = excerpt;
@@ -43,12 +46,17 @@ export function* createReport(excerpt: Excerpt): Generator<string, Report, void>
     about: [pluralize(nodes.length, 'node'), durationOf(toUs - fromUs), source],
     caveat: describeStart(excerpt),
     episodes,
+    moves: createMoveList(excerpt),
     chronicle,
     notes: listNotes(excerpt, chronicle),
   };
 }
 
-function describeTime({ fromUs, toUs }: Episode): string {
+function describeTime({ fromUs, toUs }: Episode, { spacing }: Excerpt): string {
+  const [first, last] = [findMoveNumber(spacing, fromUs), findMoveNumber(spacing, toUs)];
+  if (first !== undefined && findHandStartUs(spacing, fromUs) === findHandStartUs(spacing, toUs)) {
+    return first === last ? `Move ${first}` : `Moves ${first} to ${last}`;
+  }
   const [from, to] = [momentOf(fromUs), momentOf(toUs)];
   return from === to ? from : `${from.slice(0, -' s'.length)} to ${to}`;
 }

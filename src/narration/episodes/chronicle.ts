@@ -6,9 +6,8 @@ import type { Origin } from '../../timeline/events/origin.ts';
 import type { Action } from '../../timeline/run/action.ts';
 import { leadershipEvents } from '../../timeline/view/fold.ts';
 import { firstWhere } from '../../timeline/view/outline.ts';
-import { isNoise } from '../../timeline/view/step.ts';
 import { entryAt, type View } from '../../timeline/view/view.ts';
-import { type Excerpt, type Row, rowsOf } from '../../timeline/export/excerpt.ts';
+import { createNoiseTest, type Excerpt, type Row, rowsOf } from '../../timeline/export/excerpt.ts';
 import { isInitialState } from './contact.ts';
 import { type Cut, EpisodeCutter, type Start } from './episode-cuts.ts';
 import { isOutOfSight } from '../../timeline/view/contact.ts';
@@ -77,6 +76,7 @@ export function* readChronicle(excerpt: Excerpt): Generator<string, Chronicle, v
   const { filter } = excerpt;
   const writer = new ChronicleWriter(excerpt);
   const { chronicle } = writer;
+  const isNoise = createNoiseTest(excerpt);
   for (const rows of rowsOf({ ...excerpt, filter: { ...filter, heartbeats: true } })) {
     for (const row of rows) {
       const isQuiet = isNoise(row.event.event, row.before);

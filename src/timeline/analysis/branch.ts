@@ -1,4 +1,4 @@
-import type { Action, MessageChange, TimedAction } from '../run/action.ts';
+import { type Action, isByMachine, type MessageChange, type TimedAction } from '../run/action.ts';
 import type { ActorId, AnyMessage, TimelineEvent } from '../events/event.ts';
 import { commonPart } from '../run/common-part.ts';
 import type { Run } from '../run/run.ts';
@@ -8,6 +8,7 @@ import { describeBriefly, nameAction } from '../describe/name-action.ts';
 import { describe } from '../describe/describe.ts';
 import { isSameData } from '../run/world.ts';
 import { countOf } from '../../base/text.ts';
+import { DELIVERY_US } from '../run/waiting.ts';
 
 /** Where a branch leaves its parent, and how it differs from there on. */
 export interface BranchPoint {
@@ -49,10 +50,16 @@ export function branchFrom(run: Run, events: Steps, point: BranchPoint): Branch 
   if (isLeftOut && event.event.type !== 'action') return { error: 'Only an action can be left out.' };
   // Actions precede all other events of their moment. So if more of them follow, the moment is not over.
   const isOver = !isLeftOut && run.actions[position]?.atUs !== atUs;
-  const fromUs = !isOver ? atUs : Math.max(atUs + 1, isMessageChange ? 0 : (point.atUs ?? 0));
-  const first = run.actions.slice(0, isLeftOut ? position - 1 : position);
-  const changed: readonly TimedAction[] = typeof change === 'object' ? [{ atUs: fromUs, action: change }] : [];
-  const later = keepsLater ? run.actions.slice(position) : [];
+  // A move by hand is one whole reaction, so a branch cannot begin within it.
+  const endsMove = isOver && endsByHand(run.actions.slice(0, position));
+  const next = endsMove ? run.actions.slice(position).find(({ action }) => !isByMachine(action)) : undefined;
+  const wantedUs = endsMove ? (next?.atUs ?? run.untilUs) : isMessageChange ? 0 : (point.atUs ?? 0);
+  const changeUs = isOver ? Math.max(atUs + 1, wantedUs) : atUs;
+  const fromUs = endsMove && isMessageChange ? changeUs + DELIVERY_US + 1 : changeUs;
+  const kept = endsMove ? run.actions.filter((action) => action.atUs < changeUs).length : position;
+  const first = run.actions.slice(0, isLeftOut ? position - 1 : kept);
+  const changed: readonly TimedAction[] = typeof change === 'object' ? [{ atUs: changeUs, action: change }] : [];
+  const later = keepsLater ? run.actions.slice(kept) : [];
   return {
     run: {
       ...run,
@@ -62,6 +69,10 @@ export function branchFrom(run: Run, events: Steps, point: BranchPoint): Branch 
     fromUs,
     lastCommon: isLeftOut ? index - 1 : index,
   };
+}
+
+function endsByHand(actions: readonly TimedAction[]): boolean {
+  return actions.reduce((isOn, { action }) => (action.type === 'set-by-hand' ? action.isOn : isOn), false);
 }
 
 /** The index of the event with which a message was sent; undefined if the timeline no longer has it. */

@@ -1,7 +1,7 @@
 import type { ActorId } from '../events/event.ts';
 import { describeOperation, describeRequestOutcome } from '../describe/describe-message.ts';
 import type { View } from '../view/view.ts';
-import { describeRow, type Excerpt, isActorExported, receivedMessages, type Row } from './excerpt.ts';
+import { describeRow, type Excerpt, findCopies, isActorExported, receivedMessages, type Row } from './excerpt.ts';
 
 /** The threads of each process. A client has further ones, because its requests overlap. */
 const STATE = 1;
@@ -42,6 +42,7 @@ class TraceWriter {
   /** Viewers ignore times below 0, which a real cluster can have. */
   readonly #zeroUs: number;
   readonly #received: ReadonlySet<string>;
+  readonly #copies: ReadonlyMap<number, readonly string[]>;
   readonly #processes = new Map<ActorId, number>();
   /** A flow needs a number: viewers read a text as a hexadecimal number, and ignore it if it is none. */
   readonly #flows = new Map<string, number>();
@@ -59,6 +60,7 @@ class TraceWriter {
     this.#excerpt = excerpt;
     const [first] = excerpt.events;
     this.#zeroUs = Math.min(0, first?.atUs ?? 0);
+    this.#copies = findCopies(excerpt);
     this.#received = receivedMessages(excerpt.events);
     if (first !== undefined) for (const node of excerpt.nodes) this.#follow(node, excerpt.before, first.atUs);
   }
@@ -94,15 +96,17 @@ class TraceWriter {
       { sinceUs: ownUs, untilUs: ownUs },
       { name, cat: kind, args: { text, index: row.index } },
     );
-    if (!isMessage || !this.#received.has(body.messageId)) return;
-    if (body.type === 'message-sent') {
-      this.#flowCount += 1;
-      this.#flows.set(body.messageId, this.#flowCount);
+    if (!isMessage) return;
+    for (const messageId of [body.messageId, ...(this.#copies.get(row.index) ?? [])]) {
+      if (body.type === 'message-sent' && this.#received.has(messageId)) {
+        this.#flowCount += 1;
+        this.#flows.set(messageId, this.#flowCount);
+      }
+      const id = this.#flows.get(messageId);
+      if (id === undefined) continue;
+      const phase = body.type === 'message-sent' ? { ph: 's' } : { ph: 'f', bp: 'e' };
+      this.#write({ ...phase, id, cat: 'message', name: 'message', ...this.#at(actor, thread, ownUs) });
     }
-    const id = this.#flows.get(body.messageId);
-    if (id === undefined) return;
-    const phase = body.type === 'message-sent' ? { ph: 's' } : { ph: 'f', bp: 'e' };
-    this.#write({ ...phase, id, cat: 'message', name: 'message', ...this.#at(actor, thread, ownUs) });
   }
 
   /** Ends what is still open. */

@@ -1,6 +1,6 @@
 import type { NodeId } from '../../raft/types.ts';
 import { describe, type EventDescription, type EventKind, kindOf } from '../describe/describe.ts';
-import type { ActorId, TimelineEvent } from '../events/event.ts';
+import type { ActorId, EventBody, TimelineEvent } from '../events/event.ts';
 import { fold } from '../view/fold.ts';
 import type { Run, RunConfig } from '../run/run.ts';
 import type { NodeSpan, ViolationMark } from '../view/outline.ts';
@@ -9,6 +9,8 @@ import type { TermHues } from '../view/term-hues.ts';
 import type { Timeline } from '../timeline.ts';
 import type { View } from '../view/view.ts';
 import type { Provenance } from './provenance.ts';
+import { type HandMessage, listHandMessages } from '../analysis/hand-messages.ts';
+import type { Spacing } from '../view/spacing.ts';
 
 /** Selects the events to export. A field that is left out selects all. */
 export interface ExportFilter {
@@ -76,6 +78,10 @@ export interface Excerpt extends ExportContext {
   readonly after: View;
   /** The hues of all terms of the run. */
   readonly termHues: TermHues;
+  /** The moves by hand of the whole run. */
+  readonly spacing: Spacing;
+  /** The messages of the stretch whose arrival a person decided, with their fates at its end. */
+  readonly handMessages: readonly HandMessage[];
   readonly filter: ExportFilter;
 }
 
@@ -108,6 +114,10 @@ export function excerptOf(timeline: Timeline, filter: ExportFilter, context: Exp
     before,
     after: timeline.viewAfter(firstIndex + events.length - 1),
     termHues: view.termHues,
+    spacing: { moves: [...outline.moves], lastUs: view.atUs },
+    handMessages: listHandMessages(timeline, firstIndex + events.length).filter(
+      ({ end }) => (end?.index ?? Infinity) >= firstIndex,
+    ),
     filter,
   };
 }
@@ -131,8 +141,9 @@ export interface Row {
 const PIECE_EVENTS = 500;
 
 /** The events of the excerpt in pieces, chosen or not: some formats need the others to know what caused what. */
-export function* rowsOf({ events, firstIndex, before, filter }: Excerpt): Generator<readonly Row[], void, void> {
-  const isExported = createMatcher(filter);
+export function* rowsOf(excerpt: Excerpt): Generator<readonly Row[], void, void> {
+  const { events, firstIndex, before } = excerpt;
+  const isExported = createMatcher(excerpt);
   let view = before;
   for (let from = 0; from < events.length; from += PIECE_EVENTS) {
     const rows: Row[] = [];
@@ -155,14 +166,39 @@ export function isActorExported({ actors }: ExportFilter, actor: ActorId): boole
   return actors.includes('clients') && /^c\d/.test(actor);
 }
 
-function createMatcher(filter: ExportFilter): (event: TimelineEvent, before: View) => boolean {
+/** As `isNoise`, but a heartbeat counts once a person decides on it. */
+export function createNoiseTest({
+  handMessages,
+  events,
+  firstIndex,
+}: Excerpt): (event: EventBody, before: View) => boolean {
+  const ids = new Set(handMessages.map(({ messageId }) => messageId));
+  for (const { sent } of handMessages) {
+    const original = events[sent.index - firstIndex]?.event;
+    if (original?.type === 'message-sent') ids.add(original.messageId);
+  }
+  return (event, before) => isNoise(event, before) && !('messageId' in event && ids.has(event.messageId));
+}
+
+/** The ids of the duplicates that a person made, by the index of the event that sent their original. No event sends them. */
+export function findCopies({ handMessages }: Excerpt): ReadonlyMap<number, readonly string[]> {
+  const copies = new Map<number, readonly string[]>();
+  for (const { isCopy, sent, messageId } of handMessages) {
+    if (isCopy) copies.set(sent.index, [...(copies.get(sent.index) ?? []), messageId]);
+  }
+  return copies;
+}
+
+function createMatcher(excerpt: Excerpt): (event: TimelineEvent, before: View) => boolean {
+  const { filter } = excerpt;
   const { kinds, heartbeats = false, key } = filter;
   if (key !== undefined) return createKeyMatcher(key);
+  const isIdle = createNoiseTest(excerpt);
   const chosenKinds = kinds && new Set(kinds);
   return ({ actor, event }, before) =>
     isActorExported(filter, actor) &&
     chosenKinds?.has(kindOf(event)) !== false &&
-    (heartbeats || !isNoise(event, before));
+    (heartbeats || !isIdle(event, before));
 }
 
 function createKeyMatcher(key: string): (event: TimelineEvent) => boolean {

@@ -7,6 +7,7 @@ import type { Action } from '../run/action.ts';
 import { linksOfKeys } from '../run/links.ts';
 import { isSameData, nodeIds } from '../run/world.ts';
 import type { NodeView, View } from '../view/view.ts';
+import { isWaiting } from '../run/waiting.ts';
 
 export const TIMELINE_VERSION = 2;
 
@@ -69,16 +70,30 @@ export function* writeNdjson(excerpt: Excerpt, pieces: Iterable<readonly Row[]>)
 }
 
 /**
- * Events that bring the first view of a run with this configuration to the state of `view`: machines, regions, cut links, and what each node knows. They
- * leave out messages in flight, and the settings of links, disks and clocks.
+ * Events that bring the first view of a run with this configuration to the state of `view`: machines, regions, cut links, waiting messages,
+ * and what each node knows. They leave out messages in flight, and the settings of links, disks and clocks.
  */
-function openingEvents({ world, nodes }: View, config: RunConfig, atUs: number): readonly TimelineEvent[] {
+function openingEvents({ world, nodes, messages }: View, config: RunConfig, atUs: number): readonly TimelineEvent[] {
   const opening: TimelineEvent[] = [];
   const act = (action: Action): void => {
     opening.push({ atUs, actor: 'cluster', event: { type: 'action', action } });
   };
   const configured = new Set(nodeIds(config.nodes));
   for (const node of world.nodes) if (!configured.has(node)) act({ type: 'start-node', node });
+  if (world.byHand === true) act({ type: 'set-by-hand', isOn: true });
+  const reports = world.nodes.flatMap((actor): TimelineEvent[] => {
+    const node = nodes[actor];
+    return node === undefined ? [] : [{ atUs, actor, event: { type: 'state-report', report: reportOf(node) } }];
+  });
+  // A check holds each message against the disk of its sender. So the reports precede them, and those from a replaced disk are left out.
+  // The kills follow, because a message to a stopped node would be lost.
+  const waiting = [...messages.values()].filter((one) => isWaiting(one) && nodes[one.from]?.diskId === undefined);
+  if (waiting.length > 0) opening.push(...reports);
+  for (const { messageId, from, to, message, isHeld } of waiting) {
+    const sent = { messageId, to, dueUs: atUs, delivery: 'sent', isDuplicate: false, message, isByHand: true } as const;
+    opening.push({ atUs, actor: from, event: { type: 'message-sent', ...sent } });
+    if (isHeld === true) act({ type: 'change-message', messageId, from, to, change: { type: 'hold' } });
+  }
   for (const node of world.nodes) {
     const { status, isUnreachable, failure: reason = '' } = world.machines[node] ?? {};
     if (isUnreachable === true) act({ type: 'crash', node, reason, isUnreachable });
@@ -88,11 +103,7 @@ function openingEvents({ world, nodes }: View, config: RunConfig, atUs: number):
   if (!isSameData(world.regions, config.regions)) act({ type: 'set-regions', regions: world.regions });
   const links = linksOfKeys([...world.cuts]);
   if (links.length > 0) act({ type: 'cut', links });
-  for (const actor of world.nodes) {
-    const node = nodes[actor];
-    if (node !== undefined) opening.push({ atUs, actor, event: { type: 'state-report', report: reportOf(node) } });
-  }
-  return opening;
+  return [...opening, ...reports];
 }
 
 function reportOf(node: NodeView): NodeStateReport {

@@ -3,7 +3,7 @@ import { describeOperation } from '../describe/describe-message.ts';
 import type { AnyMessage, EventBody } from '../events/event.ts';
 import { operationOf } from '../view/selectors.ts';
 import { lastIndexOf, type NodeView, type View } from '../view/view.ts';
-import { type Excerpt, isActorExported, type Row } from './excerpt.ts';
+import { type Excerpt, findCopies, isActorExported, type Row } from './excerpt.ts';
 
 /**
  * The trace format of docs/reference/trace-format.md: one line per change of a node's state, and per message between nodes. All changes of the
@@ -13,6 +13,7 @@ export function* writeRaftTrace(excerpt: Excerpt, pieces: Iterable<readonly Row[
   const { before, events, filter, firstIndex } = excerpt;
   const chosen = excerpt.nodes.filter((node) => isActorExported(filter, node));
   const nodes = new Map(chosen.map((node) => [node, new PrintedNode(node, excerpt)]));
+  const copies = findCopies(excerpt);
   const lineOf = (atUs: number, node: NodeId, changes: object): string =>
     Object.keys(changes).length === 0 ? '' : `${JSON.stringify({ time: atUs / 1_000, node, ...changes })}\n`;
   if (firstIndex > 0) {
@@ -27,6 +28,10 @@ export function* writeRaftTrace(excerpt: Excerpt, pieces: Iterable<readonly Row[
       const node = nodes.get(actor);
       if (node === undefined) continue;
       piece += lineOf(atUs, actor, { ...node.change(row), ...messageOf(event, nodes, row.isExported) });
+      if (event.type !== 'message-sent') continue;
+      for (const messageId of copies.get(row.index) ?? []) {
+        piece += lineOf(atUs, actor, messageOf({ ...event, messageId }, nodes, row.isExported) ?? {});
+      }
     }
     yield piece;
   }

@@ -1,4 +1,4 @@
-import type { Action } from './action.ts';
+import { type Action, isByMachine } from './action.ts';
 import { changeMessage, heldUntilUs, isFlappedDown, isLinkCut, linkKey, microseconds } from './links.ts';
 import { LATENCY_FLOOR_US, type RunConfig } from './run.ts';
 import { qualityOf, type World } from './world.ts';
@@ -99,6 +99,11 @@ export function changeWaiting<Message extends Carried>(
     default:
       return [message];
   }
+}
+
+/** Returns true for an action that belongs to the move before it. */
+export function continuesMove(action: Action): boolean {
+  return isByMachine(action) || (action.type === 'deliver' && (action.part ?? 0) > 0);
 }
 
 /** How much time a move lets pass before the nodes react, microseconds. */

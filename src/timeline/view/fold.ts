@@ -1,6 +1,6 @@
 import { List } from 'immutable';
 import type { NodeId } from '../../raft/types.ts';
-import { type Action, isByMachine } from '../run/action.ts';
+import type { Action } from '../run/action.ts';
 import {
   closeDraft,
   type Draft,
@@ -32,6 +32,7 @@ import { changeWorld, initialWorld, withoutMachine, type World } from '../run/wo
 import { workingLeader } from './membership.ts';
 import { findLeadership } from './leadership.ts';
 import { foldContact } from './contact.ts';
+import { continuesMove } from '../run/waiting.ts';
 
 /**
  * Finished messages are removed after that many events. Events count, not calls, so that batches make no difference.
@@ -143,7 +144,7 @@ function foldAction(draft: Draft, action: Action): void {
 /** The actions of one moment are one move, and so are those of _Deliver all_. */
 function foldMove(draft: Draft, action: Action): void {
   const { move, atUs, eventCount, world } = draft;
-  const continues = move?.atUs === atUs || isByMachine(action) || (action.type === 'deliver' && (action.part ?? 0) > 0);
+  const continues = move?.atUs === atUs || continuesMove(action);
   if (world.byHand !== true) draft.move = undefined;
   else if (!continues) draft.move = { number: (move?.number ?? -1) + 1, index: eventCount - 1, atUs };
 }

@@ -1,10 +1,11 @@
 import type { NodeId, Role } from '../../raft/types.ts';
-import type { Action } from '../run/action.ts';
+import { type Action, isByMachine } from '../run/action.ts';
 import type { TimelineEvent } from '../events/event.ts';
 import type { RunConfig } from '../run/run.ts';
 import type { Mutable } from './view.ts';
 import { changeWorld, initialWorld, type Machine, regainsContact, withoutMachine, type World } from '../run/world.ts';
 import { actionTraits, findDataLoss, findFault } from '../run/action-traits.ts';
+import { continuesMove, waitOfMove } from '../run/waiting.ts';
 
 /** The role of a node from `fromUs` to `toUs`, which is Infinity for the present role. A node that is down is a follower. */
 export interface NodeSpan {
@@ -44,9 +45,23 @@ export interface ActionMark extends OutlineMark {
   readonly isFault: boolean;
   /** Nobody revived the node: the page hears it again. */
   readonly isContact?: true;
+  readonly isByHand?: true;
   /** The size of the cluster at that moment. */
   readonly nodes: number;
 }
+
+/** A moment at which a person acted by hand. The deliveries of one _Deliver all_ share their number. */
+export interface MoveMark extends OutlineMark {
+  /** Undefined: the clock runs again from here. */
+  readonly number: number | undefined;
+  /** The moment in spaced time; see spacing.ts. */
+  readonly spacedUs: number;
+  /** The time that the move lets pass. */
+  readonly waitUs: number;
+}
+
+/** The length of a move in spaced time. */
+export const COLUMN_US = 100_000;
 
 export interface ViolationMark extends OutlineMark {
   /** The name of the property that does not hold, such as `Election Safety`. */
@@ -77,6 +92,8 @@ export class Outline {
   readonly #openLeaders = new Map<NodeId, Mutable<LeaderSpan>>();
   #networks: Mutable<NetworkSpan>[];
   #actions: ActionMark[] = [];
+  readonly #moves: MoveMark[] = [];
+  readonly #config: RunConfig;
   readonly #violations: ViolationMark[] = [];
   #commits: { stretchUs: number; counts: number[] } = { stretchUs: 1_000, counts: [] };
   #committed = 0;
@@ -86,6 +103,7 @@ export class Outline {
   #world: World;
 
   constructor(config: RunConfig) {
+    this.#config = config;
     this.#world = initialWorld(config);
     const { nodes, cuts } = this.#world;
     this.#networks = [{ fromUs: 0, toUs: Infinity, nodes, cuts }];
@@ -116,6 +134,10 @@ export class Outline {
   /** The actions of a person, a script or the fuzzer, without requests. */
   get actions(): readonly ActionMark[] {
     return this.#actions;
+  }
+
+  get moves(): readonly MoveMark[] {
+    return this.#moves;
   }
 
   get violations(): readonly ViolationMark[] {
@@ -151,6 +173,7 @@ export class Outline {
     switch (event.type) {
       case 'action':
         if (event.action.type !== 'request') this.#act(event.action, atUs, index);
+        this.#move(event.action, atUs, index);
         return;
       case 'started':
         this.#change(actor, atUs, { role: 'follower', term: event.term, status: 'up' });
@@ -200,11 +223,23 @@ export class Outline {
       nodes: this.#world.nodes.length,
       isFault,
       ...(isContact && { isContact }),
+      ...(this.#world.byHand && { isByHand: true }),
     });
     if (!actionTraits[action.type].isModelled) this.#firstUnmodelled = Math.min(this.#firstUnmodelled, index);
     if (findDataLoss(action) === 'silent') this.#firstLie = Math.min(this.#firstLie, index);
     if (this.#actions.length > MAX_OUTLINE_SPANS) this.#actions = this.#actions.slice(MAX_OUTLINE_SPANS / 2);
     this.#changeWorld(changeWorld(this.#world, action, atUs), atUs);
+  }
+
+  #move(action: Action, atUs: number, index: number): void {
+    const last = this.#moves.at(-1);
+    const [wasByHand, isByHand] = [last?.number !== undefined, this.#world.byHand === true];
+    const isSameMoment = last?.atUs === atUs;
+    if (wasByHand === isByHand && (!isByHand || isSameMoment || isByMachine(action))) return;
+    const number = isByHand ? (last?.number ?? -1) + (continuesMove(action) ? 0 : 1) : undefined;
+    const spacedUs = (last?.spacedUs ?? 0) + (wasByHand && !isSameMoment ? COLUMN_US : atUs - (last?.atUs ?? 0));
+    if (isSameMoment) this.#moves.pop();
+    this.#moves.push({ atUs, index, number, spacedUs, waitUs: waitOfMove(action, this.#world, this.#config) });
   }
 
   #changeWorld(world: World, atUs: number): void {

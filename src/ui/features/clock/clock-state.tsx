@@ -10,6 +10,7 @@ import { defaultWindow, isPartial, RECENT_US, wholeRun } from '../../views/diagr
 import { Button } from '../../widgets/button.tsx';
 import { slowdownPhrase, statePhrase } from './clock-phrase.ts';
 import { capitalize } from '../../../base/text.ts';
+import { spacingOf, toSpaced } from '../../../timeline/view/spacing.ts';
 
 /** Says what is unusual about the clock, and offers the way back. */
 export const ClockState = memo(function ClockState() {
@@ -114,15 +115,21 @@ function WholeRunButton() {
   const isPart = useStore(timeWindow, isPartial);
   const isLong = useStore(timeWindow, ({ toUs, isDefault }) => toUs > RECENT_US && isDefault !== true);
   const isFile = usePlayground(({ clock }) => clock.file !== undefined);
-  if (!isPart && (!isLong || isFile)) return null;
+  const isByHand = usePlayground(({ liveTimeline }) => liveTimeline.view.world.byHand === true);
+  const isDefault = useStore(
+    timeWindow,
+    (shown) => shown.isDefault === true && shown.follows && shown.isZoomedOut !== true,
+  );
+  if (isByHand ? isDefault : !isPart && (!isLong || isFile)) return null;
   const change = (): void => {
-    const { nowUs } = store.getState().clock;
+    const { clock, liveTimeline } = store.getState();
+    const nowUs = toSpaced(spacingOf(liveTimeline), clock.nowUs);
     const recent = defaultWindow(nowUs);
-    timeWindow.setState(isPart && isPartial(recent) ? wholeRun(nowUs) : recent);
+    timeWindow.setState(!isByHand && isPart && isPartial(recent) ? wholeRun(nowUs) : recent, true);
   };
   return (
     <Button look="quiet" className="clock-whole-run" icon={Scan} onClick={change}>
-      {isPart ? 'Zoom to fit' : 'Last seconds'}
+      {isPart || isByHand ? 'Zoom to fit' : 'Last seconds'}
     </Button>
   );
 }

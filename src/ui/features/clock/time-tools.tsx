@@ -23,6 +23,7 @@ import { ContinueButton } from './clock-state.tsx';
 import { listed, pluralize } from '../../../base/text.ts';
 import { keepMovedFocus } from '../../widgets/keep-moved-focus.ts';
 import './time-tools.css';
+import { spacingOf, toSpaced } from '../../../timeline/view/spacing.ts';
 
 /** The pages of the popover, beside the first one. */
 const pages = {
@@ -168,9 +169,10 @@ function Zoom() {
   const store = usePlaygroundStore();
   const actions = useActions();
   const { timeWindow } = useRunDiagram();
-  const endUs = (): number => store.getState().clock.nowUs;
+  const spaced = (atUs: number): number => toSpaced(spacingOf(store.getState().liveTimeline), atUs);
+  const endUs = (): number => spaced(store.getState().clock.nowUs);
   const zoom = (factor: number): void =>
-    timeWindow.setState((shown) => zoomAround(shown, factor, store.getState().shownUs, endUs()));
+    timeWindow.setState((shown) => zoomAround(shown, factor, spaced(store.getState().shownUs), endUs()));
   const showLive = (): void => {
     actions.rewind(undefined);
     timeWindow.setState(latest(endUs()));

@@ -14,6 +14,9 @@ import { RequestTable } from './compared-requests.tsx';
 import { type Played, usePlayedRuns } from './use-played-runs.ts';
 import { secondsOf } from '../../../base/text.ts';
 import './compare.css';
+import { spacingOf, toSpaced } from '../../../timeline/view/spacing.ts';
+import { findMoveNumber } from '../../../timeline/view/move-columns.ts';
+import { COLUMN_US } from '../../../timeline/view/outline.ts';
 
 interface CompareDialogProps {
   readonly runs: readonly ListedRun[];
@@ -102,12 +105,13 @@ function PlayedRuns({ timelines, partUs, endUs, difference, runs, showPart }: Pl
   const lastUs = Math.max(...runs.map(({ run }) => run.untilUs));
   const outcome = useMemo(() => outcomeAt(timelines, endUs), [timelines, endUs]);
   const [atUs, setAtUs] = useState(partUs ?? difference.atUs);
-  const [timeWindow] = useState(() => createTimeWindow(windowAround(atUs)));
+  const [timeWindow] = useState(() => createTimeWindow(windowAround(timelines, atUs)));
   const endOfRuns = useCallback(() => endUs, [endUs]);
   const show = (wantedUs: number): void => {
     const momentUs = Math.max(startUs, Math.min(wantedUs, endUs));
     setAtUs(momentUs);
-    timeWindow.setState(reveal(timeWindow.getState(), momentUs, endUs));
+    const spaced = (us: number): number => Math.max(...timelines.map((one) => toSpaced(spacingOf(one), us)));
+    timeWindow.setState(reveal(timeWindow.getState(), spaced(momentUs), spaced(endUs)));
   };
   const moments = useMemo(() => timelines.flatMap((timeline) => neighboursOf(timeline, atUs)), [timelines, atUs]);
   const earlierUs = Math.max(...moments.filter((moment) => moment < atUs));
@@ -183,10 +187,12 @@ function PlayedRuns({ timelines, partUs, endUs, difference, runs, showPart }: Pl
   );
 }
 
-/** Shows the time around a moment in which an election can happen. */
-function windowAround(atUs: number): TimeWindow {
-  const fromUs = Math.max(0, atUs - 100_000);
-  return { fromUs, toUs: fromUs + 600_000, follows: false };
+/** Shows the time around a moment in which an election can happen, or the moves around it. */
+function windowAround(timelines: Played['timelines'], atUs: number): TimeWindow {
+  const isByHand = timelines.some(({ outline }) => findMoveNumber(outline, atUs) !== undefined);
+  const lengthUs = isByHand ? 30 * COLUMN_US : 600_000;
+  const fromUs = Math.max(0, toSpaced(spacingOf(timelines[0]), atUs) - lengthUs / 6);
+  return { fromUs, toUs: fromUs + lengthUs, follows: false };
 }
 
 /** The leaders of both runs at that moment, and their election timeouts if an action has changed them. */

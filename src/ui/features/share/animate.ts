@@ -2,19 +2,13 @@ import { applyPalette, GIFEncoder, quantize } from 'gifenc';
 import type { Playground } from '../../state/store.ts';
 import type { Drawer, Stretch } from './draw-picture.tsx';
 import { rasterize } from '../../widgets/picture.ts';
+import { spacingOf } from '../../../timeline/view/spacing.ts';
+import { type Animated, listFrames } from './frames.ts';
 
-/** How long each frame is shown. Browsers slow down animations with less than 20 ms. */
-const FRAME_MS = 60;
 /** The last frame stays for a moment before the animation starts again. */
 const LAST_FRAME_MS = 1_500;
-const MAX_FRAMES = 200;
 /** The most colours of a GIF, without the transparent one. */
 const MAX_COLORS = 255;
-
-interface Animated extends Stretch {
-  /** Virtual time per time shown. */
-  readonly speed: number;
-}
 
 /**
  * Draws the ring during a stretch of time as an animated GIF. `onProgress` gets the share that is done, 0 to 1. Rejects if the
@@ -27,26 +21,17 @@ export async function animateRing(
   onProgress: (share: number) => void,
   signal: AbortSignal,
 ): Promise<Blob> {
-  const { fromUs, toUs, speed } = stretch;
   const { timeline } = playground;
-  const stepUs = FRAME_MS * 1_000 * speed;
-  const count = Math.floor((toUs - fromUs) / stepUs) + 1;
-  if (count < 2) throw new RangeError('The end must be after the start.');
-  if (count > MAX_FRAMES) {
-    const seconds = (frames: number): string => `${Math.round((frames * FRAME_MS) / 1_000)} s`;
-    throw new RangeError(
-      `The animation would last ${seconds(count)}, and the limit is ${seconds(MAX_FRAMES)}. Choose less time or a higher speed.`,
-    );
-  }
+  const frames = listFrames(spacingOf(timeline), stretch);
+  const count = frames.length;
   const gif = GIFEncoder();
   let before: Uint32Array | undefined;
-  for (let frame = 0; frame < count; frame += 1) {
+  for (const [frame, { shownUs, lastsMs }] of frames.entries()) {
     signal.throwIfAborted();
-    const shownUs = fromUs + frame * stepUs;
     const cursor = Math.max(timeline.first, timeline.indexAt(shownUs));
     const moment = { ...playground, cursor, view: timeline.viewAfter(cursor), shownUs };
     const { width, height, pixels } = await pixelsOf(drawer, moment, stretch);
-    const delay = frame === count - 1 ? LAST_FRAME_MS : FRAME_MS;
+    const delay = frame === count - 1 ? LAST_FRAME_MS : lastsMs;
     const { indexes, palette } = encodeChanges(pixels, before);
     const transparentIndex = palette.length - 1;
     gif.writeFrame(indexes, width, height, { palette, delay, transparent: true, transparentIndex, dispose: 1 });

@@ -12,6 +12,8 @@ import { NO_STRETCH, StretchFields, ThemeOption } from './picture-options.tsx';
 import { PicturePreview, usePicture } from './picture-preview.tsx';
 import { SectionForm, type SectionProps } from './section.tsx';
 import { secondsOf } from '../../../base/text.ts';
+import { spacingOf } from '../../../timeline/view/spacing.ts';
+import { measureAnimation } from './frames.ts';
 
 const speeds = [
   { value: '0.01', label: '1/100 speed' },
@@ -59,7 +61,8 @@ export function AnimationSection({ playground }: SectionProps) {
       setShare(undefined);
     }
   };
-  const lengthS = stretch && (stretch.toUs - stretch.fromUs) / Number(speed) / 1e6;
+  const lengthS =
+    stretch && measureAnimation(spacingOf(playground.timeline), { ...stretch, speed: Number(speed) }) / 1_000;
   return (
     <SectionForm
       action="Save GIF"

@@ -4,6 +4,9 @@ import { followEnd, reveal } from '../../views/diagram/time-window.ts';
 import { stretchOfEpisode } from '../../views/timeline/episode-stretch.ts';
 import { runEpisodesOf } from '../../views/timeline/run-episodes.ts';
 import type { Stretch } from './draw-picture.tsx';
+import { spacingOf, toSpaced } from '../../../timeline/view/spacing.ts';
+import { findHandStartUs, listColumns, toVirtualStretch } from '../../../timeline/view/move-columns.ts';
+import { MAX_FRAMES } from './frames.ts';
 
 /** The part of the run that the diagram shows. On a phone the diagram can be closed: then what it would show. */
 export function findDiagramStretch(playground: Playground): Stretch {
@@ -11,8 +14,16 @@ export function findDiagramStretch(playground: Playground): Stretch {
   const endUs = Math.max(clock.nowUs, liveTimeline.view.atUs);
   const settledUs = runEpisodesOf(playground).readAll(playground).episodes.at(-1)?.settledUs;
   const shown = runDiagramOf(playground).timeWindow.getState();
-  const followed = followEnd(shown, endUs, false, settledUs);
-  const { fromUs, toUs } = cursor === undefined || followed === shown ? followed : reveal(followed, shownUs, endUs);
+  const spacing = spacingOf(liveTimeline);
+  const handUs = findHandStartUs(spacing, endUs);
+  // A picture grows with the moves, so it has room for all of them.
+  if (handUs !== undefined && handUs < endUs && handUs <= shownUs && shown.isDefault === true)
+    return { fromUs: handUs, toUs: endUs };
+  const spaced = (atUs: number): number => toSpaced(spacing, atUs);
+  const followed = followEnd(shown, spaced(endUs), false, spaced(settledUs ?? Infinity));
+  const revealed =
+    cursor === undefined || followed === shown ? followed : reveal(followed, spaced(shownUs), spaced(endUs));
+  const { fromUs, toUs } = toVirtualStretch(spacing, revealed);
   return { fromUs, toUs: Math.min(toUs, endUs) };
 }
 
@@ -25,6 +36,13 @@ export function findAnimatedStretch(playground: Playground, maxUs: number): Stre
   const { episodes, openPlace = -1 } = runEpisodesOf(playground).readAll(playground);
   const episode = episodes[openPlace];
   const heldUs = timeline.first === 0 ? 0 : (timeline.at(timeline.first)?.atUs ?? 0);
+  const spacing = spacingOf(timeline);
+  const handUs = findHandStartUs(spacing, shownUs);
+  if (handUs !== undefined) {
+    // By hand it shows the moves so far.
+    const first = listColumns(spacing, { fromUs: handUs, toUs: shownUs }).at(1 - MAX_FRAMES);
+    return { fromUs: Math.max(heldUs, first?.fromUs ?? handUs), toUs: shownUs };
+  }
   const stretch = episode && stretchOfEpisode(episode, episodes[openPlace + 1], playground);
   const { fromUs, toUs } =
     stretch !== undefined && stretch.toUs > heldUs ? stretch : { fromUs: shownUs - FALLBACK_US, toUs: shownUs };

@@ -29,6 +29,8 @@ import { measureText, SvgContext } from '../../widgets/svg-context.ts';
 import { MONO, SANS } from '../../widgets/svg-values.ts';
 import { secondsOf } from '../../../base/text.ts';
 import { WaitingPicture } from '../../views/waiting/waiting-picture.tsx';
+import { spacingOf } from '../../../timeline/view/spacing.ts';
+import { listColumns } from '../../../timeline/view/move-columns.ts';
 
 export type Subject = 'ring' | 'logs' | 'diagram';
 
@@ -40,6 +42,8 @@ export interface Stretch {
 
 const WIDTH = 880;
 const HEIGHT = 540;
+/** A diagram of moves by hand grows, so that its arrows have room for their labels. */
+const MOVES = { columnPx: 36, maxWidth: 2_400, height: 720 };
 
 export interface Drawer {
   /** Draws a moment, or the diagram of a stretch of time. */
@@ -99,12 +103,18 @@ export async function createDrawer(context: PlaygroundContextValue, theme: Theme
     );
   };
 
-  const drawStretch = (playground: Playground, { fromUs, toUs }: Stretch): { markup: string; height: number } => {
+  const drawStretch = (
+    playground: Playground,
+    { fromUs, toUs }: Stretch,
+  ): { markup: string; width: number; height: number } => {
     const { timeline, cursor, shownUs } = playground;
     const tables = new EventTables(timeline);
     tables.advance(Infinity, () => 0);
-    const plain = layOutLanes(tables, WIDTH - 24, HEIGHT - 20, { hasEpisodes: true });
-    const window = { fromUs, toUs, follows: false };
+    const columns = listColumns(spacingOf(timeline), { fromUs, toUs }).length;
+    const width = Math.max(WIDTH, Math.min(MOVES.maxWidth, columns * MOVES.columnPx));
+    const height = columns === 0 ? HEIGHT : MOVES.height;
+    const plain = layOutLanes(tables, width - 24, height - 20, { hasEpisodes: true });
+    const window = { fromUs, toUs, follows: toUs >= timeline.view.atUs };
     const lanes = foldLanes(plain, tables, window, toUs);
     const marks = new SvgContext();
     marks.translate(12, 16);
@@ -117,8 +127,12 @@ export async function createDrawer(context: PlaygroundContextValue, theme: Theme
       const isOngoing = episode === numbered.episodes.at(-1) && playground.clock.file === undefined;
       return { number, title: run.reader.tell(episode, isOngoing).title };
     });
-    const key = layOutKey(titles.reverse(), WIDTH);
-    return { markup: marks.markup + markupOf(<KeyDrawing layout={key} top={HEIGHT} />), height: HEIGHT + key.height };
+    const key = layOutKey(titles.reverse(), width);
+    return {
+      markup: marks.markup + markupOf(<KeyDrawing layout={key} top={height} />),
+      width,
+      height: height + key.height,
+    };
   };
 
   return {
@@ -145,9 +159,10 @@ export async function createDrawer(context: PlaygroundContextValue, theme: Theme
 
 /** The line at the foot of a picture, with which a person can find its moment again. */
 function describeSource(subject: Subject, playground: Playground, { fromUs, toUs }: Stretch): string {
-  const { shownUs, seed, clock } = playground;
+  const { shownUs, seed, clock, view } = playground;
   const time = subject === 'diagram' ? `${secondsOf(fromUs)} to ${secondsOf(toUs)} s` : `${secondsOf(shownUs)} s`;
   const title = subject === 'logs' ? `${headlineOf(playground).title}. ` : '';
   if (clock.real !== undefined) return `${title}${clock.real.cluster}, real time ${time}. Whitewater`;
-  return `${title}Virtual time ${time}, seed ${seed}. Whitewater`;
+  const move = subject === 'diagram' || view.move === undefined ? '' : `, move ${view.move.number}`;
+  return `${title}Virtual time ${time}${move}, seed ${seed}. Whitewater`;
 }

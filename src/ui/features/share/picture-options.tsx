@@ -26,11 +26,18 @@ export const NO_STRETCH = 'The end must be after the start.';
 
 export function StretchFields({ initial, endUs, onChange }: StretchFieldsProps) {
   const secondsAt = (us: number): number => Number(secondsOf(us));
+  // Rounding would cut off moves by hand, so a field that is unchanged keeps its exact moment.
+  const momentOf = (seconds: number, initialUs: number): number =>
+    seconds === secondsAt(initialUs) ? initialUs : seconds * 1e6;
   const read = ({ currentTarget }: SyntheticEvent): void => {
     const form = currentTarget.closest('form');
     if (form === null) return;
     const [from, to] = ['from', 'to'].map(numbersOf(form));
-    onChange(from !== undefined && to !== undefined && from < to ? { fromUs: from * 1e6, toUs: to * 1e6 } : undefined);
+    onChange(
+      from !== undefined && to !== undefined && from < to
+        ? { fromUs: momentOf(from, initial.fromUs), toUs: momentOf(to, initial.toUs) }
+        : undefined,
+    );
   };
   const max = secondsAt(endUs) + 0.001;
   return (

@@ -7,8 +7,9 @@ import { type BranchPoint, findSending, messageOf } from '../../../timeline/anal
 import { describeBriefly } from '../../../timeline/describe/name-action.ts';
 import { isByMachine, type MessageChange } from '../../../timeline/run/action.ts';
 import type { ActorId } from '../../../timeline/events/event.ts';
-import type { Steps } from '../../../timeline/view/step.ts';
 import { Button } from '../../widgets/button.tsx';
+import type { Timeline } from '../../../timeline/timeline.ts';
+import { findMoveNumber } from '../../../timeline/view/move-columns.ts';
 
 interface BranchItemsProps {
   readonly index: number;
@@ -22,6 +23,8 @@ export function BranchItems({ index, menu: { Label, Item, CheckboxItem } }: Bran
   const [keepsLater, setKeepsLater] = useState(false);
   const offers = isSimulated(clock) ? branchOffers(timeline, index) : [];
   if (offers.length === 0) return null;
+  // A move names a message by its number, which another message can have after the change.
+  const canRepeat = !timeline.outline.actions.some((mark) => mark.index >= index - 1 && mark.action.type === 'deliver');
   return (
     <>
       <Label className="menu-label">Go back, and start a branch</Label>
@@ -34,7 +37,7 @@ export function BranchItems({ index, menu: { Label, Item, CheckboxItem } }: Bran
           <span className="menu-item-label">{label}</span>
         </Item>
       ))}
-      {offers.length > 1 && (
+      {offers.length > 1 && canRepeat && (
         <CheckboxItem
           className="menu-item"
           checked={keepsLater}
@@ -110,7 +113,7 @@ interface BranchOffer {
 }
 
 /** The branches that a person can start at an event: from there on, or without the event. */
-export function branchOffers(events: Steps, index: number): readonly BranchOffer[] {
+export function branchOffers(events: Timeline, index: number): readonly BranchOffer[] {
   const timed = events.at(index);
   if (timed === undefined) return [];
   const { actor, event } = timed;
@@ -145,10 +148,17 @@ const messageChanges: readonly (readonly [fate: string, change: MessageChange])[
 ];
 
 /** Other fates of a message. They go back to the moment when it was sent. */
-function messageOffers(events: Steps, index: number, { messageId, from, to }: MessageOnLink): readonly BranchOffer[] {
-  const sent = events.at(findSending(events, index, messageId) ?? -1)?.event;
+function messageOffers(
+  events: Timeline,
+  index: number,
+  { messageId, from, to }: MessageOnLink,
+): readonly BranchOffer[] {
+  const { event: sent, atUs = 0 } = events.at(findSending(events, index, messageId) ?? -1) ?? {};
   if (sent?.type !== 'message-sent') return [];
-  return messageChanges.map(([fate, change]) => ({
+  // By hand a request arrives at once, and a waiting message needs no delay.
+  const isByHand = findMoveNumber(events.outline, atUs) !== undefined;
+  const possible = messageChanges.filter(([, { type }]) => !isByHand || (sent.isByHand === true && type !== 'delay'));
+  return possible.map(([fate, change]) => ({
     label: `What if ${messageOf(from, sent.message)} had ${fate}?`,
     point: { index, change: { type: 'change-message', messageId, from, to, change } },
   }));

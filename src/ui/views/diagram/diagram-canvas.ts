@@ -19,6 +19,9 @@ import { foldLanes, forgetWidths, type Palette, type Pen, readPalette, scaleOf, 
 import { hasStayedQuiet } from './quiet-run.ts';
 import { followEnd, isPartial, isZoomed, type TimeWindow, type TimeWindowStore } from './time-window.ts';
 import { listenToGestures } from './zoom-gestures.ts';
+import { spacingOf, toSpaced } from '../../../timeline/view/spacing.ts';
+import { toVirtualStretch } from '../../../timeline/view/move-columns.ts';
+import { fitMoves } from './moves-window.ts';
 
 /** The state of a canvas besides the run. Moments are virtual microseconds. */
 interface DiagramState {
@@ -145,6 +148,11 @@ export class DiagramCanvas {
     return Math.max(this.#summary.whole.view.atUs, this.#state?.endUs() ?? 0);
   }
 
+  /** A moment in the time of the window. */
+  toSpaced(atUs: number): number {
+    return toSpaced(spacingOf(this.#summary.whole), atUs);
+  }
+
   /** The moment of the oldest event held, roughly. */
   get heldFromUs(): number {
     return (this.#detail ?? this.#summary).heldFromUs;
@@ -193,13 +201,15 @@ export class DiagramCanvas {
 
   /** The moment at a place, within the window. */
   momentAt(x: number): number {
-    return Math.round(this.#x?.copy().clamp(true).invert(x) ?? 0);
+    // The scale of moves reaches beyond the window. The last microsecond of a move is wide, and must not count to the next.
+    const { left = 0, right = 0 } = this.lanes ?? {};
+    return Math.floor(this.#x?.invert(Math.max(left, Math.min(right, x))) ?? 0);
   }
 
-  /** The moment at a place of the overview. */
+  /** The moment at a place of the overview, in spaced time. */
   overviewMomentAt(x: number): number {
     const { left = 0, right = 1 } = this.lanes ?? {};
-    return ((x - left) / (right - left)) * Math.max(this.endUs, this.#window.getState().toUs);
+    return ((x - left) / (right - left)) * Math.max(this.toSpaced(this.endUs), this.#window.getState().toUs);
   }
 
   /** Returns true while the drawing is not final. */
@@ -210,7 +220,11 @@ export class DiagramCanvas {
     const shownUs = this.#heldUs ?? state.shownUs();
     const { whole } = this.#summary;
     const intervalMs = isBusy(whole.view) ? LOADED_INTERVAL_MS : CALM_INTERVAL_MS;
-    const window = this.#follow(endUs, state.isRunning, shownUs, frameMs, intervalMs);
+    const { isDefault = false, isZoomedOut = false } = this.#window.getState();
+    const window =
+      whole.view.world.byHand === true && isDefault && !isZoomedOut
+        ? this.#followMoves(state.width, shownUs)
+        : this.#follow(this.toSpaced(endUs), state.isRunning, shownUs, frameMs, intervalMs);
     const milestones = countMilestones(whole);
     if (this.#pixelRatio !== devicePixelRatio) this.#drawn = undefined;
     this.#pixelRatio = devicePixelRatio;
@@ -222,7 +236,7 @@ export class DiagramCanvas {
       (drawn.isAhead && shownUs !== undefined) ||
       ((hasMoved || drawn.isAhead || drawn.revision !== whole.revision) && frameMs - drawn.frameMs >= intervalMs);
     if (isDue) {
-      const isAhead = hasMoved && state.isRunning && shownUs === undefined;
+      const isAhead = hasMoved && state.isRunning && shownUs === undefined && whole.view.world.byHand !== true;
       const next = { window, endUs, view: whole.view, revision: whole.revision, milestones, isAhead, frameMs };
       if (drawn !== undefined && this.#looksAlike(drawn, next, state.width)) {
         this.#read(state, window);
@@ -244,6 +258,18 @@ export class DiagramCanvas {
     return hasStayedQuiet(this.#summary.whole, drawn.view);
   }
 
+  /** By hand, the default window shows the last moves. A playhead in the past stays in sight. */
+  #followMoves(width: number, shownUs: number | undefined): TimeWindow {
+    const window = this.#window.getState();
+    const spacing = spacingOf(this.#summary.whole);
+    if (!window.follows || this.#heldUs !== undefined) return window;
+    const next = fitMoves(spacing, this.endUs, width) ?? window;
+    if (this.toSpaced(shownUs ?? Infinity) < next.fromUs) return window;
+    if (next.fromUs === window.fromUs && next.toUs === window.toUs) return window;
+    this.#window.setState(next, true);
+    return next;
+  }
+
   /** Makes room for the run if the window follows it. Returns the window to draw, which may be on its way there. */
   #follow(
     endUs: number,
@@ -254,12 +280,12 @@ export class DiagramCanvas {
   ): TimeWindow {
     const window = this.#window.getState();
     const reader = this.#state?.episodes?.reader;
-    const settledUs = reader?.isBehind === false ? reader.settledUs : undefined;
+    const settledUs = this.toSpaced((reader?.isBehind === false ? reader.settledUs : undefined) ?? Infinity);
     const wanted = this.#heldUs === undefined ? followEnd(window, endUs, isRunning, settledUs) : window;
     const sinceMs = frameMs - this.#followedMs;
     const slides = wanted.fromUs > window.fromUs;
     // A fast run would move the window in every frame. A playhead in the past stays in sight.
-    const waits = slides && ((isRunning && sinceMs < intervalMs) || (shownUs ?? Infinity) < wanted.fromUs);
+    const waits = slides && ((isRunning && sinceMs < intervalMs) || this.toSpaced(shownUs ?? Infinity) < wanted.fromUs);
     const next = waits ? window : wanted;
     if (next !== window) {
       this.#window.setState(next, true);
@@ -289,7 +315,8 @@ export class DiagramCanvas {
   #draw(state: DiagramState, drawn: Drawn): void {
     const { box, canvas, overview } = this.#elements;
     const { width, height, trace, found, numbered, episodes } = state;
-    const { window, endUs, isAhead } = drawn;
+    const { endUs, isAhead } = drawn;
+    const window = toVirtualStretch(spacingOf(this.#summary.whole), drawn.window);
     const tables = this.#read(state, window);
     this.#drawn = tables.isComplete ? drawn : undefined;
     const plain = layOutLanes(tables, width, height, {
@@ -322,7 +349,8 @@ export class DiagramCanvas {
 
   /** Moves an element to a moment, or to the border beyond which that moment is. */
   #place(element: HTMLElement, atUs: number, window: TimeWindow): void {
-    const insideUs = Math.max(window.fromUs, Math.min(window.toUs, atUs));
+    const { fromUs, toUs } = toVirtualStretch(spacingOf(this.#summary.whole), window);
+    const insideUs = Math.max(fromUs, Math.min(toUs, atUs));
     const x = Math.round(this.#x?.(insideUs) ?? 0);
     const place = insideUs === atUs ? x : -x;
     if (this.#places.get(element) === place) return;
@@ -332,9 +360,9 @@ export class DiagramCanvas {
   }
 }
 
-/** Changes with each election, action and violation. */
-export function countMilestones({ outline: { leaders, actions, violations } }: Timeline): number {
-  return leaders.length + actions.length + violations.length;
+/** Changes with each election, action, move and violation. */
+export function countMilestones({ outline: { leaders, actions, moves, violations } }: Timeline): number {
+  return leaders.length + actions.length + moves.length + violations.length;
 }
 
 /** Changes with the numbers, but not with the progress of the last episode. */

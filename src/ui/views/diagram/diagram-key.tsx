@@ -12,7 +12,12 @@ export const keyMarks = [
   { name: 'outage', meaning: 'No write could commit', path: 'M0 7H28' },
   { name: 'rate', meaning: 'Commits over time', path: 'M0 14V6H12V12H18V4H28V14z' },
   { name: 'message', meaning: 'A message', path: 'M6 1L22 13' },
-  { name: 'reply', meaning: 'A reply', path: 'M6 13L22 1' },
+  { name: 'reply', meaning: 'A reply on the running clock', path: 'M6 13L22 1' },
+  {
+    name: 'waiting',
+    meaning: 'A message that still waits',
+    path: 'M1 7h2m3 0h2m3 0h2m3 0h2a4 4 0 0 0 8 0a4 4 0 0 0-8 0',
+  },
   { name: 'lost', meaning: 'A message that did not reach this lane', path: 'M2 2L16 8M13 5l6 6M19 5l-6 6' },
   { name: 'commit', meaning: 'The node commits up to an index', path: 'M14 4l4 7h-8z' },
   { name: 'overwritten', meaning: 'Entries of the node are overwritten', path: 'M14 3l5 8h-10z' },

@@ -15,6 +15,7 @@ import type { Mark } from './marks.ts';
 import { useRunDiagram } from './run-diagram.ts';
 import { reveal } from './time-window.ts';
 import './diagram-panel.css';
+import { spacingOf, toSpaced } from '../../../timeline/view/spacing.ts';
 
 const DiagramCard = lazyPart('The card of the event', async () => (await import('./diagram-card.tsx')).DiagramCard);
 
@@ -50,10 +51,11 @@ export function DiagramPanel({ numbered }: { readonly numbered?: NumberedSteps }
   }, [store]);
   useEffect(() => {
     const shown = timeWindow.getState();
-    const next = reveal(shown, shownUs ?? endUs(), endUs());
+    const spacing = spacingOf(whole);
+    const next = reveal(shown, toSpaced(spacing, shownUs ?? endUs()), toSpaced(spacing, endUs()));
     // A window that follows the run makes room for its end by itself.
     if (next !== shown && (shownUs !== undefined || !shown.follows)) timeWindow.setState(next);
-  }, [timeWindow, shownUs, endUs]);
+  }, [timeWindow, whole, shownUs, endUs]);
   // Another moment on the screen ends the choice.
   const selected = chosen?.whole === whole && chosen.index === cursor ? cursor : undefined;
   const trace = useMemo(

@@ -16,6 +16,7 @@ import { isPanning } from './zoom-gestures.ts';
 import { secondsOf } from '../../../base/text.ts';
 import { useBoxSize } from '../../widgets/use-box-size.ts';
 import './diagram.css';
+import { spacingOf, toSpaced, toVirtual } from '../../../timeline/view/spacing.ts';
 
 /** Moments are virtual microseconds. */
 interface DiagramProps {
@@ -85,7 +86,7 @@ export function Diagram(props: DiagramProps) {
     if (buttons === 0 || drawing.current === undefined) return;
     const shown = timeWindow.getState();
     const byUs = drawing.current.overviewMomentAt(offsetX) - (shown.fromUs + shown.toUs) / 2;
-    timeWindow.setState(panWindow(shown, byUs, drawing.current.endUs));
+    timeWindow.setState(panWindow(shown, byUs, drawing.current.toSpaced(drawing.current.endUs)));
   };
   const endUs = Math.max(1, whole.view.atUs, props.endUs?.() ?? 0);
   return (
@@ -236,7 +237,8 @@ function pressKey(event: KeyboardEvent, props: DiagramProps, drawing: DiagramCan
   const shown = timeWindow.getState();
   const endUs = drawing?.endUs ?? 0;
   const atUs = readShownUs() ?? endUs;
-  const next = windowAfterKey(event, shown, atUs, endUs);
+  const spacing = spacingOf(props.whole ?? timeline);
+  const next = windowAfterKey(event, shown, toSpaced(spacing, atUs), toSpaced(spacing, endUs));
   const stride = strides[key];
   const select = (index: number): void => onSelect(index, drawing?.findMerged(index));
   if (next !== undefined) timeWindow.setState(next);
@@ -245,7 +247,8 @@ function pressKey(event: KeyboardEvent, props: DiagramProps, drawing: DiagramCan
   else if (stride === undefined) return;
   else {
     const byUs = Math.sign(stride) * Math.ceil(Math.abs(stride) * (shown.toUs - shown.fromUs));
-    onMoment(Math.max(0, Math.min(endUs, atUs + byUs)), false);
+    const toUs = toVirtual(spacing, toSpaced(spacing, atUs) + byUs);
+    onMoment(Math.max(0, Math.min(endUs, stride < 0 ? Math.floor(toUs) : Math.ceil(toUs))), false);
   }
   event.preventDefault();
 }

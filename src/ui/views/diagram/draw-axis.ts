@@ -2,6 +2,7 @@ import { scaleLinear } from 'd3-scale';
 import { durationOf } from '../../../base/text.ts';
 import { type Pen, widthOf } from './pen.ts';
 import { type Fold, unfoldedPxPerUs } from './quiet-time.ts';
+import { type Column, findMoveNumber, listMoves, toSpacedStretch } from '../../../timeline/view/move-columns.ts';
 
 const TICK_PX = 150;
 const MIN_TICKS = 4;
@@ -11,7 +12,8 @@ const GAP_PX = 12;
 /** Round moments below the lanes. */
 export function drawAxis(pen: Pen): void {
   const { context, lanes, palette, x } = pen;
-  if (lanes.folds !== undefined && lanes.folds.length > 0) return drawFoldedAxis(pen, lanes.folds);
+  const moves = listMoves(lanes.spacing, pen.window);
+  if (moves.length > 0 || (lanes.folds ?? []).length > 0) return drawBrokenAxis(pen, lanes.folds ?? [], moves);
   if (x.domain().length > 2) return drawUnevenAxis(pen);
   const { left, right, width, bottom } = lanes;
   const ticks = x.ticks(Math.max(MIN_TICKS, (right - left) / TICK_PX));
@@ -30,15 +32,23 @@ export function drawAxis(pen: Pen): void {
   context.textAlign = 'left';
 }
 
-/** Round moments between the folds. */
-function drawFoldedAxis(pen: Pen, folds: readonly Fold[]): void {
+/** Round moments between the folds and the moves. */
+function drawBrokenAxis(pen: Pen, folds: readonly Fold[], moves: readonly Column[]): void {
   const { context, lanes, palette, window, x } = pen;
   const widthPx = lanes.right - lanes.left;
-  const unfolded = scaleLinear().domain([0, widthPx / unfoldedPxPerUs(window, widthPx, folds)]);
+  const unfolded = scaleLinear().domain([
+    0,
+    widthPx / unfoldedPxPerUs(toSpacedStretch(lanes.spacing, window), widthPx, folds),
+  ]);
   const [, stepUs = Infinity] = unfolded.ticks(Math.max(MIN_TICKS, widthPx / TICK_PX));
   let [fromUs, freeX] = [window.fromUs, 0];
-  for (const fold of [...folds, undefined]) {
-    const [toUs, toX] = fold === undefined ? [window.toUs, lanes.width] : [fold.fromUs, x(fold.fromUs)];
+  const breaks = [...folds, ...moves].sort((one, other) => one.fromUs - other.fromUs);
+  // No time lies ahead of a run that ends by hand.
+  const endUs = findMoveNumber(lanes.spacing, window.toUs) === undefined ? window.toUs : 0;
+  drawMoveNumbers(pen, moves);
+  for (const next of [...breaks, undefined]) {
+    const [toUs, toX] =
+      next === undefined ? [endUs, lanes.width] : [next.fromUs, x(next.fromUs) - ('number' in next ? GAP_PX : 0)];
     for (let us = Math.ceil(fromUs / stepUs) * stepUs; us < toUs; us += stepUs) {
       const text = formatMoment(us, stepUs);
       const halfPx = widthOf(context, text) / 2;
@@ -49,9 +59,31 @@ function drawFoldedAxis(pen: Pen, folds: readonly Fold[]): void {
       context.fillText(text, x(us) - halfPx, lanes.bottom + 11);
       freeX = x(us) + halfPx + GAP_PX;
     }
-    if (fold === undefined) return;
-    drawFold(pen, fold);
-    [fromUs, freeX] = [fold.toUs, x(fold.toUs)];
+    if (next === undefined) return;
+    if ('widthPx' in next) drawFold(pen, next);
+    [fromUs, freeX] = [next.toUs, x(next.toUs) + ('number' in next ? GAP_PX : 0)];
+  }
+}
+
+const MIN_TICKED_PX = 4;
+
+/** A tick between two moves, and the number of each move that has room. The first number of a row says that it is one. */
+function drawMoveNumbers({ context, lanes, palette, x }: Pen, moves: readonly Column[]): void {
+  let [freeX, isNamed] = [-Infinity, false];
+  for (const [place, { number, fromUs, toUs }] of moves.entries()) {
+    const [fromX, toX] = [Math.max(lanes.left, x(fromUs)), Math.min(lanes.right, x(toUs))];
+    context.fillStyle = palette.line;
+    if (toX - fromX >= MIN_TICKED_PX) context.fillRect(Math.round(toX), lanes.bottom, 1, 6);
+    if (moves[place - 1]?.toUs !== fromUs) {
+      isNamed = false;
+      if (fromX > lanes.left + 1) freeX = Math.max(freeX, fromX);
+    }
+    const text = isNamed ? String(number) : `move ${number}`;
+    const endX = (fromX + toX + widthOf(context, String(number))) / 2;
+    if (number === 0 || endX - widthOf(context, text) < freeX) continue;
+    context.fillStyle = palette.inkSoft;
+    context.fillText(text, endX - widthOf(context, text), lanes.bottom + 11);
+    [freeX, isNamed] = [endX + GAP_PX / 2, true];
   }
 }
 

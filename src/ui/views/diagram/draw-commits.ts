@@ -3,6 +3,7 @@ import { thicknessOf } from './draw-lanes.ts';
 import { markKinds } from './event-tables.ts';
 import { type Pen, writeWithin } from './pen.ts';
 import { unfoldedPxPerUs } from './quiet-time.ts';
+import { listColumns } from '../../../timeline/view/move-columns.ts';
 
 const COLUMN_PX = 8;
 /** A summary shows fewer commits than that as single writes. */
@@ -33,10 +34,12 @@ export function drawCommitRate({ context, lanes, palette, tables, window, x }: P
   context.fillStyle = palette.line;
   context.beginPath();
   for (const [place, sum] of sums.entries()) {
-    if (sum === 0) continue;
+    const column = { fromUs: (first + place) * columnUs, toUs: (first + place + 1) * columnUs };
+    // Moves have no rate.
+    if (sum === 0 || listColumns(lanes.spacing, column).length > 0) continue;
     const barHeight = Math.max(2, Math.min(1, sum / most) * (height - 2));
-    const fromX = x((first + place) * columnUs);
-    context.rect(fromX, y + height / 2 - barHeight, x((first + place + 1) * columnUs) - fromX, barHeight);
+    const fromX = x(column.fromUs);
+    context.rect(fromX, y + height / 2 - barHeight, x(column.toUs) - fromX, barHeight);
   }
   context.fill();
 }

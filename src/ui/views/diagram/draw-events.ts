@@ -7,6 +7,8 @@ import type { Bar } from './draw-lanes.ts';
 import { fates, LOAD_LANE } from './event-tables.ts';
 import { endOfLost, fillDots, fillHeads, strokeLines } from './draw-messages.ts';
 import { colorOfTerm, type Pen } from './pen.ts';
+import { placeArrow } from './draw-hand-messages.ts';
+import { findMoveNumber } from '../../../timeline/view/move-columns.ts';
 
 /** Finds the places of single events, for marks above all others. */
 export class EventPlaces {
@@ -32,7 +34,9 @@ export class EventPlaces {
 
   /** The line of a message, by the event that sent it. */
   findMessage(sent: number): readonly [x1: number, y1: number, x2: number, y2: number] | undefined {
-    const { messages: tables, actors } = this.#pen.tables;
+    const { messages: tables, actors, hand } = this.#pen.tables;
+    const byHand = hand.all.find((message) => message.sent.index === sent && !message.isCopy);
+    if (byHand !== undefined) return placeArrow(this.#pen, byHand)?.line;
     const messages = tables.find((table) => table.get(table.rowAt('sent', sent), 'sent') === sent);
     if (messages === undefined) return undefined;
     const row = messages.rowAt('sent', sent);
@@ -40,6 +44,7 @@ export class EventPlaces {
     const y2 = this.#heights.get(actors[messages.get(row, 'to')] ?? '');
     if (x1 === undefined || y1 === undefined || y2 === undefined) return undefined;
     const [sentUs, dueUs] = [messages.get(row, 'sentUs'), messages.get(row, 'dueUs')];
+    if (messages.get(row, 'fate') === fates.taken) return undefined;
     if (messages.get(row, 'fate') === fates.lost) return [x1, y1, ...endOfLost(this.#pen, dueUs, y1, y2)];
     const endUs = Math.min(messages.get(row, 'endUs'), this.#pen.endUs);
     const share = messages.get(row, 'received') >= 0 ? 1 : Math.min(1, (endUs - sentUs) / Math.max(1, dueUs - sentUs));
@@ -49,6 +54,7 @@ export class EventPlaces {
 
 function nodeOf(action: Action): ActorId {
   if ('node' in action) return action.node;
+  if (action.type === 'deliver') return action.to;
   return 'client' in action ? action.client : '';
 }
 
@@ -159,6 +165,8 @@ export function drawSteps(pen: Pen, bars: readonly Bar[]): void {
     const place = places.find(index);
     if (place === undefined) continue;
     targets.add(index, ...place);
+    // By hand, the arrows show each step.
+    if (findMoveNumber(pen.lanes.spacing, timeline.at(index)?.atUs ?? 0) !== undefined) continue;
     if (before?.[0] === place[0] && before[1] === place[1]) continue;
     before = place;
     const [x, y] = place;

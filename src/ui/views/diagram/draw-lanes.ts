@@ -3,6 +3,7 @@ import { type LeaderSpan, type NodeSpan, spanIndexAt } from '../../../timeline/v
 import type { ActorLane } from './lanes.ts';
 import { colorOfTerm, type Pen, widthOf, writeWithin } from './pen.ts';
 import { durationOf } from '../../../base/text.ts';
+import { findMoveNumber } from '../../../timeline/view/move-columns.ts';
 
 /** The place where a state ends. A state that still holds ends with the run. */
 function endOf({ window, x, endUs, isAhead = false }: Pen, toUs: number): number {
@@ -235,7 +236,10 @@ export function drawStops(pen: Pen): void {
     for (const [span, fromX, toX, before] of visibleSpans(pen, tables.whole.outline.nodes.get(lane.actor) ?? [])) {
       if (span.status === 'up') continue;
       if (!tables.isSummary && lane.height >= 14) {
-        const lasts = span.toUs === Infinity ? '' : ` for ${durationOf(span.toUs - span.fromUs)}`;
+        const lasts =
+          span.toUs === Infinity || findMoveNumber(lanes.spacing, span.toUs) !== undefined
+            ? ''
+            : ` for ${durationOf(span.toUs - span.fromUs)}`;
         const y = span.status === 'down' ? lane.y : lane.y - thicknessOf(lane) / 2 - 7;
         const hasRoom = span.status === 'down' || lane.height >= 36;
         if (hasRoom) writeWithin(pen, [`${span.status}${lasts}`, span.status], fromX + 20, toX - 4, y);

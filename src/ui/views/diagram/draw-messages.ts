@@ -76,6 +76,7 @@ export function drawMessages(pen: Pen): void {
       const pair = (from * actors + to) * 2 + isReply;
       if (x1 < (lastX[pair] ?? 0) + apart) continue;
       const fate = columns.fate[row] ?? 0;
+      if (fate === fates.taken) continue;
       const dueUs = columns.dueUs[row] ?? 0;
       const endedUs = Math.min(columns.endUs[row] ?? 0, fate === fates.open ? Math.min(dueUs, endUs) : Infinity);
       const [fromY = NaN, toY = NaN] = [places[from], places[to]];
@@ -149,12 +150,12 @@ export function strokeLines(context: DrawingContext, lines: Lines): void {
 }
 
 /** Draws the heads of arrows. */
-export function fillHeads(context: DrawingContext, lines: Lines): void {
+export function fillHeads(context: DrawingContext, lines: Lines, headPx = HEAD_PX): void {
   context.beginPath();
   for (let at = 0; at < lines.length; at += 4) {
     const [x1 = 0, y1 = 0, x2 = 0, y2 = 0] = [lines[at], lines[at + 1], lines[at + 2], lines[at + 3]];
     const length = Math.hypot(x2 - x1, y2 - y1);
-    const [dx, dy] = [((x2 - x1) / length) * HEAD_PX, ((y2 - y1) / length) * HEAD_PX];
+    const [dx, dy] = [((x2 - x1) / length) * headPx, ((y2 - y1) / length) * headPx];
     context.moveTo(x2, y2);
     context.lineTo(x2 - dx - dy * 0.45, y2 - dy + dx * 0.45);
     context.lineTo(x2 - dx + dy * 0.45, y2 - dy - dx * 0.45);

@@ -1,4 +1,6 @@
 import { colorOfTerm, type Pen } from './pen.ts';
+import { toSpaced } from '../../../timeline/view/spacing.ts';
+import { isMarked } from './marks.ts';
 
 /** The height of the overview. diagram.css has the same. */
 export const OVERVIEW_PX = 10;
@@ -8,8 +10,9 @@ const BAR_PX = 4;
 export function drawOverview(pen: Pen): void {
   const { context, tables, window, palette, endUs, lanes } = pen;
   const { outline } = tables.whole;
-  const lastUs = Math.max(endUs, window.toUs);
-  const x = (us: number): number => lanes.left + (Math.min(us, lastUs) / lastUs) * (lanes.right - lanes.left);
+  const lastUs = toSpaced(lanes.spacing, Math.max(endUs, window.toUs));
+  const x = (us: number): number =>
+    lanes.left + (Math.min(toSpaced(lanes.spacing, us), lastUs) / lastUs) * (lanes.right - lanes.left);
   const top = (OVERVIEW_PX - BAR_PX) / 2;
   context.clearRect(0, 0, lanes.width, OVERVIEW_PX);
   context.fillStyle = palette.lineSoft;
@@ -25,7 +28,7 @@ export function drawOverview(pen: Pen): void {
   }
   context.globalAlpha = 1;
   for (const [marks, color] of [
-    [outline.actions, palette.inkSoft],
+    [outline.actions.filter(isMarked), palette.inkSoft],
     [outline.violations, palette.broken],
   ] as const) {
     context.fillStyle = color;

@@ -2,6 +2,7 @@ import { describeOperation } from '../../../timeline/describe/describe-message.t
 import { outcomes } from './event-tables.ts';
 import { type Pen, writeWithin } from './pen.ts';
 import { durationOf } from '../../../base/text.ts';
+import { findMoveNumber } from '../../../timeline/view/move-columns.ts';
 
 /** Requests from the first attempt to the answer. */
 export function drawRequests(pen: Pen): void {
@@ -44,9 +45,10 @@ export function drawRequests(pen: Pen): void {
     const { operation } = event;
     const text = describeOperation(operation);
     const short = operation.type === 'set' ? `${operation.key}=${operation.value}` : operation.key;
+    const timed = `${text}, ${durationOf(endedUs - (columns.submittedUs[row] ?? 0))}`;
     writeWithin(
       pen,
-      [`${text}, ${durationOf(endedUs - (columns.submittedUs[row] ?? 0))}`, text, short],
+      findMoveNumber(lanes.spacing, endedUs) === undefined ? [timed, text, short] : [text, short],
       fromX + 5,
       toX - 4,
       lane.y,

@@ -43,6 +43,7 @@ function drawRows(pen: Pen, { columns }: MessageTable, first: number, end: numbe
     const [y1 = NaN, toY = NaN] = [places[from], places[to]];
     if (x1 < (lastX[from * actors + to] ?? 0) + APART_PX || Number.isNaN(y1 + toY)) continue;
     const [fate, isReply] = [columns.fate[row], columns.isReply[row] === 1];
+    if (fate === fates.taken) continue;
     // Of the lost messages only a vote can decide something.
     if (isReply ? !isRoomy || x(dueUs) - x1 < MIN_FLIGHT_PX : fate === fates.lost) continue;
     lastX[from * actors + to] = x1;

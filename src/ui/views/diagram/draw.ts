@@ -11,6 +11,7 @@ import { drawRequests } from './draw-requests.ts';
 import { drawKeyMessages } from './draw-summary.ts';
 import { type Label, placeLabels } from './labels.ts';
 import { type Pen, widthOf } from './pen.ts';
+import { drawHandMessages, finishArrows } from './draw-hand-messages.ts';
 
 /** The marks above the events of the run. */
 interface DiagramMarks {
@@ -53,9 +54,11 @@ export function drawDiagram(pen: Pen, { shownUs, trace, found, numbered }: Diagr
     drawMessages(pen);
     drawRequests(pen);
   }
+  const arrows = drawHandMessages(pen);
   const bars = drawLeaders(pen);
   if (!tables.isSummary) drawSteps(pen, bars);
   nameLeaders(pen, bars);
+  finishArrows(pen, arrows);
   drawStops(pen);
   drawMarks(pen);
   drawViolations(pen);

@@ -9,13 +9,15 @@ import type { Timeline } from '../../../timeline/timeline.ts';
 import { QuietTime } from './quiet-time.ts';
 import { Table } from './table.ts';
 import { durationOf } from '../../../base/text.ts';
+import { HandMessages } from '../../../timeline/analysis/hand-messages.ts';
+import type { Action } from '../../../timeline/run/action.ts';
 
 /** How much a message matters. Zoomed out, only votes are drawn, and messages of traces that do not say what theirs are for. */
 export const messageRanks = { vote: 0, entries: 1, answer: 2, heartbeat: 3, other: 4 } as const;
 const MESSAGE_RANKS = 5;
 
-/** The fates of messages. One that is `open` is in flight, or waits for its receiver. */
-export const fates = { open: 0, received: 1, lost: 2 } as const;
+/** The fates of messages. One that is `open` is in flight, or waits for its receiver. One that is `taken` from its link is not drawn from its row. */
+export const fates = { open: 0, received: 1, lost: 2, taken: 3 } as const;
 
 /** The outcomes of requests. */
 export const outcomes = { pending: 0, committed: 1, failed: 2, unknown: 3 } as const;
@@ -72,6 +74,8 @@ export class EventTables {
   readonly marks = new Table(['atUs', 'index', 'node', 'kind']);
   /** The writes of clients that are not part of a load. */
   readonly writes: WriteMark[] = [];
+  /** The messages whose arrival a person decides. A summary has all of them too. */
+  readonly hand: HandMessages;
   readonly quietTime = new QuietTime();
   /** Nodes and clients by their number. */
   readonly actors: ActorId[] = [];
@@ -95,6 +99,7 @@ export class EventTables {
     this.isSummary = scope === 'summary';
     this.timeline = timeline;
     this.whole = whole;
+    this.hand = new HandMessages(timeline);
   }
 
   /** The moment of the oldest event that the timeline holds, roughly; 0 if it has dropped none. */
@@ -120,7 +125,8 @@ export class EventTables {
       for (const event of events) {
         this.quietTime.see(event);
         if (event.event.type === 'request-submitted') this.#noteWrite(event, event.event.operation, this.#next);
-        if (!this.isSummary || this.#sumUp(event)) this.#take(event, this.#next);
+        const isByHand = this.hand.see(event, this.#next);
+        if (!isByHand && (!this.isSummary || this.#sumUp(event))) this.#take(event, this.#next);
         this.#next += 1;
       }
       this.#endLost(events.at(-1)?.atUs ?? 0);
@@ -241,9 +247,7 @@ export class EventTables {
         this.#endMessage(event.messageId, atUs, index);
         return;
       case 'action':
-        if (event.action.type === 'change-message' && event.action.change.type === 'drop') {
-          this.#dropMessage(event.action.messageId);
-        }
+        this.#act(event.action, atUs);
         return;
       case 'started':
         // The messages to it got lost when it stopped.
@@ -268,6 +272,23 @@ export class EventTables {
         this.#endRequest(event.requestId, atUs, index, outcomes[event.outcome.type]);
         return;
       default:
+    }
+  }
+
+  #act(action: Action, atUs: number): void {
+    if (action.type === 'change-message' && action.change.type === 'drop') this.#dropMessage(action.messageId);
+    if (action.type !== 'change-message' && action.type !== 'set-by-hand') return;
+    const idle = new Set(action.type === 'set-by-hand' ? action.dropped : []);
+    for (const [messageId, { table, row }] of this.#flying) {
+      if (!this.hand.isOpen(messageId) && !idle.has(messageId)) continue;
+      table.set(row, 'fate', fates.taken);
+      this.#flying.delete(messageId);
+    }
+    if (action.type !== 'set-by-hand' || !action.isOn) return;
+    // The cross of a message that is lost already would stand among the moves.
+    for (const table of this.messages) {
+      for (let row = table.first; row < table.end; row += 1)
+        if (table.get(row, 'dueUs') >= atUs) table.set(row, 'dueUs', atUs - 1);
     }
   }
 

@@ -3,6 +3,7 @@ import { LABEL_LINE_PX } from './lanes.ts';
 import { kindOfMark, type Mark, marksIn, nameMark, nameMarks } from './marks.ts';
 import { type Pen, widthOf } from './pen.ts';
 import { durationOf } from '../../../base/text.ts';
+import { findMoveNumber } from '../../../timeline/view/move-columns.ts';
 
 /** The words of a label. `remark` follows `text` in a quiet colour. */
 interface Wording {
@@ -138,6 +139,7 @@ function withOutage({ context, palette, tables }: Pen, label: Label, room: Room)
   const [change] = changes;
   if (changes.length > 1 || change?.committedUs === undefined || change.lostUs === 0) return label;
   if (!marks.some((mark) => mark.atUs === change.leaderlessUs && kindOfMark(mark) !== 'write')) return label;
+  if (findMoveNumber(tables.whole.outline, change.committedUs) !== undefined) return label;
   const lasted = durationOf(change.committedUs - change.lostUs);
   const isLeft = label.fromX === label.startX;
   // After the name of a write, a bare time would read as the latency of that write.

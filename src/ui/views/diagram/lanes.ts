@@ -2,6 +2,7 @@ import type { ActorId } from '../../../timeline/events/event.ts';
 import { numberOf } from '../../../timeline/run/world.ts';
 import { type EventTables, LOAD_LANE } from './event-tables.ts';
 import type { Fold } from './quiet-time.ts';
+import { type Spacing, spacingOf } from '../../../timeline/view/spacing.ts';
 
 /** A horizontal row of the diagram; `y` is its middle. */
 interface Lane {
@@ -31,6 +32,7 @@ export interface Lanes {
   readonly clients: readonly ActorLane[];
   readonly nodes: readonly ActorLane[];
   readonly commits: Lane;
+  readonly spacing: Spacing;
   /** If set, the time between two of these moments gets room by its logarithm, unless the diagram is zoomed. */
   readonly moments?: readonly number[];
   /** They belong to one window. */
@@ -88,5 +90,18 @@ export function layOutLanes(
   const isNarrow = width < NARROW_PX;
   const commits = row(isTall && !isNarrow ? 'commits' : '', commitsHeight);
   const [left, right] = isNarrow ? [48, width - 12] : [76, width - 16];
-  return { left, right, width, height, top, bottom, labelsTop, labelLines, clients, nodes, commits };
+  return {
+    left,
+    right,
+    width,
+    height,
+    top,
+    bottom,
+    labelsTop,
+    labelLines,
+    clients,
+    nodes,
+    commits,
+    spacing: spacingOf(tables.whole),
+  };
 }

@@ -22,11 +22,17 @@ export function isBroken(mark: Mark): boolean {
   return 'action' in mark ? mark.isFault : 'description' in mark;
 }
 
+/** False for a move that the arrows or the axis show. */
+export function isMarked({ action, isByHand }: ActionMark): boolean {
+  if (action.type === 'change-message') return isByHand !== true || action.change.type !== 'drop';
+  return action.type !== 'deliver' && action.type !== 'drop-waiting' && action.type !== 'set-by-hand';
+}
+
 /** All marks of the window, in the order of their events. */
 export function marksIn(tables: EventTables, window: TimeWindow): readonly Mark[] {
   const { violations, actions } = tables.whole.outline;
   const found = violations.filter(({ atUs }) => atUs >= window.fromUs && atUs <= window.toUs);
-  const marks = [...found, ...within(actions, window), ...within(tables.writes, window)];
+  const marks = [...found, ...within(actions, window).filter(isMarked), ...within(tables.writes, window)];
   return marks.sort((one, other) => one.atUs - other.atUs || one.index - other.index);
 }
 
@@ -65,6 +71,10 @@ export function nameMark(mark: Mark): string {
     const rest = mark.nodes - action.groups.flat().length;
     return `Split ${[...sizes, rest].filter((size) => size > 0).join(' | ')}`;
   }
+  if (action.type === 'heartbeat') return `Heartbeat ${action.node}`;
+  if (action.type === 'resend') return 'Send again';
+  if (mark.isByHand === true && action.type === 'time-out-now') return `Time out ${action.node}`;
+  if (mark.isByHand === true && action.type === 'change-message') return capitalize(action.change.type);
   if (action.type === 'heal' && action.links === undefined) return 'Heal';
   if (action.type === 'set-load') return action.load === undefined ? 'Stop the load' : 'Start a load';
   return nameActions([mark]) ?? describeMarkedAction(mark);

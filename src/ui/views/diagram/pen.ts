@@ -5,6 +5,8 @@ import type { EventTables } from './event-tables.ts';
 import type { Lanes } from './lanes.ts';
 import { unfoldedPxPerUs } from './quiet-time.ts';
 import { isPartial, type TimeWindow } from './time-window.ts';
+import { findPosition, listKnots, toVirtual } from '../../../timeline/view/spacing.ts';
+import { listColumns, toSpacedStretch } from '../../../timeline/view/move-columns.ts';
 
 /** The colours of the page for a canvas, which knows no CSS variables. */
 export interface Palette {
@@ -52,6 +54,7 @@ export function readPalette(element: Element, isPresenting = false): Palette {
 export interface Pen {
   readonly context: DrawingContext;
   readonly tables: EventTables;
+  /** In virtual time. */
   readonly window: TimeWindow;
   readonly lanes: Lanes;
   readonly palette: Palette;
@@ -72,6 +75,7 @@ const STRETCH_SHARE = 1 / 200;
 export function scaleOf(window: TimeWindow, lanes: Lanes): ScaleLinear<number, number> {
   const { left, right, moments } = lanes;
   const { fromUs, toUs } = window;
+  if (listColumns(lanes.spacing, window).length > 0) return spacedScaleOf(window, lanes);
   if (moments === undefined || isPartial(window)) return foldedScaleOf(window, lanes);
   const domain = [...new Set([fromUs, ...moments.filter((atUs) => atUs < toUs), toUs])];
   let sum = 0;
@@ -81,6 +85,29 @@ export function scaleOf(window: TimeWindow, lanes: Lanes): ScaleLinear<number, n
   return scaleLinear(
     domain,
     rooms.map((room) => left + (room / sum) * (right - left)),
+  );
+}
+
+/** The scale is exact for this many moves beside the window, because arrows come from there. */
+const MOVES_BESIDE = 200;
+
+function spacedScaleOf(window: TimeWindow, lanes: Lanes): ScaleLinear<number, number> {
+  const { spacing } = lanes;
+  const folds = (lanes.folds ?? []).map((fold) => ({ ...fold, ...toSpacedStretch(spacing, fold) }));
+  const spaced = foldedScaleOf({ ...window, ...toSpacedStretch(spacing, window) }, { ...lanes, folds });
+  const places = new Map([0, ...spaced.domain()].map((us) => [toVirtual(spacing, us), spaced(us)]));
+  const last = Math.min(spacing.moves.length - 1, findPosition(spacing, window.toUs) + MOVES_BESIDE);
+  for (
+    let position = Math.max(0, findPosition(spacing, window.fromUs) - MOVES_BESIDE);
+    position <= last;
+    position += 1
+  ) {
+    for (const { atUs, spacedUs } of listKnots(spacing, position)) places.set(atUs, spaced(spacedUs));
+  }
+  const sorted = [...places].sort(([one], [other]) => one - other);
+  return scaleLinear(
+    sorted.map(([atUs]) => atUs),
+    sorted.map(([, x]) => x),
   );
 }
 
@@ -101,7 +128,10 @@ function foldedScaleOf(window: TimeWindow, { left, right, folds = [] }: Lanes): 
 /** Returns the lanes with the quiet time of that window folded. */
 export function foldLanes(lanes: Lanes, tables: EventTables, window: TimeWindow, endUs: number): Lanes {
   const seenUs = tables.isComplete && tables.timeline === tables.whole ? endUs : 0;
-  return { ...lanes, folds: tables.quietTime.fold(window, lanes.right - lanes.left, seenUs) };
+  return {
+    ...lanes,
+    folds: tables.quietTime.fold(window, lanes.right - lanes.left, seenUs, toSpacedStretch(lanes.spacing, window)),
+  };
 }
 
 export function colorOfTerm({ palette, tables }: Pen, term: number): string {

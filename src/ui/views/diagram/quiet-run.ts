@@ -1,6 +1,7 @@
 import type { Timeline } from '../../../timeline/timeline.ts';
 import { isHeartbeat, isNoise } from '../../../timeline/view/step.ts';
 import type { View } from '../../../timeline/view/view.ts';
+import { isWaiting } from '../../../timeline/run/waiting.ts';
 
 /** To look at more events would cost as much as a drawing. */
 const MAX_EVENTS = 1_024;
@@ -10,7 +11,7 @@ function isQuiet({ leadership, leaderChanges, messages }: View): boolean {
   return (
     leadership.lostUs === undefined &&
     leaderChanges.at(-1)?.committedUs !== undefined &&
-    messages.find(({ message }) => !isHeartbeat(message)) === undefined
+    messages.find((one) => !isHeartbeat(one.message) || isWaiting(one)) === undefined
   );
 }
 

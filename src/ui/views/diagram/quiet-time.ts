@@ -26,16 +26,19 @@ export class QuietTime {
   readonly #stretches: Stretch[] = [];
   /** The moment of the last other event. */
   #sinceUs = Infinity;
+  /** A move has the same width however long it takes, so it is never folded. */
+  #isByHand = false;
 
   see({ atUs, event }: TimelineEvent): void {
     // A leader can repeat entries for as long as a node is down. Entries that arrive cause other events.
     const isAppend = event.type === 'message-sent' && event.message.type === 'append-entries';
     if (this.#sinceUs !== Infinity && (isAppend || isNoise(event, undefined))) return;
-    if (atUs - this.#sinceUs >= MIN_QUIET_US) {
+    if (!this.#isByHand && atUs - this.#sinceUs >= MIN_QUIET_US) {
       this.#stretches.push({ fromUs: this.#sinceUs + MARGIN_US, toUs: atUs - MARGIN_US });
       if (this.#stretches.length > MAX_STRETCHES) this.#stretches.shift();
     }
     this.#sinceUs = atUs;
+    if (event.type === 'action' && event.action.type === 'set-by-hand') this.#isByHand = event.action.isOn;
   }
 
   /** Notes that events are missing before the next one, so that their time does not count as quiet. */
@@ -44,12 +47,12 @@ export class QuietTime {
   }
 
   /**
-   * The folds of a window, in their order. All events up to `seenUs` have been seen.
+   * The folds of a window, in their order. All events up to `seenUs` have been seen. `spaced` is the window in spaced time.
    *
    * The picture must stand still while only the playhead moves. A running cluster is always in the last part of its window, so
    * only the time before that part decides whether the end is folded. That fold then appears when the window moves anyway.
    */
-  fold(window: Stretch, widthPx: number, seenUs: number): readonly Fold[] {
+  fold(window: Stretch, widthPx: number, seenUs: number, spaced: Stretch): readonly Fold[] {
     const clip = ({ fromUs, toUs }: Stretch): Stretch => ({
       fromUs: Math.max(fromUs, window.fromUs),
       toUs: Math.min(toUs, window.toUs),
@@ -62,13 +65,13 @@ export class QuietTime {
       .sort((one, other) => one.fromUs - other.fromUs);
     const foldPx = Math.min(FOLD_PX, widthPx / 6, (widthPx * FOLDS_SHARE) / closed.length);
     const folds = closed.map((stretch): Fold => ({ ...stretch, widthPx: foldPx, isOpen: false }));
-    if (Math.min(seenUs, window.toUs - lengthOf(window) * AHEAD) - this.#sinceUs >= MIN_QUIET_US) {
+    if (!this.#isByHand && Math.min(seenUs, window.toUs - lengthOf(spaced) * AHEAD) - this.#sinceUs >= MIN_QUIET_US) {
       const rest = clip({ fromUs: this.#sinceUs + MARGIN_US, toUs: Infinity });
       folds.push({ ...rest, widthPx: widthPx * AHEAD, isOpen: true });
     }
     // A window without an event has nothing to make room for.
-    if (folds.some((fold) => lengthOf(window) - lengthOf(fold) < MARGIN_US)) return [];
-    const pxPerUs = unfoldedPxPerUs(window, widthPx, folds);
+    if (folds.some((fold) => lengthOf(spaced) - lengthOf(fold) < MARGIN_US)) return [];
+    const pxPerUs = unfoldedPxPerUs(spaced, widthPx, folds);
     return folds.filter((fold) => lengthOf(fold) * pxPerUs > fold.widthPx);
   }
 }

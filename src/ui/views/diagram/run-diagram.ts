@@ -3,6 +3,7 @@ import type { Timeline } from '../../../timeline/timeline.ts';
 import { usePlayground } from '../../state/hooks.ts';
 import type { Playground } from '../../state/store.ts';
 import { createTimeWindow, defaultWindow, type TimeWindowStore, wholeRun } from './time-window.ts';
+import { spacingOf, toSpaced } from '../../../timeline/view/spacing.ts';
 
 /** How the diagram shows a run. The diagram and the tools of the clock share it. */
 interface RunDiagram {
@@ -20,7 +21,9 @@ export function useRunDiagram(): RunDiagram {
 export function runDiagramOf({ liveTimeline: timeline, clock }: Playground): RunDiagram {
   const isFile = clock.file !== undefined;
   const known = diagrams.get(timeline) ?? {
-    timeWindow: createTimeWindow((isFile ? wholeRun : defaultWindow)(timeline.view.atUs)),
+    timeWindow: createTimeWindow(
+      (isFile ? wholeRun : defaultWindow)(toSpaced(spacingOf(timeline), timeline.view.atUs)),
+    ),
     search: createStore(() => ({ isOpen: false })),
   };
   diagrams.set(timeline, known);

@@ -16,6 +16,7 @@ import { useRunDiagram } from './run-diagram.ts';
 import { windowAround } from './time-window.ts';
 import { durationOf, pluralize } from '../../../base/text.ts';
 import { EventDecisionLink } from '../decision/decision-link.tsx';
+import { spacingOf, toSpaced } from '../../../timeline/view/spacing.ts';
 
 interface SelectedEventProps {
   readonly trace: EventTrace;
@@ -65,6 +66,7 @@ function Causes({ trace: { index: selected, causes, consequences }, onSelect }: 
     const cause = timeline.at(index);
     return cause === undefined || transport.has(kindOf(cause.event)) ? [] : [{ index, cause }];
   });
+  const spaced = (us: number): number => toSpaced(spacingOf(timeline), us);
   const moments = [causes[0], selected, consequences.at(-1)].flatMap((index) => timeline.at(index ?? -1)?.atUs ?? []);
   return (
     <>
@@ -78,7 +80,10 @@ function Causes({ trace: { index: selected, causes, consequences }, onSelect }: 
         >
           {`${causes.length === 0 ? '' : `${pluralize(causes.length, 'cause')}, `}${pluralize(consequences.length, 'effect')}`}
         </Button>
-        <Button look="link" onClick={() => timeWindow.setState(windowAround(moments, timeline.view.atUs))}>
+        <Button
+          look="link"
+          onClick={() => timeWindow.setState(windowAround(moments.map(spaced), spaced(timeline.view.atUs)))}
+        >
           Zoom to them
         </Button>
       </div>

@@ -1,12 +1,17 @@
 import { createStore, type StoreApi } from 'zustand/vanilla';
 
-/** The stretch of virtual time that a diagram shows, microseconds. If it `follows`, it moves on with the end of the run. */
+/**
+ * The stretch that a diagram shows, microseconds. If it `follows`, it moves on with the end of the run. A store and all functions
+ * here count in spaced time (see `toSpaced`), so that moves by hand zoom and pan like any other stretch.
+ */
 export interface TimeWindow {
   readonly fromUs: number;
   readonly toUs: number;
   readonly follows: boolean;
   /** No person has chosen its length. It grows with the run up to {@link RECENT_US}, and then shows the recent past. */
   readonly isDefault?: boolean;
+  /** It is a default only because a person has zoomed out to the whole of a short run. */
+  readonly isZoomedOut?: boolean;
 }
 
 /** Diagrams with the same store show the same stretch. */
@@ -43,7 +48,13 @@ export function limitWindow(
   const follows = startUs + lengthUs >= endUs;
   // A person who zooms out to the whole of a short run is back at the default.
   const isShortRun = startUs === 0 && follows && lengthUs <= RECENT_US;
-  return { fromUs: startUs, toUs: startUs + lengthUs, follows, isDefault: isDefault || isShortRun };
+  return {
+    fromUs: startUs,
+    toUs: startUs + lengthUs,
+    follows,
+    isDefault: isDefault || isShortRun,
+    ...(isShortRun && !isDefault && { isZoomedOut: true }),
+  };
 }
 
 export function wholeRun(endUs: number): TimeWindow {

@@ -12,6 +12,7 @@ import { describePlace } from './describe-window.ts';
 import type { DiagramCanvas, DiagramEpisodes } from './diagram-canvas.ts';
 import { MergedMarksTip } from './merged-marks.tsx';
 import { countOf, secondsOf } from '../../../base/text.ts';
+import { findMoveNumber } from '../../../timeline/view/move-columns.ts';
 
 /** How near to a mark the mouse must be. */
 export const REACH_PX = 7;
@@ -107,13 +108,14 @@ function explainPlace(whole: Timeline, canvas: DiagramCanvas, x: number, y: numb
   const { lanes } = canvas;
   const atUs = canvas.momentAt(x);
   if (lanes === undefined || x < lanes.left || atUs > canvas.endUs) return undefined;
+  const move = findMoveNumber(whole.outline, atUs);
   const place = knowsRoles ? describePlace(lanes, whole.outline, atUs, y) : undefined;
   const change = whole.view.leaderChanges.find(
     ({ lostUs, electedUs, committedUs = electedUs }) => lostUs <= atUs && atUs <= committedUs,
   );
   return (
     <>
-      <strong>{`${secondsOf(atUs)} s`}</strong>
+      <strong>{`${move === undefined ? '' : `Move ${move}, `}${secondsOf(atUs)} s`}</strong>
       {place !== undefined && <span>{`${place}.`}</span>}
       {change !== undefined && (
         <span>

@@ -5,6 +5,8 @@ import { hasOnlyMessages } from '../../state/hidden-details.ts';
 import { summarizeWindow } from './describe-window.ts';
 import { countMilestones } from './diagram-canvas.ts';
 import type { TimeWindowStore } from './time-window.ts';
+import { spacingOf } from '../../../timeline/view/spacing.ts';
+import { toVirtualStretch } from '../../../timeline/view/move-columns.ts';
 
 interface WindowSummaryProps {
   readonly timeline: Timeline;
@@ -26,7 +28,8 @@ export function WindowSummary({ timeline, timeWindow }: WindowSummaryProps) {
       const { liveTimeline, clock } = store.getState();
       const endUs = Math.max(timeline.view.atUs, timeline === liveTimeline ? clock.nowUs : 0);
       const knowsRoles = !hasOnlyMessages(store.getState());
-      const text = summarizeWindow(timeline.outline, timeWindow.getState(), endUs, knowsRoles);
+      const window = toVirtualStretch(spacingOf(timeline), timeWindow.getState());
+      const text = summarizeWindow(timeline.outline, window, endUs, knowsRoles);
       setSummary({ timeline, text, isQuiet });
     };
     const describeLater = (isQuiet: boolean): ReturnType<typeof setTimeout> =>

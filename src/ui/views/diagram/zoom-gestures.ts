@@ -8,6 +8,7 @@ interface Zoomable {
   readonly lanes: Lanes | undefined;
   readonly endUs: number;
   momentAt(x: number): number;
+  toSpaced(atUs: number): number;
 }
 
 /** True if a drag from that height moves the window. Every other drag moves the playhead. */
@@ -34,7 +35,10 @@ export function listenToGestures(canvas: HTMLCanvasElement, window: TimeWindowSt
     const { clientX } = 'touches' in event ? (event.touches[0] ?? { clientX: 0 }) : event;
     const x = clientX - canvas.getBoundingClientRect().left;
     const pxPerUs = unfoldedPxPerUs(shown, right - left, folds);
-    selection.property('__zoom', zoomIdentity.translate(x - diagram.momentAt(x) * pxPerUs, 0).scale(pxPerUs * 1e6));
+    selection.property(
+      '__zoom',
+      zoomIdentity.translate(x - diagram.toSpaced(diagram.momentAt(x)) * pxPerUs, 0).scale(pxPerUs * 1e6),
+    );
   };
   const isGesture = (event: MouseEvent | TouchEvent): boolean => {
     // A wheel that cannot zoom out any further scrolls the page.
@@ -53,7 +57,7 @@ export function listenToGestures(canvas: HTMLCanvasElement, window: TimeWindowSt
       if (sourceEvent === null || diagram.lanes === undefined) return;
       const fromUs = transform.invertX(diagram.lanes.left) * 1e6;
       const toUs = transform.invertX(diagram.lanes.right) * 1e6;
-      window.setState(limitWindow({ fromUs, toUs }, diagram.endUs));
+      window.setState(limitWindow({ fromUs, toUs }, diagram.toSpaced(diagram.endUs)));
     });
   const pan = (event: WheelEvent): void => {
     if (!isSideways(event) || diagram.lanes === undefined) return;
@@ -61,7 +65,7 @@ export function listenToGestures(canvas: HTMLCanvasElement, window: TimeWindowSt
     const shown = window.getState();
     const byPx = event.deltaX === 0 ? event.deltaY : event.deltaX;
     const byUs = (byPx / (diagram.lanes.right - diagram.lanes.left)) * (shown.toUs - shown.fromUs);
-    window.setState(panWindow(shown, byUs, diagram.endUs));
+    window.setState(panWindow(shown, byUs, diagram.toSpaced(diagram.endUs)));
   };
   // Before the behavior, which starts from this transform. The width can have changed since the last gesture.
   const starts = ['wheel', 'mousedown', 'touchstart', 'dblclick'] as const;

@@ -19,7 +19,10 @@ export function nameActor(actor: string): string {
   return actor === 'c1' ? 'you' : actor;
 }
 
-export function faceOf({ from, message }: MessageView, labels?: Emphasis['labels']): ChipFace {
+export function faceOf(
+  { from, message }: Pick<MessageView, 'from' | 'message'>,
+  labels?: Emphasis['labels'],
+): ChipFace {
   const { term, hollow } = shapeOf(message);
   return { sender: nameActor(from), content: shorten(nameContent(message, labels)), term, isReply: hollow };
 }
