@@ -91,12 +91,14 @@ const TRIES = 24;
 /** With more arrows than one in so many pixels, labels would hide them. */
 const MIN_ARROW_PX = 4;
 
-/** Delivered messages get their room first. */
+/** Delivered messages get their room first, and of them the short arrows, which have fewer places. */
 function labelArrows(pen: Pen, arrows: readonly Arrow[]): void {
   if (arrows.length * MIN_ARROW_PX > pen.lanes.width) return;
   const taken = new Set<number>();
+  const heightOf = ({ line }: Arrow): number => Math.abs(line[3] - line[1]);
+  const sorted = [...arrows].sort((one, other) => heightOf(one) - heightOf(other));
   for (const fate of ['received', 'waiting']) {
-    for (const arrow of arrows.filter((one) => one.fate === fate)) {
+    for (const arrow of sorted.filter((one) => one.fate === fate)) {
       for (const text of listLabels(arrow.subject)) if (writeAlong(pen, arrow, text, taken)) break;
     }
   }
@@ -106,7 +108,7 @@ function labelArrows(pen: Pen, arrows: readonly Arrow[]): void {
 function listLabels(subject: HandMessage): readonly string[] {
   const { content, term } = faceOf(subject);
   const name = subject.isCopy ? `${content} (copy)` : content;
-  return term === undefined ? [name] : [`${name} · term ${term}`, name];
+  return term === undefined ? [name] : [`${name} · term ${term}`, `${name} · t${term}`, name];
 }
 
 /** Writes the text on the arrow, between two lanes. Returns false if it has no room. */

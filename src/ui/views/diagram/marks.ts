@@ -3,7 +3,7 @@ import { describeBriefly } from '../../../timeline/describe/name-action.ts';
 import { type ActionMark, firstWhere, type OutlineMark, type ViolationMark } from '../../../timeline/view/outline.ts';
 import type { EventTables, WriteMark } from './event-tables.ts';
 import type { TimeWindow } from './time-window.ts';
-import { capitalize, pluralize } from '../../../base/text.ts';
+import { capitalize, durationOf, pluralize } from '../../../base/text.ts';
 
 /** Something that has a label above the lanes. */
 export type Mark = ViolationMark | ActionMark | WriteMark;
@@ -24,7 +24,7 @@ export function isBroken(mark: Mark): boolean {
 
 /** False for a move that the arrows or the axis show. */
 export function isMarked({ action, isByHand }: ActionMark): boolean {
-  if (action.type === 'change-message') return isByHand !== true || action.change.type !== 'drop';
+  if (action.type === 'change-message') return isByHand !== true || action.change.type === 'hold';
   return action.type !== 'deliver' && action.type !== 'drop-waiting' && action.type !== 'set-by-hand';
 }
 
@@ -72,6 +72,7 @@ export function nameMark(mark: Mark): string {
     return `Split ${[...sizes, rest].filter((size) => size > 0).join(' | ')}`;
   }
   if (action.type === 'heartbeat') return `Heartbeat ${action.node}`;
+  if (action.type === 'wait') return `Wait ${durationOf(action.forMs * 1_000)}`;
   if (action.type === 'resend') return 'Send again';
   if (mark.isByHand === true && action.type === 'time-out-now') return `Time out ${action.node}`;
   if (mark.isByHand === true && action.type === 'change-message') return capitalize(action.change.type);

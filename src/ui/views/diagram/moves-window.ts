@@ -12,7 +12,7 @@ export function fitMoves(spacing: Spacing, endUs: number, widthPx: number): Time
   const handUs = findHandStartUs(spacing, endUs);
   if (handUs === undefined) return undefined;
   const startUs = toSpaced(spacing, handUs);
-  const used = Math.ceil((toSpaced(spacing, endUs) - startUs) / COLUMN_US);
+  const used = Math.round((toSpaced(spacing, endUs) - startUs) / COLUMN_US);
   const columns = GROWTH * Math.max(2, Math.floor(used / GROWTH) + 1);
   const hidden = Math.max(0, columns - Math.max(2 * GROWTH, Math.floor(widthPx / MIN_COLUMN_PX)));
   return { fromUs: startUs + hidden * COLUMN_US, toUs: startUs + columns * COLUMN_US, follows: true, isDefault: true };
