@@ -45,6 +45,14 @@ const typeNames: Readonly<Record<MessageView['message']['type'], string>> = {
 
 const kindNames = new Map([...Object.entries(typeNames), ['entries', 'entries'], ['heartbeat', 'heartbeat']]);
 
+/** The shorter names that the stage and the captions use. */
+const stageNames = new Map([
+  ['append', 'append-entries'],
+  ['appendreply', 'append-entries-reply'],
+  ['voterequest', 'request-vote'],
+  ['votereply', 'request-vote-reply'],
+]);
+
 /** The name of a kind of message in the style of the paper. */
 export function nameKind(kind: string): string {
   return kindNames.get(kind) ?? kind;
@@ -57,7 +65,7 @@ function parseKind(text: string): string {
     .replaceAll(/[-_ ]/g, '')
     .replace(/response$/, 'reply');
   const kinds = [...kindNames.keys()];
-  const kind = kinds.find((one) => one.replaceAll('-', '') === letters);
+  const kind = kinds.find((one) => one.replaceAll('-', '') === letters) ?? stageNames.get(letters);
   if (kind !== undefined) return kind;
   const meant = closestWord(text.toLowerCase(), kinds);
   const hint =

@@ -12,7 +12,7 @@ import { electionWarning } from '../../timeline/analysis/election-warning.ts';
 import { isNoise } from '../../timeline/view/step.ts';
 import { describeChange } from '../../timeline/describe/describe-membership.ts';
 import type { TimelineEvent } from '../../timeline/events/event.ts';
-import { findNextDelivery, listWaiting } from '../../timeline/input/moves.ts';
+import { listWaiting } from '../../timeline/input/moves.ts';
 import { quoteWord } from './arguments.ts';
 import { commandRecords, groupCommands, listMeanings } from './catalog.ts';
 import type { Command } from './command.ts';
@@ -142,9 +142,7 @@ async function runMove(control: ClusterControl, command: Parameters<typeof planM
 
 async function deliverAll(control: ClusterControl): Promise<string> {
   const done = `Delivered ${pluralize(await control.deliverAll(), 'message')}`;
-  const { view, clock } = readPresent(control);
-  if (findNextDelivery(view, clock.nowUs) !== undefined) return `${done}, which is the most at once.`;
-  const { length } = listWaiting(view);
+  const { length } = listWaiting(readPresent(control).view);
   return length === 0 ? `${done}.` : `${done}. ${pluralize(length, 'message still waits', 'messages still wait')}.`;
 }
 

@@ -87,6 +87,7 @@ describe('A line in the write box', () => {
     ['drop 10 on n1>n2', 'loss 10% on 1>2'],
     ['DROP appendentries n1 -> N2', 'drop append-entries 1>2'],
     ['deliver RequestVote reply held 2>1', 'deliver oldest held request-vote-reply 2>1'],
+    ['hold Append 1>2', 'hold AppendEntries 1>2'],
     ['wait 100 ms', 'wait 0.1s'],
   ])('means the same with “%s” and “%s”', (line, other) => {
     expect(parseBoxLine(line, empty)).toHaveProperty('command');

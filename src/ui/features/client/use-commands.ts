@@ -39,8 +39,8 @@ export function useCommands(onRun: (command: Command) => void, hasCaption: boole
   const store = usePlaygroundStore();
   const [answer, setAnswer] = useState<Answer>();
   const latest = useRef(0);
-  /** Settles when all pasted lines have run. */
-  const pasting = useRef(Promise.resolve());
+  /** Settles when all pasted lines have run. Undefined while none run. */
+  const pasting = useRef<Promise<void>>(undefined);
   // The answer is about the previous run.
   useEffect(() => control.subscribe(({ type }) => type === 'started' && setAnswer(undefined)), [control]);
   useEffect(() => {
@@ -80,7 +80,43 @@ export function useCommands(onRun: (command: Command) => void, hasCaption: boole
     [actions, store],
   );
 
+  const runPasted = (text: string): void => {
+    latest.current += 1;
+    setAnswer(undefined);
+    const say = (tone: Answer['tone'], said: string): void => {
+      const { view } = store.getState().liveTimeline;
+      setAnswer({ tone, text: said, pendingId: findPendingId(view), lastRequestId: view.requests.last()?.requestId });
+    };
+    const runAll = (): Promise<string> =>
+      runLines(text, {
+        control,
+        parse(line, present) {
+          const shown = store.getState();
+          if (shown.control !== control) return { error: 'The page shows another cluster now.' };
+          return parseBoxLine(line, shown.cursor === undefined ? present : shown.view, recallTypedNames(shown));
+        },
+        run(command) {
+          onRun(command);
+          return runOnPage(store.getState(), actions, command);
+        },
+      });
+    const done: Promise<void> = Promise.resolve(pasting.current)
+      .then(runAll)
+      .then(
+        (said) => say('info', said),
+        (error: unknown) => say('problem', errorMessage(error)),
+      )
+      .finally(() => {
+        if (pasting.current === done) pasting.current = undefined;
+      });
+    pasting.current = done;
+  };
+
   const runLine = (line: string): boolean => {
+    if (pasting.current !== undefined) {
+      runPasted(line);
+      return true;
+    }
     const { view } = store.getState();
     const parsed = parseBoxLine(line, view, recallTypedNames(store.getState()));
     latest.current += 1;
@@ -98,30 +134,6 @@ export function useCommands(onRun: (command: Command) => void, hasCaption: boole
       if (latest.current === mine && text !== '') setAnswer({ ...next, text, pendingId });
     });
     return true;
-  };
-  const runPasted = (text: string): void => {
-    latest.current += 1;
-    setAnswer(undefined);
-    const say = (tone: Answer['tone'], said: string): void => {
-      const { view } = store.getState().liveTimeline;
-      setAnswer({ tone, text: said, pendingId: findPendingId(view), lastRequestId: view.requests.last()?.requestId });
-    };
-    const runAll = (): Promise<string> =>
-      runLines(text, {
-        control,
-        parse(line, present) {
-          const shown = store.getState();
-          return parseBoxLine(line, shown.cursor === undefined ? present : shown.view, recallTypedNames(shown));
-        },
-        run(command) {
-          onRun(command);
-          return runOnPage(store.getState(), actions, command);
-        },
-      });
-    pasting.current = pasting.current.then(runAll).then(
-      (said) => say('info', said),
-      (error: unknown) => say('problem', errorMessage(error)),
-    );
   };
   const correction = usePlayground(
     (playground) => describeFailedTransfer(answer, playground) ?? describeLostWrite(answer, playground),

@@ -172,22 +172,24 @@ function ContinueInPlay({ runs, isPossible }: { readonly runs: AnswerRuns; reado
       <Checkbox checked={isPlain} onChange={setPlain}>
         Replicate as in Figure 2
       </Checkbox>
-      <Button
-        look="quiet"
-        aria-disabled={!isPossible || runs.pending === 'continue'}
-        title="Start a cluster with these logs, in which each message waits for you."
-        onClick={() => runs.play?.({ type: 'continue', isPlain, isByHand: true })}
-      >
-        Continue by hand
-      </Button>
-      <Button
-        aria-disabled={!isPossible || runs.pending === 'continue'}
-        title="Start a cluster with these logs. That needs logs that can happen."
-        onClick={() => runs.play?.({ type: 'continue', isPlain })}
-      >
-        Continue in Play
-        <ArrowRight size={16} aria-hidden="true" />
-      </Button>
+      <div className="editor-continue">
+        <Button
+          look="quiet"
+          aria-disabled={!isPossible || runs.pending === 'continue'}
+          title="Start a cluster with these logs, in which each message waits for you."
+          onClick={() => runs.play?.({ type: 'continue', isPlain, isByHand: true })}
+        >
+          Continue by hand
+        </Button>
+        <Button
+          aria-disabled={!isPossible || runs.pending === 'continue'}
+          title="Start a cluster with these logs. That needs logs that can happen."
+          onClick={() => runs.play?.({ type: 'continue', isPlain })}
+        >
+          Continue in Play
+          <ArrowRight size={16} aria-hidden="true" />
+        </Button>
+      </div>
     </div>
   );
 }
