@@ -110,7 +110,9 @@ function PlayedRuns({ timelines, partUs, endUs, difference, runs, showPart }: Pl
   const show = (wantedUs: number): void => {
     const momentUs = Math.max(startUs, Math.min(wantedUs, endUs));
     setAtUs(momentUs);
-    const spaced = (us: number): number => Math.max(...timelines.map((one) => toSpaced(spacingOf(one), us)));
+    // Runs with different moves have that moment at different places. The window follows the longer run.
+    const longer = timelines[runs[0]?.run.untilUs === lastUs ? 0 : 1];
+    const spaced = (us: number): number => toSpaced(spacingOf(longer), us);
     timeWindow.setState(reveal(timeWindow.getState(), spaced(momentUs), spaced(endUs)));
   };
   const moments = useMemo(() => timelines.flatMap((timeline) => neighboursOf(timeline, atUs)), [timelines, atUs]);

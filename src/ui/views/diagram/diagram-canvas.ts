@@ -221,8 +221,9 @@ export class DiagramCanvas {
     const { whole } = this.#summary;
     const intervalMs = isBusy(whole.view) ? LOADED_INTERVAL_MS : CALM_INTERVAL_MS;
     const { isDefault = false, isZoomedOut = false } = this.#window.getState();
+    // Diagrams without episodes can share their window, and would fit it to different moves.
     const window =
-      whole.view.world.byHand === true && isDefault && !isZoomedOut
+      whole.view.world.byHand === true && isDefault && !isZoomedOut && state.episodes !== undefined
         ? this.#followMoves(state.width, shownUs)
         : this.#follow(this.toSpaced(endUs), state.isRunning, shownUs, frameMs, intervalMs);
     const milestones = countMilestones(whole);
