@@ -51,7 +51,7 @@ const fileGroups: Rolldown.CodeSplittingGroup[] = [
       'timing-warnings',
     ),
   },
-  { name: 'stage', test: matchModules('stage-words', 'cut-controls', 'stage/moments') },
+  { name: 'stage', test: matchModules('stage-words', 'cut-controls', 'stage/moments', 'write-badge') },
   {
     name: 'panels',
     test: matchModules(
@@ -165,6 +165,8 @@ export default defineConfig({
   },
   build: {
     target: buildTarget,
+    // The page preloads only one tiny module, which an older browser can fetch when it is imported.
+    modulePreload: { polyfill: false },
     reportCompressedSize: false,
     outDir: 'dist',
     // The policy allows no fonts in data addresses.

@@ -17,6 +17,9 @@ import type { DrawingContext } from '../../../src/ui/widgets/svg-context.ts';
 import { drawScreen, type TestScreen } from '../screen.tsx';
 import { Drawing } from './stage/drawing.tsx';
 import { act } from '../act.ts';
+import { WriteBadge } from '../../../src/ui/views/stage/node-mark.tsx';
+
+await WriteBadge.load();
 
 const LABEL = 'Ann pays 5 for a large coffee';
 const labels = { 'ann=5': LABEL };

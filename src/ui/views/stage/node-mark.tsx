@@ -9,7 +9,7 @@ import type { Playground } from '../../state/store.ts';
 import { isBusy } from '../../../timeline/view/busy.ts';
 import { badgeRoom, type NodePlace, type Scene, SMALL_RADIUS } from './geometry.ts';
 import { labelBox } from './ring.ts';
-import { TermBadge, VoteBadge, WriteBadge } from './node-badges.tsx';
+import { TermBadge, VoteBadge } from './node-badges.tsx';
 import {
   leaderTrouble,
   membershipNow,
@@ -25,6 +25,9 @@ import { hasOnlyMessages, useHiddenDetails } from '../../state/hidden-details.ts
 import { describeSilence, findDevice } from '../../../narration/names/devices.ts';
 import { DeviceLabel } from './device-label.tsx';
 import { rulesIn } from '../../../timeline/view/quorum.ts';
+import { lazyPart } from '../../state/lazy-part.tsx';
+
+export const WriteBadge = lazyPart('The write on a node', async () => (await import('./write-badge.tsx')).WriteBadge);
 
 interface NodeMarkProps {
   readonly scene: Scene;

@@ -8,6 +8,9 @@ import { findWaves } from '../../../../src/ui/views/stage/moments.tsx';
 import { Drawing } from './drawing.tsx';
 import { drawScreen, type TestScreen } from '../../screen.tsx';
 import { act } from '../../act.ts';
+import { WriteBadge } from '../../../../src/ui/views/stage/node-mark.tsx';
+
+await WriteBadge.load();
 
 let screen: TestScreen;
 let leader: string;
