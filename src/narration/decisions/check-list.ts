@@ -18,6 +18,8 @@ export interface TurnFacts {
   readonly config: RunConfig;
   readonly timing: Timing;
   readonly rules: Rules;
+  /** See `findKeptMatches`. */
+  readonly keptMatches: ReadonlyMap<NodeId, number>;
 }
 
 export function findEvent<Type extends EventBody['type']>(
@@ -64,15 +66,22 @@ export class CheckList {
     this.turn = turn;
   }
 
-  /** Makes a check by the rules of the run. The same comparison by other rules tells what Raft demands, and what breaks it. */
-  judge<Kind extends CheckKind>(kind: Kind, compare: (rules: Rules) => Comparison<Kind>): Comparison<Kind>['result'] {
+  /**
+   * Makes a check by the rules of the run. The same comparison by other rules tells what Raft demands, and what breaks it.
+   * `related` is a sabotage that would have changed the values before this turn.
+   */
+  judge<Kind extends CheckKind>(
+    kind: Kind,
+    compare: (rules: Rules) => Comparison<Kind>,
+    related?: SabotageName,
+  ): Comparison<Kind>['result'] {
     const { rules, config } = this.turn;
     const values = compare(rules);
     const demanded = rules === defaultRules ? values.result : compare(defaultRules).result;
     const isBroken = demanded !== values.result;
     const candidates = (isBroken ? config.sabotages : sabotagesByKind[kind]) ?? [];
     const changing = candidates.find((name) => compare(rulesWith(name)).result !== demanded);
-    const sabotage = changing ?? (hasOneRule.has(kind) && !isBroken ? candidates[0] : undefined);
+    const sabotage = changing ?? (hasOneRule.has(kind) && !isBroken ? candidates[0] : related);
     this.#add<Kind>({ kind, values, sabotage, ...(isBroken && { demanded }) });
     return values.result;
   }
@@ -115,9 +124,9 @@ export class CheckList {
     return this.require('answer-stale-term', (rules) => rules.repliesToStaleTerm());
   }
 
-  leads(): boolean {
+  leads(isRequest = false): boolean {
     const { role, term, leader } = this.turn.node;
-    return this.judge('leads', (rules) => ({ role, term, leader, result: rules.actsAsLeader(role) }));
+    return this.judge('leads', (rules) => ({ role, term, leader, isRequest, result: rules.actsAsLeader(role) }));
   }
 
   /** TypeScript does not see that a check of a generic kind is one of the union. */

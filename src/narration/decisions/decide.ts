@@ -21,6 +21,7 @@ import {
   findStanding,
 } from './election-checks.ts';
 import { checkAppend, checkSnapshot } from './follower-checks.ts';
+import { findKeptMatches } from './kept-matches.ts';
 import { checkCommit, checkEndOfTurn, checkReply } from './leader-checks.ts';
 import { checkCommand, checkRead } from './request-checks.ts';
 import { endsReads, isTimeout, type Turn } from './turns.ts';
@@ -54,6 +55,7 @@ export function decide(timeline: Timeline, turn: Turn, { origin, isPartial = fal
     events: events.map(({ event }) => event),
     config,
     timing: machine.timing,
+    keptMatches: findKeptMatches(timeline, turn, before),
     rules: rulesIn(before),
   });
   const first = checkInput(list, input);

@@ -132,20 +132,30 @@ interface RuledChecks {
   };
   /** `confirmed` is the last entry that the message confirms. The result is the commit index afterwards. */
   'leader-commit': { leaderCommit: number; commitIndex: number; confirmed: number; result: number };
-  leads: { role: Role; term: number; leader: NodeId | undefined; result: boolean };
+  leads: { role: Role; term: number; leader: NodeId | undefined; isRequest: boolean; result: boolean };
   'match-index': { peer: NodeId; reported: number; known: number; result: ResultOf<'compareMatchIndex'> };
   refusal: {
     peer: NodeId;
     prevLogIndex: number;
     nextIndex: number;
     matchIndex: number;
+    /** A broken rule has kept `matchIndex` from an earlier term. */
+    isKept: boolean;
     getsSnapshot: boolean;
     result: boolean;
   };
   uncommitted: { index: number; commitIndex: number; result: boolean };
   'earlier-lease': { remainingUs: number; result: boolean };
   /** `holders` have the entry, as far as the leader knows. `isOwnUnsaved`: its own copy is not on its disk yet. */
-  replicas: { index: number; holders: readonly NodeId[]; tallies: Tallies; isOwnUnsaved: boolean; result: boolean };
+  replicas: {
+    index: number;
+    holders: readonly NodeId[];
+    /** The holders that count only by a matchIndex of an earlier term. */
+    kept: readonly NodeId[];
+    tallies: Tallies;
+    isOwnUnsaved: boolean;
+    result: boolean;
+  };
   'own-term': { entry: LogPlace; term: number; result: boolean };
   'new-snapshot': { lastIndex: number; commitIndex: number; result: boolean };
   'next-chunk': { offset: number; heldBytes: number; result: boolean };

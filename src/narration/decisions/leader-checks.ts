@@ -2,7 +2,7 @@ import type { Rules } from '../../raft/rules.ts';
 import type { NodeId } from '../../raft/types.ts';
 import { isQuorum } from '../../timeline/view/quorum.ts';
 import { lastIndexOf, termAt } from '../../timeline/view/view.ts';
-import { type CheckList, findEvent, type MessageOf } from './check-list.ts';
+import { type CheckList, findEvent, type MessageOf, type TurnFacts } from './check-list.ts';
 import type { Comparison, Verdict } from './decision.ts';
 import { listCounted, tallyCounted } from './election-checks.ts';
 
@@ -29,8 +29,9 @@ export function checkReply(
       prevLogIndex,
       nextIndex,
       matchIndex: known,
+      isKept: list.turn.keptMatches.has(peer),
       getsSnapshot: state === 'snapshot',
-      result: rules.isFreshRefusal(prevLogIndex, nextIndex, known, state),
+      result: rules.isFreshRefusal(prevLogIndex, nextIndex, matchIndexBy(rules, list.turn, peer), state),
     }));
     return isFresh ? 'goes-back' : 'ignores';
   }
@@ -41,12 +42,16 @@ export function checkReply(
 
   const reported = message.matchIndex;
   if (reported > lastIndexOf(node)) return 'unexplained';
-  const match = list.judge('match-index', (rules) => ({
-    peer,
-    reported,
-    known,
-    result: rules.compareMatchIndex(reported, known),
-  }));
+  const match = list.judge(
+    'match-index',
+    (rules) => ({
+      peer,
+      reported,
+      known,
+      result: rules.compareMatchIndex(reported, known),
+    }),
+    known === 0 && reported > 0 ? 'match-index-kept' : undefined,
+  );
   if (match !== 'higher') return match === 'lower' ? 'ignores' : 'learns-nothing';
   if (own.raisesCommitIndex(reported, node.commitIndex)) return checkCommit(list, { [peer]: reported });
   const { deciding } = list;
@@ -57,6 +62,12 @@ export function checkReply(
   }));
   list.deciding = deciding;
   return 'notes-match';
+}
+
+/** The matchIndex that the leader would have if it had started its term by these rules. */
+function matchIndexBy(rules: Rules, { node, keptMatches }: TurnFacts, peer: NodeId): number {
+  const known = node.progress[peer]?.matchIndex ?? 0;
+  return Math.max(keptMatches.get(peer) ?? known, rules.matchIndexAfterElection(known));
 }
 
 /** Figure 2, the last rule for leaders. `learned` has the match indexes that this turn has raised. */
@@ -78,12 +89,13 @@ export function checkCommit(list: CheckList, learned: Readonly<Record<NodeId, nu
   const matchOf = (rules: Rules, id: NodeId): number =>
     id === node.id
       ? rules.ownMatchIndex(durableIndex, lastIndexOf(node))
-      : (learned[id] ?? node.progress[id]?.matchIndex ?? 0);
+      : (learned[id] ?? matchIndexBy(rules, turn, id));
   const count = (rules: Rules, index: number): Comparison<'replicas'> => {
     const holders = counted.filter((id) => matchOf(rules, id) >= index);
     const tallies = tallyCounted(rules, node, holders);
     const isOwnUnsaved = counted.includes(node.id) && durableIndex < index && index <= lastIndexOf(node);
-    return { index, holders, tallies, isOwnUnsaved, result: isQuorum(tallies) };
+    const kept = holders.filter((id) => (turn.keptMatches.get(id) ?? index) < index);
+    return { index, holders, kept, tallies, isOwnUnsaved, result: isQuorum(tallies) };
   };
   // The last entry on a quorum. If that is committed, the next one shows what is missing.
   const onQuorum = counted.map((id) => matchOf(turn.rules, id)).filter((match) => count(turn.rules, match).result);

@@ -1,8 +1,8 @@
 import type { NodeId, Role } from '../../raft/types.ts';
 import type { Provenance } from '../../timeline/export/provenance.ts';
 import { isOutOfSight } from '../../timeline/view/contact.ts';
-import { lastIndexOf, type NodeView, tellsLog, type View } from '../../timeline/view/view.ts';
-import { tellsVotes } from '../moment/node-status.ts';
+import { lastIndexOf, type NodeView, tellsLog, tellsVotes, type View } from '../../timeline/view/view.ts';
+import type { Timeline } from '../../timeline/timeline.ts';
 
 /** Each field is `unknown` where the events do not tell it. */
 type Told<Fields> = { readonly [Name in keyof Fields]: Fields[Name] | 'unknown' };
@@ -28,32 +28,47 @@ export interface NodeState {
 
 const unknownDisk = { currentTerm: 'unknown', votedFor: 'unknown', lastIndex: 'unknown', snapshot: 'unknown' } as const;
 
-const unknownState: NodeState = {
-  disk: unknownDisk,
-  memory: {
-    ...unknownDisk,
-    role: 'unknown',
-    commitIndex: 'unknown',
-    lastApplied: 'unknown',
-    votes: 'unknown',
-    progress: 'unknown',
-  },
-};
+const unknownMemory = {
+  ...unknownDisk,
+  role: 'unknown',
+  commitIndex: 'unknown',
+  lastApplied: 'unknown',
+  votes: 'unknown',
+  progress: 'unknown',
+} as const;
 
 /**
  * A view has a value for every field, also where no event has told one. Only our own nodes report their writes; the real ones among
  * them name their disks, and members of etcd do not. A node that is out of sight may be running, so it has a memory.
  */
-export function readNodeState(view: View, id: NodeId, { origin, invariants }: Provenance): NodeState {
+export function readNodeState(
+  view: View,
+  id: NodeId,
+  { origin, invariants, isPartial = false }: Provenance,
+): NodeState {
   const node = view.nodes[id];
-  if (node === undefined || isOutOfSight(view, id) || invariants?.length === 0) return unknownState;
+  if (node === undefined || isOutOfSight(view, id) || invariants?.length === 0) {
+    return { disk: unknownDisk, memory: unknownMemory };
+  }
   const isOurs = origin === 'simulator' || (origin === 'real' && node.diskId !== undefined);
-  const disk = isOurs ? readPersistent(node.disk) : unknownDisk;
+  const disk = isOurs && !isPartial ? readPersistent(node.disk) : unknownDisk;
   if (view.world.machines[id]?.status === 'down') return { disk, memory: undefined };
+  // The events that tell a term also tell the role in it.
+  if (isPartial) {
+    return { disk, memory: { ...unknownMemory, ...(node.term > 0 && { currentTerm: node.term, role: node.role }) } };
+  }
   const { role, commitIndex, lastApplied, votes, progress } = node;
   const memory = { ...readPersistent(node), role, commitIndex, lastApplied, votes, progress };
   if (isOurs) return { disk, memory };
   return { disk, memory: { ...memory, ...(origin === 'program' ? readProgram(node) : readEtcd(node)) } };
+}
+
+/** False for a later part of a run that opens with the state of its nodes. A file of chosen events can check only two invariants. */
+export function hasPartialState(timeline: Timeline, { isPartial = false, invariants }: Provenance): boolean {
+  if (!isPartial) return false;
+  if (invariants?.every((name) => name === 'election-safety' || name === 'no-halt') === true) return true;
+  const opening = timeline.slice(0, timeline.indexAt(timeline.at(0)?.atUs ?? 0) + 1);
+  return !opening.some(({ event }) => event.type === 'state-report');
 }
 
 function readPersistent(state: NodeView['disk']): Persistent {

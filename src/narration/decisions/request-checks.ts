@@ -7,7 +7,7 @@ import type { Verdict } from './decision.ts';
 
 export function checkCommand(list: CheckList, { requestId }: MessageOf<'client-request'>): Verdict {
   const { turn } = list;
-  const isLeader = list.leads();
+  const isLeader = list.leads(true);
   if (isRepeat(turn, requestId)) return ignoreRepeat(list);
   const answer = findAnswer(turn, requestId);
   if (answer === 'busy' || answer === 'full' || answer === 'transferring') {
@@ -34,7 +34,7 @@ export function checkRead(list: CheckList, { requestId, mode }: MessageOf<'clien
     list.tell('admission', { result: 'busy' });
     return 'refuses-request';
   }
-  if (!list.leads()) return mode === 'follower' && node.leader !== undefined ? 'queues-read' : 'refuses-request';
+  if (!list.leads(true)) return mode === 'follower' && node.leader !== undefined ? 'queues-read' : 'refuses-request';
 
   const { heldUntilUs = 0, waitUntilUs } = node.lease;
   const hasLease =

@@ -4,7 +4,7 @@ import { type Configuration, membersOf, type NodeId } from '../../raft/types.ts'
 import { hasOtherDisk, type Membership, membershipIn, presentConfiguration } from '../../timeline/view/membership.ts';
 import { findLeader } from '../../timeline/account/leaders.ts';
 import type { Situation } from '../../timeline/account/situation.ts';
-import { type NodeView, tellsLog, type View } from '../../timeline/view/view.ts';
+import { type NodeView, tellsVotes, type View } from '../../timeline/view/view.ts';
 import { shownDrift } from '../../timeline/describe/words.ts';
 import type { Machine } from '../../timeline/run/world.ts';
 import type { Detail } from '../names/story-terms.ts';
@@ -110,11 +110,6 @@ export function membershipWord(membership: MembershipNow): string | undefined {
 export function leaderTrouble(shown: Pick<Situation, 'view' | 'config'>, id: NodeId): 'old' | 'stuck' | undefined {
   const state = findLeader(shown, id)?.state;
   return state === 'old' || state === 'stuck' ? state : undefined;
-}
-
-/** Members of another program tell the votes of others only in the lines that they log. */
-export function tellsVotes(node: NodeView): boolean {
-  return tellsLog(node) || Object.values(node.votes).filter(Boolean).length !== 1;
 }
 
 /** The votes that a candidate has. Empty if they are unknown. */

@@ -140,7 +140,7 @@ const wordings: { readonly [Kind in CheckKind]: CheckWording<Kind> } = {
     act: (result, { commitIndex }) => (result > commitIndex ? `commit up to entry ${result}` : 'commit nothing'),
   },
   leads: {
-    section: 'Figure 2',
+    section: ({ isRequest, result }) => (isRequest && !result ? '§8' : 'Figure 2'),
     fact: ({ role, term, leader }) =>
       role === 'leader'
         ? `It is the leader of term ${term}`
@@ -159,17 +159,18 @@ const wordings: { readonly [Kind in CheckKind]: CheckWording<Kind> } = {
   },
   refusal: {
     section: ({ result }) => (result ? '§5.3' : OURS),
-    fact: ({ peer, prevLogIndex, nextIndex, matchIndex, getsSnapshot, result }) => {
+    fact: ({ peer, prevLogIndex, nextIndex, matchIndex, isKept, getsSnapshot, result }) => {
       const refused = `${peer} has refused an append with prevLogIndex ${prevLogIndex}`;
       if (result) return refused;
       if (getsSnapshot) return `${refused}, but a snapshot is being sent to it`;
-      const now =
-        prevLogIndex <= matchIndex
-          ? `matchIndex[${peer}] is ${matchIndex} already`
-          : `the leader now tries ${nextIndex - 1}`;
-      return `This refusal is out of date: it is for prevLogIndex ${prevLogIndex}, and ${now}`;
+      const subject = `it is for prevLogIndex ${prevLogIndex}`;
+      if (prevLogIndex > matchIndex)
+        return `This refusal is out of date: ${subject}, and the leader now tries ${nextIndex - 1}`;
+      // A matchIndex can be wrong, after a broken rule or a disk that has lost entries.
+      return `It takes this refusal for out of date: ${subject}, and matchIndex[${peer}] is ${matchIndex} ${isKept ? 'from an earlier term' : 'already'}`;
     },
     mark: ({ result }) => (result ? 'noted' : 'failed'),
+    act: (result) => (result ? 'go back in its log' : 'ignore the refusal'),
   },
   uncommitted: { section: '§5.3', fact: ({ index }) => `Entry ${index} is committed already`, mark: noted },
   'earlier-lease': {
@@ -182,10 +183,23 @@ const wordings: { readonly [Kind in CheckKind]: CheckWording<Kind> } = {
   },
   replicas: {
     section: ({ tallies }) => (tallies.length > 1 ? '§6' : '§5.3'),
-    fact: ({ index, holders, tallies, isOwnUnsaved }) =>
-      `${isOwnUnsaved ? 'Its own copy is not on disk yet. ' : ''}It counts entry ${index} on ${nameHolders(holders)}: ${nameCounts(tallies)}`,
+    fact: ({ index, holders, kept, tallies, isOwnUnsaved, result }) => {
+      const unsaved = isOwnUnsaved ? 'Its own copy is not on disk yet. ' : '';
+      const old = kept.length > 0 ? `Its matchIndex for ${nameNodes(kept, 5)} is from an earlier term. ` : '';
+      // More logs may have the entry than the leader has heard of.
+      const count =
+        result || kept.length > 0
+          ? `It counts entry ${index}`
+          : `By matchIndex, it knows of entry ${index}${holders.length > 0 ? ' only' : ''}`;
+      return `${unsaved}${old}${count} on ${nameHolders(holders)}: ${nameCounts(tallies)}`;
+    },
     so: nameMajority,
-    act: (result) => (result ? 'take that for a majority' : 'wait until a majority of the voters have it on disk'),
+    act: (result, { kept }) => {
+      if (result) return 'take that for a majority';
+      return kept.length > 0
+        ? 'count only copies confirmed in this term'
+        : 'wait until a majority of the voters have it on disk';
+    },
   },
   'own-term': {
     section: '§5.4.2',

@@ -8,7 +8,7 @@ import { lastIndexOf } from '../../timeline/view/view.ts';
 import { type Decision, type Gap, type IndexRange, isGap, type Verdict } from '../decisions/decision.ts';
 import { describeOnScreen } from '../names/event-words.ts';
 import { type CheckSentence, wordCheck } from './check-words.ts';
-import { wordEffects } from './effect-words.ts';
+import { explainRepeats, wordEffects } from './effect-words.ts';
 import type { Source } from './wording.ts';
 
 export interface DecisionWords {
@@ -35,7 +35,7 @@ const gapWords: Readonly<Record<Gap, string | undefined>> = {
   unexplained: 'Its checks are unknown, because its events do not tell them.',
 };
 
-export function wordDecision(decision: Decision, { provenance }: Source, isFile: boolean): DecisionWords {
+export function wordDecision(decision: Decision, { provenance, config }: Source, isFile: boolean): DecisionWords {
   const { turn, events, verdict, deciding, before } = decision;
   const tellEvent = (place: number): string => {
     const timed = events[place];
@@ -72,7 +72,10 @@ export function wordDecision(decision: Decision, { provenance }: Source, isFile:
       isDeciding: check === deciding,
       sabotage: check === linked ? check.sabotage : undefined,
     })),
-    effects: wordEffects(decision, (place) => `${tellEvent(place)}.`),
+    effects: [
+      ...wordEffects(decision, (place) => `${tellEvent(place)}.`),
+      ...(config.plainReplication === true ? explainRepeats(decision) : []),
+    ],
     gap: undefined,
   };
 }
@@ -81,7 +84,10 @@ const rangeOf = (range: IndexRange | undefined): string =>
   range === undefined ? 'entries' : entryRange(range.first, range.last);
 
 /** The verdict as the predicate of a sentence about its node. */
-function wordVerdict({ turn, input, after, checks, effects }: Decision, verdict: Exclude<Verdict, Gap>): string {
+function wordVerdict(
+  { turn, input, after, checks, deciding, effects }: Decision,
+  verdict: Exclude<Verdict, Gap>,
+): string {
   const { from, message } = input.type === 'message' ? input : { from: turn.node, message: undefined };
   const { term = 0, commitIndex = 0 } = after.nodes[turn.node] ?? {};
   const saved = effects.find((effect) => effect.type === 'save')?.entries;
@@ -112,7 +118,7 @@ function wordVerdict({ turn, input, after, checks, effects }: Decision, verdict:
     'learns-nothing': `learns nothing new about ${from}’s log`,
     'notes-match': `raises ${from}’s matchIndex`,
     commits: `commits ${rangeFor('commit')}`,
-    'does-not-commit': `does not commit entry ${uncommitted}`,
+    'does-not-commit': deciding?.kind === 'replicas' ? 'commits nothing yet' : `does not commit entry ${uncommitted}`,
     'goes-back': `goes back in its log for ${from}`,
     'refuses-snapshot': `refuses ${from}’s snapshot`,
     'keeps-chunk': `keeps a chunk of ${from}’s snapshot`,

@@ -34,18 +34,41 @@ export function wordEffects(decision: Decision, tellEvent: (place: number) => st
     ...(isSameRange ? [] : all('apply').map((range) => `applies ${rangeOf(range)}`)),
   ];
   const waits = verdict === 'does-not-commit' && deciding?.kind === 'own-term';
+  // After a disk write, the request is not the input, so the answer names it.
+  const answers = decision.input.type === 'disk' ? all('send').filter(isAnswer) : [];
+  const sends = all('send').filter((send) => answers.length === 0 || !isAnswer(send));
   const sentences = [
     changes.length > 0 && `It ${listed(changes)}.`,
     ...wordConsequences(decision),
     commits.length > 0 && `It ${listed(commits)}.`,
     waits && `It waits until a majority has an entry of term ${deciding.values.term}.`,
-    ...wordOutput(decision, all('save')[0], all('send-after-save')[0], all('send')),
+    ...wordOutput(decision, all('save')[0], all('send-after-save')[0], sends),
+    ...wordAnswers(answers),
     ...all('event').map(({ place }) => tellEvent(place)),
   ].filter((sentence) => sentence !== false);
   return [
     ...(sentences.length === 0 ? ['It saves nothing and sends nothing.'] : sentences),
     ...all('timer').map(wordTimer),
   ];
+}
+
+/** Says why plain replication has the same message twice. */
+export function explainRepeats({ verdict, deciding, effects }: Decision): readonly string[] {
+  const cause = 'Heartbeats repeat unanswered appends';
+  if (
+    verdict === 'ignores' &&
+    deciding?.kind === 'refusal' &&
+    !deciding.values.getsSnapshot &&
+    !deciding.values.isKept
+  ) {
+    return [`${cause}, so a refusal can come twice.`];
+  }
+  const sendsEntries = effects.some(
+    (effect) => effect.type === 'send' && effect.message.type === 'append-entries' && effect.message.entries.length > 0,
+  );
+  return verdict === 'has-entries' || (verdict === 'sends-heartbeats' && sendsEntries)
+    ? [`${cause}, so entries can arrive twice.`]
+    : [];
 }
 
 /** Steps of Figures 2 and 13 that have no check, and entries that a reader might expect to be deleted. */
@@ -86,6 +109,20 @@ function wordOutput(
   return only === undefined ? [] : [`It ${only}.`];
 }
 
+const isAnswer = ({ message }: EffectOf<'send'>): boolean => 'granted' in message || 'success' in message;
+
+/** One write can release many acknowledgements. The highest stands for them all. */
+function wordAnswers(answers: readonly EffectOf<'send'>[]): readonly string[] {
+  const highest = new Map<string, number>();
+  for (const { to, message } of answers) {
+    const vote = message.type === 'pre-vote-reply' ? 'pre-vote' : 'vote';
+    const answer = `${nameSent(message)} to ${to}’s ${'success' in message ? 'append' : `${vote} request`}`;
+    const index = message.type === 'append-entries-reply' && message.success ? message.matchIndex : 0;
+    highest.set(answer, Math.max(highest.get(answer) ?? 0, index));
+  }
+  return [...highest].map(([answer, index]) => `It answers ${answer}${index > 0 ? ` up to entry ${index}` : ''}.`);
+}
+
 function nameSaved({ term, vote, entries, snapshot }: EffectOf<'save'>, self: ActorId): string {
   const parts = [
     term !== undefined && 'the term',
@@ -122,7 +159,10 @@ function nameSent(message: AnyMessage): string {
   if ('success' in message) return message.success ? 'yes' : 'no';
   if (message.type === 'client-request') return 'the request';
   if (message.type === 'client-reply') {
-    const { type } = message.outcome;
+    const { outcome } = message;
+    if (outcome.type === 'not-leader' && outcome.leader !== undefined)
+      return `the name of the leader, ${outcome.leader},`;
+    const { type } = outcome;
     if (type === 'leadership-lost') return '“outcome unknown”';
     return type === 'applied' || type === 'read' ? 'the result' : 'a refusal';
   }

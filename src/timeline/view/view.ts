@@ -309,6 +309,11 @@ export function tellsLog(node: Pick<NodeView, 'base' | 'log' | 'commitIndex'>): 
   return lastIndexOf(node) >= node.commitIndex;
 }
 
+/** Members of another program tell the votes of others only in the lines that they log. */
+export function tellsVotes(node: NodeView): boolean {
+  return tellsLog(node) || Object.values(node.votes).filter(Boolean).length !== 1;
+}
+
 /** The term of the entry at `index`, which may be the base; undefined if it is unknown. */
 export function termAt(node: Pick<NodeView, 'base' | 'log'>, index: number): number | undefined {
   return index === node.base.index ? node.base.term : entryAt(node, index)?.term;

@@ -24,7 +24,11 @@ const IDLE_STRIDE = 7;
 export function checkSeed(seed: number, seen: Seen): readonly string[] {
   const maxEvents = seed % 15 === 0 ? 8_000 : 1_000;
   const broken = sabotageNames.filter((_, place) => place === seed % sabotageNames.length);
-  return [[], broken].flatMap((sabotages) => checkRun(drawRun(seed, { sabotages }), seen, maxEvents));
+  const sabotaged = drawRun(seed, { sabotages: broken });
+  // The fuzzer draws plain replication only without a sabotage. Each sabotage gets it in every third round.
+  const isPlain = Math.floor(seed / sabotageNames.length) % 3 === 1;
+  const config = { ...sabotaged.config, ...(isPlain && { plainReplication: true }) };
+  return [drawRun(seed), { ...sabotaged, config }].flatMap((run) => checkRun(run, seen, maxEvents));
 }
 
 /** Returns the first fault of each kind. A test can `distort` the decisions, to see that the faults are found. */
@@ -65,8 +69,15 @@ export function checkRun(
     }
   };
 
+  const confirmed = new Map<string, number>();
+  const keepsMatches = run.config.sabotages?.includes('match-index-kept') === true;
   for (const [place, step] of joinChores(steps, timeline).entries()) {
     compareDisks(step.from);
+    for (const input of step.inputs) {
+      if (input.type !== 'message' || !('matchIndex' in input.message)) continue;
+      const key = `${step.node} ${input.message.term} ${input.from}`;
+      confirmed.set(key, Math.max(confirmed.get(key) ?? 0, input.message.matchIndex));
+    }
     const own = events.slice(step.from, step.to);
     const turn = turnAt(timeline, step.from);
     if (turn?.from !== step.from || turn.to !== step.to) {
@@ -84,7 +95,9 @@ export function checkRun(
     if (isGap(decision.verdict)) compare(`a cause of ${decision.verdict}`, true, hasCause(decision, step));
     else {
       compare('a single message', true, own.filter(({ event }) => event.type === 'message-received').length <= 1);
-      compareChecks(decision, step, compare);
+      compareChecks(decision, step, compare, (peer) =>
+        keepsMatches ? (confirmed.get(`${step.node} ${step.before.term} ${peer}`) ?? 0) : Infinity,
+      );
       compareEffects(decision, step, compare);
     }
     for (const kind of listKinds(decision)) {

@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { Check, Decision, Duty } from '../../../src/narration/decisions/decision.ts';
-import type { Rules } from '../../../src/raft/rules.ts';
+import { defaultRules, type Rules } from '../../../src/raft/rules.ts';
 import type { Configuration, NodeId } from '../../../src/raft/types.ts';
 import type { Call, Step } from './record-steps.ts';
 
@@ -51,7 +51,10 @@ const convert = (truth: Truth, change: (result: unknown) => unknown): Truth =>
 /** Finds the next call that starts with these arguments. */
 type Take = (rule: keyof Rules, ...args: readonly unknown[]) => Call | undefined;
 
-export function compareChecks({ checks, input }: Decision, step: Step, compare: Compare): void {
+/** The highest matchIndex that Raft allows for a peer, by its replies in this term. */
+type MatchLimit = (peer: NodeId) => number;
+
+export function compareChecks({ checks, input }: Decision, step: Step, compare: Compare, limitOf: MatchLimit): void {
   const shown = new Set<string>();
   let position = 0;
   const take: Take = (rule, ...args) => {
@@ -63,7 +66,7 @@ export function compareChecks({ checks, input }: Decision, step: Step, compare: 
     return step.calls[found];
   };
   for (const check of checks) {
-    const truth = findRuledTruth(check, step, take);
+    const truth = findRuledTruth(check, step, take, limitOf);
     compare(
       `the check ${check.kind}`,
       [check.values.result, check.demanded],
@@ -104,7 +107,7 @@ function isMajority({ voters, outgoing }: Configuration, nodes: readonly NodeId[
 const areSame = (one: readonly NodeId[], other: readonly NodeId[]): boolean =>
   isDeepStrictEqual(new Set(one), new Set(other));
 
-function findRuledTruth(check: Check, step: Step, take: Take): Truth {
+function findRuledTruth(check: Check, step: Step, take: Take, limitOf: MatchLimit): Truth {
   const { kind, values } = check;
   const { node, before, after, calls } = step;
   const callOf = (name: keyof Rules): Call | undefined => calls.find(({ rule }) => rule === name);
@@ -183,7 +186,10 @@ function findRuledTruth(check: Check, step: Step, take: Take): Truth {
     case 'match-index':
       return take('compareMatchIndex', values.reported, values.known);
     case 'refusal':
-      return take('isFreshRefusal', values.prevLogIndex, values.nextIndex, values.matchIndex);
+      return withMatchLimit(
+        take('isFreshRefusal', values.prevLogIndex, values.nextIndex, values.matchIndex),
+        limitOf(values.peer),
+      );
     case 'uncommitted':
       return take('raisesCommitIndex', values.index, values.commitIndex);
     case 'earlier-lease': {
@@ -208,7 +214,10 @@ function findRuledTruth(check: Check, step: Step, take: Take): Truth {
       if (own === undefined || !areSame(values.holders, holdersBy(own.result))) return undefined;
       return {
         result: callOf('canCommit') !== undefined,
-        demanded: isMajority(before.configuration, holdersBy(own.demanded)),
+        demanded: isMajority(
+          before.configuration,
+          holdersBy(own.demanded).filter((id) => id === node || limitOf(id) >= values.index),
+        ),
       };
     }
     case 'own-term':
@@ -233,6 +242,18 @@ function findRuledTruth(check: Check, step: Step, take: Take): Truth {
     default:
       return findToldTruth(check, step, take);
   }
+}
+
+function withMatchLimit(call: Call | undefined, limit: number): Truth {
+  if (call === undefined) return undefined;
+  const [prevLogIndex, nextIndex, matchIndex, state] = call.args;
+  const demanded: unknown = Reflect.apply(defaultRules.isFreshRefusal, undefined, [
+    prevLogIndex,
+    nextIndex,
+    Math.min(Number(matchIndex), limit),
+    state,
+  ]);
+  return { result: call.result, demanded };
 }
 
 /** The node measures by its own clock, which may drift. */

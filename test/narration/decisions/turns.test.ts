@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import { expect, it } from 'vitest';
+import { expect, it, vi } from 'vitest';
 import { readTrace } from '../../../src/check/traces/read-content.ts';
 import { decide } from '../../../src/narration/decisions/decide.ts';
 import { findTurn, turnAt } from '../../../src/narration/decisions/turns.ts';
@@ -33,14 +33,30 @@ it('both arrows visit the same turns, and skip heartbeats that change nothing', 
   expect(listTurns(timeline, 'n2', -1).reverse()).toEqual(turns);
 });
 
-it('finds a turn that follows an idle stretch which was searched before', () => {
+it('finds the turns on both sides of packed parts with idle heartbeats, without reading those', async () => {
   const { timeline, simulator } = elect();
-  const { length } = timeline;
-  expect(findTurn(timeline, 'n2', length, -1)?.atUs).toBeLessThan(500_000);
+  // The timeline loads this, too.
+  await import('../../../src/timeline/events/packed-events.ts');
+  const earlier = listTurns(timeline, 'n2').at(-1);
+  const heartbeats = timeline.slice(timeline.length - 100);
+  const idleUntil = (length: number, atUs: number): void => {
+    while (timeline.length < length)
+      timeline.append(heartbeats.slice(0, length - timeline.length).map((one) => ({ ...one, atUs })));
+  };
+  // The action is the last event of the third part, and the turn starts the fourth.
+  const start = 3 * 4_096;
+  idleUntil(start - 1, 2_000_000);
   simulator.act({ type: 'time-out-now', node: 'n2' });
   timeline.append(simulator.takeEvents());
-  expect(turnAt(timeline, length)).toBeUndefined();
-  expect(findTurn(timeline, 'n2', length - 100, 1)?.from).toBe(length + 1);
+  idleUntil(11 * 4_096, 3_000_000);
+  expect(timeline.findIdlePart(start - 1, 'n2')).toEqual({ first: 2 * 4_096, last: start - 1 });
+  expect(timeline.findIdlePart(start + 4_096, 'n2')).toBeDefined();
+  expect(turnAt(timeline, start - 1)).toBeUndefined();
+  expect(findTurn(timeline, 'n2', start - 1, -1)).toEqual(earlier);
+  expect(findTurn(timeline, 'n2', timeline.length, -1)?.from).toBe(start);
+  const read = vi.spyOn(timeline, 'at');
+  expect(findTurn(timeline, 'n2', 5_000, 1)?.from).toBe(start);
+  expect(read.mock.calls.length).toBeLessThan(100);
 });
 
 it.each([
@@ -77,4 +93,22 @@ it('names no input for a member of etcd, which reports only its new role', () =>
   const timeline = timelineOf(defaultRunConfig, [{ atUs: 5, actor: 'n1', event }]);
   const decisions = listTurns(timeline, 'n1').map((turn) => decide(timeline, turn, { origin: 'real' }));
   expect(decisions).toMatchObject([{ verdict: 'foreign', input: { type: 'other' }, checks: [] }]);
+});
+
+it('an answer after a disk write names its request, and a follower names the leader to a client', () => {
+  const { timeline, simulator } = elect();
+  simulator.act({
+    type: 'request',
+    client: 'c1',
+    requestId: 'r1',
+    operation: { type: 'set', key: 'x', value: '1', node: 'n2' },
+  });
+  simulator.advance(2_100_000);
+  timeline.append(simulator.takeEvents());
+  const text = listTurns(timeline, 'n2')
+    .map((turn) => transcribe(decide(timeline, turn, simulated), timeline.config))
+    .join('');
+  expect(text).toContain('It answers yes to n1’s vote request.');
+  expect(text).toContain('It answers yes to n1’s append up to entry 1.');
+  expect(text).toContain('(§8)\n  It sends the name of the leader, n1, to the client.');
 });

@@ -55,3 +55,19 @@ it('words the repair of the logs (d) and (f) of Figure 7 with the numbers of the
   const texts = new Set(decisions.map((decision) => transcribe(decision, run.config)));
   await expect([...texts].join('')).toMatchFileSnapshot('../../transcripts/decisions/figure-7.txt');
 });
+
+it('blames a kept matchIndex for the commit that rests on it, and a correct run links to that harm', async () => {
+  const run = await loadHarmRun('match-index-kept');
+  if (run === undefined) throw new Error('The rule has no run.');
+  const tell = (config: Run['config']): string => {
+    const timeline = timelineOf(config, playRun({ ...run, config }));
+    return listTurns(timeline, 'n1')
+      .map((turn) => transcribe(decide(timeline, turn, simulated), config))
+      .join('');
+  };
+  expect(checkRun(run, new Map())).toEqual([]);
+  expect(tell(run.config)).toMatch(/! Its matchIndex for n2 is from an earlier term.*\[match-index-kept\]/);
+  const correct = tell({ ...run.config, sabotages: [] });
+  expect(correct).toMatch(/rises from 0 .*\[match-index-kept\]/);
+  expect(correct).not.toContain('from an earlier term');
+});

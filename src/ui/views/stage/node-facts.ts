@@ -4,9 +4,9 @@ import { type Configuration, isVoter, membersOf, type NodeId } from '../../../ra
 import { describeDamage } from '../../../timeline/describe/describe-action.ts';
 import { heldUntilUs, linkKey, linkState } from '../../../timeline/run/links.ts';
 import { clockReading, isSameData, isSlow, type Machine, qualityOf, type World } from '../../../timeline/run/world.ts';
-import type { NodeView, View } from '../../../timeline/view/view.ts';
+import { type NodeView, tellsVotes, type View } from '../../../timeline/view/view.ts';
 import { shareOf, shownDelay, shownDrift, shownLateness } from '../../../timeline/describe/words.ts';
-import { membershipOf, roleText, tallyVotes, tellsVotes } from '../../../narration/moment/node-status.ts';
+import { membershipOf, roleText, tallyVotes } from '../../../narration/moment/node-status.ts';
 import { byteCount, countOf, listed, percent, pluralize } from '../../../base/text.ts';
 import { type Rules, rulesOf } from '../../../raft/rules.ts';
 
