@@ -20,7 +20,7 @@ type MessageCommand = Extract<Command, { readonly type: 'message' }>;
 type ResendCommand = Extract<Command, { readonly type: 'resend' }>;
 
 /** `answer` names what the action is done to. */
-export type PlannedMove = { readonly action: Action; readonly answer: string } | { readonly error: string };
+type PlannedMove = { readonly action: Action; readonly answer: string } | { readonly error: string };
 
 /** The most messages that an error lists. */
 const MAX_LISTED = 4;

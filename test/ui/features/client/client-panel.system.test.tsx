@@ -16,6 +16,8 @@ describe('the client', () => {
     await screen.type(field(screen), 'x=5');
     await screen.press(field(screen), 'Enter');
     expect(field(screen)?.value).toBe('');
+    // The first action loads a chunk.
+    await screen.playTo(1_001);
     expect(screen.text('.request.pending .request-name')).toBe('x=5');
     await screen.playTo(2_000);
     expect(screen.text('.request.committed')).toMatch(/^x=5 is safe: 5 of 5 nodes have it on disk\./);
