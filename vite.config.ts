@@ -165,8 +165,6 @@ export default defineConfig({
   },
   build: {
     target: buildTarget,
-    // The page preloads only one tiny module, which an older browser can fetch when it is imported.
-    modulePreload: { polyfill: false },
     reportCompressedSize: false,
     outDir: 'dist',
     // The policy allows no fonts in data addresses.
