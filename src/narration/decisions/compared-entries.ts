@@ -8,6 +8,8 @@ export interface ComparedEntry {
   readonly index: number;
   readonly term: number | undefined;
   readonly note?: string;
+  /** The note is about the end of the log, and is false once the log goes past this index. */
+  readonly maxLastIndex?: number;
 }
 
 export function listCompared({ turn, checks }: Decision): readonly ComparedEntry[] {
@@ -20,14 +22,17 @@ function entriesOf({ kind, values }: Check, self: NodeId): readonly ComparedEntr
       const { candidate, candidateEnd, ownEnd } = values;
       const mark = (node: NodeId, end: LogPlace): ComparedEntry => {
         const place = candidateEnd.term === ownEnd.term ? `at entry ${end.index}` : `in term ${end.term}`;
-        return { node, ...end, note: end.index === 0 ? 'is empty' : `ends ${place}` };
+        return { node, ...end, maxLastIndex: end.index, note: end.index === 0 ? 'is empty' : `ends ${place}` };
       };
       return [mark(self, ownEnd), mark(candidate, candidateEnd)];
     }
     case 'prev-log': {
       const { leader, prev, ownTerm, result } = values;
       if (prev.index === 0 || result === 'compacted') return [];
-      const own = ownTerm === undefined ? { index: 0, note: `has no entry ${prev.index}` } : { index: prev.index };
+      const own =
+        ownTerm === undefined
+          ? { index: 0, maxLastIndex: prev.index - 1, note: `has no entry ${prev.index}` }
+          : { index: prev.index };
       return [
         { node: leader, ...prev },
         { node: self, term: ownTerm, ...own },

@@ -2,6 +2,7 @@ import { readFileSync } from 'node:fs';
 import { expect, it, vi } from 'vitest';
 import { readTrace } from '../../../src/check/traces/read-content.ts';
 import { decide } from '../../../src/narration/decisions/decide.ts';
+import { findMainTurn } from '../../../src/narration/decisions/shown-turn.ts';
 import { findTurn, turnAt } from '../../../src/narration/decisions/turns.ts';
 import { Simulator } from '../../../src/sim/simulator.ts';
 import { defaultRunConfig, type RunConfig } from '../../../src/timeline/run/run.ts';
@@ -111,4 +112,14 @@ it('an answer after a disk write names its request, and a follower names the lea
   expect(text).toContain('It answers yes to n1’s vote request.');
   expect(text).toContain('It answers yes to n1’s append up to entry 1.');
   expect(text).toContain('(§8)\n  It sends the name of the leader, n1, to the client.');
+});
+
+it.each([
+  ['n1', 0, 'wins'],
+  ['n2', 0, 'grants-vote'],
+  ['n1', 1_000_000, 'commits'],
+])('the main turn of %s since %i µs is that it %s', (node, sinceUs, verdict) => {
+  const { timeline } = elect();
+  const turn = findMainTurn(timeline, node, timeline.indexAt(sinceUs), timeline.length);
+  expect(turn && decide(timeline, turn, simulated).verdict).toBe(verdict);
 });

@@ -1,26 +1,27 @@
 import { ChevronLeft, ChevronRight } from 'lucide-react';
-import { type ReactNode, useMemo } from 'react';
-import { secondsOf } from '../../../base/text.ts';
+import { type ReactNode, useLayoutEffect, useMemo, useRef } from 'react';
+import { durationOf, secondsOf } from '../../../base/text.ts';
 import type { Decision } from '../../../narration/decisions/decision.ts';
 import { findTurn, type Turn } from '../../../narration/decisions/turns.ts';
 import { sourceOf } from '../../../narration/narrated.ts';
 import { wordDecision } from '../../../narration/words/decision-words.ts';
 import type { SabotageName } from '../../../raft/rules.ts';
 import type { NodeId } from '../../../raft/types.ts';
-import { useActions, usePlayground, usePlaygroundStore } from '../../state/hooks.ts';
+import { useActions, usePlayground, usePlaygroundStore, useThrottledSelector } from '../../state/hooks.ts';
 import { showTurn } from '../../state/inspection.ts';
 import type { Playground } from '../../state/store.ts';
 import { DecisionSteps } from '../../views/decision/decision-steps.tsx';
 import { Button, IconButton } from '../../widgets/button.tsx';
 import { canVisitHarm, visitHarm } from './visit-harm.ts';
 
-interface DecisionCardProps {
+export interface DecisionCardProps {
   readonly node: NodeId;
   readonly decision: Decision | undefined;
   readonly isPlaying: boolean;
+  readonly isEarlier: boolean;
 }
 
-export function DecisionCard({ node, decision, isPlaying }: DecisionCardProps): ReactNode {
+export function DecisionCard({ node, decision, isPlaying, isEarlier }: DecisionCardProps): ReactNode {
   const store = usePlaygroundStore();
   const actions = useActions();
   const page = { store, actions };
@@ -29,7 +30,18 @@ export function DecisionCard({ node, decision, isPlaying }: DecisionCardProps): 
     const shown = store.getState();
     return decision && wordDecision(decision, sourceOf(shown), shown.clock.file !== undefined);
   }, [store, decision]);
-  const canLeave = usePlayground(canVisitHarm);
+  const canLeave = usePlayground((playground) =>
+    canVisitHarm(playground, words?.checks.find(({ sabotage }) => sabotage !== undefined)?.sabotage),
+  );
+  const card = useRef<HTMLDivElement>(null);
+  useLayoutEffect(() => {
+    const element = card.current;
+    if (element === null || words === undefined) return undefined;
+    revealDeciding(element);
+    const observer = new ResizeObserver(() => revealDeciding(element));
+    observer.observe(element);
+    return () => observer.disconnect();
+  }, [words]);
   const isHalfway = usePlayground(({ view }) => !isPlaying && view.eventCount < (turn?.to ?? 0));
   const isWhole = usePlayground(({ timeline }) => timeline.first === 0);
   const showHarm = (rule: SabotageName): void => {
@@ -37,24 +49,44 @@ export function DecisionCard({ node, decision, isPlaying }: DecisionCardProps): 
     actions.attempt(() => visitHarm(page, rule));
   };
   return (
-    <div className="decision-card">
+    <div ref={card} className="decision-card">
       <div className="decision-arrows">
         {turn !== undefined && (
           <Button look="quiet" title="Show the moment of this decision" onClick={() => showTurn(page, turn)}>
-            {`${secondsOf(turn.atUs)} s`}
+            {isEarlier ? <Age atUs={turn.atUs} /> : `${secondsOf(turn.atUs)} s`}
           </Button>
         )}
         <Arrow node={node} turn={turn} direction={-1} />
         <Arrow node={node} turn={turn} direction={1} />
       </div>
       <div aria-live={isPlaying ? 'off' : 'polite'} aria-atomic="true">
-        <h2>{words?.title ?? (isWhole ? 'No decision yet' : 'No decision in the recent events')}</h2>
+        <h2>
+          {isEarlier && 'Earlier: '}
+          {words?.title ?? (isWhole ? 'No decision yet' : 'No decision in the recent events')}
+        </h2>
         {words?.input !== undefined && <p className="note">{words.input}</p>}
         {words !== undefined && <DecisionSteps words={words} onShowHarm={canLeave ? showHarm : undefined} />}
         {isHalfway && <p className="note">At the moment shown, only a part of this has happened.</p>}
       </div>
     </div>
   );
+}
+
+/** Scrolls a low card just far enough for the check that matters. `scrollIntoView` would also move the page. */
+function revealDeciding(card: HTMLElement): void {
+  card.scrollTop = 0;
+  const check = (
+    card.querySelector('[data-mark=broken]') ?? card.querySelector('li:has(strong)')
+  )?.getBoundingClientRect();
+  const title = card.querySelector('h2')?.getBoundingClientRect();
+  if (check === undefined || title === undefined) return;
+  card.scrollTop = Math.max(0, Math.min(check.bottom - card.getBoundingClientRect().bottom, check.top - title.bottom));
+}
+
+const AGE_INTERVAL_MS = 500;
+
+function Age({ atUs }: { readonly atUs: number }) {
+  return useThrottledSelector(({ shownUs }) => `${durationOf(Math.max(0, shownUs - atUs))} ago`, AGE_INTERVAL_MS);
 }
 
 interface ArrowProps {

@@ -1,7 +1,8 @@
-import { type ReactNode, useEffect, useLayoutEffect, useMemo, useRef } from 'react';
+import { type ReactNode, useEffect, useLayoutEffect, useMemo, useRef, useState } from 'react';
 import { listCompared } from '../../../narration/decisions/compared-entries.ts';
 import { decide } from '../../../narration/decisions/decide.ts';
 import type { Decision } from '../../../narration/decisions/decision.ts';
+import { findMainTurn, isEarlier } from '../../../narration/decisions/shown-turn.ts';
 import { findTurn, turnAt } from '../../../narration/decisions/turns.ts';
 import { findDecisionOf } from '../../../narration/moves/move.ts';
 import { sourceOf } from '../../../narration/narrated.ts';
@@ -9,8 +10,8 @@ import type { NodeId } from '../../../raft/types.ts';
 import { usePlayground, usePlaygroundStore, useThrottledSelector } from '../../state/hooks.ts';
 import { inspectionOf, useInspectedNode, useInspection } from '../../state/inspection.ts';
 import type { Playground } from '../../state/store.ts';
-import { DecisionCard } from './decision-card.tsx';
-import { NodeNotes } from './node-notes.tsx';
+import { DecisionCard, type DecisionCardProps } from './decision-card.tsx';
+import { listNotes } from '../../views/stage/node-notes.ts';
 import { NodeVariables } from './node-variables.tsx';
 import './node-panel.css';
 
@@ -24,14 +25,9 @@ export function NodePanel(): ReactNode {
 }
 
 function InspectedNode({ node }: { readonly node: NodeId }) {
-  const inspection = inspectionOf(usePlaygroundStore());
   const isPlaying = usePlayground(({ playback, clock }) => playback?.isPlaying ?? clock.playing);
   const decision = useDecision(node, isPlaying);
   const panel = useRef<HTMLElement>(null);
-  useLayoutEffect(() => {
-    inspection.setState({ compared: decision && listCompared(decision) });
-    return () => inspection.setState({ compared: undefined });
-  }, [inspection, decision]);
   // A link that leads here disappears with its tab or its card, and the focus would be lost.
   const asked = useInspection(({ turn }) => turn);
   useEffect(() => {
@@ -39,11 +35,31 @@ function InspectedNode({ node }: { readonly node: NodeId }) {
   }, [asked]);
   return (
     <section ref={panel} className="panel node-panel" aria-label={`Inside ${node}`} tabIndex={-1}>
-      <NodeVariables node={node} decision={decision} />
-      <DecisionCard node={node} decision={decision} isPlaying={isPlaying} />
+      <StateAndDecision node={node} decision={decision} isPlaying={isPlaying} />
       <NodeNotes node={node} />
     </section>
   );
+}
+
+/** Only a decision of the present marks values and entries. */
+function StateAndDecision({ node, decision, isPlaying }: Omit<DecisionCardProps, 'isEarlier'>) {
+  const inspection = inspectionOf(usePlaygroundStore());
+  const isOld = usePlayground(({ view, shownUs }) => decision !== undefined && isEarlier(decision, view, shownUs));
+  const marked = isOld ? undefined : decision;
+  useLayoutEffect(() => {
+    inspection.setState({ compared: marked && listCompared(marked) });
+    return () => inspection.setState({ compared: undefined });
+  }, [inspection, marked]);
+  return (
+    <NodeVariables node={node} decision={marked}>
+      <DecisionCard node={node} decision={decision} isPlaying={isPlaying} isEarlier={isOld} />
+    </NodeVariables>
+  );
+}
+
+function NodeNotes({ node }: { readonly node: NodeId }) {
+  const text = usePlayground((playground) => listNotes(playground, node).join('\n'));
+  return <p className="node-notes">{text}</p>;
 }
 
 /** Another run, a move, or a jump within the past, must not wait for the reader. */
@@ -56,7 +72,13 @@ function useDecision(node: NodeId, isPlaying: boolean): Decision | undefined {
   const asked = useInspection(({ turn }) => turn);
   const last = view.eventCount - 1;
   const isAsked = asked?.to === view.eventCount && timeline.at(last)?.actor === node;
-  const end = (isAsked ? turnAt(timeline, last) : findTurn(timeline, node, last, -1))?.to;
+  // The events since the last reading.
+  const to = view.eventCount;
+  const [events, setEvents] = useState({ from: to, to });
+  if (events.to !== to) setEvents({ from: isPlaying ? events.to : to, to });
+  const findLatest = () =>
+    isPlaying ? findMainTurn(timeline, node, events.from, events.to) : findTurn(timeline, node, last, -1);
+  const end = (isAsked ? turnAt(timeline, last) : findLatest())?.to;
   const moved = view.move === undefined || isAsked ? undefined : view;
   return useMemo(() => {
     if (moved !== undefined) return findDecisionOf({ ...store.getState(), timeline, view: moved }, node);

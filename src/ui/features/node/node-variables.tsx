@@ -1,5 +1,6 @@
 import { type ReactNode, useLayoutEffect } from 'react';
 import type { Decision } from '../../../narration/decisions/decision.ts';
+import { hasPartialState } from '../../../narration/decisions/node-state.ts';
 import { sourceOf } from '../../../narration/narrated.ts';
 import type { NodeId } from '../../../raft/types.ts';
 import { isSameData } from '../../../timeline/run/world.ts';
@@ -13,42 +14,48 @@ import { describeState } from './shown-state.ts';
 interface NodeVariablesProps {
   readonly node: NodeId;
   readonly decision: Decision | undefined;
+  /** Goes between the variables and their summary, which needs no place in a low window. */
+  readonly children: ReactNode;
 }
 
 /** The state of Figure 2. The logs draw a leader's indexes, so both follow the same view. */
-export function NodeVariables({ node, decision }: NodeVariablesProps): ReactNode {
+export function NodeVariables({ node, decision, children }: NodeVariablesProps): ReactNode {
   const inspection = inspectionOf(usePlaygroundStore());
   const view = usePacedView();
   const origin = usePlayground((playground) => sourceOf(playground).provenance.origin);
   const invariants = usePlayground(({ clock }) => clock.file?.invariants);
-  const { summary, rows, progress } = describeState(view, node, { origin, invariants }, decision);
+  const timeline = usePlayground((playground) => playground.timeline);
+  const isPartialFile = usePlayground(({ clock }) => clock.file?.isPartial);
+  const isPartial = hasPartialState(timeline, { origin, invariants, isPartial: isPartialFile });
+  const { summary, rows, progress } = describeState(view, node, { origin, invariants, isPartial }, decision);
   useLayoutEffect(() => {
     if (!isSameData(inspection.getState().progress, progress)) inspection.setState({ progress });
   }, [inspection, progress]);
   useLayoutEffect(() => () => inspection.setState({ progress: undefined }), [inspection]);
   return (
     <>
-      <div className="node-summary">
+      <div className="node-state">
+        <dl className="node-variables">
+          {rows.map(({ title, variables }) => (
+            <div key={title}>
+              <dt>{title}</dt>
+              {variables.map(({ name, isUnsaved, ...value }) => (
+                <dd key={name} data-unsaved={isUnsaved}>
+                  {name} <ChangedValue {...value} />
+                </dd>
+              ))}
+            </div>
+          ))}
+        </dl>
         <Select
           label="Node to look inside"
           choices={view.world.nodes.map((id) => ({ value: id, label: id }))}
           value={node}
           onChange={(id) => inspection.setState({ node: id })}
         />
-        <p>{summary}</p>
       </div>
-      <dl className="node-variables">
-        {rows.map(({ title, variables }) => (
-          <div key={title}>
-            <dt>{title}</dt>
-            {variables.map(({ name, isUnsaved, ...value }) => (
-              <dd key={name} data-unsaved={isUnsaved}>
-                {name} <ChangedValue {...value} />
-              </dd>
-            ))}
-          </div>
-        ))}
-      </dl>
+      {children}
+      <p className="node-summary">{summary}</p>
     </>
   );
 }

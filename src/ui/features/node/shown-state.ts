@@ -44,7 +44,7 @@ export function describeState(
   const tellsDisk = disk.currentTerm !== 'unknown';
   const persistent = (['currentTerm', 'votedFor'] as const).map((name): Variable => {
     if (!tellsDisk) return { name, ...show((state) => state.memory && (state.memory[name] ?? 'none')) };
-    if (memory === undefined || memory[name] === disk[name])
+    if (memory === undefined || (name === 'votedFor' ? isVoteSaved(now) : memory[name] === disk[name]))
       return { name, ...show((state) => state.disk[name] ?? 'none') };
     return { name, former: String(disk[name] ?? 'none'), value: String(memory[name] ?? 'none'), isUnsaved: true };
   });
@@ -67,6 +67,13 @@ export function describeState(
   };
 }
 
+/** A vote for the same node in an earlier term is another vote. */
+function isVoteSaved({ disk, memory }: NodeState): boolean {
+  return (
+    disk.votedFor === memory?.votedFor && (disk.votedFor === undefined || disk.currentTerm === memory?.currentTerm)
+  );
+}
+
 function summarize(view: View, id: NodeId, { disk, memory }: NodeState): string {
   const node = view.nodes[id];
   if (isOutOfSight(view, id)) return 'unreachable, and may be running';
@@ -87,7 +94,7 @@ function summarize(view: View, id: NodeId, { disk, memory }: NodeState): string 
   const last = lastIndexOf(node);
   const unsaved = [
     ...(disk.currentTerm === memory.currentTerm ? [] : ['term']),
-    ...(disk.votedFor === memory.votedFor ? [] : ['vote']),
+    ...(isVoteSaved({ disk, memory }) ? [] : ['vote']),
     ...(disk.lastIndex === last && termAt(node.disk, last) === termAt(node, last) ? [] : ['log']),
   ];
   // Not "saving": a broken rule or a disk that does not sync may never save it.

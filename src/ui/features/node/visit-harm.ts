@@ -8,9 +8,9 @@ import { recall } from '../../widgets/memory.ts';
 
 type Page = Pick<PlaygroundContextValue, 'store' | 'actions'>;
 
-/** Another run closes a file, and ends a challenge. */
-export function canVisitHarm({ clock, challenge }: Playground): boolean {
-  return (clock.file ?? clock.program ?? clock.real ?? challenge) === undefined;
+/** Another run closes a file, and ends a challenge. A demonstration does not link to itself. */
+export function canVisitHarm({ clock, challenge, harm }: Playground, rule: SabotageName | undefined): boolean {
+  return rule !== harm?.name && (clock.file ?? clock.program ?? clock.real ?? challenge) === undefined;
 }
 
 /** Shows the harm of a broken rule. Its card leads back to the paused moment that is shown now. */

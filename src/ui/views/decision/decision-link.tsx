@@ -1,13 +1,10 @@
 import { type ReactNode, useMemo } from 'react';
 import { type Turn, turnAt } from '../../../narration/decisions/turns.ts';
 import { readMove } from '../../../narration/moves/move.ts';
-import type { Timeline } from '../../../timeline/timeline.ts';
+import { watchReceipt } from './watch-receipt.ts';
 import { useActions, usePlayground, usePlaygroundStore } from '../../state/hooks.ts';
 import { inspectionOf, showTurn, useInspection } from '../../state/inspection.ts';
 import { Button } from '../../widgets/button.tsx';
-
-/** How far the receipt of a message is searched, in events. */
-const MAX_LOOK_AHEAD = 20_000;
 
 interface DecisionLinkProps {
   readonly turn: Turn | undefined;
@@ -38,16 +35,8 @@ export function EventDecisionLink({
   look,
 }: Pick<DecisionLinkProps, 'look'> & { readonly index: number }): ReactNode {
   const timeline = usePlayground((playground) => playground.timeline);
-  const turn = useMemo(() => findReceipt(timeline, index) ?? turnAt(timeline, index), [timeline, index]);
+  const findReceipt = useMemo(() => watchReceipt(timeline, index), [timeline, index]);
+  const receipt = usePlayground(findReceipt);
+  const turn = turnAt(timeline, receipt ?? index) ?? turnAt(timeline, index);
   return <DecisionLink turn={turn} look={look} />;
-}
-
-function findReceipt(timeline: Timeline, index: number): Turn | undefined {
-  const sent = timeline.at(index)?.event;
-  if (sent?.type !== 'message-sent' || sent.delivery !== 'sent') return undefined;
-  for (let later = index; later < Math.min(timeline.length, index + MAX_LOOK_AHEAD); later += 1) {
-    const event = timeline.at(later)?.event;
-    if (event?.type === 'message-received' && event.messageId === sent.messageId) return turnAt(timeline, later);
-  }
-  return undefined;
 }

@@ -41,7 +41,9 @@ export function InspectionMarks({ log, layout }: { readonly log: ShownLog; reado
       node === log.id &&
       (index === 0 || (index <= lastIndexOf(log) && (term === undefined || term === termAt(log, index)))),
   );
-  const note = own.find((entry) => entry.note !== undefined)?.note;
+  const note = own.find(
+    (entry) => entry.note !== undefined && lastIndexOf(log) <= (entry.maxLastIndex ?? Infinity),
+  )?.note;
   const notePx = rightEdgeOf(columns, Math.max(places.newest, ...log.struck.keys()));
   const fits = (text: string): boolean =>
     progress === undefined ||

@@ -3,6 +3,7 @@ import { expect, test } from 'vitest';
 import type { TimelineEvent } from '../../../../src/timeline/events/event.ts';
 import { SideTabs } from '../../../../src/ui/shell/side-tabs.tsx';
 import { usePlayground } from '../../../../src/ui/state/hooks.ts';
+import { inspectionOf } from '../../../../src/ui/state/inspection.ts';
 import { EventDecisionLink } from '../../../../src/ui/views/decision/decision-link.tsx';
 import { LogsPanel } from '../../../../src/ui/views/logs/logs-panel.tsx';
 import { act } from '../../act.ts';
@@ -60,7 +61,7 @@ test('a vote counts as saved only from the decision in which its write ends', as
   await follow(({ event }) => event.type === 'message-sent' && event.to === 'n2');
   const changes = ['currentTerm 0 → 1', 'votedFor none → n1'];
   expect(all('[data-unsaved]')).toEqual(changes);
-  expect(screen.text('.node-summary p')).toBe('follower · term and vote not saved yet');
+  expect(screen.text('.node-summary')).toBe('follower · term and vote not saved yet');
   expect(all('.log-note')).toHaveLength(2);
   await go('Later');
   expect(all('[data-unsaved]')).toEqual([]);
@@ -72,7 +73,7 @@ test('a vote counts as saved only from the decision in which its write ends', as
 test('a candidate has its votes, and a leader its indexes beside the logs until the tab closes', async () => {
   const { screen, all, follow } = await drawElection();
   await follow(({ event }) => event.type === 'became-candidate');
-  expect(screen.text('.node-summary p')).toContain('candidate · votes: n1');
+  expect(screen.text('.node-summary')).toContain('candidate · votes: n1');
   await follow(({ event }) => event.type === 'commit-advanced');
   expect(all('.log-indexes > span')).toEqual(expect.arrayContaining(['n1’s matchIndex 0 → 1', 'n1’s matchIndex 0']));
   expect(all('.log-compared')).toHaveLength(2);
@@ -88,4 +89,38 @@ test('a heartbeat that changed nothing opens by its message, and the arrows skip
   expect(screen.text('.decision-arrows')).toMatch(/^0\.8/);
   await go('Earlier');
   expect(screen.playground.store.getState().shownUs).toBeLessThan(300_000);
+});
+
+test('a second vote for the same node is not saved by the first', async () => {
+  const { screen, all, follow } = await drawElection();
+  await screen.control.act({ type: 'restart', node: 'n1' });
+  await screen.playTo(2_000);
+  await screen.control.act({ type: 'time-out-now', node: 'n1' });
+  await screen.playTo(2_200);
+  await follow(({ atUs, event }) => atUs > 2_000_000 && event.type === 'vote-cast');
+  expect(all('[data-unsaved]')).toEqual(['currentTerm 1 → 2', 'votedFor n1 → n1']);
+  expect(screen.text('.node-summary')).toContain('term and vote not saved yet');
+});
+
+test('a note about the end of a log goes when that log grows', async () => {
+  const { screen, all, follow } = await drawElection();
+  const inspection = inspectionOf(screen.playground.store);
+  await follow(({ event }) => event.type === 'vote-cast');
+  const { compared } = inspection.getState();
+  expect(all('.log-note')).toEqual(['is empty', 'is empty']);
+  await follow(({ event }) => event.type === 'became-leader');
+  await act(async () => inspection.setState({ compared, progress: undefined }));
+  expect(all('.log-note')).toEqual(['is empty']);
+});
+
+test('an old decision has its age and no marks, until its moment is shown', async () => {
+  const { screen, all, waitForTab } = await drawElection();
+  await act(async () => screen.playground.actions.show('node'));
+  await waitForTab();
+  expect(screen.text('.decision-card h2')).toMatch(/^Earlier: n1 /);
+  expect(screen.text('.decision-arrows')).toMatch(/^9\d\d ms ago/);
+  expect(all('mark')).toEqual([]);
+  await screen.click(screen.root.querySelector('.decision-arrows button'));
+  expect(screen.text('.decision-card h2')).toMatch(/^n1 /);
+  expect(all('mark')).not.toEqual([]);
 });

@@ -1,0 +1,27 @@
+import { expect, test } from 'vitest';
+import { defaultRunConfig } from '../../../../src/timeline/run/run.ts';
+import { Simulator } from '../../../../src/sim/simulator.ts';
+import { watchReceipt } from '../../../../src/ui/views/decision/watch-receipt.ts';
+import { timelineOf } from '../../../narration/decisions/list-turns.ts';
+
+test('the receipt of a held message is found when it comes, however late', () => {
+  const simulator = new Simulator({ seed: 1, config: defaultRunConfig });
+  simulator.act({ type: 'time-out-now', node: 'n1' });
+  const timeline = timelineOf(defaultRunConfig, simulator.takeEvents());
+  const advance = (us: number): void => {
+    simulator.advance(simulator.nowUs + us);
+    timeline.append(simulator.takeEvents());
+  };
+  while (timeline.view.messages.size === 0) advance(100);
+  const messageId = timeline.view.messages.first()?.messageId ?? '';
+  const findReceipt = watchReceipt(
+    timeline,
+    timeline.slice().findIndex(({ event }) => event.type === 'message-sent'),
+  );
+  simulator.act({ type: 'change-message', messageId, change: { type: 'hold' } });
+  while (timeline.length < 21_000) advance(1_000_000);
+  expect(findReceipt()).toBeUndefined();
+  simulator.act({ type: 'deliver', messageId });
+  advance(1_000);
+  expect(timeline.at(findReceipt() ?? 0)?.event).toMatchObject({ type: 'message-received', messageId });
+});
