@@ -51,7 +51,7 @@ const fileGroups: Rolldown.CodeSplittingGroup[] = [
       'timing-warnings',
     ),
   },
-  { name: 'stage', test: matchModules('stage-words', 'cut-controls', 'stage/moments', 'write-badge') },
+  { name: 'stage', test: matchModules('stage-words', 'cut-controls', 'stage/moments', 'write-badge', 'device-label') },
   {
     name: 'panels',
     test: matchModules(

@@ -23,10 +23,10 @@ import { JointHalves, RimMarks } from './rim-marks.tsx';
 import { capitalize } from '../../../base/text.ts';
 import { hasOnlyMessages, useHiddenDetails } from '../../state/hidden-details.ts';
 import { describeSilence, findDevice } from '../../../narration/names/devices.ts';
-import { DeviceLabel } from './device-label.tsx';
 import { rulesIn } from '../../../timeline/view/quorum.ts';
 import { lazyPart } from '../../state/lazy-part.tsx';
 
+export const DeviceLabel = lazyPart('The device', async () => (await import('./device-label.tsx')).DeviceLabel);
 export const WriteBadge = lazyPart('The write on a node', async () => (await import('./write-badge.tsx')).WriteBadge);
 
 interface NodeMarkProps {
