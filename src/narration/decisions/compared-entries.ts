@@ -1,4 +1,5 @@
 import type { LogPlace, NodeId } from '../../raft/types.ts';
+import { type NodeView, termAt } from '../../timeline/view/view.ts';
 import type { Check, Decision } from './decision.ts';
 
 /** An entry that a check has compared. A log may have changed since, so the mark holds only while the entry has that `term`. */
@@ -12,11 +13,11 @@ export interface ComparedEntry {
   readonly maxLastIndex?: number;
 }
 
-export function listCompared({ turn, checks }: Decision): readonly ComparedEntry[] {
-  return checks.flatMap((check) => entriesOf(check, turn.node));
+export function listCompared({ turn, checks, before }: Decision): readonly ComparedEntry[] {
+  return checks.flatMap((check) => entriesOf(check, turn.node, before.nodes[turn.node]));
 }
 
-function entriesOf({ kind, values }: Check, self: NodeId): readonly ComparedEntry[] {
+function entriesOf({ kind, values }: Check, self: NodeId, state: NodeView | undefined): readonly ComparedEntry[] {
   switch (kind) {
     case 'up-to-date': {
       const { candidate, candidateEnd, ownEnd } = values;
@@ -47,7 +48,7 @@ function entriesOf({ kind, values }: Check, self: NodeId): readonly ComparedEntr
       ];
     }
     case 'replicas':
-      return values.holders.map((node) => ({ node, index: values.index, term: undefined }));
+      return values.holders.map((node) => ({ node, index: values.index, term: state && termAt(state, values.index) }));
     case 'snapshot-log':
       return values.ownTerm === undefined ? [] : [{ node: self, index: values.last.index, term: values.ownTerm }];
     default:

@@ -70,7 +70,7 @@ const results: Readonly<Record<CheckKind, readonly (string | boolean)[]>> = {
   'snapshot-log': [true, false, 'broken'],
   'knows-commit': [true, false, 'broken'],
   leads: [true, false],
-  refusal: [true, false, 'broken'],
+  refusal: [true, false],
   'next-chunk': [true, false],
   lease: [true, false],
   'no-recent-leader': [true, false],

@@ -71,3 +71,17 @@ it('blames a kept matchIndex for the commit that rests on it, and a correct run 
   expect(correct).toMatch(/rises from 0 .*\[match-index-kept\]/);
   expect(correct).not.toContain('from an earlier term');
 });
+
+it('does not call a refusal out of date that a kept matchIndex hides', async () => {
+  const run = await loadHarmRun('match-index-kept');
+  if (run === undefined) throw new Error('The rule has no run.');
+  const actions = [
+    ...run.actions.filter(({ atUs }) => atUs < 850_000),
+    { atUs: 850_000, action: { type: 'heal' } } as const,
+  ];
+  const seen: Seen = new Map();
+  expect(checkRun({ ...run, actions }, seen)).toEqual([]);
+  expect(seen.get('refusal: broken')?.sample).toMatch(
+    /It takes this refusal for out of date.*Raft demands that it go back/,
+  );
+});

@@ -41,17 +41,16 @@ function InspectedNode({ node }: { readonly node: NodeId }) {
   );
 }
 
-/** Only a decision of the present marks values and entries. */
+/** Only a decision of the present marks values. The logs keep an outline while they have its entry. */
 function StateAndDecision({ node, decision, isPlaying }: Omit<DecisionCardProps, 'isEarlier'>) {
   const inspection = inspectionOf(usePlaygroundStore());
   const isOld = usePlayground(({ view, shownUs }) => decision !== undefined && isEarlier(decision, view, shownUs));
-  const marked = isOld ? undefined : decision;
   useLayoutEffect(() => {
-    inspection.setState({ compared: marked && listCompared(marked) });
+    inspection.setState({ compared: decision && listCompared(decision) });
     return () => inspection.setState({ compared: undefined });
-  }, [inspection, marked]);
+  }, [inspection, decision]);
   return (
-    <NodeVariables node={node} decision={marked}>
+    <NodeVariables node={node} decision={isOld ? undefined : decision}>
       <DecisionCard node={node} decision={decision} isPlaying={isPlaying} isEarlier={isOld} />
     </NodeVariables>
   );
