@@ -101,7 +101,7 @@ export function layOut(
   const isSparse = room.isByHand === true && sides.length < 2 && nodes.length < 7 && room.box.width > 780;
   // By hand the nodes leave room for the messages beside them, also next to the tools and above the caption.
   const { x, y, width, height } = room.box;
-  const ringBox = isSparse ? { x: x + 64, y, width: width - 64, height: height - 27 } : room.box;
+  const ringBox = isSparse ? { x: x + 134, y, width: width - 204, height: height - 27 } : room.box;
   const maxRadius = room.isByHand === true ? (nodes.length > 6 ? 22 : 30) : room.maxRadius;
   const arrange = (size: NodeSize): Arrangement | undefined =>
     sides.length < 2 ? arrangeRing(nodes, ringBox, covered, size) : arrangeIslands(nodes, sides, room.clear, size);

@@ -114,7 +114,10 @@ function listCandidates(scene: Scene, { to, width }: SlotRequest): readonly Box[
   return [
     ...(isTop ? below : []),
     ...(hasSideLabel
-      ? [...column(beside(outward), belowLabel, [0, 1, 2, 3, 4]), ...column(beside(outward), label.y, [-1, -2])]
+      ? [
+          ...column(beside(outward), belowLabel, [0, 1, 2, 3, 4]),
+          ...column(beside(outward), label.y, scene.hasRaisedLabels === true ? [] : [-1, -2]),
+        ]
       : column(beside(outward), level, around)),
     ...below,
     ...column(beside(-outward, GAP - 2 * reach), belowLabel, [2]),
@@ -161,6 +164,13 @@ export function centerOf({ x, y, width, height }: Box): Point {
 export function placeCount(scene: Scene, to: string): Point | undefined {
   const center = scene.places.get(to);
   const radius = scene.clients.some(({ id }) => id === to) ? CLIENT_RADIUS - 4 : scene.nodeRadius;
+  const hasLabelRight =
+    scene.labels !== 'none' && scene.nodes.some(({ id, labelAt }) => id === to && labelAt === 'right');
   // A large node has the badge of its votes at the top.
-  return center && { x: center.x + radius, y: center.y - (radius >= SMALL_RADIUS ? radius - 18 : radius * 0.8) };
+  return (
+    center && {
+      x: center.x + (hasLabelRight ? -radius : radius),
+      y: center.y - (radius >= SMALL_RADIUS ? radius - 18 : radius * 0.8),
+    }
+  );
 }

@@ -149,34 +149,35 @@ function Chip({ message, box, origin, isMarked, canAct, onPoint, onDone, onMenu 
     if (reason === undefined) passFocus(chip, sent.to);
   };
   return (
-    <g
-      className="waiting-chip"
-      transform={moveTo(centerOf(box))}
-      role={canAct ? 'button' : 'img'}
-      aria-label={`${canAct ? 'Deliver ' : ''}${nameWaiting(sent)}`}
-      aria-description={reason}
-      data-message={messageId}
-      data-marked={isMarked ? '' : undefined}
-      data-blocked={reason && ''}
-      onPointerEnter={({ pointerType }) => (pointerType !== 'touch' || !canAct) && onPoint(messageId)}
-      onPointerLeave={() => onPoint(undefined)}
-      {...(canAct && {
-        ...press,
-        tabIndex: 0,
-        onKeyDown,
-        onFocus: () => !isFocusByPointer() && onPoint(messageId),
-        onBlur: () => !isFocusByPointer() && onPoint(undefined),
-      })}
-    >
-      <rect
-        className="chip-target"
-        x={-box.width / 2 - 2}
-        y={-box.height / 2 - 2}
-        width={box.width + 4}
-        height={box.height + 4}
-        rx={9}
-      />
-      <g className={start && 'chip-flight'} style={start}>
+    <g transform={moveTo(centerOf(box))}>
+      <g
+        className="waiting-chip"
+        role={canAct ? 'button' : 'img'}
+        aria-label={`${canAct ? 'Deliver ' : ''}${nameWaiting(sent)}`}
+        aria-description={reason}
+        data-message={messageId}
+        data-marked={isMarked ? '' : undefined}
+        data-blocked={reason && ''}
+        onPointerEnter={({ pointerType }) => (pointerType !== 'touch' || !canAct) && onPoint(messageId)}
+        onPointerLeave={() => onPoint(undefined)}
+        {...(canAct && {
+          ...press,
+          tabIndex: 0,
+          onKeyDown,
+          onFocus: () => !isFocusByPointer() && onPoint(messageId),
+          onBlur: () => !isFocusByPointer() && onPoint(undefined),
+        })}
+      >
+        <rect
+          className="chip-target"
+          x={-box.width / 2 - 2}
+          y={-box.height / 2 - 2}
+          width={box.width + 4}
+          height={box.height + 4}
+          rx={9}
+        />
+      </g>
+      <g className={start && 'chip-flight'} style={start} aria-hidden="true">
         <ChipMark {...message} />
       </g>
     </g>
@@ -185,7 +186,9 @@ function Chip({ message, box, origin, isMarked, canAct, onPoint, onDone, onMenu 
 
 /** Moves the focus from a chip that is about to go: to a neighbour, else to its receiver, else to any node. */
 function passFocus(chip: Element, receiver: string): void {
-  const next = [chip.nextElementSibling, chip.previousElementSibling].find((one) => one?.matches('.waiting-chip'));
+  const chips = [...(chip.closest('.waiting-layer')?.querySelectorAll('.waiting-chip') ?? [])];
+  const place = chips.indexOf(chip);
+  const next = chips[place + 1] ?? chips[place - 1];
   if (next instanceof SVGElement) next.focus();
   else focusNode(chip.closest('.stage-area'), receiver);
   if (document.activeElement === chip) focusRingFrom(chip);
@@ -199,16 +202,22 @@ function CountBadge({
   readonly hasList: boolean;
 }) {
   const actions = useActions();
+  const name = `${pluralize(total, 'message')} to ${nameActor(to)}`;
   const show = (): void => showMessagesTo(to, actions);
   return (
-    <g
-      className="waiting-count"
-      transform={moveTo(at)}
-      role={hasList ? 'button' : 'img'}
-      aria-label={`${pluralize(total, 'message')} to ${nameActor(to)}`}
-      {...(hasList && { tabIndex: 0, onClick: show, onKeyDown: (event: KeyboardEvent) => takePress(event) && show() })}
-    >
-      <circle className="chip-target" r={13} />
+    <g transform={moveTo(at)}>
+      <g
+        className="waiting-count"
+        role={hasList ? 'button' : 'img'}
+        aria-label={name}
+        {...(hasList && {
+          tabIndex: 0,
+          onClick: show,
+          onKeyDown: (event: KeyboardEvent) => takePress(event) && show(),
+        })}
+      >
+        <circle className="chip-target" r={13} />
+      </g>
       <CountMark key={label} label={label} />
     </g>
   );

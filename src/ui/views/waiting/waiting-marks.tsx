@@ -69,7 +69,7 @@ export function ChipMark({ sent, reason }: Waiting): ReactElement {
 export function CountMark({ label }: { readonly label: string }): ReactElement {
   const width = 14 + 8 * label.length;
   return (
-    <g className="count-mark">
+    <g className="count-mark" aria-hidden="true">
       <rect x={-width / 2} y={-11} width={width} height={22} rx={11} />
       <text y={4}>{label}</text>
     </g>

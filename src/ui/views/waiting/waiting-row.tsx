@@ -50,7 +50,7 @@ export function WaitingRow({ message }: { readonly message: Waiting }): ReactEle
       <button
         type="button"
         className="waiting-deliver"
-        aria-label={canAct ? `Deliver ${name}` : name}
+
         title={reason}
         {...press}
       >
@@ -62,14 +62,21 @@ export function WaitingRow({ message }: { readonly message: Waiting }): ReactEle
         >
           <ChipMark {...message} />
         </svg>
-        <span>
+        <span aria-hidden="true">
           to <b>{nameActor(sent.to)}</b>
         </span>
         {obstacle === undefined ? (
-          canAct && <span className="waiting-verb">Deliver</span>
+          canAct && (
+            <span className="waiting-verb" aria-hidden="true">
+              Deliver
+            </span>
+          )
         ) : (
-          <span className="waiting-reason">{obstacles[obstacle]}</span>
+          <span className="waiting-reason" aria-hidden="true">
+            {obstacles[obstacle]}
+          </span>
         )}
+        <span className="visually-hidden">{canAct ? `Deliver ${name}` : name}</span>
       </button>
       {canAct && (
         <IconButton
