@@ -54,7 +54,7 @@ it('a phone shows the stage, the caption, the write box and the paused clock tog
   }
   expect(await page.evaluate(() => document.documentElement.scrollHeight)).toBe(viewport.height);
   const scrubber = page.getByRole('slider', { name: 'Moment shown' });
-  await swipe(scrubber, { x: -40, y: 0 });
+  await swipe(scrubber, { x: -10, y: 0 });
   await expect.poll(() => killed.getAttribute('data-status')).toBe('leader');
   expect((await measureScreen(page)).collisions).toEqual([]);
   await scrubber.press('End');
