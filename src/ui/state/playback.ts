@@ -144,10 +144,7 @@ export function createPlayback(
 
   const rewind: PlaygroundActions['rewind'] = (cursor) => {
     const { control, liveTimeline, playback } = store.getState();
-    if (cursor !== undefined && cursor < liveTimeline.length) {
-      show({ index: Math.max(0, cursor) });
-      return;
-    }
+    if (cursor !== undefined && cursor < liveTimeline.length) return show({ index: Math.max(0, cursor) });
     if (cursor === undefined && playback !== undefined && ranBefore) attempt(() => control.play({ staysByHand: true }));
     showLive();
   };
@@ -166,10 +163,7 @@ export function createPlayback(
     const { untilUs = Infinity } = playback;
     const shownUs = Math.min(atUs, untilUs);
     const isLive = timeline === liveTimeline;
-    if (isLive && shownUs < untilUs && shownUs >= Math.max(clock.nowUs, timeline.view.atUs)) {
-      joinLive(chosen);
-      return;
-    }
+    if (isLive && shownUs < untilUs && shownUs >= Math.max(clock.nowUs, timeline.view.atUs)) return joinLive(chosen);
     const next = advanceWithin(store.getState(), playback, shownUs);
     if (next === undefined) show({ atUs: shownUs }, playback);
     else change(next);
