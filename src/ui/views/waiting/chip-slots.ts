@@ -146,10 +146,13 @@ function measureLead({ places, nodes }: Scene, to: string, box: Box): number {
 
 /** The line from a chip to its receiver, if it could be taken for the chip of another node. */
 export function findConnector(scene: Scene, to: string, box: Box): Lane | undefined {
-  const center = scene.nodes.find(({ id }) => id === to);
-  if (center === undefined || measureLead(scene, to, box) > 4 * GAP) return undefined;
+  const center = scene.places.get(to);
+  if (center === undefined) return undefined;
+  const isClient = scene.clients.some(({ id }) => id === to);
+  const rim = isClient ? CLIENT_RADIUS + 2 : scene.nodeRadius + 10;
+  if (isClient ? distanceToBox(center, box) < rim + ROW : measureLead(scene, to, box) > 4 * GAP) return undefined;
   const from = { x: Math.max(box.x + 2 * GAP, Math.min(center.x, box.x + box.width - 2 * GAP)), y: centerOf(box).y };
-  return { from, to: between(center, from, (scene.nodeRadius + 10) / distance(center, from)) };
+  return { from, to: between(center, from, rim / distance(center, from)) };
 }
 
 function grow({ x, y, width, height }: Box, by: number): Box {
