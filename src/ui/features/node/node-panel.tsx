@@ -11,7 +11,7 @@ import { usePlayground, usePlaygroundStore, useThrottledSelector } from '../../s
 import { inspectionOf, useInspectedNode, useInspection } from '../../state/inspection.ts';
 import type { Playground } from '../../state/store.ts';
 import { DecisionCard, type DecisionCardProps } from './decision-card.tsx';
-import { listNotes } from '../../views/stage/node-notes.ts';
+import { NodeNotes } from './node-notes.tsx';
 import { NodeVariables } from './node-variables.tsx';
 import './node-panel.css';
 
@@ -54,11 +54,6 @@ function StateAndDecision({ node, decision, isPlaying }: Omit<DecisionCardProps,
       <DecisionCard node={node} decision={decision} isPlaying={isPlaying} isEarlier={isOld} />
     </NodeVariables>
   );
-}
-
-function NodeNotes({ node }: { readonly node: NodeId }) {
-  const text = usePlayground((playground) => listNotes(playground, node).join('\n'));
-  return <p className="node-notes">{text}</p>;
 }
 
 /** Another run, a move, or a jump within the past, must not wait for the reader. */

@@ -10,8 +10,6 @@ import { placeTooltip } from './free-spot.ts';
 import { enlarge } from './layout.ts';
 import type { Scene, Target } from './geometry.ts';
 import { linkFacts, summarizeNode } from './node-facts.ts';
-import { listNotes } from './node-notes.ts';
-import { useInspection } from '../../state/inspection.ts';
 import type { Pointed } from './stage-pointer.ts';
 import { membershipNow, nodeLabel } from '../../../narration/moment/node-status.ts';
 import { describeSilence, findDevice, isUnreachable } from '../../../narration/names/devices.ts';
@@ -33,10 +31,9 @@ export function StageTooltip({ pointed, ...props }: TooltipProps & { readonly po
 
 function Tooltip({ target, at, isByKey = false, stage, scene, zoom, isGuided }: Pointed & TooltipProps) {
   const emphasis = useEmphasis();
-  const hasTab = useInspection((inspection) => inspection.hasTab);
   const box = useRef<HTMLDivElement>(null);
   const text = usePlayground((playground) =>
-    (isGuided ? explainPlainly(target, playground.view, emphasis) : explain(target, playground, hasTab)).join('\n'),
+    (isGuided ? explainPlainly(target, playground.view, emphasis) : explain(target, playground)).join('\n'),
   );
   // The text of a message stays after its arrival, until the pointer moves on.
   const [last, setLast] = useState(text);
@@ -68,12 +65,7 @@ function Tooltip({ target, at, isByKey = false, stage, scene, zoom, isGuided }: 
   const [title, ...lines] = last.split('\n');
   // Outside of the stage, which would clip it.
   return createPortal(
-    <div
-      ref={box}
-      className="tooltip stage-tooltip"
-      role="tooltip"
-      data-short={target.type === 'node' && (hasTab || isGuided)}
-    >
+    <div ref={box} className="tooltip stage-tooltip" role="tooltip" data-target={target.type}>
       <strong>{title}</strong>
       {lines.map((line) => (
         <p key={line}>{line}</p>
@@ -121,7 +113,7 @@ function explainPlainly(target: NonNullable<Target>, view: View, { hide, labels 
 }
 
 /** Returns a title and sentences, or nothing if the target no longer exists. */
-function explain(target: NonNullable<Target>, playground: Playground, hasTab: boolean): readonly string[] {
+function explain(target: NonNullable<Target>, playground: Playground): readonly string[] {
   if (target.type === 'node' && hasOnlyMessages(playground)) return [target.node, 'The file does not tell its state.'];
   const { view, shownUs } = playground;
   switch (target.type) {
@@ -135,9 +127,7 @@ function explain(target: NonNullable<Target>, playground: Playground, hasTab: bo
       if (silence !== undefined) {
         return [title, `Unreachable for ${silence}.`, machine?.failure ?? '', 'This page cannot tell whether it runs.'];
       }
-      const [role = '', ...faults] = summarizeNode(node, machine);
-      // Without the tab Node, only the tooltip can tell votes, timer and lease.
-      return [title, role, ...(hasTab ? faults : listNotes(playground, node.id))];
+      return [title, ...summarizeNode(node, machine)];
     }
     case 'message': {
       const found = view.messages.get(target.messageId);

@@ -1,3 +1,4 @@
+import type { ReactNode } from 'react';
 import { listed } from '../../../base/text.ts';
 import { noteOwnTermWait } from '../../../narration/moment/own-term-words.ts';
 import { describeChance } from '../../../narration/moment/side-words.ts';
@@ -8,12 +9,18 @@ import { presentConfiguration } from '../../../timeline/view/membership.ts';
 import { rulesIn } from '../../../timeline/view/quorum.ts';
 import type { NodeView, View } from '../../../timeline/view/view.ts';
 import { hasOnlyMessages } from '../../state/hidden-details.ts';
+import { usePlayground } from '../../state/hooks.ts';
 import type { Playground } from '../../state/store.ts';
 import { tellsStorage } from '../../state/tells-storage.ts';
-import { diskSpeedFacts, nodeFacts } from './node-facts.ts';
+import { diskSpeedFacts, nodeFacts } from '../../views/stage/node-facts.ts';
 
 /** The state beyond Figure 2: members, timer, lease, snapshot and faults. */
-export function listNotes(playground: Playground, id: NodeId): readonly string[] {
+export function NodeNotes({ node }: { readonly node: NodeId }): ReactNode {
+  const text = usePlayground((playground) => listNotes(playground, node).join('\n'));
+  return <p className="node-notes">{text}</p>;
+}
+
+function listNotes(playground: Playground, id: NodeId): readonly string[] {
   const { view, shownUs, config } = playground;
   const node = view.nodes[id];
   if (node === undefined || isOutOfSight(view, id) || hasOnlyMessages(playground)) return [];
