@@ -118,7 +118,11 @@ function findInput(
   const setsTimer = event.type === 'timer-set' || events.some((one) => endsReads(one.event));
   if (node.role === 'leader') {
     if (action?.type === 'heartbeat' && action.node === actor) return { type: 'heartbeat-timer', isForced: true };
-    const hasRestarted = events.length === 1 && resetsTimers(timeline, turn, ['set-by-hand']);
+    // A node that was paused for a whole stretch by hand has kept its timer.
+    const hasKeptTimer =
+      action?.type === 'resume' &&
+      events.some(({ event: one }) => one.type === 'message-sent' && 'term' in one.message);
+    const hasRestarted = !hasKeptTimer && resetsTimers(timeline, turn, ['set-by-hand']);
     return event.type === 'timer-set' && node.deadlineUs <= atUs && !hasRestarted
       ? { type: 'heartbeat-timer', isForced: false }
       : other;
@@ -139,7 +143,12 @@ function findMovedTimer(
   before: View,
   move: NonNullable<View['move']>,
 ): Input {
-  if (timeline.slice(from, to).some(({ event }) => isTimeout(event))) return { type: 'election-timer', isForced: true };
+  if (
+    timeline
+      .slice(from, to)
+      .some(({ event }) => isTimeout(event) || (endsReads(event) && before.nodes[node]?.role !== 'leader'))
+  )
+    return { type: 'election-timer', isForced: true };
   const actions = timeline
     .slice(move.index, from)
     .flatMap(({ event }) => (event.type === 'action' ? event.action : []));

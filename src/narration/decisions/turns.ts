@@ -105,7 +105,8 @@ function startsHeartbeat(events: readonly EventBody[], from: number, place: numb
       (type === 'message-received' || type === 'durable' || type === 'timer-set' || type === 'snapshot-taken')
     )
       break;
-    if (type === 'became-leader' || type === 'became-follower' || type === 'transfer-started') return false;
+    if (type === 'became-leader' || type === 'became-follower') return false;
+    if (type === 'transfer-started' && events[place - 1]?.type !== 'message-sent') return false;
     sendsAppends ||= at > place && event.type === 'message-sent' && isFromLeader(event.message.type);
   }
   return sendsAppends;

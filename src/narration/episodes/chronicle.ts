@@ -107,6 +107,8 @@ export class ChronicleWriter {
   #hasLoad = false;
   /** The index of the last move by hand. */
   #movedIndex = -1;
+  /** The leader whose commit has ended the last outage. */
+  #committer: NodeId | undefined;
 
   constructor(excerpt: Start) {
     const { before, firstIndex, fromUs } = excerpt;
@@ -193,9 +195,15 @@ export class ChronicleWriter {
 
   #followOutage(row: Row, hasOutage: boolean): void {
     const { outages, facts } = this.chronicle;
-    const { atUs } = row.event;
+    const { atUs, actor, event } = row.event;
     const last = outages.at(-1);
     if (hasOutage === isOpen(outages)) return;
+    if (!hasOutage) this.#committer = event.type === 'commit-advanced' ? actor : undefined;
+    else if ((this.#committer ?? actor) !== actor) {
+      // That commit counts, even if another node times out at the same moment.
+      outages.push({ start: { index: row.index, atUs }, end: undefined });
+      return;
+    }
     // An election ends an outage for no time, before its leader appends the no-op.
     if (hasOutage && last?.end?.atUs === atUs) {
       const recent = facts.splice(firstWhere(facts.length, (place) => (facts[place]?.atUs ?? 0) >= atUs));
@@ -211,7 +219,9 @@ export class ChronicleWriter {
     const isCut = last.start.atUs === firstUs && after.leaderChanges.some(({ electedUs }) => electedUs === firstUs);
     const isLowerBound =
       isEarly || isCut || last.start === this.#start || after.world.nodes.some((id) => isOutOfSight(after, id));
-    const cause = this.#hasOutage(after) ? 'unknown' : findOutageCause(after, last.start.atUs);
+    const found = this.#hasOutage(after) ? 'unknown' : findOutageCause(after, last.start.atUs);
+    // If a commit has divided an outage, the quorum can have been lost in its first part.
+    const cause = found === 'no-quorum' && outages.at(-2)?.end?.index === last.start.index ? 'unknown' : found;
     const isByHand = after.world.byHand === true || this.#movedIndex >= last.start.index;
     this.#facts.note(
       { type: 'outage', lengthUs: atUs - last.start.atUs, isLowerBound, cause, ...(isByHand && { isByHand }) },

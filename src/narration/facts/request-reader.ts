@@ -74,12 +74,18 @@ export class RequestReader {
         this.#seeMessage(actor, event);
         return;
       case 'message-received': {
-        if (event.messageType !== 'client-reply' || this.#open.size === 0 || isLoadClient(actor)) return;
+        if (
+          event.messageType !== 'client-reply' ||
+          this.#open.size === 0 ||
+          !actor.startsWith('c') ||
+          isLoadClient(actor)
+        )
+          return;
         // The copy that a person makes of a reply has no event.
         const reply = this.#replies.get(event.messageId) ?? row.before.messages.get(event.messageId)?.message;
         if (reply?.type !== 'client-reply') return;
         const request = this.#open.get(reply.requestId);
-        if (request === undefined) return;
+        if (request?.client !== actor) return;
         if ('result' in reply.outcome) request.source = event.from;
         // The client acts on the first reply to an attempt.
         if (request.attempt?.from !== event.from || request.attempt.cause !== this.#silence) return;

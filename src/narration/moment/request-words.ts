@@ -54,7 +54,7 @@ export function describeWaiting(
   );
   if (!hasAnswer && !isByHand) return undefined;
   if (stage.type === 'sent') return hasAnswer ? 'has an answer that waits for delivery' : 'has no result yet';
-  return hasAnswer ? 'is committed; an answer waits for delivery' : 'is committed, but you have no answer';
+  return hasAnswer ? 'is committed; an answer waits' : 'is committed, but unanswered';
 }
 
 /** Play helps only if nothing else is wrong. */

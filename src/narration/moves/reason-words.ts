@@ -215,7 +215,7 @@ function tellReplication(told: Told, { kind, values }: Check): string | undefine
 
 const admissions = {
   repeat: 'it works on the same one already',
-  busy: 'too much work waits there',
+  busy: 'it is busy',
   full: 'its store is full',
   transferring: 'it hands over its leadership',
 };

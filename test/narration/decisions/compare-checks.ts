@@ -309,7 +309,9 @@ function findToldTruth(
       if (reason === 'transferring' || reason === 'too-many-pending')
         return unbroken(reason === 'transferring' ? reason : 'busy');
       // The host decides the rest, before the core gets the request, or before it is forwarded.
-      const isByHost = reason === 'not-leader' || !calls.some(({ rule }) => rule === 'actsAsLeader');
+      // It can then propose an entry of its own, which carries its time.
+      const isOwnProposal = input?.type === 'propose' && JSON.stringify(input.command).includes('node clock');
+      const isByHost = reason === 'not-leader' || isOwnProposal || !calls.some(({ rule }) => rule === 'actsAsLeader');
       return unbroken(isByHost && values.result !== 'transferring' && values.result);
     }
     default:

@@ -70,7 +70,11 @@ export const decisionClaims: readonly Claim<Reaction>[] = [
     /from the newer term (\d+)/,
     ({ was, is }, term) => was.term < is.term && is.term === Number(term) && is.role === 'follower',
   ],
-  [/ ignores | refuses|stays as it is|changes nothing in its log/, isUnchanged],
+  [/ ignores | refuses(?! the request)|stays as it is|changes nothing in its log/, isUnchanged],
+  [
+    /refuses the request/,
+    ({ step }) => step.sent.some(({ message }) => message.type === 'client-reply' && !('result' in message.outcome)),
+  ],
   [/steps down/, ({ was, is }) => was.role === 'leader' && is.role !== 'leader'],
   [
     /votes for (n\d+), because its vote is free/,

@@ -1,5 +1,5 @@
 import { isDeepStrictEqual as isEqual } from 'node:util';
-import { listFacts, type LogFact } from '../../../src/narration/facts/fact.ts';
+import { type FactOf, listFacts, type LogFact } from '../../../src/narration/facts/fact.ts';
 import { type Entry, membersOf } from '../../../src/raft/types.ts';
 import type { Checks } from './check.ts';
 import { listUpTo, type Recording, type Step } from './recording.ts';
@@ -71,10 +71,16 @@ export const logChecks: Checks<LogFact['type']> = {
   },
   snapshot: {
     evidence: ['snapshot-taken'],
-    judge({ node, upTo }, { step: { before, after } }) {
+    judge({ node, upTo, atUs }, { step: { before, after }, facts }) {
+      // One step can take several snapshots.
+      const isKept = (one: FactOf<'snapshot'>): boolean =>
+        one.node === node &&
+        one.atUs === atUs &&
+        one.upTo >= upTo &&
+        one.upTo === after.nodes.get(node)?.snapshot?.index;
       const is = after.nodes.get(node);
       return {
-        upTo: is?.snapshot?.index === upTo && upTo <= is.lastApplied,
+        upTo: listFacts(facts, 'snapshot').some(isKept) && upTo <= (is?.lastApplied ?? 0),
         isNew: (before.nodes.get(node)?.snapshot?.index ?? 0) < upTo,
       };
     },

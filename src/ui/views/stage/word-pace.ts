@@ -2,7 +2,9 @@ import { useEffect, useState } from 'react';
 import { findLastAction } from '../../../timeline/account/recent-actions.ts';
 import { captionOf, type CaptionText, isStillTrue } from '../../../narration/moment/caption.ts';
 import type { Narrated } from '../../../narration/narrated.ts';
+import { DELIVERY_US } from '../../../timeline/run/waiting.ts';
 import { isBusy } from '../../../timeline/view/busy.ts';
+import { isInFlight } from '../../../timeline/view/fold-messages.ts';
 import { usePlaygroundStore } from '../../state/hooks.ts';
 import type { Playground } from '../../state/store.ts';
 
@@ -35,6 +37,7 @@ export interface HeldCaption {
  */
 export function holdCaption(held: HeldCaption | undefined, shown: Shown, nowMs: number): HeldCaption {
   const show = (caption: CaptionText, sinceMs = nowMs): HeldCaption => ({ caption, shown, sinceMs });
+  if (held?.shown.timeline === shown.timeline && isReacting(shown)) return held;
   if (held === undefined || !isPlayingOn(held.shown, shown)) return show(captionOf(shown));
   const { text, unreadIndex = held.shown.view.eventCount } = held.caption;
   // The person's action comes first, and the results that were waiting follow it.
@@ -43,6 +46,12 @@ export function holdCaption(held: HeldCaption | undefined, shown: Shown, nowMs: 
   const hasGrown = caption.unreadIndex === undefined && caption.text.startsWith(`${text.slice(0, -1)}, `);
   if (caption.text === text || hasGrown) return show(caption, held.sinceMs);
   return nowMs < held.sinceMs + CAPTION_HOLD_MS && isStillTrue(held.caption, shown) ? held : show(caption);
+}
+
+/** Returns true between a move and the decision that follows at once. Words for that moment would only flash. */
+function isReacting({ view: { move, messages, world }, shownUs, playback }: Shown): boolean {
+  if (move === undefined || move.number === 0 || playback?.isPlaying === false) return false;
+  return shownUs < move.atUs + DELIVERY_US || messages.some((one) => isInFlight(one, world, shownUs));
 }
 
 /** Returns true if the clock runs, and the person has gone neither to another run nor back in time. */
