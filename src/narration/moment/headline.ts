@@ -3,6 +3,7 @@ import { countOf, listed, pluralize } from '../../base/text.ts';
 import type { Detail } from '../names/story-terms.ts';
 import { type Account, accountOf } from '../../timeline/account/account.ts';
 import type { Leader } from '../../timeline/account/leaders.ts';
+import { runningAmong } from '../../timeline/account/network.ts';
 import { rulesIn, tally } from '../../timeline/view/quorum.ts';
 import { hasBrokenRules, type Situation } from '../../timeline/account/situation.ts';
 import { nearestMajority } from '../../timeline/analysis/nearest-majority.ts';
@@ -101,6 +102,10 @@ function describeLeader(
   if (view.leadership.state === 'unknown') {
     return say(title, `Term ${term}, with a majority partly out of sight.`);
   }
+  // On the running clock, the next heartbeat ends this state.
+  const ahead =
+    view.world.byHand === true ? runningAmong(view, configuration.voters).find((node) => node.term > term) : undefined;
+  if (ahead !== undefined) return say(title, `Term ${term}, but ${ahead.id} is already in term ${ahead.term}.`);
   const wait = region === undefined || view.world.byHand === true ? undefined : describeWait(view, id);
   return say(
     title,

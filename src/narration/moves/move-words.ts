@@ -81,7 +81,7 @@ function tellResult(facts: readonly Fact[], now: Now): Line | undefined {
 const changes = {
   drop: 'is dropped, and its sender is not told',
   hold: 'is held until you deliver it',
-  duplicate: 'now waits twice',
+  duplicate: 'is duplicated, and the copy waits too',
   delay: 'still waits',
 };
 

@@ -97,6 +97,9 @@ function tellVerdict(told: Told): string | undefined {
     case 'replaces-entries': {
       const deleted = rangeOf('delete');
       const isUncommitted = (deleted?.first ?? 0) > (before.committed.at(-1)?.to ?? 0);
+      if (deleted !== undefined && deleted.first < deleted.last) {
+        return `${node} deletes ${entryRange(deleted.first, deleted.last)}, ${isUncommitted ? 'which were never committed, ' : ''}because the leader ${from} has another entry ${deleted.first}`;
+      }
       return `${node} overwrites ${nameRange(told, deleted, before)}, ${isUncommitted ? 'which was never committed, ' : ''}because the leader ${from} has another entry there`;
     }
     case 'has-entries':
@@ -106,7 +109,10 @@ function tellVerdict(told: Told): string | undefined {
         ? `${node} commits ${nameRange(told, rangeOf('commit'), before)}, because ${from} has done so`
         : tellCommit(told);
     case 'goes-back':
-      return `${from}’s log did not match, so ${node} goes back to an earlier entry`;
+      // Only a refusal for the term names no conflict.
+      return message?.type === 'append-entries-reply' && message.conflictIndex === 0
+        ? `${from} has refused an append of an earlier term, but ${node} takes that for a mismatch of their logs`
+        : `${from}’s log did not match, so ${node} goes back to an earlier entry`;
     case 'installs-snapshot':
       return `${title}, because it goes beyond what ${node} has committed`;
     case 'appends-command':

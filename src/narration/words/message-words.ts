@@ -4,6 +4,7 @@ import { turnAt } from '../decisions/turns.ts';
 import type { FactOf, MessageFact, ToldMessage } from '../facts/fact.ts';
 import { tellDecision } from '../moves/reason-words.ts';
 import { nameReceiver, nameSent } from '../names/message-names.ts';
+import { nameNodes } from '../names/node-names.ts';
 import { always, type Line, type Wordings } from './wording.ts';
 
 const adjectives = { hold: 'held', delay: 'delayed', duplicate: 'duplicated' };
@@ -59,8 +60,12 @@ function tellLoss({ messages }: FactOf<'message-loss'>): string {
     const cause = first.cause === 'down' ? `${to} had stopped` : `the link to ${to} was cut`;
     return `${capitalize(nameSent(first, adjectiveOf(first)))} was lost, because ${cause}.`;
   }
+  const stopped = nameNodes(
+    [...new Set(messages.flatMap(({ to, cause }) => (cause === 'down' ? nameReceiver(to) : [])))],
+    2,
+  );
   const causes = new Set(
-    messages.map(({ cause }) => (cause === 'down' ? 'their receivers had stopped' : 'their links were cut')),
+    messages.map(({ cause }) => (cause === 'down' ? `${stopped} had stopped` : 'their links were cut')),
   );
   const kinds = new Set(messages.map(adjectiveOf));
   return `${countOf(messages.length)} ${[...kinds].join(' or ')} messages were lost, because ${[...causes].join(' or ')}.`;

@@ -117,7 +117,7 @@ export const decisionClaims: readonly Claim<Reaction>[] = [
     ({ was, is }, name) => is.base.index > was.lastIndex || hasName(entryIn(is, was.lastIndex + 1), name),
   ],
   [
-    /overwrites (.+?), (?:which|because)/,
+    /(?:overwrites|deletes) (.+?), (?:which|because)/,
     ({ was, is }, name) => was.log.some((entry) => hasName(entry, name) && termIn(is, entry.index) !== entry.term),
   ],
   [
@@ -202,12 +202,12 @@ export const moveClaims: readonly Claim<Played>[] = [
     ({ nodes }, node, term) => nodes.get(node)?.role === 'follower' && nodes.get(node)?.term === Number(term),
   ],
   [
-    /^(n\d+)’s .* to (n\d+) (?:is|now) (dropped|held|waits twice)/,
+    /^(n\d+)’s .* to (n\d+) is (dropped|held|duplicated)/,
     ({ steps: [first] }, from, to, fate) =>
       first?.action?.type === 'change-message' &&
       first.action.from === from &&
       first.action.to === to &&
-      first.action.change.type === { dropped: 'drop', held: 'hold', 'waits twice': 'duplicate' }[fate],
+      first.action.change.type === { dropped: 'drop', held: 'hold', duplicated: 'duplicate' }[fate],
   ],
   [
     /The answer reaches you: (.+) (is committed|was applied only once)/,

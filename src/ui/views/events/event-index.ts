@@ -1,5 +1,6 @@
 import type { Timeline } from '../../../timeline/timeline.ts';
 import { describe, describeLeaderChange, type EventKind, kindOf } from '../../../timeline/describe/describe.ts';
+import { findMoveNumber } from '../../../timeline/view/move-columns.ts';
 import { operationOf } from '../../../timeline/view/selectors.ts';
 import { isNoise, repeatsAppend } from '../../../timeline/view/step.ts';
 import type { ActorId, EventBody, TimelineEvent } from '../../../timeline/events/event.ts';
@@ -14,7 +15,8 @@ import { parseCommand } from '../../../kv/parse-command.ts';
 const SLICE_EVENTS = 256;
 
 /** The part of a {@link Timeline} that an index reads. */
-export type EventSource = Pick<Timeline, 'first' | 'length' | 'at'> & Partial<Pick<Timeline, 'view' | 'viewAfter'>>;
+export type EventSource = Pick<Timeline, 'first' | 'length' | 'at'> &
+  Partial<Pick<Timeline, 'view' | 'viewAfter' | 'outline'>>;
 
 /**
  * Finds the events of a timeline that a filter shows. It searches in steps, from its start position forward to new events and
@@ -131,12 +133,16 @@ export class EventIndex {
   }
 
   #search(from: number, to: number): void {
+    const { outline } = this.#source;
     for (let position = from; position < to; position++) {
       const event = this.#source.at(position);
-      const verdict = event && judge(this.filter, event, this.#deletedBy(event, position), this.#changeAt(event));
-      if (verdict === undefined || verdict === 'hidden') continue;
+      if (event === undefined) continue;
+      const isByHand = outline !== undefined && findMoveNumber(outline, event.atUs) !== undefined;
+      const verdict = judge(this.filter, event, this.#deletedBy(event, position), this.#changeAt(event), isByHand);
+      if (verdict === 'hidden') continue;
       if (verdict === 'folded') this.#folded.add(position);
-      else if (repeatsAppend(this.#source, position)) (this.filter.noise ? this.#shown : this.#folded).add(position);
+      else if (!isByHand && repeatsAppend(this.#source, position))
+        (this.filter.noise ? this.#shown : this.#folded).add(position);
       else (verdict === 'shown' ? this.#shown : this.#foldedDetails).add(position);
     }
   }
@@ -338,10 +344,12 @@ export function judge(
   event: TimelineEvent,
   deleted?: readonly Entry[],
   change?: LeaderChange,
+  isByHand = false,
 ): Verdict {
   if (filter.actors.size > 0 && !filter.actors.has(event.actor)) return 'hidden';
   if (filter.kinds.size > 0 && !filter.kinds.has(kindOf(event.event))) return 'hidden';
-  const isHeartbeat = isNoise(event.event, undefined);
+  // By hand, a person has asked for each heartbeat.
+  const isHeartbeat = !isByHand && isNoise(event.event, undefined);
   // Folded events are only counted, so they need no description.
   if (isHeartbeat && !filter.noise) return 'folded';
   if (!isHeartbeat && foldsDetails(filter) && !isMainEvent(event)) return 'folded-detail';

@@ -26,6 +26,9 @@ function limitTo(timeline: Timeline, { from, to }: EventRange): EventSource {
     get view() {
       return timeline.view;
     },
+    get outline() {
+      return timeline.outline;
+    },
     at: (index) => timeline.at(index),
     viewAfter: (index) => timeline.viewAfter(index),
   };

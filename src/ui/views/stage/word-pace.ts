@@ -49,8 +49,10 @@ export function holdCaption(held: HeldCaption | undefined, shown: Shown, nowMs: 
 }
 
 /** Returns true between a move and the decision that follows at once. Words for that moment would only flash. */
-function isReacting({ view: { move, messages, world }, shownUs, playback }: Shown): boolean {
+function isReacting({ view: { move, messages, world }, shownUs, playback, clock }: Shown): boolean {
   if (move === undefined || move.number === 0 || playback?.isPlaying === false) return false;
+  // A file ends at the moment of its last event.
+  if (clock.file !== undefined && playback === undefined) return false;
   return shownUs < move.atUs + DELIVERY_US || messages.some((one) => isInFlight(one, world, shownUs));
 }
 

@@ -4,6 +4,7 @@ import { playRun } from '../../../../src/sim/simulator.ts';
 import { defaultRunConfig, RUN_VERSION } from '../../../../src/timeline/run/run.ts';
 import { Timeline } from '../../../../src/timeline/timeline.ts';
 import type { TimelineEvent } from '../../../../src/timeline/events/event.ts';
+import { narrateMoves } from '../../../support/narrated-moves.ts';
 import { noOp } from '../../../timeline/samples.ts';
 import {
   type EventFilter,
@@ -265,4 +266,17 @@ test.each(['No commits', 'no leader for'])('a search for "%s" finds an election 
   const index = new EventIndex(timeline, { ...everything, text });
   index.advance(1, () => 0);
   expect(timeline.at(index.at(0) ?? 0)?.event.type).toBe('became-leader');
+});
+
+test('heartbeats and repeated appends have rows by hand, and none on the running clock', async () => {
+  const { timeline } = await narrateMoves(
+    'heartbeat 5; deliver all; timeout 1; deliver 1>2; deliver 1>3; deliver 2>1; deliver 3>1; heartbeat 1',
+  );
+  const index = new EventIndex(timeline, everything);
+  index.advance(Infinity, () => 0);
+  const events = timeline.slice(0);
+  const start = events.findIndex(({ event }) => event.type === 'action' && event.action.type === 'set-by-hand');
+  const folded = events.flatMap(({ event }, at) => ('messageId' in event && !index.lists(at) ? at : []));
+  expect(folded.length).toBeGreaterThan(0);
+  expect(folded.filter((at) => at > start)).toEqual([]);
 });

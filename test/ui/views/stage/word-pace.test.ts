@@ -1,6 +1,7 @@
 import { beforeEach, describe, expect, it } from 'vitest';
 import { captionOf } from '../../../../src/narration/moment/caption.ts';
 import { CAPTION_HOLD_MS, type HeldCaption, holdCaption } from '../../../../src/ui/views/stage/word-pace.ts';
+import { narrateMoves } from '../../../support/narrated-moves.ts';
 import { hasCommittedNoOp, isAnswered, PacedPage } from '../../../support/paced-page.ts';
 
 describe('A caption', () => {
@@ -45,5 +46,33 @@ describe('A caption', () => {
   it('goes at once when the past plays', () => {
     page.playground.actions.playback.watch({ fromUs: 0, speed: 'auto' });
     expect(textAt(1)).toBe(captionOf(page.shown).text);
+  });
+});
+
+/** The caption that follows another one, when the page shows the moment at which the last move begins. */
+async function tellAtMove(moves: string, isFile = false): Promise<string> {
+  const end = { ...(await narrateMoves(moves)), playback: undefined };
+  const { index = 0, atUs = 0 } = end.view.move ?? {};
+  const file = {
+    name: 'moves',
+    format: 'a timeline',
+    origin: 'simulator',
+    names: {},
+    invariants: ['election-safety'],
+    isPartial: false,
+  } as const;
+  const clock = { ...end.clock, nowUs: atUs, ...(isFile && { file }) };
+  const held = { caption: { text: 'Earlier news.', why: [], holds: () => true }, sinceMs: 0, shown: end };
+  expect(holdCaption(held, end, 1).caption.text).toBe(captionOf(end).text);
+  return holdCaption(held, { ...end, clock, view: end.timeline.viewAfter(index), shownUs: atUs }, 1).caption.text;
+}
+
+describe('A caption by hand', () => {
+  it('stays only until the receiver has decided', async () => {
+    expect(await tellAtMove('x=1; deliver 5>1')).toBe('Earlier news.');
+  });
+
+  it('waits for nothing at the end of a file', async () => {
+    expect(await tellAtMove('kill 5', true)).toBe('n5 is down, but its disk stays.');
   });
 });
