@@ -148,6 +148,24 @@ describe('By hand', () => {
     expect(view().nodes['n2']).toMatchObject({ role: 'leader', term: 2 });
   });
 
+  it('a message in the inbox of a paused node cannot be held, even before the next event', () => {
+    const { player, change, check, pass } = stage();
+    player.move(write);
+    player.move({ type: 'pause', node: 'n2' }, { type: 'pause', node: 'n3' }, off);
+    const hold = change('n1>n2', { type: 'hold' });
+    expect(check(hold)).toEqual({ possible: true });
+    pass(30);
+    expect(check(hold)).toMatchObject({ reason: 'The message has reached n2, which has not handled it yet.' });
+  });
+
+  it('a move that names the wrong ends of a waiting message is refused', () => {
+    const { player, change, check, deliver } = stage();
+    player.move(write);
+    for (const move of [deliver('n1>n2'), change('n1>n2', { type: 'drop' })]) {
+      expect(check(Object.assign(move, { to: 'n3' }))).toMatchObject({ reason: 'That message goes from n1 to n2.' });
+    }
+  });
+
   it('copies of one moment have different ids', () => {
     const { player, waiting, change } = stage();
     player.move(write);

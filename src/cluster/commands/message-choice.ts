@@ -119,9 +119,11 @@ export function printChoice({ from, to, kind, isHeld, rank }: MessageChoice): st
     .join(' ');
 }
 
-/** The messages that a line can name, oldest first. */
+/** The messages that a line can name, oldest first. A held one that is on its way again has had its turn. */
 export function listChoosable({ messages, world }: View): readonly MessageView[] {
-  return [...messages.values()].filter((one) => (world.byHand === true ? isWaiting(one) : one.delivery === 'sent'));
+  return [...messages.values()].filter((one) =>
+    world.byHand === true || one.isHeld === true ? isWaiting(one) : one.delivery === 'sent',
+  );
 }
 
 /** The messages that fit a choice, whatever its rank. */

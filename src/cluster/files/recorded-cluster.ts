@@ -72,6 +72,10 @@ export class RecordedCluster extends ClusterBase implements ClusterControl {
     throw new ClusterError(AT_ITS_END);
   }
 
+  async deliverAll(): Promise<number> {
+    throw new ClusterError(READ_ONLY);
+  }
+
   async setBreakpoints(): Promise<void> {
     throw new ClusterError(READ_ONLY);
   }

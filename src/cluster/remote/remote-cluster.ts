@@ -24,6 +24,7 @@ import type { FrameSource } from '../run/clock.ts';
 import { CLOSED, ClusterBase, requirePossible } from '../run/cluster-base.ts';
 import type { OpenSocket } from '../../attach/page-socket.ts';
 import { CANNOT_BE_REPLACED, RemoteActionDispatcher, unsupportedReason } from './remote-actions.ts';
+import { NOT_BY_HAND } from '../../timeline/input/not-by-hand.ts';
 import { listed } from '../../base/text.ts';
 import { DataLostError, type MemberFactory, RemoteMember } from './remote-member.ts';
 import { type ClusterIntroduction, RemoteNodes } from './remote-nodes.ts';
@@ -240,6 +241,10 @@ export class RemoteCluster extends ClusterBase implements AttachedCluster {
 
   async advanceTo(virtualMs: number): Promise<void> {
     await this.#open.view.advanceTo(momentOf(virtualMs));
+  }
+
+  async deliverAll(): Promise<number> {
+    throw new ClusterError(NOT_BY_HAND.real);
   }
 
   reset(): Promise<void> {

@@ -76,10 +76,6 @@ export abstract class ClusterBase {
     throw new ClusterError('Only a simulated cluster can go back in time.');
   }
 
-  async deliverAll(): Promise<number> {
-    throw new ClusterError('Only the messages of a simulated cluster can wait.');
-  }
-
   async redo(): Promise<Action | undefined> {
     return undefined;
   }

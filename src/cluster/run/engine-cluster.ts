@@ -186,7 +186,7 @@ export class EngineCluster extends ClusterBase implements ClusterControl {
     });
   }
 
-  override deliverAll(): Promise<number> {
+  deliverAll(): Promise<number> {
     return this.exclusive(async () => (await loadMoves()).deliverAll(this.#loop, (action) => this.perform(action)));
   }
 

@@ -14,6 +14,7 @@ import type { FrameSource } from '../../cluster/run/clock.ts';
 import { EngineCluster } from '../../cluster/run/engine-cluster.ts';
 import type { RunOptions } from '../../cluster/run/run-options.ts';
 import { ProgramEngine } from './program-engine.ts';
+import { NOT_BY_HAND } from '../../timeline/input/not-by-hand.ts';
 import { FIXED_CLUSTER, FIXED_MEMBERS, NO_PROGRAM_RUN, NO_TRANSFER, programLimitOf } from './program-limits.ts';
 
 export interface PlayedProgram {
@@ -85,6 +86,10 @@ export class ProgramCluster extends EngineCluster {
   /** Everything that saves or links a run asks for it here. It would replay with our own nodes. */
   override async run(): Promise<Run> {
     throw new ClusterError(NO_PROGRAM_RUN);
+  }
+
+  override async deliverAll(): Promise<number> {
+    throw new ClusterError(NOT_BY_HAND.program);
   }
 
   override async reset(): Promise<void> {

@@ -193,9 +193,9 @@ function reasonAgainst(world: World, action: Action, view: View | undefined, now
     case 'change-membership':
       return cannotChange(world, action, view);
     case 'change-message':
-      return view && cannotChangeMessage(view, action);
+      return view && (wrongEnds(view, action) ?? cannotChangeMessage(view, action, nowUs));
     case 'deliver':
-      return view && cannotDeliver(view, action.messageId, nowUs);
+      return view && (wrongEnds(view, action) ?? cannotDeliver(view, action.messageId, nowUs));
     case 'drop-waiting':
       return view && cannotDropAll(view);
     case 'heartbeat':
@@ -293,9 +293,20 @@ function cannotSnapshot(world: World, id: NodeId, view: View | undefined): strin
     : `${id} has applied nothing since its last snapshot, up to index ${index}.`;
 }
 
+/** An engine goes by the id alone, but captions and clients believe the ends that the action names. */
+function wrongEnds(
+  view: View,
+  { messageId, from, to }: Extract<Action, { readonly messageId: string }>,
+): string | undefined {
+  const message = view.messages.get(messageId);
+  if (message === undefined || !isWaiting(message) || (message.from === from && message.to === to)) return undefined;
+  return `That message goes from ${message.from} to ${message.to}.`;
+}
+
 function cannotChangeMessage(
   view: View,
   { messageId, to, change }: Extract<Action, { readonly type: 'change-message' }>,
+  nowUs: number,
 ): string | undefined {
   const message = view.messages.get(messageId);
   if (message === undefined) return `The message has reached ${to}.`;
@@ -306,7 +317,7 @@ function cannotChangeMessage(
     if (change.type === 'delay') return 'The message waits until you deliver it, so it needs no delay.';
     return change.type === 'hold' && message.isHeld === true ? 'The message is held already.' : undefined;
   }
-  if (isInFlight(message, view.world, view.atUs)) return undefined;
+  if (isInFlight(message, view.world, nowUs)) return undefined;
   const hasArrived = message.delivery === 'sent' && view.world.machines[to]?.status !== 'down';
   return hasArrived ? `The message has reached ${to}, which has not handled it yet.` : 'The message is lost already.';
 }

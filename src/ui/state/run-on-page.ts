@@ -7,6 +7,7 @@ import type { Playground, PlaygroundActions } from './store.ts';
 
 /** On the running clock, `wait` only advances the clock. */
 function needsByHand(command: Command): boolean {
+  if (command.type === 'deliver-all') return true;
   if (command.type === 'message') return command.change.type === 'hold' || command.change.type === 'deliver';
   return command.type === 'action' && command.action.type !== 'wait' && isMoveByHand(command.action);
 }

@@ -75,7 +75,8 @@ describe('By hand', () => {
 describe('A line on a message', () => {
   it('names the message, or what there is instead', async () => {
     const page = await stage(['by-hand on']);
-    const lines = `deliver 5>1; resend; x=1; deliver 1>5; deliver RequestVote 5>1; hold 5>1; drop 5>1; duplicate held 5>1;
+    const lines =
+      `deliver 5>1; resend; x=1; deliver 1>5; deliver RequestVote 5>1; hold 5>1; drop 5>1; duplicate held 5>1;
       drop held 5>1; heartbeat 5; deliver 3rd 5>2; deliver 2nd 5>2; kill 3; deliver 5>3; deliver all`.split(/;\s+/);
     const said: string[] = [];
     for (const line of lines) said.push(`${line}: ${await page.type(line)}`);
@@ -113,13 +114,20 @@ describe('A line on a message', () => {
     expect(answers.join(' ')).toMatch(/^Delivered entry 2 .* Delivered a heartbeat/);
   });
 
+  it('takes the next held message while the last one is still on its way', async () => {
+    const page = await stage(['by-hand on', 'x=1', 'heartbeat 5', 'hold 5>1', 'hold 5>1', 'by-hand off']);
+    expect(await page.type('deliver held 5>1')).toMatch(/^Delivered entry 2/);
+    expect(await page.type('drop held 5>1')).toMatch(/^Dropped a heartbeat/);
+  });
+
   it('is completed with the messages that wait, and has help', async () => {
     const page = await stage(['by-hand on', 'x=1', 'hold 5>2']);
     const view = page.view();
     const complete = (text: string) => completeLine(text, view.world.nodes, { view }).map(({ line }) => line);
     expect(complete('drop ')).toHaveLength(5);
     expect(complete('deliver he')).toEqual(['deliver held AppendEntries 5>2']);
-    for (const verb of ['delay', 'drop', 'duplicate']) expect(await page.type(`help ${verb}`)).toContain(`${verb} [MESSAGE]`);
+    for (const verb of ['delay', 'drop', 'duplicate'])
+      expect(await page.type(`help ${verb}`)).toContain(`${verb} [MESSAGE]`);
   });
 });
 

@@ -4,6 +4,7 @@ import type { PageMember } from '../../../src/cluster/remote/remote-member.ts';
 import { RemoteCluster, type RemoteClusterOptions } from '../../../src/cluster/remote/remote-cluster.ts';
 import { configurationOf, type NodeId } from '../../../src/raft/types.ts';
 import { defaultRunConfig } from '../../../src/timeline/run/run.ts';
+import { pasteLines } from '../../support/by-hand-scenes.ts';
 import { eventBodies } from '../../timeline/samples.ts';
 import { FakeSocket } from './fake-socket.ts';
 
@@ -76,6 +77,23 @@ describe('A page that is attached to nodes', () => {
       'crash',
       'revive',
     ]);
+    await cluster.dispose();
+  });
+
+  it('refuses each move of By hand with the same sentence', async () => {
+    const attaching = attach();
+    const [{ report: sample }] = eventBodies['state-report'];
+    const report = { ...sample, leader: 'n1', configuration: configurationOf(['n1']) };
+    opened[0]?.socket.welcome('n1', [n1]);
+    opened[0]?.socket.receive({
+      type: 'events',
+      events: [{ atUs: nowUs(), actor: 'n1', event: { type: 'state-report', report } }],
+    });
+    await vi.advanceTimersByTimeAsync(1_000);
+    const cluster = await attaching;
+    for (const line of ['by-hand on', 'hold 1>c1', 'drop all', 'heartbeat 1', 'resend', 'wait 5', 'deliver all']) {
+      await expect(pasteLines(cluster, [line])).rejects.toThrow('of a real cluster cannot wait for you.');
+    }
     await cluster.dispose();
   });
 

@@ -1,6 +1,7 @@
 import { assert, describe, expect, it } from 'vitest';
 import { MOVE_MS } from '../../../src/cluster/run/move-pace.ts';
 import { awaitsMove, GO_ON_BY_HAND } from '../../../src/ui/state/by-hand.ts';
+import { runOnPage } from '../../../src/ui/state/run-on-page.ts';
 import { describeUndo } from '../../../src/ui/state/undo-labels.ts';
 import { PacedPage } from '../../support/paced-page.ts';
 
@@ -65,6 +66,21 @@ describe('The screen by hand', () => {
     await actions.change({ type: 'action', action: GO_ON_BY_HAND }, (control) => control.byHand());
     await page.play(500);
     expect(page.shown).toMatchObject({ view: { move: { number: 0, atUs: 20_000 } }, clock: { playing: false } });
+  });
+
+  it.each([20_000, 50_000])('starts no branch for a Deliver all that finds nothing at %i µs', async (atUs) => {
+    const page = await openByHand();
+    const { actions } = await page.cluster.run();
+    page.playground.actions.playback.goTo(atUs);
+    await expect(page.type('deliver all')).rejects.toThrow(/message/);
+    expect((await page.cluster.run()).actions).toEqual(actions);
+  });
+
+  it('does not recommend the mode in a challenge that forbids it', async () => {
+    const { shown, playground } = await PacedPage.open(77);
+    const challenge = { yaml: '', labels: {}, allowsByHand: false, undo: async () => undefined };
+    const answer = runOnPage({ ...shown, challenge }, playground.actions, { type: 'deliver-all' });
+    await expect(answer).rejects.toThrow('This challenge is played on the running clock.');
   });
 
   it('loses no input while an Undo rebuilds the run', async () => {

@@ -1,8 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import type { ClusterControl } from '../../../src/cluster/cluster-control.ts';
 import { exportTimeline } from '../../../src/reports/formats.ts';
+import { cannotGoByHand } from '../../../src/ui/state/by-hand.ts';
 import { openFile } from '../../../src/ui/state/runs/files.ts';
 import { type WiredPlayground, wirePlayground } from '../../../src/ui/state/playground.ts';
+import { pasteLines } from '../../support/by-hand-scenes.ts';
 import { createSimulatedCluster } from '../../support/simulated-cluster.ts';
 import { createFrameScheduler } from '../../../src/ui/state/frame-scheduler.ts';
 
@@ -79,6 +81,17 @@ describe('An opened file', () => {
     for (const change of changes) await expect(change).rejects.toThrow(readOnly);
     await expect(control.play()).rejects.toThrow('The file ends here. Go to an earlier moment to play it.');
     expect((await control.events()).length).toBeGreaterThan(3);
+  });
+
+  it('refuses By hand with the sentence of the menu', async () => {
+    const { open, store, actions, frame } = await start();
+    await open('my-lab.ndjson', trace);
+    frame();
+    expect(cannotGoByHand(store.getState())).toBe(readOnly);
+    const control = await actions.change({ type: 'undo' }, async (shown) => shown);
+    for (const line of ['by-hand on', 'hold 1>2', 'drop all', 'resend', 'deliver all']) {
+      await expect(pasteLines(control, [line])).rejects.toThrow(readOnly);
+    }
   });
 
   it('of a run replaces the file by the own cluster, which plays it', async () => {

@@ -9,6 +9,7 @@ import { listNodeStates, planSeveral } from '../../../cluster/commands/several-n
 import type { Command } from '../../../cluster/commands/command.ts';
 import { programLimitOf } from '../../../exam/browser/program-limits.ts';
 import { branchFrom, type BranchPoint, nameBranch } from '../../../timeline/analysis/branch.ts';
+import { describeNoDelivery, findNextDelivery } from '../../../timeline/input/moves.ts';
 import { validateAction } from '../../../timeline/input/validate-action.ts';
 import type { Action } from '../../../timeline/run/action.ts';
 import { nextNode } from '../../../timeline/run/world.ts';
@@ -53,16 +54,19 @@ export async function branchFor(
   if (command.type === 'undo' && !liveTimeline.outline.actions.some(({ index }) => index <= cursor)) {
     throw new ClusterError('There is nothing to undo before this moment.');
   }
+  if (command.type === 'deliver-all' && findNextDelivery(view, shownUs) === undefined) {
+    throw new ClusterError(describeNoDelivery(view, shownUs));
+  }
   const action = actionOf(command, view);
-  const reason = action && ((clock.program && programLimitOf(action)) ?? findRefusal(action, view));
+  const reason = action && ((clock.program && programLimitOf(action)) ?? findRefusal(action, view, shownUs));
   if (reason !== undefined) throw new ClusterError(reason);
   await startBranch(page, { index: cursor, atUs: shownUs }, action);
 }
 
-function findRefusal(action: Action, view: View): string | undefined {
+function findRefusal(action: Action, view: View, nowUs: number): string | undefined {
   // The cluster judges these itself: it names a request, and starts new nodes before it changes the membership.
   if (action.type === 'request' || action.type === 'change-membership') return undefined;
-  const availability = validateAction(view.world, action, view);
+  const availability = validateAction(view.world, action, view, nowUs);
   return availability.possible ? undefined : availability.reason;
 }
 

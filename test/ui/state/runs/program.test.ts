@@ -2,12 +2,14 @@ import { expect, it } from 'vitest';
 import { ProgramCluster } from '../../../../src/exam/browser/program-cluster.ts';
 import { noFrames } from '../../../../src/cluster/run/clock.ts';
 import { paletteItems } from '../../../../src/ui/features/palette/palette-items.ts';
+import { cannotGoByHand } from '../../../../src/ui/state/by-hand.ts';
 import { createFrameScheduler } from '../../../../src/ui/state/frame-scheduler.ts';
 import { wirePlayground } from '../../../../src/ui/state/playground.ts';
 import { returnToOwnCluster } from '../../../../src/ui/state/runs/own-cluster.ts';
 import { SavedRuns } from '../../../../src/ui/state/runs/saved-runs.ts';
 import { captionOf } from '../../../../src/narration/moment/caption.ts';
 import { example } from '../../../exam/subjects.ts';
+import { pasteLines } from '../../../support/by-hand-scenes.ts';
 import { memoryRuns } from '../../../support/memory-runs.ts';
 import { exampleTraits, inProcess } from '../../../support/remote-program.ts';
 import { createSimulatedCluster } from '../../../support/simulated-cluster.ts';
@@ -55,6 +57,15 @@ it('of two programs that are started at once, the one that is not shown is ended
   await Promise.all([actions.clusters.showFile(first), actions.clusters.showFile(second)]);
   expect(store.getState().control).toBe(second);
   await expect(first.advanceTo(1)).rejects.toThrow(/closed/);
+});
+
+it('a program refuses By hand with the sentence of the menu', async () => {
+  const { program, shown } = await open();
+  const reason = 'Your program runs its own timers, so it cannot go on by hand.';
+  expect(cannotGoByHand(shown())).toBe(reason);
+  for (const line of ['by-hand on', 'heartbeat 1', 'deliver all']) {
+    await expect(pasteLines(program, [line])).rejects.toThrow(reason);
+  }
 });
 
 it('the palette greys out the commands that a program cannot do', async () => {
