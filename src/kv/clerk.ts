@@ -172,11 +172,10 @@ export class Clerk {
     this.#selector.setLeader(node);
   }
 
-  /** Tells the clerk that a message of its pending requests may have been duplicated. */
-  suspectCopies(): void {
-    for (const request of this.#pending.values()) {
-      if (request.lastNode !== undefined) suspectAcceptance(request, request.lastNode, 'may receive a copy');
-    }
+  /** The request or an answer to it was duplicated, so a refusal no longer proves that no node accepts it. */
+  suspectCopy(requestId: string): void {
+    const request = this.#pending.get(requestId);
+    if (request?.lastNode !== undefined) suspectAcceptance(request, request.lastNode, 'may receive a copy');
   }
 
   /** Repeats a request now. For one that waits for its session, it repeats the request for that session. */
@@ -185,8 +184,9 @@ export class Clerk {
     const request = pending?.progress.type === 'queued' ? this.#opening : pending;
     if (request === undefined || isSentOnce(request.operation)) return [];
     const { progress } = request;
-    if (progress.type === 'asked' && progress.isUnreachable !== true)
+    if (progress.type === 'asked' && progress.isUnreachable !== true) {
       suspectAcceptance(request, progress.node, 'did not answer');
+    }
     request.refusedBy.length = 0;
     this.#ask(
       nowUs,

@@ -314,8 +314,9 @@ function* writeMermaid(excerpt: Excerpt, pieces: Iterable<readonly Row[]>): Gene
     return omitted === 0 ? line : '';
   };
   const arrowsAt = (index: number): string => (handArrows.get(index) ?? []).map(fit).join('');
-  for (const rows of pieces)
+  for (const rows of pieces) {
     yield rows.map((row) => (row.isExported ? fit(lineOf(row)) : '') + arrowsAt(row.index)).join('');
+  }
   yield arrowsAt(Infinity);
   if (omitted === 0) return;
   const limit = 'Mermaid draws no longer diagram';

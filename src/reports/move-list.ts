@@ -47,8 +47,9 @@ export function createMoveList(excerpt: Excerpt): MoveList | undefined {
 }
 
 function nameMove(actions: readonly Action[], names: ReadonlyMap<string, string>): string {
-  if (actions.length > 1 && actions.every(({ type }) => type === 'deliver'))
+  if (actions.length > 1 && actions.every(({ type }) => type === 'deliver')) {
     return `deliver all (${actions.length} messages)`;
+  }
   const nameOne = (action: Action): string => {
     const name = 'messageId' in action ? names.get(action.messageId) : undefined;
     if (name === undefined) return nameAction(action);

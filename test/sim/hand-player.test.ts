@@ -166,6 +166,14 @@ describe('By hand', () => {
     }
   });
 
+  it('a refused request does not count as failed while a copy of it is held', () => {
+    const { player, view, change, deliver, pass } = stage();
+    player.move(off, { ...write, operation: { type: 'set', key: 'x', value: '1', node: 'n2', once: true } });
+    player.move(change('c1>n2', { type: 'hold' }), change('c1>n2', { type: 'duplicate', byMs: 1 }), deliver('c1>n2'));
+    pass(100);
+    expect(view().requests.last()?.outcome?.type).toBe('unknown');
+  });
+
   it('copies of one moment have different ids', () => {
     const { player, waiting, change } = stage();
     player.move(write);

@@ -30,8 +30,9 @@ it.each([0, 1])(
       untilUs: startUs + 700_000,
     }).flatMap(({ atUs, event }) => (atUs > startUs ? [event] : []));
     const nextIndexes: Record<string, number[]> = {};
-    for (const event of events)
+    for (const event of events) {
       if (event.type === 'progress-changed') (nextIndexes[event.peer] ??= []).push(event.nextIndex);
+    }
     expect(events.filter(({ type }) => type === 'became-leader')).toMatchObject([{ term: 8, lastIndex: 10 }]);
     expect(nextIndexes).toEqual({
       n2: [10, 11],

@@ -60,8 +60,9 @@ describe('The history of a possible position ends in exactly its logs on real no
           { nodes: nodes.map((node) => ({ ...node, isDown: chance(random, 0.1) })) },
           played % 3 === 0,
         )
-      )
+      ) {
         played += 1;
+      }
     }
   });
 

@@ -4,7 +4,19 @@ import type { Operation } from '../../kv/command.ts';
 import type { Breakpoint } from '../../timeline/analysis/breakpoint.ts';
 import type { Action, MessageChange } from '../../timeline/run/action.ts';
 import type { RunConfig } from '../../timeline/run/run.ts';
-import type { MessageChoice, Rank } from './message-choice.ts';
+
+/** A place among several, from 1 for the oldest. */
+export type Rank = number | 'newest';
+
+/** How a line names a message: `1>2`, `held RequestVote 1>2`, `2nd 1>c1`. */
+export interface MessageChoice {
+  readonly from: string;
+  readonly to: string;
+  /** A type of message, `entries` or `heartbeat`. Undefined: any message. */
+  readonly kind: string | undefined;
+  readonly isHeld: boolean;
+  readonly rank: Rank;
+}
 
 /** What a typed line means. */
 export type Command =

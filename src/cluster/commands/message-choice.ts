@@ -11,19 +11,7 @@ import {
   usageError,
   type Word,
 } from './arguments.ts';
-
-/** A place among several, from 1 for the oldest. */
-export type Rank = number | 'newest';
-
-/** How a line names a message: `1>2`, `held RequestVote 1>2`, `2nd 1>c1`. */
-export interface MessageChoice {
-  readonly from: string;
-  readonly to: string;
-  /** A type of message, `entries` or `heartbeat`. Undefined: any message. */
-  readonly kind: string | undefined;
-  readonly isHeld: boolean;
-  readonly rank: Rank;
-}
+import type { MessageChoice, Rank } from './command.ts';
 
 const typeNames: Readonly<Record<MessageView['message']['type'], string>> = {
   'request-vote': 'RequestVote',

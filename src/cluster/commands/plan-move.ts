@@ -4,12 +4,11 @@ import { cannotResend, deliveryOf, listResendable } from '../../timeline/input/m
 import type { Action } from '../../timeline/run/action.ts';
 import { isHeartbeat } from '../../timeline/view/step.ts';
 import type { MessageView, View } from '../../timeline/view/view.ts';
-import type { Command } from './command.ts';
+import type { Command, MessageChoice } from './command.ts';
 import {
   choiceOf,
   listChoosable,
   listMatching,
-  type MessageChoice,
   nameKind,
   pickByRank,
   printChoice,
@@ -51,7 +50,7 @@ function hasEntries({ message }: MessageView): boolean {
 
 /** The term is that of the message. Its entries can be older. */
 export function describeCarried({ message, from, to }: MessageView): string {
-  const isTermOfSender = 'term' in message && message.term !== undefined && !message.type.startsWith('pre-vote');
+  const isTermOfSender = 'term' in message && !message.type.startsWith('pre-vote');
   return `${nameMessage(message)} from ${from} to ${to}${isTermOfSender ? `, sent in term ${message.term}` : ''}`;
 }
 

@@ -58,6 +58,8 @@ export class EngineCluster extends ClusterBase implements ClusterControl {
   #idle: Promise<unknown> = Promise.resolve();
   #stopFrames: () => void = () => undefined;
   #isWriteScheduled = false;
+  /** Counts the calls of `pause`, so that one wins over an earlier `play` that had to wait. */
+  #pauses = 0;
   /** The number of calls whose work is not done yet. */
   #pendingCalls = 0;
   /** The number of callers that want another run, so that it is not worth restoring the saved one. */
@@ -127,7 +129,9 @@ export class EngineCluster extends ClusterBase implements ClusterControl {
 
   async play({ staysByHand = false }: PlayOptions = {}): Promise<void> {
     if (this.#session.awaitsMove && !staysByHand) {
+      const pauses = this.#pauses;
       await this.exclusive(async () => this.#session.awaitsMove && this.perform({ type: 'set-by-hand', isOn: false }));
+      if (pauses !== this.#pauses) return;
     }
     const { clock, movePace } = this.#loop.frames;
     if (!clock.playing) movePace.skip();
@@ -146,6 +150,7 @@ export class EngineCluster extends ClusterBase implements ClusterControl {
   }
 
   async pause(): Promise<void> {
+    this.#pauses += 1;
     this.#loop.frames.clock.pause();
     this.#jumps.pause();
     await this.#idle;

@@ -192,7 +192,8 @@ export class RunSession {
   async #advance(untilUs: number, untilWallMs: number, breakpoints: readonly Breakpoint[] = []): Promise<void> {
     const wasByHand = this.isByHand;
     await this.#replayDue();
-    while (this.engine.nowUs < untilUs && !this.awaitsMove && (wasByHand || !this.isByHand)) {
+    const mustStop = (): boolean => this.awaitsMove || (this.isByHand && !wasByHand);
+    while (this.engine.nowUs < untilUs && !mustStop()) {
       const stretchUs = this.#cluster === undefined ? SIMULATED_STRETCH_US : STRETCH_US;
       const endUs = this.isByHand ? (this.#replay?.nextStopUs ?? 0) : this.engine.nowUs + stretchUs;
       // A breakpoint can be at any moment, and nothing may happen after it.

@@ -73,7 +73,9 @@ export class ClientHost implements Actor {
     if (world !== this.#world) this.#setWorld(atUs, world);
     this.#updateStopped(action);
     this.#inbox.act(atUs, action, this.#outbox.giveBack);
-    if (this.#mayRepeatRequest(action)) this.#clerk.suspectCopies();
+    if (action.type === 'change-message' && 'requestId' in action.change) {
+      this.#clerk.suspectCopy(action.change.requestId);
+    }
     if (action.type === 'start-node') this.#clerk.setNodes(this.#world.nodes);
     if ((action.type === 'request' || action.type === 'resend') && action.client === this.id) {
       const clerk = this.#clerk;
@@ -85,13 +87,6 @@ export class ClientHost implements Actor {
       );
     }
     if (action.type === 'power-failure' && action.clients) this.#losePower(atUs);
-  }
-
-  /** After a duplicate of a request or of a refusal, a refusal no longer proves that a node did not accept the request. */
-  #mayRepeatRequest(action: Action): boolean {
-    if (this.#world.byHand !== true || action.type !== 'change-message' || action.change.type !== 'duplicate')
-      return false;
-    return this.#forwarding || action.from === this.id || action.to === this.id;
   }
 
   #setWorld(atUs: number, world: World): void {

@@ -207,8 +207,9 @@ export class ScenarioPlayer {
     let finding = this.#evaluate(condition, []);
     while (!finding.isMet) {
       const nextUs = this.#simulator.nextDueUs();
-      if (nextUs > endUs && this.#isByHand)
+      if (nextUs > endUs && this.#isByHand) {
         throw new Error(`By hand nothing happens without a move, and ${finding.found}.`);
+      }
       if (nextUs > endUs) throw new Error(`After a minute of virtual time, ${finding.found}.`);
       // Past the present moment, because a later action must come after its events.
       this.#simulator.advance(nextUs + 1);

@@ -147,15 +147,17 @@ function findMovedTimer(
     timeline
       .slice(from, to)
       .some(({ event }) => isTimeout(event) || (endsReads(event) && before.nodes[node]?.role !== 'leader'))
-  )
+  ) {
     return { type: 'election-timer', isForced: true };
+  }
   const actions = timeline
     .slice(move.index, from)
     .flatMap(({ event }) => (event.type === 'action' ? event.action : []));
   const last = actions.at(-1);
   if (last === undefined || before.nodes[node]?.role !== 'leader') return other;
-  if (atUs > move.atUs)
+  if (atUs > move.atUs) {
     return atUs === move.atUs + waitOfMove(last, before.world, timeline.config) ? { type: 'wait' } : other;
+  }
   return actions.some((one) => one.type === 'heartbeat' && one.node === node)
     ? { type: 'heartbeat-timer', isForced: true }
     : other;

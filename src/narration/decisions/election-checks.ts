@@ -153,8 +153,9 @@ export function findStanding({
   rules,
 }: Pick<TurnFacts, 'node' | 'rules'>): Comparison<'may-campaign'>['standing'] {
   const { id, configuration, diskId } = node;
-  if (!membersOf(configuration).includes(id) || !rules.isDiskOfMember(configuration.disks?.[id], diskId))
+  if (!membersOf(configuration).includes(id) || !rules.isDiskOfMember(configuration.disks?.[id], diskId)) {
     return 'outsider';
+  }
   return isVoter(configuration, id) ? 'voter' : 'learner';
 }
 

@@ -31,8 +31,9 @@ export function checkAppend(list: CheckList, leader: NodeId, message: MessageOf<
   if (findEvent(list.turn, 'append-accepted')?.matchIndex !== confirmed) return 'unexplained';
   const consistency = list.deciding;
   const entries = message.entries.length === 0 ? undefined : compareEntries(list, leader, message);
-  if ((entries === 'conflict' || entries === 'rewritten') && findEvent(list.turn, 'entries-truncated') === undefined)
+  if ((entries === 'conflict' || entries === 'rewritten') && findEvent(list.turn, 'entries-truncated') === undefined) {
     return 'halts';
+  }
   const deciding = entries === 'new' ? consistency : list.deciding;
 
   const { leaderCommit } = message;

@@ -44,8 +44,9 @@ function splitTurns(events: readonly EventBody[], isBatching: boolean): readonly
       timeoutStarts.has(place) ||
       (type === 'timer-set' &&
         (startsHeartbeat(events, turn.from, place) || hasKeptTimer(events.slice(turn.from, place))));
-    if (!isTimer && events[place - 1]?.type !== 'clock-changed' && type !== 'message-received' && type !== 'durable')
+    if (!isTimer && events[place - 1]?.type !== 'clock-changed' && type !== 'message-received' && type !== 'durable') {
       continue;
+    }
     const follows = events[isTimer ? turn.from : place - 1]?.type;
     if (isBatching && type !== 'durable' && follows === 'message-received') turn.inputs += 1;
     else {
@@ -103,8 +104,9 @@ function startsHeartbeat(events: readonly EventBody[], from: number, place: numb
     if (
       at > place &&
       (type === 'message-received' || type === 'durable' || type === 'timer-set' || type === 'snapshot-taken')
-    )
+    ) {
       break;
+    }
     if (type === 'became-leader' || type === 'became-follower') return false;
     if (type === 'transfer-started' && events[place - 1]?.type !== 'message-sent') return false;
     sendsAppends ||= at > place && event.type === 'message-sent' && isFromLeader(event.message.type);

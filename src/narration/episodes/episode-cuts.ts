@@ -3,7 +3,7 @@ import type { EventBody } from '../../timeline/events/event.ts';
 import { workingLeader } from '../../timeline/view/membership.ts';
 import type { View } from '../../timeline/view/view.ts';
 import type { Excerpt, Row } from '../../timeline/export/excerpt.ts';
-import { isSmallMove } from '../moves/small-moves.ts';
+import { isSmallMove } from '../facts/small-moves.ts';
 import { type ContactChange, findContactChange, isInitialState } from './contact.ts';
 
 /** The start of an episode. Every event belongs to the last episode that has started. */

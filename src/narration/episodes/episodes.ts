@@ -1,7 +1,7 @@
 import { firstWhere, type ViolationMark } from '../../timeline/view/outline.ts';
 import type { View } from '../../timeline/view/view.ts';
 import type { Excerpt } from '../../timeline/export/excerpt.ts';
-import { isSmallMove } from '../moves/small-moves.ts';
+import { isSmallMove } from '../facts/small-moves.ts';
 import type { Chronicle, NotedAction, NotedRequest, Outage } from './chronicle.ts';
 import type { Cut } from './episode-cuts.ts';
 import { addCounts, countRequests, noRequests, type RequestCounts } from './request-counts.ts';

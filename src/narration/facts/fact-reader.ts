@@ -3,7 +3,7 @@ import type { TimelineEvent } from '../../timeline/events/event.ts';
 import type { Row } from '../../timeline/export/excerpt.ts';
 import { isNoise } from '../../timeline/view/step.ts';
 import type { View } from '../../timeline/view/view.ts';
-import { isSmallMove } from '../moves/small-moves.ts';
+import { isSmallMove } from './small-moves.ts';
 import { ActionReader } from './action-reader.ts';
 import { ElectionReader } from './election-reader.ts';
 import type { Fact, Noted, NoteFact } from './fact.ts';

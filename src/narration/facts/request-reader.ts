@@ -79,8 +79,9 @@ export class RequestReader {
           this.#open.size === 0 ||
           !actor.startsWith('c') ||
           isLoadClient(actor)
-        )
+        ) {
           return;
+        }
         // The copy that a person makes of a reply has no event.
         const reply = this.#replies.get(event.messageId) ?? row.before.messages.get(event.messageId)?.message;
         if (reply?.type !== 'client-reply') return;

@@ -5,8 +5,8 @@ import { findViolation } from '../../timeline/account/violation.ts';
 import { isFlooded } from '../../timeline/view/busy.ts';
 import { hasLostMembers, presentConfiguration } from '../../timeline/view/membership.ts';
 import { type Fact, type FactOf, listFacts } from '../facts/fact.ts';
-import { tellMove } from '../moves/move-words.ts';
-import { readMove } from '../moves/move.ts';
+import { tellMove } from './move-words.ts';
+import { readMove } from '../decisions/move.ts';
 import { describeReturns, findMissingMajority, listAbsences, namesIn } from '../names/devices.ts';
 import { type Narrated, situationOf } from '../narrated.ts';
 import { NO_CAMPAIGN } from '../words/action-effects.ts';
@@ -70,8 +70,9 @@ export function captionOf(narrated: Narrated, unreadIndex = Infinity): CaptionTe
   const unread = findUnread(all, unreadIndex);
   if (unread !== undefined) return { ...unread, ...offer, unreadIndex: unread.fact.index + 1 };
   const last = all.at(-1);
-  if (last !== undefined && isOfMessage(last.fact) && now.nowUs < last.fact.atUs + MESSAGE_NEWS_US)
+  if (last !== undefined && isOfMessage(last.fact) && now.nowUs < last.fact.atUs + MESSAGE_NEWS_US) {
     return { ...last, ...offer };
+  }
   if (isStuck) return trouble;
   const news = findLatest(all, now);
   if (now.leader === undefined) return { ...(news ?? tellLeaderless(now)), ...offer };

@@ -8,7 +8,7 @@ import { rulesIn, tally } from '../../timeline/view/quorum.ts';
 import { hasBrokenRules, type Situation } from '../../timeline/account/situation.ts';
 import { nearestMajority } from '../../timeline/analysis/nearest-majority.ts';
 import { hasLostMembers, obstacleOf, presentConfiguration } from '../../timeline/view/membership.ts';
-import { type NodeView, type View } from '../../timeline/view/view.ts';
+import type { NodeView, View } from '../../timeline/view/view.ts';
 import { isReconnecting, type NameNode, namesIn } from '../names/devices.ts';
 import { findCandidates } from '../../timeline/account/elections.ts';
 import { type Narrated, situationOf } from '../narrated.ts';

@@ -75,8 +75,9 @@ const wordings: { readonly [Kind in CheckKind]: CheckWording<Kind> } = {
     section: ({ isPreVote }) => (isPreVote ? 'thesis §9.6' : '§5.2'),
     fact: ({ voter, role, term, replyTerm, isCounted, isPreVote }) => {
       if (isPreVote && role !== 'pre-candidate') return `It is a ${role}, so its pre-vote is over`;
-      if (replyTerm !== term)
+      if (replyTerm !== term) {
         return `The answer is for term ${replyTerm}, and it ${isPreVote ? 'asks about' : 'is in'} term ${term}`;
+      }
       if (role === 'leader') return `It has already won term ${term}`;
       if (!isPreVote && role !== 'candidate') return `It is not a candidate in term ${term}`;
       return isCounted
@@ -115,8 +116,9 @@ const wordings: { readonly [Kind in CheckKind]: CheckWording<Kind> } = {
     fact: ({ leader, first, last, next, ownTerm }) => {
       if (next === undefined) return `It already has ${entryRange(first, last)}`;
       if (ownTerm === next.term) return `Its entry ${next.index} is of term ${ownTerm}, like ${leader}’s`;
-      if (ownTerm !== undefined)
+      if (ownTerm !== undefined) {
         return `Its entry ${next.index} is of term ${ownTerm}, but ${leader}’s is of term ${next.term}`;
+      }
       const known = next.index > first ? `It already has ${entryRange(first, next.index - 1)}. ` : '';
       return `${known}${capitalize(entryRange(next.index, last))} ${next.index === last ? 'is' : 'are'} new`;
     },
@@ -131,8 +133,9 @@ const wordings: { readonly [Kind in CheckKind]: CheckWording<Kind> } = {
     section: 'Figure 2',
     fact: ({ leaderCommit, commitIndex, confirmed }) => {
       if (leaderCommit === commitIndex) return `leaderCommit ${leaderCommit} equals its commitIndex`;
-      if (leaderCommit < commitIndex)
+      if (leaderCommit < commitIndex) {
         return `leaderCommit ${leaderCommit} is below its commitIndex ${commitIndex}, which never falls`;
+      }
       const limit = confirmed === 0 ? 'no entry' : `its log only up to entry ${confirmed}`;
       return `leaderCommit ${leaderCommit} is above its commitIndex ${commitIndex}${confirmed < leaderCommit ? `, but the message confirms ${limit}` : ''}`;
     },
@@ -164,8 +167,9 @@ const wordings: { readonly [Kind in CheckKind]: CheckWording<Kind> } = {
       if (result) return refused;
       if (getsSnapshot) return `${refused}, but a snapshot is being sent to it`;
       const subject = `it is for prevLogIndex ${prevLogIndex}`;
-      if (prevLogIndex > matchIndex)
+      if (prevLogIndex > matchIndex) {
         return `This refusal is out of date: ${subject}, and the leader now tries ${nextIndex - 1}`;
+      }
       // A matchIndex can be wrong, after a broken rule or a disk that has lost entries.
       return `It takes this refusal for out of date: ${subject}, and matchIndex[${peer}] is ${matchIndex} ${isKept ? 'from an earlier term' : 'already'}`;
     },
@@ -299,8 +303,9 @@ const wordings: { readonly [Kind in CheckKind]: CheckWording<Kind> } = {
 
 function compareLogEnds({ candidate, candidateEnd: theirs, ownEnd: own }: Comparison<'up-to-date'>): string {
   const log = `${candidate}’s log`;
-  if (theirs.index === 0)
+  if (theirs.index === 0) {
     return own.index === 0 ? `${log} is empty, like its own` : `${log} is empty, and its own ends in term ${own.term}`;
+  }
   if (own.index === 0) return `${log} ends in term ${theirs.term}, and its own is empty`;
   if (theirs.term === own.term) {
     if (theirs.index === own.index) return `${log} ends like its own: at entry ${own.index} of term ${own.term}`;

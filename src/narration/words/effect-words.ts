@@ -149,8 +149,9 @@ function nameSends(sends: readonly EffectOf<'send'>[]): string {
 }
 
 function nameReceivers(receivers: readonly ActorId[]): string {
-  if (!receivers.every((id) => id.startsWith('c')))
+  if (!receivers.every((id) => id.startsWith('c'))) {
     return receivers.length > 4 ? `${receivers.length} others` : listed(receivers);
+  }
   return receivers.length === 1 ? 'the client' : `${receivers.length} clients`;
 }
 
@@ -160,8 +161,9 @@ function nameSent(message: AnyMessage): string {
   if (message.type === 'client-request') return 'the request';
   if (message.type === 'client-reply') {
     const { outcome } = message;
-    if (outcome.type === 'not-leader' && outcome.leader !== undefined)
+    if (outcome.type === 'not-leader' && outcome.leader !== undefined) {
       return `the name of the leader, ${outcome.leader},`;
+    }
     const { type } = outcome;
     if (type === 'leadership-lost') return '“outcome unknown”';
     return type === 'applied' || type === 'read' ? 'the result' : 'a refusal';

@@ -2,7 +2,7 @@ import { capitalize, countOf } from '../../base/text.ts';
 import { decide } from '../decisions/decide.ts';
 import { turnAt } from '../decisions/turns.ts';
 import type { FactOf, MessageFact, ToldMessage } from '../facts/fact.ts';
-import { tellDecision } from '../moves/reason-words.ts';
+import { tellDecision } from './reason-words.ts';
 import { nameReceiver, nameSent } from '../names/message-names.ts';
 import { nameNodes } from '../names/node-names.ts';
 import { always, type Line, type Wordings } from './wording.ts';

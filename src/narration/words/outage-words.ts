@@ -22,8 +22,9 @@ export const outageWords: Wordings<'outage'> = {
     short(fact, now) {
       const { cause } = fact;
       // The leader of a program need not commit anything before it gets a write.
-      if (cause === 'unknown' || fact.isByHand === true || now.origin === 'program' || now.leader === undefined)
+      if (cause === 'unknown' || fact.isByHand === true || now.origin === 'program' || now.leader === undefined) {
         return undefined;
+      }
       const text = `${causes[cause]} stopped all writes for ${sumUp([fact])}`;
       if (cause === 'leader-stayed' || cause === 'failed-transfer') {
         const why =

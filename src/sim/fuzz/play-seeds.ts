@@ -26,8 +26,9 @@ const SEEDS_PER_HAND_RUN = 8;
 /** The search for a sabotage keeps the runs that docs/play/sabotages.md lists. */
 function* drawRuns(seed: number, options: DrawOptions): Generator<Run, void, void> {
   yield drawRun(seed, options);
-  if (seed % SEEDS_PER_HAND_RUN === 0 && (options.sabotages?.length ?? 0) === 0)
+  if (seed % SEEDS_PER_HAND_RUN === 0 && (options.sabotages?.length ?? 0) === 0) {
     yield withRecovery(drawHandRun(seed, options));
+  }
 }
 
 /** Plays `count` seeds, or up to the first one that fails. */

@@ -12,7 +12,7 @@ import { type MessageView, type RequestView, termAt, type View } from '../view/v
 // Chooses and checks the moves of By hand. The page, stories and the fuzzer all plan their moves here.
 
 /** The most messages that one _Deliver all_ delivers. */
-export const MAX_DELIVERED_AT_ONCE = 500;
+const MAX_DELIVERED_AT_ONCE = 500;
 
 /** Returns true for the mode and the moves that come with it. Dropping and duplicating are faults of the running clock too. */
 export function isMoveByHand(action: Action): boolean {
@@ -67,9 +67,14 @@ export function completeAction(action: Action, view: View, nowUs: number): Actio
     return to === undefined ? action : { ...action, to };
   }
   if (action.type !== 'change-message' || action.change.type !== 'duplicate') return action;
-  let { change } = action;
-  while (view.messages.has(nameCopy(action.messageId, change, nowUs)))
+  const original = view.messages.get(action.messageId)?.message;
+  let change =
+    original !== undefined && 'requestId' in original
+      ? { ...action.change, requestId: original.requestId }
+      : action.change;
+  while (view.messages.has(nameCopy(action.messageId, change, nowUs))) {
     change = { ...change, copy: (change.copy ?? 1) + 1 };
+  }
   return { ...action, change };
 }
 
@@ -84,8 +89,9 @@ function hasNothingNew({ message, from, to, change }: MessageView, { nodes }: Vi
   if (change !== undefined || !isHeartbeat(message) || sender === undefined || receiver === undefined) return false;
   const leader = message.type === 'append-entries' ? sender : receiver;
   if (!('prevLogIndex' in message) || message.term !== receiver.term || leader.waitingReads > 0) return false;
-  if (message.type === 'append-entries-reply')
+  if (message.type === 'append-entries-reply') {
     return message.matchIndex <= (receiver.progress[from]?.matchIndex ?? Infinity);
+  }
   const { prevLogIndex, prevLogTerm, leaderCommit } = message;
   return (
     receiver.leader === from && termAt(receiver, prevLogIndex) === prevLogTerm && leaderCommit <= receiver.commitIndex
@@ -95,7 +101,7 @@ function hasNothingNew({ message, from, to, change }: MessageView, { nodes }: Vi
 /** Why a waiting message cannot be delivered now, as a sentence. */
 export function cannotDeliver(view: View, messageId: string, nowUs: number): string | undefined {
   const message = view.messages.get(messageId);
-  if (message === undefined || message.delivery !== 'sent') return 'The message does not wait any more.';
+  if (message?.delivery !== 'sent') return 'The message does not wait any more.';
   if (!isWaiting(message)) return 'The message does not wait: hold it first, or go on by hand.';
   const { from, to } = message;
   switch (findObstacle(view.world, message, nowUs)) {
@@ -134,7 +140,7 @@ export function cannotResend(view: View, requestId: string): string | undefined 
 export function cannotAddMessages(view: View, action: Action): string | undefined {
   const adds =
     action.type === 'change-message'
-      ? action.change.type === (view.world.byHand === true ? 'duplicate' : 'hold')
+      ? action.change.type === 'duplicate' || (action.change.type === 'hold' && view.world.byHand !== true)
       : view.world.byHand === true && ['request', 'resend', 'heartbeat', 'time-out-now'].includes(action.type);
   if (!adds || view.messages.count(isWaiting) < MAX_WAITING) return undefined;
   return `${countOf(MAX_WAITING)} messages wait, which is the most: deliver or drop some first.`;

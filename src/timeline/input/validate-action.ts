@@ -210,8 +210,9 @@ function reasonAgainst(world: World, action: Action, view: View | undefined, now
       if (action.isOn && world.load !== undefined) return NOT_BY_HAND.load;
       break;
     case 'set-load':
-      if (world.byHand === true && action.load !== undefined)
+      if (world.byHand === true && action.load !== undefined) {
         return 'A load needs the running clock: press Play first.';
+      }
       break;
     case 'power-failure':
       if (action.clients) return undefined;
@@ -311,8 +312,9 @@ function cannotChangeMessage(
   const message = view.messages.get(messageId);
   if (message === undefined) return `The message has reached ${to}.`;
   // The id of a copy contains that of its original.
-  if (change.type === 'duplicate' && messageId.length > MAX_REQUEST_ID_LENGTH / 2)
+  if (change.type === 'duplicate' && messageId.length > MAX_REQUEST_ID_LENGTH / 2) {
     return 'This is a copy of too many copies: duplicate an earlier one.';
+  }
   if (isWaiting(message)) {
     if (change.type === 'delay') return 'The message waits until you deliver it, so it needs no delay.';
     return change.type === 'hold' && message.isHeld === true ? 'The message is held already.' : undefined;

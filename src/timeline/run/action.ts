@@ -62,8 +62,11 @@ export type MessageChange =
   /** The message waits until an action delivers or drops it. */
   | { readonly type: 'hold' }
   | { readonly type: 'delay'; readonly byMs: number }
-  /** The copy arrives `byMs` after the message, or waits like it. `copy` numbers further copies of the same moment, from 2. */
-  | { readonly type: 'duplicate'; readonly byMs: number; readonly copy?: number };
+  /**
+   * The copy arrives `byMs` after the message, or waits like it. `copy` numbers further copies of the same moment, from 2. The client
+   * of `requestId` no longer takes a refusal as proof that its request has failed.
+   */
+  | { readonly type: 'duplicate'; readonly byMs: number; readonly copy?: number; readonly requestId?: string };
 
 /**
  * An action of a user, a script or the fuzzer on the cluster. Runs store actions with their virtual time. If `links` or `nodes`

@@ -275,6 +275,7 @@ const messageChange = v.variant(
     strictOf('duplicate', {
       byMs: numberWithin(0.001, MAX_DELAY_MS),
       copy: v.exactOptional(wholeWithin(2, MAX_ACTIONS)),
+      requestId: v.exactOptional(shortText(MAX_REQUEST_ID_LENGTH)),
     }),
   ],
   'must be drop, hold, delay or duplicate',

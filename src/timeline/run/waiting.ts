@@ -109,8 +109,9 @@ export function continuesMove(action: Action): boolean {
 /** How much time a move lets pass before the nodes react, microseconds. */
 export function waitOfMove(action: Action, world: World, { preVote, leaderStickiness }: RunConfig): number {
   if (action.type === 'wait') return microseconds(action.forMs);
-  if (action.type !== 'time-out-now' || world.byHand !== true || (preVote !== true && leaderStickiness !== true))
+  if (action.type !== 'time-out-now' || world.byHand !== true || (preVote !== true && leaderStickiness !== true)) {
     return 0;
+  }
   // Otherwise every node would have heard from the leader too recently to vote.
   return microseconds(Math.max(...Object.values(world.machines).map(({ timing }) => timing.electionTimeoutMs.min)));
 }

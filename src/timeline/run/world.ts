@@ -269,13 +269,8 @@ export function changeWorld(world: World, action: Action, atUs: number): World {
       return withFlaps(world, action.links, action, atUs);
     case 'isolate':
       return withCuts(world, new Set([...world.cuts, ...linksOfNode(world, action.node)]));
-    case 'split': {
-      const together = groupsWithRest(world, action.groups);
-      const across = linksAmong(world.nodes).filter(
-        ({ from, to }) => !together.some((group) => group.includes(from) && group.includes(to)),
-      );
-      return withCuts(world, new Set(across.map(({ from, to }) => linkKey(from, to))));
-    }
+    case 'split':
+      return withSplit(world, action.groups);
     case 'set-links':
       return withQuality(world, action.links, action.quality);
     case 'move':
@@ -331,6 +326,14 @@ export function changeWorld(world: World, action: Action, atUs: number): World {
     default:
       return assertUnreachable(action);
   }
+}
+
+function withSplit(world: World, groups: readonly (readonly NodeId[])[]): World {
+  const together = groupsWithRest(world, groups);
+  const across = linksAmong(world.nodes).filter(
+    ({ from, to }) => !together.some((group) => group.includes(from) && group.includes(to)),
+  );
+  return withCuts(world, new Set(across.map(({ from, to }) => linkKey(from, to))));
 }
 
 function withElections(world: World, isManual: boolean): World {

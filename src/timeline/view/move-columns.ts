@@ -29,9 +29,9 @@ export function listMoves(spacing: Spacing, stretch: Stretch): readonly Column[]
   const moves: Column[] = [];
   for (const column of listColumns(spacing, stretch)) {
     const last = moves.at(-1);
-    if (last?.number === column.number && last.toUs === column.fromUs)
+    if (last?.number === column.number && last.toUs === column.fromUs) {
       moves[moves.length - 1] = { ...last, toUs: column.toUs };
-    else moves.push(column);
+    } else moves.push(column);
   }
   return moves;
 }

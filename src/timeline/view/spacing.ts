@@ -1,6 +1,6 @@
 import { DELIVERY_US } from '../run/waiting.ts';
-import type { Timeline } from '../timeline.ts';
-import { COLUMN_US, firstWhere, type MoveMark } from './outline.ts';
+import { COLUMN_US, firstWhere, type MoveMark, type Outline } from './outline.ts';
+import type { View } from './view.ts';
 
 // A move by hand can take 0.1 ms or 10 s, and its length says nothing. So pictures use spaced time: each move, and each delivery of
 // _Deliver all_, is a column of the same length, and the running clock keeps its own. Without moves both times are the same.
@@ -18,7 +18,7 @@ type Knot = Pick<MoveMark, 'atUs' | 'spacedUs'>;
 const ARRIVAL_SHARE = 0.4;
 const REACTION_SHARE = 0.7;
 
-export function spacingOf({ outline, view }: Timeline): Spacing {
+export function spacingOf({ outline, view }: { readonly outline: Outline; readonly view: View }): Spacing {
   return { moves: outline.moves, lastUs: view.atUs };
 }
 

@@ -126,8 +126,9 @@ describe('A line on a message', () => {
     const complete = (text: string) => completeLine(text, view.world.nodes, { view }).map(({ line }) => line);
     expect(complete('drop ')).toHaveLength(5);
     expect(complete('deliver he')).toEqual(['deliver held AppendEntries 5>2']);
-    for (const verb of ['delay', 'drop', 'duplicate'])
+    for (const verb of ['delay', 'drop', 'duplicate']) {
       expect(await page.type(`help ${verb}`)).toContain(`${verb} [MESSAGE]`);
+    }
   });
 });
 

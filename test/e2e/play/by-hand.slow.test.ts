@@ -64,12 +64,11 @@ async function click(line: string): Promise<void> {
 }
 
 async function makeMoves(...lines: readonly string[]): Promise<void> {
+  const countActions = async (): Promise<number> => (await getRun(page)).actions.length;
   for (const line of lines) {
-    const before = (await getRun(page)).actions.length;
+    const before = await countActions();
     await click(line);
-    await expect
-      .poll(async () => (await getRun(page)).actions.length, { ...patience, message: line })
-      .toBeGreaterThan(before);
+    await expect.poll(countActions, { ...patience, message: line }).toBeGreaterThan(before);
     await settle(page);
   }
 }

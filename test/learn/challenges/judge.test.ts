@@ -105,9 +105,12 @@ describe('The judge', () => {
 describe('Moves by hand', () => {
   const solution = 'by-hand on, timeout 2, wait 5ms, deliver all';
 
-  it.each([solution, 'timeout 2, wait 7ms, hold 2>1', 'heartbeat 1'])('end an attempt that does not name them: %s', (lines) => {
-    expect(judge('n2 leads', lines)).toBe('Lost: This challenge does not allow “by-hand”.');
-  });
+  it.each([solution, 'timeout 2, wait 7ms, hold 2>1', 'heartbeat 1'])(
+    'end an attempt that does not name them: %s',
+    (lines) => {
+      expect(judge('n2 leads', lines)).toBe('Lost: This challenge does not allow “by-hand”.');
+    },
+  );
 
   it('count once for each line except wait, if they are allowed', () => {
     const challenge = challengeOf('n2 leads', solution, 'allow: [by-hand, timeout]');

@@ -113,8 +113,9 @@ export function checkRun(
 /** Idle heartbeats, and clients that search for the leader. */
 function isRoutine(event: EventBody): boolean {
   if (event.type === 'message-received' && event.messageType === 'client-request') return true;
-  if (event.type === 'message-sent' && event.message.type === 'client-reply')
+  if (event.type === 'message-sent' && event.message.type === 'client-reply') {
     return event.message.outcome.type === 'not-leader';
+  }
   return isNoise(event, undefined);
 }
 
@@ -165,8 +166,9 @@ function compareState({ after: view }: Decision, { node, after }: Step, compare:
 function hasCause({ verdict, input, events }: Decision, { inputs, before, calls, sent }: Step): boolean {
   const message = input.type === 'message' ? input.message : undefined;
   const hasTimer = inputs.some(({ type }) => type === 'timer');
-  if (verdict === 'several-inputs')
+  if (verdict === 'several-inputs') {
     return events.filter(({ event }) => event.type === 'message-received').length + Number(hasTimer) > 1;
+  }
   if (verdict === 'other-input') {
     if (before.isHalted) return true;
     if (message?.type === 'client-read') return message.mode === 'stale';

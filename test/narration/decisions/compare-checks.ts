@@ -91,10 +91,11 @@ function omitsDuty(call: Call, { before, after, sent }: Step): boolean {
   // Each write repeats the term and the vote. A transfer that has not ended shows at the next request.
   if (call.rule === 'termToPersist') return before.term !== after.term;
   if (call.rule === 'voteToPersist') return before.term !== after.term || before.votedFor !== after.votedFor;
-  if (call.rule === 'sendAfterWrite')
+  if (call.rule === 'sendAfterWrite') {
     return sent.some(
       ({ message }) => !message.type.startsWith('read-index') && !('success' in message && message.success),
     );
+  }
   return call.rule !== 'transferAfterStepDown' && Object.values<string>(dutyRules).includes(call.rule);
 }
 
@@ -144,8 +145,9 @@ function findRuledTruth(check: Check, step: Step, take: Take, limitOf: MatchLimi
           values.voters,
           counted.filter((id) => votes[id] === true),
         )
-      )
+      ) {
         return undefined;
+      }
       const demanded = isMajority(before.configuration, values.voters);
       if (values.isPreVote) return { result: after.term > before.term, demanded };
       // The node does not count before its own vote is on disk.
@@ -163,10 +165,12 @@ function findRuledTruth(check: Check, step: Step, take: Take, limitOf: MatchLimi
     }
     case 'entries': {
       const written = step.effects.find((effect) => effect.type === 'persist')?.entries[0];
-      if (!after.isHalted && (written?.index !== values.next?.index || written?.term !== values.next?.term))
+      if (!after.isHalted && (written?.index !== values.next?.index || written?.term !== values.next?.term)) {
         return undefined;
-      if (!calls.some(({ rule, result }) => rule === 'conflicts' && result === true))
+      }
+      if (!calls.some(({ rule, result }) => rule === 'conflicts' && result === true)) {
         return unbroken(after.lastIndex > before.lastIndex ? 'new' : 'known');
+      }
       const call = take('conflicts', values.ownTerm, values.next?.term);
       return (
         call &&
@@ -179,8 +183,9 @@ function findRuledTruth(check: Check, step: Step, take: Take, limitOf: MatchLimi
         Math.max(Number(index), before.commitIndex),
       );
     case 'leads':
-      if (values.role !== before.role || values.term !== before.term || values.leader !== before.leader)
+      if (values.role !== before.role || values.term !== before.term || values.leader !== before.leader) {
         return undefined;
+      }
       // A timer and the host look at the role themselves.
       return take('actsAsLeader', values.role) ?? unbroken(before.role === 'leader');
     case 'match-index':
@@ -287,8 +292,9 @@ function findToldTruth(
       if (
         values.standing === 'removed' ||
         (values.standing === 'learner' && !before.configuration.learners.includes(node))
-      )
+      ) {
         return undefined;
+      }
       return take('canCampaign', values.standing === 'voter');
     }
     case 'awaited-chunk':
@@ -306,8 +312,9 @@ function findToldTruth(
       const reason = effects.find(
         (effect) => effect.type === 'proposal-refused' || effect.type === 'read-refused',
       )?.reason;
-      if (reason === 'transferring' || reason === 'too-many-pending')
+      if (reason === 'transferring' || reason === 'too-many-pending') {
         return unbroken(reason === 'transferring' ? reason : 'busy');
+      }
       // The host decides the rest, before the core gets the request, or before it is forwarded.
       // It can then propose an entry of its own, which carries its time.
       const isOwnProposal = input?.type === 'propose' && JSON.stringify(input.command).includes('node clock');

@@ -30,8 +30,9 @@ export function compareEffects({ effects, verdict, input }: Decision, step: Step
     rangeOf('delete'),
     write?.truncateFrom === undefined || isRestored ? [] : [write.truncateFrom, before.lastIndex],
   );
-  for (const { peer, from } of all('next-index'))
+  for (const { peer, from } of all('next-index')) {
     compare('nextIndex', from, before.peers.find(({ id }) => id === peer)?.nextIndex);
+  }
 
   const [save] = all('save');
   const isNewTerm = after.term > before.term;
@@ -75,13 +76,14 @@ export function compareEffects({ effects, verdict, input }: Decision, step: Step
 
   const [timer] = all('timer');
   compare('the timer', timer?.restarts ?? false, step.resetsTimer);
-  if (timer !== undefined)
+  if (timer !== undefined) {
     compare(
       'the stop of the timer',
       timer.isStopped,
       after.config.manualElections === true || after.config.manualTimers === true,
     );
-  if ('isForced' in input)
+  }
+  if ('isForced' in input) {
     compare(
       'the input',
       true,
@@ -90,4 +92,5 @@ export function compareEffects({ effects, verdict, input }: Decision, step: Step
           type === (input.isForced ? (input.type === 'election-timer' ? 'time-out-now' : 'heartbeat-now') : 'timer'),
       ),
     );
+  }
 }

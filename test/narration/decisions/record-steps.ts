@@ -76,7 +76,7 @@ function copyState(core: RaftCore) {
 
 function spyOnRules(rules: Rules, note: (call: Call) => void): Rules {
   const spies = Object.entries(rules).map(([rule, own]) => {
-    const unbroken: typeof own = Reflect.get(defaultRules, rule);
+    const unbroken = Reflect.get(defaultRules, rule) as typeof own;
     const spy = (...args: unknown[]): unknown => {
       const result: unknown = Reflect.apply(own, undefined, args);
       note({ rule, args, result, demanded: own === unbroken ? result : Reflect.apply(unbroken, undefined, args) });
@@ -188,8 +188,9 @@ export class StepRecord {
     this.#open.clear();
     for (const { actor, event } of events) {
       if (event.type === 'durable' || event.type === 'started') this.#readDisk(simulator, actor);
-      if (event.type === 'action' && event.action.type === 'kill' && simulator.world !== this.#world)
+      if (event.type === 'action' && event.action.type === 'kill' && simulator.world !== this.#world) {
         this.#readDisk(simulator, event.action.node);
+      }
     }
     this.#world = simulator.world;
   }

@@ -41,8 +41,9 @@ it('finds the turns on both sides of packed parts with idle heartbeats, without 
   const earlier = listTurns(timeline, 'n2').at(-1);
   const heartbeats = timeline.slice(timeline.length - 100);
   const idleUntil = (length: number, atUs: number): void => {
-    while (timeline.length < length)
+    while (timeline.length < length) {
       timeline.append(heartbeats.slice(0, length - timeline.length).map((one) => ({ ...one, atUs })));
+    }
   };
   // The action is the last event of the third part, and the turn starts the fourth.
   const start = 3 * 4_096;

@@ -77,7 +77,7 @@ it('does not call a refusal out of date that a kept matchIndex hides', async () 
   if (run === undefined) throw new Error('The rule has no run.');
   const actions = [
     ...run.actions.filter(({ atUs }) => atUs < 850_000),
-    { atUs: 850_000, action: { type: 'heal' } } as const,
+    { atUs: 850_000, action: { type: 'heal', links: undefined } } as const,
   ];
   const seen: Seen = new Map();
   expect(checkRun({ ...run, actions }, seen)).toEqual([]);

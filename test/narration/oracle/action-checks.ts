@@ -1,6 +1,6 @@
 import { isDeepStrictEqual as isEqual } from 'node:util';
 import type { ActionFact, Harm } from '../../../src/narration/facts/fact.ts';
-import { isSmallMove } from '../../../src/narration/moves/small-moves.ts';
+import { isSmallMove } from '../../../src/narration/facts/small-moves.ts';
 import type { Checks } from './check.ts';
 import type { Recording, Step } from './recording.ts';
 import { countVoters, listLeaders, listPeers, listRunning } from './state.ts';

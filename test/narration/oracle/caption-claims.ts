@@ -81,7 +81,7 @@ export const decisionClaims: readonly Claim<Reaction>[] = [
     ({ was, is }, node) => is.votedFor === node && (was.term < is.term || was.votedFor === undefined),
   ],
   [/repeats the vote/, ({ was, is, from }) => was.votedFor === from && was.term === is.term],
-  [/own log is (not )?newer/, (one, not) => isOwnLogNewer(one) === (not === undefined)],
+  [/own log is (not )?newer/, (one, not) => isOwnLogNewer(one) === (not !== 'not ')],
   [
     /has voted for (\w+) in term (\d+)/,
     ({ was }, node, term) => was.votedFor === (node === 'itself' ? was.id : node) && was.term === Number(term),

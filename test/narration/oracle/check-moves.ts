@@ -34,7 +34,7 @@ export function findFalseCaptions(
     const step = steps.find((one) => one === recording.stepOf[turn.from]);
     const [was, is] = [step?.before.nodes.get(turn.node), step?.after.nodes.get(turn.node)];
     if (step === undefined || was === undefined || is === undefined) mistakes.push(`not of this move: ${text}`);
-    else
+    else {
       judge(distort(text), decisionClaims, {
         recording,
         step,
@@ -43,6 +43,7 @@ export function findFalseCaptions(
         from: step.received?.from,
         message: step.received?.message,
       });
+    }
   };
   let steps: Step[] = [];
   for (const step of recording.steps) {

@@ -299,8 +299,9 @@ describe('An action', () => {
     const placed = after(...actions['set-regions']);
     if (actions.move.every((move) => validateAction(placed, move).possible)) types.add('move');
     const byHand = after({ type: 'set-by-hand', isOn: true });
-    for (const move of [...actions.resend, ...actions.wait])
+    for (const move of [...actions.resend, ...actions.wait]) {
       if (validateAction(byHand, move).possible) types.add(move.type);
+    }
     expect(validateAction(placed, { type: 'set-service', node: 'n1' })).toEqual({
       possible: false,
       reason: 'Only the exam can hold a service.',

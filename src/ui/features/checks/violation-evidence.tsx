@@ -64,7 +64,7 @@ export function LaterViolations({ violations }: { readonly violations: readonly 
         </section>
       )}
       {canContinue && (
-        <Button className="continue-run" icon={Play} onClick={playback.play}>
+        <Button className="continue-run" icon={Play} onClick={() => playback.play()}>
           Continue past the violation
         </Button>
       )}

@@ -4,7 +4,7 @@ import { decide } from '../../../narration/decisions/decide.ts';
 import type { Decision } from '../../../narration/decisions/decision.ts';
 import { findMainTurn, isEarlier } from '../../../narration/decisions/shown-turn.ts';
 import { findTurn, turnAt } from '../../../narration/decisions/turns.ts';
-import { findDecisionOf } from '../../../narration/moves/move.ts';
+import { findDecisionOf } from '../../../narration/decisions/move.ts';
 import { sourceOf } from '../../../narration/narrated.ts';
 import type { NodeId } from '../../../raft/types.ts';
 import { usePlayground, usePlaygroundStore, useThrottledSelector } from '../../state/hooks.ts';

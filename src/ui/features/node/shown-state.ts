@@ -43,9 +43,12 @@ export function describeState(
   const { disk, memory } = now;
   const tellsDisk = disk.currentTerm !== 'unknown';
   const persistent = (['currentTerm', 'votedFor'] as const).map((name): Variable => {
-    if (!tellsDisk) return { name, ...show((state) => state.memory && (state.memory[name] ?? 'none')) };
-    if (memory === undefined || (name === 'votedFor' ? isVoteSaved(now) : memory[name] === disk[name]))
+    if (!tellsDisk) {
+      return { name, ...show((state) => (state.memory === undefined ? undefined : (state.memory[name] ?? 'none'))) };
+    }
+    if (memory === undefined || (name === 'votedFor' ? isVoteSaved(now) : memory[name] === disk[name])) {
       return { name, ...show((state) => state.disk[name] ?? 'none') };
+    }
     return { name, former: String(disk[name] ?? 'none'), value: String(memory[name] ?? 'none'), isUnsaved: true };
   });
   const volatile = (['commitIndex', 'lastApplied'] as const).map((name) => ({

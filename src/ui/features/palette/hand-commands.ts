@@ -11,7 +11,12 @@ interface HandCommand {
   readonly keywords?: readonly string[];
 }
 
-const keywords = ['by-hand', 'deliver, hold, drop, delay or duplicate a message', 'order of messages', 'reproduce a scenario'];
+const keywords = [
+  'by-hand',
+  'deliver, hold, drop, delay or duplicate a message',
+  'order of messages',
+  'reproduce a scenario',
+];
 
 /** The way into By hand, or else its moves that belong to no node. */
 export function listHandCommands(playground: Playground): readonly HandCommand[] {
@@ -30,7 +35,12 @@ export function listHandCommands(playground: Playground): readonly HandCommand[]
       reason: findNextDelivery(view, nowUs) === undefined ? describeNoDelivery(view, nowUs) : undefined,
     },
     { label: 'Drop all messages', command: actionCommand({ type: 'drop-waiting' }), reason: cannotDropAll(view) },
-    { label: 'Send the request again', command: resend, reason: 'error' in resent ? resent.error : undefined, keywords: ['resend', 'retry'] },
+    {
+      label: 'Send the request again',
+      command: resend,
+      reason: 'error' in resent ? resent.error : undefined,
+      keywords: ['resend', 'retry'],
+    },
     { label: 'Wait 100 ms', command: actionCommand({ type: 'wait', forMs: 100 }), reason: undefined },
   ];
 }

@@ -213,7 +213,10 @@ export function paletteItems(playground: Playground): readonly PaletteItem[] {
       run: ({ actions }) => actions.redo(),
       reason: redo === undefined ? 'There is nothing to redo.' : undefined,
     },
-    ...listHandCommands(playground).map(({ label, command, reason, keywords }) => ({ ...commandItem('By hand', label, command, reason), keywords })),
+    ...listHandCommands(playground).map(({ label, command, reason, keywords }) => ({
+      ...commandItem('By hand', label, command, reason),
+      keywords,
+    })),
     ...withLimits(clusterActions(view), clock).map((item) => actionItem('Network', item.label, item)),
     ...(canReviveSeveral(view, clock) ? [commandItem('Cluster', 'Revive all', reviveAll)] : []),
     ...withLimits([electionsItem(view)], clock).map((item) => actionItem('Cluster', item.label, item)),
@@ -398,7 +401,10 @@ function typedItem(text: string, command: Command, view: View): readonly Palette
   const planned = command.type === 'message' || command.type === 'resend' ? planMove(command, view) : command;
   if ('error' in planned) return [commandItem('Run this command', text, command, planned.error)];
   // On the running clock, the command `wait` needs no action.
-  const change = 'action' in planned && planned.action.type !== 'wait' ? validateAction(view.world, planned.action, view) : undefined;
+  const change =
+    'action' in planned && planned.action.type !== 'wait'
+      ? validateAction(view.world, planned.action, view)
+      : undefined;
   const group = command.type === 'reset' ? 'Start a new cluster' : 'Run this command';
   return [commandItem(group, text, command, change?.possible === false ? change.reason : undefined)];
 }

@@ -17,8 +17,9 @@ export function findDiagramStretch(playground: Playground): Stretch {
   const spacing = spacingOf(liveTimeline);
   const handUs = findHandStartUs(spacing, endUs);
   // A picture grows with the moves, so it has room for all of them.
-  if (handUs !== undefined && handUs < endUs && handUs <= shownUs && shown.isDefault === true)
+  if (handUs !== undefined && handUs < endUs && handUs <= shownUs && shown.isDefault === true) {
     return { fromUs: handUs, toUs: endUs };
+  }
   const spaced = (atUs: number): number => toSpaced(spacing, atUs);
   const followed = followEnd(shown, spaced(endUs), false, spaced(settledUs ?? Infinity));
   const revealed =

@@ -1,6 +1,6 @@
 import { type ReactNode, useMemo } from 'react';
 import { type Turn, turnAt } from '../../../narration/decisions/turns.ts';
-import { readMove } from '../../../narration/moves/move.ts';
+import { readMove } from '../../../narration/decisions/move.ts';
 import { watchReceipt } from './watch-receipt.ts';
 import { useActions, usePlayground, usePlaygroundStore } from '../../state/hooks.ts';
 import { inspectionOf, showTurn, useInspection } from '../../state/inspection.ts';

@@ -1,5 +1,5 @@
 import { useEffect } from 'react';
-import { readMove } from '../../../narration/moves/move.ts';
+import { readMove } from '../../../narration/decisions/move.ts';
 import { usePlaygroundStore } from '../../state/hooks.ts';
 import { inspectionOf } from '../../state/inspection.ts';
 import type { Playground } from '../../state/store.ts';

@@ -12,8 +12,9 @@ export function watchReceipt(timeline: Timeline, index: number): () => number | 
     for (; next < timeline.length; next += 1) {
       const event = timeline.at(next)?.event;
       if (event?.type === 'message-received' && event.messageId === sent.messageId) return next;
-      if ((next - index) % CHECK_EVENTS === 0 && !timeline.viewAfter(next).messages.has(sent.messageId))
+      if ((next - index) % CHECK_EVENTS === 0 && !timeline.viewAfter(next).messages.has(sent.messageId)) {
         next = Infinity;
+      }
     }
     return undefined;
   };

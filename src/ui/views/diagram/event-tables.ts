@@ -287,8 +287,9 @@ export class EventTables {
     if (action.type !== 'set-by-hand' || !action.isOn) return;
     // The cross of a message that is lost already would stand among the moves.
     for (const table of this.messages) {
-      for (let row = table.first; row < table.end; row += 1)
+      for (let row = table.first; row < table.end; row += 1) {
         if (table.get(row, 'dueUs') >= atUs) table.set(row, 'dueUs', atUs - 1);
+      }
     }
   }
 

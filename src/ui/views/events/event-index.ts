@@ -141,9 +141,9 @@ export class EventIndex {
       const verdict = judge(this.filter, event, this.#deletedBy(event, position), this.#changeAt(event), isByHand);
       if (verdict === 'hidden') continue;
       if (verdict === 'folded') this.#folded.add(position);
-      else if (!isByHand && repeatsAppend(this.#source, position))
+      else if (!isByHand && repeatsAppend(this.#source, position)) {
         (this.filter.noise ? this.#shown : this.#folded).add(position);
-      else (verdict === 'shown' ? this.#shown : this.#foldedDetails).add(position);
+      } else (verdict === 'shown' ? this.#shown : this.#foldedDetails).add(position);
     }
   }
 }

@@ -14,6 +14,7 @@ import { focusNode, useNodeKeys } from './use-node-keys.ts';
 import { enlarge } from './layout.ts';
 import { useEmphasis } from '../../state/emphasis.ts';
 import { showMessagesTo, showsWaiting } from '../../state/waiting.ts';
+import type { View } from '../../../timeline/view/view.ts';
 
 const MotionLayer = lazyPart('The messages', async () => (await import('./motion-layer.ts')).MotionLayer);
 const Moments = lazyPart('The waves', async () => (await import('./moments.tsx')).Moments);
@@ -71,18 +72,14 @@ export function StageDrawing({ scene, zoom, mode, map }: StageDrawingProps) {
     else if (!isGuided) actions.select({ type: 'node', node });
   };
   const openMessages = (node: NodeId): void => {
-    const places = new Map(marks().map((place) => [place.messageId, place]));
-    const message = store
-      .getState()
-      .view.messages.find(({ messageId, from, to }) => places.has(messageId) && (from === node || to === node));
-    const place = message && places.get(message.messageId);
+    const place = findOldestMark(store.getState().view, marks(), node);
     const { left, top } = area.current?.getBoundingClientRect() ?? { left: 0, top: 0 };
-    if (message === undefined || place === undefined) {
+    if (place === undefined) {
       if (hasWaiting) showMessagesTo(node, actions);
       else actions.notify('info', `No message from or to ${node} is in flight.`);
       return;
     }
-    const target = { type: 'message', messageId: message.messageId } as const;
+    const target = { type: 'message', messageId: place.messageId } as const;
     actions.select(target);
     setMenu({ target, at: { x: left + place.x * zoom + 16, y: top + place.y * zoom + 16 } });
   };
@@ -204,4 +201,11 @@ function useMenu() {
     openMenu.current = menu;
   }, [menu]);
   return { menu, setMenu, openMenu };
+}
+
+/** The mark of the oldest drawn message from or to the node. */
+function findOldestMark({ messages }: View, marks: ReturnType<FindMarks>, node: NodeId) {
+  const places = new Map(marks.map((place) => [place.messageId, place]));
+  const message = messages.find(({ messageId, from, to }) => places.has(messageId) && (from === node || to === node));
+  return message && places.get(message.messageId);
 }

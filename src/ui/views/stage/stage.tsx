@@ -77,8 +77,9 @@ export function Stage({
   }, [isGuided, isMap, size, gainPx, presentingScale, nodes, sides, parts]);
   const room = useMemo(() => {
     if (size.width === 0) return undefined;
-    if (isGuided)
+    if (isGuided) {
       return { ...guidedRoomOf(size.width / zoom, size.height / zoom, hasHeadline), isByHand: parts.isByHand };
+    }
     return roomOf(size.width, size.height, { ...parts, typeScale }, zoom);
   }, [size, zoom, typeScale, isGuided, hasHeadline, parts]);
   const scene = useScene(isMap ? undefined : room, zoom);

@@ -23,8 +23,9 @@ interface WhyProps {
 function listTurns({ fact, turn }: CaptionText, moment: Narrated): readonly (Turn | undefined)[] {
   const { timeline, view } = moment;
   if (turn !== undefined || view.move !== undefined) return [turn];
-  if (fact !== undefined)
+  if (fact !== undefined) {
     return fact.evidence.filter((index) => index >= timeline.first).map((index) => turnAt(timeline, index));
+  }
   if (tellStep(moment) !== undefined) return [turnAt(timeline, view.eventCount - 1)];
   const wait = findOwnTermWait(situationOf(moment));
   return [wait === undefined ? findRefusal(moment) : findTurn(timeline, wait.leader, view.eventCount - 1, -1)];

@@ -6,8 +6,7 @@ import { useEmphasis } from '../../state/emphasis.ts';
 import { useActions, usePlayground } from '../../state/hooks.ts';
 import { isFocusByPointer } from '../../widgets/focus-origin.ts';
 import { isMessagePointed } from '../pointing.ts';
-import type { Box, Point } from '../stage/geometry.ts';
-import type { StageDrawingProps } from '../stage/stage-drawing.tsx';
+import type { Box, Point, Scene } from '../stage/geometry.ts';
 import type { MenuRequest } from '../stage/stage-menu.tsx';
 import { focusNode, focusRingFrom } from '../stage/use-node-keys.ts';
 import type { Count } from './arrangement.ts';
@@ -21,7 +20,10 @@ import { usePress } from './use-press.ts';
 import { useMove, type Waiting } from './use-waiting.ts';
 import { ChipMark, Connectors, CountMark, moveTo, WayMark } from './waiting-marks.tsx';
 
-interface WaitingLayerProps extends Omit<StageDrawingProps, 'map'> {
+interface WaitingLayerProps {
+  readonly scene: Scene;
+  readonly zoom: number;
+  readonly mode: 'free' | 'guided' | 'inert';
   readonly onMenu: (request: MenuRequest) => void;
 }
 

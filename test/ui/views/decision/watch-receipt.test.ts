@@ -13,15 +13,15 @@ test('the receipt of a held message is found when it comes, however late', () =>
     timeline.append(simulator.takeEvents());
   };
   while (timeline.view.messages.size === 0) advance(100);
-  const messageId = timeline.view.messages.first()?.messageId ?? '';
+  const { messageId = '', from = '', to = '' } = timeline.view.messages.first() ?? {};
   const findReceipt = watchReceipt(
     timeline,
     timeline.slice().findIndex(({ event }) => event.type === 'message-sent'),
   );
-  simulator.act({ type: 'change-message', messageId, change: { type: 'hold' } });
+  simulator.act({ type: 'change-message', messageId, from, to, change: { type: 'hold' } });
   while (timeline.length < 21_000) advance(1_000_000);
   expect(findReceipt()).toBeUndefined();
-  simulator.act({ type: 'deliver', messageId });
+  simulator.act({ type: 'deliver', messageId, from, to });
   advance(1_000);
   expect(timeline.at(findReceipt() ?? 0)?.event).toMatchObject({ type: 'message-received', messageId });
 });

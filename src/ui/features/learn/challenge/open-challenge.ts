@@ -51,8 +51,9 @@ export async function resumeChallenge(
   if ('error' in checked) throw new ClusterError(`The challenge cannot be restored: ${checked.error}`);
   const control = createWorkerCluster(origin === 'solution' ? solutionRun(task.challenge) : checked.run);
   const { verdict } = await beginSession(startPage(control, task.challenge.title), task, checked.run.untilUs, origin);
-  if (verdict.win === undefined && recall('playing', 'sessionStorage') !== 'false')
+  if (verdict.win === undefined && recall('playing', 'sessionStorage') !== 'false') {
     await control.play({ staysByHand: true });
+  }
 }
 
 function keepForReload(): void {

@@ -12,8 +12,8 @@ import { nameReceiver, nameSent } from '../names/message-names.ts';
 import { nameNodes, verbFor } from '../names/node-names.ts';
 import { wordingOf } from '../words/fact-words.ts';
 import type { Line, Now, Source } from '../words/wording.ts';
-import type { Move } from './move.ts';
-import { tellDecision } from './reason-words.ts';
+import type { Move } from '../decisions/move.ts';
+import { tellDecision } from '../words/reason-words.ts';
 
 const sourceIn = ({ config, origin }: Now): Source => ({ config, provenance: { origin } });
 
@@ -32,8 +32,9 @@ export function tellMove(move: Move, now: Now): Line {
     return tellResult(facts, now) ?? { text: `${tellAction(first, move, now)}.`, why: [explainAction(first)] };
   }
   const line = tellDecision(decision, sourceIn(now));
-  if (deliveries > 1)
+  if (deliveries > 1) {
     return { ...line, why: [`This is the main result of ${countOf(deliveries)} deliveries.`, ...line.why] };
+  }
   const loss = findLoss(move, now, decision.turn.node);
   if (loss === undefined) return line;
   // A dead node would otherwise be in the caption of each broadcast.
@@ -91,8 +92,9 @@ function tellAction(action: Action, move: Move, now: Now): string {
   const message = 'messageId' in action ? before.messages.get(action.messageId) : undefined;
   switch (action.type) {
     case 'set-by-hand':
-      if (findNextDelivery(view, now.nowUs) !== undefined)
+      if (findNextDelivery(view, now.nowUs) !== undefined) {
         return 'Messages now wait for you: choose the one that arrives next';
+      }
       return `Messages now wait for you: ${now.leader === undefined ? 'time out a node to start an election' : 'write a value, or time out a node'}`;
     case 'deliver':
       return message === undefined ? 'That message no longer waits' : tellDelivery(message, now);
@@ -126,8 +128,9 @@ function tellDelivery(sent: MessageView, { view }: Now): string {
   if (view.messages.has(messageId)) return `${name} has not reached ${nameReceiver(to)} yet`;
   if (message.type !== 'client-reply') return `${name} reaches ${nameReceiver(to)}`;
   const request = view.requests.findLast(({ requestId }) => requestId === message.requestId);
-  if ((request?.endedUs ?? Infinity) < (view.move?.atUs ?? 0))
+  if ((request?.endedUs ?? Infinity) < (view.move?.atUs ?? 0)) {
     return `${name} changes nothing, because the request has ended already`;
+  }
   const { outcome, answeredBy = from } = message;
   if ('result' in outcome) return `${name} reaches you`;
   const cause =

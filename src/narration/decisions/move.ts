@@ -3,9 +3,9 @@ import type { TimelineEvent } from '../../timeline/events/event.ts';
 import type { Action } from '../../timeline/run/action.ts';
 import type { Timeline } from '../../timeline/timeline.ts';
 import type { View } from '../../timeline/view/view.ts';
-import { decide } from '../decisions/decide.ts';
-import type { Decision, Verdict } from '../decisions/decision.ts';
-import { findTurn, turnAt } from '../decisions/turns.ts';
+import { decide } from './decide.ts';
+import type { Decision, Verdict } from './decision.ts';
+import { findTurn, turnAt } from './turns.ts';
 import { type Narrated, sourceOf } from '../narrated.ts';
 
 /** The last move by hand, as far as it has happened in a view. */

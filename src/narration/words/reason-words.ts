@@ -7,9 +7,9 @@ import type { Check, Decision, IndexRange } from '../decisions/decision.ts';
 import { chipLabel, personalOperation } from '../names/followed-writes.ts';
 import { nameSent } from '../names/message-names.ts';
 import { nameShare } from '../names/node-names.ts';
-import { wordDecision } from '../words/decision-words.ts';
-import type { Line, Source } from '../words/wording.ts';
-import { findInherited, findRepeated, listCommitted } from './move.ts';
+import { wordDecision } from './decision-words.ts';
+import type { Line, Source } from './wording.ts';
+import { findInherited, findRepeated, listCommitted } from '../decisions/move.ts';
 
 /** A decision with the names that its sentence needs. `theirs` is the message: `n3’s vote`. */
 interface Told extends Decision {
@@ -87,8 +87,9 @@ function tellVerdict(told: Told): string | undefined {
       return `${title}, because ${cause}`;
     }
     case 'accepts-heartbeat':
-      if (before.nodes[node]?.leader !== from || before.nodes[node]?.term !== term)
+      if (before.nodes[node]?.leader !== from || before.nodes[node].term !== term) {
         return `${node} ${hasLed ? 'steps down and ' : ''}follows ${from}, because the heartbeat is from the leader of term ${term}`;
+      }
       return checks.some((one) => one.kind === 'leader-commit' && one.values.leaderCommit < one.values.commitIndex)
         ? `${theirs} has a lower commit index, but ${node} never takes a commit back`
         : `${title}, which changes nothing in its log`;
@@ -132,8 +133,9 @@ function tellCommit(told: Told): string | undefined {
   const last = entries.at(-1);
   const tallies = checks.find((check) => check.kind === 'replicas')?.values.tallies;
   if (last === undefined || tallies === undefined) return undefined;
-  if (repeated !== undefined)
+  if (repeated !== undefined) {
     return `${node} commits ${nameEntry(repeated)} again, but applies it only once, because it is the same request`;
+  }
   if (inherited !== undefined) {
     const author = before.leaderChanges.find(({ term }) => term === inherited.term)?.leader ?? node;
     const origin = author === node ? `term ${inherited.term}` : `leader ${author}`;
@@ -161,8 +163,9 @@ function tellElection({ title, node, from, theirs, verdict }: Told, { kind, valu
     case 'counts-vote': {
       const { role, term, replyTerm, isPreVote } = values;
       if (isPreVote && role !== 'pre-candidate') return `${title}, because its pre-vote is over`;
-      if (replyTerm !== term)
+      if (replyTerm !== term) {
         return `${theirs} is ${isPreVote ? 'for' : 'from the old'} term ${replyTerm}, so ${reacts}`;
+      }
       if (role === 'leader') return `${title}, because it has already won`;
       return `${title}, because it ${isPreVote || role === 'candidate' ? 'counts each voter only once' : 'is no longer a candidate'}`;
     }
