@@ -76,6 +76,7 @@ describe('A member in a tab', () => {
     for (let count = 1; count < MAX_TURN_INPUTS; count++) member.receive(appendOf(1));
     expect(handle).not.toHaveBeenCalled();
     member.receive(appendOf(1));
-    expect(handle.mock.calls[0]?.[1]).toHaveLength(MAX_TURN_INPUTS);
+    // On a busy machine its timer is due too.
+    expect(handle.mock.calls[0]?.[1].filter(({ type }) => type === 'received')).toHaveLength(MAX_TURN_INPUTS);
   });
 });

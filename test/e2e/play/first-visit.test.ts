@@ -22,8 +22,8 @@ it('the first screen says that this is Raft, has few controls and large text, an
   expect(await page.title()).toContain('Raft');
   expect(await page.getByText('A live Raft cluster').isVisible()).toBe(true);
   const { controls, largeTextShare, collisions } = await measureScreen(page);
-  // Among them is the first episode with its three links.
-  expect(controls.length, controls.join(', ')).toBeLessThanOrEqual(39);
+  // Among them are the first episode with its three links, and the offer of a paused clock to go on by hand.
+  expect(controls.length, controls.join(', ')).toBeLessThanOrEqual(40);
   expect(largeTextShare).toBeGreaterThan(2 / 3);
   expect(collisions).toEqual([]);
   const [stage = 0, ...others] = await page
