@@ -105,7 +105,7 @@ it('a failed comparison names the value of the key', () => {
 });
 
 it.each([
-  ['restoring', 'Restarting…'],
+  ['restoring', 'Restoring…'],
   ['fast-forwarding', 'Fast-forwarding…'],
 ] as const)('the headline names the task %s while no node has started', (task, title) => {
   const narrated = narrateEvents([], defaultRunConfig, 0);

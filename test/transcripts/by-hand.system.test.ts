@@ -54,6 +54,19 @@ async function transcribe(lines: readonly string[]): Promise<string> {
   ].join('\n');
 }
 
+it('a new leader whose first entry waits is not called unable to commit', async () => {
+  const text = await transcribe([
+    'by-hand on',
+    'timeout 3',
+    'deliver 3>1',
+    'deliver 3>2',
+    'deliver 1>3',
+    'deliver 2>3',
+  ]);
+  expect(text).toContain('Only n3 can commit new writes.');
+  expect(text).toMatch(/n5 still led an earlier term\.\n$/);
+});
+
 const heartbeats = ['by-hand on', 'heartbeat 5'];
 
 it.each(

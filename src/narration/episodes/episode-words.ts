@@ -95,6 +95,8 @@ function tellInitialLeader({ firstIndex, after }: Episode, context: EpisodeConte
 function tellOpenOutage({ outages, endIndex, after }: Episode, context: EpisodeContext): string | undefined {
   const last = outages.at(-1);
   if (last === undefined || (last.end !== undefined && last.end.index < endIndex)) return undefined;
+  // By hand such a leader only waits for the next moves.
+  if (after.world.byHand === true && after.leadership.state === 'leader') return undefined;
   if (context.isOngoing) return tellOngoingOutage(after, context);
   if (context.provenance.origin === 'real') return `${nameLeaderless(context)} at the end.`;
   const isPlain = stopsWrites(context);
@@ -127,7 +129,7 @@ function tellOngoingOutage({ leadership: { state } }: View, context: EpisodeCont
 
 /** Tells the requests that have no fact for their outcome. */
 function tellRequests(episode: Episode, { isOngoing }: EpisodeContext): string | undefined {
-  const { requests, facts, endIndex } = episode;
+  const { requests, facts, endIndex, before, after } = episode;
   const { all: total, ended, succeeded, unknown, slowestUs } = episode.counts;
   if (total <= MAX_NAMED_REQUESTS && listFacts(facts, 'outcome').length === ended) {
     const open = requests.flatMap(({ end, operation }) =>
@@ -138,7 +140,8 @@ function tellRequests(episode: Episode, { isOngoing }: EpisodeContext): string |
   }
   const all = nameCount(episode);
   if (succeeded === total) {
-    return `${total === 1 ? '' : 'All '}${all} succeeded, the slowest after ${durationOf(slowestUs)}.`;
+    const isByHand = before.world.byHand === true || after.world.byHand === true;
+    return `${total === 1 ? '' : 'All '}${all} succeeded${isByHand ? '' : `, the slowest after ${durationOf(slowestUs)}`}.`;
   }
   const waiting = total - ended;
   const counts: readonly (readonly [number, string])[] = [

@@ -186,14 +186,16 @@ export type RequestFact = { readonly requestId: string; readonly operation: Oper
     }
   /** A log has deleted the entry that `leader` appended, and no entry of the write so far can commit. */
   | { readonly type: 'overwrite'; readonly leader: NodeId; readonly entry: LogPlace }
-  /** The write was committed after its client had given up. */
-  | ({ readonly type: 'late-commit' } & Commit)
+  /** The write was committed after its client had given up. With `isAwaited`: by hand in a later term, while its client still waited. */
+  | ({ readonly type: 'late-commit'; readonly isAwaited?: true } & Commit)
   /** After the answer, a second entry of the write was applied without an effect (§8). */
   | { readonly type: 'duplicate'; readonly entryIndex: number; readonly firstIndex: number }
   | {
       readonly type: 'outcome';
       readonly outcome: RequestOutcome;
       readonly lengthUs: number;
+      /** Some of that time passed by hand, so its length says nothing. */
+      readonly isByHand: boolean;
       /** The node that sent the result, if that is known. Without a result, the last node that the client asked. */
       readonly node: NodeId | undefined;
       /** Why the last attempt brought no result. */

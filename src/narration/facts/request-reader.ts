@@ -28,10 +28,13 @@ export class RequestReader {
   readonly #open = new Map<string, OpenRequest>();
   /** The replies to open requests that are on their way, by the id of their message. */
   readonly #replies = new Map<string, ClientReply>();
+  /** When the clock last began to run again. Infinite by hand. */
+  #runningSinceUs: number;
 
   constructor(note: NoteFact, origin: Origin, before: View) {
     this.#note = note;
     this.#writes = new WriteReader(note);
+    this.#runningSinceUs = before.world.byHand === true ? Infinity : -Infinity;
     this.#silence = origin === 'simulator' ? 'no-answer' : 'unknown';
     for (const { requestId, operation, client, submittedUs, outcome, attempts, node } of before.requests) {
       if (outcome !== undefined || isLoadClient(client)) continue;
@@ -51,6 +54,9 @@ export class RequestReader {
   see(row: Row): void {
     const { actor, event, atUs } = row.event;
     switch (event.type) {
+      case 'action':
+        if (event.action.type === 'set-by-hand') this.#runningSinceUs = event.action.isOn ? Infinity : atUs;
+        return;
       case 'request-submitted': {
         if (isLoadClient(actor)) return;
         const { requestId, operation } = event;
@@ -163,6 +169,7 @@ export class RequestReader {
         ...subject,
         outcome,
         lengthUs: atUs - submittedUs,
+        isByHand: submittedUs < this.#runningSinceUs,
         node: outcome.type === 'committed' ? findSource(request) : attempt?.from,
         lastSetback: outcome.type === 'committed' ? undefined : attempt,
         doubt,

@@ -32,6 +32,8 @@ export class WriteReader {
   /** The last entry that any node has applied. */
   #applied: LogPlace = { index: 0, term: 0 };
   #commitIndex = 0;
+  /** The highest term that a node has won. It saves a view for each write of that term. */
+  #wonTerm = 0;
   /** False once an append has found only one leader, until the next election. It saves a view for each write. */
   #mayHaveRivals = true;
 
@@ -55,6 +57,9 @@ export class WriteReader {
     const { event } = row.event;
     switch (event.type) {
       case 'became-leader':
+        this.#wonTerm = Math.max(this.#wonTerm, event.term);
+        this.#mayHaveRivals = true;
+        return;
       case 'state-report':
         this.#mayHaveRivals = true;
         return;
@@ -117,9 +122,10 @@ export class WriteReader {
   }
 
   #seeApplied(
-    { index, event: { actor } }: Row,
+    row: Row,
     { entry: applied, result, isDuplicate }: Extract<HostEvent, { readonly type: 'applied' }>,
   ): void {
+    const [index, actor] = [row.index, row.event.actor];
     if (applied.index > this.#applied.index + 1) this.#skipTo(applied.index);
     this.#applied = applied;
     const write = this.#findWrite(applied);
@@ -135,6 +141,8 @@ export class WriteReader {
       write.commit = { fact, index };
       if (outcome === 'unknown' && applied.index > knownCommit) {
         this.#note({ type: 'late-commit', ...subject, ...fact }, [own.index]);
+      } else if (outcome === undefined && applied.term < this.#wonTerm && isInheritedByHand(row, applied)) {
+        this.#note({ type: 'late-commit', isAwaited: true, ...subject, ...fact }, [own.index]);
       }
     } else if (commit !== undefined && isDuplicate && write.duplicate === undefined) {
       write.duplicate = index;
@@ -182,6 +190,11 @@ export class WriteReader {
       ]);
     }
   }
+}
+
+/** No node answers for an entry of an earlier term, and by hand its client neither retries nor gives up. So no outcome would tell the commit. */
+function isInheritedByHand({ before, event }: Row, { term }: LogPlace): boolean {
+  return before.world.byHand === true && (before.nodes[event.actor]?.term ?? 0) > term;
 }
 
 /** All attempts of a request carry the same name. */

@@ -50,13 +50,19 @@ export const outcomeWords: Wordings<'outcome' | 'overwrite' | 'late-commit' | 'd
   'late-commit': {
     part: 'result',
     rank: 11,
-    short: ({ operation }, now) => ({
-      text: `${chipLabel(operation)} is committed after all, although you had given up and were never told.`,
-      why: [UNKNOWN, ...cite(now, 'commit-majority')],
-    }),
-    long: ({ operation, entry, by }) =>
-      `${nameRequest(operation)} was committed as entry ${entry.index} after its client had given up, because ${by} still had it.`,
-    together: (facts) => `${listWrites(facts)} were committed after their clients had given up.`,
+    short: ({ operation, isAwaited }, now) =>
+      isAwaited === true
+        ? undefined
+        : {
+            text: `${chipLabel(operation)} is committed after all, although you had given up and were never told.`,
+            why: [UNKNOWN, ...cite(now, 'commit-majority')],
+          },
+    long: ({ operation, entry, by, isAwaited }) =>
+      isAwaited === true
+        ? `${nameRequest(operation)} from term ${entry.term} was committed as entry ${entry.index}, while its client still waited.`
+        : `${nameRequest(operation)} was committed as entry ${entry.index} after its client had given up, because ${by} still had it.`,
+    together: (facts) =>
+      `${listWrites(facts)} were committed ${facts.some(({ isAwaited }) => isAwaited === true) ? 'before their clients knew it' : 'after their clients had given up'}.`,
   },
   duplicate: {
     part: 'result',
@@ -157,41 +163,42 @@ function tellRead({ operation: { key }, node }: Outcome, { result, via }: Succes
   return now.origin === 'program' || hasBrokenRules(now) ? `${read}.` : `${read} ${readMethods[via ?? 'log']}.`;
 }
 
+function tellLength({ lengthUs, isByHand }: Outcome): string {
+  return isByHand ? '' : ` after ${durationOf(lengthUs)}`;
+}
+
 function reportOutcome(fact: Outcome, source: Source): string {
-  const { operation, outcome, lengthUs, lastSetback, commit } = fact;
-  const [name, time] = [nameRequest(operation), durationOf(lengthUs)];
+  const { operation, outcome, lastSetback, commit } = fact;
+  const [name, time] = [nameRequest(operation), tellLength(fact)];
   if (outcome.type === 'committed') return reportSuccess(fact, outcome, source);
   const cause = lastSetback?.cause;
   if (outcome.type === 'failed') {
     const reason =
       lastSetback && (cause === 'redirect' || cause === 'no-leader') ? `: ${nameSetback(lastSetback)}` : '';
-    return `${name} failed after ${time}, and was never applied${reason}.`;
+    return `${name} failed${time}, and was never applied${reason}.`;
   }
   if (commit !== undefined) {
-    return `${name} was committed as entry ${commit.entry.index}, but its client gave up after ${time} without learning that.`;
+    return `${name} was committed as entry ${commit.entry.index}, but its client gave up${time} without learning that.`;
   }
   return lastSetback && cause === 'leadership-lost'
     ? `${nameSetback(lastSetback)}, so the client of ${name} could not know its outcome.`
-    : `The client gave up on ${name} after ${time}, without knowing its outcome.`;
+    : `The client gave up on ${name}${time}, without knowing its outcome.`;
 }
 
-function reportSuccess(
-  { operation, lengthUs, doubt, commit, isDuplicate, node }: Outcome,
-  { result, index, via }: Success,
-  source: Source,
-): string {
-  const [name, time] = [nameRequest(operation), durationOf(lengthUs)];
-  if (result.type !== 'ok') return `${name} was answered after ${time}, but changed nothing.`;
+function reportSuccess(fact: Outcome, { result, index, via }: Success, source: Source): string {
+  const { operation, doubt, commit, isDuplicate, node } = fact;
+  const [name, time] = [nameRequest(operation), tellLength(fact)];
+  if (result.type !== 'ok') return `${name} was answered${time}, but changed nothing.`;
   if (operation.type === 'get') {
     const found = result.value === undefined ? 'found no such key' : `returned ${shown(result.value)}`;
-    return `${name} ${found} after ${time}${via === 'stale' ? `, from ${node ?? 'one node'} alone` : ''}.`;
+    return `${name} ${found}${time}${via === 'stale' ? `, from ${node ?? 'one node'} alone` : ''}.`;
   }
   // The index of a reply can be that of a second entry.
   const first = commit?.entry.index ?? (doubt === undefined ? index : 0);
   const committed = `committed${first > 0 ? ` as entry ${first}` : ''}`;
-  if (doubt === undefined) return `${name} was ${committed} and acknowledged after ${time}.`;
+  if (doubt === undefined) return `${name} was ${committed} and acknowledged${time}.`;
   const retry = `${nameSetback(doubt)}, so the client sent ${name} again.`;
   if (isDuplicate) return `${retry} It was already ${committed}, so the retry changed nothing.`;
   const once = source.provenance.origin === 'simulator' && !hasBrokenRules(source) ? ', applied once,' : '';
-  return `${retry} It was ${committed}${once} and acknowledged after ${time}.`;
+  return `${retry} It was ${committed}${once} and acknowledged${time}.`;
 }

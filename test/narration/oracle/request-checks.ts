@@ -75,9 +75,14 @@ export const requestChecks: Checks<RequestFact['type']> = {
   'late-commit': {
     evidence: ['entries-appended', 'applied'],
     needsSafety: true,
-    judge: withTrail(({ entry, author, by }, trail, { recording, step, earlier }) => ({
+    judge: withTrail(({ entry, author, by, isAwaited }, trail, { recording, step, earlier }) => ({
       commit: findEffect(trail)?.step === step && isEqual({ entry, author, by }, findCommit(trail, step)),
-      late: isLate(trail, recording),
+      late:
+        isAwaited === true
+          ? step.after.world.byHand === true &&
+            (trail.end?.step.number ?? Infinity) > step.number &&
+            (findEffect(trail)?.node.term ?? 0) > entry.term
+          : isLate(trail, recording),
       evidence: trail.appends.some((one) => one.step === earlier[0] && isAt(one, entry)),
     })),
     listDue: inTrails((trail, recording) => (isLate(trail, recording) ? [findEffect(trail)] : [])),
