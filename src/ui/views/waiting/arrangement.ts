@@ -1,7 +1,7 @@
 import type { Emphasis } from '../../state/emphasis.ts';
 import type { Point, Scene } from '../stage/geometry.ts';
 import { faceOf, measureFace } from './chip-face.ts';
-import { assignSlots, placeCount, type Slots } from './chip-slots.ts';
+import { assignSlots, NARROW_WIDTH, placeCount, type Slots } from './chip-slots.ts';
 import type { Waiting } from './use-waiting.ts';
 
 /** The badge of the messages to one receiver that have no chip. */
@@ -28,8 +28,6 @@ interface ArrangeOptions {
   /** True if the list is at hand, so that a narrow stage needs only badges. */
   readonly hasList?: boolean;
 }
-
-const NARROW_WIDTH = 560;
 
 export function arrange(
   scene: Scene,

@@ -20,6 +20,8 @@ import { labelBox } from '../stage/ring.ts';
 // and no chip takes a slot under the pointer. A click then hits the message that the person saw there, or nothing.
 
 export const CHIP_HEIGHT = 24;
+/** A narrower stage with a list has only badges. */
+export const NARROW_WIDTH = 560;
 const GAP = 4;
 const ROW = CHIP_HEIGHT + GAP;
 /** The most chips beside one receiver. A badge counts the other messages. */
@@ -166,14 +168,20 @@ export function centerOf({ x, y, width, height }: Box): Point {
 /** The center of the badge that counts the messages without a chip. */
 export function placeCount(scene: Scene, to: string): Point | undefined {
   const center = scene.places.get(to);
-  const radius = scene.clients.some(({ id }) => id === to) ? CLIENT_RADIUS - 4 : scene.nodeRadius;
-  const hasLabelRight =
-    scene.labels !== 'none' && scene.nodes.some(({ id, labelAt }) => id === to && labelAt === 'right');
+  const node = scene.nodes.find(({ id }) => id === to);
+  // A client is at the edge of the stage, and has its chips above it.
+  if (node === undefined) return center && { x: center.x + GAP, y: center.y - CLIENT_RADIUS };
+  const radius = scene.nodeRadius;
+  if (scene.labels === 'none' && scene.box.width < NARROW_WIDTH) {
+    // The ring is tight, so the badge goes outside it, and away from the term of the neighbour above.
+    const ground = groundOf(scene, to);
+    const isLow = node.y > ground.y + ground.height / 2;
+    return { x: node.x + outerSideOf(scene, node) * (radius + 9), y: node.y + radius * (isLow ? 0.2 : -0.6) };
+  }
+  const hasLabelRight = scene.labels !== 'none' && node.labelAt === 'right';
   // A large node has the badge of its votes at the top.
-  return (
-    center && {
-      x: center.x + (hasLabelRight ? -radius : radius),
-      y: center.y - (radius >= SMALL_RADIUS ? radius - 18 : radius * 0.8),
-    }
-  );
+  return {
+    x: node.x + (hasLabelRight ? -radius : radius),
+    y: node.y - (radius >= SMALL_RADIUS ? radius - 18 : radius * 0.8),
+  };
 }

@@ -218,7 +218,7 @@ function CountBadge({
           onKeyDown: (event: KeyboardEvent) => takePress(event) && show(),
         })}
       >
-        <circle className="chip-target" r={13} />
+        <rect className="chip-target" x={-19} y={-13} width={38} height={26} rx={9} />
       </g>
       <CountMark key={label} label={label} />
     </g>

@@ -1,4 +1,4 @@
-import { Ban, Pause } from 'lucide-react';
+import { Ban, Mail, Pause } from 'lucide-react';
 import type { ReactElement } from 'react';
 import { termColor } from '../../../timeline/view/term-hues.ts';
 import type { MessageView } from '../../../timeline/view/view.ts';
@@ -67,11 +67,16 @@ export function ChipMark({ sent, reason }: Waiting): ReactElement {
 
 /** The number of messages without a chip, around the origin. */
 export function CountMark({ label }: { readonly label: string }): ReactElement {
-  const width = 14 + 8 * label.length;
+  // Beside chips, “+2” needs no envelope.
+  const icon = label.startsWith('+') ? 0 : 12;
+  const width = 14 + icon + 8 * label.length;
   return (
     <g className="count-mark" aria-hidden="true">
-      <rect x={-width / 2} y={-11} width={width} height={22} rx={11} />
-      <text y={4}>{label}</text>
+      <rect x={-width / 2} y={-11} width={width} height={22} rx={7} />
+      {icon > 0 && <Mail x={5 - width / 2} y={-icon / 2} size={icon} strokeWidth={2.5} />}
+      <text x={icon * 0.6} y={4}>
+        {label}
+      </text>
     </g>
   );
 }
