@@ -9,6 +9,7 @@ import type { WiredPlayground } from '../state/playground.ts';
 import { savedRunsOf, SHARED } from '../state/runs/saved-runs.ts';
 import { showBeside, showLinked } from '../state/runs/links.ts';
 import { dropLink, keepLink } from '../state/runs/keep-link.ts';
+import { findWatchStarts } from '../state/runs/watch-starts.ts';
 import { sharedLinkStore } from '../state/shared-link.ts';
 import { replaceAddress } from '../widgets/browser-history.ts';
 
@@ -54,7 +55,7 @@ async function openLinkedRun(page: WiredPlayground | StartPage, hash: string): P
   if (linked === undefined) return;
   // A challenge restores itself after a reload.
   const isKept = !('error' in linked) && linked.challenge === undefined;
-  if (isKept) sharedLinkStore.setState({ hash }, true);
+  if (isKept) sharedLinkStore.setState({ hash, ...findWatchStarts(linked.run) }, true);
   else dropLink(hash);
   if (isKept || typeof page === 'function') remember('shared-link', '', 'sessionStorage');
   if ('error' in linked) throw new ClusterError(linked.error);
@@ -73,7 +74,7 @@ async function openLinkedRun(page: WiredPlayground | StartPage, hash: string): P
   if (!isPlayed || linked.name !== undefined) return;
   const { findReportTitle } = await loadChunk(import('../state/runs/report-title.ts'));
   const found = await findReportTitle(shown);
-  sharedLinkStore.setState((shared) => (shared?.hash === hash ? { hash, title: found } : shared), true);
+  sharedLinkStore.setState((shared) => (shared?.hash === hash ? { ...shared, title: found } : shared), true);
 }
 
 async function playLinked(playground: WiredPlayground, linked: LinkedRun): Promise<void> {

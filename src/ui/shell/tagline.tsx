@@ -51,13 +51,13 @@ export function Tagline() {
           <SabotageMark names={sabotages} placeholder={<span className="one-line">Broken on purpose</span>} />
         </span>
       )}
-      {shared !== undefined && <WatchButton />}
+      {shared !== undefined && <WatchButton fromUs={shared.startUs} />}
       {title !== undefined && !isHosted && <BackButton isShared={shared !== undefined} />}
     </p>
   );
 }
 
-function WatchButton() {
+function WatchButton({ fromUs }: { readonly fromUs: number }) {
   const { playback } = useActions();
   return (
     <Button
@@ -65,7 +65,7 @@ function WatchButton() {
       className="header-watch"
       icon={Play}
       aria-label="Watch from the start"
-      onClick={() => playback.watch({ fromUs: 0, speed: 'auto' })}
+      onClick={() => playback.watch({ fromUs, speed: 'auto' })}
     >
       <span>
         Watch<span className="header-detail"> from the start</span>
@@ -90,7 +90,7 @@ function BackButton({ isShared }: { readonly isShared: boolean }) {
       icon={isFirstVisit || isShared ? X : ArrowLeft}
       aria-label={label}
       title={
-        isFirstVisit ? label : `${label}. If this page was closed or reloaded, it restarts as after a power failure.`
+        isFirstVisit ? label : `${label}. If this page was closed or reloaded, it may restart as after a power failure.`
       }
       onClick={() => actions.attempt(goBack)}
     >

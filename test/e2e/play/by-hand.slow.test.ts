@@ -182,6 +182,18 @@ describe('By hand on a laptop', () => {
     await frame.page.getByRole('img', { name: 'n5 to n2: Append x=<i>, term 1' }).waitFor();
   });
 
+  it('Play in a link shows the moves, until the visitor makes one', async () => {
+    await makeMoves('by-hand on', 'x=1', 'deliver 5>1');
+    const { actions } = await getRun(page);
+    const { page: visitor } = await openPage({ path: new URL(await readLink(page)).hash });
+    await visitor.getByTitle('Show the recorded moves').click();
+    await visitor.getByText('Move 1', { exact: true }).waitFor();
+    await visitor.getByTitle('Show the recorded moves').waitFor();
+    expect((await getRun(visitor)).actions).toEqual(actions);
+    await visitor.getByRole('button', { name: 'Deliver all' }).click();
+    await visitor.getByTitle('Return to the running clock').waitFor();
+  });
+
   it('a click on a chip of the past starts a branch with that delivery', async () => {
     await makeMoves('by-hand on', 'x=1', 'deliver 5>1');
     await page.getByRole('button', { name: /^Step back/ }).click();

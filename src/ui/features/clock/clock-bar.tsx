@@ -1,11 +1,13 @@
 import { Pause, Play, StepBack, StepForward } from 'lucide-react';
 import { memo, useCallback } from 'react';
+import { useStore } from 'zustand';
 import { useActions, usePlayground, usePlaygroundStore, useThrottledSelector } from '../../state/hooks.ts';
 import { awaitsMove } from '../../state/by-hand.ts';
 import { lazyPart } from '../../state/lazy-part.tsx';
 import { MaximizeButton } from '../../views/maximize-button.tsx';
 import { usePresenting } from '../../state/presenting.ts';
 import { useClockKeys } from '../../state/clock-keys.ts';
+import { sharedLinkStore } from '../../state/shared-link.ts';
 import type { Playground } from '../../state/store.ts';
 import { IconButton } from '../../widgets/button.tsx';
 import { ClockState } from './clock-state.tsx';
@@ -137,17 +139,20 @@ function PlayButton() {
   const { playback } = useActions();
   const isPlaying = usePlayground(isClockPlaying);
   const isMoveAwaited = usePlayground(awaitsMove);
+  const movesUs = useStore(sharedLinkStore, (link) => link?.movesUs);
+  const atLiveEnd = movesUs === undefined ? 'Return to the running clock' : 'Show the recorded moves';
   const togglePlaying = useCallback(() => {
     if (isClockPlaying(store.getState())) playback.pause();
+    else if (movesUs !== undefined && awaitsMove(store.getState())) playback.watch({ fromUs: movesUs, speed: 'auto' });
     else playback.play();
-  }, [playback, store]);
+  }, [playback, store, movesUs]);
   useClockKeys(togglePlaying);
   return (
     <IconButton
       className="clock-play"
       icon={isPlaying ? Pause : Play}
       label={isPlaying ? 'Pause' : 'Play'}
-      title={`${isMoveAwaited ? 'Return to the running clock' : 'Play or pause'} (space bar)`}
+      title={`${isMoveAwaited ? atLiveEnd : 'Play or pause'} (space bar)`}
       aria-keyshortcuts="Space"
       onClick={togglePlaying}
     />
