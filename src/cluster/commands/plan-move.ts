@@ -83,10 +83,10 @@ function planResend({ rank, to }: ResendCommand, view: View): PlannedMove {
     const open = view.requests.find(({ outcome }) => outcome === undefined);
     return { error: (open && cannotResend(view, open.requestId)) ?? 'No request waits for an answer.' };
   }
-  const { client, requestId, operation } = request;
+  const { client, requestId, operation, attempts } = request;
   if (to !== undefined && (operation.node ?? to) !== to) return { error: `That request asks only ${operation.node}.` };
   return {
     action: { type: 'resend', client, requestId, ...(to !== undefined && { to }) },
-    answer: `Sent again: ${describeOperation(operation)}.`,
+    answer: `${attempts === 0 ? 'Asked again for a session, which this request waits for' : 'Sent again'}: ${describeOperation(operation)}.`,
   };
 }

@@ -1,4 +1,5 @@
 import { countOf } from '../../base/text.ts';
+import { DEFAULT_MAX_IN_FLIGHT } from '../../kv/clerk.ts';
 import { isSentOnce } from '../../kv/command.ts';
 import type { NodeId } from '../../raft/types.ts';
 import type { Action } from '../run/action.ts';
@@ -48,7 +49,15 @@ export function* planDeliverAll(
 
 /** The requests that can be sent again, oldest first. */
 export function listResendable({ requests }: Pick<View, 'requests'>): readonly RequestView[] {
-  return requests.filter(({ outcome, operation }) => outcome === undefined && !isSentOnce(operation)).toArray();
+  return requests
+    .filter((one) => one.outcome === undefined && !isSentOnce(one.operation) && !isQueued(one, requests))
+    .toArray();
+}
+
+/** True if the client has no room to send it. Any other request without an attempt waits for its session, which can be asked for again. */
+function isQueued({ attempts, client }: RequestView, requests: View['requests']): boolean {
+  const isSent = (one: RequestView): boolean => one.client === client && one.outcome === undefined && one.attempts > 0;
+  return attempts === 0 && requests.count(isSent) >= DEFAULT_MAX_IN_FLIGHT;
 }
 
 /**
@@ -133,6 +142,7 @@ export function cannotDropAll(view: View): string | undefined {
 export function cannotResend(view: View, requestId: string): string | undefined {
   const request = view.requests.findLast((one) => one.requestId === requestId);
   if (request === undefined || request.outcome !== undefined) return 'The request does not wait for an answer.';
+  if (isQueued(request, view.requests)) return 'The request was never sent: it waits until an earlier one is answered.';
   return isSentOnce(request.operation) ? 'A write with “once” is never sent again.' : undefined;
 }
 

@@ -1,9 +1,11 @@
+import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { completeLine } from '../../../src/cluster/commands/complete.ts';
 import { readPresent } from '../../../src/cluster/commands/read-present.ts';
 import { runCommand } from '../../../src/cluster/commands/run.ts';
 import { parseBoxLine } from '../../../src/cluster/commands/typed-line.ts';
 import { errorMessage } from '../../../src/base/errors.ts';
+import { DEFAULT_MAX_IN_FLIGHT } from '../../../src/kv/clerk.ts';
 import { figure8Panels, listFigure8, pasteLines, scenes, startFreshCluster } from '../../support/by-hand-scenes.ts';
 
 async function stage(lines: readonly string[]) {
@@ -69,6 +71,53 @@ describe('By hand', () => {
     await pasteLines(page.control, figure8Panels[ending]);
     expect(page.logs()).toEqual(logs);
     expect(page.view().nodes['n5']).toMatchObject({ role, term: 5 });
+  });
+});
+
+/** The lines of each block to paste under a heading. */
+function readBlocks(path: string, heading: string): readonly (readonly string[])[] {
+  const sections = readFileSync(new URL(`../../../${path}`, import.meta.url), 'utf8').split(/^## /m);
+  const section = sections.find((one) => one.startsWith(heading)) ?? '';
+  return [...section.matchAll(/```text([^`]+)```/g)].map(([, block = '']) => block.trim().split(/\r?\n/));
+}
+
+describe('The lines to paste', () => {
+  it('of the README give only n2 a write before the leader dies, and n2 commits it', async () => {
+    const [lines = []] = readBlocks('README.md', 'By hand');
+    const page = await stage(lines.slice(0, -2));
+    expect(page.logs()).toEqual(['11', '11', '1', '1', '1']);
+    expect(page.view().world.machines['n1']?.status).toBe('down');
+    expect(page.view().nodes['n2']?.store.has('x')).toBe(false);
+    await pasteLines(page.control, lines.slice(-2));
+    expect(page.view().nodes['n2']?.role).toBe('leader');
+    expect(page.view().nodes['n2']?.store.get('x')).toBe('1');
+  });
+
+  it('of the manual are the panels of Figure 8, and run with their comments', async () => {
+    const [start = [], ...endings] = readBlocks('docs/play/by-hand.md', 'Figure 8');
+    const panels = [start, ...endings].flat().join('\n').split('# (').slice(1);
+    expect(panels.map((text) => [text[0], text.trim().split('\n').slice(1)])).toEqual(Object.entries(figure8Panels));
+    const pages = await Promise.all(endings.map((ending) => stage([...start, ...ending])));
+    expect(pages.map((page) => page.logs()[0])).toEqual(['13', '124']);
+  });
+});
+
+describe('A request that was never sent', () => {
+  it('is not sent again from the queue of its client', async () => {
+    const writes = Array.from({ length: DEFAULT_MAX_IN_FLIGHT + 1 }, (_, value) => `x=${value}`);
+    const page = await stage(['by-hand on', ...writes]);
+    const { client = '', requestId = '', attempts } = page.view().requests.last() ?? {};
+    expect(attempts).toBe(0);
+    expect(await page.type('resend 65th')).toBe('Only 64 requests can be sent again.');
+    await expect(page.control.act({ type: 'resend', client, requestId })).rejects.toThrow('never sent');
+  });
+
+  it('asks again for its session', async () => {
+    const page = await stage(['pause']);
+    await page.control.reset({ config: { sessions: { expiryMs: 1000 } } });
+    await pasteLines(page.control, ['by-hand on', 'x=1']);
+    expect(await page.type('resend')).toMatch(/^Asked again for a session/);
+    expect((await page.control.events()).filter(({ event }) => event.type === 'session-requested')).toHaveLength(2);
   });
 });
 

@@ -50,6 +50,12 @@ describe('A cluster by hand', () => {
     expect(await cluster.events()).toEqual(playRun(await cluster.run()));
   });
 
+  it('ends paused if Pause comes before Play has left the mode', async () => {
+    const { cluster } = await openByHand();
+    await Promise.all([cluster.play(), cluster.pause()]);
+    expect(await cluster.status()).toMatchObject({ waiting: [], clock: { playing: false } });
+  });
+
   it('returns to the running clock only by Play, and pauses when Undo leads back', async () => {
     const { cluster } = await openByHand();
     await cluster.speed(1);
