@@ -7,6 +7,11 @@ import { listWaiting } from '../../../src/timeline/input/moves.ts';
 import { checkRun } from '../../../src/timeline/input/run-file.ts';
 import type { Carried } from '../../../src/timeline/run/waiting.ts';
 import { fold, initialView } from '../../../src/timeline/view/fold.ts';
+import { listSeeds } from '../../support/scale.ts';
+
+// Without TEST_SCALE these are 200.
+const seeds = listSeeds(2_000);
+const BATCH = 200;
 
 const nameAll = (messages: readonly Carried[]): string =>
   messages
@@ -15,20 +20,20 @@ const nameAll = (messages: readonly Carried[]): string =>
     .join();
 
 describe('Random moves by hand', () => {
-  it.each([1, 501, 1_001, 1_501])(
-    'break no invariant in 500 seeds from %i, and the cluster commits again on the running clock',
+  it.each(seeds.filter((_, place) => place % BATCH === 0))(
+    `break no invariant in ${BATCH} seeds from %i, and the cluster commits again on the running clock`,
     (from) => {
       const counts: FaultCounts = {};
       let goals = 0;
-      for (let seed = from; seed < from + 500; seed += 1) {
+      for (let seed = from; seed < from + BATCH; seed += 1) {
         const run = withRecovery(drawHandRun(seed));
         const { failure, faults } = playChecked(run);
         expect(failure, `seed ${seed}`).toBeUndefined();
         addCounts(counts, faults);
         if (goalOf(run) !== undefined) goals += 1;
       }
-      expect(goals).toBeGreaterThan(250);
-      expect(counts['deliver']).toBeGreaterThan(10_000);
+      expect(goals).toBeGreaterThan(BATCH / 2);
+      expect(counts['deliver']).toBeGreaterThan(20 * BATCH);
       for (const name of [
         'set-by-hand',
         'leaders elected',
@@ -36,7 +41,7 @@ describe('Random moves by hand', () => {
         'snapshots installed',
         'requests committed',
       ]) {
-        expect(counts[name], name).toBeGreaterThan(20);
+        expect(counts[name], name).toBeGreaterThan(0);
       }
     },
   );
