@@ -20,11 +20,10 @@ import {
   unreachableNode,
 } from './clerk-request.ts';
 import { type ClientReadMode, isSentOnce, type Operation } from './command.ts';
-import { checkOperation, MAX_CLIENT_BYTES, SESSION_WINDOW } from './limits.ts';
+import { checkOperation, DEFAULT_MAX_IN_FLIGHT, MAX_CLIENT_BYTES, SESSION_WINDOW } from './limits.ts';
 import { fits } from '../base/utf8.ts';
 import { TransientMap } from '../base/transient-map.ts';
 
-export const DEFAULT_MAX_IN_FLIGHT = 64;
 /** The default of {@link ClerkConfig.maxQueued}. */
 export const DEFAULT_MAX_QUEUED = 1_000;
 /** After this time without a command a clerk that {@link ClerkConfig.renewsName} takes a new name, microseconds. */

@@ -35,3 +35,6 @@ function checkText(text: string, name: string, kind: string, maxBytes: number): 
     ? undefined
     : `The ${name} holds half a character (a lone surrogate), which cannot be stored.`;
 }
+
+/** How many requests of a client wait for an answer at a time, unless it has another limit. */
+export const DEFAULT_MAX_IN_FLIGHT = 64;

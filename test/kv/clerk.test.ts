@@ -1,15 +1,9 @@
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import {
-  Clerk,
-  type ClerkConfig,
-  type ClerkEffect,
-  DEFAULT_MAX_IN_FLIGHT,
-  DEFAULT_MAX_QUEUED,
-} from '../../src/kv/clerk.ts';
+import { Clerk, type ClerkConfig, type ClerkEffect, DEFAULT_MAX_QUEUED } from '../../src/kv/clerk.ts';
 import type { ClientReply, ClientRequest, RequestOutcome } from '../../src/kv/client-message.ts';
 import type { KvCommand, Operation } from '../../src/kv/command.ts';
-import { SESSION_WINDOW } from '../../src/kv/limits.ts';
+import { DEFAULT_MAX_IN_FLIGHT, SESSION_WINDOW } from '../../src/kv/limits.ts';
 import { KvStateMachine } from '../../src/kv/state-machine.ts';
 import type { NodeId } from '../../src/raft/types.ts';
 

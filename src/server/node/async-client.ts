@@ -1,6 +1,6 @@
 import { RealTimeClerk, type RealTimeClerkOptions } from '../../attach/real-time-clerk.ts';
 import { classifyOperation, MAX_SHORT_CHARACTERS, type RequestSize } from '../../host/admission/request-windows.ts';
-import { DEFAULT_MAX_IN_FLIGHT } from '../../kv/clerk.ts';
+import { DEFAULT_MAX_IN_FLIGHT } from '../../kv/limits.ts';
 import type { OwnNumber } from '../../kv/clerk-request.ts';
 import type { ClientRead, ClientReply, ClientRequest, RequestOutcome } from '../../kv/client-message.ts';
 import type { ClientReadMode, Operation } from '../../kv/command.ts';

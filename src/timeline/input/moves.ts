@@ -1,5 +1,5 @@
 import { countOf } from '../../base/text.ts';
-import { DEFAULT_MAX_IN_FLIGHT } from '../../kv/clerk.ts';
+import { DEFAULT_MAX_IN_FLIGHT } from '../../kv/limits.ts';
 import { isSentOnce } from '../../kv/command.ts';
 import type { NodeId } from '../../raft/types.ts';
 import type { Action } from '../run/action.ts';

@@ -5,7 +5,7 @@ import { readPresent } from '../../../src/cluster/commands/read-present.ts';
 import { runCommand } from '../../../src/cluster/commands/run.ts';
 import { parseBoxLine } from '../../../src/cluster/commands/typed-line.ts';
 import { errorMessage } from '../../../src/base/errors.ts';
-import { DEFAULT_MAX_IN_FLIGHT } from '../../../src/kv/clerk.ts';
+import { DEFAULT_MAX_IN_FLIGHT } from '../../../src/kv/limits.ts';
 import { figure8Panels, listFigure8, pasteLines, scenes, startFreshCluster } from '../../support/by-hand-scenes.ts';
 
 async function stage(lines: readonly string[]) {

@@ -168,13 +168,7 @@ function mapItem(playground: Playground): PaletteItem {
   };
 }
 
-/** Lists every action by name, the most frequent first. */
-export function paletteItems(playground: Playground): readonly PaletteItem[] {
-  const { view, clock, cursor, timeline, playback, opened } = playground;
-  const { real, file, program } = clock;
-  const noLoad = program && ONLY_WRITES;
-  const noRun = program ? NO_PROGRAM_RUN : (real ?? file) && 'Only simulated clusters can be played again.';
-  const [undo, redo] = [describeUndo(playground), describeRedo(playground)];
+function listClockItems({ clock, cursor, timeline, playback }: Playground): readonly PaletteItem[] {
   return [
     (playback?.isPlaying ?? clock.playing)
       ? playbackItem('Pause', ({ pause }) => pause())
@@ -200,6 +194,18 @@ export function paletteItems(playground: Playground): readonly PaletteItem[] {
       },
       reason: cursor === undefined ? 'First choose an earlier moment.' : undefined,
     },
+  ];
+}
+
+/** Lists every action by name, the most frequent first. */
+export function paletteItems(playground: Playground): readonly PaletteItem[] {
+  const { view, clock, playback, opened } = playground;
+  const { real, file, program } = clock;
+  const noLoad = program && ONLY_WRITES;
+  const noRun = program ? NO_PROGRAM_RUN : (real ?? file) && 'Only simulated clusters can be played again.';
+  const [undo, redo] = [describeUndo(playground), describeRedo(playground)];
+  return [
+    ...listClockItems(playground),
     {
       // A person searches for the word, which the button of a real cluster lacks.
       label: undo === undefined ? 'Undo' : real === undefined ? undo : `Undo: ${undo}`,
