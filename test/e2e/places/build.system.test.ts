@@ -166,6 +166,9 @@ it('a long verdict is whole, and its scenario is in view', slow, async () => {
     await page.setViewportSize({ width, height: 768 });
     expect(await page.locator('.verdict-words').evaluate((box) => box.scrollHeight - box.clientHeight)).toBe(0);
   }
+  await page.setViewportSize({ width: 1280, height: 900 });
+  await page.getByRole('radio', { name: 'Find the mistake' }).waitFor();
+  expect((await page.locator('.build-editor-tools').boundingBox())?.height).toBeLessThan(60);
 });
 
 it('code during which the tab has ended runs only after a change', slow, async () => {
