@@ -1,7 +1,7 @@
 import { scaleLog } from 'd3-scale';
 import { STALL_MODEL } from '../../../lab/needless-elections.ts';
 import type { Summary } from '../../../lab/summary.ts';
-import { seriesColor } from './plots.tsx';
+import { seriesColor } from './plot-frame.tsx';
 
 const rounded = (value: number): string => value.toLocaleString('en-US', { maximumSignificantDigits: 2 });
 

@@ -31,7 +31,9 @@ import { ElectionRates } from './election-rates.tsx';
 import { answerOfSession, type LabSession, progressOf } from './lab-session.ts';
 import { takeMapRegions } from './map-regions.ts';
 import { usePlotHeight } from './use-plot-height.ts';
-import { FailoverPlot, LoadPlot, seriesColor } from './plots.tsx';
+import { FailoverPlot } from './failover-plot.tsx';
+import { LoadPlot } from './load-plot.tsx';
+import { seriesColor } from './plot-frame.tsx';
 import { useBoxSize } from '../../widgets/use-box-size.ts';
 
 /** A plot in a narrower box is scaled down, pixels. */
