@@ -1,11 +1,11 @@
-import { readFile } from 'node:fs/promises';
+import { isIP } from 'node:net';
 import * as v from 'valibot';
+import { parseInvitation } from '../../attach/hosted/invitation.ts';
 import { splitFragment } from '../../attach/token-source.ts';
-import { decodeText } from '../../base/decode-text.ts';
 import { faultOf } from '../../timeline/run/run-schema.ts';
 import { parseHostPort } from '../config/addresses.ts';
-import { checkCertificates, checkKey, type TlsCredentials } from '../config/tls-files.ts';
-import { describeReadError } from '../system/system-errors.ts';
+import type { TlsOptions } from '../net/http-client.ts';
+import { ClientTls } from './client-tls.ts';
 import { invalidOption } from './store-error.ts';
 
 /** The checked options of a client. */
@@ -14,7 +14,9 @@ export interface ClientSettings {
   readonly urls: readonly string[];
   readonly scheme: 'http' | 'https';
   readonly token: string | undefined;
-  readonly tls: Partial<TlsCredentials>;
+  /** Read it for each connection, because `reloadTls` replaces it. */
+  readonly tls: TlsOptions;
+  readonly reloadTls: ClientTls['reload'];
   readonly attemptTimeoutMs: number;
   readonly deadlineMs: number;
   readonly retryDelayMs: number;
@@ -23,7 +25,15 @@ export interface ClientSettings {
 const notATime = 'must be a number of milliseconds from 1 to 86400000';
 const time = v.pipe(v.number(notATime), v.minValue(1, notATime), v.maxValue(86_400_000, notATime));
 const pem = v.optional(v.union([v.string(), v.instance(Uint8Array)], 'must be the path or the content of a PEM file'));
-const tlsSchema = v.strictObject({ ca: pem, cert: pem, key: pem }, 'must be an object');
+const notAName = 'must be a host name such as n1.example.com';
+const hostName = v.pipe(
+  v.string(notAName),
+  v.check((name) => /^[\w.-]+$/.test(name) && isIP(name) === 0, notAName),
+);
+const tlsSchema = v.strictObject(
+  { ca: pem, cert: pem, key: pem, servername: v.optional(hostName) },
+  'must be an object',
+);
 const optionsSchema = v.strictObject(
   {
     endpoints: v.union([v.string(), v.array(v.string())], 'must be a list of addresses such as 127.0.0.1:4101'),
@@ -54,14 +64,16 @@ export async function readClientOptions(options: unknown): Promise<ClientSetting
   if (texts.length === 0) throw invalidOption('endpoints needs at least one address, such as 127.0.0.1:4101.');
   const scheme = tls !== undefined || texts.some((text) => /^(?:https|wss):\/\//i.test(text)) ? 'https' : 'http';
   const urls = [...new Set(texts.map((text) => readEndpoint(text.replace(/#.*/, ''), scheme)))];
-  const printed = texts
-    .map((text) => splitFragment(text.replace(/^[^#]*/, '')).token)
-    .find((part) => part !== undefined);
+  const secret = readToken(token) ?? readToken(texts.map(readPrintedToken).find((part) => part !== undefined));
+  const clientTls = await ClientTls.read(tls ?? {});
   return {
     urls,
     scheme,
-    token: readToken(token) ?? readToken(printed),
-    tls: await readTls(tls ?? {}),
+    token: secret,
+    get tls() {
+      return clientTls.current;
+    },
+    reloadTls: () => clientTls.reload(),
     ...client,
   };
 }
@@ -88,29 +100,10 @@ function readToken(token: unknown = ''): string | undefined {
   return token.trim() === '' ? undefined : token.trim();
 }
 
-async function readTls(given: v.InferOutput<typeof tlsSchema>): Promise<Partial<TlsCredentials>> {
-  if ((given.cert === undefined) !== (given.key === undefined)) {
-    throw invalidOption('tls needs both cert and key, or neither.');
-  }
-  const tls: { ca?: string; cert?: string; key?: string } = {};
-  for (const name of ['ca', 'cert', 'key'] as const) {
-    const source = given[name];
-    if (source === undefined) continue;
-    const text = await readPem(name, source);
-    const problem =
-      name === 'key' ? checkKey({ cert: tls.cert ?? '', key: text }, 'tls.cert') : checkCertificates(text);
-    if (problem !== undefined) throw invalidOption(`tls.${name} ${problem}.`);
-    tls[name] = text;
-  }
-  return tls;
-}
-
-async function readPem(name: string, source: string | Uint8Array): Promise<string> {
-  if (typeof source !== 'string') return decodeText(source).text;
-  if (source.includes('-----BEGIN ')) return source.trimStart();
-  try {
-    return decodeText(await readFile(source)).text;
-  } catch (error) {
-    throw invalidOption(`Invalid tls.${name}: ${describeReadError(source, error)}`);
-  }
+/** `whitewater cluster` prints an address with its token, and `whitewater host` an invitation. */
+function readPrintedToken(endpoint: string): string | undefined {
+  if (!/#join=/i.test(endpoint)) return splitFragment(endpoint.replace(/^[^#]*/, '')).token;
+  const invitation = parseInvitation(endpoint);
+  if ('error' in invitation) throw invalidOption(invitation.error);
+  return invitation.secret;
 }

@@ -26,6 +26,9 @@ interface ConnectionListener {
  */
 export class ClusterConnections {
   listener: ConnectionListener | undefined;
+  /** Every known address has answered for another cluster, and no node has been connected since. */
+  isReplaced = false;
+  onReplacedChange: (() => void) | undefined;
   readonly #settings: ClientSettings;
   readonly #members = new KnownMembers();
   readonly #endpoints = new Map<string, Endpoint>();
@@ -70,7 +73,8 @@ export class ClusterConnections {
       const foreign = this.#findProblem('WHITEWATER_INVALID_OPTION', urls);
       if (foreign !== undefined) throw foreign;
       if (this.#connected.size > 0) return;
-      if (this.isDenied || performance.now() >= endMs) {
+      const hasTlsMismatch = [...this.#endpoints.values()].every((endpoint) => endpoint.hasTlsMismatch);
+      if (this.isDenied || hasTlsMismatch || performance.now() >= endMs) {
         const code = this.isDenied ? 'WHITEWATER_UNAUTHORIZED' : 'WHITEWATER_UNAVAILABLE';
         throw new RaftStoreError(code, ['Cannot connect to the cluster.', ...this.problems].join(' '));
       }
@@ -89,6 +93,7 @@ export class ClusterConnections {
 
   close(): void {
     this.listener = undefined;
+    this.onReplacedChange = undefined;
     clearInterval(this.#timer);
     clearTimeout(this.#hurryTimer);
     for (const endpoint of this.#endpoints.values()) endpoint.close();
@@ -121,7 +126,21 @@ export class ClusterConnections {
         endpoint.problem =
           cause instanceof RaftStoreError ? cause : new RaftStoreError('WHITEWATER_UNAVAILABLE', message);
       })
-      .finally(() => (endpoint.visit = undefined));
+      .finally(() => {
+        endpoint.visit = undefined;
+        this.#updateReplaced();
+      });
+  }
+
+  /** An address that is silent or refuses the token proves nothing: a member may return there, and tell where the others are. */
+  #updateReplaced(): void {
+    const areAllForeign = [...this.#endpoints.values()].every(
+      ({ problem }) => problem?.code === 'WHITEWATER_INVALID_OPTION',
+    );
+    const isReplaced = this.nodes.length === 0 && (this.isReplaced || areAllForeign);
+    if (isReplaced === this.isReplaced) return;
+    this.isReplaced = isReplaced;
+    this.onReplacedChange?.();
   }
 
   async #visit(endpoint: Endpoint): Promise<void> {

@@ -43,7 +43,8 @@ export class KnownMembers {
     }
     this.#first ??= { clusterId, url };
     if (clusterId !== this.#first.clusterId) {
-      throw invalidOption(`${url} belongs to another cluster than the one that answered first at ${this.#first.url}.`);
+      const first = url === this.#first.url ? 'before' : `the one that answered first at ${this.#first.url}`;
+      throw invalidOption(`${url} belongs to another cluster than ${first}.`);
     }
     if (commitIndex < this.#commitIndex) return;
     this.#commitIndex = commitIndex;

@@ -10,16 +10,16 @@ import type { AsyncClient } from '../node/async-client.ts';
 import { type ClientSettings, readClientOptions } from './client-options.ts';
 import { ClusterConnections } from './cluster-connections.ts';
 import { createSocketClerk } from './socket-clerk.ts';
-import { invalidArgument, RaftStoreError } from './store-error.ts';
+import { invalidArgument, invalidOption, RaftStoreError } from './store-error.ts';
 import { type CheckedRange, StoreMethods } from './store-methods.ts';
 
 /** Options of {@link RaftClient.connect}. */
 export interface RaftClientOptions {
   /** Addresses of nodes, as a list or separated by commas: `host:port`, or URLs with `http`, `https`, `ws` or `wss`. One that works is enough. */
   readonly endpoints: string | readonly string[];
-  /** The `token` of the cluster. Default: the one in an endpoint that ends with `#token=TOKEN`, as `whitewater cluster` prints it. */
+  /** The `token` of the cluster. Default: the one in an endpoint that ends with `#token=TOKEN`, or in an invitation of `whitewater host`. */
   readonly token?: string | undefined;
-  /** Turns TLS on for all connections, as does an endpoint with `https` or `wss`. Each field is the path or the content of a PEM file. */
+  /** Turns TLS on for all connections, as does an endpoint with `https` or `wss`. `ca`, `cert` and `key` are paths or contents of PEM files. */
   readonly tls?: {
     /** The authority that signed the certificates of the nodes. Default: those that Node.js trusts. */
     readonly ca?: string | Uint8Array;
@@ -27,6 +27,8 @@ export interface RaftClientOptions {
     readonly cert?: string | Uint8Array;
     /** The key of that certificate. */
     readonly key?: string | Uint8Array;
+    /** The name that the certificate of every node must have, for example behind a tunnel. Default: the host of its address. */
+    readonly servername?: string;
   };
   /** How operations are retried. */
   readonly client?: {
@@ -39,21 +41,40 @@ export interface RaftClientOptions {
   };
 }
 
+/** Each page in flight needs an HTTP connection. */
+const MAX_PAGES_IN_FLIGHT = 4;
+const REPLACED =
+  'All known addresses have answered for another cluster, as after a restore. Close this client and connect again.';
+
 const pageSchema = v.object({ keys: v.array(v.string()), more: v.boolean() });
+type Page = v.InferOutput<typeof pageSchema>;
 
 /** A client of a running cluster. It finds the leader, follows changes of the members, and applies each write once. */
 export class RaftClient extends StoreMethods {
   readonly #settings: ClientSettings;
   readonly #connections: ClusterConnections;
-  readonly #clerk: AsyncClient;
-  readonly #pages = new Set<Promise<unknown>>();
+  #clerk: AsyncClient;
+  readonly #lists = new Set<Promise<unknown>>();
+  /** The ends of the latest pages, the oldest first. */
+  readonly #pageEnds: Promise<unknown>[] = [];
+  #closeByMs = Infinity;
   #closed: Promise<void> | undefined;
 
   private constructor(settings: ClientSettings, connections: ClusterConnections) {
     super();
+    // JavaScript has no private constructors.
+    if (!(connections instanceof ClusterConnections)) {
+      throw invalidOption('Create a client with await RaftClient.connect(options), not with new.');
+    }
     this.#settings = settings;
     this.#connections = connections;
     this.#clerk = createSocketClerk(connections, settings);
+    connections.onReplacedChange = () => {
+      // A closed clerk ends its calls at once, and sends none of them if the old cluster returns.
+      connections.listener = undefined;
+      if (connections.isReplaced) this.#clerk.close();
+      else this.#clerk = createSocketClerk(connections, settings);
+    };
   }
 
   /** Resolves when a member has accepted the client, even if there is no leader. Rejects with a {@link RaftStoreError}. */
@@ -95,6 +116,11 @@ export class RaftClient extends StoreMethods {
 
   /** @internal */
   protected override errorOf(outcome: Exclude<RequestOutcome, { readonly type: 'committed' }>): RaftStoreError {
+    if (this.#connections.isReplaced) {
+      const isUnknown = outcome.type === 'unknown';
+      const message = isUnknown ? `${REPLACED} The old cluster may have applied the write.` : REPLACED;
+      return new RaftStoreError(isUnknown ? 'unknown' : 'not-executed', message, { mustReconnect: true });
+    }
     const reason = [outcome.reason, ...this.#connections.problems].join(' ');
     // A write that may have happened stays unknown, whatever the nodes say now.
     if (outcome.type === 'failed' && this.#connections.isDenied) {
@@ -104,7 +130,13 @@ export class RaftClient extends StoreMethods {
   }
 
   /** @internal */
-  protected async list({ prefix, after, limit }: CheckedRange): Promise<readonly string[]> {
+  protected list(range: CheckedRange): Promise<readonly string[]> {
+    const list = this.#listPages(range);
+    this.#lists.add(list);
+    return list.finally(() => this.#lists.delete(list));
+  }
+
+  async #listPages({ prefix, after, limit }: CheckedRange): Promise<readonly string[]> {
     if (![prefix, after].every((text) => text.isWellFormed() && fits(text, MAX_KEY_BYTES))) {
       throw invalidArgument(`prefix and after must be valid Unicode of at most ${MAX_KEY_BYTES} bytes.`);
     }
@@ -112,22 +144,32 @@ export class RaftClient extends StoreMethods {
     for (;;) {
       const count = Math.min(limit - all.length, MAX_LISTED_KEYS);
       const query = new URLSearchParams({ prefix, after: all.at(-1) ?? after, limit: String(count) });
-      const page = this.#getPage(`/kv?${query.toString()}`);
-      this.#pages.add(page);
-      const { keys, more } = await page.finally(() => this.#pages.delete(page));
+      const { keys, more } = await this.#queuePage(`/kv?${query.toString()}`);
       all.push(...keys);
       if (!more || all.length >= limit) return all;
-      this.requireOpen();
     }
   }
 
+  /** The wait counts towards the deadline. It cannot exceed it, because earlier pages have earlier deadlines. */
+  #queuePage(path: string): Promise<Page> {
+    const endMs = Math.min(performance.now() + this.#settings.deadlineMs, this.#closeByMs);
+    const turn = this.#pageEnds.length < MAX_PAGES_IN_FLIGHT ? undefined : this.#pageEnds.shift();
+    const page = Promise.resolve(turn).then(() => this.#getPage(path, endMs));
+    this.#pageEnds.push(
+      page.then(
+        () => undefined,
+        () => undefined,
+      ),
+    );
+    return page;
+  }
+
   /** Asks the connected nodes in turn. Each attempt gets more time, because a large store needs long for a list. */
-  async #getPage(path: string): Promise<v.InferOutput<typeof pageSchema>> {
+  async #getPage(path: string, endMs: number): Promise<Page> {
     const { attemptTimeoutMs, deadlineMs, retryDelayMs } = this.#settings;
-    const endMs = performance.now() + deadlineMs;
     const leftMs = (): number => Math.max(0, Math.ceil(endMs - performance.now()));
-    let problem = 'No node is connected.';
-    for (let attempt = 0; leftMs() > 0; attempt++) {
+    let problem = leftMs() > 0 ? 'No node is connected.' : 'Earlier requests for keys took all that time.';
+    for (let attempt = 0; leftMs() > 0 && !this.#connections.isReplaced; attempt++) {
       const { nodes } = this.#connections;
       const endpoint = this.#connections.endpointOf(nodes[attempt % nodes.length] ?? '');
       try {
@@ -140,11 +182,20 @@ export class RaftClient extends StoreMethods {
       }
       await delay(Math.min(retryDelayMs, leftMs()));
     }
-    throw this.errorOf({ type: 'failed', reason: `No node listed the keys within ${deadlineMs} ms. ${problem}` });
+    const failure = this.errorOf({
+      type: 'failed',
+      reason: `No node listed the keys within ${deadlineMs} ms. ${problem}`,
+    });
+    // A caller that retries without a pause must not block the event loop.
+    await delay(0);
+    throw endMs === this.#closeByMs && !failure.mustReconnect
+      ? new RaftStoreError('WHITEWATER_CLOSED', 'The client was closed before the list was complete.')
+      : failure;
   }
 
   async #close(): Promise<void> {
-    await Promise.allSettled([this.#clerk.waitForIdle(), ...this.#pages]);
+    this.#closeByMs = performance.now() + this.#settings.deadlineMs;
+    await Promise.allSettled([this.#clerk.waitForIdle(), ...this.#lists]);
     this.#clerk.close();
     this.#connections.close();
   }

@@ -38,16 +38,22 @@ export class RaftStoreError extends Error {
   readonly code: RaftStoreErrorCode;
   /** Whether the operation may have been executed. Repeat an append only if this is not `unknown`. */
   readonly outcome: RaftStoreOutcome;
+  /**
+   * True if this {@link RaftClient} cannot recover, because another cluster has taken all addresses that it knows. Close it and connect
+   * again. False means only that this is not known.
+   */
+  readonly mustReconnect: boolean;
 
   /** Creates an error, for example in a mock of the store. `reason` is its code or its outcome. `not-taken` means `not-executed`. */
   constructor(
     reason: RaftStoreErrorCode | RaftStoreOutcome | 'not-taken',
     message: string,
-    options?: { readonly cause: unknown },
+    options?: { readonly cause?: unknown; readonly mustReconnect?: boolean },
   ) {
     super(message, options);
     this.code = toErrorCode(reason);
     this.outcome = outcomes[this.code] ?? 'not-executed';
+    this.mustReconnect = options?.mustReconnect ?? false;
   }
 }
 

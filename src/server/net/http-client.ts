@@ -3,9 +3,15 @@ import { Agent as HttpsAgent, request as httpsRequest } from 'node:https';
 import { isIP } from 'node:net';
 import { tokenFor, type TokenSource } from '../../attach/token-source.ts';
 import { problemUri } from './problem.ts';
+import { classifyFailure, describeFailure, type FailureKind } from './connection-failures.ts';
 import { lookupHost } from './host-resolver.ts';
 import type { TlsCredentials } from '../config/tls-files.ts';
 import { isError } from '../../base/errors.ts';
+
+export interface TlsOptions extends Partial<TlsCredentials> {
+  /** The name that the certificate of the server must have. Default: the host of the URL. */
+  readonly servername?: string;
+}
 
 export interface HttpClientOptions {
   /** Node URLs such as http://127.0.0.1:4101, at least one. They are tried in turn. */
@@ -21,6 +27,8 @@ export interface HttpClientOptions {
    * if it is a read without a response. Default: false.
    */
   readonly prefersReadyNode?: boolean | undefined;
+  /** Time limit for the connection of `send`, if that of the request is longer, milliseconds. Default: 2,000. */
+  readonly connectTimeoutMs?: number;
   /** Default: true. */
   readonly keepAlive?: boolean | undefined;
   /** Default: 1 GiB. */
@@ -46,6 +54,8 @@ export interface HttpRequest {
   readonly body?: string | Buffer;
   /** Replaces the time limit of the client. */
   readonly timeoutMs?: number;
+  /** For a client that has no `tls`. A connection is reused only for the same options. */
+  readonly tls?: TlsOptions;
   /** Takes the body of a successful response as it arrives. The response then has an empty body. */
   readonly onBody?: (body: AsyncIterable<Buffer>) => Promise<void>;
 }
@@ -66,10 +76,12 @@ interface FoundNode {
 export class NoResponseError extends Error {
   override readonly name = 'NoResponseError';
   readonly wasNeverSent: boolean;
+  readonly kind: FailureKind | undefined;
 
-  constructor(message: string, wasNeverSent: boolean) {
+  constructor(message: string, wasNeverSent: boolean, kind?: FailureKind) {
     super(message);
     this.wasNeverSent = wasNeverSent;
+    this.kind = kind;
   }
 }
 
@@ -240,7 +252,11 @@ export class HttpClient {
     return token === undefined ? {} : { authorization: `Bearer ${token}` };
   }
 
-  #open(url: string, path: string, options: { readonly method?: string; readonly headers: object }): ClientRequest {
+  #open(
+    url: string,
+    path: string,
+    options: TlsOptions & { readonly method?: string; readonly headers: object },
+  ): ClientRequest {
     // As part of a URL, the path would lose the keys `.` and `..`.
     const settings = {
       ...options,
@@ -254,18 +270,24 @@ export class HttpClient {
 
   #sendTo(url: string, request: HttpRequest): Promise<HttpResponse> {
     const { method, path, headers, body, onBody, timeoutMs = this.#options.timeoutMs ?? 10_000 } = request;
-    const { maxResponseBytes = MAX_RESPONSE_BYTES, onDisconnected } = this.#options;
+    const {
+      maxResponseBytes = MAX_RESPONSE_BYTES,
+      connectTimeoutMs = CONNECT_TIMEOUT_MS,
+      onDisconnected,
+    } = this.#options;
     const length = body === undefined ? {} : { 'content-length': Buffer.byteLength(body) };
     return new Promise((resolve, reject) => {
       const sent = this.#open(url, path, {
+        ...request.tls,
         method,
         headers: { ...headers, ...this.#authorizationFor(url), ...length },
       });
       const timer = setTimeout(() => sent.destroy(new Error(`timeout after ${timeoutMs} ms`)), timeoutMs);
-      const hasConnected = watchConnecting(sent, Math.min(CONNECT_TIMEOUT_MS, timeoutMs));
+      const hasConnected = watchConnecting(sent, Math.min(connectTimeoutMs, timeoutMs));
       const fail = (error: Error): void => {
         clearTimeout(timer);
-        reject(new NoResponseError(describeFailure(url, error, this.#options.tlsPrefix), !hasConnected()));
+        const message = describeFailure(url, error, this.#options.tlsPrefix);
+        reject(new NoResponseError(message, !hasConnected(), classifyFailure(error)));
       };
       sent.on('error', fail);
       if (onDisconnected !== undefined) {
@@ -309,17 +331,6 @@ export class HttpClient {
 
 function isRefusal({ status, body }: HttpResponse, type: string): boolean {
   return status === 503 && body.includes(`"type":"${type}"`);
-}
-
-function describeFailure(url: string, error: Error & { readonly code?: string }, tlsPrefix = '--'): string {
-  const code = error.code ?? error.message;
-  if (/^UNABLE_TO_|SELF_SIGNED/.test(code)) {
-    return `${url} has a certificate of an unknown authority (${code}). Name its CA certificate with ${tlsPrefix}ca.`;
-  }
-  if (/ALERT_(CERTIFICATE_REQUIRED|BAD_CERTIFICATE)/.test(code)) {
-    return `${url} accepts only clients with a certificate (${code}). Name it with ${tlsPrefix}cert and ${tlsPrefix}key.`;
-  }
-  return `${url} does not respond (${code}).`;
 }
 
 /**
