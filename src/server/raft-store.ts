@@ -71,7 +71,7 @@ export interface RaftStoreOptions {
   readonly client?: {
     /** How long an operation waits for a node before it is sent again. Default: 1,000 ms. */
     readonly attemptTimeoutMs?: number;
-    /** How long an operation is tried in all. {@link RaftStore.close} waits for it, too. Default: 5,000 ms. */
+    /** How long an operation is tried in total. {@link RaftStore.close} waits for it, too. Default: 5,000 ms. */
     readonly deadlineMs?: number;
     /** The pause after a refusal. Default: 20 ms. */
     readonly retryDelayMs?: number;
@@ -126,7 +126,7 @@ const temporaryRefusals: ReadonlySet<unknown> = new Set<MembershipRefusal>([
  * values up to 65,536. Concurrent writes of one client can overtake each other, so await a write before the next one to the same key.
  *
  * Up to 1,024 writes and 500 linearizable reads run at once, and 10,000 more of each can wait. Further ones fail with `WHITEWATER_UNAVAILABLE`.
- * Reads through the log count as writes here. Appends, and commands on longer values, have limits of their own. Fewer can wait if their keys
+ * Reads through the log count as writes here. Appends, and commands on longer values, have limits of their own. Fewer operations can wait if their keys
  * and values take more than a twentieth of the heap.
  * The node shares the event loop with the program. If the program blocks it for an election timeout, the other nodes elect a new leader.
  * Checking and copying long values takes time too, so start at most about 10 MB of writes in one turn.
@@ -222,7 +222,7 @@ export class RaftStore extends StoreMethods {
     return this.#server.node.id;
   }
 
-  /** The leader that this node knows. Undefined once the store is closed or has stopped itself. It is no lock: two nodes can each name themselves. */
+  /** The leader that this node knows. Undefined once the store is closed or has stopped itself. Do not use it as a lock: two nodes can both believe that they lead. */
   get leader(): string | undefined {
     return this.#end === undefined ? this.#server.node.leader : undefined;
   }

@@ -49,7 +49,7 @@ const REPLACED =
 const pageSchema = v.object({ keys: v.array(v.string()), more: v.boolean() });
 type Page = v.InferOutput<typeof pageSchema>;
 
-/** A client of a running cluster. It finds the leader, follows changes of the members, and applies each write once. */
+/** A client of a running cluster. It finds the leader, follows changes of the members, and applies each write at most once. */
 export class RaftClient extends StoreMethods {
   readonly #settings: ClientSettings;
   readonly #connections: ClusterConnections;

@@ -54,7 +54,7 @@ export abstract class StoreMethods {
    * Lists keys in the order of their UTF-16 code units: those that start with `prefix` and come after `after`, at most `limit`. Default:
    * all keys. The list is linearizable. Each call visits all keys, over several turns of the event loop. Set a limit if there are very many
    * keys, because sorting them blocks the node. Rejects with `WHITEWATER_UNAVAILABLE` if earlier calls delay it for more than 5 s.
-   * Rejects a misspelled option, and one that would select other keys, such as `{ start }`. Any other gets one process warning.
+   * Rejects a misspelled option, and one that would select other keys, such as `{ start }`. Any other unknown option causes one process warning.
    */
   async keys(
     range: { readonly prefix?: string; readonly after?: string; readonly limit?: number } = {},
@@ -74,7 +74,7 @@ export abstract class StoreMethods {
   }
 
   /**
-   * Appends to the value of the key. Returns the new value. A nearly full store keeps no long value for a retry, so after a change of
+   * Appends to the value of the key. Returns the new value. A nearly full store does not save long results for retries, so after a change of
    * leader this can reject with `WHITEWATER_TIMEOUT` although it has appended. Read the key before you repeat it.
    */
   async append(key: string, value: string): Promise<string> {
