@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { readTimeline } from '../../src/check/traces/timeline-reader.ts';
-import { LifeSigns } from '../../src/cluster/remote/life-signs.ts';
+import { LifeSigns } from '../../src/cluster/remote/nodes/life-signs.ts';
 import { accountOf } from '../../src/timeline/account/account.ts';
 import type { TimelineEvent } from '../../src/timeline/events/event.ts';
 import { exportTimeline } from '../../src/reports/formats.ts';

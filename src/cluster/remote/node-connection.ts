@@ -28,6 +28,8 @@ const lossClauses: Readonly<Record<SocketLoss, string>> = {
   silent: `it has been silent for ${SILENCE_LIMIT_MS / 1_000} s`,
 };
 
+export type Frame<Type extends NodeFrame['type']> = Extract<NodeFrame, { readonly type: Type }>;
+
 /** A frame that concerns more than the connection. */
 export type ContentFrame = Exclude<NodeFrame, { readonly type: 'pong' | 'rejected' | 'turned-away' | 'challenge' }>;
 
@@ -221,7 +223,7 @@ export class NodeConnection {
   }
 
   /** Proves the token only to the right node, because a stopped node's port may belong to another program. */
-  #prove({ node, nonce: nodeNonce }: Extract<NodeFrame, { readonly type: 'challenge' }>): void {
+  #prove({ node, nonce: nodeNonce }: Frame<'challenge'>): void {
     const expected = this.node ?? this.#options.expected ?? node;
     if (node !== expected) return this.#retry(`${node} answers at its address`);
     const token = tokenFor(this.#options.token, this.address);
@@ -235,7 +237,7 @@ export class NodeConnection {
     this.#dialler.send({ type: 'proof', proof: proveToken(token, 'page', attempt) } satisfies PageFrame);
   }
 
-  #handlePong({ id, atUs, roundTripsMs }: Extract<NodeFrame, { readonly type: 'pong' }>): void {
+  #handlePong({ id, atUs, roundTripsMs }: Frame<'pong'>): void {
     this.peerRoundTripsMs = roundTripsMs;
     const sentUs = this.#pingedUs.get(id);
     if (sentUs === undefined) return;

@@ -1,5 +1,5 @@
-import type { NodeId } from '../../raft/types.ts';
-import type { Action } from '../../timeline/run/action.ts';
+import type { NodeId } from '../../../raft/types.ts';
+import type { Action } from '../../../timeline/run/action.ts';
 
 /**
  * Tells the state in which a page finds a cluster from what happens later. The timeline has only actions for both, and the page learns

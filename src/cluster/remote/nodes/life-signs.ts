@@ -1,4 +1,4 @@
-import type { NodeId } from '../../raft/types.ts';
+import type { NodeId } from '../../../raft/types.ts';
 
 /** Messages of a stopped node can still be on their way, and a page needs a moment to connect to a started one. */
 const PROOF_US = 2_000_000;

@@ -1,6 +1,6 @@
-import type { NodeId } from '../../raft/types.ts';
-import type { DirectedLink } from '../../timeline/run/action.ts';
-import { linkKey } from '../../timeline/run/links.ts';
+import type { NodeId } from '../../../raft/types.ts';
+import type { DirectedLink } from '../../../timeline/run/action.ts';
+import { linkKey } from '../../../timeline/run/links.ts';
 
 /** Cuts whose senders are paused. As commands they would wait in those processes, where no heal could take them back. */
 export class HeldCuts {
