@@ -154,6 +154,10 @@ export class RaftStore extends StoreMethods {
 
   private constructor(server: NodeServer, config: ClusterConfig, tls: TlsCredentials | undefined) {
     super();
+    // JavaScript has no private constructors.
+    if (!(server instanceof NodeServer)) {
+      throw invalidOption('Create a store with await RaftStore.start(options), not with new.');
+    }
     this.#server = server;
     this.#config = config;
     this.#tls = tls;

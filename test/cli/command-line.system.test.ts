@@ -79,7 +79,7 @@ describe('An invalid command', () => {
       2,
       'The token is wrong. The right one is in cluster.yml. Name that file with --config, set WHITEWATER_TOKEN or use --token-file.',
     ],
-    ['put a b --url https://WEBSERVER', 5, 'https://WEBSERVER does not respond'],
+    ['put a b --url https://WEBSERVER', 5, 'https://WEBSERVER answers without TLS'],
   ])('"whitewater %s" exits with %i and one message', async (line, code, message) => {
     const fillIn = (text: string): string => text.replaceAll('FOLDER', folder).replaceAll('WEBSERVER', webServerUrl);
     await writeFile(join(folder, 'a-file'), '');

@@ -1,6 +1,10 @@
+import { subscribe, unsubscribe } from 'node:diagnostics_channel';
+import type { IncomingMessage } from 'node:http';
+import { setImmediate } from 'node:timers/promises';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { Sessions } from '../../../src/kv/sessions.ts';
-import { RaftClient, type RaftClientOptions } from '../../../src/server/raft-store.ts';
+import { HttpClient } from '../../../src/server/net/http-client.ts';
+import { RaftClient, type RaftClientOptions, RaftStore } from '../../../src/server/raft-store.ts';
 import { eventually } from '../../support/eventually.ts';
 import { reservePorts } from '../../support/free-ports.ts';
 import { type RunningServer, startServers } from '../api/running-server.ts';
@@ -76,6 +80,8 @@ describe('RaftClient.connect', () => {
     [{ tls: { ca: new Uint8Array() } }, 'no certificate'],
     [{ tls: { cert: 'own.pem' } }, 'both cert and key'],
     [{ client: { deadlineMs: 0 } }, 'client.deadlineMs'],
+    [{ tls: { servername: '127.0.0.1' } }, 'tls.servername'],
+    [{ endpoints: 'http://127.0.0.1:1/#join=hidden' }, 'invitation is incomplete'],
     [{ timeout: 5 }, 'timeout'],
   ])('refuses %j', async (options, words) => {
     const connecting = RaftClient.connect({ endpoints: '127.0.0.1:1', ...options });
@@ -103,6 +109,19 @@ describe('RaftClient.connect', () => {
     expect(relay.received).not.toContain(token);
   });
 
+  it('takes an invitation', async () => {
+    const secret = '0123456789abcdef'.repeat(2);
+    const [{ url }] = await start(1, secret);
+    const client = await RaftClient.connect({ endpoints: `${url}/#join=${secret}`, client: patient });
+    onTestFinished(() => client.close());
+    expect(await client.append('k', 'x')).toBe('x');
+  });
+
+  it('is named if a program uses new', () => {
+    expect(() => void Reflect.construct(RaftClient, [{}])).toThrow('RaftClient.connect');
+    expect(() => void Reflect.construct(RaftStore, [{}])).toThrow('RaftStore.start');
+  });
+
   it('refuses endpoints of two clusters', async () => {
     const endpoints = [...(await start()), ...(await start())].map(({ url }) => url);
     await expect(RaftClient.connect({ endpoints, token, client: patient })).rejects.toThrow('another cluster');
@@ -128,14 +147,15 @@ describe('A RaftClient', () => {
     await expect(client.set('', 'x')).rejects.toMatchObject({ code: 'WHITEWATER_INVALID_ARGUMENT' });
   });
 
-  it('shares one socket, refuses calls beyond its queue, and lists more keys than one response has', async () => {
+  it('shares one socket, refuses calls beyond its queue, and lists more keys than one response has while it closes', async () => {
     const relay = await relayTo((await start())[0]);
     const client = await connect(relay.address);
     const keys = upTo(1_024 + 10_000).map(String);
     const writes = Promise.all(keys.map((key) => client.append(key, 'x')));
     await expect(client.append('late', 'x')).rejects.toMatchObject(notExecuted);
     expect(new Set(await writes)).toEqual(new Set('x'));
-    expect(await client.keys()).toEqual(keys.sort());
+    const [listed] = await Promise.all([client.keys(), client.close()]);
+    expect(listed).toEqual(keys.sort());
     // A very busy machine can make a socket seem silent.
     expect(relay.received.match(/GET \/client /g)?.length).toBeLessThan(5);
   });
@@ -186,8 +206,67 @@ describe('A RaftClient', () => {
     // The client does not know yet that the connection is lost.
     await expect(client.set('k', 'x')).rejects.toMatchObject(unknown);
     await vi.waitFor(() => expect(client.keys()).rejects.toThrow(words), 60_000);
-    await expect(client.set('k', 'x')).rejects.toMatchObject({ code, outcome: 'not-executed' });
+    await expect(client.set('k', 'x')).rejects.toMatchObject({
+      code,
+      outcome: 'not-executed',
+      mustReconnect: secret === token,
+    });
     expect(other.server.node.store.size).toBe(0);
+  });
+
+  it('fails at once while another cluster has all its addresses', async () => {
+    const [[own], [other]] = [await start(), await start()];
+    const relay = await relayTo(own);
+    const client = await connect(relay.address);
+    relay.loseReplies();
+    const write = client.append('k', 'x');
+    await stored(own, 'k');
+    relay.target = other.port;
+    relay.cut();
+    await expect(write).rejects.toMatchObject({ ...unknown, mustReconnect: true });
+    await expect(client.append('k', 'y')).rejects.toMatchObject({ ...notExecuted, mustReconnect: true });
+    await expect(client.keys()).rejects.toMatchObject({ ...notExecuted, mustReconnect: true });
+    relay.target = own.port;
+    relay.cut();
+    await eventually('the old cluster', () => client.get('k'));
+    expect(await client.append('k', 'z')).toBe('xz');
+  });
+
+  it('does not give up if another cluster has one address, and the other is down', async () => {
+    const [[own], [other]] = [await start(), await start()];
+    const [reused, kept] = [await relayTo(own), await relayTo(own)];
+    const client = await connect([reused.address, kept.address], brief);
+    reused.target = other.port;
+    kept.target = await reservePorts(1);
+    for (const relay of [reused, kept]) relay.cut();
+    await vi.waitFor(() => expect(client.get('k')).rejects.toThrow('another cluster'), 60_000);
+    await expect(client.get('k')).rejects.toMatchObject({ ...notExecuted, mustReconnect: false });
+    kept.target = own.port;
+    await vi.waitFor(() => client.set('k', 'x'), 60_000);
+  });
+
+  it('shares a few connections among concurrent lists', async () => {
+    const client = await connect((await start())[0].url);
+    const sockets = new Set<unknown>();
+    const count = (message: unknown): void => {
+      const { request } = message as { request: IncomingMessage };
+      if (request.url?.startsWith('/kv') === true) sockets.add(request.socket);
+    };
+    subscribe('http.server.request.start', count);
+    onTestFinished(() => void unsubscribe('http.server.request.start', count));
+    await Promise.all(upTo(30).map(() => client.keys()));
+    expect(sockets.size).toBeGreaterThan(0);
+    expect(sockets.size).toBeLessThanOrEqual(5);
+  });
+
+  it('closes at its deadline if a list does not end', async () => {
+    const client = await connect((await start())[0].url, brief);
+    const page = { status: 200, headers: {}, body: JSON.stringify({ keys: ['k'], more: true }) };
+    const send = vi.spyOn(HttpClient.prototype, 'send').mockImplementation(() => setImmediate(page));
+    onTestFinished(() => send.mockRestore());
+    const ended = expect(client.keys()).rejects.toThrow('closed before the list was complete');
+    await client.close();
+    await ended;
   });
 
   it('finishes the calls in progress when it closes, and refuses new ones', async () => {

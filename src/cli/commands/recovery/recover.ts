@@ -178,11 +178,13 @@ function reportCreated(
 function describeCreated(folder: string, { identity, store }: NewCluster): string {
   const { cluster, node } = identity;
   const created = `Created the new cluster ${nameOf(identity)} in ${folder}: ${node} with ${pluralize(store.keys.length, 'key')}.`;
+  const clients = 'Each RaftClient of the old cluster must connect again, even if the addresses stay the same.';
   if (cluster === LOCAL_CLUSTER) {
-    return `${created}\nStart it with whitewater cluster --data ${quoteWord(folder)}, and add nodes with whitewater member add.${describeOtherShells(folder)}`;
+    return `${created}\n${clients}\nStart it with whitewater cluster --data ${quoteWord(folder)}, and add nodes with whitewater member add.${describeOtherShells(folder)}`;
   }
   return [
     created,
+    clients,
     `Set data: ${resolve(folder)} in cluster.yml, and start ${node} with whitewater serve.`,
     'Start the other nodes with empty folders and --join, and run whitewater member add for each.',
   ].join('\n');
