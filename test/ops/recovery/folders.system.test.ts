@@ -105,6 +105,7 @@ describe('whitewater recover', () => {
     });
     const chosen = await runInProcess(['recover', n1, other, n2, '--into', into, '--from', other]);
     expect(chosen.out).toContain('n3 with 3 keys.');
+    expect(chosen.out).toContain('must connect again');
   });
 
   it('refuses a target with files, and a missing folder', async () => {
