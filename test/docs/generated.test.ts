@@ -265,7 +265,7 @@ const clusterFields: Readonly<Record<keyof ClusterFile, string>> = {
   leases: sharedSetting('Its fields are `durationMs` and `driftPpm`.'),
   client: 'How long a node tries to execute a request before it reports the outcome.',
   network: 'With `faults`: the latency, loss and duplication of all links, in addition to those of the real network.',
-  disk: 'With `faults`: how long a disk write takes at least.',
+  disk: 'With `faults`: the minimum duration of a disk write.',
 };
 
 function clusterDefault(name: string): string {

@@ -10,7 +10,7 @@ export const MAX_ADDRESSES = 8;
 export const MAX_TEXT_LENGTH = 1_024;
 /** Minimum length of a token or a peer secret. */
 export const MIN_TOKEN_LENGTH = 16;
-/** The largest `maxBytesPerAppend`, a quarter of the largest frame between nodes, because short entries need more bytes there. */
+/** The largest `maxBytesPerAppend`, which is a quarter of `MAX_FRAME_BYTES`, because encoding adds overhead to each entry. */
 export const MAX_APPEND_ENTRIES_BYTES = 4_194_304;
 /** The default of `limits.bodyBytes`, the largest request body, which has room for a compare-and-set of two escaped values. */
 export const DEFAULT_BODY_BYTES = 1_048_576;
@@ -147,11 +147,11 @@ export const DUPLICATE_REPORT_MS = 600_000;
 
 // Requests and leadership
 
-/** Maximum requests that wait for a reply on one node; the next one evicts the oldest of the client with the most. */
+/** Maximum requests that wait for a reply on one node; beyond it, the client with the most requests loses its oldest one. */
 export const MAX_PENDING_CLIENT_REQUESTS = 10_000;
 /** Maximum past events that a node keeps. */
 export const MAX_RECENT_EVENTS = 10_000;
-/** A follower is not ready while it has not applied what its leader committed this long ago; a steady lag of half as much can suffice. */
+/** A follower is not ready while it has not applied what its leader committed this long ago; a steady lag of half this time can have the same effect. */
 export const MAX_LAG_MS = 2_000;
 /** A membership change waits at most this long until its new nodes are connected. */
 export const MAX_NEW_MEMBER_WAIT_MS = 1_000;

@@ -70,7 +70,7 @@ export interface RunConfig extends Timing {
   readonly network: LinkQuality;
   /** Where the nodes and clients are. Their distances replace `network.latency`. Left out: none. */
   readonly regions?: Regions;
-  /** Messages of a link arrive in the order in which they were sent, as over TCP. New clusters have it. Without it, messages can overtake each other. Left out: `false`. */
+  /** Messages on a link arrive in the order in which they were sent, as over TCP. New clusters turn this on. Without it, messages can overtake each other. Left out: `false`. */
   readonly orderedLinks?: boolean;
   /** How long a disk takes for a write. */
   readonly disk: Delay;
@@ -139,7 +139,7 @@ export interface RunConfig extends Timing {
   /** The default consistency of reads (thesis 6.4). Left out: `log`. */
   readonly reads?: ClientReadMode;
   /**
-   * Leaders hold leases (a variant of thesis 6.4.1) that are longer than a heartbeat. `driftPpm` is the most that clocks may drift, in
+   * Leaders hold leases (a variant of thesis 6.4.1) that last longer than the heartbeat interval. `driftPpm` is the most that clocks may drift, in
    * millionths. Left out: none.
    */
   readonly leases?: { readonly durationMs: number; readonly driftPpm: number };
