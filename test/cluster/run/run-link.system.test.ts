@@ -64,6 +64,7 @@ describe('A link with a run', () => {
 
   it('is refused with one sentence if any of its characters is missing or changed', async () => {
     const link = await createLink(drawRun(3), { moment: { atUs: 5 } });
+    const whole = await decodeLink(link);
     const end = link.lastIndexOf('.');
     const broken = { error: 'The link has no readable run: it was cut off or changed.' };
     await fc.assert(
@@ -72,7 +73,10 @@ describe('A link with a run', () => {
         fc.constantFrom('', 'A', 'z', '%', '.'),
         async (at, letter) => {
           fc.pre(link[at] !== letter);
-          expect(await decodeLink(`#${link.slice(0, at)}${letter}${link.slice(at + 1)}`)).toEqual(broken);
+          // A changed back-reference can point to another copy of the same text.
+          expect([broken, whole]).toContainEqual(
+            await decodeLink(`#${link.slice(0, at)}${letter}${link.slice(at + 1)}`),
+          );
         },
       ),
       { numRuns: 200 },
