@@ -1,4 +1,5 @@
 import type { Attendance } from '../attach/hosted/attendance.ts';
+import type { FullCluster } from '../attach/hosted/full-cluster.ts';
 import type { RequestOutcome } from '../kv/client-message.ts';
 import type { Operation } from '../kv/command.ts';
 import type { InvariantName } from '../check/invariants/invariant-catalog.ts';
@@ -213,6 +214,8 @@ export interface RealTime {
   readonly rates: { readonly committed: number; readonly messages: number };
   /** The node that runs in this page, if any. */
   readonly member?: NodeId;
+  /** The node that the host of a full cluster removed while this tab was absent. Set until the tab runs another one. */
+  readonly lostSeat?: NodeId | undefined;
   readonly unsupported: UnsupportedCommands;
   /** Set for a cluster of `whitewater host`. It is not part of `status()`, because it contains the invitation. */
   readonly hosted?: HostedStatus;
@@ -234,6 +237,8 @@ export interface HostedStatus {
   readonly isSlowMotion: boolean;
   /** The absent members, as the host sees them. Undefined while that is unknown. */
   readonly attendance?: Attendance | undefined;
+  /** Set while the host reports that all seats are taken. */
+  readonly full?: FullCluster | undefined;
   /** The open pages, those with a node included. */
   readonly pages: number;
 }

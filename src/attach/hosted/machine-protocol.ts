@@ -4,6 +4,7 @@ import { processVerbs } from '../../timeline/run/action.ts';
 import { nodeName } from '../../timeline/run/run-schema.ts';
 import { proveToken } from '../attach-protocol.ts';
 import { attendanceSchema } from './attendance.ts';
+import { fullClusterSchema } from './full-cluster.ts';
 import { base64, deviceName, placeSchema, rosterSchema } from './roster.ts';
 
 // The protocol of the parent process on a machine of a hosted cluster: docs/reference/machine-protocol.md.
@@ -51,6 +52,10 @@ const stateSchema = v.object({
   roster: rosterSchema,
   processes: v.array(v.object({ node: nodeName, status: v.picklist(['up', 'paused', 'down']) })),
   attendance: v.optional(attendanceSchema),
+  /** The tabs without a vote that are connected to no node of this machine. */
+  missedTabs: v.optional(v.array(nodeName)),
+  /** Only from the host. */
+  full: v.optional(fullClusterSchema),
   /** The pages that are connected to this machine. */
   pages: whole,
 });

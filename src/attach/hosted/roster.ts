@@ -61,6 +61,8 @@ const guestSchema = v.object({
   publicKey: v.exactOptional(base64),
   /** How its last join went: `left` if it has failed. {@link hasLeft} says whether it is a member now. */
   state: v.picklist(['joining', 'member', 'left']),
+  /** The host has begun to remove this absent tab from a full cluster. {@link hasLostSeat} says whether it has succeeded. */
+  isUnseated: v.optional(v.literal(true)),
 });
 export type Guest = v.InferOutput<typeof guestSchema>;
 
@@ -113,11 +115,16 @@ export const storedRosterSchema = v.pipe(
 
 export type Unsigned = Omit<Place, 'signature'> | Omit<GuestList, 'signature'>;
 
+/** Stored lists have signatures over four fields, so the fifth is there only if it is set. */
+function encodeGuest({ id, name, publicKey, state, isUnseated }: Guest): readonly unknown[] {
+  return [id, name, publicKey, state, ...(isUnseated === true ? [true] : [])];
+}
+
 /** The order of the fields of an object can change on its way, so the signature covers lists. */
 export function encodePart(part: Unsigned): Uint8Array {
   const fields =
     'guests' in part
-      ? ['guests', part.isClosed, part.guests.map(({ id, name, publicKey, state }) => [id, name, publicKey, state])]
+      ? ['guests', part.isClosed, part.guests.map(encodeGuest)]
       : ['place', part.id, part.name, part.address, part.nodes.map(({ id, address }) => [id, address])];
   return new TextEncoder().encode(JSON.stringify([...fields, part.version]));
 }
@@ -167,6 +174,18 @@ export function hasLeft(roster: Roster, id: NodeId): boolean {
   const state = findGuest(roster.list, id)?.state;
   if (id === HOST_ID || state === 'joining') return false;
   return !(isMember(roster, id) ?? state !== 'left');
+}
+
+export function hasLostSeat(roster: Roster, id: NodeId): boolean {
+  return findGuest(roster.list, id)?.isUnseated === true && hasLeft(roster, id);
+}
+
+/** The tabs that have joined, and have no vote. */
+export function listLearnerTabs({ list, members }: Roster): NodeId[] {
+  return list.guests
+    .filter(({ publicKey, state }) => publicKey === undefined && state !== 'joining')
+    .map(({ id }) => id)
+    .filter((id) => members !== undefined && members.learners.includes(id) && !members.voters.includes(id));
 }
 
 /** The machines that have not left. */

@@ -1,4 +1,4 @@
-import { cleanName, hasLeft } from '../../attach/hosted/roster.ts';
+import { cleanName, hasLeft, hasLostSeat } from '../../attach/hosted/roster.ts';
 import type { MachineState } from '../../attach/hosted/machine-protocol.ts';
 import { errorMessage } from '../../base/errors.ts';
 import { listed } from '../../base/text.ts';
@@ -35,6 +35,10 @@ interface HostedAttachmentOptions {
 export class HostedAttachment {
   /** It only grows, because the timeline also tells of nodes that have left. */
   readonly deviceNames: Record<NodeId, string> = {};
+  /** The node that the host removed while this tab was absent, until the tab runs another one. */
+  lostSeat: NodeId | undefined;
+  /** The deletion of that node. It never rejects. */
+  #deletion: Promise<void> | undefined;
   readonly #options: HostedAttachmentOptions;
   readonly #cluster: string;
   #isSlowMotion = false;
@@ -58,6 +62,7 @@ export class HostedAttachment {
   async join(member: RemoteMember, name: string): Promise<NodeId> {
     const { link } = this.#options;
     clearTimeout(this.#timer);
+    await this.#deletion;
     const own = this.#seats.find(({ node }) => node === member.node);
     const seat = own ?? (await link.admitTab(cleanName(name) || 'Browser'));
     if (own === undefined) {
@@ -78,6 +83,7 @@ export class HostedAttachment {
       }
       throw error;
     }
+    this.lostSeat = undefined;
     return seat.node;
   }
 
@@ -94,10 +100,15 @@ export class HostedAttachment {
 
   /** Runs a node of this browser that no other tab runs. Resolves after the first attempt; the others follow by themselves. */
   async returnToSeat(attemptsLeft = RETURN_ATTEMPTS): Promise<void> {
-    const { member, onProblem, onDataLost } = this.#options;
+    const { link, member, onProblem, onDataLost } = this.#options;
     const isSettled = (): boolean => member === undefined || member.isStarted || this.#isClosed;
     const lost: NodeId[] = [];
     let failure: string | undefined;
+    for (const { node } of this.#seats.filter((seat) => hasLostSeat(link.roster, seat.node))) {
+      this.forget(node);
+      member?.discard(node);
+      if (!this.hasSeat) this.lostSeat = node;
+    }
     for (const seat of this.#seats) {
       if (isSettled()) break;
       try {
@@ -107,6 +118,7 @@ export class HostedAttachment {
         else if (!(error instanceof NameTakenError)) failure = errorMessage(error);
       }
     }
+    this.#stopIfSeatIsLost();
     if (lost.length > 0) onDataLost(lost);
     const taken = this.#seats.map(({ node }) => node);
     if (isSettled() || taken.length === 0) return;
@@ -127,12 +139,23 @@ export class HostedAttachment {
     return this.#options.seats?.read(this.#cluster) ?? [];
   }
 
+  /** A tab that wakes without a reload still runs its node. No leader tells that node of its removal. */
+  #stopIfSeatIsLost(): void {
+    const { link, member, onProblem } = this.#options;
+    const node = member?.node;
+    if (node === undefined || node === this.lostSeat || !hasLostSeat(link.roster, node)) return;
+    this.lostSeat = node;
+    this.forget(node);
+    this.#deletion = member?.forget().catch((error: unknown) => onProblem(errorMessage(error)));
+  }
+
   #follow({ processes }: MachineState): void {
     const { link, nodes, member } = this.#options;
     nodes.setDeparted(link.roster.places.map(({ id }) => id).filter((id) => hasLeft(link.roster, id)));
     nodes.setPlaces(link.dialledNodes);
     nodes.updateProcesses(processes);
     for (const [id, { name }] of Object.entries(link.status.devices)) this.deviceNames[id] = name;
+    this.#stopIfSeatIsLost();
     const { isOn } = link.roster.slowMotion;
     if (isOn === this.#isSlowMotion) return;
     this.#isSlowMotion = isOn;

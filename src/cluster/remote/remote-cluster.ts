@@ -329,6 +329,7 @@ export class RemoteCluster extends ClusterBase implements AttachedCluster {
   #describeClock(hosted: HostedStatus | undefined): ClockStatus {
     const { view, introduction, member } = this.#attached;
     const { playing, speed, shownUs, behindUs } = view;
+    const lostSeat = this.#attached.hosted?.lostSeat;
     return {
       nowUs: shownUs,
       playing,
@@ -349,6 +350,7 @@ export class RemoteCluster extends ClusterBase implements AttachedCluster {
         nodes: this.#nodes.status(),
         rates: this.#rates.rates(shownUs),
         ...(member?.node !== undefined && { member: member.node }),
+        ...(lostSeat !== undefined && { lostSeat }),
         unsupported: introduction.unsupported,
         ...(hosted && { hosted, deviceNames: this.#attached.hosted?.deviceNames }),
       },

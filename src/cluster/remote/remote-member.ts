@@ -181,8 +181,7 @@ export class RemoteMember {
     try {
       member = await factory.start(node, this.#cluster, introduction.config, ports, how);
     } catch (error) {
-      // A database that cannot be deleted does no harm, because no node has that name again.
-      if (error instanceof DataLostError) factory.forget(node, this.#cluster).catch(() => undefined);
+      if (error instanceof DataLostError) this.discard(node);
       throw error;
     }
     clearTimeout(this.#restartTimer);
@@ -300,6 +299,11 @@ export class RemoteMember {
     nodes.part();
     // Nodes that still count it as a member see it as down.
     if (node !== undefined) nodes.recordAction({ type: 'kill', node });
+  }
+
+  /** Deletes the data of a node that this page does not run. A failure does no harm, because no node has that name again. */
+  discard(node: NodeId): void {
+    this.#options.factory.forget(node, this.#cluster).catch(() => undefined);
   }
 
   /** Stops the node. It can start again. */

@@ -6,19 +6,21 @@ import {
   hasLeft,
   isMember,
   MAX_GUESTS,
-  MAX_HOSTED_NODES,
   type Place,
 } from '../../attach/hosted/roster.ts';
+import { MACHINE_PATH } from '../../attach/hosted/machine-protocol.ts';
 import type { NodeId } from '../../raft/types.ts';
 import { parseHostPort } from '../../server/config/addresses.ts';
 import { matchesToken } from '../../server/config/token.ts';
 import { mayDial } from '../../attach/hosted/address-scope.ts';
-import { HttpClient } from '../../server/net/http-client.ts';
+import { HttpClient, NoResponseError } from '../../server/net/http-client.ts';
 import { deriveTabKey } from '../../server/node/tab-key.ts';
 import { numberOf } from '../../timeline/run/world.ts';
+import { changeGuest, changeList } from './guest-list.ts';
 import type { Machine } from './machine.ts';
 import { MembersClient } from './members-client.ts';
-import { isSigned, nextVersion, signPart } from './signatures.ts';
+import type { Seating } from './seating.ts';
+import { isSigned } from './signatures.ts';
 import { describeSettings } from './network-settings.ts';
 
 const POLL_MS = 50;
@@ -30,6 +32,8 @@ const REACH_TIMEOUT_MS = 5_000;
 
 const CLOSED = 'The host has stopped further joins.';
 
+type Device = Pick<Guest, 'name' | 'publicKey'>;
+
 /**
  * The host's part: it gives each new device an id, makes its node a member, and removes what a failed join has left.
  * Only the host gives out ids, so that no two devices get the same one.
@@ -37,6 +41,7 @@ const CLOSED = 'The host has stopped further joins.';
 export class Admission {
   readonly #machine: Machine;
   readonly #members: MembersClient;
+  readonly #seating: Seating;
   readonly #ownHost: string;
   readonly #release: string;
   /** The guests whose joins go on, each while its function returns true. */
@@ -44,9 +49,10 @@ export class Admission {
   readonly #stopped = new AbortController();
 
   /** `release` names the version of this program. */
-  constructor(machine: Machine, ownHost: string, release: string) {
+  constructor(machine: Machine, seating: Seating, ownHost: string, release: string) {
     this.#machine = machine;
     this.#members = new MembersClient(machine);
+    this.#seating = seating;
     this.#ownHost = ownHost;
     this.#release = release;
     void this.#keepSweeping();
@@ -79,7 +85,7 @@ export class Admission {
     this.#machine.merge({ ...this.#machine.roster, places: [place] });
     const hasSeat = guest.state !== 'joining' && !hasLeft(this.#machine.roster, id);
     if (hasSeat && (await this.#members.read())?.roles.has(id) !== false) return;
-    if (guest.state !== 'joining') this.#requireRoom(await this.#readTakenIds());
+    if (guest.state !== 'joining') await this.#readmit(id, signal);
     await this.#join(id, 'voter', signal, () => this.#requireReachable(place, node.address));
   }
 
@@ -89,12 +95,12 @@ export class Admission {
     if (!isTab || !matchesToken(key, deriveTabKey(this.#machine.saved.peerSecret, node))) {
       throw new Error(`The host does not know this tab as ${node}.`);
     }
-    if (guest.state !== 'joining') this.#requireRoom(await this.#readTakenIds());
+    if (guest.state !== 'joining') await this.#readmit(node, signal);
     await this.#join(node, 'learner', signal, () => Promise.resolve());
   }
 
   async setClosed(isClosed: boolean): Promise<void> {
-    await this.#changeList({ isClosed });
+    await changeList(this.#machine, { isClosed });
   }
 
   stop(): void {
@@ -109,50 +115,60 @@ export class Admission {
     }
   }
 
-  async #admit(device: Pick<Guest, 'name' | 'publicKey'>, signal: AbortSignal): Promise<NodeId> {
-    this.#requireRoom(await this.#readTakenIds());
+  #admit(device: Device, signal: AbortSignal): Promise<NodeId> {
+    const check = (): void => {
+      this.#requireOpen(signal);
+      if (this.#list.guests.length >= MAX_GUESTS) {
+        throw new Error(`${MAX_GUESTS} devices have joined this cluster, so the host has to start over.`);
+      }
+    };
+    return this.#seating.seat({ check, sitDown: () => this.#addGuest(device, signal) });
+  }
+
+  async #addGuest(device: Device, signal: AbortSignal): Promise<NodeId> {
     const { guests } = this.#list;
-    if (guests.length >= MAX_GUESTS) {
-      throw new Error(`${MAX_GUESTS} devices have joined this cluster, so the host has to start over.`);
-    }
     const id = `n${1 + Math.max(...[...this.#machine.saved.nodes, ...guests.map((guest) => guest.id)].map(numberOf))}`;
     this.#beginJoin(id, signal);
     // Saved before the answer, so that no id is given twice.
-    await this.#changeList({ guests: [...guests, { id, ...device, state: 'joining' }] });
+    await changeList(this.#machine, { guests: [...guests, { id, ...device, state: 'joining' }] });
     return id;
   }
 
-  get #joiningIds(): readonly NodeId[] {
-    return this.#list.guests.filter(({ state }) => state === 'joining').map(({ id }) => id);
+  #readmit(id: NodeId, signal: AbortSignal): Promise<void> {
+    const sitDown = (): Promise<void> => {
+      this.#beginJoin(id, signal);
+      return this.#setState(id, 'joining');
+    };
+    return this.#seating.seat({ id, check: () => this.#requireOpen(signal), sitDown });
   }
 
-  /** The members, and the guests that may become members while those are read. */
-  async #readTakenIds(): Promise<readonly NodeId[]> {
-    const joining = this.#joiningIds;
-    const members = await this.#members.read();
-    return [...joining, ...(members?.roles.keys() ?? [])];
-  }
-
-  /** No `await` may follow it before the guest is on the list, or two joins could take one place. */
-  #requireRoom(takenIds: readonly NodeId[]): void {
-    if (this.#list.isClosed) throw new Error(CLOSED);
-    if (new Set([...takenIds, ...this.#joiningIds]).size >= MAX_HOSTED_NODES) {
-      throw new Error(`The cluster is full: it has ${MAX_HOSTED_NODES} nodes, so one has to be removed first.`);
-    }
+  #requireOpen(signal: AbortSignal): void {
+    if (this.#list.isClosed || this.#stopped.signal.aborted) throw new Error(CLOSED);
+    // No tab loses its seat to a device that has gone while it waited.
+    signal.throwIfAborted();
   }
 
   /** Pages need its parent, and peers its node. */
   async #requireReachable(place: Place, address: string): Promise<void> {
     const untilMs = performance.now() + REACH_TIMEOUT_MS;
     const client = new HttpClient({ urls: [`http://${address}`], timeoutMs: REACH_TIMEOUT_MS, keepAlive: false });
-    const response = mayDial(this.#ownHost, address)
-      ? await client.send({ method: 'GET', path: '/health' }).catch(() => undefined)
+    const readFailure = (error: unknown): 'slow' | undefined =>
+      error instanceof NoResponseError && !error.wasNeverSent && performance.now() > untilMs - POLL_MS
+        ? 'slow'
+        : undefined;
+    const answer = mayDial(this.#ownHost, address)
+      ? await client.send({ method: 'GET', path: '/health' }).then(({ status }) => status, readFailure)
       : undefined;
     client.close();
     const hasParent = (): boolean => this.#machine.mesh.find(place.id) !== undefined;
     while (!hasParent() && performance.now() < untilMs) await delay(POLL_MS);
-    if (response?.status === 200 && hasParent()) return;
+    if (answer === 200 && hasParent()) return;
     const [parent, node] = [place.address, address].map(parseHostPort);
+    if (answer === 'slow' || (answer === 200 && (await acceptsConnection(this.#ownHost, place.address)))) {
+      throw new Error(
+        `The host connects to this machine at ${parent?.host}, but it answers too slowly: not within ${REACH_TIMEOUT_MS / 1_000} s. Close busy programs or move closer to the Wi-Fi, and join again.`,
+      );
+    }
     throw new Error(
       `The host cannot reach this machine at ${parent?.host}: a firewall blocks port ${parent?.port} or ${node?.port}, or the address is in another network. ${describeSettings('guest')}`,
     );
@@ -228,17 +244,19 @@ export class Admission {
 
   async #setState(id: NodeId, state: Guest['state']): Promise<void> {
     if (findGuest(this.#list, id)?.state === state) return;
-    await this.#changeList({
-      guests: this.#list.guests.map((guest) => (guest.id === id ? { ...guest, state } : guest)),
-    });
+    await changeGuest(this.#machine, id, { state, isUnseated: undefined });
   }
+}
 
-  #changeList(change: Partial<GuestList>): Promise<void> {
-    const { roster, key } = this.#machine.saved;
-    this.#machine.merge({
-      ...roster,
-      list: signPart({ ...roster.list, ...change, version: nextVersion(roster.list) }, key),
-    });
-    return this.#machine.save();
-  }
+/** A busy machine accepts a connection at once, because its operating system does that. A firewall does not. */
+async function acceptsConnection(ownHost: string, address: string): Promise<boolean> {
+  if (!mayDial(ownHost, address)) return false;
+  const client = new HttpClient({ urls: [`http://${address}`], timeoutMs: REACH_TIMEOUT_MS, keepAlive: false });
+  return client
+    .send({ method: 'HEAD', path: MACHINE_PATH })
+    .then(
+      ({ status }) => status === 204,
+      (error: unknown) => error instanceof NoResponseError && !error.wasNeverSent,
+    )
+    .finally(() => client.close());
 }

@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { HOST_ID, type Place, type Roster } from '../../attach/hosted/roster.ts';
+import { HOST_ID, listLearnerTabs, type Place, type Roster } from '../../attach/hosted/roster.ts';
 import { errorMessage } from '../../base/errors.ts';
 import { parseHostPort } from '../../server/config/addresses.ts';
 import { makeFolder, replaceFile } from '../../server/system/durable-writes.ts';
@@ -21,6 +21,7 @@ import { MachineServer } from './machine-server.ts';
 import type { Caller } from './machine-session.ts';
 import { type CommandOptions, type HostRequest, Machine, type MachineOptions } from './machine.ts';
 import { removeAbsent } from './removal.ts';
+import { Seating } from './seating.ts';
 import { createMachineKey, signPart } from './signatures.ts';
 
 /** The file that names the folder of the cluster that runs. The folders of earlier ones stay beside it. */
@@ -38,6 +39,10 @@ export interface HostOptions extends CommandOptions, Pick<MachineOptions, 'progr
   readonly port: number | undefined;
   readonly nodes: number | undefined;
   readonly release: string;
+  /** The built site. Default: that of this installation. */
+  readonly pageFolder?: string;
+  /** The clock that measures the absence of tabs, in milliseconds. Default: that of this machine. */
+  readonly nowMs?: () => number;
   /** Called when the nodes of a cluster listen, also after a start-over. */
   readonly onStarted: (machine: Machine, folder: string, isContinued: boolean) => Promise<void>;
 }
@@ -46,6 +51,7 @@ interface RunningCluster {
   readonly folder: MachineFolder;
   readonly machine: Machine;
   readonly admission: Admission;
+  readonly seating: Seating;
 }
 
 /** The machine of `whitewater host`. */
@@ -109,11 +115,16 @@ export class Host {
 
   /** Takes the name and the port of last time, unless the options have others. */
   async #listen(before: SavedMachine | undefined): Promise<MachineServer> {
-    const { host, name } = this.#options;
+    const { host, name, pageFolder } = this.#options;
     const place: Place | undefined = before?.roster.places.find(({ id }) => id === HOST_ID);
     const port = this.#options.port ?? parseHostPort(place?.address ?? '')?.port;
     this.#name = name ?? place?.name ?? this.#name;
-    this.#server = await MachineServer.listen({ host, port: port ?? DEFAULT_PORT }, port === undefined);
+    this.#server = await MachineServer.listen(
+      { host, port: port ?? DEFAULT_PORT },
+      port === undefined,
+      undefined,
+      pageFolder,
+    );
     return this.#server;
   }
 
@@ -124,12 +135,21 @@ export class Host {
   }
 
   async #run(server: MachineServer, folder: MachineFolder, saved: SavedMachine, isContinued = false): Promise<void> {
-    const { data, host, release, onStarted } = this.#options;
+    const { data, host, release, nowMs, onNote, onStarted } = this.#options;
     const handleAsHost = (request: HostRequest, caller: Caller): Promise<unknown> =>
-      this.#handle({ folder, machine, admission }, request, caller);
-    const machine = new Machine({ ...this.#options, name: this.#name, folder, saved, server, handleAsHost });
-    const admission = new Admission(machine, host, release);
-    this.#running = { folder, machine, admission };
+      this.#handle({ folder, machine, admission, seating }, request, caller);
+    const machine: Machine = new Machine({
+      ...this.#options,
+      name: this.#name,
+      folder,
+      saved,
+      server,
+      handleAsHost,
+      getFull: () => seating.full,
+    });
+    const seating: Seating = new Seating(machine, { nowMs, onNote, onChange: () => server.sendState() });
+    const admission = new Admission(machine, seating, host, release);
+    this.#running = { folder, machine, admission, seating };
     await folder.write(saved);
     await replaceFile(join(data, CURRENT_FILE), `${nameCluster(saved.secret)}\n`);
     await machine.start();
@@ -145,7 +165,7 @@ export class Host {
   }
 
   async #handle(
-    { machine, admission }: RunningCluster,
+    { machine, admission, seating }: RunningCluster,
     request: HostRequest,
     { isHost, signal }: Caller,
   ): Promise<unknown> {
@@ -160,7 +180,14 @@ export class Host {
       return this.#running?.machine.hostSecret;
     }
     if (!isHost) throw new Error('Only the host can do that, on the page that whitewater host opens.');
-    if (request.type === 'remove-absent') return removeAbsent(machine, request.nodes);
+    if (request.type === 'remove-absent') {
+      const tabs = listLearnerTabs(machine.roster).filter((id) => request.nodes.includes(id));
+      for (const tab of tabs) await seating.removeTab(tab);
+      return removeAbsent(
+        machine,
+        request.nodes.filter((id) => !tabs.includes(id)),
+      );
+    }
     return request.type === 'close-joins' ? admission.setClosed(request.isClosed) : this.#startOver();
   }
 

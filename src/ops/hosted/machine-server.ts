@@ -40,7 +40,7 @@ export class MachineServer {
     maxPayload: MAX_MACHINE_FRAME_BYTES,
     clientTracking: false,
   });
-  readonly #handlePage = createPageHandler(builtPageFolder, (html) => markServedPage(html, HOSTED_PAGE_MARK));
+  readonly #handlePage: ReturnType<typeof createPageHandler>;
   readonly #sessions = new Set<MachineSession>();
   readonly #upgraded = new Set<Duplex>();
   readonly #strangers = new StrangerSockets();
@@ -50,7 +50,8 @@ export class MachineServer {
   /** Until it serves a cluster, no caller has the token. */
   #rules: CallerRules = { token: createSecret(), tls: undefined };
 
-  private constructor(address: HostPort, limits: ServerLimits) {
+  private constructor(address: HostPort, limits: ServerLimits, pageFolder: string) {
+    this.#handlePage = createPageHandler(pageFolder, (html) => markServedPage(html, HOSTED_PAGE_MARK));
     this.#address = address;
     this.#limits = limits;
     this.#limiter = new ConnectionLimiter(limits.connections);
@@ -62,8 +63,9 @@ export class MachineServer {
     address: HostPort,
     mayMove: boolean,
     limits: ServerLimits = defaultLimits,
+    pageFolder: string = builtPageFolder,
   ): Promise<MachineServer> {
-    const created = new MachineServer(address, limits);
+    const created = new MachineServer(address, limits, pageFolder);
     await created.listenAt(address.host, mayMove);
     return created;
   }

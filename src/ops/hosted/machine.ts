@@ -70,6 +70,7 @@ export interface MachineOptions extends CommandOptions {
   readonly onRoster?: (roster: Roster, before: Roster) => void;
   readonly handleLeave?: (machine: Machine, key: string, caller: Caller) => Promise<unknown>;
   readonly handleAsHost?: (request: HostRequest, caller: Caller) => Promise<unknown>;
+  readonly getFull?: () => MachineState['full'];
   /** The address of the host in the invitation. The roster may have an older one. */
   readonly seed?: string;
 }
@@ -202,8 +203,17 @@ export class Machine implements HostedMachine {
 
   state(): Omit<MachineState, 'pages'> {
     const processes = this.#supervisor.states().map(({ node, status }) => ({ node, status }));
-    const { attendance } = this.members;
-    return { cluster: nameCluster(this.secret), machine: this.#saved.id, roster: this.roster, processes, attendance };
+    const { attendance, missedTabs } = this.members;
+    const full = this.#options.getFull?.();
+    return {
+      cluster: nameCluster(this.secret),
+      machine: this.#saved.id,
+      roster: this.roster,
+      processes,
+      attendance,
+      missedTabs,
+      full,
+    };
   }
 
   listProcesses(): readonly SupervisedNode[] {

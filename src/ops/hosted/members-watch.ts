@@ -2,7 +2,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
 import * as v from 'valibot';
 import type { Attendance } from '../../attach/hosted/attendance.ts';
-import { findMachineOf } from '../../attach/hosted/roster.ts';
+import { findMachineOf, listLearnerTabs } from '../../attach/hosted/roster.ts';
 import type { NodeId } from '../../raft/types.ts';
 import { HttpClient } from '../../server/net/http-client.ts';
 import { type MemberMachine, parseBody } from './members-client.ts';
@@ -39,6 +39,8 @@ export class MembersWatch {
   own: ReadonlyMap<NodeId, OwnStatus> = new Map();
   /** Undefined while it is unknown. */
   attendance: Attendance | undefined;
+  /** The tabs without a vote that are connected to no node of this machine. Undefined while that is unknown. */
+  missedTabs: NodeId[] | undefined;
   readonly dispute = new MembersDispute();
   readonly #machine: MemberMachine;
   readonly #onAttendance: () => void;
@@ -94,6 +96,21 @@ export class MembersWatch {
       if (commitIndex === furthest) this.dispute.compare(members, commitIndex, roster.members);
       this.#machine.merge({ ...roster, members });
     }
+    const before = this.missedTabs;
+    this.missedTabs = this.#findMissedTabs(statuses);
+    if (!isDeepStrictEqual(before, this.missedTabs)) this.#onAttendance();
+  }
+
+  /** A node without a leader may be offline itself, and one that lags behind does not know all tabs. */
+  #findMissedTabs(statuses: readonly OwnStatus[]): NodeId[] | undefined {
+    const { roster } = this.#machine;
+    const witnesses = statuses.filter(
+      ({ leader, configurationIndex }) =>
+        typeof leader === 'string' && configurationIndex >= (roster.members?.index ?? 0),
+    );
+    if (witnesses.length === 0) return undefined;
+    const kept = new Set(witnesses.flatMap((status) => [...status.connectedMembers, ...status.configuration.voters]));
+    return listLearnerTabs(roster).filter((id) => !kept.has(id));
   }
 
   /** The attendance at this moment. Undefined in a joint configuration, and if nothing tells whether a voting tab is open. */

@@ -4,7 +4,7 @@ import { countSpareVoters, describeNeeded } from '../../attach/hosted/attendance
 import { hasLeft, isMember, nameMember } from '../../attach/hosted/roster.ts';
 import type { NodeId } from '../../raft/types.ts';
 import type { Machine } from './machine.ts';
-import { type ChangeRefusal, MembersClient } from './members-client.ts';
+import { type ChangeRefusal, type Members, MembersClient } from './members-client.ts';
 
 const POLL_MS = 100;
 /** Enough for several elections. */
@@ -18,8 +18,15 @@ export const removalSchema = v.variant('type', [
 ]);
 export type Removal = v.InferOutput<typeof removalSchema>;
 
-/** Removes a node from the Raft configuration, and waits until that is committed. It never forces the change. */
-export async function removeMember(machine: Machine, node: NodeId): Promise<Removal> {
+/**
+ * Removes a node from the Raft configuration, and waits until that is committed. It never forces the change.
+ * `mustStay` is asked before each attempt.
+ */
+export async function removeMember(
+  machine: Machine,
+  node: NodeId,
+  mustStay?: (members: Members) => boolean,
+): Promise<Removal> {
   const client = new MembersClient(machine);
   const untilMs = performance.now() + (machine.roster.slowMotion.isOn ? SLOW_PATIENCE_MS : PATIENCE_MS);
   let refusal: ChangeRefusal | undefined;
@@ -31,7 +38,9 @@ export async function removeMember(machine: Machine, node: NodeId): Promise<Remo
         : explainRefusal(machine, node, refusal);
     }
     const members = await client.read();
-    if (members?.hasLeader === true) {
+    const isKept = members !== undefined && mustStay?.(members) === true;
+    if (isKept && !mayHaveBegun) return { type: 'refused', reason: `${node} has to stay.` };
+    if (members?.hasLeader === true && !isKept) {
       refusal = await client.remove(node);
       mayHaveBegun ||= refusal === undefined || refusal.isUncertain;
       // The roster lists a node as joining until the host has settled its join.

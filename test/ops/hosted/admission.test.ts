@@ -10,8 +10,9 @@ import {
 import { Admission } from '../../../src/ops/hosted/admission.ts';
 import type { Machine } from '../../../src/ops/hosted/machine.ts';
 import { MembersClient } from '../../../src/ops/hosted/members-client.ts';
+import { Seating } from '../../../src/ops/hosted/seating.ts';
 import { createMachineKey, isSigned, signPart } from '../../../src/ops/hosted/signatures.ts';
-import { HttpClient, type HttpResponse } from '../../../src/server/net/http-client.ts';
+import { HttpClient, type HttpResponse, NoResponseError } from '../../../src/server/net/http-client.ts';
 import { deriveTabKey } from '../../../src/server/node/tab-key.ts';
 import { createSavedHost } from './saved-host.ts';
 
@@ -51,14 +52,16 @@ function startHost(guests: readonly Guest[], { status = 200, hasParent = true } 
       saved.roster = mergeRosters(saved.roster, other, isSigned);
     },
     members: {
+      subscribe: () => undefined,
       async refresh(): Promise<void> {
         saved.roster = { ...saved.roster, members: { index: 1, voters: [...roles.keys()], learners: [] } };
       },
     },
     save: () => Promise.resolve(),
-    mesh: { find: () => (hasParent ? {} : undefined) },
+    mesh: { connections: [], find: () => (hasParent ? {} : undefined) },
   };
-  const admission = new Admission(machine as unknown as Machine, '127.0.0.1', RELEASE);
+  const seating = new Seating(machine as unknown as Machine, { onNote: () => undefined, onChange: () => undefined });
+  const admission = new Admission(machine as unknown as Machine, seating, '127.0.0.1', RELEASE);
   onTestFinished(() => {
     admission.stop();
     vi.restoreAllMocks();
@@ -116,6 +119,22 @@ describe('The host refuses a machine', () => {
     await expect(admission.enrol(place, RELEASE, signal)).rejects.toThrow('The host cannot reach this machine');
     expect(roles.size).toBe(1);
   });
+});
+
+it.each([
+  ['/health', false, 'answers too slowly'],
+  ['/machine', false, 'answers too slowly'],
+  ['/health', true, 'a firewall blocks'],
+  ['/machine', true, 'a firewall blocks'],
+])('A machine that is silent at %s (no connection: %s) is told: %s', async (silentPath, wasNeverSent, words) => {
+  const { admission } = startHost([laptop], { hasParent: false });
+  vi.spyOn(HttpClient.prototype, 'send').mockImplementation(async ({ path }) => {
+    if (path === silentPath) throw new NoResponseError('timeout', wasNeverSent);
+    return { status: 200 } as HttpResponse;
+  });
+  let nowMs = 0;
+  vi.spyOn(performance, 'now').mockImplementation(() => (nowMs += 5_000));
+  await expect(admission.enrol(placeOf(), RELEASE, signal)).rejects.toThrow(words);
 });
 
 describe('A host that has stopped further joins', () => {

@@ -37,7 +37,10 @@ export function describeDepartures(roster: Roster, before: Roster): readonly str
   return roster.list.guests
     .filter(({ id, state }) => id !== HOST_ID && state === 'member')
     .filter(({ id }) => isMember(before, id) === true && isMember(roster, id) === false)
-    .map(({ id }) => `${nameMember(roster, id)} is no longer a member.`);
+    .map(
+      ({ id, isUnseated }) =>
+        `${nameMember(roster, id)} ${isUnseated === true ? 'was absent, and has lost its seat' : 'is no longer a member'}.`,
+    );
 }
 
 function warnOf(attendance: Attendance, name: (id: string) => string): string | undefined {

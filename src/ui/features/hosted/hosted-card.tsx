@@ -13,6 +13,7 @@ import { situationOf } from '../../../narration/narrated.ts';
 import { useThrottledSelector } from '../../state/hooks.ts';
 import { GuideCard } from '../../widgets/guide-card.tsx';
 import { AttendanceCard } from './attendance-card.tsx';
+import { FullCard } from './full-card.tsx';
 import { hostedScreen, useHosted } from './hosted-state.ts';
 import { HAS_ENDED, remedyWords } from './hosted-words.ts';
 import { OwnNode } from './own-node.tsx';
@@ -27,6 +28,7 @@ export function HostedCard({ showsNode }: { readonly showsNode: boolean }) {
     <>
       <Trouble hosted={hosted} />
       {hosted.isHost && !isInviting && <AttendanceCard hosted={hosted} />}
+      {hosted.isHost && !isInviting && <FullCard hosted={hosted} />}
       {showsNode && <OwnNode hosted={hosted} />}
     </>
   );

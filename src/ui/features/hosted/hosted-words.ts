@@ -1,3 +1,4 @@
+import { describeFull } from '../../../attach/hosted/full-cluster.ts';
 import { majorityOf } from '../../../base/majority.ts';
 import { pluralize } from '../../../base/text.ts';
 import type { HostedStatus } from '../../../cluster/cluster-control.ts';
@@ -37,10 +38,11 @@ export function countParticipants(
 export const HAS_ENDED = 'The host has started a new cluster. Ask for its new invitation.';
 
 /** Undefined if a node can join. */
-export function explainNoJoins({ hasEnded, isHostReachable, isClosed }: HostedStatus): string | undefined {
+export function explainNoJoins({ hasEnded, isHostReachable, isClosed, full }: HostedStatus): string | undefined {
   if (hasEnded) return HAS_ENDED;
   if (!isHostReachable) return 'The host is unreachable, so no new node can join.';
-  return isClosed ? 'The host has stopped further joins.' : undefined;
+  if (isClosed) return 'The host has stopped further joins.';
+  return full === undefined || full.waitMinutes === 0 ? undefined : describeFull(full);
 }
 
 export const remedyWords: Readonly<Record<Absence['remedy'], string>> = {

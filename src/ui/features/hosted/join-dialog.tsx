@@ -13,12 +13,15 @@ import { explainNoJoins } from './hosted-words.ts';
 const ASKED = 'asked-to-join';
 const NAME = 'device-name';
 
-/** Asks a guest once for each cluster whether the tab should run a node. */
+/** Asks a guest once for each cluster whether the tab should run a node, and again when the tab has lost its seat. */
 export function JoinDialog() {
   const hosted = useHosted();
   const cluster = usePlayground(({ clock }) => clock.real?.cluster ?? '');
   const [asked, setAsked] = useState(() => recall(ASKED));
   const [isRequested, setRequested] = useState(false);
+  const lostSeat = usePlayground(({ clock }) => clock.real?.lostSeat);
+  const [toldSeat, setToldSeat] = useState<string>();
+  const isSeatLost = lostSeat !== undefined && lostSeat !== toldSeat;
   useShown('join-as-node', () => setRequested(true));
   if (hosted?.isHost === true && asked !== cluster) setAsked(cluster);
   useEffect(() => {
@@ -27,14 +30,19 @@ export function JoinDialog() {
   const close = (): void => {
     setAsked(cluster);
     setRequested(false);
+    setToldSeat(lostSeat);
   };
   if (hosted === undefined) return null;
   return (
     <ModalDialog
-      isOpen={isRequested || asked !== cluster}
+      isOpen={isRequested || isSeatLost || asked !== cluster}
       setOpen={close}
-      title="Join a real Raft cluster"
-      lead="This tab can run a node. It gets a copy of the log, and it can later vote and lead."
+      title={isSeatLost ? 'This tab has lost its seat' : 'Join a real Raft cluster'}
+      lead={
+        isSeatLost
+          ? `It was closed, asleep or offline while the cluster was full. The host removed its node ${lostSeat} to make room for others.`
+          : 'This tab can run a node. It gets a copy of the log, and it can later vote and lead.'
+      }
     >
       <JoinForm hosted={hosted} onDone={close} />
     </ModalDialog>
@@ -47,7 +55,8 @@ function JoinForm({ hosted, onDone }: { readonly hosted: HostedStatus; readonly 
   const [name, setName] = useState(() => recall(NAME) ?? '');
   const [isJoining, setJoining] = useState(false);
   const [failure, setFailure] = useState<string>();
-  const obstacle = explainNoJoins(hosted);
+  // The tab's own join can take the last seat.
+  const obstacle = isJoining ? undefined : explainNoJoins(hosted);
   const standardName = matchMedia('(pointer: coarse)').matches ? 'Phone' : 'Browser';
   const join = async (): Promise<void> => {
     setJoining(true);
@@ -86,8 +95,14 @@ function JoinForm({ hosted, onDone }: { readonly hosted: HostedStatus; readonly 
         </p>
       )}
       <div className="large-buttons">
-        <Button onClick={onDone}>Only watch</Button>
-        <Button look="primary" type="submit" disabled={isJoining || obstacle !== undefined}>
+        <Button look={obstacle === undefined ? undefined : 'primary'} onClick={onDone}>
+          Only watch
+        </Button>
+        <Button
+          look={obstacle === undefined ? 'primary' : undefined}
+          type="submit"
+          disabled={isJoining || obstacle !== undefined}
+        >
           {isJoining ? 'Joining…' : 'Join as a node'}
         </Button>
       </div>
