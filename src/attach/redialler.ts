@@ -5,6 +5,8 @@ const TICK_MS = 250;
 const PING_MS = 1_000;
 /** The time for an answer after this side was away, or the other side was paused. */
 const PROOF_OF_LIFE_MS = 1_500;
+/** Between so many ticks, even a slow page has read the frames that were waiting. */
+const MIN_UNANSWERED_TICKS = 3;
 const MIN_BACKOFF_MS = 200;
 const MAX_BACKOFF_MS = 1_000;
 /** `isWorthDialling` may be wrong, so it is overruled this often. Firefox forgets a failure after a minute. */
@@ -33,6 +35,9 @@ interface RediallerOptions {
  * Silence counts only while this side runs, so a page that slept does not blame the other side. After such an absence, a handshake
  * starts anew, and an established connection has to answer soon. Firefox delays a WebSocket by up to a minute after many have failed
  * at its address. So an attempt is repeated only when it is likely to succeed.
+ *
+ * On a slow page all ticks are late, so that count falls behind the clock. A handshake needs this extra time, because each of its steps
+ * waits for the page. An established connection does not: it is also lost when a ping stays unanswered for the limit and for several ticks.
  */
 export class Redialler {
   readonly #options: RediallerOptions;
@@ -47,6 +52,8 @@ export class Redialler {
   #dialledMs = 0;
   #tickedMs = 0;
   #pingedMs = 0;
+  /** The first ping since the last sign of life. */
+  #unanswered: { readonly sinceMs: number; ticks: number } | undefined;
 
   /** The first attempt starts with {@link dial}. */
   constructor(options: RediallerOptions) {
@@ -66,6 +73,7 @@ export class Redialler {
     this.#dialledMs = this.#options.watch.check();
     this.#tickedMs = this.#dialledMs;
     this.#silentMs = 0;
+    this.#unanswered = undefined;
     this.#phase = 'dialling';
     try {
       this.#listen(this.#options.openSocket());
@@ -85,6 +93,7 @@ export class Redialler {
   confirm(): void {
     this.#phase = 'established';
     this.#silentMs = 0;
+    this.#unanswered = undefined;
   }
 
   /** Returns false if the socket is not open. */
@@ -151,10 +160,16 @@ export class Redialler {
     const { watch, isPaused, onLost } = this.#options;
     const nowMs = watch.check();
     if (this.#socket === undefined) return;
-    this.#silentMs += Math.min(nowMs - this.#tickedMs, 2 * TICK_MS);
+    this.#silentMs += Math.min(nowMs - this.#tickedMs, this.#phase === 'greeting' ? TICK_MS : 2 * TICK_MS);
     this.#tickedMs = nowMs;
-    if (isPaused?.() === true) this.#silentMs = Math.min(this.#silentMs, SILENCE_LIMIT_MS - PROOF_OF_LIFE_MS);
-    if (this.#silentMs > SILENCE_LIMIT_MS) return onLost('silent');
+    if (isPaused?.() === true) {
+      this.#silentMs = Math.min(this.#silentMs, SILENCE_LIMIT_MS - PROOF_OF_LIFE_MS);
+      this.#unanswered = undefined;
+    }
+    if (this.#unanswered !== undefined) this.#unanswered.ticks += 1;
+    const { sinceMs = nowMs, ticks = 0 } = this.#unanswered ?? {};
+    const isPingLost = ticks >= MIN_UNANSWERED_TICKS && nowMs - sinceMs > SILENCE_LIMIT_MS;
+    if (this.#silentMs > SILENCE_LIMIT_MS || isPingLost) return onLost('silent');
     if (this.#phase === 'established' && nowMs - this.#dialledMs > MAX_BACKOFF_MS) this.#failures = 0;
     this.#pingIfDue();
   }
@@ -163,10 +178,12 @@ export class Redialler {
     const nowMs = this.#options.watch.check();
     if (this.#phase !== 'established' || nowMs - Math.max(this.#pingedMs, this.#dialledMs) < PING_MS) return;
     this.#pingedMs = nowMs;
+    this.#unanswered ??= { sinceMs: nowMs, ticks: 0 };
     this.#options.ping();
   }
 
   #wake(): void {
+    this.#unanswered = undefined;
     this.#failures = 0;
     if (this.#phase === 'established') this.#silentMs = Math.max(this.#silentMs, SILENCE_LIMIT_MS - PROOF_OF_LIFE_MS);
     else if (this.#socket !== undefined) this.dial();

@@ -205,10 +205,12 @@ export interface RealTime {
   readonly cluster: string;
   /** The age of the shown state, in microseconds. */
   readonly behindUs: number;
-  /** Set while the page has no news of the cluster: the time since the last, in microseconds. */
+  /** Set while the page has no news of the cluster, or of a node that it shows as running: the time since the last, in microseconds. */
   readonly pictureAgeUs?: number | undefined;
   /** The page was asleep or had lost all nodes, and may not have tried each of them again yet. */
   readonly isReconnecting?: boolean;
+  /** Nodes that have been silent for too long, but that the timeline does not call unreachable yet. */
+  readonly unheard?: readonly NodeId[];
   readonly nodes: readonly RealNode[];
   /** Committed entries and sent messages per second. */
   readonly rates: { readonly committed: number; readonly messages: number };

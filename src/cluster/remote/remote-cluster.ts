@@ -328,7 +328,7 @@ export class RemoteCluster extends ClusterBase implements AttachedCluster {
 
   #describeClock(hosted: HostedStatus | undefined): ClockStatus {
     const { view, introduction, member } = this.#attached;
-    const { playing, speed, shownUs, behindUs } = view;
+    const { playing, speed, shownUs, behindUs, liveWorld } = view;
     const lostSeat = this.#attached.hosted?.lostSeat;
     return {
       nowUs: shownUs,
@@ -345,8 +345,9 @@ export class RemoteCluster extends ClusterBase implements AttachedCluster {
         address: this.#options.address,
         cluster: introduction.cluster,
         behindUs,
-        pictureAgeUs: this.#nodes.measurePictureAgeUs(),
+        pictureAgeUs: this.#nodes.measurePictureAgeUs(liveWorld),
         ...(playing && this.#nodes.isReconnecting && { isReconnecting: true }),
+        unheard: this.#nodes.listUnheard(liveWorld),
         nodes: this.#nodes.status(),
         rates: this.#rates.rates(shownUs),
         ...(member?.node !== undefined && { member: member.node }),

@@ -126,10 +126,14 @@ export class RemoteNodes {
     });
   }
 
-  measurePictureAgeUs(): number | undefined {
+  measurePictureAgeUs(shown: World | undefined): number | undefined {
     // While no node runs, a parent that says so is all the news there is.
     if (this.#liveness.isKnownIdle) this.#contact.noteCurrent();
-    return this.#contact.measurePictureAgeUs();
+    return this.#contact.measurePictureAgeUs(shown);
+  }
+
+  listUnheard(shown: World | undefined): readonly NodeId[] {
+    return this.#contact.listUnheard(shown);
   }
 
   isConnected(node: NodeId): boolean {
@@ -246,7 +250,7 @@ export class RemoteNodes {
       nowUs,
       watch: this.#contact.watch,
       isWorthDialling: () => this.#liveness.mayRun(connection.node ?? expected ?? ''),
-      onCurrent: () => this.#contact.noteCurrent(),
+      onCurrent: () => this.#contact.noteCurrent(connection.node),
       onBadFrame: report,
       onFrame: (frame) => {
         if (!this.#connections.isClosed) this.#handleFrame(connection, expected, frame);

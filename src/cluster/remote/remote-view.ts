@@ -1,5 +1,6 @@
 import type { Breakpoint } from '../../timeline/analysis/breakpoint.ts';
 import type { TimelineEvent } from '../../timeline/events/event.ts';
+import type { World } from '../../timeline/run/world.ts';
 import type { Timeline } from '../../timeline/timeline.ts';
 import { ClusterError, requireSpeed } from '../cluster-control.ts';
 import { Playhead } from '../run/run-session.ts';
@@ -43,6 +44,11 @@ export class RemoteView {
     this.merge = options.merge;
     this.#playhead = new Playhead(options.timeline);
     this.#lastFrameUs = options.nowUs();
+  }
+
+  /** Undefined while the view is paused or slowed, because then it does not claim to show the present. */
+  get liveWorld(): World | undefined {
+    return this.playing && this.speed >= 1 ? this.#options.timeline.view.world : undefined;
   }
 
   /** The time that is shown, microseconds since the page attached. */

@@ -19,6 +19,7 @@ import { tellOwnTermWait } from './own-term-words.ts';
 import { tellProblem } from './problem-words.ts';
 import { tellStep } from './step-news.ts';
 import { tellTask } from './task-words.ts';
+import { findUnheardLeader } from './unheard-leader.ts';
 import { tellViolation } from './violation-words.ts';
 
 /** How long the fate of a changed message outranks a lasting problem, in virtual microseconds. */
@@ -36,7 +37,8 @@ export interface CaptionText extends Line {
 /** Returns true if an earlier caption of this run can stay on the screen: it has not become false, and hides no violation or step. */
 export function isStillTrue({ text, holds, fact }: CaptionText, narrated: Narrated): boolean {
   const now = nowOf(narrated, fact?.index ?? Infinity);
-  const isOutranked = findViolation(now) !== undefined || tellStep(narrated) !== undefined;
+  const isOutranked =
+    findViolation(now) !== undefined || tellStep(narrated) !== undefined || findUnheardLeader(narrated) !== undefined;
   if (!isOutranked && (holds?.(now) ?? (fact && wordingOf(fact).short(fact, now))?.text === text)) return true;
   return captionOf(narrated).text === text;
 }
@@ -60,6 +62,10 @@ export function captionOf(narrated: Narrated, unreadIndex = Infinity): CaptionTe
   if (presentConfiguration(view).voters.length === 0 && problem?.type !== 'offline') {
     const lost = 'No running node knows the members, because its disk is new.';
     return { text: hasLostMembers(view) ? lost : 'The nodes start, and read their disks.', why: [] };
+  }
+  const unheard = findUnheardLeader(narrated);
+  if (unheard !== undefined) {
+    return { text: `This page does not hear ${now.name(unheard)}, so its role is unknown.`, why: [] };
   }
   const trouble =
     problem && (tellAbsence(now, problem) ?? tellProblem(now, problem, challenge === undefined, now.name));

@@ -15,6 +15,7 @@ import { type Narrated, situationOf } from '../narrated.ts';
 import { tallyVotes } from './node-status.ts';
 import { nameProblem } from './problem-words.ts';
 import { tellTask } from './task-words.ts';
+import { findUnheardLeader } from './unheard-leader.ts';
 import { nameViolation } from './violation-words.ts';
 import { countWord } from '../names/node-names.ts';
 
@@ -54,6 +55,8 @@ function describeState(narrated: Narrated): HeadlineText {
   }
   if (isReconnecting(narrated, problem)) return say('Reconnecting', 'This page tries each node again.');
   const name = namesIn(clock.real?.hosted);
+  const unheard = findUnheardLeader(narrated);
+  if (unheard !== undefined) return say(`No news from ${name(unheard)}`, 'It led when this page last heard it.');
   const named = problem && nameProblem(problem, name);
   if (named !== undefined) return say(...named, problem?.type !== 'unseen' && problem?.type !== 'offline');
   const leader = leaders.find(({ state }) => state === 'working');

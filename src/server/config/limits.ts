@@ -104,7 +104,7 @@ export const MAX_TOTAL_UNREAD_CLIENT_BYTES = 268_435_456;
 /** Maximum pages that are attached to one node. The same number can be waiting to authenticate. */
 export const MAX_PAGES = 64;
 /** A page that has not attached after this time is disconnected. */
-export const ATTACH_TIMEOUT_MS = 5_000;
+export const ATTACH_TIMEOUT_MS = 10_000;
 /** The largest frame of a page that has not attached yet. */
 export const MAX_GREETING_BYTES = 4_096;
 /** Maximum bytes that a page sends before it has attached, including pings and unfinished frames. */

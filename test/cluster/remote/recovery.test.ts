@@ -2,6 +2,7 @@ import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import type { NodeFrame, PageFrame } from '../../../src/attach/attach-protocol.ts';
 import { MachineConnection } from '../../../src/attach/hosted/machine-connection.ts';
 import type { ClockStatus } from '../../../src/cluster/cluster-control.ts';
+import { probeParent } from '../../../src/cluster/remote/probe-parent.ts';
 import { RemoteCluster, type RemoteClusterOptions } from '../../../src/cluster/remote/remote-cluster.ts';
 import { configurationOf } from '../../../src/raft/types.ts';
 import type { Action } from '../../../src/timeline/run/action.ts';
@@ -15,6 +16,14 @@ const nowUs = (): number => 1e12 + Math.round(performance.now() * 1_000);
 const pass = (milliseconds: number): Promise<unknown> => vi.advanceTimersByTimeAsync(milliseconds);
 /** As on a phone: the time of day goes on, while `performance.now()` and the timers stand still. */
 const sleep = (milliseconds: number): unknown => vi.setSystemTime(Date.now() + milliseconds);
+
+let blockedMs = 0;
+
+/** The page is blocked for most of that time, so its intervals of 250 ms fire only once. */
+async function passSlowFrame(milliseconds: number): Promise<void> {
+  blockedMs += milliseconds - 250;
+  await pass(250);
+}
 
 class FakeNode {
   readonly id: string;
@@ -93,8 +102,16 @@ class FakeNode {
   }
 }
 
-beforeEach(() => void vi.useFakeTimers());
-afterEach(() => void vi.useRealTimers());
+beforeEach(() => {
+  vi.useFakeTimers();
+  blockedMs = 0;
+  const readTimerClock = performance.now.bind(performance);
+  vi.spyOn(performance, 'now').mockImplementation(() => readTimerClock() + blockedMs);
+});
+afterEach(() => {
+  vi.restoreAllMocks();
+  vi.useRealTimers();
+});
 
 describe('A page', () => {
   let n1: FakeNode;
@@ -184,6 +201,22 @@ describe('A page', () => {
     n2.isReachable = true;
     await pass(1_500);
     expect(clockPhrase(clock, false)).toBe('live, in real time');
+  });
+
+  it('does not call its picture live with a silent node, and gives that node up soon, even if each frame takes 2 s', async () => {
+    await attach();
+    n2.report();
+    n2.isReachable = false;
+    const seen: string[] = [];
+    for (let frame = 0; frame < 7; frame += 1) {
+      await passSlowFrame(2_000);
+      n1.report();
+      const isUp = timeline.view.world.machines['n2']?.status === 'up';
+      seen.push(isUp ? clockPhrase(clock, false) : 'unreachable');
+    }
+    expect(seen[2]).toBe('picture 6 s old');
+    expect(seen.slice(2)).not.toContain('live, in real time');
+    expect([seen.at(-1), n1.dials]).toEqual(['unreachable', 1]);
   });
 
   it('is reconnecting for a limited time after it had lost all nodes, and not after it had lost one', async () => {
@@ -340,4 +373,35 @@ it('a lost parent gets no new socket until it answers a probe', async () => {
   await pass(1_500);
   expect(parent.dials).toBe(2);
   connection.close();
+});
+
+it('a slow page gets more time for a handshake, but not for ever', async () => {
+  const socket = new FakeSocket();
+  const close = vi.spyOn(socket, 'close');
+  const connection = new MachineConnection({
+    address: 'n1:1',
+    secret: '',
+    isPage: true,
+    openSocket: () => socket,
+    onState: () => undefined,
+  });
+  socket.emit('open');
+  for (let frame = 0; frame < 12; frame += 1) await passSlowFrame(600);
+  expect(close).not.toHaveBeenCalled();
+  for (let frame = 0; frame < 12; frame += 1) await passSlowFrame(600);
+  expect(close).toHaveBeenCalled();
+  connection.close();
+});
+
+it.each([
+  [250, 10],
+  [3_000, 5],
+])('a page with frames of %d ms gives up a probe after %d frames', async (frameMs, frames) => {
+  const request = vi.spyOn(globalThis, 'fetch').mockReturnValue(new Promise(() => undefined));
+  void probeParent('127.0.0.1:1');
+  const signal = request.mock.calls[0]?.[1]?.signal;
+  for (let frame = 1; frame < frames; frame += 1) await passSlowFrame(frameMs);
+  expect(signal?.aborted).toBe(false);
+  await passSlowFrame(frameMs);
+  expect(signal?.aborted).toBe(true);
 });

@@ -86,7 +86,7 @@ describe('A page that is attached to a node', () => {
 describe('A page that does not send hello', () => {
   afterEach(() => void vi.useRealTimers());
 
-  it('is told to try again after five seconds', () => {
+  it('is told to try again after ten seconds', () => {
     vi.useFakeTimers();
     const close = vi.fn();
     const sent: string[] = [];
@@ -99,7 +99,7 @@ describe('A page that does not send hello', () => {
     });
     const node = { id: 'n1', faults: undefined } as unknown as AttachableNode;
     const page = new AttachedPage(socket as unknown as WebSocket, { node }, new Set(), () => true);
-    vi.advanceTimersByTime(4_999);
+    vi.advanceTimersByTime(9_999);
     expect(sent).toEqual([]);
     vi.advanceTimersByTime(1);
     expect(close).toHaveBeenCalledWith(1013);

@@ -9,8 +9,8 @@ import type { RemoteNodesOptions } from './options.ts';
 
 /** How long a node may be disconnected before it is shown as crashed, milliseconds. */
 export const DISCONNECT_GRACE_MS = 400;
-/** So many times longer if its parent process can still tell whether it has ended. */
-const MAX_PARENT_WAITS = 10;
+/** So much longer if its parent process can still tell whether it has ended. */
+const PARENT_WAIT_US = 4_000_000;
 
 /** Decides whether a process is up, paused, down or unreachable, from its connection, its parent and its peers. */
 export class NodeLiveness {
@@ -94,7 +94,7 @@ export class NodeLiveness {
   handleLoss(node: NodeId, connection: NodeConnection, reason: string): void {
     this.#recordGap(node);
     // The supervisor may report the reason soon, and the page may reconnect at once.
-    const judge = (waitsLeft: number): void => {
+    const judge = (sinceUs = this.#known.nowUs()): void => {
       if (
         this.#connections.isClosed ||
         this.#connections.isConnected(node) ||
@@ -105,10 +105,10 @@ export class NodeLiveness {
       // If this connection is lost too, that is judged anew.
       if (connection.isAttached) return;
       if (this.isKnownPaused(node) && this.#options.hosted !== undefined) {
-        return void setTimeout(() => judge(waitsLeft), DISCONNECT_GRACE_MS);
+        return void setTimeout(() => judge(), DISCONNECT_GRACE_MS);
       }
-      if (waitsLeft > 0 && this.#options.hasParent?.(node) === true) {
-        setTimeout(() => judge(waitsLeft - 1), DISCONNECT_GRACE_MS);
+      if (this.#known.nowUs() - sinceUs < PARENT_WAIT_US && this.#options.hasParent?.(node) === true) {
+        setTimeout(() => judge(sinceUs), DISCONNECT_GRACE_MS);
       } else {
         this.#known.record({
           type: 'crash',
@@ -118,7 +118,7 @@ export class NodeLiveness {
         });
       }
     };
-    setTimeout(() => judge(MAX_PARENT_WAITS), DISCONNECT_GRACE_MS);
+    setTimeout(() => judge(), DISCONNECT_GRACE_MS);
   }
 
   /** A connection that has not survived the page's sleep leaves a gap in the events, even if the page reconnects at once. */

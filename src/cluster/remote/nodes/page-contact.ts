@@ -1,3 +1,5 @@
+import type { NodeId } from '../../../raft/types.ts';
+import type { World } from '../../../timeline/run/world.ts';
 import type { NodeConnection } from '../node-connection.ts';
 import { AwayWatch, SILENCE_LIMIT_MS } from '../../../attach/away-watch.ts';
 import type { KnownWorld } from './known-world.ts';
@@ -10,12 +12,16 @@ const AFTER_WAKE_US = 3_000_000;
 const RECONNECT_US = (SILENCE_LIMIT_MS + 3_000) * 1_000;
 /** A node answers a ping each second. Without any news for this long, the picture is not live, milliseconds. */
 export const STALE_MS = 2_500;
+/** A page that keeps pace has given up a silent node by this time. A slow page has not, so it must not vouch for that node. */
+const UNHEARD_MS = SILENCE_LIMIT_MS + 1_000;
 
 /** Tracks when the page itself was out of touch with the cluster: it slept, stalled or lost all nodes. */
 export class PageContact {
   readonly watch = new AwayWatch();
   /** When the picture was last known to be current, on the clock of the watch. */
   #currentMs = this.watch.check();
+  /** The same for each node. */
+  readonly #heardMs = new Map<NodeId, number>();
   /** When the page itself last slept or stalled. */
   #absence: { readonly fromUs: number; readonly untilUs: number } | undefined;
   /** When the page last got an answer after it had lost all nodes, microseconds since 1970. */
@@ -46,13 +52,25 @@ export class PageContact {
     return this.isWaking || (this.#options.nowUs() - this.#regainedUs < RECONNECT_US && !this.#hasLostAll());
   }
 
-  noteCurrent(): void {
+  noteCurrent(node?: NodeId): void {
     this.#currentMs = this.watch.check();
+    if (node !== undefined) this.#heardMs.set(node, this.#currentMs);
   }
 
-  /** How long ago the page last had news of the cluster, sleep included. Undefined while the picture is live. */
-  measurePictureAgeUs(): number | undefined {
-    const ageMs = this.watch.check() - this.#currentMs;
+  /** The nodes that are shown as running, although the page has not heard them for too long. */
+  listUnheard(shown: World | undefined): readonly NodeId[] {
+    const nowMs = this.watch.check();
+    for (const node of this.#heardMs.keys()) {
+      // A pause or a crash explains the silence.
+      if (shown?.machines[node]?.status !== 'up') this.#heardMs.delete(node);
+    }
+    return [...this.#heardMs].flatMap(([node, heardMs]) => (nowMs - heardMs > UNHEARD_MS ? node : []));
+  }
+
+  /** How long ago the page last had news of the cluster or of an unheard node, sleep included. Undefined while the picture is live. */
+  measurePictureAgeUs(shown: World | undefined): number | undefined {
+    const heardMs = this.listUnheard(shown).flatMap((node) => this.#heardMs.get(node) ?? []);
+    const ageMs = this.watch.check() - Math.min(this.#currentMs, ...heardMs);
     return ageMs > STALE_MS ? Math.round(ageMs * 1_000) : undefined;
   }
 

@@ -114,6 +114,18 @@ describe('the screen of a hosted cluster', () => {
     );
   });
 
+  it('says nothing of the role of a leader that the page does not hear', async () => {
+    const { leader = '' } = await screen.control.status();
+    await showHosted([]);
+    const { clock } = now();
+    const real = clock.real ?? expect.unreachable();
+    const unheard = { ...now(), clock: { ...clock, real: { ...real, unheard: [leader] } } };
+    const name = hosted.devices[leader]?.name;
+    expect(headlineOf(unheard).title).toBe(`No news from ${name}`);
+    expect(captionOf(unheard).text).toBe(`This page does not hear ${name}, so its role is unknown.`);
+    expect(headlineOf({ ...unheard, shownUs: clock.nowUs - 1 }).title).toBe(`${name} is the leader`);
+  });
+
   it('calls a silent node unreachable, and does not offer to revive it', async () => {
     await showHosted(['n3']);
     expect(screen.text('[data-node="n3"] desc')).toBe('n3, unreachable for 6 s, on raspberrypi');
