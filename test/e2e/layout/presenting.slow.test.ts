@@ -87,3 +87,14 @@ it('goes through the elections and the fault of a recorded run, and back', async
   expect(await click(page, 'ArrowRight')).toBe(commitMs);
   expect(await click(page, 'PageDown')).toBe(3_000);
 });
+
+it('keeps the name of the page in line with the places, and the scrubber long enough, on a phone', async () => {
+  const { page } = await openPlayground({ viewport: { width: 390, height: 664 }, path: '?present' });
+  await page.getByRole('button', { name: 'Next moment' }).waitFor();
+  await page.getByRole('button', { name: 'Stop presenting' }).waitFor();
+  const boxOf = async (selector: string) => (await page.locator(selector).boundingBox()) ?? expect.unreachable();
+  const [name, places] = [await boxOf('.header h1 span'), await boxOf('.places')];
+  expect.soft(name.x + name.width).toBeLessThanOrEqual(places.x);
+  expect.soft(Math.abs(name.y + name.height / 2 - places.y - places.height / 2)).toBeLessThan(2);
+  expect.soft((await boxOf('.clock-track > .scrubber')).width).toBeGreaterThan(100);
+});

@@ -30,7 +30,7 @@ export function MomentButtons() {
         aria-keyshortcuts="PageDown"
         onClick={next}
       >
-        Next moment
+        <span>Next moment</span>
         <ChevronRight size={18} aria-hidden="true" />
       </Button>
     </div>
