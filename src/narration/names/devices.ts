@@ -12,18 +12,31 @@ export type NameNode = (id: NodeId) => string;
 
 /** A headline with a longer name would not fit on a phone. */
 const MAX_NAME_LETTERS = 18;
+/** This leaves room for the id. */
+const MAX_CROWDED_LETTERS = 12;
+/** With more nodes, a small stage has no room for all names. */
+const MAX_LABELLED_NODES = 7;
 
 export function findDevice({ real }: Pick<ClockStatus, 'real'>, id: NodeId): Device | undefined {
   return real?.hosted?.devices[id];
 }
 
-/** A node has the name of its device, unless another node has the same. */
+export function isCrowded(devices: HostedStatus['devices']): boolean {
+  return Object.keys(devices).length > MAX_LABELLED_NODES;
+}
+
+export function shortenDeviceName(name: string, devices: HostedStatus['devices']): string {
+  return shortenMiddle(name, isCrowded(devices) ? MAX_CROWDED_LETTERS : MAX_NAME_LETTERS);
+}
+
+/** A node has the name of its device, unless another node has the same. In a crowd the id follows, because the stage may show only that. */
 export function namesIn(hosted: Pick<HostedStatus, 'devices'> | undefined): NameNode {
   const devices = hosted?.devices ?? {};
   return (id) => {
     const name = devices[id]?.name;
     const isShared = Object.entries(devices).some(([other, device]) => other !== id && device.name === name);
-    return name === undefined || isShared ? id : shortenMiddle(name, MAX_NAME_LETTERS);
+    if (name === undefined || name === id || isShared) return id;
+    return shortenDeviceName(name, devices) + (isCrowded(devices) ? ` (${id})` : '');
   };
 }
 

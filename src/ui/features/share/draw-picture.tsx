@@ -15,7 +15,7 @@ import { createInk } from '../../widgets/ink.ts';
 import { createOutlines, drawMessages, drawTimers } from '../../views/stage/motion.ts';
 import { IslandMark, NetworkLayer } from '../../views/stage/network-layer.tsx';
 import { DeviceLabel, WriteBadge } from '../../views/stage/node-mark.tsx';
-import { NodeLayer } from '../../views/stage/node-layer.tsx';
+import { NameTags, NodeLayer } from '../../views/stage/node-layer.tsx';
 import { createPlaygroundStore, type Playground } from '../../state/store.ts';
 import { drawnViewOf } from '../../state/stage-view.ts';
 import { drawWords } from './draw-words.ts';
@@ -59,7 +59,7 @@ export interface Drawer {
 export async function createDrawer(context: PlaygroundContextValue, theme: Theme): Promise<Drawer> {
   // Texts are measured in them. If the server does not deliver one, the next font that the style names is used.
   await Promise.allSettled([SANS, MONO].map((family) => document.fonts.load(`14px ${family}`)));
-  await Promise.all([IslandMark.load(), WriteBadge.load(), DeviceLabel.load()]);
+  await Promise.all([IslandMark.load(), WriteBadge.load(), DeviceLabel.load(), NameTags.load()]);
   const isMap = drawnViewOf(context.store.getState()) === 'map';
   const drawMap = isMap ? await (await import('../../views/map/map-picture.tsx')).loadMapPicture() : undefined;
   const box = document.createElement('div');

@@ -4,22 +4,13 @@ import type { Device } from '../../../cluster/cluster-control.ts';
 import { shortenMiddle } from '../../../narration/names/shorten.ts';
 import type { NodePlace, Scene } from './geometry.ts';
 import { labelBox } from './ring.ts';
+import { estimateWidth } from './text-width.ts';
 
 interface DeviceLabelProps extends Pick<Device, 'name' | 'kind'> {
   readonly scene: Scene;
   readonly place: NodePlace;
   /** The role of the node, or why it has none. */
   readonly state: string;
-}
-
-/** Estimates the width of a bold text in em. Measuring it would force a layout. */
-function estimateWidth(text: string): number {
-  const widthOf = (letter: string): number => {
-    if (/[ijlftrI1 .,:'’]/.test(letter)) return 0.33;
-    if (/[mwMW@…]|[^\u0020-\u052F]/u.test(letter)) return 0.95;
-    return /[A-Z]/.test(letter) ? 0.7 : 0.6;
-  };
-  return Array.from(text).reduce((sum, letter) => sum + widthOf(letter), 0);
 }
 
 /** The name of the device that runs a node, and below it the state of the node if there is room. */

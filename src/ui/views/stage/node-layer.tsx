@@ -2,8 +2,11 @@ import { User } from 'lucide-react';
 import { memo } from 'react';
 import type { NodeId } from '../../../raft/types.ts';
 import { usePlayground } from '../../state/hooks.ts';
+import { lazyPart } from '../../state/lazy-part.tsx';
 import { CLIENT_RADIUS, type Point, type Scene } from './geometry.ts';
 import { NodeMark } from './node-mark.tsx';
+
+export const NameTags = lazyPart('The names', async () => (await import('./name-tags.tsx')).NameTags);
 
 interface NodeLayerProps {
   readonly scene: Scene;
@@ -16,6 +19,7 @@ interface NodeLayerProps {
 
 /** The nodes and the clients. They lie above the messages, which so land in them. */
 export const NodeLayer = memo(function NodeLayer({ scene, tabStop, picked, hasClients = true }: NodeLayerProps) {
+  const hasDevices = usePlayground(({ clock }) => clock.real?.hosted !== undefined);
   return (
     <svg className="stage-drawing">
       <defs>
@@ -25,6 +29,7 @@ export const NodeLayer = memo(function NodeLayer({ scene, tabStop, picked, hasCl
           </pattern>
         ))}
       </defs>
+      {hasDevices && scene.labels === 'none' && <NameTags scene={scene} />}
       {scene.nodes.map((place) => (
         <NodeMark
           key={place.id}

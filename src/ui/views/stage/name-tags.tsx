@@ -1,0 +1,40 @@
+import { useMemo } from 'react';
+import { isCrowded, shortenDeviceName } from '../../../narration/names/devices.ts';
+import { presentConfiguration } from '../../../timeline/view/membership.ts';
+import { usePlayground } from '../../state/hooks.ts';
+import { pathOf, type Scene } from './geometry.ts';
+import { placeNameTags, TAG_FONT_PX } from './name-tag-places.ts';
+
+/** The names of devices on a ring without labels. In a crowd only the voters have one. */
+export function NameTags({ scene }: { readonly scene: Scene }) {
+  const devices = usePlayground(({ clock }) => clock.real?.hosted?.devices) ?? {};
+  const voters = usePlayground(({ view }) => presentConfiguration(view).voters.join());
+  // As text, because each report of a machine renews the devices, and the search takes longer than a frame.
+  const lines = [...new Set([...voters.split(','), ...(isCrowded(devices) ? [] : Object.keys(devices))])]
+    .flatMap((id) => {
+      const name = devices[id]?.name;
+      return name === undefined ? [] : `${id}\t${shortenDeviceName(name, devices)}`;
+    })
+    .join('\n');
+  const tags = useMemo(() => {
+    if (scene.signs !== undefined || scene.isGliding === true) return [];
+    const fields = lines.split('\n').map((line) => line.split('\t'));
+    return placeNameTags(
+      scene,
+      fields.map(([id = '', name = '']) => ({ id, name })),
+    );
+  }, [scene, lines]);
+  // The description of each node names its device already.
+  return (
+    <g className="name-tags" fontSize={TAG_FONT_PX} aria-hidden="true">
+      {tags.map(({ id, name, box, line }) => (
+        <g key={id}>
+          <path d={pathOf(line)} />
+          <text x={box.x + box.width / 2} y={box.y + TAG_FONT_PX} textAnchor="middle">
+            {name}
+          </text>
+        </g>
+      ))}
+    </g>
+  );
+}
