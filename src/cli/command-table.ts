@@ -25,12 +25,12 @@ const commandGroups: Readonly<Record<string, readonly CommandFile[]>> = {
   ],
   'Read and write keys:': [
     [
-      ['put', 'get', 'keys', 'del', 'append', 'cas'],
+      ['put', 'set', 'get', 'keys', 'del', 'append', 'cas'],
       async () => (await import('./commands/kv-commands.ts')).addKvCommands,
     ],
     [['shell'], async () => (await import('./commands/shell/shell-command.ts')).addShellCommand],
   ],
-  'Inspect and manage a cluster:': [
+  'Watch and manage a running cluster:': [
     [['status'], async () => (await import('./commands/status-command.ts')).addStatusCommand],
     [['member'], async () => (await import('./commands/member-commands.ts')).addMemberCommands],
     [['transfer'], async () => (await import('./commands/transfer-command.ts')).addTransferCommand],
@@ -44,12 +44,14 @@ const commandGroups: Readonly<Record<string, readonly CommandFile[]>> = {
     [['restore', 'recover'], async () => (await import('./commands/recovery/recovery-commands.ts')).addRecoverCommands],
     [['export-keys'], async () => (await import('./commands/export-keys-command.ts')).addExportKeysCommand],
   ],
-  'Test a system:': [
-    [['test'], async () => (await import('./commands/exam/test-command.ts')).addTestCommand],
-    [['open'], async () => (await import('./commands/open/open-command.ts')).addOpenCommand],
+  'Inspect logs, runs and other files:': [
+    [['open', 'inspect'], async () => (await import('./commands/open/open-command.ts')).addOpenCommand],
     [['check'], async () => (await import('./commands/check/check-command.ts')).addCheckCommand],
-    [['export'], async () => (await import('./commands/export/export-command.ts')).addExportCommand],
     [['analyze'], async () => (await import('./commands/analyze-command.ts')).addAnalyzeCommand],
+    [['export'], async () => (await import('./commands/export/export-command.ts')).addExportCommand],
+  ],
+  'Test and measure:': [
+    [['test', 'exam'], async () => (await import('./commands/exam/test-command.ts')).addTestCommand],
     [['lab'], async () => (await import('./commands/lab/lab-command.ts')).addLabCommand],
     [['maelstrom'], async () => (await import('./commands/maelstrom-command.ts')).addMaelstromCommand],
   ],

@@ -26,3 +26,8 @@ export function parseUpTo(max: number): (text: string) => number {
     throw new InvalidArgumentError(`It must be at most ${max}.`);
   };
 }
+
+/** Reads `2` as `n2`, as the playground does. Leaves other names as they are. */
+export function expandNodeNumber(text: string): string {
+  return /^[1-9]\d*$/.test(text) ? `n${text}` : text;
+}

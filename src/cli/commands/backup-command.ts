@@ -18,6 +18,7 @@ import type { HttpClient } from '../../server/net/http-client.ts';
 import { linkNewFile, makeFolder, syncFolder } from '../../server/system/durable-writes.ts';
 import { PRIVATE_FILE } from '../../server/system/permissions.ts';
 import { describeFolderError, isSystemError } from '../../server/system/system-errors.ts';
+import { chooseOutput } from '../option-aliases.ts';
 
 const help = `
 The backup has all keys at one moment, with every write that was acknowledged before the command started. Clients can keep writing.
@@ -28,8 +29,13 @@ const json =
 
 /** `whitewater backup`: saves all keys of a running cluster. */
 export const addBackupCommand: AddCommand = (program, terminal, exit) => {
-  const command = program.command('backup <file>').description('Save all keys of a running cluster to a new file');
-  addConnectionOptions(command, json, help).action(async (file: string, flags: ConnectionFlags) => {
+  const command = program
+    .command('backup [file]')
+    .usage('[options] <file>')
+    .description('Save all keys of a running cluster to a new file')
+    .option('-o, --output <file>', 'the same as the argument');
+  addConnectionOptions(command, json, help).action(async (argument: string | undefined, flags: ConnectionFlags) => {
+    const file = chooseOutput(command, argument);
     exit(await withClient(flags, terminal, (client) => backUp(client, file, flags, terminal)));
   });
 };

@@ -41,14 +41,16 @@ interface Word {
 
 function placesOf(command: Command, path = ''): readonly Place[] {
   const visible = new Help();
-  const subcommands = visible.visibleCommands(command);
+  const subcommands = visible
+    .visibleCommands(command)
+    .flatMap((one) => [one.name(), ...one.aliases()].map((name) => ({ name, one })));
   const choices = command.registeredArguments.flatMap(({ argChoices = [] }) => argChoices);
   const words = [
-    ...subcommands.map((one) => ({ text: one.name(), description: one.description() })),
+    ...subcommands.map(({ name, one }) => ({ text: name, description: one.description() })),
     ...choices.map((text) => ({ text, description: '' })),
   ];
   const place = { path, words, options: visible.visibleOptions(command) };
-  return [place, ...subcommands.flatMap((one) => placesOf(one, `${path} ${one.name()}`))];
+  return [place, ...subcommands.flatMap(({ name, one }) => placesOf(one, `${path} ${name}`))];
 }
 
 /** The option as text, the long form if it has one. */
@@ -72,7 +74,11 @@ function valueCases(places: readonly Place[], format: (choices: readonly string[
   return places.flatMap(({ path, options }) =>
     options
       .filter(takesValue)
-      .map((option) => `    (${quote(`${path}:${flagOf(option)}`)}) ${format(option.argChoices ?? [])} ;;`),
+      .flatMap(({ short, long, argChoices = [] }) =>
+        [short, long].flatMap((flag) =>
+          flag === undefined ? [] : [`    (${quote(`${path}:${flag}`)}) ${format(argChoices)} ;;`],
+        ),
+      ),
   );
 }
 

@@ -8,6 +8,7 @@ import {
 import { type AddCommand, EXIT, type Terminal } from '../terminal/terminal.ts';
 import { BackupReader } from '../../server/disk/backup-file.ts';
 import type { HttpClient } from '../../server/net/http-client.ts';
+import { writeOutput } from '../files/output-files.ts';
 
 /** etcd accepts at most 128 operations in a transaction, and requests of up to 1.5 MiB. A single value always fits. */
 const MAX_OPERATIONS = 128;
@@ -20,13 +21,18 @@ write that was acknowledged before the command started. docs/operating/outgrow.m
 
 /** `whitewater export-keys`: prints all keys for etcd. */
 export const addExportKeysCommand: AddCommand = (program, terminal, exit) => {
-  const command = program.command('export-keys').description('Print all keys of a running cluster for etcd');
-  addConnectionOptions(command, 'always, see above.', help).action(async (flags: ConnectionFlags) => {
-    exit(await withClient(flags, terminal, (client) => exportKeys(client, terminal)));
-  });
+  const command = program
+    .command('export-keys')
+    .description('Print all keys of a running cluster for etcd')
+    .option('-o, --output <file>', 'new file to write (default: standard output)');
+  addConnectionOptions(command, 'always, see above.', help).action(
+    async (flags: ConnectionFlags & { readonly output?: string }) => {
+      exit(await withClient(flags, terminal, (client) => exportKeys(client, flags.output, terminal)));
+    },
+  );
 };
 
-async function exportKeys(client: HttpClient, terminal: Terminal): Promise<void> {
+async function exportKeys(client: HttpClient, path: string | undefined, terminal: Terminal): Promise<void> {
   const reader = new BackupReader();
   const onBody = async (body: AsyncIterable<Buffer>): Promise<void> => {
     for await (const chunk of body) {
@@ -39,19 +45,24 @@ async function exportKeys(client: HttpClient, terminal: Terminal): Promise<void>
   if ('error' in result) throw incomplete(result.error);
   const { keys, values } = result.store;
   const pairs = keys.map((key, place) => [key, values[place] ?? ''] as const);
-  for (const line of transactionsFor(pairs)) terminal.out(`${line}\n`);
+  const lines = transactionsFor(pairs);
+  if (path === undefined) for (const line of lines) terminal.out(line);
+  else {
+    const problem = writeOutput({ path, inputs: [], replaces: 'nothing' }, lines);
+    if (problem !== undefined) throw new CommandError(problem, EXIT.invalid);
+  }
 }
 
 function incomplete(problem: string): CommandError {
   return new CommandError(`No keys were exported, because ${problem}. Try again.`, EXIT.unavailable);
 }
 
-/** Yields the bodies of requests to `/v3/kv/txn` that put all keys. */
+/** Yields the bodies of requests to `/v3/kv/txn` that put all keys, each as a line. */
 function* transactionsFor(keys: Iterable<readonly [key: string, value: string]>): Generator<string, void, void> {
   let operations: string[] = [];
   let bytes = 0;
   const take = (): string => {
-    const body = `{"success":[${operations.join(',')}]}`;
+    const body = `{"success":[${operations.join(',')}]}\n`;
     operations = [];
     bytes = 0;
     return body;

@@ -51,7 +51,7 @@ export const addKvCommands: AddCommand = (program, terminal, exit) => {
   const write = async (flags: ConnectionFlags, createRequest: () => Promise<HttpRequest>): Promise<void> => {
     exit(await withClient(flags, terminal, async (client) => writeKey(client, terminal, flags, await createRequest())));
   };
-  addConnectionOptions(command('put <key> <value>', 'Set a key'), writeJson, valueHelp).action(
+  addConnectionOptions(command('put <key> <value>', 'Set a key').alias('set'), writeJson, valueHelp).action(
     (key: string, value: string, flags: ConnectionFlags) =>
       write(flags, async () => ({ method: 'PUT', path: keyPath(key), body: await readValue(value, terminal) })),
   );

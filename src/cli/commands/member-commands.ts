@@ -22,6 +22,7 @@ import { fetchMemberStatus, stateOf, STATUS_TIMEOUT_MS } from '../client/member-
 import { addMember } from '../client/add-member.ts';
 import { formatTable } from '../../base/table.ts';
 import { splitList } from '../terminal/shell-words.ts';
+import { expandNodeNumber } from '../option-parsers.ts';
 
 interface ChangeFlags extends ConnectionFlags {
   readonly force?: true;
@@ -82,7 +83,8 @@ export const addMemberCommands: AddCommand = (program, terminal, exit) => {
     }),
   );
   const add = group
-    .command('add <node>')
+    .command('add')
+    .argument('<node>', 'name or number of the node', expandNodeNumber)
     .description('Add a node')
     .option('--learner', 'add it without a vote')
     .option('--address <addresses>', 'its addresses, separated by commas, if it does not announce them itself');
@@ -98,14 +100,20 @@ export const addMemberCommands: AddCommand = (program, terminal, exit) => {
       } else await printJoined(client, flags, terminal, node, v.parse(membersSchema, added.members));
     }),
   );
-  const replace = group.command('replace <node>').description('Re-admit a node with its new disk');
+  const replace = group
+    .command('replace')
+    .argument('<node>', 'name or number of the node', expandNodeNumber)
+    .description('Re-admit a node with its new disk');
   addChange(replace, replaceHelp).action((node: string, flags: ChangeFlags) =>
     run(flags, async (client) => {
       const { body } = await requireSuccess(client, { method: 'POST', path: memberPath(node, flags, '/replace') });
       await printJoined(client, flags, terminal, node, parseBody(membersSchema, body));
     }),
   );
-  const remove = group.command('remove <node>').description('Remove a node');
+  const remove = group
+    .command('remove')
+    .argument('<node>', 'name or number of the node', expandNodeNumber)
+    .description('Remove a node');
   addChange(remove, removeHelp).action((node: string, flags: ChangeFlags) =>
     change(flags, { method: 'DELETE', path: memberPath(node, flags) }, `${node} is being removed.`),
   );
@@ -113,7 +121,9 @@ export const addMemberCommands: AddCommand = (program, terminal, exit) => {
     ['promote', 'voter', 'Make a learner a voter'],
     ['demote', 'learner', 'Make a voter a learner'],
   ] as const) {
-    addChange(group.command(`${name} <node>`).description(description)).action((node: string, flags: ChangeFlags) => {
+    addChange(
+      group.command(name).argument('<node>', 'name or number of the node', expandNodeNumber).description(description),
+    ).action((node: string, flags: ChangeFlags) => {
       const request = { method: 'PATCH', path: memberPath(node, flags), body: JSON.stringify({ role }) };
       return change(flags, request, `${node} is becoming a ${role}.`);
     });

@@ -88,9 +88,7 @@ const examples: Readonly<Record<string, readonly Example[]>> = {
     ['Check a Jepsen history whose keys start at 0', 'whitewater check history.edn --initial 0'],
     ['Mark the links that students have handed in', 'whitewater check task.yaml links.csv'],
   ],
-  'whitewater export': [
-    ['Write a report of a saved run', 'whitewater export run.json --format html --output report.html'],
-  ],
+  'whitewater export': [['Write a report of a saved run', 'whitewater export run.json -o report.html']],
   'whitewater analyze': [
     ['Ask about the logs of five nodes', 'echo "1 2 4 | 1 2 | 1 2 | 1 | 1 3" | whitewater analyze -'],
   ],

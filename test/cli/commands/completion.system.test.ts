@@ -34,6 +34,8 @@ describe.each(['bash', 'zsh', 'fish'] as const)('In %s', (shell) => {
         return lines.map((line) => line.split(/[:\t]/)[0] ?? '').filter((word) => word !== '');
       };
       expect(complete('whitewater', 'cl')).toEqual(['cluster']);
+      expect(complete('whitewater', 'insp')).toEqual(['inspect']);
+      expect(complete('whitewater', 'exam', '--outp')).toEqual(['--output']);
       expect(complete('whitewater', 'member', 'a')).toEqual(['add']);
       expect(complete('whitewater', 'cluster', '--nod')).toEqual(['--nodes']);
       expect(complete('whitewater', 'get', 'key', '--via', 'le')).toEqual(['lease']);

@@ -23,6 +23,7 @@ import { formatEvents, formatLog, formatMetadata, type LogEntry } from '../../..
 import { writeOutputFolder } from '../../files/output-files.ts';
 import { Option } from 'commander';
 import * as v from 'valibot';
+import { chooseOutput } from '../../option-aliases.ts';
 
 /** A node that sends no events for this long counts as frozen, milliseconds. */
 const EVENTS_IDLE_MS = 10_000;
@@ -53,10 +54,12 @@ export const addDumpCommand: AddCommand = (program, terminal, exit) => {
     .command('dump')
     .description('Write logs, states and recent events of all nodes to files')
     .argument('[folder]', 'where to write', 'whitewater-dump')
+    .option('-o, --output <folder>', 'the same as the argument')
     .addOption(
       new Option('--data <folder>', 'read the data folder of a stopped node or cluster').conflicts(['url', 'config']),
     );
-  addConnectionOptions(command, json, help).action(async (folder: string, flags: DumpFlags) => {
+  addConnectionOptions(command, json, help).action(async (argument: string, flags: DumpFlags) => {
+    const folder = chooseOutput(command, argument);
     if (flags.data !== undefined) {
       // Other commands start faster without the code of the disk.
       const { dumpStopped } = await import('./dump-stopped.ts');

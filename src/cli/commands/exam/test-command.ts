@@ -61,6 +61,7 @@ Exit codes:
 export const addTestCommand: AddCommand = (program, terminal, exit) => {
   program
     .command('test')
+    .alias('exam')
     .description('Examine your own Raft, and name the rule that it breaks')
     .argument('[program...]', 'a file in TypeScript or JavaScript, the folder of a Go lab, or after -- a command')
     .option('--only <names>', 'stages or scenarios to run, with commas between them')

@@ -1,4 +1,4 @@
-import { InvalidArgumentError, Option } from 'commander';
+import { InvalidArgumentError } from 'commander';
 import { type EventKind, eventKinds } from '../../../timeline/describe/describe.ts';
 import { describeSize, type FormatName, formatNames, formatOf, prepareExport } from '../../../reports/formats.ts';
 import { Timeline } from '../../../timeline/timeline.ts';
@@ -21,6 +21,8 @@ import { DEFAULT_PAGE_PORT } from '../../page/page-errors.ts';
 import { describeEmptyRange, findAbsentActors } from './export-selection.ts';
 import { helpText } from '../../help/help-text.ts';
 import { splitList } from '../../terminal/shell-words.ts';
+import { expandNodeNumber } from '../../option-parsers.ts';
+import { formatOption, inferFormat } from './export-format.ts';
 
 /** The most events that an export can hold. Of longer runs, these are the last ones up to --to. */
 const MAX_EXPORTED_EVENTS = 1_000_000;
@@ -38,9 +40,14 @@ interface ExportFlags extends OutputOptions, ReadOptions {
   readonly playground: string;
 }
 
+const NO_FORMAT =
+  'Choose a format with --format, or an --output whose name shows it, such as report.html, report.md or events.csv.';
+
 const help = `
 Formats:
 ${formatNames.map((name) => `  ${name.padEnd(10)}${labelOf(formatOf(name))}. ${formatOf(name).hint}`).join('\n')}
+
+md is short for markdown. An output that ends in .html, .md, .csv, .mmd, .ndjson or .edn needs no --format.
 
 Kinds of events:
 ${eventKinds.map(({ id, meaning }) => `  ${id.padEnd(13)}${meaning}`).join('\n')}
@@ -53,8 +60,8 @@ export const addExportCommand: AddCommand = (program, terminal, exit) => {
     .command('export')
     .description('Write a run or a trace as a report, or in the format of another tool')
     .argument('<file>', 'run, timeline, Raft trace or ShiViz log; - for standard input')
-    .addOption(new Option('--format <name>', 'format of the output').choices(formatNames).makeOptionMandatory())
-    .option('--output <path>', 'file to write (default: standard output)')
+    .addOption(formatOption())
+    .option('-o, --output <path>', 'file to write (default: standard output)')
     .option('--from <ms>', 'leave out earlier events', parseMoment)
     .option('--to <ms>', 'leave out later events', parseMoment)
     .option('--actors <names>', 'only events of these nodes and clients, such as n1,n2,clients', parseNames)
@@ -62,7 +69,7 @@ export const addExportCommand: AddCommand = (program, terminal, exit) => {
     .option('--heartbeats', 'include heartbeats and timers (default: if they suit the format)')
     .option('--no-heartbeats', 'leave them out')
     .option('--key <key>', 'key for the format knossos (default: that with the most requests and no append)')
-    .option('--node <name>', 'node for the formats logs, metadata and dump (default: the first)')
+    .option('--node <name>', 'node for the formats logs, metadata and dump (default: the first)', expandNodeNumber)
     .option(
       '--playground <url>',
       'page that the link in a report opens',
@@ -72,8 +79,10 @@ export const addExportCommand: AddCommand = (program, terminal, exit) => {
     .addOption(timeUnitOption())
     .option('--json', 'print the result as JSON; needs --output')
     .addHelpText('after', helpText(help))
-    .action(async (file: string, flags: ExportFlags) => {
-      exit(await exportFile(file, flags, terminal));
+    .action(async (file: string, flags: Omit<ExportFlags, 'format'> & { readonly format?: FormatName }) => {
+      const format = flags.format ?? inferFormat(flags.output ?? '');
+      if (format === undefined) exit(reportError(terminal, flags, NO_FORMAT, EXIT.invalid));
+      else exit(await exportFile(file, { ...flags, format }, terminal));
     });
 };
 

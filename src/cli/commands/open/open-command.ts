@@ -39,6 +39,7 @@ Exit codes:
 export const addOpenCommand: AddCommand = (program, terminal, exit) => {
   program
     .command('open')
+    .alias('inspect')
     .description('Explain the logs and disks of a broken cluster, such as etcd, Consul, Vault, OVN, NATS or RabbitMQ')
     .argument('<path...>', 'log files, data folders, patterns such as logs/*.log, or - for standard input')
     .option('--json', 'print the result as JSON')

@@ -5,6 +5,7 @@ import type { RecoverFlags, RestoreFlags } from './recover.ts';
 import { isNodeName } from '../../../server/config/cluster-config.ts';
 import { helpText } from '../../help/help-text.ts';
 import { expandPatterns } from '../../files/file-patterns.ts';
+import { expandNodeNumber } from '../../option-parsers.ts';
 
 const recoverHelp = `
 Use this if half of the voters or more have lost their disks for good, or if the term is so large that no leader can be elected. If
@@ -63,6 +64,7 @@ export const addRecoverCommands: AddCommand = (program, terminal, exit) => {
 };
 
 function parseNodeName(text: string): NodeId {
-  if (isNodeName(text)) return text;
+  const name = expandNodeNumber(text);
+  if (isNodeName(name)) return name;
   throw new InvalidArgumentError('It must be n and a number, such as n1.');
 }

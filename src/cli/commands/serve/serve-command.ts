@@ -4,6 +4,7 @@ import { environmentVariables } from '../../../server/config/environment-variabl
 import type { ServeFlags } from './serve.ts';
 import type { AddCommand } from '../../terminal/terminal.ts';
 import { helpText } from '../../help/help-text.ts';
+import { expandNodeNumber } from '../../option-parsers.ts';
 
 const nameWidth = Math.max(...Object.keys(environmentVariables).map((name) => name.length));
 const variables = Object.entries(environmentVariables)
@@ -31,7 +32,11 @@ export const addServeCommand: AddCommand = (program, terminal, exit, version) =>
     .command('serve')
     .description('Run one node of a cluster, with its HTTP API and the playground')
     .option('--config <file>', 'configuration of the cluster', DEFAULT_CONFIG)
-    .option('--id <node>', 'which node to run, such as n1 (default: the one with an address of this machine)')
+    .option(
+      '--id <node>',
+      'which node to run, such as n1 (default: the one with an address of this machine)',
+      expandNodeNumber,
+    )
     .option('--faults', 'allow clients to cut and slow links, and tabs to be members, like faults: true')
     .option('--join', 'start without a cluster and wait for whitewater member add')
     .addOption(new Option('--supervised', 'exchange messages with whitewater cluster').hideHelp())
