@@ -151,7 +151,12 @@ export class HostedAttachment {
 
   #follow({ processes }: MachineState): void {
     const { link, nodes, member } = this.#options;
-    nodes.setDeparted(link.roster.places.map(({ id }) => id).filter((id) => hasLeft(link.roster, id)));
+    const machines = link.roster.places.map(({ id }) => id).filter((id) => hasLeft(link.roster, id));
+    // The node of this tab may still report events.
+    const otherIds = link.roster.list.guests
+      .map(({ id }) => id)
+      .filter((id) => id !== member?.node && id !== this.lostSeat);
+    nodes.setDeparted([...machines, ...otherIds.filter((id) => hasLostSeat(link.roster, id))]);
     nodes.setPlaces(link.dialledNodes);
     nodes.updateProcesses(processes);
     for (const [id, { name }] of Object.entries(link.status.devices)) this.deviceNames[id] = name;

@@ -56,7 +56,7 @@ export class OtherTabs {
     if (action.type === 'pause' && this.includes(action.node)) this.#activeTabs.add(action.node);
   }
 
-  /** Hides the machines that have left a hosted cluster, even if a node that lags behind still lists them. */
+  /** Hides the devices that have left a hosted cluster, even if a node that lags behind still lists them. */
   setDeparted(nodes: readonly NodeId[]): void {
     this.#departed = nodes;
     for (const node of nodes) this.#hide(node);

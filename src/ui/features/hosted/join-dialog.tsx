@@ -57,6 +57,8 @@ function JoinForm({ hosted, onDone }: { readonly hosted: HostedStatus; readonly 
   const [failure, setFailure] = useState<string>();
   // The tab's own join can take the last seat.
   const obstacle = isJoining ? undefined : explainNoJoins(hosted);
+  // Otherwise the refusal would show again when a seat becomes free.
+  if (failure !== undefined && obstacle !== undefined && hosted.full !== undefined) setFailure(undefined);
   const standardName = matchMedia('(pointer: coarse)').matches ? 'Phone' : 'Browser';
   const join = async (): Promise<void> => {
     setJoining(true);
