@@ -7,6 +7,7 @@ import type { RaftClient } from '../src/server/raft-store.ts';
 import { AUTHORIZED, type BenchCluster, findLeader, withClient, withCluster } from './adapter-cluster.ts';
 import { benchBesideEtcd } from './adapter-etcd.ts';
 import { benchFailover } from './adapter-failover.ts';
+import { benchSlowLink } from './adapter-slow-link.ts';
 import { benchSnapshot } from './adapter-snapshot.ts';
 import { isRead, type LoadResult, measureLoad, type RequestSender } from './adapter-load.ts';
 import { LeanHttp, recordFetchHeaders } from './lean-http.ts';
@@ -30,7 +31,9 @@ const VALUE = 'v'.repeat(256);
  * ADAPTER_CASES chooses cases. `ratios` is the part of `etcd` that compares the rates.
  */
 export async function run(report: Report): Promise<void> {
-  const wanted = (process.env['ADAPTER_CASES'] ?? 'load,etcd,sizes,keys,snapshot,restart,failover').split(',');
+  const wanted = (process.env['ADAPTER_CASES'] ?? 'load,etcd,sizes,keys,snapshot,restart,failover,slow-link').split(
+    ',',
+  );
   if (wanted.includes('load')) await benchLoad(report);
   if (wanted.includes('etcd') || wanted.includes('ratios')) {
     await benchBesideEtcd(report, SECONDS, !wanted.includes('etcd'));
@@ -40,6 +43,7 @@ export async function run(report: Report): Promise<void> {
   if (wanted.includes('snapshot')) await benchSnapshot(report);
   if (wanted.includes('restart')) await benchRestart(report);
   if (wanted.includes('failover')) await benchFailover(report, KILLS);
+  if (wanted.includes('slow-link')) await benchSlowLink(report);
 }
 
 function reportLoad(report: Report, name: string, { perSecond, p50, p99 }: LoadResult): void {

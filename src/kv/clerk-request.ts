@@ -3,6 +3,7 @@ import { listed } from '../base/text.ts';
 import type { NodeId } from '../raft/types.ts';
 import type { ClientRead, ClientRequest, RequestOutcome, ReadVia } from './client-message.ts';
 import type { ClientReadMode, Operation } from './command.ts';
+import type { PacedRequest } from './pacer.ts';
 import type { ProposalLimit } from '../raft/inputs-and-effects.ts';
 
 /**
@@ -34,7 +35,7 @@ type Progress =
 type AcceptanceSign = 'did not answer' | 'did not confirm it' | 'may receive a copy';
 
 /** A request without an outcome. */
-export interface PendingRequest {
+export interface PendingRequest extends PacedRequest {
   readonly requestId: string;
   readonly sequence: number;
   /** Undefined for the request that opens a session. */
@@ -89,6 +90,8 @@ export function newRequest(
     namedLeaders: [],
     lastProblem: undefined,
     refusedBy: [],
+    copy: undefined,
+    lateCopies: undefined,
   };
 }
 

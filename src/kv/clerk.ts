@@ -21,6 +21,7 @@ import {
 } from './clerk-request.ts';
 import { type ClientReadMode, isSentOnce, type Operation } from './command.ts';
 import { checkOperation, DEFAULT_MAX_IN_FLIGHT, MAX_CLIENT_BYTES, SESSION_WINDOW } from './limits.ts';
+import type { Pacer } from './pacer.ts';
 import { fits } from '../base/utf8.ts';
 import { TransientMap } from '../base/transient-map.ts';
 
@@ -61,6 +62,8 @@ export interface ClerkConfig {
   readonly maxInFlight?: number;
   /** The maximum number of queued requests. Further ones fail at once. */
   readonly maxQueued?: number;
+  /** Clerks that share connections share it. Without one, each attempt is sent at once and has the same timeout. */
+  readonly pacer?: Pacer | undefined;
 }
 
 /** A task for the host. The host does them in order. */
@@ -232,6 +235,7 @@ export class Clerk {
     if (request?.progress.type !== 'asked') return;
     const { node, untilUs, mayRepeat } = request.progress;
     request.progress = { type: 'asked', node, untilUs, mayRepeat, isUnreachable: true };
+    this.#config.pacer?.reset(node);
   }
 
   /** Tells the clerk that no answer of the node will come, because there is no connection. Its requests need not wait for their timeout. */
@@ -252,6 +256,7 @@ export class Clerk {
     this.#selector.onAnswer(from);
     const request = this.#pending.get(reply.requestId) ?? this.#openingNamed(reply.requestId);
     if (request === undefined || request.progress.type === 'queued') return [];
+    this.#config.pacer?.onReply(nowUs, from, request, reply);
     const { outcome, answeredBy = from } = reply;
     if (outcome.type === 'applied' || outcome.type === 'read') {
       const { index, result } = outcome;
@@ -306,7 +311,7 @@ export class Clerk {
   handleTimer(nowUs: number): readonly ClerkEffect[] {
     for (const request of this.#pending.values()) {
       if (nowUs < request.endUs) this.#advance(nowUs, request);
-      else this.#end(request, outcomeOfTimeout(request, this.#config.deadlineUs, this.#config.forwarding === true));
+      else this.#onDeadline(nowUs, request);
     }
     // No request needs the session any more.
     if (this.#queue.length === 0) this.#opening = undefined;
@@ -316,9 +321,19 @@ export class Clerk {
     return this.#takeEffects();
   }
 
+  #onDeadline(nowUs: number, request: PendingRequest): void {
+    const { pacer, deadlineUs, forwarding } = this.#config;
+    pacer?.onTimeout(nowUs, request);
+    this.#end(request, outcomeOfTimeout(request, deadlineUs, forwarding === true));
+  }
+
   #advance(nowUs: number, request: PendingRequest): void {
     const { progress } = request;
-    if (progress.type === 'asked' && nowUs >= progress.untilUs) this.#onAttemptTimeout(nowUs, request);
+    if (progress.type === 'asked' && nowUs >= progress.untilUs) {
+      const untilUs = this.#config.pacer?.onTimeout(nowUs, request);
+      if (untilUs === undefined) this.#onAttemptTimeout(nowUs, request);
+      else request.progress = { ...progress, untilUs };
+    }
     if (progress.type !== 'resting' || nowUs < progress.untilUs) return;
     request.refusedBy.length = 0;
     this.#ask(nowUs, request, this.#selector.next(nowUs, request), progress.why);
@@ -360,7 +375,14 @@ export class Clerk {
   }
 
   #checkRoom(): string | undefined {
-    if (this.#queue.length < this.#maxQueued || this.#hasRoom()) return undefined;
+    if (this.#queue.length < this.#maxQueued) return undefined;
+    // Requests that the pacer holds back take the places of those in flight.
+    if (
+      this.#hasRoom() &&
+      (this.#config.pacer === undefined || this.#pending.size < this.#maxQueued + this.#maxInFlight)
+    ) {
+      return undefined;
+    }
     return `Too many requests at once: ${this.#inFlight} are in flight and ${this.#queue.length} are queued, which is the limit.`;
   }
 
@@ -382,10 +404,12 @@ export class Clerk {
         this.#openSession(nowUs);
         return;
       }
+      const node = this.#selector.next(nowUs, request);
+      if (this.#isHeldBack(nowUs, request, node)) return;
       this.#queue.shift();
       this.#inFlight += 1;
       request.message = this.#messageOf(nowUs, request);
-      this.#ask(nowUs, request, this.#selector.next(nowUs, request), 'first attempt');
+      this.#send(nowUs, request, node, 'first attempt');
     }
   }
 
@@ -415,13 +439,30 @@ export class Clerk {
     return this.#renewals === 0 ? client : `${client}.${this.#renewals}`;
   }
 
+  #isHeldBack(nowUs: number, request: PendingRequest, node: NodeId): boolean {
+    const { pacer } = this.#config;
+    const usesReserve = request.read !== undefined || request.attempts > 0 || this.#inFlight === 0;
+    if (pacer === undefined || pacer.maySend(nowUs, node, request, usesReserve)) return false;
+    if (pacer.isStalled(nowUs, node)) {
+      this.#selector.onTimeout(node);
+      if (!request.askedNodes.includes(node)) request.askedNodes.push(node);
+    }
+    return true;
+  }
+
   #ask(nowUs: number, request: PendingRequest, node: NodeId, why: string): void {
+    if (this.#isHeldBack(nowUs, request, node)) this.#wait(nowUs, request, why);
+    else this.#send(nowUs, request, node, why);
+  }
+
+  #send(nowUs: number, request: PendingRequest, node: NodeId, why: string): void {
     const { requestId, message } = request;
     if (message === undefined) return;
     request.attempts += 1;
     request.lastNode = node;
     request.askedNodes.push(node);
-    const untilUs = nowUs + this.#config.attemptTimeoutUs;
+    const untilUs =
+      nowUs + (this.#config.pacer?.onSend(nowUs, node, request, message) ?? this.#config.attemptTimeoutUs);
     request.progress = { type: 'asked', node, untilUs, mayRepeat: this.#linksMayDuplicate };
     if (this.#selector.isLeader(node)) request.namedLeaders.push(node);
     const attempt = request.attempts;

@@ -1,4 +1,5 @@
 import { Clerk, type ClerkEffect } from '../../kv/clerk.ts';
+import { Pacer } from '../../kv/pacer.ts';
 import type { NodeId } from '../../raft/types.ts';
 import type { Action, LinkQuality } from '../../timeline/run/action.ts';
 import type { ActorId, TimelineEvent } from '../../timeline/events/event.ts';
@@ -176,10 +177,12 @@ export class ClientHost implements Actor {
 
   #createClerk(): Clerk {
     const { client, reads, sessions } = this.#options.config;
+    const attemptTimeoutUs = microseconds(client.attemptTimeoutMs);
     const clerk = new Clerk({
       client: `${this.id}.${this.#incarnation}`,
       nodes: this.#world.nodes,
-      attemptTimeoutUs: microseconds(client.attemptTimeoutMs),
+      attemptTimeoutUs,
+      pacer: client.paced === true ? new Pacer({ attemptTimeoutUs, hasReceipts: false }) : undefined,
       deadlineUs: microseconds(client.deadlineMs),
       retryDelayUs: microseconds(client.retryDelayMs),
       forwarding: this.#forwarding,

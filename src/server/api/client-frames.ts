@@ -10,6 +10,10 @@ import { type ClientMessage, expandMessage, flattenMessage } from './flat-messag
  */
 const TARGET_FRAME_BYTES = 65_536;
 
+/** Headers of the upgrade response: the ids of the node and its cluster, percent-encoded. Versions before 0.6.0 send neither. */
+export const NODE_HEADER = 'whitewater-node';
+export const CLUSTER_HEADER = 'whitewater-cluster-id';
+
 /** Decodes a list of messages in MessagePack. `problem` is a clause such as "it is not a list". Never throws. */
 export function decodeClientFrame(data: Uint8Array): readonly ClientMessage[] | { readonly problem: string } {
   if (hasExtension(data)) return { problem: 'it is not plain MessagePack' };

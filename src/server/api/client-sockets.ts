@@ -15,7 +15,7 @@ import {
 } from '../config/limits.ts';
 import { POLICY_VIOLATION, readFrames, refuseMalformedUpgrades, webSocketSettings } from '../net/web-sockets.ts';
 import type { UpgradeHandler } from './http-server.ts';
-import { ClientFrames, decodeClientFrame } from './client-frames.ts';
+import { ClientFrames, CLUSTER_HEADER, decodeClientFrame, NODE_HEADER } from './client-frames.ts';
 import { FLAT_HEADER } from './flat-messages.ts';
 import { TransientMap } from '../../base/transient-map.ts';
 import { withoutValue } from '../node/own-clients.ts';
@@ -32,11 +32,18 @@ export class ClientSockets {
   readonly #rules: AccessRules;
   readonly #server = new WebSocketServer({ ...webSocketSettings, maxPayload: MAX_CLIENT_FRAME_BYTES });
 
-  constructor(node: Pick<ClusterNode, 'request'>, rules: AccessRules) {
+  constructor(node: Pick<ClusterNode, 'request' | 'status'>, rules: AccessRules) {
     this.#node = node;
     this.#rules = rules;
     refuseMalformedUpgrades(this.#server);
-    this.#server.on('headers', (headers) => headers.push(`${FLAT_HEADER}: 1`));
+    this.#server.on('headers', (headers) => {
+      const { id, clusterId } = node.status();
+      headers.push(
+        `${FLAT_HEADER}: 1`,
+        `${NODE_HEADER}: ${encodeURIComponent(id)}`,
+        `${CLUSTER_HEADER}: ${encodeURIComponent(clusterId ?? '')}`,
+      );
+    });
   }
 
   readonly handleUpgrade: UpgradeHandler = (request, socket, head, takePlace) => {

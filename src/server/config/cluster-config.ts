@@ -160,7 +160,7 @@ const raftFields = {
   snapshot: v.exactOptional(v.partial(configFields.snapshot.wrapped)),
   reads: configFields.reads,
   leases: configFields.leases,
-  client: v.exactOptional(v.partial(configFields.client)),
+  client: v.exactOptional(v.partial(v.omit(configFields.client, ['paced']))),
   network: v.exactOptional(configFields.network),
   disk: v.exactOptional(configFields.disk),
 };

@@ -15,7 +15,8 @@ const STATUS_TIMEOUT_MS = 3_000;
 
 interface ConnectionListener {
   readonly onReply: (from: NodeId, reply: ClientReply) => void;
-  readonly onConnected: () => void;
+  readonly onProgress: (node: NodeId, offset: number | undefined) => void;
+  readonly onConnected: (node: NodeId) => void;
   readonly onDisconnected: (node: NodeId) => void;
 }
 
@@ -81,6 +82,12 @@ export class ClusterConnections {
       this.hurry();
       await delay(HURRIED_ROUND_MS);
     }
+  }
+
+  /** Dials the address of a node that serves nothing, because a load balancer may choose another. If that fails, the old socket stays. */
+  redial(node: NodeId): void {
+    const endpoint = this.#connected.get(node);
+    if (endpoint !== undefined) this.#dial(endpoint, node).catch(() => this.hurry());
   }
 
   /** Starts a round soon. */
@@ -162,22 +169,45 @@ export class ClusterConnections {
 
   async #connect(endpoint: Endpoint, node: NodeId): Promise<void> {
     endpoint.node = node;
-    const isNeeded = (): boolean => !endpoint.isClosed && !this.#connected.has(node);
-    if (!isNeeded()) return;
-    const socket = new NodeSocket(endpoint.url, this.#settings, (reply) => this.listener?.onReply(node, reply));
-    endpoint.socket = socket;
-    void socket.closed.then(() => this.#onClosed(endpoint, node));
-    await socket.opened;
-    // Another address of the same node may have been quicker.
-    if (!isNeeded()) {
+    if (!this.#connected.has(node)) await this.#dial(endpoint, node);
+  }
+
+  /** The new socket replaces that of the endpoint only if it may lead elsewhere, because closing one leaves its writes in doubt. */
+  async #dial(endpoint: Endpoint, expected: NodeId): Promise<void> {
+    if (endpoint.isClosed || endpoint.dialled !== undefined) return;
+    let node = expected;
+    const listener = (): ConnectionListener | undefined => (endpoint.socket === socket ? this.listener : undefined);
+    const socket: NodeSocket = new NodeSocket(endpoint.url, this.#settings, {
+      onReply: (reply) => listener()?.onReply(node, reply),
+      onProgress: (offset) => listener()?.onProgress(node, offset),
+    });
+    endpoint.dialled = socket;
+    await socket.opened.finally(() => (endpoint.dialled = undefined));
+    const { identity } = socket;
+    node = identity?.node ?? expected;
+    if (identity !== undefined && (identity.clusterId !== this.#members.clusterId || !this.#members.has(node))) {
+      socket.close();
+      throw new RaftStoreError('WHITEWATER_UNAVAILABLE', `${node} at ${endpoint.url} is not a member of this cluster.`);
+    }
+    const old = endpoint.socket;
+    const mayBeOther = identity === undefined && old !== undefined && this.#connected.size === 1;
+    if (this.#endpoints.get(endpoint.url) !== endpoint || (this.#connected.has(node) && !mayBeOther)) {
       socket.close();
       return;
     }
+    if (old !== undefined) {
+      old.close();
+      this.#onClosed(endpoint, expected, old);
+    }
+    endpoint.node = node;
+    endpoint.socket = socket;
+    void socket.closed.then(() => this.#onClosed(endpoint, node, socket));
     this.#connected.set(node, endpoint);
-    this.listener?.onConnected();
+    this.listener?.onConnected(node);
   }
 
-  #onClosed(endpoint: Endpoint, node: NodeId): void {
+  #onClosed(endpoint: Endpoint, node: NodeId, socket: NodeSocket): void {
+    if (endpoint.socket !== socket) return;
     endpoint.socket = undefined;
     if (this.#connected.get(node) !== endpoint) return;
     this.#connected.delete(node);

@@ -11,7 +11,9 @@ export class Endpoint {
   readonly url: string;
   /** The node that answered here last. */
   node: NodeId | undefined;
-  /** It is open or being opened. */
+  /** A socket that is being opened. */
+  dialled: NodeSocket | undefined;
+  /** The socket in use. */
   socket: NodeSocket | undefined;
   /** Why the last visit failed. */
   problem: RaftStoreError | undefined;
@@ -50,6 +52,7 @@ export class Endpoint {
   close(): void {
     this.isClosed = true;
     this.socket?.close();
+    this.dialled?.close();
     this.#http.close();
     this.#probe?.close();
   }

@@ -31,6 +31,10 @@ export class KnownMembers {
     return [...this.#urls.values()].flat();
   }
 
+  get clusterId(): string | undefined {
+    return this.#first?.clusterId;
+  }
+
   has(node: NodeId): boolean {
     return this.#urls.has(node);
   }

@@ -1,7 +1,10 @@
 import { once } from 'node:events';
+import { unescape as percentDecode } from 'node:querystring';
 import { WebSocket } from 'ws';
 import type { ClientRead, ClientReply, ClientRequest } from '../../kv/client-message.ts';
-import { ClientFrames, decodeClientFrame } from '../api/client-frames.ts';
+import { requestBytes } from '../../kv/pacer.ts';
+import type { NodeId } from '../../raft/types.ts';
+import { ClientFrames, CLUSTER_HEADER, decodeClientFrame, NODE_HEADER } from '../api/client-frames.ts';
 import { FLAT_HEADER } from '../api/flat-messages.ts';
 import { MAX_CLIENT_FRAME_BYTES } from '../config/limits.ts';
 import { lookupHost } from '../net/host-resolver.ts';
@@ -10,19 +13,36 @@ import type { ClientSettings } from './client-options.ts';
 const PING_INTERVAL_MS = 1_000;
 /** Pings are counted instead of seconds, so that a program which blocks its event loop keeps its connections. */
 const MAX_UNANSWERED_PINGS = 3;
-/** Without a limit, retries would pile up on a slow network. */
-const MAX_UNSENT_BYTES = 16 * 1_048_576;
+/** A fragment is a part of the pacer's window, so a fast link carries few pings. */
+const FRAGMENTS_PER_WINDOW = 16;
+const MAX_FRAGMENT_BYTES = 24_576;
 
-/** One WebSocket to `/client` of a node. It closes itself if the node is silent, and is not reopened. */
+interface SocketListener {
+  readonly onReply: (reply: ClientReply) => void;
+  /** See `Pacer.confirm`. */
+  readonly onProgress: (offset?: number) => void;
+}
+
+/**
+ * One WebSocket to `/client` of a node. It closes itself if the node is silent, and is not reopened. Each ping carries the offset of the
+ * requests before it, so its pong is a receipt. A long frame goes in fragments with pings between them, so a slow link is not silent.
+ */
 export class NodeSocket {
   /** Rejects if the socket closes before it has opened. */
   readonly opened: Promise<unknown>;
   readonly closed: Promise<unknown>;
+  /** As the upgrade response tells them. Undefined for a node that is too old. */
+  identity: { readonly node: NodeId; readonly clusterId: string } | undefined;
   readonly #socket: WebSocket;
   readonly #frames: ClientFrames;
   #unansweredPings = 0;
+  #addedOffset = 0;
+  #writtenOffset = 0;
+  #windowBytes = 0;
+  /** The latest bytes from the node have completed a message or a pong. */
+  #hasCompleted = false;
 
-  constructor(url: string, { token, tls }: ClientSettings, onReply: (reply: ClientReply) => void) {
+  constructor(url: string, { token, tls }: ClientSettings, { onReply, onProgress }: SocketListener) {
     const options = {
       ...tls,
       headers: { [FLAT_HEADER]: '1', ...(token !== undefined && { authorization: `Bearer ${token}` }) },
@@ -32,15 +52,32 @@ export class NodeSocket {
     };
     const socket = new WebSocket(`${url.replace(/^http/, 'ws')}/client`, options);
     this.#socket = socket;
-    this.#frames = new ClientFrames((frame) => socket.send(frame));
+    this.#frames = new ClientFrames((frame) => this.#write(frame));
     this.opened = once(socket, 'open');
     const timer = setInterval(() => this.#ping(), PING_INTERVAL_MS);
     this.closed = new Promise((resolve) => socket.once('close', resolve)).finally(() => clearInterval(timer));
-    socket.once('upgrade', ({ headers }) => (this.#frames.isFlat = FLAT_HEADER in headers));
+    socket.once('upgrade', ({ headers, socket: stream }) => {
+      this.#frames.isFlat = FLAT_HEADER in headers;
+      const { [NODE_HEADER]: node, [CLUSTER_HEADER]: clusterId } = headers;
+      if (typeof node === 'string' && typeof clusterId === 'string') {
+        this.identity = { node: percentDecode(node), clusterId: percentDecode(clusterId) };
+      }
+      const onData = (): void => {
+        this.#unansweredPings = 0;
+        if (!this.#hasCompleted) onProgress();
+        this.#hasCompleted = false;
+      };
+      // By then the WebSocket listens, so it gets the bytes first.
+      socket.once('open', () => stream.on('data', onData));
+    });
     socket.on('error', () => socket.terminate());
-    socket.on('pong', () => (this.#unansweredPings = 0));
+    socket.on('pong', (data) => {
+      this.#hasCompleted = true;
+      const offset = Number.parseInt(data.toString(), 10);
+      if (offset >= 0) onProgress(offset);
+    });
     socket.on('message', (data: Buffer) => {
-      this.#unansweredPings = 0;
+      this.#hasCompleted = true;
       const messages = decodeClientFrame(data);
       if ('problem' in messages) return socket.terminate();
       for (const message of messages) if (message.type === 'client-reply') onReply(message);
@@ -48,10 +85,12 @@ export class NodeSocket {
   }
 
   get canSend(): boolean {
-    return this.#socket.readyState === WebSocket.OPEN && this.#socket.bufferedAmount < MAX_UNSENT_BYTES;
+    return this.#socket.readyState === WebSocket.OPEN;
   }
 
-  send(message: ClientRequest | ClientRead): void {
+  send(message: ClientRequest | ClientRead, windowBytes: number): void {
+    this.#windowBytes = windowBytes;
+    this.#addedOffset += requestBytes(message);
     this.#frames.add(message);
   }
 
@@ -59,10 +98,22 @@ export class NodeSocket {
     this.#socket.terminate();
   }
 
+  #write(frame: Buffer): void {
+    const size = Math.min(MAX_FRAGMENT_BYTES, Math.ceil(this.#windowBytes / FRAGMENTS_PER_WINDOW));
+    const before = this.#writtenOffset;
+    this.#writtenOffset = this.#addedOffset;
+    if (frame.length <= size) return this.#socket.send(frame);
+    for (let at = 0; at < frame.length; at += size) {
+      const fin = at + size >= frame.length;
+      this.#socket.send(frame.subarray(at, at + size), { fin });
+      this.#socket.ping(String(fin ? this.#writtenOffset : before));
+    }
+  }
+
   /** A failed network closes no socket by itself. This also ends a handshake that hangs. */
   #ping(): void {
     if (this.#unansweredPings >= MAX_UNANSWERED_PINGS) return this.close();
     this.#unansweredPings += 1;
-    if (this.#socket.readyState === WebSocket.OPEN) this.#socket.ping();
+    if (this.#socket.readyState === WebSocket.OPEN) this.#socket.ping(String(this.#writtenOffset));
   }
 }

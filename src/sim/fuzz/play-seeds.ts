@@ -22,12 +22,17 @@ export interface FailingSeed {
 
 /** One of this many seeds also has a run by hand. */
 const SEEDS_PER_HAND_RUN = 8;
+/** One of this many seeds is played again with clients that pace their attempts. */
+const SEEDS_PER_PACED_RUN = 16;
 
 /** The search for a sabotage keeps the runs that docs/play/sabotages.md lists. */
 function* drawRuns(seed: number, options: DrawOptions): Generator<Run, void, void> {
-  yield drawRun(seed, options);
-  if (seed % SEEDS_PER_HAND_RUN === 0 && (options.sabotages?.length ?? 0) === 0) {
-    yield withRecovery(drawHandRun(seed, options));
+  const run = drawRun(seed, options);
+  yield run;
+  if ((options.sabotages?.length ?? 0) > 0) return;
+  if (seed % SEEDS_PER_HAND_RUN === 0) yield withRecovery(drawHandRun(seed, options));
+  if (seed % SEEDS_PER_PACED_RUN === 0) {
+    yield { ...run, config: { ...run.config, client: { ...run.config.client, paced: true } } };
   }
 }
 

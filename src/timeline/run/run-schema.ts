@@ -172,7 +172,10 @@ export const configFields = {
       v.check((names) => new Set(names).size === names.length, mustHave('each sabotage once')),
     ),
   ),
-  client: v.strictObject({ attemptTimeoutMs: timeout, deadlineMs: timeout, retryDelayMs: timeout }, object),
+  client: v.strictObject(
+    { attemptTimeoutMs: timeout, deadlineMs: timeout, retryDelayMs: timeout, paced: v.exactOptional(yesOrNo) },
+    object,
+  ),
 };
 
 export const configSchema: v.GenericSchema<unknown, RunConfig> = v.pipe(

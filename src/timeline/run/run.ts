@@ -158,6 +158,8 @@ export interface RunConfig extends Timing {
     readonly deadlineMs: number;
     /** How long it waits after a refusal before it retries. */
     readonly retryDelayMs: number;
+    /** Simulated clients pace their attempts as `RaftClient` does. Left out: false. */
+    readonly paced?: boolean;
   };
 }
 
