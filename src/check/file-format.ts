@@ -40,6 +40,18 @@ export function detectFormat(text: string): FileFormat | undefined {
   return resemblesStory(text) ? 'story' : undefined;
 }
 
+/** Returns true if the text is certainly a trace or a history, and not the log of a server that resembles one. */
+export function isTraceOrHistory(text: string): boolean {
+  const format = detectFormat(text);
+  // Servers that log JSON have times and nodes too.
+  if (format === 'raft-trace') return /"role"\s*:\s*"(?:follower|candidate|leader)"/i.test(text);
+  // A logger's JSON behind the name of its server resembles a vector clock.
+  if (format === 'shiviz') {
+    return text.includes('(?<clock>') || [...linesOf(text)].some(({ line }) => hasOwnClock(line));
+  }
+  return format === 'history' && text.includes(':invoke');
+}
+
 /** Other output can look like the fields of a story, as in `steps: 3`, but it has no list of steps. */
 function isStory(text: string): boolean {
   const hasSteps = /^steps[ \t]*:[ \t]*(?:$|[#[{&*])|^[ \t]*- +say:/m.test(text);

@@ -15,6 +15,8 @@ export interface OwnFile {
   readonly signature: readonly RegExp[];
   /** The reader that opens it. Absent if none does. */
   readonly reader?: FileFormat;
+  /** Set for the input of `whitewater test` and of `whitewater analyze`. */
+  readonly kind?: 'program' | 'typed-logs';
   /** Set for a report, which can hold its run. */
   readonly report?: ReportFormat;
   /** Its lines can also occur in a trace or a story, which then takes precedence. */
@@ -153,12 +155,14 @@ const ownFiles: readonly OwnFile[] = [
   },
   {
     what: 'a program for the exam',
+    kind: 'program',
     advice: 'Examine it with whitewater test, or paste it into the editor of Build.',
     isAmbiguous: true,
     signature: [/^[ \t]*onTimer\(.*\{/m, /^[ \t]*onMessage\(.*\{/m],
   },
   {
     what: 'a set of typed logs',
+    kind: 'typed-logs',
     advice: 'Give it to whitewater analyze, or paste it into the editor of logs in the playground.',
     isAmbiguous: true,
     // A log of two entries tells it from the YAML files in the data folders of servers.

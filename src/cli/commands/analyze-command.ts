@@ -19,6 +19,7 @@ import {
   reportError,
   type Terminal,
 } from '../terminal/terminal.ts';
+import { explainRefusal } from '../files/right-command.ts';
 
 interface AnalyzeFlags extends OutputOptions {
   readonly maxTerm?: number;
@@ -59,7 +60,7 @@ async function analyzeFile(file: string, flags: AnalyzeFlags, terminal: Terminal
   const fail = (message: string): number => reportError(terminal, flags, message, EXIT.invalid);
   const bytes = await readInputBytes(file, terminal);
   const read = 'error' in bytes ? bytes : readLogs(decodeSpreadsheet(bytes), flags);
-  if ('error' in read) return fail(read.error);
+  if ('error' in read) return fail(await explainRefusal({ command: 'analyze', file, error: read.error }, bytes));
   const { position } = read;
   const notes: string[] = [];
   const addNote = (note: string): void => {

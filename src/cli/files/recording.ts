@@ -73,17 +73,18 @@ export function timeUnitOption(): Option {
   return new Option('--time-unit <unit>', 'unit of the times in a Raft trace (default: inferred)').choices(timeUnits);
 }
 
-/** Reads a file, or standard input for `-`. */
-export async function readInputFile(file: string, options: ReadOptions, terminal: Terminal): Promise<ReadFile> {
-  const bytes = await readInputBytes(file, terminal);
+export type InputBytes = Uint8Array | { readonly error: string };
+
+export function readInput(bytes: InputBytes, options: ReadOptions): ReadFile {
   return 'error' in bytes ? { type: 'error', error: bytes.error } : readFile(bytes, options);
 }
 
-export function readInputBytes(file: string, terminal: Terminal): Promise<Uint8Array | { readonly error: string }> {
+/** Reads a file, or standard input for `-`. */
+export function readInputBytes(file: string, terminal: Terminal): Promise<InputBytes> {
   return file === '-' ? terminal.readInput(MAX_FILE_BYTES) : readBytes(file);
 }
 
-async function readBytes(path: string): Promise<Uint8Array | { readonly error: string }> {
+export async function readBytes(path: string): Promise<InputBytes> {
   try {
     const file = await open(path);
     try {

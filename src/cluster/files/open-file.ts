@@ -1,11 +1,10 @@
 import { decodeText } from '../../base/decode-text.ts';
 import { errorMessage } from '../../base/errors.ts';
-import { detectFormat } from '../../check/file-format.ts';
+import { detectFormat, isTraceOrHistory } from '../../check/file-format.ts';
 import { recognizeOwnFile } from '../../check/own-files.ts';
 import { FILE_TOO_LARGE, MAX_FILE_BYTES } from '../../check/read-file.ts';
 import { type FileContent, readContent } from '../../check/traces/read-content.ts';
-import { hasOwnClock } from '../../check/traces/shiviz-reader.ts';
-import { linesOf, type ReadOptions } from '../../check/traces/trace.ts';
+import type { ReadOptions } from '../../check/traces/trace.ts';
 import type { ReadRun } from '../../timeline/input/run-file.ts';
 import { noTermHues } from '../../timeline/view/term-hues.ts';
 import { Timeline } from '../../timeline/timeline.ts';
@@ -62,17 +61,6 @@ export function recognizePastedFile(text: string): File | undefined {
     format === 'raft-trace' && /"(?:term|send)"\s*:/i.test(start) && !/"@?(?:msg|message)"\s*:\s*"/i.test(start);
   const isKnown = format === 'run' || format === 'timeline' || isBareTrace || isTraceOrHistory(start);
   return isKnown ? new File([text], 'Pasted text') : undefined;
-}
-
-function isTraceOrHistory(text: string): boolean {
-  const format = detectFormat(text);
-  // Servers that log JSON have times and nodes too.
-  if (format === 'raft-trace') return /"role"\s*:\s*"(?:follower|candidate|leader)"/i.test(text);
-  // A logger's JSON behind the name of its server resembles a vector clock.
-  if (format === 'shiviz') {
-    return text.includes('(?<clock>') || [...linesOf(text)].some(({ line }) => hasOwnClock(line));
-  }
-  return format === 'history' && text.includes(':invoke');
 }
 
 /** `maybe`: only the name or only the content is that of a story. Servers have YAML files too, and a log can have a line `summary:`. */

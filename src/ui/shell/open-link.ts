@@ -12,6 +12,7 @@ import { dropLink, keepLink } from '../state/runs/keep-link.ts';
 import { findWatchStarts } from '../state/runs/watch-starts.ts';
 import { sharedLinkStore } from '../state/shared-link.ts';
 import { replaceAddress } from '../widgets/browser-history.ts';
+import { PLAYED_FILE_PREFIX } from '../../attach/played-file.ts';
 
 /** `#rule=figure-8` shows the harm of a broken rule. */
 const RULE_PREFIX = '#rule=';
@@ -30,6 +31,12 @@ export async function openLink(page: WiredPlayground | StartPage): Promise<void>
     remember('story', '', 'sessionStorage');
     if (hash.startsWith(`#${STORY_PREFIX}`)) {
       await openLinkedStory(page);
+      return;
+    }
+    if (hash.startsWith(PLAYED_FILE_PREFIX)) {
+      replaceAddress(location.pathname + location.search);
+      const { openPlayedFile } = await loadChunk(import('./open-played-file.ts'));
+      await openPlayedFile(page, hash.slice(PLAYED_FILE_PREFIX.length), (read) => playLinked(page, read));
       return;
     }
     if (hash.startsWith(RULE_PREFIX)) {

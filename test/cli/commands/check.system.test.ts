@@ -7,6 +7,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { extractPackage } from '../../support/installed-package.ts';
 import { runInProcess as run } from '../run-in-process.ts';
 import type { CommandResult } from '../run-whitewater.ts';
+import { quoteWord } from '../../../src/cli/terminal/shell-words.ts';
 
 let folder = '';
 beforeAll(async () => {
@@ -161,7 +162,10 @@ describe('whitewater check', () => {
   it('rejects an invalid file with one message, and exits with 2', async () => {
     const cases: readonly (readonly [string, string])[] = [
       [join(folder, 'nowhere'), `There is no file ${join(folder, 'nowhere')}.`],
-      [folder, `${folder} is a folder, not a file.`],
+      [
+        folder,
+        `${folder} is a folder, not a file.\nIt may be a folder of logs or data of servers.\nTo see what happened: whitewater open ${quoteWord(folder)}`,
+      ],
       [await writeHistory('cut', `${good.slice(0, -3)}\n`), 'Line 4: :value is missing; the line ends after :read.'],
       [
         await writeHistory('binary', Buffer.from(`${good}2 :invoke :write "é"\n`, 'latin1')),

@@ -49,6 +49,17 @@ describe('whitewater play', () => {
     expect(await readOpened()).toBe('');
   });
 
+  it('serves a file only with the secret in its address', async () => {
+    const path = 'public/samples/leader-fails.raft.ndjson';
+    const command = new RunningCommand(['play', path, `--port=${port}`], env);
+    onTestFinished(() => void command.child.kill());
+    await expect.poll(() => command.out).toMatch(/#file=\w+\n/);
+    const address = `http://127.0.0.1:${port}/played-file`;
+    const headers = { authorization: `Bearer ${command.out.trim().replace(/.*=/, '')}` };
+    expect(await (await fetch(address, { headers })).text()).toBe(await readFile(path, 'utf8'));
+    expect((await fetch(address)).status).toBe(401);
+  });
+
   it('opens the browser on a terminal', async ({ skip }) => {
     if (process.platform !== 'linux' || findOnPath('script') === undefined) skip('It needs script of util-linux.');
     const line = `exec ${quoteForSh(process.execPath, program)} play --port ${port}`;

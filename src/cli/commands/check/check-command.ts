@@ -22,7 +22,7 @@ import type { HistoryOperation } from '../../../check/linearizability/compiled-h
 import type { SearchLimits } from '../../../check/linearizability/search.ts';
 import { remarkOf } from '../../../check/left-out-lines.ts';
 import { linesOf, type ReadOptions } from '../../../check/traces/trace.ts';
-import { readInputFile, type Recording, recordingOf, timeUnitOption } from '../../files/recording.ts';
+import { readInput, readInputBytes, type Recording, recordingOf, timeUnitOption } from '../../files/recording.ts';
 import {
   type AddCommand,
   EXIT,
@@ -44,6 +44,7 @@ import { helpText } from '../../help/help-text.ts';
 import { parsePositiveInteger } from '../../option-parsers.ts';
 import { describeOtherShells, quoteWord } from '../../terminal/shell-words.ts';
 import { looksLikeLink } from './link-list.ts';
+import { explainRefusal } from '../../files/right-command.ts';
 
 interface CheckFlags extends ReadOptions {
   readonly model?: ModelName;
@@ -131,13 +132,16 @@ const UNKNOWN_FORMAT =
   'This is neither a run, a timeline, a Raft trace, a ShiViz log, a history of clients nor a story. For logs and data folders of servers, use whitewater open.';
 
 async function check(file: string, flags: CheckFlags, terminal: Terminal): Promise<number> {
-  const read = await readInputFile(file, flags, terminal);
+  const bytes = await readInputBytes(file, terminal);
+  const read = readInput(bytes, flags);
+  const refuse = async (error: string): Promise<number> =>
+    reportError(terminal, flags, await explainRefusal({ command: 'check', file, error }, bytes, read), EXIT.invalid);
   switch (read.type) {
     case 'run':
     case 'trace':
       return checkRecording(recordingOf(read, terminal), flags, terminal);
     case 'history':
-      return checkHistoryFile(file, read.text, flags, terminal);
+      return checkHistoryFile(file, read.text, flags, terminal, refuse);
     case 'story': {
       const { isChallengeFile } = await import('../../../learn/challenges/challenge.ts');
       const { checkChallenge } = await import('./check-challenge.ts');
@@ -145,9 +149,9 @@ async function check(file: string, flags: CheckFlags, terminal: Terminal): Promi
       return (isChallengeFile(read.text) ? checkChallenge : checkStory)(read.text, flags, terminal);
     }
     case 'unknown':
-      return reportError(terminal, flags, UNKNOWN_FORMAT, EXIT.invalid);
+      return refuse(UNKNOWN_FORMAT);
     case 'error':
-      return reportError(terminal, flags, read.error, EXIT.invalid);
+      return refuse(read.error);
   }
 }
 
@@ -160,10 +164,16 @@ function startReport(remark: string | undefined, options: OutputOptions, termina
   return (value, text) => printResult(terminal, options, 'note' in value ? value : { ...value, note: remark }, text);
 }
 
-function checkHistoryFile(file: string, text: string, flags: CheckFlags, terminal: Terminal): number {
+function checkHistoryFile(
+  file: string,
+  text: string,
+  flags: CheckFlags,
+  terminal: Terminal,
+  refuse: (error: string) => Promise<number>,
+): number | Promise<number> {
   const { model, initial, fail } = flags;
   const read = readHistory(text, { model, initial, fail });
-  if ('error' in read) return reportError(terminal, flags, read.error, EXIT.invalid);
+  if ('error' in read) return refuse(read.error);
   const { history, remark } = read;
   const report = startReport(remark, flags, terminal);
   const limits = searchLimits(flags);

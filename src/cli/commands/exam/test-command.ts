@@ -1,4 +1,5 @@
 import { randomUUID } from 'node:crypto';
+import { existsSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type Command, InvalidArgumentError, Option } from 'commander';
@@ -100,6 +101,13 @@ export const addTestCommand: AddCommand = (program, terminal, exit) => {
     });
 };
 
+/** A program can contain lines of logs, so only a file that cannot be started is looked at. Windows decides that by the name. */
+async function redirectDataFile([file = '', ...rest]: readonly string[]): Promise<string | undefined> {
+  const hasDataName = /\.(?:(?:nd)?jsonl?|ya?ml|html?|md|log|txt|edn|csv|t?gz|zip|tar)$/i.test(file);
+  if (rest.length > 0 || !hasDataName || !existsSync(file) || (statSync(file).mode & 0o111) !== 0) return undefined;
+  return (await import('../../files/right-command.ts')).redirectFile('test', file);
+}
+
 function parseSeed(text: string): number {
   if (/^\d+$/.test(text) && Number(text) <= MAX_SEED) return Number(text);
   throw new InvalidArgumentError(`It must be a whole number from 0 to ${MAX_SEED}.`);
@@ -141,6 +149,8 @@ async function test(words: readonly string[], flags: TestFlags, terminal: Termin
   const program = chooseProgram(words, process.argv.includes('--'));
   if (flags.watch === true) return (await import('./exam-watch.ts')).watchExam(program, chosen, flags, terminal);
   if (flags.port !== undefined) return refuse('--port needs --watch, which serves the page.');
+  const redirect = await redirectDataFile(words);
+  if (redirect !== undefined) return refuse(redirect);
   const printer = new ExamPrinter(chosen, flags, terminal);
   const { signal } = onStopSignal();
   try {

@@ -3,7 +3,7 @@ import { type EventKind, eventKinds } from '../../../timeline/describe/describe.
 import { describeSize, type FormatName, formatNames, formatOf, prepareExport } from '../../../reports/formats.ts';
 import { Timeline } from '../../../timeline/timeline.ts';
 import type { ReadOptions } from '../../../check/traces/trace.ts';
-import { readInputFile, recordingOf, timeUnitOption } from '../../files/recording.ts';
+import { readInput, readInputBytes, recordingOf, timeUnitOption } from '../../files/recording.ts';
 import {
   type AddCommand,
   EXIT,
@@ -23,6 +23,7 @@ import { helpText } from '../../help/help-text.ts';
 import { splitList } from '../../terminal/shell-words.ts';
 import { expandNodeNumber } from '../../option-parsers.ts';
 import { formatOption, inferFormat } from './export-format.ts';
+import { explainRefusal } from '../../files/right-command.ts';
 
 /** The most events that an export can hold. Of longer runs, these are the last ones up to --to. */
 const MAX_EXPORTED_EVENTS = 1_000_000;
@@ -86,13 +87,7 @@ export const addExportCommand: AddCommand = (program, terminal, exit) => {
     });
 };
 
-const refusals = {
-  history:
-    'This is a history of clients, which has no events to export. whitewater check says whether it is linearizable.',
-  story:
-    'This is a story, which has no events to export. Play it in the playground and save its run, or check it with whitewater check.',
-  unknown: 'The file is neither a run, a timeline, a Raft trace nor a ShiViz log.',
-} as const;
+const NO_EVENTS = 'The file is neither a run, a timeline, a Raft trace nor a ShiViz log.';
 
 /** Says which option does not go with the others. */
 function findConflict({ format, json, output, key, node, actors, from, kinds }: ExportFlags): string | undefined {
@@ -114,9 +109,12 @@ async function exportFile(file: string, flags: ExportFlags, terminal: Terminal):
   const fail = (message: string): number => reportError(terminal, flags, message, EXIT.invalid);
   const conflict = findConflict(flags);
   if (conflict !== undefined) return fail(conflict);
-  const read = await readInputFile(file, flags, terminal);
-  if (read.type === 'error') return fail(read.error);
-  if ('text' in read) return fail(refusals[read.type]);
+  const input = await readInputBytes(file, terminal);
+  const read = readInput(input, flags);
+  if (read.type !== 'run' && read.type !== 'trace') {
+    const error = read.type === 'error' ? read.error : NO_EVENTS;
+    return fail(await explainRefusal({ command: 'export', file, error }, input, read));
+  }
   const recording = recordingOf(read, terminal);
   if (recording.remark !== undefined) terminal.note(`Note: ${recording.remark}\n`);
   const names = Object.entries(recording.names).map(([node, name]) => `${node} is ${name}`);

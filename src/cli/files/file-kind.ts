@@ -1,0 +1,65 @@
+import { basename } from 'node:path';
+import { decodeSpreadsheet, decodeText } from '../../base/decode-text.ts';
+import { isTraceOrHistory } from '../../check/file-format.ts';
+import { recognizeOwnFile, SIGNATURE_BYTES } from '../../check/own-files.ts';
+import { MAX_FILE_BYTES, type ReadFile } from '../../check/read-file.ts';
+import type { EvidenceFile } from '../../postmortem/model/evidence.ts';
+import { setAsideOwnFiles } from '../../postmortem/read/set-aside.ts';
+import { unpack } from '../../postmortem/read/unpack.ts';
+import { readEvidence } from '../../postmortem/report/report.ts';
+import { plain } from '../../postmortem/systems/plain.ts';
+import { readLogs } from '../../typed-logs/read-logs.ts';
+
+export type FileKind = 'run' | 'trace' | 'history' | 'story' | 'typed-logs' | 'server-file' | 'program';
+
+export type Detected =
+  /** `what` continues "This is …". With `isGuess`, it can also be a faulty file of another kind. */
+  | { readonly kind: FileKind; readonly what: string; readonly isGuess?: boolean }
+  /** A known kind of file that is damaged, or that no command reads. */
+  | { readonly kind: 'unusable'; readonly error: string }
+  | { readonly kind: 'unknown' };
+
+/**
+ * Finds the kind of a file for all commands. `read` is the result of `readFile`.
+ *
+ * It asks the readers of the commands themselves, so the command for a kind takes the file. Several readers can take one file, so the
+ * strictest goes first: our own formats, then the servers of known systems, then typed logs. The reader for logs of unknown systems is
+ * last, because it takes any text about leaders and terms.
+ */
+export async function detectKind(path: string, bytes: Uint8Array, read: ReadFile): Promise<Detected> {
+  if (bytes.length > MAX_FILE_BYTES) return { kind: 'unknown' };
+  const start = decodeText(bytes.subarray(0, SIGNATURE_BYTES)).text;
+  const own = recognizeOwnFile(start);
+  if (own?.kind !== undefined) return { kind: own.kind, what: own.what };
+  if (own !== undefined || read.type === 'run' || isTraceOrHistory(start)) return kindOfRead(read, own?.what);
+  const system = await findSystem(path, bytes);
+  if (system === 'known') return { kind: 'server-file', what: 'a log, an output or a data file of a server' };
+  if (read.type === 'trace') return kindOfRead(read);
+  const typed = readLogs(decodeSpreadsheet(bytes.subarray(0, SIGNATURE_BYTES)));
+  if ('position' in typed && typed.position.nodes.length > 1)
+    return { kind: 'typed-logs', what: 'a set of typed logs' };
+  if (read.type === 'story')
+    return { kind: 'story', what: 'a story', isGuess: !/\b(?:say|solution)["']?:/.test(start) };
+  // Typed logs with a fault speak of leaders and terms too, but have no time of day.
+  if (system === undefined || !/\d:\d\d:\d\d/.test(start)) return { kind: 'unknown' };
+  return { kind: 'server-file', what: 'the log of a server', isGuess: true };
+}
+
+function kindOfRead(read: ReadFile, what?: string): Detected {
+  if (read.type === 'error') return { kind: 'unusable', error: read.error };
+  if (read.type === 'unknown') return { kind: 'unknown' };
+  if (read.type === 'trace') return { kind: 'trace', what: what ?? read.trace.format };
+  const names = { run: 'a saved run', history: 'a history of clients', story: 'a story' };
+  return { kind: read.type, what: what ?? names[read.type] };
+}
+
+async function findSystem(path: string, bytes: Uint8Array): Promise<'known' | 'other' | undefined> {
+  const file: EvidenceFile = {
+    path: basename(path),
+    sizeBytes: bytes.length,
+    read: (from, to) => new Uint8Array(bytes.subarray(from, to)),
+  };
+  const unpacked = await unpack(file, () => undefined).catch(() => []);
+  const report = readEvidence(setAsideOwnFiles(unpacked, () => undefined));
+  return report && (report.system === plain ? 'other' : 'known');
+}
