@@ -7,7 +7,7 @@ import {
   type FullCluster,
   IS_FULL,
 } from '../../attach/hosted/full-cluster.ts';
-import { hasLostSeat, listLearnerTabs, MAX_HOSTED_NODES, type Roster } from '../../attach/hosted/roster.ts';
+import { hasLostSeat, isMember, listLearnerTabs, MAX_HOSTED_NODES, type Roster } from '../../attach/hosted/roster.ts';
 import { pluralize } from '../../base/text.ts';
 import type { NodeId } from '../../raft/types.ts';
 import { changeGuest, listJoining } from './guest-list.ts';
@@ -55,13 +55,18 @@ export class Seating {
   /** It never rejects. */
   #lastTurn: Promise<unknown> = Promise.resolve();
   #failedRemovals = 0;
+  #isTurnRunning = false;
 
   constructor(machine: Machine, options: SeatingOptions) {
     const watch = new AwayWatch();
     this.#machine = machine;
     this.#options = options;
     this.#nowMs = options.nowMs ?? (() => watch.check());
-    machine.members.subscribe(() => this.#report());
+    machine.members.subscribe(() => {
+      const absent = this.#findAbsent();
+      if (absent !== undefined && !this.#isTurnRunning) this.#unmarkReturned(absent);
+      this.#report(absent);
+    });
   }
 
   /** Rejects with the reason if the device gets no seat. */
@@ -91,7 +96,10 @@ export class Seating {
   }
 
   #inTurn<Result>(work: () => Promise<Result>): Promise<Result> {
-    const done = this.#lastTurn.then(work);
+    const done = this.#lastTurn.then(() => {
+      this.#isTurnRunning = true;
+      return work().finally(() => (this.#isTurnRunning = false));
+    });
     this.#lastTurn = done.catch(() => undefined);
     return done;
   }
@@ -126,6 +134,16 @@ export class Seating {
     if (type !== 'unknown') await changeGuest(this.#machine, node, { isUnseated: undefined });
   }
 
+  /** An unconfirmed removal leaves its mark. If the tab returns as a member and leaves later, that mark would give a false reason. */
+  #unmarkReturned({ absentTabs }: FullCluster): void {
+    const { roster } = this.#machine;
+    for (const { id, isUnseated } of roster.list.guests) {
+      if (isUnseated !== true || isMember(roster, id) !== true || absentTabs.includes(id)) continue;
+      // A folder that cannot be written is reported elsewhere.
+      changeGuest(this.#machine, id, { isUnseated: undefined }).catch(() => undefined);
+    }
+  }
+
   /** All machines report, because the host's own node may be killed, and a tab may reach only some of them. */
   #findAbsent(): FullCluster | undefined {
     const { members, mesh, roster } = this.#machine;
@@ -138,9 +156,8 @@ export class Seating {
     return this.#absence.summarize(nowMs, (id) => tabs.includes(id));
   }
 
-  #report(): void {
+  #report(absent: FullCluster | undefined): void {
     const { roster } = this.#machine;
-    const absent = this.#findAbsent();
     const full = new Set([...listMembers(roster), ...listJoining(roster)]).size < MAX_HOSTED_NODES ? undefined : absent;
     if (full !== undefined) {
       const count = full.absentTabs.length;

@@ -129,6 +129,29 @@ it('One failed removal refuses all newcomers that wait', async () => {
   expect(remove).toHaveBeenCalledOnce();
 });
 
+it('A tab that returns after a removal that came to nothing is no longer marked', async () => {
+  const { saved, remove, miss } = startFullHost();
+  const listMarked = (): Guest[] => saved.roster.list.guests.filter(({ isUnseated }) => isUnseated === true);
+  miss(['n5', 'n6'], 300);
+  // The leader has the request when the tab returns, so the tab must still learn the reason.
+  const accept = remove.getMockImplementation();
+  remove.mockImplementationOnce(async (id) => {
+    miss(['n6'], 0);
+    return accept?.(id);
+  });
+  await admit();
+  const now = vi.spyOn(performance, 'now').mockReturnValue(0);
+  remove.mockImplementation(async () => {
+    now.mockReturnValue(60_000);
+    return { ...BUSY, isUncertain: true };
+  });
+  await expect(admit()).rejects.toThrow('No leader has confirmed');
+  miss(['n6'], 1);
+  expect(listMarked()).toMatchObject([{ id: 'n5' }, { id: 'n6' }]);
+  miss([], 1);
+  expect(listMarked()).toMatchObject([{ id: 'n5' }]);
+});
+
 it('No tab loses its seat to a member, to a device that has gone, or while joins are stopped', async () => {
   const { removed, miss } = startFullHost();
   miss(['n5'], 300);
