@@ -41,7 +41,7 @@ export function JoinDialog() {
       lead={
         isSeatLost
           ? `It was closed, asleep or offline while the cluster was full. The host removed its node ${lostSeat} to make room for others.`
-          : 'This tab can run a node. It gets a copy of the log, and it can later vote and lead.'
+          : 'A node in this tab gets a copy of the log, and it can later vote and lead.'
       }
     >
       <JoinForm hosted={hosted} onDone={close} />
