@@ -106,7 +106,7 @@ const clientChecks = [
   checkClient('attemptTimeoutMs', 'try again', 'attempt timeout'),
 ];
 
-function checkClient(field: keyof Settings['client'], reaction: string, name: string): Check {
+function checkClient(field: 'deadlineMs' | 'attemptTimeoutMs', reaction: string, name: string): Check {
   return {
     fails: ({ settings, majorityMs, clientMs }) => settings.client[field] <= majorityMs + clientMs,
     describe: ({ settings, majorityMs, clientMs }, longestMs) =>
