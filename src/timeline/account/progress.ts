@@ -7,7 +7,7 @@ import { canCampaign, chanceOf, isUpToDate } from './elections.ts';
 import { canPass, canTalk, type Connection, runningAmong } from './network.ts';
 import { formQuorum } from '../view/quorum.ts';
 import { mayBeFull } from './quota.ts';
-import { predictReign } from './reign.ts';
+import { listInContact, predictReign } from './reign.ts';
 import { hasBrokenRules, hasLyingDisk, type Situation } from './situation.ts';
 import { canSettleElections, connectPromptly, timesOf } from './timing.ts';
 import { isUnseen } from './unseen.ts';
@@ -149,7 +149,8 @@ function findLastingLeader(group: Group): Progress | undefined {
     nodes.some(({ role }) => role === 'pre-candidate') ||
     hasMessage(situation, nodes, (message) => mayDepose(message, leader)) ||
     ((config.checkQuorum === true || config.leases !== undefined) &&
-      findShortTiming(view, config, nowUs) !== undefined);
+      (findShortTiming(view, config, nowUs) !== undefined ||
+        !hasPromptQuorum(group, leader, listInContact(situation, leader, nodes))));
   if (mayStepDown || hasLateMessages(situation, nodes) || !hasPromptQuorum(group, leader, nodes)) return undefined;
   return { type: 'can', leader: leader.id };
 }

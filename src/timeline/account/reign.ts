@@ -47,6 +47,27 @@ export function predictReign(situation: Situation, leader: NodeView, nodes: read
   return { followers: [...followers], isDeposed: false, isCertain };
 }
 
+/**
+ * Returns the nodes that will answer the leader again before its check of the quorum counts them as silent (thesis §6.2), and the leader
+ * itself. Working links do not prove that, because the silence from before a repair still counts.
+ */
+export function listInContact(situation: Situation, leader: NodeView, nodes: readonly NodeView[]): readonly NodeView[] {
+  const { timeline, view, nowUs } = situation;
+  const { maxMs, heartbeatMs } = timesOf(situation, leader.id);
+  const answeredUs = new Map<string, number>();
+  let electedUs = -Infinity;
+  for (const { atUs, actor, event } of timeline.slice(timeline.indexAt(nowUs - maxMs * 1_000) + 1, view.eventCount)) {
+    if (actor !== leader.id) continue;
+    if (event.type === 'became-leader') electedUs = atUs;
+    if (event.type === 'message-received' && event.messageType === 'append-entries-reply')
+      answeredUs.set(event.from, atUs);
+  }
+  return nodes.filter(({ id }) => {
+    const silentMs = (nowUs - Math.max(electedUs, answeredUs.get(id) ?? -Infinity)) / 1_000;
+    return id === leader.id || silentMs + heartbeatMs + 2 * roundTripMs(situation, leader.id, id) < maxMs;
+  });
+}
+
 function isMember({ configuration: { voters, outgoing, learners } }: NodeView, id: NodeId): boolean {
   return voters.includes(id) || outgoing.includes(id) || learners.includes(id);
 }

@@ -52,3 +52,7 @@ it('with stopped timers, a side that is said to commit does so without a further
   expect(claims.length).toBeGreaterThan(seeds.length / 20);
   expect(claims.filter(({ isTrue }) => !isTrue)).toEqual([]);
 });
+
+it('a leader whose links heal just before its check of the quorum is not said to last', () => {
+  expect(testClaims(210_782_036)).toEqual([]);
+});
