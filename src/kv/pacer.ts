@@ -16,7 +16,10 @@ interface Connection {
   readonly node: NodeId;
   sent: number;
   delivered: number;
-  answered: number;
+  /** When the newest of the answered copies was sent. */
+  answeredSentUs: number;
+  /** When a part of a long reply came last. */
+  replyPartUs: number;
   /** The last progress, or the first request after all had been delivered. */
   movedUs: number;
   /** The lowest confirmed offset of each recent period, the newest first. */
@@ -65,6 +68,9 @@ export function requestBytes(message: ClientRequest | ClientRead): number {
  * others succeed. A dead node confirms nothing, so it is left after one timeout. Undelivered bytes are limited to a window: as much as
  * arrived lately in half a timeout. Other requests stay with their clerk, which drops them at their deadline. The pacer only delays
  * attempts, so it cannot make an outcome untrue.
+ *
+ * Replies can change their order: a stale read overtakes a write. So a long reply that is arriving may be ahead of the reply to any copy,
+ * and counts as progress for all. That ends for a copy when one that was sent a whole timeout later has been answered.
  */
 export class Pacer {
   readonly #options: PacerOptions;
@@ -115,7 +121,9 @@ export class Pacer {
   confirm(nowUs: number, node: NodeId, offset?: number): void {
     const connection = this.#connections.get(node);
     if (connection === undefined) return;
-    this.#confirm(nowUs, connection, Math.min(connection.sent, offset ?? connection.answered));
+    connection.movedUs = nowUs;
+    if (offset === undefined) connection.replyPartUs = nowUs;
+    else this.#confirm(nowUs, connection, Math.min(connection.sent, offset));
   }
 
   onReply(nowUs: number, node: NodeId, request: PacedRequest, { outcome }: ClientReply): void {
@@ -125,7 +133,7 @@ export class Pacer {
     if (copy === undefined || connection === undefined || copy.connection !== connection) return;
     if (copy === request.copy) request.copy = undefined;
     else request.lateCopies = request.lateCopies?.filter((late) => late !== copy);
-    connection.answered = Math.max(connection.answered, copy.offset);
+    connection.answeredSentUs = Math.max(connection.answeredSentUs, copy.sentUs);
     this.#confirm(nowUs, connection, copy.offset);
     // A node that is cut off still serves stale reads.
     if (outcome.type === 'read' && outcome.via === 'stale') return;
@@ -138,8 +146,11 @@ export class Pacer {
     const { copy } = request;
     if (copy === undefined) return undefined;
     const { connection } = copy;
-    const progressUs = connection.progress.find(({ offset }) => offset < copy.offset)?.atUs ?? -Infinity;
-    const untilUs = progressUs + this.#options.attemptTimeoutUs;
+    const { attemptTimeoutUs } = this.#options;
+    const confirmedUs = connection.progress.find(({ offset }) => offset < copy.offset)?.atUs ?? -Infinity;
+    const isOvertaken = connection.answeredSentUs >= copy.sentUs + attemptTimeoutUs;
+    const progressUs = isOvertaken ? confirmedUs : Math.max(confirmedUs, connection.replyPartUs);
+    const untilUs = progressUs + attemptTimeoutUs;
     if (progressUs > copy.sentUs && untilUs > nowUs) return untilUs;
     request.copy = undefined;
     request.lateCopies = [...(request.lateCopies ?? []), copy];
@@ -149,7 +160,16 @@ export class Pacer {
   }
 
   #add(node: NodeId): Connection {
-    const connection = { node, sent: 0, delivered: 0, answered: 0, movedUs: 0, progress: [], unservedSinceUs: -1 };
+    const connection = {
+      node,
+      sent: 0,
+      delivered: 0,
+      answeredSentUs: -1,
+      replyPartUs: -1,
+      movedUs: 0,
+      progress: [],
+      unservedSinceUs: -1,
+    };
     this.#connections.set(node, connection);
     return connection;
   }

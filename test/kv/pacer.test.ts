@@ -51,6 +51,19 @@ describe('A clerk with a pacer', () => {
     expect(redials).toEqual([]);
   });
 
+  it('waits while long replies arrive out of order, until a much later request is answered', () => {
+    const { pacer, sent, write, reply, wait } = setUp(true);
+    for (const id of 'ab') write(id);
+    reply('b');
+    for (let nowUs = 0; nowUs < 600; nowUs += 50) {
+      pacer.confirm(nowUs, 'n1');
+      if (nowUs === 400) write('c');
+      if (nowUs === 450) reply('c');
+      wait(50);
+    }
+    expect(sent['a']).toEqual([0, 500]);
+  });
+
   it('sends no second copy behind an undelivered one, and no request that has ended', () => {
     const { pacer, sent, ended, write, wait } = setUp(true);
     for (const id of 'ab') write(id, 'v'.repeat(40_000));

@@ -12,6 +12,10 @@ import { RaftStoreError, type RaftStoreErrorCode } from './store-error.ts';
 const ROUND_MS = 1_000;
 const HURRIED_ROUND_MS = 100;
 const STATUS_TIMEOUT_MS = 3_000;
+/** After this many attempt timeouts without any reply, a socket is replaced even by one to the same node. */
+const UNANSWERED_TIMEOUTS = 5;
+/** A replaced socket stays open for this many attempt timeouts, because its node may only be slow. */
+const DRAIN_TIMEOUTS = 8;
 
 interface ConnectionListener {
   readonly onReply: (from: NodeId, reply: ClientReply) => void;
@@ -34,6 +38,8 @@ export class ClusterConnections {
   readonly #members = new KnownMembers();
   readonly #endpoints = new Map<string, Endpoint>();
   readonly #connected = new Map<NodeId, Endpoint>();
+  /** Replaced sockets that are still open. Their request ids are valid only for the listener of that time. */
+  readonly #draining = new Map<NodeSocket, ConnectionListener | undefined>();
   readonly #timer = setInterval(() => this.#startRound(), ROUND_MS);
   #hurryTimer: NodeJS.Timeout | undefined;
   #rounds = 0;
@@ -104,6 +110,7 @@ export class ClusterConnections {
     clearInterval(this.#timer);
     clearTimeout(this.#hurryTimer);
     for (const endpoint of this.#endpoints.values()) endpoint.close();
+    for (const socket of this.#draining.keys()) socket.close();
     this.#endpoints.clear();
     this.#connected.clear();
   }
@@ -172,14 +179,18 @@ export class ClusterConnections {
     if (!this.#connected.has(node)) await this.#dial(endpoint, node);
   }
 
-  /** The new socket replaces that of the endpoint only if it may lead elsewhere, because closing one leaves its writes in doubt. */
+  /** The new socket replaces that of the endpoint only if it may do better, because all open requests are then sent again. */
   async #dial(endpoint: Endpoint, expected: NodeId): Promise<void> {
     if (endpoint.isClosed || endpoint.dialled !== undefined) return;
     let node = expected;
-    const listener = (): ConnectionListener | undefined => (endpoint.socket === socket ? this.listener : undefined);
     const socket: NodeSocket = new NodeSocket(endpoint.url, this.#settings, {
-      onReply: (reply) => listener()?.onReply(node, reply),
-      onProgress: (offset) => listener()?.onProgress(node, offset),
+      onReply: (reply) => {
+        if (endpoint.socket === socket) this.listener?.onReply(node, reply);
+        else this.#onDrainedReply(endpoint, socket, reply);
+      },
+      onProgress: (offset) => {
+        if (endpoint.socket === socket) this.listener?.onProgress(node, offset);
+      },
     });
     endpoint.dialled = socket;
     await socket.opened.finally(() => (endpoint.dialled = undefined));
@@ -191,12 +202,14 @@ export class ClusterConnections {
     }
     const old = endpoint.socket;
     const mayBeOther = identity === undefined && old !== undefined && this.#connected.size === 1;
-    if (this.#endpoints.get(endpoint.url) !== endpoint || (this.#connected.has(node) && !mayBeOther)) {
+    const isOldSilent = (old?.unansweredMs ?? 0) >= UNANSWERED_TIMEOUTS * this.#settings.attemptTimeoutMs;
+    const mayDoBetter = !this.#connected.has(node) || mayBeOther || (isOldSilent && node === expected);
+    if (this.#endpoints.get(endpoint.url) !== endpoint || !mayDoBetter) {
       socket.close();
       return;
     }
     if (old !== undefined) {
-      old.close();
+      this.#drain(old);
       this.#onClosed(endpoint, expected, old);
     }
     endpoint.node = node;
@@ -204,6 +217,22 @@ export class ClusterConnections {
     void socket.closed.then(() => this.#onClosed(endpoint, node, socket));
     this.#connected.set(node, endpoint);
     this.listener?.onConnected(node);
+  }
+
+  #drain(socket: NodeSocket): void {
+    this.#draining.set(socket, this.listener);
+    const timer = setTimeout(() => socket.close(), DRAIN_TIMEOUTS * this.#settings.attemptTimeoutMs);
+    void socket.closed.finally(() => {
+      clearTimeout(timer);
+      this.#draining.delete(socket);
+    });
+  }
+
+  /** A result is true whichever attempt it answers, unlike a refusal. It gets the name of the new node, which the clerk should ask next. */
+  #onDrainedReply(endpoint: Endpoint, socket: NodeSocket, reply: ClientReply): void {
+    if (endpoint.socket === undefined || endpoint.node === undefined) return;
+    const isResult = reply.outcome.type === 'applied' || reply.outcome.type === 'read';
+    if (isResult && this.#draining.get(socket) === this.listener) this.listener?.onReply(endpoint.node, reply);
   }
 
   #onClosed(endpoint: Endpoint, node: NodeId, socket: NodeSocket): void {

@@ -39,6 +39,7 @@ export class NodeSocket {
   #addedOffset = 0;
   #writtenOffset = 0;
   #windowBytes = 0;
+  #unansweredSinceMs: number | undefined;
   /** The latest bytes from the node have completed a message or a pong. */
   #hasCompleted = false;
 
@@ -78,6 +79,7 @@ export class NodeSocket {
     });
     socket.on('message', (data: Buffer) => {
       this.#hasCompleted = true;
+      this.#unansweredSinceMs = undefined;
       const messages = decodeClientFrame(data);
       if ('problem' in messages) return socket.terminate();
       for (const message of messages) if (message.type === 'client-reply') onReply(message);
@@ -88,7 +90,13 @@ export class NodeSocket {
     return this.#socket.readyState === WebSocket.OPEN;
   }
 
+  /** The time since the first request after the last reply. Pongs do not count, because a proxy may send them. */
+  get unansweredMs(): number {
+    return this.#unansweredSinceMs === undefined ? 0 : performance.now() - this.#unansweredSinceMs;
+  }
+
   send(message: ClientRequest | ClientRead, windowBytes: number): void {
+    this.#unansweredSinceMs ??= performance.now();
     this.#windowBytes = windowBytes;
     this.#addedOffset += requestBytes(message);
     this.#frames.add(message);
