@@ -36,10 +36,12 @@ export async function detectKind(path: string, bytes: Uint8Array, read: ReadFile
   if (system === 'known') return { kind: 'server-file', what: 'a log, an output or a data file of a server' };
   if (read.type === 'trace') return kindOfRead(read);
   const typed = readLogs(decodeSpreadsheet(bytes.subarray(0, SIGNATURE_BYTES)));
-  if ('position' in typed && typed.position.nodes.length > 1)
+  if ('position' in typed && typed.position.nodes.length > 1) {
     return { kind: 'typed-logs', what: 'a set of typed logs' };
-  if (read.type === 'story')
+  }
+  if (read.type === 'story') {
     return { kind: 'story', what: 'a story', isGuess: !/\b(?:say|solution)["']?:/.test(start) };
+  }
   // Typed logs with a fault speak of leaders and terms too, but have no time of day.
   if (system === undefined || !/\d:\d\d:\d\d/.test(start)) return { kind: 'unknown' };
   return { kind: 'server-file', what: 'the log of a server', isGuess: true };

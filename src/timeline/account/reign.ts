@@ -59,8 +59,9 @@ export function listInContact(situation: Situation, leader: NodeView, nodes: rea
   for (const { atUs, actor, event } of timeline.slice(timeline.indexAt(nowUs - maxMs * 1_000) + 1, view.eventCount)) {
     if (actor !== leader.id) continue;
     if (event.type === 'became-leader') electedUs = atUs;
-    if (event.type === 'message-received' && event.messageType === 'append-entries-reply')
+    if (event.type === 'message-received' && event.messageType === 'append-entries-reply') {
       answeredUs.set(event.from, atUs);
+    }
   }
   return nodes.filter(({ id }) => {
     const silentMs = (nowUs - Math.max(electedUs, answeredUs.get(id) ?? -Infinity)) / 1_000;
