@@ -176,20 +176,25 @@ it.each([
   expect(captionOf(act(seen)).text).toBe(caption);
 });
 
+it('keeps the spelling of a device at the start of a title', () => {
+  const text = write(narrateSteps('wait 2000ms', { nodes: 1 }), 'markdown');
+  expect(text).toContain('. lectern (n1) wins an election');
+});
+
 describe('The export of a page that has lost a voter', () => {
   const seen = watch(play(WRITES), ['n2']);
 
   it('counts lost contact apart from stops and outages', () => {
     const text = write(seen, 'markdown');
-    expect(text).toMatch(/Faults:\*\* n3 \(lab-12\) was down for the last [\d.]+ m?s\.\n/);
-    expect(text).toMatch(/Contact:\*\* n2 .* was unreachable .* a leader committed 2 entries/);
+    expect(text).toMatch(/Faults:\*\* lab-12 \(n3\) was down for the last [\d.]+ m?s\.\n/);
+    expect(text).toMatch(/Contact:\*\* \S+ \(n2\) was unreachable .* a leader committed 2 entries/);
     expect(text).toContain('Outages:** The page saw none.');
     expect(text).not.toContain('had that entry');
   });
 
   it.each([
-    ['markdown', String.raw`n2 (\<b\>lab\</b\>)`],
-    ['html', 'n2 (&lt;b&gt;lab&lt;/b&gt;)'],
+    ['markdown', String.raw`\<b\>lab\</b\> (n2)`],
+    ['html', '&lt;b&gt;lab&lt;/b&gt; (n2)'],
   ] as const)('has the names of the devices as text in %s', (format, name) => {
     expect(write(seen, format)).toContain(name);
     expect(write(seen, format)).not.toContain('<b>lab');

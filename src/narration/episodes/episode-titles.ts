@@ -50,7 +50,9 @@ export function titleOf(episode: Episode, context: EpisodeContext): string {
       isSubject && 'node' in action && listFacts(facts, 'catch-up').some(({ node }) => node === action.node);
     return hasCaughtUp ? `${clause} and catches up` : clause;
   }
-  if (outcome !== undefined && (elections.length > 0 || requests.length === 0)) return capitalize(outcome);
+  // It starts with a number or with the name of the winner, which keeps its spelling.
+  if (outcome !== undefined && elections.length > 0 && violations.length === 0) return outcome;
+  if (outcome !== undefined && requests.length === 0) return capitalize(outcome);
   return violations.length > 0 ? 'Safety is violated' : (nameRequests(episode) ?? nameStart(episode, context));
 }
 

@@ -52,10 +52,10 @@ export function inOrder(nodes: Iterable<NodeId>): readonly NodeId[] {
   return [...new Set(nodes)].sort((one, other) => one.localeCompare(other, 'en', { numeric: true }));
 }
 
-/** `n2 (lab-07)`. The id stays, because the events and the diagram use it, and two devices can have one name. */
+/** `lab-07 (n2)`. The id stays, because the events and the diagram use it, and two devices can have one name. */
 export function nameNode({ provenance }: Pick<Source, 'provenance'>, id: NodeId): string {
   const device = provenance.deviceNames?.[id];
-  return typeof device === 'string' ? `${id} (${oneLine(device)})` : id;
+  return typeof device === 'string' ? `${oneLine(device)} (${id})` : id;
 }
 
 /** Lists nodes in their order, and counts those beyond `most`. */
