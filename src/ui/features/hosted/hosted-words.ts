@@ -17,7 +17,7 @@ export function warnOfPromotion({ devices }: Devices, voters: readonly NodeId[])
   if (machines >= majorityOf(voters.length + 1)) return undefined;
   const hasOtherTabs = machines < voters.length;
   const cause = hasOtherTabs ? 'too many tabs close or sleep' : 'this tab closes or sleeps';
-  return `The machines alone would be no majority: if ${cause}, the cluster stops.`;
+  return `Once you are a voter, the cluster loses its majority if ${cause}.`;
 }
 
 /** `5 voters, 1 learner, 12 watching`. A page that runs a node does not count as watching. */
