@@ -105,6 +105,12 @@ it('thirty tabs join and close, and thirty others get seats or watch', async () 
   const refused = await openCalmPlayground({ path: room.invitation, viewport: PHONE });
   await refused.page.getByText(/is full.* within 5 minutes.* watch, write and inject faults/).waitFor();
   await press(refused.page, 'Only watch');
+  await refused.page.locator('.log-name').nth(24).waitFor({ state: 'attached' });
+  await eventually('the write box is above the clock', async () => {
+    const box = await refused.page.locator('.command-line').boundingBox();
+    const clock = await refused.page.locator('.time').boundingBox();
+    return (box !== null && clock !== null && box.y + box.height <= clock.y) || undefined;
+  });
   await eventually(
     'a watcher writes',
     async () => (await refused.page.evaluate(() => whitewater.set('x', '1'))).type === 'committed' || undefined,
