@@ -19,7 +19,7 @@ ${manualHelp}
 const COMMANDS_WITH_FREE_TEXT = new Set(['test', 'put', 'get', 'keys', 'del', 'append', 'cas']);
 const DASHES_HINT = 'If it is not meant for whitewater, put "--" before it. PowerShell needs those quotes.';
 
-const COMMANDS_WITH_REPORTS = new Set(['open', 'check', 'export', 'analyze', 'dump', 'test']);
+const COMMANDS_WITH_REPORTS = new Set(['open', 'check', 'export', 'analyze', 'dump', 'test', 'lab']);
 const sharingHelp = `
 Only you can read the files that this command writes, because they can hold keys, values or addresses. To share one with other users
 of this machine or with a web server, run chmod a+r on a copy in a folder that they can open.`;
@@ -35,7 +35,7 @@ export async function runCommandLine(args: readonly string[], version: string, t
     // Commander's `help` reads one name, and gives the general help for an unknown one. Parsing that name alone reports the error.
     const topic = findCommand(program, words.slice(1));
     const isUnknown = topic.command.commands.length > 0 && words.length > topic.depth + 1;
-    words = isUnknown ? words.slice(1) : [...words.slice(1, topic.depth + 1), '--help'];
+    words = isUnknown ? words.slice(1, topic.depth + 2) : [...words.slice(1, topic.depth + 1), '--help'];
   }
   const { command } = findCommand(program, words);
   if (command.name() === 'test') {

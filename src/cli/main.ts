@@ -1,4 +1,5 @@
 import { runCommandLine } from './command-line.ts';
+import { normalizeArguments } from './first-guesses.ts';
 import type { Terminal } from './terminal/terminal.ts';
 import { cleanForTerminal, dimText, markBlackOnWhite } from './terminal/control-characters.ts';
 
@@ -50,8 +51,9 @@ let isPipeOpen = true;
 
 /** Ends the command when the reader of its output has closed the pipe, as `head` does. Long-running commands shut down cleanly. */
 function onOutputError(error: NodeJS.ErrnoException): void {
+  const [command = ''] = normalizeArguments(process.argv.slice(2));
   // Nodes must not stop because the disk of their log is full.
-  if (error.code !== 'EPIPE' && ['serve', 'cluster', 'host', 'join'].includes(process.argv[2] ?? '')) return;
+  if (error.code !== 'EPIPE' && ['serve', 'cluster', 'host', 'join'].includes(command)) return;
   if (error.code !== 'EPIPE') throw error;
   if (!isPipeOpen) return;
   isPipeOpen = false;

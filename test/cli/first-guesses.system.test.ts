@@ -74,6 +74,8 @@ it.each([
   ['open a -o a.md', 'writes HTML'],
   ['export @run.json -o @a.json', 'Choose a format'],
   ['export @run.json --format csv -o @run.json', 'is an input'],
+  ['lab regions --round-trips @run.json -o @run.json', 'is an input'],
+  ['lab regions --nodes 3 -o @table', 'cannot be used with regions'],
 ])('%s is refused with "%s", also as JSON', async (line, message) => {
   const { code, out, note } = await run(`${line} --json`);
   expect([code, JSON.parse(out)]).toEqual([2, { error: expect.stringContaining(message) }]);
@@ -88,4 +90,21 @@ it.each([
 ])('export writes %s as %s', async (name, format) => {
   await run(`export @run.json -o @${name}`);
   expect(readFileSync(join(folder, name), 'utf8')).toBe((await run(`export @run.json --format ${format}`)).out);
+});
+
+it('lab writes its table in the format of the name, and prints it if that fails', async () => {
+  const line = 'lab timeouts --nodes 3 --seeds 1';
+  expect(await run(`${line} -o @table.csv`)).toMatchObject({ code: 0, out: '' });
+  const table = readFileSync(join(folder, 'table.csv'), 'utf8');
+  expect(table).toContain('series,');
+  expect(await run(`${line} --csv -o @nowhere/table`)).toMatchObject({ code: 2, out: table });
+});
+
+it('check says that it writes no report of a run', async () => {
+  const { code, note } = await run('check @run.json -o @report.html');
+  expect([code, note]).toEqual([0, expect.stringMatching(/report\.html is not written.*whitewater export/)]);
+});
+
+it('help runs no command', async () => {
+  expect((await run('help -- check @run.json')).out).not.toContain('No violation');
 });

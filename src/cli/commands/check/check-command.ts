@@ -123,6 +123,7 @@ export const addCheckCommand: AddCommand = (program, terminal, exit) => {
     .action(async (file: string, links: readonly string[], flags: CheckFlags) => {
       if (links.length > 0 || (looksLikeLink(file) && !existsSync(file))) {
         const { checkHomework } = await import('./check-homework.ts');
+        noteNoDrawing(flags, terminal);
         exit(await checkHomework(file, links, flags, terminal));
       } else exit(await check(file, flags, terminal));
     });
@@ -130,6 +131,11 @@ export const addCheckCommand: AddCommand = (program, terminal, exit) => {
 
 const UNKNOWN_FORMAT =
   'This is neither a run, a timeline, a Raft trace, a ShiViz log, a history of clients nor a story. For logs and data folders of servers, use whitewater open.';
+
+function noteNoDrawing({ html }: CheckFlags, terminal: Terminal, advice = ''): void {
+  if (typeof html !== 'string') return;
+  terminal.note(`Note: ${html} is not written, because this command draws only histories of clients.${advice}\n`);
+}
 
 async function check(file: string, flags: CheckFlags, terminal: Terminal): Promise<number> {
   const bytes = await readInputBytes(file, terminal);
@@ -139,10 +145,12 @@ async function check(file: string, flags: CheckFlags, terminal: Terminal): Promi
   switch (read.type) {
     case 'run':
     case 'trace':
+      noteNoDrawing(flags, terminal, ' For a report, use whitewater export.');
       return checkRecording(recordingOf(read, terminal), flags, terminal);
     case 'history':
       return checkHistoryFile(file, read.text, flags, terminal, refuse);
     case 'story': {
+      noteNoDrawing(flags, terminal);
       const { isChallengeFile } = await import('../../../learn/challenges/challenge.ts');
       const { checkChallenge } = await import('./check-challenge.ts');
       const { checkStory } = await import('./check-story.ts');

@@ -27,6 +27,7 @@ import { helpText } from '../../help/help-text.ts';
 import { parsePositiveInteger, parseTimeoutRange } from '../../option-parsers.ts';
 import { formatTable } from '../../../base/table.ts';
 import { measureReal, SLOW_SYNC_MS } from '../../../ops/lab/process-cluster.ts';
+import { saveTable } from './save-table.ts';
 
 const MAX_TIMEOUT_MS = 60_000;
 
@@ -39,6 +40,7 @@ interface LabFlags extends RegionFlags {
   readonly real?: true;
   readonly csv?: true;
   readonly json?: true;
+  readonly output?: string;
 }
 
 const help = `
@@ -60,7 +62,7 @@ With --json, each line is one row of the table, with that sentence: {"series","c
 
 Exit codes:
   0    done, or stopped by Ctrl-C
-  2    invalid option`;
+  2    invalid option, or the file cannot be written`;
 
 /** `whitewater lab`: measures simulated clusters. */
 export const addLabCommand: AddCommand = (program, terminal, exit) => {
@@ -86,9 +88,12 @@ export const addLabCommand: AddCommand = (program, terminal, exit) => {
     .option('--real', 'measure processes on this machine instead of simulated ones')
     .addOption(new Option('--csv', 'print CSV').conflicts('json'))
     .option('--json', 'print JSON')
+    .option('-o, --output <file>', 'write the table to a file; .csv and .ndjson choose the format')
     .addHelpText('after', helpText(help))
     .action(async (name: ExperimentName, flags: LabFlags) => {
-      exit(await runLab(name, flags, terminal));
+      const measure = (chosen: LabFlags, target: Terminal): Promise<number> => runLab(name, chosen, target);
+      if (flags.output === undefined) exit(await measure(flags, terminal));
+      else exit(await saveTable(flags.output, flags, terminal, measure));
     });
 };
 
