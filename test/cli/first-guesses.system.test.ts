@@ -78,7 +78,7 @@ it.each([
   ['lab regions --nodes 3 -o @table', 'cannot be used with regions'],
 ])('%s is refused with "%s", also as JSON', async (line, message) => {
   const { code, out, note } = await run(`${line} --json`);
-  expect([code, JSON.parse(out)]).toEqual([2, { error: expect.stringContaining(message) }]);
+  expect([code, JSON.parse(out)]).toEqual([2, { error: expect.stringContaining(message) as unknown }]);
   expect(note).toContain(message);
   expect(note).not.toMatch(/PowerShell|Did you mean/);
 });

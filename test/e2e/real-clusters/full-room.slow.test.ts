@@ -137,7 +137,7 @@ it('thirty tabs join and close, and thirty others get seats or watch', async () 
   );
   await machine.members.refresh();
   await eventually('no tab is missed', () => machine.members.missedTabs?.length === 0 || undefined);
-  expect(notes.filter((note) => /cluster is full/.test(note))).toHaveLength(2);
+  expect(notes.filter((note) => note.includes('cluster is full'))).toHaveLength(2);
   closeCrowd();
 
   await asleep.page.evaluate('isAsleep = false');
@@ -148,7 +148,8 @@ it('thirty tabs join and close, and thirty others get seats or watch', async () 
 
   // A week later.
   await host.stop();
-  nowMs = targetMs = 7 * 24 * 3_600_000;
+  targetMs = 7 * 24 * 3_600_000;
+  nowMs = targetMs;
   await host.start();
   await waitForAbsent(24);
   expect(notes.join('\n')).toMatch(/within 5 minutes.* remove 24 absent tabs/);
