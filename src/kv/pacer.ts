@@ -1,7 +1,7 @@
 import type { NodeId } from '../raft/types.ts';
 import type { ClientRead, ClientReply, ClientRequest } from './client-message.ts';
 
-const MIN_WINDOW_BYTES = 32_768;
+export const MIN_WINDOW_BYTES = 32_768;
 const MAX_WINDOW_BYTES = 4 * 1_048_576;
 /** Room beyond the window, so that a bulk load cannot keep other requests out. */
 const RESERVE_BYTES = 65_536;

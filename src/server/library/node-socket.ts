@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { unescape as percentDecode } from 'node:querystring';
 import { WebSocket } from 'ws';
 import type { ClientRead, ClientReply, ClientRequest } from '../../kv/client-message.ts';
-import { requestBytes } from '../../kv/pacer.ts';
+import { MIN_WINDOW_BYTES, requestBytes } from '../../kv/pacer.ts';
 import type { NodeId } from '../../raft/types.ts';
 import { ClientFrames, CLUSTER_HEADER, decodeClientFrame, NODE_HEADER } from '../api/client-frames.ts';
 import { FLAT_HEADER } from '../api/flat-messages.ts';
@@ -13,8 +13,9 @@ import type { ClientSettings } from './client-options.ts';
 const PING_INTERVAL_MS = 1_000;
 /** Pings are counted instead of seconds, so that a program which blocks its event loop keeps its connections. */
 const MAX_UNANSWERED_PINGS = 3;
-/** A fragment is a part of the pacer's window, so a fast link carries few pings. */
-const FRAGMENTS_PER_WINDOW = 16;
+/** Fragments are small until the pacer's window grows, which proves a faster link. Then they grow with it, so that few pings are sent. */
+const MIN_FRAGMENT_BYTES = 2_048;
+const FRAGMENTS_PER_WINDOW = 4;
 const MAX_FRAGMENT_BYTES = 24_576;
 
 interface SocketListener {
@@ -107,7 +108,8 @@ export class NodeSocket {
   }
 
   #write(frame: Buffer): void {
-    const size = Math.min(MAX_FRAGMENT_BYTES, Math.ceil(this.#windowBytes / FRAGMENTS_PER_WINDOW));
+    const grownBytes = Math.max(0, this.#windowBytes - MIN_WINDOW_BYTES);
+    const size = Math.min(MAX_FRAGMENT_BYTES, MIN_FRAGMENT_BYTES + Math.ceil(grownBytes / FRAGMENTS_PER_WINDOW));
     const before = this.#writtenOffset;
     this.#writtenOffset = this.#addedOffset;
     if (frame.length <= size) return this.#socket.send(frame);
