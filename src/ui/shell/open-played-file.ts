@@ -20,7 +20,9 @@ export async function openPlayedFile(
   const openStory = async (story: File): Promise<void> => (await loadStoryOpener()).openStoryFile(page, story);
   if (kind === 'story') return openStory(file);
   if (kind === 'trace') return openFile(store, file, actions);
-  if (kind === 'typed-logs') return void openLogs(decodeSpreadsheet(new Uint8Array(await file.arrayBuffer())));
+  if (kind === 'typed-logs') {
+    return file.arrayBuffer().then((bytes) => openLogs(decodeSpreadsheet(new Uint8Array(bytes))));
+  }
   if (kind !== 'run') return (await loadFileOpener()).openDropped(store, actions, [file], openStory);
   const opened = await (await loadChunk(import('../../cluster/files/open-file.ts'))).readOpenedFile(file);
   if (!('run' in opened)) throw new ClusterError(`${file.name} is not a run.`);
