@@ -86,7 +86,7 @@ export function describeMarkedAction({ action, isContact }: Pick<ActionMark, 'ac
   if (action.type === 'revive' && isContact === true) return `${action.node} answers again`;
   // The election timers may have been stopped, and then none runs out.
   if (action.type === 'time-out-now') return `Start election on ${action.node}`;
-  return action.type === 'crash' ? `${action.node} stops answering` : capitalize(describeBriefly(action));
+  return action.type === 'crash' ? `${action.node} does not answer` : capitalize(describeBriefly(action));
 }
 
 /** The full name in a list of marks. */
