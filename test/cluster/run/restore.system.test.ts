@@ -315,6 +315,7 @@ describe('A reset', () => {
     const journal = new MemoryJournal();
     await (await openPage(journal)).cluster.kill('n1');
     const notices: string[] = [];
+    let isRestoring = false;
     const cluster = EngineCluster.create({
       seed: 1,
       config: defaultRunConfig,
@@ -324,17 +325,19 @@ describe('A reset', () => {
       createEngine: (seed, config) => new SimulatedEngine(new Simulator({ seed, config })),
       nameCluster: () => 'two',
       journal,
+      // It ends only when `onProgress` throws. A reset first loads a module, which can take any number of turns.
       restore: async (_saved, onProgress) => {
-        for (let rounds = 0; rounds < 10_000; rounds += 1) {
-          onProgress(rounds / 10_000);
+        for (;;) {
+          onProgress(0.5);
+          isRestoring = true;
           await new Promise((resolve) => setImmediate(resolve));
         }
-        throw new Error('The restore was not cancelled.');
       },
     });
     cluster.subscribe((update) => {
       if (update.type === 'notice') notices.push(update.message);
     });
+    await expect.poll(() => isRestoring).toBe(true);
     await cluster.reset({ nodes: 3, seed: 8 });
     const { nodes, seed } = await cluster.status();
     expect([nodes.length, seed]).toEqual([3, 8]);
