@@ -173,6 +173,8 @@ export default defineConfig({
     assetsInlineLimit: 0,
     license: { fileName: licenseFile },
     rolldownOptions: {
+      // The command builds the site from any working directory, and `lazyImportCheck` reads paths that are relative to this one.
+      cwd: import.meta.dirname,
       // Reads only the icons in use, of more than two thousand.
       experimental: { lazyBarrel: true },
       // A browser keeps the text of a script, and a single other character would double its memory.
