@@ -1,6 +1,6 @@
 import { neededIn } from '../../base/tally.ts';
 import type { RuleId } from '../../raft/rule-catalog.ts';
-import { isVoter, type NodeId } from '../../raft/types.ts';
+import { type Configuration, isVoter, type NodeId } from '../../raft/types.ts';
 import { listReached, runningAmong } from '../../timeline/account/network.ts';
 import type { Situation } from '../../timeline/account/situation.ts';
 import type { Row } from '../../timeline/export/excerpt.ts';
@@ -19,6 +19,7 @@ interface Campaign {
   readonly index: number;
   readonly atUs: number;
   readonly isInMinority: boolean;
+  readonly configuration: Configuration;
   /** The nodes that have voted for it, with the index of that event. */
   readonly grants: Map<NodeId, number>;
 }
@@ -74,7 +75,7 @@ export class ElectionReader {
     const { index, after: view } = row;
     const candidate = view.nodes[row.event.actor];
     if (candidate === undefined) return;
-    const { id: node, term } = candidate;
+    const { id: node, term, configuration } = candidate;
     const isPreVote = candidate.role === 'pre-candidate';
     const isInMinority = lacksMajority(view, candidate);
     const key = `${node} ${candidate.role}`;
@@ -92,7 +93,8 @@ export class ElectionReader {
     }
     this.#repeating.add(key);
     if (isPreVote) return;
-    this.#campaigns.set(node, { term, atUs: row.event.atUs, index, isInMinority, grants: new Map([[node, index]]) });
+    const grants = new Map([[node, index]]);
+    this.#campaigns.set(node, { term, atUs: row.event.atUs, index, isInMinority, configuration, grants });
     this.#findSplit(row, term);
   }
 
@@ -148,13 +150,17 @@ export class ElectionReader {
   #seeWin({ event: { actor }, before, after: view }: Row): void {
     const winner = view.nodes[actor];
     if (winner === undefined) return;
-    const { term, configuration } = winner;
+    const { term } = winner;
+    const campaign = this.#campaigns.get(actor);
+    // With this rule broken, the winner may just have dropped the configuration that elected it.
+    const electorate = view.sabotages?.includes('new-leader-drops-tail') === true ? campaign : winner;
+    const { configuration } = electorate ?? winner;
     const was = before.nodes[actor];
     // The candidacy of a member of etcd can be missing. Its votes are then those of a pre-vote or of an earlier term.
-    const isShown = was?.term === term && was.role !== 'pre-candidate' && !miscountsVotes(view);
+    const isShown =
+      electorate?.term === term && was?.term === term && was.role !== 'pre-candidate' && !miscountsVotes(view);
     const granted = view.world.nodes.filter((id) => isShown && winner.votes[id] === true && isVoter(configuration, id));
     const votes = tallyVoters(rulesIn(view), configuration, (id) => granted.includes(id));
-    const campaign = this.#campaigns.get(actor);
     const oldLeaders = runningAmong(view, view.world.nodes)
       .filter((node) => node.role === 'leader' && node.term < term)
       .map(({ id }) => id);

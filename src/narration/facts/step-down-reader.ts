@@ -1,5 +1,5 @@
 import type { RuleId } from '../../raft/rule-catalog.ts';
-import { membersOf, type NodeId } from '../../raft/types.ts';
+import { isVoter, membersOf, type NodeId } from '../../raft/types.ts';
 import { endOfLog } from '../../timeline/account/elections.ts';
 import { findLeaders } from '../../timeline/account/leaders.ts';
 import { listReached } from '../../timeline/account/network.ts';
@@ -37,7 +37,7 @@ export class StepDownReader {
     const cause =
       event.type === 'term-advanced'
         ? this.#explainTerm(row.before, leader, event)
-        : this.#explainRule(leader, event.rule);
+        : this.#explainRule(row.before, leader, event.rule);
     const arrival = this.#returns.find(({ id }) => cause.type === 'return' && id === cause.by);
     this.#note({ type: 'step-down', node: actor, term: leader.term, cause }, [arrival?.index]);
   }
@@ -88,8 +88,12 @@ export class StepDownReader {
     return { type: isRemoved ? 'removed-node' : 'candidate', by: candidate.id, term };
   }
 
-  #explainRule({ id, configuration, log, commitIndex }: NodeView, rule: RuleId): StepDownCause {
+  #explainRule(view: View, { id, configuration, log, commitIndex }: NodeView, rule: RuleId): StepDownCause {
     if (this.#run.origin === 'program') return { type: 'unknown' };
+    // With this rule broken, it may have dropped the entry that made it a voter.
+    if (view.sabotages?.includes('new-leader-drops-tail') === true && !isVoter(configuration, id)) {
+      return { type: 'unknown' };
+    }
     // With a broken rule, it leaves before the commit.
     if (rule === 'removed-leader' && !log.some(({ type, index }) => type === 'configuration' && index > commitIndex)) {
       return { type: 'own-removal', isLearner: configuration.learners.includes(id) };

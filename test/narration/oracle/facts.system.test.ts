@@ -37,6 +37,17 @@ it('no fact is false or missing in a sample of runs', () => {
   expect(listSeeds(240).flatMap((seed) => checkSeed(seed))).toEqual([]);
 });
 
+it.each([
+  ['a new leader drops the entry that added one of its voters', 1_862_970_065],
+  ['a new leader drops the entry that removed a voter', 1_014_974_231],
+  ['a new leader drops the entry that added it', 1_014_972_257],
+  ['such a leader checks its quorum', 1_014_972_863],
+  ['a joint configuration needs only one majority', 1_014_973_522],
+  ['late votes elect a node in an old term', 1_014_972_896],
+])('no fact is false or missing when %s', (_, seed) => {
+  expect(checkSeed(seed)).toEqual([]);
+});
+
 describe('The oracle notices', () => {
   it.each([
     ['action', 'harm', { harm: undefined }],

@@ -19,7 +19,9 @@ export const outageChecks: Checks<'outage'> = {
           return first?.entry.term === append.entry.term ? [{ append, first }] : [];
         });
       const leader = findReadyLeader(recording, step.after);
-      const [win, formerWin] = [...listUpTo(wins, step)].sort((one, other) => other.node.term - one.node.term);
+      const [win, ...lower] = [...listUpTo(wins, step)].sort((one, other) => other.node.term - one.node.term);
+      // Late votes can elect a node in an old term. It was never the predecessor.
+      const [formerWin] = listUpTo(lower, win?.step ?? step);
       const isElected =
         win !== undefined && win.node.term === leader?.term && (win.step.atUs >= fromUs || isLowerBound);
       const hasStayed = leader !== undefined && start.before.nodes.get(leader.id)?.term === leader.term;

@@ -148,9 +148,10 @@ export class Recording {
     const isNewTerm = node.term !== was.term;
     if (node.role === 'candidate' && isNewTerm) this.campaigns.push(deed);
     if (node.votedFor !== undefined && (isNewTerm || node.votedFor !== was.votedFor)) this.votes.push(deed);
-    // With a broken rule, a removed node steps down in the step of its election.
+    // With a broken rule, a removed node steps down in the step of its election. If it knows no peers, only its no-op shows that.
     const hasLed =
       node.role === 'leader' ||
+      (node.configuration.voters.length === 0 && node.leader === undefined && node.log.at(-1)?.term === node.term) ||
       step.sent.some(({ from, message }) => from === node.id && message.type === 'append-entries');
     if (hasLed && was.role === 'candidate') {
       const last = this.commits.at(-1)?.entry;

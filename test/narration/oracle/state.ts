@@ -121,7 +121,7 @@ export function countVoters(
   nodes: readonly Pick<NodeState, 'id' | 'disk'>[],
 ): Tallies {
   const counted = idsOf(nodes.filter(({ id, disk }) => disks?.[id] === disk));
-  return [outgoing, voters]
+  return [rules.jointQuorumIndex(1, 0) === 0 ? outgoing : [], voters]
     .filter((set) => set.length > 0)
     .map((set) => ({
       count: set.filter((id) => counted.includes(id)).length,

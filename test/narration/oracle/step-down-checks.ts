@@ -101,6 +101,7 @@ function isOwnReason(
     case 'own-removal':
       return (
         !isVoter(configuration, id) &&
+        is.configurationIndex >= was.configurationIndex &&
         is.configurationIndex <= is.commitIndex &&
         cause.isLearner === configuration.learners.includes(id)
       );
@@ -118,7 +119,9 @@ function isOwnReason(
           received?.to === id && received.message.type === 'append-entries-reply' && received.message.term === is.term;
         return isReply && readClock(one) > sinceUs ? (received.sent.after.nodes.get(received.from) ?? []) : [];
       });
-      return run.config.checkQuorum === true && !areQuorum(rules, configuration, [is, ...heard]);
+      return (
+        run.config.checkQuorum === true && was.role === 'leader' && !areQuorum(rules, configuration, [is, ...heard])
+      );
     }
     case 'unknown':
       return run.config.sabotages !== undefined || 'removedAt' in (step.received?.message ?? {});
