@@ -87,7 +87,10 @@ function resetsTimers(
     const timed = timeline.at(index);
     if (timed === undefined || (timed.actor === node && timed.event.type !== 'clock-changed')) return false;
     if (timed.event.type !== 'action') continue;
-    if (types.includes(timed.event.action.type)) return true;
+    const { action } = timed.event;
+    const isForOthers =
+      action.type === 'set-timing' && action.leaseMs === undefined && action.nodes?.includes(node) === false;
+    if (types.includes(action.type) && !isForOthers) return true;
   }
   return false;
 }

@@ -114,14 +114,20 @@ function startsHeartbeat(events: readonly EventBody[], from: number, place: numb
   return sendsAppends;
 }
 
-/** Returns true if a node has only refused or forwarded requests. That sets no timer, so a new deadline shows that the timer has expired. */
+/**
+ * Returns true if a node has only refused or forwarded requests, or answered a pre-vote. That sets no timer, so a new deadline shows that
+ * the timer has expired.
+ */
 function hasKeptTimer(events: readonly EventBody[]): boolean {
+  const [first] = events;
+  if (first?.type === 'membership-refused' || first?.type === 'transfer-refused') return events.length === 1;
   return (
-    events[0]?.type === 'message-received' &&
+    first?.type === 'message-received' &&
     events.every((event) => {
-      if (event.type === 'message-received') return event.messageType.startsWith('client-');
-      if (event.type === 'message-sent') return event.message.type.startsWith('client-');
-      return event.type === 'reads-refused' || event.type === 'request-forwarded';
+      if (event.type === 'message-received') return /^client-|^(?:pre|request)-vote$/.test(event.messageType);
+      if (event.type === 'message-sent') return /^client-|-vote-reply$/.test(event.message.type);
+      if (event.type === 'vote-cast') return !event.granted;
+      return event.type === 'reads-refused' || event.type === 'request-forwarded' || event.type === 'pre-vote-cast';
     })
   );
 }

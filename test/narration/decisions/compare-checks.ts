@@ -304,7 +304,13 @@ function findToldTruth(
       );
     case 'quorum-contact':
       if (values.timeoutMs * 1_000 !== before.config.electionTimeoutMaxUs) return undefined;
-      // The node skips the rule while its last result must still hold.
+      // The node skips the rule while its last result must still hold. A commit that changes the members makes it call the rule later.
+      if (
+        after.role === 'leader' &&
+        calls.find(({ rule }) => /^can(?:KeepLeading|Commit)$/.test(rule))?.rule === 'canCommit'
+      ) {
+        return unbroken(before.config.checkQuorum);
+      }
       return take('canKeepLeading') ?? unbroken(before.config.checkQuorum);
     case 'lease-renewed':
       return take('canLeadWithoutRenewal');
@@ -312,12 +318,12 @@ function findToldTruth(
       const reason = effects.find(
         (effect) => effect.type === 'proposal-refused' || effect.type === 'read-refused',
       )?.reason;
-      if (reason === 'transferring' || reason === 'too-many-pending') {
+      // After a refusal, the host can propose an entry of its own, which carries its time.
+      const isOwnProposal = input?.type === 'propose' && JSON.stringify(input.command).includes('node clock');
+      if (!isOwnProposal && (reason === 'transferring' || reason === 'too-many-pending')) {
         return unbroken(reason === 'transferring' ? reason : 'busy');
       }
       // The host decides the rest, before the core gets the request, or before it is forwarded.
-      // It can then propose an entry of its own, which carries its time.
-      const isOwnProposal = input?.type === 'propose' && JSON.stringify(input.command).includes('node clock');
       const isByHost = reason === 'not-leader' || isOwnProposal || !calls.some(({ rule }) => rule === 'actsAsLeader');
       return unbroken(isByHost && values.result !== 'transferring' && values.result);
     }

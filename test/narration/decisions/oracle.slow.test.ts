@@ -94,6 +94,19 @@ it.each(seeds.filter((_, place) => place % BATCH === 0))(
   },
 );
 
+it.each([
+  ['a timer expires just after a refused change of members', [728_241_276]],
+  ['a timer expires in the batch of a pre-vote', [728_243_563]],
+  [
+    'a late timer follows a change of timing',
+    [728_241_501, 728_241_670, 728_241_755, 728_241_845, 728_243_155, 728_243_696],
+  ],
+  ['the end of a lease wait commits a joint configuration', [728_242_525]],
+  ['a busy leader is also transferring', [728_243_554]],
+])('states and decisions agree with the nodes when %s', (_, found) => {
+  expect(found.flatMap((seed) => checkSeed(seed, seen))).toEqual([]);
+});
+
 it('states and decisions agree with the nodes in the runs of Show me', async () => {
   const runs = await Promise.all(sabotageNames.map(loadHarmRun));
   expect(runs.flatMap((run) => (run === undefined ? [] : checkRun(run, seen)))).toEqual([]);
