@@ -28,7 +28,9 @@ export const electionChecks: Checks<'campaign' | 'split-vote' | 'election'> = {
         action: isEqual(move?.action, { type: 'time-out-now', node }),
         transfer: message?.type === 'timeout-now',
         'pre-vote': run.config.preVote === true && (isAlone || (message?.type === 'pre-vote-reply' && message.granted)),
-        unknown: fromIndex > step.firstIndex || (run.config.sabotages !== undefined && message?.type === 'timeout-now'),
+        unknown:
+          fromIndex > (move ?? step).firstIndex ||
+          (run.config.sabotages !== undefined && message?.type === 'timeout-now'),
       };
       return {
         term:

@@ -36,6 +36,10 @@ it.each(seeds.filter((_, place) => place % BATCH === 0))(
   },
 );
 
+it('the cause of a campaign may be unknown if the reading starts after its move', () => {
+  expect([1_662_617_776, 1_662_617_904, 1_662_618_104].flatMap(checkSeed)).toEqual([]);
+});
+
 it('those runs have the facts of messages, and nearly each phrase of a caption', () => {
   const phrases = [...decisionClaims, ...moveClaims].map(([{ source }]) => source);
   expect(['arrival', 'message-loss', 'retry: resent'].filter((kind) => judged[kind] === undefined)).toEqual([]);
