@@ -189,6 +189,15 @@ describe('the rules', () => {
   });
 });
 
+it.each([
+  ['leader', leads],
+  ['follower', follows('c', 1)],
+])('does not blame an outage on a late vote request that a %s had refused before it', (_, role) => {
+  const refusal: Fact = { type: 'refuses-vote', peer: 'b', reason: 'log-behind' };
+  const troubles = allTroubles(storyOf([...round(1), role, refusal, ...round(2), ...round(3)]));
+  expect(troubles[0]?.id).toBe('no-answer');
+});
+
 it('still tells of a second founding after a restart', () => {
   const again: readonly Fact[] = [{ type: 'self', id: 'a' }, follows('b', 5), { type: 'starts', lastIndex: 0 }, leads];
   const troubles = allTroubles(storyOf([...again, { type: 'starts', lastIndex: 9 }, follows('c', 2)]));

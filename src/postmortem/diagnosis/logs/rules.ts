@@ -336,12 +336,12 @@ function refusedVotes(story: Story): readonly Trouble[] {
   return [...story.refusals].flatMap(([peer, run]): readonly Trouble[] => {
     // Ordinary elections have these.
     if (run.reason === 'voted' || run.reason === 'old-term') return [];
+    const isBeforeOutage = (story.outage?.lines.first.order ?? 0) > run.last.order;
+    // The request of an election's loser can arrive after the winner's first entry.
     const isSettled =
       story.hasLeaderAfter(run.last) ||
-      (run.reason === 'log-behind' && story.leadership !== undefined && run.count < 3) ||
-      (run.reason === 'has-leader' &&
-        (story.outage?.lines.first.order ?? 0) > run.last.order &&
-        story.stepDown === undefined);
+      (run.reason === 'log-behind' && (story.leadership !== undefined || isBeforeOutage) && run.count < 3) ||
+      (run.reason === 'has-leader' && isBeforeOutage && story.stepDown === undefined);
     if (isSettled && run.count < 3 && run.reason !== 'not-member') return [];
     const [why, nextStep] = refusalTexts[run.reason];
     return [
