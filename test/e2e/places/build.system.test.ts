@@ -5,7 +5,7 @@ import { expect, it } from 'vitest';
 import { encodeLink } from '../../../src/cluster/run/run-link.ts';
 import { example } from '../../exam/subjects.ts';
 import { createSimulatedCluster } from '../../support/simulated-cluster.ts';
-import { replaceCode, retype, verdictOf } from '../support/build-editor.ts';
+import { pickCause, replaceCode, retype, verdictOf } from '../support/build-editor.ts';
 import { getStatus, openPausedPlayground, openPlayground, playUntil, waitForStatus } from '../support/playground.ts';
 import { findViolations, settle } from '../support/screen-checks.ts';
 
@@ -18,8 +18,7 @@ it('a person reads the failure of the hidden mistake, repairs it, and saves the 
   await verdict.getByText('Begin with elections').waitFor();
   await page.getByRole('radio', { name: 'Find the mistake' }).click();
   await verdict.getByRole('heading', { name: /votes for itself and then for n\d/ }).waitFor();
-  await page.getByRole('list', { name: 'Causes' }).getByText('Votes once in a term').waitFor();
-  await page.locator('.checklist[aria-busy=false]').waitFor();
+  await pickCause(page, 'Votes once in a term');
   await page.getByRole('img', { name: /^“Yes” from/ }).waitFor();
   expect((await page.locator('.cm-lintRange-error').allTextContents()).join('')).toContain('RequestVoteReply');
   await verdict.getByRole('button', { name: 'Figure 2, RequestVote, rule 2' }).click();
@@ -222,9 +221,9 @@ it('the code has no origin, no storage and no network', slow, async () => {
 it('Play with my nodes runs each node in its own worker, and a failure continues from any step', slow, async () => {
   const { page, pageErrors } = await openPlayground(options);
   await page.getByRole('radio', { name: 'Find the mistake' }).click();
-  // The picture can change to another failure until the scenarios have ended.
-  await page.getByText(/^failed$/).waitFor();
+  await pickCause(page, 'Votes once in a term');
   await page.getByRole('button', { name: 'Previous step' }).click();
+  await page.getByRole('button', { name: 'Next step', disabled: false }).waitFor();
   const shown = await page.locator('.build-clock strong').textContent();
   await page.getByRole('button', { name: 'Continue from here' }).click();
   await page

@@ -17,3 +17,12 @@ export async function replaceCode(page: Page, code: string): Promise<void> {
   await page.getByRole('textbox', { name: /^Your code/ }).press('ControlOrMeta+a');
   await page.keyboard.insertText(code);
 }
+
+/** Picks a failure and waits for its picture. Without a pick, that of another failure can take over even after the exam has ended. */
+export async function pickCause(page: Page, name: string): Promise<void> {
+  const cause = page.getByRole('list', { name: 'Causes' }).getByText(name);
+  await cause.waitFor();
+  await page.locator('.checklist[aria-busy=false]').waitFor();
+  await cause.click();
+  await page.locator('.build-picture:not([data-earlier])').waitFor();
+}
