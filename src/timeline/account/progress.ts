@@ -134,6 +134,11 @@ function findWay(group: Group): Progress | undefined {
       for (const node of [leader, ...reign.followers]) held.add(node);
     }
   }
+  // Such a candidate can become a leader that commits nothing, and keeps its followers from electing another.
+  const stranded = nodes.filter(
+    (node) => node.role === 'candidate' && !hasPromptQuorum(group, node, nodes) && !stepsDown(group, node),
+  );
+  if (mayGetOldVotes(situation, nodes, stranded)) return undefined;
   const free = nodes.filter((node) => !held.has(node));
   if (!canSettleElections(situation, free) || !hasWinner(group, free, leaders)) return undefined;
   return { type: 'can', leader: working?.id };
@@ -288,9 +293,9 @@ function findBlockage(group: Group, connected: readonly NodeView[]): Blockage | 
 }
 
 /** Returns true if a candidate can still win with votes that it got before a link or a log changed. */
-function mayGetOldVotes(situation: Situation, nodes: readonly NodeView[]): boolean {
+function mayGetOldVotes(situation: Situation, nodes: readonly NodeView[], candidates = nodes): boolean {
   const { view } = situation;
-  return nodes.some((node) => {
+  return candidates.some((node) => {
     if (node.role !== 'candidate' && node.role !== 'pre-candidate') return false;
     const voters = Object.values(view.nodes).filter(
       (voter) =>

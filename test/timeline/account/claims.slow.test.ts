@@ -15,6 +15,13 @@ it.each(firstSeeds)(`the account makes no false claim in the ${BATCH} runs from 
   expect(findings.falseClaims.slice(known)).toEqual([]);
 });
 
+it('a remedy works although a paused candidate has the votes of nodes that it no longer reaches', () => {
+  const found = new Findings();
+  checkSeed(1_207_370_967, found);
+  expect(found.falseClaims).toEqual([]);
+  expect(found.tested['remedy']).toBeGreaterThan(0);
+});
+
 it('at most 5 % of those claims are unknown with intact rules, honest disks and links that are up or cut', async ({
   annotate,
 }) => {
