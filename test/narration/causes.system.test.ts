@@ -207,6 +207,9 @@ describe('The remedy', () => {
     'x=1 on 5; wait 30ms; kill 1; kill 2; kill 3; wait 300ms; timeout 4',
     'split 5 1 | 1 2 | 2 3; kill 4; kill 3; x=1 on 5',
     'clog 300 on 4 5; kill 1; kill 2; kill 3',
+    ...['cut 1 2', 'cut 1 2; timeout 2', 'cut 2 > 1'].map(
+      (afterVote) => `kill 3; kill 4; kill 5; cut 1 4; cut 1 5; wait 40ms; timeout 1; wait 60ms; ${afterVote}`,
+    ),
   ])('is always that of a new search, after “%s”', (steps) => {
     for (const moment of momentsOf(after(`${steps}; wait 600ms`))) {
       const situation = situationOf(moment);

@@ -299,19 +299,25 @@ function mayGetOldVotes(situation: Situation, nodes: readonly NodeView[], candid
     if (node.role !== 'candidate' && node.role !== 'pre-candidate') return false;
     const voters = Object.values(view.nodes).filter(
       (voter) =>
-        node.votes[voter.id] === true ||
-        (voter.term === node.term && voter.votedFor === node.id && node.role === 'candidate') ||
+        hasVotedFor(voter, node) ||
         (nodes.includes(voter) &&
           canPass(view.world, voter.id, node.id) &&
           isUpToDate(situation, node, voter) &&
           canPass(view.world, node.id, voter.id)),
     );
-    const hasOldVote = voters.some(
-      (voter) =>
-        !canTalk(view.world, node.id, voter.id) || !nodes.includes(voter) || !isUpToDate(situation, node, voter),
-    );
+    const hasOldVote = voters.some((voter) => !nodes.includes(voter) || !canVoteAgain(situation, voter, node));
     return hasOldVote && formQuorum(situation, node.configuration, voters);
   });
+}
+
+/** The vote may be counted already, or still on its way. */
+export function hasVotedFor(voter: NodeView, { id, role, term, votes }: NodeView): boolean {
+  return votes[voter.id] === true || (role === 'candidate' && voter.term === term && voter.votedFor === id);
+}
+
+/** Returns true if the links and the logs would allow the vote now. */
+export function canVoteAgain(situation: Situation, voter: NodeView, candidate: NodeView): boolean {
+  return canTalk(situation.view.world, candidate.id, voter.id) && isUpToDate(situation, candidate, voter);
 }
 
 /** Returns true if such a message is on its way to one of the nodes, or waits there. */

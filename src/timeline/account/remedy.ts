@@ -5,8 +5,8 @@ import { changeWorld, losesAll, type World } from '../run/world.ts';
 import { presentConfiguration } from '../view/membership.ts';
 import type { NodeView, View } from '../view/view.ts';
 import { endOfLog } from './elections.ts';
-import { canPass } from './network.ts';
-import { hasLateMessages, judgeByRaft } from './progress.ts';
+import { isRunning } from './network.ts';
+import { canVoteAgain, hasLateMessages, hasVotedFor, judgeByRaft } from './progress.ts';
 import type { Situation } from './situation.ts';
 import { isFit } from './timing.ts';
 
@@ -33,7 +33,7 @@ export function findRemedy(situation: Situation): Remedy | undefined {
 /**
  * What a remedy depends on, apart from the world. A search in a large cluster takes longer than a frame, and without a quorum most
  * events are failed elections. Those change only votes, timers and terms, and a term matters only by whether it exceeds a leader's.
- * A vote matters only if its voter and its candidate have lost contact since.
+ * A vote matters only if the candidate could not get it again.
  */
 function summarize(situation: Situation): string {
   const { view, nowUs } = situation;
@@ -46,15 +46,19 @@ function summarize(situation: Situation): string {
       leaders.map(({ id, term }) => [id, node.term > term]),
       [endOfLog(node), node.base.index, node.commitIndex, node.configuration],
       [node.halted, node.diskId, node.isRemoved, isFit(situation, node)],
-      hasOldVote(view, node) && node.votedFor,
+      listOldVoters(situation, node),
     ]),
   ]);
 }
 
-function hasOldVote({ world, nodes }: View, { id, term, votedFor = id }: NodeView): boolean {
-  const candidate = nodes[votedFor];
-  if (votedFor === id || candidate?.role !== 'candidate' || candidate.term !== term) return false;
-  return world.machines[id]?.status !== 'up' || !canPass(world, votedFor, id);
+/** Those who voted for a candidate, and could not do so now. */
+function listOldVoters(situation: Situation, candidate: NodeView): readonly NodeId[] {
+  if (candidate.role !== 'candidate') return [];
+  const { view } = situation;
+  return Object.values(view.nodes)
+    .filter((voter) => voter !== candidate && hasVotedFor(voter, candidate))
+    .filter((voter) => !isRunning(view, voter) || !canVoteAgain(situation, voter, candidate))
+    .map(({ id }) => id);
 }
 
 function searchRemedy(situation: Situation): Remedy | undefined {
