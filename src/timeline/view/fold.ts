@@ -1,4 +1,5 @@
 import { List } from 'immutable';
+import { rulesOf } from '../../raft/rules.ts';
 import type { NodeId } from '../../raft/types.ts';
 import type { Action } from '../run/action.ts';
 import {
@@ -55,7 +56,7 @@ export function initialView(config: RunConfig, termHues = noTermHues): View {
     interruptions: [],
     traffic: { pending: 0, failed: 0, misdirected: [] },
     termHues,
-    ...(config.noOp === false && { lacksNoOp: true }),
+    ...((config.noOp === false || !rulesOf(config.sabotages).appendsNoOp()) && { lacksNoOp: true }),
     ...(config.sabotages && { sabotages: config.sabotages }),
   };
 }

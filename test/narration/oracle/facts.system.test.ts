@@ -44,6 +44,7 @@ it.each([
   ['such a leader checks its quorum', 1_014_972_863],
   ['a joint configuration needs only one majority', 1_014_973_522],
   ['late votes elect a node in an old term', 1_014_972_896],
+  ['a leader leaves out its no-op, and commits nothing between two outages', 892_898_019],
 ])('no fact is false or missing when %s', (_, seed) => {
   expect(checkSeed(seed)).toEqual([]);
 });
