@@ -77,7 +77,10 @@ export function decide(timeline: Timeline, turn: Turn, { origin, isPartial = fal
 
 const other: Input = { type: 'other' };
 
-/** Returns true if an action has changed the timers since the node's last event. A paused node gets such a change when it resumes. */
+/**
+ * Returns true if an action has changed the timers since the node last ran. A paused node gets such a change when it resumes, even if
+ * it was made to time out in between.
+ */
 function resetsTimers(
   timeline: Timeline,
   { node, from }: Turn,
@@ -85,7 +88,9 @@ function resetsTimers(
 ): boolean {
   for (let index = from - 1; index >= timeline.first; index -= 1) {
     const timed = timeline.at(index);
-    if (timed === undefined || (timed.actor === node && timed.event.type !== 'clock-changed')) return false;
+    if (timed === undefined) return false;
+    const isOwn = timed.actor === node && timed.event.type !== 'clock-changed';
+    if (isOwn && timeline.viewAfter(index).world.machines[node]?.status !== 'paused') return false;
     if (timed.event.type !== 'action') continue;
     const { action } = timed.event;
     const isForOthers =

@@ -126,7 +126,7 @@ function joinChores(steps: readonly Step[], timeline: Timeline): readonly Step[]
     const last = joined.at(-1);
     const isChore =
       !step.resetsTimer &&
-      step.sent.length === 0 &&
+      (step.sent.length === 0 || step.inputs[0]?.type === 'snapshot-taken') &&
       step.inputs.every(({ type }) => type === 'timer' || type === 'snapshot-taken');
     if (isChore && last !== undefined && turnAt(timeline, step.from)?.from === last.from) {
       joined[joined.length - 1] = {
@@ -134,6 +134,7 @@ function joinChores(steps: readonly Step[], timeline: Timeline): readonly Step[]
         to: step.to,
         after: step.after,
         effects: [...last.effects, ...step.effects],
+        sent: [...last.sent, ...step.sent],
       };
     } else joined.push(step);
   }

@@ -103,6 +103,9 @@ it.each([
   ],
   ['the end of a lease wait commits a joint configuration', [728_242_525]],
   ['a busy leader is also transferring', [728_243_554]],
+  ['a leader finishes a snapshot and sends it, at the moment of another input', [455_265_169]],
+  ['a disk rejects an old snapshot, which a broken rule has installed', [455_265_645, 455_265_737]],
+  ['a paused node times out before it gets its new timing', [455_266_443]],
 ])('states and decisions agree with the nodes when %s', (_, found) => {
   expect(found.flatMap((seed) => checkSeed(seed, seen))).toEqual([]);
 });
