@@ -173,7 +173,9 @@ export class RaftNode {
 
   /** The incomplete snapshot that a leader is sending to this node. */
   get receiving(): ReceivedSnapshot | undefined {
-    return this.core.receiving;
+    const { receiving, rules, term } = this.core;
+    // A node that has campaigned since refuses the other chunks.
+    return receiving && rules.compareTerms(receiving.leaderTerm, term) === 'stale' ? undefined : receiving;
   }
 
   /** This leader's knowledge about a peer. Undefined on other nodes, and for nodes that are not members. */

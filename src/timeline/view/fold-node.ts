@@ -198,7 +198,8 @@ const nodeFolds: { readonly [Type in NodeEvent['type']]: NodeFold<NodeEventByTyp
     node.votes = { [node.id]: true };
     node.leader = undefined;
   },
-  'became-candidate': (node, { term }) => {
+  'became-candidate': (node, { term }, draft) => {
+    if (rulesIn(draft).compareTerms(node.term, term) === 'stale') node.receiving = undefined;
     node.term = term;
     node.role = 'candidate';
     node.votedFor = node.id;

@@ -40,6 +40,13 @@ it('the cause of a campaign may be unknown if the reading starts after its move'
   expect([1_662_617_776, 1_662_617_904, 1_662_618_104].flatMap(checkSeed)).toEqual([]);
 });
 
+it.each([
+  ['a node campaigns between two transfers of the same snapshot', 178_780_074],
+  ['the first leader steps down at the moment of its first commit', 178_780_809],
+])('facts, decisions and captions are true when %s', (_, seed) => {
+  expect(checkSeed(seed)).toEqual([]);
+});
+
 it('those runs have the facts of messages, and nearly each phrase of a caption', () => {
   const phrases = [...decisionClaims, ...moveClaims].map(([{ source }]) => source);
   expect(['arrival', 'message-loss', 'retry: resent'].filter((kind) => judged[kind] === undefined)).toEqual([]);

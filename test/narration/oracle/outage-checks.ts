@@ -59,6 +59,12 @@ export const outageChecks: Checks<'outage'> = {
           ({ entry, node, step }) =>
             entry.type === 'no-op' && entry.term === node.term && findReadyLeader(recording, step.after) === node,
         )
+        // An outage goes on if the leader steps down at the moment of that commit.
+        .filter(({ node, step }) =>
+          recording.steps
+            .slice(step.number)
+            .every(({ atUs, after }) => atUs > step.atUs || after.nodes.get(node.id)?.role !== 'follower'),
+        )
         .slice(1)
         .map(({ step }) => step),
   },
