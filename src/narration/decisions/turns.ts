@@ -62,18 +62,17 @@ function splitTurns(events: readonly EventBody[], isBatching: boolean): readonly
 function findTimeouts(events: readonly EventBody[]): ReadonlySet<number> {
   const starts = new Set<number>();
   let isTransfer = false;
+  let received = 0;
   for (const [place, event] of events.entries()) {
-    if (event.type === 'message-received') isTransfer = event.messageType === 'timeout-now';
+    if (event.type === 'message-received') [received, isTransfer] = [place, event.messageType === 'timeout-now'];
     if (event.type === 'message-ignored') isTransfer = false;
-    if (!isTimeout(event) || (isTransfer && event.type === 'became-pre-candidate')) continue;
-    // A node that times out first refuses its waiting reads, with one message for each.
-    const refusal = events[place - 1];
-    let unanswered = refusal?.type === 'reads-refused' && endsReads(refusal) ? refusal.reads : 0;
-    let start = unanswered > 0 ? place - 1 : place;
-    for (let sent = events[start - 1]; unanswered > 0 && sent?.type === 'message-sent'; sent = events[start - 1]) {
-      if (!sent.isDuplicate) unanswered -= 1;
-      start -= 1;
+    if (event.type === 'timer-set' && endsReads(events[place - 1])) {
+      // A node that may not campaign only restarts its timer.
+      const start = findRefusalsBefore(events, place);
+      if (hasKeptTimer(events.slice(received, start))) starts.add(start);
     }
+    if (!isTimeout(event) || (isTransfer && event.type === 'became-pre-candidate')) continue;
+    const start = findRefusalsBefore(events, place);
     // A new term or a refusal of the leader ends reads too.
     const cause = events[start - 1];
     const isEarlier =
@@ -82,6 +81,18 @@ function findTimeouts(events: readonly EventBody[]): ReadonlySet<number> {
     starts.add(isEarlier ? place : start);
   }
   return starts;
+}
+
+/** A node that times out first refuses its waiting reads, with one message for each. Returns where that begins. */
+function findRefusalsBefore(events: readonly EventBody[], place: number): number {
+  const refusal = events[place - 1];
+  let unanswered = refusal?.type === 'reads-refused' && endsReads(refusal) ? refusal.reads : 0;
+  let start = unanswered > 0 ? place - 1 : place;
+  for (let sent = events[start - 1]; unanswered > 0 && sent?.type === 'message-sent'; sent = events[start - 1]) {
+    if (!sent.isDuplicate) unanswered -= 1;
+    start -= 1;
+  }
+  return start;
 }
 
 export const endsReads = (event: EventBody | undefined): boolean =>
@@ -93,6 +104,15 @@ export function isTimeout(event: EventBody | undefined): boolean {
   );
 }
 
+/** None of these comes between the timer of a heartbeat and its appends. */
+const afterHeartbeat: ReadonlySet<EventBody['type']> = new Set([
+  'message-received',
+  'durable',
+  'timer-set',
+  'snapshot-taken',
+  'applied',
+]);
+
 /** A leader sets its timer after it has sent appends. It does so before only at a heartbeat, a change of members, and when it starts or ends leading. */
 function startsHeartbeat(events: readonly EventBody[], from: number, place: number): boolean {
   if (events[place - 1]?.type === 'configuration-changed') return false;
@@ -101,12 +121,7 @@ function startsHeartbeat(events: readonly EventBody[], from: number, place: numb
     const event = events[at];
     if (event === undefined) break;
     const { type } = event;
-    if (
-      at > place &&
-      (type === 'message-received' || type === 'durable' || type === 'timer-set' || type === 'snapshot-taken')
-    ) {
-      break;
-    }
+    if (at > place && afterHeartbeat.has(type)) break;
     if (type === 'became-leader' || type === 'became-follower') return false;
     if (type === 'transfer-started' && events[place - 1]?.type !== 'message-sent') return false;
     sendsAppends ||= at > place && event.type === 'message-sent' && isFromLeader(event.message.type);

@@ -119,14 +119,15 @@ function isRoutine(event: EventBody): boolean {
   return isNoise(event, undefined);
 }
 
-/** A step that only applies entries, takes a snapshot or answers reads has no input that shows. It continues a turn of the same moment. */
+/** A step that only applies or sends further entries, takes a snapshot or answers reads has no input that shows. It continues a turn of the same moment. */
 function joinChores(steps: readonly Step[], timeline: Timeline): readonly Step[] {
   const joined: Step[] = [];
   for (const step of steps) {
     const last = joined.at(-1);
+    const isHeartbeat = step.sent.length > 0 && timeline.at(step.from)?.event.type === 'timer-set';
     const isChore =
       !step.resetsTimer &&
-      (step.sent.length === 0 || step.inputs[0]?.type === 'snapshot-taken') &&
+      !isHeartbeat &&
       step.inputs.every(({ type }) => type === 'timer' || type === 'snapshot-taken');
     if (isChore && last !== undefined && turnAt(timeline, step.from)?.from === last.from) {
       joined[joined.length - 1] = {

@@ -106,6 +106,8 @@ it.each([
   ['a leader finishes a snapshot and sends it, at the moment of another input', [455_265_169]],
   ['a disk rejects an old snapshot, which a broken rule has installed', [455_265_645, 455_265_737]],
   ['a paused node times out before it gets its new timing', [455_266_443]],
+  ['a leader applies and sends entries in two steps of one moment', [213_951_480]],
+  ['a node that is no member times out with waiting reads, just after a message', [213_949_950, 213_950_588]],
 ])('states and decisions agree with the nodes when %s', (_, found) => {
   expect(found.flatMap((seed) => checkSeed(seed, seen))).toEqual([]);
 });
