@@ -91,8 +91,8 @@ export async function decodeLink(hash: string): Promise<LinkedRun | { readonly e
   if (text.length > MAX_READ_LENGTH) {
     return { error: `The link is too long: a link with a run has at most ${countOf(MAX_READ_LENGTH)} characters.` };
   }
-  const [data = '', version = '1'] = text.slice(PREFIX.length).split('.');
-  if (/^\d+$/.test(version) && Number(version) > Number(VERSION)) {
+  const [data = '', version = '1', rest = ''] = text.slice(PREFIX.length).split('.');
+  if (rest === '' && /^\d+$/.test(version) && Number(version) > Number(VERSION)) {
     return { error: 'The link is from a newer version of Whitewater: open it there.' };
   }
   const json = await inflate(data, version === '1' ? 'deflate-raw' : 'deflate');

@@ -82,6 +82,7 @@ describe('A link with a run', () => {
       { numRuns: 200 },
     );
     expect(await decodeLink(`run=${deflateSync('no JSON').toString('base64url')}.2`)).toEqual(broken);
+    expect(await decodeLink(`${link.slice(0, end - 2)}.7.2`)).toEqual(broken);
     for (const length of [4, 5, 60, end - 1, end]) expect(await decodeLink(link.slice(0, length))).toEqual(broken);
   });
 
