@@ -230,9 +230,8 @@ export class Simulator {
 
   /** Crashes a node that has failed. Like every action, the crash comes before all other events of its moment. */
   #crash(node: NodeId, error: Error): void {
-    // A healthy disk rejects only invalid writes, which are a bug unless the run breaks a rule on purpose.
-    const isIntact = this.nodes.has(node) && (this.#options.config.sabotages ?? []).length === 0;
-    if (isIntact && this.#world.machines[node]?.writes === 'kept') throw error;
+    // A healthy disk rejects only invalid writes, which are a bug.
+    if (this.#world.machines[node]?.writes === 'kept' && this.nodes.has(node)) throw error;
     const action: Action = { type: 'crash', node, reason: error.message };
     const atUs = this.#nowUs;
     this.#world = changeWorld(this.#world, action, atUs);
