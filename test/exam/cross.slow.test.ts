@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { listSeeds } from '../support/scale.ts';
 import { combine, drawPairs, type Exemption, isPassed } from './cross.ts';
 import { mistakes } from './mistakes.ts';
-import { edited, programOf } from './subjects.ts';
+import { edited, outcomesOf, programOf } from './subjects.ts';
 import { variations } from './variations.ts';
 
 const exemptions: readonly Exemption[] = [
@@ -22,6 +22,11 @@ const exemptions: readonly Exemption[] = [
     /in batches/,
     'The batch saves the vote with its new term. No scenario crashes a node after a vote in a term that it knew.',
   ],
+  [
+    /vote that (?:is not saved|leaves before the save)/,
+    /campaign at each start/,
+    'The node saves the term of its vote, and leaves that term when it starts.',
+  ],
   [/snapshot of an old leader/, /in chunks/, 'The handler of chunks checks the term first.'],
   [/chunk/, /without their zeros/, 'The style does not restore the offset 0 of a chunk.'],
 ];
@@ -33,3 +38,11 @@ for (const pair of drawPairs(mistakes, variations, listSeeds(200))) {
     expect(isPassed(programOf(combined.source), pair)).toBe(false);
   });
 }
+
+it('a node that gets a lost term back by a campaign is not said to remember it', () => {
+  const edits = [...mistakes, ...variations]
+    .filter(({ name }) => name === 'a term that is not saved' || name === 'a campaign at each start')
+    .flatMap((one) => one.edits);
+  const outcomes = outcomesOf(programOf(edited(edits)), { checks: ['remembers-its-term'] });
+  expect(outcomes['remembers-its-term']?.type).toBe('not-reached');
+});

@@ -12,9 +12,12 @@ function isAskedByRival(node: NodeId, term: number, chosen: NodeId, { later }: C
 }
 
 export const restartInNewTerm = atRestart(
-  'a node restarts in a term in which it has not voted, and then hears from a leader of an earlier term',
-  ({ node, after }, { earlier, later }) =>
-    !hasVoted(earlier(node), after.term) && deliveriesIn(later(node), 'append').some(({ term }) => term < after.term),
+  'a node restarts in a term in which it has not voted, does not campaign for that term, and hears from a leader of an earlier term',
+  ({ node, after }, { earlier, later }, start) =>
+    !hasVoted(earlier(node), after.term) &&
+    // A campaign at the start can bring a lost term back.
+    !hasCampaigned([start, ...later(node)], after.term) &&
+    deliveriesIn(later(node), 'append').some(({ term }) => term < after.term),
 );
 
 export const restartAfterVote = atRestart(

@@ -72,10 +72,10 @@ export function atDelivery<Kind extends Rpc['kind']>(
 }
 
 /** The situation occurs if a node starts again, and meets the condition. `last` is its last step before that. */
-export function atRestart(words: string, isMet: (last: Step, context: Context) => boolean): Situation {
-  return atStep(words, ({ node, input }, context) => {
-    const last = input.type === 'start' ? context.earlier(node).at(-1) : undefined;
-    return last !== undefined && isMet(last, context);
+export function atRestart(words: string, isMet: (last: Step, context: Context, start: Step) => boolean): Situation {
+  return atStep(words, (step, context) => {
+    const last = step.input.type === 'start' ? context.earlier(step.node).at(-1) : undefined;
+    return last !== undefined && isMet(last, context, step);
   });
 }
 
