@@ -158,7 +158,15 @@ function canGetMajority(situation: Situation, leader: NodeView, { index, term }:
     if (node === undefined) return false;
     if (id === leader.id || isUnseen(situation, id) || (leader.progress[id]?.matchIndex ?? 0) >= index) return true;
     if ((isRunning(view, node) || isUnseen(situation, id)) && canTalk(view.world, leader.id, id)) return true;
-    if (isLinkCut(view.world, id, leader.id)) return false;
+    // A cut does not lose a reply that has arrived, and waits for a slow leader.
+    const isQueued = ({ from, to, delivery, dueUs, message }: MessageView): boolean =>
+      from === id &&
+      to === leader.id &&
+      delivery === 'sent' &&
+      dueUs <= situation.nowUs &&
+      'matchIndex' in message &&
+      message.matchIndex >= index;
+    if (isLinkCut(view.world, id, leader.id)) return view.messages.some(isQueued);
     const isUnderWay = ({ from, to, delivery, message }: MessageView): boolean => {
       const [sender, receiver] = message.type === 'append-entries' ? [leader.id, id] : [id, leader.id];
       return delivery === 'sent' && from === sender && to === receiver;

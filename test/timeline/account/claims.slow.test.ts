@@ -22,6 +22,13 @@ it('a remedy works although a paused candidate has the votes of nodes that it no
   expect(found.tested['remedy']).toBeGreaterThan(0);
 });
 
+it('a slow leader is not said to lack the replies that wait in its queue', () => {
+  const found = new Findings();
+  checkSeed(222_282_060, found);
+  expect(found.falseClaims).toEqual([]);
+  expect(found.tested['a count commits it']).toBeGreaterThan(0);
+});
+
 it('at most 5 % of those claims are unknown with intact rules, honest disks and links that are up or cut', async ({
   annotate,
 }) => {
