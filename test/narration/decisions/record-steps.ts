@@ -112,8 +112,9 @@ export class StepRecord {
       }
     } catch (error) {
       // This sabotage can end a run with a write that the disk rejects.
-      if (!(error instanceof StorageError && config.sabotages?.includes('old-snapshot-wipes-log') === true))
+      if (!(error instanceof StorageError && config.sabotages?.includes('old-snapshot-wipes-log') === true)) {
         throw error;
+      }
     } finally {
       unwatch();
     }
