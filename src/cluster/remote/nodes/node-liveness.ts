@@ -16,6 +16,8 @@ const PARENT_WAIT_US = 4_000_000;
 export class NodeLiveness {
   /** The last status of each node, as its parent process reported it. */
   readonly #processes = new Map<NodeId, Frame<'processes'>['processes'][number]['status']>();
+  /** When the page first heard that status. */
+  readonly #statusSinceUs = new Map<NodeId, number>();
   readonly #lastEventUs = new Map<NodeId, number>();
   readonly #lifeSigns = new LifeSigns();
   readonly #options: RemoteNodesOptions;
@@ -64,6 +66,7 @@ export class NodeLiveness {
     this.#contact.noteAnswer();
     for (const { node, status } of processes) {
       const known = this.#known.world?.machines[node]?.status;
+      if (this.#processes.get(node) !== status) this.#statusSinceUs.set(node, this.#known.nowUs());
       this.#processes.set(node, status);
       // It counts as up when it is connected.
       if (status === 'up') this.#connections.get(node)?.retryNow();
@@ -85,7 +88,11 @@ export class NodeLiveness {
   noteLifeSign(node: NodeId, atUs: number): void {
     const machine = this.#known.world?.machines[node];
     if (machine?.status !== 'down' || machine.failure !== undefined) return this.#lifeSigns.forget(node);
-    if (!this.#lifeSigns.add(node, atUs)) return;
+    // A page that wakes can hear of a node's end before it has read the events from before that.
+    const isRefuted =
+      this.#processes.get(node) === 'down' &&
+      (this.#options.hasParent?.(node) === true || atUs <= (this.#statusSinceUs.get(node) ?? 0));
+    if (isRefuted || !this.#lifeSigns.add(node, atUs)) return;
     const reason = `${node} runs again, but this page cannot reach it.`;
     this.#known.record({ type: 'crash', node, reason, isUnreachable: true });
   }
