@@ -45,6 +45,7 @@ it.each([
   ['a joint configuration needs only one majority', 1_014_973_522],
   ['late votes elect a node in an old term', 1_014_972_896],
   ['a leader leaves out its no-op, and commits nothing between two outages', 892_898_019],
+  ['a node answers a read between two entries that it applies in one step', 1_219_731_720],
 ])('no fact is false or missing when %s', (_, seed) => {
   expect(checkSeed(seed)).toEqual([]);
 });

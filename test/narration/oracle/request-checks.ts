@@ -230,6 +230,12 @@ function isOutcomeTrue(
   if (outcome.type === 'failed') return trail.applied.every(({ change }) => change === undefined);
   const { result, index, via } = outcome;
   if (via === undefined) return isEqual(result, recording.applied[index - 1]?.result);
-  const store = received?.sent.after.nodes.get(received.from)?.store;
-  return isEqual(result, { type: 'ok', value: store?.get(operation.key) });
+  const [was, is] = [received?.sent.before.nodes.get(received.from), received?.sent.after.nodes.get(received.from)];
+  // A node can apply further entries in the step in which it has answered.
+  const hasGoneOn = was !== undefined && is !== undefined && was.lastApplied <= index && index < is.lastApplied;
+  const changes = recording.applied.slice(0, index).filter(({ change }) => change?.key === operation.key);
+  return isEqual(result, {
+    type: 'ok',
+    value: hasGoneOn ? changes.at(-1)?.change?.value : is?.store.get(operation.key),
+  });
 }
