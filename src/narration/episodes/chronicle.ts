@@ -6,7 +6,7 @@ import type { Origin } from '../../timeline/events/origin.ts';
 import type { Action } from '../../timeline/run/action.ts';
 import { leadershipEvents } from '../../timeline/view/fold.ts';
 import { firstWhere } from '../../timeline/view/outline.ts';
-import { entryAt, type View } from '../../timeline/view/view.ts';
+import { entryAt, lastIndexOf, type NodeView, type View } from '../../timeline/view/view.ts';
 import { createNoiseTest, type Excerpt, type Row, rowsOf } from '../../timeline/export/excerpt.ts';
 import { isInitialState } from './contact.ts';
 import { type Cut, EpisodeCutter, type Start } from './episode-cuts.ts';
@@ -131,7 +131,7 @@ export class ChronicleWriter {
     const start = { index: firstIndex, atUs: fromUs };
     this.#start = start;
     const newest = before.nodes[before.leaderChanges.at(-1)?.leader ?? ''];
-    this.#electedAfter = (newest?.log.find(({ term }) => term === newest.term)?.index ?? 1) - 1;
+    this.#electedAfter = newest === undefined ? 0 : lastInheritedIndex(newest);
     follow(this.chronicle.blindSpots, before.leadership.state === 'unknown', start);
     this.#followWorld(before, start);
     if (this.#hasOutage(before)) {
@@ -258,7 +258,8 @@ export class ChronicleWriter {
       }
       case 'entries-appended': {
         const outage = chronicle.outages.at(-1);
-        if (event.from !== undefined || outage === undefined || outage.end !== undefined) return;
+        // An outage that has ended at this moment can still go on.
+        if (event.from !== undefined || outage === undefined || (outage.end ?? noted).atUs < noted.atUs) return;
         const appended = this.#appendedDuring.get(outage) ?? new Set<string>();
         for (const { type, index, term } of event.entries) if (type === 'command') appended.add(`${index}/${term}`);
         this.#appendedDuring.set(outage, appended);
@@ -337,6 +338,12 @@ export class ChronicleWriter {
     const first = entryAt(leader, this.#electedAfter + 1);
     return first?.type === 'no-op' && leader.commitIndex < first.index;
   }
+}
+
+/** A leader has no entry of its own term between its election and its no-op. */
+function lastInheritedIndex(leader: NodeView): number {
+  const own = leader.log.find(({ term }) => term === leader.term);
+  return own === undefined ? lastIndexOf(leader) : own.index - 1;
 }
 
 function findOutageCause(

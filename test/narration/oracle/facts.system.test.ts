@@ -46,6 +46,8 @@ it.each([
   ['late votes elect a node in an old term', 1_014_972_896],
   ['a leader leaves out its no-op, and commits nothing between two outages', 892_898_019],
   ['a node answers a read between two entries that it applies in one step', 1_219_731_720],
+  ['the reading starts between an election and its no-op', 1_463_545_862],
+  ['the only voter drops the tail of its log at its election', 1_463_545_187],
 ])('no fact is false or missing when %s', (_, seed) => {
   expect(checkSeed(seed)).toEqual([]);
 });

@@ -43,6 +43,7 @@ it('the cause of a campaign may be unknown if the reading starts after its move'
 it.each([
   ['a node campaigns between two transfers of the same snapshot', 178_780_074],
   ['the first leader steps down at the moment of its first commit', 178_780_809],
+  ['a leader resumes, appends a write and steps down at one moment', 1_847_319_724],
 ])('facts, decisions and captions are true when %s', (_, seed) => {
   expect(checkSeed(seed)).toEqual([]);
 });

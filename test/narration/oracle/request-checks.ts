@@ -166,10 +166,13 @@ function isAt({ entry }: Logged, { index, term }: LogPlace): boolean {
 }
 
 function deletes({ received, before, after }: Step, { index, term }: LogPlace): boolean {
+  // With new-leader-drops-tail an election deletes entries, and the only voter wins without a message.
+  const id =
+    received?.to ??
+    [...after.nodes.values()].find((node) => node.role === 'leader' && before.nodes.get(node.id)?.role !== 'leader')
+      ?.id;
   return (
-    received !== undefined &&
-    termIn(before.nodes.get(received.to), index) === term &&
-    termIn(after.nodes.get(received.to), index) !== term
+    id !== undefined && termIn(before.nodes.get(id), index) === term && termIn(after.nodes.get(id), index) !== term
   );
 }
 
