@@ -1,9 +1,9 @@
-import { membersOf } from '../../raft/types.ts';
+import { membersOf, type NodeId } from '../../raft/types.ts';
 import type { EventBody, TimelineEvent } from '../../timeline/events/event.ts';
 import type { Provenance } from '../../timeline/export/provenance.ts';
 import type { Action } from '../../timeline/run/action.ts';
 import { waitOfMove } from '../../timeline/run/waiting.ts';
-import { hasStoppedTimers } from '../../timeline/run/world.ts';
+import { changeWorld, hasStoppedTimers, type World } from '../../timeline/run/world.ts';
 import type { Timeline } from '../../timeline/timeline.ts';
 import { fold } from '../../timeline/view/fold.ts';
 import { rulesIn } from '../../timeline/view/quorum.ts';
@@ -93,11 +93,21 @@ function resetsTimers(
     if (isOwn && timeline.viewAfter(index).world.machines[node]?.status !== 'paused') return false;
     if (timed.event.type !== 'action') continue;
     const { action } = timed.event;
-    const isForOthers =
-      action.type === 'set-timing' && action.leaseMs === undefined && action.nodes?.includes(node) === false;
-    if (types.includes(action.type) && !isForOthers) return true;
+    if (!types.includes(action.type)) continue;
+    const { world } = timeline.viewAfter(index - 1);
+    if (changesTimers(world, changeWorld(world, action, timed.atUs), node)) return true;
   }
   return false;
+}
+
+/** An action that repeats a setting, or is for other nodes, leaves the timers alone. */
+function changesTimers(before: World, after: World, node: NodeId): boolean {
+  return (
+    before.machines[node]?.timing !== after.machines[node]?.timing ||
+    before.leaseMs !== after.leaseMs ||
+    (before.manualElections === true) !== (after.manualElections === true) ||
+    (before.byHand === true) !== (after.byHand === true)
+  );
 }
 
 function findInput(

@@ -75,7 +75,8 @@ export function checkCommit(list: CheckList, learned: Readonly<Record<NodeId, nu
   const { turn } = list;
   const { node, atUs } = turn;
   const { waitUntilUs } = node.lease;
-  if (waitUntilUs !== undefined) {
+  // A read of this turn can have asked already.
+  if (waitUntilUs !== undefined && !list.checks.some(({ kind }) => kind === 'earlier-lease')) {
     const remainingUs = waitUntilUs - atUs;
     if (
       !list.judge('earlier-lease', (rules) => ({ remainingUs, result: rules.isEarlierLeaseOver(atUs, waitUntilUs) }))
@@ -120,5 +121,5 @@ export function checkEndOfTurn(list: CheckList, isHeartbeat: boolean): Verdict |
   if (ending === 'lease-lost') list.tell('lease-renewed', { result: false });
   if (ending === 'quorum-lost' || ending === 'lease-lost') return 'steps-down';
   const hasWaited = findEvent(turn, 'lease-wait-ended') !== undefined && lastIndexOf(node) > node.commitIndex;
-  return hasWaited && !list.checks.some(({ kind }) => kind === 'earlier-lease') ? checkCommit(list) : undefined;
+  return hasWaited && !list.checks.some(({ kind }) => kind === 'replicas') ? checkCommit(list) : undefined;
 }

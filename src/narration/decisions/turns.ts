@@ -115,7 +115,8 @@ const afterHeartbeat: ReadonlySet<EventBody['type']> = new Set([
 
 /** A leader sets its timer after it has sent appends. It does so before only at a heartbeat, a change of members, and when it starts or ends leading. */
 function startsHeartbeat(events: readonly EventBody[], from: number, place: number): boolean {
-  if (events[place - 1]?.type === 'configuration-changed') return false;
+  const previous = events[place - 1]?.type;
+  if (previous === 'configuration-changed') return false;
   let sendsAppends = false;
   for (let at = from; at < events.length; at += 1) {
     const event = events[at];
@@ -123,7 +124,7 @@ function startsHeartbeat(events: readonly EventBody[], from: number, place: numb
     const { type } = event;
     if (at > place && afterHeartbeat.has(type)) break;
     if (type === 'became-leader' || type === 'became-follower') return false;
-    if (type === 'transfer-started' && events[place - 1]?.type !== 'message-sent') return false;
+    if (type === 'transfer-started' && previous !== 'message-sent' && previous !== type) return false;
     sendsAppends ||= at > place && event.type === 'message-sent' && isFromLeader(event.message.type);
   }
   return sendsAppends;

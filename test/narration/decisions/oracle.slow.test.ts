@@ -108,6 +108,9 @@ it.each([
   ['a paused node times out before it gets its new timing', [455_266_443]],
   ['a leader applies and sends entries in two steps of one moment', [213_951_480]],
   ['a node that is no member times out with waiting reads, just after a message', [213_949_950, 213_950_588]],
+  ['a heartbeat is due at the start of a transfer', [1_819_524_643]],
+  ['an action repeats the timing of a paused node', [1_819_525_059]],
+  ['a lease read ends the wait for an earlier lease', [1_819_527_256]],
 ])('states and decisions agree with the nodes when %s', (_, found) => {
   expect(found.flatMap((seed) => checkSeed(seed, seen))).toEqual([]);
 });
