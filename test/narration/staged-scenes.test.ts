@@ -83,6 +83,9 @@ describe('Without the no-op', () => {
   it('the caption says why a read waits', () => {
     const read: Action = { ...write, operation: { type: 'get', key: 'x', mode: 'read-index' } };
     expect(captionOf(stage([elect('n1'), read], { noOp: false })).text).toMatch(/^The read waits for a write/);
+    expect(captionOf(stage([elect('n1'), read], { sabotages: ['no-op-left-out'] })).text).toMatch(
+      /^The read waits for a write/,
+    );
   });
 });
 

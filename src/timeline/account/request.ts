@@ -204,7 +204,7 @@ function findDelay(situation: Situation, { operation, client, node, attempts }: 
 /** Returns the leader that holds back this read, because it has no entry of its own term to commit (thesis §6.4). */
 export function findIdleLeader(situation: Situation, { operation, outcome }: RequestView): NodeId | undefined {
   const { view, config } = situation;
-  if (config.noOp !== false || operation.type !== 'get' || outcome !== undefined) return undefined;
+  if (view.lacksNoOp !== true || operation.type !== 'get' || outcome !== undefined) return undefined;
   const mode = operation.mode ?? config.reads ?? 'log';
   const leader = view.nodes[findLeaders(situation).find(({ state }) => state === 'working')?.id ?? ''];
   if (mode === 'log' || mode === 'stale' || leader === undefined) return undefined;
