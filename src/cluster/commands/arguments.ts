@@ -97,7 +97,14 @@ export function findNamedNode(names: readonly string[], text: string): NodeId | 
   return place < 0 || place !== keys.lastIndexOf(key) || /^(?:n?\d+|leader)$/.test(key) ? undefined : `n${place + 1}`;
 }
 
-/** Finds the node that is written `3`, `n3`, `leader` or with its other name. */
+/** The paper calls its servers S1 to S5. Where typed logs call n3 `S2`, `S3` names no node. */
+function findPaperNode(names: readonly string[], text: string): NodeId | undefined {
+  const [, number] = /^s(\d+)$/i.exec(text) ?? [];
+  if (number === undefined || /^s\s*\d+$/i.test(names[Number(number) - 1] ?? '')) return undefined;
+  return `n${Number(number)}`;
+}
+
+/** Finds the node that is written `3`, `n3`, `S3`, `leader` or with its other name. */
 export function findNode({ nodes, leader, names = [] }: Arguments, text: string): NodeId {
   const lower = text.toLowerCase();
   if (lower === 'leader') {
@@ -105,7 +112,8 @@ export function findNode({ nodes, leader, names = [] }: Arguments, text: string)
     return leader;
   }
   const id = /^\d+$/.test(lower) ? `n${Number(lower)}` : (findNamedNode(names, text) ?? lower);
-  if (nodes.includes(id)) return id;
+  const found = [id, findPaperNode(names, id)].find((one) => one !== undefined && nodes.includes(one));
+  if (found !== undefined) return found;
   const [only] = nodes;
   const which = nodes.length === 1 ? `the only node is ${only}` : `the nodes are ${only} to ${nodes.at(-1)}`;
   throw new CommandParseError(`There is no node “${truncate(text)}”: ${which}.`);
@@ -114,7 +122,9 @@ export function findNode({ nodes, leader, names = [] }: Arguments, text: string)
 /** The name of a node that exists or can be added. */
 export function parseNewNode(given: Arguments, text: string): NodeId {
   requireWholeWithin(text.replace(/^n/i, ''), 'The number of a node', 1, 999_999);
-  const id = /^\d+$/.test(text) ? `n${Number(text)}` : text.toLowerCase();
+  const { names = [] } = given;
+  const named = findNamedNode(names, text) ?? findPaperNode(names, text);
+  const id = /^\d+$/.test(text) ? `n${Number(text)}` : (named ?? text.toLowerCase());
   return /^n[1-9]\d{0,5}$/.test(id) ? id : findNode(given, text);
 }
 
@@ -290,6 +300,12 @@ const escapes: Readonly<Record<string, string>> = { n: '\n', t: '\t' };
  * `x=5` and `x = 5` mean the same.
  */
 export function splitWords(line: string): { readonly words: readonly Word[] } | { readonly error: string } {
+  const { words, openQuote } = scanWords(line);
+  return openQuote === undefined ? { words } : { error: `The closing quote (${openQuote}) is missing.` };
+}
+
+/** As {@link splitWords}, but returns the words before a quote that is not closed. */
+export function scanWords(line: string): { readonly words: readonly Word[]; readonly openQuote?: string } {
   const words: Word[] = [];
   let position = 0;
   while (position < line.length) {
@@ -297,7 +313,7 @@ export function splitWords(line: string): { readonly words: readonly Word[] } | 
     if (/\s/.test(character)) position += 1;
     else if (character === '"' || character === "'") {
       const end = readQuoted(line, position, words);
-      if (end === undefined) return { error: `The closing quote (${character}) is missing.` };
+      if (end === undefined) return { words, openQuote: character };
       position = end;
     } else if (character === '=' && canAssign(words)) {
       words.push({ text: '=', quoted: false, start: position });

@@ -38,7 +38,10 @@ export function findRegionAction(given: Arguments, plan: RegionAction): Action |
   const [first] = given.words;
   if (first === undefined || given.world?.regions === undefined) return undefined;
   const isNode = !first.quoted && /^(n?\d+|leader|follower|all|clients)($|[>,→]|->)/i.test(first.text);
-  return isNode ? undefined : parseRegionAction(given, plan);
+  const isRegion = typeof findRegion(tableOf(given.world.regions), joinWords(given.words)) === 'string';
+  // A table of round trips can have a region S1.
+  const isPaperNode = !first.quoted && !isRegion && /^s\d+($|[>,→]|->)/i.test(first.text);
+  return isNode || isPaperNode ? undefined : parseRegionAction(given, plan);
 }
 
 /**

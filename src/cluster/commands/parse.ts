@@ -5,11 +5,12 @@ import type { View } from '../../timeline/view/view.ts';
 import { type Arguments, CommandParseError, splitWords, truncate, type Word } from './arguments.ts';
 import { describeUnknownCommand, findCommandOfLine } from './catalog.ts';
 import type { Command } from './command.ts';
+import { removeComment } from './line-text.ts';
 
 /** `error`: one sentence that says what is wrong with the line. */
 export type ParsedLine = { readonly command: Command } | { readonly error: string };
 
-/** Parses a typed line: `x=5`, `kill 3`, `split 1 2 | 3 4 5`. A node is written `3`, `n3` or `leader`. */
+/** Parses a typed line: `x=5`, `kill 3`, `split 1 2 | 3 4 5`. A node is written `3`, `n3`, `S3` or `leader`. */
 export function parseCommandLine(text: string, nodes: readonly NodeId[], leader?: NodeId, world?: World): ParsedLine {
   return parseLine(text, { nodes, leader, world, ignored: [] });
 }
@@ -31,7 +32,18 @@ export function parseWithNote(
   return { ...parsed, note: `“${truncate(ignored.map((word) => word.text).join(' '))}” has no effect in this line.` };
 }
 
-function parseLine(text: string, context: Omit<Arguments, 'help' | 'words'>): ParsedLine {
+type Context = Omit<Arguments, 'help' | 'words'>;
+
+/** A line has no comment if the command needs all its words, because a token or the name of a region can start with `#`. */
+function parseLine(text: string, context: Context): ParsedLine {
+  const bare = removeComment(text);
+  if (bare === text) return parseWords(text, context);
+  const ignored: Word[] = [];
+  const whole = parseWords(text, { ...context, ignored });
+  return 'command' in whole && ignored.length === 0 ? whole : parseWords(bare, context);
+}
+
+function parseWords(text: string, context: Context): ParsedLine {
   const split = splitWords(text);
   if ('error' in split) return split;
   const [first] = split.words;

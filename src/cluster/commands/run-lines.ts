@@ -2,8 +2,9 @@ import { errorMessage } from '../../base/errors.ts';
 import { countOf, pluralize } from '../../base/text.ts';
 import type { View } from '../../timeline/view/view.ts';
 import { type ClusterControl, ClusterError } from '../cluster-control.ts';
-import { splitWords, truncate } from './arguments.ts';
+import { truncate } from './arguments.ts';
 import type { Command } from './command.ts';
+import { removeComment, unformatLines } from './line-text.ts';
 import type { ParsedLine } from './parse.ts';
 import { readPresent } from './read-present.ts';
 
@@ -26,23 +27,14 @@ const onlyAlone: ReadonlySet<Command['type']> = new Set([
   'detach',
 ] as const);
 
-/** A comment is a line that starts with `#`, or the rest of a line from a `#` that stands alone. */
-function removeComment(line: string): string {
-  if (/^\s*#/.test(line)) return '';
-  // In an open quote, the text before the sign has no words.
-  const sign = [...line.matchAll(/\s#(?=\s|$)/g)].find(({ index }) => 'words' in splitWords(line.slice(0, index)));
-  return line.slice(0, sign?.index).trim();
-}
-
 /**
  * Runs the lines of a text in order, and resolves to an answer. Rejects at the first line that fails. A simulated clock stands still
  * meanwhile, so that the result does not depend on the speed of the machine. As in a story, only `wait` lets time pass there, and
  * the next line does not wait for the outcome of a request.
  */
 export async function runLines(text: string, { control, parse, run }: LineRunner): Promise<string> {
-  const lines = text
-    .split(/\r\n|\r|\n/)
-    .map((line, at) => ({ line: removeComment(line), number: at + 1 }))
+  const lines = unformatLines(text.split(/\r\n|\r|\n/))
+    .map((line, at) => ({ line, number: at + 1 }))
     .filter(({ line }) => line !== '');
   if (lines.length === 0) throw new ClusterError('The text has only comments, so nothing ran.');
   if (lines.length > MAX_PASTED_LINES) {
@@ -67,7 +59,7 @@ export async function runLines(text: string, { control, parse, run }: LineRunner
   try {
     for (const { line, number } of lines) {
       answer = await runOne(line).catch((error: unknown) => {
-        throw new ClusterError(`Stopped at line ${number}, “${truncate(line)}”: ${errorMessage(error)}`);
+        throw new ClusterError(`Stopped at line ${number}, “${truncate(removeComment(line))}”: ${errorMessage(error)}`);
       });
     }
   } finally {

@@ -2,6 +2,7 @@ import { closestWord } from '../../base/closest-word.ts';
 import type { View } from '../../timeline/view/view.ts';
 import { findNamedNode, isOn, quoteWord, splitWords, truncate, type Word } from './arguments.ts';
 import { findCommand, findCommandOfLine, listVerbs } from './catalog.ts';
+import { removeComment } from './line-text.ts';
 import { parseLineInView, type ParsedLine } from './parse.ts';
 
 interface Prompt {
@@ -19,11 +20,12 @@ interface Prompt {
  * first, so a valid line keeps its meaning.
  */
 export function parseTypedLine<Parsed extends ParsedLine>(
-  line: string,
+  typed: string,
   parse: (line: string) => Parsed,
   prompt: Prompt,
 ): Parsed | { readonly error: string } {
-  const parsed = parse(line);
+  const parsed = parse(typed);
+  const line = removeComment(typed);
   const split = splitWords(line);
   if ('error' in split) return parsed;
   const [first, second] = split.words;
@@ -63,8 +65,12 @@ function refuseSpacedKey(line: string, first: Word, { ownVerbs }: Prompt): { rea
   };
 }
 
-/** In `note=only once`, a person can have meant the option as a part of the value. Undefined for any other line. */
+/** In `note=only once` and `color=dark #fff`, a person can have meant the last word as a part of the value. Undefined for any other line. */
 export function describeOptionInText(line: string): string | undefined {
+  const bare = removeComment(line);
+  if (bare !== line && /^\s*[^\s=]+\s*=\s*[^\s"']/.test(bare)) {
+    return `“${truncate(line.slice(bare.length).trim())}” is a comment. To write it too, put the value in quotes.`;
+  }
   const [, key, word, option] = /^\s*([^\s=]+)\s*=\s*(\p{L}{2,})\s+(once)\s*$/iu.exec(line) ?? [];
   return (
     key &&
@@ -83,9 +89,11 @@ function quoteRestOfLine(line: string, words: readonly Word[], { names = [] }: P
   const hasNode =
     on !== undefined &&
     isOn(on) &&
-    /^(?:n?\d+|leader)$/i.test(findNamedNode(names, node?.text ?? '') ?? node?.text ?? '');
+    /^(?:[ns]?\d+|leader)$/i.test(findNamedNode(names, node?.text ?? '') ?? node?.text ?? '');
   const [start, more] = hasNode ? rest.slice(0, -2) : rest;
   if (!isAssignment || start === undefined || more === undefined) return undefined;
+  // `x = # to do` lacks its value.
+  if (!start.quoted && ['#', '//'].includes(start.text)) return undefined;
   const end = hasNode ? on.start : line.length;
   return `${line.slice(0, start.start)}${quoteWord(line.slice(start.start, end).trimEnd())} ${line.slice(end)}`;
 }

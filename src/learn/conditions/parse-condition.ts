@@ -105,9 +105,9 @@ function joinWith(words: readonly string[], position: number, replacement: strin
 }
 
 function findNodeCondition(text: string): Condition | undefined {
-  const [, nodes, term] = /^(n\d+(?: n\d+)*|all) in term (\d+)$/.exec(text) ?? [];
+  const [, nodes, term] = /^([nsS]\d+(?: [nsS]\d+)*|all) in term (\d+)$/.exec(text) ?? [];
   if (nodes !== undefined) return { type: 'in-term', nodes: readNodes(nodes), term: Number(term) };
-  const [, node = '', does] = /^(n\d+) (\w+)$/.exec(text) ?? [];
+  const [, node = '', does] = /^(n\d+) (\w+)$/.exec(readNode(text)) ?? [];
   if (does === 'leads') return { type: 'role', node, role: 'leader' };
   if (does === 'follows') return { type: 'role', node, role: 'follower' };
   if (does === 'campaigns') return { type: 'role', node, role: 'candidate' };
@@ -116,7 +116,7 @@ function findNodeCondition(text: string): Condition | undefined {
 
 function findLogCondition(text: string): Condition | undefined {
   const [, word, number, named, written] =
-    /^(committed|entries|entry) (\d+)(?: on (n\d+(?: n\d+)*|all))?(?: is (.+))?$/.exec(text) ?? [];
+    /^(committed|entries|entry) (\d+)(?: on ([nsS]\d+(?: [nsS]\d+)*|all))?(?: is (.+))?$/.exec(text) ?? [];
   const index = Number(number);
   const nodes = named === undefined ? undefined : readNodes(named);
   if (word === 'committed' && written === undefined) return { type: 'committed', nodes: nodes ?? 'any', index };
@@ -138,13 +138,18 @@ function findEntryClaim(text: string): EntryClaim | undefined {
 function findDataCondition(text: string): Condition | undefined {
   const read = findPair(/^read (.+)$/.exec(text)?.[1] ?? '');
   if (read !== undefined) return { type: 'read', pair: read };
-  const [, written = '', nodes = ''] = /^(.+) on (n\d+(?: n\d+)*|all)$/.exec(text) ?? [];
+  const [, written = '', nodes = ''] = /^(.+) on ([nsS]\d+(?: [nsS]\d+)*|all)$/.exec(text) ?? [];
   const pair = findPair(written);
   return pair && { type: 'stored', nodes: readNodes(nodes), pair };
 }
 
 function readNodes(text: string): Nodes {
-  return text === 'all' ? text : text.split(' ');
+  return text === 'all' ? text : text.split(' ').map(readNode);
+}
+
+/** The paper's S1 is n1. */
+function readNode(text: string): string {
+  return text.replace(/^s(?=\d)/i, 'n');
 }
 
 /** Reads `key=value`. Both are quoted as in a command, or with typographic quotes. */

@@ -9,7 +9,9 @@ import type { World } from '../../timeline/run/world.ts';
 import { isOn, splitWords } from '../../cluster/commands/arguments.ts';
 import { commandRecords, findCommand, findCommandOfLine } from '../../cluster/commands/catalog.ts';
 import type { Command } from '../../cluster/commands/command.ts';
+import { removeComment } from '../../cluster/commands/line-text.ts';
 import { parseCommandLine } from '../../cluster/commands/parse.ts';
+import { parseCondition } from '../conditions/parse-condition.ts';
 
 /** The longest `wait`, virtual milliseconds. */
 export const MAX_WAIT_MS = 3_600_000;
@@ -39,9 +41,13 @@ export function parseScenarioLine(line: string): ScenarioLine | { readonly error
   const rest = line.slice(word.length).trim();
   if (word === 'show') return { type: 'show' };
   if (word === 'action' && !rest.startsWith('=')) return parseAction(rest);
-  if (word === 'until') return { type: 'until', condition: rest };
+  if (word === 'until') {
+    // The words of an event can have a `#` in typographic quotes.
+    const bare = removeComment(rest);
+    return { type: 'until', condition: bare === rest || 'error' in parseCondition(rest) ? bare : rest };
+  }
   if (word === 'wait' || (word === 'advance' && !rest.startsWith('='))) {
-    const ms = Number(/^(\d+(?:\.\d{1,3})?) ?ms$/.exec(rest)?.[1]);
+    const ms = Number(/^(\d+(?:\.\d{1,3})?) ?ms$/.exec(removeComment(rest))?.[1]);
     if (ms <= MAX_WAIT_MS) return { type: word, ms };
     return {
       error: `${word} needs a duration such as 100ms, up to ${countOf(MAX_WAIT_MS)} ms, but has “${oneLine(rest)}”.`,
@@ -51,7 +57,7 @@ export function parseScenarioLine(line: string): ScenarioLine | { readonly error
   if (!/^c[1-9]/.test(client) || Number(client.slice(1)) > MAX_CLIENTS) {
     return { error: `There is no client ${client}: the clients are c1 to c${MAX_CLIENTS}.` };
   }
-  const split = splitWords(command);
+  const split = splitWords(removeComment(command));
   if ('error' in split) return split;
   const [name = '', second] = split.words.map(({ text }) => text);
   if (second === '=' || findCommand(name) !== undefined) {
@@ -108,7 +114,7 @@ export function parseScenarioCommand(
 
 /** In a request only the word after `on` is a node. Its key and its values stay as they are. */
 function nameFollower(text: string, follower: string): string {
-  const split = splitWords(text);
+  const split = splitWords(removeComment(text));
   if ('error' in split) return text;
   const { words } = split;
   const texts = findCommandOfLine(words)?.record.textCount;

@@ -2,12 +2,14 @@ import * as v from 'valibot';
 import { closestName } from '../../base/closest-word.ts';
 import { isRecord } from '../../base/guards.ts';
 import { byteCount, capitalize, countOf, oneLine } from '../../base/text.ts';
+import { unformatLines } from '../../cluster/commands/line-text.ts';
 import { defaultRunConfig, type Run, type RunConfig } from '../../timeline/run/run.ts';
-import { configSchema, seed } from '../../timeline/run/run-schema.ts';
-import { initialWorld, type World } from '../../timeline/run/world.ts';
+import { configSchema, MAX_NODES, seed } from '../../timeline/run/run-schema.ts';
+import { initialWorld, nodeIds, type World } from '../../timeline/run/world.ts';
 import { describeIssues } from '../../yaml/field-faults.ts';
 import { type Keys, readYaml, type TextLine, type YamlFile } from '../../yaml/yaml-file.ts';
 import { openWithLogs } from './opening-logs.ts';
+import { parseScenarioCommand } from './scenario-line.ts';
 import type { StoryFault } from './script-faults.ts';
 import { expandRegions } from '../../timeline/input/expand-regions.ts';
 import { mustHave } from '../../base/must-have.ts';
@@ -155,7 +157,16 @@ export function suggest(typed: string, words: readonly string[]): string {
 /** The lines of a block. It reads the file and not the fields, so that a fault of a field hides no fault of a command. */
 export function readLines(file: YamlFile, keys: Keys): readonly TextLine[] {
   const block = valueAt(file, keys);
-  return v.is(lines, block) ? file.linesOf(keys, block) : [];
+  const written = v.is(lines, block) ? file.linesOf(keys, block) : [];
+  const plain = unformatLines(written.map((one) => one.text));
+  return written
+    .map((one, at) => ({ text: isWriteOfHashKey(one.text) ? one.text : (plain[at] ?? ''), line: one.line }))
+    .filter((one) => one.text !== '');
+}
+
+/** Stored stories can write a key such as `#x`, so `#x=1` is not a comment in a story. */
+function isWriteOfHashKey(line: string): boolean {
+  return line.startsWith('#') && !('error' in parseScenarioCommand(line, nodeIds(MAX_NODES), 'n1', 'n2'));
 }
 
 /** As {@link readLines}, for one or more texts. */

@@ -16,7 +16,7 @@ export function parseTarget(written: string): Target | { readonly error: string 
 }
 
 function findTarget(written: string): Target | undefined {
-  const text = written.replaceAll(/\s+/g, ' ');
+  const text = written.replaceAll(/\s+/g, ' ').replaceAll(/\bs(?=\d)/gi, 'n');
   if (/^n[1-9]\d*$/.test(text)) return { type: 'node', node: text };
   const [, index, nodes] = /^entry ([1-9]\d*)(?: on (n\d+(?: n\d+)*))?$/.exec(text) ?? [];
   if (index !== undefined) return { type: 'entry', index: Number(index), ...(nodes && { nodes: nodes.split(' ') }) };

@@ -1,5 +1,6 @@
 import { createServer, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
+import { text as readText } from 'node:stream/consumers';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { eventually } from '../../support/eventually.ts';
 import { runWhitewater } from '../run-whitewater.ts';
@@ -7,12 +8,19 @@ import { hasTerminal, TypedShell } from '../typed-shell.ts';
 
 /** A write that the node below has not answered yet. */
 let write: ServerResponse | undefined;
+/** The path and the value of each other write. */
+const written: string[] = [];
 
 /** A node that knows its members, and leaves each write of h unanswered until the test answers it. */
 const node = createServer((request, response) => {
   if (request.method === 'PUT') {
     if (request.url?.startsWith('/kv/h') === true) write = response;
-    else response.setHeader('whitewater-index', '7').end();
+    else {
+      void readText(request).then((value) => {
+        written.push(`${request.url?.split('?')[0]} ${value}`);
+        response.setHeader('whitewater-index', '7').end();
+      });
+    }
     return;
   }
   const members = [{ node: 'n1', role: 'voter', address: '127.0.0.1:9', addresses: ['127.0.0.1:9'] }];
@@ -35,6 +43,14 @@ it.each([0, 3_000])('The shell runs all lines of a script whose input has ended,
   const script = `a=1\n${'#\n'.repeat(count)}b=2\nc=3\n`;
   const { code, out, note } = await runWhitewater(['shell', '--url', url], {}, script);
   expect({ code, note, writes: out.match(/OK/g)?.length }).toEqual({ code: 0, note: '', writes: 3 });
+});
+
+it('The shell reads comments, marks and names as the write box does', async () => {
+  const url = `http://127.0.0.1:${(node.address() as AddressInfo).port}`;
+  const script = 'x=5 # set x\n```\n// Next.\n$ y=6 #write\nset z #fff\ntransfer S1\n```\nexit # done\nz=7\n';
+  written.length = 0;
+  const { code, note } = await runWhitewater(['shell', '--url', url], {}, script);
+  expect({ code, note, written }).toEqual({ code: 0, note: '', written: ['/kv/x 5', '/kv/y 6', '/kv/z #fff'] });
 });
 
 describe.runIf(hasTerminal)('The shell on a terminal', () => {

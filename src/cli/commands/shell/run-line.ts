@@ -2,10 +2,11 @@ import * as v from 'valibot';
 import { listed } from '../../../base/text.ts';
 import { ClusterError } from '../../../cluster/cluster-control.ts';
 import type { Command } from '../../../cluster/commands/command.ts';
+import { removeComment } from '../../../cluster/commands/line-text.ts';
 import { parseWithNote } from '../../../cluster/commands/parse.ts';
 import { planSeveral, type SeveralNodes } from '../../../cluster/commands/several-nodes.ts';
 import { NOT_BY_HAND } from '../../../timeline/input/not-by-hand.ts';
-import { parseTypedLine } from '../../../cluster/commands/typed-line.ts';
+import { describeOptionInText, parseTypedLine } from '../../../cluster/commands/typed-line.ts';
 import { isSentOnce, type Operation } from '../../../kv/command.ts';
 import type { NodeId } from '../../../raft/types.ts';
 import { type HttpClient, type HttpRequest, NoResponseError } from '../../../server/net/http-client.ts';
@@ -48,17 +49,20 @@ interface ShellContext {
 export async function runLine(text: string, context: ShellContext): Promise<number> {
   const { terminal, members, client, flags } = context;
   try {
-    if (text === 'status') {
+    const bare = removeComment(text);
+    if (bare === 'status') {
       await printStatus(client, flags, terminal);
       return EXIT.ok;
     }
-    const [, prefix] = /^keys(?:\s+(\S+))?$/.exec(text) ?? [];
-    if (prefix !== undefined || text === 'keys') return await listKeys(client, terminal, flags, prefix);
+    // A prefix can start with `#`.
+    const [, prefix] = /^keys\s+(\S+)$/.exec(text) ?? /^keys\s+(\S+)$/.exec(bare) ?? [];
+    if (prefix !== undefined || bare === 'keys') return await listKeys(client, terminal, flags, prefix);
     const parse = (line: string) => parseWithNote(line, nodesOf(members), members.leader ?? undefined);
     const ownVerbs = [...ownCommands.map(({ name }) => name), 'quit'];
     const parsed = context.isTyped ? parseTypedLine(text, parse, { ownVerbs }) : parse(text);
-    if ('error' in parsed) throw new CommandError(describeMisusedOwnCommand(text) ?? parsed.error, EXIT.invalid);
-    if (parsed.note !== undefined) terminal.note(`${parsed.note}\n`);
+    if ('error' in parsed) throw new CommandError(describeMisusedOwnCommand(bare) ?? parsed.error, EXIT.invalid);
+    const note = parsed.note ?? (context.isTyped && bare !== text ? describeOptionInText(text) : undefined);
+    if (note !== undefined) terminal.note(`${note}\n`);
     return await runCommand(parsed.command, context);
   } catch (error) {
     if (!(error instanceof CommandError)) throw error;

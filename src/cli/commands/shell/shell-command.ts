@@ -2,6 +2,7 @@ import { readFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { createInterface } from 'node:readline/promises';
 import { Duplex } from 'node:stream';
+import { removeComment, unformatLines } from '../../../cluster/commands/line-text.ts';
 import type { HttpClient } from '../../../server/net/http-client.ts';
 import { makeFolder, replaceFile } from '../../../server/system/durable-writes.ts';
 import { addConnectionOptions, type ConnectionFlags, withClient } from '../../client/connection.ts';
@@ -61,9 +62,10 @@ async function runShell(client: HttpClient, flags: ConnectionFlags, terminal: Te
   }
   let code: number = EXIT.ok;
   for await (const line of lines) {
-    const text = isTerminal ? line.trim() : withoutEchoQuotes(line.trim());
-    if (text === 'exit' || text === 'quit') break;
-    if (text !== '' && !text.startsWith('#')) {
+    // A line runs before the next one arrives, so its marks are removed whatever the other lines have.
+    const [text = ''] = unformatLines([isTerminal ? line : withoutEchoQuotes(line.trim())]);
+    if (['exit', 'quit'].includes(removeComment(text))) break;
+    if (text !== '') {
       const ended = await session.run(text);
       if (isTerminal) {
         history.push(line);

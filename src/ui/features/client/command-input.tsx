@@ -1,6 +1,7 @@
 import { CornerDownLeft } from 'lucide-react';
 import { type ClipboardEvent, type KeyboardEvent, useEffect, useEffectEvent, useId, useRef } from 'react';
 import { findCommand } from '../../../cluster/commands/catalog.ts';
+import { unformatLines } from '../../../cluster/commands/line-text.ts';
 import { parseBoxLine } from '../../../cluster/commands/typed-line.ts';
 import { usePlayground, usePlaygroundStore } from '../../state/hooks.ts';
 import { recallTypedNames } from '../../state/runs/typed-run-memory.ts';
@@ -62,10 +63,16 @@ export function CommandInput({ runLine, runPasted }: Omit<Commands, 'answer'>) {
     const { selectionStart, selectionEnd } = event.currentTarget;
     const kept = line.slice(0, selectionStart ?? 0) + line.slice(selectionEnd ?? 0);
     // After `x = `, the text is a value.
-    if (kept.trim() !== '' || !/[\r\n]/.test(text.trim())) return;
+    if (kept.trim() !== '') return;
+    if (/[\r\n]/.test(text.trim())) {
+      event.preventDefault();
+      editing.type('');
+      return runPasted(text);
+    }
+    const [plain = ''] = unformatLines([text]);
+    if (plain === '' || plain === text.trim()) return;
     event.preventDefault();
-    editing.type('');
-    runPasted(text);
+    editing.type(plain);
   };
   const writeSample = (): void => {
     const { key, value, needsConfirmation } = chooseSampleWrite(store.getState());

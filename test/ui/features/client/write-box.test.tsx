@@ -29,6 +29,14 @@ test('several pasted lines run, and the box says where they stopped', async () =
     .toBe('Stopped at line 4, “deliver all”: No message waits.');
 });
 
+test('one pasted line loses its prompt, and waits for Enter', async () => {
+  const drawn = await withKey(<WriteBox />);
+  const clipboardData = new DataTransfer();
+  clipboardData.setData('text/plain', '$ kill 1\n');
+  field(drawn)?.dispatchEvent(new ClipboardEvent('paste', { clipboardData, bubbles: true }));
+  await expect.poll(() => field(drawn)?.value, { timeout: 10_000 }).toBe('kill 1');
+});
+
 describe('the lines below the box', () => {
   test('count the copies of a write that cannot commit, and tick its phases', async () => {
     const drawn = await withKey(<WriteBox />);
