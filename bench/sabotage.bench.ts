@@ -85,7 +85,7 @@ A sabotage is a rule that a run breaks on purpose. This page lists them, and wha
 
 - **common bug**: the number in \`test/raft/common-bugs.test.ts\`, if other Raft implementations had this bug.
 - **caught by**: the invariant that was violated. _linearizability_ means that no order of the requests explains what the clients saw.
-  _progress_ means that the cluster did not recover in time after the faults ended. _error_ means that the code threw an exception.
+  _progress_ means that the cluster did not recover in time after the faults ended. _error_ means that the code threw, or made an invalid write.
 - **seed**: the first seed that fails. Seeds count from 1, so this is also the number of runs that were needed.
 - **seconds**: the processor time of one thread (${cpus()[0]?.model ?? 'unknown processor'}, Node.js ${process.versions.node}).
 

@@ -54,6 +54,8 @@ export class Simulator {
   /** By owner of the disk. */
   readonly backups = new Map<NodeId, MemoryDisk>();
   readonly waiting = new WaitingMessages();
+  /** The crashes on a healthy disk, which rejects only invalid writes. Each shows a bug or a broken rule. */
+  readonly defects = new WeakSet<Action>();
   /** Nodes, then clients, each in order of number. */
   #actors: (SimulatedNode | ClientHost)[] = [];
   /** The time of the next event of each actor. Updated when the actor handles or receives something, and after each action. */
@@ -230,9 +232,8 @@ export class Simulator {
 
   /** Crashes a node that has failed. Like every action, the crash comes before all other events of its moment. */
   #crash(node: NodeId, error: Error): void {
-    // A healthy disk rejects only invalid writes, which are a bug.
-    if (this.#world.machines[node]?.writes === 'kept' && this.nodes.has(node)) throw error;
     const action: Action = { type: 'crash', node, reason: error.message };
+    if (this.#world.machines[node]?.writes === 'kept' && this.nodes.has(node)) this.defects.add(action);
     const atUs = this.#nowUs;
     this.#world = changeWorld(this.#world, action, atUs);
     this.#performed.push({ atUs, action });

@@ -1,4 +1,4 @@
-// `npm run test:soak` runs each test file that imports this one, with TEST_SCALE=1 and a new SEED.
+// `npm run test:soak` runs each test file that imports this one, with a new SEED and a TEST_SCALE of up to 1.
 
 /** The fraction of their full number of cases that random tests play. TEST_SCALE=10 plays ten times the full number. */
 const scale = readNumber('TEST_SCALE', 0.1);

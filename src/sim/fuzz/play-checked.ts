@@ -55,7 +55,7 @@ class CheckedPlay {
         while (simulator.nowUs < momentUs && !this.#isDone) {
           simulator.advance(Math.min(momentUs, simulator.nowUs + STEP_US));
           nowUs = simulator.nowUs;
-          this.#check(simulator.takeEvents());
+          this.#check(simulator);
         }
       };
       for (const { atUs, action } of actions) {
@@ -66,7 +66,7 @@ class CheckedPlay {
         countAction(this.#faults, action, simulator.world !== before);
       }
       advanceTo(untilUs);
-      this.#check(simulator.takeEvents());
+      this.#check(simulator);
     } catch (error) {
       this.#failure = { kind: 'error', ...describeError(error), atUs: nowUs, events: this.#events };
     }
@@ -74,8 +74,8 @@ class CheckedPlay {
     return { failure: this.#failure, playedUs: nowUs, events: this.#events, faults: this.#faults };
   }
 
-  #check(events: readonly TimelineEvent[]): void {
-    for (const timed of events) {
+  #check(simulator: Simulator): void {
+    for (const timed of simulator.takeEvents()) {
       if (this.#failure !== undefined) return;
       this.#events += 1;
       const { event, atUs } = timed;
@@ -89,8 +89,10 @@ class CheckedPlay {
       if (violation !== undefined) {
         const { invariant: name, description } = violation;
         this.#failure = { kind: 'invariant', name, description, atUs, events: this.#events };
-        this.#isDone = true;
+      } else if (event.type === 'action' && event.action.type === 'crash' && simulator.defects.has(event.action)) {
+        this.#failure = { kind: 'error', ...describeError(event.action.reason), atUs, events: this.#events };
       }
+      if (this.#failure !== undefined) this.#isDone = true;
     }
     if (this.#progress?.isDone === true) this.#isDone = true;
   }
@@ -140,7 +142,7 @@ function describeError(error: unknown): Pick<Failure, 'name' | 'description'> {
 }
 
 export interface Failure {
-  /** `progress`: the cluster missed its goal after it had healed. `error`: the code threw. */
+  /** `progress`: the cluster missed its goal after it had healed. `error`: the code threw, or a node made an invalid write. */
   readonly kind: 'invariant' | 'linearizability' | 'progress' | 'error';
   /** The name of the invariant, or the error. Shrinking keeps it. */
   readonly name: string;

@@ -10,6 +10,7 @@ import type { Run } from '../../../src/timeline/run/run.ts';
 import { backlogRun } from '../../support/backlog-run.ts';
 import { RecordedCluster } from '../../support/recorded-cluster.ts';
 import { anyRun, smallRuns } from '../../support/random-run.ts';
+import { readSavedRun } from '../../support/saved-run.ts';
 import { scaled, seedOr, shareOf } from '../../support/scale.ts';
 import { playScenario, transcriptOf, scenarioFiles } from '../../support/scenario.ts';
 import { actions } from '../../timeline/samples.ts';
@@ -54,6 +55,13 @@ describe('The worker engine gives the same events as the simulator', () => {
       const sabotaged = { ...run, config: { ...config, sabotages } };
       expect((await playInWorkers(sabotaged)).events, sabotages.join(', ')).toEqual(playRun(sabotaged));
     }
+  });
+
+  it('when a broken rule makes a write that the disk rejects', async () => {
+    const run = readSavedRun('rejected-write');
+    const { events } = await playInWorkers(run);
+    expect(JSON.stringify(events)).toContain('disk rejected a write');
+    expect(events).toEqual(playRun(run));
   });
 
   it('in random runs with the settings of a real node, and with limits that short runs reach', async () => {

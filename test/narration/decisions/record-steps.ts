@@ -1,4 +1,3 @@
-import { StorageError } from '../../../src/host/ports.ts';
 import { RaftCore } from '../../../src/raft/core.ts';
 import type { Effect, Input } from '../../../src/raft/inputs-and-effects.ts';
 import { RaftNode } from '../../../src/raft/raft-node.ts';
@@ -109,11 +108,6 @@ export class StepRecord {
           simulator.advance(Math.min(atUs, simulator.nowUs + 20_000));
         }
         if (action !== undefined) simulator.act(action);
-      }
-    } catch (error) {
-      // This sabotage can end a run with a write that the disk rejects.
-      if (!(error instanceof StorageError && config.sabotages?.includes('old-snapshot-wipes-log') === true)) {
-        throw error;
       }
     } finally {
       unwatch();

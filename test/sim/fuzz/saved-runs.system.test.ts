@@ -1,18 +1,9 @@
-import { readFileSync } from 'node:fs';
-import { gunzipSync } from 'node:zlib';
 import { describe, expect, it } from 'vitest';
 import { parseCommand } from '../../../src/kv/parse-command.ts';
 import { playChecked } from '../../../src/sim/fuzz/play-checked.ts';
 import { playRun } from '../../../src/sim/simulator.ts';
-import { parseRun } from '../../../src/timeline/input/run-file.ts';
 import type { Run } from '../../../src/timeline/run/run.ts';
-
-/** A seed draws another run when the fuzzer changes, so the runs are files. They are compressed because their values are long. */
-function readRun(name: string): Run {
-  const parsed = parseRun(gunzipSync(readFileSync(`${import.meta.dirname}/runs/${name}.run.json.gz`)).toString());
-  if ('error' in parsed) throw new Error(parsed.error);
-  return parsed.run;
-}
+import { readSavedRun } from '../../support/saved-run.ts';
 
 /** The indexes at which the nodes executed a read, and did not answer it from its session. */
 function findExecutions(run: Run, client: string, sequence: number): readonly number[] {
@@ -30,17 +21,35 @@ describe('A read whose long result did not fit into its session', () => {
     { name: 'repeated-long-read', client: 'c14.1', sequence: 15, indexes: [103, 121] },
     { name: 'repeated-long-read-reduced', client: 'c12.1', sequence: 1, indexes: [12, 15] },
   ])('is executed twice in $name, which is no failure', ({ name, client, sequence, indexes }) => {
-    const run = readRun(name);
+    const run = readSavedRun(name);
     expect(findExecutions(run, client, sequence)).toEqual(indexes);
     expect(playChecked(run).failure).toBeUndefined();
   });
 
   it('does not hide a write that takes effect twice in the same run', () => {
-    const run = readRun('repeated-long-read');
+    const run = readSavedRun('repeated-long-read');
     const broken: Run = { ...run, config: { ...run.config, sabotages: ['retry-applied-twice'] } };
     const { failure } = playChecked(broken);
     expect(failure?.name).toBe('session-exactly-once');
     const shown = playRun(broken)[(failure?.events ?? 0) - 1];
     expect(shown?.event).toMatchObject({ type: 'applied', change: expect.anything() as unknown });
+  });
+});
+
+describe('A node whose broken rule makes an invalid write', () => {
+  const run = readSavedRun('rejected-write');
+  const reason = expect.stringContaining('disk rejected a write') as unknown;
+
+  it('crashes, and the run goes on', () => {
+    const events = playRun(run);
+    const crashes = events.filter(({ event }) => event.type === 'action' && event.action.type === 'crash');
+    expect(crashes[0]?.event).toMatchObject({ action: { reason } });
+    expect(events.at(-1)?.atUs).toBeGreaterThan(crashes[0]?.atUs ?? Infinity);
+  });
+
+  it('is a finding of the fuzzer, at that crash', () => {
+    const { failure } = playChecked(run);
+    expect(failure).toMatchObject({ kind: 'error', description: reason });
+    expect(playRun(run)[(failure?.events ?? 0) - 1]?.event).toMatchObject({ action: { type: 'crash', reason } });
   });
 });
