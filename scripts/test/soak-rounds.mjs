@@ -1,31 +1,45 @@
 import { randomInt } from 'node:crypto';
 
+/** The scale of the first round: that of `npm run test:all`. */
+const FIRST_SCALE = 0.1;
+
 /** @returns {number} a seed far from the fixed ones, with room for many more after it */
 export function drawSeed() {
   return randomInt(1_000_000, 2_000_000_000);
 }
 
 /**
- * Runs the jobs round after round, each time with a new seed. It starts at a random job, so that a short budget does not always leave
- * out the same ones. A job that has begun runs to its end, because it may have processes and network namespaces to remove.
+ * Runs the jobs round after round, each time with a new seed, so that each job runs at least once.
+ *
+ * The cost of a job depends on the machine, so the first round measures it at a small scale, and is never cut short. Each later round
+ * gets the scale that fills the time that is left, from the first scale up to 1. A job takes at most twice as long at twice its scale,
+ * so that round fits. With 10 of 40 minutes used at the scale 0.1, the second round has the scale 0.3.
+ *
+ * A round starts at a random job, so that a last, incomplete one does not always leave out the same jobs. A job that has begun runs to
+ * its end, because it may have processes and network namespaces to remove.
  *
  * @template Result
  * @param {readonly string[]} jobs
- * @param {{ lanes: number, hasTime: () => boolean, run: (job: string, seed: number) => Promise<Result> }} options
- * @returns {Promise<{ results: readonly Result[], notReached: readonly string[] }>}
+ * @param {{ lanes: number, leftMs: () => number, run: (job: string, seed: number, scale: number) => Promise<Result> }} options
+ * @returns {Promise<readonly Result[]>}
  */
-export async function runRounds(jobs, { lanes, hasTime, run }) {
+export async function runRounds(jobs, { lanes, leftMs, run }) {
   /** @type {Result[]} */
   const results = [];
-  const notReached = new Set(jobs);
-  let next = randomInt(jobs.length);
-  const runLane = async () => {
-    while (hasTime()) {
-      const job = jobs[next++ % jobs.length] ?? '';
-      notReached.delete(job);
-      results.push(await run(job, drawSeed()));
-    }
-  };
-  await Promise.all(Array.from({ length: Math.min(lanes, jobs.length) }, runLane));
-  return { results, notReached: [...notReached] };
+  let scale = FIRST_SCALE;
+  do {
+    const isFirst = results.length === 0;
+    const beforeMs = leftMs();
+    const start = randomInt(jobs.length);
+    const waiting = [...jobs.slice(start), ...jobs.slice(0, start)];
+    const runLane = async () => {
+      for (let job = waiting.shift(); job !== undefined && (isFirst || leftMs() > 0); job = waiting.shift()) {
+        results.push(await run(job, drawSeed(), scale));
+      }
+    };
+    await Promise.all(Array.from({ length: lanes }, runLane));
+    const fitting = (scale * leftMs()) / Math.max(1, beforeMs - leftMs());
+    scale = Math.min(1, Math.max(FIRST_SCALE, Math.floor(fitting * 100 + 1e-6) / 100));
+  } while (leftMs() > 0);
+  return results;
 }

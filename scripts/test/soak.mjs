@@ -1,5 +1,5 @@
-// `npm run test:soak -- [--minutes 45] [--require-browser] [part of a path…]`: the fuzzer and the random tests, with their full counts
-// and new seeds. A test file takes part if it imports fast-check or test/support/scale.ts.
+// `npm run test:soak -- [--minutes 45] [--require-browser] [part of a path…]`: the fuzzer and the random tests, with new seeds and
+// as many cases as the time allows. A test file takes part if it imports fast-check or test/support/scale.ts.
 import '../node-version.mjs';
 import { readFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
@@ -12,7 +12,7 @@ import { formatSum } from './test-report.mjs';
 import { findTestRun, listTestFiles } from './test-tiers.mjs';
 
 const FUZZ = 'fuzz';
-/** The fuzzer's seeds in each round, and the number of jobs that share them. */
+/** The fuzzer's seeds in a round at the scale 1, and the number of jobs that share them. */
 const FUZZ_SEEDS = 15_000;
 const FUZZ_JOBS = 10;
 
@@ -49,27 +49,32 @@ const jobs = listJobs()
 if (jobs.length === 0) console.error(`No random test has ${filters.join(' or ')} in its path.`);
 if (jobs.length === 0 || (await ensureSite()).failed > 0) process.exit(1);
 
-console.log(`Random tests start for ${minutes} minutes. Those that have begun then run to their end.`);
+console.log(
+  `Each of ${jobs.length} jobs runs once. Further rounds with more cases fill the rest of ${minutes} minutes.`,
+);
 const endMs = Date.now() + minutes * 60_000;
-const { results, notReached } = await runRounds(jobs, {
+const results = await runRounds(jobs, {
   lanes: availableParallelism(),
-  hasTime: () => Date.now() < endMs,
-  async run(job, seed) {
+  leftMs: () => endMs - Date.now(),
+  async run(job, seed, scale) {
     const variables =
-      process.platform === 'win32' ? `$env:SEED=${seed}; $env:TEST_SCALE=1;` : `SEED=${seed} TEST_SCALE=1`;
+      process.platform === 'win32'
+        ? `$env:SEED=${seed}; $env:TEST_SCALE=${scale};`
+        : `SEED=${seed} TEST_SCALE=${scale}`;
     const name = job === FUZZ ? `the fuzzer from seed ${seed}` : `${variables} npx vitest run ${job}`;
-    const env = { CHROMIUM: chromium, SEED: String(seed), TEST_SCALE: '1' };
+    const env = { CHROMIUM: chromium, SEED: String(seed), TEST_SCALE: String(scale) };
     const startedMs = Date.now();
     if (job !== FUZZ) console.log(name);
     const counts = await (job === FUZZ
-      ? runFuzzer({ from: seed, count: FUZZ_SEEDS / FUZZ_JOBS })
+      ? runFuzzer({ from: seed, count: Math.round((scale * FUZZ_SEEDS) / FUZZ_JOBS) })
       : runVitest({ name: `soak-${seed}`, tiers, args: [job], env, isQuiet: true }));
-    console.log(`-- ${job}: ${formatSum([counts])} in ${Math.round((Date.now() - startedMs) / 1_000)} s`);
+    console.log(
+      `-- ${job}: ${formatSum([counts])} at scale ${scale} in ${Math.round((Date.now() - startedMs) / 1_000)} s`,
+    );
     return { ...counts, name };
   },
 });
 
-if (notReached.length > 0) console.log(`\nThe time ended before these began:\n${notReached.join('\n')}\n`);
 const failures = results.filter(({ failed }) => failed > 0);
 for (const { name } of failures) console.log(`FAILED: ${name}`);
 console.log(formatSum(results));

@@ -1,24 +1,32 @@
 import { expect, it } from 'vitest';
 import { runRounds } from '../../scripts/test/soak-rounds.mjs';
 
-function runFor(turns: number) {
-  let left = turns;
-  return runRounds(['a', 'b', 'c'], { lanes: 2, hasTime: () => left-- > 0, run: async (job, seed) => ({ job, seed }) });
+/** Each of three jobs takes 1,000 ms at the scale 1. */
+function runFor(budgetMs: number) {
+  let leftMs = budgetMs;
+  return runRounds(['a', 'b', 'c'], {
+    lanes: 2,
+    leftMs: () => leftMs,
+    async run(job, seed, scale) {
+      leftMs -= Math.round(1_000 * scale);
+      return { job, seed, scale };
+    },
+  });
 }
 
-it('repeats all jobs with new seeds until the time ends', async () => {
-  const { results, notReached } = await runFor(6);
-  expect(
-    results
-      .map(({ job }) => job)
-      .sort()
-      .join(''),
-  ).toBe('aabbcc');
-  expect(new Set(results.map(({ seed }) => seed)).size).toBeGreaterThan(3);
-  expect(notReached).toEqual([]);
+const list = (results: readonly { job: string; scale: number }[]) =>
+  results.map(({ job, scale }) => `${scale} ${job}`).sort();
+
+it('runs each job once, however short the time is', async () => {
+  expect(list(await runFor(1))).toEqual(['0.1 a', '0.1 b', '0.1 c']);
 });
 
-it('names the jobs for which there was no time', async () => {
-  const { results, notReached } = await runFor(1);
-  expect(notReached).toEqual(['a', 'b', 'c'].filter((job) => job !== results[0]?.job));
+it('gives the second round new seeds, and the scale at which all jobs fit into the rest of the time', async () => {
+  const results = await runFor(1_200);
+  expect(list(results)).toEqual(['0.1 a', '0.1 b', '0.1 c', '0.3 a', '0.3 b', '0.3 c']);
+  expect(new Set(results.map(({ seed }) => seed)).size).toBeGreaterThan(3);
+});
+
+it('repeats the full counts if there is time for more', async () => {
+  expect(list(await runFor(6_300)).slice(3)).toEqual(['1 a', '1 a', '1 b', '1 b', '1 c', '1 c']);
 });
