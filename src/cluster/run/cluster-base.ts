@@ -326,7 +326,7 @@ export abstract class ClusterBase {
           present.push(action);
           continue;
         }
-        const { findMembershipRefusal } = await loadValidation();
+        const { findMembershipRefusal } = await loadChunk(import('../../timeline/input/membership-refusal.ts'));
         const leader = this.#leader(NO_LEADER_TO_CHANGE);
         const refusal = findMembershipRefusal(this.catchUp(), leader.id, action.change);
         if (refusal?.reason === 'no-such-member' || refusal?.reason === 'nothing-changes') continue;

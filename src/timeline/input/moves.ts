@@ -9,6 +9,7 @@ import { isInFlight } from '../view/fold-messages.ts';
 import { leaderOf } from '../view/selectors.ts';
 import { isHeartbeat } from '../view/step.ts';
 import { type MessageView, type RequestView, termAt, type View } from '../view/view.ts';
+import { completeChange } from './membership-refusal.ts';
 
 // Chooses and checks the moves of By hand. The page, stories and the fuzzer all plan their moves here.
 
@@ -75,6 +76,8 @@ export function completeAction(action: Action, view: View, nowUs: number): Actio
     const to = action.to ?? chooseReceiver(view);
     return to === undefined ? action : { ...action, to };
   }
+  if (action.type === 'change-membership')
+    return { ...action, change: completeChange(view, action.from, action.change) };
   if (action.type !== 'change-message' || action.change.type !== 'duplicate') return action;
   const original = view.messages.get(action.messageId)?.message;
   let change =
@@ -152,6 +155,6 @@ export function cannotAddMessages(view: View, action: Action): string | undefine
     action.type === 'change-message'
       ? action.change.type === 'duplicate' || (action.change.type === 'hold' && view.world.byHand !== true)
       : view.world.byHand === true && ['request', 'resend', 'heartbeat', 'time-out-now'].includes(action.type);
-  if (!adds || view.messages.count(isWaiting) < MAX_WAITING) return undefined;
+  if (!adds || view.messages.size < MAX_WAITING || view.messages.count(isWaiting) < MAX_WAITING) return undefined;
   return `${countOf(MAX_WAITING)} messages wait, which is the most: deliver or drop some first.`;
 }

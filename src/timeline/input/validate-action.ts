@@ -1,15 +1,8 @@
 import { safeParse } from 'valibot';
 import { checkOperation } from '../../kv/limits.ts';
 import { isVoter, type NodeId } from '../../raft/types.ts';
-import {
-  findMissingMajority,
-  type MembershipChange,
-  type MembershipStatus,
-  planMembershipChange,
-  type RefusedChange,
-} from '../../raft/membership-change.ts';
-import { describeNodes, nodesIn } from '../../raft/named-nodes.ts';
-import { defaultRules } from '../../raft/rules.ts';
+import type { MembershipChange, RefusedChange } from '../../raft/membership-change.ts';
+import { nodesIn } from '../../raft/named-nodes.ts';
 import type { Action, DirectedLink } from '../run/action.ts';
 import { describeBlockedMove, planCutsOfNewNodes } from '../run/region-actions.ts';
 import { describeUnknownRegion, type Regions, tableOf } from '../regions/regions.ts';
@@ -19,12 +12,13 @@ import { actionSchema, faultOf, MAX_NODES } from '../run/run-schema.ts';
 import { isInFlight } from '../view/fold-messages.ts';
 import { listedLinks } from '../describe/words.ts';
 import { refusalSentence } from '../describe/describe-membership.ts';
-import { addedBy, hasOtherDisk, missingVotes, obstacleOf, presentConfiguration } from '../view/membership.ts';
-import { type NodeView, tellsLog, termAt, type View } from '../view/view.ts';
-import { changeWorld, runningMachine, type World } from '../run/world.ts';
+import { addedBy, hasOtherDisk, missingVotes, presentConfiguration } from '../view/membership.ts';
+import type { View } from '../view/view.ts';
+import { changeWorld, type World } from '../run/world.ts';
 import { countOf, listed } from '../../base/text.ts';
 import { MAX_REQUEST_ID_LENGTH } from '../../kv/client-message.ts';
 import { isWaiting } from '../run/waiting.ts';
+import { findMembershipRefusal } from './membership-refusal.ts';
 import { cannotAddMessages, cannotDeliver, cannotDropAll, cannotResend } from './moves.ts';
 import { NOT_BY_HAND } from './not-by-hand.ts';
 
@@ -362,53 +356,6 @@ function describeLostDisks(view: View, { reason, missing }: RefusedChange): stri
   if (silent.length - lost.length >= missingVotes(voters, silent.length)) return undefined;
   const disks = lost.length === 1 ? 'its disk' : 'their disks';
   return `${listed(lost)} lost ${disks} too, so no majority would be left.`;
-}
-
-/** Why `leader` would refuse the change. Undefined if it would start it. */
-export function findMembershipRefusal(view: View, leader: NodeId, change: MembershipChange): RefusedChange | undefined {
-  const node = view.nodes[leader];
-  const known = describeNodes(change, (id) => runningMachine(view.world, id));
-  return node && refusalOf(membershipStatus(node, view, change), known);
-}
-
-/**
- * The state that decides whether a node may change the membership. The leader judges by how long a peer has been silent. A
- * view does not show that, but it shows why a peer cannot answer. With `force`, the silence of a learner is left to the
- * leader, which may not have noticed it yet.
- */
-function membershipStatus(
-  node: NodeView,
-  view: Pick<View, 'nodes' | 'world'>,
-  { force }: MembershipChange,
-): MembershipStatus {
-  const { log, commitIndex, progress, configuration } = node;
-  return {
-    id: node.id,
-    isLeader: node.role === 'leader',
-    isTransferring: node.transferTo !== undefined,
-    term: node.term,
-    configuration,
-    configurationIndex: log.findLast(({ type }) => type === 'configuration')?.index ?? 0,
-    commitIndex,
-    // The leader decides if it does not tell.
-    commitTerm: tellsLog(node) ? termAt(node, commitIndex) : node.term,
-    peer: (id) => {
-      const peer = progress[id];
-      const isLeftToLeader = force === true && configuration.learners.includes(id);
-      const isSilent = !isLeftToLeader && obstacleOf(view, configuration, id, node.id) !== undefined;
-      return peer && { matchIndex: peer.matchIndex, silentUs: isSilent ? Infinity : 0 };
-    },
-    timeoutUs: 1,
-    keepsMajority: true,
-  };
-}
-
-/** Why the leader with that status would refuse the change. Undefined if it would start it. */
-function refusalOf(status: MembershipStatus, change: MembershipChange): RefusedChange | undefined {
-  const next = planMembershipChange(status, change, defaultRules);
-  if (typeof next !== 'string') return undefined;
-  const missing = findMissingMajority(status, change, next, defaultRules);
-  return { change, reason: next, ...(missing && { missing }) };
 }
 
 /** The actions that only {@link changeWorld} can judge. */

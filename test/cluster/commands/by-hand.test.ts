@@ -208,3 +208,20 @@ describe('Pasted lines', () => {
     await expect(runCommand(control, { type: 'operation', operation })).rejects.toThrow('n9 is not a node');
   });
 });
+
+describe('A command asks the rules of the run', () => {
+  it.each([
+    ['change-before-commit', ['deliver 1>2', 'deliver 2>1'], 'remove 3'],
+    ['two-changes-at-once', ['deliver all', 'add 4 learner'], 'add 5 learner'],
+    ['empty-disk-counted', ['deliver all', 'kill 2', 'wipe 2', 'revive 2', 'kill 3'], 'add 4 learner'],
+  ])('with %s, the leader appends a change that is otherwise refused', async (rule, before, change) => {
+    const countAppended = async (settings: string): Promise<number> => {
+      const page = await stage([`reset nodes 3 ${settings}`, 'by-hand on', 'timeout 1', ...before]);
+      const size = () => page.view().nodes['n1']?.log.size ?? 0;
+      const earlier = size();
+      await page.type(change);
+      return size() - earlier;
+    };
+    expect([await countAppended(''), await countAppended(`sabotage ${rule}`)]).toEqual([0, 1]);
+  });
+});

@@ -6,7 +6,8 @@ import type { Action, Delay, DirectedLink, DiskDamage, DiskWrites, LinkQuality }
 import { changedQuality, notLate, sameQuality, linkKey } from '../../../timeline/run/links.ts';
 import { describeForceRisk } from '../../../timeline/describe/describe-membership.ts';
 import { hasOtherDisk, membershipIn, presentConfiguration } from '../../../timeline/view/membership.ts';
-import { findMembershipRefusal, validateAction } from '../../../timeline/input/validate-action.ts';
+import { findMembershipRefusal } from '../../../timeline/input/membership-refusal.ts';
+import { validateAction } from '../../../timeline/input/validate-action.ts';
 import { leaderOf } from '../../../timeline/view/selectors.ts';
 import type { View } from '../../../timeline/view/view.ts';
 import { shownDrift } from '../../../timeline/describe/drift-words.ts';

@@ -1,5 +1,5 @@
 import type { MembershipRefusal } from '../../../raft/membership-change.ts';
-import { findMembershipRefusal } from '../../../timeline/input/validate-action.ts';
+import { findMembershipRefusal } from '../../../timeline/input/membership-refusal.ts';
 import { changeWorld, nextNode } from '../../../timeline/run/world.ts';
 import { leaderOf } from '../../../timeline/view/selectors.ts';
 import type { View } from '../../../timeline/view/view.ts';
