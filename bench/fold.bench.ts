@@ -1,8 +1,11 @@
-import { defaultRunConfig } from '../src/timeline/run/run.ts';
+import { exportTimeline } from '../src/reports/formats.ts';
+import { playRun } from '../src/sim/simulator.ts';
+import type { TimedAction } from '../src/timeline/run/action.ts';
+import { defaultRunConfig, type Run, RUN_VERSION } from '../src/timeline/run/run.ts';
 import type { AnyMessage, EventBody, TimelineEvent } from '../src/timeline/events/event.ts';
 import { fold, initialView } from '../src/timeline/view/fold.ts';
 import { Timeline } from '../src/timeline/timeline.ts';
-import type { Report } from './report.ts';
+import { median, type Report } from './report.ts';
 
 const EVENTS = 200_000;
 const BATCH = 100;
@@ -27,6 +30,40 @@ export function run(report: Report): void {
   // The stride is large, so that no view uses the cached block of the previous one.
   for (let view = 0; view < views; view++) timeline.viewAfter((view * 77_777) % EVENTS);
   report('viewAfter at a random event', (performance.now() - startedMs) / views, 'ms');
+
+  // The first turn warms up the code.
+  const turns = [0, 1, 2, 3, 4, 5].map(() => [measureExport(450), measureExport(900)] as const).slice(1);
+  const [fewMs, manyMs] = [median(turns.map(([ms]) => ms)), median(turns.map(([, ms]) => ms))];
+  report('playing and exporting 900 waiting messages', manyMs, 'ms');
+  report('900 waiting messages, of the time of 450', manyMs / fewMs, 'ratio');
+}
+
+/** Plays a run by hand with that many copies of one vote request, and exports it. Returns the processor time in milliseconds. */
+function measureExport(copies: number): number {
+  const duplicate = (_: unknown, place: number): TimedAction => ({
+    atUs: 10_000,
+    action: {
+      type: 'change-message',
+      messageId: 'n1.1.1',
+      from: 'n1',
+      to: 'n2',
+      change: { type: 'duplicate', byMs: 1, copy: place + 2 },
+    },
+  });
+  const actions: readonly TimedAction[] = [
+    { atUs: 0, action: { type: 'set-by-hand', isOn: true } },
+    { atUs: 0, action: { type: 'time-out-now', node: 'n1' } },
+    ...Array.from({ length: copies }, duplicate),
+  ];
+  const config = defaultRunConfig;
+  const played: Run = { format: 'whitewater-run', version: RUN_VERSION, seed: 1, config, actions, untilUs: 20_000 };
+  const before = process.cpuUsage();
+  const timeline = new Timeline(config);
+  timeline.append(playRun(played));
+  const pieces = [...exportTimeline(timeline, { format: 'ndjson', seed: played.seed })];
+  const { user, system } = process.cpuUsage(before);
+  if (timeline.view.messages.size < copies || pieces.length === 0) throw new Error('The copies do not wait.');
+  return (user + system) / 1_000;
 }
 
 /** Creates the events of rounds that replicate one command each, from the request to the reply. */

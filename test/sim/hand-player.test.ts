@@ -174,6 +174,14 @@ describe('By hand', () => {
     expect(view().requests.last()?.outcome?.type).toBe('unknown');
   });
 
+  it('a waiting message does not cross a cut link when the clock runs again', () => {
+    const { player, view, pass } = stage();
+    player.move(write);
+    player.move({ type: 'cut', links: [{ from: 'n1', to: 'n2' }] }, off);
+    pass(40);
+    expect(['n1', 'n2', 'n3'].map((id) => view().nodes[id]?.log.size)).toEqual([2, 1, 2]);
+  });
+
   it('copies of one moment have different ids', () => {
     const { player, waiting, change } = stage();
     player.move(write);

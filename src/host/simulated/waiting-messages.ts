@@ -1,5 +1,5 @@
 import type { Action } from '../../timeline/run/action.ts';
-import { changeWaiting, isWaiting, WAITING_OVERFLOW } from '../../timeline/run/waiting.ts';
+import { changeWaiting, findAffected, isWaiting, WAITING_OVERFLOW } from '../../timeline/run/waiting.ts';
 import type { World } from '../../timeline/run/world.ts';
 import type { Envelope } from '../ports.ts';
 
@@ -23,9 +23,16 @@ export class WaitingMessages {
   /** Applies an action before the actors do. Returns the messages that their receivers get after it. */
   act(atUs: number, action: Action, world: World): readonly Envelope[] {
     if (this.#envelopes.length > WAITING_OVERFLOW) this.#envelopes = [];
-    if (this.#envelopes.length === 0) return [];
-    const changed = this.#envelopes.flatMap((envelope) => changeWaiting(envelope, action, world, atUs));
-    this.#envelopes = changed.filter(isWaiting);
+    const affected = findAffected(action);
+    if (affected === 'none') return [];
+    const isAll = affected === 'all';
+    const first = isAll ? 0 : this.#envelopes.findIndex(({ messageId }) => messageId === affected.messageId);
+    if (first === -1) return [];
+    // Only a run that was edited has two messages with one id.
+    let end = this.#envelopes.length;
+    if (!isAll) while (this.#envelopes[end - 1]?.messageId !== affected.messageId) end -= 1;
+    const changed = this.#envelopes.slice(first, end).flatMap((one) => changeWaiting(one, action, world, atUs));
+    this.#envelopes.splice(first, end - first, ...changed.filter(isWaiting));
     return changed.filter((envelope) => !isWaiting(envelope));
   }
 }

@@ -2,6 +2,7 @@ import { errorMessage } from '../../base/errors.ts';
 import { countOf, pluralize } from '../../base/text.ts';
 import { decodeLink, type LinkedRun } from '../../cluster/run/run-link.ts';
 import { Simulator } from '../../sim/simulator.ts';
+import { cannotAddMessages } from '../../timeline/input/moves.ts';
 import { unknownNode } from '../../timeline/input/validate-action.ts';
 import type { Action, TimedAction } from '../../timeline/run/action.ts';
 import type { Run } from '../../timeline/run/run.ts';
@@ -115,7 +116,10 @@ function playMoves(
   const submitted = new SubmittedMoves();
   for (const { atUs, action } of moves.actions) {
     if (!advance(atUs)) break;
-    const refusal = unknownNode(action, simulator.world.nodes) ?? refuseFreeAction(action, challenge.allowedMoves);
+    const refusal =
+      unknownNode(action, simulator.world.nodes) ??
+      refuseFreeAction(action, challenge.allowedMoves) ??
+      cannotAddMessages(judge.view, action);
     if (refusal !== undefined) return { result: 'unsolved', moves: judge.verdict.moves + 1, description: refusal };
     const { actions, note } = submitted.restate(action, judge.view, atUs);
     if (note !== undefined) notes.add(note);

@@ -1,6 +1,7 @@
 import type { TimelineEvent } from '../events/event.ts';
 import type { Action } from '../run/action.ts';
-import { isWaiting } from '../run/waiting.ts';
+import { nameCopy } from '../run/links.ts';
+import { findAffected, isWaiting, WAITING_OVERFLOW } from '../run/waiting.ts';
 import type { Timeline } from '../timeline.ts';
 import { findMoveNumber } from '../view/move-columns.ts';
 import type { OutlineMark } from '../view/outline.ts';
@@ -23,6 +24,8 @@ export class HandMessages {
   readonly all: HandMessage[] = [];
   readonly #open = new Map<string, Mutable<HandMessage>>();
   readonly #timeline: Timeline;
+  /** The world after the last action that was read. */
+  #world: View['world'] | undefined;
 
   constructor(timeline: Timeline) {
     this.#timeline = timeline;
@@ -54,15 +57,27 @@ export class HandMessages {
   #act(action: Action, mark: OutlineMark): void {
     if (this.#open.size === 0 && !makesHandMessages(action)) return;
     const view = this.#timeline.viewAfter(mark.index);
-    for (const messageId of this.#open.keys()) if (isLost(view, messageId)) this.#end(messageId, mark, false);
+    const named = this.#listNamed(action, view);
+    this.#world = view.world;
+    for (const messageId of named ?? this.#open.keys()) if (isLost(view, messageId)) this.#end(messageId, mark, false);
     if (!makesHandMessages(action)) return;
-    for (const one of view.messages.values()) {
+    for (const one of named?.flatMap((messageId) => view.messages.get(messageId) ?? []) ?? view.messages.values()) {
       const { messageId, from, to, message } = one;
       const isCopy = one.change === 'duplicate';
       if ((!isCopy && !isWaiting(one)) || this.isOpen(messageId) || isLost(view, messageId)) continue;
       const sent = this.#findSent(isCopy && action.type === 'change-message' ? action.messageId : messageId, mark);
       this.#add({ messageId, from, to, message, sent, sinceUs: mark.atUs, isCopy, end: undefined });
     }
+  }
+
+  /** The ids of the only messages that the action can have changed or made. Undefined if it can have changed any. */
+  #listNamed(action: Action, { world, atUs }: View): readonly string[] | undefined {
+    const affected = findAffected(action);
+    if (affected === 'all' || world !== this.#world || this.#open.size > WAITING_OVERFLOW) return undefined;
+    if (affected === 'none') return [];
+    const { messageId } = affected;
+    const isCopied = action.type === 'change-message' && action.change.type === 'duplicate';
+    return isCopied ? [messageId, nameCopy(messageId, action.change, atUs)] : [messageId];
   }
 
   /** If the timeline has dropped the sending, the message begins at `mark`. */

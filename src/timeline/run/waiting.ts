@@ -63,6 +63,15 @@ export function findObstacle(
 }
 
 /**
+ * Says which messages an action can stop or change: all, none, or the one with that id. A caller looks only at those, so that a move
+ * does not cost time for each message that waits.
+ */
+export function findAffected(action: Action): 'all' | 'none' | { readonly messageId: string } {
+  if (action.type === 'deliver' || action.type === 'change-message') return action;
+  return action.type === 'drop-waiting' || action.type === 'set-by-hand' || action.type === 'crash' ? 'all' : 'none';
+}
+
+/**
  * Returns a waiting message after an action: none if it is lost, two if it is duplicated, and one with a due moment if it is on its
  * way. `world` is the world after the action.
  */

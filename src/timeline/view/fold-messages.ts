@@ -7,7 +7,14 @@ import type { Action } from '../run/action.ts';
 import { changeMessage, isLinkCut } from '../run/links.ts';
 import type { World } from '../run/world.ts';
 import type { RequestEvent } from '../../kv/client-message.ts';
-import { changeWaiting, isWaiting, stopMessage, stopsInFlight, WAITING_OVERFLOW } from '../run/waiting.ts';
+import {
+  changeWaiting,
+  findAffected,
+  isWaiting,
+  stopMessage,
+  stopsInFlight,
+  WAITING_OVERFLOW,
+} from '../run/waiting.ts';
 
 type MessageSent = Extract<HostEvent, { readonly type: 'message-sent' }>;
 
@@ -45,24 +52,31 @@ export function foldMessageReceived(draft: Draft, messageId: string): void {
 /** Applies an action to the messages, in the order of the engines: first to those that wait, then to those in flight. */
 export function foldMessageAction(draft: Draft, action: Action): void {
   const { world, atUs } = draft;
-  const all = [...draft.messages.values()];
-  const waiting = all.filter(isWaiting);
+  const overflows = draft.messages.size > WAITING_OVERFLOW && draft.messages.count(isWaiting) > WAITING_OVERFLOW;
+  const affected = listAffected(draft, overflows ? 'all' : findAffected(action));
   const replace = (message: MessageView, changed: readonly MessageView[]): void => {
     const lost: MessageView = { ...message, delivery: 'lost', dueUs: atUs, lostUs: atUs };
     for (const one of changed.length === 0 ? [lost] : changed) {
       if (one !== message) draft.messages = opened(draft.messages).set(one.messageId, withChange(one, action));
     }
   };
-  for (const message of waiting) {
-    replace(message, waiting.length > WAITING_OVERFLOW ? [] : changeWaiting(message, action, world, atUs));
+  for (const message of affected.filter(isWaiting)) {
+    if (overflows) forget(draft, message.messageId);
+    else replace(message, changeWaiting(message, action, world, atUs));
   }
-  for (const message of all) {
+  for (const message of affected) {
     if (!stopsInFlight(action, message) || !isInFlight(message, world, atUs)) continue;
     const stopped = stopMessage(message, action, atUs);
     if (stopped === undefined) forget(draft, message.messageId);
     else replace(message, [stopped]);
   }
   if (action.type === 'change-message') foldMessageChange(draft, action);
+}
+
+function listAffected({ messages }: Draft, affected: ReturnType<typeof findAffected>): readonly MessageView[] {
+  if (affected === 'all') return [...messages.values()];
+  const named = affected === 'none' ? undefined : messages.get(affected.messageId);
+  return named === undefined ? [] : [named];
 }
 
 function withChange(message: MessageView, action: Action): MessageView {

@@ -134,8 +134,7 @@ function foldAction(draft: Draft, action: Action): void {
     const cuts = new Set([...after.cuts].filter((link) => !before.cuts.has(link)));
     if (cuts.size > 0) cutMessagesOn(draft, cuts);
   }
-  // A run can have very many requests, and they change no message.
-  if (action.type !== 'request' || after.byHand === true) foldMessageAction(draft, action);
+  foldMessageAction(draft, action);
   foldMove(draft, action);
   if (action.type === 'power-failure' && action.clients) {
     loseMessagesTo(draft, (receiver) => after.machines[receiver] === undefined);

@@ -124,3 +124,10 @@ it('stops a run of years at its limit, without a verdict', async () => {
   expect(marked.result).toBe('unknown');
   expect(marked.description).toContain('2,000 events');
 });
+
+it('refuses a link at the first move that adds to the most waiting messages', async () => {
+  const heartbeats = Array.from({ length: 3_000 }, (): Action => ({ type: 'heartbeat', node: 'n1' }));
+  const marked = await markActions(BY_HAND, heartbeats);
+  expect(marked).toMatchObject({ result: 'unsolved', description: expect.stringContaining('1,000 messages wait') });
+  expect(marked.moves).toBeLessThan(600);
+});
