@@ -3,6 +3,7 @@ import {
   existsSync,
   linkSync,
   mkdtempSync,
+  readdirSync,
   readFileSync,
   rmSync,
   symlinkSync,
@@ -13,6 +14,7 @@ import { join, sep } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { isPosix } from '../support/platform.ts';
 import { runInProcess } from './run-in-process.ts';
+import { builtProgram, RunningCommand } from './run-whitewater.ts';
 
 let folder = '';
 beforeEach(() => {
@@ -54,11 +56,39 @@ describe.each([
     expect(textOf('output')).toBe(written);
   });
 
+  it.runIf(isPosix).each([1, 2])('keeps an earlier file with %i names if the disk is full', async (names) => {
+    await writeTo(at('output'));
+    if (names > 1) linkSync(at('output'), at('hard'));
+    const before = [readdirSync(folder), textOf('output')];
+    const limited = ['sh', '-c', `trap '' XFSZ; ulimit -f 0; exec "$0" "$@"`, process.execPath, builtProgram] as const;
+    const { ended } = new RunningCommand([...command.split(' '), at('output'), at('input')], {}, '', folder, limited);
+    expect(await ended).toMatchObject(refusal('file too large'));
+    expect([readdirSync(folder), textOf('output')]).toEqual(before);
+  });
+
   it('says in words why it cannot write', async () => {
     expect(await writeTo(at('no/output'))).toMatchObject(refusal(`there is no folder ${at('no')}.`));
     expect(await writeTo(at('input/output'))).toMatchObject(refusal(`there is no folder ${at('input')}.`));
     expect(await writeTo(folder)).toMatchObject(refusal('it is a folder'));
   });
+});
+
+it.runIf(isPosix)('Ctrl-C during a write ends the command, and leaves a whole file and no draft', async () => {
+  writeFileSync(at('input'), example('failover.run.json'));
+  const interrupt = `import fs from 'node:fs';
+    import { syncBuiltinESMExports } from 'node:module';
+    fs.fsyncSync = () => process.kill(process.pid, 'SIGINT');
+    syncBuiltinESMExports();`;
+  const node = [
+    process.execPath,
+    `--import=data:text/javascript,${encodeURIComponent(interrupt)}`,
+    builtProgram,
+  ] as const;
+  const args = ['export', '--format=csv', at('input')];
+  const { child, ended } = new RunningCommand([...args, '--output', at('output')], {}, '', folder, node);
+  await ended;
+  expect([child.signalCode, readdirSync(folder).sort()]).toEqual(['SIGINT', ['input', 'output']]);
+  expect(textOf('output')).toBe((await runInProcess(args)).out);
 });
 
 describe('open', () => {

@@ -1,20 +1,9 @@
-import {
-  type BigIntStats,
-  closeSync,
-  fchmodSync,
-  fstatSync,
-  openSync,
-  readSync,
-  realpathSync,
-  rmSync,
-  statSync,
-  writeFileSync,
-} from 'node:fs';
+import { type BigIntStats, closeSync, fstatSync, openSync, readSync, realpathSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { decodeText } from '../../base/decode-text.ts';
 import { makeFolder } from '../../server/system/durable-writes.ts';
-import { isOwnedAndOpen, PRIVATE_FILE } from '../../server/system/permissions.ts';
 import { describeFolderError, describeWriteError, isSystemError } from '../../server/system/system-errors.ts';
+import { type Content, createWhole, replaceWhole } from './write-whole.ts';
 
 // The rule for the files that commands write (docs/reference/commands.md, "Output files"). Files are compared by device and inode,
 // because links and file systems that ignore case give one file many paths. Each function returns a sentence if it refuses or fails.
@@ -35,8 +24,6 @@ export interface OutputFile {
   /** The option that names the file, for the advice in a refusal. */
   readonly option?: string;
 }
-
-type Content = string | Iterable<string>;
 
 /** The first line of a trace can hold a whole log. */
 const MAX_START_BYTES = 16 * 1024 * 1024;
@@ -70,25 +57,16 @@ export function describeExisting({ path, option }: OutputFile): string {
     : `${path} exists already, so name another file with ${option}.`;
 }
 
-/** Writes a file that only this user can read, even if it existed with wider permissions. */
+/** Writes a file that only this user can read, even if it existed with wider permissions. A failure leaves the earlier file. */
 export function writeOutput(output: OutputFile, content: Content): string | undefined {
   const refusal = findRefusal(output);
   if (refusal !== undefined) return refusal;
   const { path, replaces } = output;
-  let isCreated = false;
   try {
-    const descriptor = openSync(path, replaces === 'nothing' ? 'wx' : 'w', PRIVATE_FILE);
-    isCreated = replaces === 'nothing';
-    try {
-      restrict(descriptor);
-      for (const text of typeof content === 'string' ? [content] : content) writeFileSync(descriptor, text);
-    } finally {
-      closeSync(descriptor);
-    }
+    if (replaces === 'nothing') createWhole(path, content);
+    else replaceWhole(path, content);
     return undefined;
   } catch (error) {
-    // Half a file would make the next attempt fail.
-    if (isCreated) attempt(() => rmSync(path));
     return isSystemError(error, 'EEXIST') ? describeExisting(output) : describeWriteError(path, error);
   }
 }
@@ -131,12 +109,6 @@ function readStart(path: string, sizeBytes: number): string {
   } finally {
     closeSync(descriptor);
   }
-}
-
-/** Devices must keep their modes, and some file systems have none. */
-function restrict(descriptor: number): void {
-  const found = fstatSync(descriptor);
-  if (found.isFile() && isOwnedAndOpen(found)) attempt(() => fchmodSync(descriptor, PRIVATE_FILE));
 }
 
 function attempt<Result>(call: () => Result): Result | undefined {

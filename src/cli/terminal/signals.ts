@@ -24,6 +24,28 @@ export async function withDraft<T>(
   }
 }
 
+let deferral: NodeJS.Immediate | undefined;
+
+/** Lets the synchronous code that follows finish. A signal that arrives meanwhile has its usual effect afterwards. */
+export function deferStopSignals(): void {
+  for (const signal of stopSignals) {
+    if (!process.listeners(signal).includes(raiseAgain)) process.prependListener(signal, raiseAgain);
+  }
+  clearImmediate(deferral);
+  // The event loop looks for signals between these two turns.
+  deferral = setImmediate(() => {
+    deferral = setImmediate(() => {
+      for (const signal of stopSignals) process.off(signal, raiseAgain);
+    });
+  });
+}
+
+function raiseAgain(signal: NodeJS.Signals): void {
+  process.off(signal, raiseAgain);
+  // Windows cannot send SIGHUP.
+  if (process.listenerCount(signal) === 0) process.kill(process.pid, process.platform === 'win32' ? 'SIGTERM' : signal);
+}
+
 /** npm forwards a signal that the whole process group has received, so one Ctrl-C arrives twice within this time. */
 const REPEATED_SIGNAL_MS = 500;
 
