@@ -25,10 +25,10 @@ export interface ClientSettings {
 const notATime = 'must be a number of milliseconds from 1 to 86400000';
 const time = v.pipe(v.number(notATime), v.minValue(1, notATime), v.maxValue(86_400_000, notATime));
 const pem = v.optional(v.union([v.string(), v.instance(Uint8Array)], 'must be the path or the content of a PEM file'));
-const notAName = 'must be a host name such as n1.example.com';
+const notAName = 'must be a host name such as n1.example.com, or an IP address';
 const hostName = v.pipe(
   v.string(notAName),
-  v.check((name) => /^[\w.-]+$/.test(name) && isIP(name) === 0, notAName),
+  v.check((name) => /^[\w.-]+$/.test(name) || isIP(name) !== 0, notAName),
 );
 const tlsSchema = v.strictObject(
   { ca: pem, cert: pem, key: pem, servername: v.optional(hostName) },

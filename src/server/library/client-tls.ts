@@ -1,5 +1,7 @@
 import { readFile, stat } from 'node:fs/promises';
+import { isIP } from 'node:net';
 import { resolve } from 'node:path';
+import { checkServerIdentity } from 'node:tls';
 import { decodeText } from '../../base/decode-text.ts';
 import { errorMessage } from '../../base/errors.ts';
 import { checkCertificates, checkKey } from '../config/tls-files.ts';
@@ -39,7 +41,7 @@ export class ClientTls {
         if (found?.isFile() !== false) tls.#paths.set(name, resolve(source));
       }
     }
-    tls.#accept({ ...texts, ...(servername !== undefined && { servername }) });
+    tls.#accept({ ...texts, ...(servername !== undefined && expectName(servername)) });
     return tls;
   }
 
@@ -70,6 +72,12 @@ export class ClientTls {
     }
     this.current = next;
   }
+}
+
+/** SNI must not contain an IP address (RFC 6066 §3). With an empty `servername`, Node.js sends none. */
+function expectName(servername: string): TlsOptions {
+  if (isIP(servername) === 0) return { servername };
+  return { servername: '', checkServerIdentity: (_host, certificate) => checkServerIdentity(servername, certificate) };
 }
 
 async function readPem(name: PemName, path: string): Promise<string> {

@@ -27,7 +27,7 @@ export interface RaftClientOptions {
     readonly cert?: string | Uint8Array;
     /** The key of that certificate. */
     readonly key?: string | Uint8Array;
-    /** The name that the certificate of every node must have, for example behind a tunnel. Default: the host of its address. */
+    /** The name or IP address that the certificate of every node must have, for example behind a tunnel. Default: the host of its address. */
     readonly servername?: string;
   };
   /** How operations are retried. */

@@ -1,6 +1,7 @@
 import { Agent as HttpAgent, type ClientRequest, type IncomingHttpHeaders, request as httpRequest } from 'node:http';
 import { Agent as HttpsAgent, request as httpsRequest } from 'node:https';
 import { isIP } from 'node:net';
+import type { PeerCertificate } from 'node:tls';
 import { tokenFor, type TokenSource } from '../../attach/token-source.ts';
 import { problemUri } from './problem.ts';
 import { classifyFailure, describeFailure, type FailureKind } from './connection-failures.ts';
@@ -11,6 +12,8 @@ import { isError } from '../../base/errors.ts';
 export interface TlsOptions extends Partial<TlsCredentials> {
   /** The name that the certificate of the server must have. Default: the host of the URL. */
   readonly servername?: string;
+  /** Replaces the check of that name. */
+  readonly checkServerIdentity?: (host: string, certificate: PeerCertificate) => Error | undefined;
 }
 
 export interface HttpClientOptions {

@@ -1,14 +1,17 @@
 import { once } from 'node:events';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { createServer as createSecureServer } from 'node:https';
 import { type AddressInfo, createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { generate } from 'selfsigned';
+import * as v from 'valibot';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import type { TlsCredentials } from '../../../src/server/config/tls-files.ts';
 import { readClientOptions } from '../../../src/server/library/client-options.ts';
 import { Endpoint } from '../../../src/server/library/endpoint.ts';
 import { statusSchema } from '../../../src/server/library/known-members.ts';
+import { NodeSocket } from '../../../src/server/library/node-socket.ts';
 import { RaftClient } from '../../../src/server/raft-store.ts';
 import { type RunningServer, startServer } from '../api/running-server.ts';
 import { Relay } from './relay.ts';
@@ -25,6 +28,7 @@ async function createSelfSigned(): Promise<TlsCredentials> {
         altNames: [
           { type: 2, value: 'n1.test' },
           { type: 7, ip: '127.0.0.1' },
+          { type: 7, ip: '::1' },
         ],
       },
     ],
@@ -71,6 +75,7 @@ it('a client names a mistake with TLS before its deadline', async () => {
     [{ endpoints: `127.0.0.1:${node.port}` }, 'needs TLS'],
     [{ endpoints: `127.0.0.1:${plain.port}`, tls }, 'answers without TLS'],
     [{ endpoints: `localhost:${node.port}`, tls }, /another name.*tls\.servername/],
+    [{ endpoints: `127.0.0.1:${node.port}`, tls: { ...tls, servername: '127.0.0.2' } }, 'another name'],
   ] as const) {
     const connecting = RaftClient.connect({ ...options, client: patient });
     await expect(connecting).rejects.toThrow(words);
@@ -78,15 +83,38 @@ it('a client names a mistake with TLS before its deadline', async () => {
   }
 });
 
-it('a client checks the certificate against tls.servername', async () => {
-  const { node, tls } = await startWithFiles();
-  const client = await RaftClient.connect({
-    endpoints: `localhost:${node.port}`,
-    tls: { ...tls, servername: 'n1.test' },
-    client: patient,
-  });
-  onTestFinished(() => client.close());
-  expect(await client.append('k', 'x')).toBe('x');
+it.each(['n1.test', '127.0.0.1', '::1'])(
+  'a client accepts a certificate that lists the servername %s',
+  async (servername) => {
+    const { node, tls } = await startWithFiles();
+    const client = await RaftClient.connect({
+      endpoints: `localhost:${node.port}`,
+      tls: { ...tls, servername },
+      client: patient,
+    });
+    onTestFinished(() => client.close());
+    expect(await client.append('k', 'x')).toBe('x');
+  },
+);
+
+it.each([
+  ['n1.test', 'n1.test'],
+  ['127.0.0.1', false],
+])('a client with the servername %s sends %s as SNI', async (servername, sni) => {
+  const pem = await createSelfSigned();
+  const names: unknown[] = [];
+  const server = createSecureServer(pem, (_request, response) => response.end('{}'));
+  server.on('secureConnection', (socket) => names.push(socket.servername));
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  onTestFinished(() => void server.close());
+  const url = `https://localhost:${(server.address() as AddressInfo).port}`;
+  const settings = await readClientOptions({ endpoints: url, tls: { ca: pem.ca, servername } });
+  const endpoint = new Endpoint(url, settings);
+  onTestFinished(() => endpoint.close());
+  await endpoint.get('/status', v.unknown(), patient.deadlineMs);
+  const socket = new NodeSocket(url, settings, { onReply: () => undefined, onProgress: () => undefined });
+  await expect(socket.opened).rejects.toThrow('200');
+  expect(names).toEqual([sni, sni]);
 });
 
 it.each([

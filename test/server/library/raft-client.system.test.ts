@@ -80,7 +80,7 @@ describe('RaftClient.connect', () => {
     [{ tls: { ca: new Uint8Array() } }, 'no certificate'],
     [{ tls: { cert: 'own.pem' } }, 'both cert and key'],
     [{ client: { deadlineMs: 0 } }, 'client.deadlineMs'],
-    [{ tls: { servername: '127.0.0.1' } }, 'tls.servername'],
+    [{ tls: { servername: '127.0.0.1:4101' } }, 'tls.servername'],
     [{ endpoints: 'http://127.0.0.1:1/#join=hidden' }, 'invitation is incomplete'],
     [{ timeout: 5 }, 'timeout'],
   ])('refuses %j', async (options, words) => {
