@@ -9,6 +9,7 @@ import { unpack } from '../../postmortem/read/unpack.ts';
 import { readEvidence } from '../../postmortem/report/report.ts';
 import { plain } from '../../postmortem/systems/plain.ts';
 import { readLogs } from '../../typed-logs/read-logs.ts';
+import { resemblesLogs } from '../../typed-logs/resemble-logs.ts';
 
 export type FileKind = 'run' | 'trace' | 'history' | 'story' | 'typed-logs' | 'server-file' | 'program';
 
@@ -35,13 +36,16 @@ export async function detectKind(path: string, bytes: Uint8Array, read: ReadFile
   const system = await findSystem(path, bytes);
   if (system === 'known') return { kind: 'server-file', what: 'a log, an output or a data file of a server' };
   if (read.type === 'trace') return kindOfRead(read);
-  const typed = readLogs(decodeSpreadsheet(bytes.subarray(0, SIGNATURE_BYTES)));
+  const table = decodeSpreadsheet(bytes.subarray(0, SIGNATURE_BYTES));
+  const typed = readLogs(table);
   if ('position' in typed && typed.position.nodes.length > 1) {
     return { kind: 'typed-logs', what: 'a set of typed logs' };
   }
-  if (read.type === 'story') {
-    return { kind: 'story', what: 'a story', isGuess: !/\b(?:say|solution)["']?:/.test(start) };
+  const hasStoryFields = /\b(?:say|solution)["']?:/.test(start);
+  if ('error' in typed && !hasStoryFields && resemblesLogs(table)) {
+    return { kind: 'typed-logs', what: 'a set of typed logs', isGuess: true };
   }
+  if (read.type === 'story') return { kind: 'story', what: 'a story', isGuess: !hasStoryFields };
   // Typed logs with a fault speak of leaders and terms too, but have no time of day.
   if (system === undefined || !/\d:\d\d:\d\d/.test(start)) return { kind: 'unknown' };
   return { kind: 'server-file', what: 'the log of a server', isGuess: true };

@@ -29,14 +29,14 @@ export async function offerFile(file: string, terminal: Terminal): Promise<Offer
   const read = readFile(bytes);
   const detected = await detectKind(file, bytes, read);
   const { kind } = detected;
+  if (kind === 'typed-logs') {
+    const logs = readLogs(decodeSpreadsheet(bytes));
+    if ('error' in logs) return logs;
+  }
   const isFaulty = !('what' in detected) || (detected.isGuess === true && read.type === 'error');
   if (isFaulty || kind === 'history' || kind === 'program') {
     const error = read.type === 'error' ? read.error : UNKNOWN;
     return { error: describeRefusal({ command: 'play', file, error }, detected) };
-  }
-  if (kind === 'typed-logs') {
-    const logs = readLogs(decodeSpreadsheet(bytes));
-    if ('error' in logs) return logs;
   }
   const fault = kind === 'story' && read.type === 'story' ? findStoryFault(read.text) : undefined;
   return fault === undefined ? serve(file === '-' ? 'Standard input' : basename(file), kind, bytes) : { error: fault };

@@ -90,6 +90,8 @@ test.each<[name: string, content: string | Uint8Array, suggested: string[], also
 test.each([
   ['play', '', 'empty'],
   ['play', 'Lunch is at noon.', 'neither a run'],
+  ['play', 'Apples: 3\nPears: many\nPlums: 0\n', 'neither a run'],
+  ['play', 'n1: started\nn2: stopped\n', 'neither a run'],
   ['play', run.slice(0, -9), 'not valid JSON at line'],
   ['play', `${story}    show: log\n`, 'Line 6'],
   ['play', await exportAs('csv'), 'a table of events'],
@@ -97,4 +99,18 @@ test.each([
 ])('%s says in one line what is wrong with a faulty file (%#)', async (command, content, fault) => {
   const refusal = await refusalOf(command, save('faulty', content));
   expect(refusal?.trimEnd().split('\n')).toEqual([expect.stringContaining(fault)]);
+});
+
+test.each([
+  ['index,1,2,3\nS1,1,2,4\nS2,1,2,\nS3,1,,\nTotal,4,6,7\n', 'Line 5'],
+  ['S1 (leader, term 4): 1 1 0\nS2: 1\n', 'Line 1'],
+  ['n1: 1 2\nn2: 1 x 2\nn3: 1\n', 'Line 2'],
+  ['1 2\n1 0\n', 'Line 2'],
+  ['[[1,2],[1,0]]', 'Line 1'],
+  ['{"n1":[1,2],"n2":[1,0]}', 'Line 1'],
+])('play names the line of an error in typed logs, as analyze does (%#)', async (content, line) => {
+  const path = save('faulty logs', content);
+  const refusal = await refusalOf('play', path);
+  expect(refusal).toContain(line);
+  expect(refusal).toBe(await refusalOf('analyze', path));
 });
