@@ -2,17 +2,26 @@ import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { Clerk, type ClerkEffect } from '../../src/kv/clerk.ts';
 import type { ClientReply } from '../../src/kv/client-message.ts';
 import { Pacer } from '../../src/kv/pacer.ts';
+import type { ClientReadMode } from '../../src/kv/command.ts';
 import { playSeeds } from '../../src/sim/fuzz/play-seeds.ts';
 
 const applied: ClientReply['outcome'] = { type: 'applied', index: 1, result: { type: 'ok', value: '' } };
 
-function setUp(hasReceipts: boolean, nodes = ['n1']) {
+function setUp(hasReceipts: boolean, nodes = ['n1'], readMode: ClientReadMode = 'log') {
   let nowUs = 0;
   const redials: number[] = [];
   const sent: Record<string, number[]> = {};
   const ended: Record<string, string> = {};
   const pacer = new Pacer({ attemptTimeoutUs: 100, hasReceipts, onUnserved: () => void redials.push(nowUs) });
-  const clerk = new Clerk({ client: 'c', nodes, attemptTimeoutUs: 100, deadlineUs: 1_000, retryDelayUs: 10, pacer });
+  const clerk = new Clerk({
+    client: 'c',
+    nodes,
+    attemptTimeoutUs: 100,
+    deadlineUs: 1_000,
+    retryDelayUs: 10,
+    readMode,
+    pacer,
+  });
   const apply = (effects: readonly ClerkEffect[]): void => {
     for (const effect of effects) {
       if (effect.type === 'send') (sent[effect.message.requestId] ??= []).push(nowUs);
@@ -25,7 +34,8 @@ function setUp(hasReceipts: boolean, nodes = ['n1']) {
   const wait = (us: number): void => {
     for (let step = 0; step < us; step++) apply(clerk.handleTimer(++nowUs));
   };
-  return { pacer, sent, ended, redials, write, reply, wait };
+  const read = (id: string): void => apply(clerk.submit(nowUs, id, { type: 'get', key: 'k' }));
+  return { pacer, sent, ended, redials, write, read, reply, wait };
 }
 
 describe('A clerk with a pacer', () => {
@@ -88,6 +98,19 @@ describe('A clerk with a pacer', () => {
       reply('a', { type: 'not-leader', leader: 'n2' });
       wait(10);
     }
+    expect(redials).toEqual([200, 400]);
+  });
+
+  it('asks for a new connection if a node serves only stale reads', () => {
+    const { ended, redials, write, read, reply, wait } = setUp(true, ['n1'], 'stale');
+    write('a');
+    for (let at = 0; at < 45; at++) {
+      reply('a', { type: 'not-leader', leader: 'n2' });
+      read(`r${at}`);
+      reply(`r${at}`, { type: 'read', via: 'stale', index: 1, result: { type: 'ok', value: '' } });
+      wait(10);
+    }
+    expect(Object.keys(ended)).toHaveLength(45);
     expect(redials).toEqual([200, 400]);
   });
 

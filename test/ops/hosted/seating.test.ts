@@ -63,7 +63,7 @@ function startFullHost() {
       poll();
     }
   };
-  return { saved, removed, remove, other, miss, sleep: (seconds: number) => (nowMs += seconds * 1_000) };
+  return { saved, removed, remove, roles, other, miss, sleep: (seconds: number) => (nowMs += seconds * 1_000) };
 }
 
 const admit = (): Promise<unknown> => admission.admitTab('new', signal);
@@ -115,6 +115,14 @@ it('A tab that returns while the leader is busy keeps its seat', async () => {
   expect(removed).toEqual(['n6']);
   expect(saved.roster.list.guests.filter(({ isUnseated }) => isUnseated === true)).toMatchObject([{ id: 'n6' }]);
   expect(hasLostSeat(saved.roster, 'n6')).toBe(true);
+});
+
+it('A tab that has become a voter keeps its seat, although the roster still lists it as a learner', async () => {
+  const { removed, roles, miss } = startFullHost();
+  miss(['n5'], 300);
+  roles.set('n5', 'voter');
+  await expect(admit()).rejects.toThrow('No leader has confirmed');
+  expect(removed).toEqual([]);
 });
 
 it('One failed removal refuses all newcomers that wait', async () => {
