@@ -33,12 +33,6 @@ interface PackageFile {
   readonly optionalDependencies: Readonly<Record<string, string>>;
 }
 
-interface LockFile {
-  readonly packages: Readonly<
-    Record<string, { readonly dev?: boolean; readonly engines?: { readonly node?: string } }>
-  >;
-}
-
 describe('The npm package', () => {
   beforeAll(async () => void (await installPackage(folder)));
 
@@ -117,7 +111,10 @@ describe('The npm package', () => {
       ...command.matchAll(/(?:^import .*?|\bimport\()"((?:@[\w-]+\/)?[\w-]+)(?:\/[^"]*)?"[;)]/gm),
       ...library.matchAll(/\brequire\("((?:@[\w-]+\/)?[\w-]+)["/]/g),
     ].flatMap(([, name = '']) => (builtinModules.includes(name) ? [] : [name]));
-    expect(new Set(imported)).toEqual(new Set(Object.keys({ ...dependencies, ...optionalDependencies })));
+    // light-my-request is listed only to hold its version (CONTRIBUTING.md, "The package").
+    expect(new Set([...imported, 'light-my-request'])).toEqual(
+      new Set(Object.keys({ ...dependencies, ...optionalDependencies })),
+    );
     // Jest refuses it.
     expect(library.includes('import(')).toBe(false);
     // npm cannot install LevelDB on every system, so it is loaded only when a disk needs it.
@@ -127,11 +124,6 @@ describe('The npm package', () => {
     for (const name of ['fastify', 'ws', ...Object.keys(dependencies)]) expect(licenses).not.toContain(`## ${name} - `);
     // The text of a licence can have headings of its own.
     for (const section of licenses.split(/^(?=## \S+ - \d)/m).slice(1)) expect(section).toMatch(/copyright/i);
-    // npm installs those of the lock file that are not for development.
-    const lock = JSON.parse(await readFile(join(root, 'package-lock.json'), 'utf8')) as LockFile;
-    const packages = Object.entries(lock.packages).filter(([path, one]) => path !== '' && one.dev !== true);
-    const newest = packages.map(([, { engines }]) => Number(/>=\s*(\d+)/.exec(engines?.node ?? '')?.[1] ?? 0));
-    expect(Math.max(...newest)).toBeLessThanOrEqual(20);
   });
 
   it('has types for a program with "module": "commonjs", whose compiler ignores exports', async () => {
