@@ -9,7 +9,7 @@ import { readTask, type Task } from '../../../learn/challenges/play-challenge.ts
 import { expandPatterns } from '../../files/file-patterns.ts';
 import { readInputBytes } from '../../files/recording.ts';
 import { EXIT, type OutputOptions, printResult, reportError, type Terminal } from '../../terminal/terminal.ts';
-import { type ListedLink, looksLikeLink, readLinkList } from './link-list.ts';
+import { type ListedLink, looksLikeLink, readLinkList, type SkippedLine } from './link-list.ts';
 
 /** The most rows that one file can give. */
 const MAX_ROWS = 10_000;
@@ -39,10 +39,11 @@ export async function checkHomework(
   if ('error' in task) return reportError(terminal, options, task.error, EXIT.invalid);
   const submissions = await readSubmissions(given, terminal);
   const rows: Row[] = [];
-  for (const { source, name, hash, error } of submissions) {
+  for (const { source, name, hash, error, note } of submissions) {
     terminal.progress(`Marking ${rows.length + 1} of ${submissions.length} …`);
     const mark = hash === undefined ? markUnreadable(error ?? NO_LINK) : await markLink(task, hash);
-    rows.push({ source: clean(source), name: clean(name), ...mark, description: clean(mark.description) });
+    const notes = note === undefined ? mark.notes : [...mark.notes, note];
+    rows.push({ source: clean(source), name: clean(name), ...mark, description: clean(mark.description), notes });
   }
   terminal.progress('');
   const { par } = task.challenge;
@@ -80,8 +81,10 @@ async function readSubmissions(given: readonly string[], terminal: Terminal): Pr
   const submissions: Submission[] = [];
   for (const [at, argument] of given.entries()) {
     if (looksLikeLink(argument) && !existsSync(argument)) {
-      const { links, headings } = readLinkList(argument);
-      for (const link of [...headings, ...links]) submissions.push({ ...link, source: `link ${at + 1}` });
+      const { links, skipped } = await readLinkList(argument);
+      noteSkipped(`link ${at + 1}`, skipped, terminal);
+      // An argument always gets a row, so that it cannot pass without being marked.
+      for (const link of links.length > 0 ? links : skipped) submissions.push({ ...link, source: `link ${at + 1}` });
     } else {
       for (const path of await expandPatterns([argument])) submissions.push(...(await readListFile(path, terminal)));
     }
@@ -96,13 +99,21 @@ async function readListFile(path: string, terminal: Terminal): Promise<readonly 
   if ('error' in bytes) return fail(bytes.error);
   const text = decodeSpreadsheet(bytes);
   if (text.includes('\0')) return fail('This is not a text file. Save it as CSV in UTF-8.');
-  const { links, headings } = readLinkList(text);
+  const { links, skipped } = await readLinkList(text);
   if (links.length === 0) return fail('The file has no links.');
   if (links.length > MAX_ROWS) return fail(`The file has more than the limit of ${countOf(MAX_ROWS)} rows.`);
-  for (const { line, name } of headings) {
-    terminal.note(`Note: ${clean(source)}:${line} is read as a heading: ${clean(name)}\n`);
-  }
+  noteSkipped(source, skipped, terminal);
   return links.map((link) => ({ ...link, source: `${source}:${link.line}` }));
+}
+
+function noteSkipped(source: string, skipped: readonly SkippedLine[], terminal: Terminal): void {
+  for (const { kind, line, name } of skipped) {
+    const what =
+      kind === 'heading'
+        ? `is read as a heading: ${clean(name)}`
+        : 'looks like the rest of a link whose start is missing, so it gets no row.';
+    terminal.note(`Note: ${clean(source)}:${line} ${what}\n`);
+  }
 }
 
 /** The result comes before the name, so that no name can pass for a result. */
