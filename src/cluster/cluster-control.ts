@@ -26,6 +26,7 @@ import type { Timeline } from '../timeline/timeline.ts';
 import type { AffectedRequest } from '../timeline/analysis/affected-requests.ts';
 import type { LeaderChange, MessageView, View } from '../timeline/view/view.ts';
 import type { UnsupportedCommands } from '../attach/attach-protocol.ts';
+import type { ClusterCommand } from './commands/command.ts';
 import type { Slowdown } from './run/slowdown.ts';
 
 /** Options of a read. By default those of the run's config. */
@@ -537,6 +538,19 @@ interface ScreenControl {
    * A refusal does not stop the others. Resolves to the reason for each action that was refused, in its place.
    */
   actAsOne(plan: (view: View) => readonly Action[]): Promise<readonly (string | undefined)[]>;
+  /** Plans a command in its turn, and performs the planned actions. Rejects if it is refused. */
+  carryOut(command: Exclude<ClusterCommand, { readonly type: 'deliver-all' }>): Promise<CarriedOut>;
+}
+
+export interface CarriedOut {
+  /** The actions that were performed. */
+  readonly actions: readonly Action[];
+  /** What the line itself does not say. */
+  readonly answer?: string | undefined;
+  /** Set if the command only lets the clock run, up to that virtual time in milliseconds. */
+  readonly untilMs?: number;
+  /** Set for a request. */
+  readonly outcome?: Promise<RequestOutcome>;
 }
 
 /** Virtual time per real time, or Auto. */

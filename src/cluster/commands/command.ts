@@ -67,3 +67,22 @@ export type Command =
 export function actionCommand(action: Action): Command {
   return { type: 'action', action };
 }
+
+const clusterTypes = [
+  'action',
+  'several-nodes',
+  'transfer',
+  'add-node',
+  'membership',
+  'operation',
+  'message',
+  'deliver-all',
+  'resend',
+] as const;
+
+/** The commands that act on a cluster. The others control the page. */
+export type ClusterCommand = Extract<Command, { readonly type: (typeof clusterTypes)[number] }>;
+
+export function isClusterCommand(command: Command): command is ClusterCommand {
+  return clusterTypes.some((type) => type === command.type);
+}

@@ -20,7 +20,7 @@ export function parseMove(given: Arguments): Action {
   const actor = /^clients?$/i.test(who.text) ? CLIENTS : findNode(given, who.text);
   const world = requireRegions(given);
   const move = { type: 'move', actor, region: requireRegion(tableOf(world.regions), joinWords(words)) } as const;
-  // Stories play their commands without `validateAction`.
+  // Refused here, because a story ignores a refusal of the planner.
   const blocked = describeBlockedMove(world, move);
   if (blocked !== undefined) throw new CommandParseError(blocked);
   return move;

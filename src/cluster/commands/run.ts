@@ -1,6 +1,6 @@
-import { capitalize, listed, pluralize } from '../../base/text.ts';
+import { capitalize, pluralize } from '../../base/text.ts';
 import type { RequestOutcome } from '../../kv/client-message.ts';
-import { isSentOnce, type Operation, type OperationResult } from '../../kv/command.ts';
+import type { Operation, OperationResult } from '../../kv/command.ts';
 import { assertUnreachable } from '../../raft/types.ts';
 import { changesTiming } from '../../timeline/analysis/timing-warnings.ts';
 import type { Action, TimedAction } from '../../timeline/run/action.ts';
@@ -16,13 +16,11 @@ import { listWaiting } from '../../timeline/input/moves.ts';
 import { quoteWord } from './arguments.ts';
 import { commandRecords, groupCommands, listMeanings } from './catalog.ts';
 import type { Command } from './command.ts';
-import { planMove } from './plan-move.ts';
 import { readPresent } from './read-present.ts';
 import { nameOf } from './print.ts';
-import { planSeveral, type SeveralNodes } from './several-nodes.ts';
-import { NOT_BY_HAND } from '../../timeline/input/not-by-hand.ts';
 import { printText } from './records/data.ts';
 import { type ClusterControl, ClusterError, speedInWords, type ClusterSwitcher } from '../cluster-control.ts';
+import { nodeAddedBy } from '../run/cluster-base.ts';
 
 type MembershipCommand = Extract<Command, { readonly type: 'membership' }>['change'];
 
@@ -39,38 +37,34 @@ export async function runCommand(
 ): Promise<string> {
   switch (command.type) {
     case 'operation': {
-      const { operation } = command;
-      const addressed = isSentOnce(operation) ? await addressToLeader(control, operation) : operation;
-      const answer = submit(control, addressed).then((outcome) => outcomeText(operation, outcome));
-      if (command.isDetached !== true && readPresent(control).view.world.byHand !== true) return answer;
-      // The empty command has its turn after the request, so a refusal comes first.
-      return Promise.race([answer, control.actAsOne(() => []).then(() => '')]);
+      const { outcome } = await control.carryOut(command);
+      const isAwaited = command.isDetached !== true && readPresent(control).view.world.byHand !== true;
+      // In the race, an outcome that is known already wins.
+      const known = await (isAwaited ? outcome : Promise.race([outcome, Promise.resolve(undefined)]));
+      return known === undefined ? '' : outcomeText(command.operation, known);
     }
-    case 'message':
-    case 'resend':
-      return runMove(control, command);
     case 'deliver-all':
       return deliverAll(control);
-    case 'action': {
-      if (command.action.type === 'wait') return wait(control, command.action);
-      const isReplacing = command.action.type === 'split' && (await control.status()).cuts.length > 0;
-      await control.act(command.action);
-      return isReplacing ? 'The split replaces the earlier cuts.' : warningAfter(control, command.action);
+    case 'action':
+    case 'message':
+    case 'resend':
+    case 'several-nodes': {
+      const { actions, answer, untilMs } = await control.carryOut(command);
+      if (untilMs !== undefined) await control.advanceTo(untilMs);
+      return answer ?? warningAfter(control, actions);
     }
-    case 'several-nodes':
-      return runOnSeveral(control, command);
     case 'transfer':
-      await control.transfer(command.to);
+      await control.carryOut(command);
       return `Leadership transfer to ${command.to} started.${await warnOfTarget(control, command.to)}`;
     case 'add-node': {
-      const { node, voter, force = false } = command;
-      const added = await control.addNode({ ...(node === undefined ? {} : { node }), voter, force });
+      const { voter, force = false } = command;
+      const added = nodeAddedBy(await control.carryOut(command));
       return voter && !force
         ? `The leader adds ${added}. It becomes a voter once it has caught up.`
         : `The leader adds ${added} as a ${voter ? 'voter' : 'learner'}.`;
     }
     case 'membership':
-      await changeMembership(control, command.change);
+      await control.carryOut(command);
       return membershipStarted(command.change);
     case 'play':
       await control.play();
@@ -126,54 +120,15 @@ export async function runCommand(
   }
 }
 
-/** The message is chosen in the turn of the command, so that quick lines never mean the same one. */
-async function runMove(control: ClusterControl, command: Parameters<typeof planMove>[0]): Promise<string> {
-  if (readPresent(control).clock.real !== undefined) throw new ClusterError(NOT_BY_HAND.real);
-  let answer = '';
-  const [refusal] = await control.actAsOne((view) => {
-    const planned = planMove(command, view);
-    if ('error' in planned) throw new ClusterError(planned.error);
-    ({ answer } = planned);
-    return [planned.action];
-  });
-  if (refusal !== undefined) throw new ClusterError(refusal);
-  return answer;
-}
-
 async function deliverAll(control: ClusterControl): Promise<string> {
   const done = `Delivered ${pluralize(await control.deliverAll(), 'message')}`;
   const { length } = listWaiting(readPresent(control).view);
   return length === 0 ? `${done}.` : `${done}. ${pluralize(length, 'message still waits', 'messages still wait')}.`;
 }
 
-/** By hand it is a move. Otherwise the clock advances, as in a story. */
-async function wait(control: ClusterControl, action: Extract<Action, { readonly type: 'wait' }>): Promise<string> {
-  const { clock } = await control.status();
-  if (clock.real !== undefined || readPresent(control).view.world.byHand === true) await control.act(action);
-  else await control.advanceTo(clock.nowUs / 1_000 + action.forMs);
-  return '';
-}
-
-/** A node that refuses does not stop the others. The error then says what was done. */
-async function runOnSeveral(control: ClusterControl, command: SeveralNodes): Promise<string> {
-  const { nodes, clock } = await control.status();
-  const removed = new Set(clock.real?.nodes.filter(({ isRemoved }) => isRemoved).map(({ id }) => id));
-  const actions = planSeveral(
-    command,
-    nodes.filter(({ id }) => !removed.has(id)),
-  );
-  if ('error' in actions) throw new ClusterError(actions.error);
-  const refusals = await control.actAsOne(() => actions);
-  const done = actions.filter((_, at) => refusals[at] === undefined).map(({ node }) => node);
-  if (done.length === actions.length) return '';
-  const said =
-    done.length === 0 ? undefined : `You ${command.verb === 'kill' ? 'killed' : 'revived'} only ${listed(done)}.`;
-  throw new ClusterError([said, ...new Set(refusals)].filter((part) => part !== undefined).join(' '));
-}
-
 /** Actions that change timeouts or latencies can make elections fail. */
-async function warningAfter(control: ClusterControl, action: Action): Promise<string> {
-  if (!changesTiming(action)) return '';
+async function warningAfter(control: ClusterControl, actions: readonly Action[]): Promise<string> {
+  if (!actions.some(changesTiming)) return '';
   const { timingWarning } = await control.status();
   return timingWarning ?? '';
 }
@@ -207,51 +162,6 @@ function membershipStarted(change: MembershipCommand): string {
     return 'Joint configuration started. Type leave to finish.';
   }
   return `The leader accepted the change: ${describeChange(change)}.`;
-}
-
-function changeMembership(control: ClusterControl, change: MembershipCommand): Promise<void> {
-  const { force = false } = change;
-  switch (change.type) {
-    case 'promote':
-      return control.promote(change.node, { force });
-    case 'demote':
-      return control.demote(change.node, { force });
-    case 'remove':
-      return control.removeNode(change.node, { force });
-    case 'replace':
-      return control.replaceNode(change.node, { force });
-    case 'set-voters':
-      return control.changeMembers(change.voters, { autoLeave: change.autoLeave, force });
-    case 'leave-joint':
-      return control.leaveJoint();
-    default:
-      return assertUnreachable(change);
-  }
-}
-
-/** A write that is sent once cannot follow a redirect, so it goes to the leader unless it names a node. */
-async function addressToLeader(control: ClusterControl, operation: Operation): Promise<Operation> {
-  const node = operation.node ?? (await control.status()).leader;
-  return node === undefined ? operation : { ...operation, node };
-}
-
-function submit(control: ClusterControl, operation: Operation): Promise<RequestOutcome> {
-  switch (operation.type) {
-    case 'get': {
-      const { key, type: _type, ...how } = operation;
-      return control.get(key, how);
-    }
-    case 'set':
-      return control.set(operation.key, operation.value, operation);
-    case 'delete':
-      return control.delete(operation.key, operation);
-    case 'append':
-      return control.append(operation.key, operation.value, operation);
-    case 'compare-and-set':
-      return control.cas(operation.key, operation.expected, operation.value, operation);
-    default:
-      return assertUnreachable(operation);
-  }
 }
 
 function outcomeText(operation: Operation, outcome: RequestOutcome): string {

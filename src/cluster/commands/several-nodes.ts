@@ -1,6 +1,5 @@
 import type { NodeId } from '../../raft/types.ts';
 import type { Action } from '../../timeline/run/action.ts';
-import type { World } from '../../timeline/run/world.ts';
 import type { Command } from './command.ts';
 
 export type SeveralNodes = Extract<Command, { readonly type: 'several-nodes' }>;
@@ -25,8 +24,4 @@ export function planSeveral(
       : nodes;
   if (chosen.length === 0) return { error: verb === 'kill' ? 'All nodes are down already.' : 'No node is down.' };
   return chosen.map((node) => ({ type: verb, node }));
-}
-
-export function listNodeStates({ nodes, machines }: World): readonly NodeState[] {
-  return nodes.map((id) => ({ id, status: machines[id]?.status }));
 }

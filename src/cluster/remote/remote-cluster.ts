@@ -282,12 +282,16 @@ export class RemoteCluster extends ClusterBase implements AttachedCluster {
     return timeline.view;
   }
 
+  protected override findLimit(action: Action): string | undefined {
+    return unsupportedReason(action, this.#open.introduction.unsupported);
+  }
+
   protected async perform(given: Action, undone?: Undoable, part?: CommandPart): Promise<readonly Action[]> {
-    const { view, introduction, dispatcher } = this.#open;
+    const { view, dispatcher } = this.#open;
     const action = structuredClone(given);
     const latest = this.catchUp();
     const { world } = this;
-    const reason = unsupportedReason(action, introduction.unsupported);
+    const reason = this.findLimit(action);
     if (reason !== undefined) throw new ClusterError(reason);
     // Before the wait, so that a request at the same moment gets the next id.
     if (action.type === 'request') this.#reserve(action.requestId);

@@ -1,7 +1,8 @@
 import { isRecord } from '../../base/guards.ts';
+import { listed } from '../../base/text.ts';
 import type { RequestOutcome } from '../../kv/client-message.ts';
 import type { Operation } from '../../kv/command.ts';
-import type { MembershipChange, RefusedChange } from '../../raft/membership-change.ts';
+import type { RefusedChange } from '../../raft/membership-change.ts';
 import type { NodeId } from '../../raft/types.ts';
 import type {
   Action,
@@ -18,9 +19,10 @@ import type { Load } from '../../timeline/run/load.ts';
 import type * as Validation from '../../timeline/input/validate-action.ts';
 import { leaderOf } from '../../timeline/view/selectors.ts';
 import type { NodeView, View } from '../../timeline/view/view.ts';
-import { changeWorld, nextNode, type World } from '../../timeline/run/world.ts';
+import type { World } from '../../timeline/run/world.ts';
 import {
   type AddOptions,
+  type CarriedOut,
   type ChangeMembersOptions,
   type ClockStatus,
   type ClusterControl,
@@ -29,13 +31,18 @@ import {
   type ForceOptions,
   loadChunk,
   NO_LEADER_TO_CHANGE,
-  NO_LEADER_TO_TRANSFER,
   type ReadOptions,
   type WriteOptions,
 } from '../cluster-control.ts';
+import type { ClusterCommand } from '../commands/command.ts';
+import type * as Planner from '../commands/plan.ts';
+import type { NodeSetup } from '../commands/plan-starts.ts';
 import type { CommandPart, RequestIds, Undoable, UndoStack } from './action-log.ts';
 
 export const CLOSED = 'The cluster was closed.';
+
+type SingleCommand = Parameters<ClusterControl['carryOut']>[0];
+type MemberChange = Extract<ClusterCommand, { readonly type: 'membership' }>['change'];
 
 type RegionPlan = (world: World, region: string) => Action;
 
@@ -80,28 +87,65 @@ export abstract class ClusterBase {
     return undefined;
   }
 
-  /** Throws if the nodes never do that. It precedes the search for the leader, so that its reason comes first. */
-  protected requireSupportFor(_type: 'transfer' | 'change-membership'): void {}
+  /** Returns why the nodes can never do that action. */
+  protected findLimit(_action: Action): string | undefined {
+    return undefined;
+  }
 
   act(action: Action): Promise<readonly Action[]> {
     return this.exclusive(() => this.perform(withAutoLeave(action)));
   }
 
   actAsOne(plan: (view: View) => readonly Action[]): Promise<readonly (string | undefined)[]> {
-    return this.exclusive(async () => {
-      const command = Symbol('command');
-      const refusals: (string | undefined)[] = [];
-      for (const action of plan(this.catchUp())) {
-        try {
-          await this.perform(action, undefined, { command, isFirst: !refusals.includes(undefined) });
-          refusals.push(undefined);
-        } catch (error) {
-          if (!(error instanceof ClusterError)) throw error;
-          refusals.push(error.message);
-        }
+    return this.exclusive(() => this.#performAsOne(plan(this.catchUp())));
+  }
+
+  async #performAsOne(actions: readonly Action[]): Promise<readonly (string | undefined)[]> {
+    const command = Symbol('command');
+    const refusals: (string | undefined)[] = [];
+    for (const action of actions) {
+      try {
+        await this.perform(action, undefined, { command, isFirst: !refusals.includes(undefined) });
+        refusals.push(undefined);
+      } catch (error) {
+        if (!(error instanceof ClusterError)) throw error;
+        refusals.push(error.message);
       }
-      return refusals;
+    }
+    return refusals;
+  }
+
+  carryOut(command: SingleCommand): Promise<CarriedOut> {
+    return this.#carryOut(command);
+  }
+
+  /** The command is planned in its turn, so that quick lines never mean the same message or the same new node. */
+  #carryOut(command: SingleCommand, setup?: NodeSetup): Promise<CarriedOut> {
+    return this.exclusive(async () => {
+      const { planCommand } = await loadPlanner();
+      const view = this.catchUp();
+      const { nowUs, real } = this.clockStatus;
+      const requestId = this.requestIds.next();
+      const findLimit = (action: Action): string | undefined => this.findLimit(action);
+      const plan = planCommand(command, { view, world: this.world, nowUs, requestId, real, findLimit, setup });
+      if (plan.type === 'advance') return { actions: [], untilMs: nowUs / 1_000 + plan.ms };
+      if (plan.type === 'deliver-all') throw new Error('Only deliverAll delivers all messages.');
+      const { actions } = plan;
+      if (command.type === 'several-nodes' && actions.length > 0) return this.#performOnSeveral(command.verb, actions);
+      if (plan.type === 'refusal') throw new ClusterError(plan.reason, plan.refused && { refused: plan.refused });
+      const request = command.type === 'operation' && { outcome: this.requests.add(requestId) };
+      for (const action of actions) await this.perform(action);
+      return { actions, answer: plan.answer, ...request };
     });
+  }
+
+  /** A node that refuses does not stop the others. The error then says what was done. */
+  async #performOnSeveral(verb: 'kill' | 'revive', actions: readonly Action[]): Promise<CarriedOut> {
+    const refusals = await this.#performAsOne(actions);
+    const done = actions.flatMap((action, at) => (refusals[at] === undefined && 'node' in action ? [action.node] : []));
+    if (done.length === actions.length) return { actions };
+    const said = done.length === 0 ? undefined : `You ${verb === 'kill' ? 'killed' : 'revived'} only ${listed(done)}.`;
+    throw new ClusterError([said, ...new Set(refusals)].filter((part) => part !== undefined).join(' '));
   }
 
   readonly kill = (node: NodeId): Promise<void> => this.#do({ type: 'kill', node });
@@ -193,21 +237,13 @@ export abstract class ClusterBase {
     });
   }
 
-  transfer(to: NodeId): Promise<void> {
-    return this.exclusive(async () => {
-      this.requireSupportFor('transfer');
-      const { id: from } = this.#leader(NO_LEADER_TO_TRANSFER);
-      if (from === to) throw new ClusterError(`${to} is the leader already.`);
-      await this.perform({ type: 'transfer', from, to });
-    });
+  async transfer(to: NodeId): Promise<void> {
+    await this.#carryOut({ type: 'transfer', to });
   }
 
-  addNode({ node: given, voter = true, force, region }: AddOptions = {}): Promise<NodeId> {
-    return this.exclusive(async () => {
-      const node = given ?? nextNode(this.world);
-      await this.#startAndChange({ type: voter ? 'add-voter' : 'add-learner', node, ...forceOf({ force }) }, region);
-      return node;
-    });
+  async addNode({ node, voter = true, force, region }: AddOptions = {}): Promise<NodeId> {
+    const command = { type: 'add-node', node: node ?? undefined, voter, ...forceOf({ force }) } as const;
+    return nodeAddedBy(await this.#carryOut(command, { region, shouldMatchDisks: true }));
   }
 
   removeNode(node: NodeId, options?: ForceOptions): Promise<void> {
@@ -284,25 +320,8 @@ export abstract class ClusterBase {
     return outcome;
   }
 
-  #changeMembership(change: MembershipChange): Promise<void> {
-    return this.exclusive(() => this.#startAndChange(change));
-  }
-
-  /** Starts the nodes that the change adds and that do not exist yet, then asks the leader for the change. */
-  async #startAndChange(change: MembershipChange, region?: string): Promise<void> {
-    this.requireSupportFor('change-membership');
-    const { id: from } = this.#leader(NO_LEADER_TO_CHANGE);
-    const action: Action = { type: 'change-membership', from, change };
-    const { planStarts } = await loadValidation();
-    let { world } = this;
-    const starts = planStarts(world, change, region);
-    // Checked before the first start, so that no node starts without need.
-    for (const start of starts) {
-      await requirePossible(world, start);
-      world = changeWorld(world, start, 0);
-    }
-    await requirePossible(world, action, this.catchUp());
-    for (const each of [...starts, action]) await this.perform(each);
+  async #changeMembership(change: MemberChange): Promise<void> {
+    await this.#carryOut({ type: 'membership', change }, { shouldMatchDisks: true });
   }
 
   /** Does the inverse of an action. Resolves to false if that would change nothing any more. */
@@ -355,6 +374,21 @@ export abstract class ClusterBase {
 export async function describeRefusal(refusal: RefusedChange, leader: NodeId): Promise<string> {
   const { refusalSentence } = await loadChunk(import('../../timeline/describe/describe-membership.ts'));
   return refusalSentence(refusal, leader);
+}
+
+/** The node that a command `add` has added. */
+export function nodeAddedBy({ actions }: CarriedOut): NodeId {
+  const last = actions.at(-1);
+  if (last?.type !== 'change-membership' || !('node' in last.change)) throw new Error('The command added no node.');
+  return last.change.node;
+}
+
+let planner: typeof Planner | undefined;
+
+/** The first picture does not need the planner. */
+async function loadPlanner(): Promise<typeof Planner> {
+  planner ??= await loadChunk(import('../commands/plan.ts'));
+  return planner;
 }
 
 let validation: typeof Validation | undefined;

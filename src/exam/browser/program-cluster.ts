@@ -15,7 +15,7 @@ import { EngineCluster } from '../../cluster/run/engine-cluster.ts';
 import type { RunOptions } from '../../cluster/run/run-options.ts';
 import { ProgramEngine } from './program-engine.ts';
 import { NOT_BY_HAND } from '../../timeline/input/not-by-hand.ts';
-import { FIXED_CLUSTER, FIXED_MEMBERS, NO_PROGRAM_RUN, NO_TRANSFER, programLimitOf } from './program-limits.ts';
+import { FIXED_CLUSTER, NO_PROGRAM_RUN, programLimitOf } from './program-limits.ts';
 
 export interface PlayedProgram {
   readonly name: string;
@@ -100,8 +100,8 @@ export class ProgramCluster extends EngineCluster {
     throw new ClusterError(FIXED_CLUSTER);
   }
 
-  protected override requireSupportFor(type: 'transfer' | 'change-membership'): void {
-    throw new ClusterError(type === 'transfer' ? NO_TRANSFER : FIXED_MEMBERS);
+  protected override findLimit(action: Action): string | undefined {
+    return programLimitOf(action);
   }
 
   protected override async perform(action: Action, undone?: Undoable, part?: CommandPart): Promise<readonly Action[]> {

@@ -5,7 +5,7 @@ import { type Action, isProcessAction } from '../../timeline/run/action.ts';
 
 export const ONLY_WRITES = 'Your nodes take only single writes, such as x = 5.';
 export const FIXED_MEMBERS = 'Your nodes cannot change their membership.';
-export const NO_TRANSFER = 'Your nodes cannot transfer leadership.';
+const NO_TRANSFER = 'Your nodes cannot transfer leadership.';
 export const OWN_TIMEOUTS = 'Your program sets its own timeouts.';
 export const NO_DELAYS = 'The disks and steps of your nodes take no time.';
 const FIXED_DISKS = 'Only your program can change the data on its disks.';

@@ -4,7 +4,7 @@ import { playInParts } from '../../sim/simulator.ts';
 import type { Run } from '../../timeline/run/run.ts';
 import type { TextLine } from '../../yaml/yaml-file.ts';
 import { ClusterError } from '../../cluster/cluster-control.ts';
-import { describeFailures, playStory, tryStory } from '../stories/play-story.ts';
+import { describeFailures, type NoteListener, playLine, playStory, tryStory } from '../stories/play-story.ts';
 import { ScenarioPlayer } from '../stories/scenario-player.ts';
 import { type Challenge, findAwaitedGoal, parseChallenge } from './challenge.ts';
 import type { GoalPart } from './goal.ts';
@@ -59,19 +59,23 @@ export function solutionRun(challenge: Challenge): Run {
 }
 
 /** Plays the solution in the simulator, up to the winning moment. */
-export function trySolution(challenge: Challenge, patienceUs: number = PATIENCE_US): Solved | Unsolved {
-  const start = tryStory(challenge);
+export function trySolution(
+  challenge: Challenge,
+  patienceUs: number = PATIENCE_US,
+  onNote?: NoteListener,
+): Solved | Unsolved {
+  const start = tryStory(challenge, onNote);
   if ('failures' in start) return { ...start, description: describeFailures(start.failures) };
   if (challenge.solution.length === 0) return { failures: [], description: NO_SOLUTION };
   const startUs = start.run.untilUs;
   const player = new ScenarioPlayer(challenge);
   for (const lines of [challenge.start, ...challenge.steps.map((step) => step.do)]) {
-    for (const { text } of lines) player.step(text);
+    for (const line of lines) playLine(player, line, onNote);
     player.pause();
   }
   const judge = new Judge(challenge, startUs);
   for (const line of challenge.solution) {
-    const error = playLine(player, line, challenge, startUs);
+    const error = trySolutionLine(player, line, challenge, startUs, onNote);
     const { win, broken } = catchUp(judge, player);
     if (win !== undefined) break;
     const found = broken ?? error;
@@ -88,7 +92,13 @@ export function trySolution(challenge: Challenge, patienceUs: number = PATIENCE_
 }
 
 /** Returns why the line cannot be played. */
-function playLine(player: ScenarioPlayer, line: TextLine, challenge: Challenge, startUs: number): string | undefined {
+function trySolutionLine(
+  player: ScenarioPlayer,
+  line: TextLine,
+  challenge: Challenge,
+  startUs: number,
+  onNote: NoteListener | undefined,
+): string | undefined {
   const awaited = findAwaitedGoal(line.text);
   if (awaited !== undefined) {
     const goal = [{ ...line, ...awaited }];
@@ -101,7 +111,7 @@ function playLine(player: ScenarioPlayer, line: TextLine, challenge: Challenge, 
     return win === undefined ? `${when} ${parts[0]?.found}.` : undefined;
   }
   try {
-    player.step(line.text);
+    playLine(player, line, onNote);
     return undefined;
   } catch (error) {
     return errorMessage(error);

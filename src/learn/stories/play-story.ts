@@ -5,6 +5,7 @@ import type { TextLine } from '../../yaml/yaml-file.ts';
 import { ClusterError } from '../../cluster/cluster-control.ts';
 import { ScenarioPlayer } from './scenario-player.ts';
 import type { Story, StoryStep } from './story.ts';
+import type { Difference } from './story-exceptions.ts';
 import { describeAbsence } from './targets.ts';
 
 /** The stretch of a run that a step plays, in virtual microseconds. */
@@ -31,6 +32,11 @@ export interface StoryFailure extends TextLine {
   readonly found: string;
 }
 
+/** A line that the write box would play differently. */
+export interface StoryNote extends TextLine, Difference {}
+
+export type NoteListener = (note: StoryNote) => void;
+
 /** A step, or `start`. */
 type Part = Pick<StoryStep, 'do' | 'check' | 'point' | 'rewind'>;
 
@@ -44,14 +50,17 @@ interface PlayedPart {
 }
 
 /** Computes the run of a story in the simulator. It goes on after a false `check`, and ends at a line that cannot be played. */
-export function tryStory(story: Story): PlayedStory | { readonly failures: readonly StoryFailure[] } {
+export function tryStory(
+  story: Story,
+  onNote?: NoteListener,
+): PlayedStory | { readonly failures: readonly StoryFailure[] } {
   const failures: StoryFailure[] = [];
   const parts: readonly Part[] = [{ do: story.start, check: [], point: [] }, ...story.steps];
   const played: PlayedPart[] = [];
   let player = new ScenarioPlayer(story);
   for (const [step, part] of parts.entries()) {
     const previous = part.rewind === undefined ? played.at(-1) : played[part.rewind]?.previous;
-    if (part.rewind !== undefined) player = replayThrough(story, previous);
+    if (part.rewind !== undefined) player = replayThrough(story, previous, onNote);
     for (const target of part.point) {
       const { text, line } = target;
       const instead = describeAbsence(target, player.view);
@@ -60,7 +69,7 @@ export function tryStory(story: Story): PlayedStory | { readonly failures: reado
     let isByHand = player.view.world.byHand === true;
     for (const line of part.do) {
       try {
-        player.step(line.text);
+        playLine(player, line, onNote);
       } catch (error) {
         return { failures: [...failures, { step, ...line, found: errorMessage(error) }] };
       }
@@ -77,11 +86,15 @@ export function tryStory(story: Story): PlayedStory | { readonly failures: reado
   return { run: steps.at(-1)?.run ?? player.run, steps };
 }
 
+export function playLine(player: ScenarioPlayer, { line, text }: TextLine, onNote: NoteListener | undefined): void {
+  player.step(text, onNote && ((difference) => onNote({ line, text, ...difference })));
+}
+
 /** A simulator cannot go back, so a new one plays all that led to the end of the part. */
-function replayThrough(story: Story, part: PlayedPart | undefined): ScenarioPlayer {
+function replayThrough(story: Story, part: PlayedPart | undefined, onNote: NoteListener | undefined): ScenarioPlayer {
   if (part === undefined) return new ScenarioPlayer(story);
-  const player = replayThrough(story, part.previous);
-  for (const { text } of part.lines) player.step(text);
+  const player = replayThrough(story, part.previous, onNote);
+  for (const line of part.lines) playLine(player, line, onNote);
   player.pause();
   return player;
 }

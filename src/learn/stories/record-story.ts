@@ -164,7 +164,7 @@ class Recorder {
     const count = Math.max(1, due.findIndex(({ type }) => type !== 'start-node') + 1);
     const line = spellAsCommand(due[count - 1] ?? action, view);
     const planned = this.#player.plan(line);
-    if (!('type' in planned) && !isSameData(planned, due.slice(0, count))) return undefined;
+    if (planned !== 'deliver-all' && !isSameData(planned, due.slice(0, count))) return undefined;
     const takesTime = action.type === 'set-by-hand' ? action.isOn : view.world.byHand === true;
     if ((takesTime && due.length > count) || this.#misfits >= MAX_MISFITS) return undefined;
     return this.#tryLine(line) ? line : undefined;

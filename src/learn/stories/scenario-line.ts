@@ -8,7 +8,7 @@ import { contentFault } from '../../timeline/input/validate-action.ts';
 import type { World } from '../../timeline/run/world.ts';
 import { isOn, splitWords } from '../../cluster/commands/arguments.ts';
 import { commandRecords, findCommand, findCommandOfLine } from '../../cluster/commands/catalog.ts';
-import type { Command } from '../../cluster/commands/command.ts';
+import { type ClusterCommand, isClusterCommand } from '../../cluster/commands/command.ts';
 import { removeComment } from '../../cluster/commands/line-text.ts';
 import { parseCommandLine } from '../../cluster/commands/parse.ts';
 import { parseCondition } from '../conditions/parse-condition.ts';
@@ -49,6 +49,10 @@ export function parseScenarioLine(line: string): ScenarioLine | { readonly error
   if (word === 'wait' || (word === 'advance' && !rest.startsWith('='))) {
     const ms = Number(/^(\d+(?:\.\d{1,3})?) ?ms$/.exec(removeComment(rest))?.[1]);
     if (ms <= MAX_WAIT_MS) return { type: word, ms };
+    // The write box also takes `wait 100`, `wait 2s`, and a write of the key `wait`.
+    const typed = parseScenarioCommand(`wait ${rest}`, []);
+    if ('action' in typed && typed.action.type === 'wait') return { type: word, ms: typed.action.forMs };
+    if (rest.startsWith('=')) return { type: 'command', client: 'c1', command: line };
     return {
       error: `${word} needs a duration such as 100ms, up to ${countOf(MAX_WAIT_MS)} ms, but has “${oneLine(rest)}”.`,
     };
@@ -80,21 +84,6 @@ function parseAction(json: string): ScenarioLine | { readonly error: string } {
   return error === undefined ? { type: 'action', action: read.output } : { error };
 }
 
-const playableTypes = [
-  'action',
-  'several-nodes',
-  'transfer',
-  'add-node',
-  'membership',
-  'operation',
-  'message',
-  'deliver-all',
-  'resend',
-] as const;
-
-/** The commands that act on a cluster. The others control the page. */
-type ScenarioCommand = Extract<Command, { readonly type: (typeof playableTypes)[number] }>;
-
 /** Parses a line of the command language, in which `follower` means that node. */
 export function parseScenarioCommand(
   text: string,
@@ -102,14 +91,16 @@ export function parseScenarioCommand(
   leader?: NodeId,
   follower = 'follower',
   world?: World,
-): ScenarioCommand | { readonly error: string } {
+): ClusterCommand | { readonly error: string } {
   const parsed = parseCommandLine(nameFollower(text, follower), nodes, leader, world);
   if ('error' in parsed) return parsed;
   const { command } = parsed;
   // The page refuses a run with a value beyond its limits.
   const issues = command.type === 'action' ? v.safeParse(actionSchema, command.action).issues : undefined;
   if (issues !== undefined) return { error: faultOf(issues, 'The command') };
-  return isPlayable(command) ? command : { error: `“${oneLine(text)}” controls the page, so a story cannot use it.` };
+  return isClusterCommand(command)
+    ? command
+    : { error: `“${oneLine(text)}” controls the page, so a story cannot use it.` };
 }
 
 /** In a request only the word after `on` is a node. Its key and its values stay as they are. */
@@ -121,8 +112,4 @@ function nameFollower(text: string, follower: string): string {
   if (texts === undefined) return text.replaceAll('follower', follower);
   const on = words.find((word, at) => at > texts && isOn(word) && words[at + 1]?.text === 'follower');
   return on === undefined ? text : text.slice(0, on.start) + text.slice(on.start).replace('follower', follower);
-}
-
-function isPlayable(command: Command): command is ScenarioCommand {
-  return playableTypes.some((type) => type === command.type);
 }

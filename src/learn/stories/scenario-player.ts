@@ -2,14 +2,8 @@ import { HandPlayer } from '../../sim/hand-player.ts';
 import { playInParts, Simulator } from '../../sim/simulator.ts';
 import type { Action, TimedAction } from '../../timeline/run/action.ts';
 import type { TimelineEvent } from '../../timeline/events/event.ts';
-import {
-  completeAction,
-  describeNoDelivery,
-  findNextDelivery,
-  isMoveByHand,
-  planDeliverAll,
-} from '../../timeline/input/moves.ts';
-import { validateAction } from '../../timeline/input/validate-action.ts';
+import { completeAction, planDeliverAll } from '../../timeline/input/moves.ts';
+import { cannotStart, unknownNode } from '../../timeline/input/validate-action.ts';
 import { fold, initialView } from '../../timeline/view/fold.ts';
 import { type Run, RUN_VERSION } from '../../timeline/run/run.ts';
 import { leaderOf } from '../../timeline/view/selectors.ts';
@@ -20,8 +14,8 @@ import { evaluate } from '../conditions/evaluate.ts';
 import type { Finding } from '../conditions/evidence.ts';
 import { History } from '../conditions/history.ts';
 import { parseCondition } from '../conditions/parse-condition.ts';
-import { planActions, type Planned } from './line-actions.ts';
-import { parseScenarioLine } from './scenario-line.ts';
+import { parseScenarioCommand, parseScenarioLine, type ScenarioLine } from './scenario-line.ts';
+import { type Difference, planInStory, type StoryPlan } from './story-exceptions.ts';
 
 /** How long an `until` may take, in virtual microseconds. */
 const TIMEOUT_US = 60_000_000;
@@ -66,6 +60,8 @@ export class ScenarioPlayer {
   /** When the reaction to the last action ended, if that was a move by hand. */
   #moveEndUs: number | undefined;
   readonly #restsUs: number[] = [];
+  /** Each gets the new events until it returns true. */
+  #watchers: readonly ((event: TimelineEvent) => boolean)[] = [];
 
   constructor(start: ScenarioStart) {
     this.#start = start;
@@ -85,41 +81,67 @@ export class ScenarioPlayer {
     this.#updateView();
   }
 
-  step(line: string): void {
+  /** `onDifference` is called if the write box would do something else. That can show during a later line. */
+  step(line: string, onDifference?: (difference: Difference) => void): void {
     this.#steps.push({ line, begins: this.#eventCount });
     const parsed = parseScenarioLine(line);
     if ('error' in parsed) throw new Error(parsed.error);
     if (this.#isByHand && parsed.type !== 'advance') this.#rest();
-    if (parsed.type === 'advance' || (parsed.type === 'wait' && !this.#isByHand)) this.#wait(parsed.ms);
+    if (parsed.type === 'advance') this.#wait(parsed.ms);
     else if (parsed.type === 'until') this.#until(requireCondition(parsed.condition));
-    else {
-      const actions = planActions(parsed, this.#view, this.#requestIds.next());
-      if ('error' in actions) throw new Error(actions.error);
-      if ('type' in actions) this.#deliverAll();
-      else if (parsed.type === 'action') this.#act(parsed.action);
-      else this.#move(actions);
+    else if (parsed.type === 'action') this.#force(parsed.action);
+    else if (parsed.type !== 'show') {
+      const { plan, findDifference } = this.#plan(parsed);
+      if (findDifference !== undefined && onDifference !== undefined) this.#watch(findDifference, onDifference);
+      if (plan.type === 'refusal') throw new Error(plan.reason);
+      if (plan.type === 'advance') this.#wait(plan.ms);
+      else if (plan.type === 'deliver-all') this.#deliverAll();
+      else if (plan.actions.length > 0) this.#play(plan.actions);
     }
+  }
+
+  /** `follower` means the first running node that does not lead. */
+  #plan(line: Extract<ScenarioLine, { readonly type: 'command' | 'wait' }>): StoryPlan {
+    const view = this.#view;
+    const context = { view, nowUs: this.#simulator.nowUs, requestId: this.#requestIds.next() };
+    if (line.type === 'wait') {
+      if (line.ms === 0 && this.#isByHand) return { plan: { type: 'actions', actions: [] } };
+      return planInStory({ type: 'action', action: { type: 'wait', forMs: line.ms } }, context);
+    }
+    const { world } = view;
+    const leader = leaderOf(view);
+    const follower = world.nodes.find((id) => id !== leader && world.machines[id]?.status === 'up');
+    const command = parseScenarioCommand(line.command, world.nodes, leader, follower, world);
+    if ('error' in command) return { plan: { type: 'refusal', reason: command.error, actions: [] } };
+    return planInStory(command, { ...context, client: line.client });
+  }
+
+  #watch(find: (event: TimelineEvent) => Difference | undefined, onDifference: (difference: Difference) => void): void {
+    const requestId = this.#requestIds.next();
+    const isEnd = ({ event }: TimelineEvent): boolean =>
+      event.type === 'request-ended' && event.requestId === requestId;
+    const watcher = (event: TimelineEvent): boolean => {
+      const difference = find(event);
+      if (difference !== undefined) onDifference(difference);
+      return difference !== undefined || isEnd(event);
+    };
+    this.#watchers = [...this.#watchers, watcher];
+  }
+
+  /** As in a run file, the action needs only its nodes to exist. */
+  #force(action: Action): void {
+    const { nodes } = this.#view.world;
+    const error = action.type === 'start-node' ? cannotStart(action.node, nodes) : unknownNode(action, nodes);
+    if (error !== undefined) throw new Error(error);
+    this.#act(action);
   }
 
   get #isByHand(): boolean {
     return this.#view.world.byHand === true;
   }
 
-  /** On the running clock, a story may have a fault that changes nothing. By hand, it is refused as on the page. */
-  #move(actions: readonly Action[]): void {
-    const [first] = actions;
-    if (first === undefined) return;
-    if (this.#isByHand || isMoveByHand(first) || first.type === 'drop-waiting') {
-      const availability = validateAction(this.#view.world, first, this.#view, this.#simulator.nowUs);
-      if (!availability.possible) throw new Error(availability.reason);
-    }
-    this.#play(actions);
-  }
-
   #deliverAll(): void {
-    const { nowUs } = this.#simulator;
-    if (findNextDelivery(this.#view, nowUs) === undefined) throw new Error(describeNoDelivery(this.#view, nowUs));
-    let roundUs = nowUs;
+    let roundUs = this.#simulator.nowUs;
     for (const action of planDeliverAll(() => ({ view: this.#view, nowUs: this.#simulator.nowUs }))) {
       const message = action.type === 'deliver' ? this.#view.messages.get(action.messageId) : undefined;
       if (message !== undefined && message.sentUs > roundUs) {
@@ -153,12 +175,14 @@ export class ScenarioPlayer {
     if (readView().world.byHand === true) this.#moveEndUs = simulator.nowUs;
   }
 
-  /** The actions that a line would cause now. */
-  plan(line: string): Planned {
+  /** The actions that a command would cause now. Undefined if it is refused, or is no command. */
+  plan(line: string): readonly Action[] | 'deliver-all' | undefined {
     const parsed = parseScenarioLine(line);
-    const planned = 'error' in parsed ? parsed : planActions(parsed, this.#view, this.#requestIds.next());
-    if ('error' in planned || 'type' in planned) return planned;
-    return planned.map((action) => completeAction(action, this.#view, this.#simulator.nowUs));
+    if ('error' in parsed || (parsed.type !== 'command' && parsed.type !== 'wait')) return undefined;
+    const { plan } = this.#plan(parsed);
+    if (plan.type === 'deliver-all') return plan.type;
+    if (plan.type !== 'actions') return undefined;
+    return plan.actions.map((action) => completeAction(action, this.#view, this.#simulator.nowUs));
   }
 
   get view(): View {
@@ -269,6 +293,7 @@ export class ScenarioPlayer {
     for (const event of events) this.#kept.push(event);
     if (this.#kept.length > 2 * KEPT_EVENTS) this.#kept = this.#kept.slice(-KEPT_EVENTS);
     this.#view = fold(this.#view, events);
+    this.#watchers = this.#watchers.filter((watcher) => !events.some(watcher));
     return events;
   }
 }

@@ -4,7 +4,7 @@ import { isVoter, type NodeId } from '../../raft/types.ts';
 import type { MembershipChange, RefusedChange } from '../../raft/membership-change.ts';
 import { nodesIn } from '../../raft/named-nodes.ts';
 import type { Action, DirectedLink } from '../run/action.ts';
-import { describeBlockedMove, planCutsOfNewNodes } from '../run/region-actions.ts';
+import { describeBlockedMove } from '../run/region-actions.ts';
 import { describeUnknownRegion, type Regions, tableOf } from '../regions/regions.ts';
 import { CLIENTS } from '../run/links.ts';
 import { loadRate, MAX_LOAD_RATE } from '../run/load.ts';
@@ -12,7 +12,7 @@ import { actionSchema, faultOf, MAX_NODES } from '../run/run-schema.ts';
 import { isInFlight } from '../view/fold-messages.ts';
 import { listedLinks } from '../describe/words.ts';
 import { refusalSentence } from '../describe/describe-membership.ts';
-import { addedBy, hasOtherDisk, missingVotes, presentConfiguration } from '../view/membership.ts';
+import { hasOtherDisk, missingVotes, presentConfiguration } from '../view/membership.ts';
 import type { View } from '../view/view.ts';
 import { changeWorld, type World } from '../run/world.ts';
 import { countOf, listed } from '../../base/text.ts';
@@ -81,30 +81,6 @@ export function cannotMoveTo(regions: Regions | undefined, region: string): stri
 export function cannotStart(node: NodeId, nodes: readonly NodeId[]): string | undefined {
   if (nodes.includes(node)) return `There is a node ${node} already.`;
   return nodes.length < MAX_NODES ? undefined : `There are ${MAX_NODES} nodes, which is the most.`;
-}
-
-/** Starts a node, and moves it to the region before it has sent a message. */
-function planStart(world: World, node: NodeId, region: string | undefined): readonly Action[] {
-  const start: Action = { type: 'start-node', node };
-  const isThere = region === undefined || changeWorld(world, start, 0).regions?.nodes[node] === region;
-  return isThere ? [start] : [start, { type: 'move', actor: node, region }];
-}
-
-/**
- * The actions that start the nodes that a change of the membership adds and that do not exist yet. If no disk has the latency of new
- * ones any more, the fastest counts as normal, and new nodes get the same. A region that is cut off stays so.
- */
-export function planStarts(world: World, change: MembershipChange, region?: string): readonly Action[] {
-  const { nodes, machines, newDisk } = world;
-  const added = addedBy(change).filter((node) => !nodes.includes(node));
-  const bare = added.flatMap((node) => planStart(world, node, region));
-  const starts = [...bare, ...planCutsOfNewNodes(world, bare)];
-  const disks = nodes.flatMap((node) => machines[node]?.disk ?? []).sort((one, other) => one.meanMs - other.meanMs);
-  const [latency] = disks;
-  if (added.length === 0 || latency === undefined || disks.some(({ meanMs }) => meanMs === newDisk.meanMs)) {
-    return starts;
-  }
-  return [...starts, { type: 'set-disk', nodes: added, latency }];
 }
 
 function nodesOf(action: Action): readonly NodeId[] {

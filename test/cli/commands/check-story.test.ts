@@ -22,6 +22,46 @@ function check(text: string, options: OutputOptions = {}): { readonly code: numb
   return { code, lines: printed.trimEnd().split('\n') };
 }
 
+describe('A line that the write box plays differently', () => {
+  const story = `title: T
+summary: S
+seed: 1
+start: |
+  elections manual
+  timeout 3
+  wait 300ms
+steps:
+  - say: A
+    do: |
+      x=5 once
+      pause 2
+      timeout 2
+      wait 100ms
+  - say: B
+  - say: C
+    rewind: 2
+`;
+
+  it('gets one note, and the story still holds', () => {
+    expect(check(story)).toEqual({
+      code: 0,
+      lines: [
+        'Note on line 11, “x=5 once”: Here the write goes to n1, but the write box sends it to the leader n3. These lines mean the same everywhere: “x=5 on n1 once” and “x=5 on n3 once”.',
+        'Note on line 13, “timeout 2”: This line is played here, but the write box refuses it: n2 is paused, and handles nothing until it is resumed. To force it, write “action {"type":"time-out-now","node":"n2"}”.',
+        'The story holds: 3 steps with 0 checks.',
+      ],
+    });
+  });
+
+  it('is listed with --json, also if the story fails', () => {
+    const { code, lines } = check(`${story}    check: n5 leads`, { json: true });
+    expect(code).toBe(1);
+    expect(JSON.parse(lines.join(''))).toMatchObject({
+      notes: [{ line: 11 }, { line: 13, exception: 'refusal-ignored' }],
+    });
+  });
+});
+
 describe('A story', () => {
   it.each(['"becomes a candidate"', "'becomes a candidate'", '“becomes a candidate”', '„becomes a candidate“'])(
     'can wait for the event %s',
@@ -50,7 +90,7 @@ describe('A story', () => {
 
       until n1 lead
       kill 7
-      wait 2s
+      wait 2h
       undo
   - sai: B
     ask: { question: Q, choices: [1, 2], answer: 3, because: B }
@@ -66,7 +106,7 @@ describe('A story', () => {
         'Line 10: “kil” is not a known command. Did you mean kill?',
         'Line 12: “n1 lead” is not a known condition. Did you mean n1 leads?',
         'Line 13: There is no node “7”: the nodes are n1 to n3.',
-        'Line 14: wait needs a duration such as 100ms, up to 3,600,000 ms, but has “2s”.',
+        'Line 14: wait needs a duration such as 100ms, up to 3,600,000 ms, but has “2h”.',
         'Line 15: “undo” controls the page, so a story cannot use it.',
         'Line 16: sai is not a known field. Did you mean say?',
         'Line 17: ask.answer must have one of the choices 1 or 2, but has 3.',

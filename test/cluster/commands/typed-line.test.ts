@@ -4,7 +4,6 @@ import { commandRecords } from '../../../src/cluster/commands/catalog.ts';
 import { parseCommandLine } from '../../../src/cluster/commands/parse.ts';
 import { describeOptionInText, parseBoxLine, parseTypedLine } from '../../../src/cluster/commands/typed-line.ts';
 import { parseScenarioCommand, parseScenarioLine } from '../../../src/learn/stories/scenario-line.ts';
-import { planActions } from '../../../src/learn/stories/line-actions.ts';
 import { defaultRunConfig as config } from '../../../src/timeline/run/run.ts';
 import { initialView } from '../../../src/timeline/view/fold.ts';
 import type { View } from '../../../src/timeline/view/view.ts';
@@ -100,13 +99,6 @@ it('an option that reads like a part of the value gets a note', () => {
   for (const line of ['x = 5 once', 'note="only" once', 'note="only once"']) {
     expect(describeOptionInText(line)).toBeUndefined();
   }
-});
-
-it('a story kills several nodes in one line', () => {
-  const plan = (command: string) => planActions({ type: 'command', client: 'c1', command }, empty, 'r1');
-  expect(plan('kill follower 4')).toEqual(['n1', 'n4'].map((node) => ({ type: 'kill', node })));
-  expect(plan('kill all')).toHaveLength(5);
-  expect(plan('revive all')).toEqual({ error: 'No node is down.' });
 });
 
 it('a story refuses a bare word and a value with spaces', () => {

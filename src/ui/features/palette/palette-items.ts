@@ -7,12 +7,11 @@ import {
   OWN_TIMEOUTS,
 } from '../../../exam/browser/program-limits.ts';
 import { hasRun } from '../../../cluster/cluster-control.ts';
-import type { Command } from '../../../cluster/commands/command.ts';
+import { type Command, isClusterCommand } from '../../../cluster/commands/command.ts';
 import { reviveAll } from '../../../cluster/commands/several-nodes.ts';
 import { parseCommandLine, parseLineInView } from '../../../cluster/commands/parse.ts';
-import { planMove } from '../../../cluster/commands/plan-move.ts';
+import { planCommand } from '../../../cluster/commands/plan.ts';
 import { defaultLoad } from '../../../timeline/run/load.ts';
-import { validateAction } from '../../../timeline/input/validate-action.ts';
 import type { View } from '../../../timeline/view/view.ts';
 import { openPlace, type PlaceId } from '../../state/places.ts';
 import { presentingStore, setPresenting } from '../../state/presenting.ts';
@@ -418,13 +417,9 @@ function nameAction({ label }: PaletteItem): string {
 
 function typedItem(text: string, command: Command, view: View): readonly PaletteItem[] {
   if (['help', 'fuzz', 'runs', 'branch'].includes(command.type)) return [];
-  const planned = command.type === 'message' || command.type === 'resend' ? planMove(command, view) : command;
-  if ('error' in planned) return [commandItem('Run this command', text, command, planned.error)];
-  // On the running clock, the command `wait` needs no action.
-  const change =
-    'action' in planned && planned.action.type !== 'wait'
-      ? validateAction(view.world, planned.action, view)
-      : undefined;
+  const plan = isClusterCommand(command) ? planCommand(command, { view }) : undefined;
+  // A node that refuses does not stop the others.
+  const isRefused = plan?.type === 'refusal' && (command.type !== 'several-nodes' || plan.actions.length === 0);
   const group = command.type === 'reset' ? 'Start a new cluster' : 'Run this command';
-  return [commandItem(group, text, command, change?.possible === false ? change.reason : undefined)];
+  return [commandItem(group, text, command, isRefused ? plan.reason : undefined)];
 }

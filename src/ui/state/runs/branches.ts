@@ -1,20 +1,9 @@
-import {
-  ClusterError,
-  loadChunk,
-  NO_LEADER_TO_CHANGE,
-  NO_LEADER_TO_TRANSFER,
-} from '../../../cluster/cluster-control.ts';
-import { planMove } from '../../../cluster/commands/plan-move.ts';
-import { listNodeStates, planSeveral } from '../../../cluster/commands/several-nodes.ts';
-import type { Command } from '../../../cluster/commands/command.ts';
+import { ClusterError, loadChunk } from '../../../cluster/cluster-control.ts';
+import { type Command, isClusterCommand } from '../../../cluster/commands/command.ts';
+import { planCommand } from '../../../cluster/commands/plan.ts';
 import { programLimitOf } from '../../../exam/browser/program-limits.ts';
 import { branchFrom, type BranchPoint, nameBranch } from '../../../timeline/analysis/branch.ts';
-import { describeNoDelivery, findNextDelivery } from '../../../timeline/input/moves.ts';
-import { validateAction } from '../../../timeline/input/validate-action.ts';
 import type { Action } from '../../../timeline/run/action.ts';
-import { nextNode } from '../../../timeline/run/world.ts';
-import { leaderOf } from '../../../timeline/view/selectors.ts';
-import type { View } from '../../../timeline/view/view.ts';
 import type { Playground, PlaygroundActions, PlaygroundStore } from '../store.ts';
 import { savedRunsOf } from './saved-runs.ts';
 
@@ -54,55 +43,17 @@ export async function branchFor(
   if (command.type === 'undo' && !liveTimeline.outline.actions.some(({ index }) => index <= cursor)) {
     throw new ClusterError('There is nothing to undo before this moment.');
   }
-  if (command.type === 'deliver-all' && findNextDelivery(view, shownUs) === undefined) {
-    throw new ClusterError(describeNoDelivery(view, shownUs));
-  }
-  const action = actionOf(command, view);
-  const reason = action && ((clock.program && programLimitOf(action)) ?? findRefusal(action, view, shownUs));
-  if (reason !== undefined) throw new ClusterError(reason);
-  await startBranch(page, { index: cursor, atUs: shownUs }, action);
+  const context = { view, nowUs: shownUs, findLimit: clock.program && programLimitOf };
+  const plan = isClusterCommand(command) ? planCommand(command, context) : undefined;
+  if (plan?.type === 'refusal') throw new ClusterError(plan.reason);
+  await startBranch(
+    page,
+    { index: cursor, atUs: shownUs },
+    plan?.type === 'actions' ? findPurpose(plan.actions) : undefined,
+  );
 }
 
-function findRefusal(action: Action, view: View, nowUs: number): string | undefined {
-  // The cluster judges these itself: it names a request, and starts new nodes before it changes the membership.
-  if (action.type === 'request' || action.type === 'change-membership') return undefined;
-  const availability = validateAction(view.world, action, view, nowUs);
-  return availability.possible ? undefined : availability.reason;
-}
-
-/** The action that the command will be in the run, as far as the view tells. */
-function actionOf(command: Command, view: View): Action | undefined {
-  const requireLeader = (reason: string): string => {
-    const leader = leaderOf(view);
-    if (leader === undefined) throw new ClusterError(reason);
-    return leader;
-  };
-  switch (command.type) {
-    case 'action':
-      return command.action;
-    case 'several-nodes': {
-      const actions = planSeveral(command, listNodeStates(view.world));
-      if ('error' in actions) throw new ClusterError(actions.error);
-      return actions[0];
-    }
-    case 'message':
-    case 'resend': {
-      const planned = planMove(command, view);
-      if ('error' in planned) throw new ClusterError(planned.error);
-      return planned.action;
-    }
-    case 'operation':
-      return { type: 'request', client: 'c1', requestId: '', operation: command.operation };
-    case 'transfer':
-      return { type: 'transfer', from: requireLeader(NO_LEADER_TO_TRANSFER), to: command.to };
-    case 'membership':
-      return { type: 'change-membership', from: requireLeader(NO_LEADER_TO_CHANGE), change: command.change };
-    case 'add-node': {
-      const node = command.node ?? nextNode(view.world);
-      const change = { type: command.voter ? 'add-voter' : 'add-learner', node } as const;
-      return { type: 'change-membership', from: requireLeader(NO_LEADER_TO_CHANGE), change };
-    }
-    default:
-      return undefined;
-  }
+/** New nodes start before the change of the membership that they are for. */
+function findPurpose(actions: readonly Action[]): Action | undefined {
+  return actions.find(({ type }) => type === 'change-membership') ?? actions[0];
 }

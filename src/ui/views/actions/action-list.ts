@@ -345,11 +345,13 @@ interface CommandItem {
   readonly reason: string | undefined;
 }
 
-export function addNodeItems(view: View): readonly CommandItem[] {
+type AddItem = CommandItem & { readonly command: { readonly type: 'add-node' } };
+
+export function addNodeItems(view: View): readonly AddItem[] {
   const node = nextNode(view.world);
   const start = { type: 'start-node', node } as const;
   const started = validateAction(view.world, start);
-  const one = (label: string, voter: boolean): CommandItem => {
+  const one = (label: string, voter: boolean): AddItem => {
     const change: MembershipChange = { type: voter ? 'add-voter' : 'add-learner', node };
     const command = { type: 'add-node', node: undefined, voter } as const;
     if (!started.possible) return { label, command, reason: started.reason };

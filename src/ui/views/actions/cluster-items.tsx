@@ -2,7 +2,6 @@ import { Check } from 'lucide-react';
 import { DropdownMenu } from 'radix-ui';
 import { programLimitOf } from '../../../exam/browser/program-limits.ts';
 import { hasRun } from '../../../cluster/cluster-control.ts';
-import { runCommand } from '../../../cluster/commands/run.ts';
 import { TRY_SPLIT_VOTE } from '../../../timeline/describe/action-groups.ts';
 import { shownDelay } from '../../../timeline/describe/words.ts';
 import { nodesIn, tableOf } from '../../../timeline/regions/regions.ts';
@@ -29,7 +28,7 @@ export function MemberItems() {
   return (
     <>
       {addNodeItems(view).map(({ label, command, reason }) =>
-        view.world.regions !== undefined && (unsupported ?? reason) === undefined && command.type === 'add-node' ? (
+        view.world.regions !== undefined && (unsupported ?? reason) === undefined ? (
           <MenuFold key={label} label={`${label} in`}>
             <RegionItems
               world={view.world}
@@ -47,7 +46,9 @@ export function MemberItems() {
             note={unsupported ?? reason}
             isDisabled={(unsupported ?? reason) !== undefined}
             onSelect={() => {
-              addInTurn(store, actions, () => actions.change(command, (control) => runCommand(control, command)));
+              addInTurn(store, actions, () =>
+                actions.change(command, (control) => control.addNode({ voter: command.voter })),
+              );
             }}
           />
         ),
