@@ -126,6 +126,8 @@ export interface ClockStatus {
   /** What the cluster is busy with. It is set exactly while {@link busy} is. */
   readonly task?: ClockTask | undefined;
   readonly progress?: BusyProgress | undefined;
+  /** Set while the cluster does not have its saved run. Its seed, config, timeline and time are placeholders then. */
+  readonly missingRun?: MissingRun | undefined;
   /** Set between the deliveries of {@link ClusterControl.deliverAll}. */
   readonly isDeliveringAll?: boolean;
   /** The action that {@link ClusterControl.undo} would undo. */
@@ -152,6 +154,9 @@ export interface ClockStatus {
 
 /** `going-to-moment` rebuilds a recorded run up to a moment, for a branch, a link, Undo or Redo. `going-back` does so for the command `undo`. */
 export type ClockTask = 'starting' | 'restoring' | 'fast-forwarding' | 'going-to-moment' | 'going-back';
+
+/** `awaited`: the run is on its way. `failed`: it arrives only after a reload, because a part of the page did not load. */
+export type MissingRun = 'awaited' | 'failed';
 
 export interface ShownProgram {
   readonly name: string;

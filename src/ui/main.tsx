@@ -77,8 +77,12 @@ function start(control: ClusterControl, options: StartOptions = {}): WiredPlaygr
     if (shouldPause) attempt(() => kept.pause());
     attempt(async () => {
       // Only a cluster that has started has a slot.
-      await kept.run();
-      if (placeInAddress() !== 'play' || !takeIsBesideOtherTab()) return;
+      const hasStarted = await kept.run().then(
+        () => true,
+        // The cluster has reported why.
+        () => false,
+      );
+      if (!hasStarted || placeInAddress() !== 'play' || !takeIsBesideOtherTab()) return;
       notify('info', 'Each tab has its own cluster. Your other cluster is in another tab.');
     });
   };
@@ -94,13 +98,14 @@ function start(control: ClusterControl, options: StartOptions = {}): WiredPlaygr
   // A challenge stores itself again when the page closes.
   remember('challenge', '', 'sessionStorage');
   addEventListener('pagehide', () => {
-    const { clock } = playground.store.getState();
-    if (!hasRun(clock)) return;
+    const { clock, missingRun } = playground.store.getState();
+    if (missingRun !== undefined || !hasRun(clock)) return;
     storeSpeed(clock);
     // The clock of a cluster that still starts does not show what the person chose.
     if (clock.busy === undefined) remember('playing', String(clock.playing), 'sessionStorage');
   });
-  const publish = (shown: RunControl): unknown => Object.assign(globalThis, { whitewater: forScripts(shown) });
+  const publish = (shown: RunControl): unknown =>
+    Object.assign(globalThis, { whitewater: forScripts(shown, playground.store) });
   publish(control);
   playground.store.subscribe((now, before) => {
     if (now.control === before.control) return;

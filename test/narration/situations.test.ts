@@ -104,12 +104,11 @@ it('a failed comparison names the value of the key', () => {
   });
 });
 
-it.each([
-  ['restoring', 'Restoring…'],
-  ['fast-forwarding', 'Fast-forwarding…'],
-] as const)('the headline names the task %s while no node has started', (task, title) => {
+it('the headline names a fast-forward while no node has started', () => {
   const narrated = narrateEvents([], defaultRunConfig, 0);
-  expect(headlineOf({ ...narrated, clock: { ...narrated.clock, task } }).title).toBe(title);
+  expect(headlineOf({ ...narrated, clock: { ...narrated.clock, task: 'fast-forwarding' } }).title).toBe(
+    'Fast-forwarding…',
+  );
 });
 
 it('a node of a trace that has caught up is not said to wait', () => {

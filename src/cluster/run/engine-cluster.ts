@@ -6,6 +6,7 @@ import { inverseOf } from '../../timeline/run/inverse.ts';
 import type { View } from '../../timeline/view/view.ts';
 import type { World } from '../../timeline/run/world.ts';
 import {
+  ChunkLoadError,
   type ClockStatus,
   type ClusterControl,
   ClusterError,
@@ -64,6 +65,8 @@ export class EngineCluster extends ClusterBase implements ClusterControl {
   #pendingCalls = 0;
   /** The number of callers that want another run, so that it is not worth restoring the saved one. */
   #pendingReplacements = 0;
+  /** Why the saved run cannot be restored before a reload. */
+  #restoreFailure: ChunkLoadError | undefined;
 
   protected constructor(options: RunOptions) {
     super();
@@ -94,9 +97,16 @@ export class EngineCluster extends ClusterBase implements ClusterControl {
     const started = this.exclusive(async () => {
       try {
         await openFirstRun(loop, this.#jumps, () => this.#pendingReplacements > 0);
+      } catch (error) {
+        if (error instanceof ChunkLoadError && loop.state === 'opening') this.#restoreFailure = error;
+        throw error;
       } finally {
+        const hasFailed = this.#restoreFailure !== undefined;
+        loop.endWaitForRun(hasFailed ? 'failed' : undefined);
         const playFrame = (): Promise<boolean> => this.#guard(() => this.#playFrame());
-        if (!loop.isClosed) this.#stopFrames = loop.frames.clock.start(options.frames, options.wallMs, playFrame);
+        if (!loop.isClosed && !hasFailed) {
+          this.#stopFrames = loop.frames.clock.start(options.frames, options.wallMs, playFrame);
+        }
       }
     });
     // `#guard` has reported the error.
@@ -113,18 +123,25 @@ export class EngineCluster extends ClusterBase implements ClusterControl {
     // The screen does not need it, so it does not load with the page.
     const { statusOf } = await loadChunk(import('../cluster-status.ts'));
     await this.#idle;
+    this.#requireRun();
     const { timeline, actionLog } = this.#session;
     return statusOf(timeline, this.clockStatus, actionLog.seed, actionLog.config);
   }
 
   async events(): Promise<readonly TimelineEvent[]> {
     await this.#idle;
+    this.#requireRun();
     return this.#session.timeline.slice();
   }
 
   async run(): Promise<Run> {
     await this.#idle;
+    this.#requireRun();
     return this.#session.run;
+  }
+
+  #requireRun(): void {
+    if (this.#restoreFailure !== undefined) throw new ClusterError(this.#restoreFailure.message);
   }
 
   async play({ staysByHand = false }: PlayOptions = {}): Promise<void> {
@@ -289,6 +306,7 @@ export class EngineCluster extends ClusterBase implements ClusterControl {
   #guard<Value>(work: () => Promise<Value>): Promise<Value> {
     return this.#enqueue(async () => {
       if (this.#loop.isClosed) throw new ClusterError(CLOSED);
+      this.#requireRun();
       try {
         return await work();
       } catch (error) {

@@ -21,6 +21,13 @@ export async function openFirstRun(loop: RunLoop, jumps: RunJumps, isUnwanted: (
   const saved = loaded?.saved;
   const restored = saved && (await restore(loop, saved, isUnwanted));
   if (saved === undefined || restored === undefined) {
+    if (saved !== undefined && isUnwanted()) {
+      // A reset keeps the seed of the run before it.
+      await loop.session.engine.dispose();
+      loop.show(loop.createParts(saved.run.seed, loop.options.config));
+    }
+    // The first picture does not wait for the workers.
+    loop.endWaitForRun();
     await loop.saveSession();
     await loop.session.begin();
     if (saved === undefined && openedAtMs !== undefined) loop.frames.clock.countFrom(openedAtMs);

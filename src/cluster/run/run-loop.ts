@@ -3,7 +3,14 @@ import type { NodeId } from '../../raft/types.ts';
 import { type Breakpoint, describeBreakpoint } from '../../timeline/analysis/breakpoint.ts';
 import type { RunConfig } from '../../timeline/run/run.ts';
 import { Timeline } from '../../timeline/timeline.ts';
-import type { BusyProgress, ClockStatus, ClockTask, ClusterNoticeCause, ClusterUpdate } from '../cluster-control.ts';
+import type {
+  BusyProgress,
+  ClockStatus,
+  ClockTask,
+  ClusterNoticeCause,
+  ClusterUpdate,
+  MissingRun,
+} from '../cluster-control.ts';
 import { ActionLog } from './action-log.ts';
 import { FramePlayer } from './frame-player.ts';
 import { JournalWriter, type SessionJournal } from './journal-writer.ts';
@@ -52,11 +59,13 @@ export class RunLoop {
   readonly #journal: JournalWriter;
   #session: RunSession;
   #state: RunState = { type: 'opening' };
+  #missingRun: MissingRun | undefined;
   #work: Pick<ClockStatus, 'busy' | 'task' | 'progress'> = { busy: undefined, task: undefined, progress: undefined };
 
   constructor(options: RunOptions, emit: (update: ClusterUpdate) => void) {
     this.options = options;
     this.#emit = emit;
+    if (options.journal !== undefined && options.recording === undefined) this.#missingRun = 'awaited';
     this.frames = new FramePlayer(options, () => emit({ type: 'clock', clock: this.clockStatus }));
     this.#journal = new JournalWriter(options, (message) => this.notify('problem', message, { type: 'page' }));
     this.#session = this.#createSession(this.createParts(options.seed, options.config, options.recording));
@@ -85,6 +94,7 @@ export class RunLoop {
       pace,
       replay: replay && { untilUs: replay.recording.untilUs, actionsLeft: replay.actionsLeft },
       ...this.#work,
+      ...(this.#missingRun && { missingRun: this.#missingRun }),
       ...(this.isDeliveringAll && { isDeliveringAll: true }),
       undoable: actionLog.undo.top,
       undoBackToUs: actionLog.undo.backToUs,
@@ -175,6 +185,13 @@ export class RunLoop {
     this.options.deleteDatabases?.(cluster, nodes).catch((error: unknown) => {
       this.notify('info', `The old cluster's databases could not all be deleted: ${errorMessage(error)}`);
     });
+  }
+
+  /** Tells subscribers that the session is no longer a placeholder for the saved run, or that it stays one. */
+  endWaitForRun(missingRun?: 'failed'): void {
+    if (this.#missingRun !== 'awaited') return;
+    this.#missingRun = missingRun;
+    this.#emit({ type: 'clock', clock: this.clockStatus });
   }
 
   /** Shows what keeps the cluster busy. */

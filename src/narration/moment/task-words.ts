@@ -5,8 +5,6 @@ import type { Narrated } from '../narrated.ts';
 /** Names the work of the page while the picture says nothing about the cluster. Undefined at all other times. */
 export function tellTask(narrated: Narrated): { readonly title: string; readonly text: string } | undefined {
   const { clock, view } = narrated;
-  // A run by hand continues without a power failure, and the view does not show the mode yet.
-  if (clock.task === 'restoring') return { title: 'Restoring…', text: 'The page restores the saved cluster.' };
   if (isWithinReload(narrated)) {
     return { title: 'Restarting…', text: 'The nodes restart from their disks, as after a power failure.' };
   }

@@ -11,6 +11,7 @@ import { isPractice, useChapter, useIsEditingLogs, usePlace } from '../state/pla
 import { PlayPlace } from './play-place.tsx';
 import type { WiredPlayground } from '../state/playground.ts';
 import { dialogs, InvariantWatcher, LogEditor, placePages, PracticePage } from './registry.ts';
+import { RunGate, useHasRun } from './run-gate.tsx';
 import { useShortcuts } from '../state/shortcuts.ts';
 import './app.css';
 
@@ -31,6 +32,7 @@ function Screen({ playground }: { readonly playground: WiredPlayground }) {
   const PlacePage = place !== 'play' ? placePages[place] : isEditingLogs ? LogEditor : undefined;
   const Page = isPractice(useChapter()) ? PracticePage : PlacePage;
   useShortcuts();
+  const hasRun = useHasRun();
   const isStageHidden = usePlayground(({ maximized }) => maximized !== undefined);
   useEffect(() => setPlayHidden(Page !== undefined), [Page]);
   return (
@@ -39,19 +41,24 @@ function Screen({ playground }: { readonly playground: WiredPlayground }) {
       <NoticeStrip />
       <main>
         <Activity mode={Page === undefined ? 'visible' : 'hidden'}>
-          <ChallengeEmphasis>
-            <PlayPlace playground={playground} />
-          </ChallengeEmphasis>
-          {isStageHidden && <Announcer />}
+          <RunGate>
+            <ChallengeEmphasis>
+              <PlayPlace playground={playground} />
+            </ChallengeEmphasis>
+            {isStageHidden && <Announcer />}
+          </RunGate>
         </Activity>
         {Page && <Page showsLoadFailure />}
       </main>
       <InvariantWatcher isNeeded />
       <PaletteOpener />
       <FilePicker />
-      {dialogs.map(({ Part, requests }) => (
-        <Part key={requests[0]} load="on-request" requests={requests} />
-      ))}
+      {/* A request waits until its dialog is drawn. */}
+      {dialogs
+        .filter(({ needsRun = true }) => hasRun || !needsRun)
+        .map(({ Part, requests }) => (
+          <Part key={requests[0]} load="on-request" requests={requests} />
+        ))}
       {drop.isOver && <div className="drop-hint">Drop to open</div>}
     </div>
   );

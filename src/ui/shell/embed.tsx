@@ -7,6 +7,8 @@ import { createSimulatedCluster } from '../../cluster/run/simulated-engine.ts';
 import { type FramePart, layOutFrame, parseFrameParts } from '../state/embed-parts.ts';
 import { framePanels } from './panel-registry.ts';
 import { ClockBar, loadStoryFrame } from './registry.ts';
+import { RunGate } from './run-gate.tsx';
+import { forScripts } from '../state/scripted-control.ts';
 import { placeInAddress } from '../state/places.ts';
 import { IconButton } from '../widgets/button.tsx';
 import { PlaygroundContext, usePlayground, usePlaygroundStore, useThrottledSelector } from '../state/hooks.ts';
@@ -51,7 +53,7 @@ export async function startEmbed(root: Root): Promise<void> {
     ...(run && { recording: run }),
   });
   const playground = wirePlayground(control, createFrameScheduler(), { savesRuns: false });
-  Object.assign(globalThis, { whitewater: control });
+  Object.assign(globalThis, { whitewater: forScripts(control, playground.store) });
   if (config?.regions !== undefined) playground.actions.attempt(() => control.speed(findUsualSpeed(config)));
   if (run !== undefined) offerRecordedMoves(playground, run);
   const restart = (): void =>
@@ -90,28 +92,30 @@ function Embed({ parts, onRestart }: { readonly parts: readonly FramePart[]; rea
   return (
     <div className="embed">
       <Notices />
-      <main className="embed-parts">
-        <h1 className="visually-hidden">A Raft cluster in Whitewater</h1>
-        {(stage !== undefined || panels.length > 0) && (
-          <div className="embed-row">
-            {stage && <Stage prefersMap={stage.id === 'map'} />}
-            {panels.length > 0 && (
-              <div className="embed-panels">
-                {panels.map((part) => (
-                  <Part key={part.id} part={part} />
-                ))}
-              </div>
-            )}
-          </div>
-        )}
-        {diagram && <Part part={diagram} />}
-      </main>
-      <footer className="embed-foot">
-        <ClockBar isCompact />
-        <IconButton icon={RotateCcw} label="Restart" onClick={onRestart} />
-        {stage === undefined && <StateLine />}
-        <PageLink />
-      </footer>
+      <RunGate>
+        <main className="embed-parts">
+          <h1 className="visually-hidden">A Raft cluster in Whitewater</h1>
+          {(stage !== undefined || panels.length > 0) && (
+            <div className="embed-row">
+              {stage && <Stage prefersMap={stage.id === 'map'} />}
+              {panels.length > 0 && (
+                <div className="embed-panels">
+                  {panels.map((part) => (
+                    <Part key={part.id} part={part} />
+                  ))}
+                </div>
+              )}
+            </div>
+          )}
+          {diagram && <Part part={diagram} />}
+        </main>
+        <footer className="embed-foot">
+          <ClockBar isCompact />
+          <IconButton icon={RotateCcw} label="Restart" onClick={onRestart} />
+          {stage === undefined && <StateLine />}
+          <PageLink />
+        </footer>
+      </RunGate>
     </div>
   );
 }

@@ -1,17 +1,19 @@
 import { type RefObject, useCallback, useEffect, useRef, useState } from 'react';
 import { useShown } from '../state/hooks.ts';
 import { CommandPalette } from './registry.ts';
+import { useHasRun } from './run-gate.tsx';
 
 /** The most characters that are kept until the palette is loaded. */
 const MAX_TYPED_AHEAD = 200;
 
 /**
- * Opens the command palette with Ctrl-K or Cmd-K from anywhere. If it is not loaded yet, it opens as soon as it is, with the
- * text that the person typed meanwhile.
+ * Opens the command palette with Ctrl-K or Cmd-K from anywhere. If it or the run is not there yet, it opens as soon as both
+ * are, with the text that the person typed meanwhile.
  */
 export function PaletteOpener() {
   const [isOpen, setOpen] = useState(false);
   const typed = useRef('');
+  const hasRun = useHasRun();
   useShown('command-palette', () => {
     typed.current = '';
     setOpen(true);
@@ -27,12 +29,14 @@ export function PaletteOpener() {
     return () => removeEventListener('keydown', listen);
   }, []);
   const close = useCallback(() => setOpen(false), []);
+  const typeAhead = isOpen && <TypeAhead typed={typed} close={close} />;
+  if (!hasRun) return typeAhead;
   return (
     <CommandPalette
       load="later"
       isNeeded={isOpen}
       onLoadFailed={close}
-      placeholder={isOpen && <TypeAhead typed={typed} close={close} />}
+      placeholder={typeAhead}
       isOpen={isOpen}
       setOpen={setOpen}
       takeTyped={() => typed.current}

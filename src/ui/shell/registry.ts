@@ -115,6 +115,8 @@ interface Overlay {
   readonly Part: LazyPart;
   /** The requests that open it. */
   readonly requests: readonly ScreenRequest[];
+  /** False if it reads nothing of the run in Play, so that it can open before that run is there. */
+  readonly needsRun?: false;
 }
 
 export const ShareDialog = lazyPart(
@@ -130,6 +132,7 @@ export const dialogs: readonly Overlay[] = [
       async () => (await import('../features/learn/faults-dialog.tsx')).FaultsDialog,
     ),
     requests: ['story-faults'],
+    needsRun: false,
   },
   {
     Part: lazyPart(
@@ -141,6 +144,7 @@ export const dialogs: readonly Overlay[] = [
   {
     Part: lazyPart('The help', async () => (await import('../features/help/help-dialog.tsx')).HelpDialog),
     requests: ['help'],
+    needsRun: false,
   },
   {
     Part: lazyPart('The fuzzer', async () => (await import('../features/checks/fuzz-dialog.tsx')).FuzzDialog),
@@ -156,6 +160,7 @@ export const dialogs: readonly Overlay[] = [
   {
     Part: lazyPart('The help', async () => (await import('../features/help/host-dialog.tsx')).HostDialog),
     requests: ['how-to-host'],
+    needsRun: false,
   },
   {
     Part: lazyPart(

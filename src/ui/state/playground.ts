@@ -33,7 +33,7 @@ import type { FrameScheduler } from './frame-scheduler.ts';
 /** The interval of redraws while the cluster catches up, in real milliseconds. A redraw takes longer than a step. */
 const PROGRESS_INTERVAL_MS = 200;
 
-const rebuildingTasks: ReadonlySet<ClockTask | undefined> = new Set(['restoring', 'going-to-moment', 'going-back']);
+const rebuildingTasks: ReadonlySet<ClockTask | undefined> = new Set(['going-to-moment', 'going-back']);
 
 const initialClock: ClockStatus = {
   nowUs: 0,
@@ -69,6 +69,7 @@ export function wirePlayground(
   const timeline = new Timeline(defaultRunConfig);
   const store = createPlaygroundStore({
     control,
+    missingRun: 'awaited',
     opened,
     panels: [],
     seed: 0,
@@ -129,6 +130,8 @@ export function wirePlayground(
   });
   const stopWaking = store.subscribe(scheduler.wake);
   let unsubscribe = control.subscribe(updates.take);
+  // The caller can first begin to play the run out of sight. A hidden page has no frames, and its scripts must not wait for one.
+  queueMicrotask(() => queue.isHeld || updates.publishNow());
   return {
     store,
     panelStore: panels.panelStore,
@@ -179,7 +182,7 @@ function collectUpdates(store: PlaygroundStore, queue: InputQueue, board: Notice
   const publishNow = (): void => {
     const update = { ...store.getState(), ...next, revision };
     next = undefined;
-    store.setState(withView(update));
+    store.setState(withView({ ...update, missingRun: update.clock.missingRun }));
     board.review();
   };
   return {
@@ -191,7 +194,8 @@ function collectUpdates(store: PlaygroundStore, queue: InputQueue, board: Notice
     /** Shows another cluster without its timeline, which is about to be replayed. */
     publishEmpty(): void {
       const { config } = { ...store.getState(), ...next };
-      store.setState(withView({ ...store.getState(), ...next, liveTimeline: new Timeline(config), revision }));
+      const liveTimeline = new Timeline(config);
+      store.setState(withView({ ...store.getState(), ...next, missingRun: 'awaited', liveTimeline, revision }));
     },
     take: (update: ClusterUpdate): void => {
       if (update.type === 'notice') {
@@ -216,7 +220,7 @@ function collectUpdates(store: PlaygroundStore, queue: InputQueue, board: Notice
       }
       if (update.type === 'started' || (update.type === 'events' && update.events.length > 0)) revision += 1;
       // Also when a script has asked for it.
-      if (rebuildingTasks.has(update.clock.task)) release ??= queue.hold();
+      if (update.clock.missingRun === 'awaited' || rebuildingTasks.has(update.clock.task)) release ??= queue.hold();
       else if (release !== undefined) {
         const end = release;
         release = undefined;
@@ -236,9 +240,9 @@ function collectUpdates(store: PlaygroundStore, queue: InputQueue, board: Notice
         return false;
       }
       const { clock } = store.getState();
-      const { busy, task, progress } = next.clock ?? clock;
-      if (busy !== clock.busy || progress !== clock.progress) {
-        store.setState({ clock: { ...clock, busy, task, progress } });
+      const { busy, task, progress, missingRun } = next.clock ?? clock;
+      if (busy !== clock.busy || progress !== clock.progress || missingRun !== clock.missingRun) {
+        store.setState({ clock: { ...clock, busy, task, progress, missingRun } });
       }
       return true;
     },

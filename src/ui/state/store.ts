@@ -5,6 +5,7 @@ import type {
   ClockStatus,
   ClusterControl,
   ClusterSwitcher,
+  MissingRun,
   PlayOptions,
   RunControl,
   Speed,
@@ -56,6 +57,11 @@ export interface ShownChallenge {
 export interface Playground {
   /** It cannot act on the cluster, so that no action misses {@link PlaygroundActions.change}. */
   readonly control: RunControl;
+  /**
+   * Set until the cluster is at the moment that the page will show, after a reload or for a link. The seed, the config, the
+   * timelines and the view are placeholders then. `RunGate` and `forScripts` keep the screen and scripts from reading them.
+   */
+  readonly missingRun?: MissingRun | undefined;
   /** The title of a run that is shown beside the page's own cluster. */
   readonly opened?: string | undefined;
   readonly challenge?: ShownChallenge | undefined;
@@ -157,7 +163,7 @@ function isOnlyLater(next: Playground, shown: Playground): boolean {
   return (
     isPlaying(next) &&
     isPlaying(shown) &&
-    (['control', 'timeline', 'playback', 'selection', 'notices', 'panels', 'maximized'] as const).every(
+    (['control', 'missingRun', 'timeline', 'playback', 'selection', 'notices', 'panels', 'maximized'] as const).every(
       (key) => next[key] === shown[key],
     )
   );

@@ -311,36 +311,42 @@ describe('A saved clock', () => {
 });
 
 describe('A reset', () => {
-  it('does not wait until the saved cluster is restored', async () => {
-    const journal = new MemoryJournal();
-    await (await openPage(journal)).cluster.kill('n1');
-    const notices: string[] = [];
-    let isRestoring = false;
-    const cluster = EngineCluster.create({
-      seed: 1,
-      config: defaultRunConfig,
-      playing: false,
-      frames: noFrames,
-      wallMs: () => 0,
-      createEngine: (seed, config) => new SimulatedEngine(new Simulator({ seed, config })),
-      nameCluster: () => 'two',
-      journal,
-      // It ends only when `onProgress` throws. A reset first loads a module, which can take any number of turns.
-      restore: async (_saved, onProgress) => {
-        for (;;) {
-          onProgress(0.5);
-          isRestoring = true;
-          await new Promise((resolve) => setImmediate(resolve));
-        }
-      },
-    });
-    cluster.subscribe((update) => {
-      if (update.type === 'notice') notices.push(update.message);
-    });
-    await expect.poll(() => isRestoring).toBe(true);
-    await cluster.reset({ nodes: 3, seed: 8 });
-    const { nodes, seed } = await cluster.status();
-    expect([nodes.length, seed]).toEqual([3, 8]);
-    expect(notices).toEqual([]);
-  });
+  it.each([
+    [8, 8],
+    [undefined, 1],
+  ])(
+    'with the seed %s does not wait until the saved cluster is restored, and gets the seed %s',
+    async (given, expected) => {
+      const journal = new MemoryJournal();
+      await (await openPage(journal)).cluster.kill('n1');
+      const notices: string[] = [];
+      let isRestoring = false;
+      const cluster = EngineCluster.create({
+        seed: 2,
+        config: defaultRunConfig,
+        playing: false,
+        frames: noFrames,
+        wallMs: () => 0,
+        createEngine: (seed, config) => new SimulatedEngine(new Simulator({ seed, config })),
+        nameCluster: () => 'two',
+        journal,
+        // It ends only when `onProgress` throws. A reset first loads a module, which can take any number of turns.
+        restore: async (_saved, onProgress) => {
+          for (;;) {
+            onProgress(0.5);
+            isRestoring = true;
+            await new Promise((resolve) => setImmediate(resolve));
+          }
+        },
+      });
+      cluster.subscribe((update) => {
+        if (update.type === 'notice') notices.push(update.message);
+      });
+      await expect.poll(() => isRestoring).toBe(true);
+      await cluster.reset({ nodes: 3, ...(given && { seed: given }) });
+      const { nodes, seed } = await cluster.status();
+      expect([nodes.length, seed]).toEqual([3, expected]);
+      expect(notices).toEqual([]);
+    },
+  );
 });

@@ -143,7 +143,7 @@ describe('The invariant checker', () => {
     await late.waitForFunction(() => 'whitewater' in globalThis);
     await expect.poll(() => isHeld).toBe(true);
     // Until the checker is loaded the run does not start.
-    expect((await getStatus(late)).clock).toMatchObject({ nowUs: 0, playing: false });
+    await late.getByRole('heading', { name: 'Opening…' }).waitFor();
     release();
     await violationShown(late);
     await expect.poll(async () => (await getStatus(late)).clock.playing).toBe(false);

@@ -89,7 +89,7 @@ describe('The speed Auto', () => {
 
   it('does not slow down for the calls of a script, until the person acts', async () => {
     const page = await open();
-    const whitewater = forScripts(page.cluster) as typeof page.cluster;
+    const whitewater = forScripts(page.cluster, page.playground.store) as typeof page.cluster;
     await whitewater.kill('n5');
     expect(await page.play(5_000)).toBe(0);
     const written = whitewater.set('x', '5');

@@ -131,7 +131,8 @@ describe('The frame scheduler', () => {
   it('leaves more time to the ring if the panels take long to draw', async () => {
     vi.useFakeTimers();
     try {
-      const { store, panelStore } = open();
+      const { store, panelStore, control } = open();
+      await control.run();
       const play = (shownUs: number): void =>
         store.setState(({ clock }) => ({ shownUs, clock: { ...clock, playing: true } }));
       const now = vi.spyOn(performance, 'now');

@@ -49,10 +49,17 @@ export async function resumeChallenge(
   const checked = checkRun(run);
   if ('error' in checked) throw new ClusterError(`The challenge cannot be restored: ${checked.error}`);
   const control = createWorkerCluster(origin === 'solution' ? solutionRun(task.challenge) : checked.run);
-  const { verdict } = await beginSession(startPage(control, task.challenge.title), task, checked.run.untilUs, origin);
-  if (verdict.win === undefined && recall('playing', 'sessionStorage') !== 'false') {
-    await control.play({ staysByHand: true });
-  }
+  const page = startPage(control, task.challenge.title);
+  await page.actions.outOfSight(async () => {
+    const beginning = beginSession(page, task, checked.run.untilUs, origin);
+    // This listener comes after that of the session, which does not have all moves yet.
+    const keepAll = (): void => void remember('challenge', kept, 'sessionStorage');
+    addEventListener('pagehide', keepAll);
+    const { verdict } = await beginning.finally(() => removeEventListener('pagehide', keepAll));
+    if (verdict.win === undefined && recall('playing', 'sessionStorage') !== 'false') {
+      await control.play({ staysByHand: true });
+    }
+  });
 }
 
 function keepForReload(): void {
@@ -61,14 +68,16 @@ function keepForReload(): void {
   remember('challenge', kept ?? '', 'sessionStorage');
 }
 
-async function playFromStart(page: ChallengePage, task: Task, run: Run, origin: Origin): Promise<ClusterControl> {
-  const control = await showBeside(page, run, task.challenge.title);
-  page.store.setState(({ notices }) => ({ maximized: undefined, notices: notices.filter(holdsUnsavedData) }));
-  await beginSession(page, task, task.start.untilUs, origin);
-  savedRunsOf(page.store, page.actions).startAnew();
-  openPlace('play');
-  await control.play({ staysByHand: true });
-  return control;
+function playFromStart(page: ChallengePage, task: Task, run: Run, origin: Origin): Promise<ClusterControl> {
+  return page.actions.outOfSight(async () => {
+    const control = await showBeside(page, run, task.challenge.title);
+    page.store.setState(({ notices }) => ({ maximized: undefined, notices: notices.filter(holdsUnsavedData) }));
+    await beginSession(page, task, task.start.untilUs, origin);
+    savedRunsOf(page.store, page.actions).startAnew();
+    openPlace('play');
+    await control.play({ staysByHand: true });
+    return control;
+  });
 }
 
 async function beginSession(page: ChallengePage, task: Task, atUs: number, origin: Origin): Promise<ChallengeSession> {

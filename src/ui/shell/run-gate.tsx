@@ -1,0 +1,75 @@
+import { Activity, type ReactNode, useEffect, useRef } from 'react';
+import { useActions, usePlayground, usePlaygroundStore } from '../state/hooks.ts';
+import type { Playground } from '../state/store.ts';
+import { Button } from '../widgets/button.tsx';
+import './run-gate.css';
+
+export function useHasRun(): boolean {
+  return usePlayground(({ missingRun }) => missingRun === undefined);
+}
+
+/** Shows the parts that read the run only while it is there. They keep their state meanwhile, and requests to them wait. */
+export function RunGate({ children }: { readonly children: ReactNode }) {
+  const hasRun = useHasRun();
+  useKeptFocus(hasRun);
+  return (
+    <>
+      <Activity mode={hasRun ? 'visible' : 'hidden'}>{children}</Activity>
+      {!hasRun && <MissingRunMessage />}
+    </>
+  );
+}
+
+/** A browser takes the focus from a hidden element, such as the button that has asked for the run. */
+function useKeptFocus(hasRun: boolean): void {
+  const store = usePlaygroundStore();
+  const focused = useRef<Element | null>(null);
+  useEffect(
+    () =>
+      store.subscribe((now, before) => {
+        if (now.missingRun !== undefined && before.missingRun === undefined) focused.current = document.activeElement;
+      }),
+    [store],
+  );
+  useEffect(() => {
+    if (!hasRun) return;
+    if (document.activeElement === document.body && focused.current instanceof HTMLElement) {
+      focused.current.focus({ preventScroll: true });
+    }
+    focused.current = null;
+  }, [hasRun]);
+}
+
+const messages = {
+  starting: { title: 'Starting…', text: 'The page looks for a saved cluster.' },
+  restoring: { title: 'Restoring…', text: 'The page restores the saved cluster.' },
+  opening: { title: 'Opening…', text: 'The page plays the run up to the moment that it will show.' },
+  failed: { title: 'Not restored', text: 'Reload the page to try again.' },
+} as const;
+
+function messageOf({ missingRun, clock }: Playground): (typeof messages)[keyof typeof messages] {
+  if (missingRun === 'failed') return messages.failed;
+  if (clock.task === 'restoring') return messages.restoring;
+  return clock.missingRun === undefined ? messages.opening : messages.starting;
+}
+
+function MissingRunMessage() {
+  const store = usePlaygroundStore();
+  const actions = useActions();
+  const { title, text } = usePlayground(messageOf);
+  const progress = usePlayground(({ clock }) => clock.progress);
+  return (
+    <div className="missing-run">
+      <div role="status">
+        <h2>{title}</h2>
+        <p>{text}</p>
+      </div>
+      <div className="missing-run-progress">
+        {progress !== undefined && <progress aria-label="Progress" value={progress.share} />}
+        {progress?.canStop === true && (
+          <Button onClick={() => actions.attempt(() => store.getState().control.pause())}>Stop</Button>
+        )}
+      </div>
+    </div>
+  );
+}

@@ -1,0 +1,112 @@
+import { join } from 'node:path';
+import type { Page } from 'playwright-core';
+import { describe, expect, it } from 'vitest';
+import { encodeLink } from '../../../src/cluster/run/run-link.ts';
+import { defaultRunConfig, type Run } from '../../../src/timeline/run/run.ts';
+import { openPage } from '../support/browser.ts';
+import { holdScript } from '../support/hold-script.ts';
+import { getRun, getStatus, openPausedPlayground } from '../support/playground.ts';
+
+const run: Run = {
+  format: 'whitewater-run',
+  version: 2,
+  seed: 9,
+  config: { ...defaultRunConfig, nodes: 3 },
+  untilUs: 900_000,
+  actions: [{ atUs: 500_000, action: { type: 'kill', node: 'n2' } }],
+};
+
+const countNodes = (page: Page) => page.locator('[data-node]').filter({ visible: true }).count();
+
+async function openWithRun(viewport = { width: 390, height: 664 }): Promise<Page> {
+  const { page } = await openPausedPlayground({ viewport });
+  await page.evaluate((loaded) => whitewater.load(loaded, { atMs: 900 }), run);
+  return page;
+}
+
+/** Makes the calls now, without waiting for them. Returns a function that gives their results. */
+async function callEarly(page: Page) {
+  await page.waitForFunction(() => 'whitewater' in globalThis);
+  const calls = await page.evaluateHandle(() => {
+    const started: { seed: number; hasEvents: boolean }[] = [];
+    const unsubscribe = whitewater.subscribe((update) => {
+      if (update.type === 'started') started.push({ seed: update.seed, hasEvents: update.timeline.length > 0 });
+    });
+    const results = Promise.all([whitewater.revive('n2'), whitewater.status()]).then(([, { nodes, clock }]) => {
+      unsubscribe();
+      return { started, nodes: nodes.map(({ status }) => status), isAtEnd: clock.nowUs >= 900_000 };
+    });
+    return { results };
+  });
+  return () => calls.evaluate(({ results }) => results);
+}
+
+const afterArrival = { started: [{ seed: 9, hasEvents: true }], nodes: ['up', 'up', 'up'], isAtEnd: true };
+
+describe('A page whose run is not there yet', () => {
+  it.each([
+    ['laptop', { width: 1366, height: 650 }],
+    ['phone', { width: 390, height: 664 }],
+  ])('shows no cluster on a %s after a reload, and lets Search and scripts wait', async (name, viewport) => {
+    const page = await openWithRun(viewport);
+    const restore = await holdScript(page, 'restore');
+    await page.reload();
+    await restore.requested;
+    await page.getByRole('heading', { name: 'Restoring…' }).waitFor();
+    const folder = process.env['SCREENSHOTS'];
+    if (folder !== undefined) {
+      await page.screenshot({ path: join(folder, `restoring-${name}.png`), animations: 'disabled' });
+    }
+    const readResults = await callEarly(page);
+    await page.keyboard.press('Control+k');
+    await page.keyboard.type('kill');
+    expect(await countNodes(page)).toBe(0);
+    expect(await page.getByRole('dialog').count()).toBe(0);
+
+    restore.release();
+    expect(await readResults()).toEqual(afterArrival);
+    expect(await page.getByRole('dialog').getByRole('combobox').inputValue()).toBe('kill');
+  });
+
+  it('keeps the chosen speed if it is reloaded again', async () => {
+    const page = await openWithRun();
+    await page.evaluate(() => whitewater.speed(3));
+    // The page stores the speed that it has drawn.
+    await page.evaluate(() => new Promise((resolve) => void requestAnimationFrame(resolve)));
+    const restore = await holdScript(page, 'restore');
+    await page.reload();
+    await restore.requested;
+    await page.reload();
+    restore.release();
+    await page.waitForFunction(() => 'whitewater' in globalThis);
+    expect((await getStatus(page)).clock).toMatchObject({ speed: 3, playing: false });
+  });
+
+  it('shows no cluster before the moment of a link, and lets scripts wait for that moment', async () => {
+    const { page } = await openPage({ path: 'favicon.svg' });
+    const checks = await holdScript(page, 'violation-alert');
+    await page.goto(new URL(`./#${await encodeLink(run, { moment: { atUs: run.untilUs } })}`, page.url()).href);
+    await checks.requested;
+    await page.getByRole('main').waitFor();
+    const readResults = await callEarly(page);
+    expect(await countNodes(page)).toBe(0);
+
+    checks.release();
+    expect(await readResults()).toEqual(afterArrival);
+    await page.locator('.stage [data-node=n3]').waitFor();
+  });
+
+  it('shows no cluster if the code that restores does not load, and the next reload has the run', async () => {
+    const page = await openWithRun();
+    await page.route('**/restore-*.js', (route) => route.abort());
+    await page.reload();
+    await page.getByText('Reload the page: your cluster is stored.').waitFor();
+    await expect(getRun(page)).rejects.toThrow('Reload the page');
+    expect(await countNodes(page)).toBe(0);
+
+    await page.unrouteAll();
+    await page.reload();
+    await page.waitForFunction(() => 'whitewater' in globalThis);
+    expect((await getRun(page)).seed).toBe(9);
+  });
+});
