@@ -168,7 +168,10 @@ function readConditions(
 ): { readonly parts: Challenge['goal']; readonly faults: readonly StoryFault[] } {
   const parts: (GoalPart & TextLine)[] = [];
   const faults: StoryFault[] = [];
-  for (const item of (Array.isArray(valueAt(file, [field])) ? readItems : readLines)(file, [field])) {
+  const items = Array.isArray(valueAt(file, [field]))
+    ? readItems(file, [field])
+    : readLines(file, [field], (line) => !('error' in parseGoalPart(line)));
+  for (const item of items) {
     const part = parseGoalPart(item.text);
     if ('error' in part) faults.push({ line: item.line, message: part.error });
     else if (field === 'keep' && (part.isNextStage || part.forUs > 0)) {

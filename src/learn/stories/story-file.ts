@@ -154,19 +154,28 @@ export function suggest(typed: string, words: readonly string[]): string {
   return meant === undefined ? '' : ` Did you mean ${oneLine(meant)}?`;
 }
 
-/** The lines of a block. It reads the file and not the fields, so that a fault of a field hides no fault of a command. */
-export function readLines(file: YamlFile, keys: Keys): readonly TextLine[] {
+/**
+ * The lines of a block. It reads the file and not the fields, so that a fault of a field hides no fault of a command.
+ * Stored files can use a key such as `#x`, so a line that starts with `#` is a comment only if it is not valid.
+ */
+export function readLines(
+  file: YamlFile,
+  keys: Keys,
+  isValid: (line: string) => boolean = isCommand,
+): readonly TextLine[] {
   const block = valueAt(file, keys);
   const written = v.is(lines, block) ? file.linesOf(keys, block) : [];
   const plain = unformatLines(written.map((one) => one.text));
   return written
-    .map((one, at) => ({ text: isWriteOfHashKey(one.text) ? one.text : (plain[at] ?? ''), line: one.line }))
+    .map((one, at) => ({
+      text: one.text.startsWith('#') && isValid(one.text) ? one.text : (plain[at] ?? ''),
+      line: one.line,
+    }))
     .filter((one) => one.text !== '');
 }
 
-/** Stored stories can write a key such as `#x`, so `#x=1` is not a comment in a story. */
-function isWriteOfHashKey(line: string): boolean {
-  return line.startsWith('#') && !('error' in parseScenarioCommand(line, nodeIds(MAX_NODES), 'n1', 'n2'));
+function isCommand(line: string): boolean {
+  return !('error' in parseScenarioCommand(line, nodeIds(MAX_NODES), 'n1', 'n2'));
 }
 
 /** As {@link readLines}, for one or more texts. */

@@ -3,6 +3,7 @@ import { commandRecords } from '../../../src/cluster/commands/catalog.ts';
 import { parseCommandLine } from '../../../src/cluster/commands/parse.ts';
 import { runLines } from '../../../src/cluster/commands/run-lines.ts';
 import { describeOptionInText, parseBoxLine } from '../../../src/cluster/commands/typed-line.ts';
+import { parseChallenge } from '../../../src/learn/challenges/challenge.ts';
 import { parseCondition } from '../../../src/learn/conditions/parse-condition.ts';
 import { parseScenarioCommand, parseScenarioLine } from '../../../src/learn/stories/scenario-line.ts';
 import { readLines } from '../../../src/learn/stories/story-file.ts';
@@ -114,6 +115,16 @@ describe('A comment', () => {
       { condition: 'event “a # b”' },
       { action },
     ]);
+  });
+
+  it('takes no condition from a stored challenge', () => {
+    const lines = '|\n  # Both are needed.\n  n2 leads\n  #x=1 on all';
+    expect(
+      parseChallenge(`title: T\nsummary: S\nseed: 1\npar: 1\ngoal: ${lines}\nkeep: "#y=1 on n1 n2"`),
+    ).toMatchObject({
+      goal: [{ text: 'n2 leads' }, { text: '#x=1 on all' }],
+      keep: [{ text: '#y=1 on n1 n2' }],
+    });
   });
 });
 
