@@ -68,6 +68,11 @@ describe('A link that mail has wrapped', () => {
     expect((await readLinkList(text)).skipped[0]).toMatchObject({ line: 2, kind: 'piece' });
   });
 
+  it('names each line that it takes for such a piece, because a user name can look like one', async () => {
+    const { skipped } = await readLinkList(`Bob ${B}\n${wrap(A).split('\n')[1]}\njd42x\nCem ${A}`);
+    expect(skipped.map(({ line }) => line)).toEqual([2, 3]);
+  });
+
   it('does not take the next line of a list', async () => {
     expect(await read(`Ann ${A}\nJSmith2\nBob ${B.slice(0, 99)}\n2. Cem`)).toEqual([
       '1|Ann|A',
@@ -105,9 +110,17 @@ describe('The lines above the first link', () => {
     `Aikaleima;Etunimi;Sukunimi;Palautus\n03.10.2026 09:14:07;Ann;Lee;${A}`,
     `Distributed systems;;\n\nFirst name;Last name;Link\nAnn;Lee;${A}`,
     `Homework 3\nAnn,Lee,${A}`,
+    `Übung 3: Raft\nAnn,Lee,${A}`,
   ])('are no students in list %#', async (text) => {
     expect(await readNames(text)).toEqual(['Ann, Lee|A']);
   });
+
+  it.each(['Bob: forgot the homework', 'Bob,no assignment yet', 'Bob - wrong exercise', 'Bob (no homework)'])(
+    'keep the row of a student with a remark: %s',
+    async (line) => {
+      expect(await read(`${line}\nAnn,${A}`)).toEqual([expect.stringMatching(/^1\|Bob.*\|-\?$/), '2|Ann|A']);
+    },
+  );
 
   it('keep a row if they can be students, with a note', async () => {
     expect(await read(`Kuka,Palautus\nAnn,${A}`)).toEqual(['1|Kuka, Palautus|-?', '2|Ann|A']);

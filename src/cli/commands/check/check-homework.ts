@@ -84,7 +84,8 @@ async function readSubmissions(given: readonly string[], terminal: Terminal): Pr
       const { links, skipped } = await readLinkList(argument);
       noteSkipped(`link ${at + 1}`, skipped, terminal);
       // An argument always gets a row, so that it cannot pass without being marked.
-      for (const link of links.length > 0 ? links : skipped) submissions.push({ ...link, source: `link ${at + 1}` });
+      const rows = links.length > 0 ? links : skipped.slice(0, 1);
+      for (const link of rows) submissions.push({ ...link, source: `link ${at + 1}` });
     } else {
       for (const path of await expandPatterns([argument])) submissions.push(...(await readListFile(path, terminal)));
     }
@@ -111,7 +112,7 @@ function noteSkipped(source: string, skipped: readonly SkippedLine[], terminal: 
     const what =
       kind === 'heading'
         ? `is read as a heading: ${clean(name)}`
-        : 'looks like the rest of a link whose start is missing, so it gets no row.';
+        : 'looks like a piece of a link whose start is missing, so it gets no row.';
     terminal.note(`Note: ${clean(source)}:${line} ${what}\n`);
   }
 }

@@ -13,7 +13,7 @@ export interface ListedLink {
   readonly note?: string | undefined;
 }
 
-/** A line that is not a student: a heading or a title, or the first of some pieces of a link whose start is missing. */
+/** A line that is not a student: a heading or a title, or a piece of a link whose start is missing. */
 export interface SkippedLine extends ListedLink {
   readonly kind: 'heading' | 'piece';
 }
@@ -45,7 +45,7 @@ export async function readLinkList(written: string): Promise<{
     const isPiece: boolean =
       !looksLikeLink(word) && isLikePiece(word) && (isAfterPiece || word.length >= MIN_LONE_PIECE);
     if (!isPiece) rows.push(row);
-    else if (!isAfterPiece) skipped.push({ kind: 'piece', line: row.line, name: row.name, hash: undefined });
+    else skipped.push({ kind: 'piece', line: row.line, name: row.name, hash: undefined });
     isAfterPiece = isPiece;
   }
   const headings = rows.splice(0, countHeadings(rows));

@@ -15,7 +15,14 @@ export interface ListRow {
 
 const COLUMN =
   /^(?:(?:your |full |first |last |student |user|vor|nach|sur)?name|student|e-?mail(?:[ -]ad+resse?)?|timestamp|zeitstempel|(?:pré)?nom|nombre|nome|naam|horodateur|marca temporal)$/i;
-const TITLE = /\b(?:homework|assignment|exercise|submissions|exported|hausaufgabe|übung|abgaben|devoir|tarea)\b/i;
+const TITLE =
+  /(?<!\p{L})(?:homework|assignment|exercise|submissions|exported|hausaufgabe|übung|abgaben|devoir|tarea)(?!\p{L})/iu;
+
+/** The same words can be in a remark after a name, as in `Bob: forgot the homework`. */
+function isTitle({ cells }: ListRow): boolean {
+  const [start = ''] = cells.join().split(/[,:(]| [-–] /);
+  return TITLE.test(start);
+}
 
 function hasLink(row: ListRow | undefined): boolean {
   return row !== undefined && row.hashes.length > 0;
@@ -36,7 +43,7 @@ export function countHeadings(rows: readonly ListRow[]): number {
       cells.every((cell) => /^\p{L}[^@]*$/u.test(cell)));
   const heading = above.findIndex(isHeading);
   if (heading >= 0) return heading + 1;
-  const student = above.findIndex(({ cells }) => cells.join() !== 'sep=' && !TITLE.test(cells.join()));
+  const student = above.findIndex((row) => row.cells.join() !== 'sep=' && !isTitle(row));
   return student < 0 ? above.length : student;
 }
 
