@@ -26,20 +26,21 @@ export function drawSeed() {
 export async function runRounds(jobs, { lanes, leftMs, run }) {
   /** @type {Result[]} */
   const results = [];
-  let scale = FIRST_SCALE;
-  do {
-    const isFirst = results.length === 0;
+  /** Returns the scale of the next round. */
+  const runRound = async (/** @type {number} */ scale, /** @type {() => boolean} */ hasTime) => {
     const beforeMs = leftMs();
     const start = randomInt(jobs.length);
     const waiting = [...jobs.slice(start), ...jobs.slice(0, start)];
     const runLane = async () => {
-      for (let job = waiting.shift(); job !== undefined && (isFirst || leftMs() > 0); job = waiting.shift()) {
+      for (let job = waiting.shift(); job !== undefined && hasTime(); job = waiting.shift()) {
         results.push(await run(job, drawSeed(), scale));
       }
     };
     await Promise.all(Array.from({ length: lanes }, runLane));
-    const fitting = (scale * leftMs()) / Math.max(1, beforeMs - leftMs());
-    scale = Math.min(1, Math.max(FIRST_SCALE, Math.floor(fitting * 100 + 1e-6) / 100));
-  } while (leftMs() > 0);
+    const percent = Math.floor((Math.round(100 * scale) * leftMs()) / Math.max(1, beforeMs - leftMs()));
+    return Math.min(1, Math.max(FIRST_SCALE, percent / 100));
+  };
+  let next = await runRound(FIRST_SCALE, () => true);
+  while (leftMs() > 0) next = await runRound(next, () => leftMs() > 0);
   return results;
 }

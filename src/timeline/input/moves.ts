@@ -76,8 +76,9 @@ export function completeAction(action: Action, view: View, nowUs: number): Actio
     const to = action.to ?? chooseReceiver(view);
     return to === undefined ? action : { ...action, to };
   }
-  if (action.type === 'change-membership')
+  if (action.type === 'change-membership') {
     return { ...action, change: completeChange(view, action.from, action.change) };
+  }
   if (action.type !== 'change-message' || action.change.type !== 'duplicate') return action;
   const original = view.messages.get(action.messageId)?.message;
   let change =

@@ -128,6 +128,7 @@ it('stops a run of years at its limit, without a verdict', async () => {
 it('refuses a link at the first move that adds to the most waiting messages', async () => {
   const heartbeats = Array.from({ length: 3_000 }, (): Action => ({ type: 'heartbeat', node: 'n1' }));
   const marked = await markActions(BY_HAND, heartbeats);
-  expect(marked).toMatchObject({ result: 'unsolved', description: expect.stringContaining('1,000 messages wait') });
+  expect(marked.result).toBe('unsolved');
+  expect(marked.description).toContain('1,000 messages wait');
   expect(marked.moves).toBeLessThan(600);
 });
