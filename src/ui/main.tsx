@@ -124,7 +124,7 @@ function start(control: ClusterControl, options: StartOptions = {}): WiredPlaygr
     );
   });
   /** A link can hold a run or a token. It can also be pasted into the address of an open page. */
-  const openLink = (): void => {
+  const openLink = (namesFirstRun = false): void => {
     const hasToken = takeTokenFromAddress();
     // A new `whitewater test --watch` has the port of the last.
     if (hasToken && isWatching) location.reload();
@@ -132,11 +132,13 @@ function start(control: ClusterControl, options: StartOptions = {}): WiredPlaygr
       playground.actions.attempt(() => playground.actions.clusters.attach(servedAddress()));
     }
     if (location.hash === '' && !recall('story', 'sessionStorage')) return;
-    playground.actions.attempt(async () => (await import('./shell/open-link.ts')).openLink(playground));
+    const open = async (): Promise<void> => (await import('./shell/open-link.ts')).openLink(playground);
+    playground.actions.attempt(namesFirstRun ? () => playground.awaitRun(open) : open);
   };
   // After Back has closed a dialog, the address is no longer the one of the event.
   addEventListener('hashchange', ({ newURL }) => newURL === location.href && openLink());
-  openLink();
+  // The cluster that has just started is not the run that such an address asks for.
+  openLink(options.isNew !== true && /^#(?:run|rule|file|story)=/.test(location.hash));
   // As a transition it is drawn in short tasks.
   startTransition(() =>
     reactRoot.render(

@@ -47,6 +47,8 @@ const initialClock: ClockStatus = {
 
 export interface WiredPlayground extends PlaygroundContextValue {
   readonly panelStore: PlaygroundStore;
+  /** Does the work that finds the first run to show. The run counts as missing until the work ends. Rejects as the work does. */
+  readonly awaitRun: (work: () => Promise<void>) => Promise<void>;
   dispose(): void;
 }
 
@@ -135,6 +137,7 @@ export function wirePlayground(
   return {
     store,
     panelStore: panels.panelStore,
+    awaitRun: updates.awaitRun,
     actions,
     scheduler,
     onShow,
@@ -179,14 +182,25 @@ function collectUpdates(store: PlaygroundStore, queue: InputQueue, board: Notice
   let { revision } = store.getState();
   let publishedMs = -Infinity;
   let release: (() => void) | undefined;
+  let isAwaitingRun = false;
   const publishNow = (): void => {
     const update = { ...store.getState(), ...next, revision };
     next = undefined;
-    store.setState(withView({ ...update, missingRun: update.clock.missingRun }));
+    store.setState(withView({ ...update, missingRun: isAwaitingRun ? 'awaited' : update.clock.missingRun }));
     board.review();
   };
   return {
     publishNow,
+    /** It does not hold the queue, because the work may itself wait there. */
+    awaitRun: async (work: () => Promise<void>): Promise<void> => {
+      isAwaitingRun = true;
+      try {
+        await work();
+      } finally {
+        isAwaitingRun = false;
+        if (!queue.isHeld) publishNow();
+      }
+    },
     switchTo(cluster: Pick<Playground, 'control' | 'opened'>): void {
       next = { ...next, ...cluster };
       wake();
