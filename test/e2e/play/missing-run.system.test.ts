@@ -101,7 +101,7 @@ describe('A page whose run is not there yet', () => {
     ['#rule=no-such-rule', false],
     ['#file=unknown', false],
     ['#story=damaged', false],
-  ])('shows no cluster while %s loads, and lets scripts wait for the result', async (hash, opensRun) => {
+  ])('shows no cluster while %s loads, and lets scripts and the export wait', async (hash, opensRun) => {
     const { page } = await openPage({ path: 'favicon.svg' });
     const opener = await holdScript(page, 'open-link');
     await page.goto(new URL(`./${hash}`, page.url()).href);
@@ -109,11 +109,13 @@ describe('A page whose run is not there yet', () => {
     // The page's own cluster has started by then.
     await page.getByRole('heading', { name: 'Opening…' }).or(page.locator('.stage [data-node=n1]:visible')).waitFor();
     const early = await page.evaluateHandle(() => ({ run: whitewater.run() }));
+    if (opensRun) await page.getByRole('button', { name: 'Share and export' }).click();
     expect(await countNodes(page)).toBe(0);
 
     opener.release();
     expect(await early.evaluate(async ({ run: asked }) => (await asked).actions.length > 0)).toBe(opensRun);
     await page.locator('.stage [data-node=n1]').waitFor();
+    if (opensRun) await page.getByRole('dialog', { name: 'Share and export' }).waitFor();
   });
 
   it('shows no cluster if the code that restores does not load, and the next reload has the run', async () => {

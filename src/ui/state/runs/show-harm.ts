@@ -56,7 +56,8 @@ export async function showHarm(
   if (store.getState().harm !== harm) return;
   endHarmWithRun(store);
   const speed = Math.max(MIN_SPEED, Math.round((20 * run.untilUs) / WATCH_US) / 20);
-  actions.show('stage');
+  // A page that still opens shows its stage anyway, and this request would replace one that waits, such as for an export.
+  if (store.getState().missingRun === undefined) actions.show('stage');
   actions.playback.watch({ fromUs: 0, untilUs: run.untilUs, speed });
 }
 
