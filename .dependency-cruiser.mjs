@@ -172,7 +172,7 @@ const folders = {
       'src/postmortem',
       ...simulator,
     ],
-    packages: ['@types/node', '@types/ws', 'commander', 'glob', 'open', 'uqr', 'valibot', 'ws', 'yaml'],
+    packages: ['@types/node', '@types/ws', 'commander', 'entities', 'glob', 'open', 'uqr', 'valibot', 'ws', 'yaml'],
     node: true,
   },
 };

@@ -3,6 +3,7 @@ import { parseCommand } from '../../../src/kv/parse-command.ts';
 import { playChecked } from '../../../src/sim/fuzz/play-checked.ts';
 import { playRun } from '../../../src/sim/simulator.ts';
 import type { Run } from '../../../src/timeline/run/run.ts';
+import { runInProcess } from '../../cli/run-in-process.ts';
 import { readSavedRun } from '../../support/saved-run.ts';
 
 /** The indexes at which the nodes executed a read, and did not answer it from its session. */
@@ -45,6 +46,12 @@ describe('A node whose broken rule makes an invalid write', () => {
     const crashes = events.filter(({ event }) => event.type === 'action' && event.action.type === 'crash');
     expect(crashes[0]?.event).toMatchObject({ action: { reason } });
     expect(events.at(-1)?.atUs).toBeGreaterThan(crashes[0]?.atUs ?? Infinity);
+  });
+
+  it('is named by whitewater check', async () => {
+    const { code, out } = await runInProcess(['check', '-'], JSON.stringify(run));
+    expect(code).toBe(0);
+    expect(out).toMatch(/\nn3 crashed [\d.,]+ ms after the start: n3's disk rejected a write/);
   });
 
   it('is a finding of the fuzzer, at that crash', () => {

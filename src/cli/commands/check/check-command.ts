@@ -34,6 +34,7 @@ import {
 import { invariantCatalog } from '../../../check/invariants/invariant-catalog.ts';
 import { InvariantChecker } from '../../../check/invariants/invariant-checker.ts';
 import { RealInvariantChecker } from '../../../check/invariants/real-invariant-checker.ts';
+import type { TimelineEvent } from '../../../timeline/events/event.ts';
 import { PARTIAL_HISTORY } from '../../../timeline/export/history.ts';
 import { hasAllRequests } from '../../../timeline/export/provenance.ts';
 import type { NodeId } from '../../../raft/types.ts';
@@ -358,9 +359,11 @@ function checkRecording(recording: Recording, options: OutputOptions, terminal: 
     (operation) => operation.type !== 'get' || (operation.mode ?? config.reads) !== 'stale',
   );
   let events = 0;
+  let crash = '';
   for (const part of recording.events) {
     for (const event of part) {
       events += 1;
+      crash ||= describeCrash(event, recording);
       checker.see(event);
       if (examFailure !== undefined) continue;
       const { violation } = checker;
@@ -391,9 +394,15 @@ function checkRecording(recording: Recording, options: OutputOptions, terminal: 
   const lines = counts.map(([name, count]) => `  ${invariantCatalog[name].title}: ${pluralize(count, 'check')}\n`);
   const checked =
     lines.length === 0 ? 'None of its events is relevant to an invariant.\n' : `Checked:\n${lines.join('')}`;
-  const text = `No violation. This is ${format} with ${pluralize(events, 'event')}.\n${checked}`;
+  const text = `No violation. This is ${format} with ${pluralize(events, 'event')}.\n${crash}${checked}`;
   report({ valid: true, ...extent }, text);
   return EXIT.ok;
+}
+
+/** A crash violates no invariant, but the verdict must not hide that a simulated node stopped by itself. Empty for other events. */
+function describeCrash({ atUs, event }: TimelineEvent, { origin }: Recording): string {
+  if (origin !== 'simulator' || event.type !== 'action' || event.action.type !== 'crash') return '';
+  return `${event.action.node} crashed ${milliseconds(atUs)} after the start: ${event.action.reason}\n`;
 }
 
 /** The exam stops at the first broken rule, and knows more rules than the invariants do. */
