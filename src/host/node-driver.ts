@@ -17,6 +17,8 @@ import type { LogCommand } from '../kv/command.ts';
 import { SnapshotMaker, type TakenSnapshot } from './snapshots/snapshot-maker.ts';
 import { ReadTracker } from './read-tracker.ts';
 import { HeldMessages } from './held-messages.ts';
+import type { TurnRecorder } from './turn-recorder.ts';
+import type { Admission } from '../raft/check.ts';
 
 /** Called by the driver, in order, during its own methods. They must not call the driver. */
 export interface DriverPorts {
@@ -51,6 +53,8 @@ export interface DriverOptions extends DriverSettings {
   readonly seed: number;
   readonly nowUs: number;
   readonly recovered: Recovered;
+  /** Left out: the node records no turns. */
+  readonly recorder?: TurnRecorder | undefined;
 }
 
 /** The options that are the same for all nodes of a run. */
@@ -120,6 +124,7 @@ export class NodeDriver {
   readonly #hasSnapshotBackpressure: boolean;
   readonly #dropsLateTimeoutNow: boolean;
   readonly #rules: Rules;
+  readonly #recorder: TurnRecorder | undefined;
 
   readonly #persists = new WaitingWrites();
   #writing: Persist | undefined;
@@ -137,7 +142,7 @@ export class NodeDriver {
 
   /** Runs the first turn of the node. */
   constructor(options: DriverOptions, ports: DriverPorts) {
-    const { raft, seed, nowUs, recovered, rules = defaultRules } = options;
+    const { raft, seed, nowUs, recovered, recorder, rules = defaultRules } = options;
     this.id = raft.id;
     this.#ports = ports;
     this.#storeOptions = options.store;
@@ -146,6 +151,7 @@ export class NodeDriver {
     this.#hasSnapshotBackpressure = options.snapshotBackpressure === true;
     this.#dropsLateTimeoutNow = options.dropsLateTimeoutNow === true;
     this.#rules = rules;
+    this.#recorder = recorder;
     this.#snapshots = new SnapshotMaker(options.snapshot, this.#stageSnapshot === undefined ? 0 : ENTRY_OBJECT_BYTES);
     this.#quota = new QuotaEnforcer(this, options.quotaBytes, ports.isDiskFull);
     this.#windows = raft.adaptiveWindows === true ? new RequestWindows(this, raft.electionTimeoutMinUs) : undefined;
@@ -159,6 +165,7 @@ export class NodeDriver {
       },
       refuseWithoutSpace: (command) => this.#refuseWithoutSpace(command, options.maxPendingAppends),
       windows: this.#windows,
+      tracer: recorder,
       emit: ports.emit,
       send: ports.send,
     });
@@ -166,11 +173,12 @@ export class NodeDriver {
       store: () => this.#machine,
       defersLongReads: options.defersLongReads,
       mayAnswer: rules.isReadApplied,
+      tracer: recorder,
       emit: ports.emit,
       reply: (atUs, client, requestId, outcome) =>
         ports.send(atUs, client, { type: 'client-reply', requestId, outcome }),
     });
-    this.#core = new RaftNode(raft, recovered, seed, ports.reading(nowUs), rules);
+    this.#core = new RaftNode(raft, recovered, seed, ports.reading(nowUs), rules, recorder);
     this.#turn(nowUs, []);
   }
 
@@ -238,8 +246,11 @@ export class NodeDriver {
   handle(nowUs: number, inputs: readonly DriverInput[]): void {
     const forCore: Input[] = [];
     for (const input of inputs) {
+      this.#recorder?.take(input.type);
       const taken = input.type === 'received' ? this.#receive(nowUs, input) : input;
-      if (taken !== undefined) forCore.push(taken);
+      if (taken === undefined) continue;
+      this.#recorder?.passOn(taken);
+      forCore.push(taken);
     }
     const command = this.#quota.takeClockCommand();
     if (command !== undefined) forCore.push({ type: 'propose', proposalId: 0, command });
@@ -252,8 +263,14 @@ export class NodeDriver {
     if (write === undefined) return;
     this.#writing = undefined;
     this.#durableSequence = write.sequence;
-    this.#turn(nowUs, [{ type: 'persisted', sequence: write.sequence }]);
-    for (const { to, message } of this.#held.takeUpTo(write.sequence)) this.#ports.send(nowUs, to, message);
+    const input = { type: 'persisted', sequence: write.sequence } as const;
+    this.#recorder?.takeIfFirst(input);
+    this.#turn(nowUs, [input]);
+    for (const send of this.#held.takeUpTo(write.sequence)) {
+      this.#recorder?.release(send);
+      this.#ports.send(nowUs, send.to, send.message);
+    }
+    this.#recorder?.endOutput();
   }
 
   /** The connection to the peer has ended or was replaced, so messages on it may be lost. */
@@ -296,7 +313,9 @@ export class NodeDriver {
   finishSnapshot(nowUs: number, taken: TakenSnapshot): void {
     this.#snapshots.finish(taken);
     const freesSpace = this.#ports.diskSpace?.() === 'low';
-    this.#turn(nowUs, [{ type: 'snapshot-taken', ...taken, freesSpace }]);
+    const input = { type: 'snapshot-taken', ...taken, freesSpace } as const;
+    this.#recorder?.takeIfFirst(input);
+    this.#turn(nowUs, [input]);
   }
 
   /** Returns the input for the core, if the message has one. */
@@ -307,13 +326,16 @@ export class NodeDriver {
     if (message.type === 'client-request') {
       // If sessions open by themselves, no clerk asks for one. It would only push out the session of another client.
       const isNeedless = 'type' in message.command && this.#storeOptions.sessionExpiryUs === undefined;
-      return isNeedless ? undefined : this.#proposals.take(nowUs, from, message);
+      return isNeedless ? this.#drop('needless-session') : this.#proposals.take(nowUs, from, message);
     }
     if (message.type === 'client-read') return this.#reads.take(nowUs, from, message);
     // A node that was frozen must not act on a transfer that has timed out. Its own timer starts an election if one is needed.
-    if (message.type === 'timeout-now' && this.#dropsLateTimeoutNow && this.isOverdue(nowUs)) return undefined;
+    if (message.type === 'timeout-now' && this.#dropsLateTimeoutNow && this.isOverdue(nowUs)) {
+      return this.#drop('late-timeout-now');
+    }
     if (message.type === 'append-entries' && this.isSnapshotBehind) {
       // The follower takes only the heartbeat. The leader sends the entries again when the follower refuses a later append.
+      this.#recorder?.note('admission', { result: 'snapshot-behind' });
       const heartbeat = { ...message, prevLogIndex: 0, prevLogTerm: 0, entries: [], leaderCommit: 0 };
       return { type: 'message', from, disk, message: heartbeat };
     }
@@ -321,8 +343,15 @@ export class NodeDriver {
     // The reply to a request that this node forwarded for a client.
     this.#windows?.release(nowUs, message);
     const back = returnReply(message, from);
-    if (back !== undefined) this.#ports.send(nowUs, back.client, back.reply);
+    if (back === undefined) return this.#drop('impossible');
+    this.#recorder?.note('admission', { result: 'forwarded-reply' });
+    this.#ports.send(nowUs, back.client, back.reply);
     return undefined;
+  }
+
+  /** The core does not get the message. */
+  #drop(result: Admission): undefined {
+    this.#recorder?.note('admission', { result });
   }
 
   /** Continues the time in the log. The clocks of machines may differ by years, which would end all sessions at once. */
@@ -350,7 +379,9 @@ export class NodeDriver {
     this.#reads.answerReady(nowUs);
     const { role, lastApplied, commitIndex } = this.#core;
     if (this.#proposals.size > 0 && role !== 'leader') {
-      this.#proposals.abandonAfter(nowUs, this.#rules.lastAwaitedIndex(lastApplied, commitIndex));
+      const awaited = this.#rules.lastAwaitedIndex(lastApplied, commitIndex);
+      this.#recorder?.require('abandon-writes', awaited <= commitIndex);
+      this.#proposals.abandonAfter(nowUs, awaited);
     }
     if (this.#isSnapshotDue()) this.takeSnapshot(nowUs);
     this.#startWrite(nowUs);
@@ -371,6 +402,7 @@ export class NodeDriver {
       case 'event':
         return this.#ports.emit(nowUs, effect.event);
       case 'persist':
+        this.#recorder?.save(nowUs);
         this.#persists.add(effect);
         return;
       case 'send':
@@ -421,6 +453,7 @@ export class NodeDriver {
   }
 
   #hold(nowUs: number, send: Extract<Effect, { type: 'send' }>): void {
+    this.#recorder?.hold(nowUs, send);
     const count = this.#held.add(send);
     if (count > 0) this.#ports.emit(nowUs, { type: 'outbox-overflow', count });
   }
@@ -430,7 +463,9 @@ export class NodeDriver {
     const write = this.#persists.takeAll();
     if (write === undefined) return;
     this.#writing = write;
+    this.#recorder?.startWrite();
     this.#ports.startWrite(nowUs, write);
+    this.#recorder?.endOutput();
   }
 }
 

@@ -1,5 +1,6 @@
 import type { ClientReply, ClientRequest } from '../kv/client-message.ts';
 import type { LogCommand, OperationResult } from '../kv/command.ts';
+import type { Tracer } from '../raft/check.ts';
 import { assertUnreachable, type Entry, type NodeId } from '../raft/types.ts';
 import type { Effect, Input } from '../raft/inputs-and-effects.ts';
 import type { ActorId, HostEvent, LinkMessage } from '../timeline/events/event.ts';
@@ -21,6 +22,7 @@ export interface ProposalTrackerPorts {
   readonly refuseWithoutSpace: (command: LogCommand) => FullOutcome | undefined;
   /** Limits the unanswered requests of this node's clients. Left out: there is no limit. */
   readonly windows?: RequestWindows | undefined;
+  readonly tracer?: Tracer | undefined;
   readonly emit: (nowUs: number, event: HostEvent) => void;
   readonly send: (nowUs: number, to: ActorId, message: LinkMessage) => void;
 }
@@ -60,15 +62,18 @@ export class ProposalTracker {
     const isAppend = 'operation' in command && command.operation.type === 'append';
     const requester = { requestId, from, forwardedFor, commandKey: commandKeyOf(request), isAppend };
     // A window of another node would wait for its answer until the request counts as lost.
-    if (this.#pending.isRepeat(requester, this.#ports.windows !== undefined)) return undefined;
+    if (this.#pending.isRepeat(requester, this.#ports.windows !== undefined)) {
+      this.#ports.tracer?.note('admission', { result: 'repeat' });
+      return undefined;
+    }
     const proposed = this.#ports.commandOf(nowUs, request);
     const full = this.#ports.refuseWithoutSpace(proposed);
     if (full !== undefined) {
-      this.#reply(nowUs, requester, full);
+      this.#refuse(nowUs, requester, full);
       return undefined;
     }
     if (forwardedFor === undefined && this.#ports.windows?.reserveOnLeader(nowUs, request) === false) {
-      this.#reply(nowUs, requester, { type: 'busy' });
+      this.#refuse(nowUs, requester, { type: 'busy' });
       return undefined;
     }
     this.#count += 1;
@@ -93,7 +98,8 @@ export class ProposalTracker {
       this.#forwarding && reason === 'not-leader' ? forwardRequest(request, requester.from, leader) : undefined;
     if (leader === undefined || forwarded === undefined) return this.#reply(nowUs, requester, refusalOf(refusal));
     const decision = this.#ports.windows?.reserveForwarding(nowUs, forwarded) ?? 'forward';
-    if (decision === 'busy') this.#reply(nowUs, requester, { type: 'busy' });
+    if (decision === 'busy') this.#refuse(nowUs, requester, { type: 'busy' });
+    else if (decision !== 'forward') this.#ports.tracer?.note('admission', { result: 'repeat' });
     if (decision !== 'forward') return;
     const { requestId } = request;
     this.#ports.emit(nowUs, {
@@ -129,6 +135,11 @@ export class ProposalTracker {
     for (const pending of this.#pending.takeAfter(index)) {
       this.#reply(nowUs, pending, { type: 'leadership-lost', leader: this.#ports.leader() });
     }
+  }
+
+  #refuse(nowUs: number, requester: Requester, outcome: FullOutcome): void {
+    this.#ports.tracer?.note('admission', { result: outcome.type });
+    this.#reply(nowUs, requester, outcome);
   }
 
   #reply(nowUs: number, { requestId, from, forwardedFor }: Requester, outcome: ClientReply['outcome']): void {

@@ -3,6 +3,7 @@ import { MAX_SHORT_CHARACTERS } from './admission/request-windows.ts';
 import type { ClientRead, ClientReply, ReadVia } from '../kv/client-message.ts';
 import type { OperationResult } from '../kv/command.ts';
 import type { KvStateMachine } from '../kv/state-machine.ts';
+import type { Tracer } from '../raft/check.ts';
 import type { Effect, Input } from '../raft/inputs-and-effects.ts';
 import type { ActorId, HostEvent } from '../timeline/events/event.ts';
 
@@ -24,6 +25,7 @@ interface ReadTrackerPorts {
   readonly defersLongReads?: boolean | undefined;
   /** Returns true if a store that has applied `lastApplied` may answer a read at `readIndex` (thesis 6.4). */
   readonly mayAnswer: (readIndex: number, lastApplied: number) => boolean;
+  readonly tracer?: Tracer | undefined;
   readonly emit: (nowUs: number, event: HostEvent) => void;
   readonly reply: (nowUs: number, client: ActorId, requestId: string, outcome: ClientReply['outcome']) => void;
 }
@@ -55,14 +57,19 @@ export class ReadTracker {
   /** Accepts a read. Returns the input for the core; undefined if the read is answered or waits already. */
   take(nowUs: number, client: ActorId, read: ClientRead): Input | undefined {
     const { requestId, mode } = read;
-    if (this.#deferred.has(requestId)) return undefined;
+    const { tracer } = this.#ports;
+    // A retry of a read that waits here: one answer serves both.
+    if (this.#deferred.has(requestId) || (mode !== 'stale' && this.#waiting.has(requestId))) {
+      tracer?.note('admission', { result: 'repeat' });
+      return undefined;
+    }
     if (mode === 'stale') {
+      tracer?.note('admission', { result: 'stale-read' });
       this.#answerOrDefer(nowUs, { client, read }, 'stale');
       return undefined;
     }
-    // A retry of a read that waits here: one answer serves both.
-    if (this.#waiting.has(requestId)) return undefined;
     if (this.#waiting.size >= MAX_WAITING_READS) {
+      tracer?.note('admission', { result: 'busy' });
       this.#ports.reply(nowUs, client, requestId, { type: 'busy' });
       return undefined;
     }
@@ -94,9 +101,15 @@ export class ReadTracker {
   answerReady(nowUs: number): void {
     if (this.#ready.length === 0) return;
     const { lastApplied } = this.#ports.store();
-    const due = this.#ready.filter(({ index }) => this.#ports.mayAnswer(index, lastApplied));
+    const { tracer, mayAnswer } = this.#ports;
+    if (tracer !== undefined) {
+      for (const index of new Set(this.#ready.map((read) => read.index))) {
+        tracer.note('read-applied', { index, lastApplied, result: mayAnswer(index, lastApplied) });
+      }
+    }
+    const due = this.#ready.filter(({ index }) => mayAnswer(index, lastApplied));
     if (due.length === 0) return;
-    this.#ready = this.#ready.filter(({ index }) => !this.#ports.mayAnswer(index, lastApplied));
+    this.#ready = this.#ready.filter(({ index }) => !mayAnswer(index, lastApplied));
     for (const { asked, via } of due) {
       this.#waiting.delete(asked.read.requestId);
       this.#answerOrDefer(nowUs, asked, via);
@@ -131,6 +144,7 @@ export class ReadTracker {
     const store = this.#ports.store();
     const { lastApplied: index } = store;
     if (index < notBefore) {
+      this.#ports.tracer?.note('admission', { result: 'store-behind' });
       this.#ports.reply(nowUs, client, requestId, { type: 'behind', index });
       return;
     }

@@ -1,4 +1,5 @@
 import { AdaptiveWindow } from './adaptive-window.ts';
+import type { Tracer } from './check.ts';
 import { inFlightLimit, type Persisted, type RaftConfig, type RaftTiming } from './config.ts';
 import { Durability } from './durability.ts';
 import type { Effect } from './inputs-and-effects.ts';
@@ -35,6 +36,8 @@ export class RaftCore {
   readonly rules: Rules;
   /** Produce events. Code that emits one checks this first, so that a node without observers does not build them. */
   readonly observe: boolean;
+  /** Gets the checks behind each decision. */
+  readonly tracer: Tracer | undefined;
   readonly maxInflightMessages: number;
   readonly maxInflightBytes: number;
 
@@ -89,10 +92,11 @@ export class RaftCore {
   private replacedFrom = 0;
   private lastIndexBefore = 0;
 
-  constructor(config: RaftConfig, persisted: Persisted, seed: number, nowUs: number, rules: Rules) {
+  constructor(config: RaftConfig, persisted: Persisted, seed: number, nowUs: number, rules: Rules, tracer?: Tracer) {
     this.config = config;
     this.rules = rules;
     this.observe = config.observe;
+    this.tracer = tracer;
     this.maxInflightMessages = inFlightLimit(config);
     this.maxInflightBytes = config.maxInflightBytes ?? Infinity;
     this.term = persisted.term;
@@ -169,7 +173,9 @@ export class RaftCore {
     if (write !== undefined) {
       write.sequence = this.durability.begin(this.term, this.votedFor, log.lastIndex);
       write.term = this.rules.termToPersist(this.term, log.lastTerm);
+      this.tracer?.require('save-term', write.term === this.term);
       write.votedFor = this.rules.voteToPersist(this.votedFor);
+      this.tracer?.require('save-vote', write.votedFor === this.votedFor);
       if (this.changedFrom > 0) {
         if (this.changedFrom <= this.lastIndexBefore) write.truncateFrom = this.changedFrom;
         write.entries = log.slice(Math.max(this.changedFrom, log.base.index + 1), log.lastIndex);
@@ -196,6 +202,33 @@ export class RaftCore {
     this.effects.push({ type: 'event', event });
   }
 
+  /** §5.1. A pre-vote names a term that its sender has not entered. */
+  compareTerm(messageTerm: number, isPreVote = false): ReturnType<Rules['compareTerms']> {
+    const result = this.rules.compareTerms(messageTerm, this.term);
+    this.tracer?.note('term', { messageTerm, currentTerm: this.term, isPreVote, result });
+    return result;
+  }
+
+  /** Returns true if the node answers a message of an older term (§5.1). */
+  answersStaleTerm(): boolean {
+    const answers = this.rules.repliesToStaleTerm();
+    this.tracer?.require('answer-stale-term', answers);
+    return answers;
+  }
+
+  /** Returns true if the node does the work of a leader. `isRequest`: a client has asked for it. */
+  leads(isRequest = false): boolean {
+    const result = this.rules.actsAsLeader(this.role);
+    this.tracer?.note('leads', { role: this.role, term: this.term, leader: this.leader, isRequest, result });
+    return result;
+  }
+
+  /** Ignores a message that no correct node would send. */
+  ignoreImpossible(from: NodeId, messageType: string, rule: RuleId = 'not-understood'): void {
+    this.tracer?.note('admission', { result: 'impossible' });
+    this.ignore(from, messageType, rule);
+  }
+
   /** Reports that a message changed nothing. */
   ignore(from: NodeId, messageType: string, rule: RuleId): void {
     if (this.observe) this.emit({ type: 'message-ignored', from, messageType, rule });
@@ -208,14 +241,24 @@ export class RaftCore {
 
   /** Sends a message once the current term and vote are durable. */
   sendAfterVote(to: NodeId, message: Message): void {
+    this.send(to, message, this.findPendingVoteWrite());
+  }
+
+  /** The write that must be durable before the node acts on its term and vote, 0 for none. */
+  findPendingVoteWrite(): number {
     const { voteSequence, durableSequence } = this.durability;
-    this.send(to, message, this.rules.sendAfterWrite(voteSequence, durableSequence));
+    const awaited = this.rules.sendAfterWrite(voteSequence, durableSequence);
+    this.tracer?.require('save-before-sending', awaited > 0 || voteSequence <= durableSequence);
+    return awaited;
   }
 
   /** Acknowledges the log up to `index` once it is durable. */
   acknowledge(to: NodeId, message: Message, index: number): void {
     const sequence = this.durability.sequenceHolding(index);
-    this.send(to, message, this.rules.acknowledgeAfterWrite(sequence, this.durability.durableSequence));
+    const { durableSequence } = this.durability;
+    const awaited = this.rules.acknowledgeAfterWrite(sequence, durableSequence);
+    this.tracer?.require('save-before-acknowledging', awaited > 0 || sequence <= durableSequence);
+    this.send(to, message, awaited);
   }
 
   /**
@@ -280,6 +323,7 @@ export class RaftCore {
     const { log, lastApplied, rules } = this;
     const keepEntries = keepsNone ? 0 : countKept(this, snapshotIndex);
     const index = rules.compactionIndex(snapshotIndex, keepEntries, lastApplied);
+    this.tracer?.note('compaction', { snapshotIndex, keepEntries, lastApplied, result: index });
     const term = log.termAt(index);
     if (index <= log.base.index || term === undefined) return;
     const place: LogPlace = { index, term };
@@ -306,10 +350,11 @@ export class RaftCore {
   /** Uses the configuration of a received snapshot (§7). */
   restoreConfiguration(snapshot: Snapshot): void {
     const { index } = snapshot;
-    const before = keyOf(this.configuration);
+    const before = this.configuration;
     const configuration = this.rules.configurationAfterSnapshot(snapshot.configuration, this.configurationAt(index));
+    this.tracer?.require('use-snapshot-members', isSameConfiguration(configuration, snapshot.configuration));
     this.configurations.restore({ index, configuration }, this.log.lastIndex);
-    if (keyOf(this.configuration) !== before) this.onConfigurationChanged('configuration-from-snapshot');
+    if (!isSameConfiguration(this.configuration, before)) this.onConfigurationChanged('configuration-from-snapshot');
   }
 
   /** Never decreases. Only a broken rule can lead past the end of the log, and that stops the node. */
@@ -350,6 +395,7 @@ export class RaftCore {
 
   /** Each timeout has a new random length, so that split votes are rare and do not repeat (§5.2). */
   resetElectionTimer(): void {
+    this.tracer?.resetElectionTimer();
     if (this.config.manualElections === true) return;
     this.setDeadline(this.nowUs + this.drawElectionTimeout());
   }
@@ -420,6 +466,10 @@ function countKept({ config, log, role, peers, nowUs }: RaftCore, snapshotIndex:
     if (before < log.base.index || log.bytesBetween(before, snapshotIndex) > keepBytes) return kept;
   }
   return wanted;
+}
+
+export function isSameConfiguration(one: Configuration, other: Configuration): boolean {
+  return keyOf(one) === keyOf(other);
 }
 
 /** Equal configurations have equal keys, whatever the order of their fields. */

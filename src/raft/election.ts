@@ -1,7 +1,8 @@
+import type { Comparison } from './check.ts';
 import type { RaftCore } from './core.ts';
 import { extendLeaseWait, remainingLeaseUs, startLeaseWait } from './lease.ts';
 import type { PreVote, PreVoteReply, RequestVote, RequestVoteReply, TimeoutNow } from './message.ts';
-import { countVotes, quorumIndex } from './quorum.ts';
+import { countVotes, describeCount, quorumIndex } from './quorum.ts';
 import { becomeLeader } from './leader.ts';
 import type { RuleId } from './rule-catalog.ts';
 import type { Peer } from './state.ts';
@@ -19,9 +20,18 @@ export function handleElectionTimeout(core: RaftCore): void {
 /** Returns true for voters, and for a removed voter until its removal is committed (thesis 4.2.2). */
 function canCampaign(core: RaftCore): boolean {
   const { configuration, previousConfiguration, configurationIndex, commitIndex } = core;
-  if (core.removedAt !== undefined) return false;
   const wasVoter = core.isVoterIn(previousConfiguration);
-  return core.rules.canCampaign(core.isVoterIn(configuration), wasVoter, configurationIndex, commitIndex);
+  const result =
+    core.removedAt === undefined &&
+    core.rules.canCampaign(core.isVoterIn(configuration), wasVoter, configurationIndex, commitIndex);
+  core.tracer?.note('may-campaign', { standing: standingOf(core), result });
+  return result;
+}
+
+function standingOf(core: RaftCore): Comparison<'may-campaign'>['standing'] {
+  if (core.removedAt !== undefined) return 'removed';
+  if (core.isVoterIn(core.configuration)) return 'voter';
+  return core.configuration.learners.includes(core.config.id) ? 'learner' : 'outsider';
 }
 
 /** Starts an election in a new term: the node votes for itself and requests the votes of all others (§5.2). */
@@ -61,6 +71,7 @@ function committedWithout(core: RaftCore, isMember: boolean): { readonly removed
 /** Returns true if a reply says that this candidate was removed. It then starts no more elections (thesis 4.2.3). */
 function learnRemoval(core: RaftCore, from: NodeId, removedAt: number | undefined): boolean {
   if (removedAt === undefined || removedAt < core.configurationIndex) return false;
+  core.tracer?.note('removal', { from, index: removedAt, result: false });
   if (core.removedAt === undefined && core.observe) {
     core.emit({ type: 'removed', from, index: removedAt, rule: 'removed-node' });
   }
@@ -71,15 +82,17 @@ function learnRemoval(core: RaftCore, from: NodeId, removedAt: number | undefine
 
 /** Decides a vote (Figure 2, RequestVote RPC, receiver implementation). `isMember`: the candidate is a known member. */
 export function handleRequestVote(core: RaftCore, from: NodeId, message: RequestVote, isMember: boolean): void {
-  const { rules, log } = core;
   const removal = committedWithout(core, isMember);
-  const comparison = rules.compareTerms(message.term, core.term);
+  const comparison = core.compareTerm(message.term);
   if (comparison === 'stale') {
-    if (rules.repliesToStaleTerm()) replyToVoteRequest(core, from, message, false, 'stale-term', removal);
+    if (core.answersStaleTerm()) replyToVoteRequest(core, from, message, false, 'stale-term', removal);
     return;
   }
   if (core.config.leaderStickiness === true) {
-    if (rules.ignoresVoteRequest(hasRecentLeaderContact(core), message.transfer === true)) {
+    const isTransfer = message.transfer === true;
+    const ignores = core.rules.ignoresVoteRequest(hasRecentLeaderContact(core), isTransfer);
+    if (!isTransfer) noteLeaderContact(core, ignores, false);
+    if (ignores) {
       core.ignore(from, message.type, 'leader-heard');
       if (removal.removedAt !== undefined) {
         core.sendAfterVote(from, { type: 'request-vote-reply', term: core.term, granted: false, ...removal });
@@ -88,14 +101,29 @@ export function handleRequestVote(core: RaftCore, from: NodeId, message: Request
     }
   }
   if (comparison === 'higher') advanceTerm(core, message.term, from);
-  const rule = rules.checkVote(core.votedFor, from);
-  if (rule === 'vote-taken') {
-    replyToVoteRequest(core, from, message, false, rule, removal);
-  } else if (!rules.isUpToDate(message.lastLogTerm, message.lastLogIndex, log.lastTerm, log.lastIndex)) {
-    replyToVoteRequest(core, from, message, false, 'log-behind', removal);
-  } else {
-    replyToVoteRequest(core, from, message, true, rule, removal);
-  }
+  const rule = checkVote(core, from);
+  if (rule === 'vote-taken') replyToVoteRequest(core, from, message, false, rule, removal);
+  else if (!isUpToDate(core, from, message)) replyToVoteRequest(core, from, message, false, 'log-behind', removal);
+  else replyToVoteRequest(core, from, message, true, rule, removal);
+}
+
+function checkVote({ rules, term, votedFor, tracer }: RaftCore, candidate: NodeId): Comparison<'vote'>['result'] {
+  const result = rules.checkVote(votedFor, candidate);
+  tracer?.note('vote', { term, votedFor, candidate, result });
+  return result;
+}
+
+function isUpToDate({ rules, log, tracer }: RaftCore, candidate: NodeId, request: RequestVote | PreVote): boolean {
+  const candidateEnd = { index: request.lastLogIndex, term: request.lastLogTerm };
+  const ownEnd = { index: log.lastIndex, term: log.lastTerm };
+  const result = rules.isUpToDate(candidateEnd.term, candidateEnd.index, ownEnd.term, ownEnd.index);
+  tracer?.note('up-to-date', { candidate, candidateEnd, ownEnd, result });
+  return result;
+}
+
+function noteLeaderContact({ config, role, tracer }: RaftCore, hasContact: boolean, isPreVote: boolean): void {
+  const timeoutUs = config.electionTimeoutMinUs;
+  tracer?.note('no-recent-leader', { timeoutUs, isLeader: role === 'leader', isPreVote, result: !hasContact });
 }
 
 function replyToVoteRequest(
@@ -125,19 +153,30 @@ function comparedLogs({ log }: RaftCore, { lastLogIndex, lastLogTerm }: RequestV
 }
 
 export function handleRequestVoteReply(core: RaftCore, from: NodeId, message: RequestVoteReply): void {
-  const { rules, votes } = core;
+  const { role, rules, term, votes, tracer } = core;
   if (learnRemoval(core, from, message.removedAt)) return;
-  const comparison = rules.compareTerms(message.term, core.term);
+  const comparison = core.compareTerm(message.term);
   if (comparison === 'higher') {
     advanceTerm(core, message.term, from);
     return;
   }
-  if (!rules.countsVote(core.role, core.term, message.term, votes.has(from))) {
+  const isCounted = votes.has(from);
+  const result = rules.countsVote(role, term, message.term, isCounted);
+  tracer?.note('counts-vote', {
+    voter: from,
+    role,
+    term,
+    replyTerm: message.term,
+    isCounted,
+    isPreVote: false,
+    result,
+  });
+  if (!result) {
     core.ignore(from, message.type, comparison === 'stale' ? 'stale-term' : 'not-counted');
     return;
   }
   const missing = votingPeers(core).find(({ id }) => !votes.has(id))?.id;
-  const voter = rules.creditVoteTo(from, votes.has(from), missing);
+  const voter = rules.creditVoteTo(from, isCounted, missing);
   votes.set(voter, message.granted);
   if (message.leaseRemainingUs !== undefined) extendLeaseWait(core, message.leaseRemainingUs);
   emitVotes(core, voter, message.granted, 'vote-tally');
@@ -146,15 +185,17 @@ export function handleRequestVoteReply(core: RaftCore, from: NodeId, message: Re
 
 /** A candidate with a majority of votes becomes the leader (§5.2), once its own vote is durable. */
 export function becomeLeaderIfElected(core: RaftCore): void {
-  const { durability, rules } = core;
   if (core.role !== 'candidate') return;
-  if (rules.sendAfterWrite(durability.voteSequence, durability.durableSequence) !== 0) return;
-  if (hasVoteQuorum(core)) becomeLeader(core);
+  if (core.findPendingVoteWrite() !== 0) core.tracer?.note('own-vote-saved', { result: false });
+  else if (hasVoteQuorum(core)) becomeLeader(core);
 }
 
 /** Returns true if the votes form a quorum. A joint configuration needs a majority of both voter sets (§6). */
 function hasVoteQuorum(core: RaftCore): boolean {
-  return quorumIndex(core, 1, voteOf(core)) >= 1;
+  const result = quorumIndex(core, 1, voteOf(core)) >= 1;
+  const isPreVote = core.role === 'pre-candidate';
+  core.tracer?.note('vote-majority', { isPreVote, result, ...describeCount(core, 1, voteOf(core), 1) });
+  return result;
 }
 
 /** 1 for a granted vote, otherwise 0. */
@@ -185,21 +226,19 @@ function startPreVote(core: RaftCore): void {
 
 /** Replies as to a vote request. The node's term, vote and timer stay unchanged. */
 export function handlePreVote(core: RaftCore, from: NodeId, message: PreVote, isMember: boolean): void {
-  const { rules, log } = core;
-  const reply = (granted: boolean, rule: RuleId): void =>
-    replyToPreVote(core, from, message, granted, rule, committedWithout(core, isMember));
-  const comparison = rules.compareTerms(message.term, core.term);
-  if (comparison === 'stale') {
-    if (rules.repliesToStaleTerm()) reply(false, 'stale-term');
-  } else if (comparison === 'current' && rules.checkVote(core.votedFor, from) === 'vote-taken') {
-    reply(false, 'vote-taken');
-  } else if (hasRecentLeaderContact(core)) {
-    reply(false, 'leader-heard');
-  } else if (!rules.isUpToDate(message.lastLogTerm, message.lastLogIndex, log.lastTerm, log.lastIndex)) {
-    reply(false, 'log-behind');
-  } else {
-    reply(true, 'pre-vote-free');
-  }
+  const rule = decidePreVote(core, from, message);
+  if (rule === 'stale-term' && !core.answersStaleTerm()) return;
+  replyToPreVote(core, from, message, rule === 'pre-vote-free', rule, committedWithout(core, isMember));
+}
+
+function decidePreVote(core: RaftCore, from: NodeId, message: PreVote): RuleId {
+  const comparison = core.compareTerm(message.term, true);
+  if (comparison === 'stale') return 'stale-term';
+  if (comparison === 'current' && checkVote(core, from) === 'vote-taken') return 'vote-taken';
+  const hasContact = hasRecentLeaderContact(core);
+  noteLeaderContact(core, hasContact, true);
+  if (hasContact) return 'leader-heard';
+  return isUpToDate(core, from, message) ? 'pre-vote-free' : 'log-behind';
 }
 
 function replyToPreVote(
@@ -219,13 +258,17 @@ function replyToPreVote(
 }
 
 export function handlePreVoteReply(core: RaftCore, from: NodeId, message: PreVoteReply): void {
-  const { rules, votes, term } = core;
+  const { role, rules, votes, term, tracer } = core;
   if (learnRemoval(core, from, message.removedAt)) return;
-  if (rules.compareTerms(message.term, term) === 'higher') {
+  // A voter in an older term can grant a pre-vote, so only a newer term matters.
+  if (message.term > term && core.compareTerm(message.term) === 'higher') {
     advanceTerm(core, message.term, from);
     return;
   }
-  if (!rules.countsPreVote(core.role, term, message.forTerm, votes.has(from))) {
+  const [replyTerm, isCounted] = [message.forTerm, votes.has(from)];
+  const result = rules.countsPreVote(role, term, replyTerm, isCounted);
+  tracer?.note('counts-vote', { voter: from, role, term: term + 1, replyTerm, isCounted, isPreVote: true, result });
+  if (!result) {
     core.ignore(from, message.type, 'late-reply');
     return;
   }
@@ -245,17 +288,19 @@ function startElectionIfPreVoteWon(core: RaftCore): boolean {
  * because all voters have recent contact with the leader.
  */
 export function handleTimeoutNow(core: RaftCore, from: NodeId, message: TimeoutNow): void {
-  const comparison = core.rules.compareTerms(message.term, core.term);
+  const comparison = core.compareTerm(message.term);
   if (comparison === 'stale') {
     core.ignore(from, message.type, 'stale-term');
     return;
   }
   if (comparison === 'current' && (core.role === 'leader' || core.role === 'candidate')) {
     // No other node can lead the term in which this one is a candidate or the leader.
-    core.ignore(from, message.type, 'not-understood');
+    core.ignoreImpossible(from, message.type);
     return;
   }
   if (comparison === 'higher') advanceTerm(core, message.term, from);
-  if (canCampaign(core) && core.rules.skipsPreVote()) startElection(core, 'timeout-now');
+  const skipsPreVote = core.rules.skipsPreVote();
+  core.tracer?.require('skip-pre-vote', skipsPreVote || core.config.preVote !== true);
+  if (skipsPreVote && canCampaign(core)) startElection(core, 'timeout-now');
   else handleElectionTimeout(core);
 }

@@ -9,18 +9,19 @@ import { followLeader } from './follower.ts';
 
 /** A follower receives a chunk of the leader's snapshot (§7; Figure 13, InstallSnapshot RPC, receiver implementation). */
 export function handleInstallSnapshot(core: RaftCore, from: NodeId, message: InstallSnapshot): void {
-  const { rules } = core;
-  if (rules.compareTerms(message.term, core.term) === 'stale') {
-    if (rules.repliesToStaleTerm()) reply(core, from, message, 0, 0);
+  if (core.compareTerm(message.term) === 'stale') {
+    if (core.answersStaleTerm()) reply(core, from, message, 0, 0);
     return;
   }
   if (!followLeader(core, from, message)) return;
-  if (rules.isStaleSnapshot(message.lastIndex, core.commitIndex)) {
+  const isStale = core.rules.isStaleSnapshot(message.lastIndex, core.commitIndex);
+  core.tracer?.note('new-snapshot', { lastIndex: message.lastIndex, commitIndex: core.commitIndex, result: !isStale });
+  if (isStale) {
     // The node has committed everything that the snapshot contains, so it can acknowledge it.
     core.ignore(from, message.type, 'snapshot-stale');
     reply(core, from, message, message.totalBytes, message.lastIndex);
   } else if (message.totalBytes > (core.config.maxSnapshotBytes ?? MAX_SNAPSHOT_BYTES)) {
-    core.ignore(from, message.type, 'not-understood');
+    core.ignoreImpossible(from, message.type);
   } else {
     receiveChunk(core, from, message);
   }
@@ -29,7 +30,9 @@ export function handleInstallSnapshot(core: RaftCore, from: NodeId, message: Ins
 /** Assembles the snapshot. An unexpected chunk changes nothing, and the reply says which one is next. */
 function receiveChunk(core: RaftCore, from: NodeId, message: InstallSnapshot): void {
   const held = findTransfer(core, from, message);
-  if (!core.rules.isNextChunk(message.offset, held?.heldBytes ?? 0)) {
+  const isNext = core.rules.isNextChunk(message.offset, held?.heldBytes ?? 0);
+  core.tracer?.note('next-chunk', { offset: message.offset, heldBytes: held?.heldBytes ?? 0, result: isNext });
+  if (!isNext) {
     core.ignore(from, message.type, 'snapshot-chunk');
     reply(core, from, message, held?.heldBytes ?? 0, 0);
     return;
@@ -77,7 +80,9 @@ function addChunk(held: ReceivedSnapshot | undefined, from: NodeId, message: Ins
 /** Figure 13, steps 5 to 8. */
 function install(core: RaftCore, from: NodeId, snapshot: Snapshot): void {
   const { index, term, data } = snapshot;
-  const keepsLog = core.rules.keepsLogAfterSnapshot(term, core.log.termAt(index));
+  const ownTerm = core.log.termAt(index);
+  const keepsLog = core.rules.keepsLogAfterSnapshot(term, ownTerm);
+  core.tracer?.note('snapshot-log', { last: { index, term }, ownTerm, result: keepsLog });
   core.saveSnapshot(snapshot);
   if (core.observe) {
     const rule = keepsLog ? 'snapshot-keeps-log' : 'snapshot-replaces-log';
@@ -103,11 +108,10 @@ function reply(core: RaftCore, from: NodeId, request: InstallSnapshot, nextOffse
 export function handleSnapshotTaken(core: RaftCore, index: number, data: Uint8Array, freesSpace = false): void {
   const { log, observe } = core;
   const term = log.termAt(index);
-  const reason = refusalOf(core, index, data.length);
-  if (reason !== undefined || term === undefined) {
-    if (observe) core.emit({ type: 'snapshot-refused', index, reason: reason ?? 'not-applied', rule: 'snapshot' });
-    return;
-  }
+  const reason = refusalOf(core, index, data.length) ?? (term === undefined ? 'not-applied' : undefined);
+  core.tracer?.note('own-snapshot', { index, previous: core.snapshot?.index ?? 0, result: reason ?? true });
+  if (reason !== undefined && observe) core.emit({ type: 'snapshot-refused', index, reason, rule: 'snapshot' });
+  if (reason !== undefined || term === undefined) return;
   core.saveSnapshot({ index, term, configuration: core.configurationAt(index), data });
   if (observe) core.emit({ type: 'snapshot-taken', index, term, bytes: data.length, rule: 'snapshot' });
   core.compactLog(index, freesSpace);

@@ -9,14 +9,16 @@ import { acceptReply, emitProgress, lastMatchOf, updateMatchIndex } from './prog
 
 /** A candidate won the election (§5.2). It appends a no-op, because it can commit earlier entries only with one of its own (§5.4.2, §8). */
 export function becomeLeader(core: RaftCore): void {
-  const { log, term, config, reads, rules } = core;
+  const { log, term, config, reads, rules, tracer } = core;
   core.role = 'leader';
   core.leader = config.id;
   const lastIndex = rules.lastIndexAfterElection(log.lastIndex, core.commitIndex);
+  tracer?.require('keep-log', lastIndex === log.lastIndex);
   if (lastIndex < log.lastIndex) core.truncateFrom(lastIndex + 1, config.id);
   for (const peer of core.peers) {
     peer.reset(log.lastIndex + 1, rules.matchIndexAfterElection(peer.matchIndex), core.nowUs);
   }
+  tracer?.require('reset-match-index', !core.peers.some(({ matchIndex }) => matchIndex > 0));
   core.quorumCheckUs = 0;
   if (core.observe) {
     const peers = core.peers.map(({ id }) => id);
@@ -28,6 +30,7 @@ export function becomeLeader(core: RaftCore): void {
   reads.confirmedRound = 0;
   reads.open.length = 0;
   resetLease(core);
+  tracer?.require('append-no-op', config.noOp === false || rules.appendsNoOp());
   if (config.noOp !== false && rules.appendsNoOp()) {
     core.append([{ type: 'no-op', index: log.lastIndex + 1, term }], undefined);
   }
@@ -199,7 +202,10 @@ export function handleAppendEntriesReply(core: RaftCore, from: NodeId, message: 
 function backOff(core: RaftCore, peer: Peer, message: AppendEntriesReply): void {
   const { log, rules } = core;
   const { prevLogIndex, conflictIndex, conflictTerm } = message;
-  if (!rules.isFreshRefusal(prevLogIndex, peer.nextIndex, peer.matchIndex, peer.state)) {
+  const { nextIndex, matchIndex, state } = peer;
+  const isFresh = rules.isFreshRefusal(prevLogIndex, nextIndex, matchIndex, state);
+  core.tracer?.note('refusal', { peer: peer.id, prevLogIndex, nextIndex, matchIndex, state, result: isFresh });
+  if (!isFresh) {
     core.ignore(peer.id, message.type, 'late-reply');
     return;
   }

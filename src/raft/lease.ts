@@ -1,4 +1,7 @@
+import type { Comparison } from './check.ts';
+import type { RaftConfig } from './config.ts';
 import type { RaftCore } from './core.ts';
+import type { LeaseState } from './state.ts';
 import { becomeFollower } from './step-down.ts';
 import type { NodeId } from './types.ts';
 
@@ -8,7 +11,9 @@ import type { NodeId } from './types.ts';
 /** A follower heard from the leader, which may count the reply towards a lease of `durationUs`. */
 export function promiseLease(core: RaftCore, leader: NodeId, durationUs: number): void {
   const { rules, config, lease, nowUs } = core;
-  const spanUs = rules.promisedLeaseUs(durationUs, config.lease?.driftPpm ?? 0);
+  const driftPpm = config.lease?.driftPpm ?? 0;
+  const spanUs = rules.promisedLeaseUs(durationUs, driftPpm);
+  core.tracer?.note('lease-promise', { durationUs, driftPpm, isRestart: false, result: spanUs });
   // An earlier leader may hold a longer lease.
   lease.promisedUntilUs = Math.max(lease.promisedUntilUs, nowUs + spanUs);
   if (core.observe) {
@@ -22,6 +27,8 @@ export function promiseLeaseAfterRestart(core: RaftCore): void {
   if (config.lease === undefined) return;
   const { durationUs, longestUs = durationUs, driftPpm } = config.lease;
   const spanUs = rules.promiseAfterRestart(term > 0, rules.promisedLeaseUs(longestUs, driftPpm));
+  if (term > 0)
+    core.tracer?.note('lease-promise', { durationUs: longestUs, driftPpm, isRestart: true, result: spanUs });
   if (spanUs === 0) return;
   lease.promisedUntilUs = nowUs + spanUs;
   if (core.observe) {
@@ -61,14 +68,18 @@ export function resetLease(core: RaftCore): void {
 }
 
 /** Returns true while an earlier leader may hold a lease, so that this leader must not commit or answer reads by lease. */
-export function isWaitingForLease({ lease, nowUs, rules }: RaftCore): boolean {
-  return lease.waitUntilUs > 0 && !rules.isEarlierLeaseOver(nowUs, lease.waitUntilUs);
+export function isWaitingForLease({ lease, nowUs, rules, tracer }: RaftCore): boolean {
+  if (lease.waitUntilUs === 0) return false;
+  const isOver = rules.isEarlierLeaseOver(nowUs, lease.waitUntilUs);
+  tracer?.note('earlier-lease', { remainingUs: lease.waitUntilUs - nowUs, result: isOver });
+  return !isOver;
 }
 
 /** Ends the wait for an earlier lease once it is over. Returns true if it ended now. */
 export function endLeaseWaitIfOver(core: RaftCore): boolean {
   const { lease } = core;
   if (lease.waitUntilUs === 0 || core.nowUs < lease.waitUntilUs) return false;
+  core.tracer?.note('earlier-lease', { remainingUs: lease.waitUntilUs - core.nowUs, result: true });
   lease.waitUntilUs = 0;
   if (core.observe) core.emit({ type: 'lease-wait-ended', rule: 'lease-wait' });
   return true;
@@ -93,11 +104,13 @@ export function setLeaseLength(core: RaftCore, durationUs: number): void {
 
 /** A majority acknowledged a round that was sent at `sentUs`. The lease counts from that moment. */
 export function extendLease(core: RaftCore, round: number, sentUs: number, durationUs: number): void {
-  const { config, rules, lease } = core;
+  const { config, rules, lease, nowUs } = core;
   if (config.lease === undefined) return;
-  lease.renewedUs = rules.leaseStartUs(sentUs, core.nowUs);
+  lease.renewedUs = rules.leaseStartUs(sentUs, nowUs);
   if (lease.givenUp) return;
-  const untilUs = lease.renewedUs + rules.heldLeaseUs(durationUs, config.lease.driftPpm);
+  const { driftPpm } = config.lease;
+  const untilUs = lease.renewedUs + rules.heldLeaseUs(durationUs, driftPpm);
+  core.tracer?.note('lease-length', { ageUs: nowUs - sentUs, durationUs, driftPpm, result: untilUs - nowUs });
   if (untilUs <= lease.heldUntilUs) return;
   lease.heldUntilUs = untilUs;
   if (core.observe) core.emit({ type: 'lease-extended', untilUs, round, rule: 'lease' });
@@ -109,13 +122,23 @@ function leaseEndUs({ config, rules, lease }: RaftCore): number {
 }
 
 /** Returns true if this leader may answer reads without its followers now. */
-export function holdsLease({ config, rules, lease, nowUs }: RaftCore): boolean {
-  return config.lease !== undefined && !lease.givenUp && rules.isLeaseValid(nowUs, lease.heldUntilUs);
+export function holdsLease({ config, rules, lease, nowUs, tracer }: RaftCore): boolean {
+  const result = config.lease !== undefined && !lease.givenUp && rules.isLeaseValid(nowUs, lease.heldUntilUs);
+  tracer?.note('lease', { state: leaseStateOf(config, lease), remainingUs: lease.heldUntilUs - nowUs, result });
+  return result;
+}
+
+function leaseStateOf(config: RaftConfig, { givenUp, heldUntilUs }: LeaseState): Comparison<'lease'>['state'] {
+  if (config.lease === undefined) return 'off';
+  if (givenUp) return 'given-up';
+  return heldUntilUs === 0 ? 'none' : 'granted';
 }
 
 /** A leader that could not renew its lease steps down when it expires. */
 export function stepDownIfLeaseExpired(core: RaftCore): void {
-  if (!core.rules.canLeadWithoutRenewal(core.nowUs, leaseEndUs(core))) becomeFollower(core, undefined, 'lease-lost');
+  if (core.rules.canLeadWithoutRenewal(core.nowUs, leaseEndUs(core))) return;
+  core.tracer?.note('lease-renewed', { result: false });
+  becomeFollower(core, undefined, 'lease-lost');
 }
 
 /**
@@ -124,8 +147,10 @@ export function stepDownIfLeaseExpired(core: RaftCore): void {
  */
 export function giveUpLease(core: RaftCore, to: NodeId): void {
   const { config, rules, lease } = core;
-  if (config.lease === undefined || lease.givenUp || !rules.givesUpLease()) return;
-  lease.givenUp = true;
+  if (config.lease === undefined || lease.givenUp) return;
+  lease.givenUp = rules.givesUpLease();
+  core.tracer?.require('give-up-lease', lease.givenUp);
+  if (!lease.givenUp) return;
   lease.heldUntilUs = 0;
   if (core.observe) core.emit({ type: 'lease-released', to, rule: 'lease-transfer' });
 }

@@ -1,3 +1,4 @@
+import type { Tracer } from './check.ts';
 import type { Rules } from './rules.ts';
 import {
   assertUnreachable,
@@ -121,30 +122,40 @@ export function planMembershipChange(
   status: MembershipStatus,
   change: MembershipChange,
   rules: Rules,
+  tracer?: Tracer,
 ): Configuration | MembershipRefusal {
-  const { configuration, configurationIndex, commitIndex, commitTerm, term, peer, timeoutUs } = status;
+  const { configuration, configurationIndex: index, commitIndex, commitTerm, term } = status;
   if (!status.isLeader) return 'not-leader';
-  if (status.isTransferring) return 'transferring';
-  const next = nextConfiguration(configuration, change, rules);
   // Report what is never possible before what is not possible yet.
-  if (typeof next === 'string') return next;
-  if (!isConfiguration(next)) return 'not-understood';
-  if (rules.isChangePending(configurationIndex, commitIndex)) return 'change-pending';
-  if (!rules.hasCommittedInTerm(commitTerm, term)) return 'nothing-committed';
-  const isReady = next.voters.every((id) => {
-    const learner = configuration.learners.includes(id) ? peer(id) : undefined;
-    return (
-      learner === undefined ||
-      learner.isKeepingUp === true ||
-      rules.isCaughtUp(learner.matchIndex, commitIndex, learner.silentUs, timeoutUs)
-    );
-  });
-  if (!isReady) return 'learner-behind';
-  return change.force === true ||
-    !status.keepsMajority ||
-    rules.hasAnsweringMajority(next, silentVoters(status, next, change))
-    ? next
-    : 'no-majority-answers';
+  const next = status.isTransferring ? 'transferring' : nextConfiguration(configuration, change, rules, tracer);
+  if (typeof next === 'string' || !isConfiguration(next)) {
+    const result = typeof next === 'string' ? next : 'not-understood';
+    tracer?.note('valid-change', { change, result });
+    return result;
+  }
+  const isPending = rules.isChangePending(index, commitIndex);
+  tracer?.note('change-committed', { index, commitIndex, result: !isPending });
+  if (isPending) return 'change-pending';
+  const hasCommitted = rules.hasCommittedInTerm(commitTerm, term);
+  tracer?.note('term-committed', { commitTerm, term, result: hasCommitted });
+  if (!hasCommitted) return 'nothing-committed';
+  const promoted = next.voters.filter((id) => configuration.learners.includes(id));
+  if (!promoted.every((id) => isCaughtUp(status, id, rules, tracer))) return 'learner-behind';
+  if (change.force === true || !status.keepsMajority) return next;
+  const silent = silentVoters(status, next, change);
+  const answers = rules.hasAnsweringMajority(next, silent);
+  tracer?.note('majority-answers', { silent, result: answers });
+  return answers ? next : 'no-majority-answers';
+}
+
+function isCaughtUp(status: MembershipStatus, learner: NodeId, rules: Rules, tracer: Tracer | undefined): boolean {
+  const { commitIndex, timeoutUs } = status;
+  const peer = status.peer(learner);
+  if (peer === undefined) return true;
+  const { matchIndex, silentUs } = peer;
+  const result = peer.isKeepingUp === true || rules.isCaughtUp(matchIndex, commitIndex, silentUs, timeoutUs);
+  tracer?.note('caught-up', { learner, matchIndex, commitIndex, isSilent: silentUs >= timeoutUs, result });
+  return result;
 }
 
 /**
@@ -197,6 +208,7 @@ function nextConfiguration(
   configuration: Configuration,
   change: MembershipChange,
   rules: Rules,
+  tracer?: Tracer,
 ): Configuration | MembershipRefusal {
   const { voters, learners, joining = [] } = configuration;
   if (change.type === 'leave-joint') {
@@ -205,7 +217,7 @@ function nextConfiguration(
   }
   if (isJoint(configuration)) return 'in-joint';
   if (change.type === 'set-voters') {
-    const next = replaceVoters(configuration, change, rules);
+    const next = replaceVoters(configuration, change, rules, tracer);
     return typeof next === 'string' ? next : complete(next, joining, configuration, change);
   }
   const { node } = change;
@@ -294,6 +306,7 @@ function replaceVoters(
   { voters, learners }: Configuration,
   change: Extract<MembershipChange, { readonly type: 'set-voters' }>,
   rules: Rules,
+  tracer: Tracer | undefined,
 ): Configuration | MembershipRefusal {
   const next = change.voters;
   if (next.length === 0) return 'no-voters-left';
@@ -302,6 +315,7 @@ function replaceVoters(
   const changed = added.length + removed.length;
   if (changed === 0) return 'nothing-changes';
   const usesJoint = !change.autoLeave || rules.needsJoint(changed);
+  tracer?.note('needs-joint', { changed, isAsked: !change.autoLeave, result: usesJoint });
   return {
     voters: next,
     outgoing: usesJoint ? voters : [],

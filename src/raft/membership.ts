@@ -15,8 +15,9 @@ import { type Configuration, membersOf } from './types.ts';
 /** The leader starts a membership change by appending the new configuration, which is active at once (thesis 4.1). */
 export function handleChangeMembership(core: RaftCore, change: MembershipChange): void {
   const status = statusOf(core);
-  const planned = planMembershipChange(status, change, core.rules);
+  const planned = core.leads() ? planMembershipChange(status, change, core.rules, core.tracer) : 'not-leader';
   const isBehind = typeof planned !== 'string' && needsVoterBehind(status, planned, change, core.rules);
+  if (isBehind) core.tracer?.note('valid-change', { change, result: 'voter-behind' });
   const next = isBehind ? 'voter-behind' : planned;
   if (typeof next === 'string') {
     const missing = findMissingMajority(status, change, next, core.rules);
@@ -42,25 +43,30 @@ function needsVoterBehind(
 
 /** The leader leaves a joint configuration as soon as that is committed (§6), unless it must wait for `leave-joint`. */
 export function leaveJointIfCommitted(core: RaftCore): void {
-  if (!core.configuration.autoLeave) return;
-  const next = planMembershipChange(statusOf(core), { type: 'leave-joint' }, core.rules);
-  if (typeof next !== 'string') appendConfiguration(core, next);
+  if (core.configuration.autoLeave) continueChange(core, { type: 'leave-joint' });
 }
 
 /** The leader promotes a learner that is to become a voter, once it has caught up (thesis 4.2.1). */
 export function promoteIfCaughtUp(core: RaftCore): void {
-  for (const node of core.configuration.joining ?? []) {
-    const next = planMembershipChange(statusOf(core), { type: 'promote', node }, core.rules);
-    if (typeof next === 'string') continue;
-    appendConfiguration(core, next);
-    return;
-  }
+  for (const node of core.configuration.joining ?? []) if (continueChange(core, { type: 'promote', node })) return;
+}
+
+/** Returns true if the leader could take this next step of a change. */
+function continueChange(core: RaftCore, change: MembershipChange): boolean {
+  core.tracer?.note('next-change', { change, result: true });
+  const next = planMembershipChange(statusOf(core), change, core.rules, core.tracer);
+  if (typeof next === 'string') return false;
+  appendConfiguration(core, next);
+  return true;
 }
 
 /** Returns true if this leader is not a member any more and its removal is committed (thesis 4.2.2). */
 export function isRemovalCommitted(core: RaftCore): boolean {
   if (core.isIncoming || core.isOutgoing) return false;
-  return core.rules.stepsDownWhenRemoved(core.configurationIndex, core.commitIndex);
+  const { configurationIndex: index, commitIndex } = core;
+  const result = core.rules.stepsDownWhenRemoved(index, commitIndex);
+  core.tracer?.note('removal-committed', { index, commitIndex, result });
+  return result;
 }
 
 function appendConfiguration(core: RaftCore, configuration: Configuration): void {

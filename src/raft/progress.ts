@@ -34,25 +34,25 @@ export function acceptReply(
   from: NodeId,
   message: AppendEntriesReply | InstallSnapshotReply,
 ): Peer | undefined {
-  const comparison = core.rules.compareTerms(message.term, core.term);
+  const comparison = core.compareTerm(message.term);
   if (comparison === 'higher') {
     advanceTerm(core, message.term, from);
     return undefined;
   }
   const peer = core.findPeer(from);
-  if (comparison === 'stale' || !core.rules.actsAsLeader(core.role) || peer === undefined) {
+  if (comparison === 'stale' || !core.leads() || peer === undefined) {
     core.ignore(from, message.type, comparison === 'stale' ? 'stale-term' : 'late-reply');
     return undefined;
   }
   peer.lastContactUs = core.nowUs;
-  if (message.round !== undefined) recordRoundAck(core, peer, message.type, message.round);
+  recordRoundAck(core, peer, message.type, message.round ?? 0);
   return peer;
 }
 
 /** The peer's log matches up to `matchIndex`. Replies may be late, repeated or reordered, so the index never decreases. */
 export function updateMatchIndex(core: RaftCore, peer: Peer, messageType: string, matchIndex: number): void {
   if (matchIndex > core.log.lastIndex) {
-    core.ignore(peer.id, messageType, 'not-understood');
+    core.ignoreImpossible(peer.id, messageType);
     return;
   }
   const endsSnapshot = peer.state === 'snapshot' && matchIndex >= core.log.base.index;
@@ -70,6 +70,7 @@ export function updateMatchIndex(core: RaftCore, peer: Peer, messageType: string
     peer.probeSent = false;
   }
   const comparison = core.rules.compareMatchIndex(matchIndex, peer.matchIndex);
+  core.tracer?.note('match-index', { peer: peer.id, reported: matchIndex, known: peer.matchIndex, result: comparison });
   if (comparison !== 'higher') {
     if (endsSnapshot) emitProgress(core, peer, 'match-index');
     else if (comparison === 'lower') core.ignore(peer.id, messageType, 'late-reply');
@@ -80,6 +81,7 @@ export function updateMatchIndex(core: RaftCore, peer: Peer, messageType: string
   if (peer.nextIndex <= matchIndex) peer.nextIndex = matchIndex + 1;
   emitProgress(core, peer, 'match-index');
   if (core.rules.raisesCommitIndex(matchIndex, core.commitIndex)) advanceCommit(core);
+  else core.tracer?.note('uncommitted', { index: matchIndex, result: false });
   if (core.transfer?.to === peer.id) completeTransferIfCaughtUp(core);
 }
 

@@ -5,8 +5,9 @@ import type { Command } from './types.ts';
 /** Appends a client's command to the leader's log (§5.3). `leader.ts` sends it, and `commit.ts` commits it. */
 export function handleProposal(core: RaftCore, proposalId: number, command: Command): void {
   const { leader, log, role, term, transfer } = core;
-  if (!core.rules.actsAsLeader(role) || transfer !== undefined) {
+  if (!core.leads(true) || transfer !== undefined) {
     const reason = role === 'leader' ? 'transferring' : 'not-leader';
+    if (reason === 'transferring') core.tracer?.note('admission', { result: reason });
     core.addEffect({ type: 'proposal-refused', proposalId, reason, leader });
     return;
   }
@@ -15,6 +16,7 @@ export function handleProposal(core: RaftCore, proposalId: number, command: Comm
   const isNeeded = core.config.plainReplication === true && log.lastTerm < term;
   const limit = isNeeded ? undefined : (findReachedLimit(core) ?? findAdaptiveLimit(core));
   if (limit !== undefined) {
+    core.tracer?.note('admission', { result: 'busy' });
     core.addEffect({ type: 'proposal-refused', proposalId, reason: 'too-many-pending', leader, limit });
     return;
   }

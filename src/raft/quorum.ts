@@ -1,5 +1,7 @@
+import type { Count } from './check.ts';
 import type { RaftCore } from './core.ts';
 import type { Peer } from './state.ts';
+import { membersOf } from './types.ts';
 
 /**
  * The highest value that a quorum has reached. `own` is this node's value, `valueOf` gives each peer's. A quorum is a
@@ -39,6 +41,22 @@ export function countVotes(
     if ((outgoing ? peer.isOutgoing : peer.isIncoming) && valueOf(peer) >= least) votes++;
   }
   return { votes, needed: members === 0 ? Infinity : rules.majoritySize(members) };
+}
+
+/** For a tracer: the members that have reached `least`. */
+export function describeCount(core: RaftCore, own: number, valueOf: (peer: Peer) => number, least: number): Count {
+  const { configuration, config } = core;
+  const reached = core.peers.filter((peer) => valueOf(peer) >= least);
+  const learners = reached.filter((peer) => !peer.isIncoming && !peer.isOutgoing).map(({ id }) => id);
+  const countsItself = (core.isIncoming || core.isOutgoing) && own >= least;
+  const voters = membersOf(configuration).filter((id) =>
+    id === config.id ? countsItself : reached.some((peer) => peer.id === id) && !learners.includes(id),
+  );
+  const tallies = [configuration.outgoing, configuration.voters].flatMap((set, place) => {
+    const { votes, needed } = countVotes(core, own, valueOf, least, place === 0);
+    return set.length === 0 ? [] : { count: votes, voters: set.length, needed };
+  });
+  return { configuration, voters, learners, tallies };
 }
 
 function majorityIndex(core: RaftCore, own: number, valueOf: (peer: Peer) => number, outgoing: boolean): number {

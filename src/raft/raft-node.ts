@@ -1,6 +1,7 @@
 import { handleAppendEntriesReply, requestHeartbeat, sendAppends } from './leader.ts';
+import type { Tracer } from './check.ts';
 import type { Persisted, RaftConfig } from './config.ts';
-import { RaftCore } from './core.ts';
+import { isSameConfiguration, RaftCore } from './core.ts';
 import type { Effect, Input } from './inputs-and-effects.ts';
 import {
   becomeLeaderIfElected,
@@ -59,8 +60,15 @@ export class RaftNode {
    * Creates a follower from what the disk holds; on an empty disk with term 0, no vote and no entries. `seed` is an unsigned
    * 32-bit integer, which may be the same for all nodes. If the log on disk is invalid, the node halts in its first turn.
    */
-  constructor(config: RaftConfig, persisted: Persisted, seed: number, nowUs: number, rules: Rules = defaultRules) {
-    this.core = new RaftCore(config, persisted, seed, nowUs, rules);
+  constructor(
+    config: RaftConfig,
+    persisted: Persisted,
+    seed: number,
+    nowUs: number,
+    rules: Rules = defaultRules,
+    tracer?: Tracer,
+  ) {
+    this.core = new RaftCore(config, persisted, seed, nowUs, rules, tracer);
   }
 
   /**
@@ -75,8 +83,10 @@ export class RaftNode {
     if (!core.started) start(core);
     for (const input of inputs) {
       if (core.halted !== undefined) break;
+      core.tracer?.handle(input);
       handleInput(core, input);
     }
+    core.tracer?.handle(undefined);
     if (core.halted === undefined) {
       if (core.role === 'leader') endLeaderTurn(core);
       else if (core.reads.waiting.length > 0) requestReadIndex(core);
@@ -205,7 +215,7 @@ export class RaftNode {
 
 function start(core: RaftCore): void {
   core.started = true;
-  const { term, votedFor, configuration, deadlineUs, halted, log, rules, snapshot } = core;
+  const { term, votedFor, configuration, deadlineUs, halted, log, rules, snapshot, tracer } = core;
   const { disk } = core.config;
   if (core.observe) {
     const { lastIndex, lastTerm, base } = log;
@@ -226,8 +236,16 @@ function start(core: RaftCore): void {
     core.halt(halted);
     return;
   }
-  if (snapshot !== undefined) core.addEffect({ type: 'restore', snapshot });
-  core.commitTo(rules.commitIndexAtStart(core.commitIndex, log.lastIndex), 'commit-at-start');
+  if (snapshot !== undefined) {
+    core.addEffect({ type: 'restore', snapshot });
+    tracer?.require(
+      'use-snapshot-members',
+      isSameConfiguration(core.configurationAt(snapshot.index), snapshot.configuration),
+    );
+  }
+  const result = rules.commitIndexAtStart(core.commitIndex, log.lastIndex);
+  tracer?.note('commit-at-start', { snapshotIndex: core.commitIndex, lastIndex: log.lastIndex, result });
+  core.commitTo(result, 'commit-at-start');
   promiseLeaseAfterRestart(core);
 }
 
@@ -243,9 +261,7 @@ function handleInput(core: RaftCore, input: Input): void {
       core.initialize(input.configuration);
       break;
     case 'timer':
-      if (core.nowUs < core.deadlineUs || core.isTimerStopped) break;
-      if (core.role === 'leader') requestHeartbeat(core);
-      else handleElectionTimeout(core);
+      handleTimer(core);
       break;
     case 'propose':
       handleProposal(core, input.proposalId, input.command);
@@ -266,7 +282,7 @@ function handleInput(core: RaftCore, input: Input): void {
       else core.resetElectionTimer();
       break;
     case 'heartbeat-now':
-      if (core.role === 'leader') requestHeartbeat(core);
+      if (core.leads()) requestHeartbeat(core);
       break;
     case 'set-timing':
       core.setTiming(input.timing);
@@ -289,22 +305,34 @@ function handleInput(core: RaftCore, input: Input): void {
   }
 }
 
+function handleTimer(core: RaftCore): void {
+  const hasExpired = core.nowUs >= core.deadlineUs && !core.isTimerStopped;
+  core.tracer?.note('timer', { isLeader: core.role === 'leader', result: hasExpired });
+  if (!hasExpired) return;
+  if (core.role === 'leader') requestHeartbeat(core);
+  else handleElectionTimeout(core);
+}
+
 function handleMessage(core: RaftCore, from: NodeId, disk: DiskId | undefined, message: Message): void {
   if (!isWellFormed(message) || from === core.config.id || typeof from !== 'string' || from === '') {
-    core.ignore(from, typeOfMalformed(message), 'not-understood');
+    core.ignoreImpossible(from, typeOfMalformed(message));
     return;
   }
   if (isTooFarAhead(message, core.term, core.log.lastIndex)) {
-    core.ignore(from, message.type, 'too-far-ahead');
+    core.ignoreImpossible(from, message.type, 'too-far-ahead');
     return;
   }
   const peer = core.findPeer(from);
   const isMember = peer !== undefined && core.rules.isDiskOfMember(peer.disk, disk);
   const isTransferAfterRemoval =
     message.type === 'timeout-now' && from === core.leader && core.config.transfersWhenRemoved === true;
-  if (!isMember && !isRequest(message) && !isTransferAfterRemoval) {
-    core.ignore(from, message.type, peer === undefined ? 'not-understood' : 'other-disk');
-    return;
+  if (!isRequest(message) && !isTransferAfterRemoval) {
+    if (peer === undefined) core.tracer?.note('member', { from, result: false });
+    else if (peer.disk !== disk) core.tracer?.note('member-disk', { from, result: isMember });
+    if (!isMember) {
+      core.ignore(from, message.type, peer === undefined ? 'not-understood' : 'other-disk');
+      return;
+    }
   }
   switch (message.type) {
     case 'request-vote':

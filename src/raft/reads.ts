@@ -8,7 +8,7 @@ import type {
   ReadIndex,
   ReadIndexReply,
 } from './message.ts';
-import { quorumIndex } from './quorum.ts';
+import { describeCount, quorumIndex } from './quorum.ts';
 import type { Peer, WaitingRead } from './state.ts';
 import { advanceTerm, refuseRead, refuseWaitingReads } from './step-down.ts';
 import type { NodeId, ReadMode, ReadRefusal } from './types.ts';
@@ -27,7 +27,7 @@ const RETRY_HEARTBEATS = 2;
 
 /** Accepts a read. It ends with a `read-ready` or a `read-refused` effect. */
 export function handleRead(core: RaftCore, readId: number, mode: ReadMode): void {
-  if (mode === 'follower' ? core.leader === undefined : !core.rules.actsAsLeader(core.role)) {
+  if (mode === 'follower' ? !knowsLeader(core) : !core.leads(true)) {
     refuseNewRead(core, readId, undefined, mode === 'follower' ? 'no-leader' : 'not-leader');
   } else if (mode === 'lease' && holdsLease(core) && !isWaitingForLease(core) && knowsCommitIndex(core)) {
     const { commitIndex: index, reads } = core;
@@ -40,17 +40,23 @@ export function handleRead(core: RaftCore, readId: number, mode: ReadMode): void
   }
 }
 
+function knowsLeader({ leader, role, tracer }: RaftCore): boolean {
+  tracer?.note('knows-leader', { leader, isLeader: role === 'leader', result: leader !== undefined });
+  return leader !== undefined;
+}
+
 /** A follower asks for the read index of its reads. */
 export function handleReadIndex(core: RaftCore, from: NodeId, message: ReadIndex): void {
-  const comparison = core.rules.compareTerms(message.term, core.term);
+  const comparison = core.compareTerm(message.term);
   if (comparison === 'higher') advanceTerm(core, message.term, from);
-  if (comparison !== 'current' || core.role !== 'leader') {
+  if (comparison === 'stale' || !core.leads()) {
     refuseRead(core, message.token, from, 'not-leader');
     return;
   }
   const { waiting } = core.reads;
   const earlier = waiting.findIndex((read) => read.from === from);
   if (waiting[earlier]?.readId === message.token) {
+    core.tracer?.note('admission', { result: 'repeat' });
     core.ignore(from, message.type, 'late-reply');
     return;
   }
@@ -70,19 +76,22 @@ function queueRead(core: RaftCore, readId: number, from: NodeId | undefined): vo
   const { waiting } = core.reads;
   // A follower has at most one request here, for all of its reads. The leader's own reads must not keep it out.
   if (from === undefined && waiting.length >= MAX_PENDING_READS) {
+    core.tracer?.note('admission', { result: 'busy' });
     refuseNewRead(core, readId, from, 'too-many-pending');
     return;
   }
   waiting.push({ readId, from, round: 0, index: core.commitIndex });
   if (!core.observe) return;
-  const leaderRule = knowsCommitIndex(core) ? 'read-index' : 'read-own-term';
-  const rule = core.role === 'leader' ? leaderRule : 'read-forwarded';
+  const rule = core.role !== 'leader' ? 'read-forwarded' : knowsCommitIndex(core) ? 'read-index' : 'read-own-term';
   core.emit({ type: 'read-queued', from, waiting: waiting.length, rule });
 }
 
 /** Returns false until the leader has committed an entry of its own term. */
-function knowsCommitIndex({ log, commitIndex, term, rules }: RaftCore): boolean {
-  return rules.canServeReads(log.termAt(commitIndex) ?? 0, term);
+function knowsCommitIndex({ log, commitIndex, term, rules, tracer }: RaftCore): boolean {
+  const commitTerm = log.termAt(commitIndex) ?? 0;
+  const result = rules.canServeReads(commitTerm, term);
+  tracer?.note('knows-commit', { committed: { index: commitIndex, term: commitTerm }, term, result });
+  return result;
 }
 
 /**
@@ -94,10 +103,12 @@ export function startRoundIfNeeded(core: RaftCore): boolean {
   if (config.lease === undefined && reads.waiting.length === 0) return false;
   const hasNewReads = reads.waiting.some(({ round }) => round === 0) && knowsCommitIndex(core);
   const isIdle = reads.round === reads.confirmedRound;
-  if (hasNewReads ? !isIdle && !core.heartbeatDue : config.lease === undefined || !core.heartbeatDue) return false;
+  const isDue = hasNewReads ? isIdle || core.heartbeatDue : config.lease !== undefined && core.heartbeatDue;
   // Every peer must get the number of this round.
-  core.heartbeatDue = true;
-  if (reads.open.length >= MAX_OPEN_ROUNDS) return false;
+  if (isDue) core.heartbeatDue = true;
+  const starts = isDue && reads.open.length < MAX_OPEN_ROUNDS;
+  if (hasNewReads) core.tracer?.note('next-round', { open: isIdle ? undefined : reads.round, result: starts });
+  if (!starts) return false;
   reads.round += 1;
   reads.open.push({ round: reads.round, sentUs: core.nowUs, leaseUs: config.lease?.durationUs ?? 0 });
   if (hasNewReads) assignRound(core);
@@ -136,21 +147,30 @@ export function echoRound<Reply extends AppendEntriesReply | InstallSnapshotRepl
   return round === undefined ? reply : Object.assign(reply, { round });
 }
 
-/** A peer acknowledged a round, so it had not followed another leader when the round began. */
+/** A peer acknowledged a round, so it had not followed another leader when the round began. `round` is 0 if the reply has none. */
 export function recordRoundAck(core: RaftCore, peer: Peer, messageType: string, round: number): void {
   if (round > core.reads.round) {
-    core.ignore(peer.id, messageType, 'not-understood');
+    core.ignoreImpossible(peer.id, messageType);
     return;
   }
+  if (core.tracer !== undefined) noteRoundReply(core, peer, round);
   if (round <= peer.round) return;
   peer.round = round;
   confirmRounds(core);
+}
+
+/** A reply that repeats no new round matters only to the reads that wait for one. */
+function noteRoundReply({ reads, tracer }: RaftCore, { id, round: known }: Peer, round: number): void {
+  const needed = reads.waiting[0]?.round ?? 0;
+  if (round > known || needed > 0)
+    tracer?.note('round-reply', { peer: id, round, known, needed, result: round > known });
 }
 
 /** Confirms the rounds that a quorum has acknowledged, and with them the lease and the reads. */
 export function confirmRounds(core: RaftCore): void {
   const { reads } = core;
   const confirmed = quorumIndex(core, reads.round, roundOf);
+  if (core.tracer !== undefined) noteRoundMajority(core, confirmed);
   if (confirmed <= reads.confirmedRound) return;
   reads.confirmedRound = confirmed;
   const pending = reads.open.findIndex(({ round }) => round > confirmed);
@@ -159,12 +179,26 @@ export function confirmRounds(core: RaftCore): void {
   answerConfirmedReads(core);
 }
 
+function noteRoundMajority(core: RaftCore, confirmed: number): void {
+  const { round: last, confirmedRound } = core.reads;
+  if (last === confirmedRound) return;
+  const round = Math.max(confirmed, confirmedRound + 1);
+  const count = describeCount(core, last, roundOf, round);
+  core.tracer?.note('round-majority', { round, result: round === confirmed, ...count });
+}
+
 const roundOf = ({ round }: Peer): number => round;
 
 function answerConfirmedReads(core: RaftCore): void {
   const { reads, rules, term } = core;
   if (reads.waiting.length === 0) return;
-  const ready = takeReads(core, ({ round }) => rules.isReadConfirmed(reads.confirmedRound, round));
+  const { confirmedRound } = reads;
+  const rounds = [...new Set(reads.waiting.map(({ round }) => round))].filter((round) => {
+    const result = rules.isReadConfirmed(confirmedRound, round);
+    core.tracer?.note('read-round', { round, confirmedRound, result });
+    return result;
+  });
+  const ready = takeReads(core, ({ round }) => rounds.includes(round));
   if (ready.length === 0) return;
   for (const { readId, from, index } of ready) {
     if (from === undefined) core.addEffect({ type: 'read-ready', readId, index, via: 'read-index' });
@@ -195,14 +229,16 @@ export function requestReadIndex(core: RaftCore): void {
 
 /** The leader sent the read index for this node's reads, or refused. */
 export function handleReadIndexReply(core: RaftCore, from: NodeId, message: ReadIndexReply): void {
-  const comparison = core.rules.compareTerms(message.term, core.term);
+  const comparison = core.compareTerm(message.term);
   if (comparison === 'higher') {
     advanceTerm(core, message.term, from);
     return;
   }
   const { reads } = core;
   const { index, token } = message;
-  if (comparison === 'stale' || core.role !== 'follower' || reads.asked?.token !== token) {
+  const isAwaited = core.role === 'follower' && reads.asked?.token === token;
+  if (comparison !== 'stale') core.tracer?.note('awaited-read-index', { index, result: isAwaited });
+  if (comparison === 'stale' || !isAwaited) {
     core.ignore(from, message.type, comparison === 'stale' ? 'stale-term' : 'late-reply');
     return;
   }

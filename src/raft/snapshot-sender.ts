@@ -99,6 +99,7 @@ export function handleInstallSnapshotReply(core: RaftCore, from: NodeId, message
     sending.snapshot.index === message.lastIndex &&
     sending.snapshot.term === message.lastTerm &&
     nextOffset <= sending.snapshot.data.length;
+  core.tracer?.note('awaited-chunk', { offset, result: isFresh });
   if (!isFresh) {
     core.ignore(from, message.type, 'late-reply');
     return;

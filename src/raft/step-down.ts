@@ -18,12 +18,14 @@ export function advanceTerm(core: RaftCore, term: number, from: NodeId): void {
 
 /** A candidate or a leader becomes a follower in its current term. */
 export function becomeFollower(core: RaftCore, leader: NodeId | undefined, rule: RuleId): void {
-  const { lease, role, rules, term, votedFor } = core;
+  const { lease, role, rules, term, votedFor, tracer } = core;
   core.setTermAndVote(term, rules.voteAfterStepDown(votedFor, term, term));
+  tracer?.require('keep-vote', core.votedFor === votedFor);
   core.role = 'follower';
   core.leader = leader;
   core.votes.clear();
   core.transfer = rules.transferAfterStepDown(core.transfer);
+  tracer?.require('end-transfer', core.transfer === undefined);
   lease.heldUntilUs = 0;
   lease.waitUntilUs = 0;
   lease.givenUp = false;
@@ -60,7 +62,9 @@ export function checkQuorum(core: RaftCore): void {
   if (nowUs < core.quorumCheckUs) return;
   const timeoutUs = config.electionTimeoutMaxUs;
   const lastContactUs = majorityContactUs(core);
-  if (rules.canKeepLeading(nowUs, lastContactUs, timeoutUs)) core.quorumCheckUs = lastContactUs + timeoutUs;
+  const hasContact = rules.canKeepLeading(nowUs, lastContactUs, timeoutUs);
+  core.tracer?.note('quorum-contact', { timeoutUs, result: hasContact });
+  if (hasContact) core.quorumCheckUs = lastContactUs + timeoutUs;
   else becomeFollower(core, undefined, 'quorum-lost');
 }
 

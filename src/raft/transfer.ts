@@ -5,7 +5,8 @@ import type { NodeId } from './types.ts';
 
 /** Starts a leadership transfer (thesis 3.10). The leader then refuses proposals, so that `to` can catch up. */
 export function handleTransferLeadership(core: RaftCore, to: NodeId): void {
-  const reason = refusalOf(core, to);
+  const reason = core.leads() ? refusalOf(core, to) : 'not-leader';
+  if (reason !== 'not-leader') core.tracer?.note('transfer-target', { to, result: reason ?? true });
   if (reason !== undefined) {
     core.addEffect({ type: 'transfer-refused', to, reason });
     if (core.observe) core.emit({ type: 'transfer-refused', to, reason, rule: 'transfer' });
@@ -18,7 +19,6 @@ export function handleTransferLeadership(core: RaftCore, to: NodeId): void {
 }
 
 function refusalOf(core: RaftCore, to: NodeId): TransferRefusal | undefined {
-  if (core.role !== 'leader') return 'not-leader';
   if (to === core.config.id) return 'already-leader';
   const peer = core.findPeer(to);
   if (peer === undefined) return 'no-such-peer';
@@ -31,6 +31,7 @@ export function checkTransfer(core: RaftCore): void {
   const { transfer } = core;
   if (transfer === undefined) return;
   if (core.nowUs >= transfer.untilUs) {
+    core.tracer?.note('transfer-deadline', { to: transfer.to, result: false });
     core.transfer = undefined;
     if (core.observe) core.emit({ type: 'transfer-timed-out', to: transfer.to, rule: 'transfer-timeout' });
   } else if (core.heartbeatDue) {
@@ -41,7 +42,16 @@ export function checkTransfer(core: RaftCore): void {
 /** Asks the target to start an election once it has the whole log of the leader. */
 export function completeTransferIfCaughtUp(core: RaftCore): void {
   const { log, term, transfer } = core;
-  if (transfer === undefined || core.findPeer(transfer.to)?.matchIndex !== log.lastIndex) return;
+  if (transfer === undefined) return;
+  const matchIndex = core.findPeer(transfer.to)?.matchIndex;
+  const result = matchIndex === log.lastIndex;
+  core.tracer?.note('target-caught-up', {
+    to: transfer.to,
+    matchIndex: matchIndex ?? 0,
+    lastIndex: log.lastIndex,
+    result,
+  });
+  if (!result) return;
   // Voters will not wait for a lease in this election, so none may exist. The next heartbeat tries again.
   if (isWaitingForLease(core)) return;
   giveUpLease(core, transfer.to);

@@ -35,6 +35,8 @@ export interface SimulatorOptions {
   readonly afterStep?: ((simulator: Simulator) => void) | undefined;
   /** Replaces the rules of all nodes, so that tests can break them. */
   readonly rules?: Rules | undefined;
+  /** Our nodes record their turns, for a timeline that a person sees. Default: false. */
+  readonly recordsTurns?: boolean | undefined;
   /** Starts the nodes of another program in place of ours. They take requests themselves, so there are no clients. */
   readonly startNode?: (surroundings: NodeSurroundings) => SimulatedNode;
 }
@@ -249,7 +251,7 @@ export class Simulator {
   }
 
   #startNode(id: NodeId): void {
-    const { config, seed, rules, startNode } = this.#options;
+    const { config, seed, rules, recordsTurns, startNode } = this.#options;
     const surroundings = {
       id,
       config,
@@ -261,7 +263,10 @@ export class Simulator {
     };
     if (startNode === undefined) {
       const disk = this.#diskOf(id);
-      this.nodes.set(id, new NodeHost({ storage: disk, recovered: disk.load(id), rules, ...surroundings }));
+      this.nodes.set(
+        id,
+        new NodeHost({ storage: disk, recovered: disk.load(id), rules, recordsTurns, ...surroundings }),
+      );
     } else this.#foreignNodes.set(id, startNode(surroundings));
     this.#isOrdered = false;
   }
@@ -351,7 +356,12 @@ export class Simulator {
 
 /** Plays a whole run and returns its events. */
 export function playRun(run: Run, afterStep?: SimulatorOptions['afterStep']): TimelineEvent[] {
-  return [...playInParts(run, afterStep)].flat();
+  return [...playInParts(run, { afterStep })].flat();
+}
+
+/** The same, with the records of the nodes' turns. */
+export function recordRun(run: Run): TimelineEvent[] {
+  return [...playInParts(run, { recordsTurns: true })].flat();
 }
 
 /** How much virtual time {@link playInParts} plays at a time, microseconds. */
@@ -360,9 +370,9 @@ const PART_US = 1_000_000;
 /** Plays a run and yields its events in parts, so that a long run needs little memory. */
 export function* playInParts(
   { seed, config, actions, untilUs }: Run,
-  afterStep?: SimulatorOptions['afterStep'],
+  options: Pick<SimulatorOptions, 'afterStep' | 'recordsTurns'> = {},
 ): Generator<readonly TimelineEvent[], void, void> {
-  const simulator = new Simulator({ seed, config, afterStep });
+  const simulator = new Simulator({ seed, config, ...options });
   const advance = function* (toUs: number): Generator<readonly TimelineEvent[], void, void> {
     while (simulator.nowUs < toUs) {
       simulator.advance(Math.min(toUs, simulator.nowUs + PART_US));

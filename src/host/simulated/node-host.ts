@@ -27,6 +27,7 @@ import type { Actor } from './actor.ts';
 import { injectedWriteError, UnsyncedWriteCache } from './disk-faults.ts';
 import { SnapshotStaging } from './snapshot-staging.ts';
 import { waitOfMove } from '../../timeline/run/waiting.ts';
+import { TurnRecorder } from '../turn-recorder.ts';
 
 /** The shortest time after which a node continues to apply entries or to answer long reads, microseconds. */
 const STEP_FLOOR_US = 1_000;
@@ -45,6 +46,8 @@ export interface NodeHostOptions {
   readonly emit: (event: TimelineEvent) => void;
   /** Replace the rules of the config. */
   readonly rules?: Rules | undefined;
+  /** The events get the records of their turns. That takes time, so it is for timelines that a person sees. Default: false. */
+  readonly recordsTurns?: boolean | undefined;
 }
 
 /**
@@ -56,6 +59,7 @@ export class NodeHost implements Actor {
   readonly #seed: number;
   readonly #incarnation: number;
   readonly #driver: NodeDriver;
+  readonly #recorder: TurnRecorder | undefined;
   #storage: NodeStorage;
   readonly #outbox: Outbox;
   readonly #inbox = new Inbox();
@@ -103,8 +107,10 @@ export class NodeHost implements Actor {
     this.#seed = seed;
     this.#incarnation = incarnation;
     this.#storage = options.storage;
-    this.#emitEvent = options.emit;
-    this.#outbox = new Outbox({ id, seed, incarnation, disk: diskId, orderedLinks: config.orderedLinks }, options);
+    this.#recorder = options.recordsTurns === true ? new TurnRecorder() : undefined;
+    this.#emitEvent = this.#withRecords(options.emit);
+    const ports = { deliver: options.deliver, emit: this.#emitEvent };
+    this.#outbox = new Outbox({ id, seed, incarnation, disk: diskId, orderedLinks: config.orderedLinks }, ports);
     this.#diskRandom = createRandom(seed, 'disk', id, incarnation);
     this.#world = world;
     this.#readMachine();
@@ -122,6 +128,7 @@ export class NodeHost implements Actor {
         seed: nextUint32(createRandom(seed, 'node', id, incarnation)),
         nowUs,
         recovered,
+        recorder: this.#recorder,
         ...driverSettingsOf(config),
         ...(rules && { rules }),
       },
@@ -158,8 +165,13 @@ export class NodeHost implements Actor {
   /** Continues on another disk with the same content, and with other receivers. */
   moveTo({ storage, deliver, emit }: Pick<NodeHostOptions, 'storage' | 'deliver' | 'emit'>): void {
     this.#storage = storage;
-    this.#emitEvent = emit;
-    this.#outbox.moveTo({ deliver, emit });
+    this.#emitEvent = this.#withRecords(emit);
+    this.#outbox.moveTo({ deliver, emit: this.#emitEvent });
+  }
+
+  #withRecords(emit: NodeHostOptions['emit']): NodeHostOptions['emit'] {
+    const recorder = this.#recorder;
+    return recorder === undefined ? emit : (event) => emit(recorder.mark(event));
   }
 
   #readMachine(): void {
@@ -196,6 +208,7 @@ export class NodeHost implements Actor {
 
   /** `action` comes from `withKnownNodes`. */
   act(atUs: number, action: Action, world = changeWorld(this.#world, action, atUs)): void {
+    this.#recorder?.beginTurn();
     const before = this.#world;
     const clockBefore = this.#clock;
     const wasPaused = this.#isPaused;
@@ -291,6 +304,7 @@ export class NodeHost implements Actor {
 
   /** The order within one moment is: disk, messages, snapshot, timer and step. */
   #handleNext(nowUs: number): void | Promise<void> {
+    this.#recorder?.beginTurn();
     if (this.#writing !== undefined && this.#writing.dueUs <= nowUs) {
       return this.#completeWrite(nowUs, this.#writing.write);
     }

@@ -6,6 +6,7 @@ import type { InstallSnapshot, Message } from '../../raft/message.ts';
 import type { RuleId } from '../../raft/rule-catalog.ts';
 import type { Action } from '../run/action.ts';
 import type { Progress } from '../../raft/state.ts';
+import type { TurnCause, TurnRecord } from './turn-record.ts';
 
 /** A node (`n1`), a client (`c1`), or `cluster` for actions from outside. */
 export type ActorId = NodeId;
@@ -130,6 +131,16 @@ export interface TimelineEvent {
   readonly atUs: number;
   readonly actor: ActorId;
   readonly event: EventBody;
+  /** On the first event of a turn, if the node records its turns. */
+  readonly turn?: TurnRecord;
+  /** With recorded turns: the turns that made a message that has waited for the disk, or that asked for a disk write. */
+  readonly causes?: readonly TurnCause[];
+}
+
+/** Returns the event as files and scripts get it. */
+export function withoutRecord(timed: TimelineEvent): TimelineEvent {
+  const { atUs, actor, event, turn, causes } = timed;
+  return turn === undefined && causes === undefined ? timed : { atUs, actor, event };
 }
 
 /** Removes the data of a snapshot chunk. */
