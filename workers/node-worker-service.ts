@@ -109,7 +109,8 @@ export class NodeWorkerService implements NodeWorkerControl {
     const simulated = this.#simulator?.nodes.get(this.#id);
     simulated?.moveTo(ports);
     this.#simulator = undefined;
-    const host = simulated ?? new NodeHost({ id: this.#id, config, seed, world, nowUs, recovered, ...ports });
+    const host =
+      simulated ?? new NodeHost({ id: this.#id, config, seed, world, nowUs, recovered, recordsTurns: true, ...ports });
     const node: RunningNode = { host, disk, database, failure: undefined };
     let last: Promise<void> = Promise.resolve();
     const reply = (answer: Answer): void => port.postMessage(answer);
@@ -125,7 +126,8 @@ export class NodeWorkerService implements NodeWorkerControl {
 
   async startSimulation(options: SimulationOptions): Promise<void> {
     const { Simulator } = await import('../src/sim/simulator.ts');
-    this.#simulator = new Simulator(options);
+    // The node that continues here needs the numbers of its turns, and the causes of what waits for its disk.
+    this.#simulator = new Simulator({ ...options, recordsTurns: true });
   }
 
   async simulate({ actions, untilUs }: Stretch): Promise<void> {

@@ -59,7 +59,7 @@ export class OlderEvents {
   #idle: Promise<unknown> = Promise.resolve();
 
   constructor({ seed, config }: Run) {
-    this.#simulator = new Simulator({ seed, config });
+    this.#simulator = new Simulator({ seed, config, recordsTurns: true });
     this.timeline = new Timeline(config);
   }
 

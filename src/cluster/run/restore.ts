@@ -91,7 +91,7 @@ export async function restoreCluster(
   earliestUs?: number,
 ): Promise<RestoredRun> {
   const { run, remark } = withPlausibleClock(saved.run, lastWrites, earliestUs);
-  const simulator = new Simulator({ seed: run.seed, config: run.config });
+  const simulator = new Simulator({ seed: run.seed, config: run.config, recordsTurns: true });
   const timeline = new Timeline(run.config);
   const replay = (actions: readonly TimedAction[], untilUs: number): Promise<void> =>
     replayInSlices(simulator, { actions, untilUs }, (events) => timeline.append(events), onProgress);

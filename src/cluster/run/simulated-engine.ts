@@ -103,7 +103,7 @@ export async function playRunAround(
   let eventsAfter = 0;
   try {
     await replayInSlices(
-      new Simulator({ seed: run.seed, config: run.config }),
+      new Simulator({ seed: run.seed, config: run.config, recordsTurns: true }),
       run,
       (events) => {
         timeline.append(events);
@@ -142,7 +142,8 @@ export function createSimulatedCluster(options: SimulatedClusterOptions = {}): C
     playing: options.playing ?? frames !== noFrames,
     frames,
     wallMs: () => performance.now(),
-    createEngine: (next, nextConfig) => new SimulatedEngine(new Simulator({ seed: next, config: nextConfig })),
+    createEngine: (next, nextConfig) =>
+      new SimulatedEngine(new Simulator({ seed: next, config: nextConfig, recordsTurns: true })),
     nameCluster: () => 'simulated',
   });
 }

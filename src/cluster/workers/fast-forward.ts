@@ -38,7 +38,7 @@ export class WorkerFastForward implements FastForward {
   private constructor(run: SimulationOptions, options: FastForwardOptions) {
     this.#options = options;
     this.#run = run;
-    this.#simulator = new Simulator(run);
+    this.#simulator = new Simulator({ ...run, recordsTurns: true });
     this.engine = new SimulatedEngine(this.#simulator);
   }
 

@@ -406,7 +406,12 @@ export class WorkerEngine implements Engine {
     for (const id of nodes) {
       const storage = new MemoryDisk();
       const options = { id, config, seed, world: this.#world, nowUs: this.#nowUs, storage, recovered: storage.load() };
-      void new NodeHost({ ...options, deliver: () => undefined, emit: (event) => events.push(event) });
+      void new NodeHost({
+        ...options,
+        recordsTurns: true,
+        deliver: () => undefined,
+        emit: (event) => events.push(event),
+      });
     }
     return events;
   }

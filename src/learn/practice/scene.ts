@@ -38,7 +38,7 @@ export class Scene {
   constructor(dice: Dice, settings: Partial<RunConfig> = {}) {
     const config = { ...paper, nodes: 3, ...settings };
     this.timeline = new Timeline(config);
-    this.#simulator = new Simulator({ seed: RUN_SEED, config });
+    this.#simulator = new Simulator({ seed: RUN_SEED, config, recordsTurns: true });
     this.#player = new HandPlayer(this.#simulator, config, () => this.timeline.view);
     const [a, b, c] = dice.shuffle(this.#simulator.world.nodes);
     if (a === undefined || b === undefined || c === undefined) throw new Error('A scene needs three nodes.');
