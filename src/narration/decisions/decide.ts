@@ -24,7 +24,7 @@ import { checkAppend, checkSnapshot } from './follower-checks.ts';
 import { findKeptMatches } from './kept-matches.ts';
 import { checkCommit, checkEndOfTurn, checkReply } from './leader-checks.ts';
 import { checkCommand, checkRead } from './request-checks.ts';
-import { endsReads, isTimeout, type Turn } from './turns.ts';
+import type { Turn } from '../../timeline/analysis/turns.ts';
 
 /**
  * Derives the decision of a turn from the view before it, its input and its events. The checks call the rules of the run with the
@@ -76,6 +76,15 @@ export function decide(timeline: Timeline, turn: Turn, { origin, isPartial = fal
 }
 
 const other: Input = { type: 'other' };
+
+const endsReads = (event: EventBody | undefined): boolean =>
+  event?.type === 'reads-refused' && event.rule === 'read-ends';
+
+function isTimeout(event: EventBody | undefined): boolean {
+  return (
+    event?.type === 'became-pre-candidate' || (event?.type === 'became-candidate' && event.rule === 'election-timeout')
+  );
+}
 
 /**
  * Returns true if an action has changed the timers since the node last ran. A paused node gets such a change when it resumes, even if

@@ -4,7 +4,7 @@ import type { LogPlace, NodeId, Role } from '../../raft/types.ts';
 import type { ActorId, AnyMessage, TimelineEvent } from '../../timeline/events/event.ts';
 import type { Tallies } from '../../base/tally.ts';
 import type { View } from '../../timeline/view/view.ts';
-import type { Turn } from './turns.ts';
+import type { Turn } from '../../timeline/analysis/turns.ts';
 
 /** The reaction of a node to one input, with its reasons. `words/decision-words.ts` puts it into words. */
 export interface Decision {

@@ -2,7 +2,7 @@ import type { NodeId } from '../../raft/types.ts';
 import type { Timeline } from '../../timeline/timeline.ts';
 import { rulesIn } from '../../timeline/view/quorum.ts';
 import type { View } from '../../timeline/view/view.ts';
-import type { Turn } from './turns.ts';
+import type { Turn } from '../../timeline/analysis/turns.ts';
 
 /**
  * Returns the followers whose matchIndex a broken rule has kept from an earlier term, each with the lower index that it has confirmed in

@@ -5,7 +5,7 @@ import type { Timeline } from '../../timeline/timeline.ts';
 import type { View } from '../../timeline/view/view.ts';
 import { decide } from './decide.ts';
 import type { Decision, Verdict } from './decision.ts';
-import { findTurn, turnAt } from './turns.ts';
+import { findTurn, turnAt } from '../../timeline/analysis/turns.ts';
 import { type Narrated, sourceOf } from '../narrated.ts';
 
 /** The last move by hand, as far as it has happened in a view. */

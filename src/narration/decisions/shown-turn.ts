@@ -3,7 +3,7 @@ import type { EventBody } from '../../timeline/events/event.ts';
 import type { Timeline } from '../../timeline/timeline.ts';
 import type { View } from '../../timeline/view/view.ts';
 import type { Decision } from './decision.ts';
-import { findTurn, type Turn } from './turns.ts';
+import { findTurn, type Turn } from '../../timeline/analysis/turns.ts';
 
 /** A busy node has thousands of turns in a second. */
 const MAX_RANKED_TURNS = 1_000;

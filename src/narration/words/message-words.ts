@@ -1,6 +1,6 @@
 import { capitalize, countOf } from '../../base/text.ts';
 import { decide } from '../decisions/decide.ts';
-import { turnAt } from '../decisions/turns.ts';
+import { turnAt } from '../../timeline/analysis/turns.ts';
 import type { FactOf, MessageFact, ToldMessage } from '../facts/fact.ts';
 import { tellDecision } from './reason-words.ts';
 import { nameReceiver, nameSent } from '../names/message-names.ts';

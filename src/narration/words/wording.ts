@@ -3,7 +3,7 @@ import type { Leader } from '../../timeline/account/leaders.ts';
 import type { Situation } from '../../timeline/account/situation.ts';
 import type { Excerpt } from '../../timeline/export/excerpt.ts';
 import type { LeaderChange } from '../../timeline/view/view.ts';
-import type { Turn } from '../decisions/turns.ts';
+import type { Turn } from '../../timeline/analysis/turns.ts';
 import type { Fact, FactOf } from '../facts/fact.ts';
 import type { NameNode } from '../names/devices.ts';
 

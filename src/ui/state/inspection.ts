@@ -1,7 +1,7 @@
 import { useStore } from 'zustand';
 import { createStore, type StoreApi } from 'zustand/vanilla';
 import type { ComparedEntry } from '../../narration/decisions/compared-entries.ts';
-import type { Turn } from '../../narration/decisions/turns.ts';
+import type { Turn } from '../../timeline/analysis/turns.ts';
 import type { NodeId } from '../../raft/types.ts';
 import { type PlaygroundContextValue, usePlayground, usePlaygroundStore } from './hooks.ts';
 import type { PlaygroundStore } from './store.ts';

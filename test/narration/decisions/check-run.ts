@@ -2,7 +2,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { decide } from '../../../src/narration/decisions/decide.ts';
 import { type Decision, isGap } from '../../../src/narration/decisions/decision.ts';
 import { readNodeState } from '../../../src/narration/decisions/node-state.ts';
-import { turnAt } from '../../../src/narration/decisions/turns.ts';
+import { turnAt } from '../../../src/timeline/analysis/turns.ts';
 import { sabotageNames } from '../../../src/raft/rules.ts';
 import { drawRun } from '../../../src/sim/fuzz/draw-run.ts';
 import type { EventBody } from '../../../src/timeline/events/event.ts';

@@ -1,4 +1,4 @@
-import { findTurn, type Turn } from '../../../src/narration/decisions/turns.ts';
+import { findTurn, type Turn } from '../../../src/timeline/analysis/turns.ts';
 import type { TimelineEvent } from '../../../src/timeline/events/event.ts';
 import type { RunConfig } from '../../../src/timeline/run/run.ts';
 import { Timeline } from '../../../src/timeline/timeline.ts';

@@ -3,7 +3,7 @@ import { expect, it, vi } from 'vitest';
 import { readTrace } from '../../../src/check/traces/read-content.ts';
 import { decide } from '../../../src/narration/decisions/decide.ts';
 import { findMainTurn } from '../../../src/narration/decisions/shown-turn.ts';
-import { findTurn, turnAt } from '../../../src/narration/decisions/turns.ts';
+import { findTurn, turnAt } from '../../../src/timeline/analysis/turns.ts';
 import { Simulator } from '../../../src/sim/simulator.ts';
 import { defaultRunConfig, type RunConfig } from '../../../src/timeline/run/run.ts';
 import type { Timeline } from '../../../src/timeline/timeline.ts';

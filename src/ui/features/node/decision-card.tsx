@@ -2,7 +2,7 @@ import { ChevronLeft, ChevronRight } from 'lucide-react';
 import { type ReactNode, useLayoutEffect, useMemo, useRef } from 'react';
 import { durationOf, secondsOf } from '../../../base/text.ts';
 import type { Decision } from '../../../narration/decisions/decision.ts';
-import { findTurn, type Turn } from '../../../narration/decisions/turns.ts';
+import { findTurn, type Turn } from '../../../timeline/analysis/turns.ts';
 import { sourceOf } from '../../../narration/narrated.ts';
 import { wordDecision } from '../../../narration/words/decision-words.ts';
 import type { SabotageName } from '../../../raft/rules.ts';

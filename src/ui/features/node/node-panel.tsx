@@ -3,7 +3,7 @@ import { listCompared } from '../../../narration/decisions/compared-entries.ts';
 import { decide } from '../../../narration/decisions/decide.ts';
 import type { Decision } from '../../../narration/decisions/decision.ts';
 import { findMainTurn, isEarlier } from '../../../narration/decisions/shown-turn.ts';
-import { findTurn, turnAt } from '../../../narration/decisions/turns.ts';
+import { findTurn, turnAt } from '../../../timeline/analysis/turns.ts';
 import { findDecisionOf } from '../../../narration/decisions/move.ts';
 import { sourceOf } from '../../../narration/narrated.ts';
 import type { NodeId } from '../../../raft/types.ts';

@@ -1,5 +1,5 @@
 import { type ReactNode, useMemo } from 'react';
-import { type Turn, turnAt } from '../../../narration/decisions/turns.ts';
+import { type Turn, turnAt } from '../../../timeline/analysis/turns.ts';
 import { readMove } from '../../../narration/decisions/move.ts';
 import { watchReceipt } from './watch-receipt.ts';
 import { useActions, usePlayground, usePlaygroundStore } from '../../state/hooks.ts';

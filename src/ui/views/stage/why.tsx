@@ -6,7 +6,7 @@ import { LeaderChangeCost, stretchOf } from '../events/leader-change.tsx';
 import type { CaptionText } from '../../../narration/moment/caption.ts';
 import { type Narrated, situationOf } from '../../../narration/narrated.ts';
 import { explainCaption, explainDepartures, listEvidence } from '../../../narration/moment/why-words.ts';
-import { findTurn, type Turn, turnAt } from '../../../narration/decisions/turns.ts';
+import { findTurn, type Turn, turnAt } from '../../../timeline/analysis/turns.ts';
 import { tellStep } from '../../../narration/moment/step-news.ts';
 import { findOwnTermWait } from '../../../timeline/account/own-term-wait.ts';
 import { DecisionLink } from '../decision/decision-link.tsx';
