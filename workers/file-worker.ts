@@ -2,6 +2,7 @@ import { type FileContent, readContent } from '../src/check/traces/read-content.
 import type { ReadOptions } from '../src/check/traces/trace.ts';
 import { errorMessage } from '../src/base/errors.ts';
 import { exposeJob } from './job.ts';
+import { recoverRecords } from '../src/sim/recover-records.ts';
 
 export interface FileRequest {
   readonly file: File;
@@ -13,7 +14,9 @@ exposeJob(read);
 /** Reads an opened file, so that the page can draw meanwhile. */
 async function read({ file, options }: FileRequest, report: (content: FileContent) => void): Promise<void> {
   try {
-    for (const content of readContent(new Uint8Array(await file.arrayBuffer()), options)) report(content);
+    for (const content of readContent(new Uint8Array(await file.arrayBuffer()), options, recoverRecords)) {
+      if (content.type !== 'events' || content.events.length > 0) report(content);
+    }
   } catch (error) {
     report({ type: 'error', error: `The file cannot be read: ${errorMessage(error)}.` });
   }

@@ -30,15 +30,23 @@ const refusals = {
 /** Events per part. */
 const PART_EVENTS = 500;
 
-/** Yields the content of a file, or one error. */
-export function* readContent(bytes: Uint8Array, options: ReadOptions = {}): Generator<FileContent, void, void> {
+/** Yields the content of a file, or one error. `addRecords` gives the events of a trace, and each of its pauses is an empty part. */
+export function* readContent(
+  bytes: Uint8Array,
+  options: ReadOptions = {},
+  addRecords?: (trace: Trace) => Generator<undefined, readonly TimelineEvent[], void>,
+): Generator<FileContent, void, void> {
   const read = readFile(bytes, options);
   if (read.type !== 'trace') {
     yield 'text' in read ? { type: 'error', error: refusals[read.type] } : read;
     return;
   }
-  const { events, ...trace } = read.trace;
+  const { events: plain, ...trace } = read.trace;
   yield { type: 'trace', trace };
+  const adding = addRecords?.(read.trace);
+  let step = adding?.next();
+  for (; step !== undefined && step.done !== true; step = adding?.next()) yield { type: 'events', events: [] };
+  const events = step?.value ?? plain;
   for (let from = 0; from < events.length; from += PART_EVENTS) {
     yield { type: 'events', events: events.slice(from, from + PART_EVENTS) };
   }

@@ -31,8 +31,12 @@ export interface Recording {
   readonly events: Iterable<readonly TimelineEvent[]>;
 }
 
-/** A run is played while its events are taken. */
-export function recordingOf(read: Extract<ReadFile, { type: 'run' | 'trace' }>, terminal: Terminal): Recording {
+/** A run is played while its events are taken. With `recordsTurns` its events get the records of their turns. */
+export function recordingOf(
+  read: Extract<ReadFile, { type: 'run' | 'trace' }>,
+  terminal: Terminal,
+  recordsTurns = false,
+): Recording {
   if (read.type === 'trace') return { ...read.trace, events: [read.trace.events] };
   const { run, remark } = read.run;
   const { seed, config } = run;
@@ -45,7 +49,7 @@ export function recordingOf(read: Extract<ReadFile, { type: 'run' | 'trace' }>, 
     invariants: invariantNames,
     isPartial: false,
     ...(remark !== undefined && { remark }),
-    events: playWithProgress(run, terminal),
+    events: playWithProgress(run, terminal, recordsTurns),
   };
 }
 
@@ -53,11 +57,15 @@ export function recordingOf(read: Extract<ReadFile, { type: 'run' | 'trace' }>, 
 const PROGRESS_MS = 250;
 
 /** Ctrl-C ends the process at once, because the commands that play a run do not listen for it. */
-function* playWithProgress(run: Run, terminal: Terminal): Generator<readonly TimelineEvent[], void, void> {
+function* playWithProgress(
+  run: Run,
+  terminal: Terminal,
+  recordsTurns: boolean,
+): Generator<readonly TimelineEvent[], void, void> {
   let shownMs = performance.now();
   let playedUs = 0;
   try {
-    for (const part of playInParts(run)) {
+    for (const part of playInParts(run, { recordsTurns })) {
       yield part;
       playedUs = part.at(-1)?.atUs ?? playedUs;
       if (performance.now() - shownMs < PROGRESS_MS) continue;

@@ -14,6 +14,7 @@ import { yieldToEventLoop } from '../run/engine.ts';
 import { RecordedCluster } from './recorded-cluster.ts';
 import type { DroppedFile, EvidenceResult, Explained } from '../../../workers/evidence-worker.ts';
 import type { FileRequest } from '../../../workers/file-worker.ts';
+import { recoverRecords } from '../../sim/recover-records.ts';
 
 /** A worker reads larger files, because the page could not draw meanwhile. To start it takes longer than to read a small file. */
 const MAX_DIRECT_BYTES = 500_000;
@@ -96,7 +97,9 @@ export async function readOpenedFile(file: File, options: ReadOptions = {}): Pro
   // Checked before the file is read, because it could be larger than the memory.
   if (file.size > MAX_FILE_BYTES) return fail(FILE_TOO_LARGE);
   const contents =
-    file.size > MAX_DIRECT_BYTES ? readInWorker({ file, options }) : readContent(await bytesOf(file), options);
+    file.size > MAX_DIRECT_BYTES
+      ? readInWorker({ file, options })
+      : readContent(await bytesOf(file), options, recoverRecords);
   let recorded: { readonly cluster: RecordedCluster; readonly timeline: Timeline } | undefined;
   let sliceEndMs = performance.now() + SLICE_MS;
   for await (const content of contents) {

@@ -24,6 +24,7 @@ import { splitList } from '../../terminal/shell-words.ts';
 import { expandNodeNumber } from '../../option-parsers.ts';
 import { formatOption, inferFormat } from './export-format.ts';
 import { explainRefusal } from '../../files/right-command.ts';
+import { recoverRecords } from '../../../sim/recover-records.ts';
 
 /** The most events that an export can hold. Of longer runs, these are the last ones up to --to. */
 const MAX_EXPORTED_EVENTS = 1_000_000;
@@ -115,7 +116,12 @@ async function exportFile(file: string, flags: ExportFlags, terminal: Terminal):
     const error = read.type === 'error' ? read.error : NO_EVENTS;
     return fail(await explainRefusal({ command: 'export', file, error }, input, read));
   }
-  const recording = recordingOf(read, terminal);
+  const { isReport = false } = formatOf(format);
+  // A report explains the run as the page does, so it needs the records of the turns.
+  const recording =
+    isReport && read.type === 'trace'
+      ? { ...read.trace, events: [finish(recoverRecords(read.trace))] }
+      : recordingOf(read, terminal, isReport);
   if (recording.remark !== undefined) terminal.note(`Note: ${recording.remark}\n`);
   const names = Object.entries(recording.names).map(([node, name]) => `${node} is ${name}`);
   if (names.length > 0) terminal.note(`Note: ${listed(names)}.\n`);
@@ -129,7 +135,6 @@ async function exportFile(file: string, flags: ExportFlags, terminal: Terminal):
   }
   const filter = { fromUs: from === undefined ? undefined : from * 1_000, toUs, actors, kinds, heartbeats, key, node };
   const run = read.type === 'run' ? read.run.run : undefined;
-  const { isReport = false } = formatOf(format);
   const emptyRange = describeEmptyRange(filter, run?.untilUs ?? timeline.view.atUs, isReport);
   if (emptyRange !== undefined) return fail(emptyRange);
   const absent = findAbsentActors(filter, new Set([...timeline.view.world.nodes, ...seen]));
