@@ -2,7 +2,7 @@ import type { InvariantName } from '../../check/invariants/invariant-catalog.ts'
 import { remarkOf } from '../../check/left-out-lines.ts';
 import type { Trace } from '../../check/traces/trace.ts';
 import { describeRecordedFailure } from '../../timeline/describe/recorded-failure.ts';
-import type { TimelineEvent } from '../../timeline/events/event.ts';
+import { type TimelineEvent, withoutRecord } from '../../timeline/events/event.ts';
 import type { Run } from '../../timeline/run/run.ts';
 import type { Timeline } from '../../timeline/timeline.ts';
 import type { View } from '../../timeline/view/view.ts';
@@ -44,7 +44,7 @@ export class RecordedCluster extends ClusterBase implements ClusterControl {
   }
 
   async events(): Promise<readonly TimelineEvent[]> {
-    return this.#timeline.slice();
+    return this.#timeline.slice().map(withoutRecord);
   }
 
   async run(): Promise<Run> {

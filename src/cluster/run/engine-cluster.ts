@@ -1,6 +1,6 @@
 import type { Action } from '../../timeline/run/action.ts';
 import type { Breakpoint } from '../../timeline/analysis/breakpoint.ts';
-import type { TimelineEvent } from '../../timeline/events/event.ts';
+import { type TimelineEvent, withoutRecord } from '../../timeline/events/event.ts';
 import { MAX_ACTIONS, MAX_SEED, type Run, type RunConfig } from '../../timeline/run/run.ts';
 import { inverseOf } from '../../timeline/run/inverse.ts';
 import type { View } from '../../timeline/view/view.ts';
@@ -131,7 +131,7 @@ export class EngineCluster extends ClusterBase implements ClusterControl {
   async events(): Promise<readonly TimelineEvent[]> {
     await this.#idle;
     this.#requireRun();
-    return this.#session.timeline.slice();
+    return this.#session.timeline.slice().map(withoutRecord);
   }
 
   async run(): Promise<Run> {
@@ -204,7 +204,7 @@ export class EngineCluster extends ClusterBase implements ClusterControl {
         ? await (await loadMoves()).stepByHand(this.#loop, (action) => this.perform(action))
         : await this.#session.step();
       this.emitClock();
-      return events;
+      return events.map(withoutRecord);
     });
   }
 

@@ -1,5 +1,5 @@
 import { type Action, isByMachine, type MessageChange, type TimedAction } from '../run/action.ts';
-import type { ActorId, AnyMessage, TimelineEvent } from '../events/event.ts';
+import { type ActorId, type AnyMessage, type TimelineEvent, withoutRecord } from '../events/event.ts';
 import { commonPart } from '../run/common-part.ts';
 import type { Run } from '../run/run.ts';
 import type { Steps } from '../view/step.ts';
@@ -123,7 +123,11 @@ function nameDifference(events: Steps, index: number, change: BranchPoint['chang
 
 /** The index of the first event in `from` to `to` that two timelines do not share; undefined if they share all. */
 export function firstDifference(one: Steps, other: Steps, from: number, to: number): number | undefined {
-  for (let index = from; index < to; index += 1) if (!isSameData(one.at(index), other.at(index))) return index;
+  for (let index = from; index < to; index += 1) {
+    // Records can differ where the events do not: a broken rule changes a check, and a silent turn shifts the numbers.
+    const [first, second] = [one.at(index), other.at(index)];
+    if (!isSameData(first && withoutRecord(first), second && withoutRecord(second))) return index;
+  }
   return undefined;
 }
 

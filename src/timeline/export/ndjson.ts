@@ -1,5 +1,5 @@
 import { describeRecordedFailure, type RecordedFailure } from '../describe/recorded-failure.ts';
-import type { NodeStateReport, TimelineEvent } from '../events/event.ts';
+import { type NodeStateReport, type TimelineEvent, withoutRecord } from '../events/event.ts';
 import type { RunConfig } from '../run/run.ts';
 import type { Excerpt, Row } from './excerpt.ts';
 import type { Origin } from '../events/origin.ts';
@@ -65,7 +65,7 @@ export function* writeNdjson(excerpt: Excerpt, pieces: Iterable<readonly Row[]>)
   };
   yield `${JSON.stringify(header)}\n`;
   for (const rows of pieces) {
-    yield rows.map(({ event, isExported }) => (isExported ? `${JSON.stringify(event)}\n` : '')).join('');
+    yield rows.map(({ event, isExported }) => (isExported ? `${JSON.stringify(withoutRecord(event))}\n` : '')).join('');
   }
 }
 

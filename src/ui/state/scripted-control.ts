@@ -1,5 +1,6 @@
 import type { RunControl } from '../../cluster/cluster-control.ts';
 import type { PlaygroundStore } from './store.ts';
+import { updateForScripts } from './scripted-updates.ts';
 
 /** These calls start nothing that a script could wait for. */
 const passiveCalls: ReadonlySet<PropertyKey> = new Set<keyof RunControl>([
@@ -34,7 +35,8 @@ export function forScripts(control: RunControl, store: PlaygroundStore): RunCont
       if (typeof member !== 'function' || name === 'constructor') return member;
       if (member === Reflect.get(Object.prototype, name)) return member;
       if (name === 'subscribe') {
-        const subscribe: RunControl['subscribe'] = (listener) => {
+        const subscribe: RunControl['subscribe'] = (ofScript) => {
+          const listener: typeof ofScript = (update) => ofScript(updateForScripts(update));
           const waiting = waitIfMissing(name);
           return waiting === undefined ? target.subscribe(listener) : subscribeLater(waiting, listener);
         };

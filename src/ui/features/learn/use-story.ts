@@ -7,6 +7,7 @@ import { parseStory } from '../../../learn/stories/story.ts';
 import { createFrameScheduler } from '../../state/frame-scheduler.ts';
 import { type WiredPlayground, wirePlayground } from '../../state/playground.ts';
 import { type Bookmark, type PlayedFile, StorySession } from './story-session.ts';
+import { forScripts } from '../../state/scripted-control.ts';
 
 interface RunningStory {
   readonly session: StorySession;
@@ -37,9 +38,10 @@ export function useStory(yaml: string, bookmark: Bookmark, onMove?: (bookmark: B
     });
     // `whitewater` is always the cluster on the screen.
     const before: unknown = Reflect.get(globalThis, 'whitewater');
-    Object.assign(globalThis, { whitewater: control });
+    const whitewater = forScripts(control, playground.store);
+    Object.assign(globalThis, { whitewater });
     return () => {
-      if (Reflect.get(globalThis, 'whitewater') === control) Object.assign(globalThis, { whitewater: before });
+      if (Reflect.get(globalThis, 'whitewater') === whitewater) Object.assign(globalThis, { whitewater: before });
       stopSaving();
       stopWaiting();
       session.dispose();
