@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { playRun } from '../../src/sim/simulator.ts';
+import { recordRun } from '../../src/sim/simulator.ts';
 import { findRemedy } from '../../src/timeline/account/remedy.ts';
 import { planPreVoteTrial } from '../../src/timeline/analysis/pre-vote-trial.ts';
 import { Timeline } from '../../src/timeline/timeline.ts';
@@ -116,11 +116,13 @@ describe('A node that returns with a high term', () => {
       leader,
       away,
     );
-    const end = narrateEvents(playRun(run), run.config, run.untilUs);
+    const end = narrateEvents(recordRun(run), run.config, run.untilUs);
     expect(end.view.leaderChanges).toMatchObject([{ leader, term: 1 }]);
     expect(captionOf(end).text).toMatch(new RegExp(`^Pre-vote kept ${away.join('.+')} in term 1, so ${leader} still`));
     const config = { ...run.config, preVote: false };
-    expect(narrateEvents(playRun({ ...run, config }), config, run.untilUs).view.nodes[leader]?.term).toBeGreaterThan(1);
+    expect(narrateEvents(recordRun({ ...run, config }), config, run.untilUs).view.nodes[leader]?.term).toBeGreaterThan(
+      1,
+    );
   });
 });
 

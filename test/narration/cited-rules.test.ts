@@ -6,6 +6,7 @@ import type { Origin } from '../../src/timeline/events/origin.ts';
 import { defaultRunConfig, type RunConfig } from '../../src/timeline/run/run.ts';
 import { initialView } from '../../src/timeline/view/fold.ts';
 import { createSimulatedCluster } from '../support/simulated-cluster.ts';
+import { readRecordedEvents } from '../support/recorded-events.ts';
 
 type Settings = Partial<RunConfig>;
 
@@ -62,7 +63,7 @@ test('the reasons of events mark broken rules, and call no rule off that a node 
   await control.timeOutNow('n1');
   await control.timeOutNow('n2');
   await control.advanceTo(1_100);
-  const events = await control.events();
+  const events = await readRecordedEvents(control);
   await control.dispose();
   expect(events.some(({ event }) => event.type === 'pre-vote-cast' && event.rule === 'leader-heard')).toBe(true);
   const run = runOf(config);

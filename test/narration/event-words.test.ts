@@ -3,6 +3,7 @@ import { describe } from '../../src/timeline/describe/describe.ts';
 import type { TimelineEvent } from '../../src/timeline/events/event.ts';
 import { describeOnScreen } from '../../src/narration/names/event-words.ts';
 import { createSimulatedCluster } from '../support/simulated-cluster.ts';
+import { readRecordedEvents } from '../support/recorded-events.ts';
 
 async function eventsOfWrite(key: string, value: string): Promise<readonly TimelineEvent[]> {
   const control = createSimulatedCluster({ seed: 7 });
@@ -13,7 +14,7 @@ async function eventsOfWrite(key: string, value: string): Promise<readonly Timel
   await control.advanceTo(2_000);
   await control.kill('n1');
   await control.advanceTo(2_001);
-  const events = await control.events();
+  const events = await readRecordedEvents(control);
   await control.dispose();
   return events;
 }

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { playRun } from '../../src/sim/simulator.ts';
+import { recordRun } from '../../src/sim/simulator.ts';
 import { accountOf } from '../../src/timeline/account/account.ts';
 import { describe as describeEvent } from '../../src/timeline/describe/describe.ts';
 import type { Action } from '../../src/timeline/run/action.ts';
@@ -25,7 +25,7 @@ function branch(run: Run, atUs: number, action: Action): Run {
 
 /** What the page says at a moment of the run. */
 function explain(run: Run, shownUs = run.untilUs) {
-  const events = playRun({ ...run, actions: run.actions.filter(({ atUs }) => atUs <= shownUs), untilUs: shownUs });
+  const events = recordRun({ ...run, actions: run.actions.filter(({ atUs }) => atUs <= shownUs), untilUs: shownUs });
   const narrated = narrateEvents(events, run.config, shownUs);
   const caption = captionOf(narrated);
   const advice = accountOf(situationOf(narrated)).problem && caption.why[0];
@@ -87,7 +87,7 @@ describe('After the death of a leader whose messages the network repeats, the pa
 });
 
 it('an append of entries from several terms names the first and the last term', () => {
-  expect(playRun(readRun('entry-terms')).map((event) => describeEvent(event).text)).toContain(
+  expect(recordRun(readRun('entry-terms')).map((event) => describeEvent(event).text)).toContain(
     'n3 appends entries 3 to 5 of terms 1 to 2, from n2',
   );
 });

@@ -1,6 +1,6 @@
 import { describe, expect, it, vi } from 'vitest';
 import { drawRun } from '../../src/sim/fuzz/draw-run.ts';
-import { playRun } from '../../src/sim/simulator.ts';
+import { recordRun } from '../../src/sim/simulator.ts';
 import type { TimelineEvent } from '../../src/timeline/events/event.ts';
 import { excerptOf } from '../../src/timeline/export/excerpt.ts';
 import type { Provenance } from '../../src/timeline/export/provenance.ts';
@@ -67,7 +67,7 @@ function tellReported(timeline: Timeline, provenance = simulated) {
 describe('Live episodes', () => {
   it('are those of the report at each moment, also when writes begin to be told together', () => {
     const timeline = new Timeline(tour.config);
-    const live = follow(timeline, playRun(tour), 97, simulated, (now) =>
+    const live = follow(timeline, recordRun(tour), 97, simulated, (now) =>
       expect(tellLive(now)).toEqual(tellReported(timeline)),
     );
     expect(reportOn(tour).report.episodes).toMatchObject(tellLive(live));
@@ -87,12 +87,12 @@ describe('Live episodes', () => {
   ] as const)('are those of the report on the random run %i of the origin %s', (seed, origin, size) => {
     const run = drawRun(seed);
     const timeline = new Timeline(run.config);
-    expect(tellLive(follow(timeline, playRun(run), size, { origin }))).toEqual(tellReported(timeline, { origin }));
+    expect(tellLive(follow(timeline, recordRun(run), size, { origin }))).toEqual(tellReported(timeline, { origin }));
   });
 
   it('call nothing failed or ended that can still succeed', () => {
     const said = new Set<string>();
-    follow(new Timeline(tour.config), playRun(tour), 1, simulated, (live) => {
+    follow(new Timeline(tour.config), recordRun(tour), 1, simulated, (live) => {
       for (const episode of live.list().slice(-1)) {
         const { title, sentences } = live.tell(episode, true);
         for (const text of [title, ...sentences]) said.add(text);
@@ -109,12 +109,12 @@ describe('Live episodes', () => {
   });
 
   it('do not say that the nodes of a real cluster start when the page first hears of them', () => {
-    const live = follow(new Timeline(tour.config), playRun(runOf([], 10)), 100, { origin: 'real' });
+    const live = follow(new Timeline(tour.config), recordRun(runOf([], 10)), 100, { origin: 'real' });
     expect(tellLive(live).map(({ title }) => title)).toEqual(['The recording begins']);
   });
 
   it('stay when their events are dropped, and begin after events that were dropped unread', () => {
-    const events = playRun(tour);
+    const events = recordRun(tour);
     const short = (): Timeline => new Timeline(tour.config, { maxEvents: 1_000 });
     expect(reportOn(tour).report.episodes).toMatchObject(tellLive(follow(short(), events, 100)));
     const timeline = short();
@@ -125,7 +125,7 @@ describe('Live episodes', () => {
 
   it('tell a violation that the checks find after its episode has ended', () => {
     const timeline = new Timeline(tour.config);
-    const live = follow(timeline, playRun(tour), 100);
+    const live = follow(timeline, recordRun(tour), 100);
     const { revision } = live;
     timeline.outline.addViolation({ atUs: 0, index: 3, property: 'Election Safety', description: 'Two leaders.' });
     expect(live.revision).toBeGreaterThan(revision);
@@ -137,7 +137,7 @@ describe('Live episodes', () => {
     const actions = Array.from({ length: count }, (_, place) =>
       at(500 + 6 * place, { type: place % 2 === 0 ? 'pause' : 'resume', node: 'n1' }),
     );
-    const events = playRun(runOf(actions, 7_500));
+    const events = recordRun(runOf(actions, 7_500));
     const timeline = new Timeline(defaultRunConfig);
     const live = follow(timeline, events.slice(0, -50), 200);
     expect(live.list()).toHaveLength(MAX_LIVE_EPISODES + 1);

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { playRun } from '../../src/sim/simulator.ts';
+import { recordRun } from '../../src/sim/simulator.ts';
 import { sidesOf } from '../../src/timeline/run/links.ts';
 import { captionOf } from '../../src/narration/moment/caption.ts';
 import { followedWrites } from '../../src/narration/names/followed-writes.ts';
@@ -145,7 +145,7 @@ it('the caption tells that a reload has restarted the nodes', () => {
       { type: 'power-return', nodes },
     ] as const
   ).map((action) => ({ atUs: 1_000_000, action }));
-  const events = playRun({
+  const events = recordRun({
     format: 'whitewater-run',
     version: RUN_VERSION,
     seed: 1,

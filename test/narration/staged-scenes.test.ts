@@ -15,7 +15,7 @@ const STEP_US = 1_000_000;
 /** Plays the actions a second apart on five nodes with stopped timers, and returns the moment `afterUs` after the last. */
 function stage(actions: readonly Action[], settings: Partial<RunConfig> = {}, afterUs = STEP_US): Narrated {
   const config = { ...newClusterConfig, manualElections: true, ...settings };
-  const simulator = new Simulator({ seed: 1, config });
+  const simulator = new Simulator({ seed: 1, config, recordsTurns: true });
   for (const [place, action] of actions.entries()) {
     simulator.advance((place + 1) * STEP_US);
     simulator.act(action);

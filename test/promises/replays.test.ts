@@ -2,13 +2,14 @@ import { readdirSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { withRules } from '../../src/check/harm/with-rules.ts';
 import { isJoint } from '../../src/raft/types.ts';
-import { playRun } from '../../src/sim/simulator.ts';
+import { playRun, recordRun } from '../../src/sim/simulator.ts';
 import { parseRun } from '../../src/timeline/input/run-file.ts';
 import { actionTraits } from '../../src/timeline/run/action-traits.ts';
 import { configFields } from '../../src/timeline/run/run-schema.ts';
 import { eventBodies, messages } from '../timeline/samples.ts';
 import { fixturePath, readFixture } from './fixtures.ts';
 import { hashEvents } from './hash-events.ts';
+import { withoutRecord } from '../../src/timeline/events/event.ts';
 
 const SUFFIX = '.run.json';
 const hashes = JSON.parse(readFixture('replays/hashes.json')) as Readonly<Record<string, unknown>>;
@@ -28,6 +29,12 @@ function listMissing(table: object, seen: readonly string[]): readonly string[] 
 
 it.each(replays)('the saved run $name replays with the same events', ({ name, events }) => {
   expect({ events: events.length, sha256: hashEvents(events) }).toEqual(hashes[name]);
+});
+
+it.each(replays)('the saved run $name has the same events if its turns are recorded', ({ name, run }) => {
+  const recorded = recordRun(run);
+  expect(recorded.some(({ turn }) => turn !== undefined)).toBe(true);
+  expect({ events: recorded.length, sha256: hashEvents(recorded.map(withoutRecord)) }).toEqual(hashes[name]);
 });
 
 describe('the saved runs', () => {

@@ -1,7 +1,7 @@
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { createSimulatedCluster } from '../support/simulated-cluster.ts';
-import { playRun } from '../../src/sim/simulator.ts';
+import { recordRun } from '../../src/sim/simulator.ts';
 import { RecordedCluster } from '../support/recorded-cluster.ts';
 import type { Violation } from '../../src/check/invariants/invariant-catalog.ts';
 import type { Action, DiskDamage } from '../../src/timeline/run/action.ts';
@@ -70,9 +70,9 @@ describe('A disk that fails a write', () => {
     await workers.advance(2_000);
     const run = workers.run();
     expect(workers.crashes.map(({ node }) => node).sort()).toEqual(['n1', 'n3']);
-    expect(playRun(run)).toEqual(workers.events);
+    expect(recordRun(run)).toEqual(workers.events);
     const asked = { ...run, actions: run.actions.filter(({ action }) => action.type !== 'crash') };
-    expect(playRun(asked)).toEqual(workers.events);
+    expect(recordRun(asked)).toEqual(workers.events);
   });
 
   it('gives the same timeline in random runs with all other faults', async () => {
@@ -84,7 +84,7 @@ describe('A disk that fails a write', () => {
     for (const run of runs) {
       const workers = await RecordedCluster.start({ seed: run.seed, config: run.config });
       await workers.play(run);
-      expect(workers.events).toEqual(playRun(run));
+      expect(workers.events).toEqual(recordRun(run));
       crashes += workers.crashes.length;
     }
     expect(crashes).toBeGreaterThan(0);
@@ -116,7 +116,7 @@ describe('A damaged disk', () => {
       .actions.map((timed) =>
         timed.action.type === 'crash' ? { ...timed, action: { type: 'revive', node } as const } : timed,
       );
-    expect(playRun({ ...workers.run(), actions: asked })).toEqual(workers.events);
+    expect(recordRun({ ...workers.run(), actions: asked })).toEqual(workers.events);
     return { reason: workers.crashes[0]?.reason, node, events: workers.events.slice(from) };
   }
 

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { MAX_BACKLOG } from '../../src/host/simulated/inbox.ts';
 import { MAX_ON_LINK } from '../../src/host/simulated/outbox.ts';
-import { playRun } from '../../src/sim/simulator.ts';
+import { recordRun } from '../../src/sim/simulator.ts';
 import type { Action } from '../../src/timeline/run/action.ts';
 import { defaultRunConfig, RUN_VERSION } from '../../src/timeline/run/run.ts';
 import { backlogRun } from '../support/backlog-run.ts';
@@ -9,7 +9,7 @@ import { RecordedCluster } from '../support/recorded-cluster.ts';
 
 it(`a paused node keeps ${MAX_BACKLOG} messages and reports the number of dropped ones when it resumes`, async () => {
   const run = backlogRun();
-  const events = playRun(run);
+  const events = recordRun(run);
   const resumedUs = run.actions.at(-1)?.atUs ?? 0;
   const dropped = events.filter(({ event }) => event.type === 'inbox-overflow');
   expect(dropped).toMatchObject([{ atUs: resumedUs, actor: 'n3' }]);
@@ -27,7 +27,7 @@ it(`a paused node keeps ${MAX_BACKLOG} messages and reports the number of droppe
 
 it(`a link carries at most ${MAX_ON_LINK} messages and loses the others`, () => {
   const slow: Action = { type: 'set-links', links: undefined, quality: { latency: { meanMs: 60_000, spreadMs: 0 } } };
-  const events = playRun({
+  const events = recordRun({
     format: 'whitewater-run',
     version: RUN_VERSION,
     seed: 3,

@@ -1,11 +1,11 @@
 import { drawHandRun } from '../../src/sim/fuzz/draw-moves.ts';
-import { playRun } from '../../src/sim/simulator.ts';
+import { recordRun } from '../../src/sim/simulator.ts';
 import type { Run } from '../../src/timeline/run/run.ts';
 import { Timeline } from '../../src/timeline/timeline.ts';
 
 export function replay(run: Run): Timeline {
   const timeline = new Timeline(run.config);
-  timeline.append(playRun(run));
+  timeline.append(recordRun(run));
   return timeline;
 }
 

@@ -3,6 +3,7 @@ import type { TimelineEvent } from '../../src/timeline/events/event.ts';
 import { defaultRunConfig, type RunConfig } from '../../src/timeline/run/run.ts';
 import { Timeline } from '../../src/timeline/timeline.ts';
 import type { Narrated } from '../../src/narration/narrated.ts';
+import { recordRun } from '../../src/sim/simulator.ts';
 
 /** A paused playground that shows the end of the timeline. */
 export function narratedOf(timeline: Timeline, config: RunConfig, shownUs: number): Narrated {
@@ -21,6 +22,6 @@ export function narrateSteps(steps: string, settings: Partial<RunConfig> = {}, s
   const config = { ...defaultRunConfig, ...settings };
   const player = new ScenarioPlayer({ seed, config });
   for (const line of steps.split('; ')) player.step(line);
-  const { events, run } = player.outcome();
-  return narrateEvents(events, config, run.untilUs);
+  const { run } = player;
+  return narrateEvents(recordRun(run), config, run.untilUs);
 }

@@ -37,7 +37,7 @@ export class PacedPage {
       },
       wallMs: () => this.nowMs,
       openedAtMs: 0,
-      createEngine: (seed, config) => new SimulatedEngine(new Simulator({ seed, config })),
+      createEngine: (seed, config) => new SimulatedEngine(new Simulator({ seed, config, recordsTurns: true })),
       nameCluster: () => 'paced',
     });
     const scheduler = createFrameScheduler((draw) => this.#drawings.push(draw));

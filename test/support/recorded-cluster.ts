@@ -1,6 +1,6 @@
 import type { Engine, Progress } from '../../src/cluster/run/engine.ts';
 import { WorkerEngine } from '../../src/cluster/workers/worker-engine.ts';
-import { playRun } from '../../src/sim/simulator.ts';
+import { recordRun } from '../../src/sim/simulator.ts';
 import type { Action, TimedAction } from '../../src/timeline/run/action.ts';
 import type { TimelineEvent } from '../../src/timeline/events/event.ts';
 import { defaultRunConfig, type Run, RUN_VERSION, type RunConfig } from '../../src/timeline/run/run.ts';
@@ -68,7 +68,7 @@ export class RecordedCluster {
 
   /** The events of the recorded run in the simulator. */
   replayInSimulator(): TimelineEvent[] {
-    return playRun(this.run());
+    return recordRun(this.run());
   }
 
   #take({ events, performed }: Progress): void {

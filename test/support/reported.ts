@@ -1,5 +1,5 @@
 import { checkTimeline } from '../../src/check/check-timeline.ts';
-import { playRun } from '../../src/sim/simulator.ts';
+import { recordRun } from '../../src/sim/simulator.ts';
 import { type Excerpt, excerptOf, type ExportFilter } from '../../src/timeline/export/excerpt.ts';
 import { createReport, type Report } from '../../src/reports/report.ts';
 import type { Run } from '../../src/timeline/run/run.ts';
@@ -18,7 +18,7 @@ export function reportOn(
   filter: ExportFilter = {},
 ): { report: Report; excerpt: Excerpt; timeline: Timeline } {
   const timeline = new Timeline(run.config, { maxEvents: 1_000_000 });
-  timeline.append(playRun(run));
+  timeline.append(recordRun(run));
   const checked = finish(checkTimeline(timeline, {}));
   const excerpt = excerptOf(timeline, filter, { seed: run.seed, untilUs: run.untilUs, checked });
   return { report: finish(createReport(excerpt)), excerpt, timeline };

@@ -13,6 +13,7 @@ import { headlineOf } from '../../src/narration/moment/headline.ts';
 import { narrateEvents } from './narrated.ts';
 import { readdirSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
+import { recordRun } from '../../src/sim/simulator.ts';
 
 const scenarioSchema = v.strictObject({
   title: v.string(),
@@ -54,7 +55,8 @@ export function playScenario(scenario: Scenario): PlayedScenario {
       });
     }
   }
-  return play.outcome();
+  const played = play.outcome();
+  return { ...played, events: recordRun(played.run) };
 }
 
 /** The last events, which show why a condition does not become true. */

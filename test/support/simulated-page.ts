@@ -9,7 +9,9 @@ import { defaultRunConfig } from '../../src/timeline/run/run.ts';
 
 /** Restores a cluster without databases, at its last action. */
 export async function restore(saved: SavedRun): Promise<RestoredRun> {
-  const engine = new SimulatedEngine(new Simulator({ seed: saved.run.seed, config: saved.run.config }));
+  const engine = new SimulatedEngine(
+    new Simulator({ seed: saved.run.seed, config: saved.run.config, recordsTurns: true }),
+  );
   const restored = await restoreCluster(
     saved,
     new Map(),
@@ -47,7 +49,7 @@ export async function openPage(
       return () => (draw = undefined);
     },
     wallMs: () => 0,
-    createEngine: (seed, config) => new SimulatedEngine(new Simulator({ seed, config })),
+    createEngine: (seed, config) => new SimulatedEngine(new Simulator({ seed, config, recordsTurns: true })),
     restore: restoring,
     journal,
     nameCluster: () => 'one',

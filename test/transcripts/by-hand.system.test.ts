@@ -8,10 +8,11 @@ import { describeProgress } from '../../src/narration/moment/request-words.ts';
 import { type Narrated, situationOf } from '../../src/narration/narrated.ts';
 import { listFigure8, pasteLines, scenes, startFreshCluster } from '../support/by-hand-scenes.ts';
 import { narrateEvents } from '../support/narrated.ts';
+import { readRecordedEvents } from '../support/recorded-events.ts';
 
 async function look(control: ClusterControl): Promise<Narrated> {
   const { config, clock } = await control.status();
-  return narrateEvents(await control.events(), config, clock.nowUs);
+  return narrateEvents(await readRecordedEvents(control), config, clock.nowUs);
 }
 
 /** Writes down the words after each line, and then the episodes. A line such as `+5` runs the clock for 5 ms. */

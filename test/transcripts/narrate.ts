@@ -1,5 +1,5 @@
 import type { Detail } from '../../src/narration/names/story-terms.ts';
-import { playRun } from '../../src/sim/simulator.ts';
+import { recordRun } from '../../src/sim/simulator.ts';
 import type { TimelineEvent } from '../../src/timeline/events/event.ts';
 import { sidesOf } from '../../src/timeline/run/links.ts';
 import type { Run } from '../../src/timeline/run/run.ts';
@@ -47,7 +47,7 @@ export function narrate(run: Run, parts: readonly Part[]): string {
   const { config } = run;
   const timeline = new Timeline(config);
   const moments = new Map<number, TimelineEvent[]>();
-  for (const event of playRun(run)) moments.set(event.atUs, [...(moments.get(event.atUs) ?? []), event]);
+  for (const event of recordRun(run)) moments.set(event.atUs, [...(moments.get(event.atUs) ?? []), event]);
   const lines: string[] = [];
   const said = new Map<string, string>();
   const look = (shownUs: number, hide: readonly Detail[]): void => {

@@ -5,7 +5,7 @@ import { restoreCluster } from '../../../src/cluster/run/restore.ts';
 import { WorkerEngine, type SimulatedStart } from '../../../src/cluster/workers/worker-engine.ts';
 import { StorageError } from '../../../src/host/ports.ts';
 import { drawHandRun } from '../../../src/sim/fuzz/draw-moves.ts';
-import { playRun, Simulator } from '../../../src/sim/simulator.ts';
+import { recordRun, Simulator } from '../../../src/sim/simulator.ts';
 import { defaultRunConfig, type Run, RUN_VERSION } from '../../../src/timeline/run/run.ts';
 import { defaultLoad } from '../../../src/timeline/run/load.ts';
 import { checkRun } from '../../../src/timeline/input/run-file.ts';
@@ -22,6 +22,7 @@ import { noFrames } from '../../../src/cluster/run/clock.ts';
 import { WorkerFastForward } from '../../../src/cluster/workers/fast-forward.ts';
 import type { NodeId } from '../../../src/raft/types.ts';
 import { shouldFastForward } from '../../../src/cluster/workers/jump-costs.ts';
+import { readRecordedEvents } from '../../support/recorded-events.ts';
 
 /** The number of random runs. */
 const RUNS = scaled(40);
@@ -67,7 +68,7 @@ describe('A fast-forwarded run', () => {
       while ((await cluster.status()).clock.nowUs < run.untilUs);
       const what = `run ${place} of seed ${seed}, ahead to ${moments.join(', ')} ms`;
       expect(fastForwards(), what).toBeGreaterThan(moments.length);
-      expect(await cluster.events(), what).toEqual(playRun(await cluster.run()));
+      expect(await readRecordedEvents(cluster), what).toEqual(recordRun(await cluster.run()));
       await cluster.dispose();
     }
   });
@@ -82,7 +83,7 @@ describe('A fast-forwarded run', () => {
       while ((await cluster.status()).clock.replay?.actionsLeft) await cluster.step();
       // This shows the remaining events of the moment.
       await cluster.advanceTo(0);
-      expect(await cluster.events(), `seed ${seed}`).toEqual(playRun(await cluster.run()));
+      expect(await readRecordedEvents(cluster), `seed ${seed}`).toEqual(recordRun(await cluster.run()));
       await cluster.dispose();
     }
     expect(waited).toBeGreaterThan(10);
@@ -112,7 +113,7 @@ describe('A fast-forwarded run', () => {
     expect(saved?.run.actions).toEqual(recorded.actions);
     // n3 was down when y was written.
     expect(last?.lastWrites.map((atUs) => atUs !== undefined && atUs > 1_300_000)).toEqual([true, true, false]);
-    const eventsBefore = await cluster.events();
+    const eventsBefore = await readRecordedEvents(cluster);
     await cluster.dispose();
 
     if (saved === undefined) throw new Error('The journal is empty.');
@@ -151,7 +152,9 @@ describe('A fast-forwarded run', () => {
     await cluster.kill('n1');
     for (let steps = 0; steps < 40; steps += 1) await cluster.step();
     await cluster.advanceTo((await cluster.status()).clock.nowUs / 1_000);
-    expect(await cluster.events()).toEqual(playRun(await cluster.run()).slice(-(await cluster.events()).length));
+    expect(await readRecordedEvents(cluster)).toEqual(
+      recordRun(await cluster.run()).slice(-(await readRecordedEvents(cluster)).length),
+    );
     await cluster.dispose();
   });
 
@@ -175,7 +178,7 @@ describe('A fast-forwarded run', () => {
       atUs: 1_500_000,
       action: { type: 'crash', node: 'n2', reason: "n2's disk is full." },
     });
-    expect(await cluster.events()).toEqual(playRun(run));
+    expect(await readRecordedEvents(cluster)).toEqual(recordRun(run));
     await cluster.dispose();
   });
 });

@@ -5,7 +5,7 @@ import { defaultRealNodeConfig, realNodeSettings } from '../../../src/host/real-
 import { sabotageNames } from '../../../src/raft/rules.ts';
 import { drawHandRun } from '../../../src/sim/fuzz/draw-moves.ts';
 import { drawRun } from '../../../src/sim/fuzz/draw-run.ts';
-import { playRun } from '../../../src/sim/simulator.ts';
+import { recordRun } from '../../../src/sim/simulator.ts';
 import type { Run } from '../../../src/timeline/run/run.ts';
 import { backlogRun } from '../../support/backlog-run.ts';
 import { RecordedCluster } from '../../support/recorded-cluster.ts';
@@ -39,7 +39,7 @@ describe('The worker engine gives the same events as the simulator', () => {
     const done = new Set<string>();
     for (const [place, run] of runs.entries()) {
       const { events } = await playInWorkers(run);
-      expect(events, `run ${place}`).toEqual(playRun(run));
+      expect(events, `run ${place}`).toEqual(recordRun(run));
       for (const { event } of events) if (event.type === 'action') done.add(event.action.type);
     }
     // Only the nodes of the exam have a service to hold.
@@ -53,7 +53,7 @@ describe('The worker engine gives the same events as the simulator', () => {
       seed: seedOr(20_261_126),
     })) {
       const sabotaged = { ...run, config: { ...config, sabotages } };
-      expect((await playInWorkers(sabotaged)).events, sabotages.join(', ')).toEqual(playRun(sabotaged));
+      expect((await playInWorkers(sabotaged)).events, sabotages.join(', ')).toEqual(recordRun(sabotaged));
     }
   });
 
@@ -61,7 +61,7 @@ describe('The worker engine gives the same events as the simulator', () => {
     const run = readSavedRun('rejected-write');
     const { events } = await playInWorkers(run);
     expect(JSON.stringify(events)).toContain('disk rejected a write');
-    expect(events).toEqual(playRun(run));
+    expect(events).toEqual(recordRun(run));
   });
 
   it('in random runs with the settings of a real node, and with limits that short runs reach', async () => {
@@ -76,7 +76,7 @@ describe('The worker engine gives the same events as the simulator', () => {
       const { nodes, network, disk } = config;
       const settings = place % 2 === 0 ? tight : { ...defaultRealNodeConfig(nodes, 2 ** 32), network, disk };
       const real = { ...run, config: { ...config, ...settings } };
-      expect((await playInWorkers(real)).events, `run ${place}`).toEqual(playRun(real));
+      expect((await playInWorkers(real)).events, `run ${place}`).toEqual(recordRun(real));
     }
   });
 
@@ -85,14 +85,14 @@ describe('The worker engine gives the same events as the simulator', () => {
     const untilUs = Math.min(drawn.untilUs, 4_000_000);
     const run = { ...drawn, untilUs, actions: drawn.actions.filter(({ atUs }) => atUs < untilUs) };
     expect(run.config.regions).toBeDefined();
-    expect((await playInWorkers(run)).events).toEqual(playRun(run));
+    expect((await playInWorkers(run)).events).toEqual(recordRun(run));
   });
 
   it('in random runs by hand, with kills, snapshots and holds on the running clock', async () => {
     const done = new Set<string>();
     for (let seed = 1; seed <= Math.max(30, scaled(200)); seed += 1) {
       const run = drawHandRun(seed);
-      expect((await playInWorkers(run)).events, `seed ${seed}`).toEqual(playRun(run));
+      expect((await playInWorkers(run)).events, `seed ${seed}`).toEqual(recordRun(run));
       let isByHand = false;
       for (const { action } of run.actions) {
         if (action.type === 'set-by-hand') isByHand = action.isOn;
@@ -106,7 +106,7 @@ describe('The worker engine gives the same events as the simulator', () => {
     const run = backlogRun();
     const { events } = await playInWorkers(run);
     expect(events.filter(({ event }) => event.type === 'inbox-overflow')).toHaveLength(1);
-    expect(events).toEqual(playRun(run));
+    expect(events).toEqual(recordRun(run));
   });
 
   it.each(scenarioFiles().map((file) => [file.name, file] as const))(

@@ -1,7 +1,9 @@
 import type { Page } from 'playwright-core';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { drawHandRun } from '../../../src/sim/fuzz/draw-moves.ts';
-import { playRun } from '../../../src/sim/simulator.ts';
+import { playRun, recordRun } from '../../../src/sim/simulator.ts';
+import type { TimelineEvent } from '../../../src/timeline/events/event.ts';
+import type { Answer } from '../../../workers/protocol.ts';
 import { smallRuns } from '../../support/random-run.ts';
 import { scaled } from '../../support/scale.ts';
 import {
@@ -102,4 +104,38 @@ describe('Web workers and the simulator produce the same events', () => {
     await playInWorkers(page, run);
     expect(await getEvents(page)).toEqual(toPlainData(playRun(run)));
   });
+});
+
+it('Web workers record the same turns as the simulator', async () => {
+  const { page } = await openWorkers();
+  // Scripts get no records, so the test listens to the reports of the workers.
+  const reported = await page.evaluateHandle(() => {
+    const events: TimelineEvent[] = [];
+    globalThis.MessageChannel = class extends MessageChannel {
+      constructor() {
+        super();
+        this.port1.addEventListener('message', ({ data }: MessageEvent<Answer>) => {
+          if (data.type === 'report') events.push(...data.report.events);
+        });
+      }
+    };
+    return events;
+  });
+  await page.evaluate(async () => {
+    await whitewater.reset({ nodes: 3, seed: 4 });
+    await whitewater.advanceTo(500);
+    const outcome = whitewater.set('x', '5');
+    await whitewater.advanceTo(700);
+    await outcome;
+    await whitewater.isolate((await whitewater.status()).leader ?? 'n1');
+    await whitewater.advanceTo(1_200);
+  });
+  const events = JSON.parse(await reported.evaluate((all) => JSON.stringify(all))) as readonly TimelineEvent[];
+  const recorded = recordRun(await getRun(page));
+  expect(events.some(({ causes }) => causes !== undefined)).toBe(true);
+  for (const node of ['n1', 'n2', 'n3']) {
+    // A worker reports its start on another channel.
+    const isOwn = ({ actor, atUs }: TimelineEvent): boolean => actor === node && atUs > 0;
+    expect(events.filter(isOwn), node).toEqual(toPlainData(recorded.filter(isOwn)));
+  }
 });

@@ -3,7 +3,7 @@ import { readOutcome } from '../../../src/learn/practice/outcomes.ts';
 import { type Question, topics } from '../../../src/learn/practice/question.ts';
 import { isGap } from '../../../src/narration/decisions/decision.ts';
 import { defaultRules, rulesOf, type SabotageName } from '../../../src/raft/rules.ts';
-import { playRun, Simulator } from '../../../src/sim/simulator.ts';
+import { recordRun, Simulator } from '../../../src/sim/simulator.ts';
 import type { TimelineEvent } from '../../../src/timeline/events/event.ts';
 import { formatRun, parseRun } from '../../../src/timeline/input/run-file.ts';
 import { validateAction } from '../../../src/timeline/input/validate-action.ts';
@@ -136,7 +136,7 @@ describe.for(topics)('questions on %s', (topic) => {
   test('the run is a valid file of possible moves, and has the decision at its moment', () => {
     for (const { run, decision } of sets.slice(0, 4).flat()) {
       expect(parseRun(formatRun(run))).toMatchObject({ run });
-      const events = playRun(run);
+      const events = recordRun(run);
       expect(events.slice(decision.turn.from, decision.turn.to)).toEqual(decision.events);
       let view = initialView(run.config);
       for (const timed of events) {

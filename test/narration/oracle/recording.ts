@@ -75,7 +75,7 @@ export class Recording {
     this.run = run;
     this.rules = rulesOf(config.sabotages);
     this.#store = new KvStateMachine(driverSettingsOf(config).store);
-    const simulator = new Simulator({ seed, config, afterStep: (played) => this.#record(played) });
+    const simulator = new Simulator({ seed, config, afterStep: (played) => this.#record(played), recordsTurns: true });
     for (const { atUs, action } of [
       ...actions.filter((timed) => timed.atUs < untilUs),
       { atUs: untilUs, action: undefined },

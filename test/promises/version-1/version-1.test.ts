@@ -10,7 +10,7 @@ import { NodeDisk } from '../../../src/server/disk/node-disk.ts';
 import { decodeLink } from '../../../src/cluster/run/run-link.ts';
 import { readJournal } from '../../../src/cluster/workers/read-journal.ts';
 import { readSnapshot } from '../../../src/kv/store-snapshot.ts';
-import { playRun } from '../../../src/sim/simulator.ts';
+import { playRun, recordRun } from '../../../src/sim/simulator.ts';
 import type { EventBody } from '../../../src/timeline/events/event.ts';
 import { parseRun } from '../../../src/timeline/input/run-file.ts';
 import { openFile } from '../../../src/ui/state/runs/files.ts';
@@ -40,6 +40,7 @@ it('a run file has the same actions, and its requests the same results', () => {
   expect(opened).toMatchObject({ run: { version: 2, seed: 7, untilUs: 4_000_000 }, remark });
   expect(opened.run.actions[2]?.action).toEqual({ type: 'change-membership', from: 'n2', change: jointChange });
   const events = playRun(opened.run).map(({ event }) => event);
+  expect(recordRun(opened.run).map(({ event }) => event)).toEqual(events);
   const results = events.flatMap((event) => (event.type === 'request-ended' ? [event.outcome] : []));
   expect(results).toMatchObject([{ result: { value: '5' } }, { result: { value: '56' } }]);
   const configurations = events.flatMap((event) =>

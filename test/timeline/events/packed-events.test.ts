@@ -1,9 +1,10 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { playRun } from '../../../src/sim/simulator.ts';
+import { playRun, recordRun } from '../../../src/sim/simulator.ts';
 import type { TimelineEvent } from '../../../src/timeline/events/event.ts';
 import { packEvents, unpackEvents } from '../../../src/timeline/events/packed-events.ts';
 import { defaultRunConfig } from '../../../src/timeline/run/run.ts';
+import { drawHandRun } from '../../../src/sim/fuzz/draw-moves.ts';
 
 /** Packing does not depend on the kind of an event, so any values will do. */
 const asEvents = (values: readonly unknown[]): readonly TimelineEvent[] => values as readonly TimelineEvent[];
@@ -34,5 +35,11 @@ it('needs less than 8 bytes for an event of a busy cluster', () => {
   }).slice(-2_048);
   const { bytes, names } = packEvents(events);
   expect((bytes.length + names.length) / events.length).toBeLessThan(8);
+  expect(unpackEvents(packEvents(events))).toStrictEqual(events);
+});
+
+it('keeps the records of turns', () => {
+  const events = recordRun(drawHandRun(1));
+  expect(events.some(({ causes }) => causes !== undefined)).toBe(true);
   expect(unpackEvents(packEvents(events))).toStrictEqual(events);
 });

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { playRun } from '../../../src/sim/simulator.ts';
+import { recordRun } from '../../../src/sim/simulator.ts';
 import { Timeline } from '../../../src/timeline/timeline.ts';
 import { stretchOf } from '../../../src/ui/views/events/leader-change.tsx';
 import { wirePlayground } from '../../../src/ui/state/playground.ts';
@@ -77,7 +77,7 @@ describe('The past', () => {
 
   it('shows events that the timeline has dropped, because the simulator plays the run again', async () => {
     const { control, store, actions, playback, frames } = await open();
-    const all = playRun(await control.run());
+    const all = recordRun(await control.run());
     const liveTimeline = new Timeline(store.getState().config, { maxEvents: 100 });
     liveTimeline.append(all);
     store.setState({ liveTimeline, timeline: liveTimeline });

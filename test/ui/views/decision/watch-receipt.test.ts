@@ -5,7 +5,7 @@ import { watchReceipt } from '../../../../src/ui/views/decision/watch-receipt.ts
 import { timelineOf } from '../../../narration/decisions/list-turns.ts';
 
 test('the receipt of a held message is found when it comes, however late', () => {
-  const simulator = new Simulator({ seed: 1, config: defaultRunConfig });
+  const simulator = new Simulator({ seed: 1, config: defaultRunConfig, recordsTurns: true });
   simulator.act({ type: 'time-out-now', node: 'n1' });
   const timeline = timelineOf(defaultRunConfig, simulator.takeEvents());
   const advance = (us: number): void => {

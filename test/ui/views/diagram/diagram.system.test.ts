@@ -82,7 +82,7 @@ describe('The lanes', () => {
 
 describe('The tables of a diagram', () => {
   it('tell how long a request took, from the event that submitted it', () => {
-    const simulator = new Simulator({ seed: 5, config: defaultRunConfig });
+    const simulator = new Simulator({ seed: 5, config: defaultRunConfig, recordsTurns: true });
     simulator.advance(1_000_000);
     const operation = { type: 'set', key: 'x', value: '5' } as const;
     simulator.act({ type: 'request', client: 'c1', requestId: 'c1.1.1', operation });
@@ -104,7 +104,7 @@ describe('The tables of a diagram', () => {
   });
 
   it('tell for each message whether it was received, or when it was lost', () => {
-    const simulator = new Simulator({ seed: 5, config: defaultRunConfig });
+    const simulator = new Simulator({ seed: 5, config: defaultRunConfig, recordsTurns: true });
     simulator.advance(610_000);
     simulator.act({ type: 'kill', node: 'n2' });
     simulator.act({ type: 'cut', links: [{ from: 'n5', to: 'n3' }] });
@@ -136,7 +136,7 @@ describe('The tables of a diagram', () => {
   });
 
   it('drop what the timeline drops, and keep the rest', () => {
-    const simulator = new Simulator({ seed: 5, config: defaultRunConfig });
+    const simulator = new Simulator({ seed: 5, config: defaultRunConfig, recordsTurns: true });
     const timeline = new Timeline(defaultRunConfig, { maxEvents: 1_000 });
     const tables = new EventTables(timeline);
     for (let atUs = 100_000; atUs <= 8_000_000; atUs += 100_000) {
@@ -213,7 +213,7 @@ function expectApart(texts: readonly Written[]): void {
 
 /** A write, the loss of the leader n5, its return, and a split, in 2.5 s. */
 function playFaults(): readonly TimelineEvent[] {
-  const simulator = new Simulator({ seed: 5, config: defaultRunConfig });
+  const simulator = new Simulator({ seed: 5, config: defaultRunConfig, recordsTurns: true });
   simulator.advance(500_000);
   simulator.act({ type: 'request', client: 'c1', requestId: 'r1', operation: { type: 'set', key: 'x', value: '5' } });
   simulator.advance(900_000);
@@ -265,7 +265,7 @@ describe('The summary', () => {
   });
 
   it('does not grow under load, and knows from when on the timeline holds events', () => {
-    const simulator = new Simulator({ seed: 5, config: defaultRunConfig });
+    const simulator = new Simulator({ seed: 5, config: defaultRunConfig, recordsTurns: true });
     simulator.act({ type: 'set-load', load: { clients: 10, intervalMs: 50, readShare: 0 } });
     simulator.advance(4_000_000);
     const timeline = new Timeline(defaultRunConfig, { maxEvents: 8_192 });
@@ -285,7 +285,7 @@ describe('Marks that are close together', () => {
     return { type: 'set-links', links: undefined, quality: { latency: { meanMs, spreadMs: 0 } } };
   };
   const play = (actions: readonly (readonly [atMs: number, action: Action])[]): readonly TimelineEvent[] => {
-    const simulator = new Simulator({ seed: 5, config: defaultRunConfig });
+    const simulator = new Simulator({ seed: 5, config: defaultRunConfig, recordsTurns: true });
     for (const [atMs, action] of actions) {
       simulator.advance(atMs * 1_000);
       simulator.act(action);
@@ -352,7 +352,7 @@ describe('Marks that are close together', () => {
 });
 
 describe('A run with a long wait', () => {
-  const simulator = new Simulator({ seed: 5, config: defaultRunConfig });
+  const simulator = new Simulator({ seed: 5, config: defaultRunConfig, recordsTurns: true });
   simulator.advance(500_000);
   simulator.act({ type: 'kill', node: 'n3' });
   simulator.act({ type: 'request', client: 'c1', requestId: 'r1', operation: { type: 'set', key: 'x', value: '5' } });
@@ -492,7 +492,7 @@ describe('The window of time', () => {
   });
 
   it('has a summary in words', () => {
-    const simulator = new Simulator({ seed: 5, config: defaultRunConfig });
+    const simulator = new Simulator({ seed: 5, config: defaultRunConfig, recordsTurns: true });
     simulator.advance(900_000);
     simulator.act({ type: 'kill', node: 'n5' });
     simulator.advance(2_000_000);
@@ -520,7 +520,7 @@ it('A quiet stretch does not push the last episode out of the default window, an
 });
 
 it('The mark of overwritten entries is on the lane of their node, also if lanes are thin', () => {
-  const simulator = new Simulator({ seed: 5, config: defaultRunConfig });
+  const simulator = new Simulator({ seed: 5, config: defaultRunConfig, recordsTurns: true });
   simulator.advance(500_000);
   simulator.act({ type: 'isolate', node: 'n5' });
   simulator.act({
@@ -539,7 +539,7 @@ it('The mark of overwritten entries is on the lane of their node, also if lanes 
 });
 
 it('One label names a reload, and one the nodes that were added together', () => {
-  const simulator = new Simulator({ seed: 5, config: defaultRunConfig });
+  const simulator = new Simulator({ seed: 5, config: defaultRunConfig, recordsTurns: true });
   simulator.advance(500_000);
   for (const node of ['n6', 'n7', 'n8', 'n9']) {
     simulator.act({ type: 'start-node', node });
