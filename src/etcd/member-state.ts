@@ -243,16 +243,16 @@ export class MemberState {
     const messageId = voteId(candidate, id, term, isPreVote);
     this.#receive(candidate, isPreVote ? 'pre-vote' : 'request-vote', messageId);
     const vote = { candidate, term, granted, candidateLog, ownLog };
+    const refusal: RuleId = compareEnds(candidateLog, ownLog) < 0 ? 'log-behind' : 'vote-taken';
     if (isPreVote) {
-      const rule: RuleId = granted ? 'pre-vote-free' : 'log-behind';
+      const rule: RuleId = granted ? 'pre-vote-free' : refusal;
       this.#emit({ type: 'pre-vote-cast', ...vote, forTerm: term + 1, rule });
       const reply = { type: 'pre-vote-reply', term, forTerm: term + 1, granted } as const;
       return this.#send(candidate, reply, `${messageId} reply`);
     }
     if (term > this.#term) this.#changeRole('follower', term);
     if (granted) this.#votedFor = candidate;
-    const isBehind = compareEnds(candidateLog, ownLog) < 0;
-    const rule: RuleId = granted ? 'vote-free' : isBehind ? 'log-behind' : 'vote-taken';
+    const rule: RuleId = granted ? 'vote-free' : refusal;
     this.#emit({ type: 'vote-cast', ...vote, votedFor: this.#votedFor, rule });
     this.#send(candidate, { type: 'request-vote-reply', term, granted }, `${messageId} reply`);
   }

@@ -37,7 +37,9 @@ describe('The caption explains a refused vote', () => {
   const n3Asks = 'kill 1; heal; timeout 3; wait 200ms';
 
   it('by the last terms, if the log of the voter ends in a later one (§5.4.1)', () => {
-    const { why } = captionOf(after(`timeout 1; wait 200ms; isolate 3; timeout 2; wait 200ms; timeout 3; ${n3Asks}`));
+    const { why } = captionOf(
+      after(`timeout 1; wait 200ms; isolate 3; timeout 2; wait 200ms; timeout 3; wait 50ms; ${n3Asks}`),
+    );
     expect(why).toContain('n2 rejected n3’s vote request: n3’s log ends in term 1, n2’s in term 2 (§5.4.1).');
   });
 

@@ -18,7 +18,7 @@ export function tellLeaderless(situation: Now): Line {
   const candidates = findCandidates(situation);
   if (candidates.length > 0) {
     const names = candidates.map(({ id }) => name(id));
-    const refusals = candidates.flatMap((node) => explainRefusals(view, node));
+    const refusals = candidates.flatMap((node) => explainRefusals(situation, node));
     return {
       text: `${nameNodes(names)} ${verbFor(names, 'waits', 'wait')} for votes.`,
       why: [...refusals, ...cite(situation, 'majority')],
@@ -39,7 +39,7 @@ export function tellLeaderless(situation: Now): Line {
   if (losers.length > 0 && view.leaderChanges.at(-1)?.term !== term) {
     return {
       text: `${capitalize(nameNodes(losers.map(({ id }) => id)))} got too few votes, ${next}.`,
-      why: [...losers.flatMap((node) => explainRefusals(view, node)), ...why],
+      why: [...losers.flatMap((node) => explainRefusals(situation, node)), ...why],
     };
   }
   const former = view.leaderChanges.at(-1)?.leader;

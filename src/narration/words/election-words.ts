@@ -1,10 +1,11 @@
 import { countOf, listed } from '../../base/text.ts';
 import type { RuleId } from '../../raft/rule-catalog.ts';
 import type { NodeId } from '../../raft/types.ts';
-import { chanceOf, endOfLog, findCandidates, hasNoOp } from '../../timeline/account/elections.ts';
+import { chanceOf, findCandidates, hasNoOp } from '../../timeline/account/elections.ts';
+import { findRefusedVote, type VoteCast } from '../../timeline/account/refusals.ts';
 import { hasStoppedTimers } from '../../timeline/run/world.ts';
 import { nodesOf } from '../../timeline/view/selectors.ts';
-import type { NodeView, View } from '../../timeline/view/view.ts';
+import type { NodeView } from '../../timeline/view/view.ts';
 import type { FactOf } from '../facts/fact.ts';
 import { countWord, nameNodes, nameShare } from '../names/node-names.ts';
 import { listedFew, listNodes, nameNode, timesOf } from '../names/report-names.ts';
@@ -155,7 +156,7 @@ function tellCampaign(fact: FactOf<'campaign'>, now: Now): Line | undefined {
   if (!candidates.some(({ id, term }) => id === fact.node && term === fact.term)) return undefined;
   if (fact.term < (now.leader?.term ?? 0) + (fact.isPreVote ? 0 : 1)) return undefined;
   const why = [
-    ...candidates.flatMap((node) => explainRefusals(now.view, node)),
+    ...candidates.flatMap((node) => explainRefusals(now, node)),
     ...(fact.followsSplit ? [explainNextRound(now)] : []),
     ...cite(now, ...(fact.isPreVote ? (['pre-vote'] as const) : campaignRules[fact.cause]), 'vote-free', 'majority'),
   ];
@@ -174,22 +175,40 @@ function tellCampaign(fact: FactOf<'campaign'>, now: Now): Line | undefined {
     : { text: `${names} ${nameCampaign(fact)}.`, why, holds: always };
 }
 
-/** Says why each voter that refused a candidate did so. */
-export function explainRefusals(view: View, candidate: NodeView): readonly string[] {
-  const own = endOfLog(candidate);
-  return nodesOf(view)
+/** Says why each voter that refused a candidate did so, with the values that the voter compared. */
+export function explainRefusals(situation: Pick<Now, 'timeline' | 'view'>, candidate: NodeView): readonly string[] {
+  const request = candidate.role === 'pre-candidate' ? 'pre-vote request' : 'vote request';
+  return nodesOf(situation.view)
     .filter(({ id }) => candidate.votes[id] === false)
     .slice(0, 3)
-    .map((voter) => {
-      const other = endOfLog(voter);
-      const start = `${voter.id} rejected ${candidate.id}’s vote request`;
-      if (other.term > own.term) {
-        return `${start}: ${candidate.id}’s log ends in term ${own.term}, ${voter.id}’s in term ${other.term} (§5.4.1).`;
-      }
-      if (other.term === own.term && other.index > own.index) {
-        return `${start}: ${candidate.id}’s log ends at index ${own.index}, ${voter.id}’s at ${other.index} (§5.4.1).`;
-      }
-      const hasVoted = voter.term === candidate.term && voter.votedFor !== undefined && voter.votedFor !== candidate.id;
-      return hasVoted ? `${start}: it has voted for ${voter.votedFor} in term ${voter.term} (§5.2).` : `${start}.`;
+    .map(({ id }) => {
+      const cast = findRefusedVote(situation, candidate, id);
+      const reason = cast && nameRefusal(cast, id);
+      return `${id} rejected ${candidate.id}’s ${request}${reason === undefined ? '' : `: ${reason}`}.`;
     });
+}
+
+function nameRefusal(cast: VoteCast, voter: NodeId): string | undefined {
+  const { candidate, term, candidateLog, ownLog } = cast;
+  switch (cast.rule) {
+    case 'stale-term':
+      return `the request was from before ${voter}’s term ${term} (§5.1)`;
+    case 'leader-heard':
+      return 'it knew of a working leader (thesis §4.2.3)';
+    case 'vote-taken': {
+      const choice = cast.type === 'vote-cast' ? cast.votedFor : undefined;
+      if (choice === undefined) return `it had no vote left in term ${term} (§5.2)`;
+      return `it has voted for ${choice === voter ? 'itself' : choice} in term ${term} (§5.2)`;
+    }
+    case 'log-behind':
+      if (ownLog.lastTerm > candidateLog.lastTerm) {
+        return `${candidate}’s log ends in term ${candidateLog.lastTerm}, ${voter}’s in term ${ownLog.lastTerm} (§5.4.1)`;
+      }
+      // A broken rule can refuse a log that §5.4.1 accepts.
+      return ownLog.lastTerm === candidateLog.lastTerm && ownLog.lastIndex > candidateLog.lastIndex
+        ? `${candidate}’s log ends at index ${candidateLog.lastIndex}, ${voter}’s at ${ownLog.lastIndex} (§5.4.1)`
+        : undefined;
+    default:
+      return undefined;
+  }
 }

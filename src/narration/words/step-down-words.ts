@@ -53,7 +53,7 @@ export const stepDownWords: Wordings<'step-down' | 'quiet-return'> = {
 
 /** Says why the node with the higher term need not become the leader. */
 function explainRivals(cause: StepDownCause, now: Now): readonly string[] {
-  if (cause.type !== 'return') return findCandidates(now).flatMap((candidate) => explainRefusals(now.view, candidate));
+  if (cause.type !== 'return') return findCandidates(now).flatMap((candidate) => explainRefusals(now, candidate));
   const behind = cause.returned.filter((id) => chanceOf(now, id).type === 'log-behind');
   return [
     `While ${cause.by} was away, failed elections on its side raised the term.`,

@@ -57,14 +57,9 @@ function judgeRefusal({ timeline }: Situation, index: number): Departure | undef
   const { actor: follower = '', event } = timeline.at(index) ?? {};
   if (event?.type !== 'append-refused') return undefined;
   const { from: leader, prevLogIndex, conflictIndex } = event;
-  let sentIndex = index;
-  while (sentIndex >= 0 && timeline.at(sentIndex)?.event.type !== 'message-sent') {
-    sentIndex = causeOf(timeline, sentIndex) ?? -1;
-  }
+  const sentIndex = causeOf(timeline, causeOf(timeline, index) ?? -1) ?? -1;
   const sent = timeline.at(sentIndex)?.event;
   if (sent?.type !== 'message-sent' || sent.message.type !== 'append-entries') return undefined;
-  // A node that handles several messages in one turn may have refused another one.
-  if (sent.message.prevLogIndex !== prevLogIndex || sent.message.term !== event.term) return undefined;
   const progress = timeline.viewAfter(sentIndex).nodes[leader]?.progress[follower];
   // A new leader only guesses nextIndex until the first success, as in Figure 2.
   if (progress?.state !== 'replicate' || progress.matchIndex === 0 || conflictIndex <= progress.matchIndex) {

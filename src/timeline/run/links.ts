@@ -202,6 +202,11 @@ export function nameCopy(messageId: string, { copy }: { readonly copy?: number }
   return `${messageId}.${atUs}${copy === undefined ? '' : `-${copy}`}`;
 }
 
+/** Returns true if {@link nameCopy} has made the first id from the second, also over several copies. */
+export function isCopyOf(copyId: string, messageId: string): boolean {
+  return copyId.startsWith(messageId) && copyId[messageId.length] === '.';
+}
+
 /** Converts to whole microseconds. */
 export function microseconds(ms: number): number {
   return Math.round(ms * 1_000);

@@ -11,13 +11,13 @@ export interface Steps {
 /**
  * Returns the index after the last event of the step that starts at `from`. A step is one listed event with the noise of the same
  * actor at the same moment. If an actor causes only noise at a moment, such as heartbeats, that is one step too, because the ring
- * shows it.
+ * shows it. Steps ignore recorded turns, so that a run and its exported timeline have the same steps.
  */
 export function stepEnd(steps: Steps, from: number): number {
   let listed = 0;
   let index = from;
   for (; index < steps.length; index += 1) {
-    if (index > from && !continuesTurn(steps, index)) break;
+    if (index > from && !continuesMoment(steps, index)) break;
     if (isListed(steps, index)) listed += 1;
     if (listed > 1) break;
   }
@@ -29,18 +29,18 @@ export function stepStart(steps: Steps, index: number): number {
   const begun = foldedBefore(steps, index, (at) => !isListed(steps, at));
   // Noise before the first listed event belongs to its step.
   const folded = foldedBefore(steps, begun, (at) => !isListed(steps, at - 1));
-  return continuesTurn(steps, folded) ? begun : folded;
+  return continuesMoment(steps, folded) ? begun : folded;
 }
 
 /** Goes back while `goesOn` holds, but not beyond the events of one actor at one moment. */
 function foldedBefore(steps: Steps, from: number, goesOn: (index: number) => boolean): number {
   let index = from;
-  while (continuesTurn(steps, index) && goesOn(index)) index -= 1;
+  while (continuesMoment(steps, index) && goesOn(index)) index -= 1;
   return index;
 }
 
 /** Returns true if the event has the same actor and moment as the one before it. */
-function continuesTurn(steps: Steps, index: number): boolean {
+function continuesMoment(steps: Steps, index: number): boolean {
   if (index <= steps.first) return false;
   const before = steps.at(index - 1);
   const event = steps.at(index);

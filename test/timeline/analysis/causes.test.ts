@@ -1,14 +1,15 @@
 import { expect, test } from 'vitest';
-import { Simulator } from '../../../src/sim/simulator.ts';
+import { ScenarioPlayer } from '../../../src/learn/stories/scenario-player.ts';
+import { recordRun, Simulator } from '../../../src/sim/simulator.ts';
 import { causeOf, traceEvent } from '../../../src/timeline/analysis/causes.ts';
-import type { EventBody } from '../../../src/timeline/events/event.ts';
+import { type EventBody, withoutRecord } from '../../../src/timeline/events/event.ts';
 import { defaultLoad } from '../../../src/timeline/run/load.ts';
 import { defaultRunConfig } from '../../../src/timeline/run/run.ts';
 import { Timeline } from '../../../src/timeline/timeline.ts';
 
 /** A run in which the leader is killed and another one is elected, before and after a write. */
 function play() {
-  const simulator = new Simulator({ seed: 5, config: defaultRunConfig });
+  const simulator = new Simulator({ seed: 5, config: defaultRunConfig, recordsTurns: true });
   const write = (requestId: string): void =>
     simulator.act({ type: 'request', client: 'c1', requestId, operation: { type: 'set', key: 'x', value: requestId } });
   simulator.advance(600_000);
@@ -61,7 +62,7 @@ test('a timer that ran out goes back to what kept the leader silent', () => {
   ] as const;
   for (const fault of faults) {
     const timeline = new Timeline(defaultRunConfig);
-    const simulator = new Simulator({ seed: 5, config: defaultRunConfig });
+    const simulator = new Simulator({ seed: 5, config: defaultRunConfig, recordsTurns: true });
     simulator.advance(600_000);
     simulator.act(fault);
     simulator.advance(1_200_000);
@@ -75,7 +76,7 @@ test('a timer that ran out goes back to what kept the leader silent', () => {
 });
 
 test('under load the cause of a disk write is the change that it stores', () => {
-  const simulator = new Simulator({ seed: 5, config: defaultRunConfig });
+  const simulator = new Simulator({ seed: 5, config: defaultRunConfig, recordsTurns: true });
   simulator.act({ type: 'set-load', load: defaultLoad });
   simulator.advance(1_000_000);
   const timeline = new Timeline(defaultRunConfig);
@@ -89,7 +90,7 @@ test('under load the cause of a disk write is the change that it stores', () => 
 });
 
 test('the cause of an overwritten entry is the message of the leader', () => {
-  const simulator = new Simulator({ seed: 5, config: defaultRunConfig });
+  const simulator = new Simulator({ seed: 5, config: defaultRunConfig, recordsTurns: true });
   simulator.advance(600_000);
   simulator.act({ type: 'request', client: 'c1', requestId: 'r1', operation: { type: 'set', key: 'x', value: '1' } });
   simulator.advance(900_000);
@@ -105,4 +106,56 @@ test('the cause of an overwritten entry is the message of the leader', () => {
     actor: 'n5',
     event: { type: 'message-received', messageType: 'append-entries' },
   });
+});
+
+/** The timeline of these lines, with the records of its turns and without them. */
+function playLines(lines: string) {
+  const player = new ScenarioPlayer({ seed: 1, config: defaultRunConfig });
+  for (const line of lines.split('; ')) player.step(line);
+  const events = recordRun(player.outcome().run);
+  const [recorded, plain] = [new Timeline(defaultRunConfig), new Timeline(defaultRunConfig)];
+  recorded.append(events);
+  plain.append(events.map(withoutRecord));
+  return { events, recorded, plain };
+}
+
+test('an acknowledgement that waits for the disk follows from its entries, and not from a later heartbeat', () => {
+  const { events, recorded, plain } = playLines('until leader; wait 300ms; disk 200; x=5; wait 2000ms');
+  const index = events.findIndex(
+    ({ actor, event }) =>
+      actor === 'n5' &&
+      event.type === 'message-sent' &&
+      event.message.type === 'append-entries-reply' &&
+      event.message.matchIndex === 2,
+  );
+  const cause = events[causeOf(recorded, index) ?? -1];
+  expect(cause).toMatchObject({
+    actor: 'n5',
+    event: { type: 'append-accepted', from: 'n2', matchIndex: 2, entries: 1 },
+  });
+  expect((events[index]?.atUs ?? 0) - (cause?.atUs ?? 0)).toBeGreaterThan(100_000);
+  // Without records, only the wait for the disk is proved.
+  expect(causeOf(plain, index)).toBeUndefined();
+  expect(traceEvent(plain, index).causes.map((one) => events[one]?.event.type)).toContain('durable');
+});
+
+test.each(['recorded', 'plain'] as const)(
+  'a timeout names the kill of the leader among several kills, in a %s timeline',
+  (kind) => {
+    const played = playLines('timeout 1; wait 300ms; kill 1; kill 2; wait 1s');
+    const index = played.events.findIndex(({ atUs, event }) => atUs > 300_000 && event.type === 'became-candidate');
+    expect(played.events[causeOf(played[kind], index) ?? -1]?.event).toEqual({
+      type: 'action',
+      action: { type: 'kill', node: 'n1' },
+    });
+  },
+);
+
+test('a message that a person has duplicated follows from the sending of its original', () => {
+  const { events, recorded } = playLines('by-hand on; timeout 1; duplicate 1>2; deliver 1>2; deliver 1>2');
+  const causes = events.flatMap(({ event }, index) =>
+    event.type === 'message-received' ? [causeOf(recorded, index)] : [],
+  );
+  const sending = events.findIndex(({ event }) => event.type === 'message-sent' && event.to === 'n2');
+  expect(causes).toEqual([sending, sending]);
 });
