@@ -124,7 +124,8 @@ export const sabotageCatalog: Readonly<Record<SabotageName, Sabotage>> = {
     needs: ['read-index', 'elections'],
   },
   'late-answer-confirms-read': {
-    description: 'A leader confirms a read with acknowledgements of heartbeats that it sent before the read arrived.',
+    description:
+      'When a late reply confirms an earlier read that still waits, the leader also answers all newer reads.',
     section: 'thesis §6.4',
     kind: 'reads and leases',
     commonBug: 8,
