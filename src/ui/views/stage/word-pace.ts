@@ -1,6 +1,7 @@
 import { useEffect, useState } from 'react';
 import { findLastAction } from '../../../timeline/account/recent-actions.ts';
 import { captionOf, type CaptionText, isStillTrue } from '../../../narration/moment/caption.ts';
+import { headlineOf } from '../../../narration/moment/headline.ts';
 import type { Narrated } from '../../../narration/narrated.ts';
 import { DELIVERY_US } from '../../../timeline/run/waiting.ts';
 import { isBusy } from '../../../timeline/view/busy.ts';
@@ -37,7 +38,7 @@ export interface HeldCaption {
  */
 export function holdCaption(held: HeldCaption | undefined, shown: Shown, nowMs: number): HeldCaption {
   const show = (caption: CaptionText, sinceMs = nowMs): HeldCaption => ({ caption, shown, sinceMs });
-  if (held?.shown.timeline === shown.timeline && isReacting(shown)) return held;
+  if (held?.shown.timeline === shown.timeline && isReacting(shown) && hasSameHeadline(held.shown, shown)) return held;
   if (held === undefined || !isPlayingOn(held.shown, shown)) return show(captionOf(shown));
   const { text, unreadIndex = held.shown.view.eventCount } = held.caption;
   // The person's action comes first, and the results that were waiting follow it.
@@ -54,6 +55,12 @@ function isReacting({ view: { move, messages, world }, shownUs, playback, clock 
   // A file ends at the moment of its last event.
   if (clock.file !== undefined && playback === undefined) return false;
   return shownUs < move.atUs + DELIVERY_US || messages.some((one) => isInFlight(one, world, shownUs));
+}
+
+/** Pasted lines follow each other so fast that each frame can show a reaction, so a held caption could outlast its headline. */
+function hasSameHeadline(before: Shown, now: Shown): boolean {
+  const [was, is] = [headlineOf(before), headlineOf(now)];
+  return was.title === is.title && was.detail === is.detail;
 }
 
 /** Returns true if the clock runs, and the person has gone neither to another run nor back in time. */

@@ -72,6 +72,19 @@ describe('A caption by hand', () => {
     expect(await tellAtMove('x=1; deliver 5>1')).toBe('Earlier news.');
   });
 
+  it('does not stay below a new headline', async () => {
+    const end = { ...(await narrateMoves('timeout 1; deliver all; x=1; deliver 1>2')), playback: undefined };
+    const at = (index: number): typeof end => {
+      const view = end.timeline.viewAfter(index);
+      return { ...end, view, shownUs: view.atUs };
+    };
+    const timeout = end.timeline.outline.actions.at(1)?.index ?? 0;
+    const held = holdCaption(undefined, at(timeout - 1), 0);
+    const reacting = at(end.view.move?.index ?? 0);
+    expect(held.caption.text).toContain('Messages now wait for you');
+    expect(holdCaption(held, reacting, 1).caption.text).toBe(captionOf(reacting).text);
+  });
+
   it('waits for nothing at the end of a file', async () => {
     expect(await tellAtMove('kill 5', true)).toBe('n5 is down, but its disk stays.');
   });
