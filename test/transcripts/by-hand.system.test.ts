@@ -79,6 +79,18 @@ it.each(
     'lost-answer': scenes.lostAnswer,
     'figure-8-d': listFigure8('d'),
     'figure-8-e': listFigure8('e'),
+    'deposed-leader': [
+      'reset nodes 3',
+      'by-hand on',
+      'timeout 1',
+      'deliver all',
+      'isolate 1',
+      'timeout 2',
+      'deliver all',
+      'heal',
+      'heartbeat 2',
+      'deliver all',
+    ],
     'other-moves': [
       ...heartbeats,
       'duplicate 5>1',

@@ -2,7 +2,7 @@ import type { Entry, NodeId } from '../../raft/types.ts';
 import type { TimelineEvent } from '../../timeline/events/event.ts';
 import type { Action } from '../../timeline/run/action.ts';
 import type { Timeline } from '../../timeline/timeline.ts';
-import type { View } from '../../timeline/view/view.ts';
+import { lastIndexOf, type NodeView, termAt, type View } from '../../timeline/view/view.ts';
 import { decide } from './decide.ts';
 import type { Decision, Verdict } from './decision.ts';
 import { findTurn, turnAt } from '../../timeline/analysis/turns.ts';
@@ -16,8 +16,10 @@ export interface Move {
   readonly events: readonly TimelineEvent[];
   readonly actions: readonly Action[];
   readonly decisions: readonly Decision[];
-  /** The decision that matters most. */
+  /** The decision that matters most among those that still hold. */
   readonly decision: Decision | undefined;
+  /** The decision that would matter more, if the rest of the move had not overtaken it. */
+  readonly overtaken: Decision | undefined;
 }
 
 /** The move that was read last, with its decisions by the ends of their turns. The page asks after each part of a _Deliver all_. */
@@ -44,25 +46,58 @@ export function readMove(narrated: Narrated): Move | undefined {
   }
   const events = timeline.slice(index, view.eventCount);
   const actions = events.flatMap(({ event }) => (event.type === 'action' ? event.action : []));
-  return { index, before, events, actions, decisions, decision: chooseDecision(decisions, view) };
+  const decision = chooseDecision(decisions.filter((one) => stillHolds(one, view)));
+  const highest = chooseDecision(decisions);
+  return { index, before, events, actions, decisions, decision, overtaken: highest === decision ? undefined : highest };
 }
 
 /** The latest decision of the highest rank. */
-function chooseDecision(decisions: readonly Decision[], view: View): Decision | undefined {
+function chooseDecision(decisions: readonly Decision[]): Decision | undefined {
   let best: { readonly decision?: Decision; readonly rank: number } = { rank: 1 };
   for (const decision of decisions) {
-    const { node } = decision.turn;
-    const isObsolete = decision.after.nodes[node]?.term !== view.nodes[node]?.term;
-    const rank = Math.min(rankDecision(decision), isObsolete ? 1 : Infinity);
+    const rank = rankDecision(decision);
     if (rank >= best.rank) best = { decision, rank };
   }
   return best.decision;
 }
 
+/** The verdicts that tell what a node has achieved. Its further progress in the same term and role does not take that back. */
+const achievements: ReadonlySet<Verdict> = new Set([
+  'halts',
+  'wins',
+  'commits',
+  'accepts-entries',
+  'replaces-entries',
+  'installs-snapshot',
+] as const);
+
+/**
+ * Returns true if a decision still describes its node in a later view. Unless it is an achievement, a decision explains the state
+ * in which it leaves the node: what the node lacks, or what it waits for. So it holds only while that state is unchanged.
+ */
+function stillHolds({ turn, after, verdict }: Decision, view: View): boolean {
+  const [was, is] = [after.nodes[turn.node], view.nodes[turn.node]];
+  if (was === undefined || is?.term !== was.term || is.role !== was.role) return false;
+  if (achievements.has(verdict)) return true;
+  return endsAlike(was, is) && was.commitIndex === is.commitIndex && was.waitingReads === is.waitingReads;
+}
+
+/** Returns true if two logs end with the same entry, so that they are equal (§5.3). */
+export function endsAlike(one: NodeView, other: NodeView): boolean {
+  const last = lastIndexOf(one);
+  return last === lastIndexOf(other) && termAt(one, last) === termAt(other, last);
+}
+
+/** Returns true if a decision is of the kind that nearly each message causes, such as accepting a heartbeat or entries. */
+export function isRoutine(decision: Decision): boolean {
+  return rankDecision(decision) <= 3;
+}
+
 /** By hand: the main decision of a node in the last move, or else its latest. A disk write that only finishes one does not count. */
 export function findDecisionOf(narrated: Narrated, node: NodeId): Decision | undefined {
   const { timeline, view } = narrated;
-  const main = chooseDecision(readMove(narrated)?.decisions.filter(({ turn }) => turn.node === node) ?? [], view);
+  const own = readMove(narrated)?.decisions.filter((one) => one.turn.node === node && stillHolds(one, view));
+  const main = chooseDecision(own ?? []);
   if (main !== undefined) return main;
   for (
     let turn = findTurn(timeline, node, view.eventCount - 1, -1);
@@ -86,6 +121,7 @@ const ranks: Readonly<Partial<Record<Verdict, number>>> = {
   'starts-pre-vote': 4,
   'lacks-votes': 4,
   'does-not-commit': 4,
+  'refuses-append': 4,
   'accepts-entries': 3,
   'appends-command': 3,
   commits: 3,

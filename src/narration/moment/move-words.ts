@@ -12,35 +12,56 @@ import { nameReceiver, nameSent } from '../names/message-names.ts';
 import { nameNodes, verbFor } from '../names/node-names.ts';
 import { wordingOf } from '../words/fact-words.ts';
 import type { Line, Now, Source } from '../words/wording.ts';
-import type { Move } from '../decisions/move.ts';
+import type { Decision } from '../decisions/decision.ts';
+import { endsAlike, isRoutine, type Move } from '../decisions/move.ts';
 import { tellDecision } from '../words/reason-words.ts';
 
 const sourceIn = ({ config, origin }: Now): Source => ({ config, provenance: { origin } });
 
-/** The caption by hand: the decision of the last move, or else what the move itself has done. */
+/** The caption by hand: the outcome of the last move, or else what the move itself has done. */
 export function tellMove(move: Move, now: Now): Line {
-  const { actions, decision, index } = move;
+  const { actions, decision, overtaken, index } = move;
   const facts = now.scene.filter((fact) => fact.index >= index);
   const [first] = actions;
   const crash = actions.find((action) => action.type === 'crash');
   if (crash !== undefined) return { text: `${crash.node} stops with an error.`, why: [crash.reason] };
   const deliveries = actions.filter(({ type }) => type === 'deliver').length;
-  const answer = deliveries > 1 && decision !== undefined ? undefined : tellOutcome(facts, now);
+  const answer = deliveries > 1 && decision !== undefined && !isRoutine(decision) ? undefined : tellOutcome(facts, now);
   if (answer !== undefined) return answer;
+  if (deliveries > 1) {
+    const main = (overtaken && tellChange(overtaken, move, now)) ?? (decision && tellDecision(decision, sourceIn(now)));
+    if (main !== undefined) {
+      return { ...main, why: [`This is the main result of ${countOf(deliveries)} deliveries.`, ...main.why] };
+    }
+  }
   if (first === undefined) return { text: 'The messages wait for you.', why: [] };
   if (decision === undefined || first.type === 'set-by-hand') {
     return tellResult(facts, now) ?? { text: `${tellAction(first, move, now)}.`, why: [explainAction(first)] };
   }
   const line = tellDecision(decision, sourceIn(now));
-  if (deliveries > 1) {
-    return { ...line, why: [`This is the main result of ${countOf(deliveries)} deliveries.`, ...line.why] };
-  }
   const loss = findLoss(move, now, decision.turn.node);
   if (loss === undefined) return line;
   // A dead node would otherwise be in the caption of each broadcast.
   return loss.isTotal
     ? { ...line, text: `${line.text} Its ${loss.count === 1 ? 'message is' : 'messages are'} lost: ${loss.cause}.` }
     : { ...line, why: [...line.why, `Some of its messages are lost: ${loss.cause}.`] };
+}
+
+/** Tells how a node has changed from an overtaken decision to the end of the move. Undefined unless it has stepped down or caught up. */
+function tellChange(overtaken: Decision, { decision }: Move, now: Now): Line | undefined {
+  const { node } = overtaken.turn;
+  const [was, is] = [overtaken.before.nodes[node], now.view.nodes[node]];
+  if (was === undefined || is === undefined || is.role === 'leader') return undefined;
+  const leader = now.leaders.map(({ id }) => now.view.nodes[id]).find((one) => one?.term === is.term);
+  const hasLed = was.role === 'leader';
+  const hasCaughtUp = leader !== undefined && endsAlike(is, leader) && !endsAlike(was, leader);
+  if (!hasLed && !hasCaughtUp) return undefined;
+  const text = hasCaughtUp
+    ? `${node} has ${hasLed ? 'stepped down and ' : ''}caught up with the leader ${leader.id}.`
+    : `${node} has stepped down, and is now in term ${is.term}.`;
+  const earlier = `Earlier: ${tellDecision(overtaken, sourceIn(now)).text}`;
+  if (decision?.turn.node !== node) return { text, why: [earlier] };
+  return { text, why: [earlier, `Later: ${tellDecision(decision, sourceIn(now)).text}`], turn: decision.turn };
 }
 
 /** The messages that an actor has sent over a cut or to a node that is down. */

@@ -184,6 +184,27 @@ export const decisionClaims: readonly Claim<Reaction>[] = [
   [/sends heartbeats/, ({ step, was }) => was.role === 'leader' && step.sent.length > 0],
 ];
 
+/** A reaction, and its node at the end of the move. */
+export interface Ended extends Reaction {
+  readonly end: NodeState | undefined;
+}
+
+/** Phrases that tell a state of the node. Later deliveries of the same move must not have ended it. */
+export const stateClaims: readonly Claim<Ended>[] = [
+  [
+    /lacks entry|own entry \d+ is from another term|stays as it is|changes nothing in its log/,
+    ({ is, end }) => end?.lastIndex === is.lastIndex && termIn(end, end.lastIndex) === termIn(is, is.lastIndex),
+  ],
+  [
+    /cannot commit|does not commit|has not learned yet|needs an entry of its own term/,
+    ({ is, end }) => end?.commitIndex === is.commitIndex,
+  ],
+  [
+    /wins term|starts an election|that it needs|steps down|follows n|does not lead| leads, so/,
+    ({ is, end }) => end?.role === is.role && end.term === is.term,
+  ],
+];
+
 /** The steps of a move, and the state after them. */
 export interface Played extends State {
   readonly recording: Recording;
@@ -191,6 +212,22 @@ export interface Played extends State {
 }
 
 export const moveClaims: readonly Claim<Played>[] = [
+  [
+    /^(n\d+) has stepped down/,
+    ({ nodes, steps }, node) =>
+      nodes.get(node)?.role !== 'leader' && steps.some(({ before }) => before.nodes.get(node)?.role === 'leader'),
+  ],
+  [/^(n\d+) has .*is now in term (\d+)/, ({ nodes }, node, term) => nodes.get(node)?.term === Number(term)],
+  [
+    /^(n\d+) has .*caught up with the leader (n\d+)/,
+    ({ nodes, steps }, node, leader) => {
+      const [own, theirs] = [nodes.get(node), nodes.get(leader)];
+      if (own === undefined || theirs?.role !== 'leader' || own.term !== theirs.term) return false;
+      const isLevel = (one: NodeState | undefined): boolean =>
+        one?.lastIndex === theirs.lastIndex && termIn(one, one.lastIndex) === termIn(theirs, theirs.lastIndex);
+      return isLevel(own) && steps.some(({ before }) => !isLevel(before.nodes.get(node)));
+    },
+  ],
   [/(n\d+) (?:is|are) (down|paused)/, ({ world }, node, status) => world.machines[node]?.status === status],
   [
     /(n\d+) (?:is|are) behind a cut/,

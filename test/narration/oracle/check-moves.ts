@@ -5,7 +5,7 @@ import { situationOf } from '../../../src/narration/narrated.ts';
 import { isByMachine } from '../../../src/timeline/run/action.ts';
 import { Timeline } from '../../../src/timeline/timeline.ts';
 import { narratedOf } from '../../support/narrated.ts';
-import { type Claim, decisionClaims, moveClaims } from './caption-claims.ts';
+import { type Claim, decisionClaims, moveClaims, stateClaims } from './caption-claims.ts';
 import type { Reading } from './check-facts.ts';
 import type { Step } from './recording.ts';
 
@@ -35,14 +35,9 @@ export function findFalseCaptions(
     const [was, is] = [step?.before.nodes.get(turn.node), step?.after.nodes.get(turn.node)];
     if (step === undefined || was === undefined || is === undefined) mistakes.push(`not of this move: ${text}`);
     else {
-      judge(distort(text), decisionClaims, {
-        recording,
-        step,
-        was,
-        is,
-        from: step.received?.from,
-        message: step.received?.message,
-      });
+      const reaction = { recording, step, was, is, from: step.received?.from, message: step.received?.message };
+      judge(distort(text), decisionClaims, reaction);
+      judge(distort(text), stateClaims, { ...reaction, end: steps.at(-1)?.after.nodes.get(turn.node) });
     }
   };
   let steps: Step[] = [];

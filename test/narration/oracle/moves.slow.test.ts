@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { drawHandRun } from '../../../src/sim/fuzz/draw-moves.ts';
 import { listSeeds } from '../../support/scale.ts';
 import { checkRun } from '../decisions/check-run.ts';
-import { decisionClaims, moveClaims } from './caption-claims.ts';
+import { decisionClaims, moveClaims, stateClaims } from './caption-claims.ts';
 import { checkReading, findFalseFacts, findMissingFacts, readRun } from './check-facts.ts';
 import { findFalseCaptions } from './check-moves.ts';
 
@@ -49,7 +49,7 @@ it.each([
 });
 
 it('those runs have the facts of messages, and nearly each phrase of a caption', () => {
-  const phrases = [...decisionClaims, ...moveClaims].map(([{ source }]) => source);
+  const phrases = [...decisionClaims, ...stateClaims, ...moveClaims].map(([{ source }]) => source);
   expect(['arrival', 'message-loss', 'retry: resent'].filter((kind) => judged[kind] === undefined)).toEqual([]);
   // A few situations occur only once in some hundred runs.
   expect(phrases.filter((phrase) => judged[phrase] === undefined).length).toBeLessThanOrEqual(3);
@@ -60,6 +60,7 @@ it.each([
   ['the old term ', 'the old term 1'],
   ['is held', 'is dropped'],
   [' stores ', ' commits '],
+  ['has caught up', 'has stepped down and caught up'],
 ])('the oracle notices if a caption turns “%s” into “%s”', (right, wrong) => {
   const distort = (text: string): string => text.replace(right, wrong);
   expect(
