@@ -538,6 +538,8 @@ export interface ClusterControl extends ScreenControl {
 /** The part of a cluster that is for the screen, and not for scripts. */
 interface ScreenControl {
   readonly pacer?: PacerControl;
+  /** Whether a simulated leader gets the changes of members that it is certain to refuse. A challenge would count them as moves. */
+  recordsRefusals?: boolean;
   /**
    * Performs actions as one step of Undo. In a simulation no time passes from the view that `plan` gets to the last action.
    * A refusal does not stop the others. Resolves to the reason for each action that was refused, in its place.
@@ -582,6 +584,7 @@ export type RunControl = Pick<
   | 'pauseAt'
   | 'speed'
   | 'pacer'
+  | 'recordsRefusals'
   | 'step'
   | 'advanceTo'
   | 'setBreakpoints'

@@ -16,6 +16,8 @@ export interface ActionMark {
   readonly replays?: number;
   /** It is one step with the action before it, because one command did both. */
   readonly isJoined?: boolean;
+  /** The leader has refused it, so its inverse would undo something else. */
+  readonly isRefused?: boolean;
 }
 
 /** An action with its mark, which run files leave out. */
@@ -75,7 +77,7 @@ export class ActionLog {
     if (mark?.undoes !== undefined) this.undo.removeFrom(mark.undoes);
     // An inverse would be one more move.
     else if (isMove) this.undo.push({ atUs, action, inverse: [], position }, isJoined);
-    else if (isUndoable(action, this.#world !== before)) {
+    else if (mark?.isRefused !== true && isUndoable(action, this.#world !== before)) {
       this.undo.push({ atUs, action, inverse: inverseOf(before, action, atUs), position }, isJoined);
     }
   }

@@ -92,6 +92,9 @@ export abstract class ClusterBase {
     return undefined;
   }
 
+  /** Gets the only action of a refused command, before the command rejects. */
+  protected async recordRefusal(_action: Action): Promise<void> {}
+
   act(action: Action): Promise<readonly Action[]> {
     return this.exclusive(() => this.perform(withAutoLeave(action)));
   }
@@ -132,7 +135,12 @@ export abstract class ClusterBase {
       if (plan.type === 'deliver-all') throw new Error('Only deliverAll delivers all messages.');
       const { actions } = plan;
       if (command.type === 'several-nodes' && actions.length > 0) return this.#performOnSeveral(command.verb, actions);
-      if (plan.type === 'refusal') throw new ClusterError(plan.reason, plan.refused && { refused: plan.refused });
+      if (plan.type === 'refusal') {
+        const { reason, refused } = plan;
+        // No node starts for a refused change, and a run cannot name a node that has not started.
+        if (typeof refused === 'object' && actions.length === 1) await this.recordRefusal(refused);
+        throw new ClusterError(reason, refused && { refused });
+      }
       const request = command.type === 'operation' && { outcome: this.requests.add(requestId) };
       for (const action of actions) await this.perform(action);
       return { actions, answer: plan.answer, ...request };

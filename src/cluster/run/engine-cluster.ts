@@ -20,7 +20,7 @@ import {
   requireSpeed,
   type Speed,
 } from '../cluster-control.ts';
-import type { RequestIds, CommandPart, Undoable, UndoStack } from './action-log.ts';
+import type { ActionMark, RequestIds, CommandPart, Undoable, UndoStack } from './action-log.ts';
 import { CLOSED, ClusterBase, describeRefusal, requirePossible } from './cluster-base.ts';
 import type { Recording, RunMoment } from './journal.ts';
 import { loadPacingRules } from './pacer.ts';
@@ -52,6 +52,7 @@ async function loadMoves(): Promise<typeof Moves> {
 
 /** {@link ClusterControl} over an engine. It does one thing at a time. */
 export class EngineCluster extends ClusterBase implements ClusterControl {
+  recordsRefusals = true;
   readonly #loop: RunLoop;
   readonly #jumps: RunJumps;
   readonly #undoQueue: UndoQueue;
@@ -327,12 +328,36 @@ export class EngineCluster extends ClusterBase implements ClusterControl {
 
   protected async perform(action: Action, undone?: Undoable, part?: CommandPart): Promise<readonly Action[]> {
     const session = this.#session;
-    const { engine, actionLog, timeline } = session;
+    const { engine } = session;
     if (session.replay !== undefined) await session.finishMove();
     const view = this.catchUp();
     // A move can leave only stopped nodes in a region. That region then counts as failed, but must not block the undo.
     const isMoveBack = undone !== undefined && action.type === 'move';
     await requirePossible(engine.world, action, isMoveBack ? undefined : view, engine.nowUs);
+    const inverse = inverseOf(engine.world, action, engine.nowUs);
+    const mark = part?.isFirst === false ? { isJoined: true } : undone && { undoes: undone.position };
+    const reason = await this.#addToRun(action, view, mark);
+    if (reason !== undefined) throw new ClusterError(reason);
+    return inverse;
+  }
+
+  /** Lets the leader refuse a change of the members itself, so that the timeline has its decision. A replay must not end for that. */
+  protected override async recordRefusal(action: Action): Promise<void> {
+    const { actionLog, engine, replay } = this.#session;
+    if (action.type !== 'change-membership' || !this.recordsRefusals || replay !== undefined || actionLog.isFull)
+      return;
+    const { isRefusalCertain, validateAction } = await loadMoves();
+    const view = this.catchUp();
+    const canReachLeader = validateAction(engine.world, action).possible;
+    if (canReachLeader && isRefusalCertain(view, actionLog.config, action.from, action.change)) {
+      await this.#addToRun(action, view, { isRefused: true });
+    }
+  }
+
+  /** Does an action without checking it. Resolves to the reason if it has failed, or if the leader has refused it. */
+  async #addToRun(action: Action, view: View, mark: ActionMark | undefined): Promise<string | undefined> {
+    const session = this.#session;
+    const { engine, actionLog, timeline } = session;
     const { completeAction } = await loadMoves();
     if (actionLog.isFull) {
       throw new ClusterError(`This run has reached its limit of ${countOf(MAX_ACTIONS)} actions: start a new cluster.`);
@@ -346,9 +371,7 @@ export class EngineCluster extends ClusterBase implements ClusterControl {
       const actions = left === 1 ? '1 recorded action' : `${left} recorded actions`;
       this.notify('info', `The replay ended because you changed the run: ${actions} left out.`);
     }
-    const inverse = inverseOf(engine.world, action, engine.nowUs);
     const { length } = timeline;
-    const mark = part?.isFirst === false ? { isJoined: true } : undone && { undoes: undone.position };
     // A copy, because the caller may change its object afterwards.
     const failure = await session.perform(structuredClone(completeAction(action, view, engine.nowUs)), mark);
     // There can be many requests, and none has an outcome before time advances, so they are written together.
@@ -356,9 +379,7 @@ export class EngineCluster extends ClusterBase implements ClusterControl {
     // The deliveries of a move are written at its end, or before a client learns an outcome.
     else if (action.type !== 'deliver' || !session.isByHand || action.to.startsWith('c')) await session.writeDown();
     this.emitClock();
-    const reason = failure ?? (await refusalIn(timeline.slice(length), action));
-    if (reason !== undefined) throw new ClusterError(reason);
-    return inverse;
+    return failure ?? refusalIn(timeline.slice(length), action);
   }
 
   protected async goBackBefore({ atUs, position }: Undoable): Promise<void> {

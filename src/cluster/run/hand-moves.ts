@@ -8,6 +8,8 @@ import type { RunLoop } from './run-loop.ts';
 
 // Step, Deliver all and Play in a run by hand. Breakpoints stop them only after a whole reaction.
 
+export { isRefusalCertain } from '../../timeline/input/membership-refusal.ts';
+export { validateAction } from '../../timeline/input/validate-action.ts';
 export { completeAction } from '../../timeline/input/moves.ts';
 
 type Perform = (action: Action) => Promise<unknown>;

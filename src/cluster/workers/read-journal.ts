@@ -78,11 +78,13 @@ function markOf(record: unknown): ActionMark | undefined {
   const undoes = propertyOf(mark, 'undoes');
   const replays = propertyOf(mark, 'replays');
   const isJoined = propertyOf(mark, 'isJoined') === true;
-  if (!isWholeNumber(undoes) && !isWholeNumber(replays) && !isJoined) return undefined;
+  const isRefused = propertyOf(mark, 'isRefused') === true;
+  if (!isWholeNumber(undoes) && !isWholeNumber(replays) && !isJoined && !isRefused) return undefined;
   return {
     ...(isWholeNumber(undoes) && { undoes }),
     ...(isWholeNumber(replays) && { replays }),
     ...(isJoined && { isJoined }),
+    ...(isRefused && { isRefused }),
   };
 }
 

@@ -5,9 +5,10 @@ import {
   planMembershipChange,
   type RefusedChange,
 } from '../../raft/membership-change.ts';
-import { describeNodes } from '../../raft/named-nodes.ts';
+import { describeNodes, nodesIn } from '../../raft/named-nodes.ts';
 import { type Rules, rulesOf } from '../../raft/rules.ts';
 import type { NodeId } from '../../raft/types.ts';
+import type { RunConfig } from '../run/run.ts';
 import { runningMachine } from '../run/world.ts';
 import { obstacleOf } from '../view/membership.ts';
 import { type NodeView, tellsLog, termAt, type View } from '../view/view.ts';
@@ -23,6 +24,24 @@ export function findMembershipRefusal(view: View, leader: NodeId, asked: Members
   if (typeof next !== 'string') return undefined;
   const missing = findMissingMajority(status, change, next, rules);
   return { change, reason: next, ...(missing && { missing }) };
+}
+
+/**
+ * Returns true if the leader itself is certain to refuse the change by a rule of Raft. A view does not show how long a peer has been
+ * silent, nor whether a learner keeps up in rounds, so the refusals that depend on these are not certain.
+ */
+export function isRefusalCertain(view: View, config: RunConfig, leader: NodeId, change: MembershipChange): boolean {
+  const node = view.nodes[leader];
+  const reason = findMembershipRefusal(view, leader, change)?.reason;
+  if (reason !== 'learner-behind' || node === undefined) {
+    return reason === 'change-pending' || reason === 'nothing-committed' || reason === 'in-joint';
+  }
+  const rules = rulesOf(view.sabotages);
+  return nodesIn(change).some((id) => {
+    const peer = node.configuration.learners.includes(id) ? node.progress[id] : undefined;
+    if (peer === undefined || (config.catchUpRounds === true && peer.matchIndex > 0)) return false;
+    return !rules.isCaughtUp(peer.matchIndex, node.commitIndex, 0, 1);
+  });
 }
 
 /**

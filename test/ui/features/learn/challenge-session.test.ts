@@ -6,7 +6,7 @@ import { parseChallenge } from '../../../../src/learn/challenges/challenge.ts';
 import { startingRun } from '../../../../src/learn/challenges/play-challenge.ts';
 import { type ChallengePage, ChallengeSession } from '../../../../src/ui/features/learn/challenge/challenge-session.ts';
 
-it('has the result of an Undo or Redo ready for a reload as soon as it is pressed', async () => {
+function openSession() {
   const yaml = readFileSync('src/learn/ladder/01-no-leader.yaml', 'utf8');
   const challenge = parseChallenge(yaml);
   const start = startingRun(challenge);
@@ -17,6 +17,18 @@ it('has the result of an Undo or Redo ready for a reload as soon as it is presse
     session.end();
     return control.dispose();
   });
+  return { start, control, session };
+}
+
+it('keeps refused changes of the members out of the run until it ends', () => {
+  const { control, session } = openSession();
+  expect(control.recordsRefusals).toBe(false);
+  session.end();
+  expect(control.recordsRefusals).toBe(true);
+});
+
+it('has the result of an Undo or Redo ready for a reload as soon as it is pressed', async () => {
+  const { start, control, session } = openSession();
   await control.advanceTo(start.untilUs / 1_000 + 50);
   await control.kill('n1');
   await control.advanceTo(start.untilUs / 1_000 + 100);

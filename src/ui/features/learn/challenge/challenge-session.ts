@@ -54,6 +54,7 @@ export class ChallengeSession {
     this.origin = origin;
     this.#page = page;
     this.#control = store.getState().control;
+    this.#control.recordsRefusals = false;
     this.#run = task.start;
     this.#judge = new Judge(task.challenge, task.start.untilUs);
     store.setState({
@@ -89,6 +90,7 @@ export class ChallengeSession {
 
   end(): void {
     this.#hasEnded = true;
+    this.#control.recordsRefusals = true;
     for (const unsubscribe of this.#unsubscribes) unsubscribe();
     sessionStore.setState(undefined, true);
     this.#page.store.setState({ challenge: undefined });
