@@ -48,7 +48,7 @@ export interface Count {
 
 type ResultOf<Name extends keyof Rules> = ReturnType<Rules[Name]>;
 
-interface ElectionChecks {
+export interface ElectionChecks {
   term: { messageTerm: number; currentTerm: number; isPreVote: boolean; result: ResultOf<'compareTerms'> };
   /** The node was woken for its timer. The result says whether the timer has expired. */
   timer: { isLeader: boolean; result: boolean };
@@ -73,7 +73,7 @@ interface ElectionChecks {
   'quorum-contact': { timeoutUs: number; result: boolean };
 }
 
-interface ReplicationChecks {
+export interface ReplicationChecks {
   leads: { role: Role; term: number; leader: NodeId | undefined; isRequest: boolean; result: boolean };
   'prev-log': {
     leader: NodeId;
@@ -110,7 +110,7 @@ interface ReplicationChecks {
   'commit-at-start': { snapshotIndex: number; lastIndex: number; result: number };
 }
 
-interface SnapshotChecks {
+export interface SnapshotChecks {
   'new-snapshot': { lastIndex: number; commitIndex: number; result: boolean };
   'next-chunk': { offset: number; heldBytes: number; result: boolean };
   'awaited-chunk': { offset: number; result: boolean };
@@ -121,7 +121,7 @@ interface SnapshotChecks {
   compaction: { snapshotIndex: number; keepEntries: number; lastApplied: number; result: number };
 }
 
-interface ReadChecks {
+export interface ReadChecks {
   'knows-leader': { leader: NodeId | undefined; isLeader: boolean; result: boolean };
   'knows-commit': { committed: LogPlace; term: number; result: boolean };
   /** `open` is a round that is still unconfirmed. The result says whether the new reads get their round now. */
@@ -136,7 +136,7 @@ interface ReadChecks {
   'read-applied': { index: number; lastApplied: number; result: boolean };
 }
 
-interface LeaseChecks {
+export interface LeaseChecks {
   lease: { state: 'off' | 'given-up' | 'none' | 'granted'; remainingUs: number; result: boolean };
   /** `ageUs` is how long ago the leader sent the round. The result is how long it uses the lease from now on. */
   'lease-length': { ageUs: number; durationUs: number; driftPpm: number; result: number };
@@ -146,7 +146,7 @@ interface LeaseChecks {
   'lease-renewed': { result: false };
 }
 
-interface MembershipChecks {
+export interface MembershipChecks {
   /** The leader continues a change by itself: it leaves a joint configuration, or promotes a learner. */
   'next-change': { change: MembershipChange; result: true };
   'valid-change': { change: MembershipChange; result: MembershipRefusal };
@@ -163,7 +163,7 @@ interface MembershipChecks {
   'member-disk': { from: NodeId; result: boolean };
 }
 
-interface TransferChecks {
+export interface TransferChecks {
   'transfer-target': { to: NodeId; result: TransferRefusal | true };
   'target-caught-up': { to: NodeId; matchIndex: number; lastIndex: number; result: boolean };
   'transfer-deadline': { to: NodeId; result: false };

@@ -4,8 +4,6 @@ import type { AppendEntries, AppendEntriesReply, InstallSnapshot } from './messa
 import { echoRound, onLeaderContact } from './reads.ts';
 import { advanceTerm, becomeFollower } from './step-down.ts';
 import type { Entry, NodeId } from './types.ts';
-import type { ReadonlyLog } from './log.ts';
-import type { Rules } from './rules.ts';
 
 /** A follower accepts or refuses entries (§5.3; Figure 2, AppendEntries RPC, receiver implementation). */
 export function handleAppendEntries(core: RaftCore, from: NodeId, message: AppendEntries): void {
@@ -86,7 +84,7 @@ function accept(core: RaftCore, from: NodeId, message: AppendEntries): void {
  * holds. A late message with fewer entries than the log must not remove any that match.
  */
 function removeConflicts(core: RaftCore, leader: NodeId, { entries, prevLogIndex }: AppendEntries): number {
-  const known = prevLogIndex === core.log.lastIndex ? 0 : countKnown(core.rules, core.log, entries);
+  const known = prevLogIndex === core.log.lastIndex ? 0 : countKnown(core, entries);
   const next = entries[known];
   const ownTerm = next && core.log.termAt(next.index);
   core.tracer?.note('entries', {
@@ -117,7 +115,7 @@ function followCommitIndex(core: RaftCore, leaderCommit: number, confirmed: numb
 }
 
 /** Counts the entries before the first one that the log lacks, or that conflicts with it. */
-export function countKnown(rules: Rules, log: Pick<ReadonlyLog, 'base' | 'termAt'>, entries: readonly Entry[]): number {
+function countKnown({ rules, log }: RaftCore, entries: readonly Entry[]): number {
   const first = entries.findIndex(({ index, term }) => {
     if (rules.isCompacted(index, log.base.index)) return false;
     const ownTerm = log.termAt(index);

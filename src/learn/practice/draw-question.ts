@@ -38,6 +38,6 @@ export function drawQuestion(topic: Topic, seed: number, number: number): Questi
   const answer = choices.findIndex(({ words }) => words === right);
   if (answer === -1) throw new Error(`No choice says "${right}".`);
 
-  const decision = decide(timeline, turn, { origin: 'simulator' });
+  const decision = decide(timeline, turn);
   return { sheet, choices, answer, decision, run };
 }

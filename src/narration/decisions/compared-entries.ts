@@ -48,7 +48,11 @@ function entriesOf({ kind, values }: Check, self: NodeId, state: NodeView | unde
       ];
     }
     case 'replicas':
-      return values.holders.map((node) => ({ node, index: values.index, term: state && termAt(state, values.index) }));
+      return [...values.voters, ...values.learners].map((node) => ({
+        node,
+        index: values.index,
+        term: state && termAt(state, values.index),
+      }));
     case 'snapshot-log':
       return values.ownTerm === undefined ? [] : [{ node: self, index: values.last.index, term: values.ownTerm }];
     default:

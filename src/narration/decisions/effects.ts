@@ -1,19 +1,22 @@
-import type { AnyMessage, EventBody } from '../../timeline/events/event.ts';
-import { lastIndexOf, type NodeView, termAt } from '../../timeline/view/view.ts';
-import { type CheckList, findEvent } from './check-list.ts';
-import type { Effect } from './decision.ts';
+import type { Duty } from '../../raft/check.ts';
+import type { EventBody } from '../../timeline/events/event.ts';
+import type { TurnRecord } from '../../timeline/events/turn-record.ts';
+import { lastIndexOf, type NodeView } from '../../timeline/view/view.ts';
+import type { Decision, Effect } from './decision.ts';
+
+type Decided = Omit<Decision, 'deciding' | 'effects'>;
 
 /** These events are effects as they are. */
 const toldEvents: ReadonlySet<EventBody['type']> = new Set([
   'halted',
   'configuration-changed',
+  'transfer-started',
   'transfer-timed-out',
   'snapshot-taken',
   'log-compacted',
   'read-round-started',
   'reads-ready',
   'reads-refused',
-  'lease-extended',
   'lease-wait-started',
   'lease-released',
   'outbox-overflow',
@@ -27,78 +30,116 @@ const nextIndexRules: ReadonlySet<string> = new Set([
   'probe-silent',
 ]);
 
-/** Lists what a turn changes, saves and sends. It adds the checks for the duties of saving. */
-export function listEffects(list: CheckList): readonly Effect[] {
-  const { turn, owed } = list;
-  const { node, after, events } = turn;
-  const told = events.flatMap(({ type }, place): Effect[] => (toldEvents.has(type) ? [{ type: 'event', place }] : []));
+/** Lists what a turn changes, sends and saves. The events give the order. A write starts last, and the messages that wait follow it. */
+export function listEffects(decided: Decided, { held = [], resetsElectionTimer }: TurnRecord): readonly Effect[] {
+  const { turn, events, verdict } = decided;
+  const [node, after] = [decided.before.nodes[turn.node], decided.after.nodes[turn.node]];
+  if (node === undefined || after === undefined) return [];
+  const told = (place: number): readonly Effect[] =>
+    toldEvents.has(events[place]?.event.type ?? 'note') ? [{ type: 'event', place }] : [];
   // A node that halts loses the writes and the messages of its turn.
-  if (after.halted !== undefined) return told;
+  if (after.halted !== undefined) return events.flatMap((_, place) => told(place));
 
-  const effects: Effect[] = [];
-  if (after.role !== node.role || findEvent(turn, 'became-candidate') !== undefined) {
-    effects.push({ type: 'role', role: after.role, term: after.term });
+  const nextIndexes = new Map(Object.entries(node.progress).map(([peer, { nextIndex }]) => [peer, nextIndex]));
+  const effects = joinRanges(
+    events.flatMap(({ event }, place) => readEffects(event, after, nextIndexes) ?? told(place)),
+  );
+  const resets = resetsElectionTimer === true;
+  if (after.role !== 'leader' && (resets || verdict === 'refuses-vote')) {
+    // A node resets its timer as soon as its term and its role are settled.
+    const place = effects.findIndex(({ type }) => type !== 'term' && type !== 'role');
+    effects.splice(place === -1 ? effects.length : place, 0, { type: 'timer', resets });
   }
-  const deleted = findEvent(turn, 'entries-truncated');
-  if (deleted !== undefined) effects.push({ type: 'delete', first: deleted.fromIndex, last: deleted.lastIndex });
-  for (const event of events) {
-    if (event.type !== 'progress-changed' || !nextIndexRules.has(event.rule)) continue;
-    const { peer, nextIndex: to } = event;
-    const from = node.progress[peer]?.nextIndex ?? to;
-    if (from !== to) effects.push({ type: 'next-index', peer, from, to });
-  }
-  const committed = findEvent(turn, 'commit-advanced');
-  if (committed !== undefined) effects.push({ type: 'commit', first: committed.from + 1, last: after.commitIndex });
-  const applied = findEvent(turn, 'applied');
-  if (applied !== undefined) effects.push({ type: 'apply', first: applied.entry.index, last: after.lastApplied });
-
-  const save = findSave(list);
-  if (save !== undefined) effects.push(save);
-  const sent = events.flatMap((event) => (event.type === 'message-sent' && !event.isDuplicate ? event : []));
-  if (owed !== undefined) {
-    const paid = sent.find(({ message }) => message.type === owed.messageType);
-    if (paid === undefined) effects.push(owed);
-    else requireSaveFirst(list, paid.message);
-  }
-  return [...effects, ...sent.map(({ to, message }): Effect => ({ type: 'send', to, message })), ...told];
+  return [
+    ...effects,
+    ...(verdict === 'starts' ? [] : findSave(decided, node, after, effects)),
+    ...held.map((send): Effect => ({ type: 'send-after-save', ...send })),
+  ];
 }
 
-function findSave(list: CheckList): Effect | undefined {
-  const { turn } = list;
-  const { node, after } = turn;
-  const { term, votedFor } = after;
-  const isNewTerm = term !== node.term;
-  if (!isNewTerm && findEvent(turn, 'became-follower') !== undefined) {
-    list.require('keep-vote', (rules) => rules.voteAfterStepDown(node.votedFor, term, term) === node.votedFor);
+/** `nextIndexes` follows the leader's values through the turn. */
+function readEffects(
+  event: EventBody,
+  after: NodeView,
+  nextIndexes: Map<string, number>,
+): readonly Effect[] | undefined {
+  switch (event.type) {
+    case 'term-advanced':
+      return [{ type: 'term', term: event.term }];
+    case 'became-follower':
+      return [{ type: 'role', role: 'follower', term: event.term }];
+    case 'became-pre-candidate':
+      return [{ type: 'role', role: 'pre-candidate', term: event.term }];
+    case 'became-candidate':
+      return [{ type: 'role', role: 'candidate', term: event.term }];
+    case 'became-leader': {
+      const resetsMatch = Object.values(after.progress).every(({ matchIndex }) => matchIndex === 0);
+      const progress: Effect = { type: 'progress', nextIndex: event.lastIndex + 1, resetsMatch };
+      return [{ type: 'role', role: 'leader', term: event.term }, ...(event.peers.length > 0 ? [progress] : [])];
+    }
+    case 'append-accepted': {
+      const [first, last] = [Math.max(event.matchIndex, after.base.index) + 1, lastIndexOf(after)];
+      return first <= last ? [{ type: 'keep', first, last }] : [];
+    }
+    case 'entries-truncated':
+      return [{ type: 'delete', first: event.fromIndex, last: event.lastIndex }];
+    case 'entries-appended': {
+      const { index: first = 0, type } = event.entries[0] ?? {};
+      const isOwnNoOp = type === 'no-op' && event.from === undefined;
+      return [{ type: isOwnNoOp ? 'append-no-op' : 'append', first, last: first + event.entries.length - 1 }];
+    }
+    case 'progress-changed': {
+      const { peer, nextIndex: to } = event;
+      const from = nextIndexes.get(peer) ?? to;
+      nextIndexes.set(peer, to);
+      return from !== to && nextIndexRules.has(event.rule) ? [{ type: 'next-index', peer, from, to }] : [];
+    }
+    case 'commit-advanced':
+      return [{ type: 'commit', first: event.from + 1, last: event.commitIndex }];
+    case 'applied':
+      return [{ type: 'apply', first: event.entry.index, last: event.entry.index }];
+    case 'store-restored':
+      return [{ type: 'load-snapshot' }];
+    case 'message-sent':
+      return event.isDuplicate ? [] : [{ type: 'send', to: event.to, message: event.message }];
+    default:
+      return undefined;
   }
-  const lastTerm = termAt(after, lastIndexOf(after)) ?? 0;
-  const savesTerm = isNewTerm && list.require('save-term', (rules) => rules.termToPersist(term, lastTerm) === term);
-  const isNewVote = votedFor !== undefined && (isNewTerm || votedFor !== node.votedFor);
-  const savesVote = isNewVote && list.require('save-vote', (rules) => rules.voteToPersist(votedFor) === votedFor);
-  const first = findEvent(turn, 'entries-appended')?.entries[0]?.index;
-  const snapshot = findEvent(turn, 'snapshot-installed')?.index;
-  if (!savesTerm && !savesVote && first === undefined && snapshot === undefined) return undefined;
-  return {
-    type: 'save',
-    term: savesTerm ? term : undefined,
-    vote: savesVote ? votedFor : undefined,
-    entries: first === undefined ? undefined : { first, last: lastIndexOf(after) },
-    snapshot,
-  };
 }
 
-/** The message has left in this turn, so all that it promises must be on disk. */
-function requireSaveFirst(list: CheckList, message: AnyMessage): void {
-  const { after } = list.turn;
-  const index = 'matchIndex' in message ? message.matchIndex : 0;
-  if (!isVoteUnsaved(after) && index <= after.durableIndex) return;
-  if (index > 0 || ('success' in message && message.success)) {
-    list.require('save-before-acknowledging', (rules) => rules.acknowledgeAfterWrite(1, 0) > 0);
-  } else list.require('save-before-sending', (rules) => rules.sendAfterWrite(1, 0) > 0);
+/** A node applies entry by entry, and answers a client after each. Such ranges become one, at the place of the first. */
+function joinRanges(effects: readonly Effect[]): Effect[] {
+  const joined: Effect[] = [];
+  const places = new Map<Effect['type'], number>();
+  for (const effect of effects) {
+    const place = places.get(effect.type) ?? -1;
+    const earlier = joined[place];
+    const isRange = effect.type === 'apply' || effect.type === 'commit' || effect.type === 'append';
+    if (isRange && earlier?.type === effect.type && earlier.last + 1 === effect.first) {
+      joined[place] = { ...earlier, last: effect.last };
+    } else places.set(effect.type, joined.push(effect) - 1);
+  }
+  return joined;
 }
 
-/** Returns true while the write of its term and vote is pending. */
-export function isVoteUnsaved({ term, votedFor, disk, unsynced, diskWrite }: NodeView): boolean {
-  const saved = unsynced.at(-1) ?? disk;
-  return diskWrite !== undefined && (saved.term !== term || saved.votedFor !== votedFor);
+function findSave(
+  { events, checks }: Decided,
+  node: NodeView,
+  after: NodeView,
+  effects: readonly Effect[],
+): readonly Effect[] {
+  const does = (duty: Duty): boolean => !checks.some((check) => check.kind === 'duty' && check.values.duty === duty);
+  const isNewTerm = after.term !== node.term;
+  const term = isNewTerm && does('save-term') ? after.term : undefined;
+  const vote = (isNewTerm || after.votedFor !== node.votedFor) && does('save-vote') ? after.votedFor : undefined;
+  const firsts = effects.flatMap((effect) =>
+    effect.type === 'append' || effect.type === 'append-no-op' ? effect.first : [],
+  );
+  const entries = firsts.length === 0 ? undefined : { first: Math.min(...firsts), last: lastIndexOf(after) };
+  const hasSnapshot = events.some(
+    ({ event }) => event.type === 'snapshot-installed' || event.type === 'snapshot-taken',
+  );
+  return (term ?? vote ?? entries) !== undefined || hasSnapshot
+    ? [{ type: 'save', term, vote, entries, hasSnapshot }]
+    : [];
 }

@@ -6,7 +6,7 @@ import { lastIndexOf, type NodeView, termAt, type View } from '../../timeline/vi
 import { decide } from './decide.ts';
 import type { Decision, Verdict } from './decision.ts';
 import { findTurn, turnAt } from '../../timeline/analysis/turns.ts';
-import { type Narrated, sourceOf } from '../narrated.ts';
+import type { Narrated } from '../narrated.ts';
 
 /** The last move by hand, as far as it has happened in a view. */
 export interface Move {
@@ -40,7 +40,7 @@ export function readMove(narrated: Narrated): Move | undefined {
     const turn = turnAt(timeline, next);
     next = turn?.to ?? next + 1;
     if (turn === undefined) continue;
-    const decision = known.get(turn.to) ?? decide(timeline, turn, sourceOf(narrated).provenance);
+    const decision = known.get(turn.to) ?? decide(timeline, turn);
     known.set(turn.to, decision);
     decisions.push(decision);
   }
@@ -104,7 +104,7 @@ export function findDecisionOf(narrated: Narrated, node: NodeId): Decision | und
     turn !== undefined;
     turn = findTurn(timeline, node, turn.from - 1, -1)
   ) {
-    const decision = decide(timeline, turn, sourceOf(narrated).provenance);
+    const decision = decide(timeline, turn);
     if (decision.input.type !== 'disk' || rankDecision(decision) > 0) return decision;
   }
   return undefined;
@@ -139,7 +139,8 @@ function rankDecision(decision: Decision): number {
   }
   if (verdict === 'halts' || verdict === 'wins' || verdict === 'replaces-entries') return ranks[verdict] ?? 0;
   if (leads && after.nodes[turn.node]?.role !== 'leader') return 6;
-  if (input.type === 'disk' || (input.type !== 'message' && verdict === 'other-input')) return 0;
+  if (input.type === 'disk' || verdict === 'starts' || (input.type !== 'message' && verdict === 'other-input'))
+    return 0;
   return deciding?.kind === 'own-term' && deciding.values.entry.index > (before.committed.at(-1)?.to ?? 0)
     ? 8
     : (ranks[verdict] ?? 2);

@@ -3,7 +3,8 @@ import type { EventBody } from '../../timeline/events/event.ts';
 import type { Timeline } from '../../timeline/timeline.ts';
 import type { View } from '../../timeline/view/view.ts';
 import type { Decision } from './decision.ts';
-import { findTurn, type Turn } from '../../timeline/analysis/turns.ts';
+import { findDecidingTurn } from './deciding-turns.ts';
+import type { Turn } from '../../timeline/analysis/turns.ts';
 
 /** A busy node has thousands of turns in a second. */
 const MAX_RANKED_TURNS = 1_000;
@@ -38,13 +39,13 @@ function rankOf(event: EventBody): number {
 
 /** Returns the most important turn of the node in the events from `from` up to `to`. If none of them matters, it is the latest that does. */
 export function findMainTurn(timeline: Timeline, node: NodeId, from: number, to: number): Turn | undefined {
-  let turn = findTurn(timeline, node, to - 1, -1);
+  let turn = findDecidingTurn(timeline, node, to - 1, -1);
   let best = { turn, rank: 0 };
   for (let count = 0; turn !== undefined && count < MAX_RANKED_TURNS; count += 1) {
     if (turn.to <= from && best.rank > 0) break;
     const rank = timeline.slice(turn.from, turn.to).reduce((most, { event }) => Math.max(most, rankOf(event)), 0);
     if (rank > best.rank) best = { turn, rank };
-    turn = findTurn(timeline, node, turn.from - 1, -1);
+    turn = findDecidingTurn(timeline, node, turn.from - 1, -1);
   }
   return best.turn;
 }

@@ -5,11 +5,14 @@ import { entryRange } from '../../timeline/describe/words.ts';
 import type { AnyMessage } from '../../timeline/events/event.ts';
 import { isNoise } from '../../timeline/view/step.ts';
 import { lastIndexOf } from '../../timeline/view/view.ts';
-import { type Decision, type Gap, type IndexRange, isGap, type Verdict } from '../decisions/decision.ts';
+import { describeChange } from '../../timeline/describe/describe-membership.ts';
+import { findSabotage } from '../decisions/broken-rules.ts';
+import type { Decision, IndexRange, Input, Verdict } from '../decisions/decision.ts';
+import { findEvent, findValues } from '../decisions/verdict.ts';
 import { describeOnScreen } from '../names/event-words.ts';
-import { type CheckSentence, wordCheck } from './check-words.ts';
-import { explainRepeats, wordEffects } from './effect-words.ts';
-import { thirdPerson } from './voice.ts';
+import { type CheckSentence, wordCheck } from './checks/check-words.ts';
+import { explainRepeats, wordDifference, wordEffects } from './effect-words.ts';
+import { thirdPerson, type Voice } from './voice.ts';
 import type { Source } from './wording.ts';
 
 export interface DecisionWords {
@@ -17,24 +20,22 @@ export interface DecisionWords {
   /** The message with its fields by the paper's names, the timer or the disk write. */
   readonly input: string | undefined;
   readonly checks: readonly (CheckSentence & {
+    /** In a turn with several inputs: the input whose checks begin here. */
+    readonly heading: string | undefined;
     readonly isDeciding: boolean;
     /** The demonstration of what goes wrong without this rule. */
     readonly sabotage: SabotageName | undefined;
   })[];
   readonly effects: readonly string[];
-  /** Why the checks are unknown. `effects` then tells the events of the turn. */
+  /** What the node does in another way than Figure 2. */
+  readonly difference: string | undefined;
+  /** Says that checks are missing. */
   readonly gap: string | undefined;
 }
 
-/** A batch can have thousands of events. */
-const MAX_TOLD_EVENTS = 12;
-
-const gapWords: Readonly<Record<Gap, string | undefined>> = {
-  'several-inputs': 'It handled several inputs in one turn, so the checks of each are unknown.',
-  'other-input': undefined,
-  foreign: 'Its checks are unknown, because only these events were reported.',
-  unexplained: 'Its checks are unknown, because its events do not tell them.',
-};
+/** A batch can have thousands of checks and effects. */
+const MAX_TOLD_CHECKS = 40;
+const MAX_TOLD_EFFECTS = 12;
 
 /** The `voice` is that of the checks and effects. */
 export function wordDecision(
@@ -43,48 +44,65 @@ export function wordDecision(
   isFile: boolean,
   voice = thirdPerson,
 ): DecisionWords {
-  const { turn, events, verdict, deciding, before } = decision;
+  const { events, verdict, before } = decision;
   const tellEvent = (place: number): string => {
     const timed = events[place];
     // The view before the turn is the view before its first event only, but it has all messages that the turn receives.
     const context = timed?.event.type === 'message-received' ? before : undefined;
-    return timed === undefined
-      ? ''
-      : describeOnScreen(timed, { isFile, isReal: provenance.origin === 'real', before: context }).text.replace(
-          /\.$/,
-          '',
-        );
+    const wording = { isFile, isReal: provenance.origin === 'real', before: context };
+    return timed === undefined ? '' : describeOnScreen(timed, wording).text.replace(/\.$/, '');
   };
-  const input = wordInput(decision, provenance.origin === 'program');
-  if (isGap(verdict)) {
+  const tellInput = (input: Input): string | undefined => wordInput(decision, input, provenance.origin === 'program');
+  const further = decision.checks.length - MAX_TOLD_CHECKS;
+  const common = {
+    input: tellInput(decision.input),
+    checks: wordChecks(decision, tellInput, voice),
+    gap:
+      further > 0 ? `These are the first ${MAX_TOLD_CHECKS} of ${countOf(decision.checks.length)} checks.` : undefined,
+  };
+  if (verdict === 'unrecorded' || verdict === 'other-input') {
     const notable = events.flatMap(({ event }, place) => (isNoise(event, before) ? [] : place));
     const [first = 0, ...others] = notable.length === 0 ? events.keys() : notable;
-    const told = turn.inputs > 1 ? [first, ...others] : others;
-    const rest = told.length > MAX_TOLD_EVENTS ? [`Further events: ${countOf(told.length - MAX_TOLD_EVENTS)}.`] : [];
     return {
-      title: turn.inputs > 1 ? `${turn.node} handles ${turn.inputs} inputs at once` : tellEvent(first),
-      input,
-      checks: [],
-      effects: [...told.slice(0, MAX_TOLD_EVENTS).map((place) => `${tellEvent(place)}.`), ...rest],
-      gap: gapWords[verdict],
+      ...common,
+      title: tellEvent(first),
+      effects: limitEffects(others, (place) => `${tellEvent(place)}.`),
+      difference: undefined,
+      ...(verdict === 'unrecorded' && { gap: 'No checks were recorded here, so these are only its events.' }),
     };
   }
-  // The rule that this run breaks matters more than the one that decides.
-  const linked = decision.checks.find(({ demanded }) => demanded !== undefined) ?? deciding;
+  const effects = wordEffects(decision, (place) => `${tellEvent(place)}.`, voice);
   return {
-    title: `${turn.node} ${wordVerdict(decision, verdict)}`,
-    input,
-    checks: decision.checks.map((check) => ({
-      ...wordCheck(check, voice),
-      isDeciding: check === deciding,
-      sabotage: check === linked ? check.sabotage : undefined,
-    })),
-    effects: [
-      ...wordEffects(decision, (place) => `${tellEvent(place)}.`, voice),
-      ...(config.plainReplication === true ? explainRepeats(decision) : []),
-    ],
-    gap: undefined,
+    ...common,
+    title: `${decision.turn.node} ${wordVerdict(decision, verdict)}`,
+    effects: [...limitEffects(effects, String), ...(config.plainReplication === true ? explainRepeats(decision) : [])],
+    difference: wordDifference(decision),
   };
+}
+
+function limitEffects<Told>(all: readonly Told[], tell: (one: Told) => string): readonly string[] {
+  const further = all.length - MAX_TOLD_EFFECTS;
+  const told = all.slice(0, MAX_TOLD_EFFECTS).map((one) => tell(one));
+  return further > 0 ? [...told, `Further effects: ${countOf(further)}.`] : told;
+}
+
+function wordChecks(
+  { checks, deciding, inputs, verdict, before }: Decision,
+  tellInput: (input: Input) => string | undefined,
+  voice: Voice,
+): DecisionWords['checks'] {
+  // The rule that this run breaks matters more than the one that decides.
+  const linked = checks.find(({ demanded }) => demanded !== undefined) ?? deciding;
+  return checks.slice(0, MAX_TOLD_CHECKS).map((check, place) => {
+    const input = inputs[check.input ?? -1];
+    const isFirst = verdict === 'several-inputs' && (place === 0 || checks[place - 1]?.input !== check.input);
+    return {
+      ...wordCheck(check, voice),
+      heading: isFirst ? (input === undefined ? 'At the end of the turn' : tellInput(input)) : undefined,
+      isDeciding: check === deciding,
+      sabotage: check === linked ? findSabotage(check, before.sabotages) : undefined,
+    };
+  });
 }
 
 const rangeOf = (range: IndexRange | undefined): string =>
@@ -92,8 +110,8 @@ const rangeOf = (range: IndexRange | undefined): string =>
 
 /** The verdict as the predicate of a sentence about its node. */
 function wordVerdict(
-  { turn, input, after, checks, deciding, effects }: Decision,
-  verdict: Exclude<Verdict, Gap>,
+  { turn, inputs, input, events, after, checks, deciding, effects }: Decision,
+  verdict: Exclude<Verdict, 'unrecorded' | 'other-input'>,
 ): string {
   const { from, message } = input.type === 'message' ? input : { from: turn.node, message: undefined };
   const { term = 0, commitIndex = 0 } = after.nodes[turn.node] ?? {};
@@ -102,8 +120,16 @@ function wordVerdict(
     rangeOf(effects.flatMap((effect) => (effect.type === type ? effect : []))[0]);
   const isFromClient = message?.type === 'client-request' || message?.type === 'client-read';
   const theirs = message === undefined || isFromClient ? 'the request' : `${from}’s ${nameReceived(message)}`;
-  const uncommitted = checks.find((check) => check.kind === 'replicas')?.values.index ?? commitIndex + 1;
+  const uncommitted = findValues(checks, 'replicas')?.index ?? commitIndex + 1;
+  const action = input.type === 'action' ? input.action : undefined;
+  const change = action?.type === 'change-membership' ? action.change : findValues(checks, 'next-change')?.change;
+  const task = change === undefined ? 'change the members' : describeChange(change);
+  const target = action?.type === 'transfer' ? action.to : findValues(checks, 'target-caught-up')?.to;
+  const { reads = 1 } = findEvent(events, 'reads-ready') ?? {};
+  const theReads = reads === 1 ? 'the read' : `${countOf(reads)} reads`;
   const words: Readonly<Record<typeof verdict, string>> = {
+    'several-inputs': `handles ${inputs.length} inputs in one turn`,
+    starts: 'starts from its disk',
     halts: 'halts',
     ignores: `ignores ${theirs}`,
     'adopts-term': `learns of term ${term}`,
@@ -139,8 +165,21 @@ function wordVerdict(
     'appends-command': `appends the request as entry ${saved?.first}`,
     'forwards-request': 'forwards the request',
     'refuses-request': 'refuses the request',
-    'confirms-read': 'confirms the read by its lease',
+    'passes-answer': 'passes the answer on to the client',
     'queues-read': 'needs a confirmation for the read',
+    'counts-confirmation': `counts ${from}’s confirmation`,
+    'keeps-read-waiting': 'keeps the read waiting',
+    'confirms-read': `${findEvent(events, 'read-answered') ? 'answers' : 'confirms'} ${theReads}`,
+    'answers-read': 'answers the read from its own store',
+    'renews-lease': 'extends its lease',
+    'takes-snapshot': 'takes a snapshot',
+    'refuses-own-snapshot': 'takes no snapshot',
+    'changes-members': `appends a configuration to ${action === undefined && change?.type !== 'leave-joint' ? 'promote a learner' : task}`,
+    'refuses-change': `refuses to ${task}`,
+    'starts-transfer': `starts a transfer to ${target}`,
+    'refuses-transfer': `refuses the transfer to ${target}`,
+    'hands-over': `tells ${target} to start an election`,
+    'ends-transfer': 'gives up the transfer',
   };
   return words[verdict];
 }
@@ -152,8 +191,7 @@ function nameReceived(message: AnyMessage): string {
   return nounOf(message).name;
 }
 
-function wordInput(decision: Decision, isProgram: boolean): string | undefined {
-  const { input } = decision;
+function wordInput(decision: Decision, input: Input, isProgram: boolean): string | undefined {
   switch (input.type) {
     case 'message':
       return wordMessage(input.message, input.from, isProgram);
@@ -163,24 +201,33 @@ function wordInput(decision: Decision, isProgram: boolean): string | undefined {
       return input.isForced ? 'Its heartbeat timer was made to expire' : 'Its heartbeat timer has expired';
     case 'wait':
       return 'Time has passed';
+    case 'action': {
+      const { action } = input;
+      return `It is asked to ${action.type === 'transfer' ? `transfer its leadership to ${action.to}` : describeChange(action.change)}`;
+    }
+    case 'snapshot':
+      return 'Its store has written a snapshot';
+    case 'start':
+      return wordDisk(decision, 'Its disk holds');
     case 'disk':
-      return wordWrite(decision);
+      return decision.verdict === 'unrecorded' ? 'Its disk confirms a write' : wordDisk(decision, 'Its disk confirms');
     case 'other':
       return undefined;
   }
 }
 
-function wordWrite({ turn, after, verdict }: Decision): string {
+function wordDisk({ turn, after }: Decision, opening: string): string | undefined {
   const node = after.nodes[turn.node];
-  if (node === undefined || verdict === 'foreign') return 'Its disk confirms a write';
+  if (node === undefined) return undefined;
   const saved = node.unsynced.at(-1) ?? node.disk;
   const log = lastIndexOf(saved) === 0 ? 'an empty log' : `the log up to entry ${lastIndexOf(saved)}`;
-  return `Its disk confirms: currentTerm ${saved.term}, votedFor ${saved.votedFor ?? 'none'}, ${log}`;
+  return `${opening}: currentTerm ${saved.term}, votedFor ${saved.votedFor ?? 'none'}, ${log}`;
 }
 
 function wordMessage(message: AnyMessage, from: string, isProgram: boolean): string {
   const say = (name: string, ...fields: readonly string[]): string => `${name}: ${fields.join(', ')}`;
   const term = 'term' in message ? `term ${message.term}` : '';
+  const round = 'round' in message && message.round !== undefined ? [`round ${message.round}`] : [];
   const replyTo = (name: string): string => `${name} reply from ${from}`;
   switch (message.type) {
     case 'request-vote':
@@ -210,7 +257,7 @@ function wordMessage(message: AnyMessage, from: string, isProgram: boolean): str
         // A trace that leaves it out is read as 0.
         ...(isProgram && leaderCommit === 0 ? [] : [`leaderCommit ${leaderCommit}`]),
       ];
-      return say(`AppendEntries from ${from}`, term, ...fields);
+      return say(`AppendEntries from ${from}`, term, ...fields, ...round);
     }
     case 'append-entries-reply':
       return say(
@@ -218,6 +265,7 @@ function wordMessage(message: AnyMessage, from: string, isProgram: boolean): str
         term,
         `success ${message.success}`,
         ...(message.success && message.matchIndex > 0 ? [`up to entry ${message.matchIndex}`] : []),
+        ...round,
       );
     case 'install-snapshot': {
       const { lastIndex, lastTerm, offset, done } = message;

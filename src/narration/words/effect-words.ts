@@ -1,8 +1,7 @@
 import { listed } from '../../base/text.ts';
-import { nameMessage } from '../../timeline/describe/describe-message.ts';
+import { nameMessage, nameMessageType } from '../../timeline/describe/describe-message.ts';
 import { entryRange } from '../../timeline/describe/words.ts';
 import type { ActorId, AnyMessage } from '../../timeline/events/event.ts';
-import { lastIndexOf } from '../../timeline/view/view.ts';
 import type { Decision, Effect, IndexRange } from '../decisions/decision.ts';
 import { nameNodes } from '../names/node-names.ts';
 import type { Voice } from './voice.ts';
@@ -11,135 +10,138 @@ type EffectOf<Type extends Effect['type']> = Effect & { readonly type: Type };
 
 const rangeOf = ({ first, last }: IndexRange): string => entryRange(first, last);
 
-/** Tells the effects in a few sentences: changes, writes and messages, other events, and the timer. */
+const select = <Type extends Effect['type']>(effects: readonly Effect[], type: Type): readonly EffectOf<Type>[] =>
+  effects.filter((effect): effect is EffectOf<Type> => effect.type === type);
+
+/** Tells the effects in their order, one sentence each. Messages that leave together share one, and so do a write and what waits for it. */
 export function wordEffects(decision: Decision, tellEvent: (place: number) => string, voice: Voice): readonly string[] {
-  const { It, s, applies } = voice;
   const { effects, deciding, verdict } = decision;
-  const all = <Type extends Effect['type']>(type: Type): readonly EffectOf<Type>[] =>
-    effects.filter((effect): effect is EffectOf<Type> => effect.type === type);
-  const [commit] = all('commit');
-  const [apply] = all('apply');
-  const isSameRange = commit !== undefined && apply !== undefined && rangeOf(commit) === rangeOf(apply);
-  const [was, is] = [decision.before, decision.after].map(({ nodes }) => nodes[decision.turn.node]?.term);
-  const changes = [
-    ...(is !== was && all('role').length === 0 ? [`move${s} to term ${is}`] : []),
-    ...all('role').map(({ role, term }) =>
-      role === 'leader' ? `become${s} the leader of term ${term}` : `become${s} a ${role} in term ${term}`,
-    ),
-    ...all('delete').map((range) => `delete${s} ${rangeOf(range)}`),
-    ...all('next-index').map(
-      ({ peer, from, to }) => `${to < from ? `lower${s}` : `raise${s}`} nextIndex[${peer}] from ${from} to ${to}`,
-    ),
+  const { It, s, applies } = voice;
+  const held = select(effects, 'send-after-save');
+  const lines = effects.flatMap((effect, place): string | readonly string[] => {
+    const [previous, next] = [effects[place - 1], effects[place + 1]];
+    switch (effect.type) {
+      case 'event':
+        return tellEvent(effect.place);
+      case 'commit':
+        return `${It} commit${s} ${isSameRange(effect, next) ? `and ${applies} ` : ''}${rangeOf(effect)}.`;
+      case 'apply':
+        return previous?.type === 'commit' && isSameRange(previous, effect)
+          ? []
+          : `${It} ${applies} ${rangeOf(effect)}.`;
+      case 'send': {
+        if (previous?.type === 'send') return [];
+        const end = effects.findIndex(({ type }, later) => later > place && type !== 'send');
+        return `${It} ${nameSends(select(effects.slice(place, end === -1 ? undefined : end), 'send'), voice)}.`;
+      }
+      case 'save': {
+        const saves = `${It} save${s} ${nameSaved(effect, decision.turn.node, voice)}`;
+        if (held.length > 0) return `${saves}, and then ${nameHeld(held, voice)}.`;
+        return effects.some(({ type }) => type === 'send') ? `${saves} meanwhile.` : `${saves}.`;
+      }
+      case 'send-after-save':
+        if (previous?.type === 'save' || previous?.type === 'send-after-save') return [];
+        return `${It} wait${s} for an earlier disk write, and then ${nameHeld(held, voice)}.`;
+      default:
+        return wordChange(effect, voice);
+    }
+  });
+  if (verdict === 'does-not-commit' && deciding?.kind === 'own-term') {
+    return [...lines, `${It} wait${s} until a majority has an entry of term ${deciding.values.term}.`];
+  }
+  return lines.length > 0 || verdict === 'starts' ? lines : [`${It} save${s} nothing and send${s} nothing.`];
+}
+
+const isSameRange = (commit: IndexRange, next: Effect | undefined): boolean =>
+  next?.type === 'apply' && rangeOf(commit) === rangeOf(next);
+
+function wordChange(effect: Effect, { It, its, s }: Voice): readonly string[] {
+  switch (effect.type) {
+    case 'term':
+      return [`${It} move${s} to term ${effect.term}.`];
+    case 'role':
+      return [
+        `${It} become${s} ${effect.role === 'leader' ? 'the leader of' : `a ${effect.role} in`} term ${effect.term}.`,
+      ];
+    case 'progress':
+      return [
+        `${It} set${s} each nextIndex to ${effect.nextIndex}${effect.resetsMatch ? ', and each matchIndex to 0' : ''}.`,
+      ];
+    case 'delete':
+    case 'append':
+      return [`${It} ${effect.type}${s} ${rangeOf(effect)}.`];
+    case 'append-no-op':
+      return [`${It} append${s} a no-op as ${rangeOf(effect)}.`];
+    case 'keep':
+      return [`${It} keep${s} ${rangeOf(effect)}, because only a conflict deletes entries.`];
+    case 'next-index': {
+      const { peer, from, to } = effect;
+      return [`${It} ${to < from ? 'lower' : 'raise'}${s} nextIndex[${peer}] from ${from} to ${to}.`];
+    }
+    case 'load-snapshot':
+      return [`${It} load${s} ${its} store from the snapshot.`];
+    case 'timer':
+      return [
+        effect.resets ? `${It} reset${s} ${its} election timer.` : `A refusal does not reset ${its} election timer.`,
+      ];
+    default:
+      return [];
+  }
+}
+
+/** Says what the turn does in another way than Figure 2, by the rules that its events name. `reset paper` turns these off. */
+export function wordDifference({ events, effects }: Decision): string | undefined {
+  const progress = events.flatMap(({ event }) => (event.type === 'progress-changed' ? event : []));
+  const sent = progress.filter(({ rule }) => rule === 'pipelining' || rule === 'window-full');
+  const [nextIndex, otherIndex] = new Set(sent.map((event) => event.nextIndex));
+  const jumpsBack =
+    progress.some(({ rule }) => rule === 'next-index-back-off') &&
+    select(effects, 'next-index').some(({ from, to }) => from - to > 1);
+  const ways = [
+    ...(effects.some(({ type }) => type === 'append-no-op') ? ['appends a no-op (§8)'] : []),
+    ...(jumpsBack ? ['lowers nextIndex by more than one'] : []),
+    ...(sent.length > 0
+      ? [`raises nextIndex${otherIndex === undefined ? ` to ${nextIndex}` : ''} as it sends, before any reply`]
+      : []),
   ];
-  const commits = [
-    ...all('commit').map((range) => `commit${s} ${isSameRange ? `and ${applies} ` : ''}${rangeOf(range)}`),
-    ...(isSameRange ? [] : all('apply').map((range) => `${applies} ${rangeOf(range)}`)),
-  ];
-  const waits = verdict === 'does-not-commit' && deciding?.kind === 'own-term';
-  // After a disk write, the request is not the input, so the answer names it.
-  const answers = decision.input.type === 'disk' ? all('send').filter(isAnswer) : [];
-  const sends = all('send').filter((send) => answers.length === 0 || !isAnswer(send));
-  const sentences = [
-    changes.length > 0 && `${It} ${listed(changes)}.`,
-    ...wordConsequences(decision, voice),
-    commits.length > 0 && `${It} ${listed(commits)}.`,
-    waits && `${It} wait${s} until a majority has an entry of term ${deciding.values.term}.`,
-    ...wordOutput(decision, all('save')[0], all('send-after-save')[0], sends, voice),
-    ...wordAnswers(answers, voice),
-    ...all('event').map(({ place }) => tellEvent(place)),
-  ].filter((sentence) => sentence !== false);
-  return [
-    ...(sentences.length === 0 ? [`${It} save${s} nothing and send${s} nothing.`] : sentences),
-    ...all('timer').map((timer) => wordTimer(timer, voice)),
-  ];
+  return ways.length === 0 ? undefined : `Unlike in Figure 2, it ${listed(ways)}.`;
 }
 
 /** Says why plain replication has the same message twice. */
 export function explainRepeats({ verdict, deciding, effects }: Decision): readonly string[] {
   const cause = 'Heartbeats repeat unanswered appends';
-  if (
-    verdict === 'ignores' &&
-    deciding?.kind === 'refusal' &&
-    !deciding.values.getsSnapshot &&
-    !deciding.values.isKept
-  ) {
+  if (verdict === 'ignores' && deciding?.kind === 'refusal' && deciding.values.state !== 'snapshot') {
     return [`${cause}, so a refusal can come twice.`];
   }
-  const sendsEntries = effects.some(
-    (effect) => effect.type === 'send' && effect.message.type === 'append-entries' && effect.message.entries.length > 0,
+  const sendsEntries = select(effects, 'send').some(
+    ({ message }) => message.type === 'append-entries' && message.entries.length > 0,
   );
   return verdict === 'has-entries' || (verdict === 'sends-heartbeats' && sendsEntries)
     ? [`${cause}, so entries can arrive twice.`]
     : [];
 }
 
-/** Steps of Figures 2 and 13 that have no check, and entries that a reader might expect to be deleted. */
-function wordConsequences({ turn, events, after, verdict }: Decision, { It, its, s }: Voice): readonly string[] {
-  const node = after.nodes[turn.node];
-  if (node === undefined || verdict === 'halts') return [];
-  return events.flatMap(({ event }) => {
-    if (event.type === 'became-leader' && event.peers.length > 0) {
-      const isReset = Object.values(node.progress).every(({ matchIndex }) => matchIndex === 0);
-      return `${It} set${s} each nextIndex to ${event.lastIndex + 1}${isReset ? ', and each matchIndex to 0' : ''}.`;
-    }
-    if (event.type === 'entries-appended' && event.from === undefined && event.entries[0]?.type === 'no-op') {
-      return `${It} append${s} a no-op as entry ${event.entries[0].index}.`;
-    }
-    if (event.type === 'append-accepted' && Math.max(event.matchIndex, node.base.index) < lastIndexOf(node)) {
-      const kept = entryRange(Math.max(event.matchIndex, node.base.index) + 1, lastIndexOf(node));
-      return `${It} keep${s} ${kept}, because only a conflict deletes entries.`;
-    }
-    return event.type === 'snapshot-installed' && !event.keepsLog
-      ? `${It} load${s} ${its} store from the snapshot.`
-      : [];
-  });
-}
-
-function wordOutput(
-  { turn }: Decision,
-  save: EffectOf<'save'> | undefined,
-  later: EffectOf<'send-after-save'> | undefined,
-  sends: readonly EffectOf<'send'>[],
-  voice: Voice,
-): readonly string[] {
-  const { It, its, s } = voice;
-  const saved = save && `save${s} ${nameSaved(save, turn.node, voice)}`;
-  const sent = sends.length === 0 ? undefined : nameSends(sends, voice);
-  if (later !== undefined) {
-    const answer = later.agrees === undefined ? `answer${s}` : `answer${s} ${later.agrees ? 'yes' : 'no'}`;
-    const then = later.messageType === 'request-vote' ? `ask${s} ${nameNodes(later.to)} for votes` : answer;
-    return [
-      `${It} ${saved ?? `wait${s} for ${its} disk`}, and then ${then}.`,
-      ...(sent === undefined ? [] : [`${It} ${sent}.`]),
-    ];
+function nameHeld(held: readonly EffectOf<'send-after-save'>[], { s }: Voice): string {
+  const [first] = held;
+  const receivers = nameNodes([...new Set(held.map(({ to }) => to))]);
+  if (first === undefined || held.some((one) => one.messageType !== first.messageType || one.agrees !== first.agrees)) {
+    return `send${s} ${held.length} messages`;
   }
-  if (saved !== undefined && sent !== undefined) return [`${It} ${saved}, and meanwhile ${sent}.`];
-  const only = saved ?? sent;
-  return only === undefined ? [] : [`${It} ${only}.`];
+  if (first.messageType === 'request-vote') return `ask${s} ${receivers} for votes`;
+  if (first.agrees !== undefined) return `answer${s} ${first.agrees ? 'yes' : 'no'}`;
+  return `send${s} ${nameMessageType(first.messageType)} to ${receivers}`;
 }
 
-const isAnswer = ({ message }: EffectOf<'send'>): boolean => 'granted' in message || 'success' in message;
-
-/** One write can release many acknowledgements. The highest stands for them all. */
-function wordAnswers(answers: readonly EffectOf<'send'>[], { It, s }: Voice): readonly string[] {
-  const highest = new Map<string, number>();
-  for (const { to, message } of answers) {
-    const vote = message.type === 'pre-vote-reply' ? 'pre-vote' : 'vote';
-    const answer = `${nameSent(message)} to ${to}’s ${'success' in message ? 'append' : `${vote} request`}`;
-    const index = message.type === 'append-entries-reply' && message.success ? message.matchIndex : 0;
-    highest.set(answer, Math.max(highest.get(answer) ?? 0, index));
-  }
-  return [...highest].map(
-    ([answer, index]) => `${It} answer${s} ${answer}${index > 0 ? ` up to entry ${index}` : ''}.`,
-  );
-}
-
-function nameSaved({ term, vote, entries, snapshot }: EffectOf<'save'>, self: ActorId, { its, itself }: Voice): string {
+function nameSaved(
+  { term, vote, entries, hasSnapshot }: EffectOf<'save'>,
+  self: ActorId,
+  { its, itself }: Voice,
+): string {
   const parts = [
     term !== undefined && 'the term',
     vote !== undefined && `${its} vote${vote === self ? ` for ${itself}` : ''}`,
     entries !== undefined && rangeOf(entries),
-    snapshot !== undefined && 'the snapshot',
+    hasSnapshot && 'the snapshot',
   ];
   return listed(parts.filter((part) => part !== false));
 }
@@ -180,9 +182,4 @@ function nameSent(message: AnyMessage): string {
     return type === 'applied' || type === 'read' ? 'the result' : 'a refusal';
   }
   return nameMessage(message);
-}
-
-function wordTimer({ restarts, isStopped }: EffectOf<'timer'>, { Its }: Voice): string {
-  if (isStopped) return `${Its} election timer would ${restarts ? '' : 'not '}restart if it ran.`;
-  return `${Its} election timer ${restarts ? 'restarts' : 'does not restart'}.`;
 }

@@ -19,9 +19,9 @@ export const messageWords: Wordings<MessageFact['type']> = {
     rank: 11,
     short(fact, { timeline, config, origin }) {
       const turn = turnAt(timeline, fact.index);
-      if (turn === undefined || turn.inputs > 1) return { text: tellArrival(fact), why: [], holds: always };
+      if (turn?.record === undefined || turn.inputs > 1) return { text: tellArrival(fact), why: [], holds: always };
       const provenance = { origin };
-      const line = arrivals.get(fact) ?? tellDecision(decide(timeline, turn, provenance), { config, provenance });
+      const line = arrivals.get(fact) ?? tellDecision(decide(timeline, turn), { config, provenance });
       // A single step can end within the turn.
       if (turn.to < timeline.length) arrivals.set(fact, line);
       return { ...line, text: `The ${adjectiveOf(fact)} message arrived. ${line.text}`, holds: always };

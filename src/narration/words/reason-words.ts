@@ -1,9 +1,12 @@
 import { neededIn, type Tallies } from '../../base/tally.ts';
+import type { Admission } from '../../raft/check.ts';
 import type { Entry } from '../../raft/types.ts';
 import { isCommitted } from '../../timeline/account/copies.ts';
+import { describeMembershipRefusal } from '../../timeline/describe/describe-membership.ts';
 import { entryRange } from '../../timeline/describe/words.ts';
 import { entryAt, termAt } from '../../timeline/view/view.ts';
 import type { Check, Decision, IndexRange } from '../decisions/decision.ts';
+import { findValues } from '../decisions/verdict.ts';
 import { chipLabel, personalOperation } from '../names/followed-writes.ts';
 import { nameSent } from '../names/message-names.ts';
 import { nameShare } from '../names/node-names.ts';
@@ -22,19 +25,23 @@ interface Told extends Decision {
 /** Tells a decision with its reason in one sentence for a beginner. `why` has all its checks. */
 export function tellDecision(decision: Decision, source: Source): Line {
   const { turn, input, deciding } = decision;
-  const { title, checks, effects, gap } = wordDecision(decision, source, false);
+  const { title, checks, effects, difference, gap } = wordDecision(decision, source, false);
   const [from, theirs] = input.type === 'message' ? [input.from, nameSent(input)] : [turn.node, 'the message'];
   const told = { ...decision, title, node: turn.node, from, theirs };
   const text = checks.some(({ mark }) => mark === 'broken')
     ? `${title}, under a rule that this run breaks`
     : (tellVerdict(told) ??
-      (deciding && (tellElection(told, deciding) ?? tellReplication(told, deciding) ?? tellLimit(told, deciding))) ??
+      (deciding &&
+        (tellElection(told, deciding) ??
+          tellReplication(told, deciding) ??
+          tellLimit(told, deciding) ??
+          tellChange(told, deciding))) ??
       title);
   const reasons = checks.map((one) => `${one.text.slice(0, -1)} (${one.section}). ${one.broken ?? ''}`.trim());
   const why = [input.type === 'message' ? `${turn.node} receives ${theirs}.` : '', ...reasons, gap ?? '']
     .join(' ')
     .trim();
-  return { text: `${text}.`, why: [why, effects.join(' ')].filter(Boolean), turn };
+  return { text: `${text}.`, why: [why, effects.join(' '), difference ?? ''].filter(Boolean), turn };
 }
 
 function nameEntry(entry: Entry): string {
@@ -94,7 +101,7 @@ function tellVerdict(told: Told): string | undefined {
         ? `${theirs} has a lower commit index, but ${node} never takes a commit back`
         : `${title}, which changes nothing in its log`;
     case 'accepts-entries':
-      return `${node} stores ${nameRange(told, saved)}, because its log matches ${from}’s up to there`;
+      return `${node} stores ${nameRange(told, saved)}, because ${saved?.first === 1 ? 'no earlier entry has to match' : `its log matches ${from}’s up to the entry before`}`;
     case 'replaces-entries': {
       const deleted = rangeOf('delete');
       const isUncommitted = (deleted?.first ?? 0) > (before.committed.at(-1)?.to ?? 0);
@@ -122,6 +129,39 @@ function tellVerdict(told: Told): string | undefined {
         : `The client needs a session first, so ${node} adds one to its log as entry ${saved?.first}`;
     case 'queues-read':
       return hasLed ? undefined : `${node} does not lead, so it needs the leader’s commit index for the read`;
+    case 'confirms-read':
+      return tellConfirmation(told);
+    case 'counts-confirmation': {
+      const count = findValues(checks, 'round-majority');
+      return count?.result === false ? `${title}, and has ${nameCount(count.tallies, 'confirmations')}` : title;
+    }
+    case 'keeps-read-waiting':
+      return `${title}, because ${from}’s reply answers a message from before the read’s round`;
+    case 'answers-read':
+      return `${title}, because the client accepts a stale value`;
+    case 'takes-snapshot':
+      return `${title} of its store, up to entry ${findValues(checks, 'own-snapshot')?.index}`;
+    case 'changes-members':
+      return `${title}, and uses it at once`;
+    case 'starts-transfer':
+      return `${title}, and takes no writes meanwhile`;
+    case 'hands-over':
+      return `${title}, because that node has all entries`;
+    case 'ends-transfer':
+      return `${title}, because its time is over`;
+    default:
+      return undefined;
+  }
+}
+
+function tellConfirmation({ title, from, deciding }: Told): string | undefined {
+  switch (deciding?.kind) {
+    case 'lease':
+      return `${title} without asking the others, because it holds a lease`;
+    case 'round-majority':
+      return `${title}, because ${nameShare(deciding.values.tallies, ({ count }) => count, 'voters')} have confirmed that it leads`;
+    case 'awaited-read-index':
+      return `${title}, because ${from} has sent the read index ${deciding.values.index}`;
     default:
       return undefined;
   }
@@ -131,7 +171,7 @@ function tellCommit(told: Told): string | undefined {
   const { node, before, checks } = told;
   const [repeated, inherited, entries] = [findRepeated(told), findInherited(told), listCommitted(told)];
   const last = entries.at(-1);
-  const tallies = checks.find((check) => check.kind === 'replicas')?.values.tallies;
+  const tallies = findValues(checks, 'replicas')?.tallies;
   if (last === undefined || tallies === undefined) return undefined;
   if (repeated !== undefined) {
     return `${node} commits ${nameEntry(repeated)} again, but applies it only once, because it is the same request`;
@@ -174,9 +214,11 @@ function tellElection({ title, node, from, theirs, verdict }: Told, { kind, valu
         ? `${title}, because it has ${nameShare(values.tallies, ({ count }) => count, 'votes')}`
         : `${node} gets ${theirs}, and has ${nameCount(values.tallies, values.isPreVote ? 'pre-votes' : 'votes')}`;
     case 'own-vote-saved':
-      return `${node} has enough votes, but its own is not on disk yet`;
+      return `${title}, but its own vote is not on disk yet`;
     case 'may-campaign':
-      return `${title}, because it is not a voter`;
+      return values.result
+        ? undefined
+        : `${title}, because it ${values.standing === 'removed' ? 'was removed' : 'is not a voter'}`;
     default:
       return undefined;
   }
@@ -204,6 +246,9 @@ function tellReplication(told: Told, { kind, values }: Check): string | undefine
       if (wasCommitted(values.index)) {
         return `${node} has not learned yet that entry ${values.index} is committed`;
       }
+      if (values.learners.includes(from)) {
+        return `${node} cannot commit ${nameAt(values.index)} yet: ${from} has it, but a learner does not count`;
+      }
       return `${node} cannot commit ${nameAt(values.index)} yet: it knows of ${nameCount(values.tallies, 'copies')}`;
     case 'own-term':
       if (!values.result && wasCommitted(values.entry.index)) {
@@ -222,22 +267,35 @@ function tellReplication(told: Told, { kind, values }: Check): string | undefine
   }
 }
 
-const admissions = {
+const admissions: Readonly<Partial<Record<Admission, string>>> = {
   repeat: 'it works on the same one already',
   busy: 'it is busy',
   full: 'its store is full',
   transferring: 'it hands over its leadership',
+  'late-timeout-now': 'its own timer has expired already',
+  'store-behind': 'the client has seen a later state',
+};
+
+const lackedLeases = {
+  off: 'this cluster uses no leases',
+  'given-up': 'it gave up its lease at a transfer',
+  none: 'it has no lease yet',
+  granted: 'its lease has ended',
 };
 
 /** The checks of who may lead, read and write. */
-function tellLimit({ title, node, from }: Told, { kind, values }: Check): string | undefined {
+function tellLimit({ title, node, from, verdict }: Told, { kind, values }: Check): string | undefined {
   switch (kind) {
     case 'leads':
       return values.result ? undefined : `${title}, because it does not lead`;
     case 'admission':
-      return `${title}, because ${admissions[values.result]}`;
-    case 'sender':
-      return `${title}, because it does not know ${values.result === 'other-disk' ? `${from}’s disk` : `${from} as a member`}`;
+      return admissions[values.result] && `${title}, because ${admissions[values.result]}`;
+    case 'knows-leader':
+      return values.result ? undefined : `${title}, because it knows no leader`;
+    case 'member':
+      return `${title}, because it does not know ${from} as a member`;
+    case 'member-disk':
+      return `${title}, because it does not know ${from}’s disk`;
     case 'quorum-contact':
       return values.result ? undefined : `${title}, because no majority has answered it in time`;
     case 'lease-renewed':
@@ -245,9 +303,34 @@ function tellLimit({ title, node, from }: Told, { kind, values }: Check): string
     case 'earlier-lease':
       return values.result ? undefined : `${title}, because an earlier leader may still hold a lease`;
     case 'lease':
-      return values.result ? undefined : `${title}, because it holds no lease`;
+      return values.result ? undefined : `${title}, because ${lackedLeases[values.state]}`;
     case 'knows-commit':
-      return `${node} answers the read only after ${values.result ? 'a majority confirms that it leads' : 'it commits an entry of its own term'}`;
+      return values.result ? undefined : `${node} answers the read only after it commits an entry of its own term`;
+    case 'next-round':
+    case 'round-majority':
+      return verdict === 'queues-read'
+        ? `${node} answers the read only after a majority confirms that it leads`
+        : undefined;
+    default:
+      return undefined;
+  }
+}
+
+/** The checks that stop a change of members, or a leader that has removed itself. */
+function tellChange({ title }: Told, { kind, values }: Check): string | undefined {
+  switch (kind) {
+    case 'valid-change':
+      return `${title}, because ${describeMembershipRefusal({ change: values.change, reason: values.result }, 'it')}`;
+    case 'change-committed':
+      return values.result ? undefined : `${title}, because the previous change is not committed yet`;
+    case 'term-committed':
+      return values.result ? undefined : `${title}, because it has committed no entry of its own term yet`;
+    case 'caught-up':
+      return values.result ? undefined : `${title}, because it does not know that ${values.learner} has caught up`;
+    case 'majority-answers':
+      return values.result ? undefined : `${title}, because too few of the next voters have answered`;
+    case 'removal-committed':
+      return values.result ? `${title}, because the configuration that takes its vote is committed` : undefined;
     default:
       return undefined;
   }

@@ -1,7 +1,6 @@
 import { beforeAll, describe, expect, test } from 'vitest';
 import { readOutcome } from '../../../src/learn/practice/outcomes.ts';
 import { type Question, topics } from '../../../src/learn/practice/question.ts';
-import { isGap } from '../../../src/narration/decisions/decision.ts';
 import { defaultRules, rulesOf, type SabotageName } from '../../../src/raft/rules.ts';
 import { recordRun, Simulator } from '../../../src/sim/simulator.ts';
 import type { TimelineEvent } from '../../../src/timeline/events/event.ts';
@@ -79,7 +78,7 @@ describe.for(topics)('questions on %s', (topic) => {
     for (const { sheet, choices, answer, decision } of sets.flat()) {
       const right = choices.flatMap(({ words }, place) => (isRight(sheet, words) ? [place] : []));
       expect(right, printSheet(sheet)).toEqual([answer]);
-      expect(isGap(decision.verdict)).toBe(false);
+      expect(decision.deciding).toBeDefined();
       expect(decision).toMatchObject({ turn: { node: sheet.node }, input: { from: sheet.from } });
     }
   });

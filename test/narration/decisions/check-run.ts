@@ -1,21 +1,20 @@
 import { isDeepStrictEqual } from 'node:util';
+import { findSabotage, judge } from '../../../src/narration/decisions/broken-rules.ts';
 import { decide } from '../../../src/narration/decisions/decide.ts';
-import { type Decision, isGap } from '../../../src/narration/decisions/decision.ts';
+import type { Decision } from '../../../src/narration/decisions/decision.ts';
 import { readNodeState } from '../../../src/narration/decisions/node-state.ts';
-import { turnAt } from '../../../src/timeline/analysis/turns.ts';
-import { sabotageNames } from '../../../src/raft/rules.ts';
+import { tellDecision } from '../../../src/narration/words/reason-words.ts';
+import { rulesOf, sabotageNames } from '../../../src/raft/rules.ts';
 import { drawRun } from '../../../src/sim/fuzz/draw-run.ts';
-import type { EventBody } from '../../../src/timeline/events/event.ts';
+import { Simulator } from '../../../src/sim/simulator.ts';
+import { turnAt } from '../../../src/timeline/analysis/turns.ts';
 import type { Run } from '../../../src/timeline/run/run.ts';
 import { Timeline } from '../../../src/timeline/timeline.ts';
 import { isNoise } from '../../../src/timeline/view/step.ts';
-import { type Compare, compareChecks } from './compare-checks.ts';
-import { compareEffects } from './compare-effects.ts';
-import { type Step, StepRecord } from './record-steps.ts';
 import { simulated, transcribe } from './transcribe.ts';
 
-/** For each verdict and each result of a check: how often it was judged, and the words of its first decision. */
-export type Seen = Map<string, { count: number; readonly sample: string }>;
+/** The words of the first decision with each input, verdict, result of a check and broken rule. */
+export type Seen = Map<string, string>;
 
 /** One of this many routine turns is judged. */
 const IDLE_STRIDE = 7;
@@ -24,183 +23,118 @@ const IDLE_STRIDE = 7;
 export function checkSeed(seed: number, seen: Seen): readonly string[] {
   const maxEvents = seed % 15 === 0 ? 8_000 : 1_000;
   const broken = sabotageNames.filter((_, place) => place === seed % sabotageNames.length);
-  const sabotaged = drawRun(seed, { sabotages: broken });
-  // The fuzzer draws plain replication only without a sabotage. Each sabotage gets it in every third round.
-  const isPlain = Math.floor(seed / sabotageNames.length) % 3 === 1;
-  const config = { ...sabotaged.config, ...(isPlain && { plainReplication: true }) };
-  return [drawRun(seed), { ...sabotaged, config }].flatMap((run) => checkRun(run, seen, maxEvents));
+  return [drawRun(seed), drawRun(seed, { sabotages: broken })].flatMap((run) => checkRun(run, seen, maxEvents));
 }
 
-/** Returns the first fault of each kind. A test can `distort` the decisions, to see that the faults are found. */
+/** Reads each turn as soon as it has happened. Returns the first fault of each kind. A test can `distort` the decisions. */
 export function checkRun(
-  run: Run,
+  { seed, config, actions, untilUs }: Run,
   seen: Seen,
   maxEvents = 8_000,
   distort = (decision: Decision): Decision => decision,
 ): readonly string[] {
-  const { events, steps, disks } = new StepRecord(run, maxEvents);
-  const timeline = new Timeline(run.config);
-  timeline.append(events);
+  const timeline = new Timeline(config);
   const faults = new Map<string, string>();
-  const compareAt =
-    ({ from, to }: Pick<Step, 'from' | 'to'>, decision?: Decision): Compare =>
-    (subject, shown, real) => {
-      if (shown === real || faults.has(subject) || isDeepStrictEqual(shown, real)) return;
-      const place = `seed ${run.seed} [${run.config.sabotages?.join() ?? ''}], event ${from}`;
-      const types = events
-        .slice(from, to)
-        .map(({ event }) => event.type)
-        .slice(0, 20)
-        .join();
-      faults.set(
-        subject,
-        `${subject}: ${JSON.stringify(shown)}, really ${JSON.stringify(real)}; ${place}: ${types}\n${decision ? transcribe(decision, run.config) : ''}`,
-      );
-    };
-  const compareDisks = (until: number): void => {
-    for (let disk = disks[0]; disk !== undefined && disk.index < until; disk = disks[0]) {
-      disks.shift();
-      const state = readNodeState(timeline.viewAfter(disk.index), disk.node, simulated);
-      compareAt({ from: disk.index, to: disk.index + 1 })(
-        'the disk',
-        [state.disk, state.memory === undefined],
-        [disk.content, disk.isDown],
-      );
+  let turns = 0;
+  const afterStep = (played: Simulator): void => {
+    let index = timeline.length;
+    timeline.append(played.takeEvents());
+    while (index < timeline.length) {
+      const turn = turnAt(timeline, index);
+      index = turn?.to ?? index + 1;
+      if (turn === undefined) continue;
+      turns += 1;
+      const isRoutine = timeline.slice(turn.from, turn.to).every(({ event }) => isNoise(event, undefined));
+      const hasRound = turn.record?.checks.some(({ kind }) => kind === 'round-reply') === true;
+      if (isRoutine && !hasRound && turns % IDLE_STRIDE !== 0) continue;
+      const decision = distort(decide(timeline, turn));
+      const words = transcribe(decision, config);
+      const caption = tellDecision(decision, { config, provenance: simulated }).text;
+      for (const fault of findFaults(decision, played, `${words}${caption}`)) {
+        const place = `seed ${seed} [${config.sabotages?.join() ?? ''}], event ${turn.from}`;
+        if (!faults.has(fault)) faults.set(fault, `${fault}: ${place}\n${words}`);
+      }
+      for (const kind of listKinds(decision)) if (!seen.has(kind)) seen.set(kind, `${words}  Caption: ${caption}\n`);
     }
   };
-
-  const confirmed = new Map<string, number>();
-  const keepsMatches = run.config.sabotages?.includes('match-index-kept') === true;
-  for (const [place, step] of joinChores(steps, timeline).entries()) {
-    compareDisks(step.from);
-    for (const input of step.inputs) {
-      if (input.type !== 'message' || !('matchIndex' in input.message)) continue;
-      const key = `${step.node} ${input.message.term} ${input.from}`;
-      confirmed.set(key, Math.max(confirmed.get(key) ?? 0, input.message.matchIndex));
+  const simulator = new Simulator({ seed, config, recordsTurns: true, afterStep });
+  for (const { atUs, action } of [...actions, { atUs: untilUs, action: undefined }]) {
+    while (simulator.nowUs < atUs && timeline.length < maxEvents) {
+      simulator.advance(Math.min(atUs, simulator.nowUs + 20_000));
     }
-    const own = events.slice(step.from, step.to);
-    const turn = turnAt(timeline, step.from);
-    if (turn?.from !== step.from || turn.to !== step.to) {
-      compareAt({ from: step.from, to: Math.max(step.to, turn?.to ?? 0) })(
-        'the turn',
-        [turn?.from, turn?.to],
-        [step.from, step.to],
-      );
-      continue;
-    }
-    if (place % IDLE_STRIDE !== 0 && own.every(({ event }) => isRoutine(event))) continue;
-    const decision = distort(decide(timeline, turn, simulated));
-    const compare = compareAt(step, decision);
-    compareState(decision, step, compare);
-    if (isGap(decision.verdict)) compare(`a cause of ${decision.verdict}`, true, hasCause(decision, step));
-    else {
-      compare('a single message', true, own.filter(({ event }) => event.type === 'message-received').length <= 1);
-      compareChecks(decision, step, compare, (peer) =>
-        keepsMatches ? (confirmed.get(`${step.node} ${step.before.term} ${peer}`) ?? 0) : Infinity,
-      );
-      compareEffects(decision, step, compare);
-    }
-    for (const kind of listKinds(decision)) {
-      const known = seen.get(kind) ?? { count: 0, sample: transcribe(decision, run.config) };
-      known.count += 1;
-      seen.set(kind, known);
-    }
+    if (timeline.length >= maxEvents) break;
+    if (action !== undefined) simulator.act(action);
   }
-  compareDisks(Infinity);
   return [...faults.values()];
 }
 
-/** Idle heartbeats, and clients that search for the leader. */
-function isRoutine(event: EventBody): boolean {
-  if (event.type === 'message-received' && event.messageType === 'client-request') return true;
-  if (event.type === 'message-sent' && event.message.type === 'client-reply') {
-    return event.message.outcome.type === 'not-leader';
-  }
-  return isNoise(event, undefined);
-}
-
-/** A step that only applies or sends further entries, takes a snapshot or answers reads has no input that shows. It continues a turn of the same moment. */
-function joinChores(steps: readonly Step[], timeline: Timeline): readonly Step[] {
-  const joined: Step[] = [];
-  for (const step of steps) {
-    const last = joined.at(-1);
-    const isHeartbeat = step.sent.length > 0 && timeline.at(step.from)?.event.type === 'timer-set';
-    const isChore =
-      !step.resetsTimer &&
-      !isHeartbeat &&
-      step.inputs.every(({ type }) => type === 'timer' || type === 'snapshot-taken');
-    if (isChore && last !== undefined && turnAt(timeline, step.from)?.from === last.from) {
-      joined[joined.length - 1] = {
-        ...last,
-        to: step.to,
-        after: step.after,
-        effects: [...last.effects, ...step.effects],
-        sent: [...last.sent, ...step.sent],
-      };
-    } else joined.push(step);
-  }
-  return joined;
-}
-
-function compareState({ after: view }: Decision, { node, after }: Step, compare: Compare): void {
-  const { memory } = readNodeState(view, node, simulated);
-  if (memory === undefined || memory.progress === 'unknown') return compare('the memory', memory, after);
-  compare('currentTerm', memory.currentTerm, after.term);
-  for (const name of ['votedFor', 'lastIndex', 'snapshot', 'role', 'commitIndex', 'lastApplied', 'votes'] as const) {
-    // With this sabotage the core counts entries as applied that its store never got. The view follows the store.
-    if (name === 'lastApplied' && view.sabotages?.includes('compacts-past-applied') === true) continue;
-    compare(name, memory[name], after[name]);
-  }
-  compare('the removal', view.nodes[node]?.isRemoved, after.removedAt !== undefined);
-  compare('the members', view.nodes[node]?.configuration, after.configuration);
-  compare(
-    'the progress',
-    Object.entries(memory.progress)
-      .map(([id, { nextIndex, matchIndex }]) => `${id} ${nextIndex} ${matchIndex}`)
-      .join(),
-    after.role === 'leader'
-      ? after.peers.map(({ id, nextIndex, matchIndex }) => `${id} ${nextIndex} ${matchIndex}`).join()
-      : '',
-  );
-}
-
-/** The only reasons for which a turn of the simulator may lack its checks. */
-function hasCause({ verdict, input, events }: Decision, { inputs, before, calls, sent }: Step): boolean {
-  const message = input.type === 'message' ? input.message : undefined;
-  const hasTimer = inputs.some(({ type }) => type === 'timer');
-  if (verdict === 'several-inputs') {
-    return events.filter(({ event }) => event.type === 'message-received').length + Number(hasTimer) > 1;
-  }
-  if (verdict === 'other-input') {
-    if (before.isHalted) return true;
-    if (message?.type === 'client-read') return message.mode === 'stale';
-    if (message !== undefined) return message.type === 'client-reply' || message.type.startsWith('read-index');
-    const isHeartbeat = hasTimer && sent.length > 0 && events[0]?.event.type === 'timer-set';
-    return (
-      !isHeartbeat &&
-      !calls.some(({ rule }) => rule === 'canCampaign') &&
-      inputs.every(({ type }) => type !== 'persisted' && type !== 'heartbeat-now' && type !== 'message')
-    );
-  }
-  const taken = inputs.find((one) => one.type === 'message')?.message;
-  const causes = {
-    hostDroppedLateTimeoutNow: message?.type === 'timeout-now' && taken === undefined,
-    hostDroppedEntriesForSnapshot: message?.type === 'append-entries' && taken !== message,
-    messageIsImpossibleInRaft: events.some(
-      ({ event }) => event.type === 'message-ignored' && event.rule === 'not-understood',
+function findFaults(decision: Decision, simulator: Simulator, words: string): readonly string[] {
+  const { turn, input, verdict, checks, deciding, after } = decision;
+  const rules = rulesOf(after.sabotages);
+  const isHalted = decision.before.nodes[turn.node]?.halted !== undefined;
+  const hasInput =
+    !isHalted && (input.type === 'message' || input.type === 'action' || input.type === 'election-timer');
+  const isFixed = (kind: string): boolean => kind === 'duty' || (after.sabotages ?? []).includes('learner-counted');
+  const claims = {
+    'a turn without a record': verdict !== 'unrecorded',
+    'an input without checks': !hasInput || checks.length > 0,
+    'an input without a verdict': !hasInput || verdict !== 'other-input' || decision.effects.length > 0,
+    'a verdict without its check': !hasInput || verdict === 'other-input' || deciding !== undefined,
+    // The noted values must suffice to make the check again. Otherwise they could not tell what Raft demands.
+    'values that do not give the result': checks.every(
+      (one) => isFixed(one.kind) || judge(one, rules) === one.values.result,
     ),
+    'a duty left out by intact rules': checks.every(
+      (one) => one.kind !== 'duty' || findSabotage(one, after.sabotages) !== undefined,
+    ),
+    'a gap in the words': !/undefined|NaN|Infinity|\[object /.test(words),
+    'a state that the node does not have': hasStateOf(decision, simulator),
   };
-  return verdict === 'unexplained' && Object.values(causes).includes(true);
+  return Object.entries(claims).flatMap(([fault, holds]) => (holds ? [] : fault));
 }
 
-function listKinds({ verdict, checks, effects }: Decision): readonly string[] {
-  const results = checks.map(({ kind, values, demanded }) => {
-    if (kind === 'duty') return `duty: ${values.duty}`;
-    if (demanded !== undefined) return `${kind}: broken`;
-    return `${kind}: ${kind === 'leader-commit' ? values.result > values.commitIndex : values.result}`;
-  });
-  const timers = effects.flatMap((effect) =>
-    effect.type === 'timer' && effect.isStopped ? `stopped timer: ${effect.restarts}` : [],
+/** Compares the state that the tab shows with the node itself. */
+function hasStateOf({ turn, after: view }: Decision, { nodes }: Simulator): boolean {
+  const core = nodes.get(turn.node)?.core;
+  const { memory } = readNodeState(view, turn.node, simulated);
+  if (core === undefined) return true;
+  if (memory === undefined || memory.progress === 'unknown') return false;
+  const peers = Object.entries(memory.progress).map(([id, { nextIndex, matchIndex }]) => [id, nextIndex, matchIndex]);
+  // With this sabotage the core counts entries as applied that its store never got. The view follows the store.
+  const lastApplied =
+    view.sabotages?.includes('compacts-past-applied') === true ? memory.lastApplied : core.lastApplied;
+  return isDeepStrictEqual(
+    [
+      memory.currentTerm,
+      memory.votedFor,
+      memory.role,
+      memory.lastIndex,
+      memory.snapshot,
+      memory.commitIndex,
+      memory.lastApplied,
+      memory.votes,
+      peers,
+    ],
+    [
+      core.term,
+      core.votedFor,
+      core.role,
+      core.lastIndex,
+      core.snapshot?.index,
+      core.commitIndex,
+      lastApplied,
+      Object.fromEntries(core.votes),
+      Object.keys(memory.progress).map((id) => [id, core.progress(id)?.nextIndex, core.progress(id)?.matchIndex]),
+    ],
   );
-  return [verdict, ...results, ...timers];
+}
+
+function listKinds({ turn, verdict, checks, before }: Decision): readonly string[] {
+  const results = checks.flatMap((check) => {
+    const { kind, values, demanded } = check;
+    if (demanded !== undefined) return [`broken: ${findSabotage(check, before.sabotages)}`, `check: ${kind}`];
+    const detail = kind === 'lease' ? values.state : typeof values.result === 'number' ? '' : values.result;
+    return [`check: ${kind}`, `${kind}: ${detail}`];
+  });
+  return [`verdict: ${verdict}`, ...(turn.record?.inputs ?? []).map((type) => `input: ${type}`), ...results];
 }

@@ -1,4 +1,5 @@
-import { findTurn, type Turn } from '../../../src/timeline/analysis/turns.ts';
+import { findDecidingTurn } from '../../../src/narration/decisions/deciding-turns.ts';
+import type { Turn } from '../../../src/timeline/analysis/turns.ts';
 import type { TimelineEvent } from '../../../src/timeline/events/event.ts';
 import type { RunConfig } from '../../../src/timeline/run/run.ts';
 import { Timeline } from '../../../src/timeline/timeline.ts';
@@ -12,10 +13,10 @@ export function timelineOf(config: RunConfig, events: readonly TimelineEvent[]):
 /** The turns that one arrow visits, from one end of the timeline to the other. */
 export function listTurns(timeline: Timeline, node: string, direction: -1 | 1 = 1): Turn[] {
   const turns: Turn[] = [];
-  let turn = findTurn(timeline, node, direction > 0 ? 0 : timeline.length, direction);
+  let turn = findDecidingTurn(timeline, node, direction > 0 ? 0 : timeline.length, direction);
   while (turn !== undefined) {
     turns.push(turn);
-    turn = findTurn(timeline, node, direction > 0 ? turn.to : turn.from - 1, direction);
+    turn = findDecidingTurn(timeline, node, direction > 0 ? turn.to : turn.from - 1, direction);
   }
   return turns;
 }

@@ -1,18 +1,40 @@
+import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { loadHarmRun } from '../../../src/learn/harm/harm-runs.ts';
-import type { CheckKind, Verdict } from '../../../src/narration/decisions/decision.ts';
+import type { Verdict } from '../../../src/narration/decisions/decision.ts';
+import type { CheckKind } from '../../../src/raft/check.ts';
 import { sabotageNames } from '../../../src/raft/rules.ts';
+import { drawHandRun } from '../../../src/sim/fuzz/draw-moves.ts';
+import type { RecordedInput } from '../../../src/timeline/events/turn-record.ts';
 import { listSeeds } from '../../support/scale.ts';
+import { playScenario, scenarioFiles } from '../../support/scenario.ts';
 import { checkRun, checkSeed, type Seen } from './check-run.ts';
-import { dutyRules } from './compare-checks.ts';
+import { playCards, scenes } from './scenes.ts';
 
 // Without TEST_SCALE these are 500.
 const seeds = listSeeds(5_000);
 const BATCH = 50;
 
-const verdicts: Readonly<Record<Exclude<Verdict, 'foreign' | 'unexplained'>, true>> = {
-  'several-inputs': true,
+/** Only real nodes get parts of a message, and create a cluster. */
+const inputs: Readonly<Record<Exclude<RecordedInput, 'partial-message' | 'create-cluster'>, true>> = {
+  start: true,
+  received: true,
+  timer: true,
+  persisted: true,
+  'time-out-now': true,
+  'set-elections': true,
+  'set-timers': true,
+  'heartbeat-now': true,
+  'set-timing': true,
+  'transfer-leadership': true,
+  'change-membership': true,
+  'snapshot-taken': true,
+};
+
+const verdicts: Readonly<Record<Exclude<Verdict, 'unrecorded'>, true>> = {
   'other-input': true,
+  'several-inputs': true,
+  starts: true,
   halts: true,
   ignores: true,
   'adopts-term': true,
@@ -40,53 +62,92 @@ const verdicts: Readonly<Record<Exclude<Verdict, 'foreign' | 'unexplained'>, tru
   'keeps-chunk': true,
   'installs-snapshot': true,
   'continues-snapshot': true,
+  'takes-snapshot': true,
+  'refuses-own-snapshot': true,
   'sends-heartbeats': true,
   'steps-down': true,
   'has-saved': true,
   'appends-command': true,
   'forwards-request': true,
+  'passes-answer': true,
   'refuses-request': true,
-  'confirms-read': true,
   'queues-read': true,
+  'counts-confirmation': true,
+  'keeps-read-waiting': true,
+  'confirms-read': true,
+  'answers-read': true,
+  'renews-lease': true,
+  'changes-members': true,
+  'refuses-change': true,
+  'starts-transfer': true,
+  'refuses-transfer': true,
+  'hands-over': true,
+  'ends-transfer': true,
 };
 
-const results: Readonly<Record<CheckKind, readonly (string | boolean)[]>> = {
-  term: ['stale', 'current', 'higher', 'broken'],
-  vote: ['vote-free', 'vote-repeat', 'vote-taken', 'broken'],
-  'prev-log': ['log-matches', 'log-too-short', 'log-conflict', 'compacted', 'broken'],
-  entries: ['new', 'known', 'conflict', 'broken'],
-  'match-index': ['lower', 'same', 'higher'],
-  sender: ['other-disk', 'not-member'],
-  admission: ['repeat', 'busy', 'full', 'transferring'],
-  duty: Object.keys(dutyRules),
-  'up-to-date': [true, false, 'broken'],
-  'counts-vote': [true, false, 'broken'],
-  'vote-majority': [true, false, 'broken'],
-  'leader-commit': [true, false, 'broken'],
-  'earlier-lease': [true, false, 'broken'],
-  replicas: [true, false, 'broken'],
-  'own-term': [true, false, 'broken'],
-  'new-snapshot': [true, false, 'broken'],
-  'snapshot-log': [true, false, 'broken'],
-  'knows-commit': [true, false, 'broken'],
-  leads: [true, false],
-  refusal: [true, false],
-  'next-chunk': [true, false],
-  lease: [true, false],
-  'no-recent-leader': [true, false],
-  'may-campaign': [true, false],
-  'awaited-chunk': [true, false],
-  'quorum-contact': [true, false],
-  uncommitted: [false],
-  removal: [false],
-  'own-vote-saved': [false],
-  'lease-renewed': [false],
+/** A card tells the check of a timer as its input. */
+const kinds: Readonly<Record<Exclude<CheckKind, 'timer'>, true>> = {
+  term: true,
+  'may-campaign': true,
+  vote: true,
+  'up-to-date': true,
+  'no-recent-leader': true,
+  'counts-vote': true,
+  'own-vote-saved': true,
+  'vote-majority': true,
+  'leader-of-term': true,
+  'quorum-contact': true,
+  leads: true,
+  'prev-log': true,
+  entries: true,
+  'leader-commit': true,
+  'match-index': true,
+  refusal: true,
+  uncommitted: true,
+  replicas: true,
+  'own-term': true,
+  'commit-at-start': true,
+  'new-snapshot': true,
+  'next-chunk': true,
+  'awaited-chunk': true,
+  'snapshot-log': true,
+  'own-snapshot': true,
+  compaction: true,
+  'knows-leader': true,
+  'knows-commit': true,
+  'next-round': true,
+  'round-reply': true,
+  'round-majority': true,
+  'read-round': true,
+  'awaited-read-index': true,
+  'read-applied': true,
+  lease: true,
+  'lease-length': true,
+  'lease-promise': true,
+  'earlier-lease': true,
+  'lease-renewed': true,
+  'next-change': true,
+  'valid-change': true,
+  'needs-joint': true,
+  'change-committed': true,
+  'term-committed': true,
+  'caught-up': true,
+  'majority-answers': true,
+  'removal-committed': true,
+  removal: true,
+  member: true,
+  'member-disk': true,
+  'transfer-target': true,
+  'target-caught-up': true,
+  'transfer-deadline': true,
+  admission: true,
+  duty: true,
 };
 
 const seen: Seen = new Map();
 
 it.each(seeds.filter((_, place) => place % BATCH === 0))(
-  `states and decisions agree with the nodes in the ${BATCH} seeds from %i`,
+  `each turn has its checks and the node’s state in the ${BATCH} seeds from %i`,
   (first) => {
     expect(
       seeds.filter((seed) => seed >= first && seed < first + BATCH).flatMap((seed) => checkSeed(seed, seen)),
@@ -94,39 +155,26 @@ it.each(seeds.filter((_, place) => place % BATCH === 0))(
   },
 );
 
-it.each([
-  ['a timer expires just after a refused change of members', [728_241_276]],
-  ['a timer expires in the batch of a pre-vote', [728_243_563]],
-  [
-    'a late timer follows a change of timing',
-    [728_241_501, 728_241_670, 728_241_755, 728_241_845, 728_243_155, 728_243_696],
-  ],
-  ['the end of a lease wait commits a joint configuration', [728_242_525]],
-  ['a busy leader is also transferring', [728_243_554]],
-  ['a leader finishes a snapshot and sends it, at the moment of another input', [455_265_169]],
-  ['a disk rejects an old snapshot, which a broken rule has installed', [455_265_645, 455_265_737]],
-  ['a paused node times out before it gets its new timing', [455_266_443]],
-  ['a leader applies and sends entries in two steps of one moment', [213_951_480]],
-  ['a node that is no member times out with waiting reads, just after a message', [213_949_950, 213_950_588]],
-  ['a heartbeat is due at the start of a transfer', [1_819_524_643]],
-  ['an action repeats the timing of a paused node', [1_819_525_059]],
-  ['a lease read ends the wait for an earlier lease', [1_819_527_256]],
-])('states and decisions agree with the nodes when %s', (_, found) => {
-  expect(found.flatMap((seed) => checkSeed(seed, seen))).toEqual([]);
-});
-
-it('states and decisions agree with the nodes in the runs of Show me', async () => {
-  const runs = await Promise.all(sabotageNames.map(loadHarmRun));
+it('each turn has its checks in the runs of Show me, the scenarios, and runs by hand', async () => {
+  const runs = [
+    ...(await Promise.all(sabotageNames.map(loadHarmRun))),
+    ...scenarioFiles().map(({ scenario }) => playScenario(scenario).run),
+    ...(await Promise.all(Object.values(scenes).map(playCards))).map(({ run }) => run),
+    ...seeds.slice(0, 30).map((seed) => drawHandRun(seed)),
+  ];
   expect(runs.flatMap((run) => (run === undefined ? [] : checkRun(run, seen)))).toEqual([]);
 });
 
-it('those runs have each verdict, and each result of each check', async ({ annotate }) => {
-  await annotate(`Judged: ${[...seen].map(([kind, { count }]) => `${kind} ${count}`).join(', ')}`);
-  const kinds = [
-    ...Object.keys(verdicts),
-    ...Object.entries(results).flatMap(([kind, all]) => all.map((result) => `${kind}: ${result}`)),
-    'stopped timer: true',
-    'stopped timer: false',
-  ];
-  expect(kinds.filter((kind) => !seen.has(kind))).toEqual([]);
+it('those runs have each input, each verdict and each kind of check', () => {
+  const wanted = Object.entries({ input: inputs, verdict: verdicts, check: kinds }).flatMap(([group, names]) =>
+    Object.keys(names).map((name) => `${group}: ${name}`),
+  );
+  expect(wanted.filter((kind) => !seen.has(kind))).toEqual([]);
+});
+
+it('each broken rule shows as a check in those runs, or the manual says why it cannot', () => {
+  const manual = readFileSync('docs/play/node.md', 'utf8');
+  expect(sabotageNames.filter((name) => !seen.has(`broken: ${name}`))).toEqual(
+    sabotageNames.filter((name) => manual.includes(`| \`${name}\``)),
+  );
 });

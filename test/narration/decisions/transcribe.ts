@@ -9,11 +9,13 @@ const signs = { passed: '+', failed: '-', noted: 'o', broken: '!' };
 
 /** All words of a decision. `>` marks the deciding check. */
 export function transcribe(decision: Decision, config: RunConfig, provenance = simulated): string {
-  const { title, input, checks, effects, gap } = wordDecision(decision, { provenance, config }, false);
-  const lines = checks.map(({ mark, text, section, isDeciding, broken, sabotage }) =>
+  const { title, input, checks, effects, difference, gap } = wordDecision(decision, { provenance, config }, false);
+  const lines = checks.flatMap(({ heading, mark, text, section, isDeciding, broken, sabotage }) => [
+    heading,
     [`${isDeciding ? '>' : ' '}${signs[mark]}`, text, broken, `(${section})`, sabotage && `[${sabotage}]`]
       .filter(Boolean)
       .join(' '),
-  );
-  return `${[title, input, ...lines, gap, effects.join(' ')].filter(Boolean).join('\n  ')}\n`;
+  ]);
+  const rest = [gap, ...effects.map((effect) => ` → ${effect}`), difference];
+  return `${[title, input, ...lines, ...rest].filter(Boolean).join('\n  ')}\n`;
 }

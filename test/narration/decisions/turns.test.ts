@@ -2,33 +2,32 @@ import { readFileSync } from 'node:fs';
 import { expect, it, vi } from 'vitest';
 import { readTrace } from '../../../src/check/traces/read-content.ts';
 import { decide } from '../../../src/narration/decisions/decide.ts';
+import { decidingTurnAt } from '../../../src/narration/decisions/deciding-turns.ts';
 import { findMainTurn } from '../../../src/narration/decisions/shown-turn.ts';
 import { findTurn, turnAt } from '../../../src/timeline/analysis/turns.ts';
 import { Simulator } from '../../../src/sim/simulator.ts';
 import { defaultRunConfig, type RunConfig } from '../../../src/timeline/run/run.ts';
 import type { Timeline } from '../../../src/timeline/timeline.ts';
 import { listTurns, timelineOf } from './list-turns.ts';
-import { simulated, transcribe } from './transcribe.ts';
+import { transcribe } from './transcribe.ts';
 
 /** An election in which both votes arrive at the same moment, and then two idle seconds. */
 function elect(settings: Partial<RunConfig> = {}): { readonly timeline: Timeline; readonly simulator: Simulator } {
   const network = { latency: { meanMs: 10, spreadMs: 0 }, loss: 0, duplication: 0 };
   const config = { ...defaultRunConfig, nodes: 3, network, disk: { meanMs: 2, spreadMs: 0 }, ...settings };
-  const simulator = new Simulator({ seed: 1, config });
+  const simulator = new Simulator({ seed: 1, config, recordsTurns: true });
   simulator.act({ type: 'time-out-now', node: 'n1' });
   simulator.advance(2_000_000);
   return { timeline: timelineOf(config, simulator.takeEvents()), simulator };
 }
 
-it('both arrows visit the same turns, and skip heartbeats that change nothing', () => {
+it('both arrows visit the same turns, and skip idle heartbeats and finished writes', () => {
   const { timeline } = elect();
   const turns = listTurns(timeline, 'n2');
-  expect(turns.map((turn) => decide(timeline, turn, simulated).verdict)).toEqual([
-    'other-input',
+  expect(turns.map((turn) => decide(timeline, turn).verdict)).toEqual([
+    'starts',
     'grants-vote',
-    'has-saved',
     'accepts-entries',
-    'has-saved',
     'commits',
   ]);
   expect(listTurns(timeline, 'n2', -1).reverse()).toEqual(turns);
@@ -38,7 +37,7 @@ it('finds the turns on both sides of packed parts with idle heartbeats, without 
   const { timeline, simulator } = elect();
   // The timeline loads this, too.
   await import('../../../src/timeline/events/packed-events.ts');
-  const earlier = listTurns(timeline, 'n2').at(-1);
+  const earlier = findTurn(timeline, 'n2', timeline.length, -1);
   const heartbeats = timeline.slice(timeline.length - 100);
   const idleUntil = (length: number, atUs: number): void => {
     while (timeline.length < length) {
@@ -67,7 +66,7 @@ it.each([
 ])('with batchesInputs %s, two votes at one moment give %j', (batchesInputs, verdicts) => {
   const { timeline } = elect({ batchesInputs });
   const turns = listTurns(timeline, 'n1').filter(({ atUs }) => atUs === 24_000);
-  expect(turns.map((turn) => decide(timeline, turn, simulated).verdict)).toEqual(verdicts);
+  expect(turns.map((turn) => decide(timeline, turn).verdict)).toEqual(verdicts);
 });
 
 it.each(['real-failover.ndjson', 'exam-failure.ndjson', 'trace.ndjson'])(
@@ -80,10 +79,10 @@ it.each(['real-failover.ndjson', 'exam-failure.ndjson', 'trace.ndjson'])(
     const turns = timeline.view.world.nodes.flatMap((node) => listTurns(timeline, node));
     expect(turns.length).toBeGreaterThan(5);
     for (const turn of turns) {
-      const decision = decide(timeline, turn, trace);
-      expect([decision.verdict, decision.checks, decision.effects]).toEqual(['foreign', [], []]);
+      const decision = decide(timeline, turn);
+      expect([decision.verdict, decision.checks, decision.effects]).toEqual(['unrecorded', [], []]);
       const text = transcribe(decision, trace.config, trace);
-      expect(text).toContain('Its checks are unknown');
+      expect(text).toContain('No checks were recorded');
       expect(trace.origin === 'program' && text.includes('leaderCommit 0')).toBe(false);
       expect(text).not.toMatch(/undefined|NaN|has expired/);
     }
@@ -93,11 +92,32 @@ it.each(['real-failover.ndjson', 'exam-failure.ndjson', 'trace.ndjson'])(
 it('names no input for a member of etcd, which reports only its new role', () => {
   const event = { type: 'became-follower', term: 3, leader: 'n2', rule: 'higher-term' } as const;
   const timeline = timelineOf(defaultRunConfig, [{ atUs: 5, actor: 'n1', event }]);
-  const decisions = listTurns(timeline, 'n1').map((turn) => decide(timeline, turn, { origin: 'real' }));
-  expect(decisions).toMatchObject([{ verdict: 'foreign', input: { type: 'other' }, checks: [] }]);
+  const decisions = listTurns(timeline, 'n1').map((turn) => decide(timeline, turn));
+  expect(decisions).toMatchObject([{ verdict: 'unrecorded', input: { type: 'other' }, checks: [] }]);
 });
 
-it('an answer after a disk write names its request, and a follower names the leader to a client', () => {
+it('a finished write, and the reply that has waited for it, lead to the decision', () => {
+  const { timeline } = elect();
+  const events = timeline.slice();
+  const durable = events.findIndex(({ actor, event }) => actor === 'n2' && event.type === 'durable');
+  expect(events[durable + 1]?.event).toMatchObject({ message: { type: 'request-vote-reply' } });
+  for (const index of [durable, durable + 1]) {
+    const turn = decidingTurnAt(timeline, index);
+    expect(turn && transcribe(decide(timeline, turn), timeline.config)).toMatch(
+      /^n2 votes for n1[^]*It saves the term and its vote, and then answers yes/,
+    );
+  }
+});
+
+it('each input of a batch has its own checks', () => {
+  const { timeline } = elect({ batchesInputs: true });
+  const [text] = listTurns(timeline, 'n1')
+    .filter(({ atUs }) => atUs === 24_000)
+    .map((turn) => transcribe(decide(timeline, turn), timeline.config));
+  expect(text).toMatch(/reply from n2[^]*2 of 3, a majority[^]*reply from n3[^]*already won term 1/);
+});
+
+it('a follower names the leader to a client', () => {
   const { timeline, simulator } = elect();
   simulator.act({
     type: 'request',
@@ -108,11 +128,9 @@ it('an answer after a disk write names its request, and a follower names the lea
   simulator.advance(2_100_000);
   timeline.append(simulator.takeEvents());
   const text = listTurns(timeline, 'n2')
-    .map((turn) => transcribe(decide(timeline, turn, simulated), timeline.config))
+    .map((turn) => transcribe(decide(timeline, turn), timeline.config))
     .join('');
-  expect(text).toContain('It answers yes to n1’s vote request.');
-  expect(text).toContain('It answers yes to n1’s append up to entry 1.');
-  expect(text).toContain('(§8)\n  It sends the name of the leader, n1, to the client.');
+  expect(text).toContain('(§8)\n   → It sends the name of the leader, n1, to the client.');
 });
 
 it.each([
@@ -122,5 +140,5 @@ it.each([
 ])('the main turn of %s since %i µs is that it %s', (node, sinceUs, verdict) => {
   const { timeline } = elect();
   const turn = findMainTurn(timeline, node, timeline.indexAt(sinceUs), timeline.length);
-  expect(turn && decide(timeline, turn, simulated).verdict).toBe(verdict);
+  expect(turn && decide(timeline, turn).verdict).toBe(verdict);
 });

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { loadHarmRun } from '../../../src/learn/harm/harm-runs.ts';
 import { decide } from '../../../src/narration/decisions/decide.ts';
 import { sabotageNames } from '../../../src/raft/rules.ts';
-import { playRun } from '../../../src/sim/simulator.ts';
+import { recordRun } from '../../../src/sim/simulator.ts';
 import type { Run } from '../../../src/timeline/run/run.ts';
 import { analyze } from '../../../src/typed-logs/analyze.ts';
 import { examples } from '../../../src/typed-logs/examples.ts';
@@ -10,12 +10,13 @@ import { stageHistory } from '../../../src/typed-logs/history-run.ts';
 import { readLogs } from '../../../src/typed-logs/read-logs.ts';
 import { checkRun, type Seen } from './check-run.ts';
 import { listTurns, timelineOf } from './list-turns.ts';
-import { simulated, transcribe } from './transcribe.ts';
+import { playCards, scenes } from './scenes.ts';
+import { transcribe } from './transcribe.ts';
 
 it('words the first decision of each kind in the runs of Show me', async () => {
   const seen: Seen = new Map();
   for (const run of await Promise.all(sabotageNames.map(loadHarmRun))) if (run !== undefined) checkRun(run, seen);
-  const samples = new Set([...seen.values()].map(({ sample }) => sample));
+  const samples = new Set(seen.values());
   await expect([...samples].join('')).toMatchFileSnapshot('../../transcripts/decisions/samples.txt');
 });
 
@@ -39,13 +40,13 @@ it('words the repair of the logs (d) and (f) of Figure 7 with the numbers of the
   };
   expect(checkRun(run, new Map(), Infinity)).toEqual([]);
 
-  const timeline = timelineOf(run.config, playRun(run));
+  const timeline = timelineOf(run.config, recordRun(run));
   const nodes = ['n1', 'n5', 'n7'];
   const decisions = nodes
     .flatMap((node) => listTurns(timeline, node))
     .filter(({ atUs }) => atUs >= startUs)
     .sort((one, other) => one.from - other.from)
-    .map((turn) => decide(timeline, turn, simulated))
+    .map((turn) => decide(timeline, turn))
     .filter(
       ({ input, verdict }) =>
         verdict === 'wins' ||
@@ -56,32 +57,21 @@ it('words the repair of the logs (d) and (f) of Figure 7 with the numbers of the
   await expect([...texts].join('')).toMatchFileSnapshot('../../transcripts/decisions/figure-7.txt');
 });
 
-it('blames a kept matchIndex for the commit that rests on it, and a correct run links to that harm', async () => {
+it.each(Object.entries(scenes))('words the cards of the scene %s', async (name, scene) => {
+  await expect((await playCards(scene)).text).toMatchFileSnapshot(`../../transcripts/decisions/${name}.txt`);
+});
+
+it('names a kept matchIndex at the election, and a correct run links to that harm', async () => {
   const run = await loadHarmRun('match-index-kept');
   if (run === undefined) throw new Error('The rule has no run.');
   const tell = (config: Run['config']): string => {
-    const timeline = timelineOf(config, playRun({ ...run, config }));
+    const timeline = timelineOf(config, recordRun({ ...run, config }));
     return listTurns(timeline, 'n1')
-      .map((turn) => transcribe(decide(timeline, turn, simulated), config))
+      .map((turn) => transcribe(decide(timeline, turn), config))
       .join('');
   };
-  expect(checkRun(run, new Map())).toEqual([]);
-  expect(tell(run.config)).toMatch(/! Its matchIndex for n2 is from an earlier term.*\[match-index-kept\]/);
+  expect(tell(run.config)).toMatch(/! It has a matchIndex from an earlier term.*\[match-index-kept\]/);
   const correct = tell({ ...run.config, sabotages: [] });
   expect(correct).toMatch(/rises from 0 .*\[match-index-kept\]/);
   expect(correct).not.toContain('from an earlier term');
-});
-
-it('does not call a refusal out of date that a kept matchIndex hides', async () => {
-  const run = await loadHarmRun('match-index-kept');
-  if (run === undefined) throw new Error('The rule has no run.');
-  const actions = [
-    ...run.actions.filter(({ atUs }) => atUs < 850_000),
-    { atUs: 850_000, action: { type: 'heal', links: undefined } } as const,
-  ];
-  const seen: Seen = new Map();
-  expect(checkRun({ ...run, actions }, seen)).toEqual([]);
-  expect(seen.get('refusal: broken')?.sample).toMatch(
-    /It takes this refusal for out of date.*Raft demands that it go back/,
-  );
 });

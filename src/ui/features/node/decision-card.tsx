@@ -1,14 +1,17 @@
 import { ChevronLeft, ChevronRight } from 'lucide-react';
 import { type ReactNode, useLayoutEffect, useMemo, useRef } from 'react';
 import { durationOf, secondsOf } from '../../../base/text.ts';
+import { parseBoxLine } from '../../../cluster/commands/typed-line.ts';
 import type { Decision } from '../../../narration/decisions/decision.ts';
-import { findTurn, type Turn } from '../../../timeline/analysis/turns.ts';
+import { findDecidingTurn } from '../../../narration/decisions/deciding-turns.ts';
+import type { Turn } from '../../../timeline/analysis/turns.ts';
 import { sourceOf } from '../../../narration/narrated.ts';
 import { wordDecision } from '../../../narration/words/decision-words.ts';
 import type { SabotageName } from '../../../raft/rules.ts';
 import type { NodeId } from '../../../raft/types.ts';
 import { useActions, usePlayground, usePlaygroundStore, useThrottledSelector } from '../../state/hooks.ts';
 import { showTurn } from '../../state/inspection.ts';
+import { runOnPage } from '../../state/run-on-page.ts';
 import { DecisionSteps } from '../../views/decision/decision-steps.tsx';
 import { Button, IconButton } from '../../widgets/button.tsx';
 import { canVisitHarm, visitHarm } from './visit-harm.ts';
@@ -65,6 +68,7 @@ export function DecisionCard({ node, decision, isPlaying, isEarlier }: DecisionC
         </h2>
         {words?.input !== undefined && <p className="note">{words.input}</p>}
         {words !== undefined && <DecisionSteps words={words} onShowHarm={canLeave ? showHarm : undefined} />}
+        {words?.difference !== undefined && <Difference text={words.difference} />}
         {isHalfway && <p className="note">At the moment shown, only a part of this has happened.</p>}
       </div>
     </div>
@@ -80,6 +84,29 @@ function revealDeciding(card: HTMLElement): void {
   const title = card.querySelector('h2')?.getBoundingClientRect();
   if (check === undefined || title === undefined) return;
   card.scrollTop = Math.max(0, Math.min(check.bottom - card.getBoundingClientRect().bottom, check.top - title.bottom));
+}
+
+/** Says how the decision differs from Figure 2, and offers a cluster without that difference. */
+function Difference({ text }: { readonly text: string }) {
+  const store = usePlaygroundStore();
+  const actions = useActions();
+  const canLeave = usePlayground(({ clock, challenge }) => (clock.file ?? challenge) === undefined);
+  const startPaper = async (): Promise<void> => {
+    const shown = store.getState();
+    const parsed = parseBoxLine(`reset paper nodes ${shown.config.nodes}`, shown.view);
+    if ('error' in parsed) throw new Error(parsed.error);
+    await runOnPage(shown, actions, parsed.command);
+  };
+  return (
+    <p className="note">
+      {text}{' '}
+      {canLeave && (
+        <Button look="link" title="Start a new cluster with “reset paper”" onClick={() => actions.attempt(startPaper)}>
+          Try the paper’s version
+        </Button>
+      )}
+    </p>
+  );
 }
 
 const AGE_INTERVAL_MS = 500;
@@ -103,7 +130,7 @@ function Arrow({ node, turn, direction }: ArrowProps) {
   // The search can pass thousands of heartbeats, so it runs again only if the timeline has changed on its side.
   const end = usePlayground((shown) => (direction === 1 ? shown.timeline.length - 1 : shown.timeline.first));
   const next = useMemo(
-    () => ((end - start) * direction < 0 ? undefined : findTurn(timeline, node, start, direction)),
+    () => ((end - start) * direction < 0 ? undefined : findDecidingTurn(timeline, node, start, direction)),
     [timeline, node, start, end, direction],
   );
   return (

@@ -3,9 +3,9 @@ import { listCompared } from '../../../narration/decisions/compared-entries.ts';
 import { decide } from '../../../narration/decisions/decide.ts';
 import type { Decision } from '../../../narration/decisions/decision.ts';
 import { findMainTurn, isEarlier } from '../../../narration/decisions/shown-turn.ts';
-import { findTurn, turnAt } from '../../../timeline/analysis/turns.ts';
+import { findDecidingTurn } from '../../../narration/decisions/deciding-turns.ts';
+import { turnAt } from '../../../timeline/analysis/turns.ts';
 import { findDecisionOf } from '../../../narration/decisions/move.ts';
-import { sourceOf } from '../../../narration/narrated.ts';
 import type { NodeId } from '../../../raft/types.ts';
 import { usePlayground, usePlaygroundStore, useThrottledSelector } from '../../state/hooks.ts';
 import { inspectionOf, useInspectedNode, useInspection } from '../../state/inspection.ts';
@@ -71,12 +71,12 @@ function useDecision(node: NodeId, isPlaying: boolean): Decision | undefined {
   const [events, setEvents] = useState({ from: to, to });
   if (events.to !== to) setEvents({ from: isPlaying ? events.to : to, to });
   const findLatest = () =>
-    isPlaying ? findMainTurn(timeline, node, events.from, events.to) : findTurn(timeline, node, last, -1);
+    isPlaying ? findMainTurn(timeline, node, events.from, events.to) : findDecidingTurn(timeline, node, last, -1);
   const end = (isAsked ? turnAt(timeline, last) : findLatest())?.to;
   const moved = view.move === undefined || isAsked ? undefined : view;
   return useMemo(() => {
     if (moved !== undefined) return findDecisionOf({ ...store.getState(), timeline, view: moved }, node);
     const turn = end === undefined ? undefined : turnAt(timeline, end - 1);
-    return turn && decide(timeline, turn, sourceOf(store.getState()).provenance);
+    return turn && decide(timeline, turn);
   }, [store, timeline, end, moved, node]);
 }

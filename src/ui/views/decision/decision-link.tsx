@@ -1,5 +1,6 @@
 import { type ReactNode, useMemo } from 'react';
-import { type Turn, turnAt } from '../../../timeline/analysis/turns.ts';
+import { decidingTurnAt } from '../../../narration/decisions/deciding-turns.ts';
+import type { Turn } from '../../../timeline/analysis/turns.ts';
 import { readMove } from '../../../narration/decisions/move.ts';
 import { watchReceipt } from './watch-receipt.ts';
 import { useActions, usePlayground, usePlaygroundStore } from '../../state/hooks.ts';
@@ -37,6 +38,6 @@ export function EventDecisionLink({
   const timeline = usePlayground((playground) => playground.timeline);
   const findReceipt = useMemo(() => watchReceipt(timeline, index), [timeline, index]);
   const receipt = usePlayground(findReceipt);
-  const turn = turnAt(timeline, receipt ?? index) ?? turnAt(timeline, index);
+  const turn = decidingTurnAt(timeline, receipt ?? index) ?? decidingTurnAt(timeline, index);
   return <DecisionLink turn={turn} look={look} />;
 }

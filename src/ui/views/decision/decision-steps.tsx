@@ -16,15 +16,15 @@ interface DecisionStepsProps {
 
 /** The checks of a decision in their order, and then its effects. */
 export function DecisionSteps({ words: { checks, effects, gap }, onShowHarm }: DecisionStepsProps): ReactNode {
-  const results = gap === undefined && effects.length > 0 ? [effects.join(' ')] : effects;
   return (
     <>
       {gap !== undefined && <p className="note">{gap}</p>}
       <ol className="decision-steps">
-        {checks.map(({ mark, text, section, isDeciding, broken, sabotage }, place) => {
+        {checks.map(({ heading, mark, text, section, isDeciding, broken, sabotage }, place) => {
           const Icon = icons[mark];
           return (
             <li key={`${String(place)} ${text}`} data-mark={mark}>
+              {heading !== undefined && <p className="note decision-input">{heading}</p>}
               <Icon size={16} role="img" aria-label={mark} />
               <div>
                 <span className="decision-section">
@@ -41,7 +41,7 @@ export function DecisionSteps({ words: { checks, effects, gap }, onShowHarm }: D
             </li>
           );
         })}
-        {results.map((text, place) => (
+        {effects.map((text, place) => (
           <li key={`${String(place)} ${text}`}>
             <ArrowRight size={16} role="img" aria-label="then" />
             <div>{text}</div>

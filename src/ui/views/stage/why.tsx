@@ -6,7 +6,8 @@ import { LeaderChangeCost, stretchOf } from '../events/leader-change.tsx';
 import type { CaptionText } from '../../../narration/moment/caption.ts';
 import { type Narrated, situationOf } from '../../../narration/narrated.ts';
 import { explainCaption, explainDepartures, listEvidence } from '../../../narration/moment/why-words.ts';
-import { findTurn, type Turn, turnAt } from '../../../timeline/analysis/turns.ts';
+import { decidingTurnAt, findDecidingTurn } from '../../../narration/decisions/deciding-turns.ts';
+import type { Turn } from '../../../timeline/analysis/turns.ts';
 import { tellStep } from '../../../narration/moment/step-news.ts';
 import { findOwnTermWait } from '../../../timeline/account/own-term-wait.ts';
 import { DecisionLink } from '../decision/decision-link.tsx';
@@ -24,11 +25,11 @@ function listTurns({ fact, turn }: CaptionText, moment: Narrated): readonly (Tur
   const { timeline, view } = moment;
   if (turn !== undefined || view.move !== undefined) return [turn];
   if (fact !== undefined) {
-    return fact.evidence.filter((index) => index >= timeline.first).map((index) => turnAt(timeline, index));
+    return fact.evidence.filter((index) => index >= timeline.first).map((index) => decidingTurnAt(timeline, index));
   }
-  if (tellStep(moment) !== undefined) return [turnAt(timeline, view.eventCount - 1)];
+  if (tellStep(moment) !== undefined) return [decidingTurnAt(timeline, view.eventCount - 1)];
   const wait = findOwnTermWait(situationOf(moment));
-  return [wait === undefined ? findRefusal(moment) : findTurn(timeline, wait.leader, view.eventCount - 1, -1)];
+  return [wait === undefined ? findRefusal(moment) : findDecidingTurn(timeline, wait.leader, view.eventCount - 1, -1)];
 }
 
 /** How far back a refused vote is searched, in events. */
@@ -41,7 +42,7 @@ function findRefusal({ timeline, view }: Narrated): Turn | undefined {
     const event = timeline.at(index)?.event;
     if (event?.type !== 'vote-cast' || event.granted) continue;
     const candidate = view.nodes[event.candidate];
-    if (candidate?.role === 'candidate' && candidate.term === event.term) return turnAt(timeline, index);
+    if (candidate?.role === 'candidate' && candidate.term === event.term) return decidingTurnAt(timeline, index);
   }
   return undefined;
 }
