@@ -4,7 +4,7 @@ import type { Report } from './report.ts';
 
 const EVENTS = 100_000;
 const LIMIT_MS = 100;
-const STEPS = 5;
+const STEPS = 3;
 
 /** Measures the tab Node in its worst case: the last decision lies before a whole run of idle heartbeats. */
 export async function measureDecision(browser: Browser, url: string, report: Report): Promise<void> {

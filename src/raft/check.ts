@@ -52,7 +52,7 @@ export interface ElectionChecks {
   term: { messageTerm: number; currentTerm: number; isPreVote: boolean; result: ResultOf<'compareTerms'> };
   /** The node was woken for its timer. The result says whether the timer has expired. */
   timer: { isLeader: boolean; result: boolean };
-  'may-campaign': { standing: 'voter' | 'learner' | 'removed' | 'outsider'; result: boolean };
+  'may-campaign': { standing: 'voter' | 'leader' | 'learner' | 'removed' | 'outsider'; result: boolean };
   vote: { term: number; votedFor: NodeId | undefined; candidate: NodeId; result: ResultOf<'checkVote'> };
   'up-to-date': { candidate: NodeId; candidateEnd: LogPlace; ownEnd: LogPlace; result: boolean };
   'no-recent-leader': { timeoutUs: number; isLeader: boolean; isPreVote: boolean; result: boolean };

@@ -271,6 +271,7 @@ function handleInput(core: RaftCore, input: Input): void {
       break;
     case 'time-out-now':
       if (core.role !== 'leader') handleElectionTimeout(core);
+      else core.tracer?.note('may-campaign', { standing: 'leader', result: false });
       break;
     case 'set-elections':
       core.config = { ...core.config, manualElections: input.isManual };

@@ -5,7 +5,8 @@ import type { Timeline } from '../../timeline/timeline.ts';
 import { lastIndexOf, type NodeView, termAt, type View } from '../../timeline/view/view.ts';
 import { decide } from './decide.ts';
 import type { Decision, Verdict } from './decision.ts';
-import { findTurn, turnAt } from '../../timeline/analysis/turns.ts';
+import { findDecidingTurn } from './deciding-turns.ts';
+import { turnAt } from '../../timeline/analysis/turns.ts';
 import type { Narrated } from '../narrated.ts';
 
 /** The last move by hand, as far as it has happened in a view. */
@@ -69,6 +70,8 @@ const achievements: ReadonlySet<Verdict> = new Set([
   'accepts-entries',
   'replaces-entries',
   'installs-snapshot',
+  'changes-members',
+  'confirms-read',
 ] as const);
 
 /**
@@ -99,15 +102,8 @@ export function findDecisionOf(narrated: Narrated, node: NodeId): Decision | und
   const own = readMove(narrated)?.decisions.filter((one) => one.turn.node === node && stillHolds(one, view));
   const main = chooseDecision(own ?? []);
   if (main !== undefined) return main;
-  for (
-    let turn = findTurn(timeline, node, view.eventCount - 1, -1);
-    turn !== undefined;
-    turn = findTurn(timeline, node, turn.from - 1, -1)
-  ) {
-    const decision = decide(timeline, turn);
-    if (decision.input.type !== 'disk' || rankDecision(decision) > 0) return decision;
-  }
-  return undefined;
+  const turn = findDecidingTurn(timeline, node, view.eventCount - 1, -1);
+  return turn && decide(timeline, turn);
 }
 
 const ranks: Readonly<Partial<Record<Verdict, number>>> = {
@@ -115,6 +111,7 @@ const ranks: Readonly<Partial<Record<Verdict, number>>> = {
   'replaces-entries': 10,
   wins: 7,
   'installs-snapshot': 6,
+  'changes-members': 5,
   'refuses-vote': 5,
   'refuses-pre-vote': 5,
   'starts-election': 4,
@@ -125,7 +122,9 @@ const ranks: Readonly<Partial<Record<Verdict, number>>> = {
   'accepts-entries': 3,
   'appends-command': 3,
   commits: 3,
+  'confirms-read': 3,
   'learns-nothing': 1,
+  'renews-lease': 1,
 };
 
 /** 0 for a turn that only finishes an earlier decision, or has none. */
@@ -139,8 +138,8 @@ function rankDecision(decision: Decision): number {
   }
   if (verdict === 'halts' || verdict === 'wins' || verdict === 'replaces-entries') return ranks[verdict] ?? 0;
   if (leads && after.nodes[turn.node]?.role !== 'leader') return 6;
-  if (input.type === 'disk' || verdict === 'starts' || (input.type !== 'message' && verdict === 'other-input'))
-    return 0;
+  if (verdict === 'has-saved' || verdict === 'starts') return 0;
+  if (input.type !== 'message' && (verdict === 'other-input' || verdict === 'unrecorded')) return 0;
   return deciding?.kind === 'own-term' && deciding.values.entry.index > (before.committed.at(-1)?.to ?? 0)
     ? 8
     : (ranks[verdict] ?? 2);

@@ -29,7 +29,7 @@ export function tellMove(move: Move, now: Now): Line {
   const answer = deliveries > 1 && decision !== undefined && !isRoutine(decision) ? undefined : tellOutcome(facts, now);
   if (answer !== undefined) return answer;
   if (deliveries > 1) {
-    const main = (overtaken && tellChange(overtaken, move, now)) ?? (decision && tellDecision(decision, sourceIn(now)));
+    const main = (overtaken && tellChange(overtaken, move, now)) ?? (decision && tellMain(decision, facts, now));
     if (main !== undefined) {
       return { ...main, why: [`This is the main result of ${countOf(deliveries)} deliveries.`, ...main.why] };
     }
@@ -38,13 +38,22 @@ export function tellMove(move: Move, now: Now): Line {
   if (decision === undefined || first.type === 'set-by-hand') {
     return tellResult(facts, now) ?? { text: `${tellAction(first, move, now)}.`, why: [explainAction(first)] };
   }
-  const line = tellDecision(decision, sourceIn(now));
+  const line = tellMain(decision, facts, now);
   const loss = findLoss(move, now, decision.turn.node);
   if (loss === undefined) return line;
   // A dead node would otherwise be in the caption of each broadcast.
   return loss.isTotal
     ? { ...line, text: `${line.text} Its ${loss.count === 1 ? 'message is' : 'messages are'} lost: ${loss.cause}.` }
     : { ...line, why: [...line.why, `Some of its messages are lost: ${loss.cause}.`] };
+}
+
+/** The fact of a new configuration or snapshot says more than the verdict, such as the new majority. */
+function tellMain(decision: Decision, facts: readonly Fact[], now: Now): Line {
+  const { verdict, turn } = decision;
+  const line = tellDecision(decision, sourceIn(now));
+  if (verdict !== 'changes-members' && verdict !== 'takes-snapshot') return line;
+  const own = facts.filter(({ index }) => index >= turn.from && index < turn.to);
+  return { ...line, text: tellResult(own, now)?.text ?? line.text };
 }
 
 /** Tells how a node has changed from an overtaken decision to the end of the move. Undefined unless it has stepped down or caught up. */
@@ -89,7 +98,7 @@ function tellOutcome(facts: readonly Fact[], now: Now): Line | undefined {
   return { text: `The answer reaches you: ${chipLabel(operation)} ${result}.`, why };
 }
 
-/** The results of actions for which a node makes no decision. */
+/** The facts that tell the result of an action. */
 const results: ReadonlySet<Fact['type']> = new Set(['refusal', 'halt', 'snapshot', 'configuration', 'restart-of-all']);
 
 function tellResult(facts: readonly Fact[], now: Now): Line | undefined {

@@ -122,8 +122,7 @@ function wordVerdict(
   const theirs = message === undefined || isFromClient ? 'the request' : `${from}’s ${nameReceived(message)}`;
   const uncommitted = findValues(checks, 'replicas')?.index ?? commitIndex + 1;
   const action = input.type === 'action' ? input.action : undefined;
-  const change = action?.type === 'change-membership' ? action.change : findValues(checks, 'next-change')?.change;
-  const task = change === undefined ? 'change the members' : describeChange(change);
+  const task = action?.type === 'change-membership' ? describeChange(action.change) : 'change the members';
   const target = action?.type === 'transfer' ? action.to : findValues(checks, 'target-caught-up')?.to;
   const { reads = 1 } = findEvent(events, 'reads-ready') ?? {};
   const theReads = reads === 1 ? 'the read' : `${countOf(reads)} reads`;
@@ -174,7 +173,7 @@ function wordVerdict(
     'renews-lease': 'extends its lease',
     'takes-snapshot': 'takes a snapshot',
     'refuses-own-snapshot': 'takes no snapshot',
-    'changes-members': `appends a configuration to ${action === undefined && change?.type !== 'leave-joint' ? 'promote a learner' : task}`,
+    'changes-members': 'appends a new configuration',
     'refuses-change': `refuses to ${task}`,
     'starts-transfer': `starts a transfer to ${target}`,
     'refuses-transfer': `refuses the transfer to ${target}`,

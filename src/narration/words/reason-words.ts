@@ -218,7 +218,7 @@ function tellElection({ title, node, from, theirs, verdict }: Told, { kind, valu
     case 'may-campaign':
       return values.result
         ? undefined
-        : `${title}, because it ${values.standing === 'removed' ? 'was removed' : 'is not a voter'}`;
+        : `${title}, because it ${values.standing === 'leader' ? 'leads' : values.standing === 'removed' ? 'was removed' : 'is not a voter'}`;
     default:
       return undefined;
   }

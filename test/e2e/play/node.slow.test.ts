@@ -29,7 +29,7 @@ it.each([
     await whitewater.advanceTo((await whitewater.status()).clock.nowUs / 1_000 + 200);
   });
   await chooseForNode(page, 'n2', 'Look inside');
-  await page.getByRole('button', { name: 'Earlier decision' }).click();
+  await page.getByTitle('Show the moment of this decision').click();
   await page.locator('.log-compared').first().waitFor();
   expect(await findViolations(page)).toEqual([]);
   const read = async () => [await page.locator('.node-panel, .side-guide').allInnerTexts(), await getRun(page)];

@@ -159,7 +159,9 @@ it('each turn has its checks in the runs of Show me, the scenarios, and runs by 
   const runs = [
     ...(await Promise.all(sabotageNames.map(loadHarmRun))),
     ...scenarioFiles().map(({ scenario }) => playScenario(scenario).run),
-    ...(await Promise.all(Object.values(scenes).map(playCards))).map(({ run }) => run),
+    ...(await Promise.all([...Object.values(scenes), 'elections manual; elections auto'].map(playCards))).map(
+      ({ run }) => run,
+    ),
     ...seeds.slice(0, 30).map((seed) => drawHandRun(seed)),
   ];
   expect(runs.flatMap((run) => (run === undefined ? [] : checkRun(run, seen)))).toEqual([]);

@@ -1,3 +1,4 @@
+import { errorMessage } from '../../../src/base/errors.ts';
 import { decide } from '../../../src/narration/decisions/decide.ts';
 import { decidingTurnAt } from '../../../src/narration/decisions/deciding-turns.ts';
 import { tellDecision } from '../../../src/narration/words/reason-words.ts';
@@ -22,6 +23,7 @@ export const scenes = {
   snapshot: `${elect()}; x=1; deliver all | snapshot 1`,
   'new-leader': `reset nodes 3; by-hand on | timeout 1; ...; timeout 2; deliver 1>3 | deliver 3>1; deliver AppendEntries 1>2`,
   repair: `${elect()}; x=1; x=2; drop all; isolate 1; timeout 2; deliver all; heal; heartbeat 2 | deliver 2>1; deliver 1>2; deliver 2>1`,
+  'refused-change': `${elect()}; add 4 learner | promote 4`,
   'check-quorum': `${elect('check-quorum')} | wait 400ms`,
 } as const;
 
@@ -34,7 +36,7 @@ export async function playCards(scene: string): Promise<{ readonly run: Run; rea
     if (line === '|' || line === '...') isTold = line === '|';
     else {
       const from = (await control.events()).length;
-      await pasteLines(control, [line.trim()]);
+      await pasteLines(control, [line.trim()]).catch(errorMessage);
       if (isTold) told.push({ line, from, to: (await control.events()).length });
     }
   }

@@ -17,9 +17,10 @@ export const electionChecks: CheckWordings<keyof ElectionChecks> = {
   },
   'may-campaign': {
     section: ({ standing }) =>
-      ({ voter: '§5.2', learner: 'thesis §4.2.1', outsider: 'thesis §4.2.2', removed: OURS })[standing],
+      ({ voter: '§5.2', leader: '§5.2', learner: 'thesis §4.2.1', outsider: 'thesis §4.2.2', removed: OURS })[standing],
     fact: ({ standing, result }) => {
       if (standing === 'voter') return 'It is a voter, and does not lead';
+      if (standing === 'leader') return 'It is the leader, which has no election timer';
       if (result) return 'It is no longer a voter, but does not know whether that change is committed';
       if (standing === 'removed') return 'It knows that it was removed';
       return standing === 'learner' ? 'It is a learner, without a vote' : 'It is not a member, as far as it knows';

@@ -56,7 +56,7 @@ test('a click on a node names it on the tab without opening that, and a killed n
   expect(all('.node-variables dd')).toEqual(['currentTerm 1', 'votedFor n1']);
 });
 
-test('a vote counts as saved only from the decision in which its write ends', async () => {
+test('a vote is not saved yet at its decision, and its write has no card of its own', async () => {
   const { screen, all, follow, go } = await drawElection();
   await follow(({ event }) => event.type === 'message-sent' && event.to === 'n2');
   const changes = ['currentTerm 0 → 1', 'votedFor none → n1'];
@@ -65,7 +65,7 @@ test('a vote counts as saved only from the decision in which its write ends', as
   expect(all('.log-note')).toHaveLength(2);
   await go('Later');
   expect(all('[data-unsaved]')).toEqual([]);
-  expect(all('.node-variables dd').slice(0, 2)).toEqual(changes);
+  expect(screen.text('.decision-card h2')).toBe('n2 appends entry 1');
   await go('Earlier');
   expect(all('[data-unsaved]')).toEqual(changes);
 });
