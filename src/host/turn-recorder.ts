@@ -5,9 +5,6 @@ import type { HeldSend, RecordedCheck, RecordedInput, TurnCause } from '../timel
 
 type Send = Extract<Effect, { readonly type: 'send' }>;
 
-/** A disk write joins those of many turns. It names the latest ones. */
-export const MAX_WRITE_CAUSES = 64;
-
 interface OpenRecord {
   number: number;
   readonly inputs: RecordedInput[];
@@ -33,9 +30,10 @@ export class TurnRecorder implements Tracer {
   /** The places of the turn's inputs, by the form in which the core gets them. */
   readonly #places = new Map<Input, number>();
   readonly #madeIn = new WeakMap<Send, TurnCause>();
-  #writers: TurnCause[] = [];
-  /** The causes of the events that the driver emits now. */
-  #causes: readonly TurnCause[] | undefined;
+  /** The latest turn that has asked for a write. */
+  #writer: TurnCause | undefined;
+  /** The cause of the events that the driver emits now. */
+  #cause: TurnCause | undefined;
 
   beginTurn(): void {
     this.#record = { number: 0, inputs: [], checks: [] };
@@ -44,15 +42,15 @@ export class TurnRecorder implements Tracer {
     this.#places.clear();
   }
 
-  /** Returns the event with the record of the turn that it begins, and with its causes. */
+  /** Returns the event with the record of the turn that it begins, and with its cause. */
   mark(timed: TimelineEvent): TimelineEvent {
     this.#events += 1;
-    const causes = this.#causes;
+    const cause = this.#cause;
     const { atUs, actor, event } = timed;
-    if (this.#events > 1) return causes === undefined ? timed : { atUs, actor, event, causes };
+    if (this.#events > 1) return cause === undefined ? timed : { atUs, actor, event, cause };
     this.#number();
     const turn = this.#record;
-    return causes === undefined ? { atUs, actor, event, turn } : { atUs, actor, event, turn, causes };
+    return cause === undefined ? { atUs, actor, event, turn } : { atUs, actor, event, turn, cause };
   }
 
   /** The driver takes an input. The next checks are for it. */
@@ -98,24 +96,22 @@ export class TurnRecorder implements Tracer {
 
   /** The turn asks for a write. */
   save(nowUs: number): void {
-    if (this.#writers.push(this.#causeNow(nowUs)) > MAX_WRITE_CAUSES) this.#writers.shift();
+    this.#writer = this.#causeNow(nowUs);
   }
 
   /** The next events are those of a message that has waited. */
   release(send: Send): void {
-    const cause = this.#madeIn.get(send);
-    this.#causes = cause && [cause];
+    this.#cause = this.#madeIn.get(send);
   }
 
   /** The next event is the start of all writes that wait. */
   startWrite(): void {
-    this.#causes = this.#writers;
-    this.#writers = [];
+    this.#cause = this.#writer;
   }
 
   /** The next events follow from this turn again. */
   endOutput(): void {
-    this.#causes = undefined;
+    this.#cause = undefined;
   }
 
   #causeNow(atUs: number): TurnCause {

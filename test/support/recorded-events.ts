@@ -16,5 +16,5 @@ export async function readRecordedEvents(
 }
 
 export function hasRecord(timed: TimelineEvent): boolean {
-  return 'turn' in timed || 'causes' in timed;
+  return 'turn' in timed || 'cause' in timed;
 }

@@ -6,7 +6,7 @@ import type { Timeline } from '../../timeline/timeline.ts';
 // A vote takes two turns: the node decides, and later its disk confirms the write and the reply leaves. Figure 2 has one step for both.
 // So a turn that only completes a write has no card of its own, and stands for the decision that asked for the write.
 
-const isOfWrite = ({ event, causes }: TimelineEvent): boolean => event.type === 'durable' || causes !== undefined;
+const isOfWrite = ({ event, cause }: TimelineEvent): boolean => event.type === 'durable' || cause !== undefined;
 
 function onlyCompletes(timeline: Timeline, { record, from, to }: Turn): boolean {
   return record?.inputs[0] === 'persisted' && timeline.slice(from, to).every(isOfWrite);
@@ -21,13 +21,13 @@ export function findDecidingTurn(timeline: Timeline, node: NodeId, start: number
   return turn;
 }
 
-/** Returns the turn whose decision led to the event. That of a write with several causes is the latest of them. */
+/** Returns the turn whose decision led to the event. If a write joins several turns, it is the latest of them. */
 export function decidingTurnAt(timeline: Timeline, index: number): Turn | undefined {
   const turn = turnAt(timeline, index);
   if (turn === undefined) return undefined;
   const isDurable = index === turn.from && onlyCompletes(timeline, turn);
   const source = isDurable ? findWriteBefore(timeline, turn) : index;
-  const cause = timeline.at(source)?.causes?.at(-1);
+  const cause = timeline.at(source)?.cause;
   return (cause && findCausingTurn(timeline, source, cause)) ?? turn;
 }
 

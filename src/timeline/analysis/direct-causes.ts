@@ -227,7 +227,7 @@ function findInTurn(effect: Effect): DirectCauses {
 }
 
 /** A message follows from the turn that made it, and from the disk write for which it has waited. */
-function findMessageCauses(sending: Effect, sent: Sent, { causes: [held] = [] }: TimelineEvent): DirectCauses {
+function findMessageCauses(sending: Effect, sent: Sent, { cause: held }: TimelineEvent): DirectCauses {
   const { timeline, actor, before } = sending;
   const write = findLast(sending.inTurn, actor, ({ type }) => type === 'durable');
   let effect = sending;

@@ -133,14 +133,14 @@ export interface TimelineEvent {
   readonly event: EventBody;
   /** On the first event of a turn, if the node records its turns. */
   readonly turn?: TurnRecord;
-  /** With recorded turns: the turns that made a message that has waited for the disk, or that asked for a disk write. */
-  readonly causes?: readonly TurnCause[];
+  /** With recorded turns: the turn that made a message that has waited for the disk, or the latest one that asked for a disk write. */
+  readonly cause?: TurnCause;
 }
 
 /** Returns the event as files and scripts get it. */
 export function withoutRecord(timed: TimelineEvent): TimelineEvent {
-  const { atUs, actor, event, turn, causes } = timed;
-  return turn === undefined && causes === undefined ? timed : { atUs, actor, event };
+  const { atUs, actor, event, turn, cause } = timed;
+  return turn === undefined && cause === undefined ? timed : { atUs, actor, event };
 }
 
 /** Removes the data of a snapshot chunk. */

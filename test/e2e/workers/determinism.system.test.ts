@@ -132,7 +132,7 @@ it('Web workers record the same turns as the simulator', async () => {
   });
   const events = JSON.parse(await reported.evaluate((all) => JSON.stringify(all))) as readonly TimelineEvent[];
   const recorded = recordRun(await getRun(page));
-  expect(events.some(({ causes }) => causes !== undefined)).toBe(true);
+  expect(events.some(({ cause }) => cause !== undefined)).toBe(true);
   for (const node of ['n1', 'n2', 'n3']) {
     // A worker reports its start on another channel.
     const isOwn = ({ actor, atUs }: TimelineEvent): boolean => actor === node && atUs > 0;

@@ -40,6 +40,6 @@ it('needs less than 8 bytes for an event of a busy cluster', () => {
 
 it('keeps the records of turns', () => {
   const events = recordRun(drawHandRun(1));
-  expect(events.some(({ causes }) => causes !== undefined)).toBe(true);
+  expect(events.some(({ cause }) => cause !== undefined)).toBe(true);
   expect(unpackEvents(packEvents(events))).toStrictEqual(events);
 });
