@@ -162,8 +162,9 @@ export function recordRoundAck(core: RaftCore, peer: Peer, messageType: string, 
 /** A reply that repeats no new round matters only to the reads that wait for one. */
 function noteRoundReply({ reads, tracer }: RaftCore, { id, round: known }: Peer, round: number): void {
   const needed = reads.waiting[0]?.round ?? 0;
-  if (round > known || needed > 0)
+  if (round > known || needed > 0) {
     tracer?.note('round-reply', { peer: id, round, known, needed, result: round > known });
+  }
 }
 
 /** Confirms the rounds that a quorum has acknowledged, and with them the lease and the reads. */
@@ -189,16 +190,18 @@ function noteRoundMajority(core: RaftCore, confirmed: number): void {
 
 const roundOf = ({ round }: Peer): number => round;
 
+/** Reads that wait for the same round share one check. */
+function noteReadRounds({ reads: { waiting, confirmedRound }, rules, tracer }: RaftCore): void {
+  for (const round of new Set(waiting.map((read) => read.round))) {
+    tracer?.note('read-round', { round, confirmedRound, result: rules.isReadConfirmed(confirmedRound, round) });
+  }
+}
+
 function answerConfirmedReads(core: RaftCore): void {
   const { reads, rules, term } = core;
   if (reads.waiting.length === 0) return;
-  const { confirmedRound } = reads;
-  const rounds = [...new Set(reads.waiting.map(({ round }) => round))].filter((round) => {
-    const result = rules.isReadConfirmed(confirmedRound, round);
-    core.tracer?.note('read-round', { round, confirmedRound, result });
-    return result;
-  });
-  const ready = takeReads(core, ({ round }) => rounds.includes(round));
+  if (core.tracer !== undefined) noteReadRounds(core);
+  const ready = takeReads(core, ({ round }) => rules.isReadConfirmed(reads.confirmedRound, round));
   if (ready.length === 0) return;
   for (const { readId, from, index } of ready) {
     if (from === undefined) core.addEffect({ type: 'read-ready', readId, index, via: 'read-index' });
