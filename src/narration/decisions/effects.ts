@@ -47,8 +47,8 @@ export function listEffects(decided: Decided, { held = [], resetsElectionTimer }
   const resets = resetsElectionTimer === true;
   if (after.role !== 'leader' && (resets || verdict === 'refuses-vote')) {
     // A node resets its timer as soon as its term and its role are settled.
-    const place = effects.findIndex(({ type }) => type !== 'term' && type !== 'role');
-    effects.splice(place === -1 ? effects.length : place, 0, { type: 'timer', resets });
+    const settled = effects.map(({ type }) => type === 'term' || type === 'role').lastIndexOf(true);
+    effects.splice(settled + 1, 0, { type: 'timer', resets });
   }
   return [
     ...effects,

@@ -75,6 +75,9 @@ function tellVerdict(told: Told): string | undefined {
   switch (told.verdict) {
     case 'halts':
       return `${node} halts, because it cannot trust its state`;
+    case 'has-saved':
+      // Its checks say why nothing follows from the write, not why it finishes.
+      return title;
     case 'adopts-term':
       return `${theirs} is from the newer term ${term}, so ${node} ${hasLed ? 'steps down' : 'moves to that term as a follower'}`;
     case 'grants-vote':

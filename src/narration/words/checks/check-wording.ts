@@ -1,6 +1,6 @@
 import { neededIn, type Tallies } from '../../../base/tally.ts';
 import { listed } from '../../../base/text.ts';
-import type { CheckKind, Comparison } from '../../../raft/check.ts';
+import type { CheckKind, Comparison, Count } from '../../../raft/check.ts';
 import type { Voice } from '../voice.ts';
 
 /** `noted`: the check chooses between two ways, and neither is a failure. */
@@ -27,6 +27,12 @@ export const noted = (): Mark => 'noted';
 export function nameCounts(tallies: Tallies): string {
   const [first = 'no voters', second] = tallies.map(({ count, voters }) => `${count} of ${voters}`);
   return second === undefined ? first : `${first} old and ${second} new voters`;
+}
+
+/** Only a broken rule counts a learner. Without this sentence, the count would look like a true majority. */
+export function nameCountedLearners({ voters, configuration }: Count): string {
+  const counted = voters.filter((id) => !configuration.voters.includes(id) && !configuration.outgoing.includes(id));
+  return counted.length === 0 ? '' : `${listed(counted)} ${counted.length === 1 ? 'is a learner' : 'are learners'}. `;
 }
 
 export function nameMajority(

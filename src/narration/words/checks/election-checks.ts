@@ -2,7 +2,15 @@ import { durationOf } from '../../../base/text.ts';
 import type { Comparison, ElectionChecks } from '../../../raft/check.ts';
 import { nameNodes, verbFor } from '../../names/node-names.ts';
 import type { Voice } from '../voice.ts';
-import { type CheckWordings, failedIf, nameCounts, nameMajority, noted, OURS } from './check-wording.ts';
+import {
+  type CheckWordings,
+  failedIf,
+  nameCountedLearners,
+  nameCounts,
+  nameMajority,
+  noted,
+  OURS,
+} from './check-wording.ts';
 
 export const electionChecks: CheckWordings<keyof ElectionChecks> = {
   term: {
@@ -71,11 +79,12 @@ export const electionChecks: CheckWordings<keyof ElectionChecks> = {
   'own-vote-saved': { section: 'Figure 2', fact: () => 'Its own vote is not on disk yet' },
   'vote-majority': {
     section: ({ isPreVote, tallies }) => (tallies.length > 1 ? '§6' : isPreVote ? 'thesis §9.6' : '§5.2'),
-    fact: ({ voters, tallies, isPreVote }, { It, s }) => {
+    fact: (count, { It, s }) => {
+      const { voters, tallies, isPreVote } = count;
       const unit = isPreVote ? 'pre-vote' : 'vote';
       const whose =
         voters.length === 0 ? `no ${unit}` : `the ${verbFor(voters, unit, `${unit}s`)} of ${nameNodes(voters, 5)}`;
-      return `${It} count${s} ${whose}: ${nameCounts(tallies)}`;
+      return `${nameCountedLearners(count)}${It} count${s} ${whose}: ${nameCounts(tallies)}`;
     },
     so: nameMajority,
     act: (result) => (result ? 'take that for a majority' : 'wait for a majority of the voters'),

@@ -1,6 +1,6 @@
 import type { ReadChecks } from '../../../raft/check.ts';
 import { nameNodes } from '../../names/node-names.ts';
-import { type CheckWordings, failedIf, nameCounts, nameMajority, OURS } from './check-wording.ts';
+import { type CheckWordings, failedIf, nameCountedLearners, nameCounts, nameMajority, OURS } from './check-wording.ts';
 
 const section = 'thesis §6.4';
 
@@ -40,8 +40,10 @@ export const readChecks: CheckWordings<keyof ReadChecks> = {
   },
   'round-majority': {
     section: ({ tallies }) => (tallies.length > 1 ? '§6' : section),
-    fact: ({ round, voters, learners, tallies }) =>
-      `${learners.length > 0 ? 'A learner does not count. ' : ''}It counts ${voters.length === 0 ? 'no voter' : nameNodes(voters, 5)} for round ${round}: ${nameCounts(tallies)}`,
+    fact: (count) => {
+      const { round, voters, learners, tallies } = count;
+      return `${learners.length > 0 ? 'A learner does not count. ' : nameCountedLearners(count)}It counts ${voters.length === 0 ? 'no voter' : nameNodes(voters, 5)} for round ${round}: ${nameCounts(tallies)}`;
+    },
     so: nameMajority,
     act: (result) => (result ? 'take that for a majority' : 'wait for a majority of the voters'),
   },

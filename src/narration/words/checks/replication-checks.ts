@@ -2,7 +2,15 @@ import { capitalize } from '../../../base/text.ts';
 import type { ReplicationChecks } from '../../../raft/check.ts';
 import { entryRange } from '../../../timeline/describe/words.ts';
 import { nameNodes, verbFor } from '../../names/node-names.ts';
-import { type CheckWordings, failedIf, nameCounts, nameMajority, noted, OURS } from './check-wording.ts';
+import {
+  type CheckWordings,
+  failedIf,
+  nameCountedLearners,
+  nameCounts,
+  nameMajority,
+  noted,
+  OURS,
+} from './check-wording.ts';
 
 export const replicationChecks: CheckWordings<keyof ReplicationChecks> = {
   leads: {
@@ -86,7 +94,8 @@ export const replicationChecks: CheckWordings<keyof ReplicationChecks> = {
   uncommitted: { section: '§5.3', fact: ({ index }) => `Entry ${index} is committed already`, mark: noted },
   replicas: {
     section: ({ tallies }) => (tallies.length > 1 ? '§6' : '§5.3'),
-    fact: ({ index, voters, learners, tallies, unsaved, result }, { It, it, Its, s }) => {
+    fact: (values, { It, it, Its, s }) => {
+      const { index, voters, learners, tallies, unsaved, result } = values;
       const own = unsaved === undefined ? '' : `${Its} own copy is not on disk yet. `;
       const uncounted = `${nameNodes(learners, 5)} ${verbFor(learners, 'has', 'have')} entry ${index}, but a learner does not count. `;
       const holders = voters.length === 0 ? 'no voter' : nameNodes(voters, 5);
@@ -95,7 +104,7 @@ export const replicationChecks: CheckWordings<keyof ReplicationChecks> = {
         result || learners.length > 0
           ? `${It} count${s} entry ${index}`
           : `By matchIndex, ${it} know${s} of entry ${index}${voters.length > 0 ? ' only' : ''}`;
-      return `${own}${learners.length > 0 ? uncounted : ''}${count} on ${holders}: ${nameCounts(tallies)}`;
+      return `${own}${learners.length > 0 ? uncounted : nameCountedLearners(values)}${count} on ${holders}: ${nameCounts(tallies)}`;
     },
     so: nameMajority,
     act: (result) => (result ? 'take that for a majority' : 'wait until a majority of the voters have it on disk'),
