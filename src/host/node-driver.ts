@@ -18,7 +18,6 @@ import { SnapshotMaker, type TakenSnapshot } from './snapshots/snapshot-maker.ts
 import { ReadTracker } from './read-tracker.ts';
 import { HeldMessages } from './held-messages.ts';
 import type { TurnRecorder } from './turn-recorder.ts';
-import type { Admission } from '../raft/check.ts';
 
 /** Called by the driver, in order, during its own methods. They must not call the driver. */
 export interface DriverPorts {
@@ -326,12 +325,14 @@ export class NodeDriver {
     if (message.type === 'client-request') {
       // If sessions open by themselves, no clerk asks for one. It would only push out the session of another client.
       const isNeedless = 'type' in message.command && this.#storeOptions.sessionExpiryUs === undefined;
-      return isNeedless ? this.#drop('needless-session') : this.#proposals.take(nowUs, from, message);
+      if (isNeedless) this.#recorder?.note('admission', { result: 'needless-session' });
+      return isNeedless ? undefined : this.#proposals.take(nowUs, from, message);
     }
     if (message.type === 'client-read') return this.#reads.take(nowUs, from, message);
     // A node that was frozen must not act on a transfer that has timed out. Its own timer starts an election if one is needed.
     if (message.type === 'timeout-now' && this.#dropsLateTimeoutNow && this.isOverdue(nowUs)) {
-      return this.#drop('late-timeout-now');
+      this.#recorder?.note('admission', { result: 'late-timeout-now' });
+      return undefined;
     }
     if (message.type === 'append-entries' && this.isSnapshotBehind) {
       // The follower takes only the heartbeat. The leader sends the entries again when the follower refuses a later append.
@@ -343,15 +344,9 @@ export class NodeDriver {
     // The reply to a request that this node forwarded for a client.
     this.#windows?.release(nowUs, message);
     const back = returnReply(message, from);
-    if (back === undefined) return this.#drop('impossible');
-    this.#recorder?.note('admission', { result: 'forwarded-reply' });
-    this.#ports.send(nowUs, back.client, back.reply);
+    this.#recorder?.note('admission', { result: back === undefined ? 'impossible' : 'forwarded-reply' });
+    if (back !== undefined) this.#ports.send(nowUs, back.client, back.reply);
     return undefined;
-  }
-
-  /** The core does not get the message. */
-  #drop(result: Admission): undefined {
-    this.#recorder?.note('admission', { result });
   }
 
   /** Continues the time in the log. The clocks of machines may differ by years, which would end all sessions at once. */

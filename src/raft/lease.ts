@@ -27,8 +27,9 @@ export function promiseLeaseAfterRestart(core: RaftCore): void {
   if (config.lease === undefined) return;
   const { durationUs, longestUs = durationUs, driftPpm } = config.lease;
   const spanUs = rules.promiseAfterRestart(term > 0, rules.promisedLeaseUs(longestUs, driftPpm));
-  if (term > 0)
+  if (term > 0) {
     core.tracer?.note('lease-promise', { durationUs: longestUs, driftPpm, isRestart: true, result: spanUs });
+  }
   if (spanUs === 0) return;
   lease.promisedUntilUs = nowUs + spanUs;
   if (core.observe) {

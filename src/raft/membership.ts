@@ -1,12 +1,6 @@
 import type { RaftCore } from './core.ts';
-import {
-  findMissingMajority,
-  type MembershipChange,
-  type MembershipRefusal,
-  type MembershipStatus,
-  planMembershipChange,
-  silentVoters,
-} from './membership-change.ts';
+import type { MembershipChange, MembershipRefusal } from './membership-change.ts';
+import { findMissingMajority, type MembershipStatus, planMembershipChange, silentVoters } from './plan-change.ts';
 import { requestHeartbeat } from './leader.ts';
 import type { RuleId } from './rule-catalog.ts';
 import type { Rules } from './rules.ts';

@@ -344,8 +344,9 @@ export class EngineCluster extends ClusterBase implements ClusterControl {
   /** Lets the leader refuse a change of the members itself, so that the timeline has its decision. A replay must not end for that. */
   protected override async recordRefusal(action: Action): Promise<void> {
     const { actionLog, engine, replay } = this.#session;
-    if (action.type !== 'change-membership' || !this.recordsRefusals || replay !== undefined || actionLog.isFull)
+    if (action.type !== 'change-membership' || !this.recordsRefusals || replay !== undefined || actionLog.isFull) {
       return;
+    }
     const { isRefusalCertain, validateAction } = await loadMoves();
     const view = this.catchUp();
     const canReachLeader = validateAction(engine.world, action).possible;

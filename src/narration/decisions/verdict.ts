@@ -103,16 +103,18 @@ function findLeaderVerdict(events: readonly TimelineEvent[], checks: readonly Ch
 /** The turn has changed nothing but perhaps the term. */
 function findQuietVerdict(input: Input, events: readonly TimelineEvent[], checks: readonly Check[]): Verdict {
   if (input.type === 'disk') return 'has-saved';
-  if (input.type === 'heartbeat-timer')
+  if (input.type === 'heartbeat-timer') {
     return findValues(checks, 'leads')?.result === false ? 'other-input' : 'sends-heartbeats';
+  }
   if (input.type !== 'message') return 'other-input';
   const admission = findValues(checks, 'admission')?.result;
   const { type } = input.message;
   if (admission === 'forwarded-reply') return 'passes-answer';
   if (admission === 'stale-read' && findEvent(events, 'read-answered')) return 'answers-read';
   if (admission === 'repeat' || admission === 'needless-session' || admission === 'late-timeout-now') return 'ignores';
-  if (findEvent(events, 'message-ignored') || findValues(checks, 'duty')?.duty === 'answer-stale-term')
+  if (findEvent(events, 'message-ignored') || findValues(checks, 'duty')?.duty === 'answer-stale-term') {
     return 'ignores';
+  }
   if (findEvent(events, 'term-advanced')) return 'adopts-term';
   if (type === 'install-snapshot' && findValues(checks, 'term')?.result === 'stale') return 'refuses-snapshot';
   const isRequest = type === 'client-request' || type === 'client-read' || type === 'read-index';

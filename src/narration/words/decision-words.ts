@@ -226,7 +226,7 @@ function wordDisk({ turn, after }: Decision, opening: string): string | undefine
 function wordMessage(message: AnyMessage, from: string, isProgram: boolean): string {
   const say = (name: string, ...fields: readonly string[]): string => `${name}: ${fields.join(', ')}`;
   const term = 'term' in message ? `term ${message.term}` : '';
-  const round = 'round' in message && message.round !== undefined ? [`round ${message.round}`] : [];
+  const round = 'round' in message ? [`round ${message.round}`] : [];
   const replyTo = (name: string): string => `${name} reply from ${from}`;
   switch (message.type) {
     case 'request-vote':

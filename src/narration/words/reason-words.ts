@@ -29,7 +29,7 @@ export function tellDecision(decision: Decision, source: Source): Line {
   const [from, theirs] = input.type === 'message' ? [input.from, nameSent(input)] : [turn.node, 'the message'];
   const told = { ...decision, title, node: turn.node, from, theirs };
   const text = checks.some(({ mark }) => mark === 'broken')
-    ? `${title}, under a rule that this run breaks`
+    ? `${title}, in a step that breaks a rule of Raft`
     : (tellVerdict(told) ??
       (deciding &&
         (tellElection(told, deciding) ??

@@ -303,8 +303,9 @@ function hasLastEntry(entries: readonly LogPlace[], message: AnyMessage): boolea
 
 /** Without records, a vote or a request for one that has waited for the disk is known only if its term has no other event like it. */
 function findOnlyVote({ timeline, actor, before }: Effect, { message }: Sent, decides: EventTest): number | undefined {
-  if (message.type !== 'request-vote' && message.type !== 'request-vote-reply' && message.type !== 'pre-vote-reply')
+  if (message.type !== 'request-vote' && message.type !== 'request-vote-reply' && message.type !== 'pre-vote-reply') {
     return undefined;
+  }
   const start = findLast(before, actor, (event) => {
     if (event.type === 'started') return true;
     return (event.type === 'term-advanced' || event.type === 'became-candidate') && event.term <= message.term;

@@ -1,10 +1,5 @@
-import {
-  findMissingMajority,
-  type MembershipChange,
-  type MembershipStatus,
-  planMembershipChange,
-  type RefusedChange,
-} from '../../raft/membership-change.ts';
+import type { MembershipChange, RefusedChange } from '../../raft/membership-change.ts';
+import { findMissingMajority, type MembershipStatus, planMembershipChange } from '../../raft/plan-change.ts';
 import { describeNodes, nodesIn } from '../../raft/named-nodes.ts';
 import { type Rules, rulesOf } from '../../raft/rules.ts';
 import type { NodeId } from '../../raft/types.ts';

@@ -16,8 +16,9 @@ const readScreen = (page: Page) => page.locator('.practice').innerHTML();
 async function goToFigure8(page: Page): Promise<string> {
   for (const question of questions) {
     await click(page, 'Show answer');
-    if (explainAnswer(question).checks.some(({ sabotage }) => sabotage === 'figure-8'))
+    if (explainAnswer(question).checks.some(({ sabotage }) => sabotage === 'figure-8')) {
       return explainAnswer(question).title;
+    }
     await click(page, 'Next');
   }
   throw new Error('No question is about Figure 8.');

@@ -30,8 +30,9 @@ class Spy {
     for (const effect of effects) {
       if (effect.type === 'send') {
         this.madeIn.set(effect.message, this.#step);
-        if (decision !== undefined && effect.message.type.endsWith('-reply'))
+        if (decision !== undefined && effect.message.type.endsWith('-reply')) {
           this.decisions.set(effect.message, decision);
+        }
         decision = undefined;
       }
       if (effect.type !== 'event') continue;
@@ -79,8 +80,9 @@ function play(seed: number): { readonly spy: Spy; readonly config: RunConfig } {
     const simulator = new Simulator({ seed, config, recordsTurns: true, afterStep: (played) => spy.endStep(played) });
     simulator.act({ type: 'set-disk', nodes: undefined, latency: { meanMs: 5 + (seed % 7) * 5, spreadMs: 4 } });
     simulator.act({ type: 'set-links', links: undefined, quality: { duplication: 0.1 } });
-    if (config.batchesInputs)
+    if (config.batchesInputs) {
       simulator.act({ type: 'set-handling', nodes: undefined, delay: { meanMs: 4, spreadMs: 2 } });
+    }
     simulator.act({ type: 'time-out-now', node: 'n1' });
     simulator.advance(150_000);
     simulator.act({ type: 'set-load', load: { clients: 3, intervalMs: 20, readShare: 0.2 } });
@@ -143,7 +145,7 @@ test('each cause is in the turn that made the message, and each refusal has its 
             append?.prevLogIndex === message.prevLogIndex && matchIndex === message.matchIndex,
             'it answers that append',
           );
-          if (isInBatch) seen.pairedInBatch += 1;
+          seen.pairedInBatch += Number(isInBatch);
         }
       }
       if (event.type !== 'vote-counted' || event.granted) continue;

@@ -30,8 +30,9 @@ export const readChecks: CheckWordings<keyof ReadChecks> = {
   'round-reply': {
     section,
     fact: ({ peer, round, known, needed, result }) => {
-      if (round >= needed)
+      if (round >= needed) {
         return result ? `${peer} confirms round ${round}` : `${peer} has confirmed round ${round} already`;
+      }
       if (known >= needed) return `${peer} has confirmed round ${known} already`;
       return `${peer} answers a message from before round ${needed}, which the read needs, so the read still waits`;
     },

@@ -31,8 +31,9 @@ export const snapshotChecks: CheckWordings<keyof SnapshotChecks> = {
     section: '§7',
     fact: ({ index, previous, result }) => {
       const ends = `The snapshot of its store ends at entry ${index}`;
-      if (result === true)
+      if (result === true) {
         return `${ends}, which it has applied${previous > 0 ? `. Its last one ended at entry ${previous}` : ''}`;
+      }
       return {
         'not-applied': `${ends}, which is not an applied entry of its log`,
         'nothing-new': `${ends}, so it holds nothing new`,
