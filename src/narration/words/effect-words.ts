@@ -1,7 +1,7 @@
-import { listed } from '../../base/text.ts';
+import { listed, pluralize } from '../../base/text.ts';
 import { nameMessage, nameMessageType } from '../../timeline/describe/describe-message.ts';
 import { entryRange } from '../../timeline/describe/words.ts';
-import type { ActorId, AnyMessage } from '../../timeline/events/event.ts';
+import type { ActorId, AnyMessage, EventBody } from '../../timeline/events/event.ts';
 import type { Decision, Effect, IndexRange } from '../decisions/decision.ts';
 import { nameNodes } from '../names/node-names.ts';
 import type { Voice } from './voice.ts';
@@ -22,7 +22,7 @@ export function wordEffects(decision: Decision, tellEvent: (place: number) => st
     const [previous, next] = [effects[place - 1], effects[place + 1]];
     switch (effect.type) {
       case 'event':
-        return tellEvent(effect.place);
+        return wordRead(decision.events[effect.place]?.event, voice) ?? tellEvent(effect.place);
       case 'commit':
         return `${It} commit${s} ${isSameRange(effect, next) ? `and ${applies} ` : ''}${rangeOf(effect)}.`;
       case 'apply':
@@ -50,6 +50,16 @@ export function wordEffects(decision: Decision, tellEvent: (place: number) => st
     return [...lines, `${It} wait${s} until a majority has an entry of term ${deciding.values.term}.`];
   }
   return lines.length > 0 || verdict === 'starts' ? lines : [`${It} save${s} nothing and send${s} nothing.`];
+}
+
+/** It does not say that this node answers the reads, because they can wait at a follower (thesis §6.4). */
+function wordRead(event: EventBody | undefined, { It, s }: Voice): string | undefined {
+  if (event?.type === 'read-round-started') {
+    return `${It} start${s} round ${event.round} for ${pluralize(event.reads, 'read')}, with the read index ${event.index}.`;
+  }
+  if (event?.type !== 'reads-ready') return undefined;
+  const index = event.reads === 1 ? 'the read index' : 'read indexes up to';
+  return `${It} use${s} ${index} ${event.index} for ${pluralize(event.reads, 'read')}.`;
 }
 
 const isSameRange = (commit: IndexRange, next: Effect | undefined): boolean =>

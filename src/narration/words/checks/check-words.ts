@@ -60,7 +60,7 @@ const admissions: Readonly<Record<Admission, readonly [section: string, fact: st
     'failed',
   ],
   'stale-read': [OURS, 'The client accepts a stale value, so the read needs no leader', 'noted'],
-  'store-behind': ['thesis §6.4', 'The client has already seen a later state than its store has', 'failed'],
+  'store-behind': ['thesis §6.4.1', 'The client has already seen a later state than its store has', 'failed'],
   'forwarded-reply': ['thesis §6.2', 'This answers a request that was forwarded for a client', 'noted'],
 };
 

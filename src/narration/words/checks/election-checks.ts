@@ -97,8 +97,8 @@ export const electionChecks: CheckWordings<keyof ElectionChecks> = {
   timer: { section: '§5.2', fact: ({ result }) => `Its timer has ${result ? '' : 'not '}expired`, mark: noted },
   'leader-of-term': {
     section: '§5.2',
-    fact: ({ leader, term, role, other, result }, { it, is }) => {
-      if (result) return `${leader} leads term ${term}, in which ${it} ${is} a ${role}`;
+    fact: ({ leader, term, role, other, result }, { It, is }) => {
+      if (result) return `${It} ${is} a ${role} in term ${term}, which already has the leader ${leader}`;
       return `${leader} acts as the leader of term ${term}, but ${role === 'leader' ? 'it leads that term itself' : `it knows ${other} as that leader`}`;
     },
     so: ({ result }, { it, s }) => (result ? `, so ${it} give${s} up` : undefined),

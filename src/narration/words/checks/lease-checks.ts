@@ -34,7 +34,8 @@ export const leaseChecks: CheckWordings<keyof LeaseChecks> = {
     act: (result) => (result > 0 ? `use the lease for ${nameExactly(result)}` : 'use no lease'),
   },
   'lease-promise': {
-    section: ({ isRestart }) => (isRestart ? variant : section),
+    // In the thesis, followers promise nothing: the leader relies on their election timers.
+    section: variant,
     fact: ({ durationUs, driftPpm, isRestart }) =>
       `${isRestart ? 'Before this start it may have promised' : 'The leader asks for'} a lease of ${durationOf(durationUs)}${nameDrift(driftPpm)}`,
     so: ({ result }) => `. It respects that lease for ${durationOf(result)}`,

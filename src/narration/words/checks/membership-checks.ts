@@ -9,8 +9,8 @@ export const membershipChecks: CheckWordings<keyof MembershipChecks> = {
     section: ({ change }) => (change.type === 'promote' ? 'thesis §4.2.1' : '§6'),
     fact: ({ change }) =>
       change.type === 'promote'
-        ? `After each turn, it checks whether ${change.node} can become a voter`
-        : 'After each turn in a joint configuration, it checks whether it can leave that',
+        ? `It checks whether ${change.node} can become a voter`
+        : 'It checks whether it can leave the joint configuration',
     mark: noted,
   },
   'valid-change': {
@@ -94,7 +94,7 @@ export const transferChecks: CheckWordings<keyof TransferChecks> = {
   'target-caught-up': {
     section,
     fact: ({ to, matchIndex, lastIndex, result }) =>
-      `matchIndex[${to}] is ${matchIndex}, ${result ? 'and' : 'but'} its own log ends at entry ${lastIndex}`,
+      `matchIndex[${to}] is ${matchIndex}, ${result ? 'and' : 'but'} the leader’s log ends at entry ${lastIndex}`,
     so: ({ to, result }) => `, so ${to} ${result ? 'has all entries' : 'must confirm the rest first'}`,
   },
   'transfer-deadline': { section, fact: ({ to }) => `${to} has not taken over within an election timeout` },
