@@ -75,15 +75,22 @@ export function DecisionCard({ node, decision, isPlaying, isEarlier }: DecisionC
   );
 }
 
+/** The line about Figure 2 stays in sight if it covers at most this share of a low card. */
+const MAX_PINNED_SHARE = 1 / 3;
+
 /** Scrolls a low card just far enough for the check that matters. `scrollIntoView` would also move the page. */
 function revealDeciding(card: HTMLElement): void {
   card.scrollTop = 0;
+  const differencePx = card.querySelector('.decision-difference')?.getBoundingClientRect().height ?? 0;
+  const isPinned = card.scrollHeight > card.clientHeight && differencePx <= card.clientHeight * MAX_PINNED_SHARE;
+  card.toggleAttribute('data-pinned', isPinned);
   const check = (
     card.querySelector('[data-mark=broken]') ?? card.querySelector('li:has(strong)')
   )?.getBoundingClientRect();
   const title = card.querySelector('h2')?.getBoundingClientRect();
   if (check === undefined || title === undefined) return;
-  card.scrollTop = Math.max(0, Math.min(check.bottom - card.getBoundingClientRect().bottom, check.top - title.bottom));
+  const bottom = card.getBoundingClientRect().bottom - (isPinned ? differencePx : 0);
+  card.scrollTop = Math.max(0, Math.min(check.bottom - bottom, check.top - title.bottom));
 }
 
 /** Says how the decision differs from Figure 2, and offers a cluster without that difference. */
@@ -96,9 +103,10 @@ function Difference({ text }: { readonly text: string }) {
     const parsed = parseBoxLine(`reset paper nodes ${shown.config.nodes}`, shown.view);
     if ('error' in parsed) throw new Error(parsed.error);
     await runOnPage(shown, actions, parsed.command);
+    actions.notify('info', 'This new cluster appends no no-op, and moves nextIndex as in Figure 2.');
   };
   return (
-    <p className="note">
+    <p className="note decision-difference">
       {text}{' '}
       {canLeave && (
         <Button look="link" title="Start a new cluster with “reset paper”" onClick={() => actions.attempt(startPaper)}>
