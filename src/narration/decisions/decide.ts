@@ -79,13 +79,13 @@ function listChecks({ checks }: TurnRecord, inputs: readonly Input[], hasSeveral
   const seen = new Set<string>();
   return checks.filter((check) => {
     const key = JSON.stringify([check.kind, check.values, hasSeveral && check.input]);
-    if (seen.has(key) || isImplied(check, inputs[check.input ?? -1])) return false;
+    if (seen.has(key) || (!hasSeveral && isImplied(check, inputs[check.input ?? -1]))) return false;
     seen.add(key);
     return true;
   });
 }
 
-/** The input already tells that a timer has expired. That a leader leads is not worth a line at each reply. */
+/** The input already tells that a timer has expired. That a leader leads is not worth a line at a reply. A batch needs a line for each input. */
 function isImplied({ kind, values }: RecordedCheck, input: Input | undefined): boolean {
   if (kind === 'leads') return values.result && input?.type === 'message' && input.message.type.endsWith('-reply');
   return kind === 'timer';

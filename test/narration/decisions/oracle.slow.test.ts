@@ -85,8 +85,8 @@ const verdicts: Readonly<Record<Exclude<Verdict, 'unrecorded'>, true>> = {
   'ends-transfer': true,
 };
 
-/** A card tells the check of a timer as its input. */
-const kinds: Readonly<Record<Exclude<CheckKind, 'timer'>, true>> = {
+const kinds: Readonly<Record<CheckKind, true>> = {
+  timer: true,
   term: true,
   'may-campaign': true,
   vote: true,

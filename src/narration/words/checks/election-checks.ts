@@ -94,7 +94,12 @@ export const electionChecks: CheckWordings<keyof ElectionChecks> = {
     fact: ({ timeoutUs, result }) =>
       `${result ? 'A' : 'No'} majority has answered it in the last ${durationOf(timeoutUs)}`,
   },
-  timer: { section: '§5.2', fact: ({ result }) => `Its timer has ${result ? '' : 'not '}expired`, mark: noted },
+  timer: {
+    section: '§5.2',
+    fact: ({ isLeader, result }) =>
+      result ? `It is time for ${isLeader ? 'a heartbeat' : 'an election'}` : 'Its timer has not expired',
+    mark: noted,
+  },
   'leader-of-term': {
     section: '§5.2',
     fact: ({ leader, term, role, other, result }, { It, is }) => {

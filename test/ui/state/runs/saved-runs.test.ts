@@ -5,6 +5,7 @@ import { branchOffers } from '../../../../src/ui/views/actions/branch-items.tsx'
 import { memoryRuns } from '../../../support/memory-runs.ts';
 import { createSimulatedCluster } from '../../../support/simulated-cluster.ts';
 import { createFrameScheduler } from '../../../../src/ui/state/frame-scheduler.ts';
+import { readRecordedEvents } from '../../../support/recorded-events.ts';
 
 function open() {
   const control = createSimulatedCluster({ seed: 77 });
@@ -42,7 +43,7 @@ it('a lost vote is one click: the branch begins when the vote was sent, and the 
   await saved.branch(lost.point);
   await saved.savePresent();
 
-  const after = await control.events();
+  const after = await readRecordedEvents(control);
   expect(after.slice(0, index + 1)).toEqual(before.slice(0, index + 1));
   expect(after.at(-1)?.event).toMatchObject({ type: 'action', action: { type: 'change-message' } });
   const { runs } = await list.read();
