@@ -57,7 +57,7 @@ it('a lost vote is one click: the branch begins when the vote was sent, and the 
   if (parent === undefined) return;
   await saved.open(parent);
   expect((await control.status()).clock.nowUs).toBe(800_000);
-  expect(await control.events()).toEqual(before);
+  expect(await readRecordedEvents(control)).toEqual(before);
 });
 
 it('a run in which a person did something is saved before a new cluster replaces it', async () => {
