@@ -166,6 +166,7 @@ export interface MembershipChecks {
 export interface TransferChecks {
   'transfer-target': { to: NodeId; result: TransferRefusal | true };
   'target-caught-up': { to: NodeId; matchIndex: number; lastIndex: number; result: boolean };
+  'take-over': { from: NodeId; result: true };
   'transfer-deadline': { to: NodeId; result: false };
 }
 

@@ -140,7 +140,7 @@ const reasons: Readonly<Partial<Record<Verdict, readonly CheckKind[]>>> = {
   'confirms-read': ['lease', 'round-majority', 'awaited-read-index'],
   'counts-confirmation': ['round-reply'],
   'renews-lease': ['round-majority'],
-  'changes-members': ['term-committed', 'caught-up'],
+  'changes-members': ['change-committed'],
   'starts-transfer': ['transfer-target'],
   'hands-over': ['target-caught-up'],
 };

@@ -139,6 +139,7 @@ const kinds: Readonly<Record<CheckKind, true>> = {
   'member-disk': true,
   'transfer-target': true,
   'target-caught-up': true,
+  'take-over': true,
   'transfer-deadline': true,
   admission: true,
   duty: true,

@@ -97,5 +97,6 @@ export const transferChecks: CheckWordings<keyof TransferChecks> = {
       `matchIndex[${to}] is ${matchIndex}, ${result ? 'and' : 'but'} the leader’s log ends at entry ${lastIndex}`,
     so: ({ to, result }) => `, so ${to} ${result ? 'has all entries' : 'must confirm the rest first'}`,
   },
+  'take-over': { section, fact: ({ from }) => `${from} asks it to take over, without waiting for its election timer` },
   'transfer-deadline': { section, fact: ({ to }) => `${to} has not taken over within an election timeout` },
 };
