@@ -56,13 +56,14 @@ function messageOf({ missingRun, clock }: Playground): (typeof messages)[keyof t
 function MissingRunMessage() {
   const store = usePlaygroundStore();
   const actions = useActions();
-  const { title, text } = usePlayground(messageOf);
+  const message = usePlayground(messageOf);
   const progress = usePlayground(({ clock }) => clock.progress);
   return (
     <div className="missing-run">
-      <div role="status">
-        <h2>{title}</h2>
-        <p>{text}</p>
+      {/* Each visit passes through the start, so that is not worth an announcement. */}
+      <div role="status" aria-live={message === messages.starting ? 'off' : 'polite'}>
+        <h2>{message.title}</h2>
+        <p>{message.text}</p>
       </div>
       <div className="missing-run-progress">
         {progress !== undefined && <progress aria-label="Progress" value={progress.share} />}

@@ -68,7 +68,7 @@ describe('The first tour in the README', () => {
         }
         expect
           .soft(
-            (await readAnnouncements(page)).filter(({ isCaption }) => !isCaption),
+            (await readAnnouncements(page)).filter(({ isCaption, text }) => !isCaption || text.startsWith('Starting…')),
             heading,
           )
           .toEqual([]);

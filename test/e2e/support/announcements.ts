@@ -3,6 +3,7 @@ import type { Page } from 'playwright-core';
 /** The new text of a live region. */
 interface Announcement {
   readonly text: string;
+  /** While the page waits for a run, its message takes the place of the caption. */
   readonly isCaption: boolean;
 }
 
@@ -14,7 +15,7 @@ export const noteAnnouncements = `(() => {
     for (const region of document.querySelectorAll('[aria-live], [role=status], [role=alert], [role=log], output')) {
       const text = region.textContent.trim();
       if (text !== '' && text !== texts.get(region) && region.getAttribute('aria-live') !== 'off') {
-        announcements.push({ text, isCaption: region.matches(':is(.caption, .spoken-caption) *') && region.querySelector('button') === null });
+        announcements.push({ text, isCaption: region.matches(':is(.caption, .spoken-caption, .missing-run) *') && region.querySelector('button') === null });
       }
       texts.set(region, text);
     }
