@@ -88,6 +88,8 @@ const brokenBy: Readonly<Partial<Record<CheckKind, SabotageName>>> = {
   'round-reply': 'late-answer-confirms-read',
 };
 
+const rulesBrokenBy = new Map(sabotageNames.map((name) => [name, rulesOf([name])]));
+
 /** The result of the check by other rules. */
 export function judge<Kind extends CheckKind>(
   { kind, values }: CheckOf<Kind>,
@@ -110,7 +112,7 @@ export function addDemanded<Kind extends CheckKind>(
 export function findSabotage(check: Check, sabotages: readonly SabotageName[] = []): SabotageName | undefined {
   if (check.kind === 'duty') return neglectedBy[check.values.duty].find((name) => sabotages.includes(name));
   const demanded = judge(check, defaultRules);
-  const changes = (name: SabotageName): boolean => judge(check, rulesOf([name])) !== demanded;
+  const changes = (name: SabotageName): boolean => judge(check, rulesBrokenBy.get(name) ?? defaultRules) !== demanded;
   if (check.demanded !== undefined) return sabotages.length === 1 ? sabotages[0] : sabotages.find(changes);
   if (check.kind === 'match-index' && check.values.known === 0 && check.values.reported > 0) return 'match-index-kept';
   return sabotageNames.find(changes) ?? brokenBy[check.kind];

@@ -163,7 +163,7 @@ function wordVerdict(
     'has-saved': 'finishes a disk write',
     'appends-command': `appends the request as entry ${saved?.first}`,
     'forwards-request': 'forwards the request',
-    'refuses-request': 'refuses the request',
+    'refuses-request': `refuses ${theirs}`,
     'passes-answer': 'passes the answer on to the client',
     'queues-read': 'needs a confirmation for the read',
     'counts-confirmation': `counts ${from}’s confirmation`,

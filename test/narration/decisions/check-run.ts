@@ -46,7 +46,8 @@ export function checkRun(
       turns += 1;
       const isRoutine = timeline.slice(turn.from, turn.to).every(({ event }) => isNoise(event, undefined));
       const hasRound = turn.record?.checks.some(({ kind }) => kind === 'round-reply') === true;
-      if (isRoutine && !hasRound && turns % IDLE_STRIDE !== 0) continue;
+      const isCommon = turn.record?.inputs.every((type) => type === 'received' || type === 'timer') === true;
+      if (isRoutine && isCommon && !hasRound && turns % IDLE_STRIDE !== 0) continue;
       const decision = distort(decide(timeline, turn));
       const words = transcribe(decision, config);
       const caption = tellDecision(decision, { config, provenance: simulated }).text;

@@ -75,6 +75,10 @@ export const decisionClaims: readonly Claim<Reaction>[] = [
     /refuses the request/,
     ({ step }) => step.sent.some(({ message }) => message.type === 'client-reply' && !('result' in message.outcome)),
   ],
+  [
+    /refuses n\d+’s read index request/,
+    ({ step }) => step.sent.every(({ message }) => message.type !== 'read-index-reply' || message.index === undefined),
+  ],
   [/steps down/, ({ was, is }) => was.role === 'leader' && is.role !== 'leader'],
   [
     /votes for (n\d+), because its vote is free/,
