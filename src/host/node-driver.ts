@@ -375,7 +375,7 @@ export class NodeDriver {
     const { role, lastApplied, commitIndex } = this.#core;
     if (this.#proposals.size > 0 && role !== 'leader') {
       const awaited = this.#rules.lastAwaitedIndex(lastApplied, commitIndex);
-      this.#recorder?.require('abandon-writes', awaited <= commitIndex);
+      this.#recorder?.noteDuty('abandon-writes', awaited <= commitIndex);
       this.#proposals.abandonAfter(nowUs, awaited);
     }
     if (this.#isSnapshotDue()) this.takeSnapshot(nowUs);

@@ -78,7 +78,7 @@ export class TurnRecorder implements Tracer {
     this.#add<Kind>({ kind, values, input: this.#input });
   }
 
-  require(duty: Duty, isDone: boolean): void {
+  noteDuty(duty: Duty, isDone: boolean): void {
     if (!isDone) this.note('duty', { duty, result: false });
   }
 

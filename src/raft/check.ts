@@ -14,7 +14,7 @@ export interface Tracer {
   handle(input: Input | undefined): void;
   note<Kind extends CheckKind>(kind: Kind, values: Comparison<Kind>): void;
   /** Notes a step that Raft demands, if the node leaves it out. */
-  require(duty: Duty, isDone: boolean): void;
+  noteDuty(duty: Duty, isDone: boolean): void;
   resetElectionTimer(): void;
 }
 

@@ -173,9 +173,9 @@ export class RaftCore {
     if (write !== undefined) {
       write.sequence = this.durability.begin(this.term, this.votedFor, log.lastIndex);
       write.term = this.rules.termToPersist(this.term, log.lastTerm);
-      this.tracer?.require('save-term', write.term === this.term);
+      this.tracer?.noteDuty('save-term', write.term === this.term);
       write.votedFor = this.rules.voteToPersist(this.votedFor);
-      this.tracer?.require('save-vote', write.votedFor === this.votedFor);
+      this.tracer?.noteDuty('save-vote', write.votedFor === this.votedFor);
       if (this.changedFrom > 0) {
         if (this.changedFrom <= this.lastIndexBefore) write.truncateFrom = this.changedFrom;
         write.entries = log.slice(Math.max(this.changedFrom, log.base.index + 1), log.lastIndex);
@@ -212,7 +212,7 @@ export class RaftCore {
   /** Returns true if the node answers a message of an older term (§5.1). */
   answersStaleTerm(): boolean {
     const answers = this.rules.repliesToStaleTerm();
-    this.tracer?.require('answer-stale-term', answers);
+    this.tracer?.noteDuty('answer-stale-term', answers);
     return answers;
   }
 
@@ -248,7 +248,7 @@ export class RaftCore {
   findPendingVoteWrite(): number {
     const { voteSequence, durableSequence } = this.durability;
     const awaited = this.rules.sendAfterWrite(voteSequence, durableSequence);
-    this.tracer?.require('save-before-sending', awaited > 0 || voteSequence <= durableSequence);
+    this.tracer?.noteDuty('save-before-sending', awaited > 0 || voteSequence <= durableSequence);
     return awaited;
   }
 
@@ -257,7 +257,7 @@ export class RaftCore {
     const sequence = this.durability.sequenceHolding(index);
     const { durableSequence } = this.durability;
     const awaited = this.rules.acknowledgeAfterWrite(sequence, durableSequence);
-    this.tracer?.require('save-before-acknowledging', awaited > 0 || sequence <= durableSequence);
+    this.tracer?.noteDuty('save-before-acknowledging', awaited > 0 || sequence <= durableSequence);
     this.send(to, message, awaited);
   }
 
@@ -352,7 +352,7 @@ export class RaftCore {
     const { index } = snapshot;
     const before = this.configuration;
     const configuration = this.rules.configurationAfterSnapshot(snapshot.configuration, this.configurationAt(index));
-    this.tracer?.require('use-snapshot-members', isSameConfiguration(configuration, snapshot.configuration));
+    this.tracer?.noteDuty('use-snapshot-members', isSameConfiguration(configuration, snapshot.configuration));
     this.configurations.restore({ index, configuration }, this.log.lastIndex);
     if (!isSameConfiguration(this.configuration, before)) this.onConfigurationChanged('configuration-from-snapshot');
   }

@@ -301,7 +301,7 @@ export function handleTimeoutNow(core: RaftCore, from: NodeId, message: TimeoutN
   if (comparison === 'higher') advanceTerm(core, message.term, from);
   core.tracer?.note('take-over', { from, result: true });
   const skipsPreVote = core.rules.skipsPreVote();
-  core.tracer?.require('skip-pre-vote', skipsPreVote || core.config.preVote !== true);
+  core.tracer?.noteDuty('skip-pre-vote', skipsPreVote || core.config.preVote !== true);
   if (skipsPreVote && canCampaign(core)) startElection(core, 'timeout-now');
   else handleElectionTimeout(core);
 }

@@ -13,12 +13,12 @@ export function becomeLeader(core: RaftCore): void {
   core.role = 'leader';
   core.leader = config.id;
   const lastIndex = rules.lastIndexAfterElection(log.lastIndex, core.commitIndex);
-  tracer?.require('keep-log', lastIndex === log.lastIndex);
+  tracer?.noteDuty('keep-log', lastIndex === log.lastIndex);
   if (lastIndex < log.lastIndex) core.truncateFrom(lastIndex + 1, config.id);
   for (const peer of core.peers) {
     peer.reset(log.lastIndex + 1, rules.matchIndexAfterElection(peer.matchIndex), core.nowUs);
   }
-  tracer?.require('reset-match-index', !core.peers.some(({ matchIndex }) => matchIndex > 0));
+  tracer?.noteDuty('reset-match-index', !core.peers.some(({ matchIndex }) => matchIndex > 0));
   core.quorumCheckUs = 0;
   if (core.observe) {
     const peers = core.peers.map(({ id }) => id);
@@ -30,7 +30,7 @@ export function becomeLeader(core: RaftCore): void {
   reads.confirmedRound = 0;
   reads.open.length = 0;
   resetLease(core);
-  tracer?.require('append-no-op', config.noOp === false || rules.appendsNoOp());
+  tracer?.noteDuty('append-no-op', config.noOp === false || rules.appendsNoOp());
   if (config.noOp !== false && rules.appendsNoOp()) {
     core.append([{ type: 'no-op', index: log.lastIndex + 1, term }], undefined);
   }

@@ -150,7 +150,7 @@ export function giveUpLease(core: RaftCore, to: NodeId): void {
   const { config, rules, lease } = core;
   if (config.lease === undefined || lease.givenUp) return;
   lease.givenUp = rules.givesUpLease();
-  core.tracer?.require('give-up-lease', lease.givenUp);
+  core.tracer?.noteDuty('give-up-lease', lease.givenUp);
   if (!lease.givenUp) return;
   lease.heldUntilUs = 0;
   if (core.observe) core.emit({ type: 'lease-released', to, rule: 'lease-transfer' });

@@ -238,7 +238,7 @@ function start(core: RaftCore): void {
   }
   if (snapshot !== undefined) {
     core.addEffect({ type: 'restore', snapshot });
-    tracer?.require(
+    tracer?.noteDuty(
       'use-snapshot-members',
       isSameConfiguration(core.configurationAt(snapshot.index), snapshot.configuration),
     );

@@ -20,12 +20,12 @@ export function advanceTerm(core: RaftCore, term: number, from: NodeId): void {
 export function becomeFollower(core: RaftCore, leader: NodeId | undefined, rule: RuleId): void {
   const { lease, role, rules, term, votedFor, tracer } = core;
   core.setTermAndVote(term, rules.voteAfterStepDown(votedFor, term, term));
-  tracer?.require('keep-vote', core.votedFor === votedFor);
+  tracer?.noteDuty('keep-vote', core.votedFor === votedFor);
   core.role = 'follower';
   core.leader = leader;
   core.votes.clear();
   core.transfer = rules.transferAfterStepDown(core.transfer);
-  tracer?.require('end-transfer', core.transfer === undefined);
+  tracer?.noteDuty('end-transfer', core.transfer === undefined);
   lease.heldUntilUs = 0;
   lease.waitUntilUs = 0;
   lease.givenUp = false;
