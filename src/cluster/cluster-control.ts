@@ -552,7 +552,7 @@ interface ScreenControl {
 export interface CarriedOut {
   /** The actions that were performed. */
   readonly actions: readonly Action[];
-  /** What the line itself does not say. */
+  /** A reply to the person, if the line itself does not show the result. */
   readonly answer?: string | undefined;
   /** Set if the command only lets the clock run, up to that virtual time in milliseconds. */
   readonly untilMs?: number;

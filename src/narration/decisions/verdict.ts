@@ -57,7 +57,7 @@ function findFollowerVerdict(events: readonly TimelineEvent[]): Verdict | undefi
   return findEvent(events, 'commit-advanced') ? 'commits' : 'accepts-heartbeat';
 }
 
-/** What becomes of a request of a client, a person or the node's own store. */
+/** The verdict on a request of a client, a person or the node's own store. */
 function findRequestVerdict(input: Input, events: readonly TimelineEvent[]): Verdict | undefined {
   if (findEvent(events, 'membership-refused')) return 'refuses-change';
   if (findEvent(events, 'transfer-refused')) return 'refuses-transfer';

@@ -27,7 +27,7 @@ export interface DecisionWords {
     readonly sabotage: SabotageName | undefined;
   })[];
   readonly effects: readonly string[];
-  /** What the node does in another way than Figure 2. */
+  /** The difference between this decision and Figure 2. */
   readonly difference: string | undefined;
   /** Says that checks are missing. */
   readonly gap: string | undefined;

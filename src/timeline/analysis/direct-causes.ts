@@ -218,7 +218,7 @@ const outputTypes: ReadonlySet<EventBody['type']> = new Set([
   'lease-promised',
 ]);
 
-/** What the record of the turn proves about an event that names no cause. */
+/** Finds the causes of an event that names none, as far as the record of its turn proves it. */
 function findInTurn(effect: Effect): DirectCauses {
   const { actor, turn, inTurn } = effect;
   if (turn.record === undefined) return { cause: findAction(effect) };
