@@ -2,6 +2,7 @@ import { neededIn, type Tallies } from '../../base/tally.ts';
 import type { Rules } from '../../raft/rules.ts';
 import { type Configuration, membersOf, type NodeId } from '../../raft/types.ts';
 import { hasOtherDisk, type Membership, membershipIn, presentConfiguration } from '../../timeline/view/membership.ts';
+import { findPendingChange } from '../../timeline/account/configurations.ts';
 import { findLeader } from '../../timeline/account/leaders.ts';
 import type { Situation } from '../../timeline/account/situation.ts';
 import { type NodeView, tellsVotes, type View } from '../../timeline/view/view.ts';
@@ -69,21 +70,29 @@ export function voteShare(votes: Tallies): number {
 
 /**
  * `starting`: no node has reported a configuration yet. `new-disk`: a member whose disk the cluster does not know, so that it does not
- * count. `joining`: a learner that gets a vote once it has caught up. `removed`: an outsider that was a member.
+ * count. `joining`: a learner that gets a vote once it has caught up. `removed`: an outsider that was a member. `leaving`: only an
+ * uncommitted entry removes it.
  */
-export type MembershipNow = Membership | 'starting' | 'new-disk' | 'joining' | 'removed';
+export type MembershipNow = Membership | 'starting' | 'new-disk' | 'joining' | 'removed' | 'leaving';
 
+/** The place of a node in the cluster. The node itself may not know it yet. */
 export function membershipNow(view: View, id: NodeId): MembershipNow {
-  return membershipOf(view.nodes[id], id, presentConfiguration(view));
+  const membership = membershipOf(view.nodes[id], id, presentConfiguration(view));
+  const isOutside = membership === 'removed' || membership === 'outsider';
+  return isOutside && findPendingChange(view)?.changed.includes(id) === true ? 'leaving' : membership;
 }
 
-/** Returns true for a node that was a member of the cluster. */
+/** Returns true for a node whose removal is committed. */
 export function isRemoved(view: View, id: NodeId): boolean {
   return membershipNow(view, id) === 'removed';
 }
 
 /** `present` is the cluster's configuration. */
-export function membershipOf(node: NodeView | undefined, id: NodeId, present: Configuration): MembershipNow {
+export function membershipOf(
+  node: NodeView | undefined,
+  id: NodeId,
+  present: Configuration,
+): Exclude<MembershipNow, 'leaving'> {
   if (present.voters.length === 0) return 'starting';
   if (node !== undefined && hasOtherDisk({ nodes: { [id]: node } }, present, id)) return 'new-disk';
   if (present.joining?.includes(id) === true) return 'joining';
@@ -100,6 +109,7 @@ export function membershipWord(membership: MembershipNow): string | undefined {
     'new-disk': 'new disk',
     joining: 'joining',
     removed: 'removed',
+    leaving: 'leaving',
     learner: 'learner',
     outsider: 'not a member',
   };

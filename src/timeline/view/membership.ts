@@ -19,7 +19,7 @@ export function membershipIn({ voters, outgoing, learners }: Configuration, id: 
 
 /**
  * The configuration of the leader with the highest term. Without a leader, that of the node with the most up-to-date log. Nodes
- * that are down count only if all are down.
+ * that are down count only if all are down. It speaks for the cluster: all that is said about one node uses that node's own.
  */
 export function presentConfiguration(view: View): Configuration {
   const known = configurations.get(view) ?? findConfiguration(view);
@@ -54,12 +54,16 @@ const configurations = new WeakMap<View, Configuration>();
 
 /** {@link presentConfiguration} without its cache, for a view that still changes. */
 export function findConfiguration(view: Pick<View, 'nodes' | 'world'>): Configuration {
+  return findForemost(view)?.configuration ?? configurationOf([]);
+}
+
+/** The node that holds the {@link presentConfiguration}. */
+export function findForemost(view: Pick<View, 'nodes' | 'world'>): NodeView | undefined {
   const nodes = nodesOf(view);
   const running = nodes.filter(({ id }) => view.world.machines[id]?.status !== 'down');
   const among = running.length > 0 ? running : nodes;
   const leaders = among.filter(({ role }) => role === 'leader');
-  const best = leaders.length > 0 ? highest(leaders, ({ term }) => [term]) : highest(among, logEnd);
-  return best?.configuration ?? configurationOf([]);
+  return leaders.length > 0 ? highest(leaders, ({ term }) => [term]) : highest(among, logEnd);
 }
 
 /** Why a member cannot take part in decisions at the moment. `unreachable`: it may, but the page cannot tell. */

@@ -1,0 +1,109 @@
+import { type Configuration, type Entry, membersOf, type NodeId } from '../../raft/types.ts';
+import { isSameData } from '../run/world.ts';
+import { findForemost, membershipIn } from '../view/membership.ts';
+import { nodesOf } from '../view/selectors.ts';
+import { entryAt, lastIndexOf, type NodeView, tellsLog, termAt, type View } from '../view/view.ts';
+import { isCommitted, isReplaced } from './copies.ts';
+import { runningAmong } from './network.ts';
+
+type ConfigurationEntry = Extract<Entry, { readonly type: 'configuration' }>;
+
+/** A change of members that is in a log, and that no node has committed. */
+export interface PendingChange {
+  readonly entry: ConfigurationEntry;
+  /** A node whose log has the entry: the leader, if there is one. */
+  readonly holder: NodeId;
+  /** The nodes whose membership the entry changes, as far as the logs tell. */
+  readonly changed: readonly NodeId[];
+}
+
+/** Running nodes that count the same voters and learners. */
+export interface Camp {
+  readonly configuration: Configuration;
+  readonly nodes: readonly NodeId[];
+}
+
+/** Returns the entry of a node's own configuration, unless some node has committed it. A node uses it either way (thesis §4.1). */
+export function findUncommittedEntry(view: View, node: NodeView): ConfigurationEntry | undefined {
+  if (!ownEntries.has(node)) ownEntries.set(node, findOwnEntry(node));
+  const entry = ownEntries.get(node);
+  return entry === undefined || isCommitted(view, entry) ? undefined : entry;
+}
+
+/** A cache, because a node that has restarted knows of no commit, and the search then passes its whole log. */
+const ownEntries = new WeakMap<NodeView, ConfigurationEntry | undefined>();
+
+function findOwnEntry(node: NodeView): ConfigurationEntry | undefined {
+  for (let index = lastIndexOf(node); index > Math.max(node.commitIndex, node.base.index); index -= 1) {
+    const entry = entryAt(node, index);
+    if (entry?.type === 'configuration' && isSameData(entry.configuration, node.configuration)) return entry;
+  }
+  return undefined;
+}
+
+const pendingChanges = new WeakMap<View, PendingChange | undefined>();
+
+/** Returns the change that led to the cluster's configuration, until it is committed or another entry is committed in its place. */
+export function findPendingChange(view: View): PendingChange | undefined {
+  if (!pendingChanges.has(view)) pendingChanges.set(view, searchPendingChange(view));
+  return pendingChanges.get(view);
+}
+
+function searchPendingChange(view: View): PendingChange | undefined {
+  const holder = findForemost(view);
+  const entry = holder && findUncommittedEntry(view, holder);
+  if (holder === undefined || entry === undefined || isReplaced(view, entry)) return undefined;
+  const former = findFormer(view, holder, entry);
+  const changed = nodesOf(view).filter((node) => {
+    const membership = membershipIn(entry.configuration, node.id);
+    if (former !== undefined) return membership !== membershipIn(former, node.id);
+    // A node that an earlier change removed has received nothing since, so its log ends before the snapshot.
+    return membership === 'outsider' && node.configuration.voters.length > 0 && lastIndexOf(node) > holder.base.index;
+  });
+  return { entry, holder: holder.id, changed: changed.map(({ id }) => id) };
+}
+
+/**
+ * The configuration before an entry. If the log has no earlier one, it is the first one or that of the snapshot, and a view holds
+ * neither. Then a node tells it whose log reaches the snapshot, and whose own configuration is committed.
+ */
+function findFormer(view: View, { base, log }: NodeView, { index }: ConfigurationEntry): Configuration | undefined {
+  const earlier = log.findLast((entry) => entry.type === 'configuration' && entry.index < index);
+  if (earlier?.type === 'configuration') return earlier.configuration;
+  return nodesOf(view).find(
+    (node) =>
+      node.configuration.voters.length > 0 &&
+      (node.base.index > base.index || termAt(node, base.index) === base.term) &&
+      findUncommittedEntry(view, node) === undefined,
+  )?.configuration;
+}
+
+/**
+ * Groups the running nodes by their configuration, the cluster's own first. Empty if they agree. A node that knows no members has
+ * no opinion. A node whose removal is committed is left out, because no leader will ever tell it the members again.
+ */
+export function findDisagreement(view: View): readonly Camp[] {
+  const foremost = findForemost(view);
+  if (foremost === undefined) return [];
+  const members = [...membersOf(foremost.configuration), ...(findPendingChange(view)?.changed ?? [])];
+  const camps = [{ configuration: foremost.configuration, nodes: [] as NodeId[] }];
+  for (const node of runningAmong(view, view.world.nodes)) {
+    const { id, configuration } = node;
+    // Another program that does not tell its log need not tell each change of members either.
+    if (configuration.voters.length === 0 || !tellsLog(node) || !members.includes(id)) continue;
+    const camp = camps.find((one) => hasSameMembers(one.configuration, configuration));
+    if (camp === undefined) camps.push({ configuration, nodes: [id] });
+    else camp.nodes.push(id);
+  }
+  const held = camps.filter(({ nodes }) => nodes.length > 0);
+  return held.length > 1 ? held : [];
+}
+
+/** Returns true if each node has the same membership in both. */
+export function hasSameMembers(one: Configuration, other: Configuration): boolean {
+  if (one === other) return true;
+  return (
+    one.outgoing.length === other.outgoing.length &&
+    [...membersOf(one), ...membersOf(other)].every((id) => membershipIn(one, id) === membershipIn(other, id))
+  );
+}
