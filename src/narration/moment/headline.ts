@@ -2,7 +2,9 @@ import { neededIn, type Tally } from '../../base/tally.ts';
 import { countOf, listed, pluralize } from '../../base/text.ts';
 import type { Detail } from '../names/story-terms.ts';
 import { type Account, accountOf } from '../../timeline/account/account.ts';
+import { findDisagreement, findPendingChange } from '../../timeline/account/configurations.ts';
 import type { Leader } from '../../timeline/account/leaders.ts';
+import { findLeases, findLeaseWait } from '../../timeline/account/leases.ts';
 import { runningAmong } from '../../timeline/account/network.ts';
 import { rulesIn, tally } from '../../timeline/view/quorum.ts';
 import { hasBrokenRules, type Situation } from '../../timeline/account/situation.ts';
@@ -10,7 +12,7 @@ import { nearestMajority } from '../../timeline/analysis/nearest-majority.ts';
 import { hasLostMembers, obstacleOf, presentConfiguration } from '../../timeline/view/membership.ts';
 import type { NodeView, View } from '../../timeline/view/view.ts';
 import { isReconnecting, type NameNode, namesIn } from '../names/devices.ts';
-import { findCandidates } from '../../timeline/account/elections.ts';
+import { chanceOf, findCandidates } from '../../timeline/account/elections.ts';
 import { type Narrated, situationOf } from '../narrated.ts';
 import { tallyVotes } from './node-status.ts';
 import { nameProblem } from './problem-words.ts';
@@ -26,6 +28,8 @@ export interface HeadlineText {
   /** True if the cluster cannot repair itself, or has broken a rule. */
   readonly isBroken: boolean;
 }
+
+const DISAGREEMENT = 'The nodes disagree about the members.';
 
 const say = (title: string, detail = '', isBroken = false): HeadlineText => ({ title, detail, isBroken });
 
@@ -58,11 +62,16 @@ function describeState(narrated: Narrated): HeadlineText {
   const unheard = findUnheardLeader(narrated);
   if (unheard !== undefined) return say(`No news from ${name(unheard)}`, 'It led when this page last heard it.');
   const named = problem && nameProblem(problem, name);
-  if (named !== undefined) return say(...named, problem?.type !== 'unseen' && problem?.type !== 'offline');
+  if (named !== undefined && (problem?.type === 'unseen' || problem?.type === 'offline')) return say(...named);
+  const isDisputed = situation.origin !== 'program' && findDisagreement(view).length > 0;
+  // The line below a problem does not wrap, and its count of voters would hold for only some nodes.
+  if (named !== undefined) return say(named[0], isDisputed ? DISAGREEMENT : named[1], true);
   const leader = leaders.find(({ state }) => state === 'working');
-  return leader === undefined
-    ? describeLeaderless(situation, account, name)
-    : describeLeader(situation, account, leader, name);
+  const text =
+    leader === undefined
+      ? describeLeaderless(situation, account, name)
+      : describeLeader(situation, account, leader, name);
+  return isDisputed && !text.isBroken ? { ...text, detail: `${text.detail} ${DISAGREEMENT}` } : text;
 }
 
 function describeLeader(
@@ -81,21 +90,23 @@ function describeLeader(
       true,
     );
   }
+  const leaseWait = describeLeaseWait(situation, id, name);
   if (leaders.length > 1) {
     const keepsRules = origin !== 'program' && !hasBrokenRules(situation);
     return say(
       `${countWord(leaders.length)} leaders, one majority`,
-      keepsRules ? `Only ${name(id)} can commit new writes.` : `A majority follows only ${id}.`,
+      leaseWait ?? (keepsRules ? `Only ${name(id)} can commit new writes.` : `A majority follows only ${id}.`),
     );
   }
   if (problem?.type === 'snapshot-loop') {
     return say(`${id} is the leader`, `${problem.follower} needs snapshot after snapshot.`);
   }
-  const configuration = presentConfiguration(view);
+  const configuration = view.nodes[id]?.configuration ?? presentConfiguration(view);
   const tallies = tally(situation, configuration, (voter) => obstacleOf(view, configuration, voter, id) === undefined);
   const [reach = { count: 0, voters: 0 }, incoming] = tallies;
   const region = view.world.regions?.nodes[id];
   const title = region === undefined ? `${name(id)} is the leader` : `${id} leads from ${region}`;
+  if (leaseWait !== undefined) return say(title, leaseWait);
   if (incoming !== undefined) {
     return say(
       title,
@@ -109,11 +120,21 @@ function describeLeader(
   const ahead =
     view.world.byHand === true ? runningAmong(view, configuration.voters).find((node) => node.term > term) : undefined;
   if (ahead !== undefined) return say(title, `Term ${term}, but ${ahead.id} is already in term ${ahead.term}.`);
+  if (findPendingChange(view) !== undefined) return say(title, 'A change is not committed yet.');
   const wait = region === undefined || view.world.byHand === true ? undefined : describeWait(view, id);
   return say(
     title,
-    wait ?? `Term ${term}, ${describeReach(reach, configuration.learners.length > 0 ? 'voters' : 'nodes')}.`,
+    wait ?? `Term ${term}${describeReach(reach, configuration.learners.length > 0 ? 'voters' : 'nodes')}.`,
   );
+}
+
+/** The new leader knows only how long an earlier lease can last. That lease may have ended already, for example in a crash. */
+function describeLeaseWait(situation: Situation, id: string, name: NameNode): string | undefined {
+  if (findLeaseWait(situation, id) === undefined) return undefined;
+  const earlier = findLeases(situation).find(({ holder }) => holder !== id);
+  return earlier === undefined
+    ? `${name(id)} waits, because an earlier lease may still run.`
+    : `${name(id)} waits for the lease of ${name(earlier.holder)} to end.`;
 }
 
 function describeLeaderless(situation: Situation, { leaders, problem }: Account, name: NameNode): HeadlineText {
@@ -132,15 +153,19 @@ function describeLeaderless(situation: Situation, { leaders, problem }: Account,
     if (isElecting) return say('Electing a new leader', `${trouble}.`);
     return say(trouble, isByHand ? 'No working leader.' : `No working leader for ${wait}.`);
   }
-  if (isByHand) return describeCandidates(view, candidates);
+  if (isByHand) return describeCandidates(situation, candidates);
   if (problem?.type === 'old-messages') return say('No leader', `Old messages delay the election, for ${wait} now.`);
   if (isElecting) return say('Electing a leader', `No leader for ${wait}.`);
   if (view.world.manualElections === true) return say('No leader', `For ${wait} now. The election timers are stopped.`);
   return say('No leader', `For ${wait} now. The election timers run.`);
 }
 
-function describeCandidates(view: View, [first, ...rivals]: readonly NodeView[]): HeadlineText {
-  if (first === undefined) return say('No leader', 'No timer runs. Time out a node.');
+function describeCandidates(situation: Situation, [first, ...rivals]: readonly NodeView[]): HeadlineText {
+  const { view } = situation;
+  if (first === undefined) {
+    const mayWin = view.world.nodes.some((id) => ['can-win', 'unknown'].includes(chanceOf(situation, id).type));
+    return say('No leader', mayWin ? 'No timer runs. Time out a node.' : 'No timer runs.');
+  }
   if (rivals.length > 0) return say('Electing a leader', `${countWord(rivals.length + 1)} nodes campaign.`);
   const [votes, incoming] = tallyVotes(first, rulesIn(view));
   const count =
@@ -161,9 +186,10 @@ function describeWait(view: View, leader: string): string | undefined {
   return `A commit waits for ${region === home ? 'another zone' : region}: ${countOf(Math.round(majority.roundTripMs))} ms.`;
 }
 
+/** The links and machines tell whom a leader can reach, but not who has heard it. */
 function describeReach({ count: reached, voters }: Tally, noun: string): string {
-  if (voters === 1) return 'as a majority by itself';
-  if (reached === voters) return `with all ${voters} ${noun}`;
+  if (voters === 1) return ', as a majority by itself';
+  if (reached === voters) return `. All ${voters} ${noun} are running`;
   // A broken rule can make do with less.
-  return `with ${2 * reached > voters ? 'a majority: ' : ''}${reached} of ${voters} ${noun}`;
+  return `. It reaches ${2 * reached > voters ? 'a majority: ' : ''}${reached} of ${voters} ${noun}`;
 }

@@ -5,7 +5,7 @@ import { hasOtherDisk, type Membership, membershipIn, presentConfiguration } fro
 import { findPendingChange } from '../../timeline/account/configurations.ts';
 import { findLeader } from '../../timeline/account/leaders.ts';
 import type { Situation } from '../../timeline/account/situation.ts';
-import { type NodeView, tellsVotes, type View } from '../../timeline/view/view.ts';
+import { type NodeView, tellsLog, tellsVotes, type View } from '../../timeline/view/view.ts';
 import { shownDrift } from '../../timeline/describe/drift-words.ts';
 import type { Machine } from '../../timeline/run/world.ts';
 import type { Detail } from '../names/story-terms.ts';
@@ -75,11 +75,17 @@ export function voteShare(votes: Tallies): number {
  */
 export type MembershipNow = Membership | 'starting' | 'new-disk' | 'joining' | 'removed' | 'leaving';
 
-/** The place of a node in the cluster. The node itself may not know it yet. */
+/** The cluster's configuration says whether a node is a member. Its own says which kind, because it acts by that (thesis §4.1). */
 export function membershipNow(view: View, id: NodeId): MembershipNow {
-  const membership = membershipOf(view.nodes[id], id, presentConfiguration(view));
-  const isOutside = membership === 'removed' || membership === 'outsider';
-  return isOutside && findPendingChange(view)?.changed.includes(id) === true ? 'leaving' : membership;
+  const node = view.nodes[id];
+  const membership = membershipOf(node, id, presentConfiguration(view));
+  if (membership === 'removed' || membership === 'outsider') {
+    return findPendingChange(view)?.changed.includes(id) === true ? 'leaving' : membership;
+  }
+  if (node === undefined || membership === 'starting' || membership === 'new-disk') return membership;
+  const isDown = view.world.machines[id]?.status === 'down';
+  const own = !isDown && tellsLog(node) ? membershipOf(undefined, id, node.configuration) : 'starting';
+  return own === 'starting' || own === 'outsider' ? membership : own;
 }
 
 /** Returns true for a node whose removal is committed. */
@@ -88,11 +94,7 @@ export function isRemoved(view: View, id: NodeId): boolean {
 }
 
 /** `present` is the cluster's configuration. */
-export function membershipOf(
-  node: NodeView | undefined,
-  id: NodeId,
-  present: Configuration,
-): Exclude<MembershipNow, 'leaving'> {
+function membershipOf(node: NodeView | undefined, id: NodeId, present: Configuration): MembershipNow {
   if (present.voters.length === 0) return 'starting';
   if (node !== undefined && hasOtherDisk({ nodes: { [id]: node } }, present, id)) return 'new-disk';
   if (present.joining?.includes(id) === true) return 'joining';

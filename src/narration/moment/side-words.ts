@@ -3,6 +3,8 @@ import { listed } from '../../base/text.ts';
 import type { NodeId } from '../../raft/types.ts';
 import { judgeSides } from '../../timeline/account/account.ts';
 import { chanceOf } from '../../timeline/account/elections.ts';
+import { findLeader } from '../../timeline/account/leaders.ts';
+import { findLeaseWait } from '../../timeline/account/leases.ts';
 import { formQuorum, isQuorum, rulesIn } from '../../timeline/view/quorum.ts';
 import { runningAmong } from '../../timeline/account/network.ts';
 import type { Situation } from '../../timeline/account/situation.ts';
@@ -16,7 +18,14 @@ export const FALSE_MAJORITY = 'Counts as a majority (the bug)';
 /** The title of an island. */
 export interface SideText {
   /** It names only the size of the side if its progress is unknown. */
-  readonly verdict: 'Can commit' | 'Cannot commit' | 'Majority' | typeof FALSE_MAJORITY | 'Minority' | 'No majority';
+  readonly verdict:
+    | 'Can commit'
+    | 'Cannot commit'
+    | 'Waits for a lease'
+    | 'Majority'
+    | typeof FALSE_MAJORITY
+    | 'Minority'
+    | 'No majority';
   /** `3 of 5`: its running voters, in a joint configuration among the set that has too few. */
   readonly count: string;
 }
@@ -36,7 +45,11 @@ export function describeSide(narrated: Narrated, node: NodeId, isGuided: boolean
   const size = short === undefined && voters > 0 ? 'Majority' : lack;
   const verdicts = { can: 'Can commit', cannot: 'Cannot commit', unknown: size } as const;
   const isSilent = isGuided || findViolation(situation) !== undefined;
-  return { verdict: isSilent ? size : verdicts[progress?.type ?? 'unknown'], count: `${count} of ${voters}` };
+  const waitsForLease = nodes.some(
+    (id) => findLeaseWait(situation, id) !== undefined && findLeader(situation, id)?.state === 'working',
+  );
+  const verdict = waitsForLease ? 'Waits for a lease' : verdicts[progress?.type ?? 'unknown'];
+  return { verdict: isSilent ? size : verdict, count: `${count} of ${voters}` };
 }
 
 /** Without joint consensus, a side that has missed a change can still be a majority of the old voters (Figure 10). */

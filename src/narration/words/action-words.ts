@@ -1,8 +1,9 @@
 import { neededIn } from '../../base/tally.ts';
 import { capitalize, oneLine } from '../../base/text.ts';
 import type { HostedStatus } from '../../cluster/cluster-control.ts';
-import { membersOf, type NodeId } from '../../raft/types.ts';
+import { type Configuration, membersOf, type NodeId } from '../../raft/types.ts';
 import { judgeSides } from '../../timeline/account/account.ts';
+import { findPendingChange } from '../../timeline/account/configurations.ts';
 import { findCommittedEnd } from '../../timeline/account/copies.ts';
 import { canTalk } from '../../timeline/account/network.ts';
 import { hasKeptLead } from '../../timeline/account/recent-actions.ts';
@@ -177,9 +178,19 @@ function tellLinks(now: Now, type: Action['type'], leader: NodeId): Line | undef
   return type === 'heal' ? undefined : (tellCut(now, leader) ?? partial);
 }
 
-function nameMajority(situation: Situation): string {
+/** The working leader decides what is enough, so its own configuration counts. */
+function configurationOfLeader({ view, leader }: Now): Configuration {
+  return view.nodes[leader?.id ?? '']?.configuration ?? presentConfiguration(view);
+}
+
+/** Says why the leader does not count a node that its configuration lacks. */
+function explainOutsider({ view }: Now, id: NodeId): string {
+  return findPendingChange(view)?.changed.includes(id) === true ? 'is being removed' : 'is not a member';
+}
+
+function nameMajority(situation: Now): string {
   return nameShare(
-    tally(situation, presentConfiguration(situation.view), () => true),
+    tally(situation, configurationOfLeader(situation), () => true),
     neededIn,
   );
 }
@@ -189,8 +200,8 @@ function nameLead(situation: Situation, id: NodeId): string {
 }
 
 /** In a hosted cluster a node starts when a device joins, and slow motion sets the latency of all links. */
-function tellHosted(situation: Situation, action: Action, hosted: HostedStatus): Line | undefined {
-  if (action.type === 'start-node' && membersOf(presentConfiguration(situation.view)).includes(action.node)) {
+function tellHosted(situation: Now, action: Action, hosted: HostedStatus): Line | undefined {
+  if (action.type === 'start-node' && membersOf(configurationOfLeader(situation)).includes(action.node)) {
     return {
       text: `${namesIn(hosted)(action.node)} has joined, so a majority is ${nameMajority(situation)}.`,
       why: cite(situation, 'majority'),
@@ -205,13 +216,13 @@ function tellHosted(situation: Situation, action: Action, hosted: HostedStatus):
 }
 
 /** Says why the cluster goes on without a node. */
-function explainHarmless(situation: Situation, id: NodeId): string {
-  const membership = membershipIn(presentConfiguration(situation.view), id);
-  if (membership === 'outsider') return 'it is not a member';
+function explainHarmless(situation: Now, id: NodeId): string {
+  const membership = membershipIn(configurationOfLeader(situation), id);
+  if (membership === 'outsider') return `it ${explainOutsider(situation, id)}`;
   return membership === 'learner' ? 'a learner has no vote' : `${nameMajority(situation)} are enough to go on`;
 }
 
-function tellReturn(situation: Situation, id: NodeId, leader: NodeId, name: NameNode): Line | undefined {
+function tellReturn(situation: Now, id: NodeId, leader: NodeId, name: NameNode): Line | undefined {
   const { view, origin } = situation;
   const node = view.nodes[id];
   if (node === undefined || view.world.machines[id]?.status !== 'up') return undefined;
@@ -221,8 +232,10 @@ function tellReturn(situation: Situation, id: NodeId, leader: NodeId, name: Name
       why: [],
     };
   }
-  const configuration = presentConfiguration(view);
-  if (!membersOf(configuration).includes(id)) return { text: `${name(id)} is back, but is not a member.`, why: [] };
+  const configuration = configurationOfLeader(situation);
+  if (!membersOf(configuration).includes(id)) {
+    return { text: `${name(id)} is back, but ${explainOutsider(situation, id)}.`, why: [] };
+  }
   if (hasOtherDisk(view, configuration, id)) {
     return { text: `${name(id)} is back with another disk, so it does not count.`, why: [] };
   }

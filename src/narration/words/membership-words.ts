@@ -2,7 +2,7 @@ import { neededIn } from '../../base/tally.ts';
 import { capitalize } from '../../base/text.ts';
 import type { RuleId } from '../../raft/rule-catalog.ts';
 import { isJoint, membersOf, type NodeId } from '../../raft/types.ts';
-import { membershipIn, presentConfiguration } from '../../timeline/view/membership.ts';
+import { membershipIn } from '../../timeline/view/membership.ts';
 import type { FactOf } from '../facts/fact.ts';
 import type { NameNode } from '../names/devices.ts';
 import { nameNodes, nameShare, verbFor } from '../names/node-names.ts';
@@ -19,11 +19,11 @@ export const membershipWords: Wordings<'configuration'> = {
     short(fact, now) {
       const { from, to, isCommitted, entryIndex } = fact;
       const leader = now.view.nodes[now.leader?.id ?? ''];
-      const present = presentConfiguration(now.view);
+      if (leader === undefined) return undefined;
       const isInForce = [...membersOf(from), ...membersOf(to)].every(
-        (id) => membershipIn(present, id) === membershipIn(to, id),
+        (id) => membershipIn(leader.configuration, id) === membershipIn(to, id),
       );
-      if (leader === undefined || !isInForce || (!isCommitted && leader.commitIndex >= entryIndex)) return undefined;
+      if (!isInForce || (!isCommitted && leader.commitIndex >= entryIndex)) return undefined;
       const [text, rule] = tellChange(fact, now.name);
       return {
         text,
@@ -45,9 +45,12 @@ export const membershipWords: Wordings<'configuration'> = {
 
 function tellChange(fact: Change, name: NameNode): readonly [text: string, rule: RuleId] {
   const { leader, from, to, isCommitted } = fact;
-  if (isJoint(to)) return [`The configuration is joint: a decision needs ${nameMajority(fact)}.`, 'joint-consensus'];
+  if (isJoint(to)) {
+    const subject = `The configuration of ${name(leader)}`;
+    return [`${subject} is joint: a decision needs ${nameMajority(fact)}.`, 'joint-consensus'];
+  }
   if (!isCommitted && !to.voters.includes(leader)) {
-    return [`${name(leader)} has no vote any more, but leads until that change is committed.`, 'removed-leader'];
+    return [`${name(leader)} no longer counts itself, but leads until that change is committed.`, 'removed-leader'];
   }
   if (isJoint(from)) {
     return [`${name(leader)} has ended the joint configuration, so only ${nameVoters(fact, name)}.`, 'joint-left'];
@@ -57,7 +60,7 @@ function tellChange(fact: Change, name: NameNode): readonly [text: string, rule:
     return [`${name(joining)} is a new learner, and gets a vote once it has caught up.`, 'learner-caught-up'];
   }
   const rest = isCommitted ? `and a majority is now ${nameMajority(fact)}` : 'but the change is not committed yet';
-  const clause = nameChange(fact, name);
+  const clause = (isCommitted ? undefined : nameOwnChange(fact, name)) ?? nameChange(fact, name);
   return [`${listChanged(fact).length === 0 ? capitalize(clause) : clause}, ${rest}.`, 'membership'];
 }
 
@@ -76,6 +79,16 @@ function nameChange(fact: Change, name: NameNode): string {
   if (membership === 'outsider') return `${name(node)} is removed`;
   if (membership === 'learner') return `${name(node)} is a learner without a vote`;
   return `${name(node)} is a voter`;
+}
+
+/** Until its commit, a change holds only for the nodes that have its entry. */
+function nameOwnChange(fact: Change, name: NameNode): string | undefined {
+  const [node, other] = listChanged(fact);
+  if (node === undefined || other !== undefined) return undefined;
+  const membership = membershipIn(fact.to, node);
+  return membership === 'outsider'
+    ? `${name(fact.leader)} no longer counts ${name(node)}`
+    : `${name(fact.leader)} counts ${name(node)} as a ${membership === 'learner' ? 'learner' : 'voter'}`;
 }
 
 function nameVoters({ to: { voters } }: Change, name: NameNode): string {

@@ -1,17 +1,17 @@
 import type { Tallies } from '../../base/tally.ts';
-import type { NodeId } from '../../raft/types.ts';
+import type { Configuration, NodeId } from '../../raft/types.ts';
 import { findOldMessages, type OldMessages } from '../analysis/old-messages.ts';
 import { findShortTiming, type ShortTiming } from '../analysis/short-timing.ts';
 import { findSnapshotLoop, type SnapshotLoop } from '../analysis/snapshot-loop.ts';
 import { sidesOf } from '../run/links.ts';
-import { presentConfiguration } from '../view/membership.ts';
+import { findForemost, presentConfiguration } from '../view/membership.ts';
 import type { View } from '../view/view.ts';
 import { findLeaders, type Leader } from './leaders.ts';
 import { runningAmong } from './network.ts';
 import { type Blockage, judgeProgress, type Progress } from './progress.ts';
 import { findQuorumLoss, type QuorumLoss } from './quorum-loss.ts';
 import { tally } from '../view/quorum.ts';
-import type { Situation } from './situation.ts';
+import { hasBrokenRules, type Situation } from './situation.ts';
 import { findUnrest, type Unrest } from './unrest.ts';
 import { findUnseen, isOffline, isUnseen, type Offline, type Unseen } from './unseen.ts';
 import { findViolation, type Violation } from './violation.ts';
@@ -32,7 +32,7 @@ export interface Account {
 /** Nodes that exchange no message with the others. */
 export interface Side {
   readonly nodes: readonly NodeId[];
-  /** Its voters that run, or may run unseen. */
+  /** Its voters that run, or may run unseen, in the configuration of its own leader or its most up-to-date node. */
   readonly voters: Tallies;
   readonly progress: Progress;
 }
@@ -70,10 +70,18 @@ function judgeSide(situation: Situation, nodes: readonly NodeId[]): Side {
   const running = new Set(runningAmong(view, nodes).map(({ id }) => id));
   const voters = tally(
     situation,
-    presentConfiguration(view),
+    configurationOfSide(situation, nodes),
     (id) => running.has(id) || (nodes.includes(id) && isUnseen(situation, id)),
   );
   return { nodes, voters, progress: judgeProgress(situation, nodes) };
+}
+
+/** Only with Raft's rules do the majorities of all sides' configurations overlap (§6). Otherwise the cluster's one is the measure. */
+function configurationOfSide(situation: Situation, nodes: readonly NodeId[]): Configuration {
+  const { view, origin } = situation;
+  const own = findForemost(view, runningAmong(view, nodes))?.configuration;
+  const isKnown = own !== undefined && own.voters.length > 0 && origin !== 'program' && !hasBrokenRules(situation);
+  return isKnown ? own : presentConfiguration(view);
 }
 
 /** Returns true if the problem stops all new writes until a person acts. */

@@ -1,7 +1,7 @@
 import { type Configuration, isJoint, type NodeId } from '../../raft/types.ts';
 import { findShortTiming } from '../analysis/short-timing.ts';
 import { hasStoppedTimers, isSameData } from '../run/world.ts';
-import { presentConfiguration } from '../view/membership.ts';
+import { lacksCommitted, presentConfiguration } from '../view/membership.ts';
 import type { MessageView, NodeView } from '../view/view.ts';
 import { canCampaign, chanceOf, isUpToDate } from './elections.ts';
 import { canPass, canTalk, type Connection, runningAmong } from './network.ts';
@@ -53,9 +53,10 @@ export function judgeByRaft(situation: Situation, side: readonly NodeId[]): Prog
   if (situation.timeline.outline.firstUnmodelled < view.eventCount) return unknown;
   const nodes = runningAmong(view, side);
   const configurations = listConfigurations(situation, side);
+  const usable = listUsableConfigurations(situation, side, configurations);
   const isConnected = ({ id }: NodeView): boolean => {
     const reached = nodes.filter((other) => canTalk(view.world, id, other.id));
-    return configurations.some((configuration) => formQuorum(situation, configuration, reached));
+    return usable.some((configuration) => formQuorum(situation, configuration, reached));
   };
   if (presentConfiguration(view).voters.length === 0) return unknown;
   if (!nodes.some(isConnected)) return { type: 'cannot', cause: { type: 'no-majority' } };
@@ -83,6 +84,24 @@ function listConfigurations({ view }: Situation, side: readonly NodeId[]): reado
     all.push(held, ...listSuccessors(held));
   }
   return all;
+}
+
+/**
+ * The configurations in which the side could commit. A node that lacks a committed entry must first get it from a leader, and then has
+ * that leader's configuration. This rests on leader completeness (§5.4), so it does not hold after a broken rule or a lying disk.
+ */
+function listUsableConfigurations(
+  situation: Situation,
+  side: readonly NodeId[],
+  held: readonly Configuration[],
+): readonly Configuration[] {
+  if (held.length < 2 || hasBrokenRules(situation) || hasLyingDisk(situation)) return held;
+  const { view } = situation;
+  const complete = side.filter((id) => {
+    const node = view.nodes[id];
+    return node !== undefined && (isUnseen(situation, id) || !lacksCommitted(view, node));
+  });
+  return listConfigurations(situation, complete);
 }
 
 /** A leader leaves a joint configuration and promotes learners without being asked. */

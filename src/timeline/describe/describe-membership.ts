@@ -31,22 +31,36 @@ export const changeEffects: Readonly<Record<MembershipChange['type'], string>> =
   'add-voter': 'It receives the log first and gets its vote once it has caught up (thesis §4.2.1).',
   promote: 'It has caught up and gets a vote.',
   demote: 'It keeps receiving the log and loses its vote.',
-  remove: 'It receives no more messages, and learns of its removal when it asks for votes (our own rule).',
+  remove: 'It receives no more messages, and can learn of its removal when it asks for votes (our own rule).',
   replace: 'It has lost what it knew, so it receives the log again and gets its vote back once it has caught up.',
   'set-voters':
     'If more than one voter changes, majorities of both configurations must agree until the new one is in force (§6).',
   'leave-joint': 'Only the new voters decide from now on (§6).',
 };
 
-/** Gives the reason why `leader` does not start the change, as a clause. `nameOf` can add the address of a node. */
-export function describeMembershipRefusal(
+/** Gives the reason why `leader` does not start the change, as the clause of an event. Stories match its words. */
+export function describeMembershipRefusal(refusal: RefusedChange, leader: NodeId): string {
+  const alternative =
+    refusal.missing !== undefined && MAJORITY_REASONS.has(refusal.reason) ? ', or heal the links' : '';
+  return explainRefusal(refusal, leader, String, 'start') + alternative;
+}
+
+const MAJORITY_REASONS: ReadonlySet<RefusedChange['reason']> = new Set([
+  'change-pending',
+  'in-joint',
+  'no-majority-answers',
+]);
+
+/** `remedy` is the verb that says what to do about silent voters. */
+function explainRefusal(
   { reason, change, missing }: RefusedChange,
   leader: NodeId,
-  nameOf: (node: NodeId) => string = String,
+  nameOf: (node: NodeId) => string,
+  remedy: string,
 ): string {
   const subject = 'node' in change ? change.node : 'it';
-  const shortage = missing && describeMissingMajority(missing, nameOf);
-  const because = shortage === undefined ? '' : `: ${shortage}, or heal the links`;
+  const shortage = missing && describeMissingMajority(missing, nameOf, remedy);
+  const because = shortage === undefined ? '' : `: ${shortage}`;
   const isSet = change.type === 'set-voters';
   const role = isSet ? 'they are the voters already' : `${subject} has that role already`;
   const reasons: Readonly<Record<RefusedChange['reason'], string>> = {
@@ -62,7 +76,7 @@ export function describeMembershipRefusal(
     'no-such-member': `${subject} is not a member`,
     'nothing-changes': change.type === 'replace' ? `${subject} has the disk that the cluster knows` : role,
     'no-majority-answers': missing
-      ? describeLostMajority(missing, nameOf)
+      ? describeLostMajority(missing, nameOf, remedy)
       : 'the voters that answer would not be a majority after it',
     'no-voters-left': 'no voter would be left',
     'learner-behind': `${isSet ? 'a learner among them' : subject} lacks committed entries or does not answer`,
@@ -75,26 +89,38 @@ export function describeMembershipRefusal(
   return reasons[reason];
 }
 
-/** The same as a sentence of its own. */
-export function refusalSentence(refusal: RefusedChange, leader: NodeId, nameOf?: (node: NodeId) => string): string {
-  return `${capitalize(describeMembershipRefusal(refusal, leader, nameOf))}.`;
+/** The answer to a command. A silent voter may be down or cut off, so the advice fits both. `nameOf` can add the address of a node. */
+export function refusalSentence(
+  refusal: RefusedChange,
+  leader: NodeId,
+  nameOf: (node: NodeId) => string = String,
+): string {
+  return `${capitalize(explainRefusal(refusal, leader, nameOf, 'restore contact with'))}.`;
 }
 
 /** Says who is silent and what to do: `a majority of n1, n2 and n3 must answer, but n2 and n3 do not; start one of them`. */
-function describeMissingMajority({ voters, silent }: MissingMajority, nameOf: (node: NodeId) => string): string {
+function describeMissingMajority(
+  { voters, silent }: MissingMajority,
+  nameOf: (node: NodeId) => string,
+  remedy: string,
+): string {
   const isOne = silent.length === 1;
   const problem =
     voters.length === 1
       ? `${listed(silent.map(nameOf))} must answer, but does not`
       : `a majority of ${listed(voters)} must answer, but ${listed(silent.map(nameOf))} ${isOne ? 'does' : 'do'} not`;
-  return `${problem}; start ${someOf(silent.length, missingVotes(voters, silent.length))}`;
+  return `${problem}; ${remedy} ${someOf(silent.length, missingVotes(voters, silent.length))}`;
 }
 
 /** Short enough for the two lines below the client's command line, which cut off the rest. */
-function describeLostMajority({ voters, silent }: MissingMajority, nameOf: (node: NodeId) => string): string {
+function describeLostMajority(
+  { voters, silent }: MissingMajority,
+  nameOf: (node: NodeId) => string,
+  remedy: string,
+): string {
   const problem = `${listed(silent.map(nameOf))} ${silent.length === 1 ? 'does' : 'do'} not answer`;
   const some = someOf(silent.length, missingVotes(voters, silent.length));
-  return `${problem}, so no majority would be left; start ${some} first (force stops all writes)`;
+  return `${problem}, so no majority would be left; ${remedy} ${some} first (force stops all writes)`;
 }
 
 /** Warns of what happens if the leader makes the change although it refuses it, in one sentence. */

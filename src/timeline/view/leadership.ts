@@ -1,8 +1,8 @@
-import type { NodeId } from '../../raft/types.ts';
+import { type Configuration, isVoter, type NodeId } from '../../raft/types.ts';
 import { isOutOfSight } from './contact.ts';
-import { findConfiguration, obstacleOf, workingLeader } from './membership.ts';
+import { findConfiguration, lacksCommitted, obstacleOf, workingLeader } from './membership.ts';
 import { isQuorum, rulesIn, tallyVoters } from './quorum.ts';
-import type { Leadership, View } from './view.ts';
+import { type Leadership, tellsLog, type View } from './view.ts';
 
 /**
  * Whether a leader reaches its quorum. If not: whether any node does, and whether such a node campaigns.
@@ -10,26 +10,33 @@ import type { Leadership, View } from './view.ts';
  * A real node that is out of sight may run or not, so each answer must hold either way. `leader` counts only the nodes in sight. The
  * states without a leader count the others as running. Between them is `unknown`: a leader has its quorum if those nodes run. That
  * leader is in sight, or it is one of them, and then only its own followers in sight count for it.
+ *
+ * A leader counts by its own configuration. So does a node that may be elected, unless it must first get entries from another.
  */
-export function findLeadership(view: Pick<View, 'nodes' | 'world' | 'sabotages'>): Leadership['state'] {
-  const configuration = findConfiguration(view);
-  if (configuration.voters.length === 0) return 'waiting';
+export function findLeadership(view: Pick<View, 'nodes' | 'world' | 'sabotages' | 'committed'>): Leadership['state'] {
+  const present = findConfiguration(view);
+  if (present.voters.length === 0) return 'waiting';
+  const leader = workingLeader(view);
+  const configurationFor = (id: NodeId): Configuration => {
+    const node = view.nodes[id];
+    if (node === undefined || node.configuration === present || node.configuration.voters.length === 0) return present;
+    return node === leader || (tellsLog(node) && !lacksCommitted(view, node)) ? node.configuration : present;
+  };
   const isHidden = (id: NodeId): boolean => isOutOfSight(view, id);
   const mayAnswer = (id: NodeId, asker: NodeId): boolean => {
-    const obstacle = obstacleOf(view, configuration, id, asker);
+    const obstacle = obstacleOf(view, configurationFor(asker), id, asker);
     return obstacle === undefined || (obstacle === 'unreachable' && isHidden(id));
   };
   const reachesQuorum = (asker: NodeId, counts: (id: NodeId) => boolean = () => true): boolean =>
-    isQuorum(tallyVoters(rulesIn(view), configuration, (id) => mayAnswer(id, asker) && counts(id)));
-  const leader = workingLeader(view);
+    isQuorum(tallyVoters(rulesIn(view), configurationFor(asker), (id) => mayAnswer(id, asker) && counts(id)));
   if (leader !== undefined) {
     // Nodes in a higher term reject its entries.
     const accepts = (id: NodeId): boolean => (view.nodes[id]?.term ?? 0) <= leader.term;
     if (reachesQuorum(leader.id, (id) => accepts(id) && !isHidden(id))) return 'leader';
     if (reachesQuorum(leader.id, accepts)) return 'unknown';
   }
-  const electable = [...configuration.outgoing, ...configuration.voters].filter(
-    (id) => mayAnswer(id, id) && reachesQuorum(id),
+  const electable = [...new Set([...present.outgoing, ...present.voters, ...view.world.nodes])].filter(
+    (id) => isVoter(configurationFor(id), id) && mayAnswer(id, id) && reachesQuorum(id),
   );
   if (electable.length === 0) return 'no-quorum';
   const mayLead = (one: NodeId): boolean => reachesQuorum(one, (id) => isHidden(id) || view.nodes[id]?.leader === one);

@@ -4,7 +4,7 @@ import { type Configuration, configurationOf, type NodeId } from '../../raft/typ
 import { linkKey } from '../run/links.ts';
 import { losesAll } from '../run/world.ts';
 import { nodesOf } from './selectors.ts';
-import type { NodeView, View } from './view.ts';
+import { type NodeView, termAt, type View } from './view.ts';
 
 /** In a joint configuration `incoming` nodes vote only in the new set, and `outgoing` nodes only in the old one. */
 export type Membership = 'voter' | 'incoming' | 'outgoing' | 'learner' | 'outsider';
@@ -57,13 +57,21 @@ export function findConfiguration(view: Pick<View, 'nodes' | 'world'>): Configur
   return findForemost(view)?.configuration ?? configurationOf([]);
 }
 
-/** The node that holds the {@link presentConfiguration}. */
-export function findForemost(view: Pick<View, 'nodes' | 'world'>): NodeView | undefined {
-  const nodes = nodesOf(view);
+/** The node that holds the {@link presentConfiguration}, or the one that would if only `nodes` existed. */
+export function findForemost(view: Pick<View, 'nodes' | 'world'>, nodes = nodesOf(view)): NodeView | undefined {
   const running = nodes.filter(({ id }) => view.world.machines[id]?.status !== 'down');
   const among = running.length > 0 ? running : nodes;
   const leaders = among.filter(({ role }) => role === 'leader');
   return leaders.length > 0 ? highest(leaders, ({ term }) => [term]) : highest(among, logEnd);
+}
+
+/**
+ * Returns true if a node lacks the last committed entry. Such a node commits no new write as a leader (§5.4), so the majority of its
+ * own configuration is worth nothing. A node that was removed while it was down is an example.
+ */
+export function lacksCommitted({ committed }: Pick<View, 'committed'>, node: NodeView): boolean {
+  const last = committed.at(-1);
+  return last !== undefined && last.to >= node.base.index && termAt(node, last.to) !== last.term;
 }
 
 /** Why a member cannot take part in decisions at the moment. `unreachable`: it may, but the page cannot tell. */

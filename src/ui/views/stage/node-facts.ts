@@ -1,13 +1,12 @@
-import { majorityOf } from '../../../base/majority.ts';
 import { describeTallies } from '../../../base/tally.ts';
-import { type Configuration, isVoter, membersOf, type NodeId } from '../../../raft/types.ts';
+import { isVoter, type NodeId } from '../../../raft/types.ts';
 import { describeDamage } from '../../../timeline/describe/describe-action.ts';
 import { heldUntilUs, linkKey, linkState } from '../../../timeline/run/links.ts';
 import { clockReading, isSameData, isSlow, type Machine, qualityOf, type World } from '../../../timeline/run/world.ts';
 import { type NodeView, tellsVotes, type View } from '../../../timeline/view/view.ts';
 import { shownDrift } from '../../../timeline/describe/drift-words.ts';
 import { shareOf, shownDelay, shownLateness } from '../../../timeline/describe/words.ts';
-import { membershipOf, roleText, tallyVotes } from '../../../narration/moment/node-status.ts';
+import { roleText, tallyVotes } from '../../../narration/moment/node-status.ts';
 import { byteCount, countOf, listed, percent, pluralize } from '../../../base/text.ts';
 import { type Rules, rulesOf } from '../../../raft/rules.ts';
 
@@ -18,17 +17,16 @@ export function summarizeNode(node: NodeView, machine: Machine | undefined): rea
   return [`${role.charAt(0).toUpperCase()}${role.slice(1)}.`, ...(fault === '' ? [] : [fault])];
 }
 
-/** Returns the notes about a node at the moment shown. `present` is the cluster's configuration at that moment. */
+/** Returns the notes about a node at the moment shown. */
 export function nodeFacts(
   node: NodeView,
   machine: Machine | undefined,
   nowUs: number,
-  present: Configuration,
   rules: Rules = rulesOf(),
   { hasStorage = true, isTimerStopped = false } = {},
 ): readonly string[] {
   const isDown = machine?.status === 'down';
-  const lines = [membershipFact(node, present, isDown)];
+  const lines: string[] = [];
   if (node.halted !== undefined) lines.push(node.halted);
   if (machine?.failure !== undefined) lines.push(machine.failure);
   lines.push(...machineFacts(node.id, machine));
@@ -159,40 +157,4 @@ export function diskSpeedFacts(node: NodeId, { nodes, machines }: World): readon
   const disk = machines[node]?.disk;
   if (disk === undefined || nodes.every((other) => isSameData(machines[other]?.disk, disk))) return [];
   return [`A write to its disk takes ${shownDelay(disk)}.`];
-}
-
-function membershipFact(node: NodeView, present: Configuration, isDown: boolean): string {
-  const { voters, outgoing } = present;
-  const joint = `Nothing commits without ${majority(outgoing)} and ${majority(voters)} (§6).`;
-  switch (membershipOf(node, node.id, present)) {
-    case 'starting':
-      return 'Starting: no configuration is known yet.';
-    case 'new-disk':
-      return 'Has a disk that the cluster does not know, so it neither votes nor counts. To re-admit it, use Membership in its menu.';
-    case 'joining':
-      return 'Receives the log, and gets a vote once it has caught up (thesis §4.2.1).';
-    case 'removed':
-      if (isDown) return 'Removed from the cluster.';
-      if (!node.isRemoved && !membersOf(node.configuration).includes(node.id)) {
-        return 'Removed from the cluster. After a restart it may not know that this is committed, and ask for votes (thesis §4.2.2).';
-      }
-      return node.isRemoved
-        ? 'Removed from the cluster. It knows that, so it starts no elections (thesis §4.2.3).'
-        : 'Removed from the cluster. It learns that when it next asks for votes (thesis §4.2.3).';
-    case 'learner':
-      return 'Receives the log and has no vote (thesis §4.2.1).';
-    case 'outsider':
-      return 'Not a member. Waits for a leader that adds it.';
-    case 'voter':
-      if (outgoing.length > 0) return `Votes in both configurations. ${joint}`;
-      return `One of ${pluralize(voters.length, 'voter')}; a majority is ${majorityOf(voters.length)}.`;
-    case 'incoming':
-      return `Votes only in the new configuration. ${joint}`;
-    case 'outgoing':
-      return `Votes only in the old configuration. ${joint}`;
-  }
-}
-
-function majority(voters: readonly NodeId[]): string {
-  return `${majorityOf(voters.length)} of ${listed(voters)}`;
 }

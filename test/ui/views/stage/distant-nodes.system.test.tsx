@@ -73,7 +73,7 @@ test('a lease as short as the round trip gets a warning, is named while leaders 
   await pass(6_000);
   const { term } = await drawn.control.status();
   await pass(10_000);
-  expect(headlineOf(state()).detail).toBe(`Term ${term}, with a majority: 2 of 3 nodes.`);
+  expect(headlineOf(state()).detail).toBe(`Term ${term}. It reaches a majority: 2 of 3 nodes.`);
   await type('undo');
   await pass(1);
   expect(state().view.world.leaseMs).toBe(200);

@@ -2,9 +2,9 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { addNodeItems, leaveJointAction, membershipActions } from '../../../../src/ui/views/actions/action-list.ts';
 import { headlineOf } from '../../../../src/narration/moment/headline.ts';
+import { describeMembership } from '../../../../src/narration/moment/member-notes.ts';
 import { nodeFacts } from '../../../../src/ui/views/stage/node-facts.ts';
 import { explainPlace } from '../../../../src/ui/views/logs/log-details.tsx';
-import { presentConfiguration } from '../../../../src/timeline/view/membership.ts';
 import type { View } from '../../../../src/timeline/view/view.ts';
 import { Drawing } from './drawing.tsx';
 import { drawScreen, type TestScreen } from '../../screen.tsx';
@@ -23,7 +23,9 @@ const offered = (node: string): readonly string[] =>
 const facts = (node: string): string => {
   const shown = view().nodes[node];
   if (shown === undefined) throw new Error(`There is no ${node}.`);
-  return nodeFacts(shown, view().world.machines[node], view().atUs, presentConfiguration(view())).join(' ');
+  return [...describeMembership(view(), shown), ...nodeFacts(shown, view().world.machines[node], view().atUs)].join(
+    ' ',
+  );
 };
 async function advanceBy(ms = 400): Promise<void> {
   await screen.playTo(view().atUs / 1_000 + ms);
@@ -56,7 +58,7 @@ describe('The ring', () => {
     expect(halves('n1')).toEqual(['joint-half old', 'joint-half']);
     expect(halves('n4')).toEqual(['joint-half old']);
     expect(halves('n6')).toEqual(['joint-half']);
-    expect(facts('n6')).toContain('Votes only in the new configuration. Nothing commits without 3 of');
+    expect(facts('n6')).toContain('Votes only in the new configuration. It needs 3 of');
     await screen.control.leaveJoint();
     await advanceBy(100);
     expect(screen.root.querySelector('.joint-half')).toBeNull();
@@ -114,7 +116,7 @@ describe('The tooltips', () => {
     const other = leader === 'n2' ? 'n3' : 'n2';
     await screen.control.removeNode(other);
     await advanceBy(60);
-    expect(facts(other)).toContain('Removed from the cluster. It learns that when it next asks for votes');
+    expect(facts(other)).toContain('Removed from the cluster. Voters in its own configuration');
     expect(mark(other)?.getAttribute('data-membership')).toBe('removed');
     await screen.control.kill(other);
     await advanceBy();
@@ -153,7 +155,7 @@ describe('The tooltips', () => {
       risk: `Nothing commits until one of ${n1} and ${n2} answers, not even the reverse change.`,
     });
     expect(offered(n3)).toContain(
-      `(Remove from cluster) ${n1} and ${n2} do not answer, so no majority would be left; start one of them first (force stops all writes).`,
+      `(Remove from cluster) ${n1} and ${n2} do not answer, so no majority would be left; restore contact with one of them first (force stops all writes).`,
     );
     await control.removeNode(n3, { force: true });
   });

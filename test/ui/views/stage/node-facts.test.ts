@@ -41,7 +41,7 @@ test('the notes on a node show its election timer, unless the node is halted', (
   if (node === undefined) throw new Error('There is no n1.');
   const configuration = { ...node.configuration, voters: ['n1', 'n2', 'n3'] };
   const factsOf = (halted: string | undefined, deadlineUs: number): string =>
-    nodeFacts({ ...node, configuration, halted, deadlineUs }, world.machines['n1'], 0, configuration).join(' ');
+    nodeFacts({ ...node, configuration, halted, deadlineUs }, world.machines['n1'], 0).join(' ');
   expect(factsOf(undefined, 90_000)).toContain('Election timer: 90 ms left (§5.2).');
   // The clock of a halted node that changes reports an infinite deadline.
   expect(factsOf('Its state is invalid.', Infinity)).not.toContain('Election timer');
@@ -54,7 +54,7 @@ test('the notes on a candidate count its votes, unless another program runs it t
   const configuration = configurationOf(['n1', 'n2', 'n3']);
   const candidate = { ...node, role: 'candidate', votes: { n1: true }, configuration } as const;
   const factsOf = (commitIndex: number): readonly string[] =>
-    nodeFacts({ ...candidate, commitIndex }, world.machines['n1'], 0, node.configuration);
+    nodeFacts({ ...candidate, commitIndex }, world.machines['n1'], 0);
   expect(factsOf(0)).toContain('1 vote, needs 2. Granted by itself.');
   // It tells its commit index, but not its log.
   expect(factsOf(7)).toContain('The votes of the others are unknown.');

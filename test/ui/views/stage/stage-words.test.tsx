@@ -44,7 +44,7 @@ async function askWhy(): Promise<string> {
 
 describe('The headline and the caption', () => {
   it('follow a write from the client to its commit', async () => {
-    expect(headline()).toBe(`${leader} is the leader: Term 1, with all 5 nodes.`);
+    expect(headline()).toBe(`${leader} is the leader: Term 1. All 5 nodes are running.`);
     void screen.control.set('x', '5');
     await advanceUntil(/^You sent x=5 to n1, which pointed you to the leader n\d\.$/);
     await advanceUntil(/copies x=5 to its followers\.$/);
@@ -60,7 +60,7 @@ describe('The headline and the caption', () => {
     await advanceUntil(/timed out, and asked for votes\.$/);
     expect(headline()).toMatch(/^Electing a leader: No leader for 0\.\d s\.$/);
     await advanceUntil(/^The change of leader stopped all writes for \d+ ms\.$/);
-    expect(headline()).toMatch(/with a majority: 4 of 5 nodes\.$/);
+    expect(headline()).toMatch(/It reaches a majority: 4 of 5 nodes\.$/);
     await perform(() => screen.control.revive(leader));
     expect(caption()).toBe(`${leader} is back, and waits for the leader to send what it missed.`);
     await advanceUntil(/has caught up on the entry that it had missed\.$/);
