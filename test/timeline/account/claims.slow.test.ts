@@ -12,7 +12,7 @@ const firstSeeds = Array.from({ length: Math.ceil(SEEDS / BATCH) }, (_, batch) =
 it.each(firstSeeds)(`the account makes no false claim in the ${BATCH} runs from seed %i`, (first) => {
   const known = findings.falseClaims.length;
   for (let seed = first; seed < first + BATCH; seed += 1) checkSeed(seed, findings);
-  expect(findings.falseClaims.slice(known)).toEqual([]);
+  expect(findings.falseClaims.slice(known).join('\n')).toBe('');
 });
 
 it('a remedy works although a paused candidate has the votes of nodes that it no longer reaches', () => {

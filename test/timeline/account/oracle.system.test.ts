@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { isQuorum } from '../../../src/timeline/view/quorum.ts';
-import { checkSeed, claimant, Findings } from './oracle/check-claims.ts';
+import { checkSeed, Findings } from './oracle/check-claims.ts';
+import { claimant } from './oracle/sample.ts';
 
 /** Plays the seeds from 1 until a claim is false. */
 function findFalseClaim(claims: typeof claimant): string | undefined {

@@ -1,41 +1,28 @@
-import { createRandom, type Random } from '../../../../src/raft/random.ts';
+import { createRandom } from '../../../../src/raft/random.ts';
 import { drawRun } from '../../../../src/sim/fuzz/draw-run.ts';
 import { drawInteger, pick, pickSome } from '../../../../src/sim/fuzz/draw.ts';
 import { goalOf } from '../../../../src/sim/fuzz/progress.ts';
 import { Simulator } from '../../../../src/sim/simulator.ts';
-import { accountOf, isStandstill } from '../../../../src/timeline/account/account.ts';
-import { chanceOf } from '../../../../src/timeline/account/elections.ts';
-import { findRemedy } from '../../../../src/timeline/account/remedy.ts';
-import { accountOfRequest } from '../../../../src/timeline/account/request.ts';
+import { isStandstill } from '../../../../src/timeline/account/account.ts';
 import type { Situation } from '../../../../src/timeline/account/situation.ts';
 import type { Run } from '../../../../src/timeline/run/run.ts';
 import { Timeline } from '../../../../src/timeline/timeline.ts';
+import type { View } from '../../../../src/timeline/view/view.ts';
 import { campaign, copyAt, countLateElections, lacks, probe, tryToLose } from './continuation.ts';
+import { checkState, Commits } from './check-state.ts';
+import { Coverage } from './coverage.ts';
 import { drawChurningRun, drawTangledRun } from './draw-tangled-run.ts';
+import { claimant, type Sample } from './sample.ts';
 import { checkTimeline } from '../../../../src/check/check-timeline.ts';
 
-/** The code under test. A test replaces a part of it, to see that the oracle notices. */
-export const claimant = { accountOf, accountOfRequest, chanceOf, findRemedy };
-
 export class Findings {
-  /** Each names its seed and its moment. */
+  /** The first of each kind in a run. Each names its seed and its moment. */
   readonly falseClaims: string[] = [];
   /** How many claims of each kind were tested. */
   readonly tested: Record<string, number> = {};
+  readonly coverage = new Coverage();
   /** The claims about progress and remedies with intact rules, honest disks, and links that are either up or cut. */
   readonly plain = { all: 0, unknown: [] as string[] };
-}
-
-/** One sampled moment of a run. */
-interface Sample {
-  readonly run: Run;
-  readonly situation: Situation;
-  readonly random: Random;
-  readonly claims: typeof claimant;
-  /** Records a tested claim. */
-  readonly judge: (kind: string, isTrue: boolean, subject: string) => void;
-  /** Records whether a claim could be made. */
-  readonly count: (isKnown: boolean) => void;
 }
 
 const MOMENTS = 3;
@@ -51,13 +38,20 @@ function drawSampledRun(seed: number): Run {
 
 /** Plays the run of a seed, and tests the claims of some of its moments. */
 export function checkSeed(seed: number, findings: Findings, claims = claimant): void {
-  const run = drawSampledRun(seed);
+  checkRun(drawSampledRun(seed), findings, claims);
+}
+
+export function checkRun(run: Run, findings: Findings, claims = claimant): void {
+  const { seed } = run;
   const random = createRandom(seed, 'moments');
   const moments = new Set(
     Array.from({ length: MOMENTS }, () => STEP_US * drawInteger(random, 1, Math.floor(run.untilUs / STEP_US))),
   );
   const seenSafe = new Set<string>();
-  for (const [situation, simulator] of replay(run)) {
+  const commits = new Commits();
+  const falseKinds = new Set<string>();
+  let checked: View | undefined;
+  for (const [situation, simulator] of replay(run, commits)) {
     const place = `seed ${seed} at ${situation.nowUs} µs`;
     const sample: Sample = {
       run,
@@ -66,7 +60,9 @@ export function checkSeed(seed: number, findings: Findings, claims = claimant): 
       claims,
       judge: (kind, isTrue, subject) => {
         findings.tested[kind] = (findings.tested[kind] ?? 0) + 1;
-        if (!isTrue) findings.falseClaims.push(`${place}: ${kind}: ${subject}`);
+        if (isTrue || falseKinds.has(kind)) return;
+        falseKinds.add(kind);
+        findings.falseClaims.push(`${place}: ${kind}: ${subject}`);
       },
       count: (isKnown) => {
         if (!isPlain(run, simulator)) return;
@@ -74,7 +70,14 @@ export function checkSeed(seed: number, findings: Findings, claims = claimant): 
         if (!isKnown) findings.plain.unknown.push(place);
       },
     };
+    if (situation.nowUs + STEP_US > run.untilUs) findings.coverage.add(situation.timeline.slice(0));
     checkSafety(sample, simulator, seenSafe);
+    // A run by hand changes in few of its steps. On the running clock, each fifth step is enough.
+    const isDue = simulator.world.byHand === true || situation.nowUs % (5 * STEP_US) === 0;
+    if (isDue && situation.view !== checked && isLawful(run, simulator)) {
+      checked = situation.view;
+      checkState(sample, simulator, commits);
+    }
     if (!moments.has(situation.nowUs)) continue;
     checkViolation(sample);
     checkProgress(sample);
@@ -84,8 +87,11 @@ export function checkSeed(seed: number, findings: Findings, claims = claimant): 
   }
 }
 
-function* replay({ seed, config, actions, untilUs }: Run): Generator<readonly [Situation, Simulator]> {
-  const simulator = new Simulator({ seed, config });
+function* replay(
+  { seed, config, actions, untilUs }: Run,
+  commits: Commits,
+): Generator<readonly [Situation, Simulator]> {
+  const simulator = new Simulator({ seed, config, afterStep: (played) => commits.update(played) });
   const timeline = new Timeline(config);
   let next = 0;
   for (let nowUs = STEP_US; nowUs <= untilUs; nowUs += STEP_US) {
@@ -99,14 +105,20 @@ function* replay({ seed, config, actions, untilUs }: Run): Generator<readonly [S
   }
 }
 
-function isPlain({ config, actions }: Run, { world, nowUs }: Simulator): boolean {
+/** Returns true if the rules are intact, and the disks have kept all confirmed writes so far. */
+function isLawful({ config, actions }: Run, { nowUs }: Simulator): boolean {
   const isLie = ({ atUs, action }: Run['actions'][number]): boolean =>
     atUs <= nowUs && (action.type === 'damage-disk' || (action.type === 'set-disk' && (action.unsynced ?? 0) > 0));
+  return (config.sabotages ?? []).length === 0 && !actions.some(isLie);
+}
+
+function isPlain(run: Run, simulator: Simulator): boolean {
+  const { world, nowUs } = simulator;
   const isWhole = [world.network, ...Object.values(world.linkQualities)].every(
     ({ loss, reordering, replay: copies }) => loss === 0 && reordering === undefined && copies === undefined,
   );
   const isSteady = Object.keys(world.flaps).length === 0 && Object.values(world.clogs).every((endUs) => endUs <= nowUs);
-  return (config.sabotages ?? []).length === 0 && !actions.some(isLie) && isWhole && isSteady;
+  return isLawful(run, simulator) && isWhole && isSteady;
 }
 
 /** The most entries of a run that the oracle tries to lose, apart from those with a rival in a later term. */

@@ -9,7 +9,7 @@ import type { Run } from '../../../../src/timeline/run/run.ts';
 
 const TIMEOUTS = 50;
 
-/** A copy of the run at that moment, after its actions and before its events. */
+/** A copy of the run at that moment, after its actions and before its events. A run by hand continues on the running clock. */
 export function copyAt({ seed, config, actions }: Run, atUs: number): Simulator {
   const simulator = new Simulator({ seed, config });
   for (const timed of actions.filter((one) => one.atUs <= atUs)) {
@@ -17,6 +17,7 @@ export function copyAt({ seed, config, actions }: Run, atUs: number): Simulator 
     simulator.act(timed.action);
   }
   simulator.advance(atUs);
+  if (simulator.world.byHand === true) simulator.act({ type: 'set-by-hand', isOn: false });
   simulator.takeEvents();
   return simulator;
 }

@@ -1,0 +1,38 @@
+import type { Random } from '../../../../src/raft/random.ts';
+import { accountOf } from '../../../../src/timeline/account/account.ts';
+import {
+  findDisagreement,
+  findPendingChange,
+  findUncommittedEntry,
+} from '../../../../src/timeline/account/configurations.ts';
+import { chanceOf } from '../../../../src/timeline/account/elections.ts';
+import { findLeases, findLeaseWait } from '../../../../src/timeline/account/leases.ts';
+import { findRemedy } from '../../../../src/timeline/account/remedy.ts';
+import { accountOfRequest } from '../../../../src/timeline/account/request.ts';
+import type { Situation } from '../../../../src/timeline/account/situation.ts';
+import type { Run } from '../../../../src/timeline/run/run.ts';
+
+/** The code under test. A test replaces a part of it, to see that the oracle notices. */
+export const claimant = {
+  accountOf,
+  accountOfRequest,
+  chanceOf,
+  findDisagreement,
+  findLeases,
+  findLeaseWait,
+  findPendingChange,
+  findRemedy,
+  findUncommittedEntry,
+};
+
+/** One sampled moment of a run. */
+export interface Sample {
+  readonly run: Run;
+  readonly situation: Situation;
+  readonly random: Random;
+  readonly claims: typeof claimant;
+  /** Records a tested claim. */
+  readonly judge: (kind: string, isTrue: boolean, subject: string) => void;
+  /** Records whether a claim could be made. */
+  readonly count: (isKnown: boolean) => void;
+}
