@@ -1,6 +1,7 @@
 import { type Configuration, configurationOf, type Entry, membersOf } from '../../raft/types.ts';
 import { nodeIds } from '../run/world.ts';
-import type { NodeView } from '../view/view.ts';
+import type { AnyMessage } from '../events/event.ts';
+import { entryAt, type NodeView, type View } from '../view/view.ts';
 
 /** The log that holds an entry. A configuration entry lists only the new members, so its change follows from the one before it. */
 export interface EntrySource extends Pick<NodeView, 'base' | 'log'> {
@@ -68,4 +69,33 @@ function listChanges(before: Configuration, after: Configuration): readonly stri
     if (before.voters.includes(id) === after.voters.includes(id)) return [];
     return `${after.voters.includes(id) ? 'promote' : 'demote'} ${id}`;
   });
+}
+
+/** The changes of members among the entries of a message. `firstVoters` is as in {@link EntrySource}. */
+export function listCarriedChanges(
+  message: AnyMessage,
+  { nodes }: Pick<View, 'nodes'>,
+  firstVoters: number | undefined,
+): readonly { readonly index: number; readonly brief: string }[] {
+  if (message.type !== 'append-entries') return [];
+  return message.entries
+    .filter((entry) => entry.type === 'configuration')
+    .map((entry) => {
+      // All logs with the entry are equal before it (§5.3), and the longest of them tells most.
+      const [holder] = Object.values(nodes)
+        .filter((node) => entryAt(node, entry.index)?.term === entry.term)
+        .sort((one, other) => one.base.index - other.base.index);
+      const source = holder && { base: holder.base, log: holder.log, firstVoters };
+      return { index: entry.index, brief: configurationBrief(entry, source) };
+    });
+}
+
+/** Names the change of members that is the only entry of a message: `add n4`. */
+export function nameSoleChange(
+  message: AnyMessage,
+  view: Pick<View, 'nodes'>,
+  firstVoters: number | undefined,
+): string | undefined {
+  if (message.type !== 'append-entries' || message.entries.length !== 1) return undefined;
+  return listCarriedChanges(message, view, firstVoters)[0]?.brief;
 }

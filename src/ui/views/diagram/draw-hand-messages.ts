@@ -1,4 +1,5 @@
 import type { HandMessage } from '../../../timeline/analysis/hand-messages.ts';
+import { nameSoleChange } from '../../../timeline/describe/configuration-brief.ts';
 import { DELIVERY_US } from '../../../timeline/run/waiting.ts';
 import { thicknessOf } from './draw-lanes.ts';
 import { endOfLost, fillDots, fillHeads, strokeCrosses, strokeLines } from './draw-messages.ts';
@@ -99,14 +100,16 @@ function labelArrows(pen: Pen, arrows: readonly Arrow[]): void {
   const sorted = [...arrows].sort((one, other) => heightOf(one) - heightOf(other));
   for (const fate of ['received', 'waiting']) {
     for (const arrow of sorted.filter((one) => one.fate === fate)) {
-      for (const text of listLabels(arrow.subject)) if (writeAlong(pen, arrow, text, taken)) break;
+      for (const text of listLabels(pen, arrow.subject)) if (writeAlong(pen, arrow, text, taken)) break;
     }
   }
 }
 
 /** The longest first. */
-function listLabels(subject: HandMessage): readonly string[] {
-  const { content, term } = faceOf(subject);
+function listLabels({ tables: { timeline } }: Pen, subject: HandMessage): readonly string[] {
+  // Only a simulated run has moves by hand, so its settings tell the first voters.
+  const change = nameSoleChange(subject.message, timeline.view, timeline.config.nodes);
+  const { content, term } = faceOf(subject, undefined, change);
   const name = subject.isCopy ? `${content} (copy)` : content;
   return term === undefined ? [name] : [`${name} · term ${term}`, `${name} · t${term}`, name];
 }

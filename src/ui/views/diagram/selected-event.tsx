@@ -7,6 +7,7 @@ import { usePlayground } from '../../state/hooks.ts';
 import { Button } from '../../widgets/button.tsx';
 import { ExplainedText } from '../../widgets/explained-text.tsx';
 import { WhatIfOffer } from '../actions/branch-items.tsx';
+import { CarriedChanges } from '../carried-changes.tsx';
 import { AffectedRequests } from '../events/affected-requests.tsx';
 import { describeOnScreen } from '../../../narration/names/event-words.ts';
 import { situationOf } from '../../../narration/narrated.ts';
@@ -37,6 +38,7 @@ export function SelectedEvent({ trace, onSelect }: SelectedEventProps) {
     <div className="diagram-selected">
       <div role="status">
         <h2>{description.text}</h2>
+        {event.event.type === 'message-sent' && <CarriedChanges message={event.event.message} className="lead" />}
         <p className="lead">
           <ExplainedText text={explainReason(timeline, trace.index, origin, description)} />
         </p>

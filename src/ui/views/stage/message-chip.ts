@@ -7,7 +7,7 @@ import { chipLabel, personalOperation } from '../../../narration/names/followed-
 import { parseCommand } from '../../../kv/parse-command.ts';
 import type { Emphasis } from '../../state/emphasis.ts';
 
-/** A message that is drawn with a label, because it carries a person's request or decides an election. */
+/** A message that is drawn with a label, because it carries a person's request or a change of members, or decides an election. */
 export interface Chip {
   readonly label: string;
   /** Undefined for messages of clients. */
@@ -16,8 +16,8 @@ export interface Chip {
   readonly kind: 'data' | 'question' | 'yes';
 }
 
-/** Returns the chip of a message; undefined if a small mark is enough. */
-export function chipOf(message: AnyMessage, labels?: Emphasis['labels']): Chip | undefined {
+/** Returns the chip of a message; undefined if a small mark is enough. `change` names the change of members that is its only entry. */
+export function chipOf(message: AnyMessage, labels?: Emphasis['labels'], change?: string): Chip | undefined {
   switch (message.type) {
     case 'request-vote':
       return { label: 'Vote?', term: message.term, kind: 'question' };
@@ -31,6 +31,7 @@ export function chipOf(message: AnyMessage, labels?: Emphasis['labels']): Chip |
       return { label: chipLabel(command.operation, labels), term: undefined, kind: 'data' };
     }
     case 'append-entries':
+      if (change !== undefined) return { label: change, term: message.entries[0]?.term, kind: 'data' };
       for (const entry of message.entries) {
         const operation = personalOperation(entry);
         if (operation === undefined) continue;

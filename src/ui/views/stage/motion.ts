@@ -1,5 +1,6 @@
 import { type RefObject, useCallback, useEffect, useEffectEvent, useRef } from 'react';
 import { isVoter } from '../../../raft/types.ts';
+import { nameSoleChange } from '../../../timeline/describe/configuration-brief.ts';
 import { presentConfiguration } from '../../../timeline/view/membership.ts';
 import { isHeartbeat } from '../../../timeline/view/step.ts';
 import { termColor } from '../../../timeline/view/term-hues.ts';
@@ -17,6 +18,7 @@ import { themeStore } from '../../widgets/theme.ts';
 import { useMedia } from '../../widgets/use-media.ts';
 import { drawArrow, drawPointedMessages } from './pointed-messages.ts';
 import { type Emphasis, NO_EMPHASIS, useEmphasis } from '../../state/emphasis.ts';
+import { countFirstVoters } from '../logs/first-voters.ts';
 import { isMessagePointed } from '../pointing.ts';
 import { isWaiting } from '../../../timeline/run/waiting.ts';
 import { hasStoppedTimers } from '../../../timeline/run/world.ts';
@@ -47,8 +49,10 @@ export function useMotion(scene: Scene | undefined, canvas: RefObject<HTMLCanvas
   const draw = useEffectEvent((motion: Motion): void => {
     if (scene === undefined) return;
     const { view, shownUs, selection } = store.getState();
+    const firstVoters = countFirstVoters(store.getState());
     const selected = selection?.type === 'message' ? selection.messageId : undefined;
-    marks.current = motion.draw({ view, scene, nowUs: shownUs, isStepwise, emphasis, zoom }, selected) ?? marks.current;
+    marks.current =
+      motion.draw({ view, scene, nowUs: shownUs, isStepwise, emphasis, zoom, firstVoters }, selected) ?? marks.current;
   });
 
   useEffect(() => {
@@ -173,12 +177,14 @@ interface DrawnMoment {
   readonly emphasis?: Emphasis;
   /** The pixels of the page for one pixel of the scene. */
   readonly zoom?: number;
+  /** The number of voters with which the cluster started, if that is known. */
+  readonly firstVoters?: number | undefined;
 }
 
 /** Draws the messages in flight, and returns their places. The message with the id `selected` has a circle around it. */
 export function drawMessages(
   context: DrawingContext,
-  { view, scene, nowUs, isStepwise, ink, emphasis = NO_EMPHASIS }: DrawnMoment,
+  { view, scene, nowUs, isStepwise, ink, emphasis = NO_EMPHASIS, firstVoters }: DrawnMoment,
   drawMark: DrawMark,
   selected?: string,
 ): readonly MarkPlace[] {
@@ -200,7 +206,9 @@ export function drawMessages(
     const flight = flightOf(message, view.world, scene, isStepwise ? middleOfStep(message, nowUs) : nowUs);
     if (flight === undefined) continue;
     const hasChip = hasChips && chips.length < MAX_CHIPS && flight.state !== 'burst';
-    const chip = hasChip ? chipOf(message.message, labels) : undefined;
+    const chip = hasChip
+      ? chipOf(message.message, labels, nameSoleChange(message.message, view, firstVoters))
+      : undefined;
     const at = chip === undefined ? flight.at : placeChip(flight.at, measureChip(context, chip), message, view, scene);
     places.push({ messageId: message.messageId, x: at.x, y: at.y });
     if (flight.state === 'burst') {

@@ -36,10 +36,10 @@ export function arrange(
 ): Arrangement {
   const hasChips =
     scene.signs === undefined && scene.isGliding !== true && !(hasList && scene.box.width < NARROW_WIDTH);
-  const requests = (hasChips ? waiting : []).map(({ sent }) => ({
+  const requests = (hasChips ? waiting : []).map(({ sent, change }) => ({
     messageId: sent.messageId,
     to: sent.to,
-    width: measureFace(faceOf(sent, labels)),
+    width: measureFace(faceOf(sent, labels, change)),
   }));
   const slots = assignSlots(scene, requests, before?.scene === scene ? before.slots : undefined, pointer);
   const counts = [...scene.places.keys()].flatMap((to) => {

@@ -19,19 +19,21 @@ export function nameActor(actor: string): string {
   return actor === 'c1' ? 'you' : actor;
 }
 
+/** `change` names the change of members that is the only entry of the message. */
 export function faceOf(
   { from, message }: Pick<MessageView, 'from' | 'message'>,
   labels?: Emphasis['labels'],
+  change?: string,
 ): ChipFace {
   const { term, hollow } = shapeOf(message);
-  return { sender: nameActor(from), content: shorten(nameContent(message, labels)), term, isReply: hollow };
+  return { sender: nameActor(from), content: shorten(change ?? nameContent(message, labels)), term, isReply: hollow };
 }
 
 /** The name of a message for a screen reader. */
-export function nameWaiting(sent: MessageView): string {
+export function nameWaiting(sent: MessageView, change?: string): string {
   const { sender, content, term } = faceOf(sent);
   const notes = [term !== undefined && `term ${term}`, sent.change === 'duplicate' && 'copy', sent.isHeld && 'held'];
-  return [`${sender} to ${nameActor(sent.to)}: ${content}`, ...notes].filter(Boolean).join(', ');
+  return [`${sender} to ${nameActor(sent.to)}: ${change ?? content}`, ...notes].filter(Boolean).join(', ');
 }
 
 const answers: Readonly<Record<ClientReply['outcome']['type'], string>> = {

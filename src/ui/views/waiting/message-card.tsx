@@ -6,6 +6,7 @@ import type { MessageView } from '../../../timeline/view/view.ts';
 import { usePlayground } from '../../state/hooks.ts';
 import { Button } from '../../widgets/button.tsx';
 import { messageActions } from '../actions/message-actions.ts';
+import { CarriedChanges } from '../carried-changes.tsx';
 import { MessageFields } from '../message-fields.tsx';
 import { placeCard, type Weighted } from './card-place.ts';
 import { useMove, type Waiting } from './use-waiting.ts';
@@ -96,6 +97,7 @@ export function MessageDetails({ sent: { message, from, to, isHeld } }: { readon
   return (
     <>
       {isHeld === true && <p className="menu-note">Held: Step, Deliver all and Play leave it here.</p>}
+      <CarriedChanges message={message} className="menu-note" />
       {isFile || listPaperFields(message, from) === undefined ? (
         <p className="menu-note">{describeMessage(message, from, to)}.</p>
       ) : (

@@ -1,23 +1,32 @@
 import { useRef, useState } from 'react';
+import { nameSoleChange } from '../../../timeline/describe/configuration-brief.ts';
 import { cannotDeliver, listWaiting } from '../../../timeline/input/moves.ts';
 import type { Action } from '../../../timeline/run/action.ts';
 import type { MessageView } from '../../../timeline/view/view.ts';
 import { useActions, usePlayground } from '../../state/hooks.ts';
 import type { Playground } from '../../state/store.ts';
+import { countFirstVoters } from '../logs/first-voters.ts';
 
 export interface Waiting {
   readonly sent: MessageView;
   /** Why it cannot be delivered now. */
   readonly reason: string | undefined;
+  /** The change of members that is its only entry. */
+  readonly change: string | undefined;
 }
 
 /** Keeps its result while that stays equal, because a running clock changes the view in every frame. */
 function createSelector(): (playground: Playground) => readonly Waiting[] {
   let last: readonly Waiting[] = [];
-  return ({ view, shownUs }) => {
-    const next = listWaiting(view).map((sent) => ({ sent, reason: cannotDeliver(view, sent.messageId, shownUs) }));
-    const isSame = ({ sent, reason }: Waiting, at: number): boolean =>
-      last[at]?.sent === sent && last[at].reason === reason;
+  return (playground) => {
+    const { view, shownUs } = playground;
+    const next = listWaiting(view).map((sent) => ({
+      sent,
+      reason: cannotDeliver(view, sent.messageId, shownUs),
+      change: nameSoleChange(sent.message, view, countFirstVoters(playground)),
+    }));
+    const isSame = ({ sent, reason, change }: Waiting, at: number): boolean =>
+      last[at]?.sent === sent && last[at].reason === reason && last[at].change === change;
     if (next.length !== last.length || !next.every(isSame)) last = next;
     return last;
   };

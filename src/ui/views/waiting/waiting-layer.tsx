@@ -163,7 +163,7 @@ function Chip({ message, box, origin, isMarked, canAct, onPoint, onDone, onMenu 
       <g
         className="waiting-chip"
         role={canAct ? 'button' : 'img'}
-        aria-label={`${canAct ? 'Deliver ' : ''}${nameWaiting(sent)}`}
+        aria-label={`${canAct ? 'Deliver ' : ''}${nameWaiting(sent, message.change)}`}
         aria-description={reason}
         data-message={messageId}
         data-marked={isMarked ? '' : undefined}

@@ -22,9 +22,9 @@ export function moveTo({ x, y }: Point): string {
 }
 
 /** A chip around the origin. A request is filled, a reply is outlined, and the hue is the term. */
-export function ChipMark({ sent, reason }: Waiting): ReactElement {
+export function ChipMark({ sent, reason, change }: Waiting): ReactElement {
   const { labels, hide } = useEmphasis();
-  const face = faceOf(sent, labels);
+  const face = faceOf(sent, labels, change);
   const color = useHue(sent);
   const width = measureFace(face);
   const termWidth = hide.includes('terms') ? 0 : measureTerm(face.term);

@@ -19,7 +19,7 @@ import { ChipMark } from './waiting-marks.tsx';
 const obstacles = { down: 'is down', paused: 'is paused', cut: 'link cut', clogged: 'clogged' };
 
 export function WaitingRow({ message }: { readonly message: Waiting }): ReactElement {
-  const { sent, reason } = message;
+  const { sent, reason, change } = message;
   const { messageId } = sent;
   const move = useMove();
   const canAct = usePlayground(({ clock }) => clock.file === undefined);
@@ -35,8 +35,8 @@ export function WaitingRow({ message }: { readonly message: Waiting }): ReactEle
     },
     [messageId],
   );
-  const width = measureFace(faceOf(sent, useEmphasis().labels));
-  const name = nameWaiting(sent);
+  const width = measureFace(faceOf(sent, useEmphasis().labels, change));
+  const name = nameWaiting(sent, change);
   const [enter, leave] = [(): void => pointAt(messageId), (): void => pointAt(undefined)];
   return (
     <div

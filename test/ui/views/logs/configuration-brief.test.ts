@@ -1,7 +1,10 @@
 import { List } from 'immutable';
 import { expect, test } from 'vitest';
 import { type Configuration, configurationOf, type Entry } from '../../../../src/raft/types.ts';
+import { nameSoleChange } from '../../../../src/timeline/describe/configuration-brief.ts';
+import { initialNode } from '../../../../src/timeline/view/fold-node.ts';
 import { entryBrief } from '../../../../src/ui/views/logs/log-details.tsx';
+import { chipOf } from '../../../../src/ui/views/stage/message-chip.ts';
 
 const three = ['n1', 'n2', 'n3'];
 const four = [...three, 'n4'];
@@ -48,4 +51,18 @@ test('a cell counts the members if the configuration before it is unknown, and s
 
 test.each([{ joining: ['n2'] }, { disks: { n1: 'a' } }])('names the first learner of a real cluster: %j', (mark) => {
   expect(briefsOf([{ voters: ['n1'], learners: ['n2'], ...mark }])).toEqual(['add n2']);
+});
+
+test('a message in flight is named after its change only if it carries no other entry', () => {
+  const entries: Entry[] = [
+    { type: 'no-op', index: 1, term: 1 },
+    { type: 'configuration', index: 2, term: 1, configuration: configurationOf(['n1', 'n2']) },
+  ];
+  const view = { nodes: { n1: { ...initialNode('n1'), log: List(entries) } } };
+  const labelOf = (prevLogIndex: number): string | undefined => {
+    const fields = { term: 1, prevLogIndex, prevLogTerm: prevLogIndex, leaderCommit: 0 };
+    const message = { type: 'append-entries', entries: entries.slice(prevLogIndex), ...fields } as const;
+    return chipOf(message, undefined, nameSoleChange(message, view, 3))?.label;
+  };
+  expect([labelOf(1), labelOf(0)]).toEqual(['remove n3', undefined]);
 });
