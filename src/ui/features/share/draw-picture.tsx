@@ -14,7 +14,7 @@ import { roomOf } from '../../views/stage/room.ts';
 import { createInk } from '../../widgets/ink.ts';
 import { createOutlines, drawMessages, drawTimers } from '../../views/stage/motion.ts';
 import { IslandMark, NetworkLayer } from '../../views/stage/network-layer.tsx';
-import { DeviceLabel, WriteBadge } from '../../views/stage/node-mark.tsx';
+import { DeviceLabel, LeaseBadge, WriteBadge } from '../../views/stage/node-mark.tsx';
 import { NameTags, NodeLayer } from '../../views/stage/node-layer.tsx';
 import { createPlaygroundStore, type Playground } from '../../state/store.ts';
 import { drawnViewOf } from '../../state/stage-view.ts';
@@ -59,7 +59,7 @@ export interface Drawer {
 export async function createDrawer(context: PlaygroundContextValue, theme: Theme): Promise<Drawer> {
   // Texts are measured in them. If the server does not deliver one, the next font that the style names is used.
   await Promise.allSettled([SANS, MONO].map((family) => document.fonts.load(`14px ${family}`)));
-  await Promise.all([IslandMark.load(), WriteBadge.load(), DeviceLabel.load(), NameTags.load()]);
+  await Promise.all([IslandMark.load(), WriteBadge.load(), LeaseBadge.load(), DeviceLabel.load(), NameTags.load()]);
   const isMap = drawnViewOf(context.store.getState()) === 'map';
   const drawMap = isMap ? await (await import('../../views/map/map-picture.tsx')).loadMapPicture() : undefined;
   const box = document.createElement('div');
@@ -90,7 +90,7 @@ export async function createDrawer(context: PlaygroundContextValue, theme: Theme
     const map = drawMap?.(view, { room, width: WIDTH, height: HEIGHT });
     const scene = map?.scene ?? sceneOf(view, room);
     const marks = new SvgContext();
-    const moment = { view, scene, nowUs: shownUs, isStepwise: false, ink };
+    const moment = { view, scene, nowUs: shownUs, isStepwise: false, ink, firstVoters: countFirstVoters(playground) };
     drawTimers(marks, moment);
     drawMessages(marks, moment, createOutlines(marks, ink));
     const network = markupOf(map?.ground) + markupOf(<NetworkLayer scene={scene} />) + markupOf(map?.routes);

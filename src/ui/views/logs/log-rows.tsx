@@ -1,6 +1,7 @@
 import { type CSSProperties, memo } from 'react';
 import type { ReplicationState } from '../../../raft/state.ts';
 import { leaderOf } from '../../../timeline/view/selectors.ts';
+import type { Membership } from '../../../timeline/view/membership.ts';
 import { termColor } from '../../../timeline/view/term-hues.ts';
 import { isInSnapshot, lastIndexOf, type NodeView, type View } from '../../../timeline/view/view.ts';
 import { shareOf } from '../../../timeline/describe/words.ts';
@@ -20,6 +21,7 @@ import { useHiddenDetails } from '../../state/hidden-details.ts';
 import { usePlayground } from '../../state/hooks.ts';
 import { tellsStorage } from '../../state/tells-storage.ts';
 import { isNodePointed } from '../pointing.ts';
+import { describePending, findPendingMembership } from '../stage/member-facts.ts';
 import { InspectionMarks } from './inspection-marks.tsx';
 
 interface LogRowsProps {
@@ -47,6 +49,7 @@ export function LogRows({ view, drawing, active }: LogRowsProps) {
         drawing={drawing}
         log={log}
         isGone={isRemoved(view, id)}
+        pending={findPendingMembership(view, id)}
         showsDisk={hasStorage}
         leaderTerm={known && leader?.term}
         matchIndex={known?.matchIndex}
@@ -65,6 +68,8 @@ interface LogRowProps {
   readonly log: ShownLog;
   /** The node was removed from the cluster. */
   readonly isGone: boolean;
+  /** The membership that an uncommitted change gives the node. */
+  readonly pending: Membership | undefined;
   readonly showsDisk: boolean;
   /** The leader's progress for this node, if it is drawn. Separate values, so that `memo` can compare them. */
   readonly leaderTerm: number | undefined;
@@ -129,7 +134,7 @@ function nameCommitBar({ node, log, drawing, nextIndex }: LogRowProps): string |
   return isLast && endPx <= content.width ? name : undefined;
 }
 
-function LogName({ node, status, isGone, drawing, activeIndex }: LogRowProps) {
+function LogName({ node, status, isGone, pending, drawing, activeIndex }: LogRowProps) {
   const color = termColor(node.term, drawing.hues);
   const { point } = useEmphasis();
   const hide = useHiddenDetails();
@@ -137,6 +142,8 @@ function LogName({ node, status, isGone, drawing, activeIndex }: LogRowProps) {
   const absence = isGone ? 'removed' : isLost ? 'unreachable' : status === 'up' ? undefined : status;
   const facts = [
     isGone || isLost || hide.includes('roles') ? absence : roleWord(node.role, status),
+    isGone && (isLost ? 'unreachable' : status !== 'up' && status),
+    pending && describePending(pending),
     !hide.includes('terms') && `term ${node.term}`,
     pluralize(lastIndexOf(node), 'entry', 'entries'),
     status !== 'down' && !hide.includes('commits') && `${node.commitIndex} committed`,
@@ -150,10 +157,10 @@ function LogName({ node, status, isGone, drawing, activeIndex }: LogRowProps) {
       data-pointed={isNodePointed(point, node.id) ? '' : undefined}
     >
       <span className="log-node">
-        {isGone ? <s>{node.id}</s> : node.id}
+        {isGone ? <s>{node.id}</s> : <span data-pending={pending}>{node.id}</span>}
         <RoleMark
           role={hide.includes('roles') ? 'follower' : node.role}
-          status={isGone ? 'down' : isLost ? 'unreachable' : status}
+          status={isLost ? 'unreachable' : status}
           color={color}
         />
       </span>

@@ -1,14 +1,18 @@
 import { useMemo } from 'react';
 import { isCrowded, shortenDeviceName } from '../../../narration/names/devices.ts';
+import { findPendingChange } from '../../../timeline/account/configurations.ts';
 import { presentConfiguration } from '../../../timeline/view/membership.ts';
 import { usePlayground } from '../../state/hooks.ts';
 import { pathOf, type Scene } from './geometry.ts';
 import { placeNameTags, TAG_FONT_PX } from './name-tag-places.ts';
 
-/** The names of devices on a ring without labels. In a crowd only the voters have one. */
+/** The names of devices on a ring without labels. In a crowd only the voters have one, and the nodes of a pending change. */
 export function NameTags({ scene }: { readonly scene: Scene }) {
   const devices = usePlayground(({ clock }) => clock.real?.hosted?.devices) ?? {};
-  const voters = usePlayground(({ view }) => presentConfiguration(view).voters.join());
+  const voters = usePlayground(({ view }) => {
+    const { voters: present, outgoing } = presentConfiguration(view);
+    return [...present, ...outgoing, ...(findPendingChange(view)?.changed ?? [])].join();
+  });
   // As text, because each report of a machine renews the devices, and the search takes longer than a frame.
   const lines = [...new Set([...voters.split(','), ...(isCrowded(devices) ? [] : Object.keys(devices))])]
     .flatMap((id) => {

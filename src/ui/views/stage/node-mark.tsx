@@ -2,7 +2,6 @@ import { Crown, Power, TriangleAlert, WifiOff } from 'lucide-react';
 import { type CSSProperties, memo, useState } from 'react';
 import { describeTallies, type Tallies } from '../../../base/tally.ts';
 import type { NodeId } from '../../../raft/types.ts';
-import { presentConfiguration } from '../../../timeline/view/membership.ts';
 import { termColor } from '../../../timeline/view/term-hues.ts';
 import { usePlayground, useThrottledSelector } from '../../state/hooks.ts';
 import type { Playground } from '../../state/store.ts';
@@ -19,7 +18,18 @@ import {
   tallyVotes,
   voteShare,
 } from '../../../narration/moment/node-status.ts';
-import { JointHalves, RimMarks } from './rim-marks.tsx';
+import { RimMarks } from './rim-marks.tsx';
+import {
+  countOwnVoters,
+  describePending,
+  describeVoterSets,
+  findOwnConfiguration,
+  findPendingMembership,
+  findVoterSets,
+  isDissenting,
+  type VoterSets,
+} from './member-facts.ts';
+import { CountedRing, JointHalves, MemberMarks } from './member-marks.tsx';
 import { capitalize } from '../../../base/text.ts';
 import { hasOnlyMessages, useHiddenDetails } from '../../state/hidden-details.ts';
 import { describeSilence, findDevice } from '../../../narration/names/devices.ts';
@@ -28,6 +38,7 @@ import { lazyPart } from '../../state/lazy-part.tsx';
 
 export const DeviceLabel = lazyPart('The device', async () => (await import('./device-label.tsx')).DeviceLabel);
 export const WriteBadge = lazyPart('The write on a node', async () => (await import('./write-badge.tsx')).WriteBadge);
+export const LeaseBadge = lazyPart('The lease', async () => (await import('./lease-badge.tsx')).LeaseBadge);
 
 interface NodeMarkProps {
   readonly scene: Scene;
@@ -46,6 +57,8 @@ function outlookOf(id: NodeId): (playground: Playground) => string {
   };
 }
 
+const jointSetNames: Partial<Record<VoterSets, string>> = { old: 'old voter', new: 'new voter', both: 'in both sets' };
+
 /** How often the commit index of a busy node is drawn, in real milliseconds. */
 const BUSY_INTERVAL_MS = 400;
 
@@ -61,8 +74,13 @@ export const NodeMark = memo(function NodeMark({ scene, place, isTabStop, isPick
   const machine = usePlayground(({ view }) => view.world.machines[id]);
   const membership = usePlayground(({ view }) => membershipNow(view, id));
   const trouble = usePlayground((playground) => (hide.includes('roles') ? undefined : leaderTrouble(playground, id)));
-  const isJoint = usePlayground(({ view }) => presentConfiguration(view).outgoing.length > 0);
-  const isSelected = usePlayground(({ selection }) => selection?.type === 'node' && selection.node === id);
+  const pending = usePlayground(({ view }) => findPendingMembership(view, id));
+  const hasOtherMembers = usePlayground(({ view }) => isDissenting(view, id));
+  const ownVoters = usePlayground(({ view }) => countOwnVoters(view, id));
+  const selected = usePlayground(({ selection }) => (selection?.type === 'node' ? selection.node : undefined));
+  const counted = usePlayground(({ view }) =>
+    selected === undefined ? undefined : findVoterSets(findOwnConfiguration(view, selected), id),
+  );
   // The page has no state of a real node that was down before it attached.
   const isUnheard = usePlayground(
     ({ view, clock }) =>
@@ -89,6 +107,10 @@ export const NodeMark = memo(function NodeMark({ scene, place, isTabStop, isPick
         : status;
   const shownWord = status === 'running' ? '' : status === 'paused' && role === 'leader' ? 'paused leader' : word;
   const state = silence === undefined ? capitalize(shownWord) : 'Unreachable';
+  const hasLease = role === 'leader' && (node.lease.heldUntilUs ?? node.lease.waitUntilUs) !== undefined;
+  const haloRadius = radius + (isLarge ? 12 : 7);
+  // The disk of a dead node does not hold its commit index.
+  const commit = status === 'down' || hide.includes('commits') ? undefined : `commit ${node.commitIndex}`;
   const symbol = status === 'down' || status === 'halted' ? status : role === 'leader' ? 'leader' : undefined;
   return (
     <g
@@ -102,7 +124,9 @@ export const NodeMark = memo(function NodeMark({ scene, place, isTabStop, isPick
       style={{ '--hue': hue } as CSSProperties}
       data-node={id}
       data-picked={isPicked ? '' : undefined}
-      data-selected={isSelected ? '' : undefined}
+      data-selected={selected === id ? '' : undefined}
+      data-pending={pending}
+      data-counted={counted}
       tabIndex={isTabStop ? 0 : -1}
       role="button"
     >
@@ -114,15 +138,21 @@ export const NodeMark = memo(function NodeMark({ scene, place, isTabStop, isPick
             : `${id}, unreachable for ${silence}`) +
           (device === undefined ? '' : `, on ${device.name}`) +
           (votes.length === 0 ? '' : `, ${describeTallies(votes, unit)}`) +
-          (trouble === undefined || hide.includes('commits') ? '' : ', cannot commit new writes')}
+          (trouble === undefined || hide.includes('commits') ? '' : ', cannot commit new writes') +
+          (pending === undefined ? '' : `, ${describePending(pending)}`) +
+          (hasOtherMembers ? ', has other members in its configuration' : '') +
+          (selected === undefined || counted === undefined ? '' : `, ${describeVoterSets(counted, selected)}`)}
       </desc>
-      <circle className="node-halo" r={radius + (isLarge ? 12 : 7)} />
+      <circle className="node-halo" r={haloRadius} />
+      <CountedRing sets={counted} radius={haloRadius} />
       {isLarge && !hide.includes('timers') && role !== 'leader' && status !== 'down' && (
         <circle className="node-track" r={radius + 7} />
       )}
       <circle className="node-hull" r={radius} />
       {(membership === 'learner' || membership === 'joining') && <circle className="node-learning" r={radius - 5} />}
-      {isJoint && <JointHalves membership={membership} radius={radius - 5} />}
+      {status !== 'down' && membership !== 'removed' && (
+        <JointHalves sets={findVoterSets(node.configuration, id)} radius={radius - 5} />
+      )}
       {status === 'candidate' && votes.length > 0 && <VoteFill votes={votes} radius={radius - 1} />}
       {status === 'paused' && (
         <circle
@@ -138,6 +168,10 @@ export const NodeMark = memo(function NodeMark({ scene, place, isTabStop, isPick
       />
       {radius >= 13 && !hide.includes('terms') && !isUnheard && <TermBadge term={node.term} radius={radius} />}
       <RimMarks node={node} machine={machine} isNewDisk={membership === 'new-disk'} radius={radius} />
+      <MemberMarks pending={pending} hasOtherMembers={hasOtherMembers} radius={radius} />
+      {hasLease && !hide.includes('timers') && (
+        <LeaseBadge id={id} radius={radius} maxWidth={badgeRoom(scene, place)} />
+      )}
       {isLarge &&
         (isCampaigning
           ? votes.length > 0 && (
@@ -159,9 +193,7 @@ export const NodeMark = memo(function NodeMark({ scene, place, isTabStop, isPick
           scene={scene}
           place={place}
           word={state}
-          silence={silence && `for ${silence}`}
-          // The disk of a dead node does not hold its commit index.
-          commit={status === 'down' || hide.includes('commits') ? undefined : node.commitIndex}
+          detail={jointSetNames[counted ?? 'none'] ?? ownVoters ?? commit ?? (silence && `for ${silence}`)}
         />
       )}
     </g>
@@ -215,13 +247,12 @@ interface NodeLabelProps {
   readonly scene: Scene;
   readonly place: NodePlace;
   readonly word: string;
-  readonly commit: number | undefined;
-  /** How long the node has been unreachable, in words. */
-  readonly silence: string | undefined;
+  /** The second line, such as the commit index. */
+  readonly detail: string | undefined;
 }
 
-/** Role and commit index, outside of the ring where no message flies. */
-const NodeLabel = memo(function NodeLabel({ scene, place, word, commit, silence }: NodeLabelProps) {
+/** The role and a detail, outside of the ring where no message flies. */
+const NodeLabel = memo(function NodeLabel({ scene, place, word, detail }: NodeLabelProps) {
   if (scene.labels === 'none') return null;
   const { labelAt } = place;
   const box = labelBox({ ...place, x: 0, y: 0 }, scene);
@@ -244,7 +275,6 @@ const NodeLabel = memo(function NodeLabel({ scene, place, word, commit, silence 
       </text>
     ));
   }
-  const detail = commit === undefined ? silence : `commit ${commit}`;
   if (scene.hasRaisedLabels === true) {
     return (
       <text textAnchor={textAnchor} x={x} y={box.y + 14}>

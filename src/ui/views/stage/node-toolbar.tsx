@@ -9,6 +9,7 @@ import { isFocusByPointer } from '../../widgets/focus-origin.ts';
 import { itemOfKey, nameTimerAction } from '../actions/action-list.ts';
 import { useReviveAll } from '../actions/use-revive-all.ts';
 import { listNodeButtons } from './click-hints.ts';
+import { listCountedVoters } from './member-facts.ts';
 import { placeToolbar } from './free-spot.ts';
 import type { Point, Scene } from './geometry.ts';
 import { useInspection } from '../../state/inspection.ts';
@@ -51,6 +52,7 @@ export function NodeToolbar({ node, scene, onMore, onClose }: NodeToolbarProps) 
     .filter(({ key }) => !offersAll || key !== 'P')
     // By hand every node waits anyway.
     .filter(({ label }) => world.byHand !== true || label !== 'Pause');
+  const voters = usePlayground((playground) => listCountedVoters(playground.view, node).join('\n'));
   // The labels decide the width.
   const labels = buttons.map(({ label }) => label).join();
 
@@ -72,7 +74,7 @@ export function NodeToolbar({ node, scene, onMore, onClose }: NodeToolbarProps) 
     if (box === undefined) return;
     element.style.left = `${box.x}px`;
     element.style.top = `${box.y}px`;
-  }, [scene, node, labels]);
+  }, [scene, node, labels, voters]);
   useEffect(() => {
     // The focus follows only a person who uses the keyboard.
     if (!isFocusByPointer() && document.activeElement?.matches('[data-node]') === true) {
@@ -157,6 +159,11 @@ export function NodeToolbar({ node, scene, onMore, onClose }: NodeToolbarProps) 
           }}
         />
       </Toolbar.Button>
+      {voters !== '' && (
+        <p className="counted-voters" role="status">
+          {voters}
+        </p>
+      )}
     </Toolbar.Root>
   );
 }

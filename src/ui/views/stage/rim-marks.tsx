@@ -1,18 +1,7 @@
 import type { NodeView } from '../../../timeline/view/view.ts';
 import { isDiskBad, isSlow, type Machine } from '../../../timeline/run/world.ts';
 import { SMALL_RADIUS } from './geometry.ts';
-import { type MembershipNow, statusOf } from '../../../narration/moment/node-status.ts';
-
-/** In a joint configuration: one half of the rim for each configuration in which the node votes, the old one dashed. */
-export function JointHalves({ membership, radius }: { readonly membership: MembershipNow; readonly radius: number }) {
-  const half = (sweep: 0 | 1): string => `M0,${-radius} A${radius},${radius} 0 0 ${sweep} 0,${radius}`;
-  return (
-    <>
-      {(membership === 'voter' || membership === 'outgoing') && <path className="joint-half old" d={half(0)} />}
-      {(membership === 'voter' || membership === 'incoming') && <path className="joint-half" d={half(1)} />}
-    </>
-  );
-}
+import { statusOf } from '../../../narration/moment/node-status.ts';
 
 interface RimMarksProps {
   readonly node: NodeView;

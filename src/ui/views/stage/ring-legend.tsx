@@ -4,6 +4,7 @@ import { ExplainedText } from '../../widgets/explained-text.tsx';
 import { MajorityMark } from '../../widgets/majority-mark.tsx';
 import { drawBurst, drawMessage, type MessageShape } from './message-mark.ts';
 import { createInk } from '../../widgets/ink.ts';
+import { CountedRing, DissentMark, JointHalves, PendingMark } from './member-marks.tsx';
 import { ClockMark, DiskMark, SlowMark } from './rim-marks.tsx';
 import './legend.css';
 
@@ -59,7 +60,7 @@ export function RingLegend() {
             <ExplainedText text="A dot for each voter, filled if it has voted or has a copy. A majority reaches the line. Two rows: the old and the new voters." />
           </span>
         </li>
-        <Sample meaning="Time until its election timer runs out. Around a leader: its lease.">
+        <Sample meaning="Time until its election timer runs out. Around a leader: its lease. A badge says when the lease ends, or until when a new leader waits for an earlier one.">
           <circle className="timer-sample" r={9} pathLength={100} strokeDasharray="60 40" transform="rotate(125)" />
         </Sample>
         <Sample meaning="A disk write. Struck out: the disk has a fault.">
@@ -70,6 +71,25 @@ export function RingLegend() {
         </Sample>
         <Sample meaning="Its clock runs fast, or slow if its hand points left.">
           <ClockMark isFast />
+        </Sample>
+      </ul>
+      <h3>Members</h3>
+      <ul>
+        <Sample meaning="A change is not committed yet. With + the node joins the voters, with − it leaves them or the cluster, and with L it becomes a learner.">
+          <PendingMark membership="outsider" />
+        </Sample>
+        <Sample meaning="The nodes disagree, and this one has other members in its configuration.">
+          <DissentMark />
+        </Sample>
+        <Sample meaning="The selected node counts this voter.">
+          <CountedRing sets="only" radius={9} />
+        </Sample>
+        <Sample meaning="The selected node has a joint configuration. Left half: one of its old voters. Right half: one of its new voters.">
+          <CountedRing sets="both" radius={9} />
+        </Sample>
+        <Sample meaning="The same halves inside a node: its place in its own joint configuration.">
+          <NodeSample status="follower" />
+          <JointHalves sets="both" radius={4.5} />
         </Sample>
       </ul>
       <h3>Messages</h3>

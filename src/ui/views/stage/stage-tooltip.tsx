@@ -4,11 +4,14 @@ import { describeMessage } from '../../../timeline/describe/describe-message.ts'
 import type { View } from '../../../timeline/view/view.ts';
 import { usePlayground, usePlaygroundStore, useThrottledSelector } from '../../state/hooks.ts';
 import type { Playground } from '../../state/store.ts';
+import { CarriedChanges } from '../carried-changes.tsx';
 import { MessageFields } from '../message-fields.tsx';
 import { describeClick, describeKeys } from './click-hints.ts';
 import { placeTooltip } from './free-spot.ts';
 import { enlarge } from './layout.ts';
 import type { Scene, Target } from './geometry.ts';
+import { labelLease } from './lease-label.ts';
+import { describePending, findPendingMembership, listCountedVoters } from './member-facts.ts';
 import { linkFacts, summarizeNode } from './node-facts.ts';
 import type { Pointed } from './stage-pointer.ts';
 import { membershipNow, nodeLabel } from '../../../narration/moment/node-status.ts';
@@ -81,7 +84,14 @@ function Tooltip({ target, at, isByKey = false, stage, scene, zoom, isGuided }: 
 function PointedFields({ messageId }: { readonly messageId: string }) {
   const store = usePlaygroundStore();
   const [found] = useState(() => store.getState().view.messages.get(messageId));
-  return found && <MessageFields from={found.from} message={found.message} />;
+  return (
+    found && (
+      <>
+        <CarriedChanges message={found.message} />
+        <MessageFields from={found.from} message={found.message} />
+      </>
+    )
+  );
 }
 
 /** Finding the possible actions is too slow for every frame. */
@@ -127,7 +137,14 @@ function explain(target: NonNullable<Target>, playground: Playground): readonly 
       if (silence !== undefined) {
         return [title, `Unreachable for ${silence}.`, machine?.failure ?? '', 'This page cannot tell whether it runs.'];
       }
-      return [title, ...summarizeNode(node, machine)];
+      const pending = findPendingMembership(view, node.id);
+      const clauses = [pending && describePending(pending), labelLease(view, shownUs, node.id)?.description];
+      return [
+        title,
+        ...summarizeNode(node, machine),
+        ...clauses.flatMap((clause) => (clause === undefined ? [] : `It ${clause}.`)),
+        ...listCountedVoters(view, node.id),
+      ];
     }
     case 'message': {
       const found = view.messages.get(target.messageId);
