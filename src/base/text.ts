@@ -72,6 +72,21 @@ export function listed(items: readonly string[], word: 'and' | 'or' = 'and'): st
   return items.length < 2 ? last : `${items.slice(0, -1).join(', ')} ${word} ${last}`;
 }
 
+/** Returns the first `most` items, and the number of the others. It keeps a single other one, because “1 more” saves no room. */
+export function splitFew<Item>(
+  items: readonly Item[],
+  most: number,
+): { readonly few: readonly Item[]; readonly rest: number } {
+  const few = items.length > most + 1 ? items.slice(0, most) : items;
+  return { few, rest: items.length - few.length };
+}
+
+/** `a`, `b`, `3 more`. */
+export function listFew(items: readonly string[], most: number): readonly string[] {
+  const { few, rest } = splitFew(items, most);
+  return rest === 0 ? few : [...few, `${countOf(rest)} more`];
+}
+
 /** `1 byte`, `2,048 bytes`. */
 export function byteCount(bytes: number): string {
   return pluralize(bytes, 'byte');

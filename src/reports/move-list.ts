@@ -1,4 +1,4 @@
-import { capitalize, secondsOf } from '../base/text.ts';
+import { capitalize, listFew, secondsOf } from '../base/text.ts';
 import type { HandMessage } from '../timeline/analysis/hand-messages.ts';
 import { nameMessage } from '../timeline/describe/describe-message.ts';
 import { nameAction } from '../timeline/describe/name-action.ts';
@@ -35,13 +35,12 @@ export function createMoveList(excerpt: Excerpt): MoveList | undefined {
     lists.at(-1)?.moves.push(`${capitalize(nameMove(actions, names))}.`);
   }
   const waiting = [...after.messages.values()].filter(isWaiting);
-  const named = waiting
-    .slice(0, MAX_NAMED_WAITING)
-    .map(({ messageId, isHeld }) => `${names.get(messageId) ?? 'a message'}${isHeld === true ? ', held' : ''}`);
-  if (waiting.length > named.length) named.push(`${waiting.length - named.length} more`);
+  const named = waiting.map(
+    ({ messageId, isHeld }) => `${names.get(messageId) ?? 'a message'}${isHeld === true ? ', held' : ''}`,
+  );
   const notes = [
     ...(all.length > MAX_MOVES ? [`These are the first ${MAX_MOVES} of ${all.length} moves.`] : []),
-    ...(waiting.length > 0 ? [`Waiting at the end: ${named.join('; ')}.`] : []),
+    ...(waiting.length > 0 ? [`Waiting at the end: ${listFew(named, MAX_NAMED_WAITING).join('; ')}.`] : []),
   ];
   return { lists, notes };
 }

@@ -10,7 +10,7 @@ import {
   LineCounter,
   type Pair,
 } from 'yaml';
-import { pluralize, shown } from '../base/text.ts';
+import { pluralize, shown, splitFew } from '../base/text.ts';
 import { parseDocument, type SyntaxFault } from './parse-document.ts';
 
 /** The most aliases of a file. One inside an anchor counts again at each use of the anchor. */
@@ -180,7 +180,6 @@ export function listFaults<Fault extends { readonly line: number }>(
   describe: (fault: Fault) => string,
 ): string {
   const sorted = [...faults].sort((one, other) => one.line - other.line);
-  const lines = sorted.slice(0, MAX_LISTED_FAULTS).map(describe);
-  const more = faults.length - lines.length;
-  return [...lines, ...(more > 0 ? [`The file has ${pluralize(more, 'more error')}.`] : [])].join('\n');
+  const { few, rest } = splitFew(sorted, MAX_LISTED_FAULTS);
+  return [...few.map(describe), ...(rest > 0 ? [`The file has ${pluralize(rest, 'more error')}.`] : [])].join('\n');
 }

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { byteRange, shownDelay } from '../../src/timeline/describe/words.ts';
-import { byteCount, countOf, milliseconds, pluralize } from '../../src/base/text.ts';
+import { byteCount, countOf, listFew, milliseconds, pluralize } from '../../src/base/text.ts';
 
 it('numbers in texts have commas between thousands, and are otherwise unchanged', () => {
   expect([0, 7, 999, 1_000, 12_345, 1_234_567, 1_000.5, 0.1234, 4_294_967_295].map(countOf)).toEqual([
@@ -19,4 +19,10 @@ it('numbers in texts have commas between thousands, and are otherwise unchanged'
   expect(byteRange(4_096, 1_024)).toBe('bytes 4,097 to 5,120');
   expect(milliseconds(1_250_000)).toBe('1,250 ms');
   expect(shownDelay({ meanMs: 2_000, spreadMs: 1_000 })).toBe('2,000 ± 1,000 ms');
+});
+
+it('a shortened list never hides a single item', () => {
+  expect(listFew(['a', 'b'], 2)).toEqual(['a', 'b']);
+  expect(listFew(['a', 'b', 'c'], 2)).toEqual(['a', 'b', 'c']);
+  expect(listFew(['a', 'b', 'c', 'd'], 2)).toEqual(['a', 'b', '2 more']);
 });

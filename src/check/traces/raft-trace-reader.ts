@@ -1,4 +1,4 @@
-import { countOf, listed, pluralize, shown } from '../../base/text.ts';
+import { listed, listFew, pluralize, shown } from '../../base/text.ts';
 import { describeOtherLines } from '../left-out-lines.ts';
 import { outputLinesOf } from './output-lines.ts';
 import { hasUnknownField, LineParser, type PrintedLine } from './raft-trace-fields.ts';
@@ -110,6 +110,5 @@ function describeLeftOut(
 
 /** `1, 2, 3, 4, 5 and 7 more`. */
 function firstOf<Item>(items: readonly Item[], format: (item: Item) => string): string {
-  const rest = items.length > MAX_NAMED ? [`${countOf(items.length - MAX_NAMED)} more`] : [];
-  return listed([...items.slice(0, MAX_NAMED).map(format), ...rest]);
+  return listed(listFew(items.map(format), MAX_NAMED));
 }

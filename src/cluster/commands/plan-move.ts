@@ -1,4 +1,4 @@
-import { countOf, listed, pluralize } from '../../base/text.ts';
+import { listed, listFew, pluralize } from '../../base/text.ts';
 import { describeOperation, nameMessage } from '../../timeline/describe/describe-message.ts';
 import { cannotResend, deliveryOf, listResendable } from '../../timeline/input/moves.ts';
 import type { Action } from '../../timeline/run/action.ts';
@@ -70,9 +70,8 @@ function describeMiss({ from, to, kind, isHeld, rank }: MessageChoice, view: Vie
     if (isByHand) return `${miss} No other message waits.`;
     return isHeld ? miss : `${miss} With by-hand on, each message waits for you.`;
   }
-  const names = others.slice(0, MAX_LISTED).map((one) => printChoice(choiceOf(one, view)));
-  const more = others.length > MAX_LISTED ? [`${countOf(others.length - MAX_LISTED)} more`] : [];
-  return `${miss} ${onLink.length > 0 ? 'That link has' : 'Other links have'} ${listed([...names, ...more])}.`;
+  const names = others.map((one) => printChoice(choiceOf(one, view)));
+  return `${miss} ${onLink.length > 0 ? 'That link has' : 'Other links have'} ${listed(listFew(names, MAX_LISTED))}.`;
 }
 
 function planResend({ rank, to }: ResendCommand, view: View): PlannedMove {

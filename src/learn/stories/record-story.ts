@@ -1,5 +1,5 @@
 import { stringify } from 'yaml';
-import { byteCount, countOf, listed, pluralize } from '../../base/text.ts';
+import { byteCount, countOf, listed, pluralize, splitFew } from '../../base/text.ts';
 import { describeAction } from '../../timeline/describe/describe-action.ts';
 import { describeOperation } from '../../timeline/describe/describe-message.ts';
 import type { TimedAction } from '../../timeline/run/action.ts';
@@ -227,9 +227,9 @@ function describeState(view: View): string {
 
 function describeNext(descriptions: readonly string[]): string {
   if (descriptions.length === 0) return 'Time passes.';
-  const named = descriptions.slice(0, MAX_NAMED).map((words) => words.slice(0, MAX_DESCRIPTION));
-  const more = descriptions.length - named.length;
-  return `Next: ${named.join(', then ')}.${more > 0 ? ` ${pluralize(more, 'more action follows', 'more actions follow')}.` : ''}`;
+  const { few, rest } = splitFew(descriptions, MAX_NAMED);
+  const named = few.map((words) => words.slice(0, MAX_DESCRIPTION));
+  return `Next: ${named.join(', then ')}.${rest > 0 ? ` ${countOf(rest)} more actions follow.` : ''}`;
 }
 
 function findChecks(view: View): readonly string[] {

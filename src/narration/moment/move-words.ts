@@ -1,4 +1,4 @@
-import { capitalize, countOf, pluralize } from '../../base/text.ts';
+import { capitalize, countOf, pluralize, splitFew } from '../../base/text.ts';
 import { canCampaign } from '../../timeline/account/elections.ts';
 import { nameAsOne } from '../../timeline/describe/action-groups.ts';
 import { describeAction, explainAction } from '../../timeline/describe/describe-action.ts';
@@ -145,8 +145,9 @@ function tellAction(action: Action, move: Move, now: Now): string {
     default: {
       const effect =
         actions.length === 1 ? tellFault(action, now) : nameAsOne(actions.map((one) => ({ atUs: 0, action: one })));
-      const more = actions.length > 1 ? `, and ${pluralize(actions.length - 1, 'more action')}` : '';
-      return effect ?? `Your move: ${describeAction(action, before)}${more}`;
+      const { few, rest } = splitFew(actions, 1);
+      const named = few.map((one) => describeAction(one, before)).join(', and ');
+      return effect ?? `Your move: ${named}${rest > 0 ? `, and ${countOf(rest)} more actions` : ''}`;
     }
   }
 }

@@ -1,4 +1,4 @@
-import { countOf, listed, oneLine, pluralize } from '../../base/text.ts';
+import { listed, listFew, oneLine, pluralize } from '../../base/text.ts';
 
 /** The most important first. The names are those in the JSON of `whitewater open`. */
 const reasons = [
@@ -78,9 +78,8 @@ function describeFile({ path, reason, detail = '' }: LeftOut): string {
 }
 
 function describeFiles(reason: Reason, files: readonly LeftOut[]): string {
-  const named = files.slice(0, MAX_NAMED).map(({ path }) => path);
-  const more = files.length - named.length;
-  const names = listed(more === 0 ? named : [...named, `${countOf(more)} more`]);
+  const paths = files.map(({ path }) => path);
+  const names = listed(listFew(paths, MAX_NAMED));
   const lines = pluralize(countLines(files), 'line');
   switch (reason) {
     case 'unreadable':

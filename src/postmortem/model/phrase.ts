@@ -1,4 +1,4 @@
-import { countOf, oneLine } from '../../base/text.ts';
+import { countOf, oneLine, splitFew } from '../../base/text.ts';
 
 /** A text from users' files. */
 interface Name {
@@ -26,8 +26,8 @@ const MAX_LISTED = 5;
 
 /** `a, b and c`. */
 export function all(items: readonly Phrase[], word: 'and' | 'or' = 'and'): Phrase {
-  const shown =
-    items.length > MAX_LISTED ? [...items.slice(0, MAX_LISTED), say`${items.length - MAX_LISTED} more`] : items;
+  const { few, rest } = splitFew(items, MAX_LISTED);
+  const shown = rest > 0 ? [...few, say`${rest} more`] : few;
   return shown.flatMap((item, at) => (at === 0 ? item : [at === shown.length - 1 ? ` ${word} ` : ', ', ...item]));
 }
 

@@ -1,4 +1,4 @@
-import { countOf, listed, pluralize } from '../../base/text.ts';
+import { listed, listFew, pluralize } from '../../base/text.ts';
 import {
   committedBy,
   hasUnreadLog,
@@ -175,7 +175,7 @@ function describeLoss(
 /** The most commands that a sentence lists. */
 const MAX_LISTED = 5;
 
-/** Names entries, with the first of their commands: `entries 12 to 14 (put a, put b, and 1 more)`. */
+/** Names entries, with the first of their commands: `entries 12 to 14 (put a, put b and put c)`. */
 function entriesOf(indexes: readonly number[], commandAt: MemberDisk['commandAt']): string {
   const all = indexes.flatMap((index) => commandAt(index) ?? []);
   const messages = all.filter((command) => command === 'message').length;
@@ -183,8 +183,7 @@ function entriesOf(indexes: readonly number[], commandAt: MemberDisk['commandAt'
     ...(messages === 0 ? [] : [pluralize(messages, 'message')]),
     ...all.filter((command) => NAMED_COMMAND.test(command)),
   ];
-  const more = commands.length - MAX_LISTED;
-  const shown = more > 0 ? [...commands.slice(0, MAX_LISTED), `${countOf(more)} more`] : commands;
+  const shown = listFew(commands, MAX_LISTED);
   const range = entryRange(indexes[0] ?? 0, indexes.at(-1) ?? 0);
   return shown.length === 0 ? range : `${range} (${listed(shown)})`;
 }

@@ -1,4 +1,4 @@
-import { pluralize } from '../../base/text.ts';
+import { listFew, pluralize } from '../../base/text.ts';
 import type { Entry } from '../../raft/types.ts';
 import type { MessageView } from '../view/view.ts';
 
@@ -63,7 +63,6 @@ function toPaperMessage(rpc: string, fields: Readonly<Record<string, string | nu
 
 /** `[term 1, term 2]`. */
 function listEntries(entries: readonly Entry[]): string {
-  const terms = entries.slice(0, MAX_LISTED_ENTRIES).map(({ term }) => `term ${term}`);
-  const rest = entries.length - terms.length;
-  return `[${[...terms, ...(rest > 0 ? [`${rest} more`] : [])].join(', ')}]`;
+  const terms = entries.map(({ term }) => `term ${term}`);
+  return `[${listFew(terms, MAX_LISTED_ENTRIES).join(', ')}]`;
 }

@@ -1,4 +1,5 @@
 import { Popover } from 'radix-ui';
+import { listed, listFew } from '../../../base/text.ts';
 import type { SabotageName } from '../../../raft/rules.ts';
 import { sabotageCatalog } from '../../../raft/sabotage.ts';
 import { keepMovedFocus } from '../../widgets/keep-moved-focus.ts';
@@ -10,8 +11,7 @@ export function SabotageMark({ names }: { readonly names: readonly SabotageName[
     <Popover.Root>
       <Popover.Trigger asChild>
         <button type="button" className="sabotage-mark">
-          Broken on purpose: {names[0]}
-          {names.length > 1 && ` and ${names.length - 1} more`}
+          Broken on purpose: {listed(listFew(names, 1))}
         </button>
       </Popover.Trigger>
       <Popover.Portal>

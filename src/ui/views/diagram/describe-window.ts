@@ -2,7 +2,7 @@ import { describeMarkedAction } from './marks.ts';
 import { type NodeSpan, type Outline, spanAt } from '../../../timeline/view/outline.ts';
 import type { Lanes } from './lanes.ts';
 import type { TimeWindow } from './time-window.ts';
-import { durationOf, listed, pluralize, secondsOf } from '../../../base/text.ts';
+import { durationOf, listed, pluralize, secondsOf, splitFew } from '../../../base/text.ts';
 
 /** `n3 is a candidate in term 4, from 1.143 s for 190 ms`. */
 function describeSpan(node: string, { role, term, status, fromUs, toUs }: NodeSpan): string {
@@ -35,14 +35,13 @@ export function summarizeWindow(
     return `${node} in term ${term}${since}${lastUs < untilUs ? ` to ${secondsOf(lastUs)} s` : ''}`;
   });
   const actions = outline.actions.filter(({ atUs }) => atUs >= fromUs && atUs <= untilUs);
-  const named = actions
-    .slice(0, MAX_NAMED)
-    .map((mark) => `${describeMarkedAction(mark)} at ${secondsOf(mark.atUs)} s.`);
+  const { few, rest } = splitFew(actions, MAX_NAMED);
+  const named = few.map((mark) => `${describeMarkedAction(mark)} at ${secondsOf(mark.atUs)} s.`);
   return [
     `From ${secondsOf(fromUs)} s to ${secondsOf(untilUs)} s.`,
     knowsRoles && (leaders.length === 0 ? 'No leader.' : `${pluralize(leaders.length, 'leader')}: ${listed(names)}.`),
     ...named,
-    actions.length > MAX_NAMED && `${pluralize(actions.length - MAX_NAMED, 'more action')}.`,
+    rest > 0 && `${pluralize(rest, 'more action')}.`,
   ]
     .filter((part) => part !== false)
     .join(' ');

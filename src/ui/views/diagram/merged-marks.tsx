@@ -1,12 +1,13 @@
 import { Button } from '../../widgets/button.tsx';
 import { describeMark, kindOfMark, type Mark, nameMarks } from './marks.ts';
-import { countOf, listed, secondsOf } from '../../../base/text.ts';
+import { countOf, listed, secondsOf, splitFew } from '../../../base/text.ts';
 
 const MAX_LISTED = 8;
 
 function Rest({ marks }: { readonly marks: readonly Mark[] }) {
-  if (marks.length <= MAX_LISTED) return null;
-  return <span className="note">{`And ${countOf(marks.length - MAX_LISTED)} more. Zoom in to see them.`}</span>;
+  const { rest } = splitFew(marks, MAX_LISTED);
+  if (rest === 0) return null;
+  return <span className="note">{`And ${countOf(rest)} more. Zoom in to see them.`}</span>;
 }
 
 /** The marks that share a label, as the content of a tip. */
@@ -14,7 +15,7 @@ export function MergedMarksTip({ marks }: { readonly marks: readonly Mark[] }) {
   return (
     <>
       <strong>{listed(nameMarks(marks).map(({ name }) => name))}</strong>
-      {marks.slice(0, MAX_LISTED).map((mark) => (
+      {splitFew(marks, MAX_LISTED).few.map((mark) => (
         <span key={keyOf(mark)}>{`${secondsOf(mark.atUs)} s: ${describeMark(mark)}`}</span>
       ))}
       <Rest marks={marks} />
@@ -34,7 +35,7 @@ export function MergedMarks({ marks, selected, onSelect }: MergedMarksProps) {
   return (
     <div className="diagram-merged">
       <ol className="diagram-causes" aria-label="Marks with the same label">
-        {marks.slice(0, MAX_LISTED).map((mark) => (
+        {splitFew(marks, MAX_LISTED).few.map((mark) => (
           <li key={keyOf(mark)}>
             <Button look="quiet" aria-current={mark.index === selected} onClick={() => onSelect(mark.index)}>
               <span className="note">{`${secondsOf(mark.atUs)} s`}</span>

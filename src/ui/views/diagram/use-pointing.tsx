@@ -11,7 +11,7 @@ import { LeaderChangeCost } from '../events/leader-change.tsx';
 import { describePlace } from './describe-window.ts';
 import type { DiagramCanvas, DiagramEpisodes } from './diagram-canvas.ts';
 import { MergedMarksTip } from './merged-marks.tsx';
-import { countOf, secondsOf } from '../../../base/text.ts';
+import { countOf, secondsOf, splitFew } from '../../../base/text.ts';
 import { findMoveNumber } from '../../../timeline/view/move-columns.ts';
 
 /** How near to a mark the mouse must be. */
@@ -91,15 +91,16 @@ function explainMark(pointed: Pointed, index: number, x: number, y: number): Rea
     mark.index === index ? event === undefined : mark.atUs >= fromUs && mark.atUs <= toUs,
   );
   if (event === undefined && violation === undefined && actions.length === 0) return undefined;
+  const { few, rest } = splitFew(actions, MAX_LISTED);
   return (
     <>
       {violation !== undefined && <strong className="broken">{violation.description}</strong>}
       {request !== undefined && <strong>{request}</strong>}
       {event}
-      {actions.slice(0, MAX_LISTED).map((mark) => (
+      {few.map((mark) => (
         <span key={mark.index}>{`${describeMarkedAction(mark)} at ${secondsOf(mark.atUs)} s.`}</span>
       ))}
-      {actions.length > MAX_LISTED && <span>{`And ${countOf(actions.length - MAX_LISTED)} more.`}</span>}
+      {rest > 0 && <span>{`And ${countOf(rest)} more.`}</span>}
     </>
   );
 }
