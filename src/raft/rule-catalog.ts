@@ -359,7 +359,10 @@ export const ruleCatalog = {
     section: 'our own rule',
     text: 'A node ignores messages that no correct member could have sent.',
   },
-  'late-reply': { section: 'our own rule', text: 'A late or repeated reply changes nothing.' },
+  'late-reply': {
+    section: 'our own rule',
+    text: 'A node ignores a late or repeated reply only if it no longer needs it.',
+  },
 } as const satisfies Record<string, Rule>;
 
 export type RuleId = keyof typeof ruleCatalog;

@@ -28,6 +28,6 @@ test('a voter that has voted for itself does not refuse because of its longer lo
 test('a refused pre-vote names the leader of the voter as its reason', () => {
   const lines = 'timeout 1; wait 300ms; kill 1; timeout 2; wait 50ms';
   for (const why of explain(lines, { ...defaultRunConfig, preVote: true })) {
-    expect(why).toContain('n3 rejected n2’s pre-vote request: it knew of a working leader (thesis §4.2.3).');
+    expect(why).toContain('n3 rejected n2’s pre-vote request: it still knew of a leader (thesis §4.2.3).');
   }
 });

@@ -118,11 +118,7 @@ function nameNeeded({ needed }: FactOf<'split-vote'>): string {
 
 function explainNextRound({ view: { world } }: Now): string {
   if (hasStoppedTimers(world)) return 'The election timers are stopped, so the next election waits for you.';
-  return Object.values(world.machines).some(
-    ({ timing: { electionTimeoutMs } }) => electionTimeoutMs.max > electionTimeoutMs.min,
-  )
-    ? 'Each node has drawn a new random timeout. The more they differ, the likelier one node asks first in the next term (§5.2).'
-    : 'Raft ends split votes with random timeouts (§5.2). The timeouts of this run are fixed, so the split can repeat.';
+  return 'Raft ends split votes with random timeouts. The more they differ, the likelier one node asks first in the next term (§5.2).';
 }
 
 function nameCampaign({ cause, isPreVote, followsSplit }: FactOf<'campaign'>): string {
@@ -194,7 +190,7 @@ function nameRefusal(cast: VoteCast, voter: NodeId): string | undefined {
     case 'stale-term':
       return `the request was from before ${voter}’s term ${term} (§5.1)`;
     case 'leader-heard':
-      return 'it knew of a working leader (thesis §4.2.3)';
+      return 'it still knew of a leader (thesis §4.2.3)';
     case 'vote-taken': {
       const choice = cast.type === 'vote-cast' ? cast.votedFor : undefined;
       if (choice === undefined) return `it had no vote left in term ${term} (§5.2)`;

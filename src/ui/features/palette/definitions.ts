@@ -96,7 +96,7 @@ const topics: readonly Row[] = [
       'XIndex',
       'XLen',
     ],
-    'A follower that refuses entries says where its log ends or the conflicting term begins. The leader then skips many entries at once (§5.3). Whitewater’s nodes do this, except with plain replication.',
+    'A follower that refuses entries says where its log ends or the conflicting term begins. The leader can then skip many entries at once (§5.3). Whitewater’s nodes do this, except with plain replication.',
   ],
   [
     ['Election restriction', 'who can become leader', 'who can be elected'],
@@ -114,11 +114,11 @@ const topics: readonly Row[] = [
   [['Straggler', 'slow node'], 'A node that answers late. Try “slow 40 on 3”, or the experiment Slow nodes in Lab.'],
   [
     ['Corrupt disk', 'corrupt', 'corrupted', 'corruption', 'bit rot'],
-    'A node whose stored data fails its checksum does not start. Try “kill 3” and “damage 3 entry”, then revive it.',
+    'A node that starts tests its stored data with checksums. Try “kill 3” and “damage 3 entry”, then revive it.',
   ],
   [
     ['Snapshot loop'],
-    'A follower needs snapshot after snapshot, because the leader discards more entries during each transfer. The headline says when this happens.',
+    'A follower needs snapshot after snapshot, because the leader discards more entries during each transfer.',
   ],
 ];
 
