@@ -10,9 +10,11 @@ import { entryAt, lastIndexOf, type NodeView, type View } from '../../timeline/v
 import { createNoiseTest, type Excerpt, type Row, rowsOf } from '../../timeline/export/excerpt.ts';
 import { isInitialState } from './contact.ts';
 import { type Cut, EpisodeCutter, type Start } from './episode-cuts.ts';
+import { divideOutage, followPhase, noCause, type OutagePhase } from './outage-parts.ts';
+import { findLeaseWait } from '../../timeline/account/leases.ts';
 import { isOutOfSight } from '../../timeline/view/contact.ts';
 import { FactReader } from '../facts/fact-reader.ts';
-import { type Fact, type FactOf, isRoutine, type Noted } from '../facts/fact.ts';
+import { type Fact, isRoutine, type Noted } from '../facts/fact.ts';
 
 /** A stretch of time. `end` is undefined if it lasts beyond the last event. */
 export interface Stretch {
@@ -23,6 +25,7 @@ export interface Stretch {
 export interface Outage extends Stretch {
   /** Set for the wait for the first leader of the run. */
   readonly isFirstWait?: true;
+  phases?: OutagePhase[];
 }
 
 export interface NotedAction extends Noted {
@@ -137,6 +140,7 @@ export class ChronicleWriter {
     if (this.#hasOutage(before)) {
       const isFirstWait = (before.leadership.lostUs ?? before.leaderChanges.at(-1)?.lostUs) === 0;
       this.chronicle.outages.push({ start, end: undefined, ...(isFirstWait && { isFirstWait }) });
+      this.#followPhase(before, start);
     }
     for (const { requestId, operation, submittedUs, outcome } of before.requests) {
       if (outcome !== undefined) continue;
@@ -161,6 +165,7 @@ export class ChronicleWriter {
     else if (!isQuiet) this.#note(row, noted);
     if (canChangeOutage(event, hadOutage)) {
       this.#followOutage(row, this.#hasOutage(row.after));
+      this.#followPhase(row.after, noted);
       follow(blindSpots, row.after.leadership.state === 'unknown', noted);
     }
     this.#cutter.see(row, { isQuiet, hadOutage, hasOutage: isOpen(outages), hasLoad: this.#hasLoad });
@@ -219,12 +224,10 @@ export class ChronicleWriter {
     const isCut = last.start.atUs === firstUs && after.leaderChanges.some(({ electedUs }) => electedUs === firstUs);
     const isLowerBound =
       isEarly || isCut || last.start === this.#start || after.world.nodes.some((id) => isOutOfSight(after, id));
-    const found = this.#hasOutage(after) ? 'unknown' : findOutageCause(after, last.start.atUs);
-    // If a commit has divided an outage, the quorum can have been lost in its first part.
-    const cause = found === 'no-quorum' && outages.at(-2)?.end?.index === last.start.index ? 'unknown' : found;
+    const causes = this.#hasOutage(after) ? noCause : divideOutage(last.phases ?? [], after);
     const isByHand = after.world.byHand === true || this.#movedIndex >= last.start.index;
     this.#facts.note(
-      { type: 'outage', lengthUs: atUs - last.start.atUs, isLowerBound, cause, ...(isByHand && { isByHand }) },
+      { type: 'outage', lengthUs: atUs - last.start.atUs, isLowerBound, ...causes, ...(isByHand && { isByHand }) },
       [last.start.index],
     );
   }
@@ -300,6 +303,12 @@ export class ChronicleWriter {
     if (!isOpen(outages)) return;
     this.#followOutage(row, false);
     outages.push({ start: noted, end: undefined });
+    this.#followPhase(row.after, noted);
+  }
+
+  #followPhase(view: View, noted: Noted): void {
+    const outage = this.chronicle.outages.at(-1);
+    if (outage !== undefined && outage.end === undefined) followPhase((outage.phases ??= []), view, noted);
   }
 
   #followWorld(view: View, noted: Noted, isInitial = false): void {
@@ -326,15 +335,17 @@ export class ChronicleWriter {
   }
 
   /**
-   * A new leader ends an outage when its no-op is committed. Without a no-op the election ends it. So it does for another
-   * program, which need not report its commits.
+   * A new leader ends an outage when its no-op is committed. Without a no-op the election ends it, or the end of its wait
+   * for a lease. The election also ends it for another program, which need not report its commits.
    */
-  #hasOutage({ leadership, leaderChanges, nodes }: View): boolean {
+  #hasOutage(view: View): boolean {
+    const { leadership, leaderChanges, nodes } = view;
     if (leadership.lostUs !== undefined) return true;
     const last = leaderChanges.at(-1);
     if (this.#origin === 'program' || last === undefined || last.committedUs !== undefined) return false;
     const leader = nodes[last.leader];
     if (leader?.role !== 'leader' || leader.term !== last.term) return false;
+    if (findLeaseWait({ view, nowUs: view.atUs }, leader.id) !== undefined) return true;
     const first = entryAt(leader, this.#electedAfter + 1);
     return first?.type === 'no-op' && leader.commitIndex < first.index;
   }
@@ -346,24 +357,11 @@ function lastInheritedIndex(leader: NodeView): number {
   return own === undefined ? lastIndexOf(leader) : own.index - 1;
 }
 
-function findOutageCause(
-  { leadership, leaderChanges, interruptions, atUs }: View,
-  fromUs: number,
-): FactOf<'outage'>['cause'] {
-  const [change, interruption] = [leaderChanges.at(-1), interruptions.at(-1)];
-  if (leadership.state !== 'leader') return 'unknown';
-  if (change !== undefined && change.electedUs >= fromUs) {
-    if (change.noQuorumUs !== undefined) return 'no-quorum';
-    return leaderChanges.at(-2)?.leader === change.leader ? 'same-leader' : 'new-leader';
-  }
-  if (interruption?.toUs !== atUs) return 'unknown';
-  return interruption.transferTo === undefined ? 'leader-stayed' : 'failed-transfer';
-}
-
-/** An outage depends on the leadership, and on the no-op of a new leader. */
+/** An outage depends on the leadership, and on the no-op of a new leader and its wait for a lease. */
 function canChangeOutage(event: EventBody, hasOutage: boolean): boolean {
   if (event.type === 'entries-appended') return event.entries.some(({ type }) => type === 'no-op');
-  if (event.type === 'commit-advanced') return hasOutage;
+  if (event.type === 'commit-advanced' || event.type === 'lease-wait-ended') return hasOutage;
+  if (event.type === 'lease-wait-started') return true;
   if (event.type === 'action') return event.action.type !== 'request';
   return event.type === 'node-left' || leadershipEvents.has(event.type);
 }

@@ -1,9 +1,10 @@
 import { canTalk } from '../../timeline/account/network.ts';
 import type { EventBody } from '../../timeline/events/event.ts';
+import type { Action } from '../../timeline/run/action.ts';
 import { workingLeader } from '../../timeline/view/membership.ts';
 import type { View } from '../../timeline/view/view.ts';
 import type { Excerpt, Row } from '../../timeline/export/excerpt.ts';
-import { isSmallMove } from '../facts/small-moves.ts';
+import { isAside, isSmallMove } from '../facts/small-moves.ts';
 import { type ContactChange, findContactChange, isInitialState } from './contact.ts';
 
 /** The start of an episode. Every event belongs to the last episode that has started. */
@@ -53,11 +54,23 @@ const progressEvents: ReadonlySet<EventBody['type']> = new Set([
   'request-ended',
 ]);
 
+/** An election is not the consequence of such an action, if it has left the leader its majority. */
+const quietActions: ReadonlySet<Action['type']> = new Set([
+  'snapshot',
+  'copy-disk',
+  'kill',
+  'crash',
+  'pause',
+  'isolate',
+]);
+
 /** Decides at which events episodes start: at an action, at a request to a calm cluster, and at an election without a cause. */
 export class EpisodeCutter {
   readonly cuts: Cut[];
   #current: Cut;
   readonly #consequenceUs: number;
+  /** The current episode has an action that can lead to an election. */
+  #canUnseat = false;
   /** Set if a change of contact began the current episode: the nodes lost in it, and the time of the last change. */
   #gap: { readonly lost: Set<string>; lastUs: number } | undefined;
 
@@ -77,12 +90,16 @@ export class EpisodeCutter {
     const cause = seen.isQuiet || continues ? undefined : this.#findCause(row, seen);
     if (cause !== undefined) {
       this.#gap = contact && { lost: new Set(), lastUs: event.atUs };
+      this.#canUnseat = false;
       const outages = seen.hadOutage ? 1 : 0;
       // An excerpt can begin with an action, and then has no episode before it.
       if (this.#current.index === index) this.cuts.pop();
       const fromUs = event.atUs;
       this.#current = { cause, index, fromUs, before: row.before, toUs: fromUs, settledUs: fromUs, events: 0, outages };
       this.cuts.push(this.#current);
+    }
+    if (isAction && !isSmallMove(body.action, row)) {
+      this.#canUnseat ||= !quietActions.has(body.action.type) || row.after.leadership.state !== 'leader';
     }
     if (contact !== undefined && this.#gap !== undefined) {
       this.#gap.lastUs = event.atUs;
@@ -105,7 +122,7 @@ export class EpisodeCutter {
     const { cause, fromUs, outages } = this.#current;
     const sinceUs = atUs - fromUs;
     if (event.type === 'action' && event.action.type !== 'request') {
-      if (isSmallMove(event.action, row)) return undefined;
+      if (isSmallMove(event.action, row) || isAside(event.action, row)) return undefined;
       // Moves follow each other within microseconds.
       if (row.before.world.byHand === true && sinceUs > 0) return 'action';
       const isSetUp = cause === 'start' && hadOutage && sinceUs <= BURST_US;
@@ -117,9 +134,12 @@ export class EpisodeCutter {
       return isBusy || (cause === 'request' && sinceUs === 0) ? undefined : 'request';
     }
     if (!hasOutage && !(event.type === 'became-candidate' && reachesLeader(row.before, actor))) return undefined;
-    const isExpected = (cause === 'action' || cause === 'election') && outages === 0 && sinceUs < this.#consequenceUs;
-    // An election can end an outage for no time, before its leader appends the no-op.
-    return isExpected || event.type === 'entries-appended' ? undefined : 'election';
+    const canCause = cause === 'election' || (cause === 'action' && this.#canUnseat);
+    const isExpected = canCause && outages === 0 && sinceUs < this.#consequenceUs;
+    // An election can end an outage for no time, before its leader appends the no-op or waits for a lease.
+    return isExpected || event.type === 'entries-appended' || event.type === 'lease-wait-started'
+      ? undefined
+      : 'election';
   }
 }
 

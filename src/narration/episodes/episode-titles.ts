@@ -1,4 +1,4 @@
-import { capitalize, countOf, listed, oneLine, pluralize } from '../../base/text.ts';
+import { capitalize, countOf, listed, oneLine, pluralize, splitFew } from '../../base/text.ts';
 import type { NodeId } from '../../raft/types.ts';
 import { isReload, nameAsOne } from '../../timeline/describe/action-groups.ts';
 import { workingLeader } from '../../timeline/view/membership.ts';
@@ -9,6 +9,7 @@ import { type Episode, MAX_NAMED_REQUESTS } from './episodes.ts';
 import { listNodes, nameNode, nameRequest } from '../names/report-names.ts';
 import { isByMachine } from '../../timeline/run/action.ts';
 import { type FactOf, listFacts } from '../facts/fact.ts';
+import { isReunion, ownsElection, ownsLostQuorum, ownsStepDown } from './own-results.ts';
 import { type ContactChange, findContactChange } from './contact.ts';
 
 /** The events around an episode. */
@@ -34,15 +35,14 @@ export function titleOf(episode: Episode, context: EpisodeContext): string {
   if (first !== undefined) {
     const clause = nameActions(actions, context);
     if (clause === undefined) {
-      // A new node is started first, and then added.
-      const named = actions.filter(({ action }) => action.type !== 'start-node');
-      const main = named.find((one) => wordsOf(one).fault !== undefined) ?? named[0] ?? first;
-      const more = named.length > 1 ? `, and ${pluralize(named.length - 1, 'more action')}` : '';
-      const command = nameAsOne(actions) ?? capitalize(oneLine(commandOf(main), MAX_TITLE_COMMAND_LENGTH)) + more;
+      const command = nameAsOne(actions) ?? nameCommands(actions);
       return outcome === undefined ? command : `${command}: ${outcome}`;
     }
     const isWinner = first.action.type === 'time-out-now' && first.action.node === elections.at(-1)?.leader;
-    if (outcome !== undefined && isWinner && violations.length === 0) return outcome;
+    if (outcome !== undefined && isWinner && violations.length === 0 && elections.length <= 2) {
+      // A page starts its first election with a timeout, which is no action of the person.
+      return episode.cause === 'start' ? outcome : `${clause} and ${nameWin(episode, context)}`;
+    }
     if (outcome !== undefined) return `${clause}, and ${outcome}`;
     const isSubject = actions.length === 1 && first.action.type !== 'start-node';
     const { action } = first;
@@ -53,14 +53,43 @@ export function titleOf(episode: Episode, context: EpisodeContext): string {
   // It starts with a number or with the name of the winner, which keeps its spelling.
   if (outcome !== undefined && elections.length > 0 && violations.length === 0) return outcome;
   if (outcome !== undefined && requests.length === 0) return capitalize(outcome);
-  return violations.length > 0 ? 'Safety is violated' : (nameRequests(episode) ?? nameStart(episode, context));
+  if (violations.length > 0) return 'Safety is violated';
+  if (episode.cause === 'election') return nameUnrest(episode, context) ?? 'An election begins';
+  return nameRequests(episode) ?? nameStart(episode, context);
+}
+
+/** Names two commands, or the main one of more. */
+function nameCommands(actions: readonly NotedAction[]): string {
+  const named = listOwnCommands(actions);
+  if (named.length === 2) return capitalize(named.map(nameCommand).join(', and '));
+  const main = named.find((one) => wordsOf(one).fault !== undefined) ?? named[0];
+  const more = named.length > 2 ? `, and ${countOf(named.length - 1)} more actions` : '';
+  return capitalize(main === undefined ? '' : nameCommand(main)) + more;
+}
+
+/** A new node is started first, and then added. */
+function listOwnCommands(actions: readonly NotedAction[]): readonly NotedAction[] {
+  const others = actions.filter(({ action }) => action.type !== 'start-node');
+  return others.length > 0 ? others : actions;
+}
+
+function nameCommand(action: NotedAction): string {
+  return oneLine(commandOf(action), MAX_TITLE_COMMAND_LENGTH);
+}
+
+/** Names the loss of a leader, or an election that no node has won. */
+function nameUnrest({ facts, outages }: Episode, context: EpisodeContext): string | undefined {
+  const [stepDown] = listFacts(facts, 'step-down');
+  if (stepDown !== undefined) return `${nameNode(context, stepDown.node)} steps down`;
+  const campaign = listFacts(facts, 'campaign').find(({ isPreVote }) => !isPreVote);
+  if (campaign !== undefined) return `${nameNode(context, campaign.node)} starts an election`;
+  return outages.length > 0 ? 'No leader is ready' : undefined;
 }
 
 /** Other nodes than those of the simulator can have run long before their first event. */
-function nameStart({ firstIndex, outages }: Episode, { provenance: { origin, isPartial } }: EpisodeContext): string {
-  if (firstIndex > 0) {
-    return origin === 'real' && outages.length > 0 ? 'The cluster loses its leader' : 'The cluster runs';
-  }
+function nameStart(episode: Episode, context: EpisodeContext): string {
+  const { origin, isPartial } = context.provenance;
+  if (episode.firstIndex > 0) return nameUnrest(episode, context) ?? 'The cluster runs';
   return origin === 'simulator' && isPartial !== true ? 'The nodes start' : 'The recording begins';
 }
 
@@ -105,26 +134,32 @@ function nameContactChanges(changes: readonly ContactChange[], context: EpisodeC
   return heard.length === isLost.size && heard.length === lost.length ? `${loss} for a time` : `${loss}, and ${again}`;
 }
 
-function nameOutcome(
-  { facts, before, after, outages }: Episode,
-  { provenance, isOngoing }: EpisodeContext,
-): string | undefined {
+function nameOutcome(episode: Episode, { provenance, isOngoing }: EpisodeContext): string | undefined {
+  const { facts, after, outages } = episode;
   const elections = listFacts(facts, 'election');
   const last = elections.at(-1);
+  if (last === undefined && outages.length > 0 && after.leadership.state === 'no-quorum') {
+    return ownsLostQuorum(episode) ? 'no majority is left' : undefined;
+  }
+  if (!ownsElection(episode, last?.leader)) return undefined;
   if (elections.length > 2) return `${countOf(elections.length)} leaders are elected`;
   if (last === undefined) {
     if (outages.length === 0 || after.leadership.lostUs === undefined) return undefined;
-    if (after.leadership.state === 'no-quorum') return 'no majority is left';
     if (after.leadership.state === 'leader' || listFacts(facts, 'campaign').length === 0) return undefined;
     return isOngoing ? 'an election begins' : 'no node wins an election';
   }
+  return `${nameNode({ provenance }, last.leader)} ${nameWin(episode, { provenance })}`;
+}
+
+/** The verb for the winner of the last election. */
+function nameWin({ facts, before }: Episode, { provenance }: Pick<EpisodeContext, 'provenance'>): string {
+  const elections = listFacts(facts, 'election');
   const previous = elections.at(-2)?.leader ?? before.leaderChanges.at(-1)?.leader ?? workingLeader(before)?.id;
-  const winner = nameNode({ provenance }, last.leader);
   if (previous === undefined) {
     const knowsStart = provenance.origin !== 'real' && provenance.isPartial !== true;
-    return `${winner} wins ${knowsStart ? 'the first' : 'an'} election`;
+    return `wins ${knowsStart ? 'the first' : 'an'} election`;
   }
-  return previous === last.leader ? `${winner} is elected again` : `${winner} takes over`;
+  return previous === elections.at(-1)?.leader ? 'is elected again' : 'takes over';
 }
 
 export function nameCount({ counts: { all, reads } }: Episode): string {
@@ -169,14 +204,15 @@ function chooseLabel(episode: Episode): string {
 
 /** Lists the actions of an episode whose title cannot name them all. */
 export function listActions({ actions }: Episode, context: EpisodeContext): string | undefined {
-  if (actions.length < 2 || (nameActions(actions, context) ?? nameAsOne(actions)) !== undefined) return undefined;
-  const commands = actions.slice(0, 4).map((one) => oneLine(commandOf(one), MAX_TITLE_COMMAND_LENGTH));
-  const more = actions.length > 4 ? `; and ${countOf(actions.length - 4)} more` : '';
-  return `The actions were: ${commands.join('; ')}${more}.`;
+  const isNamed = actions.length <= 2 && listOwnCommands(actions).length === actions.length;
+  if (isNamed || (nameActions(actions, context) ?? nameAsOne(actions)) !== undefined) return undefined;
+  const { few, rest } = splitFew(actions, 4);
+  return `The actions were: ${few.map(nameCommand).join('; ')}${rest > 0 ? `; and ${countOf(rest)} more` : ''}.`;
 }
 
-/** The greatest consequence of an episode without an election. */
-function nameConsequence({ facts, counts }: Episode): string | undefined {
+/** The greatest consequence of actions that have led to no election. */
+function nameConsequence(episode: Episode): string | undefined {
+  const { facts, counts } = episode;
   const mayBeRetried = ({ requestId, index }: FactOf<'overwrite' | 'late-commit'>): boolean =>
     counts.all > MAX_NAMED_REQUESTS ||
     listFacts(facts, 'append').some((fact) => fact.requestId === requestId && fact.index > index);
@@ -185,9 +221,9 @@ function nameConsequence({ facts, counts }: Episode): string | undefined {
     ['late-commit', 'committed'],
   ] as const) {
     const [first, ...others] = listFacts(facts, type).filter((fact) => type !== 'overwrite' || !mayBeRetried(fact));
-    if (first === undefined) continue;
+    if (first === undefined || !isReunion(episode)) continue;
     return `${others.length === 0 ? `${nameRequest(first.operation)} is` : 'writes are'} ${fate}`;
   }
-  const [stepDown] = listFacts(facts, 'step-down');
+  const stepDown = listFacts(facts, 'step-down').find((fact) => ownsStepDown(episode, fact));
   return stepDown && `${stepDown.node} steps down`;
 }

@@ -29,10 +29,12 @@ interface Sentence {
 /** Tells the facts of an episode in their order, and then what is still open at its end. */
 export function tellEpisode(episode: Episode, context: EpisodeContext): EpisodeWords {
   const atEnd = (rank: number, text: string | undefined): Sentence => ({ text, rank, order: episode.facts.length });
+  const facts = selectFacts(episode);
   const all = [
     { text: listActions(episode, context), rank: 11, order: -1 },
     { text: tellInitialLeader(episode, context), rank: 8, order: -1 },
-    ...tellFacts(selectFacts(episode), context),
+    ...tellFacts(facts, context),
+    ...tellLeaseWaits(episode, facts, context),
     atEnd(9, tellRequests(episode, context)),
     atEnd(8, context.knowsRoles ? tellOpenOutage(episode, context) : 'The file does not say which nodes led.'),
     atEnd(8, tellBlindSpot(episode, context)),
@@ -84,6 +86,19 @@ function tellFacts(facts: readonly Fact[], context: EpisodeContext): readonly Se
       .slice(-MAX_TOLD_FACTS)
       .map((fact) => ({ text: wording.long(fact, context), rank, order: facts.lastIndexOf(fact) }));
   });
+}
+
+function tellLeaseWaits(episode: Episode, facts: readonly Fact[], context: EpisodeContext): readonly Sentence[] {
+  const { outages, firstIndex, endIndex } = episode;
+  return outages.flatMap(({ phases = [], end }) =>
+    phases.flatMap((phase, place) => {
+      const lastIndex = (phases[place + 1]?.start ?? end)?.index ?? Infinity;
+      if (phase.state !== 'lease' || phase.start.index >= endIndex || lastIndex <= firstIndex) return [];
+      const verb = context.isOngoing && lastIndex >= endIndex ? 'waits' : 'waited';
+      const text = `${nameNode(context, phase.leader)} ${verb} for the old leader’s lease to expire.`;
+      return { text, rank: 9, order: facts.filter(({ index }) => index <= phase.start.index).length - 0.5 };
+    }),
+  );
 }
 
 function tellInitialLeader({ firstIndex, after }: Episode, context: EpisodeContext): string | undefined {

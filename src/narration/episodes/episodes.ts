@@ -1,7 +1,7 @@
 import { firstWhere, type ViolationMark } from '../../timeline/view/outline.ts';
 import type { View } from '../../timeline/view/view.ts';
 import type { Excerpt } from '../../timeline/export/excerpt.ts';
-import { isSmallMove } from '../facts/small-moves.ts';
+import { isAside, isSmallMove } from '../facts/small-moves.ts';
 import type { Chronicle, NotedAction, NotedRequest, Outage } from './chronicle.ts';
 import type { Cut } from './episode-cuts.ts';
 import { addCounts, countRequests, noRequests, type RequestCounts } from './request-counts.ts';
@@ -90,7 +90,7 @@ export function episodeOf(
     events,
     before: first.before,
     after: next.before,
-    actions: inside(chronicle.actions).filter((one) => !isSmallMove(one.action, one)),
+    actions: inside(chronicle.actions).filter((one) => !isSmallMove(one.action, one) && !isAside(one.action, one)),
     facts: dropCounted(inside(chronicle.facts), counts),
     violations: violations.filter(isInside),
     requests: requests.slice(0, MAX_NAMED_REQUESTS),

@@ -1,4 +1,4 @@
-import { capitalize, countOf, durationOf, listed, oneLine, percent, pluralize } from '../../base/text.ts';
+import { capitalize, countOf, durationOf, listed, oneLine, percent, pluralize, splitFew } from '../../base/text.ts';
 import { describeRecordedFailure } from '../../timeline/describe/recorded-failure.ts';
 import type { Excerpt } from '../../timeline/export/excerpt.ts';
 import { hasAllRequests } from '../../timeline/export/provenance.ts';
@@ -93,7 +93,7 @@ function nameResult(
   if (lost.length > 1) return `${countOf(lost.length)} acknowledged writes were lost`;
   if (lost.length === 1) return 'an acknowledged write was lost';
   if (isBroken) return 'safety was violated';
-  if (unproven.length > 0 || kept.length + unanswered.length === 0) return undefined;
+  if (unproven.length > 0 || kept.length === 0) return undefined;
   const isWhole = hasAllRequests(excerpt.provenance) && excerpt.firstIndex === 0;
   return `no ${unanswered.length > 0 ? 'acknowledged ' : ''}write ${isWhole ? '' : 'in this report '}was lost`;
 }
@@ -171,6 +171,10 @@ function isLostContact({ state }: Stop): boolean {
   return state === 'unreachable';
 }
 
+function hasLasted({ start, end }: Stop): boolean {
+  return end?.atUs !== start.atUs;
+}
+
 function countNodes(stops: readonly Stop[]): string {
   return pluralize(new Set(stops.map(({ node }) => node)).size, 'node');
 }
@@ -187,7 +191,7 @@ function tellStops(stops: readonly Stop[], verb: string, excerpt: Excerpt): stri
   const alike = new Map<string, string[]>();
   for (const same of byNode.values()) {
     const [first] = same;
-    if (first === undefined || same.every((one) => one.end?.atUs === one.start.atUs)) continue;
+    if (first === undefined) continue;
     const rest = `${first.state} ${tellStretches(same, toUs)}`;
     alike.set(rest, [...(alike.get(rest) ?? []), first.node]);
   }
@@ -208,7 +212,7 @@ function tellContact({ stops, blindSpots }: Chronicle, excerpt: Excerpt): string
   const later = losses.filter(({ isInitial }) => !isInitial);
   const sentences = [
     absent.length > 0 && `The page did not reach ${listNodes(excerpt, absent, MAX_NAMED)} when it attached.`,
-    ...tellStops(later, 'became unreachable', excerpt),
+    ...tellStops(later.filter(hasLasted), 'became unreachable', excerpt),
     'An unreachable node may have kept running, and the page itself may have been offline.',
     blindSpots.length > 0 && `The leader or its majority was out of sight ${tellStretches(blindSpots, excerpt.toUs)}.`,
     commits > 0 && `Meanwhile a leader committed ${pluralize(commits, 'entry', 'entries')}, so it had a majority then.`,
@@ -219,7 +223,8 @@ function tellContact({ stops, blindSpots }: Chronicle, excerpt: Excerpt): string
 function tellFaults({ stops: all, partitions, actions }: Chronicle, excerpt: Excerpt): string {
   const { toUs, provenance } = excerpt;
   const stops = all.filter((stop) => !isLostContact(stop));
-  const sentences = tellStops(stops, 'stopped', excerpt);
+  // A stop that took no time is told by its action, for all nodes alike.
+  const sentences = tellStops(stops.filter(hasLasted), 'stopped', excerpt);
   if (partitions.length > 0) sentences.push(`Links were cut ${tellStretches(partitions, toUs)}.`);
   const others = actions.filter(
     (one) =>
@@ -228,10 +233,9 @@ function tellFaults({ stops: all, partitions, actions }: Chronicle, excerpt: Exc
       isInstant(one.index, stops),
   );
   if (others.length > 0) {
-    const named = others
-      .slice(0, 2)
-      .map((one) => `${oneLine(commandOf(one), MAX_COMMAND_LENGTH)} at ${momentOf(one.atUs)}`);
-    const more = others.length > 2 ? `; and ${countOf(others.length - 2)} more` : '';
+    const { few, rest } = splitFew(others, 2);
+    const named = few.map((one) => `${oneLine(commandOf(one), MAX_COMMAND_LENGTH)} at ${momentOf(one.atUs)}`);
+    const more = rest > 0 ? `; and ${countOf(rest)} more` : '';
     sentences.push(`${sentences.length > 0 ? 'Other actions' : 'Actions'}: ${named.join('; ')}${more}.`);
   }
   if (sentences.length > 0) return sentences.join(' ');
@@ -251,7 +255,7 @@ const toldAbove: ReadonlySet<string> = new Set(['kill', 'pause', 'crash', 'power
 
 /** Returns true if the action at that index stopped nodes for no time, as a reload of the page does. */
 function isInstant(index: number, stops: readonly Stop[]): boolean {
-  return stops.some(({ start, end }) => start.index === index && end?.atUs === start.atUs);
+  return stops.some((stop) => stop.start.index === index && !hasLasted(stop));
 }
 
 function tellOutages(chronicle: Chronicle, excerpt: Excerpt): string {

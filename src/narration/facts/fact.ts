@@ -110,8 +110,17 @@ export type ElectionFact =
       readonly isLowerBound: boolean;
       /** Time stood still in a part of it, so its length says nothing about Raft. */
       readonly isByHand?: true;
+      /** The cause of the whole outage. `unknown` if it has no single one. */
       readonly cause: 'new-leader' | 'same-leader' | 'no-quorum' | 'leader-stayed' | 'failed-transfer' | 'unknown';
+      /** They add up to `lengthUs`. Empty if the cause of any time in it is not known. */
+      readonly parts: readonly OutagePart[];
     };
+
+/** All the time of an outage that has one cause. An `election` lasts from the loss of a leader to the first commit of the next. */
+export interface OutagePart {
+  readonly cause: 'no-quorum' | 'election' | 'lease' | 'transfer';
+  readonly lengthUs: number;
+}
 
 export type StepDownCause =
   /** `by` came into reach with the higher `term`, while the leader had its majority (thesis §9.6). So did all of `returned`. */

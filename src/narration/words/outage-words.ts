@@ -1,5 +1,7 @@
-import { durationOf, pluralize } from '../../base/text.ts';
-import type { FactOf } from '../facts/fact.ts';
+import { durationOf, listed, pluralize } from '../../base/text.ts';
+import type { RuleId } from '../../raft/rule-catalog.ts';
+import { hasBrokenRules } from '../../timeline/account/situation.ts';
+import type { FactOf, OutagePart } from '../facts/fact.ts';
 import { nameLeaderless, stopsWrites } from '../names/report-names.ts';
 import { findOldLeader } from './election-words.ts';
 import { cite } from './rules.ts';
@@ -15,28 +17,41 @@ const causes: Readonly<Record<Exclude<Outage['cause'], 'unknown'>, string>> = {
   'failed-transfer': 'The failed transfer',
 };
 
+const partWords: Readonly<Record<OutagePart['cause'], { readonly name: string; readonly rule: RuleId }>> = {
+  'no-quorum': { name: 'without a quorum', rule: 'commit-majority' },
+  election: { name: 'for the election', rule: 'majority' },
+  lease: { name: 'for the old leader’s lease', rule: 'lease-wait' },
+  transfer: { name: 'for a transfer', rule: 'transfer' },
+};
+
 export const outageWords: Wordings<'outage'> = {
   outage: {
     part: 'detail',
     rank: 6,
     short(fact, now) {
-      const { cause } = fact;
-      // The leader of a program need not commit anything before it gets a write.
-      if (cause === 'unknown' || fact.isByHand === true || now.origin === 'program' || now.leader === undefined) {
-        return undefined;
+      const { cause, parts } = fact;
+      // The leader of a program need not commit anything before it gets a write. With a broken rule, a minority may commit.
+      if (now.origin === 'program' || hasBrokenRules(now)) return undefined;
+      if (fact.isByHand === true || now.leader === undefined) return undefined;
+      const change = now.view.leaderChanges.filter(({ electedUs }) => electedUs <= fact.atUs).at(-1);
+      const hasElection = parts.some((part) => part.cause === 'election');
+      // Two leaders are the greater news.
+      if (hasElection && findOldLeader(now) !== undefined) return undefined;
+      if (cause === 'unknown') {
+        if (parts.length < 2) return undefined;
+        const why = cite(now, ...parts.map((part) => partWords[part.cause].rule));
+        const text = `Writes stopped for ${sumUp([fact])}${listParts(fact)}.`;
+        return { text, why, change: hasElection ? change : undefined, holds: always };
       }
       const text = `${causes[cause]} stopped all writes for ${sumUp([fact])}`;
-      if (cause === 'leader-stayed' || cause === 'failed-transfer') {
-        const why =
-          cause === 'leader-stayed' ? cite(now, 'commit-majority') : cite(now, 'transfer', 'transfer-timeout');
-        return { text: `${text}, but the leader stayed.`, why, holds: always };
+      if (hasElection) {
+        return { text: `${text}.`, why: cite(now, 'election-timeout', 'majority'), change, holds: always };
       }
-      // Two leaders are the greater news.
-      if (findOldLeader(now) !== undefined) return undefined;
-      const change = now.view.leaderChanges.filter(({ electedUs }) => electedUs <= fact.atUs).at(-1);
-      return { text: `${text}.`, why: cite(now, 'election-timeout', 'majority'), change, holds: always };
+      const why =
+        cause === 'failed-transfer' ? cite(now, 'transfer', 'transfer-timeout') : cite(now, 'commit-majority');
+      return { text: `${text}, but the leader stayed.`, why, holds: always };
     },
-    long: (fact, source) => `${nameEffect(source)} for ${sumUp([fact])}.`,
+    long: (fact, source) => `${nameEffect(source)} for ${sumUp([fact])}${listParts(fact)}.`,
     together: (facts, _last, source) =>
       `${nameEffect(source)} during ${pluralize(facts.length, 'outage')}, of ${sumUp(facts)} in total.`,
   },
@@ -44,6 +59,12 @@ export const outageWords: Wordings<'outage'> = {
 
 function nameEffect(source: Source): string {
   return stopsWrites(source) ? 'No new write could commit' : nameLeaderless(source);
+}
+
+/** Empty unless the outage has several causes. */
+function listParts({ parts }: Outage): string {
+  const named = parts.map(({ cause, lengthUs }) => `${durationOf(lengthUs)} ${partWords[cause].name}`);
+  return named.length > 1 ? `: ${listed(named)}` : '';
 }
 
 function sumUp(outages: readonly Outage[]): string {

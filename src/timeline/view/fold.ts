@@ -225,6 +225,8 @@ function foldLeadership(draft: Draft, { actor, event }: TimelineEvent, before: W
     draft.traffic = { ...traffic, pending: traffic.pending - 1, failed: traffic.failed + failures };
   } else if (event.type === 'request-attempted') countRetry(draft, event);
   else if (event.type === 'commit-advanced') endChange(draft, actor);
+  else if (event.type === 'lease-wait-started') startLeaseWait(draft, actor, event.untilUs);
+  else if (event.type === 'lease-wait-ended' && draft.lacksNoOp === true) endChange(draft, actor);
   else if (draft.world !== before || leadershipEvents.has(event.type)) {
     if (event.type === 'became-leader') addChange(draft, actor, event.term);
     if (event.type === 'became-follower' && event.rule === 'lease-lost') markLostLease(draft, event.term);
@@ -268,6 +270,14 @@ function markLostLease(draft: Draft, term: number): void {
   const last = draft.leaderChanges.at(-1);
   if (last?.term !== term || draft.leadership.state !== 'leader') return;
   draft.leaderChanges = [...draft.leaderChanges.slice(0, -1), { ...last, hasLostLease: true }];
+}
+
+/** Without a no-op the election has ended the change, but the leader cannot commit yet. */
+function startLeaseWait(draft: Draft, node: string, untilUs: number): void {
+  const last = draft.leaderChanges.at(-1);
+  if (last?.leader !== node || last.committedUs !== draft.atUs) return;
+  if (rulesOf(draft.sabotages).isEarlierLeaseOver(draft.atUs, untilUs)) return;
+  draft.leaderChanges = [...draft.leaderChanges.slice(0, -1), { ...last, committedUs: undefined }];
 }
 
 function addChange(draft: Draft, leader: string, term: number): void {

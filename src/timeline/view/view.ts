@@ -103,7 +103,7 @@ export interface LeaderChange {
   readonly electedUs: number;
   /** Set if this leader later stepped down because its lease ended, although it was connected to a majority. */
   readonly hasLostLease?: true;
-  /** When the new leader first committed an entry. Undefined before. Without a no-op it is `electedUs`, because the leader then waits for a client. */
+  /** When the new leader first committed an entry. Undefined before. Without a no-op it is `electedUs`, or the end of the wait for a lease, because the leader then waits for a client. */
   readonly committedUs: number | undefined;
   /** The requests that had no outcome when the leader was elected, and those in `retried`. */
   readonly waiting: number;
@@ -148,6 +148,13 @@ export function outagesIn(
   );
   const all = [...over, ...interruptions];
   return sinceUs === undefined ? all : [...all, { fromUs: sinceUs, toUs: nowUs }];
+}
+
+/** Returns when writes could commit again after that moment, across outages that overlap. Infinity if they still cannot. */
+export function findOutageEndUs(view: Parameters<typeof outagesIn>[0], atUs: number): number {
+  return [...outagesIn(view, Infinity)]
+    .sort((one, other) => one.fromUs - other.fromUs)
+    .reduce((endUs, { fromUs, toUs }) => (fromUs < endUs ? Math.max(endUs, toUs) : endUs), atUs);
 }
 
 /** Returns the leader change of a `became-leader` event. Undefined for other events, and if the view has dropped it. */

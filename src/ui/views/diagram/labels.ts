@@ -4,6 +4,7 @@ import { kindOfMark, type Mark, marksIn, nameMark, nameMarks } from './marks.ts'
 import { type Pen, widthOf } from './pen.ts';
 import { durationOf } from '../../../base/text.ts';
 import { findMoveNumber } from '../../../timeline/view/move-columns.ts';
+import { findOutageEndUs } from '../../../timeline/view/view.ts';
 
 /** The words of a label. `remark` follows `text` in a quiet colour. */
 interface Wording {
@@ -139,8 +140,10 @@ function withOutage({ context, palette, tables }: Pen, label: Label, room: Room)
   const [change] = changes;
   if (changes.length > 1 || change?.committedUs === undefined || change.lostUs === 0) return label;
   if (!marks.some((mark) => mark.atUs === change.leaderlessUs && kindOfMark(mark) !== 'write')) return label;
-  if (findMoveNumber(tables.whole.outline, change.committedUs) !== undefined) return label;
-  const lasted = durationOf(change.committedUs - change.lostUs);
+  // Replies in flight can commit the no-op after the quorum was lost.
+  const endUs = findOutageEndUs(tables.whole.view, change.committedUs);
+  if (endUs === Infinity || findMoveNumber(tables.whole.outline, endUs) !== undefined) return label;
+  const lasted = durationOf(endUs - change.lostUs);
   const isLeft = label.fromX === label.startX;
   // After the name of a write, a bare time would read as the latency of that write.
   for (const outage of [`· ${lasted} without writes`, ...(label.remark === '' ? [`· ${lasted}`] : [])]) {

@@ -1,0 +1,162 @@
+import { describe, expect, it } from 'vitest';
+import { durationOf } from '../../src/base/text.ts';
+import { ScenarioPlayer } from '../../src/learn/stories/scenario-player.ts';
+import { LiveEpisodes } from '../../src/narration/episodes/live-episodes.ts';
+import { listFacts } from '../../src/narration/facts/fact.ts';
+import { captionOf } from '../../src/narration/moment/caption.ts';
+import { defaultRunConfig, type Run, type RunConfig } from '../../src/timeline/run/run.ts';
+import { findOutageEndUs } from '../../src/timeline/view/view.ts';
+import { narratedOf } from '../support/narrated.ts';
+import { printReport, reportOn } from '../support/reported.ts';
+
+// `npm run transcripts` rewrites the files. Read their diff before you accept it.
+
+const leases = { leases: { durationMs: 2_000, driftPpm: 0 } };
+const elect = 'elections manual; kill 1; wait 100ms; kill 5; wait 100ms; timeout 3; until leader';
+
+/** In each scene n5 has led for some time. */
+const scenes = {
+  'quorum-lost-before-the-no-op': [`${elect}; kill 2; wait 1500ms; revive all; wait 500ms`],
+  'quorum-lost-as-the-no-op-commits': [`${elect}; wait 35ms; kill 2; wait 1500ms; revive 1; wait 500ms`],
+  'quorum-lost-and-leader-stays': ['kill 1 2 3; wait 1000ms; elections manual; revive all; wait 500ms'],
+  'leader-paused-and-quorum-lost': ['elections manual; pause 5; wait 50ms; kill 1 2; wait 500ms; resume 5; wait 200ms'],
+  'wait-for-a-lease': ['x=5; wait 300ms; kill 5; wait 3000ms', leases],
+  'wait-for-a-lease-goes-on': ['x=5; wait 300ms; isolate 5; wait 900ms', leases],
+  'wait-for-a-lease-without-no-op': ['kill 5; wait 3000ms', { ...leases, noOp: false }],
+  'loss-after-three-kills': ['kill 1 2 5; wait 500ms; loss 40%; wait 500ms'],
+  'action-during-an-election': ['kill 5; wait 50ms; loss 1%; wait 900ms'],
+  'leader-leaves': ['members 1 2 3 joint; wait 300ms; leave; x=1; wait 1500ms'],
+  'snapshot-during-a-write': ['x=5; snapshot 3; wait 500ms'],
+  'power-failure-after-a-kill': ['kill 5; wait 600ms; revive 5; wait 300ms; kill all; revive all; wait 900ms'],
+  'no-acknowledged-write': ['kill 1 2 3; wait 50ms; x=5; wait 500ms'],
+  'three-other-faults': ['restart 1; wait 200ms; restart 2; wait 200ms; restart 3; wait 200ms'],
+} satisfies Record<string, readonly [steps: string, settings?: Partial<RunConfig>]>;
+
+type Scene = keyof typeof scenes;
+
+function play(steps: string, settings: Partial<RunConfig> = {}): Run {
+  const player = new ScenarioPlayer({ seed: 1, config: { ...defaultRunConfig, ...settings } });
+  for (const line of `timeout 5; wait 600ms; ${steps}`.split('; ')) player.step(line);
+  return player.outcome().run;
+}
+
+function tell(scene: Scene) {
+  const [steps, settings]: readonly [string, Partial<RunConfig>?] = scenes[scene];
+  const run = play(steps, settings);
+  const { report, timeline, excerpt } = reportOn(run);
+  const outages = listFacts(report.chronicle.facts, 'outage');
+  const captions = outages.map(({ index, atUs }) => {
+    const view = timeline.viewAfter(index);
+    return captionOf({ ...narratedOf(timeline, run.config, atUs), view }).text;
+  });
+  const live = new LiveEpisodes(timeline, excerpt.provenance);
+  live.advance(() => true);
+  const episodes = live.list().map((episode, place, all) => live.tell(episode, place === all.length - 1));
+  return {
+    steps,
+    report,
+    view: timeline.view,
+    outages,
+    captions,
+    episodes,
+    titles: episodes.map(({ title }) => title),
+  };
+}
+
+function readSummary(scene: Scene, subject: string): string | undefined {
+  return tell(scene).report.facts.find((fact) => fact.subject === subject)?.text;
+}
+
+it.each(Object.keys(scenes) as Scene[])('the scene %s is told as recorded', async (scene) => {
+  const { steps, report, captions } = tell(scene);
+  const lines = [`> ${steps}`, ...captions.map((text) => `Caption after an outage: ${text}`), printReport(report)];
+  await expect(lines.join('\n')).toMatchFileSnapshot(`episodes/${scene}.txt`);
+});
+
+describe('An outage', () => {
+  it.each([
+    ['quorum-lost-before-the-no-op', ['election', 'no-quorum']],
+    ['quorum-lost-as-the-no-op-commits', ['election', 'no-quorum']],
+    ['quorum-lost-and-leader-stays', ['no-quorum']],
+    ['wait-for-a-lease', ['election', 'lease']],
+    ['wait-for-a-lease-without-no-op', ['election', 'lease']],
+  ] as const)('in %s is divided into %j, and is as long as in the diagram', (scene, causes) => {
+    const { outages, view, captions } = tell(scene);
+    const { parts, lengthUs, atUs } = outages[0] ?? expect.unreachable();
+    expect(outages).toHaveLength(1);
+    expect(parts.map(({ cause }) => cause)).toEqual(causes);
+    expect(parts.reduce((sum, part) => sum + part.lengthUs, 0)).toBe(lengthUs);
+    expect(findOutageEndUs(view, atUs - lengthUs + 1)).toBe(atUs);
+    for (const part of parts) expect(captions[0]).toContain(durationOf(part.lengthUs));
+  });
+
+  it('does not blame the election for a quorum that is lost while the no-op commits', () => {
+    const { view, outages, captions } = tell('quorum-lost-as-the-no-op-commits');
+    expect(view.leaderChanges.at(-1)?.committedUs).toBeLessThan((outages[0]?.atUs ?? 0) - 1_000_000);
+    expect(captions[0]).toMatch(
+      /^Writes stopped for 1\.\d+ s: \d+ ms for the election and 1\.50 s without a quorum\.$/,
+    );
+  });
+
+  it('has no cause if that of a part is unknown', () => {
+    expect(tell('leader-paused-and-quorum-lost').outages).toMatchObject([{ cause: 'leader-stayed', parts: [] }]);
+  });
+});
+
+describe('An episode', () => {
+  it('says that a new leader waits for the lease of the old one', () => {
+    expect(tell('wait-for-a-lease-goes-on').episodes.at(-1)?.sentences.join(' ')).toMatch(
+      /won term .* n\d waits for the old leader’s lease to expire\./,
+    );
+    expect(tell('wait-for-a-lease').episodes.at(-1)?.sentences.join(' ')).toContain(
+      'waited for the old leader’s lease',
+    );
+  });
+
+  it('has no result of an earlier action in its title', () => {
+    expect(tell('loss-after-three-kills').titles.slice(1)).toEqual([
+      'n1, n2 and n5 are killed, and no majority is left',
+      'Set all links to 40 % loss',
+    ]);
+    const { titles, episodes } = tell('action-during-an-election');
+    expect(titles.at(-1)).toBe('Set all links to 1 % loss');
+    expect(episodes.at(-1)?.sentences.join(' ')).toContain('won term');
+  });
+
+  it.each(['loss 60%; wait 8000ms', scenes['leader-leaves'][0]])(
+    'names each election from its first event on, after %s',
+    (steps) => {
+      const run = play(steps);
+      const starts = reportOn(run).report.chronicle.cuts.filter(({ cause }) => cause === 'election');
+      expect(starts.length).toBeGreaterThan(0);
+      for (const { fromUs } of starts) {
+        const { report } = reportOn({ ...run, untilUs: fromUs + 1 });
+        expect(report.episodes.at(-1)?.title).toMatch(/starts an election|steps down|wins an election/);
+      }
+    },
+  );
+
+  it('names the timeout that has led to a new leader', () => {
+    expect(tell('quorum-lost-before-the-no-op').titles).toContain('n3 times out and takes over');
+  });
+
+  it('tells a commit under its write, and not under a snapshot', () => {
+    const { titles, episodes } = tell('snapshot-during-a-write');
+    expect(titles.slice(1)).toEqual(['x=5 is committed']);
+    expect(episodes.at(-1)?.sentences.join(' ')).toContain('n3 took a snapshot');
+  });
+});
+
+describe('The summary', () => {
+  it('counts a power failure for no node, if it took no time', () => {
+    expect(readSummary('power-failure-after-a-kill', 'Faults')).toMatch(/^n5 was down for 600 ms\. Other actions: /);
+  });
+
+  it('does not praise a run without an acknowledged write', () => {
+    expect(tell('no-acknowledged-write').report.title).toBe('3 nodes were killed');
+  });
+
+  it('names a third action instead of counting it', () => {
+    expect(readSummary('three-other-faults', 'Faults')).toMatch(/; restart n3 at [\d.]+ s\.$/);
+  });
+});
