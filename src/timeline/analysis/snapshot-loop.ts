@@ -1,6 +1,6 @@
 import { pluralize } from '../../base/text.ts';
 import type { NodeId } from '../../raft/types.ts';
-import { obstacleOf, presentConfiguration } from '../view/membership.ts';
+import { obstacleOf } from '../view/membership.ts';
 import { lastIndexOf, type NodeView, type View } from '../view/view.ts';
 
 /** A follower that needs the next snapshot as soon as it has installed one, so that it does not catch up. */
@@ -22,7 +22,7 @@ export function findSnapshotLoop(view: View, leader: NodeView): SnapshotLoop | u
     const node = view.nodes[id];
     if (node?.installs === undefined || node.installs.count < MIN_SNAPSHOTS) continue;
     if (lastIndexOf(node) >= lastIndexOf(leader)) continue;
-    if (obstacleOf(view, presentConfiguration(view), id, leader.id) !== undefined) continue;
+    if (obstacleOf(view, leader.configuration, id, leader.id) !== undefined) continue;
     return {
       type: 'snapshot-loop',
       leader: leader.id,
