@@ -13,7 +13,7 @@ export interface Tally {
 export type Tallies = readonly Tally[];
 
 /** The thing that a tally counts. */
-export type TallyUnit = 'vote' | 'pre-vote' | 'copy' | 'node';
+export type TallyUnit = 'vote' | 'pre-vote' | 'copy' | 'confirmation' | 'node';
 
 export function neededIn({ needed, voters }: Tally): number {
   return needed ?? majorityOf(voters);

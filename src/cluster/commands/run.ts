@@ -187,9 +187,9 @@ function describeRead(operation: Operation, outcome: Committed): string {
 }
 
 /** Says why a read was not answered under a lease, if that was requested. */
-export function missingLease(operation: Operation, { via }: Committed): string {
+function missingLease(operation: Operation, { via }: Committed): string {
   const isMissing = operation.type === 'get' && operation.mode === 'lease' && via === 'read-index';
-  return isMissing ? ', because the leader held no lease' : '';
+  return isMissing ? ', because the leader could not use a lease' : '';
 }
 
 function describeResult(operation: Operation, result: OperationResult): string {

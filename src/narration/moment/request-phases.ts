@@ -1,42 +1,99 @@
-import type { Tallies } from '../../base/tally.ts';
+import type { Tallies, TallyUnit } from '../../base/tally.ts';
+import type { ClientReadMode } from '../../kv/command.ts';
+import { accountOfRead, type ReadAccount } from '../../timeline/account/read.ts';
 import { accountOfRequest } from '../../timeline/account/request.ts';
 import type { Situation } from '../../timeline/account/situation.ts';
 import { isQuorum } from '../../timeline/view/quorum.ts';
 import type { RequestView } from '../../timeline/view/view.ts';
 import { describeWaiting, waitsForClock } from './request-words.ts';
 
-/** How far a write, or a read through the log, has come: to a leader, to a majority, to its commit. */
+export interface Phase {
+  readonly label: string;
+  /** For a narrow line. */
+  readonly short: string;
+  /** The voters that count for it, if they are known. */
+  readonly dots?: { readonly tallies: Tallies; readonly unit: TallyUnit } | undefined;
+}
+
+/** How far a request has come. The first phase of a read names its way. */
 export interface Phases {
-  readonly doneCount: 0 | 1 | 2 | 3;
-  /** Empty while they are unknown. */
-  readonly copies: Tallies;
+  readonly list: readonly Phase[];
+  readonly doneCount: number;
 }
 
 /** Undefined if the request needs a sentence: it has returned a value, has not succeeded, or waits for something that no phase shows. */
 export function findPhases(situation: Situation, request: RequestView, isPaused = false): Phases | undefined {
   const { operation, outcome } = request;
-  if (operation.type === 'get') {
-    const isLogged = (operation.mode ?? situation.config.reads ?? 'log') === 'log';
-    if (!isLogged || outcome !== undefined) return undefined;
-  }
+  if (operation.type === 'get' && outcome !== undefined) return undefined;
+  const read = accountOfRead(situation, request);
+  if (read !== undefined && read.step !== 'sent') return findReadPhases(read);
   const { stage, copies } = accountOfRequest(situation, request);
   if (describeWaiting(situation, request, stage) !== undefined) return undefined;
+  const isRead = read !== undefined;
   switch (stage.type) {
     case 'sent':
       if (stage.delay !== undefined || (isPaused && waitsForClock(situation, request, stage))) return undefined;
-      return { doneCount: 0, copies };
+      if (read === undefined || read.way === 'log') return listLogPhases(0, copies, isRead);
+      // Only the simulator is sure to tell when a node has the read.
+      return situation.origin === 'simulator' ? findReadPhases(read) : undefined;
     case 'logged':
-      return stage.need === 'leader' ? undefined : { doneCount: isQuorum(copies) ? 2 : 1, copies };
+      if (stage.need === 'leader' || stage.need === 'lease') return undefined;
+      return listLogPhases(isQuorum(copies) ? 2 : 1, copies, isRead);
     case 'committed':
     case 'answered': {
       if (outcome?.type === 'committed' && (outcome.result.type !== 'ok' || operation.type === 'append')) {
         return undefined;
       }
       // The members of another program need not tell their logs.
-      return { doneCount: 3, copies: situation.origin === 'simulator' || isQuorum(copies) ? copies : [] };
+      return listLogPhases(3, situation.origin === 'simulator' || isQuorum(copies) ? copies : [], isRead);
     }
     case 'failed':
     case 'abandoned':
       return undefined;
   }
+}
+
+/** To a leader, to the disks of a majority, to the commit. A phase has another name until it ends, so that it does not read as done. */
+function listLogPhases(doneCount: number, copies: Tallies, isRead: boolean): Phases {
+  const first = isRead
+    ? named(wayNames.log)
+    : { label: doneCount > 0 ? 'At the leader' : 'To the leader', short: 'Leader' };
+  const list = [
+    first,
+    { ...named('On disk'), dots: dotsOf(copies, 'copy') },
+    { label: doneCount > 2 ? 'Committed' : 'Commit', short: 'Commit' },
+  ];
+  return { list, doneCount };
+}
+
+const wayNames: Readonly<Record<ClientReadMode, string>> = {
+  log: 'Via log',
+  'read-index': 'Read index',
+  follower: 'Follower',
+  lease: 'Lease',
+  stale: 'Stale',
+};
+
+/** To a node, through the leader's round if the way has one, to the entry that the node must apply. */
+function findReadPhases({ way, fallback, step, confirmations, index }: ReadAccount): Phases | undefined {
+  if (step === 'first-commit') return undefined;
+  const hasRound = way === 'read-index' || way === 'follower';
+  const list = [
+    named(fallback === undefined ? wayNames[way] : 'Not by lease'),
+    ...(hasRound
+      ? [{ ...named(step === 'ask-leader' ? 'Ask leader' : 'Round'), dots: dotsOf(confirmations, 'confirmation') }]
+      : []),
+    named(way === 'stale' ? 'Local read' : index === undefined ? 'Apply' : `Apply ${index}`),
+  ];
+  if (step === 'sent') return { list, doneCount: 0 };
+  if (step === 'answered') return { list, doneCount: list.length };
+  return { list, doneCount: step === 'apply' || step === 'index-sent' ? list.length - 1 : 1 };
+}
+
+function named(label: string): Phase {
+  return { label, short: label };
+}
+
+function dotsOf(tallies: Tallies, unit: TallyUnit): Phase['dots'] {
+  return tallies.length === 0 ? undefined : { tallies, unit };
 }

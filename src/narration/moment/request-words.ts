@@ -1,7 +1,7 @@
 import { describeTallies, neededIn, type Tallies } from '../../base/tally.ts';
 import { pluralize, shown } from '../../base/text.ts';
-import { missingLease } from '../../cluster/commands/run.ts';
 import type { RequestOutcome } from '../../kv/client-message.ts';
+import { accountOfRead, type ReadAccount } from '../../timeline/account/read.ts';
 import {
   accountOfRequest,
   countCommittedEntries,
@@ -14,6 +14,7 @@ import { hasBrokenRules, type Situation } from '../../timeline/account/situation
 import { findViolation } from '../../timeline/account/violation.ts';
 import { atIndex } from '../../timeline/describe/describe-message.ts';
 import type { RequestView } from '../../timeline/view/view.ts';
+import { describeFallback, describeReadStep, describeWay } from './read-words.ts';
 
 export const OVERWRITTEN = 'unknown to the client; its entry was overwritten';
 
@@ -22,7 +23,8 @@ export function describeProgress(situation: Situation, request: RequestView, isP
   const { outcome } = request;
   const account = accountOfRequest(situation, request);
   const { stage } = account;
-  if (outcome?.type === 'committed') return describeSuccess(request, outcome, account);
+  const read = accountOfRead(situation, request);
+  if (outcome?.type === 'committed') return describeSuccess(request, outcome, account, read);
   if (outcome?.type === 'failed') return `failed. ${outcome.reason}`;
   if (outcome !== undefined && stage.type === 'abandoned') {
     if (stage.fate === 'overwritten') return OVERWRITTEN;
@@ -34,7 +36,7 @@ export function describeProgress(situation: Situation, request: RequestView, isP
     // After a violation, nodes can disagree on what is committed.
     return `may or may not happen. A log has it${findViolation(situation) === undefined ? ', without a commit' : ''}.`;
   }
-  const waiting = describeWaiting(situation, request, stage);
+  const waiting = (read && describeReadStep(situation, read)) ?? describeWaiting(situation, request, stage);
   if (waiting !== undefined) return waiting;
   if (isPaused && waitsForClock(situation, request, stage)) return 'waits, because the clock is paused. Press Play.';
   return describePending(account);
@@ -48,9 +50,14 @@ export function describeWaiting(
 ): string | undefined {
   const isByHand = view.world.byHand === true;
   if (stage.type !== 'committed' && !(stage.type === 'sent' && isByHand)) return undefined;
+  // A committed write can also have a refusal of an earlier attempt on its way.
   const hasAnswer = view.messages.some(
     (one) =>
-      isWaiting(one) && one.to === client && one.message.type === 'client-reply' && one.message.requestId === requestId,
+      isWaiting(one) &&
+      one.to === client &&
+      one.message.type === 'client-reply' &&
+      one.message.requestId === requestId &&
+      (stage.type === 'sent' || one.message.outcome.type === 'applied'),
   );
   if (!hasAnswer && !isByHand) return undefined;
   if (stage.type === 'sent') return hasAnswer ? 'has an answer that waits for delivery' : 'has no result yet';
@@ -85,7 +92,7 @@ function describePending({ stage, copies }: RequestAccount): string {
     case 'copies-and-own-term':
       return `is not safe yet: on ${node}, but from an earlier term`;
     case 'lease':
-      return `is on a majority; ${node} waits for an earlier lease to end`;
+      return 'waits for an earlier lease to end; a majority has it';
     case 'leader':
       return missingOn === undefined
         ? 'is in a log, and waits for a leader'
@@ -97,7 +104,7 @@ function describePending({ stage, copies }: RequestAccount): string {
 function describeCopies(copies: Tallies): string {
   const [tally] = copies;
   if (tally === undefined || copies.length > 1) return describeTallies(copies, 'copy');
-  return `${pluralize(tally.count, 'copy', 'copies')}, and needs ${neededIn(tally)}`;
+  return `${pluralize(tally.count, 'copy', 'copies')} on disk, and needs ${neededIn(tally)}`;
 }
 
 /** Says why no log has a request yet. Undefined if it only takes its time. */
@@ -130,17 +137,19 @@ function describeCommit({ isSafe, copies }: RequestAccount): string {
 
 type Committed = Extract<RequestOutcome, { readonly type: 'committed' }>;
 
-function describeSuccess({ operation, node }: RequestView, outcome: Committed, account: RequestAccount): string {
-  const { result, via } = outcome;
+function describeSuccess(
+  { operation }: RequestView,
+  { result }: Committed,
+  account: RequestAccount,
+  read: ReadAccount | undefined,
+): string {
   if (result.type === 'mismatch') {
     return `wrote nothing: ${shown(operation.key)} ${result.actual === undefined ? 'does not exist' : `is ${shown(result.actual)}`}.`;
   }
   if (result.type !== 'ok') return `was refused. ${result.message}`;
-  if (operation.type === 'get') {
+  if (read !== undefined) {
     const found = result.value === undefined ? 'found no such key' : `returned ${shown(result.value)}`;
-    if (via === 'stale') return `${found} from ${node ?? 'one node'} alone, which may be out of date.`;
-    const lease = missingLease(operation, outcome);
-    return lease === '' ? `${found}.` : `${found} via read-index${lease}.`;
+    return `${found} ${describeWay(read)}.`;
   }
   const key = shown(operation.key);
   const effect = operation.type === 'append' ? ` The new value of ${key} is ${shown(result.value ?? '')}.` : '';
@@ -153,11 +162,11 @@ export function describeDetails(situation: Situation, request: RequestView): str
   const count = isWritten ? countCommittedEntries(situation, request) : 0;
   const once = hasBrokenRules(situation) ? '' : ', applied once';
   const logged = count > 1 ? `logged ${count === 2 ? 'twice' : `${count} times`}${once}; ` : '';
-  return logged + describeOutcome(request);
+  return logged + describeOutcome(request, accountOfRead(situation, request));
 }
 
-export function describeOutcome(request: RequestView): string {
-  const { operation, outcome, node, attempts, retryReason, forwardedTo } = request;
+export function describeOutcome(request: RequestView, read?: ReadAccount): string {
+  const { outcome, node, attempts, retryReason, forwardedTo } = request;
   const forwarded = forwardedTo === undefined ? '' : `, forwarded by ${node}`;
   const count = attempts > 2 ? `${attempts} attempts, ` : '';
   const retried = `${forwarded}${retryReason === undefined ? '' : `; ${count}${retryReason}`}`;
@@ -171,7 +180,7 @@ export function describeOutcome(request: RequestView): string {
       if (outcome.result.type === 'refused' && outcome.index === 0) return `refused by ${by}${retried}`;
       if (outcome.via === undefined) return `committed${atIndex(outcome.index)} by ${by}${retried}`;
       if (outcome.via === 'stale') return `answered by ${node ?? 'one node'} alone; may be out of date`;
-      return `read via ${outcome.via}${atIndex(outcome.index)} by ${by}${missingLease(operation, outcome)}${retried}`;
+      return `read via ${outcome.via}${atIndex(outcome.index)} by ${by}${read === undefined ? '' : describeFallback(read)}${retried}`;
     case 'failed':
       return `failed: ${outcome.reason}${tries}`;
     case 'unknown':

@@ -29,7 +29,7 @@ const rows: readonly Row[] = [
   ['cas x 57 6 on 1', 'x is 6.', 'OK'],
   ['get x via stale on 3 not-before seen', 'x is 6.', '6\n'],
   ['get x on 2 on 1', 'x is 6.', '“on 2” has no effect in this line.\n6\n'],
-  ['get x via lease on 1', 'because the leader held no lease', 'because the leader held no lease'],
+  ['get x via lease on 1', 'because the leader could not use a lease', 'because the leader could not use a lease'],
   // A simulated follower refuses a read that only the leader can answer.
   ['get x via lease on 2', 'failed: n2', 'Read via follower instead of lease.'],
   ['set y 1 on leader', 'y is 1.', 'OK'],

@@ -175,7 +175,7 @@ async function runOperation(operation: Operation, context: ShellContext): Promis
       const onVia = (via: string): void => {
         // JSON has the field `via`.
         if (mode === undefined || via === mode || flags.json === true) return;
-        const why = mode === 'lease' && via === 'read-index' ? ', because the leader held no lease' : '';
+        const why = mode === 'lease' && via === 'read-index' ? ', because the leader could not use a lease' : '';
         terminal.note(`Read via ${via} instead of ${mode}${why}.\n`);
       };
       return readKey(client, terminal, key, { ...readFlags, onVia });

@@ -71,7 +71,7 @@ export function RequestLine({ request, hasTicks = false, children }: RequestLine
       type="button"
       className={`request ${outcome?.type ?? 'pending'}`}
       title={title.filter(Boolean).join('\n')}
-      data-ticks={phases && ''}
+      data-ticks={phases && (operation.type === 'get' ? 'read' : 'write')}
       onClick={showMoment}
     >
       {phases === undefined ? (

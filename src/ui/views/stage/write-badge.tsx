@@ -1,7 +1,10 @@
 import { Lock } from 'lucide-react';
 import { type CSSProperties, memo, useMemo } from 'react';
-import type { Tallies } from '../../../base/tally.ts';
+import type { Tallies, TallyUnit } from '../../../base/tally.ts';
 import type { NodeId } from '../../../raft/types.ts';
+import { accountOfRead } from '../../../timeline/account/read.ts';
+import { findEntry } from '../../../timeline/account/request-entry.ts';
+import { isFlooded } from '../../../timeline/view/busy.ts';
 import { isSameData } from '../../../timeline/run/world.ts';
 import { termColor } from '../../../timeline/view/term-hues.ts';
 import { termAt } from '../../../timeline/view/view.ts';
@@ -16,17 +19,63 @@ import { rulesIn } from '../../../timeline/view/quorum.ts';
 /** The widths of characters in badges, in pixels. Measuring a text would force a layout. */
 const WORD_WIDTH = 7.5;
 const MONO_WIDTH = 8.4;
+const NOTE_WIDTH = 7;
+const MAX_WIDTH_IN_RADII = 5.5;
 
 /** How long a committed write stays on the stage: in real milliseconds, and at least in virtual microseconds. */
 const LOCKED_MS = 3_000;
 const MIN_LOCKED_US = 300_000;
 
-interface WriteOnNode {
+/** A leader counts the copies that it knows of. The line of the request counts those on disk, which can be more. */
+const KNOWN_COPIES = 'knows';
+
+interface RequestOnNode {
   readonly state: 'neutral' | 'locked' | 'open';
   readonly hue: string;
   readonly label: string;
-  /** Empty unless the node leads and waits for copies. */
-  readonly copies: Tallies;
+  /** Empty unless the node leads, and waits for the copies of a write or the confirmations of a read. */
+  readonly tallies: Tallies;
+  readonly unit: TallyUnit;
+  /** A word or two before the dots. It says what they count, or what a read waits for. */
+  readonly note: string;
+}
+
+/** Finds the latest request, if it is a read that waits on the node, or for its round. */
+function findReadOn(id: NodeId, playground: Playground, { hide, labels }: Emphasis): RequestOnNode | undefined {
+  const { view } = playground;
+  const request = view.requests.last();
+  const node = view.nodes[id];
+  if (node === undefined || request === undefined || request.outcome !== undefined || isFlooded(view)) return undefined;
+  const read = accountOfRead(playground, request);
+  if (read === undefined) return undefined;
+  const badge = {
+    state: 'open',
+    hue: termColor(node.term, view.termHues),
+    label: chipLabel(request.operation, labels),
+  } as const;
+  if (read.way === 'log') {
+    const entry = findEntry(playground, request);
+    if (entry === undefined || termAt(node, entry.index) !== entry.term) return undefined;
+    const hue = termColor(entry.term, view.termHues);
+    const isLocked = node.commitIndex >= entry.index;
+    if (isLocked && node.role !== 'leader') return undefined;
+    const isCounting = node.role === 'leader' && !isLocked && !hide.includes('commits');
+    const tallies = isCounting ? tallyConfirmed(node, entry.index, rulesIn(view)) : [];
+    return { ...badge, hue, tallies, unit: 'copy', note: isCounting ? KNOWN_COPIES : '' };
+  }
+  const { step, way, index, confirmations } = read;
+  const isConfirming = id === read.leader && (step === 'round' || step === 'next-round' || step === 'first-commit');
+  if (step === 'sent' || (id !== read.node && !isConfirming)) return undefined;
+  const isCounting = isConfirming && step === 'round';
+  const answered = way === 'lease' ? 'by lease' : way === 'stale' ? 'stale' : 'answered';
+  const note = isCounting ? 'round' : step === 'apply' ? `needs ${index}` : step === 'answered' ? answered : 'waits';
+  return {
+    ...badge,
+    state: step === 'answered' ? 'neutral' : 'open',
+    tallies: isCounting ? confirmations : [],
+    unit: 'confirmation',
+    note,
+  };
 }
 
 /** Finds the newest followed write that a node has. */
@@ -35,7 +84,7 @@ function findWriteOn(
   playground: Playground,
   { hide, labels }: Emphasis,
   isGuided: boolean,
-): WriteOnNode | undefined {
+): RequestOnNode | undefined {
   const { view, shownUs, playback, clock } = playground;
   const node = view.nodes[id];
   if (node === undefined) return undefined;
@@ -57,21 +106,23 @@ function findWriteOn(
       state: hide.includes('commits') ? 'neutral' : isLocked ? 'locked' : 'open',
       hue: termColor(entry.term, view.termHues),
       label: chipLabel(request.operation, labels),
-      copies: isCounting ? tallyConfirmed(node, entry.index, rulesIn(playground.config)) : [],
+      tallies: isCounting ? tallyConfirmed(node, entry.index, rulesIn(playground.config)) : [],
+      unit: 'copy',
+      note: isCounting ? KNOWN_COPIES : '',
     };
   }
   return undefined;
 }
 
 /** Returns a selector that keeps its result while that stays equal, so that the badge is drawn only when it changes. */
-function selectWriteOn(
+function selectRequestOn(
   id: NodeId,
   emphasis: Emphasis,
   isGuided: boolean,
-): (playground: Playground) => WriteOnNode | undefined {
-  let last: WriteOnNode | undefined;
+): (playground: Playground) => RequestOnNode | undefined {
+  let last: RequestOnNode | undefined;
   return (playground) => {
-    const next = findWriteOn(id, playground, emphasis, isGuided);
+    const next = findReadOn(id, playground, emphasis) ?? findWriteOn(id, playground, emphasis, isGuided);
     if (!isSameData(last, next)) last = next;
     return last;
   };
@@ -87,16 +138,22 @@ interface WriteBadgeProps {
 /** A label that has to be cut keeps this many characters. */
 const MIN_LABEL_LENGTH = 3;
 
-/** A write that has landed on a node. The leader counts its copies, and locks it when it is committed. */
+/** A request that has landed on a node. The leader counts the copies of a write, or the confirmations of a read. */
 export const WriteBadge = memo(function WriteBadge({ id, radius, maxWidth, isGuided }: WriteBadgeProps) {
   const emphasis = useEmphasis();
-  const write = usePlayground(useMemo(() => selectWriteOn(id, emphasis, isGuided), [id, emphasis, isGuided]));
+  const write = usePlayground(useMemo(() => selectRequestOn(id, emphasis, isGuided), [id, emphasis, isGuided]));
   if (write === undefined) return null;
-  const { state, hue, label: whole, copies } = write;
-  // The words of a story are never cut. They take the room of the lock, and the copies move to a line above them.
+  const { state, hue, label: whole, tallies, unit } = write;
+  // The words of a story are never cut. They take the room of the lock, and the dots move to a line above them.
   const isWorded = Object.values(emphasis.labels).includes(whole);
-  const markWidth = copies.length === 0 ? 0 : measureMajorityMark(copies).width;
-  const isStacked = markWidth > 0 && isWorded && whole.length * WORD_WIDTH + markWidth + 22 > maxWidth;
+  const dotsWidth = tallies.length === 0 ? 0 : measureMajorityMark(tallies).width;
+  const bareWidth = whole.length * (isWorded ? WORD_WIDTH : MONO_WIDTH) + dotsWidth + 22;
+  const isStacked = dotsWidth > 0 && isWorded && bareWidth > maxWidth;
+  // A story has its own words for the dots. Between small nodes, a note would cover a neighbour.
+  const hasRoom = bareWidth + write.note.length * NOTE_WIDTH <= Math.min(maxWidth, radius * MAX_WIDTH_IN_RADII);
+  const note = isGuided || !hasRoom ? '' : write.note;
+  const noteWidth = note === '' ? 0 : note.length * NOTE_WIDTH + (dotsWidth > 0 ? 5 : 0);
+  const markWidth = noteWidth + dotsWidth;
   const lockWidth = state === 'locked' && !isWorded ? 17 : 0;
   const otherWidth = lockWidth + (markWidth === 0 || isStacked ? 0 : markWidth + 6) + 16;
   const length = Math.max(MIN_LABEL_LENGTH + 1, Math.floor((maxWidth - otherWidth) / MONO_WIDTH));
@@ -105,6 +162,7 @@ export const WriteBadge = memo(function WriteBadge({ id, radius, maxWidth, isGui
   const labelWidth = label.length * (isWorded ? WORD_WIDTH : MONO_WIDTH);
   const width = otherWidth + labelWidth;
   const left = 8 - width / 2;
+  const mark = isStacked ? { x: -markWidth / 2, y: -17 } : { x: left + labelWidth + 6, y: 0 };
   const top = isStacked ? -28 : -12;
   return (
     <g transform={`translate(0 ${-radius - 5})`} style={{ '--hue': hue } as CSSProperties}>
@@ -118,13 +176,12 @@ export const WriteBadge = memo(function WriteBadge({ id, radius, maxWidth, isGui
         >
           {label}
         </text>
-        {markWidth > 0 && (
-          <MajorityMark
-            tallies={copies}
-            unit="copy"
-            at={isStacked ? { x: -markWidth / 2, y: -17 } : { x: left + labelWidth + 6, y: 0 }}
-          />
+        {note !== '' && (
+          <text className="write-note" x={mark.x} y={mark.y + 4} fontSize={12}>
+            {note}
+          </text>
         )}
+        {dotsWidth > 0 && <MajorityMark tallies={tallies} unit={unit} at={{ x: mark.x + noteWidth, y: mark.y }} />}
       </g>
     </g>
   );

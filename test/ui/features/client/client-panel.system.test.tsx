@@ -191,10 +191,12 @@ describe('the client', () => {
     await drawn.type(field(drawn), 'get x via lease');
     await drawn.press(field(drawn), 'Enter');
     await drawn.playTo(3_000);
-    expect(drawn.text('.said')).toBe('x is 5. Read via read-index at index 2, because the leader held no lease.');
-    expect(drawn.text('.request-outcome')).toBe('returned 5 via read-index, because the leader held no lease.');
+    expect(drawn.text('.said')).toBe(
+      'x is 5. Read via read-index at index 2, because the leader could not use a lease.',
+    );
+    expect(drawn.text('.request-outcome')).toBe('returned 5 by read index, because leases are off.');
     expect(drawn.text('.request-details')).toBe(
-      `get x via lease: read via read-index at index 2 by ${leaderIn(drawn)}, because the leader held no lease`,
+      `get x via lease: read via read-index at index 2 by ${leaderIn(drawn)}, because leases are off`,
     );
   });
 

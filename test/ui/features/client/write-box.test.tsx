@@ -48,10 +48,10 @@ describe('the lines below the box', () => {
     await drawn.playTo(2_100);
     const states = [...drawn.root.querySelectorAll('.request-phase')].map((phase) => phase.getAttribute('data-state'));
     expect(states).toEqual(['done', 'current', 'ahead']);
-    expect(lines(drawn)[0]).toContain('At the leader: done. Copies: under way. Commit: not yet.');
+    expect(lines(drawn)[0]).toContain('At the leader: done. On disk: under way. Commit: not yet.');
     expect(drawn.root.querySelector('.majority-mark')?.getAttribute('aria-label')).toBe('2 copies, needs 3');
     expect(drawn.root.querySelector('.request')?.getAttribute('title')).toContain(
-      `x=7 is on ${leader}, with 2 copies, and needs 3`,
+      `x=7 is on ${leader}, with 2 copies on disk, and needs 3`,
     );
   });
 
@@ -59,9 +59,9 @@ describe('the lines below the box', () => {
     const drawn = await withKey(<WriteBox />);
     await enter(drawn, 'get x');
     await drawn.playTo(2_030);
-    expect(lines(drawn)[0]).toContain('Copies: under way');
+    expect(lines(drawn)[0]).toContain('On disk: under way');
     await drawn.playTo(2_500);
-    expect(lines(drawn)).toEqual(['get x returned 5.']);
+    expect(lines(drawn)).toEqual(['get x returned 5 through the log.']);
   });
 
   test.each(['kill 1', 'pause', 'kil 3'])('show the result of a write that ends after "%s"', async (line) => {
@@ -103,7 +103,7 @@ describe('the lines below the box', () => {
     await enter(drawn, 'get x');
     await drawn.playTo(3_000);
     expect(drawn.root.querySelector('.command-help')).toBeNull();
-    expect(lines(drawn)[0]).toBe('get x returned 5.');
+    expect(lines(drawn)[0]).toBe('get x returned 5 through the log.');
   });
 
   test('show a sentence that was written without quotes, and read with its key alone', async () => {

@@ -55,9 +55,9 @@ test('a write travels as a chip, lands, is counted by the leader, locks and goes
     }
     expect(seen.leader, `round ${round}`).toEqual([
       '',
-      'open x=5 0 copies, needs 3',
-      'open x=5 1 copy, needs 3',
-      'open x=5 2 copies, needs 3',
+      'open x=5knows 0 copies, needs 3',
+      'open x=5knows 1 copy, needs 3',
+      'open x=5knows 2 copies, needs 3',
       'locked x=5',
     ]);
     expect(seen.follower).toEqual(['', 'open x=5', '']);
@@ -88,7 +88,7 @@ test('a partition says which side can commit, and its old leader looks different
   expect(texts('[data-role=leader]:not([data-trouble]) .node-role')).toEqual(['Leader']);
   screen.control.set('x', '7', { node: leader }).catch(() => undefined);
   await advanceBy(200);
-  expect(badgeOf(leader)).toBe('open x=7 2 copies, needs 3');
+  expect(badgeOf(leader)).toBe('open x=7knows 2 copies, needs 3');
   await act(() => screen.control.kill(others[1] ?? ''));
   await screen.frame();
   expect(texts('.island')).toEqual(['Cannot commit2 of 5', 'Cannot commit2 of 5']);
