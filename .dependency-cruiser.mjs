@@ -195,6 +195,7 @@ const layers = {
     'run/', // Configuration, actions, and the `World` that they change
     'events/', // The types of events, and their schema
     'view/', // The fold, and what can be read from a view
+    'requests/', // The index of requests: what became of each
     'timeline.ts', // Stores the events, and finds the view of any moment
     'describe/', // Events and actions in words
     'input/', // Reads run files, and validates actions
@@ -269,7 +270,7 @@ export default {
       from: { path: '^src/timeline/' },
       to: {
         path: '^src/kv/',
-        pathNot: '^src/kv/(limits|command|parse-command|sizes|client-message|attempt-reasons)\\.ts$',
+        pathNot: '^src/kv/(limits|command|parse-command|sizes|client-message|attempt-reasons|attempt-result)\\.ts$',
         dependencyTypesNot: ['type-only'],
       },
     },

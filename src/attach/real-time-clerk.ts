@@ -1,3 +1,4 @@
+import type { AttemptResult } from '../kv/attempt-result.ts';
 import type { OwnNumber } from '../kv/clerk-request.ts';
 import { Clerk, type ClerkConfig, type ClerkEffect } from '../kv/clerk.ts';
 import type { ClientEvent, ClientRead, ClientReply, ClientRequest } from '../kv/client-message.ts';
@@ -12,7 +13,7 @@ export interface RealTimeClerkOptions extends ClerkConfig {
   readonly nowUs: () => number;
   /** Returns false if the node is not connected, so that it cannot get the message. */
   readonly send: (to: NodeId, message: ClientRequest | ClientRead) => boolean;
-  readonly onEvent: (event: ClientEvent) => void;
+  readonly onEvent: (event: ClientEvent, lastAttempt?: AttemptResult) => void;
 }
 
 /** Runs a {@link Clerk} in real time. */
@@ -59,7 +60,7 @@ export class RealTimeClerk {
 
   #apply(effects: readonly ClerkEffect[]): void {
     for (const effect of effects) {
-      if (effect.type === 'event') this.#options.onEvent(effect.event);
+      if (effect.type === 'event') this.#options.onEvent(effect.event, effect.lastAttempt);
       else if (!this.#options.send(effect.to, effect.message)) {
         this.#clerk.handleUnreachable(effect.message.requestId);
       }

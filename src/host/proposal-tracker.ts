@@ -1,9 +1,10 @@
 import type { ClientReply, ClientRequest } from '../kv/client-message.ts';
 import type { LogCommand, OperationResult } from '../kv/command.ts';
-import type { Tracer } from '../raft/check.ts';
 import { assertUnreachable, type Entry, type NodeId } from '../raft/types.ts';
 import type { Effect, Input } from '../raft/inputs-and-effects.ts';
 import type { ActorId, HostEvent, LinkMessage } from '../timeline/events/event.ts';
+import { isLoadClient } from '../timeline/run/load.ts';
+import type { TurnRecorder } from './turn-recorder.ts';
 import { forwardRequest } from './link-message.ts';
 import type { RequestWindows } from './admission/request-windows.ts';
 import { TransientMap } from '../base/transient-map.ts';
@@ -22,7 +23,7 @@ export interface ProposalTrackerPorts {
   readonly refuseWithoutSpace: (command: LogCommand) => FullOutcome | undefined;
   /** Limits the unanswered requests of this node's clients. Left out: there is no limit. */
   readonly windows?: RequestWindows | undefined;
-  readonly tracer?: Tracer | undefined;
+  readonly tracer?: Pick<TurnRecorder, 'note' | 'accept'> | undefined;
   readonly emit: (nowUs: number, event: HostEvent) => void;
   readonly send: (nowUs: number, to: ActorId, message: LinkMessage) => void;
 }
@@ -87,6 +88,8 @@ export class ProposalTracker {
     if (proposing === undefined) return;
     const { requestId, from, forwardedFor, commandKey, isAppend } = proposing.requester;
     this.#pending.add(index, { term, requestId, from, forwardedFor, commandKey, isAppend });
+    const { tracer } = this.#ports;
+    if (tracer !== undefined && !isLoadClient(forwardedFor ?? from)) tracer.accept(requestId, index);
   }
 
   refused(nowUs: number, refusal: Refused): void {

@@ -1,7 +1,13 @@
 import type { CheckKind, Comparison, Duty, NotedCheck, Tracer } from '../raft/check.ts';
 import type { Effect, Input } from '../raft/inputs-and-effects.ts';
 import type { TimelineEvent } from '../timeline/events/event.ts';
-import type { HeldSend, RecordedCheck, RecordedInput, TurnCause } from '../timeline/events/turn-record.ts';
+import type {
+  AcceptedRequest,
+  HeldSend,
+  RecordedCheck,
+  RecordedInput,
+  TurnCause,
+} from '../timeline/events/turn-record.ts';
 
 type Send = Extract<Effect, { readonly type: 'send' }>;
 
@@ -34,16 +40,33 @@ export class TurnRecorder implements Tracer {
   #writer: TurnCause | undefined;
   /** The cause of the events that the driver emits now. */
   #cause: TurnCause | undefined;
+  /** The requests that got an entry in this turn. It grows until the turn ends, as the record does. */
+  #accepted: AcceptedRequest[] | undefined;
 
   beginTurn(): void {
     this.#record = { number: 0, inputs: [], checks: [] };
     this.#events = 0;
     this.#input = undefined;
+    this.#accepted = undefined;
     this.#places.clear();
   }
 
-  /** Returns the event with the record of the turn that it begins, and with its cause. */
+  /** Returns the event with the record of the turn that it begins, with its cause, and with the requests of a leader's entries. */
   mark(timed: TimelineEvent): TimelineEvent {
+    const marked = this.#markTurn(timed);
+    const { atUs, actor, event, turn } = marked;
+    if (event.type !== 'entries-appended' || event.from !== undefined) return marked;
+    this.#accepted ??= [];
+    const accepted = this.#accepted;
+    return turn === undefined ? { atUs, actor, event, accepted } : { atUs, actor, event, turn, accepted };
+  }
+
+  /** The core has given a request the entry at `index`. */
+  accept(requestId: string, index: number): void {
+    (this.#accepted ??= []).push({ requestId, index });
+  }
+
+  #markTurn(timed: TimelineEvent): TimelineEvent {
     this.#events += 1;
     const cause = this.#cause;
     const { atUs, actor, event } = timed;

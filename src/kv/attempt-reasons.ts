@@ -16,10 +16,8 @@ export function noAnswerClause(node: NodeId, timeoutUs: number): string {
 /** A person repeats a request. */
 export const RESENT_CLAUSE = 'no answer had arrived';
 
-/**
- * Returns true if the reason for an attempt is one of the three clauses above. It has to read the words: the events of
- * saved runs and timelines have no other record of the reason, and must stay the same.
- */
-export function isTimeoutClause(reason: string): boolean {
-  return /^no answer|could not be reached/.test(reason);
+/** Recognizes the three clauses above. Only for events without the clerk's record: a file has nothing but these words. */
+export function readTimeoutClause(reason: string): 'resent' | 'no-answer' | undefined {
+  if (reason === RESENT_CLAUSE) return 'resent';
+  return /^no answer|could not be reached/.test(reason) ? 'no-answer' : undefined;
 }

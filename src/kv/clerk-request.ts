@@ -1,4 +1,5 @@
 import { plainMilliseconds, unreachableClause } from './attempt-reasons.ts';
+import type { Setback } from './attempt-result.ts';
 import { listed } from '../base/text.ts';
 import type { NodeId } from '../raft/types.ts';
 import type { ClientRead, ClientRequest, RequestOutcome, ReadVia } from './client-message.ts';
@@ -50,6 +51,8 @@ export interface PendingRequest extends PacedRequest {
   progress: Progress;
   attempts: number;
   lastNode: NodeId | undefined;
+  /** Why the last attempt has no result so far. */
+  setback: Setback['cause'];
   /** The nodes that were asked in this rotation, so that hints do not keep a node from its turn. */
   readonly askedNodes: NodeId[];
   /** The nodes that may have accepted the command. They stay here, because later refusals do not disprove it. */
@@ -85,6 +88,7 @@ export function newRequest(
     progress: { type: 'queued' },
     attempts: 0,
     lastNode: undefined,
+    setback: 'no-answer',
     askedNodes: [],
     maybeAcceptedBy: noAcceptance,
     namedLeaders: [],
@@ -107,6 +111,11 @@ function plannedRead(operation: Operation, defaultMode: ClientReadMode): Planned
   if (operation.type !== 'get') return undefined;
   const { key, mode = defaultMode, notBefore = 0 } = operation;
   return mode === 'log' ? undefined : { key, mode, notBefore };
+}
+
+/** Undefined before the first attempt. */
+export function lastSetbackOf({ lastNode, setback }: PendingRequest): Setback | undefined {
+  return lastNode === undefined ? undefined : { from: lastNode, cause: setback };
 }
 
 /** Returns false for a read that any node can answer. */

@@ -1,8 +1,10 @@
 import { noAnswerClause, RESENT_CLAUSE, unreachableClause } from './attempt-reasons.ts';
+import { type AttemptResult, classifyReply, type Setback } from './attempt-result.ts';
 import { assertUnreachable, type NodeId } from '../raft/types.ts';
 import type { ClientEvent, ClientRead, ClientReply, ClientRequest, RequestOutcome } from './client-message.ts';
 import {
   busyClause,
+  lastSetbackOf,
   leadershipLostClause,
   loggedOperation,
   needsLeader,
@@ -69,7 +71,8 @@ export interface ClerkConfig {
 /** A task for the host. The host does them in order. */
 export type ClerkEffect =
   | { readonly type: 'send'; readonly to: NodeId; readonly message: ClientRequest | ClientRead }
-  | { readonly type: 'event'; readonly event: ClientEvent };
+  /** `lastAttempt` is the reason for a further attempt, or for the end of a request. */
+  | { readonly type: 'event'; readonly event: ClientEvent; readonly lastAttempt?: AttemptResult };
 
 /**
  * The client's side of linearizability (§8). The clerk finds the leader, retries with the same sequence number, and reports
@@ -128,6 +131,12 @@ export class Clerk {
   /** The number of requests without an outcome. */
   get pendingCount(): number {
     return this.#pending.size;
+  }
+
+  /** Why a pending request has no result so far. Undefined before its first attempt. */
+  findSetback(requestId: string): Setback | undefined {
+    const request = this.#pending.get(requestId);
+    return request && lastSetbackOf(request);
   }
 
   /** Replaces the list of nodes. The last known leader is still asked, even if it is not among them. */
@@ -189,6 +198,7 @@ export class Clerk {
     if (progress.type === 'asked' && progress.isUnreachable !== true) {
       suspectAcceptance(request, progress.node, 'did not answer');
     }
+    if (progress.type === 'asked') request.setback = 'resent';
     request.refusedBy.length = 0;
     this.#ask(
       nowUs,
@@ -258,22 +268,26 @@ export class Clerk {
     if (request === undefined || request.progress.type === 'queued') return [];
     this.#config.pacer?.onReply(nowUs, from, request, reply);
     const { outcome, answeredBy = from } = reply;
+    const asked = request.progress.type === 'asked' && request.progress.node === from ? request.progress : undefined;
+    if (asked !== undefined) request.setback = classifyReply(from, reply);
     if (outcome.type === 'applied' || outcome.type === 'read') {
       const { index, result } = outcome;
+      const answer = { from, cause: 'result' } as const;
       this.#seenIndex = Math.max(this.#seenIndex, index);
       if (needsLeader(request)) this.#selector.setLeader(answeredBy);
       if (request === this.#opening) this.#onSessionOpened(index);
       // The caller that chose the number may have sent the command before, even through another clerk.
       else if (result.type === 'expired' && request.ownNumber === undefined) this.#onSessionExpired(request);
-      else if (outcome.type === 'read') this.#end(request, { type: 'committed', index, result, via: outcome.via });
-      else this.#end(request, { type: 'committed', index, result });
+      else if (outcome.type === 'read') {
+        this.#end(request, { type: 'committed', index, result, via: outcome.via }, answer);
+      } else this.#end(request, { type: 'committed', index, result }, answer);
       this.#startQueued(nowUs);
       return this.#takeEffects();
     }
     // This may answer an earlier attempt at the same node. After that timeout the request already counts as possibly accepted,
     // and this refusal does not change that.
-    if (request.progress.type !== 'asked' || request.progress.node !== from) return [];
-    if (request.progress.mayRepeat) suspectAcceptance(request, from, 'may receive a copy');
+    if (asked === undefined) return [];
+    if (asked.mayRepeat) suspectAcceptance(request, from, 'may receive a copy');
     if ('leader' in outcome && outcome.leader !== undefined) request.namedLeaders.push(outcome.leader);
     switch (outcome.type) {
       case 'behind':
@@ -458,6 +472,8 @@ export class Clerk {
   #send(nowUs: number, request: PendingRequest, node: NodeId, why: string): void {
     const { requestId, message } = request;
     if (message === undefined) return;
+    const setback = lastSetbackOf(request);
+    request.setback = 'no-answer';
     request.attempts += 1;
     request.lastNode = node;
     request.askedNodes.push(node);
@@ -467,7 +483,7 @@ export class Clerk {
     if (this.#selector.isLeader(node)) request.namedLeaders.push(node);
     const attempt = request.attempts;
     if (request === this.#opening) this.#emit({ type: 'session-requested', node, attempt, reason: why });
-    else this.#emit({ type: 'request-attempted', requestId, node, attempt, reason: why });
+    else this.#emit({ type: 'request-attempted', requestId, node, attempt, reason: why }, setback);
     this.#effects.push({ type: 'send', to: node, message });
   }
 
@@ -534,16 +550,16 @@ export class Clerk {
     this.#ask(nowUs, request, this.#selector.next(nowUs, request), why);
   }
 
-  #end(request: PendingRequest, outcome: RequestOutcome): void {
+  #end(request: PendingRequest, outcome: RequestOutcome, answer?: AttemptResult): void {
     this.#pending.delete(request.requestId);
     this.#unanswered.delete(request);
     if (request.progress.type === 'queued') this.#queue.splice(this.#queue.indexOf(request), 1);
     else this.#inFlight -= 1;
-    this.#emit({ type: 'request-ended', requestId: request.requestId, outcome });
+    this.#emit({ type: 'request-ended', requestId: request.requestId, outcome }, answer ?? lastSetbackOf(request));
   }
 
-  #emit(event: ClientEvent): void {
-    this.#effects.push({ type: 'event', event });
+  #emit(event: ClientEvent, lastAttempt?: AttemptResult): void {
+    this.#effects.push(lastAttempt === undefined ? { type: 'event', event } : { type: 'event', event, lastAttempt });
   }
 
   #takeEffects(): readonly ClerkEffect[] {

@@ -314,9 +314,9 @@ export class Simulator {
 
   #startClient(id: ActorId): void {
     if (this.clients.has(id) || this.#options.startNode !== undefined) return;
-    const { config, seed } = this.#options;
+    const { config, seed, recordsTurns } = this.#options;
     const options = { id, config, seed, world: this.#world, nowUs: this.#nowUs, incarnation: this.clientIncarnation };
-    this.clients.set(id, new ClientHost({ ...options, deliver: this.#deliver, emit: this.#emit }));
+    this.clients.set(id, new ClientHost({ ...options, recordsTurns, deliver: this.#deliver, emit: this.#emit }));
     this.#isOrdered = false;
   }
 

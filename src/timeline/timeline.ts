@@ -2,6 +2,7 @@ import type { TimelineEvent } from './events/event.ts';
 import { fold, initialView } from './view/fold.ts';
 import { firstWhere, Outline } from './view/outline.ts';
 import type * as Packer from './events/packed-events.ts';
+import type { RequestIndex } from './requests/request-index.ts';
 import type { RunConfig } from './run/run.ts';
 import type { TermHues } from './view/term-hues.ts';
 import type { View } from './view/view.ts';
@@ -78,10 +79,15 @@ function pack(block: Block): void {
  * the view after them. An event's index counts from 0 since the start of the run, dropped events included.
  */
 export class Timeline {
+  /** Set once the code of the index has loaded. */
+  static createRequestIndex: (() => RequestIndex) | undefined;
   readonly config: RunConfig;
   readonly maxEvents: number;
   /** The history of the whole run, with what is known of dropped events. */
   readonly outline: Outline;
+  /** Read it with `requestsOf`. */
+  requests = Timeline.createRequestIndex?.();
+  readonly findViewBefore = (index: number): View => this.viewAfter(index - 1);
   readonly #blockEvents: number;
   #blocks: readonly [Block, ...Block[]];
   #view: View;
@@ -167,6 +173,8 @@ export class Timeline {
       }
       this.#view = fold(this.#view, part);
       this.#length += part.length;
+      let index = this.#length - part.length;
+      for (const event of part) this.requests?.add(event, index++, this.findViewBefore);
       position += part.length;
       this.#dropOldest();
     }
@@ -231,12 +239,13 @@ export class Timeline {
     return block.first + firstWhere(events.length, (place) => (events[place]?.atUs ?? 0) > atUs) - 1;
   }
 
-  /** The outline is not shared, because it changes in place. Returns the events that the parent did not have. */
+  /** The outline and the requests are not shared, because they change in place. Returns the events that the parent did not have. */
   #skipInherited(events: readonly TimelineEvent[]): readonly TimelineEvent[] {
     const inherited = this.#inherited;
     const known = events.slice(0, inherited.count - inherited.appended);
     for (const event of known) {
       this.outline.add(event, inherited.appended);
+      this.requests?.add(event, inherited.appended, this.findViewBefore);
       inherited.appended += 1;
     }
     return events.slice(known.length);
@@ -263,6 +272,7 @@ export class Timeline {
       const [, next, ...rest] = this.#blocks;
       if (next === undefined) return;
       this.#blocks = [next, ...rest];
+      this.requests?.forgetBefore(next.first);
     }
     if (this.#recent !== undefined && this.#recent.index < this.first) this.#recent = undefined;
   }

@@ -110,6 +110,7 @@ describe('a clerk that looks for the leader', () => {
     expect(clerk.handleReply(MS, 'n1', reply)).toEqual([
       {
         type: 'event',
+        lastAttempt: { from: 'n1', cause: 'result' },
         event: { type: 'request-ended', requestId: 'r1', outcome: { type: 'committed', index: 7, result } },
       },
     ]);

@@ -1,4 +1,5 @@
 import { RealTimeClerk } from '../../attach/real-time-clerk.ts';
+import type { AttemptResult } from '../../kv/attempt-result.ts';
 import type { ClientRead, ClientReply, ClientRequest } from '../../kv/client-message.ts';
 import type { NodeId } from '../../raft/types.ts';
 import type { EventBody } from '../../timeline/events/event.ts';
@@ -14,7 +15,7 @@ interface RemoteClerkOptions {
   readonly nowUs: () => number;
   /** Returns false if the node is not connected. */
   readonly send: (to: NodeId, messageId: string, message: ClientRequest | ClientRead) => boolean;
-  readonly emit: (event: EventBody) => void;
+  readonly emit: (event: EventBody, lastAttempt?: AttemptResult) => void;
 }
 
 /** The client of a page that is attached to a real cluster. It reports its messages as events. */

@@ -1,6 +1,6 @@
 import { membersOf, type NodeId } from '../../raft/types.ts';
 import type { Action } from '../../timeline/run/action.ts';
-import type { ActorId, TimelineEvent } from '../../timeline/events/event.ts';
+import { type ActorId, type TimelineEvent, withoutRecord } from '../../timeline/events/event.ts';
 import { type Breakpoint, describeBreakpoint } from '../../timeline/analysis/breakpoint.ts';
 import type { Run } from '../../timeline/run/run.ts';
 import { Timeline } from '../../timeline/timeline.ts';
@@ -194,7 +194,7 @@ export class RemoteCluster extends ClusterBase implements AttachedCluster {
   }
 
   async events(): Promise<readonly TimelineEvent[]> {
-    return this.#open.timeline.slice();
+    return this.#open.timeline.slice().map(withoutRecord);
   }
 
   async run(): Promise<Run> {
@@ -236,7 +236,7 @@ export class RemoteCluster extends ClusterBase implements AttachedCluster {
   async step(): Promise<readonly TimelineEvent[]> {
     const events = await this.#open.view.step();
     this.emitClock();
-    return events;
+    return events.map(withoutRecord);
   }
 
   async advanceTo(virtualMs: number): Promise<void> {
@@ -388,8 +388,8 @@ export class RemoteCluster extends ClusterBase implements AttachedCluster {
         isQuotaFixed: link !== undefined,
         nowUs: sinceUs,
         send: (to, messageId, message) => this.#nodes.send(to, { type: 'request', messageId, message }),
-        emit: (event) => {
-          view.merge.add(client, [{ atUs: sinceUs(), actor: client, event }]);
+        emit: (event, lastAttempt) => {
+          view.merge.add(client, [{ atUs: sinceUs(), actor: client, event, ...(lastAttempt && { lastAttempt }) }]);
           // At once, because the caller need not wait for the screen.
           if (event.type === 'request-ended') this.requests.end(event.requestId, event.outcome);
         },

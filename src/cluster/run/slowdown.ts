@@ -3,7 +3,7 @@ import { membersOf, type NodeId } from '../../raft/types.ts';
 import { chanceOf } from '../../timeline/account/elections.ts';
 import { canTalk, runningAmong } from '../../timeline/account/network.ts';
 import { findLastAction } from '../../timeline/account/recent-actions.ts';
-import { findTrailOf } from '../../timeline/account/request-entry.ts';
+import { listAttempts } from '../../timeline/account/request-entry.ts';
 import type { Situation } from '../../timeline/account/situation.ts';
 import { isWaiting } from '../../timeline/run/waiting.ts';
 import { qualityOf, type World } from '../../timeline/run/world.ts';
@@ -88,7 +88,7 @@ export function findNextPhaseUs(situation: Situation, nextActionUs: number): num
   const moments = nodes.filter(({ role }) => role !== 'leader').map(({ deadlineUs }) => deadlineUs);
   const requests = findPacedRequests(view);
   for (const request of requests) {
-    const attempt = findTrailOf(situation, request)?.attempts.at(-1);
+    const attempt = listAttempts(situation, request).at(-1);
     if (attempt !== undefined) moments.push(attempt.atUs + config.client.attemptTimeoutMs * 1_000);
   }
   if (requests.length > 0 || nodes.some(({ transferTo }) => transferTo !== undefined)) {
@@ -122,7 +122,7 @@ function isCrowded({ world, traffic }: View): boolean {
 function paceRequest(situation: Situation, leader: NodeView, request: RequestView): Slowdown | undefined {
   const { view, nowUs } = situation;
   const { operation, submittedUs, requestId, client, node, forwardedTo } = request;
-  const attempts = findTrailOf(situation, request)?.attempts ?? [];
+  const attempts = listAttempts(situation, request);
   const [attempt, ...earlier] = [...attempts].reverse();
   // A client that asks the same node again gets nowhere, unless that node has been elected since.
   const electedUs = view.leaderChanges.at(-1)?.electedUs ?? 0;

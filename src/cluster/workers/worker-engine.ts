@@ -467,7 +467,7 @@ export class WorkerEngine implements Engine {
     if (this.#clients.has(id)) return;
     const { config, seed } = this.#options;
     const options = { id, config, seed, world: this.#world, nowUs: this.#nowUs, incarnation: this.#clientIncarnation };
-    this.#clients.set(id, new ClientHost({ ...options, ...this.#clientPorts }));
+    this.#clients.set(id, new ClientHost({ ...options, recordsTurns: true, ...this.#clientPorts }));
   }
 }
 

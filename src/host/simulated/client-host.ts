@@ -1,3 +1,5 @@
+import type { AttemptResult } from '../../kv/attempt-result.ts';
+import type { ClientEvent } from '../../kv/client-message.ts';
 import { Clerk, type ClerkEffect } from '../../kv/clerk.ts';
 import { Pacer } from '../../kv/pacer.ts';
 import type { NodeId } from '../../raft/types.ts';
@@ -21,6 +23,8 @@ interface ClientHostOptions {
   readonly nowUs: number;
   /** Starts at 1 and grows with each power failure. */
   readonly incarnation: number;
+  /** The events get the clerk's reasons. Default: false. */
+  readonly recordsTurns?: boolean | undefined;
   readonly deliver: (envelope: Envelope) => void;
   readonly emit: (event: TimelineEvent) => void;
 }
@@ -28,7 +32,7 @@ interface ClientHostOptions {
 /** Runs a clerk in virtual time, on the same kind of links as the nodes. */
 export class ClientHost implements Actor {
   readonly id: ActorId;
-  readonly #options: Pick<ClientHostOptions, 'config' | 'seed'>;
+  readonly #options: Pick<ClientHostOptions, 'config' | 'seed' | 'recordsTurns'>;
   #ports: OutboxPorts;
   readonly #inbox = new Inbox();
   #world: World;
@@ -45,7 +49,7 @@ export class ClientHost implements Actor {
   constructor(options: ClientHostOptions) {
     this.id = options.id;
     // The ports would keep the simulator in memory after the client has moved out of it.
-    this.#options = { config: options.config, seed: options.seed };
+    this.#options = { config: options.config, seed: options.seed, recordsTurns: options.recordsTurns };
     this.#ports = { deliver: options.deliver, emit: options.emit };
     this.#world = options.world;
     this.#incarnation = options.incarnation;
@@ -126,7 +130,7 @@ export class ClientHost implements Actor {
   #losePower(atUs: number): void {
     for (const requestId of this.#pending) {
       const outcome = { type: 'unknown', reason: 'The client lost its power before the reply.' } as const;
-      this.#ports.emit({ atUs, actor: this.id, event: { type: 'request-ended', requestId, outcome } });
+      this.#emit(atUs, { type: 'request-ended', requestId, outcome }, this.#clerk.findSetback(requestId));
     }
     this.#pending.clear();
     this.#inbox.clear();
@@ -151,9 +155,15 @@ export class ClientHost implements Actor {
         this.#pending.delete(event.requestId);
         this.#load.onEnded(nowUs);
       }
-      this.#ports.emit({ atUs: nowUs, actor: this.id, event });
+      this.#emit(nowUs, event, effect.lastAttempt);
     }
     this.#clerkDueUs = this.#clerk.nextDeadlineUs;
+  }
+
+  #emit(atUs: number, event: ClientEvent, lastAttempt: AttemptResult | undefined): void {
+    const actor = this.id;
+    const isRecorded = lastAttempt !== undefined && this.#options.recordsTurns === true;
+    this.#ports.emit(isRecorded ? { atUs, actor, event, lastAttempt } : { atUs, actor, event });
   }
 
   #updateStopped(action: Action): void {

@@ -1,204 +1,164 @@
-import { isTimeoutClause, RESENT_CLAUSE } from '../../kv/attempt-reasons.ts';
-import type { ClientReply, RequestEvent, RequestOutcome } from '../../kv/client-message.ts';
-import type { NodeId } from '../../raft/types.ts';
+import type { Setback } from '../../kv/attempt-result.ts';
+import { runningAmong } from '../../timeline/account/network.ts';
 import type { HostEvent } from '../../timeline/events/event.ts';
 import type { Origin } from '../../timeline/events/origin.ts';
 import type { Row } from '../../timeline/export/excerpt.ts';
+import type { EntryListener } from '../../timeline/requests/entry-tracker.ts';
+import { ReplyWatcher } from '../../timeline/requests/reply-watcher.ts';
+import { RequestIndex } from '../../timeline/requests/request-index.ts';
+import { isOverwritten, type RequestEnd, type RequestLife } from '../../timeline/requests/request-life.ts';
 import { isLoadClient } from '../../timeline/run/load.ts';
-import type { RequestView, View } from '../../timeline/view/view.ts';
-import type { NoteFact, Setback } from './fact.ts';
-import { type Write, WriteReader } from './write-reader.ts';
+import type { View } from '../../timeline/view/view.ts';
+import type { Commit, FactOf, NoteFact } from './fact.ts';
 
-interface OpenRequest extends Write, Pick<RequestView, 'client' | 'submittedUs'> {
-  /** The index of its submission. Undefined if that was before the first event. */
-  readonly index: number | undefined;
-  attempts: number;
-  /** The last attempt, with what has come of it so far. */
-  attempt: Setback | undefined;
-  /** The node whose reply has brought the result. It need not be that of the last attempt. */
-  source?: NodeId;
-}
-
-/** Follows each request as its client sees it, and lets a {@link WriteReader} follow it through the logs. */
+/** Notes the steps of requests as facts. A reading can begin anywhere and outlives dropped events, so it fills an index of its own. */
 export class RequestReader {
   readonly #note: NoteFact;
-  readonly #writes: WriteReader;
-  /** A real node does not report its replies to clients. */
-  readonly #silence: Setback['cause'];
-  readonly #open = new Map<string, OpenRequest>();
-  /** The replies to open requests that are on their way, by the id of their message. */
-  readonly #replies = new Map<string, ClientReply>();
+  readonly #index = new RequestIndex((...step) => void this.#steps.push(step));
+  readonly #watcher: ReplyWatcher;
+  /** The steps in the logs that the index has found in the present event. */
+  readonly #steps: Parameters<EntryListener>[] = [];
+  /** The highest commit index at the outcome of each request. */
+  readonly #knownCommits = new WeakMap<RequestLife, number>();
+  #commitIndex = 0;
   /** When the clock last began to run again. Infinite by hand. */
   #runningSinceUs: number;
+  /** The highest term that a node has won. It saves a view for each write of that term. */
+  #wonTerm = 0;
+  /** False once an append has found only one leader, until the next election. It saves a view for each write. */
+  #mayHaveRivals = true;
 
   constructor(note: NoteFact, origin: Origin, before: View) {
     this.#note = note;
-    this.#writes = new WriteReader(note);
+    this.#watcher = new ReplyWatcher(this.#index, origin);
     this.#runningSinceUs = before.world.byHand === true ? Infinity : -Infinity;
-    this.#silence = origin === 'simulator' ? 'no-answer' : 'unknown';
-    for (const { requestId, operation, client, submittedUs, outcome, attempts, node } of before.requests) {
-      if (outcome !== undefined || isLoadClient(client)) continue;
-      const attempt = node === undefined ? undefined : ({ from: node, cause: 'unknown' } as const);
-      this.#open.set(requestId, {
-        subject: { requestId, operation },
-        client,
-        submittedUs,
-        index: undefined,
-        attempts,
-        attempt,
-        entries: [],
-      });
-    }
+    for (const request of before.requests) if (request.outcome === undefined) this.#index.adopt(request);
   }
 
   see(row: Row): void {
     const { actor, event, atUs } = row.event;
-    switch (event.type) {
-      case 'action':
-        if (event.action.type === 'set-by-hand') this.#runningSinceUs = event.action.isOn ? Infinity : atUs;
-        return;
-      case 'request-submitted': {
-        if (isLoadClient(actor)) return;
-        const { requestId, operation } = event;
-        const subject = { requestId, operation };
-        this.#open.set(requestId, {
-          subject,
-          client: actor,
-          submittedUs: atUs,
-          index: row.index,
-          attempts: 0,
-          attempt: undefined,
-          entries: [],
-        });
-        this.#note({ type: 'submission', ...subject });
-        return;
-      }
-      case 'request-attempted':
-        this.#seeAttempt(event);
-        return;
-      case 'message-sent':
-        this.#seeMessage(actor, event);
-        return;
-      case 'message-received': {
-        if (
-          event.messageType !== 'client-reply' ||
-          this.#open.size === 0 ||
-          !actor.startsWith('c') ||
-          isLoadClient(actor)
-        ) {
-          return;
-        }
-        // The copy that a person makes of a reply has no event.
-        const reply = this.#replies.get(event.messageId) ?? row.before.messages.get(event.messageId)?.message;
-        if (reply?.type !== 'client-reply') return;
-        const request = this.#open.get(reply.requestId);
-        if (request?.client !== actor) return;
-        if ('result' in reply.outcome) request.source = event.from;
-        // The client acts on the first reply to an attempt.
-        if (request.attempt?.from !== event.from || request.attempt.cause !== this.#silence) return;
-        // A node that passes a reply on has not decided it.
-        const isPassedOn = (reply.answeredBy ?? event.from) !== event.from;
-        request.attempt = { from: event.from, cause: isPassedOn ? 'unknown' : classifyReply(reply) };
-        return;
-      }
-      case 'request-ended':
-        this.#seeEnd(event.requestId, event.outcome, atUs);
-        return;
-      default:
-        this.#writes.see(row);
+    if (isLoadClient(actor)) return;
+    const findBefore = (): View => row.before;
+    const life = this.#index.add(this.#watcher.complete(row.event, findBefore), row.index, findBefore);
+    if (this.#steps.length > 0) for (const step of this.#steps.splice(0)) this.#noteStep(row, ...step);
+    if (life?.end !== undefined) this.#noteOutcome(life, life.end);
+    else if (life !== undefined) this.#noteSending(life);
+    else if (event.type === 'message-sent') this.#noteRedirect(row, event);
+    else if (event.type === 'commit-advanced') this.#commitIndex = Math.max(this.#commitIndex, event.commitIndex);
+    else if (event.type === 'became-leader' || event.type === 'state-report') {
+      this.#mayHaveRivals = true;
+      if (event.type === 'became-leader') this.#wonTerm = Math.max(this.#wonTerm, event.term);
+    } else if (event.type === 'action' && event.action.type === 'set-by-hand') {
+      this.#runningSinceUs = event.action.isOn ? Infinity : atUs;
     }
   }
 
-  #seeAttempt({
-    requestId,
-    node,
-    attempt,
-    reason,
-  }: Extract<RequestEvent, { readonly type: 'request-attempted' }>): void {
-    const request = this.#open.get(requestId);
-    if (request === undefined) return;
-    const last = request.attempt;
-    request.attempts = attempt;
-    // A reply from before the first event can still arrive.
-    request.attempt = { from: node, cause: request.index === undefined ? 'unknown' : this.#silence };
-    if (last === undefined || last.cause === 'redirect') return;
-    const isSilent = last.cause === 'no-answer' || (last.cause === 'unknown' && isTimeoutClause(reason));
-    const setback: Setback = isSilent ? { ...last, cause: reason === RESENT_CLAUSE ? 'resent' : 'no-answer' } : last;
-    // The attempt at the node that has logged the write says the most.
-    const isAuthor = request.entries[0]?.author === last.from && request.doubt?.from !== last.from;
-    if (isAuthor) request.doubt = setback;
-    else if (isSilent || setback.cause === 'leadership-lost') request.doubt ??= setback;
-    this.#note({ type: 'retry', ...request.subject, ...setback, to: node }, [request.index]);
-  }
-
-  #seeMessage(
-    node: NodeId,
-    { message, messageId, to, isDuplicate }: Extract<HostEvent, { readonly type: 'message-sent' }>,
-  ): void {
-    const request = 'requestId' in message ? this.#open.get(message.requestId) : undefined;
-    if (request === undefined) return;
-    const { subject, index, client, attempts, attempt } = request;
-    // The earlier entries of a request from before the first event are unknown.
-    if (message.type === 'client-request' && index !== undefined) this.#writes.follow(request, message.command);
-    if (message.type !== 'client-reply' || to !== client) return;
-    this.#replies.set(messageId, message);
-    if (isDuplicate) return;
-    const { outcome, answeredBy = node } = message;
-    if (
-      outcome.type === 'not-leader' &&
-      outcome.leader !== undefined &&
-      answeredBy === node &&
-      attempt?.from === node
-    ) {
-      this.#note({ type: 'redirect', ...subject, node, leader: outcome.leader, isFirstAttempt: attempts === 1 }, [
-        index,
-      ]);
+  #noteSending({ requestId, operation, attempts, position }: RequestLife): void {
+    const [to, setback] = [attempts.at(-1)?.node, attempts.at(-2)?.setback];
+    if (to === undefined) this.#note({ type: 'submission', requestId, operation });
+    else if (setback !== undefined && setback.cause !== 'redirect') {
+      this.#note({ type: 'retry', requestId, operation, ...setback, to }, [position]);
     }
   }
 
-  #seeEnd(requestId: string, outcome: RequestOutcome, atUs: number): void {
-    const request = this.#open.get(requestId);
-    if (request === undefined) return;
-    this.#open.delete(requestId);
-    for (const [id, reply] of this.#replies) if (reply.requestId === requestId) this.#replies.delete(id);
-    const { subject, index, submittedUs, attempt, doubt, commit, duplicate, isOverwritten = false } = request;
-    this.#writes.end(request, outcome.type);
+  #noteRedirect(row: Row, { message, to, isDuplicate }: Extract<HostEvent, { readonly type: 'message-sent' }>): void {
+    if (message.type !== 'client-reply' || isDuplicate) return;
+    const node = row.event.actor;
+    const { requestId, outcome, answeredBy = node } = message;
+    if (outcome.type !== 'not-leader' || outcome.leader === undefined || answeredBy !== node) return;
+    const life = this.#index.findOpen(to, requestId);
+    if (life === undefined || life.attempts.at(-1)?.node !== node) return;
+    const { operation, position } = life;
+    // The index lacks the attempts before the first event.
+    const attempts =
+      position === undefined
+        ? row.before.requests.findLast((one) => one.requestId === requestId)?.attempts
+        : life.attempts.length;
+    this.#note(
+      { type: 'redirect', requestId, operation, node, leader: outcome.leader, isFirstAttempt: attempts === 1 },
+      [position],
+    );
+  }
+
+  #noteOutcome(life: RequestLife, { outcome, atUs, source }: RequestEnd): void {
+    const { requestId, operation, submittedUs, position } = life;
+    const { commit, duplicate } = isWrite(life) ? life : {};
+    const last = life.attempts.at(-1);
+    this.#knownCommits.set(life, this.#commitIndex);
     this.#note(
       {
         type: 'outcome',
-        ...subject,
+        requestId,
+        operation,
         outcome,
         lengthUs: atUs - submittedUs,
         isByHand: submittedUs < this.#runningSinceUs,
-        node: outcome.type === 'committed' ? findSource(request) : attempt?.from,
-        lastSetback: outcome.type === 'committed' ? undefined : attempt,
-        doubt,
-        commit: commit?.fact,
+        node: outcome.type === 'committed' ? source : last?.node,
+        lastSetback: last?.setback,
+        doubt: findDoubt(life),
+        commit: commit && toCommit(commit),
         isDuplicate: duplicate !== undefined,
-        isOverwritten,
+        isOverwritten: isWrite(life) && isOverwritten(life),
       },
-      [index, commit?.index, duplicate],
+      [position, commit?.position, duplicate?.position],
     );
   }
-}
 
-function findSource({ source, attempt, attempts }: OpenRequest): NodeId | undefined {
-  return source ?? (attempts === 1 ? attempt?.from : undefined);
-}
-
-function classifyReply({ outcome }: ClientReply): Setback['cause'] {
-  switch (outcome.type) {
-    case 'not-leader':
-      return outcome.leader === undefined ? 'no-leader' : 'redirect';
-    case 'leadership-lost':
-      return outcome.type;
-    case 'applied':
-    case 'read':
-      return 'unknown';
-    case 'behind':
-    case 'busy':
-    case 'full':
-    case 'transferring':
-      return 'refused';
+  #noteStep(row: Row, ...[step, life, own]: Parameters<EntryListener>): void {
+    if (!isWrite(life)) return;
+    const { requestId, operation, commit, end } = life;
+    const subject = { requestId, operation };
+    const { index, term, leader, position, deletion } = own;
+    const entry = { index, term };
+    if (step === 'append') {
+      const isRetry = findDoubt(life) !== undefined || life.entries.length > 1;
+      this.#note({ type: 'append', ...subject, leader, entry, isRetry, rank: this.#rankLeader(row, term) });
+    } else if (step === 'overwrite') this.#note({ type: 'overwrite', ...subject, leader, entry }, [position, deletion]);
+    else if (commit === undefined) return;
+    else if (step === 'duplicate') {
+      const fact = { type: 'duplicate', ...subject, entryIndex: index, firstIndex: commit.entry.index } as const;
+      if (end !== undefined) this.#note(fact, [commit.position, position]);
+    } else if (end?.outcome.type === 'unknown' && index > (this.#knownCommits.get(life) ?? 0)) {
+      this.#note({ type: 'late-commit', ...subject, ...toCommit(commit) }, [position]);
+    } else if (end === undefined && term < this.#wonTerm && isInheritedByHand(row, term)) {
+      this.#note({ type: 'late-commit', isAwaited: true, ...subject, ...toCommit(commit) }, [position]);
+    }
   }
+
+  #rankLeader(row: Row, term: number): FactOf<'append'>['rank'] {
+    if (!this.#mayHaveRivals) return undefined;
+    const view = row.after;
+    this.#mayHaveRivals = Object.values(view.nodes).filter(({ role }) => role === 'leader').length > 1;
+    const rivals = runningAmong(view, view.world.nodes).filter((node) => node.role === 'leader' && node.term !== term);
+    if (rivals.length === 0) return undefined;
+    return rivals.some((node) => node.term > term) ? 'old' : 'new';
+  }
+}
+
+/** The entries of a read are not worth telling, and those of another program are not certain. */
+function isWrite({ operation, commandName }: RequestLife): boolean {
+  return operation.type !== 'get' && commandName !== undefined;
+}
+
+function toCommit({ entry: { index, term, leader }, by }: NonNullable<RequestLife['commit']>): Commit {
+  return { entry: { index, term }, author: leader, by };
+}
+
+/** A repeated attempt that may have reached a log. That at the node which had logged the write says the most. */
+function findDoubt(life: RequestLife): Setback | undefined {
+  const first = isWrite(life) ? life.entries[0] : undefined;
+  let doubt: Setback | undefined;
+  for (const [place, next] of life.attempts.slice(1).entries()) {
+    const setback = life.attempts[place]?.setback;
+    if (setback === undefined || setback.cause === 'redirect') continue;
+    const { from, cause } = setback;
+    if (first?.leader === from && first.position < next.position && doubt?.from !== from) doubt = setback;
+    else if (cause === 'no-answer' || cause === 'resent' || cause === 'leadership-lost') doubt ??= setback;
+  }
+  return doubt;
+}
+
+/** No node answers for an entry of an earlier term, and by hand its client neither retries nor gives up. So no outcome would tell the commit. */
+function isInheritedByHand({ before, event }: Row, term: number): boolean {
+  return before.world.byHand === true && (before.nodes[event.actor]?.term ?? 0) > term;
 }

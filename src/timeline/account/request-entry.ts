@@ -1,30 +1,40 @@
 import type { LogPlace } from '../../raft/types.ts';
+import { requestsOf } from '../analysis/requests-of.ts';
+import type { Attempt, LoggedEntry } from '../requests/request-life.ts';
 import { nodesOf } from '../view/selectors.ts';
 import { type RequestView, termAt, type View } from '../view/view.ts';
 import { isCommitted, isReplaced } from './copies.ts';
-import { findTrail, type Trail } from './request-trail.ts';
 import type { Situation } from './situation.ts';
 
 // The first screen needs the entry of a request, but not the rest of its account.
 
+type Shown = Pick<Situation, 'timeline' | 'view'>;
+
 /** The entry of a request, if a log has one. It is cheap enough for every frame. */
-export function findEntry(situation: Pick<Situation, 'timeline' | 'view'>, request: RequestView): LogPlace | undefined {
-  const trail = request.outcome?.type === 'committed' ? undefined : findTrailOf(situation, request);
-  return chooseEntry(situation.view, request, trail);
+export function findEntry(situation: Shown, request: RequestView): LogPlace | undefined {
+  const entries = request.outcome?.type === 'committed' ? [] : listEntries(situation, request);
+  return chooseEntry(situation.view, request, entries);
 }
 
-export function findTrailOf(
-  { timeline, view }: Pick<Situation, 'timeline' | 'view'>,
-  request: RequestView,
-): Trail | undefined {
-  const { outcome, attempts, endedUs = 0 } = request;
-  if (outcome?.type === 'failed' || (outcome?.type === 'committed' && attempts < 2)) return undefined;
-  // A node can append an entry after the client has given up.
-  const end = outcome?.type === 'committed' ? timeline.indexAt(endedUs) + 1 : Infinity;
-  return findTrail(timeline, request, Math.min(end, view.eventCount));
+/** The entries that a request has got up to the moment of the view. */
+export function listEntries({ timeline, view }: Shown, request: RequestView): readonly LoggedEntry[] {
+  return (
+    requestsOf(timeline)
+      .find(request)
+      ?.entries.filter(({ position }) => position < view.eventCount) ?? []
+  );
 }
 
-export function chooseEntry(view: View, request: RequestView, trail: Trail | undefined): LogPlace | undefined {
+/** The attempts of a request up to the moment of the view. */
+export function listAttempts({ timeline, view }: Shown, request: RequestView): readonly Attempt[] {
+  return (
+    requestsOf(timeline)
+      .find(request)
+      ?.attempts.filter(({ position }) => position < view.eventCount) ?? []
+  );
+}
+
+export function chooseEntry(view: View, request: RequestView, entries: readonly LogPlace[]): LogPlace | undefined {
   const { outcome } = request;
   if (outcome?.type === 'committed') {
     const { index, via } = outcome;
@@ -35,7 +45,7 @@ export function chooseEntry(view: View, request: RequestView, trail: Trail | und
     const term = asked !== undefined && asked.commitIndex >= index ? termAt(asked, index) : undefined;
     return { index, term: term === undefined || term === 0 ? span.term : term };
   }
-  const entries = trail?.entries ?? [];
+  if (outcome?.type === 'failed') return undefined;
   const held = entries.filter((entry) => isHeld(view, entry));
   return (
     entries.find((entry) => isCommitted(view, entry)) ??

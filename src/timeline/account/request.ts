@@ -1,5 +1,8 @@
 import type { Tallies } from '../../base/tally.ts';
 import type { LogPlace, NodeId } from '../../raft/types.ts';
+import { requestsOf } from '../analysis/requests-of.ts';
+import { isOverwritten, type LoggedEntry } from '../requests/request-life.ts';
+import { isWaiting } from '../run/waiting.ts';
 import { isLinkCut } from '../run/links.ts';
 import { losesAll } from '../run/world.ts';
 import { type MessageView, type NodeView, type RequestView, tellsLog, termAt, type View } from '../view/view.ts';
@@ -8,10 +11,9 @@ import { countCopies, isCommitted, isReplaced } from './copies.ts';
 import { endOfLog } from './elections.ts';
 import { findLeaders } from './leaders.ts';
 import { canTalk, isRunning } from './network.ts';
-import { isQuorum, tally } from '../view/quorum.ts';
+import { isQuorum, rulesIn, tally, tallyVoters } from '../view/quorum.ts';
 import { isReloadAt } from './recent-actions.ts';
-import { chooseEntry, findTrailOf, isHeld } from './request-entry.ts';
-import type { Trail } from './request-trail.ts';
+import { chooseEntry, isHeld, listEntries } from './request-entry.ts';
 import { hasBrokenRules, hasLyingDisk, type Situation } from './situation.ts';
 import { isUnseen } from './unseen.ts';
 
@@ -20,7 +22,12 @@ export interface RequestAccount {
   readonly stage: Stage;
   /** Its entry, if a log has one. Of several it is the first committed one, or else the latest. */
   readonly entry: LogPlace | undefined;
+  /** The voters that have the entry on disk. */
   readonly copies: Tallies;
+  /** The copies that its leader knows of. Empty unless a leader has the entry and has not committed it. */
+  readonly confirmed: Tallies;
+  /** A reply to the client that waits for a person. With both kinds it is `result`. */
+  readonly waitingAnswer: 'result' | 'refusal' | undefined;
   /** Every later leader will have the entry, whichever nodes crash and links fail. */
   readonly isSafe: boolean;
 }
@@ -65,20 +72,53 @@ export type Need =
 
 export function accountOfRequest(situation: Situation, request: RequestView): RequestAccount {
   const { view } = situation;
-  const trail = findTrailOf(situation, request);
-  const entry = chooseEntry(view, request, trail);
+  const entries = listEntries(situation, request);
+  const entry = chooseEntry(view, request, entries);
   const copies = entry === undefined ? [] : countCopies(situation, entry);
+  const stage = findStage(situation, request, entries, entry, copies);
   return {
-    stage: findStage(situation, request, trail, entry, copies),
+    stage,
     entry,
     copies,
+    confirmed:
+      stage.type === 'logged' && entry !== undefined ? countConfirmed(view, view.nodes[stage.node], entry) : [],
+    waitingAnswer: findWaitingAnswer(view, request),
     isSafe: entry !== undefined && isSafe(situation, entry, copies),
   };
 }
 
+function countConfirmed(view: View, leader: NodeView | undefined, { index, term }: LogPlace): Tallies {
+  if (
+    leader?.role !== 'leader' ||
+    termAt(leader, index) !== term ||
+    view.world.machines[leader.id]?.status === 'down'
+  ) {
+    return [];
+  }
+  const { configuration, durableIndex, progress } = leader;
+  return tallyVoters(
+    rulesIn(view),
+    configuration,
+    (id) => (id === leader.id ? durableIndex : (progress[id]?.matchIndex ?? 0)) >= index,
+  );
+}
+
+function findWaitingAnswer({ messages }: View, { client, requestId }: RequestView): RequestAccount['waitingAnswer'] {
+  let found: RequestAccount['waitingAnswer'];
+  for (const one of messages.values()) {
+    const { to, message } = one;
+    if (to !== client || message.type !== 'client-reply' || message.requestId !== requestId || !isWaiting(one)) {
+      continue;
+    }
+    if ('result' in message.outcome) return 'result';
+    found = 'refusal';
+  }
+  return found;
+}
+
 /** The number of committed entries of a request that was sent again. Only the first had an effect (§8). */
 export function countCommittedEntries(situation: Pick<Situation, 'timeline' | 'view'>, request: RequestView): number {
-  return findTrailOf(situation, request)?.entries.filter((entry) => isCommitted(situation.view, entry)).length ?? 0;
+  return listEntries(situation, request).filter((entry) => isCommitted(situation.view, entry)).length;
 }
 
 /** A majority alone is not enough, because a node with a later last term can still win (§5.4.2). */
@@ -96,7 +136,7 @@ function isOfLatestTerm({ leaderChanges }: View, { term }: LogPlace): boolean {
 function findStage(
   situation: Situation,
   request: RequestView,
-  trail: Trail | undefined,
+  entries: readonly LoggedEntry[],
   entry: LogPlace | undefined,
   copies: Tallies,
 ): Stage {
@@ -106,12 +146,16 @@ function findStage(
   if (outcome?.type === 'failed') return { type: 'failed' };
   const isDone = entry !== undefined && isCommitted(view, entry);
   if (outcome !== undefined) {
-    const fate = isGone(view, trail?.entries ?? []) ? 'overwritten' : 'open';
-    const deletion = fate === 'overwritten' ? trail?.deletion : undefined;
+    const fate = wasOverwritten(situation, request) ? 'overwritten' : 'open';
+    const first = Math.min(...entries.map(({ deletion = Infinity }) => deletion));
+    const deletion = fate === 'overwritten' && first < view.eventCount ? first : undefined;
     return {
       type: 'abandoned',
       fate: isDone ? 'committed' : fate,
-      isInNoLog: situation.origin === 'simulator' && trail !== undefined && entry === undefined,
+      isInNoLog:
+        situation.origin === 'simulator' &&
+        requestsOf(situation.timeline).find(request) !== undefined &&
+        entry === undefined,
       isByReload: isReloadAt(situation, endedUs),
       deletion,
     };
@@ -132,7 +176,7 @@ function findStage(
   const leaders = findLeaders(situation);
   const holders = leaders.flatMap(({ id }) => view.nodes[id] ?? []);
   const leader = holders.find((node) => termAt(node, entry.index) === entry.term);
-  const node = leader?.id ?? trail?.entries.find((one) => one === entry)?.leader ?? '';
+  const node = leader?.id ?? entries.find((one) => one === entry)?.leader ?? '';
   const working = view.nodes[leaders.find(({ state }) => state === 'working')?.id ?? ''];
   const isMissing = working !== undefined && tellsLog(working) && termAt(working, entry.index) !== entry.term;
   const missingOn = isMissing ? working.id : undefined;
@@ -211,11 +255,15 @@ export function findIdleLeader(situation: Situation, { operation, outcome }: Req
   return endOfLog(leader).term < leader.term ? leader.id : undefined;
 }
 
-/** Returns true if the client has given up, no log has the request any more, and other entries were committed in its place. */
+/** Returns true if the client has given up, and no entry of the request can commit any more. */
 export function wasOverwritten(situation: Pick<Situation, 'timeline' | 'view'>, request: RequestView): boolean {
-  return request.outcome?.type === 'unknown' && isGone(situation.view, findTrailOf(situation, request)?.entries ?? []);
-}
-
-function isGone(view: View, entries: readonly LogPlace[]): boolean {
-  return entries.length > 0 && entries.every((entry) => isReplaced(view, entry) && !isHeld(view, entry));
+  const { timeline, view } = situation;
+  const life = request.outcome?.type === 'unknown' ? requestsOf(timeline).find(request) : undefined;
+  if (life === undefined) return false;
+  const entries = listEntries(situation, request);
+  if (entries.length === 0 || entries.some((entry) => isCommitted(view, entry))) return false;
+  // A log can also lose an entry without an event: in a crash, or out of the page's sight.
+  return (
+    isOverwritten(life, view.eventCount) || entries.every((entry) => isReplaced(view, entry) && !isHeld(view, entry))
+  );
 }

@@ -1,7 +1,7 @@
-import type { TimelineEvent } from '../events/event.ts';
+import { requestsOf } from './requests-of.ts';
+import type { RequestLife } from '../requests/request-life.ts';
 import type { Timeline } from '../timeline.ts';
 import { type Interruption, type LeaderChange, leaderChangeAt, type RequestView } from '../view/view.ts';
-import { isTimeoutClause, RESENT_CLAUSE } from '../../kv/attempt-reasons.ts';
 
 /** A change of leader, or an interruption in the same form. That has no term, and `electedUs` is its end. */
 export type OutageCost = Omit<LeaderChange, 'term' | 'leader'> & { readonly term?: number };
@@ -38,19 +38,21 @@ interface RequestEnd extends Partial<Pick<RequestView, 'outcome' | 'endedUs'>> {
 /** Results that cannot change any more, because scripts ask for the status often. */
 const finished = new WeakMap<OutageCost, readonly AffectedRequest[]>();
 
-/**
- * The requests that an outage delayed or failed, oldest first. They are read from the events on demand, so that a load
- * does not slow down the fold. Requests are missing if the timeline dropped their events before.
- */
+/** The requests that an outage delayed or failed, oldest first. Requests are missing if the timeline dropped their events before. */
 export function findAffectedRequests(timeline: Timeline, change: OutageCost): readonly AffectedRequest[] {
   if (change.waiting + change.failed === 0) return [];
   const known = finished.get(change);
   if (known !== undefined) return known;
-  const earlier = searchBackwards(timeline, change);
-  const later = findRetried(timeline, change).filter((one) =>
-    earlier.every(({ submittedIndex }) => submittedIndex !== one.submittedIndex),
+  const requests = selectLives(timeline, change).map(
+    ({ requestId, client, operation, submittedUs, position = 0, end }): AffectedRequest => ({
+      requestId,
+      client,
+      operation,
+      submittedUs,
+      submittedIndex: position,
+      ...(end && { outcome: end.outcome, endedUs: end.atUs, endedIndex: end.position }),
+    }),
   );
-  const requests = addLaterEnds(timeline, change, [...earlier, ...later]);
   if (requests.every(({ outcome }) => outcome !== undefined)) finished.set(change, requests);
   return requests;
 }
@@ -68,84 +70,49 @@ export function countAffectedRequests(timeline: Timeline, change: OutageCost): n
 
 /** Returns true if a client sent one of the requests again because its attempt timeout ran out. */
 export function hasAttemptTimedOut(timeline: Timeline, requests: readonly AffectedRequest[]): boolean {
-  const open = new Set(requests.map((one) => keyOf(one.client, one)));
-  for (let index = requests[0]?.submittedIndex ?? 0; open.size > 0 && index < timeline.length; index += 1) {
-    const timed = timeline.at(index);
-    if (timed === undefined) continue;
-    const { actor, event } = timed;
-    if (event.type === 'request-ended') open.delete(keyOf(actor, event));
-    if (event.type !== 'request-attempted' || !open.has(keyOf(actor, event))) continue;
-    if (isTimeoutClause(event.reason) && event.reason !== RESENT_CLAUSE) return true;
-  }
-  return false;
+  const positions = new Set<number | undefined>(requests.map(({ submittedIndex }) => submittedIndex));
+  return requestsOf(timeline)
+    .listTroubled()
+    .some(
+      ({ position, attempts }) =>
+        positions.has(position) && attempts.slice(0, -1).some(({ setback }) => setback?.cause === 'no-answer'),
+    );
 }
 
-/** Reads from the end of the change backwards, until it has found as many requests as the change counts. */
-function searchBackwards(timeline: Timeline, change: OutageCost): readonly AffectedRequest[] {
-  const ends = new Map<string, RequestEnd>();
-  const found: AffectedRequest[] = [];
-  let { failed } = change;
-  let waiting = change.waiting - change.retried;
+/** The requests that were open at the election, those that failed during the outage, and those that still went to the former leader. */
+function selectLives(timeline: Timeline, change: OutageCost): readonly RequestLife[] {
+  const { term, lostUs, electedUs, retried } = change;
   const endIndex = endOf(timeline, change);
-  let electedIndex = change.term === undefined ? endIndex : -1;
-  for (let index = endIndex; waiting > 0 || failed > 0; index -= 1) {
-    const timed = timeline.at(index);
-    if (timed === undefined) break;
-    const { atUs, actor, event } = timed;
-    if (electedIndex < 0 && leaderChangeAt(timeline.view, timed)?.term === change.term) electedIndex = index;
-    if (event.type === 'request-ended') ends.set(keyOf(actor, event), requestEndOf(timed, index));
-    if (event.type !== 'request-submitted') continue;
-    const end = ends.get(keyOf(actor, event)) ?? {};
-    const hasWaited = index < electedIndex && (end.endedIndex ?? Infinity) > electedIndex;
-    const hasFailed = (end.endedUs ?? -1) >= change.lostUs && end.outcome?.type !== 'committed';
-    if (!hasWaited && !hasFailed) continue;
-    waiting -= Number(hasWaited);
-    failed -= Number(hasFailed);
-    const { requestId, operation } = event;
-    found.push({ requestId, client: actor, operation, submittedUs: atUs, submittedIndex: index, ...end });
-  }
-  return found.reverse();
+  const electedIndex = term === undefined ? endIndex : findElection(timeline, change);
+  const former = timeline.view.leaderChanges.filter((one) => one.term < (term ?? 0)).at(-1)?.leader;
+  const lives = requestsOf(timeline)
+    .listTroubled()
+    .filter(({ position = -1 }) => position >= timeline.first);
+  const waiting = lives.filter(
+    ({ position = 0, end }) => position < electedIndex && (end?.position ?? Infinity) > electedIndex,
+  );
+  const failed = lives.filter(
+    ({ end }) =>
+      end !== undefined && end.outcome.type !== 'committed' && end.atUs >= lostUs && end.position <= endIndex,
+  );
+  const misdirected = lives
+    .filter(
+      ({ submittedUs, attempts }) => submittedUs >= electedUs && attempts.length > 1 && attempts[0]?.node === former,
+    )
+    .sort((one, other) => (one.attempts[1]?.position ?? 0) - (other.attempts[1]?.position ?? 0))
+    .slice(0, retried);
+  return [...new Set([...waiting, ...failed, ...misdirected])].sort(
+    (one, other) => (one.position ?? 0) - (other.position ?? 0),
+  );
 }
 
-/** Reads from the election forwards, until it has found the requests that still went to the former leader. */
-function findRetried(timeline: Timeline, { term = 0, electedUs, retried }: OutageCost): readonly AffectedRequest[] {
-  const former = timeline.view.leaderChanges.filter((change) => change.term < term).at(-1)?.leader;
-  const candidates = new Map<string, AffectedRequest>();
-  const found: AffectedRequest[] = [];
-  for (let index = timeline.indexAt(electedUs - 1); found.length < retried; index += 1) {
-    const timed = timeline.at(index);
-    if (timed === undefined) break;
-    const { atUs, actor: client, event } = timed;
-    if (event.type === 'request-submitted' && atUs >= electedUs) {
-      const { requestId, operation } = event;
-      candidates.set(keyOf(client, event), { requestId, client, operation, submittedUs: atUs, submittedIndex: index });
-    }
-    if (event.type !== 'request-attempted') continue;
-    const request = candidates.get(keyOf(client, event));
-    if (event.attempt === 2 && request !== undefined) found.push(request);
-    if (event.node !== former) candidates.delete(keyOf(client, event));
-  }
-  return found.sort((one, other) => one.submittedIndex - other.submittedIndex);
-}
-
-function addLaterEnds(
-  timeline: Timeline,
-  change: OutageCost,
-  requests: readonly AffectedRequest[],
-): readonly AffectedRequest[] {
-  const open = new Set(requests.flatMap((one) => (one.outcome === undefined ? keyOf(one.client, one) : [])));
-  const ends = new Map<string, RequestEnd>();
-  for (
-    let index = Math.min(timeline.indexAt(change.electedUs), endOf(timeline, change)) + 1;
-    open.size > 0 && index < timeline.length;
-    index += 1
-  ) {
-    const timed = timeline.at(index);
-    if (timed?.event.type !== 'request-ended') continue;
-    const key = keyOf(timed.actor, timed.event);
-    if (open.delete(key)) ends.set(key, requestEndOf(timed, index));
-  }
-  return requests.map((one) => ({ ...one, ...ends.get(keyOf(one.client, one)) }));
+/** The index of the event that elected the leader; -1 if it is dropped. */
+function findElection(timeline: Timeline, { term, electedUs }: OutageCost): number {
+  const from = timeline.indexAt(electedUs - 1) + 1;
+  const place = timeline
+    .slice(from, timeline.indexAt(electedUs) + 1)
+    .findIndex((timed) => leaderChangeAt(timeline.view, timed)?.term === term);
+  return place < 0 ? -1 : from + place;
 }
 
 function endOf(timeline: Timeline, { term, electedUs, committedUs }: OutageCost): number {
@@ -154,13 +121,4 @@ function endOf(timeline: Timeline, { term, electedUs, committedUs }: OutageCost)
   // Requests can start or end at the same moment, after the event that ended the interruption.
   while (index > timeline.first && timeline.viewAfter(index - 1).interruptions.at(-1)?.toUs === electedUs) index -= 1;
   return index;
-}
-
-function requestEndOf({ atUs, event }: TimelineEvent, endedIndex: number): RequestEnd {
-  return event.type === 'request-ended' ? { outcome: event.outcome, endedUs: atUs, endedIndex } : {};
-}
-
-/** In traces of other programs, two clients can use the same id. */
-function keyOf(client: string, { requestId }: { readonly requestId: string }): string {
-  return `${client} ${requestId}`;
 }

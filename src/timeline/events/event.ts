@@ -1,3 +1,4 @@
+import type { AttemptResult } from '../../kv/attempt-result.ts';
 import type { ClientEvent, ClientRead, ClientReply, ClientRequest, ReadVia } from '../../kv/client-message.ts';
 import type { OperationResult } from '../../kv/command.ts';
 import type { Configuration, DiskId, Entry, LogPlace, NodeId, Role } from '../../raft/types.ts';
@@ -6,7 +7,7 @@ import type { InstallSnapshot, Message } from '../../raft/message.ts';
 import type { RuleId } from '../../raft/rule-catalog.ts';
 import type { Action } from '../run/action.ts';
 import type { Progress } from '../../raft/state.ts';
-import type { TurnCause, TurnRecord } from './turn-record.ts';
+import type { AcceptedRequest, TurnCause, TurnRecord } from './turn-record.ts';
 
 /** A node (`n1`), a client (`c1`), or `cluster` for actions from outside. */
 export type ActorId = NodeId;
@@ -135,12 +136,16 @@ export interface TimelineEvent {
   readonly turn?: TurnRecord;
   /** With recorded turns: the turn that made a message that has waited for the disk, or the latest one that asked for a disk write. */
   readonly cause?: TurnCause;
+  /** With recorded turns, on a leader's `entries-appended`: the requests that got an entry in that turn, except those of a steady load. */
+  readonly accepted?: readonly AcceptedRequest[];
+  /** On a client's further attempt and on the end of its request, if the client records it: what the clerk acted on. */
+  readonly lastAttempt?: AttemptResult;
 }
 
 /** Returns the event as files and scripts get it. */
 export function withoutRecord(timed: TimelineEvent): TimelineEvent {
-  const { atUs, actor, event, turn, cause } = timed;
-  return turn === undefined && cause === undefined ? timed : { atUs, actor, event };
+  const { atUs, actor, event, turn, cause, accepted, lastAttempt } = timed;
+  return (turn ?? cause ?? accepted ?? lastAttempt) === undefined ? timed : { atUs, actor, event };
 }
 
 /** Removes the data of a snapshot chunk. */

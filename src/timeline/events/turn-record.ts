@@ -29,6 +29,12 @@ export interface TurnRecord {
   readonly resetsElectionTimer?: true;
 }
 
+/** A leader has given the entry at `index` to a request. */
+export interface AcceptedRequest {
+  readonly requestId: string;
+  readonly index: number;
+}
+
 /** An earlier turn of the same node that made a message or asked for a write. */
 export interface TurnCause {
   readonly atUs: number;
