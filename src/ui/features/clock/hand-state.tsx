@@ -3,6 +3,7 @@ import { cannotDropAll, describeNoDelivery, findNextDelivery, listWaiting } from
 import { useActions, usePlayground } from '../../state/hooks.ts';
 import type { Playground } from '../../state/store.ts';
 import { Button } from '../../widgets/button.tsx';
+import { findDueHeartbeat } from './heartbeat-offer.ts';
 
 function describeWaiting({ view }: Playground): string {
   const { length } = listWaiting(view);
@@ -18,12 +19,24 @@ export function HandState() {
   const actions = useActions();
   const waiting = usePlayground(describeWaiting);
   const noDelivery = usePlayground(cannotDeliverAll);
+  const sender = usePlayground(({ view }) => findDueHeartbeat(view));
   const noDrop = usePlayground(({ view }) => cannotDropAll(view));
   const deliverAll = (): void =>
     actions.attempt(() => actions.change({ type: 'deliver-all' }, (control) => control.deliverAll()));
   return (
     <div className="clock-state by-hand">
-      <span className="one-line">{waiting}</span>
+      {sender === undefined ? (
+        <span className="one-line">{waiting}</span>
+      ) : (
+        <Button
+          look="link"
+          className="clock-heartbeat"
+          title={`No message waits. The next heartbeat of ${sender} tells its followers what is committed.`}
+          onClick={() => actions.act({ type: 'heartbeat', node: sender })}
+        >
+          Send a heartbeat
+        </Button>
+      )}
       <Button
         look="link"
         className="clock-offer"

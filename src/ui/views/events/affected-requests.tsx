@@ -17,7 +17,7 @@ import type { Playground } from '../../state/store.ts';
 import { Button } from '../../widgets/button.tsx';
 import { wasOverwritten } from '../../../timeline/account/request.ts';
 import { OVERWRITTEN } from '../../../narration/moment/request-words.ts';
-import { countOf, durationOf, pluralize, secondsOf } from '../../../base/text.ts';
+import { countOf, durationOf, pluralize, secondsOf, splitFew } from '../../../base/text.ts';
 import { keepMovedFocus } from '../../widgets/keep-moved-focus.ts';
 import './affected-requests.css';
 
@@ -125,7 +125,8 @@ function RequestRows({ change }: AffectedRequestsProps) {
   // It also has requests whose events the timeline has dropped since the first search.
   const known = same === undefined ? [] : findAffectedRequests(held, same);
   const requests = known.filter(({ submittedIndex }) => submittedIndex >= held.first);
-  const rows = [...requests.filter(hasFailed), ...requests.filter((one) => !hasFailed(one))].slice(0, MAX_ROWS);
+  const failedFirst = [...requests.filter(hasFailed), ...requests.filter((one) => !hasFailed(one))];
+  const { few: rows, rest } = splitFew(failedFirst, MAX_ROWS);
   // Only a moment before the held events starts a replay.
   const droppedUs = Math.max(0, Math.min(endUs, (held.at(held.first)?.atUs ?? Infinity) - 1));
   const isPartial = held.dropped > 0 && requests.length < countAffectedRequests(held, same ?? change);
@@ -144,7 +145,7 @@ function RequestRows({ change }: AffectedRequestsProps) {
           <RequestRow key={request.submittedIndex} request={request} />
         ))}
       </ul>
-      {requests.length > MAX_ROWS && <p className="lead">{`And ${countOf(requests.length - MAX_ROWS)} more.`}</p>}
+      {rest > 0 && <p className="lead">{`And ${countOf(rest)} more.`}</p>}
       {isPartial && (
         <p className="lead">
           {'The timeline has dropped events of these requests. '}

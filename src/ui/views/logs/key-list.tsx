@@ -7,6 +7,7 @@ import { isBusy } from '../../../timeline/view/busy.ts';
 import { Button } from '../../widgets/button.tsx';
 import { makeVisible } from './state-grid.tsx';
 import { isSilent } from './store-comparison.ts';
+import { hasUnappliedWrite } from './store-lag.ts';
 import { useStores } from './use-stores.ts';
 import './key-list.css';
 
@@ -39,10 +40,10 @@ export function KeyList({ showAll }: { readonly showAll: () => void }) {
                 </Button>
               </dt>
               <dd>
-                {groups.map(({ value, nodes, state }) => (
+                {groups.map(({ value, nodes, state, isUnapplied }) => (
                   <span key={nodes[0]} className={`key-group ${state}`}>
                     {value === undefined ? (
-                      <em>missing</em>
+                      <em>{isUnapplied ? 'not applied' : 'missing'}</em>
                     ) : (
                       <samp title={makeVisible(value)}>{makeVisible(value)}</samp>
                     )}
@@ -76,6 +77,8 @@ interface Group {
   readonly value: string | undefined;
   readonly nodes: readonly NodeId[];
   readonly state: 'newest' | 'old' | 'wrong';
+  /** The nodes lack the key, but their logs have its entry. */
+  readonly isUnapplied: boolean;
 }
 
 /** The values of a key, the newest first. */
@@ -83,10 +86,15 @@ function groupByValue(view: View, key: string): readonly Group[] {
   const nodes = nodesOf(view).filter(({ id }) => !isSilent(view, id));
   const rank = ({ lastApplied, role }: NodeView): number => lastApplied + (role === 'leader' ? 0.5 : 0);
   const newestFirst = [...nodes].sort((one, other) => rank(other) - rank(one));
-  return [...new Set(newestFirst.map(({ store }) => store.get(key)))].map((value, place) => {
-    const holders = nodes.filter(({ store }) => store.get(key) === value);
-    const isLevel = holders.some(({ lastApplied }) => lastApplied === newestFirst[0]?.lastApplied);
-    return { value, nodes: holders.map(({ id }) => id), state: place === 0 ? 'newest' : isLevel ? 'wrong' : 'old' };
+  const [newest] = newestFirst;
+  // `null` stands for a value that is not applied yet.
+  const valueOf = (node: NodeView): string | null | undefined =>
+    node.store.get(key) ?? (hasUnappliedWrite(node, newest, key) ? null : undefined);
+  return [...new Set(newestFirst.map(valueOf))].map((value, place) => {
+    const holders = nodes.filter((node) => valueOf(node) === value);
+    const isLevel = holders.some(({ lastApplied }) => lastApplied === newest?.lastApplied);
+    const state = place === 0 ? 'newest' : isLevel ? 'wrong' : 'old';
+    return { value: value ?? undefined, nodes: holders.map(({ id }) => id), state, isUnapplied: value === null };
   });
 }
 

@@ -8,6 +8,7 @@ import { shortenMiddle } from '../../../narration/names/shorten.ts';
 import { isUnreachable } from '../../../narration/names/devices.ts';
 import { usePlayground } from '../../state/hooks.ts';
 import { absenceOf, isSilent, type StoreRows } from './store-comparison.ts';
+import { hasUnappliedWrite } from './store-lag.ts';
 import { stateCellId, useStatePointing } from './use-state-pointing.tsx';
 import { useBoxSize } from '../../widgets/use-box-size.ts';
 import { useEmphasis } from '../../state/emphasis.ts';
@@ -19,10 +20,11 @@ const ROW_PX = 28;
 const MIN_KEY_LETTERS = 5;
 const MAX_KEY_LETTERS = 18;
 const MAX_VALUE_LETTERS = 8;
-/** The padding of a cell, the word "old" beside a value, and the word "missing", in pixels. */
+/** The padding of a cell, the word "old" beside a value, and the words "missing" and "not applied", in pixels. */
 const PADDING_PX = 10;
 const MARK_PX = 24;
 const MISSING_PX = 44;
+const UNAPPLIED_PX = 64;
 /** Long values are cut, so that all nodes are visible, but not to less than this width in pixels. */
 const READABLE_CELL_PX = 52;
 const MAX_CELL_TEXT = 80;
@@ -61,6 +63,7 @@ export function StateGrid({ view, rows, scale, prefix, setPrefix }: StateGridPro
       if (node === undefined) return { value: undefined, state: 'unknown' };
       const value = node.store.get(key);
       if (value === reference?.store.get(key)) return { value, state: 'same' };
+      if (value === undefined && hasUnappliedWrite(node, reference, key)) return { value, state: 'unapplied' };
       return { value, state: node.lastApplied < (reference?.lastApplied ?? 0) ? 'old' : 'wrong' };
     });
     return { key, index, start, cells };
@@ -141,16 +144,20 @@ export function StateGrid({ view, rows, scale, prefix, setPrefix }: StateGridPro
   );
 }
 
-/** A key on one node. `old`: the node has applied fewer entries than the reference. `wrong`: as many, but another value. */
+/**
+ * A key on one node. `old`: the node has applied fewer entries than the reference. `wrong`: as many, but another value.
+ * `unapplied`: it lacks the key, but its log has the entry.
+ */
 interface Cell {
   readonly value: string | undefined;
-  readonly state: 'same' | 'old' | 'wrong' | 'unknown';
+  readonly state: 'same' | 'old' | 'unapplied' | 'wrong' | 'unknown';
 }
 
 function findCellWidth({ world }: View, cells: readonly Cell[]): number {
   // Under load the marks come and go all the time, and must not move the columns.
   const markPx = world.load === undefined ? MARK_PX : 0;
   const widths = cells.map(({ value, state }) => {
+    if (state === 'unapplied') return markPx > 0 ? UNAPPLIED_PX : 0;
     if (value === undefined) return markPx > 0 && state !== 'unknown' ? MISSING_PX : 0;
     return Math.min(MAX_VALUE_LETTERS, makeVisible(value).length) * LETTER_PX + (state === 'old' ? markPx : 0);
   });
@@ -191,7 +198,7 @@ const StateRow = memo(function StateRow({ label, row, top, nodes, cells, activeC
       {cells.map(({ value, state }, position) => (
         <div
           key={nodes[position]}
-          className={`state-cell ${state}${activeColumn === position + 1 ? ' active' : ''}`}
+          className={`state-cell ${state === 'unapplied' ? 'old' : state}${activeColumn === position + 1 ? ' active' : ''}`}
           role="gridcell"
           id={stateCellId(row, position + 1)}
           data-column={position + 1}
@@ -200,7 +207,7 @@ const StateRow = memo(function StateRow({ label, row, top, nodes, cells, activeC
           {state === 'unknown' ? (
             <span>–</span>
           ) : value === undefined ? (
-            <small>missing</small>
+            <small>{state === 'unapplied' ? 'not applied' : 'missing'}</small>
           ) : (
             <span>{makeVisible(value)}</span>
           )}

@@ -2,6 +2,7 @@ import { type KeyboardEvent, type PointerEvent, useCallback, useMemo, useState }
 import { usePlaygroundStore } from '../../state/hooks.ts';
 import type { TipContent } from '../../widgets/explained-text.tsx';
 import { absenceOf, isSilent, type StoreRows } from './store-comparison.ts';
+import { hasUnappliedWrite } from './store-lag.ts';
 
 const MAX_TIP_TEXT = 2_000;
 
@@ -30,8 +31,11 @@ export function useStatePointing(
       const isUnknown = id !== undefined && isSilent(view, id);
       const absence = id === undefined ? undefined : absenceOf(view, id);
       const why = absence === undefined ? 'does not report its keys' : `is ${absence}`;
-      const says = isUnknown ? `${id} ${why}` : value === undefined ? `${id} does not have this key` : `on ${id}`;
       const { reference = '' } = rows;
+      const node = view.nodes[id ?? ''];
+      const isUnapplied = node !== undefined && hasUnappliedWrite(node, view.nodes[reference], key);
+      const lack = isUnapplied ? 'has an entry for this key, and has not applied it' : 'does not have this key';
+      const says = isUnknown ? `${id} ${why}` : value === undefined ? `${id} ${lack}` : `on ${id}`;
       const differs = id !== undefined && !isUnknown && value !== view.nodes[reference]?.store.get(key);
       const content = (
         <>

@@ -1,0 +1,17 @@
+import type { NodeId } from '../../../raft/types.ts';
+import { canTalk, runningAmong } from '../../../timeline/account/network.ts';
+import { listWaiting } from '../../../timeline/input/moves.ts';
+import { workingLeader } from '../../../timeline/view/membership.ts';
+import { entryAt, type View } from '../../../timeline/view/view.ts';
+
+/** Returns the leader if no message waits, and a follower that it reaches has not heard that a request is committed. */
+export function findDueHeartbeat(view: View): NodeId | undefined {
+  const leader = view.world.byHand === true ? workingLeader(view) : undefined;
+  if (leader === undefined || listWaiting(view).length > 0) return undefined;
+  let lastCommand = leader.commitIndex;
+  while (lastCommand > leader.base.index && entryAt(leader, lastCommand)?.type !== 'command') lastCommand -= 1;
+  const isBehind = runningAmong(view, Object.keys(leader.progress)).some(
+    ({ id, commitIndex }) => commitIndex < lastCommand && canTalk(view.world, leader.id, id),
+  );
+  return isBehind ? leader.id : undefined;
+}
