@@ -100,7 +100,7 @@ export function findDisagreement(view: View): readonly Camp[] {
 }
 
 /** Returns true if each node has the same membership in both. */
-export function hasSameMembers(one: Configuration, other: Configuration): boolean {
+function hasSameMembers(one: Configuration, other: Configuration): boolean {
   if (one === other) return true;
   return (
     one.outgoing.length === other.outgoing.length &&
