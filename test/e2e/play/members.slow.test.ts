@@ -16,6 +16,20 @@ afterEach(() => {
 
 const START = 'reset nodes 3; by-hand on; timeout 1; deliver all';
 
+/** Pastes the lines into the write box, which runs them one after the other. */
+async function play(lines: string): Promise<void> {
+  const box = page.getByRole('combobox', { name: /^Command line/ });
+  await box.focus();
+  await box.evaluate(
+    (field, text) => {
+      const clipboardData = new DataTransfer();
+      clipboardData.setData('text/plain', text);
+      field.dispatchEvent(new ClipboardEvent('paste', { clipboardData, bubbles: true, cancelable: true }));
+    },
+    lines.replaceAll('; ', '\n'),
+  );
+}
+
 function nodesWith(selector: string): Promise<readonly (string | null)[]> {
   return page
     .locator(`.stage .node:has(${selector})`)
@@ -23,10 +37,10 @@ function nodesWith(selector: string): Promise<readonly (string | null)[]> {
 }
 
 test('a removal is drawn as pending, and a click on the message that names it leads to its commit', async () => {
-  await runCommand(page, `${START}; remove 3`);
+  await play(`${START}; remove 3`);
   const chip = page.locator('.waiting-layer').getByRole('button', { name: 'Deliver n1 to n2: remove n3' });
   await chip.waitFor();
-  expect(await chip.textContent()).toContain('remove n3');
+  expect(await page.locator('.waiting-layer .chip-mark').last().textContent()).toContain('remove n3');
   expect(await nodesWith('.member-mark.pending')).toEqual(['n3']);
   expect(await page.locator('.log-node s').count()).toBe(0);
   await chip.click();
@@ -38,7 +52,7 @@ test('a removal is drawn as pending, and a click on the message that names it le
 });
 
 test('a click on a node shows both sets of its joint configuration, also to a screen reader', async () => {
-  await runCommand(page, `${START}; add 4 learner; deliver all; members 1 2 4 joint`);
+  await play(`${START}; add 4 learner; deliver all; members 1 2 4 joint`);
   await expect.poll(() => nodesWith('.joint-half'), { timeout: 20_000 }).toEqual(['n1']);
   const { x, y } = await findCenter(page, 'n1');
   await page.mouse.click(x, y);
@@ -51,7 +65,7 @@ test('a click on a node shows both sets of its joint configuration, also to a sc
 });
 
 test('an old leader shows its lease while the new one shows its wait', async () => {
-  await runCommand(page, 'reset lease 2000; timeout 1; wait 400ms; isolate 1');
+  await play('reset lease 2000; timeout 1; wait 400ms; isolate 1');
   await page.locator('.island').first().waitFor();
   await playUntil(page, ({ nodes }) => nodes.filter(({ role }) => role === 'leader').length === 2, 'two nodes lead');
   await page.locator('.lease-badge[data-state=waiting]').waitFor();

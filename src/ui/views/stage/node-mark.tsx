@@ -57,7 +57,11 @@ function outlookOf(id: NodeId): (playground: Playground) => string {
   };
 }
 
-const jointSetNames: Partial<Record<VoterSets, string>> = { old: 'old voter', new: 'new voter', both: 'in both sets' };
+const jointSetNames: Partial<Record<VoterSets, string>> = {
+  old: 'in old set',
+  new: 'in new set',
+  both: 'in both sets',
+};
 
 /** How often the commit index of a busy node is drawn, in real milliseconds. */
 const BUSY_INTERVAL_MS = 400;
