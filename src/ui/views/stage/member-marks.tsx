@@ -74,7 +74,7 @@ interface MemberMarksProps {
 /** The marks on the upper rim, beside the badges of writes and votes. */
 export function MemberMarks({ pending, hasOtherMembers, radius }: MemberMarksProps) {
   const placeAt = (side: 1 | -1): string =>
-    `translate(${side * (radius * 0.8 + 3)} ${-radius * 0.6}) scale(${Math.min(1, Math.max(0.7, radius / 24))})`;
+    `translate(${side * (radius * 0.8 + 3)} ${-Math.max(radius * 0.6, 11)}) scale(${Math.min(1, Math.max(0.7, radius / 24))})`;
   return (
     <>
       {pending !== undefined && (

@@ -173,7 +173,7 @@ export const NodeMark = memo(function NodeMark({ scene, place, isTabStop, isPick
       {radius >= 13 && !hide.includes('terms') && !isUnheard && <TermBadge term={node.term} radius={radius} />}
       <RimMarks node={node} machine={machine} isNewDisk={membership === 'new-disk'} radius={radius} />
       <MemberMarks pending={pending} hasOtherMembers={hasOtherMembers} radius={radius} />
-      {hasLease && !hide.includes('timers') && (
+      {hasLease && radius >= 13 && !hide.includes('timers') && (
         <LeaseBadge id={id} radius={radius} maxWidth={badgeRoom(scene, place)} />
       )}
       {isLarge &&
