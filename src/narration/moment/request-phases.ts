@@ -27,8 +27,9 @@ export function findPhases(situation: Situation, request: RequestView, isPaused 
   if (operation.type === 'get' && outcome !== undefined) return undefined;
   const read = accountOfRead(situation, request);
   if (read !== undefined && read.step !== 'sent') return findReadPhases(read);
-  const { stage, copies } = accountOfRequest(situation, request);
-  if (describeWaiting(situation, request, stage) !== undefined) return undefined;
+  const account = accountOfRequest(situation, request);
+  const { stage, copies } = account;
+  if (describeWaiting(situation, account) !== undefined) return undefined;
   const isRead = read !== undefined;
   switch (stage.type) {
     case 'sent':

@@ -8,7 +8,6 @@ import {
   type RequestAccount,
   type Stage,
 } from '../../timeline/account/request.ts';
-import { isWaiting } from '../../timeline/run/waiting.ts';
 import { isQuorum } from '../../timeline/view/quorum.ts';
 import { hasBrokenRules, type Situation } from '../../timeline/account/situation.ts';
 import { findViolation } from '../../timeline/account/violation.ts';
@@ -36,29 +35,18 @@ export function describeProgress(situation: Situation, request: RequestView, isP
     // After a violation, nodes can disagree on what is committed.
     return `may or may not happen. A log has it${findViolation(situation) === undefined ? ', without a commit' : ''}.`;
   }
-  const waiting = (read && describeReadStep(situation, read)) ?? describeWaiting(situation, request, stage);
+  const waiting = (read && describeReadStep(situation, read)) ?? describeWaiting(situation, account);
   if (waiting !== undefined) return waiting;
   if (isPaused && waitsForClock(situation, request, stage)) return 'waits, because the clock is paused. Press Play.';
   return describePending(account);
 }
 
 /** Undefined unless the request depends on a move. A client repeats nothing by hand, so it does not wait for a node or a leader. */
-export function describeWaiting(
-  { view }: Situation,
-  { requestId, client }: RequestView,
-  stage: Stage,
-): string | undefined {
+export function describeWaiting({ view }: Situation, { stage, waitingAnswer }: RequestAccount): string | undefined {
   const isByHand = view.world.byHand === true;
   if (stage.type !== 'committed' && !(stage.type === 'sent' && isByHand)) return undefined;
   // A committed write can also have a refusal of an earlier attempt on its way.
-  const hasAnswer = view.messages.some(
-    (one) =>
-      isWaiting(one) &&
-      one.to === client &&
-      one.message.type === 'client-reply' &&
-      one.message.requestId === requestId &&
-      (stage.type === 'sent' || one.message.outcome.type === 'applied'),
-  );
+  const hasAnswer = stage.type === 'sent' ? waitingAnswer !== undefined : waitingAnswer === 'result';
   if (!hasAnswer && !isByHand) return undefined;
   if (stage.type === 'sent') return hasAnswer ? 'has an answer that waits for delivery' : 'has no result yet';
   return hasAnswer ? 'is committed; an answer waits' : 'is committed, but unanswered';
