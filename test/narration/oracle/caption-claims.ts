@@ -19,6 +19,21 @@ export interface Reaction {
 /** A phrase, and the test of its truth, which gets the groups of the phrase. */
 export type Claim<Subject> = readonly [RegExp, (subject: Subject, ...groups: string[]) => boolean];
 
+/** Counts the judged phrases. */
+export function findFalsePhrases<Subject>(
+  text: string,
+  claims: readonly Claim<Subject>[],
+  subject: Subject,
+  judged: Record<string, number>,
+): readonly string[] {
+  return claims.flatMap(([phrase, isTrue]) => {
+    const found = phrase.exec(text);
+    if (found === null) return [];
+    judged[phrase.source] = (judged[phrase.source] ?? 0) + 1;
+    return isTrue(subject, ...found.slice(1)) ? [] : `“${found[0]}” is false in: ${text}`;
+  });
+}
+
 function fieldOf(message: AnyMessage | undefined, name: string): number {
   return Number(Reflect.get(message ?? {}, name));
 }

@@ -98,6 +98,7 @@ export function findFalseFacts(
     if (check.needsSafety === true && step.number >= brokenStep) return [];
     const kinds =
       'cause' in fact ? [type, `${type}: ${typeof fact.cause === 'string' ? fact.cause : fact.cause.type}`] : [type];
+    if (fact.type === 'outage') kinds.push(...fact.parts.map(({ cause }) => `part of an outage: ${cause}`));
     for (const kind of kinds) judged[kind] = (judged[kind] ?? 0) + 1;
     const earlier = evidence.slice(0, -1).flatMap((one) => stepOf[one] ?? []);
     const claims = {

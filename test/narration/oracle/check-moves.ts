@@ -5,7 +5,7 @@ import { situationOf } from '../../../src/narration/narrated.ts';
 import { isByMachine } from '../../../src/timeline/run/action.ts';
 import { Timeline } from '../../../src/timeline/timeline.ts';
 import { narratedOf } from '../../support/narrated.ts';
-import { type Claim, decisionClaims, moveClaims, stateClaims } from './caption-claims.ts';
+import { type Claim, decisionClaims, findFalsePhrases, moveClaims, stateClaims } from './caption-claims.ts';
 import type { Reading } from './check-facts.ts';
 import type { Step } from './recording.ts';
 
@@ -22,12 +22,7 @@ export function findFalseCaptions(
   // It grows like that of the page.
   const timeline = new Timeline(recording.run.config);
   const judge = <Subject>(text: string, claims: readonly Claim<Subject>[], subject: Subject): void => {
-    for (const [phrase, isTrue] of claims) {
-      const found = phrase.exec(text);
-      if (found === null) continue;
-      judged[phrase.source] = (judged[phrase.source] ?? 0) + 1;
-      if (!isTrue(subject, ...found.slice(1))) mistakes.push(`“${found[0]}” is false in: ${text}`);
-    }
+    mistakes.push(...findFalsePhrases(text, claims, subject, judged));
   };
   const judgeDecision = ({ text, turn }: CaptionText, steps: readonly Step[]): void => {
     if (turn === undefined) return;

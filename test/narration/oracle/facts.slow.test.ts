@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 import { factTypes } from '../../../src/narration/words/fact-words.ts';
 import { listSeeds } from '../../support/scale.ts';
+import { reportSeeds } from '../../timeline/account/oracle/report-seeds.ts';
 import { checkSeed } from './check-facts.ts';
 
 // Without TEST_SCALE these are 500.
@@ -21,6 +22,7 @@ const causes = {
   ],
   campaign: ['timeout', 'action', 'transfer', 'pre-vote'],
   outage: ['new-leader', 'same-leader', 'no-quorum', 'leader-stayed', 'failed-transfer'],
+  'part of an outage': ['no-quorum', 'election', 'lease', 'transfer'],
   retry: ['no-answer', 'no-leader', 'leadership-lost', 'refused'],
 };
 
@@ -29,9 +31,8 @@ const judged: Record<string, number> = {};
 it.each(seeds.filter((_, place) => place % BATCH === 0))(
   `no fact is false or missing in the ${BATCH} runs from seed %i`,
   (first) => {
-    expect(
-      seeds.filter((seed) => seed >= first && seed < first + BATCH).flatMap((seed) => checkSeed(seed, judged)),
-    ).toEqual([]);
+    const batch = seeds.filter((seed) => seed >= first && seed < first + BATCH);
+    expect(reportSeeds(batch, (seed) => checkSeed(seed, judged))).toBe('');
   },
 );
 

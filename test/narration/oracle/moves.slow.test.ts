@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 import { drawHandRun } from '../../../src/sim/fuzz/draw-moves.ts';
 import { listSeeds } from '../../support/scale.ts';
+import { reportSeeds } from '../../timeline/account/oracle/report-seeds.ts';
 import { checkRun } from '../decisions/check-run.ts';
 import { decisionClaims, moveClaims, stateClaims } from './caption-claims.ts';
 import { checkReading, findFalseFacts, findMissingFacts, readRun } from './check-facts.ts';
@@ -32,7 +33,8 @@ function checkSeed(seed: number): readonly string[] {
 it.each(seeds.filter((_, place) => place % BATCH === 0))(
   `facts, decisions and captions are true in the ${BATCH} runs by hand from seed %i`,
   (first) => {
-    expect(seeds.filter((seed) => seed >= first && seed < first + BATCH).flatMap(checkSeed)).toEqual([]);
+    const batch = seeds.filter((seed) => seed >= first && seed < first + BATCH);
+    expect(reportSeeds(batch, checkSeed)).toBe('');
   },
 );
 

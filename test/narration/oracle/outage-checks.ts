@@ -1,12 +1,13 @@
+import type { OutagePart } from '../../../src/narration/facts/fact.ts';
 import { isVoter } from '../../../src/raft/types.ts';
-import type { Checks } from './check.ts';
-import { listUpTo, type Recording } from './recording.ts';
+import type { Checks, Claims } from './check.ts';
+import { listUpTo, type Recording, type Step } from './recording.ts';
 import { areQuorum, hasFollowers, listLeaders, listPeers, listRunning, type NodeState, type State } from './state.ts';
 
 export const outageChecks: Checks<'outage'> = {
   outage: {
     needsSafety: true,
-    judge({ lengthUs, isLowerBound, cause }, { recording, step, earlier, fromIndex }) {
+    judge({ lengthUs, isLowerBound, cause, parts }, { recording, step, earlier, fromIndex }) {
       const { steps, appends, applied, wins } = recording;
       const fromUs = step.atUs - lengthUs;
       const [start = step] = earlier;
@@ -50,6 +51,7 @@ export const outageChecks: Checks<'outage'> = {
           ),
         noWrite: !served.some(({ append, first }) => isInside(append.step) && isInside(first.step)),
         cause: causes[cause],
+        ...judgeParts(parts, lengthUs, during, recording),
       };
     },
     // The first commit of each leader but the first, if no other leader was ready just before it.
@@ -70,10 +72,49 @@ export const outageChecks: Checks<'outage'> = {
   },
 };
 
-/** The newest leader, if a quorum follows it, its no-op is committed, and it takes writes. */
+/** No cause gets more time than it has lasted. An election gets none of the time that surely has another cause. */
+function judgeParts(
+  parts: readonly OutagePart[],
+  lengthUs: number,
+  steps: readonly Step[],
+  recording: Recording,
+): Claims {
+  const { rules, wins } = recording;
+  const fromUs = (steps.at(-1)?.atUs ?? 0) - lengthUs;
+  const measure = (holds: (state: State, atUs: number) => boolean): number =>
+    steps.reduce((sumUs, { atUs, after }, place) => {
+      const spanUs = (steps[place + 1]?.atUs ?? atUs) - Math.max(atUs, fromUs);
+      return spanUs > 0 && holds(after, atUs) ? sumUs + spanUs : sumUs;
+    }, 0);
+  const hasOtherCause = (state: State, atUs: number): boolean => {
+    const [leader] = listLeaders(state);
+    if (leader !== undefined && hasFollowers(rules, state, leader)) return waitsForLease(rules, leader, atUs);
+    const mayRecover = ({ id, configuration }: NodeState): boolean =>
+      areQuorum(rules, configuration, listPeers(state, id));
+    return !listRunning(state).some(mayRecover);
+  };
+  const limitsUs = {
+    'no-quorum': () => measure((state) => lacksQuorum(recording, state)),
+    lease: () => measure((state) => listLeaders(state).some((one) => one.leaseWaitUntilUs > 0)),
+    transfer: () => measure((state) => listLeaders(state).some((one) => one.transfer !== undefined)),
+    election: () => (wins.some(({ step }) => steps.includes(step)) ? lengthUs - measure(hasOtherCause) : 0),
+  };
+  return {
+    sum: parts.length === 0 || parts.reduce((sumUs, part) => sumUs + part.lengthUs, 0) === lengthUs,
+    parts: parts.every((part) => part.lengthUs <= limitsUs[part.cause]()),
+  };
+}
+
+function waitsForLease(rules: Recording['rules'], { leaseWaitUntilUs }: NodeState, atUs: number): boolean {
+  return leaseWaitUntilUs > 0 && !rules.isEarlierLeaseOver(atUs, leaseWaitUntilUs);
+}
+
+/** The newest leader, if a quorum follows it, its no-op is committed, it takes writes, and it waits for no lease. */
 function findReadyLeader({ rules }: Recording, state: State): NodeState | undefined {
   const [leader] = listLeaders(state);
   if (leader === undefined || leader.transfer !== undefined || !hasFollowers(rules, state, leader)) return undefined;
+  // The wait lasts until the leader notices its end.
+  if (waitsForLease(rules, leader, 0)) return undefined;
   return leader.log.some(
     ({ type, term, index }) => type === 'no-op' && term === leader.term && index > leader.commitIndex,
   )
@@ -82,7 +123,7 @@ function findReadyLeader({ rules }: Recording, state: State): NodeState | undefi
 }
 
 /** Returns true if no voter reaches a quorum, in the configuration of some node. */
-function lacksQuorum({ rules }: Recording, state: State): boolean {
+export function lacksQuorum({ rules }: Recording, state: State): boolean {
   const known = [...state.nodes.values()]
     .map(({ configuration }) => configuration)
     .filter(({ voters }) => voters.length > 0);

@@ -31,6 +31,8 @@ export interface NodeState extends Pick<RaftNode, Copied> {
   /** Virtual time. */
   readonly deadlineUs: number;
   readonly leaseUntilUs: number;
+  /** The end of a new leader's wait for an earlier lease. 0 once the leader has noticed that end. */
+  readonly leaseWaitUntilUs: number;
 }
 
 /** The simulator between two steps. Nodes that are down are absent. */
@@ -80,6 +82,7 @@ export function copyNode(host: NodeHost, was: NodeState | undefined): NodeState 
     store: was?.lastApplied === lastApplied ? was.store : new Map(host.store.entries()),
     deadlineUs: momentOfReading(host.clock, host.core.deadlineUs),
     leaseUntilUs: momentOfReading(host.clock, host.core.lease.heldUntilUs),
+    leaseWaitUntilUs: host.core.lease.waitUntilUs > 0 ? momentOfReading(host.clock, host.core.lease.waitUntilUs) : 0,
   };
 }
 

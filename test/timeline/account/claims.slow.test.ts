@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 import { scaled, seedOr } from '../../support/scale.ts';
 import { checkSeed, Findings } from './oracle/check-claims.ts';
+import { reportSeeds } from './oracle/report-seeds.ts';
 
 // TEST_SCALE=2.5 plays 5,000 seeds.
 const SEEDS = scaled(2_000);
@@ -10,9 +11,8 @@ const findings = new Findings();
 const firstSeeds = Array.from({ length: Math.ceil(SEEDS / BATCH) }, (_, batch) => seedOr(1) + batch * BATCH);
 
 it.each(firstSeeds)(`the account makes no false claim in the ${BATCH} runs from seed %i`, (first) => {
-  const known = findings.falseClaims.length;
-  for (let seed = first; seed < first + BATCH; seed += 1) checkSeed(seed, findings);
-  expect(findings.falseClaims.slice(known).join('\n')).toBe('');
+  const batch = Array.from({ length: BATCH }, (_, place) => first + place);
+  expect(reportSeeds(batch, (seed) => checkSeed(seed, findings))).toBe('');
 });
 
 it('a remedy works although a paused candidate has the votes of nodes that it no longer reaches', () => {

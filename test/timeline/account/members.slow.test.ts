@@ -3,6 +3,7 @@ import { listSeeds } from '../../support/scale.ts';
 import { checkRun, Findings } from './oracle/check-claims.ts';
 import { Coverage } from './oracle/coverage.ts';
 import { drawMembersRun } from './oracle/draw-members-run.ts';
+import { reportSeeds } from './oracle/report-seeds.ts';
 import { claimant } from './oracle/sample.ts';
 
 // Without TEST_SCALE these are 100.
@@ -13,11 +14,8 @@ const findings = new Findings();
 it.each(seeds.filter((_, place) => place % BATCH === 0))(
   `the account makes no false claim about members, reads and leases in the ${BATCH} runs from seed %i`,
   (first) => {
-    const known = findings.falseClaims.length;
-    for (const seed of seeds.filter((one) => one >= first && one < first + BATCH)) {
-      checkRun(drawMembersRun(seed), findings);
-    }
-    expect(findings.falseClaims.slice(known).join('\n')).toBe('');
+    const batch = seeds.filter((seed) => seed >= first && seed < first + BATCH);
+    expect(reportSeeds(batch, (seed) => checkRun(drawMembersRun(seed), findings))).toBe('');
   },
 );
 
@@ -31,6 +29,8 @@ it('those runs have each situation, on the running clock and by hand, and test e
     'pending change',
     'changed members',
     'disagreement',
+    'copies on disk',
+    'confirmed copies',
     'cannot (no-majority)',
   ];
   expect(kinds.filter((kind) => findings.tested[kind] === undefined)).toEqual([]);
@@ -63,6 +63,26 @@ describe('The oracle finds the mistake of an account that', () => {
         findPendingChange: (view) => {
           const pending = claimant.findPendingChange(view);
           return pending && { ...pending, changed: view.world.nodes };
+        },
+      },
+    ],
+    [
+      'counts a copy before it is on disk',
+      'copies on disk',
+      {
+        accountOfRequest: (situation, request) => {
+          const account = claimant.accountOfRequest(situation, request);
+          return { ...account, copies: account.copies.map((one) => ({ ...one, count: Math.max(1, one.count) })) };
+        },
+      },
+    ],
+    [
+      'lets the leader know of each copy',
+      'confirmed copies',
+      {
+        accountOfRequest: (situation, request) => {
+          const account = claimant.accountOfRequest(situation, request);
+          return { ...account, confirmed: account.copies };
         },
       },
     ],

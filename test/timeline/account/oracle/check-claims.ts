@@ -37,11 +37,13 @@ function drawSampledRun(seed: number): Run {
 }
 
 /** Plays the run of a seed, and tests the claims of some of its moments. */
-export function checkSeed(seed: number, findings: Findings, claims = claimant): void {
-  checkRun(drawSampledRun(seed), findings, claims);
+export function checkSeed(seed: number, findings: Findings, claims = claimant): readonly string[] {
+  return checkRun(drawSampledRun(seed), findings, claims);
 }
 
-export function checkRun(run: Run, findings: Findings, claims = claimant): void {
+/** Returns the false claims of this run. */
+export function checkRun(run: Run, findings: Findings, claims = claimant): readonly string[] {
+  const known = findings.falseClaims.length;
   const { seed } = run;
   const random = createRandom(seed, 'moments');
   const moments = new Set(
@@ -85,6 +87,7 @@ export function checkRun(run: Run, findings: Findings, claims = claimant): void 
     checkAdvice(sample);
     checkChance(sample);
   }
+  return findings.falseClaims.slice(known);
 }
 
 function* replay(

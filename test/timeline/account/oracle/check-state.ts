@@ -33,6 +33,39 @@ export function checkState(sample: Sample, simulator: Simulator, commits: Commit
   checkLeases(sample, simulator);
   checkChanges(sample, simulator, commits);
   checkDisagreement(sample, simulator);
+  checkCopies(sample, simulator);
+}
+
+/** Judges the latest requests, while the leader that has appended one waits for its commit. */
+function checkCopies({ situation, claims, judge }: Sample, { nodes, disks, world }: Simulator): void {
+  // A disk that was replaced or swapped does not count for its node.
+  if (Object.entries(world.machines).some(([id, one]) => one.disks > 1 || one.drive !== id)) return;
+  for (const request of situation.view.requests.takeLast(2)) {
+    if (request.outcome !== undefined) continue;
+    const { stage, entry, copies, confirmed } = claims.accountOfRequest(situation, request);
+    const leader = stage.type === 'logged' ? nodes.get(stage.node)?.core : undefined;
+    if (entry === undefined || leader?.role !== 'leader' || leader.term !== entry.term) continue;
+    const sets = [leader.configuration.outgoing, leader.configuration.voters].filter(({ length }) => length > 0);
+    const isOnDisk = (id: NodeId): boolean =>
+      disks
+        .get(id)
+        ?.load(id)
+        .entries.some(({ index, term }) => index === entry.index && term === entry.term) === true;
+    // A slow or paused node learns late that its disk has finished.
+    const isNoticed = (id: NodeId): boolean => isOnDisk(id) && (nodes.get(id)?.core.durableIndex ?? 0) >= entry.index;
+    const isTrue = sets.every((voters, row) => {
+      const { count = NaN, voters: size } = copies[row] ?? {};
+      return (
+        size === voters.length && count <= voters.filter(isOnDisk).length && count >= voters.filter(isNoticed).length
+      );
+    });
+    const isKnown = (id: NodeId): boolean =>
+      (id === leader.id ? leader.durableIndex : (leader.progress(id)?.matchIndex ?? 0)) >= entry.index;
+    const known = sets.map((voters) => voters.filter(isKnown).length);
+    const told = confirmed.map(({ count }) => count);
+    judge('confirmed copies', isEqual(told, known), `${request.requestId}: ${told.join()}, but really ${known.join()}`);
+    judge('copies on disk', isTrue, `${request.requestId}: ${JSON.stringify(copies)}`);
+  }
 }
 
 function checkLeases({ situation, claims, judge }: Sample, { nodes, nowUs }: Simulator): void {
