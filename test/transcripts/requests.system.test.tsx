@@ -55,8 +55,14 @@ it('a write has two copies on disk while its leader knows of one', async () => {
 });
 
 it('a refusal that waits is not the answer to a committed write', async () => {
-  const { account } = await play([...start, 'drop all', 'timeout 2', 'deliver 2>1', 'hold 1>c1', 'deliver all']);
-  expect(account).toMatchObject({ stage: { type: 'committed' }, waitingAnswer: 'refusal' });
+  const { text, account } = await play([...start, 'drop all', 'timeout 2', 'deliver 2>1', 'hold 1>c1', 'deliver all']);
+  expect(account?.stage.type).toBe('committed');
+  const toClient = (await screen.control.events()).flatMap(({ event }) =>
+    event.type === 'message-sent' && event.message.type === 'client-reply' ? event.message.outcome.type : [],
+  );
+  expect(toClient).toEqual(['leadership-lost']);
+  expect(text).not.toContain('is committed; an answer waits');
+  await expect(text).toMatchFileSnapshot('requests/waiting-refusal.txt');
 });
 
 it('the example of the README ends with a key that is not applied, and offers the heartbeat that applies it', async () => {
