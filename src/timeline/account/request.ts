@@ -2,6 +2,7 @@ import type { Tallies } from '../../base/tally.ts';
 import type { LogPlace, NodeId } from '../../raft/types.ts';
 import { requestsOf } from '../analysis/requests-of.ts';
 import { isOverwritten, type LoggedEntry } from '../requests/request-life.ts';
+import { isWaiting } from '../run/waiting.ts';
 import { isLinkCut } from '../run/links.ts';
 import { losesAll } from '../run/world.ts';
 import { type MessageView, type NodeView, type RequestView, tellsLog, termAt, type View } from '../view/view.ts';
@@ -25,6 +26,8 @@ export interface RequestAccount {
   readonly copies: Tallies;
   /** The copies that its leader knows of. Empty unless a leader has the entry and has not committed it. */
   readonly confirmed: Tallies;
+  /** A reply to the client that waits for a person. With both kinds it is `result`. */
+  readonly waitingAnswer: 'result' | 'refusal' | undefined;
   /** Every later leader will have the entry, whichever nodes crash and links fail. */
   readonly isSafe: boolean;
 }
@@ -79,6 +82,7 @@ export function accountOfRequest(situation: Situation, request: RequestView): Re
     copies,
     confirmed:
       stage.type === 'logged' && entry !== undefined ? countConfirmed(view, view.nodes[stage.node], entry) : [],
+    waitingAnswer: findWaitingAnswer(view, request),
     isSafe: entry !== undefined && isSafe(situation, entry, copies),
   };
 }
@@ -97,6 +101,19 @@ function countConfirmed(view: View, leader: NodeView | undefined, { index, term 
     configuration,
     (id) => (id === leader.id ? durableIndex : (progress[id]?.matchIndex ?? 0)) >= index,
   );
+}
+
+function findWaitingAnswer({ messages }: View, { client, requestId }: RequestView): RequestAccount['waitingAnswer'] {
+  let found: RequestAccount['waitingAnswer'];
+  for (const one of messages.values()) {
+    const { to, message } = one;
+    if (to !== client || message.type !== 'client-reply' || message.requestId !== requestId || !isWaiting(one)) {
+      continue;
+    }
+    if ('result' in message.outcome) return 'result';
+    found = 'refusal';
+  }
+  return found;
 }
 
 /** The number of committed entries of a request that was sent again. Only the first had an effect (§8). */
