@@ -83,13 +83,11 @@ export function leaseFacts({ lease, role }: NodeView, machine: Machine | undefin
     if (promisedTo !== undefined && promisedUntilUs > nowUs) {
       lines.push(`As far as it knows, ${promisedTo} can hold a lease for ${timeLeft(promisedUntilUs, nowUs)}.`);
     }
-  } else {
-    if (heldUs > nowUs) {
-      lines.push(`Lease: ${timeLeft(heldUs, nowUs)} left, in which it answers reads alone (thesis §6.4.1).`);
-    }
-    if (waitUntilUs > nowUs) {
-      lines.push(`Commits nothing for ${timeLeft(waitUntilUs, nowUs)}: the previous leader can still hold a lease.`);
-    }
+  } else if (waitUntilUs > nowUs) {
+    // Its own lease can already run, but it cannot use that lease yet.
+    lines.push(`Commits nothing for ${timeLeft(waitUntilUs, nowUs)}: the previous leader can still hold a lease.`);
+  } else if (heldUs > nowUs) {
+    lines.push(`Lease: ${timeLeft(heldUs, nowUs)} left (thesis §6.4.1).`);
   }
   if (machine === undefined) return lines;
   const { clock } = machine;

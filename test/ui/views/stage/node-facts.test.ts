@@ -26,13 +26,26 @@ test('the notes on a node show the rest of a lease, and the drift of its clock',
     if (node === undefined) throw new Error(`There is no ${id}.`);
     return leaseFacts(node, view.world.machines[id], nowUs);
   };
-  expect(factsOf('n1')).toEqual([expect.stringMatching(/^Lease: \d+ ms left, in which it answers reads alone/)]);
+  expect(factsOf('n1')).toEqual([expect.stringMatching(/^Lease: \d+ ms left \(thesis §6\.4\.1\)\.$/)]);
   expect(factsOf('n2')).toEqual([
     expect.stringMatching(/^As far as it knows, n1 can hold a lease for \d+ ms\.$/),
     'Its clock runs 2 % slow.',
   ]);
   expect(factsOf('n1', simulator.nowUs + 1_000_000)).toEqual([]);
   expect(factsOf('n2', simulator.nowUs + 1_000_000)).toEqual(['Its clock runs 2 % slow and is 20 ms behind.']);
+});
+
+test('the notes on a leader that waits out an earlier lease do not show a lease of its own', () => {
+  const simulator = new Simulator({ seed: 4, config: { ...config, leases: { ...leasesToSee, durationMs: 2_000 } } });
+  simulator.act({ type: 'time-out-now', node: 'n1' });
+  simulator.advance(400_000);
+  simulator.act({ type: 'kill', node: 'n1' });
+  simulator.advance(1_400_000);
+  const { nodes } = fold(initialView(config), simulator.takeEvents());
+  const leader = [nodes['n2'], nodes['n3']].find((node) => node?.role === 'leader');
+  if (leader === undefined) throw new Error('There is no new leader.');
+  expect(leader.lease.heldUntilUs).toBeGreaterThan(simulator.nowUs);
+  expect(leaseFacts(leader, undefined, simulator.nowUs)).toEqual([expect.stringMatching(/^Commits nothing for /)]);
 });
 
 test('the notes on a node show its election timer, unless the node is halted', () => {
