@@ -141,3 +141,21 @@ it('a new leader names no holder of the lease once the old leader is down', asyn
   const words = await play('lease-of-dead-leader', 'reset lease 2000; +1000; kill leader; +1000');
   expect(words['headline']).toMatch(/waits, because an earlier lease may still run\.$/);
 });
+
+it('a learner that has missed its promotion is not said to have no vote', async () => {
+  const words = await play(
+    'missed-promotion',
+    `${WITH_LEARNER}; promote 4; drop 1>4; deliver all; kill 1; timeout 2; deliver 2>3; deliver 3>2; deliver 2>4; deliver 4>2`,
+  );
+  // n2 needs 3 of 4 votes, so it has counted that of n4.
+  expect(words['headline']).toMatch(/^n2 is the leader/);
+  expect(words['n4']).toContain('Receives the log as a learner (thesis §4.2.1).');
+});
+
+it('a cut between the old and the new voters is not counted in one set alone', async () => {
+  const words = await play(
+    'cut-between-sets',
+    'reset nodes 2; by-hand on; timeout 1; deliver all; add 3 learner; deliver all; members 3 joint; deliver all; isolate 3',
+  );
+  expect(words['headline']).toBe('No quorum | No node reaches both majorities.');
+});

@@ -52,7 +52,7 @@ function describePart(id: NodeId, configuration: Configuration): string {
     case 'learner':
       return joining.includes(id)
         ? 'Receives the log, and gets a vote once it has caught up (thesis §4.2.1).'
-        : 'Receives the log and has no vote (thesis §4.2.1).';
+        : 'Receives the log as a learner (thesis §4.2.1).';
     case 'voter':
       return isJoint(configuration)
         ? `Votes in both configurations. ${joint}`

@@ -72,7 +72,10 @@ function countVoters(loss: QuorumLoss): string {
   const needed = `${neededIn(tally)} needed`;
   if (nodesWith(loss, 'unreachable').length > 0) return `${voters} in reach, ${needed}`;
   if (isByLoss(loss)) return `100 % loss: ${voters} in reach, ${needed}`;
-  if (counted === 'connected') return `no node reaches more than ${voters}, ${needed}`;
+  if (counted === 'connected') {
+    // The tally is that of one node. In a joint configuration, another node can reach more of that set.
+    return set === undefined ? `no node reaches more than ${voters}, ${needed}` : 'no node reaches both majorities';
+  }
   // A node that lost its disk may run, but does not count.
   return `${voters} ${nodesWith(loss, 'lost-disk').length > 0 ? 'able to vote' : 'running'}, ${needed}`;
 }

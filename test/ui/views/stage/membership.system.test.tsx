@@ -107,7 +107,7 @@ describe('The tooltips', () => {
     expect(facts('n2')).toContain('One of 5 voters; a majority is 3.');
     await screen.control.addNode({ voter: false });
     await advanceBy();
-    expect(facts('n6')).toContain('Receives the log and has no vote (thesis §4.2.1).');
+    expect(facts('n6')).toContain('Receives the log as a learner (thesis §4.2.1).');
     expect(facts('n6')).not.toContain('Election timer');
     await screen.control.act({ type: 'start-node', node: 'n7' });
     await screen.frame();
