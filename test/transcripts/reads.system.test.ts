@@ -138,3 +138,10 @@ it('a read by lease names the recorded reason for its round, and none without a 
   expect(readAt(await endOf(scenes['leases-off']))?.fallback).toBe('off');
   expect(readAt(await endOf(scenes['leases-off'], false))?.fallback).toBe('unknown');
 });
+
+it('the copies of a write are called voters if a learner has one too', async () => {
+  const write = ['timeout 1', '+300', 'add learner', '+300', 'x=1', '+300'];
+  const sentenceWith = async (nodes: number) => wordsAt(await endOf([`reset nodes ${nodes}`, ...write]))[0];
+  expect(await sentenceWith(1)).toBe('is safe: the only voter has it on disk.');
+  expect(await sentenceWith(3)).toBe('is safe: 3 of 3 voters have it on disk.');
+});

@@ -23,7 +23,7 @@ export function describeProgress(situation: Situation, request: RequestView, isP
   const account = accountOfRequest(situation, request);
   const { stage } = account;
   const read = accountOfRead(situation, request);
-  if (outcome?.type === 'committed') return describeSuccess(request, outcome, account, read);
+  if (outcome?.type === 'committed') return describeSuccess(situation, request, outcome, account, read);
   if (outcome?.type === 'failed') return `failed. ${outcome.reason}`;
   if (outcome !== undefined && stage.type === 'abandoned') {
     if (stage.fate === 'overwritten') return OVERWRITTEN;
@@ -116,16 +116,18 @@ function describeDelay({ node, delay }: Extract<Stage, { readonly type: 'sent' }
 }
 
 /** Says how certain a committed write is. */
-function describeCommit({ isSafe, copies }: RequestAccount): string {
+function describeCommit({ view }: Situation, { isSafe, copies }: RequestAccount): string {
   const [tally] = copies;
   if (!isSafe || tally === undefined) return 'was committed.';
   if (copies.length > 1) return 'is safe: both majorities have it on disk.';
-  return `is safe: ${tally.voters === 1 ? 'the only node has' : `${tally.count} of ${tally.voters} nodes have`} it on disk.`;
+  const noun = tally.voters === view.world.nodes.length ? 'node' : 'voter';
+  return `is safe: ${tally.voters === 1 ? `the only ${noun} has` : `${tally.count} of ${tally.voters} ${noun}s have`} it on disk.`;
 }
 
 type Committed = Extract<RequestOutcome, { readonly type: 'committed' }>;
 
 function describeSuccess(
+  situation: Situation,
   { operation }: RequestView,
   { result }: Committed,
   account: RequestAccount,
@@ -141,7 +143,7 @@ function describeSuccess(
   }
   const key = shown(operation.key);
   const effect = operation.type === 'append' ? ` The new value of ${key} is ${shown(result.value ?? '')}.` : '';
-  return `${describeCommit(account)}${effect}`;
+  return `${describeCommit(situation, account)}${effect}`;
 }
 
 /** The exact facts of a request: its index, the node that answered, and why it was sent again. */
