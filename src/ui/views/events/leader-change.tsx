@@ -94,7 +94,7 @@ export function LeaderChangeCost({ timeline, change }: LeaderChangeCostProps) {
       <span>
         {lostLease && `${lostLease}. `}
         {cause ??
-          `A shorter election timeout (here ${countOf(min)} to ${countOf(max)} ms) and faster links and disks shorten this. ` +
+          `A shorter election timeout (here ${countOf(min)} to ${countOf(max)} ms) and faster links and disks shorten the election. ` +
             `Clients also wait up to ${countOf(waitMs)} ms for a node that does not answer.`}
       </span>
     </>
