@@ -62,9 +62,7 @@ export const requestWords: Wordings<'submission' | 'redirect' | 'retry' | 'appen
         };
       }),
     long: ({ operation, node, leader, isFirstAttempt }) =>
-      isFirstAttempt
-        ? `${nameRequest(operation)} went to ${node} first, which named ${leader} as the leader.`
-        : undefined,
+      isFirstAttempt ? `${nameRequest(operation)} went to ${node}, which named ${leader} as the leader.` : undefined,
   },
   retry: {
     part: 'step',
