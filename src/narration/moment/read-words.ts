@@ -1,8 +1,8 @@
 import { describeTallies } from '../../base/tally.ts';
 import { findLeaseWait } from '../../timeline/account/leases.ts';
-import type { Fallback } from '../../timeline/account/read-steps.ts';
 import type { ReadAccount } from '../../timeline/account/read.ts';
 import type { Situation } from '../../timeline/account/situation.ts';
+import type { Fallback } from '../../timeline/requests/read-steps.ts';
 
 /** Each is about the moment at which the read reached the leader. */
 const fallbackReasons: Readonly<Record<Fallback, string>> = {

@@ -169,7 +169,9 @@ export function describeOutcome(request: RequestView, read?: ReadAccount): strin
       // A command that the log does not contain.
       if (outcome.result.type === 'refused' && outcome.index === 0) return `refused by ${by}${retried}`;
       if (outcome.via === undefined) return `committed${atIndex(outcome.index)} by ${by}${retried}`;
-      if (outcome.via === 'stale') return `answered by ${node ?? 'one node'} alone; may be out of date`;
+      if (outcome.via === 'stale') {
+        return `answered by ${(read ?? request).node ?? 'one node'} alone; may be out of date`;
+      }
       return `read via ${outcome.via}${atIndex(outcome.index)} by ${by}${read === undefined ? '' : describeFallback(read)}${retried}`;
     case 'failed':
       return `failed: ${outcome.reason}${tries}`;

@@ -1,10 +1,11 @@
 import type { Tallies } from '../../base/tally.ts';
 import type { ClientReadMode } from '../../kv/command.ts';
 import type { NodeId } from '../../raft/types.ts';
+import { requestsOf } from '../analysis/requests-of.ts';
+import type { Fallback, Visit } from '../requests/read-steps.ts';
+import type { ReadTrail } from '../requests/request-life.ts';
 import { rulesIn, tallyVoters } from '../view/quorum.ts';
 import type { RequestView, View } from '../view/view.ts';
-import type { Fallback, Visit } from './read-steps.ts';
-import { findReadTrail, type ReadTrail } from './read-trail.ts';
 import type { Situation } from './situation.ts';
 
 /** The way that a read takes, and how far it has come on the node that the client asks. */
@@ -34,8 +35,9 @@ export function accountOfRead(
   const mode = operation.mode ?? config.reads ?? 'log';
   const answer = outcome?.type === 'committed' ? outcome : undefined;
   const way = answer === undefined ? mode : (answer.via ?? 'log');
-  const trail = way === 'log' ? undefined : findReadTrail(timeline, request, view.eventCount);
-  const node = answer === undefined ? request.node : findAnswerer(request, trail, way);
+  const life = requestsOf(timeline).find(request);
+  const trail = way === 'log' ? undefined : life?.trails?.filter(({ position }) => position < view.eventCount).at(-1);
+  const node = answer === undefined ? request.node : (life?.end?.source ?? findAnswerer(request, trail, way));
   const visit = withoutLostState(view, node, trail?.visits[node ?? '']);
   const hasFallenBack = mode === 'lease' && (answer === undefined ? visit?.via : way) === 'read-index';
   return {
@@ -49,7 +51,7 @@ export function accountOfRead(
   };
 }
 
-/** The answer to an earlier attempt can arrive first. Undefined if several nodes have answered in that way. */
+/** For events without the clerk's record. The answer to an earlier attempt can arrive first. Undefined if several nodes have answered in that way. */
 function findAnswerer(request: RequestView, trail: ReadTrail | undefined, way: ClientReadMode): NodeId | undefined {
   if (request.attempts < 2) return request.node;
   const answered = Object.entries(trail?.visits ?? {}).filter(([, one]) => one?.step === 'answered' && one.via === way);

@@ -38,6 +38,10 @@ export class EntryTracker {
     return this.lives.find((life) => life.submittedUs === submittedUs && life.requestId === requestId);
   }
 
+  findLatest(requestId: string): RequestLife | undefined {
+    return this.#byId.get(requestId);
+  }
+
   follow(life: RequestLife): void {
     this.#byId.set(life.requestId, life);
     const oldest = this.lives.push(life) > MAX_REQUESTS ? this.lives.shift() : undefined;

@@ -4,6 +4,7 @@ import { isLoadClient } from '../run/load.ts';
 import { leadershipEvents } from '../view/fold.ts';
 import type { RequestView, View } from '../view/view.ts';
 import { type EntryListener, EntryTracker } from './entry-tracker.ts';
+import { ReadTracker } from './read-tracker.ts';
 import type { RequestLife } from './request-life.ts';
 
 /** The most troubled requests that are kept. */
@@ -18,6 +19,7 @@ const MAX_TROUBLED = 50_000;
  */
 export class RequestIndex {
   readonly #entries: EntryTracker;
+  readonly #reads = new ReadTracker();
   /** In traces of other programs two clients can use the same id, so the keys have both. */
   readonly #open = new Map<string, RequestLife>();
   /** In the order of their ends. */
@@ -52,6 +54,11 @@ export class RequestIndex {
       const isUpset = event.type === 'action' ? event.action.type !== 'request' : leadershipEvents.has(event.type);
       if (isUpset) this.#lastUpset = position;
       this.#entries.add(timed, position, findBefore);
+      if (event.type === 'message-sent' && event.message.type === 'client-read') {
+        const read = this.#entries.findLatest(event.message.requestId);
+        if (read !== undefined) this.#reads.follow(read, position);
+      }
+      this.#reads.add(timed, position);
       return undefined;
     }
     const { requestId } = event;
@@ -87,6 +94,7 @@ export class RequestIndex {
     }
     life.end = { outcome: event.outcome, position, atUs, source: isAnswered ? lastAttempt?.from : undefined };
     this.#open.delete(key);
+    this.#reads.forget(life);
     if (!isAnswered || attempts.length > 1 || (life.position ?? -1) < this.#lastUpset) this.#troubled.push(life);
     return life;
   }

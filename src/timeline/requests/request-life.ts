@@ -2,6 +2,7 @@ import type { Setback } from '../../kv/attempt-result.ts';
 import type { RequestOutcome } from '../../kv/client-message.ts';
 import type { LogPlace, NodeId } from '../../raft/types.ts';
 import type { RequestView } from '../view/view.ts';
+import type { Visit } from './read-steps.ts';
 
 // A `position` is the index of an event. Each step has one, so that a reader can leave out all that follows the moment it shows.
 
@@ -21,6 +22,15 @@ export interface LoggedEntry extends LogPlace {
   deletion?: number;
   /** The position from which neither this nor an earlier entry of the request could commit. */
   overwrite?: number;
+}
+
+/** Where a read outside the log is after the event at `position`. */
+export interface ReadTrail {
+  readonly position: number;
+  /** A client that retries can leave its read on several nodes. */
+  readonly visits: Readonly<Record<NodeId, Visit | undefined>>;
+  /** The nodes record their checks. */
+  readonly isRecorded: boolean;
 }
 
 export interface RequestEnd {
@@ -47,6 +57,8 @@ export interface RequestLife extends Pick<RequestView, 'requestId' | 'client' | 
   duplicate?: { readonly entry: LoggedEntry; readonly position: number };
   /** The position at which one of its entries was applied, or can have been out of sight. */
   application?: number;
+  /** Of a read outside the log: one for each event that has moved it. */
+  trails?: ReadTrail[];
 }
 
 /** Returns true if, before the event at `end`, a log has deleted an entry of the write and none can commit any more. */

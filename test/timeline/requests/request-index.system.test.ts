@@ -50,7 +50,8 @@ it('the records and the events alone give the same lives in random runs', () => 
     expect(lives).toHaveLength(timeline.view.requests.size);
     const recalled = readWithoutRecords(timeline);
     for (const [place, life] of lives.entries()) {
-      expect(recalled[place], `seed ${seed}`).toEqual(life);
+      // Only the records tell the confirmations of a read.
+      expect({ ...recalled[place], trails: undefined }, `seed ${seed}`).toEqual({ ...life, trails: undefined });
       for (const { setback } of life.attempts) seen.add(setback?.cause ?? 'result');
       if (isOverwritten(life)) seen.add('overwritten');
       if (life.duplicate !== undefined) seen.add('duplicate');

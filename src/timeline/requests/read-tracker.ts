@@ -1,27 +1,43 @@
 import type { NodeId } from '../../raft/types.ts';
 import type { AnyMessage, TimelineEvent } from '../events/event.ts';
 import type { RecordedCheck, TurnRecord } from '../events/turn-record.ts';
-import type { Timeline } from '../timeline.ts';
-import { MAX_REQUESTS, type RequestView } from '../view/view.ts';
 import { beginVisit, continueVisit, type Observation, type Visit } from './read-steps.ts';
+import type { ReadTrail, RequestLife } from './request-life.ts';
 
-// Searches the timeline for the steps of a read outside the log. It reads each event once, and keeps each change for earlier moments.
+/** Each followed read costs time at every event. */
+const MAX_FOLLOWED_READS = 50;
 
-export interface ReadTrail {
-  /** A client that retries can leave its read on several nodes. */
-  readonly visits: Readonly<Record<NodeId, Visit | undefined>>;
-  /** The nodes record their checks. */
-  readonly isRecorded: boolean;
+/** The part of the index that follows reads outside the log, from their first message to their end. */
+export class ReadTracker {
+  /** Oldest first. */
+  readonly #followed = new Map<RequestLife, FollowedRead>();
+
+  /** Call it before `add`, for an event that sends the read. */
+  follow(life: RequestLife, position: number): void {
+    if (life.trails !== undefined || life.end !== undefined) return;
+    life.trails = [];
+    this.#followed.set(life, new FollowedRead(life.requestId, life.trails));
+    const [oldest] = this.#followed.keys();
+    if (oldest === undefined || this.#followed.size <= MAX_FOLLOWED_READS) return;
+    // Its last step would otherwise stand for ever.
+    oldest.trails?.push({ position, visits: {}, isRecorded: false });
+    this.forget(oldest);
+  }
+
+  forget(life: RequestLife): void {
+    this.#followed.delete(life);
+  }
+
+  add(timed: TimelineEvent, position: number): void {
+    for (const read of this.#followed.values()) read.add(timed, position);
+  }
 }
 
-class Search {
+class FollowedRead {
   readonly #requestId: string;
-  /** The trail after the event at each position that has changed it. */
-  readonly changes: { readonly position: number; readonly trail: ReadTrail }[] = [];
-  /** The position of the next event. */
-  next: number;
-  hasEnded = false;
-  #trail: ReadTrail = { visits: {}, isRecorded: false };
+  readonly #trails: ReadTrail[];
+  /** Of the current event. */
+  #position = 0;
   /** The messages with the read, and the requests for a read index, by their ids. */
   readonly #messages = new Map<string, AnyMessage>();
   /** By `leader follower`: the token of the last request for a read index that has arrived. */
@@ -31,14 +47,18 @@ class Search {
   /** The current turn of each node, and how many messages it has received. */
   readonly #turns = new Map<NodeId, { readonly record: TurnRecord; received: number }>();
 
-  constructor(requestId: string, next: number) {
+  constructor(requestId: string, trails: ReadTrail[]) {
     this.#requestId = requestId;
-    this.next = next;
+    this.#trails = trails;
   }
 
-  follow({ actor, event, turn, cause }: TimelineEvent): void {
+  get #visits(): ReadTrail['visits'] {
+    return this.#trails.at(-1)?.visits ?? {};
+  }
+
+  add({ actor, event, turn, cause }: TimelineEvent, position: number): void {
+    this.#position = position;
     if (turn !== undefined) this.#turns.set(actor, { record: turn, received: 0 });
-    if (event.type === 'request-ended' && event.requestId === this.#requestId) this.hasEnded = true;
     // A follower asks once its only read is queued, or once its earlier request is answered.
     if (event.type === 'read-queued' ? event.waiting === 1 : event.type === 'reads-ready') this.#idle.add(actor);
     const message = event.type === 'message-sent' ? event.message : undefined;
@@ -55,7 +75,7 @@ class Search {
       isNewRequest: message?.type === 'read-index' && this.#idle.delete(actor) && cause === undefined,
       tokenFrom: (node) => this.#tokens.get(`${actor} ${node}`),
     };
-    for (const [node, visit] of Object.entries(this.#trail.visits)) {
+    for (const [node, visit] of Object.entries(this.#visits)) {
       if (visit !== undefined) this.#change(node, continueVisit(visit, node, this.#requestId, seen));
     }
     if (event.type === 'message-received') this.#receive(actor, event);
@@ -68,7 +88,7 @@ class Search {
       this.#tokens.set(`${node} ${received.from}`, message?.type === 'read-index' ? message.token : undefined);
     }
     // One answer serves a read and its repeats.
-    const isWaiting = (this.#trail.visits[node]?.step ?? 'answered') !== 'answered';
+    const isWaiting = (this.#visits[node]?.step ?? 'answered') !== 'answered';
     if (message?.type === 'client-read' && !isWaiting) this.#change(node, beginVisit(message.mode, checks));
   }
 
@@ -83,28 +103,9 @@ class Search {
   }
 
   #change(node: NodeId, visit: Visit | undefined): void {
-    const { visits } = this.#trail;
+    const visits = this.#visits;
     if (visits[node] === visit) return;
-    this.#trail = { visits: { ...visits, [node]: visit }, isRecorded: this.#turns.size > 0 };
-    this.changes.push({ position: this.next, trail: this.#trail });
+    const isRecorded = this.#turns.size > 0;
+    this.#trails.push({ position: this.#position, visits: { ...visits, [node]: visit }, isRecorded });
   }
-}
-
-const searches = new WeakMap<Timeline, Map<string, Search>>();
-
-/** Returns the trail before the event at `end`. Undefined if no node has received the read, or the timeline has dropped a part. */
-export function findReadTrail(timeline: Timeline, request: RequestView, end: number): ReadTrail | undefined {
-  const { requestId, submittedUs } = request;
-  const known = searches.get(timeline) ?? new Map<string, Search>();
-  searches.set(timeline, known);
-  const key = `${submittedUs} ${requestId}`;
-  const search = known.get(key) ?? new Search(requestId, timeline.indexAt(submittedUs - 1) + 1);
-  if (!search.hasEnded && search.next < Math.min(timeline.first, end)) return undefined;
-  known.set(key, search);
-  if (known.size > MAX_REQUESTS) known.delete(known.keys().next().value ?? '');
-  for (; !search.hasEnded && search.next < Math.min(end, timeline.length); search.next += 1) {
-    const event = timeline.at(search.next);
-    if (event !== undefined) search.follow(event);
-  }
-  return search.changes.filter(({ position }) => position < end).at(-1)?.trail;
 }
