@@ -1,4 +1,5 @@
 import type { Tallies } from '../../base/tally.ts';
+import type { Setback } from '../../kv/attempt-result.ts';
 import type { RequestOutcome } from '../../kv/client-message.ts';
 import type { Operation } from '../../kv/command.ts';
 import type { RaftEvent } from '../../raft/event.ts';
@@ -218,12 +219,6 @@ export type RequestFact = { readonly requestId: string; readonly operation: Oper
       readonly isOverwritten: boolean;
     }
 );
-
-/** An attempt without a result. `refused`: the node was busy, full, behind, or in a transfer. `resent`: a person did not wait for the answer. */
-export interface Setback {
-  readonly from: NodeId;
-  readonly cause: 'no-answer' | 'resent' | 'redirect' | 'no-leader' | 'leadership-lost' | 'refused' | 'unknown';
-}
 
 /** `author` appended the entry, and `by` applied it first. */
 export interface Commit {

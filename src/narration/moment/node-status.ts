@@ -128,13 +128,3 @@ export function leaderTrouble(shown: Pick<Situation, 'view' | 'config'>, id: Nod
 export function tallyVotes(node: NodeView, rules: Rules): Tallies {
   return tellsVotes(node) ? tallyVoters(rules, node.configuration, (id) => node.votes[id] === true) : [];
 }
-
-/** The copies of an entry that a leader knows of. */
-export function tallyConfirmed(leader: NodeView, index: number, rules: Rules): Tallies {
-  const { id: own, configuration, progress, durableIndex } = leader;
-  return tallyVoters(
-    rules,
-    configuration,
-    (id) => (id === own ? durableIndex : (progress[id]?.matchIndex ?? 0)) >= index,
-  );
-}

@@ -1,10 +1,11 @@
 import { shown } from '../../base/text.ts';
+import type { Setback } from '../../kv/attempt-result.ts';
 import type { ClientReadMode } from '../../kv/command.ts';
 import { accountOfRequest, findIdleLeader, type RequestAccount, type Stage } from '../../timeline/account/request.ts';
 import type { Situation } from '../../timeline/account/situation.ts';
 import { isQuorum } from '../../timeline/view/quorum.ts';
 import type { RequestView } from '../../timeline/view/view.ts';
-import type { RequestFact, Setback } from '../facts/fact.ts';
+import type { RequestFact } from '../facts/fact.ts';
 import { chipLabel } from '../names/followed-writes.ts';
 import { nameRequest } from '../names/report-names.ts';
 import { cite, markIfBroken } from './rules.ts';

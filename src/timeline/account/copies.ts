@@ -1,8 +1,9 @@
 import type { Tallies } from '../../base/tally.ts';
+import type { Rules } from '../../raft/rules.ts';
 import type { LogPlace } from '../../raft/types.ts';
 import { presentConfiguration } from '../view/membership.ts';
 import { lastIndexOf, type NodeView, termAt, type View } from '../view/view.ts';
-import { tally } from '../view/quorum.ts';
+import { tally, tallyVoters } from '../view/quorum.ts';
 import type { Situation } from './situation.ts';
 
 /**
@@ -19,6 +20,16 @@ export function countCopies(situation: Pick<Situation, 'view' | 'config'>, entry
     const isIntact = view.world.machines[id]?.damage.every(({ type }) => type === 'torn-write') !== false;
     return node !== undefined && isIntact && hasOnDisk(view, node, entry);
   });
+}
+
+/** The copies of an entry that a leader knows of. */
+export function tallyConfirmed(leader: NodeView, index: number, rules: Rules): Tallies {
+  const { id: own, configuration, progress, durableIndex } = leader;
+  return tallyVoters(
+    rules,
+    configuration,
+    (id) => (id === own ? durableIndex : (progress[id]?.matchIndex ?? 0)) >= index,
+  );
 }
 
 /** Returns true if some node has committed the entry. */

@@ -7,11 +7,12 @@ import { isLinkCut } from '../run/links.ts';
 import { losesAll } from '../run/world.ts';
 import { type MessageView, type NodeView, type RequestView, tellsLog, termAt, type View } from '../view/view.ts';
 import { accountOf, isStandstill } from './account.ts';
-import { countCopies, isCommitted, isReplaced } from './copies.ts';
+import { countCopies, isCommitted, isReplaced, tallyConfirmed } from './copies.ts';
 import { endOfLog } from './elections.ts';
 import { findLeaders } from './leaders.ts';
+import { findLeaseWait } from './leases.ts';
 import { canTalk, isRunning } from './network.ts';
-import { isQuorum, rulesIn, tally, tallyVoters } from '../view/quorum.ts';
+import { isQuorum, rulesIn, tally } from '../view/quorum.ts';
 import { isReloadAt } from './recent-actions.ts';
 import { chooseEntry, isHeld, listEntries } from './request-entry.ts';
 import { hasBrokenRules, hasLyingDisk, type Situation } from './situation.ts';
@@ -95,12 +96,7 @@ function countConfirmed(view: View, leader: NodeView | undefined, { index, term 
   ) {
     return [];
   }
-  const { configuration, durableIndex, progress } = leader;
-  return tallyVoters(
-    rulesIn(view),
-    configuration,
-    (id) => (id === leader.id ? durableIndex : (progress[id]?.matchIndex ?? 0)) >= index,
-  );
+  return tallyConfirmed(leader, index, rulesIn(view));
 }
 
 function findWaitingAnswer({ messages }: View, { client, requestId }: RequestView): RequestAccount['waitingAnswer'] {
@@ -184,14 +180,14 @@ function findStage(
 }
 
 function findNeed(situation: Situation, entry: LogPlace, copies: Tallies, leader: NodeView | undefined): Need {
-  const { view, nowUs } = situation;
+  const { view } = situation;
   const isOnMajority = isQuorum(copies);
   if (isOnMajority && leader?.term !== entry.term && !isOfLatestTerm(view, entry)) return 'own-term';
   if (leader === undefined || !isRunning(view, leader)) return 'leader';
   if (!canGetMajority(situation, leader, entry)) return 'reach';
   if (leader.term !== entry.term) return isOnMajority ? 'own-term' : 'copies-and-own-term';
   if (!isOnMajority) return 'copies';
-  return (leader.lease.waitUntilUs ?? 0) > nowUs ? 'lease' : 'replies';
+  return findLeaseWait(situation, leader.id) === undefined ? 'replies' : 'lease';
 }
 
 /** Replies that the leader has, and those that can still come, count too. So a leader that is cut off can commit an earlier write. */

@@ -1,5 +1,6 @@
 import { isDeepStrictEqual as isEqual } from 'node:util';
-import type { Commit, FactOf, RequestFact, Setback } from '../../../src/narration/facts/fact.ts';
+import type { Setback } from '../../../src/kv/attempt-result.ts';
+import type { Commit, FactOf, RequestFact } from '../../../src/narration/facts/fact.ts';
 import type { LogPlace } from '../../../src/raft/types.ts';
 import type { Checks, Claims, Scene } from './check.ts';
 import { listUpTo, type Logged, type Recording, type Step } from './recording.ts';

@@ -2,6 +2,7 @@ import { Lock } from 'lucide-react';
 import { type CSSProperties, memo, useMemo } from 'react';
 import type { Tallies, TallyUnit } from '../../../base/tally.ts';
 import type { NodeId } from '../../../raft/types.ts';
+import { tallyConfirmed } from '../../../timeline/account/copies.ts';
 import { accountOfRead } from '../../../timeline/account/read.ts';
 import { findEntry } from '../../../timeline/account/request-entry.ts';
 import { isFlooded } from '../../../timeline/view/busy.ts';
@@ -11,7 +12,6 @@ import { termAt } from '../../../timeline/view/view.ts';
 import { usePlayground } from '../../state/hooks.ts';
 import type { Playground } from '../../state/store.ts';
 import { chipLabel, followedWrites } from '../../../narration/names/followed-writes.ts';
-import { tallyConfirmed } from '../../../narration/moment/node-status.ts';
 import { MajorityMark, measureMajorityMark } from '../../widgets/majority-mark.tsx';
 import { type Emphasis, useEmphasis } from '../../state/emphasis.ts';
 import { rulesIn } from '../../../timeline/view/quorum.ts';
@@ -106,7 +106,7 @@ function findWriteOn(
       state: hide.includes('commits') ? 'neutral' : isLocked ? 'locked' : 'open',
       hue: termColor(entry.term, view.termHues),
       label: chipLabel(request.operation, labels),
-      tallies: isCounting ? tallyConfirmed(node, entry.index, rulesIn(playground.config)) : [],
+      tallies: isCounting ? tallyConfirmed(node, entry.index, rulesIn(view)) : [],
       unit: 'copy',
       note: isCounting ? KNOWN_COPIES : '',
     };
