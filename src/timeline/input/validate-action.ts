@@ -12,7 +12,7 @@ import { actionSchema, faultOf, MAX_NODES } from '../run/run-schema.ts';
 import { isInFlight } from '../view/fold-messages.ts';
 import { listedLinks } from '../describe/words.ts';
 import { refusalSentence } from '../describe/describe-membership.ts';
-import { hasOtherDisk, missingVotes, presentConfiguration } from '../view/membership.ts';
+import { hasOtherDisk, missingVotes } from '../view/membership.ts';
 import type { View } from '../view/view.ts';
 import { changeWorld, type World } from '../run/world.ts';
 import { countOf, listed } from '../../base/text.ts';
@@ -321,14 +321,15 @@ function cannotChange(
   const cannotAct = standsStill(world, from, view);
   if (cannotAct !== undefined) return cannotAct;
   const refusal = view && findMembershipRefusal({ ...view, world }, from, change);
-  return refusal && (describeLostDisks(view, refusal) ?? refusalSentence(refusal, from));
+  return refusal && (describeLostDisks(view, from, refusal) ?? refusalSentence(refusal, from));
 }
 
 /** The leader only knows that a voter is silent. Says so if that voter runs, but has lost its disk. */
-function describeLostDisks(view: View, { reason, missing }: RefusedChange): string | undefined {
-  if (reason !== 'no-majority-answers' || missing === undefined) return undefined;
+function describeLostDisks(view: View, leader: NodeId, { reason, missing }: RefusedChange): string | undefined {
+  const configuration = view.nodes[leader]?.configuration;
+  if (reason !== 'no-majority-answers' || missing === undefined || configuration === undefined) return undefined;
   const { voters, silent } = missing;
-  const lost = silent.filter((id) => hasOtherDisk(view, presentConfiguration(view), id));
+  const lost = silent.filter((id) => hasOtherDisk(view, configuration, id));
   if (silent.length - lost.length >= missingVotes(voters, silent.length)) return undefined;
   const disks = lost.length === 1 ? 'its disk' : 'their disks';
   return `${listed(lost)} lost ${disks} too, so no majority would be left.`;
