@@ -5,6 +5,7 @@ import { type Narrated, situationOf } from '../../src/narration/narrated.ts';
 import { findLease, findLeaseWait } from '../../src/timeline/account/leases.ts';
 import { accountOfRead, type ReadAccount } from '../../src/timeline/account/read.ts';
 import { withoutRecord } from '../../src/timeline/events/event.ts';
+import { Timeline } from '../../src/timeline/timeline.ts';
 import { pasteLines, startFreshCluster } from '../support/by-hand-scenes.ts';
 import { narrateEvents } from '../support/narrated.ts';
 import { readRecordedEvents } from '../support/recorded-events.ts';
@@ -144,4 +145,17 @@ it('the copies of a write are called voters if a learner has one too', async () 
   const sentenceWith = async (nodes: number) => wordsAt(await endOf([`reset nodes ${nodes}`, ...write]))[0];
   expect(await sentenceWith(1)).toBe('is safe: the only voter has it on disk.');
   expect(await sentenceWith(3)).toBe('is safe: 3 of 3 voters have it on disk.');
+});
+
+it('a read keeps its steps after the timeline has dropped its first events', async () => {
+  const end = await endOf(halfRound);
+  const timeline = new Timeline(end.config, { maxEvents: 4 });
+  timeline.append(end.timeline.slice());
+  expect(readAt({ ...end, timeline })).toMatchObject({ step: 'round', confirmations: [{ count: 2 }] });
+});
+
+it('a read that the index no longer follows has no step', async () => {
+  const later = Array.from({ length: 50 }, (_, place) => `get k${place} via stale on 2`).join('\n');
+  const end = await endOf([...halfRound, later]);
+  expect([readAt(end, -51)?.step, readAt(end, -50)?.step]).toEqual(['sent', 'answered']);
 });
