@@ -30,7 +30,7 @@ export type Blockage =
   | { readonly type: 'blocking-leader'; readonly leader: NodeId; readonly followers: readonly NodeId[] };
 
 const unknown: Progress = { type: 'unknown' };
-/** The longest that a message may still be under way, in election timeouts. */
+/** The longest that a message may still be under way, or a lease may last, in election timeouts. */
 const MAX_WAIT = 25;
 
 /** Judges nodes that exchange no messages with the others. */
@@ -39,12 +39,19 @@ export function judgeProgress(situation: Situation, side: readonly NodeId[]): Pr
   if (situation.origin === 'program') return unknown;
   const progress = judgeByRaft(situation, side);
   if (progress.type === 'cannot' && side.some((id) => isUnseen(situation, id))) return unknown;
+  if (progress.type === 'can' && hasLongLease(situation, side)) return unknown;
   const isPredictable = situation.origin === 'simulator' && !hasBrokenRules(situation) && !hasLyingDisk(situation);
   const isPlain =
     progress.type === 'can'
       ? progress.leader !== undefined
       : progress.type === 'cannot' && progress.cause.type === 'no-majority';
   return isPredictable || isPlain ? progress : unknown;
+}
+
+/** Returns true if a new leader may have to wait for an earlier lease for longer than `can` allows. */
+function hasLongLease(situation: Situation, side: readonly NodeId[]): boolean {
+  const { leaseMs = 0, longestLeaseMs = leaseMs } = situation.view.world;
+  return side.some((id) => longestLeaseMs > MAX_WAIT * timesOf(situation, id).maxMs);
 }
 
 /** Judges as if all nodes followed Raft, and all faults were known. */
