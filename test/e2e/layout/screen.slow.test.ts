@@ -224,7 +224,7 @@ describe('The screen', () => {
     await playUntil(page, (now) => now.leaderChanges[1]?.committedUs !== undefined, 'the next leader commits');
     await page.locator('.caption').getByText('stopped all writes for').waitFor();
     await page.getByRole('button', { name: 'Why?' }).click();
-    await page.getByText('A shorter election timeout (here 150 to 300 ms)').waitFor();
+    await page.getByText(/The election timeout of n\d was 150 to 300 ms/).waitFor();
     await page.getByRole('button', { name: 'All leader changes' }).click();
     await page.getByRole('button', { name: 'Timeouts…' }).click();
     await page.getByRole('dialog').getByLabel('Election timeout, from (ms)').waitFor();

@@ -5,13 +5,14 @@ import { describeLeaderChange } from '../../../timeline/describe/describe.ts';
 import type { Origin } from '../../../timeline/events/origin.ts';
 import { situationOf } from '../../../narration/narrated.ts';
 import { accountOf, isStandstill } from '../../../timeline/account/account.ts';
+import { findLeaseWait } from '../../../timeline/account/leases.ts';
 import { describeUnsent } from '../../../timeline/analysis/unsent-requests.ts';
 import { spanAt } from '../../../timeline/view/outline.ts';
 import type { Timeline } from '../../../timeline/timeline.ts';
 import type { Interruption, LeaderChange } from '../../../timeline/view/view.ts';
 import { useActions, usePlayground, usePlaygroundStore } from '../../state/hooks.ts';
 import type { PlaybackActions } from '../../state/store.ts';
-import { countOf } from '../../../base/text.ts';
+import { countOf, durationOf } from '../../../base/text.ts';
 import { LEASE_LOST } from '../../../timeline/describe/event-texts.ts';
 import { findShortTiming } from '../../../timeline/analysis/short-timing.ts';
 
@@ -71,7 +72,7 @@ interface LeaderChangeCostProps {
   readonly change: LeaderChange;
 }
 
-/** Shows how long no write could be committed, and which settings shorten or prevent that. */
+/** Shows how long no write could be committed, and the times that were set. It advises only if it knows the cause. */
 export function LeaderChangeCost({ timeline, change }: LeaderChangeCostProps) {
   const elected = timeline.viewAfter(timeline.indexAt(change.electedUs));
   const { machines } = elected.world;
@@ -82,6 +83,7 @@ export function LeaderChangeCost({ timeline, change }: LeaderChangeCostProps) {
   const store = usePlaygroundStore();
   const advice = useMemo(() => adviseOnChange({ ...store.getState(), timeline }, change), [store, timeline, change]);
   const lostLease = describeLostLease(timeline, change);
+  const leaseWait = findLeaseWait({ view: elected, nowUs: change.electedUs }, change.leader);
   const short = lostLease === undefined ? undefined : findShortTiming(elected, timeline.config, change.electedUs);
   const cause = lackedQuorum(timeline, origin, change)
     ? 'For a part of this time there was no quorum. No timeout shortens that part.'
@@ -93,9 +95,11 @@ export function LeaderChangeCost({ timeline, change }: LeaderChangeCostProps) {
       <span>{`${describeLeaderChange(change)}. ${describeUnsent(timeline, change)}`}</span>
       <span>
         {lostLease && `${lostLease}. `}
+        {leaseWait &&
+          `${change.leader} had to wait up to ${durationOf(leaseWait.untilUs - change.electedUs)} for an earlier lease. `}
         {cause ??
-          `A shorter election timeout (here ${countOf(min)} to ${countOf(max)} ms) and faster links and disks shorten the election. ` +
-            `Clients also wait up to ${countOf(waitMs)} ms for a node that does not answer.`}
+          `The election timeout of ${change.leader} was ${countOf(min)} to ${countOf(max)} ms. ` +
+            `Clients wait up to ${countOf(waitMs)} ms for a node that does not answer.`}
       </span>
     </>
   );

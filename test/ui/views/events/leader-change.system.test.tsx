@@ -17,13 +17,13 @@ function LastOutage() {
   );
 }
 
-test('the advice names what would shorten the last change of leader', async () => {
+test('the advice fits the cause of the last change of leader', async () => {
   drawn = await drawScreen(<LastOutage />);
   await drawn.playTo(1_000);
   const { leader = '' } = await drawn.control.status();
   await act(() => drawn.control.kill(leader));
   await drawn.playTo(3_000);
-  expect(drawn.root.textContent).toContain('A shorter election timeout (here 150 to 300 ms)');
+  expect(drawn.root.textContent).toMatch(/The election timeout of n\d was 150 to 300 ms\./);
   const { leader: from = '' } = await drawn.control.status();
   const to = ['n1', 'n2', 'n3'].find((node) => node !== from && node !== leader) ?? '';
   await act(() => drawn.control.act({ type: 'transfer', from, to }));
@@ -49,7 +49,7 @@ test('if a removed node deposed a leader that worked, the advice is pre-vote and
   const advice = await adviceAfterRemoval();
   expect(advice).toMatch(/The removed n\d started an election for term 2, so n\d had to step down/);
   expect(advice).toContain('Pre-vote and check quorum (in New cluster…) prevent this.');
-  expect(advice).not.toContain('shorter election timeout');
+  expect(advice).not.toContain('The election timeout of');
   await act(() => control.reset({ config: { preVote: true, checkQuorum: true } }));
   expect(await adviceAfterRemoval()).toBe('');
 });
@@ -80,6 +80,18 @@ test('the advice does not blame a lost quorum on the change of leader', async ()
   expect(drawn.root.textContent).toContain('there was no quorum');
 });
 
+test('the wait for a lease is named, and no shorter timeout is advised', async () => {
+  drawn = await drawScreen(<LastOutage />);
+  const { control } = drawn;
+  await act(() => control.reset({ seed: 1, config: { leases: { durationMs: 2_000, driftPpm: 0 } } }));
+  await drawn.playTo(1_000);
+  const { leader = '' } = await control.status();
+  await act(() => control.kill(leader));
+  await drawn.playTo(4_000);
+  expect(drawn.root.textContent).toMatch(/n\d had to wait up to 1\.\d+ s for an earlier lease\./);
+  expect(drawn.root.textContent).not.toContain('shorte');
+});
+
 test('the advice asks for no longer lease if lost messages ended the lease', async () => {
   drawn = await drawScreen(<LastOutage />);
   const { control } = drawn;
@@ -89,7 +101,8 @@ test('the advice asks for no longer lease if lost messages ended the lease', asy
   const links = nodes.flatMap(({ id }) => (id === leader ? [] : [{ from: leader, to: id }]));
   await act(() => control.act({ type: 'set-links', links, quality: { loss: 0.99 } }));
   await drawn.playTo(3_000);
-  expect(drawn.root.textContent).toContain(`${leader} stepped down: it could not renew its lease. A shorter election`);
+  expect(drawn.root.textContent).toContain(`${leader} stepped down: it could not renew its lease.`);
+  expect(drawn.root.textContent).toContain('The election timeout of');
 });
 
 test('the advice names a lease that works if the round trips ended the lease', async () => {

@@ -181,9 +181,9 @@ describe('Why?', () => {
     );
   });
 
-  it('says what shortens a change of leader: the timeout, or a transfer', async () => {
+  it('explains a change of leader by the timeout, or by a transfer', async () => {
     await perform(() => screen.control.kill(leader), 2_000);
-    expect(await askWhy()).toContain('A shorter election timeout (here 150 to 300 ms)');
+    expect(await askWhy()).toMatch(/The election timeout of n\d was 150 to 300 ms\./);
     const { leader: from = '' } = await screen.control.status();
     const to = others.find((node) => node !== from) ?? '';
     await perform(() => screen.control.act({ type: 'transfer', from, to }), 1_000);
