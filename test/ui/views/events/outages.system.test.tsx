@@ -33,7 +33,8 @@ test('the client warns of a transfer to a node that is down, and says when it ha
   await act(() => drawn.control.kill(to));
   for (const untilMs of [2_000, 3_000]) {
     await runLine(`transfer ${to}`);
-    expect(drawn.text('.said')).toContain(`${to} is down`);
+    // The answer comes once the planner of commands has loaded.
+    expect(await drawn.until(() => drawn.text('.said') || undefined)).toContain(`${to} is down`);
     await drawn.playTo(untilMs);
     expect(drawn.text('.said')).toBe(`The transfer to ${to} timed out. The leader did not change.`);
   }
