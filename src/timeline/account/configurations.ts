@@ -13,7 +13,7 @@ export interface PendingChange {
   readonly entry: ConfigurationEntry;
   /** A node whose log has the entry: the leader, if there is one. */
   readonly holder: NodeId;
-  /** The nodes whose membership the entry changes, as far as the logs tell. */
+  /** The nodes whose membership the entry changes. Empty if the former members are unknown. */
   readonly changed: readonly NodeId[];
 }
 
@@ -54,22 +54,22 @@ function searchPendingChange(view: View): PendingChange | undefined {
   const entry = holder && findUncommittedEntry(view, holder);
   if (holder === undefined || entry === undefined || isReplaced(view, entry)) return undefined;
   const former = findFormer(view, holder, entry);
-  const changed = nodesOf(view).filter((node) => {
-    const membership = membershipIn(entry.configuration, node.id);
-    if (former !== undefined) return membership !== membershipIn(former, node.id);
-    // A node that an earlier change removed has received nothing since, so its log ends before the snapshot.
-    return membership === 'outsider' && node.configuration.voters.length > 0 && lastIndexOf(node) > holder.base.index;
-  });
+  const changed = nodesOf(view).filter(
+    ({ id }) => former !== undefined && membershipIn(entry.configuration, id) !== membershipIn(former, id),
+  );
   return { entry, holder: holder.id, changed: changed.map(({ id }) => id) };
 }
 
 /**
- * The configuration before an entry. If the log has no earlier one, it is the first one or that of the snapshot, and a view holds
- * neither. Then a node tells it whose log reaches the snapshot, and whose own configuration is committed.
+ * The configuration before an entry. If the log has no earlier one, it is the first one or that of the snapshot. The latest committed
+ * one is that, if it held at the snapshot already. Otherwise a node tells it whose log reaches the snapshot, and whose own
+ * configuration is committed.
  */
 function findFormer(view: View, { base, log }: NodeView, { index }: ConfigurationEntry): Configuration | undefined {
   const earlier = log.findLast((entry) => entry.type === 'configuration' && entry.index < index);
   if (earlier?.type === 'configuration') return earlier.configuration;
+  const { committedConfiguration: committed } = view;
+  if (committed !== undefined && committed.index <= base.index) return committed.configuration;
   return nodesOf(view).find(
     (node) =>
       node.configuration.voters.length > 0 &&

@@ -4,6 +4,7 @@ import type { RaftEvent } from '../../raft/event.ts';
 import type { RuleId } from '../../raft/rule-catalog.ts';
 import {
   type Draft,
+  entryAt,
   lastIndexOf,
   type LeaseView,
   MAX_COMMITTED_SPANS,
@@ -115,7 +116,10 @@ export function foldNodeEvent<Type extends NodeEvent['type']>(
   foldInto?.(node, event, draft);
   if (node.term !== term) colorTerms(draft, [node.term], term);
   const last = Math.min(node.commitIndex, lastIndexOf(node));
-  if (last > (draft.committed.at(-1)?.to ?? 0)) noteCommitted(draft, node, last);
+  const known = draft.committed.at(-1)?.to ?? 0;
+  if (last <= known) return;
+  noteCommitted(draft, node, last);
+  noteCommittedConfiguration(draft, node, known, last);
 }
 
 const followerRules: ReadonlySet<RuleId | undefined> = new Set([
@@ -142,6 +146,19 @@ function noteCommitted(draft: Draft, node: NodeView, last: number): void {
     spans.push({ term, from: from ?? index, to: index });
   }
   draft.committed = spans.slice(-MAX_COMMITTED_SPANS);
+}
+
+/** No event tells the members in a snapshot, so the view remembers them. The entries after `known`, up to `last`, are newly committed. */
+function noteCommittedConfiguration(draft: Draft, node: NodeView, known: number, last: number): void {
+  // Entries that the view has not seen may have changed the members.
+  if (node.base.index > known) draft.committedConfiguration = undefined;
+  for (let index = Math.max(known, node.base.index) + 1; index <= last; index += 1) {
+    const entry = entryAt(node, index);
+    if (entry?.type === 'configuration') draft.committedConfiguration = { index, configuration: entry.configuration };
+  }
+  if (draft.committedConfiguration !== undefined || node.role !== 'leader') return;
+  if (node.log.some(({ type }) => type === 'configuration')) return;
+  draft.committedConfiguration = { index: node.base.index, configuration: node.configuration };
 }
 
 /**

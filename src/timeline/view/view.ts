@@ -33,6 +33,8 @@ export interface View {
   readonly leadership: Leadership;
   /** The entries that any node has committed, the last {@link MAX_COMMITTED_SPANS} spans, oldest first. */
   readonly committed: readonly CommittedSpan[];
+  /** The latest committed configuration, which has held since `index` or longer. Absent while the events do not tell it. */
+  readonly committedConfiguration?: { readonly index: number; readonly configuration: Configuration } | undefined;
   /** Absent until an entry has changed a key. */
   readonly applied?: AppliedEntries | undefined;
   /** The last move by hand: its number, and the index of its first event. Switching it on is move 0. Absent on the running clock. */
@@ -349,6 +351,7 @@ export function openDraft(view: View): Draft {
     requests: view.requests,
     leadership: view.leadership,
     committed: view.committed,
+    committedConfiguration: view.committedConfiguration,
     termHues: view.termHues,
     leaderChanges: view.leaderChanges,
     interruptions: view.interruptions,
@@ -381,6 +384,7 @@ export function closeDraft(draft: Draft): View {
     requests: draft.requests.asImmutable(),
     leadership,
     committed,
+    ...(draft.committedConfiguration && { committedConfiguration: draft.committedConfiguration }),
     termHues,
     leaderChanges,
     interruptions,
