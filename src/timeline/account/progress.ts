@@ -7,7 +7,7 @@ import { canCampaign, chanceOf, isUpToDate } from './elections.ts';
 import { canPass, canTalk, type Connection, runningAmong } from './network.ts';
 import { formQuorum } from '../view/quorum.ts';
 import { mayBeFull } from './quota.ts';
-import { listInContact, predictReign } from './reign.ts';
+import { isMember, listInContact, predictReign } from './reign.ts';
 import { hasBrokenRules, hasLyingDisk, type Situation } from './situation.ts';
 import { canSettleElections, connectPromptly, timesOf } from './timing.ts';
 import { isUnseen } from './unseen.ts';
@@ -257,7 +257,7 @@ function canWriteTo({ view }: Situation, leader: NodeView, node: NodeView): bool
 
 /**
  * Without pre-vote, a node that cannot win still raises its term at each timeout, and so deposes leaders (thesis §4.2.3). A write
- * then has to fit between two such timeouts.
+ * then has to fit between two such timeouts. Only a leader's messages stop that, and a leader sends them only to its members.
  */
 function canOutlastRivals({ situation, nodes }: Group, winners: readonly NodeView[]): boolean {
   const { config, view } = situation;
@@ -266,7 +266,7 @@ function canOutlastRivals({ situation, nodes }: Group, winners: readonly NodeVie
     (node) =>
       canCampaign(situation, node) &&
       nodes.some((other) => other !== node && canPass(view.world, node.id, other.id)) &&
-      !winners.some(({ id }) => canPass(view.world, id, node.id)),
+      !winners.some((winner) => isMember(winner, node.id) && canPass(view.world, winner.id, node.id)),
   );
   return deaf.length === 0;
 }

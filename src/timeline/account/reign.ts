@@ -69,7 +69,7 @@ export function listInContact(situation: Situation, leader: NodeView, nodes: rea
   });
 }
 
-function isMember({ configuration: { voters, outgoing, learners } }: NodeView, id: NodeId): boolean {
+export function isMember({ configuration: { voters, outgoing, learners } }: NodeView, id: NodeId): boolean {
   return voters.includes(id) || outgoing.includes(id) || learners.includes(id);
 }
 
