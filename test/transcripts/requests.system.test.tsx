@@ -48,9 +48,9 @@ async function play(lines: readonly string[]): Promise<{ text: string; account: 
 
 const start = ['reset', 'by-hand on', 'timeout 1', 'deliver all', 'a=1', 'deliver 1>2'];
 
-it('a write has two copies on disk while its leader knows of one', async () => {
+it('a write has two copies on disk before its leader hears of the second', async () => {
   const { text, account } = await play(start);
-  expect([account?.copies[0]?.count, account?.confirmed[0]?.count]).toEqual([2, 1]);
+  expect(account?.copies[0]?.count).toBe(2);
   await expect(text).toMatchFileSnapshot('requests/two-counts.txt');
 });
 

@@ -7,12 +7,12 @@ import { isLinkCut } from '../run/links.ts';
 import { losesAll } from '../run/world.ts';
 import { type MessageView, type NodeView, type RequestView, tellsLog, termAt, type View } from '../view/view.ts';
 import { accountOf, isStandstill } from './account.ts';
-import { countCopies, isCommitted, isReplaced, tallyConfirmed } from './copies.ts';
+import { countCopies, isCommitted, isReplaced } from './copies.ts';
 import { endOfLog } from './elections.ts';
 import { findLeaders } from './leaders.ts';
 import { findLeaseWait } from './leases.ts';
 import { canTalk, isRunning } from './network.ts';
-import { isQuorum, rulesIn, tally } from '../view/quorum.ts';
+import { isQuorum, tally } from '../view/quorum.ts';
 import { isReloadAt } from './recent-actions.ts';
 import { chooseEntry, isHeld, listEntries } from './request-entry.ts';
 import { hasBrokenRules, hasLyingDisk, type Situation } from './situation.ts';
@@ -25,8 +25,6 @@ export interface RequestAccount {
   readonly entry: LogPlace | undefined;
   /** The voters that have the entry on disk. */
   readonly copies: Tallies;
-  /** The copies that its leader knows of. Empty unless a leader has the entry and has not committed it. */
-  readonly confirmed: Tallies;
   /** A reply to the client that waits for a person. With both kinds it is `result`. */
   readonly waitingAnswer: 'result' | 'refusal' | undefined;
   /** Every later leader will have the entry, whichever nodes crash and links fail. */
@@ -81,22 +79,9 @@ export function accountOfRequest(situation: Situation, request: RequestView): Re
     stage,
     entry,
     copies,
-    confirmed:
-      stage.type === 'logged' && entry !== undefined ? countConfirmed(view, view.nodes[stage.node], entry) : [],
     waitingAnswer: findWaitingAnswer(view, request),
     isSafe: entry !== undefined && isSafe(situation, entry, copies),
   };
-}
-
-function countConfirmed(view: View, leader: NodeView | undefined, { index, term }: LogPlace): Tallies {
-  if (
-    leader?.role !== 'leader' ||
-    termAt(leader, index) !== term ||
-    view.world.machines[leader.id]?.status === 'down'
-  ) {
-    return [];
-  }
-  return tallyConfirmed(leader, index, rulesIn(view));
 }
 
 function findWaitingAnswer({ messages }: View, { client, requestId }: RequestView): RequestAccount['waitingAnswer'] {

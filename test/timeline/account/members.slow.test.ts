@@ -77,14 +77,9 @@ describe('The oracle finds the mistake of an account that', () => {
       },
     ],
     [
-      'lets the leader know of each copy',
+      'counts the copies of the entry before',
       'confirmed copies',
-      {
-        accountOfRequest: (situation, request) => {
-          const account = claimant.accountOfRequest(situation, request);
-          return { ...account, confirmed: account.copies };
-        },
-      },
+      { tallyConfirmed: (leader, index, rules) => claimant.tallyConfirmed(leader, index - 1, rules) },
     ],
     ['overlooks that nodes disagree', 'agreement', { findDisagreement: () => [] }],
     [

@@ -1,8 +1,9 @@
 import { isDeepStrictEqual as isEqual } from 'node:util';
 import type { RaftNode } from '../../../../src/raft/raft-node.ts';
-import { type Configuration, type LogPlace, membersOf, type NodeId } from '../../../../src/raft/types.ts';
+import type { Configuration, LogPlace, NodeId } from '../../../../src/raft/types.ts';
 import type { Simulator } from '../../../../src/sim/simulator.ts';
 import { momentOfReading } from '../../../../src/timeline/run/world.ts';
+import { rulesIn } from '../../../../src/timeline/view/quorum.ts';
 import type { Sample } from './sample.ts';
 
 // Compares claims about the present with the memory and the disks of the simulator's nodes. That needs no continuation.
@@ -10,18 +11,22 @@ import type { Sample } from './sample.ts';
 /** The term of each entry that some node has committed. A node forgets its commit index in a crash, so this is updated after each step. */
 export class Commits {
   readonly #terms = new Map<number, number | undefined>();
+  /** The term that each node last had at an uncommitted index. A node can commit and compact an entry in one step. */
+  readonly #held = new Map<string, number | undefined>();
 
   update({ nodes }: Simulator): void {
     for (const { core } of nodes.values()) {
       for (let index = this.#terms.size + 1; index <= core.commitIndex; index += 1) {
-        this.#terms.set(index, core.log.termAt(index));
+        this.#terms.set(index, core.log.termAt(index) ?? this.#held.get(`${core.id} ${index}`));
+      }
+      for (let index = this.#terms.size + 1; index <= core.lastIndex; index += 1) {
+        this.#held.set(`${core.id} ${index}`, core.log.termAt(index));
       }
     }
   }
 
-  /** An entry that was compacted in the step of its commit has no known term. */
   has({ index, term }: LogPlace): boolean {
-    return this.#terms.has(index) && (this.#terms.get(index) ?? term) === term;
+    return this.#terms.get(index) === term;
   }
 
   reaches(index: number): boolean {
@@ -42,7 +47,7 @@ function checkCopies({ situation, claims, judge }: Sample, { nodes, disks, world
   if (Object.entries(world.machines).some(([id, one]) => one.disks > 1 || one.drive !== id)) return;
   for (const request of situation.view.requests.takeLast(2)) {
     if (request.outcome !== undefined) continue;
-    const { stage, entry, copies, confirmed } = claims.accountOfRequest(situation, request);
+    const { stage, entry, copies } = claims.accountOfRequest(situation, request);
     const leader = stage.type === 'logged' ? nodes.get(stage.node)?.core : undefined;
     if (entry === undefined || leader?.role !== 'leader' || leader.term !== entry.term) continue;
     const sets = [leader.configuration.outgoing, leader.configuration.voters].filter(({ length }) => length > 0);
@@ -62,6 +67,8 @@ function checkCopies({ situation, claims, judge }: Sample, { nodes, disks, world
     const isKnown = (id: NodeId): boolean =>
       (id === leader.id ? leader.durableIndex : (leader.progress(id)?.matchIndex ?? 0)) >= entry.index;
     const known = sets.map((voters) => voters.filter(isKnown).length);
+    const shown = situation.view.nodes[leader.id];
+    const confirmed = shown === undefined ? [] : claims.tallyConfirmed(shown, entry.index, rulesIn(situation.view));
     const told = confirmed.map(({ count }) => count);
     judge('confirmed copies', isEqual(told, known), `${request.requestId}: ${told.join()}, but really ${known.join()}`);
     judge('copies on disk', isTrue, `${request.requestId}: ${JSON.stringify(copies)}`);
@@ -115,11 +122,7 @@ function checkChanges({ situation: { view }, claims, judge }: Sample, { nodes }:
   const former = core && findFormer(core, entry.index);
   if (former === undefined) return;
   const real = view.world.nodes.filter((id) => roleIn(former, id) !== roleIn(entry.configuration, id));
-  // No event tells the members in a snapshot, so the claim can then name fewer nodes. It must still name each one that is removed.
-  const isExcused = (id: NodeId): boolean =>
-    former === core?.snapshot?.configuration && !changed.includes(id) && membersOf(entry.configuration).includes(id);
-  const expected = real.filter((id) => !isExcused(id));
-  judge('changed members', isEqual(changed, expected), `${changed.join(' ')}, but really ${real.join(' ')}`);
+  judge('changed members', isEqual(changed, real), `${changed.join(' ')}, but really ${real.join(' ')}`);
 }
 
 /** Undefined if the log has no earlier configuration, and the node has no snapshot. */

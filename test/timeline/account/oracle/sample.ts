@@ -5,6 +5,7 @@ import {
   findPendingChange,
   findUncommittedEntry,
 } from '../../../../src/timeline/account/configurations.ts';
+import { tallyConfirmed } from '../../../../src/timeline/account/copies.ts';
 import { chanceOf } from '../../../../src/timeline/account/elections.ts';
 import { findLeases, findLeaseWait } from '../../../../src/timeline/account/leases.ts';
 import { findRemedy } from '../../../../src/timeline/account/remedy.ts';
@@ -23,6 +24,7 @@ export const claimant = {
   findPendingChange,
   findRemedy,
   findUncommittedEntry,
+  tallyConfirmed,
 };
 
 /** One sampled moment of a run. */
