@@ -257,16 +257,18 @@ function canWriteTo({ view }: Situation, leader: NodeView, node: NodeView): bool
 
 /**
  * Without pre-vote, a node that cannot win still raises its term at each timeout, and so deposes leaders (thesis §4.2.3). A write
- * then has to fit between two such timeouts. Only a leader's messages stop that, and a leader sends them only to its members.
+ * then has to fit between two such timeouts. A node that the leader does not count gets no heartbeats over a working link
+ * either. A write fits between its timeouts, unless each new leader must first wait for a lease.
  */
 function canOutlastRivals({ situation, nodes }: Group, winners: readonly NodeView[]): boolean {
   const { config, view } = situation;
   if (config.preVote === true) return true;
+  const hasLeases = (view.world.longestLeaseMs ?? view.world.leaseMs ?? 0) > 0;
   const deaf = nodes.filter(
     (node) =>
       canCampaign(situation, node) &&
       nodes.some((other) => other !== node && canPass(view.world, node.id, other.id)) &&
-      !winners.some((winner) => isMember(winner, node.id) && canPass(view.world, winner.id, node.id)),
+      !winners.some((winner) => (!hasLeases || isMember(winner, node.id)) && canPass(view.world, winner.id, node.id)),
   );
   return deaf.length === 0;
 }
