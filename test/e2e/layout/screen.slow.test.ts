@@ -66,7 +66,13 @@ describe('The screen', () => {
     );
     // Undo removes the node again.
     await runCommand(page, 'undo');
-    await playUntil(page, ({ configuration }) => configuration.voters.length === 5, 'the node is no longer a voter');
+    await playUntil(
+      page,
+      ({ configuration, leader, nodes }) =>
+        configuration.voters.length === 5 &&
+        nodes.some(({ id, commitIndex, lastLogIndex }) => id === leader && commitIndex === lastLogIndex),
+      'its removal is committed',
+    );
     await expect.poll(() => page.locator('.stage [data-node=n6][data-membership=removed]').count()).toBe(1);
   });
 
