@@ -4,12 +4,13 @@ import { findOldMessages, type OldMessages } from '../analysis/old-messages.ts';
 import { findShortTiming, type ShortTiming } from '../analysis/short-timing.ts';
 import { findSnapshotLoop, type SnapshotLoop } from '../analysis/snapshot-loop.ts';
 import { sidesOf } from '../run/links.ts';
-import { findForemost, presentConfiguration } from '../view/membership.ts';
+import { findForemost, lacksCommitted, presentConfiguration } from '../view/membership.ts';
 import type { View } from '../view/view.ts';
 import { findLeaders, type Leader } from './leaders.ts';
 import { runningAmong } from './network.ts';
 import { type Blockage, judgeProgress, type Progress } from './progress.ts';
 import { findQuorumLoss, type QuorumLoss } from './quorum-loss.ts';
+import { mayRegainQuorum } from './regain-quorum.ts';
 import { tally } from '../view/quorum.ts';
 import { hasBrokenRules, type Situation } from './situation.ts';
 import { findUnrest, type Unrest } from './unrest.ts';
@@ -73,7 +74,10 @@ function judgeSide(situation: Situation, nodes: readonly NodeId[]): Side {
     configurationOfSide(situation, nodes),
     (id) => running.has(id) || (nodes.includes(id) && isUnseen(situation, id)),
   );
-  return { nodes, voters, progress: judgeProgress(situation, nodes) };
+  const progress = judgeProgress(situation, nodes);
+  const isLost =
+    progress.type === 'unknown' && presentConfiguration(view).voters.length > 0 && !mayRegainQuorum(situation, nodes);
+  return { nodes, voters, progress: isLost ? { type: 'cannot', cause: { type: 'no-majority' } } : progress };
 }
 
 /** Only with Raft's rules do the majorities of all sides' configurations overlap (§6). Otherwise the cluster's one is the measure. */
@@ -104,7 +108,11 @@ function findProblem(situation: Situation, leaders: readonly Leader[], sides: re
   if (unseen !== undefined) return unseen;
   const causes = sides.map(({ progress }) => (progress.type === 'cannot' ? progress.cause : undefined));
   if (causes.every((cause) => cause !== undefined)) {
-    return causes.find((cause) => cause.type !== 'no-majority') ?? findLostQuorum(situation);
+    // The nodes that would be a quorum of the present configuration may not have received it.
+    const held = runningAmong(view, view.world.nodes)
+      .filter((node) => !lacksCommitted(view, node))
+      .map((node) => node.configuration);
+    return causes.find((cause) => cause.type !== 'no-majority') ?? findLostQuorum(situation, held);
   }
   // The remaining problems come from timers and latencies.
   if (view.world.byHand === true) return undefined;
@@ -118,7 +126,7 @@ function findProblem(situation: Situation, leaders: readonly Leader[], sides: re
   return isManual ? undefined : findOldMessages(view);
 }
 
-function findLostQuorum(situation: Situation): Problem | undefined {
-  const loss = findQuorumLoss(situation);
+function findLostQuorum(situation: Situation, others: readonly Configuration[] = []): Problem | undefined {
+  const loss = others.reduce((found, one) => found ?? findQuorumLoss(situation, one), findQuorumLoss(situation));
   return loss && { type: 'no-quorum', ...loss };
 }

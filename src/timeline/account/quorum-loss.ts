@@ -1,5 +1,5 @@
 import type { Tally } from '../../base/tally.ts';
-import { isJoint, type NodeId } from '../../raft/types.ts';
+import { isJoint, isVoter, type NodeId } from '../../raft/types.ts';
 import { type Obstacle, obstacleOf, presentConfiguration } from '../view/membership.ts';
 import { canTalk, isRunning, runningAmong } from './network.ts';
 import { countMissing, isQuorum, tally } from '../view/quorum.ts';
@@ -17,10 +17,12 @@ export interface QuorumLoss {
   readonly obstacles: ReadonlyMap<NodeId, Obstacle>;
 }
 
-/** Undefined if a node reaches a majority of the present configuration. */
-export function findQuorumLoss(situation: Situation): QuorumLoss | undefined {
+/** Undefined if a voter reaches a majority of the configuration. */
+export function findQuorumLoss(
+  situation: Situation,
+  configuration = presentConfiguration(situation.view),
+): QuorumLoss | undefined {
   const { view } = situation;
-  const configuration = presentConfiguration(view);
   const countFor = (asker: NodeId | undefined) => ({
     asker,
     tallies: tally(situation, configuration, (id) => {
@@ -30,7 +32,8 @@ export function findQuorumLoss(situation: Situation): QuorumLoss | undefined {
   });
   let best = countFor(undefined);
   if (isQuorum(best.tallies)) {
-    const all = runningAmong(view, view.world.nodes).map(({ id }) => countFor(id));
+    const voters = view.world.nodes.filter((id) => isVoter(configuration, id));
+    const all = runningAmong(view, voters).map(({ id }) => countFor(id));
     best = all.reduce((one, other) => (countMissing(other.tallies) < countMissing(one.tallies) ? other : one));
   }
   const { asker, tallies } = best;

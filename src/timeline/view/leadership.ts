@@ -1,6 +1,6 @@
 import { type Configuration, isVoter, type NodeId } from '../../raft/types.ts';
 import { isOutOfSight } from './contact.ts';
-import { findConfiguration, lacksCommitted, obstacleOf, workingLeader } from './membership.ts';
+import { findConfiguration, isUnreported, lacksCommitted, obstacleOf, workingLeader } from './membership.ts';
 import { isQuorum, rulesIn, tallyVoters } from './quorum.ts';
 import { type Leadership, tellsLog, type View } from './view.ts';
 
@@ -11,7 +11,8 @@ import { type Leadership, tellsLog, type View } from './view.ts';
  * states without a leader count the others as running. Between them is `unknown`: a leader has its quorum if those nodes run. That
  * leader is in sight, or it is one of them, and then only its own followers in sight count for it.
  *
- * A leader counts by its own configuration. So does a node that may be elected, unless it must first get entries from another.
+ * A leader counts by its own configuration. So does a node that may be elected. If it must first get entries from another, it also
+ * needs a quorum of the cluster's configuration. A node that knows no members starts no election.
  */
 export function findLeadership(view: Pick<View, 'nodes' | 'world' | 'sabotages' | 'committed'>): Leadership['state'] {
   const present = findConfiguration(view);
@@ -35,8 +36,13 @@ export function findLeadership(view: Pick<View, 'nodes' | 'world' | 'sabotages' 
     if (reachesQuorum(leader.id, (id) => accepts(id) && !isHidden(id))) return 'leader';
     if (reachesQuorum(leader.id, accepts)) return 'unknown';
   }
+  const reachesOwnQuorum = (id: NodeId): boolean => {
+    const node = view.nodes[id];
+    if (node === undefined || !tellsLog(node) || isHidden(id) || isUnreported(view, present, id)) return true;
+    return isQuorum(tallyVoters(rulesIn(view), node.configuration, (voter) => mayAnswer(voter, id)));
+  };
   const electable = [...new Set([...present.outgoing, ...present.voters, ...view.world.nodes])].filter(
-    (id) => isVoter(configurationFor(id), id) && mayAnswer(id, id) && reachesQuorum(id),
+    (id) => isVoter(configurationFor(id), id) && mayAnswer(id, id) && reachesQuorum(id) && reachesOwnQuorum(id),
   );
   if (electable.length === 0) return 'no-quorum';
   const mayLead = (one: NodeId): boolean => reachesQuorum(one, (id) => isHidden(id) || view.nodes[id]?.leader === one);

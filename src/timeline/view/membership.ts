@@ -19,7 +19,8 @@ export function membershipIn({ voters, outgoing, learners }: Configuration, id: 
 
 /**
  * The configuration of the leader with the highest term. Without a leader, that of the node with the most up-to-date log. Nodes
- * that are down count only if all are down. It speaks for the cluster: all that is said about one node uses that node's own.
+ * that are down count only if all are down. A leader counts as one only until an entry of a later term is committed, because that may
+ * have replaced its configuration. It speaks for the cluster: all that is said about one node uses that node's own.
  */
 export function presentConfiguration(view: View): Configuration {
   const known = configurations.get(view) ?? findConfiguration(view);
@@ -53,15 +54,19 @@ export function hasLostMembers(view: View): boolean {
 const configurations = new WeakMap<View, Configuration>();
 
 /** {@link presentConfiguration} without its cache, for a view that still changes. */
-export function findConfiguration(view: Pick<View, 'nodes' | 'world'>): Configuration {
+export function findConfiguration(view: Pick<View, 'nodes' | 'world' | 'committed'>): Configuration {
   return findForemost(view)?.configuration ?? configurationOf([]);
 }
 
 /** The node that holds the {@link presentConfiguration}, or the one that would if only `nodes` existed. */
-export function findForemost(view: Pick<View, 'nodes' | 'world'>, nodes = nodesOf(view)): NodeView | undefined {
+export function findForemost(
+  view: Pick<View, 'nodes' | 'world' | 'committed'>,
+  nodes = nodesOf(view),
+): NodeView | undefined {
   const running = nodes.filter(({ id }) => view.world.machines[id]?.status !== 'down');
   const among = running.length > 0 ? running : nodes;
-  const leaders = among.filter(({ role }) => role === 'leader');
+  const committedTerm = view.committed.at(-1)?.term ?? 0;
+  const leaders = among.filter(({ role, term }) => role === 'leader' && term >= committedTerm);
   return leaders.length > 0 ? highest(leaders, ({ term }) => [term]) : highest(among, logEnd);
 }
 

@@ -1,5 +1,5 @@
 import { isDeepStrictEqual as isEqual } from 'node:util';
-import { type Configuration, membersOf } from '../../../src/raft/types.ts';
+import { type Configuration, isVoter, membersOf } from '../../../src/raft/types.ts';
 import type { Claim } from './caption-claims.ts';
 import { listUpTo, type Recording, type Step } from './recording.ts';
 import {
@@ -51,9 +51,20 @@ function canWin({ recording, step: { after } }: Moment, node: NodeState): boolea
   return areQuorum(recording.rules, node.configuration, voters);
 }
 
-/** Returns true if no running node reaches a quorum of its own configuration, apart from those whose removal is committed. */
+/** Returns true if a leader can give a peer a configuration in which that peer votes and reaches a quorum. It promotes learners by itself. */
+function mayEquipPeer({ recording, step: { after } }: Moment, { id, configuration }: NodeState): boolean {
+  const promoted = { ...configuration, voters: [...configuration.voters, ...(configuration.joining ?? [])] };
+  return listPeers(after, id).some((peer) =>
+    [configuration, promoted].some(
+      (one) => isVoter(one, peer.id) && areQuorum(recording.rules, one, listPeers(after, peer.id)),
+    ),
+  );
+}
+
+/** Returns true if no running node reaches a quorum of its own configuration or of one that it may get, apart from those whose removal is committed. */
 export function isQuorumLost(moment: Moment): boolean {
   const { recording, step } = moment;
+  if (listLeaders(step.after).some((leader) => mayEquipPeer(moment, leader))) return false;
   const informed = listRunning(step.after).filter(({ configuration }) => configuration.voters.length > 0);
   const members = informed.filter((node) => !isRemoved(moment, node.id));
   // A leader leaves a joint configuration by itself.
