@@ -61,10 +61,26 @@ function mayEquipPeer({ recording, step: { after } }: Moment, { id, configuratio
   );
 }
 
+/** Returns true if a message that will arrive has a configuration in which its receiver votes and reaches a quorum. */
+function isQuorumUnderWay({ recording: { steps, rules }, step }: Moment): boolean {
+  return steps.slice(step.number + 1).some(({ received }) => {
+    if (received?.message.type !== 'append-entries') return false;
+    const { to, message } = received;
+    const helps = message.entries.some(
+      (entry) =>
+        entry.type === 'configuration' &&
+        isVoter(entry.configuration, to) &&
+        areQuorum(rules, entry.configuration, listPeers(step.after, to)),
+    );
+    return helps && steps.slice(0, step.number + 1).some(({ sent }) => sent.includes(received));
+  });
+}
+
 /** Returns true if no running node reaches a quorum of its own configuration or of one that it may get, apart from those whose removal is committed. */
 export function isQuorumLost(moment: Moment): boolean {
   const { recording, step } = moment;
   if (listLeaders(step.after).some((leader) => mayEquipPeer(moment, leader))) return false;
+  if (isQuorumUnderWay(moment)) return false;
   const informed = listRunning(step.after).filter(({ configuration }) => configuration.voters.length > 0);
   const members = informed.filter((node) => !isRemoved(moment, node.id));
   // A leader leaves a joint configuration by itself.
