@@ -1,4 +1,4 @@
-import { Activity, useEffect, useMemo, useState } from 'react';
+import { Activity, type CSSProperties, useEffect, useMemo, useState } from 'react';
 import { PlaygroundContext, usePlayground } from '../state/hooks.ts';
 import { lazyPart } from '../state/lazy-part.tsx';
 import type { WiredPlayground } from '../state/playground.ts';
@@ -77,6 +77,7 @@ function WholeCluster({
   const panels = useMemo(() => ({ ...playground, drawnStore: panelStore }), [playground, panelStore]);
   const maximized = usePlayground(findMaximizedBox);
   const sizes = useTrackSizes();
+  const nodes = usePlayground(({ view }) => view.world.nodes.length);
   const isPhone = useHasSheet();
   const sheet = useSheet(isPhone && maximized === undefined);
   useEffect(() => {
@@ -87,7 +88,7 @@ function WholeCluster({
     return () => removeEventListener('keydown', restore);
   }, [store]);
   const logs = (
-    <div className="side-logs">
+    <div className="side-logs" style={{ '--nodes': nodes } as CSSProperties}>
       {(maximized ?? 'logs') === 'logs' && <SideLogs showsLoadFailure hasKeys={sheet === undefined} />}
     </div>
   );
