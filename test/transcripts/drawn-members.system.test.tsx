@@ -41,7 +41,7 @@ const nodesWith = (selector: string, within = '.node'): readonly (string | null)
 function writeDown(heading: string): void {
   const places = {
     node: '.node desc',
-    label: '.node-commit',
+    label: '.node-detail',
     lease: '.lease-badge',
     log: '.log-name .visually-hidden',
   };
@@ -76,7 +76,7 @@ test('a removal is pending until it is committed, and a removed node that runs d
   expect(nodesWith('[data-pending]', '.log-row')).toEqual(['n3']);
   expect(texts('.log-node s')).toEqual([]);
   expect(nodesWith('.dissent')).toEqual(['n2', 'n3']);
-  expect(texts('.node-commit')).toEqual(['2 voters', '3 voters', '3 voters']);
+  expect(texts('.node-detail')).toEqual(['2 voters', '3 voters', '3 voters']);
   expect(texts('.waiting')).toEqual(['n1 to n2: remove n3, term 1 Entry 2 changes the members: remove n3.']);
 
   await play('deliver 1>2');

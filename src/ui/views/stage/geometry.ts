@@ -27,10 +27,10 @@ export interface Island extends Box {
 export interface Scene {
   readonly nodeRadius: number;
   /**
-   * The content of a label: role and commit index, the role alone, the role in small type, or nothing. In a hosted
+   * The content of a label: the role, the role in small type, or nothing. In a hosted
    * cluster: device and role, the same in small type, or the device alone.
    */
-  readonly labels: 'full' | 'role' | 'small-role' | 'none' | 'device' | 'small-device' | 'device-name';
+  readonly labels: 'role' | 'small-role' | 'none' | 'device' | 'small-device' | 'device-name';
   readonly nodes: readonly NodePlace[];
   readonly clients: readonly (Point & { readonly id: string })[];
   readonly places: ReadonlyMap<string, Point>;
@@ -54,14 +54,6 @@ export interface Scene {
   readonly hasRaisedLabels?: boolean;
   /** True while the nodes move to new places. */
   readonly isGliding?: boolean;
-}
-
-const BADGE_HEIGHT = 24;
-
-/** Returns the greatest width of a badge on a node that touches neither the badge of a neighbour nor the side of the stage. */
-export function badgeRoom({ nodes, box }: Scene, { id, x, y }: NodePlace): number {
-  const beside = nodes.filter((other) => other.id !== id && Math.abs(other.y - y) < BADGE_HEIGHT);
-  return Math.min(2 * x, 2 * (box.x + box.width - x), ...beside.map((other) => Math.abs(other.x - x))) - 4;
 }
 
 export const CLIENT_RADIUS = 16;

@@ -24,7 +24,7 @@ export interface Room {
   readonly clear: Box;
   /** The place of the first client. The others stand above it. */
   readonly client: Point;
-  /** True in a story, where the label of a node is its role alone. */
+  /** True in a story, where roles matter more than large nodes. */
   readonly isGuided?: boolean;
   /** True in a hosted cluster, where the label of a node names its device. */
   readonly hasDevices?: boolean;
@@ -59,11 +59,10 @@ export function sceneOf(view: View, room: Room): Scene {
 const sizesOf = (labels: Scene['labels'], radii: readonly number[]): readonly NodeSize[] =>
   radii.map((nodeRadius) => ({ nodeRadius, labels }));
 const SMALLEST: NodeSize = { nodeRadius: 8, labels: 'none' };
-/** The sizes that are tried, the best one first. A node loses its commit index, then its role, then its term, and never its crown. */
+/** The sizes that are tried, the best one first. A node loses its role, then its term, and never its crown. */
 const nodeSizes = [
-  ...sizesOf('full', [42, 38, 34, 30, 27, SMALL_RADIUS]),
-  ...sizesOf('role', [30, 27, SMALL_RADIUS]),
-  ...sizesOf('small-role', [22, 20, 18]),
+  ...sizesOf('role', [42, 38, 34, 30, 27, SMALL_RADIUS]),
+  ...sizesOf('small-role', [SMALL_RADIUS, 22, 20, 18, 16]),
   ...sizesOf('none', [20, 17, 15, 13, 11, 9]),
 ];
 const compactSizes = [
@@ -78,8 +77,14 @@ const deviceSizes = [
 ];
 const guidedSizes = [
   ...sizesOf('role', [42, 38, 34, 30, 27, SMALL_RADIUS, 22, 20, 18, 16]),
+  ...sizesOf('small-role', [20, 18, 16]),
   ...sizesOf('none', [20, 17, 15, 13, 11, 9]),
 ];
+
+/** The width of a candidate's votes without their word, as node-badges.tsx draws them. */
+function measureVotes(voters: number): number {
+  return 11 * Math.max(3, Math.min(voters, 7)) + 22;
+}
 
 /**
  * Places the nodes on a ring, n1 at the top and then clockwise. In a partition each side is a ring on an island of its own. The
@@ -98,7 +103,11 @@ export function layOut(
     y: room.client.y - position * step,
   }));
   const covered = [...room.covered, ...clientPlaces.map((place) => squareAround(place, CLIENT_RADIUS + 18))];
-  const isSparse = room.isByHand === true && sides.length < 2 && nodes.length < 7 && room.box.width > 780;
+  const isSparse =
+    room.isByHand === true &&
+    sides.length < 2 &&
+    nodes.length < 7 &&
+    room.box.width > (room.isGuided === true ? 780 : 700);
   // By hand the nodes leave room for the messages beside them, also next to the tools and above the caption.
   const { x, y, width, height } = room.box;
   const ringBox = isSparse ? { x: x + 134, y, width: width - 204, height: height - 27 } : room.box;
@@ -107,8 +116,9 @@ export function layOut(
     sides.length < 2 ? arrangeRing(nodes, ringBox, covered, size) : arrangeIslands(nodes, sides, room.clear, size);
   const findBest = (): NodeSize & Arrangement => {
     const sizes = room.hasDevices === true ? deviceSizes : room.isCompact === true ? compactSizes : nodeSizes;
-    for (const size of [...(room.isGuided === true ? guidedSizes : sizes), SMALLEST]) {
-      if (size.nodeRadius > (maxRadius ?? Infinity)) continue;
+    for (const { nodeRadius, labels } of [...(room.isGuided === true ? guidedSizes : sizes), SMALLEST]) {
+      if (nodeRadius > (maxRadius ?? Infinity)) continue;
+      const size = { nodeRadius, labels, badgeWidth: measureVotes(nodes.length) };
       const fitting = arrange(size);
       if (fitting !== undefined) return { ...size, ...fitting };
     }
@@ -121,7 +131,6 @@ export function layOut(
     ...found,
     box: room.box,
     covered: room.covered,
-    hasRaisedLabels: isSparse && found.labels === 'full',
     isGuided: room.isGuided === true,
     nodes: ordered,
     clients: clientPlaces,
@@ -167,7 +176,7 @@ export function enlarge(scene: Scene, zoom: number): Scene {
 }
 
 /** The insets at the top and at both sides that are tried, so that a ring keeps clear of what covers the corners. */
-const insets = [0, 32, 68, 96].flatMap((top) => [0, 40, 80].map((side) => ({ top, side })));
+const insets = [0, 16, 32, 68, 96].flatMap((top) => [0, 40, 80].map((side) => ({ top, side })));
 
 function arrangeRing(
   nodes: readonly NodeId[],

@@ -6,8 +6,10 @@ import { termColor } from '../../../timeline/view/term-hues.ts';
 import { usePlayground, useThrottledSelector } from '../../state/hooks.ts';
 import type { Playground } from '../../state/store.ts';
 import { isBusy } from '../../../timeline/view/busy.ts';
-import { badgeRoom, type NodePlace, type Scene, SMALL_RADIUS } from './geometry.ts';
-import { labelBox } from './ring.ts';
+import { badgeRoom } from './badge-room.ts';
+import { type NodePlace, type Scene, SMALL_RADIUS } from './geometry.ts';
+import { NodeLabel } from './node-label.tsx';
+import { MIN_TERM_RADIUS } from './ring.ts';
 import { TermBadge, VoteBadge } from './node-badges.tsx';
 import {
   leaderTrouble,
@@ -63,7 +65,7 @@ const jointSetNames: Partial<Record<VoterSets, string>> = {
   both: 'in both sets',
 };
 
-/** How often the commit index of a busy node is drawn, in real milliseconds. */
+/** How often a busy node is drawn, in real milliseconds. */
 const BUSY_INTERVAL_MS = 400;
 
 /** A node with its name. Shape and fill are the role, and the hue is the term. The scheduler draws its timer. */
@@ -113,8 +115,6 @@ export const NodeMark = memo(function NodeMark({ scene, place, isTabStop, isPick
   const state = silence === undefined ? capitalize(shownWord) : 'Unreachable';
   const hasLease = role === 'leader' && (node.lease.heldUntilUs ?? node.lease.waitUntilUs) !== undefined;
   const haloRadius = radius + (isLarge ? 12 : 7);
-  // The disk of a dead node does not hold its commit index.
-  const commit = status === 'down' || hide.includes('commits') ? undefined : `commit ${node.commitIndex}`;
   const symbol = status === 'down' || status === 'halted' ? status : role === 'leader' ? 'leader' : undefined;
   return (
     <g
@@ -170,10 +170,12 @@ export const NodeMark = memo(function NodeMark({ scene, place, isTabStop, isPick
         hasSymbol={radius >= (scene.isGuided || scene.signs !== undefined ? 15 : 18)}
         symbol={silence === undefined ? symbol : 'unreachable'}
       />
-      {radius >= 13 && !hide.includes('terms') && !isUnheard && <TermBadge term={node.term} radius={radius} />}
+      {radius >= MIN_TERM_RADIUS && !hide.includes('terms') && !isUnheard && (
+        <TermBadge term={node.term} radius={radius} />
+      )}
       <RimMarks node={node} machine={machine} isNewDisk={membership === 'new-disk'} radius={radius} />
       <MemberMarks pending={pending} hasOtherMembers={hasOtherMembers} radius={radius} />
-      {hasLease && radius >= 13 && !hide.includes('timers') && (
+      {hasLease && radius >= MIN_TERM_RADIUS && !hide.includes('timers') && (
         <LeaseBadge id={id} radius={radius} maxWidth={badgeRoom(scene, place)} />
       )}
       {isLarge &&
@@ -197,7 +199,7 @@ export const NodeMark = memo(function NodeMark({ scene, place, isTabStop, isPick
           scene={scene}
           place={place}
           word={state}
-          detail={jointSetNames[counted ?? 'none'] ?? ownVoters ?? commit ?? (silence && `for ${silence}`)}
+          detail={jointSetNames[counted ?? 'none'] ?? ownVoters ?? (silence && `for ${silence}`)}
         />
       )}
     </g>
@@ -244,58 +246,5 @@ const NodeFace = memo(function NodeFace({ id, radius, hasSymbol, symbol }: NodeF
         {id}
       </text>
     </>
-  );
-});
-
-interface NodeLabelProps {
-  readonly scene: Scene;
-  readonly place: NodePlace;
-  readonly word: string;
-  /** The second line, such as the commit index. */
-  readonly detail: string | undefined;
-}
-
-/** The role and a detail, outside of the ring where no message flies. */
-const NodeLabel = memo(function NodeLabel({ scene, place, word, detail }: NodeLabelProps) {
-  if (scene.labels === 'none') return null;
-  const { labelAt } = place;
-  const box = labelBox({ ...place, x: 0, y: 0 }, scene);
-  const x = labelAt === 'left' ? box.x + box.width : labelAt === 'right' ? box.x : 0;
-  const textAnchor = labelAt === 'left' ? 'end' : labelAt === 'right' ? 'start' : 'middle';
-  if (scene.labels !== 'full') {
-    // Beside a node there is room for one word in a line.
-    const lines = textAnchor === 'middle' ? [word] : word.split(/(?<=[ -])(?=\S+$)/);
-    const isSmall = scene.labels === 'small-role';
-    const linePx = isSmall ? 14 : 16;
-    return lines.map((line, row) => (
-      <text
-        key={line}
-        className={isSmall ? 'node-role small' : 'node-role'}
-        textAnchor={textAnchor}
-        x={x}
-        y={box.y + box.height - (isSmall ? 3 : 4) + linePx * (row - (lines.length - 1) / 2)}
-      >
-        {line}
-      </text>
-    ));
-  }
-  if (scene.hasRaisedLabels === true) {
-    return (
-      <text textAnchor={textAnchor} x={x} y={box.y + 14}>
-        <tspan className="node-role">{word}</tspan> <tspan className="node-commit">{detail}</tspan>
-      </text>
-    );
-  }
-  return (
-    <g textAnchor={textAnchor}>
-      <text className="node-role" x={x} y={box.y + (detail === undefined && labelAt !== 'below' ? 23 : 14)}>
-        {word}
-      </text>
-      {detail !== undefined && (
-        <text className="node-commit" x={x} y={box.y + 32}>
-          {detail}
-        </text>
-      )}
-    </g>
   );
 });

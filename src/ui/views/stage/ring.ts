@@ -3,6 +3,7 @@ import {
   type Box,
   contains,
   distance,
+  distanceToBox,
   type NodePlace,
   overlaps,
   type Point,
@@ -10,13 +11,17 @@ import {
   SMALL_RADIUS,
   squareAround,
 } from './geometry.ts';
+import { measureTermBadge } from './term-badge.ts';
 
-export type NodeSize = Pick<Scene, 'nodeRadius' | 'labels' | 'hasRaisedLabels'>;
+export interface NodeSize extends Pick<Scene, 'nodeRadius' | 'labels'> {
+  /** The width that is kept free for the badge on top of a large node. */
+  readonly badgeWidth?: number;
+}
 
+/** Above and below a node, a role is one line. The longest one is "Pre-candidate". */
 const labelSizes = {
-  full: { width: 92, height: 36 },
-  role: { width: 70, height: 18 },
-  'small-role': { width: 60, height: 14 },
+  role: { width: 96, height: 18 },
+  'small-role': { width: 82, height: 15 },
   none: { width: 0, height: 0 },
   // The longest state is "Unreachable, 88 min".
   device: { width: 144, height: 36 },
@@ -24,7 +29,8 @@ const labelSizes = {
   'device-name': { width: 72, height: 15 },
 };
 
-const RAISED_LABEL = { width: 140, height: 18 };
+/** Beside a node there is room for two short lines. */
+const sideLabelSizes = { ...labelSizes, role: { width: 78, height: 34 }, 'small-role': { width: 66, height: 30 } };
 
 /** The room that the timer and the badges need around a node: a write at its top, and its term at its bottom. */
 function marginsOf({ nodeRadius }: NodeSize): { readonly top: number; readonly side: number; readonly bottom: number } {
@@ -33,14 +39,14 @@ function marginsOf({ nodeRadius }: NodeSize): { readonly top: number; readonly s
 
 /** Returns the box of a node's label. */
 export function labelBox({ x, y, labelAt }: NodePlace, size: NodeSize): Box {
-  const isRaised = size.hasRaisedLabels === true;
-  const { width, height } = isRaised ? RAISED_LABEL : labelSizes[size.labels];
+  const isBeside = labelAt === 'left' || labelAt === 'right';
+  const { width, height } = (isBeside ? sideLabelSizes : labelSizes)[size.labels];
   const { top, side, bottom } = marginsOf(size);
   const radius = size.nodeRadius;
-  if (labelAt === 'left' || labelAt === 'right') {
+  if (isBeside) {
     return {
       x: labelAt === 'left' ? x - radius - side - 2 - width : x + radius + side + 2,
-      y: y - (isRaised ? radius - 6 : height / 2),
+      y: y - height / 2,
       width,
       height,
     };
@@ -48,7 +54,48 @@ export function labelBox({ x, y, labelAt }: NodePlace, size: NodeSize): Box {
   return { x: x - width / 2, y: labelAt === 'above' ? y - radius - top - height : y + radius + bottom, width, height };
 }
 
-/** Returns the largest ring in the box on which nodes and labels cover nothing; undefined if there is none. */
+/** Returns the box of the badge on top of a large node, which shows its votes, a request or its lease. */
+export function topBadgeBox({ x, y }: Point, nodeRadius: number, width: number): Box {
+  return { x: x - width / 2, y: y - nodeRadius - 17, width, height: 24 };
+}
+
+/** Returns the box of a node's term, if that has two digits. */
+export function termBox(place: Point, nodeRadius: number): Box {
+  const { y, width, height } = measureTermBadge(10, nodeRadius);
+  return { x: place.x - width / 2, y: place.y + y - height / 2, width, height };
+}
+
+/** Below this radius a node has no room for its term. */
+export const MIN_TERM_RADIUS = 13;
+
+/** Returns the boxes of the texts that a node can show outside of its disc. */
+function listTexts(place: NodePlace, size: NodeSize): readonly Box[] {
+  const { nodeRadius, labels, badgeWidth = 0 } = size;
+  return [
+    ...(labels === 'none' ? [] : [labelBox(place, size)]),
+    ...(nodeRadius < MIN_TERM_RADIUS ? [] : [termBox(place, nodeRadius)]),
+    ...(nodeRadius < SMALL_RADIUS ? [] : [topBadgeBox(place, nodeRadius, badgeWidth)]),
+  ];
+}
+
+/**
+ * Returns true if nothing that one node can show touches another node, the texts of that node, or a covered part. Every node keeps
+ * the room for every text, so the layout holds for all roles, and does not move when they change.
+ */
+function isClear(places: readonly NodePlace[], box: Box, covered: readonly Box[], size: NodeSize): boolean {
+  const texts = places.map((place) => listTexts(place, size));
+  const timerRadius = size.nodeRadius + (size.nodeRadius < SMALL_RADIUS ? 4 : 9);
+  return places.every((place, at) => {
+    const parts = [squareAround(place, size.nodeRadius + 4), ...(texts[at] ?? [])];
+    if (parts.some((part) => !contains(box, part) || covered.some((one) => overlaps(one, part)))) return false;
+    const others = texts.filter((_, other) => other !== at).flat();
+    return others.every(
+      (other) => distanceToBox(place, other) >= timerRadius && !texts[at]?.some((text) => overlaps(text, other)),
+    );
+  });
+}
+
+/** Returns the largest ring in the box on which nodes and their texts cover nothing; undefined if there is none. */
 export function fitRing(
   ids: readonly NodeId[],
   box: Box,
@@ -66,19 +113,17 @@ export function fitRing(
     size.labels === 'none'
       ? ['outward']
       : ids.length < MANY
-        ? ['beside', 'top-beside', 'outward']
-        : ['beside', 'outward'];
+        ? ['beside', 'top-beside', 'flanks', 'outward']
+        : ['flanks', 'outward'];
+  const stretches = ids.length < MANY ? [size.labels === 'device' ? 1.6 : 1.3, 1.8] : [1.9, 2.5];
   for (const turn of turns) {
     for (const labelling of labellings) {
-      const places = placeOnRing(ids, box, turn, size, labelling);
-      if (places.length > 1 && places.some((place, at) => distance(place, places.at(at - 1) ?? place) < apart)) {
-        continue;
+      for (const stretch of stretches) {
+        const places = placeOnRing(ids, box, turn, size, labelling, stretch);
+        const isTight =
+          ids.length > 1 && places.some((place, at) => distance(place, places.at(at - 1) ?? place) < apart);
+        if (!isTight && isClear(places, box, covered, size)) return places;
       }
-      const discs = places.map((place) => squareAround(place, size.nodeRadius + 4));
-      const labels = size.labels === 'none' ? [] : places.map((place) => labelBox(place, size));
-      const parts = [...discs, ...labels];
-      if (parts.some((part) => !contains(box, part) || covered.some((one) => overlaps(one, part)))) continue;
-      if (labels.every((label) => !parts.some((part) => part !== label && overlaps(part, label)))) return places;
     }
   }
   return undefined;
@@ -87,16 +132,17 @@ export function fitRing(
 /** From this many nodes on a ring can be a long ellipse, and the labels at its top and bottom have no room beside their nodes. */
 const MANY = 7;
 
-/** Labels are above the upper and below the lower nodes, except for those that have room beside their node. */
-type Labelling = 'beside' | 'top-beside' | 'outward';
+/** Labels are above the upper and below the lower nodes. The name says which ones are beside their nodes: all, the top, the flanks or none. */
+type Labelling = 'beside' | 'top-beside' | 'flanks' | 'outward';
 
-/** `turn` is the place of the first node, as a share of the ring from its top. */
+/** `turn` is the place of the first node, as a share of the ring from its top. The ring is at most `maxStretch` times as wide as high. */
 export function placeOnRing(
   ids: readonly NodeId[],
   box: Box,
   turn: number,
   size: NodeSize,
   labelling: Labelling = 'outward',
+  maxStretch = 1.9,
 ): readonly NodePlace[] {
   const count = ids.length;
   const center = { x: box.x + box.width / 2, y: box.y + box.height / 2 };
@@ -104,11 +150,10 @@ export function placeOnRing(
     return ids.map((id) => ({ id, ...center, y: center.y - labelSizes[size.labels].height / 3, labelAt: 'below' }));
   }
   const labelAt = ({ x, y }: Point, stretch: number): NodePlace['labelAt'] => {
-    const isFew = count < MANY && ['full', 'role', 'device', 'small-device'].includes(size.labels);
-    if (labelling === 'beside' && (isFew || Math.abs(x) > 0.5 * stretch * Math.abs(y))) {
+    if (labelling === 'beside' || (labelling === 'flanks' && Math.abs(x) > 0.5 * stretch * Math.abs(y))) {
       return x < -0.01 ? 'left' : 'right';
     }
-    if (labelling === 'top-beside' && isFew && y < -0.99) return 'right';
+    if (labelling === 'top-beside' && y < -0.99) return 'right';
     return y < -0.01 ? 'above' : 'below';
   };
   const units = (stretch: number): readonly NodePlace[] =>
@@ -116,9 +161,9 @@ export function placeOnRing(
       const unit = { x: Math.sin(angle), y: -Math.cos(angle) };
       return { id: ids[at] ?? '', x: unit.x, y: unit.y, labelAt: labelAt(unit, stretch) };
     });
-  const rough = radiiOf(units(1), box, size);
+  const rough = radiiOf(units(1), box, size, maxStretch);
   const ring = units(count < MANY ? 1 : rough.x / rough.y);
-  const radii = radiiOf(ring, box, size);
+  const radii = radiiOf(ring, box, size, maxStretch);
   const places = ring.map(({ id, x, y, labelAt: at }) => ({ id, x: x * radii.x, y: y * radii.y, labelAt: at }));
   const reaches = places.map((place) => reachOf(place, size));
   const top = Math.min(...reaches.map(({ y }) => y));
@@ -131,13 +176,14 @@ function reachOf(place: NodePlace, size: NodeSize): Box {
   const { top, side, bottom } = marginsOf(size);
   const label = labelBox(place, size);
   const radius = size.nodeRadius;
-  const [x, y] = [Math.min(label.x, place.x - radius - side), Math.min(label.y, place.y - radius - top)];
-  const right = Math.max(label.x + label.width, place.x + radius + side);
+  const half = Math.max(radius + side, radius < SMALL_RADIUS ? 0 : (size.badgeWidth ?? 0) / 2);
+  const [x, y] = [Math.min(label.x, place.x - half), Math.min(label.y, place.y - radius - top)];
+  const right = Math.max(label.x + label.width, place.x + half);
   return { x, y, width: right - x, height: Math.max(label.y + label.height, place.y + radius + bottom) - y };
 }
 
 /** Returns the largest half axes with which a ring of these unit places fits into the box. */
-function radiiOf(units: readonly NodePlace[], box: Box, size: NodeSize): Point {
+function radiiOf(units: readonly NodePlace[], box: Box, size: NodeSize, stretch: number): Point {
   const reaches = units.map((unit) => ({
     unit,
     reach: reachOf({ id: unit.id, x: 0, y: 0, labelAt: unit.labelAt }, size),
@@ -153,7 +199,6 @@ function radiiOf(units: readonly NodePlace[], box: Box, size: NodeSize): Point {
       if (unit.y - upper.unit.y > 0.01) y = Math.min(y, room / (unit.y - upper.unit.y));
     }
   }
-  const stretch = units.length < MANY ? (size.labels === 'device' ? 1.6 : 1.3) : 1.9;
   return {
     x: Math.max(1, Math.min(x, y * stretch)),
     y: Math.max(1, Math.min(y, units.length === 2 ? y : x * stretch)),

@@ -9,20 +9,21 @@ export function stageShapeOf(width: number, height: number): StageShape {
   return height < 330 ? 'low' : 'wide';
 }
 
-/** True if a narrow stage has no room for full labels, or for the second line of its headline. */
+/** True if a narrow stage has no room for labels, or for the second line of its headline. */
 export function isShort(stageHeight: number): boolean {
   return stageHeight < 380;
 }
 
 /** The sizes of what stands around the nodes, in pixels. stage.css has the same. */
 const HEADLINE = { width: 350, height: 84 };
+const FIRST_STEP = { width: 290, height: 76 };
 /** With the switch between ring and map above it. */
-const FIRST_STEP = { width: 250, height: 124 };
+const LOW_FIRST_STEP = { width: 290, height: 124 };
 /** There is no hint while presenting, or by hand. */
 const SWITCH = { width: 140, height: 56 };
 const HOSTED_TOOLS = { width: 250, height: 60 };
-const TOOLS = { width: 92, height: 204 };
-const SMALL_TOOLS = { width: 60, height: 152 };
+const TOOLS = { width: 92, height: 232 };
+const SMALL_TOOLS = { width: 60, height: 178 };
 const CHIP_ROW_HEIGHT = { wide: 24, narrow: 32, low: 24 };
 const CAPTION_HEIGHT = { wide: 56, narrow: 40, low: 4 };
 const CLIENT_WIDTH = 64;
@@ -42,6 +43,8 @@ export interface StageParts {
   readonly hasTools: boolean;
   readonly hasChips?: boolean;
   readonly hasDevices?: boolean;
+  /** True if the run has regions, and so the switch between ring and map. */
+  readonly hasSwitch?: boolean;
   readonly isByHand?: boolean;
   /** Above 1 while presenting: the factor for the headline and the caption. The tools keep their size. */
   readonly typeScale?: number;
@@ -65,7 +68,7 @@ export function roomOf(stageWidth: number, stageHeight: number, parts: StagePart
   const left = hasTools ? column.width + 4 : 20;
   const corner = hasDevices
     ? scale(HOSTED_TOOLS, typeScale)
-    : scale(typeScale > 1 || isByHand ? SWITCH : FIRST_STEP, typeScale);
+    : scale(typeScale > 1 || isByHand ? SWITCH : parts.hasSwitch === true ? LOW_FIRST_STEP : FIRST_STEP, typeScale);
   const top = wordScale > typeScale ? Math.max(headline.height, corner.height) : headline.height;
   const tools = [
     { ...column, x: 0, y: floor - column.height },

@@ -8,14 +8,13 @@ const labelRanks: Readonly<Record<Scene['labels'], number>> = {
   none: 0,
   'small-role': 1,
   role: 2,
-  full: 3,
   'device-name': 1,
   'small-device': 2,
   device: 3,
 };
 
 /** The size of a stage, in pixels, that the drawing is designed for. A larger stage enlarges the drawing, up to a limit. */
-const USUAL_STAGE = { width: 1_000, height: 540 };
+const USUAL_STAGE = { width: 860, height: 540 };
 const MAX_ZOOM = 1.25;
 const ZOOM_STEP = 0.05;
 

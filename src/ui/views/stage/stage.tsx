@@ -61,9 +61,10 @@ export function Stage({
   const hasChips = !isGuided && (conditions.length > 0 || hasManualElections);
   const hasDevices = usePlayground(({ clock }) => clock.real?.hosted !== undefined);
   const isMap = usePlayground(({ view }) => prefersMap && (hasTools || view.world.regions !== undefined));
+  const hasSwitch = usePlayground(({ view }) => view.world.regions !== undefined);
   const parts = useMemo(
-    () => ({ hasTools, hasChips, hasDevices, isByHand }),
-    [hasTools, hasChips, hasDevices, isByHand],
+    () => ({ hasTools, hasChips, hasDevices, hasSwitch, isByHand }),
+    [hasTools, hasChips, hasDevices, hasSwitch, isByHand],
   );
   const { nodes, sides } = useNetwork();
   const { zoom, typeScale } = useMemo(() => {

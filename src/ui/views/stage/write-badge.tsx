@@ -146,12 +146,15 @@ export const WriteBadge = memo(function WriteBadge({ id, radius, maxWidth, isGui
   const { state, hue, label: whole, tallies, unit } = write;
   // The words of a story are never cut. They take the room of the lock, and the dots move to a line above them.
   const isWorded = Object.values(emphasis.labels).includes(whole);
-  const dotsWidth = tallies.length === 0 ? 0 : measureMajorityMark(tallies).width;
+  const allDotsWidth = tallies.length === 0 ? 0 : measureMajorityMark(tallies).width;
+  // Dots without room would cover a neighbour.
+  const leastWidth = Math.min(whole.length, MIN_LABEL_LENGTH + 1) * MONO_WIDTH + allDotsWidth + 22;
+  const dotsWidth = isGuided || isWorded || leastWidth <= maxWidth ? allDotsWidth : 0;
   const bareWidth = whole.length * (isWorded ? WORD_WIDTH : MONO_WIDTH) + dotsWidth + 22;
   const isStacked = dotsWidth > 0 && isWorded && bareWidth > maxWidth;
   // A story has its own words for the dots. Between small nodes, a note would cover a neighbour.
   const hasRoom = bareWidth + write.note.length * NOTE_WIDTH <= Math.min(maxWidth, radius * MAX_WIDTH_IN_RADII);
-  const note = isGuided || !hasRoom ? '' : write.note;
+  const note = isGuided || !hasRoom || dotsWidth < allDotsWidth ? '' : write.note;
   const noteWidth = note === '' ? 0 : note.length * NOTE_WIDTH + (dotsWidth > 0 ? 5 : 0);
   const markWidth = noteWidth + dotsWidth;
   const lockWidth = state === 'locked' && !isWorded ? 17 : 0;

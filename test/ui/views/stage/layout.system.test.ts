@@ -3,6 +3,7 @@ import { nodeIds } from '../../../../src/timeline/run/world.ts';
 import {
   type Box,
   distance,
+  distanceToBox,
   distanceToLane,
   laneOf,
   overlaps,
@@ -23,7 +24,7 @@ const stages = [
 ] as const;
 
 /** The stage in windows of 1366 x 650 and 390 x 664. */
-const laptop = [860, 422] as const;
+const laptop = [792, 422] as const;
 const phone = [390, 290] as const;
 const turnedPhone = [380, 240] as const;
 
@@ -57,9 +58,10 @@ function expectNoOverlap(scene: Scene, [width, height]: readonly [number, number
   }
   for (const label of labels) {
     expect(
-      [...discsOf(scene), ...labels].filter((other) => overlaps(other, label)),
+      labels.filter((other) => overlaps(other, label)),
       name,
     ).toEqual([label]);
+    expect(Math.min(...scene.nodes.map((node) => distanceToBox(node, label))), name).toBeGreaterThan(scene.nodeRadius);
   }
   for (const [place, node] of scene.nodes.entries()) {
     for (const other of [...scene.nodes.slice(place + 1), ...scene.clients]) {
@@ -84,13 +86,13 @@ describe('The ring', () => {
   });
 
   it('has room for roles with 5 nodes everywhere and with 9 on a laptop', () => {
-    expect(stages.map((stage) => sceneWith(5, [], stage).labels)).toEqual(['full', 'full', 'full', 'full']);
-    expect(sceneWith(9, [], stages[1]).labels).toBe('full');
+    expect(stages.map((stage) => sceneWith(5, [], stage).labels)).toEqual(['role', 'role', 'role', 'role']);
+    expect(sceneWith(9, [], stages[1]).labels).toBe('role');
   });
 
-  it('takes the commit index from a node before its role', () => {
+  it('makes the roles smaller before it takes them', () => {
     const labels = Array.from({ length: 25 }, (_, place) => sceneWith(place + 1, [], laptop).labels);
-    expect([...new Set(labels)]).toEqual(['full', 'role', 'small-role', 'none']);
+    expect([...new Set(labels)]).toEqual(['role', 'small-role', 'none']);
   });
 
   it('keeps the roles of seven nodes in a partition on a laptop', () => {
@@ -201,7 +203,7 @@ describe('A control over the stage', () => {
 });
 
 describe('Present', () => {
-  const ranks = ['none', 'small-role', 'role', 'full'];
+  const ranks = ['none', 'small-role', 'role'];
 
   it.each([
     { window: '1366 x 650', width: 860, height: 422, gainPx: 132 },
