@@ -65,6 +65,7 @@ it('the side panel can be resized by mouse and keyboard, keeps its size after a 
   for (let presses = 0; presses < 10; presses += 1) await boundary.press('ArrowRight');
   // Its tabs still fit.
   expect(await widthOf()).toBe(400);
+  await page.getByRole('tab', { name: 'Checks' }).click();
   await page.getByRole('button', { name: 'Maximise the panel' }).click();
   await expect.poll(widthOf).toBe(1440);
   await page.keyboard.press('Escape');

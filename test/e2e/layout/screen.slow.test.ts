@@ -323,6 +323,7 @@ describe('The screen', () => {
     await page.getByRole('button', { name: 'Step to the next event' }).click();
     await expect.poll(async () => (await getStatus(page)).clock.nowUs).toBeGreaterThan(before);
     await page.getByRole('tab', { name: 'Timeline' }).click();
+    await page.getByRole('button', { name: 'wins the first election' }).click();
     await page.getByRole('button', { name: 'All events' }).click();
     const events = page.getByRole('listbox', { name: /^Events/ });
     await events.getByRole('option').first().click();

@@ -13,7 +13,7 @@ interface EpisodeActionsProps {
   readonly run: RunEpisodes;
   readonly episode: Episode;
   readonly next: Episode | undefined;
-  readonly onEvents: (episode?: Episode) => void;
+  readonly onEvents: (episode: Episode) => void;
 }
 
 export function EpisodeActions({ run, episode, next, onEvents }: EpisodeActionsProps) {
@@ -56,9 +56,6 @@ export function EpisodeActions({ run, episode, next, onEvents }: EpisodeActionsP
       ) : (
         <span className="note">Its events are no longer kept.</span>
       )}
-      <Button look="link" className="episode-all" onClick={() => onEvents()}>
-        All events
-      </Button>
     </div>
   );
 }

@@ -1,3 +1,4 @@
+import { ChevronRight } from 'lucide-react';
 import { memo, type ReactNode, useEffect, useRef, useState } from 'react';
 import { pluralize } from '../../../base/text.ts';
 import type { Episode } from '../../../narration/episodes/episodes.ts';
@@ -5,28 +6,38 @@ import { momentOf } from '../../../narration/names/report-names.ts';
 import { usePlayground, usePlaygroundStore } from '../../state/hooks.ts';
 import { Button } from '../../widgets/button.tsx';
 import { EpisodeActions } from './episode-actions.tsx';
-import { findPlace, type NumberedEpisodes, type RunEpisodes } from './run-episodes.ts';
+import { findPlace, type RunEpisodes, type ShownEpisodes } from './run-episodes.ts';
 
-/** How many episodes are drawn on each side of the open one, and how many more on request. */
+/** How many episodes are drawn on each side of the current one, and how many more on request. */
 const PAGE = 25;
 
-interface EpisodeListProps extends NumberedEpisodes {
-  readonly run: RunEpisodes;
+interface EpisodeListProps extends ShownEpisodes {
   /** The list replaces the button that had the focus. */
   readonly takesFocus: boolean;
   /** Shows the events of an episode, or all events. */
   readonly onEvents: (episode?: Episode) => void;
 }
 
-/** A line for each episode. The one that the person looks at is open, and stays in sight. */
-export function EpisodeList({ run, episodes, firstNumber, openPlace, takesFocus, onEvents }: EpisodeListProps) {
+/** A line for each episode. The one that the person looks at is marked, and stays in sight. A click opens it. */
+export function EpisodeList({
+  run,
+  episodes,
+  firstNumber,
+  openPlace,
+  isExpanded,
+  takesFocus,
+  onEvents,
+}: EpisodeListProps) {
   const shownPlace = usePlayground(({ cursor }) => findPlace(episodes, cursor));
   const isFile = usePlayground(({ clock }) => clock.file !== undefined);
   const [reach, setReach] = useState(PAGE);
   const from = Math.max(0, (openPlace ?? 0) - reach);
   const to = Math.min(episodes.length, (openPlace ?? 0) + reach + 1);
-  const box = useOpenRowInSight(episodes[openPlace ?? -1]?.firstIndex, takesFocus);
+  const box = useCurrentRowInSight(episodes[openPlace ?? -1]?.firstIndex, takesFocus);
   const [first] = episodes;
+  const isMaximized = usePlayground(({ maximized }) => maximized !== undefined);
+  // One line needs no tools. They appear with its details, or with a second episode.
+  const isOneLine = episodes.length === 1 && !isExpanded && !isMaximized;
   const offerMore = (count: number, noun: string): ReactNode =>
     count > 0 && (
       <p className="episodes-note">
@@ -37,7 +48,13 @@ export function EpisodeList({ run, episodes, firstNumber, openPlace, takesFocus,
       </p>
     );
   return (
-    <section ref={box} className="episodes" aria-label="Episodes" data-many={firstNumber + to > 100 ? '' : undefined}>
+    <section
+      ref={box}
+      className="episodes"
+      aria-label="Episodes"
+      data-one-line={isOneLine ? '' : undefined}
+      data-many={firstNumber + to > 100 ? '' : undefined}
+    >
       {first === undefined && (
         <p className="episodes-note">{run.reader.isBehind ? 'Reading the events…' : 'Nothing has happened yet.'}</p>
       )}
@@ -56,17 +73,20 @@ export function EpisodeList({ run, episodes, firstNumber, openPlace, takesFocus,
               episode={episode}
               number={firstNumber + place}
               isOngoing={next === undefined && !isFile}
+              isCurrent={place === openPlace}
               isLater={place > shownPlace}
               violations={run.reader.findViolations(episode).length}
             >
-              {place === openPlace && <EpisodeActions run={run} episode={episode} next={next} onEvents={onEvents} />}
+              {place === openPlace && isExpanded && (
+                <EpisodeActions run={run} episode={episode} next={next} onEvents={onEvents} />
+              )}
             </EpisodeRow>
           );
         })}
       </ol>
       {offerMore(episodes.length - to, 'later episode')}
-      {openPlace === undefined && (
-        <p className="episodes-note">
+      {!isOneLine && (
+        <p className="episodes-note episodes-all">
           <Button look="link" onClick={() => onEvents()}>
             All events
           </Button>
@@ -81,6 +101,7 @@ interface EpisodeRowProps {
   readonly episode: Episode;
   readonly number: number;
   readonly isOngoing: boolean;
+  readonly isCurrent: boolean;
   /** It begins after the moment shown. */
   readonly isLater: boolean;
   /** The checks can find a violation after its episode has ended. */
@@ -94,6 +115,7 @@ const EpisodeRow = memo(function EpisodeRow({
   episode,
   number,
   isOngoing,
+  isCurrent,
   isLater,
   violations,
   children,
@@ -104,6 +126,7 @@ const EpisodeRow = memo(function EpisodeRow({
   return (
     <li
       className="episode"
+      data-current={isCurrent ? '' : undefined}
       data-open={isOpen ? '' : undefined}
       data-later={isLater ? '' : undefined}
       data-broken={violations > 0 ? '' : undefined}
@@ -112,10 +135,11 @@ const EpisodeRow = memo(function EpisodeRow({
         type="button"
         className="episode-head"
         aria-expanded={isOpen}
-        onClick={() => run.open(episode, store.getState())}
+        onClick={() => (isOpen ? run.close() : run.open(episode, store.getState()))}
       >
         <span className="episode-number">{number}</span> <span className="episode-title">{title}</span>{' '}
         <span className="episode-time">{momentOf(episode.fromUs)}</span>
+        <ChevronRight className="episode-arrow" size={16} aria-hidden="true" />
       </button>
       {isOpen && sentences.length > 0 && <p className="episode-words">{sentences.join(' ')}</p>}
       {children}
@@ -123,31 +147,33 @@ const EpisodeRow = memo(function EpisodeRow({
   );
 });
 
-/** Room between the open row and the border of the list, in pixels. */
+/** Room between the current row and the border of the list, in pixels. */
 const MARGIN_PX = 6;
 
-/** Scrolls to the open row when another one opens. It follows a growing row, unless the person has scrolled away. */
-function useOpenRowInSight(openIndex: number | undefined, takesFocus: boolean) {
+/** Scrolls to the current row when that changes. It follows a growing row, unless the person has scrolled away. */
+function useCurrentRowInSight(currentIndex: number | undefined, takesFocus: boolean) {
   const box = useRef<HTMLElement>(null);
   useEffect(() => {
     const list = box.current;
-    const row = list?.querySelector<HTMLElement>('[data-open]');
+    const row = list?.querySelector<HTMLElement>('[data-current]');
     if (!list || !row) return undefined;
     let placedTop: number | undefined;
     // An observer measures after the layout of the frame, and so forces none.
     const observer = new ResizeObserver(() => {
       const lastTop = list.scrollHeight - list.clientHeight;
       if (placedTop !== undefined && list.scrollTop < Math.min(placedTop, lastTop) - MARGIN_PX) return;
-      const top = Math.max(list.scrollTop, row.offsetTop + row.offsetHeight + MARGIN_PX - list.clientHeight);
+      // The link below the last row stays in sight with it.
+      const bottom = row.nextElementSibling ? row.offsetTop + row.offsetHeight + MARGIN_PX : list.scrollHeight;
+      const top = Math.max(list.scrollTop, bottom - list.clientHeight);
       list.scrollTop = Math.min(row.offsetTop, top);
       placedTop = list.scrollTop;
     });
     observer.observe(row);
     observer.observe(list);
     return () => observer.disconnect();
-  }, [openIndex]);
+  }, [currentIndex]);
   useEffect(() => {
-    if (takesFocus) box.current?.querySelector<HTMLElement>('[data-open] button')?.focus({ preventScroll: true });
+    if (takesFocus) box.current?.querySelector<HTMLElement>('[data-current] button')?.focus({ preventScroll: true });
   }, [takesFocus]);
   return box;
 }

@@ -10,7 +10,7 @@ import { isBusy } from '../../../timeline/view/busy.ts';
 import { usePlayground, usePlaygroundStore, useScheduler } from '../../state/hooks.ts';
 import type { Playground } from '../../state/store.ts';
 
-/** Episodes in their order. One of them can be open. */
+/** Episodes in their order. The person looks at one of them. */
 export interface NumberedEpisodes {
   readonly episodes: readonly Episode[];
   readonly firstNumber: number;
@@ -22,7 +22,7 @@ export interface NumberedEpisodes {
 type Choice = { readonly index: number } & ({ readonly during: number | undefined } | { readonly untilUs: number });
 
 interface Published extends Omit<NumberedEpisodes, 'openPlace'> {
-  readonly choice?: Choice;
+  readonly choice?: Choice | undefined;
 }
 
 /** Real time per frame for reading events. */
@@ -73,6 +73,10 @@ export class RunEpisodes {
     this.store.setState(({ episodes }) => ({ choice: { index, during: findAnchor(episodes, playground) } }));
   }
 
+  close(): void {
+    this.store.setState({ choice: undefined });
+  }
+
   /** Keeps it open during a replay, which starts a moment before it. */
   openUntil({ firstIndex: index }: Episode, untilUs: number): void {
     this.store.setState({ choice: { index, untilUs } });
@@ -103,8 +107,14 @@ export function runEpisodesOf(playground: Playground): RunEpisodes {
   return run;
 }
 
+export interface ShownEpisodes extends NumberedEpisodes {
+  readonly run: RunEpisodes;
+  /** True if the person has clicked the episode at `openPlace`. Otherwise it is one line, because the caption tells it already. */
+  readonly isExpanded: boolean;
+}
+
 /** Follows the episodes of the run on the screen. It draws nothing again while only heartbeats happen. */
-export function useEpisodes(): NumberedEpisodes & { readonly run: RunEpisodes } {
+export function useEpisodes(): ShownEpisodes {
   const store = usePlaygroundStore();
   const scheduler = useScheduler();
   const run = usePlayground(runEpisodesOf);
@@ -118,7 +128,9 @@ export function useEpisodes(): NumberedEpisodes & { readonly run: RunEpisodes } 
   );
   const published = useStore(run.store);
   const openPlace = usePlayground((playground) => findOpenPlace(published, playground));
-  return { run, episodes: published.episodes, firstNumber: published.firstNumber, openPlace };
+  const { episodes, firstNumber, choice } = published;
+  const isExpanded = choice !== undefined && findPlace(episodes, choice.index) === openPlace;
+  return { run, episodes, firstNumber, openPlace, isExpanded };
 }
 
 /** The place of the episode with that event, or of the last one without an event. It is -1 before the first. */

@@ -23,16 +23,22 @@ async function withFailover(): Promise<TestScreen> {
 }
 
 describe('The timeline', () => {
-  test('opens the newest episode, the one that is clicked, and the one of a moment in the past', async () => {
+  test('opens an episode only on a click, and marks the one of the moment shown', async () => {
     const drawn = await withFailover();
     expect(titles().join('; ')).toMatch(
       /^n\d wins the first election; x=5 is committed; n\d is killed, and n\d takes over$/,
     );
+    expect(drawn.text('[data-current] .episode-number')).toBe('3');
+    expect(openNumber(drawn)).toBeUndefined();
+    await drawn.click(button('is killed'));
     expect(drawn.text('.episode-words')).toContain('and so did the heartbeats');
+    await drawn.click(button('is killed'));
+    expect(drawn.text('.episode-words')).toBeUndefined();
     await drawn.click(button('first election'));
     expect(openNumber(drawn)).toBe('1');
     await act(async () => drawn.playground.actions.playback.goTo(1_500_000));
-    expect(openNumber(drawn)).toBe('2');
+    expect(drawn.text('[data-current] .episode-number')).toBe('2');
+    expect(openNumber(drawn)).toBeUndefined();
   });
 
   test('replays an episode without the quiet time after it, and keeps it open meanwhile', async () => {
@@ -64,6 +70,7 @@ describe('The timeline', () => {
     const { store, actions } = drawn.playground;
     drawn.control.set('y', '6').catch(() => undefined);
     await drawn.playTo(store.getState().shownUs / 1_000 + 1);
+    await drawn.click(await drawn.until(() => button('y=6')));
     await drawn.until(() => drawn.text('.episode-words')?.includes('y=6 has no answer yet.') === true || undefined);
     const before = titles();
     const pieces = [...exportTimeline(store.getState().timeline, { format: 'ndjson', seed: 7 })].map(
@@ -72,6 +79,7 @@ describe('The timeline', () => {
     await act(() => openFile(store, new File(pieces, 'run.ndjson'), actions));
     await drawn.frame();
     expect(titles()).toEqual(before);
+    await drawn.click(button('y=6'));
     expect(drawn.text('.episode-words')).toContain('y=6 had no answer by the end');
   });
 
