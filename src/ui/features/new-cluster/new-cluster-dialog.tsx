@@ -1,29 +1,24 @@
-import { Check, Dices } from 'lucide-react';
-import { type SyntheticEvent, useState } from 'react';
+import { Dices } from 'lucide-react';
+import { type SyntheticEvent, useRef, useState } from 'react';
 import { Button } from '../../widgets/button.tsx';
-import {
-  leasesToSee,
-  MAX_SEED,
-  newClusterConfig,
-  type RunConfig,
-  sessionsToSee,
-  snapshotsToSee,
-} from '../../../timeline/run/run.ts';
-import { electionWarning } from '../../../timeline/analysis/election-warning.ts';
+import { leasesToSee, MAX_SEED, newClusterConfig, type RunConfig } from '../../../timeline/run/run.ts';
+import { hasRun } from '../../../cluster/cluster-control.ts';
 import { MAX_BYTES_LIMIT } from '../../../timeline/run/run-schema.ts';
+import { GO_ON_BY_HAND } from '../../state/by-hand.ts';
 import { useActions, useControl, usePlayground } from '../../state/hooks.ts';
 import { useReplacingDialog } from '../../state/use-replacing-dialog.ts';
-import { useIsPhone } from '../../state/phone.ts';
 import { openPlace } from '../../state/places.ts';
 import type { ScreenRequest } from '../../state/store.ts';
 import { Checkbox } from '../../widgets/checkbox.tsx';
 import { ModalDialog } from '../../widgets/modal-dialog.tsx';
 import { configForRegions, regionPresets } from '../../../timeline/run/region-presets.ts';
 import { placeNodes, type Regions } from '../../../timeline/regions/regions.ts';
-import { nodeIds, type World } from '../../../timeline/run/world.ts';
+import { isSameData, nodeIds, type World } from '../../../timeline/run/world.ts';
 import { RegionsFields } from '../../views/regions/regions-fields.tsx';
 import { leasesFrom, TimingFields, timingFrom } from '../../views/actions/timing-fields.tsx';
 import { NumberField, numbersOf } from '../../widgets/number-field.tsx';
+import { type Preset, PresetChoice, presets } from './preset-choice.tsx';
+import { leaseSwitch, type Switch, switchesOf, SwitchList } from './switch-list.tsx';
 import './new-cluster.css';
 
 /** Replaces the cluster with a new one of a chosen size, seed and configuration. */
@@ -47,109 +42,12 @@ function RequestedDialog({ request }: { readonly request: FormRequest }) {
       isOpen={isOpen}
       setOpen={setOpen}
       title="New cluster"
-      lead="Replaces the current cluster and its disks. The Runs tab keeps its run if you did anything in it."
+      lead="Replaces the current cluster and its disks. If you did anything in it, Runs keeps its run."
     >
       <NewClusterForm request={request} close={() => setOpen(false)} />
     </ModalDialog>
   );
 }
-
-interface Switch {
-  readonly name: string;
-  readonly effect?: string;
-  /** Where the paper or the thesis describes it. */
-  readonly section?: string;
-  /** The part of the configuration that the switch sets. Its first field shows whether the switch is on. */
-  readonly on: Partial<RunConfig>;
-}
-
-const leaseSwitch: Switch = {
-  name: 'Leases',
-  effect: 'a leader answers reads alone for a time',
-  section: 'thesis\u00A0§6.4.1',
-  on: { leases: leasesToSee, reads: 'lease' },
-};
-
-const switchGroups: readonly (readonly [legend: string, switches: readonly Switch[]])[] = [
-  [
-    'Elections',
-    [
-      { name: 'Elections only when I say', effect: 'timers are stopped', on: { manualElections: true } },
-      {
-        name: 'Pre-vote',
-        effect: 'nodes ask for votes before they raise the term',
-        section: 'thesis\u00A0§9.6',
-        on: { preVote: true },
-      },
-      {
-        name: 'Check quorum',
-        effect: 'a leader that hears from no majority steps down',
-        section: 'thesis\u00A0§6.2',
-        on: { checkQuorum: true },
-      },
-      {
-        name: 'Leader stickiness',
-        effect: 'nodes that hear a leader ignore vote requests',
-        section: 'thesis\u00A0§4.2.3',
-        on: { leaderStickiness: true },
-      },
-    ],
-  ],
-  [
-    'Replication',
-    [
-      { name: 'Without the no-op', effect: 'a new leader appends nothing', section: '§8', on: { noOp: false } },
-      { name: 'Plain replication', effect: 'nextIndex moves as in Figure 2', on: { plainReplication: true } },
-      { name: 'No pipelining', effect: 'each append waits for its reply', on: { pipelining: false } },
-      {
-        // Few enough that a handful of writes reaches the limit.
-        name: 'Narrow window',
-        effect: 'at most 4 appends in flight to a node',
-        section: 'thesis\u00A0§10.2.2',
-        on: { maxInflightMessages: 4 },
-      },
-      { name: 'Probe silent nodes', effect: 'one append at a time', on: { probeSilent: true } },
-      { name: 'Eager commit', effect: 'followers learn of a commit at once', on: { eagerCommit: true } },
-      {
-        name: 'Forwarding',
-        effect: 'followers forward requests to the leader',
-        section: 'thesis\u00A0§6.2',
-        on: { forwarding: true },
-      },
-    ],
-  ],
-  [
-    'Logs',
-    [
-      {
-        name: 'Snapshots',
-        effect: 'compact the log every 20 entries',
-        section: '§7',
-        on: { snapshot: snapshotsToSee },
-      },
-    ],
-  ],
-  [
-    'Clients',
-    [
-      leaseSwitch,
-      { name: 'Sessions expire after 10 idle seconds', section: 'thesis\u00A0§6.3', on: { sessions: sessionsToSee } },
-    ],
-  ],
-];
-
-/** Returns the switches that are on in a configuration. One that sets an amount is on whatever the amount. */
-export function switchesOf(config: RunConfig): readonly Switch[] {
-  const isOn = ({ on }: Switch): boolean => {
-    const [[name, value] = ['', undefined]] = Object.entries(on);
-    const present: unknown = config[name as keyof RunConfig];
-    return typeof value === 'boolean' ? present === value : present !== undefined;
-  };
-  return switchGroups.flatMap(([, switches]) => switches.filter(isOn));
-}
-
-/** The settings nearest to Figure 2 of the paper. docs/play/figure-2.md lists the differences that remain. */
-const paperConfig: RunConfig = { ...newClusterConfig, noOp: false, plainReplication: true };
 
 const limits = [
   ['maxInflightBytes', 'In flight to one follower'],
@@ -179,6 +77,22 @@ function draftConfig({ regions, client, leases = leasesToSee }: Defaults, switch
   });
 }
 
+/** The values of the number fields under Advanced, without the seed and the lease. */
+function readNumbers(valueOf: (name: string) => number | undefined, defaults: Defaults): Partial<RunConfig> {
+  const { client } = defaults;
+  return {
+    ...timingFrom(valueOf, defaults),
+    client: { ...client, attemptTimeoutMs: valueOf('attemptTimeoutMs') ?? client.attemptTimeoutMs },
+    ...Object.fromEntries(limits.flatMap(([name]) => (valueOf(name) === undefined ? [] : [[name, valueOf(name)]]))),
+  };
+}
+
+/** Returns the preset that has exactly these settings, whatever the number of nodes. */
+function findPreset(config: RunConfig): Preset | undefined {
+  const settings = { ...config, nodes: newClusterConfig.nodes };
+  return (['default', 'paper'] as const).find((preset) => isSameData(settings, presets[preset]));
+}
+
 function NewClusterForm({ request, close }: { readonly request: FormRequest; readonly close: () => void }) {
   const actions = useActions();
   const control = useControl();
@@ -191,23 +105,34 @@ function NewClusterForm({ request, close }: { readonly request: FormRequest; rea
   const { regions, client, leases = leasesToSee } = defaults;
   const presentSeed = usePlayground((playground) => playground.seed);
   const [seed, setSeed] = useState(presentSeed);
-  const [switches, setSwitches] = useState(() =>
-    switchesOf({ ...config, ...(offered && { leases }), manualElections: world.manualElections === true }),
-  );
+  const [switches, setSwitches] = useState(() => switchesOf({ ...config, ...(offered && { leases }) }));
   const { sabotages = [] } = config;
   const [keepsSabotages, setKeepsSabotages] = useState(true);
-  // Each choice empties the fields of the size limits anew.
-  const [paperChoices, setPaperChoices] = useState(0);
-  const choosePaper = (): void => {
-    setSwitches(switchesOf(paperConfig));
-    setKeepsSabotages(false);
-    setPaperChoices(paperChoices + 1);
-  };
-  const isPhone = useIsPhone();
-  const paperChoice = <PaperChoice selected={switches} onChoose={choosePaper} />;
+  // Each choice of a preset fills in the number fields anew.
+  const [presetChoices, setPresetChoices] = useState(0);
+  const [numbers, setNumbers] = useState(() => {
+    const present = new Map<string, number | undefined>(limits.map(([name]) => [name, config[name]]));
+    return readNumbers((name) => present.get(name), defaults);
+  });
   const draft = draftConfig(defaults, switches);
+  const broken = keepsSabotages && sabotages.length > 0 && { sabotages };
+  const preset = findPreset({ ...draft, ...numbers, ...broken });
+  const choosePreset = (next: Preset): void => {
+    setDefaults(presets[next]);
+    setSwitches(switchesOf(presets[next]));
+    setNumbers({});
+    setKeepsSabotages(false);
+    setPresetChoices(presetChoices + 1);
+  };
+  // Settings that the person would not expect are never out of sight at first.
+  const [startsAdvanced] = useState(preset === undefined);
+  const advanced = useRef<HTMLDetailsElement>(null);
+  const isByHand = usePlayground(({ clock }) => hasRun(clock)) && world.byHand === true;
+  const isManual = world.manualElections === true;
   const place = (next: Regions | undefined): void => {
-    setDefaults(next === undefined ? newClusterConfig : configForRegions(next));
+    const placed = next === undefined ? newClusterConfig : configForRegions(next);
+    setDefaults(placed);
+    setNumbers({ ...numbers, ...readNumbers(() => undefined, placed) });
     const others = switches.filter((one) => one !== leaseSwitch);
     if (next === undefined) setSwitches(others);
     else if (regions === undefined) setSwitches([...others, leaseSwitch]);
@@ -215,90 +140,106 @@ function NewClusterForm({ request, close }: { readonly request: FormRequest; rea
   const submit = (event: SyntheticEvent<HTMLFormElement>): void => {
     event.preventDefault();
     const valueOf = numbersOf(event.currentTarget);
-    const changes = [
-      draft,
-      timingFrom(valueOf, defaults),
-      { client: { ...client, attemptTimeoutMs: valueOf('attemptTimeoutMs') ?? client.attemptTimeoutMs } },
-      draft.leases === undefined ? {} : { leases: leasesFrom(valueOf, draft.leases) },
-      ...limits.map(([name]) => (valueOf(name) === undefined ? {} : { [name]: valueOf(name) })),
-      keepsSabotages && sabotages.length > 0 ? { sabotages } : {},
-    ].reduce<Partial<RunConfig>>((all, one) => ({ ...all, ...one }), {});
+    const changes: Partial<RunConfig> = {
+      ...draft,
+      ...readNumbers(valueOf, defaults),
+      ...(draft.leases && { leases: leasesFrom(valueOf, draft.leases) }),
+      ...broken,
+      ...(isManual && { manualElections: true }),
+    };
     actions.rewind(undefined);
     actions.attempt(async () => {
       const wanted = { nodes: valueOf('nodes') ?? draft.nodes, seed: valueOf('seed') ?? seed, config: changes };
       await actions.replaceRun(() => control.reset(wanted));
-      await control.play();
+      if (isByHand) actions.act(GO_ON_BY_HAND);
+      else await control.play();
     });
     close();
     openPlace('play');
   };
   return (
-    <form className="new-cluster" onSubmit={submit}>
-      <div>
-        <RegionsFields value={regions} onChange={place} isTableWanted={request === 'new-cluster-table'} />
-        {isPhone && paperChoice}
-        <div className="fields">
-          {regions === undefined && (
+    <form
+      className="new-cluster"
+      onSubmit={submit}
+      onInput={({ currentTarget }) => setNumbers(readNumbers(numbersOf(currentTarget), defaults))}
+    >
+      <div className="new-cluster-basics">
+        {regions === undefined && (
+          <div className="fields">
             <NumberField name="nodes" label="Nodes (1 to 9)" initial={config.nodes} min={1} max={9} step={1} />
-          )}
-          <NumberField
-            key={seed}
-            name="seed"
-            label="Seed (same seed, same run)"
-            initial={seed}
-            min={0}
-            max={MAX_SEED}
-            step={1}
-          />
-          <TimingFields key={JSON.stringify([defaults.electionTimeoutMs, leases])} initial={defaults} config={draft} />
-          <NumberField
-            key={`attempt ${client.attemptTimeoutMs}`}
-            name="attemptTimeoutMs"
-            label="Attempt timeout of clients (ms)"
-            initial={client.attemptTimeoutMs}
-            min={1}
-            max={60_000}
-            step={1}
-          />
-        </div>
-        <SizeLimits key={paperChoices} config={paperChoices > 0 ? paperConfig : config} />
-        {sabotages.length > 0 && (
-          <Checkbox checked={keepsSabotages} onChange={setKeepsSabotages}>
-            {`Keep the rules that are broken on purpose: ${sabotages.join(', ')}`}
-          </Checkbox>
+          </div>
         )}
-        <ChecksNote close={close} />
+        <PresetChoice value={preset} onChange={choosePreset} />
+        {isByHand && <p className="note">The new cluster starts by hand, too.</p>}
+        {isManual && !isByHand && <p className="note">The election timers stay stopped.</p>}
       </div>
-      <div>
-        {!isPhone && paperChoice}
-        <SwitchList selected={switches} onChange={setSwitches} />
-      </div>
+      <details
+        ref={advanced}
+        className="fold new-cluster-advanced"
+        open={startsAdvanced}
+        // The browser cannot point at a wrong field in a closed fold.
+        onInvalidCapture={() => advanced.current?.setAttribute('open', '')}
+      >
+        <summary>Advanced{preset === undefined && <span className="note">: your own settings</span>}</summary>
+        <div className="new-cluster-columns">
+          <div key={presetChoices}>
+            <RegionsFields
+              value={regions}
+              onChange={place}
+              isTableWanted={request === 'new-cluster-table' && presetChoices === 0}
+            />
+            <div className="fields">
+              <TimingFields
+                key={JSON.stringify([defaults.electionTimeoutMs, leases])}
+                initial={defaults}
+                config={draft}
+              />
+              <NumberField
+                key={`attempt ${client.attemptTimeoutMs}`}
+                name="attemptTimeoutMs"
+                label="Attempt timeout of clients (ms)"
+                initial={client.attemptTimeoutMs}
+                min={1}
+                max={60_000}
+                step={1}
+              />
+            </div>
+            <SizeLimits config={presetChoices > 0 ? newClusterConfig : config} />
+          </div>
+          <div className="new-cluster-rest">
+            <div className="fields">
+              <NumberField
+                key={seed}
+                name="seed"
+                label="Seed (same seed, same run)"
+                initial={seed}
+                min={0}
+                max={MAX_SEED}
+                step={1}
+              />
+              <Button look="link" icon={Dices} onClick={() => setSeed(Math.floor(Math.random() * MAX_SEED))}>
+                Random seed
+              </Button>
+            </div>
+            {sabotages.length > 0 && (
+              <Checkbox checked={keepsSabotages} onChange={setKeepsSabotages}>
+                {`Keep the rules that are broken on purpose: ${sabotages.join(', ')}`}
+              </Checkbox>
+            )}
+            <ChecksNote close={close} />
+          </div>
+          <div className="new-cluster-options">
+            <SwitchList selected={switches} onChange={setSwitches} />
+          </div>
+        </div>
+      </details>
       <div className="form-buttons">
-        <Button look="quiet" icon={Dices} onClick={() => setSeed(Math.floor(Math.random() * MAX_SEED))}>
-          Random seed
-        </Button>
         <Button onClick={close}>Cancel</Button>
         <Button type="submit" look="primary">
           Start
         </Button>
       </div>
     </form>
-  );
-}
-
-/** The tick shows the effect on a phone, where the switches are out of sight. */
-function PaperChoice({ selected, onChoose }: { readonly selected: readonly Switch[]; readonly onChoose: () => void }) {
-  const wanted = switchesOf(paperConfig);
-  const isChosen = selected.length === wanted.length && wanted.every((one) => selected.includes(one));
-  return (
-    <div className="new-cluster-paper">
-      <Button {...(isChosen && { icon: Check })} onClick={onChoose}>
-        Nearest to the paper
-      </Button>
-      <a href="manual/play/figure-2.html" target="_blank" rel="noreferrer">
-        Differences from Figure 2
-      </a>
-    </div>
   );
 }
 
@@ -339,61 +280,5 @@ function ChecksNote({ close }: { readonly close: () => void }) {
       </Button>
       .
     </p>
-  );
-}
-
-function replicationWarning({
-  plainReplication,
-  pipelining,
-  maxInflightMessages,
-  probeSilent,
-}: Partial<RunConfig>): string | undefined {
-  return plainReplication === true && (pipelining ?? maxInflightMessages ?? probeSilent) !== undefined
-    ? 'Plain replication overrides No pipelining, Narrow window and Probe silent nodes.'
-    : undefined;
-}
-
-interface SwitchListProps {
-  readonly selected: readonly Switch[];
-  readonly onChange: (selected: readonly Switch[]) => void;
-}
-
-function SwitchList({ selected, onChange }: SwitchListProps) {
-  const config = selected.reduce<Partial<RunConfig>>((all, { on }) => ({ ...all, ...on }), {});
-  const warnings: Readonly<Record<string, string | undefined>> = {
-    Elections: electionWarning(config),
-    Replication: replicationWarning(config),
-  };
-  return switchGroups.map(([legend, group]) => (
-    <fieldset key={legend} className="new-cluster-switches">
-      <legend>{legend}</legend>
-      {group.map((one) => (
-        <Checkbox
-          key={one.name}
-          checked={selected.includes(one)}
-          onChange={(isOn) => onChange(isOn ? [...selected, one] : selected.filter((other) => other !== one))}
-        >
-          <SwitchLabel {...one} />
-        </Checkbox>
-      ))}
-      {warnings[legend] !== undefined && (
-        <p className="warning" role="status">
-          {warnings[legend]}
-        </p>
-      )}
-    </fieldset>
-  ));
-}
-
-/** The name of a switch, and in grey what it does. */
-function SwitchLabel({ name, effect, section }: Switch) {
-  return (
-    <>
-      {name}
-      <span className="note">
-        {effect !== undefined && `: ${effect}`}
-        {section !== undefined && ` (${section})`}
-      </span>
-    </>
   );
 }

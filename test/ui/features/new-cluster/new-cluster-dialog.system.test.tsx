@@ -2,7 +2,8 @@
 import { afterEach, expect, test } from 'vitest';
 import { configForRegions } from '../../../../src/timeline/run/region-presets.ts';
 import { defaultRunConfig, newClusterConfig, type RunConfig } from '../../../../src/timeline/run/run.ts';
-import { NewClusterDialog, switchesOf } from '../../../../src/ui/features/new-cluster/new-cluster-dialog.tsx';
+import { NewClusterDialog } from '../../../../src/ui/features/new-cluster/new-cluster-dialog.tsx';
+import { switchesOf } from '../../../../src/ui/features/new-cluster/switch-list.tsx';
 import { drawScreen, type TestScreen } from '../../screen.tsx';
 import { act } from '../../act.ts';
 
@@ -42,14 +43,16 @@ test('the dialog starts a cluster with the present switches, size limits and bro
   expect(started.config).toEqual({ ...newClusterConfig, nodes: 3, ...config });
 });
 
-test('one choice sets what is nearest to the paper, and drops other switches, size limits and broken rules', async () => {
+test('one choice sets what is nearest to the paper, and drops other switches, timeouts, size limits and broken rules', async () => {
   screen = await drawScreen(<NewClusterDialog />);
   const drawn = screen;
-  const config = { preVote: true, maxInflightBytes: 900, sabotages: ['figure-8'] as const };
+  const config = { preVote: true, heartbeatMs: 40, maxInflightBytes: 900, sabotages: ['figure-8'] as const };
   await act(() => drawn.control.reset({ nodes: 3, config }));
   await drawn.frame();
   await act(async () => drawn.playground.actions.show('new-cluster'));
-  const choice = await drawn.until(() => document.querySelector<HTMLButtonElement>('.new-cluster-paper button'));
+  const choice = await drawn.until(() =>
+    document.querySelector<HTMLButtonElement>('.new-cluster-preset button[value=paper]'),
+  );
   const before = drawn.playground.store.getState().timeline;
   await act(async () => choice.click());
   await act(async () => {
@@ -62,6 +65,46 @@ test('one choice sets what is nearest to the paper, and drops other switches, si
     noOp: false,
     plainReplication: true,
   });
+});
+
+test.each([
+  [{}, 'Default'],
+  [{ noOp: false, plainReplication: true }, 'Nearest to the paper'],
+  [{ preVote: true }, undefined],
+  [{ heartbeatMs: 40 }, undefined],
+  [{ quotaBytes: 9_000 }, undefined],
+  [{ sabotages: ['figure-8'] }, undefined],
+] as const)('the settings %j are the preset %s, and Advanced is open only without one', async (config, preset) => {
+  screen = await drawScreen(<NewClusterDialog />);
+  const drawn = screen;
+  await act(() => drawn.control.reset({ nodes: 3, config: { ...newClusterConfig, nodes: 3, ...config } }));
+  await drawn.frame();
+  await act(async () => drawn.playground.actions.show('new-cluster'));
+  const advanced = await drawn.until(() => document.querySelector('.new-cluster-advanced'));
+  expect(document.querySelector('.new-cluster-preset [aria-checked=true]')?.textContent).toBe(preset);
+  expect(advanced.hasAttribute('open')).toBe(preset === undefined);
+});
+
+test.each(['byHand', 'manualElections'] as const)('a new cluster keeps the mode %s', async (mode) => {
+  screen = await drawScreen(<NewClusterDialog />);
+  const drawn = screen;
+  const { store, actions } = drawn.playground;
+  await drawn.playTo(500);
+  await act(async () =>
+    actions.act(mode === 'byHand' ? { type: 'set-by-hand', isOn: true } : { type: 'set-elections', isManual: true }),
+  );
+  await drawn.until(() => store.getState().view.world[mode] || undefined);
+  await act(async () => actions.show('new-cluster'));
+  const field = await drawn.until(() => document.querySelector<HTMLInputElement>('input[name=nodes]'));
+  field.value = '3';
+  await act(async () => {
+    field.form?.dispatchEvent(new Event('submit', { bubbles: true, cancelable: true }));
+  });
+  await drawn.until(() => {
+    const { world } = store.getState().view;
+    return (world.nodes.length === 3 && world[mode]) || undefined;
+  });
+  expect(store.getState().view.leaderChanges.filter(({ leader }) => leader !== undefined)).toEqual([]);
 });
 
 test('the dialog offers the timeouts that were last set for all nodes', async () => {
