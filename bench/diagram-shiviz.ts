@@ -54,6 +54,8 @@ async function drawHere(browser: Browser, url: string, log: string): Promise<num
   const { page } = await openPage(browser, url);
   await page.evaluate(() => whitewater.pause());
   await watchDiagram(page);
+  await page.getByRole('button', { name: 'Time tools' }).click();
+  // With `--against`, an older page has the button beside that menu.
   await page.getByRole('button', { name: 'Maximise the diagram' }).click();
   await page.locator('.diagram-lanes[data-detailed]').waitFor();
   await waitForDiagram(page);

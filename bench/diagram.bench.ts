@@ -21,6 +21,11 @@ export function run(report: Report): Promise<void> {
     const { page, session } = await openPage(browser, url);
     report(`events held, of ${EVENTS}`, await fillTimeline(page), 'events');
     report('memory of the page with these events', await readMemory(session), 'MB');
+    const tools = page.getByRole('button', { name: 'Time tools' });
+    if ((await page.getByRole('button', { name: MAXIMIZE }).count()) === 0 && (await tools.count()) > 0) {
+      await tools.click();
+      await page.getByRole('dialog', { name: 'Time tools' }).waitFor();
+    }
     // Earlier commits, with which `--against` compares the memory, have no diagram below the clock.
     if ((await page.getByRole('button', { name: MAXIMIZE }).count()) === 0) return;
     await watchDiagram(page);

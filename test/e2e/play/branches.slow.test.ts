@@ -48,6 +48,7 @@ it('a person kills the leader, finds that in the events, branches before it, com
   await expect.poll(() => row.textContent()).not.toMatch(/down|leader/);
   await page.keyboard.press('Escape');
 
+  await page.getByRole('button', { name: 'Time tools' }).click();
   await page.getByRole('button', { name: 'Maximise the diagram' }).click();
   await page.getByRole('button', { name: 'Step back one event' }).click();
   const link = await readLink(page);
@@ -79,6 +80,7 @@ it('an action on the ring at a past moment begins a branch there', async () => {
   const parent = await getEvents(page);
   const elected = parent.find(({ event }) => event.type === 'became-leader');
   await page.getByRole('button', { name: 'Time tools' }).click();
+  await page.getByRole('button', { name: 'Jump to' }).click();
   await page.getByRole('button', { name: 'Previous election' }).click();
   await page.getByRole('button', { name: 'Back to live' }).waitFor();
   await page.keyboard.press('Escape');

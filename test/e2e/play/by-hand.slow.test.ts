@@ -31,7 +31,7 @@ const chip = (link: string): Locator =>
 const list = (): Locator => page.getByRole('region', { name: 'Waiting messages' });
 
 const buttons: Readonly<Record<string, string>> = {
-  'by-hand on': 'Go on by hand',
+  'by-hand on': 'By hand',
   'deliver all': 'Deliver all',
   'drop all': 'Drop all',
   resend: 'Send again',

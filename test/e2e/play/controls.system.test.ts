@@ -8,6 +8,7 @@ import {
   playUntil,
   waitForStatus,
 } from '../support/playground.ts';
+import { measureScreen } from '../support/screen-checks.ts';
 
 async function openPaused(): Promise<Page> {
   const { page } = await openPausedPlayground({ viewport: { width: 1366, height: 650 } });
@@ -46,11 +47,45 @@ it('a double click acts once, and the space bar then belongs to the clock', asyn
   await playAndPauseBySpace(page);
 
   await findButton(page, 'Faults').click();
-  await page.getByRole('menuitem', { name: 'Split in two' }).hover();
+  await page.getByRole('menuitem', { name: 'Try a split vote' }).hover();
   await playAndPauseBySpace(page);
   await page.keyboard.press('Escape');
   await playAndPauseBySpace(page);
   expect(await listActions(page)).toEqual(['kill']);
+});
+
+it('the first screen has at most 32 controls beside its five nodes, and the first action brings Undo and Export', async () => {
+  const page = await openPaused();
+  await playUntil(page, ({ nodes }) => nodes.every(({ commitIndex }) => commitIndex > 0), 'all nodes follow');
+  // Parts that load late must be counted too.
+  for (const name of [/^Write x=5/, /^Why\?$/, /^By hand$/, /^Time tools$/, /wins the first election/]) {
+    await page.getByRole('button', { name }).waitFor();
+  }
+  await page.getByRole('slider', { name: 'Moment shown' }).waitFor();
+  await page.getByRole('grid', { name: /^Logs/ }).waitFor();
+  const { controls } = await measureScreen(page);
+  expect(controls.length, controls.join(', ')).toBeLessThanOrEqual(32);
+  expect(await page.locator('.stage [data-node]').count()).toBe(5);
+  await page.evaluate(() => whitewater.kill('n2'));
+  for (const name of ['Undo kill n2', 'Export the timeline', 'All events']) await findButton(page, name).waitFor();
+});
+
+it('New keeps the mode By hand, and starts the cluster that is nearest to the paper', async () => {
+  const page = await openPaused();
+  await findButton(page, 'By hand').click();
+  await findButton(page, 'Deliver all').waitFor();
+  await findButton(page, 'New cluster').click();
+  const dialog = page.getByRole('dialog', { name: 'New cluster' });
+  await dialog.getByLabel('Nodes (1 to 9)').fill('3');
+  expect(await dialog.getByRole('checkbox').count()).toBe(0);
+  await dialog.getByRole('radio', { name: 'Nearest to the paper' }).click();
+  await findButton(page, 'Start').click();
+  await expect
+    .poll(() => getRun(page), { timeout: 10_000 })
+    .toMatchObject({
+      config: { nodes: 3, noOp: false, plainReplication: true },
+      actions: [{ atUs: 0, action: { type: 'set-by-hand', isOn: true } }],
+    });
 });
 
 it('Faults splits the vote, as one step of Undo and Redo', async () => {

@@ -91,7 +91,7 @@ export function ClockBar({ isCompact = false, hasScrubber = false }: ClockBarPro
       <SpeedMenu />
       {isMoveAwaited ? <HandState /> : <ClockState />}
       {tools}
-      {maximize}
+      {(isMaximized || isPresenting) && maximize}
     </section>
   );
 }

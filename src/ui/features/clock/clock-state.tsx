@@ -2,7 +2,6 @@ import { GitBranch, Scan } from 'lucide-react';
 import { memo } from 'react';
 import { useStore } from 'zustand';
 import { hasRun, isSimulated } from '../../../cluster/cluster-control.ts';
-import { cannotGoByHand, GO_ON_BY_HAND } from '../../state/by-hand.ts';
 import { isDemonstration } from '../../state/demonstration.ts';
 import { useActions, useControl, usePlayground, usePlaygroundStore } from '../../state/hooks.ts';
 import { useRunDiagram } from '../../views/diagram/run-diagram.ts';
@@ -56,30 +55,10 @@ function StateButton() {
       </Button>
     );
   }
-  if (replayEndUs === undefined) return <ByHandButton />;
+  if (replayEndUs === undefined) return null;
   return (
     <Button look="quiet" onClick={() => actions.attempt(() => control.advanceTo(replayEndUs / 1_000))}>
       Skip to end
-    </Button>
-  );
-}
-
-/** Absent while the clock runs. The menu of speeds says why it is not offered elsewhere. */
-function ByHandButton() {
-  const actions = useActions();
-  const isPaused = usePlayground(({ clock }) => !clock.playing && clock.busy === undefined);
-  const reason = usePlayground(cannotGoByHand);
-  if (!isPaused || reason !== undefined) return null;
-  return (
-    <Button
-      look="link"
-      className="clock-offer"
-      aria-label="Go on by hand"
-      title="You decide which message arrives next"
-      onClick={() => actions.act(GO_ON_BY_HAND)}
-    >
-      <span className="clock-long">Go on by hand</span>
-      <span className="clock-short">By hand</span>
     </Button>
   );
 }

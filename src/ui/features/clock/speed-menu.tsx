@@ -2,7 +2,7 @@ import { Check, ChevronDown } from 'lucide-react';
 import { DropdownMenu } from 'radix-ui';
 import { useState } from 'react';
 import { hasRun, type Speed, speedInWords } from '../../../cluster/cluster-control.ts';
-import { awaitsMove, cannotGoByHand, GO_ON_BY_HAND } from '../../state/by-hand.ts';
+import { awaitsMove } from '../../state/by-hand.ts';
 import { useActions, usePlayground } from '../../state/hooks.ts';
 import { chosenSpeedOf } from '../../state/playback.ts';
 import { Button } from '../../widgets/button.tsx';
@@ -20,8 +20,6 @@ const mainSpeeds: ReadonlyMap<Speed, string> = new Map<Speed, string>([
   [10, 'Skip ahead'],
 ]);
 
-const BY_HAND = 'by-hand';
-
 /** `1/8`, `1×`, `20×`. */
 function formatSpeed(speed: Speed): string {
   if (speed === 'auto') return 'Auto';
@@ -30,28 +28,28 @@ function formatSpeed(speed: Speed): string {
 
 /** Chooses the speed of the cluster, or of its past while that is shown. */
 export function SpeedMenu() {
-  const { act, playback } = useActions();
+  const { playback } = useActions();
   const speed = usePlayground((playground) => chosenSpeedOf(playground.playback ?? playground.clock));
   const hasAuto = usePlayground(({ clock }) => hasRun(clock));
   const offered = [...mainSpeeds.keys()].filter((choice) => hasAuto || choice !== 'auto');
   const [showsAll, setShowsAll] = useState(false);
-  const isByHand = usePlayground(({ view }) => view.world.byHand === true);
   const isMoveAwaited = usePlayground(awaitsMove);
-  const notByHand = usePlayground((playground) => (isByHand ? undefined : cannotGoByHand(playground)));
   const choose = (value: string): void => {
-    if (value !== BY_HAND) {
-      playback.setSpeed(value === 'auto' ? value : Number(value));
-      if (isMoveAwaited) playback.play();
-    } else if (!isByHand) act(GO_ON_BY_HAND);
+    playback.setSpeed(value === 'auto' ? value : Number(value));
+    if (isMoveAwaited) playback.play();
   };
   const effect = speed === 'auto' ? 'slows down for your requests, elections and repairs' : speedInWords(speed);
   return (
     <DropdownMenu.Root modal={false} onOpenChange={(isOpen) => isOpen && setShowsAll(false)}>
       <DropdownMenu.Trigger asChild>
-        <Button look="quiet" className="clock-speed" title={`Speed: ${isByHand ? 'one move at a time' : effect}`}>
+        <Button
+          look="quiet"
+          className="clock-speed"
+          title={`Speed: ${isMoveAwaited ? 'choose one to return to the running clock' : effect}`}
+        >
           <span>
-            {isByHand ? 'By hand' : formatSpeed(speed)}
-            {!isByHand && speed !== 'auto' && <span className="clock-word"> speed</span>}
+            {isMoveAwaited ? 'Speed' : formatSpeed(speed)}
+            {!isMoveAwaited && speed !== 'auto' && <span className="clock-word"> speed</span>}
           </span>
           <ChevronDown size={16} aria-hidden="true" />
         </Button>
@@ -61,7 +59,7 @@ export function SpeedMenu() {
           {showsAll && <DropdownMenu.Label className="menu-label">Speed. 1× is real time.</DropdownMenu.Label>}
           <DropdownMenu.RadioGroup
             className={showsAll ? 'speed-choices' : 'main-speeds'}
-            value={isByHand ? BY_HAND : String(speed)}
+            value={isMoveAwaited ? '' : String(speed)}
             onValueChange={choose}
           >
             {(showsAll ? speeds : offered).map((choice) => (
@@ -73,15 +71,6 @@ export function SpeedMenu() {
                 </DropdownMenu.ItemIndicator>
               </DropdownMenu.RadioItem>
             ))}
-            {!showsAll && (
-              <DropdownMenu.RadioItem className="menu-item" value={BY_HAND} disabled={notByHand !== undefined}>
-                <span>By hand</span>
-                <span className="note">{` ${notByHand ?? 'You decide which message arrives'}`}</span>
-                <DropdownMenu.ItemIndicator asChild>
-                  <Check size={16} aria-hidden="true" />
-                </DropdownMenu.ItemIndicator>
-              </DropdownMenu.RadioItem>
-            )}
           </DropdownMenu.RadioGroup>
           <DropdownMenu.Separator className="menu-separator" />
           <DropdownMenu.Item

@@ -4,29 +4,31 @@ import {
   CirclePause,
   Crown,
   Diff,
+  Ellipsis,
+  GitBranch,
   Info,
+  type LucideIcon,
+  Maximize2,
   Search,
-  SlidersHorizontal,
+  SkipForward,
   ZoomIn,
-  ZoomOut,
 } from 'lucide-react';
 import { Popover } from 'radix-ui';
 import { useState } from 'react';
 import { describeBreakpoint } from '../../../timeline/analysis/breakpoint.ts';
 import { useActions, usePlayground, usePlaygroundStore, useShown } from '../../state/hooks.ts';
 import { lazyPart } from '../../state/lazy-part.tsx';
-import { jumpKinds } from '../../state/clock-keys.ts';
 import { useRunDiagram } from '../../views/diagram/run-diagram.ts';
-import { latest, wholeRun, zoomAround } from '../../views/diagram/time-window.ts';
 import { Button, IconButton } from '../../widgets/button.tsx';
 import { ContinueButton } from './clock-state.tsx';
 import { listed, pluralize } from '../../../base/text.ts';
 import { keepMovedFocus } from '../../widgets/keep-moved-focus.ts';
 import './time-tools.css';
-import { spacingOf, toSpaced } from '../../../timeline/view/spacing.ts';
 
 /** The pages of the popover, beside the first one. */
 const pages = {
+  jumps: lazyPart('The jumps', async () => (await import('./jump-buttons.tsx')).JumpButtons),
+  zoom: lazyPart('The zoom', async () => (await import('./zoom-buttons.tsx')).ZoomButtons),
   breakpoints: lazyPart('The breakpoints', async () => (await import('./breakpoint-list.tsx')).BreakpointList),
   'leader-changes': lazyPart(
     'The leader changes',
@@ -46,7 +48,7 @@ export function TimeTools() {
     <Popover.Root open={page !== undefined} onOpenChange={(isOpen) => setPage(isOpen ? 'tools' : undefined)}>
       <BreakpointsButton onClick={() => setPage('breakpoints')} />
       <Popover.Trigger asChild>
-        <IconButton className="time-tools-button" icon={SlidersHorizontal} label="Time tools" />
+        <IconButton className="time-tools-button" icon={Ellipsis} label="Time tools" />
       </Popover.Trigger>
       <Popover.Portal>
         <Popover.Content
@@ -99,92 +101,51 @@ function BreakpointsButton({ onClick }: { readonly onClick: () => void }) {
 }
 
 function Tools({ onPage }: { readonly onPage: (page: Page | undefined) => void }) {
+  const store = usePlaygroundStore();
   const actions = useActions();
   const { search } = useRunDiagram();
   const isFile = usePlayground(({ clock }) => clock.file !== undefined);
+  const isMaximized = usePlayground(({ maximized }) => maximized === 'diagram');
+  const pageItem = (icon: LucideIcon, label: string, page: Page) => (
+    <Button look="quiet" icon={icon} onClick={() => onPage(page)}>
+      {label}
+      <ChevronRight className="time-tools-more" size={16} aria-hidden="true" />
+    </Button>
+  );
+  const item = (icon: LucideIcon, label: string, perform: () => void) => (
+    <Button
+      look="quiet"
+      icon={icon}
+      onClick={() => {
+        onPage(undefined);
+        perform();
+      }}
+    >
+      {label}
+    </Button>
+  );
   const openSearch = (): void => {
-    onPage(undefined);
     actions.show('diagram');
     search.setState({ isOpen: true });
   };
-  const openChanges = (): void => {
-    onPage(undefined);
-    actions.show('changes');
-  };
   return (
     <>
-      <Jumps />
-      <Zoom />
-      <div className="time-tools-list">
+      <div className="time-tools-list" role="group" aria-label="Time">
+        {pageItem(SkipForward, 'Jump to', 'jumps')}
+        {!isFile && pageItem(CirclePause, 'Breakpoints', 'breakpoints')}
         <ContinueButton />
-        {!isFile && (
-          <Button look="quiet" icon={CirclePause} onClick={() => onPage('breakpoints')}>
-            Breakpoints
-          </Button>
-        )}
-        <Button look="quiet" className="leader-changes-button" icon={Crown} onClick={() => onPage('leader-changes')}>
-          Leader changes
-        </Button>
-        <Button look="quiet" icon={Diff} title="What changed between two moments?" onClick={openChanges}>
-          Changes
-        </Button>
-        <Button look="quiet" icon={Search} onClick={openSearch}>
-          Search the diagram
-        </Button>
-        <Button look="quiet" icon={Info} onClick={() => onPage('key')}>
-          Key to the diagram
-        </Button>
+      </div>
+      <div className="time-tools-list" role="group" aria-label="Run">
+        {pageItem(Crown, 'Leader changes', 'leader-changes')}
+        {item(Diff, 'Changes', () => actions.show('changes'))}
+        {item(GitBranch, 'Runs', () => actions.show('runs'))}
+      </div>
+      <div className="time-tools-list" role="group" aria-label="Diagram">
+        {pageItem(ZoomIn, 'Zoom the diagram', 'zoom')}
+        {!isMaximized && item(Maximize2, 'Maximise the diagram', () => store.setState({ maximized: 'diagram' }))}
+        {item(Search, 'Search the diagram', openSearch)}
+        {pageItem(Info, 'Key to the diagram', 'key')}
       </div>
     </>
-  );
-}
-
-function Jumps() {
-  const { playback } = useActions();
-  return (
-    <div className="jumps" role="group" aria-label="Jump to">
-      <p className="note">Jump to</p>
-      {jumpKinds.map(({ id, label, key }) => (
-        <div key={id} className="time-tools-row">
-          <span>{label}</span>
-          <IconButton
-            icon={ChevronLeft}
-            label={`Previous ${id}`}
-            title={`Previous ${id} (Shift ${key}, after Tab to the playhead)`}
-            onClick={() => playback.jump(id, -1)}
-          />
-          <IconButton
-            icon={ChevronRight}
-            label={`Next ${id}`}
-            title={`Next ${id} (${key}, after Tab to the playhead)`}
-            onClick={() => playback.jump(id, 1)}
-          />
-        </div>
-      ))}
-    </div>
-  );
-}
-
-function Zoom() {
-  const store = usePlaygroundStore();
-  const actions = useActions();
-  const { timeWindow } = useRunDiagram();
-  const spaced = (atUs: number): number => toSpaced(spacingOf(store.getState().liveTimeline), atUs);
-  const endUs = (): number => spaced(store.getState().clock.nowUs);
-  const zoom = (factor: number): void =>
-    timeWindow.setState((shown) => zoomAround(shown, factor, spaced(store.getState().shownUs), endUs()));
-  const showLive = (): void => {
-    actions.rewind(undefined);
-    timeWindow.setState(latest(endUs()));
-  };
-  return (
-    <div className="time-tools-row time-tools-zoom" role="group" aria-label="Zoom">
-      <Button onClick={() => timeWindow.setState(wholeRun(endUs()))}>Whole run</Button>
-      <Button title="Follow the last seconds of the run" onClick={showLive}>
-        Live
-      </Button>
-      <IconButton icon={ZoomOut} label="Zoom out" onClick={() => zoom(2)} />
-      <IconButton icon={ZoomIn} label="Zoom in" onClick={() => zoom(1 / 2)} />
-    </div>
   );
 }

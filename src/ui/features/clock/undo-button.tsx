@@ -4,15 +4,19 @@ import { commandKey } from '../../state/shortcuts.ts';
 import { describeRedo, describeUndo } from '../../state/undo-labels.ts';
 import { IconButton } from '../../widgets/button.tsx';
 
-/** Undo and Redo. Each keeps its place and the focus while it has nothing to do, so that a repeated click never hits the other. */
+/**
+ * Undo and Redo, which appear with the first action. Each then keeps its place and the focus while it has nothing to do, so that a repeated
+ * click never hits the other.
+ */
 export function UndoButton() {
   const actions = useActions();
   const undo = usePlayground(describeUndo);
   const redo = usePlayground(describeRedo);
+  const unused = (undo ?? redo) === undefined ? ' unused' : '';
   return (
     <>
       <IconButton
-        className="undo"
+        className={`undo${unused}`}
         icon={Undo2}
         label={undo ?? 'Nothing to undo'}
         title={`${undo ?? 'Undo'} (${commandKey('Z')})`}
@@ -20,7 +24,7 @@ export function UndoButton() {
         onClick={undo === undefined ? undefined : actions.undo}
       />
       <IconButton
-        className="redo"
+        className={`redo${unused}`}
         icon={Redo2}
         label={redo ?? 'Nothing to redo'}
         title={`${redo ?? 'Redo'} (${commandKey('Shift Z')})`}

@@ -1,7 +1,8 @@
-import { FilePlus, type LucideIcon, Plus, Scissors, Zap } from 'lucide-react';
+import { FilePlus, Hand, type LucideIcon, Plus, Scissors, Zap } from 'lucide-react';
 import { DropdownMenu, Popover } from 'radix-ui';
 import { type ComponentProps, type ReactNode, useState } from 'react';
 import { FIXED_CLUSTER } from '../../../exam/browser/program-limits.ts';
+import { awaitsMove, cannotGoByHand, GO_ON_BY_HAND } from '../../state/by-hand.ts';
 import { useActions, usePlayground, usePlaygroundStore, useShown } from '../../state/hooks.ts';
 import { lazyPart } from '../../state/lazy-part.tsx';
 import { clusterActions, withLimits } from '../../views/actions/cluster-actions.ts';
@@ -59,6 +60,7 @@ export function StageTools() {
     >
       <Tool
         icon={Scissors}
+        className="partition-tool"
         label="Partition"
         title="Partition the network: drag a line between the nodes"
         aria-pressed={isCutting}
@@ -66,8 +68,9 @@ export function StageTools() {
       />
       {menu(
         <Tool icon={Zap} label="Faults" title="Faults of the network, the disks and the timeouts" />,
-        <FaultItems />,
+        <FaultItems hasCuts={false} />,
       )}
+      {!isHosted && <ByHandTool />}
       {!isHosted && menu(<Tool icon={Plus} label="Add" title="Add a node" />, <MemberItems />)}
       {!isHosted && (
         <Tool
@@ -98,6 +101,29 @@ export function StageTools() {
       </Popover.Root>
       <FaultForms load="later" requests={['network', 'disk', 'timing']} />
     </div>
+  );
+}
+
+/** Enters and leaves the mode By hand. Where that is impossible, a click says why. */
+function ByHandTool() {
+  const store = usePlaygroundStore();
+  const actions = useActions();
+  const isByHand = usePlayground(({ view }) => view.world.byHand === true);
+  const reason = usePlayground((playground) => (isByHand ? undefined : cannotGoByHand(playground)));
+  const toggle = (): void => {
+    if (reason !== undefined) actions.notify('info', reason);
+    else if (awaitsMove(store.getState())) actions.playback.play();
+    else actions.act({ ...GO_ON_BY_HAND, isOn: !isByHand });
+  };
+  return (
+    <Tool
+      icon={Hand}
+      label="By hand"
+      title={reason ?? (isByHand ? 'Return to the running clock' : 'You decide which message arrives next')}
+      aria-pressed={isByHand}
+      aria-disabled={reason !== undefined}
+      onClick={toggle}
+    />
   );
 }
 

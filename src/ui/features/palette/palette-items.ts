@@ -122,6 +122,13 @@ const screenItems: readonly (PaletteItem & { readonly programLimit?: string })[]
   },
   requestItem('Leader changes and outages', 'Run', 'leader-changes'),
   {
+    label: 'Maximise the diagram',
+    group: 'Page',
+    keywords: ['maximize', 'enlarge'],
+    run: ({ store }) => store.setState({ maximized: 'diagram' }),
+    reason: undefined,
+  },
+  {
     label: 'All keys, by node',
     group: 'Page',
     run: ({ store }) => store.setState({ maximized: 'logs' }),

@@ -81,8 +81,13 @@ function RegionItems({ world, onChoose }: { readonly world: World; readonly onCh
   });
 }
 
+interface FaultItemsProps {
+  /** False beside the tool Partition, which splits the network, and then offers to heal it. */
+  readonly hasCuts?: boolean;
+}
+
 /** The menu items for faults of the whole cluster. A setting that differs from the start of the run shows its value. */
-export function FaultItems() {
+export function FaultItems({ hasCuts = true }: FaultItemsProps) {
   const actions = useActions();
   const view = usePlayground((playground) => playground.view);
   const clock = usePlayground((playground) => playground.clock);
@@ -126,8 +131,8 @@ export function FaultItems() {
       />
       <ManualElectionsItem />
       <SplitVoteItem />
-      <DropdownMenu.Separator className="menu-separator" />
-      <ActionMenu groups={[withLimits(clusterActions(view), clock)]} onChoose={actions.act} />
+      {(hasCuts || reviveAll) && <DropdownMenu.Separator className="menu-separator" />}
+      {hasCuts && <ActionMenu groups={[withLimits(clusterActions(view), clock)]} onChoose={actions.act} />}
       {reviveAll && <Item label="Revive all" onSelect={reviveAll} />}
     </>
   );

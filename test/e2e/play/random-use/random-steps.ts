@@ -41,8 +41,8 @@ export function chooseStep(random: Random, look: Look, state: TrueState): Step {
     [1, up && clickAtNode(up, 'Pause')],
     [6, paused && clickAtNode(paused, 'Resume')],
     [1, inPresent(up && type(`isolate ${up}`))],
-    [1, inPresent(chooseInMenu('Faults', 'Split in two'))],
-    [4, inPresent(chooseInMenu('Faults', 'Heal all cuts'))],
+    [1, inPresent(splitInTwo)],
+    [4, inPresent(healAll)],
     [2, inPresent(state.size < MAX_NODES ? chooseInMenu('Add', 'Add a node') : undefined)],
     [1, inPresent(up && type(`remove ${up}`))],
     [2, inPresent(up && type(`snapshot ${up}`))],
@@ -88,6 +88,27 @@ function clickAtNode(node: string, button: string): Step {
   };
   return { name: `click ${button} at ${node}`, kind: 'acts', perform };
 }
+
+const splitInTwo: Step = {
+  name: 'choose Partition > Split in two',
+  kind: 'acts',
+  perform: async (page) => {
+    await page.getByRole('button', { name: 'Partition', exact: true }).click();
+    const split = page.getByRole('button', { name: 'Split in two' });
+    await ((await split.isEnabled()) ? split.click() : page.keyboard.press('Escape'));
+    await split.waitFor({ state: 'detached' });
+  },
+};
+
+/** Does nothing if no link is cut. */
+const healAll: Step = {
+  name: 'click Heal',
+  kind: 'acts',
+  perform: async (page) => {
+    const heal = page.getByTitle('Heal all cuts');
+    if ((await heal.count()) > 0) await heal.click();
+  },
+};
 
 function chooseInMenu(menu: string, item: string): Step {
   const perform = async (page: Page): Promise<void> => {

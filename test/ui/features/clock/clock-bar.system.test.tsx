@@ -2,6 +2,7 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { defaultLoad } from '../../../../src/timeline/run/load.ts';
 import { ClockBar } from '../../../../src/ui/features/clock/clock-bar.tsx';
+import { StageTools } from '../../../../src/ui/features/faults/stage-tools.tsx';
 import { drawScreen, type TestScreen } from '../../screen.tsx';
 import { act } from '../../act.ts';
 
@@ -11,6 +12,7 @@ describe('The clock bar', () => {
     screen = await drawScreen(
       <>
         <ClockBar />
+        <StageTools />
         <input />
       </>,
     );
@@ -47,7 +49,7 @@ describe('The clock bar', () => {
     const waitForMove = (move: number) =>
       screen.until(() => screen.text('.clock-time') === `Move ${move}` || undefined);
     await act(() => screen.control.reset());
-    await choose('Go on by hand');
+    await choose('By hand');
     await waitForMove(0);
     await act(() => screen.control.timeOutNow('n1'));
     await choose('Step: deliver the oldest message');
@@ -55,7 +57,7 @@ describe('The clock bar', () => {
     expect(screen.text('.clock-state span')).toBe('4 messages wait');
     await choose('Deliver all');
     await screen.until(() => screen.text('.clock-state span') === 'No message waits' || undefined);
-    expect(screen.text('.clock-speed')).toBe('By hand');
+    expect(screen.text('.clock-speed')).toBe('Speed');
     await screen.press(screen.root.querySelector('.clock-speed'), 'Enter');
     await choose('1× Real time');
     await screen.until(() => named('Pause'));
@@ -65,9 +67,17 @@ describe('The clock bar', () => {
   it('says why it cannot go on by hand under a load', async () => {
     await act(() => screen.control.setLoad(defaultLoad));
     await screen.frame();
-    expect(named('Go on by hand')).toBeUndefined();
-    await screen.press(screen.root.querySelector('.clock-speed'), 'Enter');
-    expect(document.querySelector('[role="menuitemradio"][data-disabled]')?.textContent).toMatch(/^By hand A load/);
+    expect(named('By hand')?.getAttribute('aria-disabled')).toBe('true');
+    expect(named('By hand')?.getAttribute('title')).toMatch(/^A load/);
+  });
+
+  it('runs again after a second click on By hand', async () => {
+    await choose('By hand');
+    await screen.until(() => named('Deliver all'));
+    expect(named('By hand')?.getAttribute('aria-pressed')).toBe('true');
+    await choose('By hand');
+    await screen.until(() => named('Pause'));
+    await screen.until(() => named('By hand')?.getAttribute('aria-pressed') === 'false' || undefined);
   });
 
   it('shows the progress of a long operation, and stops it', async () => {
@@ -127,7 +137,7 @@ describe('The clock bar', () => {
     await screen.frame();
     expect(screen.text('.clock-speed')).toBe('1/8 speed');
     await screen.press(screen.root.querySelector('.clock-speed'), 'Enter');
-    expect(document.querySelectorAll('[role="menuitemradio"]')).toHaveLength(7);
+    expect(document.querySelectorAll('[role="menuitemradio"]')).toHaveLength(6);
     await choose('More speeds');
     const choices = [...document.querySelectorAll('[role="menuitemradio"]')].map(({ textContent }) => textContent);
     expect([choices[0], choices.at(-1)]).toEqual(['1/1000', '20×']);
@@ -168,6 +178,7 @@ describe('The clock bar', () => {
   it('jumps to the previous election', async () => {
     await screen.playTo(1_000);
     await choose('Time tools');
+    await choose('Jump to');
     await choose('Previous election');
     const { cursor, timeline } = screen.playground.store.getState();
     expect(timeline.at(cursor ?? -1)?.event.type).toBe('became-leader');
