@@ -4,8 +4,10 @@ import type { Playground, PlaygroundActions } from './store.ts';
 interface Attention {
   /** The id of the message whose way the stage draws. */
   readonly pointed?: string | undefined;
-  /** The receiver to whose oldest message the list goes next. */
+  /** The receiver to whose messages the list goes next. */
   readonly wanted?: string | undefined;
+  /** True while the stage has only counts, because the messages do not fit. */
+  readonly needsList?: boolean;
 }
 
 /** Connects the stage and the list of messages. */

@@ -50,8 +50,6 @@ export interface Scene {
   readonly notes?: Box;
   /** The parts of the box that the headline and the tools cover. */
   readonly covered?: readonly Box[];
-  /** True if each label is one line, raised above the messages that wait beside its node. */
-  readonly hasRaisedLabels?: boolean;
   /** True while the nodes move to new places. */
   readonly isGliding?: boolean;
 }

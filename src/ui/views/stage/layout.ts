@@ -104,14 +104,12 @@ export function layOut(
   }));
   const covered = [...room.covered, ...clientPlaces.map((place) => squareAround(place, CLIENT_RADIUS + 18))];
   const isSparse =
-    room.isByHand === true &&
-    sides.length < 2 &&
-    nodes.length < 7 &&
-    room.box.width > (room.isGuided === true ? 780 : 700);
-  // By hand the nodes leave room for the messages beside them, also next to the tools and above the caption.
+    room.isByHand === true && room.isGuided !== true && sides.length < 2 && nodes.length < 7 && room.box.width > 700;
+  // By hand the ring leaves the width of a chip at each side. On a low stage, only small nodes leave room for four replies.
   const { x, y, width, height } = room.box;
-  const ringBox = isSparse ? { x: x + 134, y, width: width - 204, height: height - 27 } : room.box;
-  const maxRadius = room.isByHand === true ? (nodes.length > 6 ? 22 : 30) : room.maxRadius;
+  const ringBox = isSparse ? { x: x + 236, y, width: Math.max(width - 396, 370), height } : room.box;
+  const maxRadius =
+    room.isByHand === true ? (nodes.length > 6 ? 22 : isSparse && height < 400 ? SMALL_RADIUS : 30) : room.maxRadius;
   const arrange = (size: NodeSize): Arrangement | undefined =>
     sides.length < 2 ? arrangeRing(nodes, ringBox, covered, size) : arrangeIslands(nodes, sides, room.clear, size);
   const findBest = (): NodeSize & Arrangement => {
@@ -119,7 +117,9 @@ export function layOut(
     for (const { nodeRadius, labels } of [...(room.isGuided === true ? guidedSizes : sizes), SMALLEST]) {
       if (nodeRadius > (maxRadius ?? Infinity)) continue;
       const size = { nodeRadius, labels, badgeWidth: measureVotes(nodes.length) };
-      const fitting = arrange(size);
+      // A label beside its node would take the place of the messages that wait there.
+      const fitting =
+        (room.isByHand === true ? arrange({ ...size, hasLabelsBelow: true }) : undefined) ?? arrange(size);
       if (fitting !== undefined) return { ...size, ...fitting };
     }
     // In a tiny room the nodes overlap.

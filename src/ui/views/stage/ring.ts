@@ -16,6 +16,8 @@ import { measureTermBadge } from './term-badge.ts';
 export interface NodeSize extends Pick<Scene, 'nodeRadius' | 'labels'> {
   /** The width that is kept free for the badge on top of a large node. */
   readonly badgeWidth?: number;
+  /** True if every label must be below its node. */
+  readonly hasLabelsBelow?: boolean;
 }
 
 /** Above and below a node, a role is one line. The longest one is "Pre-candidate". */
@@ -117,7 +119,7 @@ export function fitRing(
         : ['flanks', 'outward'];
   const stretches = ids.length < MANY ? [size.labels === 'device' ? 1.6 : 1.3, 1.8] : [1.9, 2.5];
   for (const turn of turns) {
-    for (const labelling of labellings) {
+    for (const labelling of size.hasLabelsBelow === true ? ['below' as const] : labellings) {
       for (const stretch of stretches) {
         const places = placeOnRing(ids, box, turn, size, labelling, stretch);
         const isTight =
@@ -132,8 +134,8 @@ export function fitRing(
 /** From this many nodes on a ring can be a long ellipse, and the labels at its top and bottom have no room beside their nodes. */
 const MANY = 7;
 
-/** Labels are above the upper and below the lower nodes. The name says which ones are beside their nodes: all, the top, the flanks or none. */
-type Labelling = 'beside' | 'top-beside' | 'flanks' | 'outward';
+/** Labels are above the upper and below the lower nodes. The name says which ones are beside their nodes: all, the top, the flanks or none. `below` has all labels below. */
+type Labelling = 'beside' | 'top-beside' | 'flanks' | 'outward' | 'below';
 
 /** `turn` is the place of the first node, as a share of the ring from its top. The ring is at most `maxStretch` times as wide as high. */
 export function placeOnRing(
@@ -154,7 +156,7 @@ export function placeOnRing(
       return x < -0.01 ? 'left' : 'right';
     }
     if (labelling === 'top-beside' && y < -0.99) return 'right';
-    return y < -0.01 ? 'above' : 'below';
+    return y < -0.01 && labelling !== 'below' ? 'above' : 'below';
   };
   const units = (stretch: number): readonly NodePlace[] =>
     anglesOf(count, turn, stretch).map((angle, at) => {

@@ -1,15 +1,23 @@
 import type { Emphasis } from '../../state/emphasis.ts';
-import type { Point, Scene } from '../stage/geometry.ts';
+import { isMessagePointed } from '../pointing.ts';
+import {
+  type Box,
+  CLIENT_RADIUS,
+  type Point,
+  type Scene,
+  sharedArea,
+  SMALL_RADIUS,
+  squareAround,
+} from '../stage/geometry.ts';
+import { labelBox } from '../stage/ring.ts';
 import { faceOf, measureFace } from './chip-face.ts';
-import { assignSlots, NARROW_WIDTH, placeCount, type Slots } from './chip-slots.ts';
+import { type ChipRequest, forceStacks, groundOf, outerSideOf, placeStacks, type Stack } from './stacks.ts';
 import type { Waiting } from './use-waiting.ts';
 
-/** The badge of the messages to one receiver that have no chip. */
+/** The number of messages that wait for one receiver. */
 export interface Count {
   readonly to: string;
   readonly at: Point;
-  /** `+2` beside chips, otherwise `2`. */
-  readonly label: string;
   readonly total: number;
 }
 
@@ -17,38 +25,67 @@ export interface Count {
 export interface Arrangement {
   readonly scene: Scene;
   readonly waiting: readonly Waiting[];
-  readonly slots: Slots;
+  readonly stacks: readonly Stack[];
+  /** The boxes of all chips by the ids of their messages. */
+  readonly slots: ReadonlyMap<string, Box>;
+  /** Empty if every message has a chip. */
   readonly counts: readonly Count[];
 }
 
-interface ArrangeOptions {
+interface ArrangeOptions extends Partial<Pick<Emphasis, 'labels' | 'point'>> {
   readonly before?: Arrangement | undefined;
-  readonly pointer?: Point | undefined;
-  readonly labels?: Emphasis['labels'];
-  /** True if the list is at hand, so that a narrow stage needs only badges. */
+  /** True if the list is at hand. */
   readonly hasList?: boolean;
 }
 
+/** A narrower stage is that of a phone, where a finger needs the rows of the list. */
+const NARROW_WIDTH = 560;
+
+/** Gives every message a chip if all fit, and otherwise every receiver a count. A message that a story points at always has a chip. */
 export function arrange(
   scene: Scene,
   waiting: readonly Waiting[],
-  { before, pointer, labels, hasList = false }: ArrangeOptions = {},
+  { before, labels, point = [], hasList = false }: ArrangeOptions = {},
 ): Arrangement {
-  const hasChips =
+  const requestOf = ({ sent, change }: Waiting): ChipRequest => {
+    const face = faceOf(sent, labels, change);
+    return { messageId: sent.messageId, to: sent.to, width: measureFace(face), isReply: face.isReply };
+  };
+  const drawn = waiting.filter(({ sent }) => scene.places.has(sent.to));
+  const canHaveChips =
     scene.signs === undefined && scene.isGliding !== true && !(hasList && scene.box.width < NARROW_WIDTH);
-  const requests = (hasChips ? waiting : []).map(({ sent, change }) => ({
-    messageId: sent.messageId,
-    to: sent.to,
-    width: measureFace(faceOf(sent, labels, change)),
-  }));
-  const slots = assignSlots(scene, requests, before?.scene === scene ? before.slots : undefined, pointer);
+  const kept = before?.scene === scene && before.counts.length === 0 ? before.stacks : [];
+  const stacks =
+    (canHaveChips ? placeStacks(scene, drawn.map(requestOf), kept) : undefined) ??
+    forceStacks(scene, drawn.filter(({ sent }) => isMessagePointed(point, sent, 0)).map(requestOf));
+  const slots = new Map(stacks.flatMap(({ chips }) => [...chips]));
   const counts = [...scene.places.keys()].flatMap((to) => {
     const all = waiting.filter(({ sent }) => sent.to === to);
-    const rest = all.filter(({ sent }) => !slots.has(sent.messageId)).length;
     const at = placeCount(scene, to);
-    return rest === 0 || at === undefined
-      ? []
-      : { to, at, label: `${rest < all.length ? '+' : ''}${rest}`, total: all.length };
+    return at === undefined || all.every(({ sent }) => slots.has(sent.messageId)) ? [] : { to, at, total: all.length };
   });
-  return { scene, waiting, slots, counts };
+  return { scene, waiting, stacks, slots, counts };
+}
+
+/** The center of a receiver's count: at its outer side if that is free, below the badge of its votes and above its term. */
+export function placeCount(scene: Scene, to: string): Point | undefined {
+  const center = scene.places.get(to);
+  const node = scene.nodes.find(({ id }) => id === to);
+  // A client is at the edge of the stage.
+  if (node === undefined) return center && { x: center.x, y: center.y - CLIENT_RADIUS - 6 };
+  const radius = scene.nodeRadius;
+  const ground = groundOf(scene, to);
+  // In a tight ring, the count keeps away from the term of the neighbour above.
+  const drop = radius >= SMALL_RADIUS ? 22 - radius : radius * (node.y > ground.y + ground.height / 2 ? 0.2 : -0.6);
+  const outer = outerSideOf(scene, to, node);
+  const places = [outer, -outer].map((side) => ({ x: node.x + side * (radius + 9), y: node.y + drop }));
+  const parts = [
+    ...(scene.covered ?? []),
+    ...scene.clients.map((client) => squareAround(client, CLIENT_RADIUS)),
+    ...scene.nodes.map((other) => (other === node ? labelBox(node, scene) : squareAround(other, radius))),
+  ];
+  const costs = places.map(({ x, y }) =>
+    parts.reduce((sum, part) => sum + sharedArea(part, { x: x - 17, y: y - 11, width: 34, height: 22 }), 0),
+  );
+  return places[costs.indexOf(Math.min(...costs))];
 }

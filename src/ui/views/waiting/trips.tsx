@@ -2,8 +2,8 @@ import { type CSSProperties, type ReactElement, useState } from 'react';
 import type { Action } from '../../../timeline/run/action.ts';
 import type { Playground } from '../../state/store.ts';
 import type { Point } from '../stage/geometry.ts';
-import type { Arrangement } from './arrangement.ts';
-import { centerOf, placeCount } from './chip-slots.ts';
+import { type Arrangement, placeCount } from './arrangement.ts';
+import { centerOf } from './stacks.ts';
 import type { Waiting } from './use-waiting.ts';
 import { ChipMark, moveTo, useHue } from './waiting-marks.tsx';
 

@@ -13,13 +13,13 @@ import { focusNode, focusRingFrom } from '../stage/use-node-keys.ts';
 import type { Count } from './arrangement.ts';
 import { attentionStore, showMessagesTo } from '../../state/waiting.ts';
 import { nameActor, nameWaiting } from './chip-face.ts';
-import { centerOf } from './chip-slots.ts';
 import { MessageCard } from './message-card.tsx';
+import { centerOf } from './stacks.ts';
 import { startAt, TripMark } from './trips.tsx';
 import { useArrangement } from './use-arrangement.ts';
 import { usePress } from './use-press.ts';
 import { useMove, type Waiting } from './use-waiting.ts';
-import { ChipMark, Connectors, CountMark, moveTo, WayMark } from './waiting-marks.tsx';
+import { ChipMark, CountMark, moveTo, StackMarks, WayMark } from './waiting-marks.tsx';
 
 interface WaitingLayerProps {
   readonly scene: Scene;
@@ -31,10 +31,10 @@ interface WaitingLayerProps {
 /** The card follows the pointer after this many real milliseconds, so that the way to it can cross other chips. */
 const CARD_DELAY_MS = 280;
 
-/** The messages that wait, each beside its receiver. */
+/** The messages that wait, each beside its receiver, or their counts. */
 export function WaitingLayer({ scene, zoom, mode, onMenu }: WaitingLayerProps): ReactElement {
   const layer = useRef<SVGSVGElement>(null);
-  const { waiting, slots, counts, trips, added } = useArrangement(layer, scene, zoom, mode === 'free');
+  const { waiting, stacks, slots, counts, trips, added } = useArrangement(scene, mode === 'free');
   const { point } = useEmphasis();
   const canAct = usePlayground(({ clock }) => clock.file === undefined) && mode === 'free';
   const isCutting = usePlayground(({ cutting }) => cutting !== undefined);
@@ -68,7 +68,7 @@ export function WaitingLayer({ scene, zoom, mode, onMenu }: WaitingLayerProps): 
           {[...new Set([...marked, ...pointed])].map(({ sent }) => (
             <WayMark key={sent.messageId} scene={scene} sent={sent} />
           ))}
-          <Connectors scene={scene} waiting={waiting} slots={slots} />
+          <StackMarks scene={scene} stacks={stacks} />
           {waiting.map((message) => {
             const { messageId, from } = message.sent;
             const box = slots.get(messageId);
@@ -92,14 +92,11 @@ export function WaitingLayer({ scene, zoom, mode, onMenu }: WaitingLayerProps): 
             <TripMark key={`${trip.index} ${trip.message.sent.messageId}`} trip={trip} />
           ))}
           {counts.map((count) => (
-            <CountBadge key={count.to} count={count} hasList={mode === 'free'} />
+            <CountBadge key={count.to} count={count} receiver={scene.places.get(count.to)} hasList={mode === 'free'} />
           ))}
-          {pointed.map(({ sent: { messageId, to } }) => {
+          {pointed.map(({ sent: { messageId } }) => {
             const box = slots.get(messageId);
-            const count = counts.find((one) => one.to === to)?.at;
-            const tip = box
-              ? { x: box.x + box.width - 6, y: box.y + box.height - 6 }
-              : count && { x: count.x + 10, y: count.y + 6 };
+            const tip = box && { x: box.x + box.width - 6, y: box.y + box.height - 6 };
             return tip && <PointerMark key={messageId} className="waiting-pointer" {...tip} width={16} height={16} />;
           })}
         </g>
@@ -204,15 +201,22 @@ function passFocus(chip: Element, receiver: string): void {
   if (document.activeElement === chip) focusRingFrom(chip);
 }
 
+/** The size of a count's target, for a finger. It reaches only to the end of the mark towards the receiver, which is a target too. */
+const COUNT_TARGET = 44;
+const COUNT_REACH = 16;
+
 function CountBadge({
-  count: { to, at, label, total },
+  count: { to, at, total },
+  receiver,
   hasList,
 }: {
   readonly count: Count;
+  readonly receiver: Point | undefined;
   readonly hasList: boolean;
 }) {
   const actions = useActions();
   const name = `${pluralize(total, 'message')} to ${nameActor(to)}`;
+  const side = Math.sign(at.x - (receiver ?? at).x);
   const show = (): void => showMessagesTo(to, actions);
   return (
     <g transform={moveTo(at)}>
@@ -226,9 +230,16 @@ function CountBadge({
           onKeyDown: (event: KeyboardEvent) => takePress(event) && show(),
         })}
       >
-        <rect className="chip-target" x={-19} y={-13} width={38} height={26} rx={9} />
+        <rect
+          className="chip-target"
+          x={side < 0 ? COUNT_REACH - COUNT_TARGET : side > 0 ? -COUNT_REACH : -COUNT_TARGET / 2}
+          y={side === 0 ? COUNT_REACH - COUNT_TARGET : -COUNT_TARGET / 2}
+          width={COUNT_TARGET}
+          height={COUNT_TARGET}
+          rx={9}
+        />
       </g>
-      <CountMark key={label} label={label} />
+      <CountMark key={total} total={total} />
     </g>
   );
 }

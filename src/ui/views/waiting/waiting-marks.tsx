@@ -4,10 +4,10 @@ import { termColor } from '../../../timeline/view/term-hues.ts';
 import type { MessageView } from '../../../timeline/view/view.ts';
 import { useEmphasis } from '../../state/emphasis.ts';
 import { usePlayground } from '../../state/hooks.ts';
-import { angleOn, laneOf, pathOf, type Point, type Scene } from '../stage/geometry.ts';
+import { angleOn, between, distance, laneOf, pathOf, type Point, type Scene } from '../stage/geometry.ts';
 import { shapeOf } from '../stage/message-mark.ts';
 import { faceOf, measureFace, measureTerm } from './chip-face.ts';
-import { CHIP_HEIGHT, findConnector } from './chip-slots.ts';
+import { CHIP_HEIGHT, discOf, type Stack } from './stacks.ts';
 import type { Waiting } from './use-waiting.ts';
 import type { Arrangement } from './arrangement.ts';
 import './waiting.css';
@@ -65,28 +65,46 @@ export function ChipMark({ sent, reason, change }: Waiting): ReactElement {
   );
 }
 
-/** The number of messages without a chip, around the origin. */
-export function CountMark({ label }: { readonly label: string }): ReactElement {
-  // Beside chips, “+2” needs no envelope.
-  const icon = label.startsWith('+') ? 0 : 12;
-  const width = 14 + icon + 8 * label.length;
+/** The number of messages to one receiver, around the origin. */
+export function CountMark({ total }: { readonly total: number }): ReactElement {
+  const width = 26 + 8 * String(total).length;
   return (
     <g className="count-mark" aria-hidden="true">
       <rect x={-width / 2} y={-11} width={width} height={22} rx={7} />
-      {icon > 0 && <Mail x={5 - width / 2} y={-icon / 2} size={icon} strokeWidth={2.5} />}
-      <text x={icon * 0.6} y={4}>
-        {label}
+      <Mail x={5 - width / 2} y={-6} size={12} strokeWidth={2.5} />
+      <text x={7} y={4}>
+        {total}
       </text>
     </g>
   );
 }
 
-export function Connectors({ scene, waiting, slots }: Omit<Arrangement, 'counts'>): ReactElement {
-  const lanes = waiting.flatMap(({ sent }) => {
-    const box = slots.get(sent.messageId);
-    return (box && findConnector(scene, sent.to, box)) ?? [];
-  });
-  return <path className="chip-connectors" d={lanes.map(pathOf).join('')} />;
+/** The ground of each stack. It has a tail that points at the receiver, as a speech bubble has. */
+export function StackMarks({ scene, stacks }: Pick<Arrangement, 'scene' | 'stacks'>): ReactElement {
+  return (
+    <g className="stack-marks">
+      {stacks.map((stack) => (
+        <g key={stack.to}>
+          <rect {...stack.box} rx={7} />
+          <path d={outlineTail(scene, stack)} />
+        </g>
+      ))}
+    </g>
+  );
+}
+
+function outlineTail(scene: Scene, { to, anchor: { side }, box }: Stack): string {
+  const center = scene.places.get(to) ?? box;
+  const within = (at: number, start: number, length: number): number =>
+    Math.max(start + CHIP_HEIGHT / 2, Math.min(at, start + length - CHIP_HEIGHT / 2));
+  if (side === 'above' || side === 'below') {
+    // A longer tail would cross the label or the badge of the node.
+    const [y, length] = side === 'above' ? [box.y + box.height, 6] : [box.y, -6];
+    return `M${within(center.x, box.x, box.width) - 6},${y}l6,${length}l6,${-length}z`;
+  }
+  const base = { x: side === 'left' ? box.x + box.width : box.x, y: within(center.y, box.y, box.height) };
+  const tip = between(center, base, (discOf(scene, to, center).width / 2 - 2) / distance(center, base));
+  return `M${base.x},${base.y - 4}L${tip.x},${tip.y}L${base.x},${base.y + 4}z`;
 }
 
 /** The dashed line from the sender of a message to its receiver. */

@@ -11,17 +11,22 @@ import {
 } from 'react';
 import { useStore } from 'zustand';
 import { isSameData } from '../../../timeline/run/world.ts';
+import { usePlayground } from '../../state/hooks.ts';
 import { attentionStore, pointAt } from '../../state/waiting.ts';
-import { type Aim, arrangeRows, type Rows } from './list-slots.ts';
+import { type Aim, arrangeRows, type Rows, sortForList } from './list-slots.ts';
 import { useWaiting } from './use-waiting.ts';
 import { WaitingRow } from './waiting-row.tsx';
 
-const ROW_PX = 40;
+const ROW_PX = 36;
 
-/** All messages that wait, as a list. */
+/** All messages that wait, as a list that is grouped by receiver. */
 export function WaitingPanel(): ReactElement {
   const waiting = useWaiting();
-  const byId = useMemo(() => new Map(waiting.map((one) => [one.sent.messageId, one])), [waiting]);
+  const nodes = usePlayground(({ view }) => view.world.nodes);
+  const byId = useMemo(
+    () => new Map(sortForList(waiting, nodes).map((one) => [one.sent.messageId, one])),
+    [waiting, nodes],
+  );
   const scroller = useRef<HTMLDivElement>(null);
   const [aim, setAim] = useState<Aim>();
   const isAimed = aim !== undefined;
@@ -34,6 +39,7 @@ export function WaitingPanel(): ReactElement {
     setShown({ byId, isAimed, rows: arrangeRows(shown.rows, [...byId.keys()], aim) });
   }
   const { rows } = shown;
+  const receiverAt = (row: number): string | undefined => byId.get(rows[row] ?? '')?.sent.to;
   const virtual = useVirtualizer({
     count: rows.length,
     getScrollElement: () => scroller.current,
@@ -54,9 +60,9 @@ export function WaitingPanel(): ReactElement {
     (button ?? scroller.current)?.focus({ preventScroll: true });
     if (button === document.activeElement) focused.current = { row, isWanted: false };
   };
-  const goTo = (row: number): void => {
+  const goTo = (row: number, align: 'auto' | 'start' = 'auto'): void => {
     focused.current = { row, isWanted: true };
-    virtual.scrollToIndex(row);
+    virtual.scrollToIndex(row, { align });
     restoreFocus();
   };
   const wanted = useStore(attentionStore, (attention) => attention.wanted);
@@ -67,8 +73,9 @@ export function WaitingPanel(): ReactElement {
     goTo(
       Math.max(
         0,
-        rows.findIndex((id) => byId.get(id ?? '')?.sent.to === wanted),
+        rows.findIndex((_, row) => receiverAt(row) === wanted),
       ),
+      'start',
     );
   });
   useEffect(() => {
@@ -127,6 +134,7 @@ export function WaitingPanel(): ReactElement {
               key={rows[index] ?? index}
               style={{ top: start }}
               data-row={index}
+              data-starts-group={receiverAt(index) === receiverAt(index - 1) ? undefined : ''}
               aria-hidden={message === undefined}
               aria-posinset={index + 1}
               aria-setsize={rows.length}

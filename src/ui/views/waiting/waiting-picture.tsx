@@ -1,17 +1,17 @@
 import type { ReactElement } from 'react';
 import type { Scene } from '../stage/geometry.ts';
 import { arrange } from './arrangement.ts';
-import { centerOf } from './chip-slots.ts';
+import { centerOf } from './stacks.ts';
 import { useWaiting } from './use-waiting.ts';
-import { ChipMark, Connectors, CountMark, moveTo } from './waiting-marks.tsx';
+import { ChipMark, CountMark, moveTo, StackMarks } from './waiting-marks.tsx';
 
 /** The waiting messages in a saved picture. */
 export function WaitingPicture({ scene }: { readonly scene: Scene }): ReactElement | null {
-  const { waiting, slots, counts } = arrange(scene, useWaiting());
+  const { waiting, stacks, slots, counts } = arrange(scene, useWaiting());
   if (waiting.length === 0) return null;
   return (
     <svg className="stage-drawing">
-      <Connectors scene={scene} waiting={waiting} slots={slots} />
+      <StackMarks scene={scene} stacks={stacks} />
       {waiting.map((one) => {
         const box = slots.get(one.sent.messageId);
         return (
@@ -22,9 +22,9 @@ export function WaitingPicture({ scene }: { readonly scene: Scene }): ReactEleme
           )
         );
       })}
-      {counts.map(({ to, at, label }) => (
+      {counts.map(({ to, at, total }) => (
         <g key={to} transform={moveTo(at)}>
-          <CountMark label={label} />
+          <CountMark total={total} />
         </g>
       ))}
     </svg>

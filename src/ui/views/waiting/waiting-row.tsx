@@ -10,8 +10,8 @@ import { ActionMenu } from '../actions/action-menu.tsx';
 import { changeOf, messageActions } from '../actions/message-actions.ts';
 import { attentionStore, pointAt } from '../../state/waiting.ts';
 import { faceOf, measureFace, nameActor, nameWaiting } from './chip-face.ts';
-import { CHIP_HEIGHT } from './chip-slots.ts';
 import { MessageDetails } from './message-card.tsx';
+import { CHIP_HEIGHT } from './stacks.ts';
 import { usePress } from './use-press.ts';
 import { useMove, type Waiting } from './use-waiting.ts';
 import { ChipMark } from './waiting-marks.tsx';
@@ -47,13 +47,10 @@ export function WaitingRow({ message }: { readonly message: Waiting }): ReactEle
       onFocus={enter}
       onBlur={leave}
     >
-      <button
-        type="button"
-        className="waiting-deliver"
-
-        title={reason}
-        {...press}
-      >
+      <button type="button" className="waiting-deliver" title={reason} {...press}>
+        <span className="waiting-receiver" aria-hidden="true">
+          To <b>{nameActor(sent.to)}</b>
+        </span>
         <svg
           width={width}
           height={CHIP_HEIGHT}
@@ -62,9 +59,6 @@ export function WaitingRow({ message }: { readonly message: Waiting }): ReactEle
         >
           <ChipMark {...message} />
         </svg>
-        <span aria-hidden="true">
-          to <b>{nameActor(sent.to)}</b>
-        </span>
         {obstacle === undefined ? (
           canAct && (
             <span className="waiting-verb" aria-hidden="true">

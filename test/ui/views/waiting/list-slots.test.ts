@@ -15,6 +15,6 @@ it('adds no message under a pointer that rests below the last row', () => {
   expect(arrangeRows(['a'], ['a', 'b'], aimAt(1))).toEqual(['a', undefined, 'b']);
 });
 
-it('closes the gaps and puts the oldest first when the pointer has left', () => {
+it('closes the gaps and restores the order when the pointer has left', () => {
   expect(arrangeRows(['d', undefined, 'c'], ['c', 'd'], undefined)).toEqual(['c', 'd']);
 });
