@@ -61,6 +61,28 @@ describe('A saved picture', () => {
     }
   });
 
+  it('of the diagram covers the whole run unless a person chooses a range, and explains only its own marks', async () => {
+    await page.evaluate(async () => {
+      await whitewater.advanceTo(30_000);
+      await whitewater.kill((await whitewater.status()).leader ?? '');
+      await whitewater.advanceTo(31_000);
+    });
+    await page
+      .getByRole('tabpanel')
+      .getByText(/takes over/)
+      .first()
+      .waitFor();
+    const whole = (await parseSvg((await savePicture('Diagram', 'SVG')).toString())).texts.join();
+    expect(whole).toMatch(/wins the first election.*A node stops.*Virtual time 0.000 to 31.000 s/);
+    expect(whole).not.toMatch(/A paused node|A split network|still waits|are overwritten/);
+    const dialog = await openShare(page, 'Picture');
+    for (const name of ['Diagram', 'SVG', 'From, to']) await dialog.getByRole('radio', { name }).click();
+    await dialog.getByLabel('To (s)').fill('1');
+    const start = (await parseSvg((await saveShared(dialog)).toString())).texts.join();
+    expect(start).toContain('Virtual time 0.000 to 1.000 s');
+    expect(start).not.toContain('A node stops');
+  });
+
   it('of the logs has whole keys and values as text, and keeps the entries of a dead node committed', async () => {
     await writeKey(page, 'grade:of:student:number:42', 'A');
     await writeKey(page, '<b>\uFFFF', '&\u0000');

@@ -8,10 +8,14 @@ import { spacingOf, toSpaced } from '../../../timeline/view/spacing.ts';
 import { findHandStartUs, listColumns, toVirtualStretch } from '../../../timeline/view/move-columns.ts';
 import { MAX_FRAMES } from './frames.ts';
 
+export function findWholeStretch({ clock, liveTimeline }: Playground): Stretch {
+  return { fromUs: 0, toUs: Math.max(clock.nowUs, liveTimeline.view.atUs) };
+}
+
 /** The part of the run that the diagram shows. On a phone the diagram can be closed: then what it would show. */
 export function findDiagramStretch(playground: Playground): Stretch {
-  const { clock, liveTimeline, cursor, shownUs } = playground;
-  const endUs = Math.max(clock.nowUs, liveTimeline.view.atUs);
+  const { liveTimeline, cursor, shownUs } = playground;
+  const endUs = findWholeStretch(playground).toUs;
   const settledUs = runEpisodesOf(playground).readAll(playground).episodes.at(-1)?.settledUs;
   const shown = runDiagramOf(playground).timeWindow.getState();
   const spacing = spacingOf(liveTimeline);

@@ -6,7 +6,7 @@ import { drawEpisodes } from '../../views/diagram/draw-episodes.ts';
 import { runEpisodesOf } from '../../views/timeline/run-episodes.ts';
 import { EventTables } from '../../views/diagram/event-tables.ts';
 import { layOutLanes } from '../../views/diagram/lanes.ts';
-import { foldLanes, readPalette, scaleOf, Targets } from '../../views/diagram/pen.ts';
+import { foldLanes, type KeyMark, readPalette, scaleOf, Targets } from '../../views/diagram/pen.ts';
 import { PlaygroundContext, type PlaygroundContextValue } from '../../state/hooks.ts';
 import { headlineOf } from '../../../narration/moment/headline.ts';
 import { sceneOf } from '../../views/stage/layout.ts';
@@ -120,7 +120,7 @@ export async function createDrawer(context: PlaygroundContextValue, theme: Theme
     const marks = new SvgContext();
     marks.translate(12, 16);
     const tools = { tables, window, lanes, palette: readPalette(box), targets: new Targets(), isFaint: false };
-    const pen = { ...tools, context: marks, endUs: toUs, x: scaleOf(window, lanes) };
+    const pen = { ...tools, context: marks, endUs: toUs, x: scaleOf(window, lanes), drawn: new Set<KeyMark>() };
     drawDiagram(pen, { shownUs: cursor === undefined ? undefined : shownUs, trace: undefined, found: undefined });
     const run = runEpisodesOf(playground);
     const numbered = run.readAll(playground);
@@ -128,7 +128,7 @@ export async function createDrawer(context: PlaygroundContextValue, theme: Theme
       const isOngoing = episode === numbered.episodes.at(-1) && playground.clock.file === undefined;
       return { number, title: run.reader.tell(episode, isOngoing).title };
     });
-    const key = layOutKey(titles.reverse(), width);
+    const key = layOutKey(titles.reverse(), pen.drawn, width);
     return {
       markup: marks.markup + markupOf(<KeyDrawing layout={key} top={height} />),
       width,

@@ -1,9 +1,11 @@
 import { keyMarks } from '../../views/diagram/diagram-key.tsx';
+import type { KeyMark } from '../../views/diagram/pen.ts';
 import { measureText } from '../../widgets/svg-context.ts';
 import { SANS } from '../../widgets/svg-values.ts';
 
 interface KeyLayout {
   readonly episodes: readonly { readonly number: number; readonly title: string }[];
+  readonly marks: readonly (typeof keyMarks)[number][];
   readonly width: number;
   readonly height: number;
   readonly episodeColumns: number;
@@ -18,18 +20,19 @@ const GAP_PX = 12;
 const SIGN_PX = 36;
 const MARK_COLUMNS = 3;
 
-export function layOutKey(episodes: KeyLayout['episodes'], width: number): KeyLayout {
+export function layOutKey(episodes: KeyLayout['episodes'], drawn: ReadonlySet<KeyMark>, width: number): KeyLayout {
+  const marks = keyMarks.filter(({ name }) => drawn.has(name));
   const widest = Math.max(0, ...episodes.map(({ title }) => measureText(title, `12px ${SANS}`).width));
   const fitting = Math.floor((width - 2 * MARGIN_PX) / (SIGN_PX + widest + GAP_PX));
   const episodeColumns = Math.max(1, Math.min(MARK_COLUMNS, fitting));
   const marksTop = 2 * GAP_PX + Math.ceil(episodes.length / episodeColumns) * ROW_PX;
-  const height = marksTop + Math.ceil(keyMarks.length / MARK_COLUMNS) * ROW_PX;
-  return { episodes, width, height, episodeColumns, marksTop };
+  const height = marksTop + Math.ceil(marks.length / MARK_COLUMNS) * ROW_PX;
+  return { episodes, marks, width, height, episodeColumns, marksTop };
 }
 
-/** The key of a saved diagram, which begins at `top`: the title of each numbered episode, and the meaning of each mark. */
+/** The key of a saved diagram, which begins at `top`: the title of each numbered episode, and the meaning of each mark in it. */
 export function KeyDrawing({ layout, top }: { readonly layout: KeyLayout; readonly top: number }) {
-  const { episodes, width, episodeColumns, marksTop } = layout;
+  const { episodes, marks, width, episodeColumns, marksTop } = layout;
   const moveTo = (place: number, count: number, columns: number, firstY: number): string => {
     const rows = Math.ceil(count / columns);
     const x = MARGIN_PX + Math.floor(place / rows) * Math.floor((width - 2 * MARGIN_PX) / columns);
@@ -48,8 +51,8 @@ export function KeyDrawing({ layout, top }: { readonly layout: KeyLayout; readon
           </text>
         </g>
       ))}
-      {keyMarks.map(({ name, meaning, path }, place) => (
-        <g key={name} transform={moveTo(place, keyMarks.length, MARK_COLUMNS, marksTop)}>
+      {marks.map(({ name, meaning, path }, place) => (
+        <g key={name} transform={moveTo(place, marks.length, MARK_COLUMNS, marksTop)}>
           <g data-mark={name}>
             <path d={path} />
           </g>

@@ -3,7 +3,7 @@ import { useState } from 'react';
 import { type Picture, savePicture } from '../../widgets/picture.ts';
 import { Segmented } from '../../widgets/segmented.tsx';
 import { useTheme } from '../../widgets/theme.ts';
-import { findDiagramStretch } from './default-stretches.ts';
+import { findDiagramStretch, findWholeStretch } from './default-stretches.ts';
 import type { Stretch, Subject } from './draw-picture.tsx';
 import { NO_STRETCH, StretchFields, ThemeOption } from './picture-options.tsx';
 import { PicturePreview, usePicture } from './picture-preview.tsx';
@@ -21,11 +21,22 @@ const formats = [
   { value: 'svg', label: 'SVG' },
 ] as const;
 
+const ranges = [
+  { value: 'whole', label: 'Whole run' },
+  { value: 'shown', label: 'As on screen' },
+  { value: 'typed', label: 'From, to' },
+] as const;
+
+type Range = (typeof ranges)[number]['value'];
+
 const remarks = { png: 'Sharp on slides and in chats.', svg: 'For print and drawing programs.' };
 
 export function PictureSection({ playground }: SectionProps) {
   const { seed, shownUs, clock } = playground;
-  const [initial] = useState(() => findDiagramStretch(playground));
+  const [offers] = useState(() => ({ whole: findWholeStretch(playground), shown: findDiagramStretch(playground) }));
+  const [range, setRange] = useState<Range>('whole');
+  // The fields begin with the range that was chosen before them.
+  const [initial, setInitial] = useState(offers.whole);
   const [subject, setSubject] = useState<Subject>(
     subjects.find(({ value }) => value === playground.maximized)?.value ?? 'ring',
   );
@@ -61,7 +72,22 @@ export function PictureSection({ playground }: SectionProps) {
         <Segmented label="Format" choices={formats} value={format} onChange={setFormat} />
       </div>
       <PicturePreview picture={drawn} />
-      {subject === 'diagram' && <StretchFields initial={initial} endUs={clock.nowUs} onChange={setStretch} />}
+      {subject === 'diagram' && (
+        <div className="share-options">
+          <Segmented
+            label="Range"
+            choices={ranges}
+            value={range}
+            onChange={(next) => {
+              setRange(next);
+              if (next === 'typed') return;
+              setInitial(offers[next]);
+              setStretch(offers[next]);
+            }}
+          />
+          {range === 'typed' && <StretchFields initial={initial} endUs={clock.nowUs} onChange={setStretch} />}
+        </div>
+      )}
     </SectionForm>
   );
 }

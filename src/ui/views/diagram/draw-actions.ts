@@ -30,13 +30,14 @@ export function drawActions(pen: Pen, labels: readonly Label[]): void {
 }
 
 /** A thin rule above the lanes while no write could commit. */
-export function drawOutages({ context, lanes, palette, tables, window, x, endUs }: Pen): void {
+export function drawOutages({ context, lanes, palette, tables, window, x, endUs, drawn }: Pen): void {
   const { view, outline } = tables.whole;
   if (!outline.knowsRoles) return;
   context.fillStyle = palette.broken;
   for (const { fromUs, toUs } of outagesIn(view, endUs)) {
     // Before its first election a cluster is not broken.
     if (fromUs === 0 || toUs < window.fromUs || fromUs > window.toUs) continue;
+    drawn?.add('outage');
     const fromX = x(Math.max(fromUs, window.fromUs));
     context.fillRect(fromX, lanes.top - 4, Math.max(2, x(Math.min(toUs, window.toUs)) - fromX), 2);
   }

@@ -90,7 +90,8 @@ function drawMoveNumbers({ context, lanes, palette, x }: Pen, moves: readonly Co
 const PLEAT_PX = 4;
 
 /** A pale band with a zigzag on the axis, and its length below. */
-function drawFold({ context, lanes, palette, x }: Pen, { fromUs, toUs, widthPx, isOpen }: Fold): void {
+function drawFold({ context, lanes, palette, x, drawn }: Pen, { fromUs, toUs, widthPx, isOpen }: Fold): void {
+  drawn?.add('fold');
   const fromX = x(fromUs);
   context.fillStyle = palette.lineSoft;
   context.globalAlpha = 0.45;

@@ -10,7 +10,7 @@ const COLUMN_PX = 8;
 const MIN_RATED_COMMITS = 40;
 
 /** How many entries were committed over time, so that a pause is seen. */
-export function drawCommitRate({ context, lanes, palette, tables, window, x }: Pen): void {
+export function drawCommitRate({ context, lanes, palette, tables, window, x, drawn }: Pen): void {
   const { stretchUs, counts } = tables.whole.outline.commits;
   const { y, height } = lanes.commits;
   const stretches = Math.round(COLUMN_PX / unfoldedPxPerUs(window, lanes.right - lanes.left, lanes.folds) / stretchUs);
@@ -37,6 +37,7 @@ export function drawCommitRate({ context, lanes, palette, tables, window, x }: P
     const column = { fromUs: (first + place) * columnUs, toUs: (first + place + 1) * columnUs };
     // Moves have no rate.
     if (sum === 0 || listColumns(lanes.spacing, column).length > 0) continue;
+    drawn?.add('rate');
     const barHeight = Math.max(2, Math.min(1, sum / most) * (height - 2));
     const fromX = x(column.fromUs);
     context.rect(fromX, y + height / 2 - barHeight, x(column.toUs) - fromX, barHeight);
@@ -80,6 +81,7 @@ export function drawMarks(pen: Pen): void {
     const top = isOnLine ? lane.y - 4 : lane.y + thicknessOf(lane) / 2 + 2;
     const index = columns.index[row] ?? 0;
     (isOverwritten ? overwritten : committed).push(markX, top);
+    pen.drawn?.add(isOverwritten ? 'overwritten' : 'commit');
     targets.add(index, markX, top + 2);
     if ((!isNumbered && !isOverwritten) || markX < (textX.get(node) ?? -Infinity)) continue;
     textX.set(node, markX + NUMBERED_PX);

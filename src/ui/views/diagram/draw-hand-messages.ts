@@ -50,6 +50,7 @@ export function drawHandMessages(pen: Pen): readonly Arrow[] {
   const { context, palette, tables, targets, isFaint } = pen;
   const arrows = tables.hand.all.flatMap((message) => placeArrow(pen, message) ?? []);
   for (const { subject, fate, line } of arrows) {
+    pen.drawn?.add(fate === 'received' ? 'message' : fate);
     targets.add(subject.sent.index, ...line);
     context.globalAlpha = strengths[fate] * (isFaint ? 0.25 : 1);
     context.strokeStyle = colorOf(pen, subject);

@@ -41,6 +41,7 @@ export function drawPartitions(pen: Pen): void {
   for (const [network, fromX, toX] of visibleSpans(pen, tables.whole.outline.networks)) {
     const sides = [...sidesOf(network)].sort((one, other) => other.length - one.length);
     if (sides.length < 2) continue;
+    pen.drawn?.add('split');
     const laneSides = lanes.nodes.map(({ actor }) => sides.findIndex((side) => side.includes(actor)));
     const borders = lanes.nodes.filter((_, place) => place > 0 && laneSides[place] !== laneSides[place - 1]);
     for (const [place, { y, height }] of lanes.nodes.entries()) {
@@ -96,6 +97,9 @@ function drawNodeSpan(pen: Pen, span: NodeSpan, lane: ActorLane, fromX: number, 
   };
   context.globalAlpha = isFaint ? 0.4 : 1;
   const color = span.term === 0 && tables.whole.outline.knowsRoles ? palette.line : colorOfTerm(pen, span.term);
+  if (span.status === 'paused') pen.drawn?.add('paused');
+  else if (span.status === 'up' && span.role !== 'leader')
+    pen.drawn?.add(span.role === 'candidate' || span.role === 'pre-candidate' ? 'candidate' : 'follower');
   if (span.status === 'halted') line(palette.broken, thin, [2, 4]);
   else if (span.status === 'paused') line(palette.line, thicknessOf(lane) * 0.75, [2, 2]);
   else if (span.role === 'candidate') line(color, thin * 3, [4, 2]);
@@ -146,7 +150,9 @@ function drawLeader(pen: Pen, span: LeaderSpan, lane: ActorLane, replacedUs: num
   const fromX = Math.max(x(span.fromUs), lanes.left - thickness);
   const top = Math.round(lane.y - thickness / 2);
   const toX = endOf(pen, Math.min(span.toUs, replacedUs));
+  pen.drawn?.add('leader');
   if (replacedUs < span.toUs) {
+    if (replacedUs < pen.window.toUs) pen.drawn?.add('replaced');
     fillBar(pen, span.term, [fromX, top, endOf(pen, span.toUs) - fromX, thickness], isFaint ? 0.15 : PALE);
   }
   if (toX >= fromX) fillBar(pen, span.term, [fromX, top, toX - fromX, thickness], isFaint ? PALE : 1);
@@ -247,6 +253,7 @@ export function drawStops(pen: Pen): void {
       const isCrash = span.status !== 'paused' && before !== undefined && span.fromUs >= window.fromUs;
       if (!isCrash || fromX < lastX + 3 * arm) continue;
       lastX = fromX;
+      pen.drawn?.add('crash');
       const middle = span.toUs === Infinity ? fromX + arm + 5 : Math.min(fromX + arm + 5, (fromX + toX) / 2);
       context.beginPath();
       context.moveTo(middle - arm, lane.y - arm);

@@ -89,6 +89,7 @@ export function drawMessages(pen: Pen): void {
         if ((detail[rank] ?? 0) < 0.5) continue;
         const cross = endOfLost(pen, dueUs, fromY, toY);
         targets.add(columns.sent[row] ?? 0, x1, y1, ...cross);
+        pen.drawn?.add('lost');
         lost.push(x1, y1, ...cross);
         continue;
       }
@@ -99,6 +100,7 @@ export function drawMessages(pen: Pen): void {
       const isUpright = x2 - x1 < MIN_FLIGHT_PX;
       if (isUpright && isReply === 1) continue;
       targets.add(columns.sent[row] ?? 0, x1, y1, x2, y2);
+      pen.drawn?.add(isReply === 1 ? 'reply' : 'message');
       const hue = hueIndex(columns.term[row] ?? 0, termHues);
       linesOf(lines, (rank * 2 + isReply) * hues + hue).push(x1, y1, x2, y2);
       if (fate === fates.received && !isUpright && Math.abs(toY - fromY) >= MIN_HEADED_PX) {

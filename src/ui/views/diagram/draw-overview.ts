@@ -3,8 +3,8 @@ import { toSpaced } from '../../../timeline/view/spacing.ts';
 import { isMarked } from './marks.ts';
 
 /** The height of the overview. diagram.css has the same. */
-export const OVERVIEW_PX = 10;
-const BAR_PX = 4;
+export const OVERVIEW_PX = 8;
+const BAR_PX = 3;
 
 /** The whole run in one narrow strip, with a frame around the part that the diagram shows. */
 export function drawOverview(pen: Pen): void {
@@ -37,6 +37,6 @@ export function drawOverview(pen: Pen): void {
   context.strokeStyle = palette.ink;
   context.lineWidth = 1.5;
   context.beginPath();
-  context.roundRect(x(window.fromUs), 1.25, Math.max(4, x(window.toUs) - x(window.fromUs)), OVERVIEW_PX - 2.5, 2);
+  context.roundRect(x(window.fromUs), 0.75, Math.max(4, x(window.toUs) - x(window.fromUs)), OVERVIEW_PX - 1.5, 2);
   context.stroke();
 }

@@ -29,6 +29,8 @@ export function drawRequests(pen: Pen): void {
     lastX.set(key, toX);
     const outcome = columns.outcome[row];
     const isBad = outcome === outcomes.failed || outcome === outcomes.unknown;
+    pen.drawn?.add('request');
+    if (isBad) pen.drawn?.add('failed');
     context.fillStyle = isBad ? palette.brokenWash : palette.lineSoft;
     context.fillRect(fromX, top, toX - fromX, height);
     if (height >= 12) {

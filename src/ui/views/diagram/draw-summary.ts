@@ -52,6 +52,7 @@ function drawRows(pen: Pen, { columns }: MessageTable, first: number, end: numbe
     const reachedUs = fate === fates.received ? (columns.endUs[row] ?? 0) : sentUs + share * (dueUs - sentUs);
     const [x2, y2] = fate === fates.lost ? endOfLost(pen, dueUs, y1, toY) : [x(reachedUs), y1 + share * (toY - y1)];
     targets.add(columns.sent[row] ?? 0, x1, y1, x2, y2);
+    pen.drawn?.add(fate === fates.lost ? 'lost' : isReply ? 'reply' : 'message');
     const hue = hueIndex(columns.term[row] ?? 0, tables.whole.view.termHues);
     (fate === fates.lost ? lost : linesOf(isReply ? replies : requests, hue)).push(x1, y1, x2, y2);
     if (fate === fates.received && !isReply && isRoomy) linesOf(dots, hue).push(x2, y2);

@@ -49,7 +49,8 @@ export const EPISODES_PX = 18;
 const MIN_NUMBERED_PX = 104;
 /** The room of the playhead's knob, below the labels. */
 const KNOB_PX = 6;
-const AXIS_PX = 26;
+/** The labels of the axis, and below them the overview with a margin on both sides. */
+const AXIS_PX = 30;
 const CLIENT_PX = 22;
 const NARROW_PX = 600;
 /** If the nodes would have less, clients get no lanes. */
@@ -72,7 +73,7 @@ export function layOutLanes(
   const labelsTop = hasEpisodes && height >= MIN_NUMBERED_PX ? EPISODES_PX : 0;
   const top = labelsTop + labelLines * LABEL_LINE_PX + KNOB_PX;
   const bottom = height - AXIS_PX;
-  const commitsHeight = isTall ? 20 : 8;
+  const commitsHeight = isTall ? 20 : 6;
   let y = top;
   const row = (label: string, rowHeight: number): Lane => {
     y += rowHeight;

@@ -50,6 +50,27 @@ export function readPalette(element: Element, isPresenting = false): Palette {
   };
 }
 
+/** The kinds of marks that the key explains. */
+export type KeyMark =
+  | 'leader'
+  | 'replaced'
+  | 'candidate'
+  | 'follower'
+  | 'crash'
+  | 'paused'
+  | 'split'
+  | 'outage'
+  | 'rate'
+  | 'message'
+  | 'reply'
+  | 'waiting'
+  | 'lost'
+  | 'commit'
+  | 'overwritten'
+  | 'request'
+  | 'failed'
+  | 'fold';
+
 /** The tools that all parts of a drawing share. */
 export interface Pen {
   readonly context: DrawingContext;
@@ -67,6 +88,8 @@ export interface Pen {
   readonly x: ScaleLinear<number, number>;
   /** Other marks are faint while the causes of an event are shown. */
   readonly isFaint: boolean;
+  /** Collects the kinds of marks that are drawn, for the key of a picture. */
+  readonly drawn?: Set<KeyMark>;
 }
 
 /** A stretch of this share of the window gets one unit of room, and each doubling one more. */
