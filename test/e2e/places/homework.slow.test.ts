@@ -28,7 +28,7 @@ it.each([
   await card.getByText('Solved in 2 moves.').waitFor();
   await card.getByText('Forbidden moves: kill.').waitFor();
   await card.getByRole('list', { name: 'Goal' }).waitFor();
-  const description = await card.locator('.challenge-text').innerText();
+  const description = await card.locator('.challenge-damage').innerText();
   const link = await readLink(page);
   expect(JSON.stringify(await decodeLink(new URL(link).hash))).not.toContain('secret');
   const { code, out } = await runInProcess(['check', '-', link, '--json'], yaml);

@@ -81,7 +81,7 @@ function Card(props: CardProps) {
           ))}
         </ol>
       ) : (
-        <LessonText className={win === undefined ? 'challenge-text' : 'note'} text={challenge.summary} />
+        win === undefined && <LessonText className="challenge-text" text={challenge.summary} />
       )}
       <div className="challenge-outcome" role="status">
         {problem !== undefined && <p className="challenge-problem">{problem}</p>}
@@ -178,8 +178,8 @@ function Result({ session, verdict: { moves, parts }, damage }: SessionState & {
           session.origin === 'own' &&
           (moves === par ? 'That is par.' : moves < par ? `That beats par ${par}.` : `Par is ${par}.`)}
       </p>
-      <p className="challenge-text">{damage}</p>
       <Goal parts={parts} />
+      <p className="challenge-damage">{damage}</p>
       {(limits.length > 0 || session.origin === 'link') && (
         <p className="note">{limits.join(' ') || 'The task names no forbidden moves.'}</p>
       )}
