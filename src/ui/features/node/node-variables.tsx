@@ -14,7 +14,7 @@ import { describeState } from './shown-state.ts';
 interface NodeVariablesProps {
   readonly node: NodeId;
   readonly decision: Decision | undefined;
-  /** Goes between the variables and their summary, which needs no place in a low window. */
+  /** Goes below the variables. */
   readonly children: ReactNode;
 }
 
@@ -35,18 +35,7 @@ export function NodeVariables({ node, decision, children }: NodeVariablesProps):
   return (
     <>
       <div className="node-state">
-        <dl className="node-variables">
-          {rows.map(({ title, variables }) => (
-            <div key={title}>
-              <dt>{title}</dt>
-              {variables.map(({ name, isUnsaved, ...value }) => (
-                <dd key={name} data-unsaved={isUnsaved}>
-                  {name} <ChangedValue {...value} />
-                </dd>
-              ))}
-            </div>
-          ))}
-        </dl>
+        <p className="node-summary">{summary}</p>
         <Select
           label="Node to look inside"
           choices={view.world.nodes.map((id) => ({ value: id, label: id }))}
@@ -54,8 +43,19 @@ export function NodeVariables({ node, decision, children }: NodeVariablesProps):
           onChange={(id) => inspection.setState({ node: id })}
         />
       </div>
+      <dl className="node-variables">
+        {rows.map(({ title, variables }) => (
+          <div key={title}>
+            <dt>{title}</dt>
+            {variables.map(({ name, isUnsaved, ...value }) => (
+              <dd key={name} data-unsaved={isUnsaved}>
+                {name} <ChangedValue {...value} />
+              </dd>
+            ))}
+          </div>
+        ))}
+      </dl>
       {children}
-      <p className="node-summary">{summary}</p>
     </>
   );
 }
