@@ -5,7 +5,7 @@ import { FilePicker, useFileDrop } from './file-input.tsx';
 import { Header } from './header.tsx';
 import { PlaygroundContext, usePlayground } from '../state/hooks.ts';
 import { lazyPart } from '../state/lazy-part.tsx';
-import { NoticeStrip } from './notice-strip.tsx';
+import { FloatingNotices } from './floating-notices.tsx';
 import { PaletteOpener } from './palette-opener.tsx';
 import { isPractice, useChapter, useIsEditingLogs, usePlace } from '../state/places.ts';
 import { PlayPlace } from './play-place.tsx';
@@ -38,7 +38,7 @@ function Screen({ playground }: { readonly playground: WiredPlayground }) {
   return (
     <div className="app" {...drop.handlers}>
       <Header />
-      <NoticeStrip />
+      <FloatingNotices />
       <main>
         <Activity mode={Page === undefined ? 'visible' : 'hidden'}>
           <RunGate>

@@ -6,11 +6,8 @@ import { useMedia } from '../widgets/use-media.ts';
 /** What fits into two lines between the places and the buttons of the header. */
 const MAX_HEADER_LETTERS = 96;
 
-/**
- * One short notice takes the place of the tagline, so that nothing moves. More notices, or a header without that room, need a strip
- * below the header.
- */
-export function useNoticePlace(): 'header' | 'strip' {
+/** One short notice takes the place of the tagline, where it covers nothing. Otherwise the notices float above the page. */
+export function useNoticePlace(): 'header' | 'floating' {
   const isWide = useMedia('(min-width: 1280px)');
   const isPresenting = usePresenting();
   const fits = usePlayground((playground) => {
@@ -18,7 +15,7 @@ export function useNoticePlace(): 'header' | 'strip' {
     if (first === undefined || second !== undefined || hasTitle(playground)) return false;
     return first.message.length + (first.offer?.label.length ?? 0) <= MAX_HEADER_LETTERS;
   });
-  return isWide && !isPresenting && fits ? 'header' : 'strip';
+  return isWide && !isPresenting && fits ? 'header' : 'floating';
 }
 
 function hasTitle({ opened, clock: { file, real, program }, config }: Playground): boolean {

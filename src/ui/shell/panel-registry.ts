@@ -17,8 +17,8 @@ export interface Panel {
   readonly request?: ScreenRequest;
   /** True if that request leaves the sheet of a phone closed, because it comes with a new picture on the stage. */
   readonly isQuiet?: boolean;
-  /** Its tab is there only in a cluster with regions, in the sheet of a phone, after its request, or while messages can wait. */
-  readonly needs?: 'regions' | 'sheet' | 'request' | 'waiting';
+  /** Its tab is there only in a cluster with regions, in the sheet of a phone, after its request, while messages can wait, or with a second run. */
+  readonly needs?: 'regions' | 'sheet' | 'request' | 'waiting' | 'runs';
 }
 
 const clientPanel: Panel = {
@@ -131,20 +131,21 @@ const runsPanel: Panel = {
   question: 'Which runs are saved, and how do they differ?',
   Content: lazyPart('The saved runs', async () => (await import('../features/runs/runs-panel.tsx')).RunsPanel),
   request: 'runs',
+  needs: 'runs',
 };
 
-/** The tabs beside the stage. */
+/** The tabs beside the stage. Those that come and go are last, so that the others keep their place. */
 export const sideTabs: readonly [Panel, ...Panel[]] = [
   timelinePanel,
-  messagesPanel,
   nodePanel,
   statePanel,
-  latencyPanel,
-  loadPanel,
-  diagramPanel,
   checksPanel,
+  diagramPanel,
+  latencyPanel,
   runsPanel,
+  loadPanel,
   changesPanel,
+  messagesPanel,
 ];
 
 /** The panels that `?embed=` can name beside the ring. A frame stores nothing, so it has no saved runs. */

@@ -88,14 +88,14 @@ function WholeCluster({
     return () => removeEventListener('keydown', restore);
   }, [store]);
   const logs = (
-    <div className="side-logs" style={{ '--nodes': nodes } as CSSProperties}>
+    <div className="side-logs">
       {(maximized ?? 'logs') === 'logs' && <SideLogs showsLoadFailure hasKeys={sheet === undefined} />}
     </div>
   );
   return (
     <div
       className="play"
-      style={sizes}
+      style={{ ...sizes, '--nodes': nodes } as CSSProperties}
       data-maximized={maximized}
       data-sheet={sheet && (sheet.isOpen ? 'open' : 'closed')}
     >

@@ -1,6 +1,6 @@
 import { ChevronDown, ChevronUp, Download } from 'lucide-react';
 import { Tabs } from 'radix-ui';
-import { useEffect, useRef } from 'react';
+import { useEffect, useRef, useState } from 'react';
 import { useActions, usePlayground, usePlaygroundStore, useShown } from '../state/hooks.ts';
 import { MaximizeButton } from '../views/maximize-button.tsx';
 import { findMaximizedBox } from './maximized-box.ts';
@@ -12,23 +12,19 @@ import { useSheetDrag } from './use-sheet-drag.ts';
 import { attachNodeTab, useInspectedNode } from '../state/inspection.ts';
 import { isWaiting } from '../../timeline/run/waiting.ts';
 import { pluralize } from '../../base/text.ts';
-import { showsWaiting } from '../state/waiting.ts';
+import { lazyPart } from '../state/lazy-part.tsx';
+import { findChosenPanel, listPanels, listPhoneTabs } from './tab-choice.ts';
 import { useMessageSheet } from './use-message-sheet.ts';
 
-/** The ids of the tabs, as one text, so that it stays the same while the cluster runs. */
-function listTabs(playground: Playground, hasSheet: boolean): string {
-  const { view, panels, maximized } = playground;
-  const isPresent: Readonly<Record<NonNullable<Panel['needs']>, (id: string) => boolean>> = {
-    regions: () => view.world.regions !== undefined,
-    sheet: () => hasSheet,
-    waiting: () => showsWaiting(playground),
-    request: (id) => id === maximized || panels.includes(id),
-  };
-  return sideTabs.flatMap(({ id, needs }) => (needs === undefined || isPresent[needs](id) ? id : [])).join();
-}
+const MorePanels = lazyPart('The menu of the panels', async () => (await import('./more-panels.tsx')).MorePanels);
+const SecondRunWatcher = lazyPart(
+  'The saved runs',
+  async () => (await import('./second-run-watcher.tsx')).SecondRunWatcher,
+);
 
-function shownTab({ maximized, panels }: Playground, ids: readonly string[]): string {
-  return [maximized ?? '', ...panels].find((id) => ids.includes(id)) ?? sideTabs[0].id;
+/** Selects ids as one text, so that they stay the same while the cluster runs. */
+function useIds(select: (playground: Playground) => readonly string[]): readonly string[] {
+  return usePlayground((playground) => select(playground).join()).split(',');
 }
 
 const isSideMaximized = (playground: Playground): boolean => findMaximizedBox(playground) === 'side';
@@ -37,9 +33,12 @@ const isSideMaximized = (playground: Playground): boolean => findMaximizedBox(pl
 export function SideTabs({ sheet }: { readonly sheet: Sheet | undefined }) {
   const store = usePlaygroundStore();
   const actions = useActions();
-  const ids = usePlayground((playground) => listTabs(playground, sheet !== undefined)).split(',');
-  const shown = usePlayground((playground) => shownTab(playground, ids));
-  const tabs = sideTabs.filter(({ id }) => ids.includes(id));
+  const [hasSecondRun, setHasSecondRun] = useState(false);
+  const isReal = usePlayground(({ clock }) => clock.real !== undefined);
+  const ids = useIds((playground) => listPanels(playground, sheet !== undefined, hasSecondRun));
+  const tabIds = useIds((playground) => (sheet === undefined ? ids : listPhoneTabs(playground, ids)));
+  const shown = usePlayground((playground) => findChosenPanel(playground, ids)) ?? sideTabs[0].id;
+  const tabs = sideTabs.filter(({ id }) => tabIds.includes(id));
   const node = useInspectedNode();
   useEffect(() => attachNodeTab(store), [store]);
   const dragHandlers = useSheetDrag(sheet);
@@ -68,12 +67,17 @@ export function SideTabs({ sheet }: { readonly sheet: Sheet | undefined }) {
           {tabs.map(({ id, title, question, Mark }) => (
             <Tabs.Trigger key={id} className="tab" value={id} title={question} onClick={() => sheet?.setOpen(true)}>
               {id === messagesPanel.id ? <MessageCount /> : title}
-              {id === nodePanel.id && <span className="tab-node"> {node}</span>}
+              {id === nodePanel.id && (
+                <>
+                  {' '}
+                  <span className="tab-node">{node}</span>
+                </>
+              )}
               {Mark && <Mark />}
             </Tabs.Trigger>
           ))}
         </Tabs.List>
-        {shown === sideTabs[0].id && sheet?.isOpen !== false && (
+        {sheet === undefined ? (
           <Button
             look="quiet"
             className="tab-export"
@@ -83,6 +87,14 @@ export function SideTabs({ sheet }: { readonly sheet: Sheet | undefined }) {
           >
             <span>Export</span>
           </Button>
+        ) : (
+          <MorePanels
+            panels={sideTabs.filter(({ id }) => ids.includes(id) && !tabIds.includes(id))}
+            onChoose={(id) => {
+              choose(id);
+              sheet.setOpen(true);
+            }}
+          />
         )}
         {sheet === undefined ? (
           <MaximizeButton panel={shown} name="the panel" isMaximized={isMaximized} />
@@ -104,6 +116,7 @@ export function SideTabs({ sheet }: { readonly sheet: Sheet | undefined }) {
       {sideTabs.map(
         (tab) => tab.request && <TabListener key={tab.id} request={tab.request} onShow={() => show(tab)} />,
       )}
+      {!hasSecondRun && !isReal && sheet === undefined && <SecondRunWatcher load="later" onFound={setHasSecondRun} />}
     </Tabs.Root>
   );
 }

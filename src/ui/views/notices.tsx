@@ -8,7 +8,7 @@ import './notices.css';
 /** The longest time that an info notice stays, in real milliseconds. */
 const INFO_MS = 8_000;
 
-/** Messages about what a person did. They take room of their own, so that they cover nothing. */
+/** Messages about what a person did. */
 export function Notices({ isShown = true }: { readonly isShown?: boolean }) {
   const notices = usePlayground((playground) => playground.notices);
   // Screen readers announce only the changes of a region that is there already.

@@ -173,17 +173,21 @@ describe('The header', () => {
   });
 });
 
-it('Notices cover no part of Play and no button of the header', async () => {
+it('Notices move nothing, leave the write box, the clock and the header free, and stay in their place', async () => {
   const { page } = await openPausedPlayground();
   await playUntil(page, ({ leader }) => leader !== undefined, 'a node leads');
+  const measure = () => Promise.all(['.stage-area', '.side', '.time'].map((box) => page.locator(box).boundingBox()));
+  const before = await measure();
   for (const name of ['one.json', 'two.json', 'three.json', 'four.json']) {
     await page.getByLabel('Open file').setInputFiles({ name, mimeType: 'application/json', buffer: Buffer.from('{') });
     await page.locator('.notice', { hasText: name }).waitFor();
   }
-  for (const size of windows) {
+  expect(await measure()).toEqual(before);
+  for (const size of windows.toReversed()) {
     await page.setViewportSize(size);
-    const covered = () =>
-      findOverlaps(page, '.notices', '.stage-area, .side-client, .side-panels, .time, .header :is(a, .header-buttons)');
+    const covered = () => findOverlaps(page, '.notices', '.command-line, .clock-play, .header :is(a, .header-buttons)');
     await expect.poll(covered, { message: String(size.width) }).toEqual([]);
   }
+  await linkTo(page, 'Learn').click();
+  await expect.poll(() => page.locator('.notice').count()).toBe(0);
 });

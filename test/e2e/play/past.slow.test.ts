@@ -45,7 +45,8 @@ it.each([
     await whitewater.advanceTo(2_000);
   }, leader);
   if (pointer === 'finger') {
-    await page.getByRole('tab', { name: 'Diagram' }).click();
+    await page.getByRole('button', { name: 'More panels' }).click();
+    await page.getByRole('menuitem', { name: 'Diagram' }).click();
     await page.locator('.diagram').waitFor();
     await settle(page);
   }

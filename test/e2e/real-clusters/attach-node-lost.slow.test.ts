@@ -27,7 +27,7 @@ describe('A page that a node of a real cluster serves', () => {
     );
     await page.getByRole('button', { name: 'Time tools' }).click();
     await page.getByRole('button', { name: 'Changes', exact: true }).click();
-    for (const name of ['Timeline', 'Node', 'Checks', 'Changes', 'Runs']) {
+    for (const name of ['Timeline', 'Node', 'Checks', 'Changes']) {
       await page.getByRole('tab', { name }).click();
       await page.getByRole('tabpanel', { name }).locator('.panel, .episode').first().waitFor();
     }

@@ -52,6 +52,7 @@ it('a phone that joins fetches at most 1 MB, and plays and exports after its ser
     nodes.some(({ id, status }) => id === other && status === 'down'),
   );
   await page.evaluate(() => whitewater.pause());
+  await runCommand(page, 'runs');
   for (const name of ['Checks', 'Runs', 'Timeline']) await page.getByRole('tab', { name }).click();
   await exportEverything(page);
   expect(failed.filter((address) => address.includes('/assets/'))).toEqual([]);

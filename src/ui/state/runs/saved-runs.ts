@@ -67,6 +67,11 @@ export class SavedRuns {
     this.#present.id = undefined;
   }
 
+  /** Resolves to true if a run other than the present one is saved, once all work so far is done. */
+  hasOtherRun(): Promise<boolean> {
+    return this.#exclusive(async () => (await this.list.read()).runs.some(({ id }) => id !== this.#present.id));
+  }
+
   /** Saves how far the present run has come, if the page shows a run of its own. */
   savePresent(): Promise<void> {
     return this.#exclusive(() => this.#savePresent());

@@ -1,0 +1,18 @@
+import { useEffect } from 'react';
+import { useActions, usePlayground, usePlaygroundStore } from '../state/hooks.ts';
+import { savedRunsOf } from '../state/runs/saved-runs.ts';
+
+/** Reports a saved run beside the one shown. It looks again whenever another run is shown, because that saves the former one. */
+export function SecondRunWatcher({ onFound }: { readonly onFound: (isFound: true) => void }) {
+  const store = usePlaygroundStore();
+  const actions = useActions();
+  const timeline = usePlayground(({ liveTimeline }) => liveTimeline);
+  useEffect(() => {
+    savedRunsOf(store, actions)
+      .hasOtherRun()
+      .then((isFound) => isFound && onFound(true))
+      // The panel of the runs reports a list that cannot be read.
+      .catch(() => undefined);
+  }, [store, actions, timeline, onFound]);
+  return null;
+}
