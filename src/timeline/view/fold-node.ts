@@ -171,10 +171,14 @@ function colorTerms(draft: Draft, terms: readonly number[], left: number): void 
   const nodes = draft.world.nodes.flatMap((id) => draft.nodes[id] ?? []);
   const live = nodes.flatMap(({ id, term }) => (draft.world.machines[id]?.status === 'down' ? [] : term));
   const logged = [...new Set(nodes.flatMap(listLoggedTerms))].sort((one, other) => other - one);
-  for (const [place, term] of terms.entries()) {
+  // The leader of a new term appends to the end of its log, and any node can become that leader.
+  const last = nodes.flatMap((node) => termAt(node, lastIndexOf(node)) ?? []).sort((one, other) => other - one);
+  const distinct = [...new Set(terms)];
+  for (const [place, term] of distinct.entries()) {
     // Terms that arrive together are in no log yet.
-    const before = terms.slice(Math.max(0, place - TERM_HUES), place).reverse();
-    draft.termHues = colorTerm(draft.termHues, term, [...live, left, ...before, ...logged]);
+    const before = distinct.slice(Math.max(0, place - TERM_HUES), place).reverse();
+    const beside = [...before.slice(0, 1), ...distinct.slice(place + 1, place + 2), ...last];
+    draft.termHues = colorTerm(draft.termHues, term, [...live, left, ...before, ...logged], beside);
   }
 }
 

@@ -29,14 +29,36 @@ export function termColor(term: number, hues: TermHues): string {
   return hue === undefined ? 'var(--ink-soft)' : `var(--term-${hue})`;
 }
 
+/** For each hue, the others that are easy to mistake for it, such as teal and green. A test compares this with the colours. */
+const similarHues: readonly (readonly number[])[] = [[4, 6], [5, 7], [7], [6], [0, 6], [1, 7], [0, 3, 4], [1, 2, 5]];
+
+/** Returns true if two hues are equal, or easy to mistake for each other. */
+export function looksAlike(hue: number, other: number): boolean {
+  return hue === other || similarHues[hue]?.includes(other) === true;
+}
+
 /**
- * Gives a term that appears for the first time the hue that is unused for the longest time and that no term of `shownTerms` has.
- * Those start with the most important one. If they have all hues, the new term shares the hue that comes last among them.
+ * Gives a term that appears for the first time its hue. That hue does not look like those of `neighbours`, the terms that it can
+ * stand beside in a log, and is not the hue of one of `shownTerms`. Both lists start with the most important term, and a term is
+ * ignored if it would leave no hue. Of the hues that remain, it takes the one that is unused for the longest time.
  */
-export function colorTerm(hues: TermHues, term: number, shownTerms: readonly number[]): TermHues {
+export function colorTerm(
+  hues: TermHues,
+  term: number,
+  shownTerms: readonly number[],
+  neighbours: readonly number[] = [],
+): TermHues {
   if (term <= 0 || hues.byTerm.has(term)) return hues;
-  const taken = new Set(shownTerms.flatMap((one) => hues.byTerm.get(one) ?? []));
-  const hue = hues.unused.find((one) => !taken.has(one)) ?? [...taken].at(-1) ?? 0;
+  let free = hues.unused;
+  const avoid = (terms: readonly number[], isTooNear: (hue: number, other: number) => boolean): void => {
+    for (const other of new Set(terms.flatMap((one) => hues.byTerm.get(one) ?? []))) {
+      const rest = free.filter((one) => !isTooNear(one, other));
+      if (rest.length > 0) free = rest;
+    }
+  };
+  avoid(neighbours, looksAlike);
+  avoid(shownTerms, (one, other) => one === other);
+  const [hue = 0] = free;
   const byTerm = hues.byTerm.set(term, hue);
   const oldest = byTerm.keySeq().first();
   return {

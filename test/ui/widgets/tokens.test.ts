@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { describe, expect, it, test } from 'vitest';
 import { exportTimeline } from '../../../src/reports/formats.ts';
 import { defaultRunConfig } from '../../../src/timeline/run/run.ts';
-import { noTermHues, TERM_HUES, termColor } from '../../../src/timeline/view/term-hues.ts';
+import { looksAlike, noTermHues, TERM_HUES, termColor } from '../../../src/timeline/view/term-hues.ts';
 import { Timeline } from '../../../src/timeline/timeline.ts';
 
 const css = readFileSync(new URL('../../../src/ui/widgets/tokens.css', import.meta.url), 'utf8');
@@ -148,6 +148,19 @@ describe.each([
       expect(apart).toBeGreaterThan(30);
     }
   });
+});
+
+test('two hues count as alike if they are near each other in one of the themes', () => {
+  const measure = (block: string, one: number, other: number): number => {
+    const [from = [], to = []] = [one, other].map((hue) => oklab(linear(token(block, `term-${hue}`))));
+    return Math.hypot(...from.map((value, axis) => value - (to[axis] ?? 0)));
+  };
+  for (let one = 0; one < TERM_HUES; one += 1) {
+    for (let other = 0; other < TERM_HUES; other += 1) {
+      const apart = Math.min(measure(light, one, other), measure(dark, one, other));
+      expect.soft(looksAlike(one, other), `hues ${one} and ${other}, ${apart} apart`).toBe(apart < 0.15);
+    }
+  }
 });
 
 test('the colour of a term is that of its hue, and neutral for term 0', () => {
