@@ -19,7 +19,10 @@ describe('The fuzzer in the page', () => {
     await page.getByRole('button', { name: 'Fuzz for bugs…' }).click();
     const dialog = page.getByRole('dialog', { name: 'Fuzz for bugs' });
     await dialog.getByLabel('Rule to break on purpose').click();
-    await page.getByRole('group', { name: 'Elections' }).getByRole('option', { name: 'half-is-majority' }).click();
+    await page
+      .getByRole('group', { name: 'Elections' })
+      .getByRole('option', { name: 'Half counts as a majority' })
+      .click();
     await dialog.getByRole('button', { name: 'Start', exact: true }).click();
     await dialog.getByRole('button', { name: 'Replay' }).click();
 

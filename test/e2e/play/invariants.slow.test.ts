@@ -49,7 +49,9 @@ describe('The invariant checker', () => {
     expect(await evidence.getByRole('link').allTextContents()).toEqual(['Figure 2']);
     expect(await page.getByRole('alert').textContent()).toMatch(/^Violated: Persist before replying\. /);
     expect(await page.locator('.notice').count()).toBe(0);
-    expect(await page.locator('.checked-range').textContent()).toContain('Broken on purpose: vote-before-disk');
+    expect(await page.locator('.checked-range').textContent()).toContain(
+      'Broken on purpose: A vote is sent before it is saved',
+    );
     await evidence.getByRole('list', { name: 'Evidence' }).getByRole('button').last().press('Enter');
     await expect
       .poll(() => page.locator('.checked-range').textContent())

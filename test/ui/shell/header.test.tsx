@@ -19,10 +19,13 @@ test('the header names the rules that a cluster breaks on purpose, and otherwise
   expect(drawn.text('.header-tagline')).toMatch(SENTENCE);
   await act(() => drawn.control.reset({ config: { sabotages: ['figure-8', 'half-is-majority'] } }));
   const mark = await drawn.until(() => drawn.root.querySelector('button.sabotage-mark'));
-  expect(mark.textContent).toBe('Broken on purpose: figure-8 and half-is-majority');
+  expect(mark.textContent).toBe('Broken on purpose: 2 rules');
   await drawn.click(mark);
   const told = await drawn.until(() => document.querySelector('.sabotage-list')?.textContent);
   expect(told).toContain(sabotageCatalog['half-is-majority'].description);
+  await act(() => drawn.control.reset({ config: { sabotages: ['previous-term-unchecked'] } }));
+  await drawn.frame();
+  expect(drawn.text('.sabotage-mark')).toBe('Broken on purpose: The previous term is not checked');
   await act(() => drawn.control.reset());
   await drawn.frame();
   expect(drawn.text('.header-tagline')).toMatch(SENTENCE);

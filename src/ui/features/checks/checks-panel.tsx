@@ -18,6 +18,7 @@ import { ExplainedText } from '../../widgets/explained-text.tsx';
 import { ClientEvidence, ExamEvidence, LaterViolations, ViolationEvidence } from './violation-evidence.tsx';
 import { countOf, pluralize, secondsOf } from '../../../base/text.ts';
 import { useRunMonitor } from '../../state/runs/use-run-monitor.ts';
+import { ruleTitles } from './rule-titles.ts';
 import './checks.css';
 
 /** Lists every check with its result, and the evidence of a violation. It fills its box. */
@@ -159,7 +160,7 @@ function CheckedRange({ run: { report, isBehind } }: { readonly run: RunChecker 
     <p className="note checked-range">
       {`${isBehind ? 'Catching up:' : 'Checked'} ${start} up to ${secondsOf(report.atUs)} s.`}
       {isRewound && ' The screen shows an earlier moment.'}
-      {sabotages.length > 0 && ` Broken on purpose: ${sabotages.join(', ')}.`}
+      {sabotages.length > 0 && ` Broken on purpose: ${sabotages.map((name) => ruleTitles[name]).join('; ')}.`}
     </p>
   );
 }

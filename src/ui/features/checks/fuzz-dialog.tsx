@@ -3,14 +3,16 @@ import { useStore } from 'zustand';
 import type { Counterexample } from '../../../cluster/jobs/fuzz-in-worker.ts';
 import { sabotageCatalog } from '../../../raft/sabotage.ts';
 import { type SabotageName, sabotageNames } from '../../../raft/rules.ts';
-import { MAX_SEED, type Run } from '../../../timeline/run/run.ts';
+import { MAX_SEED } from '../../../timeline/run/run.ts';
 import { ModalDialog } from '../../widgets/modal-dialog.tsx';
 import { NumberField, numbersOf } from '../../widgets/number-field.tsx';
 import { useActions, useControl, usePlayground, useShown } from '../../state/hooks.ts';
 import { Button } from '../../widgets/button.tsx';
 import { type Choice, Select } from '../../widgets/select.tsx';
 import { type FuzzSession, fuzzStore, replayCounterexample, startFuzzing, stopFuzzing } from './fuzz-session.ts';
-import { capitalize, countOf, milliseconds, pluralize } from '../../../base/text.ts';
+import { describeReduction, describeTotals } from './fuzz-words.ts';
+import { ruleTitles } from './rule-titles.ts';
+import { capitalize } from '../../../base/text.ts';
 import './fuzz.css';
 
 /** More nodes make a run slower than it is worth. */
@@ -98,7 +100,11 @@ function FuzzForm({ close }: { readonly close: () => void }) {
 
 const sabotageChoices: readonly Choice<SabotageName | 'none'>[] = [
   { value: 'none', label: 'None' },
-  ...sabotageNames.map((name) => ({ value: name, label: name, group: capitalize(sabotageCatalog[name].kind) })),
+  ...sabotageNames.map((name) => ({
+    value: name,
+    label: ruleTitles[name],
+    group: capitalize(sabotageCatalog[name].kind),
+  })),
 ];
 
 interface SabotageSelectProps {
@@ -131,14 +137,9 @@ function SabotageSelect({ selected, onSelect, isDisabled }: SabotageSelectProps)
 /** Shows how far a session has come, or what it has found. */
 function FuzzProgress({ session }: { readonly session: FuzzSession }) {
   if (session.type === 'none') return null;
-  const { seeds, playedUs } = session.sum;
-  const elapsedMs = session.type === 'playing' ? session.elapsedMs : 0;
-  const rate = elapsedMs === 0 ? '' : `, ${countOf(Math.round((seeds * 1_000) / elapsedMs))} per second`;
-  const seconds = playedUs / 1_000_000;
-  const simulated = seconds < 600 ? `${seconds.toFixed(0)} simulated seconds` : `${(seconds / 3_600).toFixed(1)} hours`;
   return (
     <div className="fuzz-progress" role="status">
-      <p>{`${pluralize(seeds, 'seed')} played${rate}; ${simulated}`}</p>
+      <p>{describeTotals(session.sum, session.type === 'playing' ? session.elapsedMs : 0)}</p>
       {session.type === 'shrinking' && (
         <p>{`Seed ${session.seed} fails and is being reduced: ${session.description}`}</p>
       )}
@@ -152,11 +153,7 @@ function FoundRun({ counterexample: { seed, drawn, shrunk } }: { readonly counte
   return (
     <>
       <p className="fuzz-found">{shrunk.failure.description}</p>
-      <p>{`Seed ${seed}, reduced from ${sizeOf(drawn)} to ${sizeOf(shrunk.run)}.`}</p>
+      <p>{describeReduction(seed, drawn, shrunk.run)}</p>
     </>
   );
-}
-
-function sizeOf({ actions, config, untilUs }: Run): string {
-  return `${pluralize(actions.length, 'action')} on ${pluralize(config.nodes, 'node')} in ${milliseconds(untilUs)}`;
 }

@@ -1,17 +1,19 @@
 import { Popover } from 'radix-ui';
-import { listed, listFew } from '../../../base/text.ts';
 import type { SabotageName } from '../../../raft/rules.ts';
 import { sabotageCatalog } from '../../../raft/sabotage.ts';
 import { keepMovedFocus } from '../../widgets/keep-moved-focus.ts';
+import { ruleTitles } from './rule-titles.ts';
 import './sabotage-mark.css';
 
 /** Says that this cluster breaks rules on purpose; a click lists them. */
 export function SabotageMark({ names }: { readonly names: readonly SabotageName[] }) {
+  const [first] = names;
   return (
     <Popover.Root>
       <Popover.Trigger asChild>
         <button type="button" className="sabotage-mark">
-          Broken on purpose: {listed(listFew(names, 1))}
+          <span>Broken on purpose</span>
+          <span>: {first !== undefined && names.length === 1 ? ruleTitles[first] : `${names.length} rules`}</span>
         </button>
       </Popover.Trigger>
       <Popover.Portal>
