@@ -30,7 +30,7 @@ export interface CaptionText extends Line {
   readonly fact?: Fact;
   /** The first event that the caption leaves for a later one. Undefined if it is up to date. */
   readonly unreadIndex?: number;
-  /** A step-down in this scene that pre-vote prevents, which a person can try. */
+  /** The step-down that this caption tells or follows from, if pre-vote prevents it. A person can try that. */
   readonly deposal?: FactOf<'step-down'>;
 }
 
@@ -70,23 +70,36 @@ export function captionOf(narrated: Narrated, unreadIndex = Infinity): CaptionTe
   const trouble =
     problem && (tellAbsence(now, problem) ?? tellProblem(now, problem, challenge === undefined, now.name));
   const isStuck = trouble !== undefined && problem?.type !== 'snapshot-loop';
-  const deposal = listFacts(now.scene, 'step-down').find(({ cause }) => cause.type === 'return');
-  const offer = deposal !== undefined && narrated.config.preVote !== true && { deposal };
+  const withOffer = (caption: CaptionText): CaptionText => {
+    const deposal = narrated.config.preVote === true ? undefined : findDeposal(now.scene, caption.fact);
+    return deposal === undefined ? caption : { ...caption, deposal };
+  };
   const all = listNews(isStuck ? { ...now, scene: now.scene.filter(isFate) } : now);
   const unread = findUnread(all, unreadIndex);
-  if (unread !== undefined) return { ...unread, ...offer, unreadIndex: unread.fact.index + 1 };
+  if (unread !== undefined) return withOffer({ ...unread, unreadIndex: unread.fact.index + 1 });
   const last = all.at(-1);
   if (last !== undefined && isOfMessage(last.fact) && now.nowUs < last.fact.atUs + MESSAGE_NEWS_US) {
-    return { ...last, ...offer };
+    return withOffer(last);
   }
   if (isStuck) return trouble;
   const news = findLatest(all, now);
-  if (now.leader === undefined) return { ...(news ?? tellLeaderless(now)), ...offer };
+  if (now.leader === undefined) return withOffer(news ?? tellLeaderless(now));
   const loop = trouble && problem.type === 'snapshot-loop' ? { ...trouble, atUs: problem.installedUs } : undefined;
   const state = [loop, tellOwnTermWait(now), tellFlood(now)].find(
     (one) => one !== undefined && one.atUs >= (news?.fact.atUs ?? 0),
   );
-  return { ...(state ?? news ?? tellCalm(now)), ...offer };
+  return withOffer(state ?? news ?? tellCalm(now));
+}
+
+const changesOfLeader: readonly Fact['type'][] = ['step-down', 'campaign', 'split-vote', 'election', 'outage'];
+
+/** Finds the step-down with which a returning node began the change of leader that the fact belongs to. */
+function findDeposal(scene: readonly Fact[], fact: Fact | undefined): FactOf<'step-down'> | undefined {
+  if (fact === undefined || !changesOfLeader.includes(fact.type)) return undefined;
+  const stepDown = listFacts(scene, 'step-down')
+    .filter(({ index }) => index <= fact.index)
+    .at(-1);
+  return stepDown?.cause.type === 'return' ? stepDown : undefined;
 }
 
 function nowOf(narrated: Narrated, unreadIndex: number): Now {

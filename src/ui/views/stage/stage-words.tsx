@@ -101,11 +101,10 @@ export function Caption({ canOpenRuns = false }: CaptionProps) {
         <span aria-live="polite" aria-atomic="true">
           {markWords(caption.text)}
         </span>{' '}
-        {canOpenRuns && caption.deposal && <PreVoteOffer deposal={caption.deposal} />}
-        {canOpenRuns && <OldLeaderOffer />}
         <Popover.Trigger asChild>
           <Button look="link">Why?</Button>
         </Popover.Trigger>
+        {canOpenRuns && (caption.deposal ? <PreVoteOffer deposal={caption.deposal} /> : <OldLeaderOffer />)}
       </p>
       <Popover.Anchor virtualRef={asked?.stage ?? NO_STAGE} />
       {asked && (

@@ -148,15 +148,21 @@ describe('The headline and the caption', () => {
     expect(caption()).toBe(`${others[2]} is down, but 3 of 5 are enough to go on.`);
   });
 
-  it.each([true, false])('offer pre-vote only where another run can open: %s', async (canOpenRuns) => {
-    await screen.dispose();
-    screen = await drawScreen(<Caption canOpenRuns={canOpenRuns} />);
-    await screen.playTo(1_000);
-    await perform(() => screen.control.isolate(others[0]), 1_000);
-    await perform(() => screen.control.heal(), 1_000);
-    expect(screen.root.textContent).toContain('stopped all writes');
-    expect(screen.root.textContent.includes('Try it with pre-vote')).toBe(canOpenRuns);
-  });
+  it.each([true, false])(
+    'offer pre-vote only where another run can open, and only beside the change of leader: %s',
+    async (canOpenRuns) => {
+      await screen.dispose();
+      screen = await drawScreen(<Caption canOpenRuns={canOpenRuns} />);
+      await screen.playTo(1_000);
+      await perform(() => screen.control.isolate(others[0]), 1_000);
+      await perform(() => screen.control.heal(), 1_000);
+      expect(screen.root.textContent).toContain('stopped all writes');
+      expect(screen.root.textContent.includes('Try it with pre-vote')).toBe(canOpenRuns);
+      await perform(async () => void screen.control.set('x', '5'), 300);
+      expect(screen.root.textContent).toContain('x=5');
+      expect(screen.root.textContent).not.toContain('Try it with pre-vote');
+    },
+  );
 
   it('are those of the moment shown in the past', async () => {
     const before = [headline(), caption()];
