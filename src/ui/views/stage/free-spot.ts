@@ -66,18 +66,20 @@ export function placeToolbar(
       .sort((one, other) => Math.abs(one - place.y) - Math.abs(other - place.y))
       .map((y) => ({ x: centered, y })),
   ];
-  const inside = (at: number, room: number): number => Math.max(EDGE, Math.min(at, room - EDGE));
+  const inside = (at: number, room: number, least = EDGE): number => Math.max(least, Math.min(at, room - EDGE));
+  // On a narrow stage the headline is above the box.
+  const top = Math.max(EDGE, scene.box.y + 2);
   const boxes = corners.map(({ x, y }) => ({
     x: inside(x, stage.width - width),
-    y: inside(y, stage.height - height),
+    y: inside(y, stage.height - height, top),
     ...size,
   }));
-  if (chips === undefined) return findFreest(scene, boxes);
+  if (chips === undefined) return findFreest(scene, boxes, scene.covered);
   // Chips take the usual places, and the only free one can be far from the node. So a near place may cover a label.
   const near = [-1, -0.75, -0.5, -0.25, 0].flatMap((share) =>
     NEAR_STEPS.map((step) => ({
       x: inside(place.x + reach + share * (width + 2 * reach), stage.width - width),
-      y: inside(place.y + step - height / 2, stage.height - height),
+      y: inside(place.y + step - height / 2, stage.height - height, top),
       ...size,
     })),
   );

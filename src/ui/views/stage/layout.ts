@@ -171,6 +171,7 @@ export function enlarge(scene: Scene, zoom: number): Scene {
     islands: scene.islands.map(grow),
     borders: scene.borders.map(({ from, to }) => ({ from: move(from), to: move(to) })),
     box: grow(scene.box),
+    ...(scene.covered && { covered: scene.covered.map(grow) }),
     ...(scene.signs && { signs: scene.signs.map(grow) }),
   };
 }
