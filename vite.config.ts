@@ -51,7 +51,10 @@ const fileGroups: Rolldown.CodeSplittingGroup[] = [
       'timing-warnings',
     ),
   },
-  { name: 'stage', test: matchModules('stage-words', 'cut-controls', 'stage/moments', 'write-badge', 'device-label') },
+  {
+    name: 'stage',
+    test: matchModules('stage-drawing', 'stage-words', 'cut-controls', 'stage/moments', 'write-badge', 'device-label'),
+  },
   {
     name: 'panels',
     test: matchModules(

@@ -12,12 +12,14 @@ import { headlineOf } from '../../../src/narration/moment/headline.ts';
 import { emptyRoom, layOut, sceneOf } from '../../../src/ui/views/stage/layout.ts';
 import { drawMessages, drawTimers } from '../../../src/ui/views/stage/motion.ts';
 import { guidedRoomOf } from '../../../src/ui/views/stage/room.ts';
-import { Stage } from '../../../src/ui/views/stage/stage.tsx';
+import { Stage, StageDrawing } from '../../../src/ui/views/stage/stage.tsx';
 import type { DrawingContext } from '../../../src/ui/widgets/svg-context.ts';
 import { drawScreen, type TestScreen } from '../screen.tsx';
 import { Drawing } from './stage/drawing.tsx';
 import { act } from '../act.ts';
 import { WriteBadge } from '../../../src/ui/views/stage/node-mark.tsx';
+
+await StageDrawing.load();
 
 await WriteBadge.load();
 

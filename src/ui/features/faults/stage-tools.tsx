@@ -1,21 +1,19 @@
 import { FilePlus, Hand, type LucideIcon, Plus, Scissors, Zap } from 'lucide-react';
-import { DropdownMenu, Popover } from 'radix-ui';
-import { type ComponentProps, type ReactNode, useState } from 'react';
+import { DropdownMenu } from 'radix-ui';
+import { type ComponentProps, type ReactNode } from 'react';
 import { FIXED_CLUSTER } from '../../../exam/browser/program-limits.ts';
 import { awaitsMove, cannotGoByHand, GO_ON_BY_HAND } from '../../state/by-hand.ts';
-import { useActions, usePlayground, usePlaygroundStore, useShown } from '../../state/hooks.ts';
+import { useActions, usePlayground, usePlaygroundStore } from '../../state/hooks.ts';
 import { lazyPart } from '../../state/lazy-part.tsx';
 import { clusterActions, withLimits } from '../../views/actions/cluster-actions.ts';
 import { FaultItems, MemberItems } from '../../views/actions/cluster-items.tsx';
 import { Button } from '../../widgets/button.tsx';
-import { useMedia } from '../../widgets/use-media.ts';
 import { keepMovedFocus } from '../../widgets/keep-moved-focus.ts';
 import './stage-tools.css';
 
-const RingLegend = lazyPart('The legend', async () => (await import('../../views/stage/ring-legend.tsx')).RingLegend);
 const FaultForms = lazyPart('The forms for faults', async () => (await import('./fault-forms.tsx')).FaultForms);
 
-/** The tools that act on the whole cluster. The legend opens beside them. */
+/** The tools that act on the whole cluster. */
 export function StageTools() {
   const store = usePlaygroundStore();
   const actions = useActions();
@@ -23,9 +21,6 @@ export function StageTools() {
   const isFile = usePlayground(({ clock }) => clock.file !== undefined);
   const isHosted = usePlayground(({ clock }) => clock.real?.hosted !== undefined);
   const isProgram = usePlayground(({ clock }) => clock.program !== undefined);
-  const [hasLegend, setLegend] = useState(false);
-  useShown('legend', () => setLegend(true));
-  const side = useMedia('(max-width: 740px)') ? 'bottom' : 'right';
   const toggleCut = (): void => {
     const { view, clock } = store.getState();
     // A network that is split can be split further.
@@ -51,7 +46,7 @@ export function StageTools() {
     </DropdownMenu.Root>
   );
   return (
-    // An opened file cannot be changed. The box stays, because the legend opens beside it.
+    // An opened file cannot be changed. The box stays, because the forms of faults open beside it.
     <div
       className="stage-tools floating"
       role="group"
@@ -82,23 +77,6 @@ export function StageTools() {
           onClick={() => (isProgram ? actions.notify('info', FIXED_CLUSTER) : actions.show('new-cluster'))}
         />
       )}
-      <Popover.Root open={hasLegend} onOpenChange={setLegend}>
-        <Popover.Anchor className="fault-form-anchor" />
-        <Popover.Portal>
-          <Popover.Content
-            className="popover"
-            aria-label="Legend"
-            // The menu that opens the legend returns the focus to its button a moment later.
-            onFocusOutside={(event) => event.preventDefault()}
-            side={side}
-            sideOffset={12}
-            collisionPadding={8}
-            onCloseAutoFocus={keepMovedFocus}
-          >
-            <RingLegend isNeeded />
-          </Popover.Content>
-        </Popover.Portal>
-      </Popover.Root>
       <FaultForms load="later" requests={['network', 'disk', 'timing']} />
     </div>
   );

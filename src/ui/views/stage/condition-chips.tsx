@@ -1,28 +1,35 @@
 import { X } from 'lucide-react';
 import type { ReactElement } from 'react';
+import { listed, listFew } from '../../../base/text.ts';
+import { shownDelay } from '../../../timeline/describe/words.ts';
 import { describeQuality } from '../../../timeline/describe/describe-action.ts';
 import { useActions, usePlayground } from '../../state/hooks.ts';
 import { IconButton } from '../../widgets/button.tsx';
 import { limitOf } from '../actions/cluster-actions.ts';
+import type { DiskCondition } from './disk-conditions.ts';
 import type { LinkCondition } from './link-conditions.ts';
 
 interface ConditionChipsProps {
   readonly conditions: readonly LinkCondition[];
+  readonly disks: readonly DiskCondition[];
   readonly hasManualElections: boolean;
   /** False on a stage that is only a picture. */
   readonly canEnd: boolean;
 }
 
-/** Names stopped timers, and what is wrong with all links. Otherwise either looks like a cluster that fails for no reason. */
-export function ConditionChips({ conditions, hasManualElections, canEnd }: ConditionChipsProps): ReactElement {
+/** Names stopped timers, slow disks, and what is wrong with all links. Otherwise each looks like a cluster that fails for no reason. */
+export function ConditionChips({ conditions, disks, hasManualElections, canEnd }: ConditionChipsProps): ReactElement {
   return (
     <ul
       className="condition-chips"
-      aria-label={hasManualElections ? 'Conditions of the cluster' : 'Conditions of all links'}
+      aria-label={hasManualElections || disks.length > 0 ? 'Conditions of the cluster' : 'Conditions of all links'}
     >
       {hasManualElections && <ElectionsChip canEnd={canEnd} />}
       {conditions.map((condition) => (
         <Chip key={condition.name} {...condition} canEnd={canEnd} />
+      ))}
+      {disks.map((disk) => (
+        <DiskChip key={shownDelay(disk.latency)} {...disk} canEnd={canEnd} />
       ))}
     </ul>
   );
@@ -36,6 +43,18 @@ function ElectionsChip({ canEnd }: { readonly canEnd: boolean }): ReactElement {
     <li className="floating" data-condition="elections">
       <span title="No node campaigns until you start an election">Timers stopped</span>
       {isPossible && <IconButton icon={X} label="Start the election timers" onClick={() => actions.act(end)} />}
+    </li>
+  );
+}
+
+function DiskChip({ latency, nodes, end, canEnd }: DiskCondition & { readonly canEnd: boolean }): ReactElement {
+  const text = `disk latency ${shownDelay(latency)}${nodes === undefined ? '' : ` on ${listed(listFew(nodes, 2))}`}`;
+  const actions = useActions();
+  const isPossible = usePlayground(({ clock }) => canEnd && limitOf(end, clock) === undefined);
+  return (
+    <li className="floating" data-condition="disk">
+      <span>{text}</span>
+      {isPossible && <IconButton icon={X} label={`End the ${text}`} onClick={() => actions.act(end)} />}
     </li>
   );
 }

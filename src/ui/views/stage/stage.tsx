@@ -3,7 +3,8 @@ import { isToldByCard } from '../../state/demonstration.ts';
 import { usePlayground } from '../../state/hooks.ts';
 import { lazyPart } from '../../state/lazy-part.tsx';
 import type { Scene } from './geometry.ts';
-import { StageDrawing } from './stage-drawing.tsx';
+import { FirstPicture } from './first-picture.tsx';
+import { type DiskCondition, listDiskConditions } from './disk-conditions.ts';
 import { findGuidedZoom, guidedRoomOf, isShort, roomOf, type StageShape, stageShapeOf } from './room.ts';
 import { findScale } from './stage-zoom.ts';
 import { useNetwork, useScene } from './use-scene.ts';
@@ -15,13 +16,15 @@ import '../emphasis.css';
 import './stage.css';
 import './marks.css';
 
+export const StageDrawing = lazyPart('The stage', async () => (await import('./stage-drawing.tsx')).StageDrawing);
+const LegendPopover = lazyPart('The legend', async () => (await import('./legend-popover.tsx')).LegendPopover);
 const loadWords = () => import('./stage-words.tsx');
 const Headline = lazyPart('The headline', async () => (await loadWords()).Headline);
 const Caption = lazyPart('The caption', async () => (await loadWords()).Caption);
 const MapView = lazyPart('The map', async () => (await import('../map/map-view.tsx')).MapView);
 const CutControls = lazyPart('The tool that cuts', async () => (await import('./cut-controls.tsx')).CutControls);
 const ConditionChips = lazyPart(
-  'The conditions of the links',
+  'The conditions of the cluster',
   async () => (await import('./condition-chips.tsx')).ConditionChips,
 );
 
@@ -55,10 +58,11 @@ export function Stage({
   const shape = stageShapeOf(size.width, size.height);
   const presentingScale = useTypeScale();
   const conditions = useLinkConditions();
+  const disks = useDiskConditions();
   const isByHand = usePlayground(({ view }) => view.world.byHand === true);
   const isTold = usePlayground(isToldByCard);
   const hasManualElections = usePlayground(({ view }) => view.world.manualElections === true) && !isTold && !isByHand;
-  const hasChips = !isGuided && (conditions.length > 0 || hasManualElections);
+  const hasChips = !isGuided && (conditions.length > 0 || disks.length > 0 || hasManualElections);
   const hasDevices = usePlayground(({ clock }) => clock.real?.hosted !== undefined);
   const isMap = usePlayground(({ view }) => prefersMap && (hasTools || view.world.regions !== undefined));
   const hasSwitch = usePlayground(({ view }) => view.world.regions !== undefined);
@@ -102,7 +106,15 @@ export function Stage({
           <Headline placeholder={<h2>Starting</h2>} />
         </div>
       )}
-      {scene !== undefined && <StageDrawing scene={scene} zoom={zoom} mode={mode} />}
+      {scene !== undefined && (
+        <StageDrawing
+          showsLoadFailure
+          placeholder={<FirstPicture scene={scene} />}
+          scene={scene}
+          zoom={zoom}
+          mode={mode}
+        />
+      )}
       {isMap && room !== undefined && (
         <MapView
           showsLoadFailure
@@ -115,8 +127,15 @@ export function Stage({
       )}
       {mode === 'free' && <CutControls isNeeded={cutting !== undefined} />}
       {room !== undefined && renderTools?.(scene && enlarge(scene, zoom), shape)}
+      {hasTools && <LegendPopover load="on-request" requests={['legend']} />}
       {hasChips && (
-        <ConditionChips isNeeded conditions={conditions} hasManualElections={hasManualElections} canEnd={hasTools} />
+        <ConditionChips
+          isNeeded
+          conditions={conditions}
+          disks={disks}
+          hasManualElections={hasManualElections}
+          canEnd={hasTools}
+        />
       )}
       {!isGuided && !isTold && (
         <div className={cutting === undefined && shape !== 'low' ? 'caption' : 'spoken-caption visually-hidden'}>
@@ -125,6 +144,12 @@ export function Stage({
       )}
     </section>
   );
+}
+
+function useDiskConditions(): readonly DiskCondition[] {
+  const world = usePlayground(({ view }) => view.world);
+  const normal = usePlayground(({ config }) => config.disk);
+  return useMemo(() => listDiskConditions(world, normal), [world, normal]);
 }
 
 function useLinkConditions(): readonly LinkCondition[] {

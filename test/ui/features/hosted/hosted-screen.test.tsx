@@ -9,10 +9,12 @@ import { captionOf } from '../../../../src/narration/moment/caption.ts';
 import { namesIn } from '../../../../src/narration/names/devices.ts';
 import { headlineOf } from '../../../../src/narration/moment/headline.ts';
 import { itemOfKey } from '../../../../src/ui/views/actions/action-list.ts';
-import { Stage } from '../../../../src/ui/views/stage/stage.tsx';
+import { Stage, StageDrawing } from '../../../../src/ui/views/stage/stage.tsx';
 import { act } from '../../act.ts';
 import { drawScreen, type TestScreen } from '../../screen.tsx';
 import { situationOf } from '../../../../src/narration/narrated.ts';
+
+await StageDrawing.load();
 
 const hosted: HostedStatus = {
   devices: {
