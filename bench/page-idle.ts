@@ -2,8 +2,11 @@ import type { Browser, CDPSession, Page } from 'playwright-core';
 import { openPage } from './page-probe.ts';
 import type { Report } from './report.ts';
 
-/** Real time for the later parts of the page to load, and for the first election to end, in milliseconds. */
-const WARM_UP_MS = 6_000;
+/**
+ * Real time for the first election to end, and for the page to begin its rest 20 s later, in milliseconds. It is a plain wait, so that
+ * a build that never rests is measured in the same way.
+ */
+const WARM_UP_MS = 27_000;
 const SETTLE_MS = 1_000;
 const MEASURED_MS = 6_000;
 

@@ -17,6 +17,7 @@ import {
 } from '../cluster/cluster-control.ts';
 import { REPORT_PAGE_MARK, WATCH_PAGE_MARK } from '../attach/served-page-mark.ts';
 import { isHostedPage, isServedPage, servedAddress, takeTokenFromAddress } from '../cluster/remote/served-page.ts';
+import { watchInput } from '../cluster/run/frame-gate.ts';
 import { createWorkerCluster } from '../cluster/workers/worker-cluster.ts';
 import { App } from './shell/app.tsx';
 import { recall, remember } from './widgets/memory.ts';
@@ -41,6 +42,7 @@ if (root === null) throw new Error('The page has no #root element.');
 takeTokenFromAddress();
 startTheme();
 watchFocusOrigin();
+watchInput();
 guardDoubleClicks();
 startPresenting();
 startPlaces();

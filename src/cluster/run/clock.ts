@@ -1,7 +1,11 @@
 import { DEFAULT_SPEED } from '../cluster-control.ts';
+import { pageGate, RESTING_SPAN } from './frame-gate.ts';
 
-/** Calls back about sixty times a second with the wall time in milliseconds, until the returned function is called. */
-export type FrameSource = (callback: (wallMs: number) => void) => () => void;
+/**
+ * Calls back about sixty times a second with the wall time in milliseconds, until the returned function is called. A resting page
+ * has fewer frames, and `span` is the number of usual frames that one of them replaces.
+ */
+export type FrameSource = (callback: (wallMs: number, span?: number) => void) => () => void;
 
 /** The most real time, in milliseconds, that one frame plays. If frames take longer, the clock runs slower. */
 export const MAX_FRAME_MS = 100;
@@ -16,6 +20,8 @@ export const MAX_HEAD_START_MS = 1_000;
 export class FrameClock {
   /** True while each frame gets its own speed, in place of {@link speed}. */
   isAuto = false;
+  /** The number of usual frames that the last one replaces. Its limits grow with it, so that a rest does not slow the clock. */
+  span = 1;
   readonly #meter = new SpeedMeter();
   #playing: boolean;
   /** Starts or stops the frames, after {@link start}. */
@@ -74,7 +80,8 @@ export class FrameClock {
    */
   start(frames: FrameSource, wallMs: () => number, playFrame: () => Promise<boolean>): () => void {
     let isBusy = false;
-    const onFrame = (nowMs: number): void => {
+    const onFrame = (nowMs: number, span = 1): void => {
+      this.span = span;
       this.frame(nowMs);
       if (!this.playing || isBusy) return;
       isBusy = true;
@@ -82,7 +89,7 @@ export class FrameClock {
       const played = playFrame().catch(() => true);
       void played.then((isInTime) => {
         isBusy = false;
-        if (!isInTime) onFrame(wallMs());
+        if (!isInTime) onFrame(wallMs(), span);
       });
     };
     let stopFrames = this.playing ? frames(onFrame) : undefined;
@@ -105,7 +112,7 @@ export class FrameClock {
   frame(wallMs: number): void {
     const elapsedMs = wallMs - (this.#lastFrameMs ?? wallMs);
     this.#lastFrameMs = wallMs;
-    this.#unplayedMs = this.playing ? Math.min(this.#maxUnplayedMs, this.#unplayedMs + elapsedMs) : 0;
+    this.#unplayedMs = this.playing ? Math.min(this.span * this.#maxUnplayedMs, this.#unplayedMs + elapsedMs) : 0;
   }
 
   /**
@@ -147,19 +154,21 @@ export function setPlayHidden(isHidden: boolean): void {
   isPlayHidden = isHidden;
 }
 
-function startFrames(callback: (wallMs: number) => void, isHidden: () => boolean): () => void {
-  let frame = 0;
+function startFrames(callback: Parameters<FrameSource>[0], isHidden: () => boolean): () => void {
+  let cancelFrame: (() => void) | undefined;
+  let span = 1;
   let timer: ReturnType<typeof setTimeout> | undefined;
   let isStopped = false;
   const next = (): void => {
-    cancelAnimationFrame(frame);
+    cancelFrame?.();
     clearTimeout(timer);
     if (isStopped) return;
+    span = pageGate.isResting && !isHidden() ? RESTING_SPAN : 1;
     if (isHidden()) timer = setTimeout(tick, HIDDEN_FRAME_MS);
-    else frame = requestAnimationFrame(tick);
+    else cancelFrame = pageGate.request(tick);
   };
   const tick = (): void => {
-    callback(performance.now());
+    callback(performance.now(), span);
     next();
   };
   document.addEventListener('visibilitychange', next);

@@ -43,7 +43,7 @@ export class FramePlayer {
     const plannedUs = plan?.untilUs ?? Infinity;
     const lengthUs = Math.min(unplayed.virtualUs, Math.max(1, plannedUs - fromUs));
     const untilUs = Math.min(fromUs + lengthUs, Math.max(fromUs, pauseAtUs));
-    const isBreak = await session.runTo(untilUs, this.#wallMs() + FRAME_WALL_MS);
+    const isBreak = await session.runTo(untilUs, this.#wallMs() + this.clock.span * FRAME_WALL_MS);
     this.movePace.restart();
     await session.finishMove(pauseAtUs);
     const share = session.isByHand ? 1 : (engine.nowUs - fromUs) / lengthUs;

@@ -1,3 +1,5 @@
+import { pageGate } from '../../cluster/run/frame-gate.ts';
+
 /** Returns true if it needs the next frame too. It must not read a layout that another task has changed. */
 type FrameTask = (frameMs: number) => boolean;
 
@@ -11,12 +13,12 @@ type FrameTask = (frameMs: number) => boolean;
 export interface FrameScheduler {
   /** Runs the task in each frame until the returned function is called. */
   add(phase: 'read' | 'draw', task: FrameTask): () => void;
-  /** Requests a frame. In a hidden tab the browser delays it. */
+  /** Requests a frame. In a hidden tab the browser delays it, and on a resting page the gate does. */
   readonly wake: () => void;
 }
 
 export function createFrameScheduler(
-  requestFrame: (callback: FrameRequestCallback) => number = (callback) => requestAnimationFrame(callback),
+  requestFrame: (callback: FrameRequestCallback) => unknown = pageGate.request,
 ): FrameScheduler {
   const phases = { read: new Set<FrameTask>(), draw: new Set<FrameTask>() };
   let isRequested = false;

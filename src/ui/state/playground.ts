@@ -8,6 +8,8 @@ import {
   loadChunk,
   type Preview,
 } from '../../cluster/cluster-control.ts';
+import { pageGate } from '../../cluster/run/frame-gate.ts';
+import { isIdle } from '../../timeline/events/idle.ts';
 import type { Action } from '../../timeline/run/action.ts';
 import { defaultRunConfig } from '../../timeline/run/run.ts';
 import { Timeline } from '../../timeline/timeline.ts';
@@ -22,6 +24,7 @@ import type { SavedRuns } from './runs/saved-runs.ts';
 import {
   createPanelStore,
   createPlaygroundStore,
+  isOnlyLater,
   type Playground,
   type PlaygroundActions,
   type PlaygroundStore,
@@ -130,7 +133,10 @@ export function wirePlayground(
     playFrame(frameMs);
     return store.getState().playback?.isPlaying === true;
   });
-  const stopWaking = store.subscribe(scheduler.wake);
+  const stopWaking = store.subscribe((next, before) => {
+    if (next.playback !== undefined || !isOnlyLater(next, before)) pageGate.noteActivity();
+    scheduler.wake();
+  });
   let unsubscribe = control.subscribe(updates.take);
   // The caller can first begin to play the run out of sight. A hidden page has no frames, and its scripts must not wait for one.
   queueMicrotask(() => queue.isHeld || updates.publishNow());
@@ -176,6 +182,14 @@ function createRequests(): Pick<PlaygroundActions, 'show'> & Pick<PlaygroundCont
   };
 }
 
+/** Returns false if the update only says that time has passed on the running clock, with nothing but heartbeats. */
+function isNews(update: ClusterUpdate): boolean {
+  if (update.type === 'notice' || update.type === 'started') return true;
+  const { playing, busy } = update.clock;
+  if (!playing || busy !== undefined) return true;
+  return update.type === 'events' && !update.events.every(({ event }) => isIdle(event));
+}
+
 /** Collects the updates of the cluster between two frames, and all updates while a run is rebuilt. */
 function collectUpdates(store: PlaygroundStore, queue: InputQueue, board: NoticeBoard, wake: () => void) {
   let next: Partial<Playground> | undefined;
@@ -212,6 +226,7 @@ function collectUpdates(store: PlaygroundStore, queue: InputQueue, board: Notice
       store.setState(withView({ ...store.getState(), ...next, missingRun: 'awaited', liveTimeline, revision }));
     },
     take: (update: ClusterUpdate): void => {
+      if (isNews(update)) pageGate.noteActivity();
       if (update.type === 'notice') {
         const { level, message, cause, formerTimeline } = update;
         if (formerTimeline === undefined) board.notify(level, message, undefined, cause);

@@ -11,6 +11,7 @@ import type {
   Speed,
 } from '../../cluster/cluster-control.ts';
 import type { Command } from '../../cluster/commands/command.ts';
+import { pageGate } from '../../cluster/run/frame-gate.ts';
 import type { Target } from '../../learn/stories/picture.ts';
 import type { NodeId } from '../../raft/types.ts';
 import type { Action, DirectedLink } from '../../timeline/run/action.ts';
@@ -119,6 +120,8 @@ const PANEL_INTERVAL_MS = 100;
 const MAX_PANEL_INTERVAL_MS = 300;
 /** In a busy cluster every line changes between two drawings, and a person cannot read them faster than this. */
 const BUSY_PANEL_INTERVAL_MS = 500;
+/** On a resting page, only the time in the panels changes. */
+const RESTING_PANEL_INTERVAL_MS = 500;
 /** The ring gets this many times as long as drawing the panels takes, so that it moves smoothly on a slow machine. */
 const RING_SHARE = 24;
 
@@ -145,8 +148,13 @@ export function createPanelStore(store: PlaygroundStore): { readonly panelStore:
   };
   const unsubscribe = store.subscribe((next) => {
     if (!isOnlyLater(next, panelStore.getState())) publish();
-    // In a task of its own, because a large ring takes long to draw, too.
-    else timer ??= setTimeout(publish, Math.max(0, publishedMs + intervalMs - performance.now()));
+    else if (!pageGate.isResting) {
+      // In a task of its own, because a large ring takes long to draw, too.
+      timer ??= setTimeout(publish, Math.max(0, publishedMs + intervalMs - performance.now()));
+    } else if (performance.now() - publishedMs >= RESTING_PANEL_INTERVAL_MS) {
+      // In the frame of the ring, because a timer would make the browser draw one more.
+      publish();
+    }
   });
   return {
     panelStore,
@@ -158,7 +166,7 @@ export function createPanelStore(store: PlaygroundStore): { readonly panelStore:
 }
 
 /** Returns true if the two differ only because time has passed, for the cluster or in its past. */
-function isOnlyLater(next: Playground, shown: Playground): boolean {
+export function isOnlyLater(next: Playground, shown: Playground): boolean {
   const isPlaying = ({ playback, clock }: Playground): boolean => playback?.isPlaying ?? clock.playing;
   return (
     isPlaying(next) &&
