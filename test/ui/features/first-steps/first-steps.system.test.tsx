@@ -15,61 +15,105 @@ async function start(): Promise<void> {
   screen = await drawScreen(<FirstSteps scene={scene} />);
   await screen.playTo(1_000);
 }
-const offered = () => [...screen.root.querySelectorAll('.first-step b')].map(({ textContent }) => textContent);
+const offered = () => screen.text('.first-step button b');
+const findButton = () => screen.root.querySelector('.first-step button');
 const advanceBy = (ms: number) => screen.playTo(screen.playground.store.getState().shownUs / 1_000 + ms);
+const askAgain = () => act(async () => screen.playground.actions.show('first-steps'));
 
 async function accept(): Promise<void> {
-  await screen.click(screen.root.querySelector('.first-step button'));
+  await screen.click(findButton());
   await act(() => screen.control.pause());
-  await advanceBy(1);
+  await advanceBy(1_000);
 }
 
-test('a first visit gets one hint at a time, and none while the last one plays', async () => {
+test('one button takes all steps, and the lesson follows the heal', async () => {
   await start();
-  const { leader } = await screen.control.status();
-  for (const title of ['Write x=5', 'Kill the leader']) {
-    expect(offered()).toEqual([title]);
+  const button = findButton();
+  const shown: unknown[] = [];
+  for (let count = 0; count < 6; count += 1) {
+    shown.push([button?.textContent, screen.root.querySelectorAll('.first-step-hint, .first-step p').length]);
     await accept();
-    expect(offered()).toEqual([]);
-    await advanceBy(2_000);
   }
-  expect(offered()).toEqual([`Revive ${leader}`]);
-  await accept();
-  expect(offered()).toEqual(['Partition the network']);
-  expect(screen.root.querySelectorAll('.first-step-hint > *')).toHaveLength(0);
-  await accept();
-  await advanceBy(2_000);
-  expect(offered()).toEqual([]);
-  await act(() => screen.control.heal());
-  await advanceBy(2_000);
-  expect(offered()).toEqual(['Learn how it works']);
+  expect(shown).toEqual([
+    [expect.stringMatching(/^1 of 4 Write x=5/), 0],
+    [expect.stringMatching(/^2 of 4 Cut off n\d and n\d/), 1],
+    [expect.stringMatching(/^3 of 4 Write to both leaders/), 0],
+    [expect.stringMatching(/^4 of 4 Heal the network/), 0],
+    [expect.stringMatching(/^Next: Kill the leader/), 1],
+    [expect.stringMatching(/^Revive n\d/), 0],
+  ]);
+  expect(offered()).toBe('Learn how it works');
+  expect(findButton()).toBe(button);
+  expect(localStorage.getItem('whitewater.tried')).toBe('write split kill revive');
 });
 
-test('a step counts however a person takes it, and the browser remembers it', async () => {
+test('each Undo takes the hint back by one step, and the steps can be taken again', async () => {
+  await start();
+  const titles: unknown[] = [];
+  for (let count = 0; count < 4; count += 1) {
+    titles.push(offered());
+    await accept();
+  }
+  for (const title of titles.toReversed()) {
+    await act(async () => screen.playground.actions.undo());
+    await screen.until(() => offered() === title || undefined);
+  }
+  for (const title of titles) {
+    expect(offered()).toBe(title);
+    await accept();
+  }
+  expect(screen.text('.first-step p')).toContain('x=6 had 2, and is overwritten.');
+});
+
+test('a step that waits does nothing', async () => {
+  await start();
+  await accept();
+  await screen.click(findButton());
+  await screen.until(() => offered() === 'Write to both leaders' || undefined);
+  expect(findButton()?.getAttribute('aria-disabled')).toBe('true');
+  await screen.click(findButton());
+  expect((await screen.control.run()).actions).toHaveLength(2);
+});
+
+test('a new cluster and a new visit do not repeat the steps that a person has taken', async () => {
   await start();
   void screen.control.set('a', '1');
   await advanceBy(500);
+  await act(() => screen.control.reset());
+  await screen.playTo(1_000);
+  expect(offered()).toMatch(/^Cut off/);
   await screen.dispose();
   await start();
-  expect(offered()).toEqual(['Kill the leader']);
+  expect(offered()).toMatch(/^Cut off/);
 });
 
-test('the hints can be hidden, and return when a person asks for them', async () => {
+test('the hints can be hidden, and begin again when a person asks for them', async () => {
   await start();
   await accept();
-  await advanceBy(1_000);
   await screen.click(screen.root.querySelector('[aria-label="Hide the first steps"]'));
-  expect(offered()).toEqual([]);
-  await act(async () => screen.playground.actions.show('first-steps'));
-  expect(offered()).toEqual(['Write x=5']);
+  expect(offered()).toBeUndefined();
+  expect(localStorage.getItem('whitewater.tried')).toContain('learn');
+  await askAgain();
+  expect(offered()).toBe('Write x=6');
 });
 
-test('there is no hint in the past, or in a cluster that breaks rules on purpose', async () => {
+test('a cluster in which the steps do not work offers a new one when a person asks for them', async () => {
+  await start();
+  await act(() => screen.control.kill('n1'));
+  await advanceBy(1_000);
+  await askAgain();
+  expect(offered()).toBeUndefined();
+  const notice = screen.playground.store.getState().notices.at(-1);
+  expect(notice?.message).toContain('need a healthy cluster');
+  await act(async () => notice?.offer?.accept());
+  await screen.until(() => screen.playground.store.getState().shownUs === 0 || undefined);
+  await screen.playTo(1_000);
+  expect(offered()).toBe('Write x=5');
+});
+
+test('there is no hint in the past', async () => {
   await start();
   await act(async () => screen.playground.actions.rewind(screen.playground.store.getState().timeline.length - 5));
   await screen.frame();
-  expect(offered()).toEqual([]);
-  await act(() => screen.control.reset({ config: { sabotages: ['longer-log-wins'] } }));
-  await screen.playTo(1_000);
-  expect(offered()).toEqual([]);
+  expect(offered()).toBeUndefined();
 });

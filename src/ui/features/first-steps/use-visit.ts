@@ -1,0 +1,82 @@
+import { useEffect, useState } from 'react';
+import { hasRun } from '../../../cluster/cluster-control.ts';
+import { useActions, usePlaygroundStore, useShown } from '../../state/hooks.ts';
+import type { Playground } from '../../state/store.ts';
+import { recall, remember } from '../../widgets/memory.ts';
+import {
+  canBeginSteps,
+  listTakenSteps,
+  measureRun,
+  MIN_NODES,
+  NOTHING_SKIPPED,
+  type RunLength,
+  type RunSoFar,
+  storedSteps,
+  type Visit,
+} from './next-step.ts';
+
+/** The key under which the browser remembers the steps that a person has taken. */
+const MEMORY = 'tried';
+
+const recallDone = (): readonly string[] => (recall(MEMORY) ?? '').split(' ').filter((step) => step !== '');
+
+/** Only a person's own cluster gets hints, and only at its live end. */
+export function findOwnRun({ clock, opened, cursor, config, view, liveTimeline }: Playground): RunSoFar | undefined {
+  const isOwn = hasRun(clock) && (clock.busy ?? clock.replay ?? opened ?? cursor) === undefined;
+  return isOwn ? { config, outline: liveTimeline.outline, view } : undefined;
+}
+
+/**
+ * Returns the visit, and a function that ends its hints. The browser stores each step at once, but the visit reads them only when
+ * a new run begins. Otherwise a step that Undo takes back would not be offered again.
+ */
+export function useVisit(): readonly [Visit, close: () => void] {
+  const store = usePlaygroundStore();
+  const actions = useActions();
+  const [visit, setVisit] = useState<Visit>(() => ({ done: recallDone(), skipped: NOTHING_SKIPPED }));
+  useEffect(() => {
+    let seen: RunLength | undefined;
+    const follow = (playground: Playground): void => {
+      const run = findOwnRun(playground);
+      if (run === undefined) return;
+      const length = measureRun(run);
+      const before = seen ?? length;
+      seen = length;
+      const total = length.requests + length.actions;
+      if (total > before.requests + before.actions) {
+        const done = recallDone();
+        const added = listTakenSteps(run, before).filter((step) => !done.includes(step));
+        if (added.length > 0) remember(MEMORY, [...done, ...added].join(' '));
+      } else if (total < before.requests + before.actions) {
+        const isNewRun = total === 0 && playground.clock.redoable === undefined;
+        setVisit(({ done, skipped }) => ({
+          done: isNewRun ? [...done, ...recallDone()] : done,
+          skipped: total < skipped.requests + skipped.actions ? length : skipped,
+        }));
+      }
+    };
+    follow(store.getState());
+    return store.subscribe(follow);
+  }, [store]);
+  useShown('first-steps', () => {
+    const run = findOwnRun(store.getState());
+    if (run !== undefined && canBeginSteps(run)) return begin(measureRun(run));
+    const need = `The first steps need a healthy cluster of at least ${MIN_NODES} nodes with the default settings.`;
+    const startOver = async (): Promise<void> => {
+      await actions.change({ type: 'reset', nodes: MIN_NODES, seed: undefined }, (cluster) =>
+        actions.replaceRun(() => cluster.reset({ nodes: MIN_NODES })),
+      );
+      begin(NOTHING_SKIPPED);
+    };
+    actions.notify('info', need, { label: 'Start one', accept: () => actions.attempt(startOver) });
+  });
+  function begin(skipped: RunLength): void {
+    remember(MEMORY, '');
+    setVisit({ done: [], skipped });
+  }
+  function close(): void {
+    remember(MEMORY, storedSteps.join(' '));
+    setVisit({ done: storedSteps, skipped: NOTHING_SKIPPED });
+  }
+  return [visit, close];
+}

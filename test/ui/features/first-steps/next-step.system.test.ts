@@ -1,0 +1,190 @@
+import { describe, expect, it, onTestFinished } from 'vitest';
+import { loadPacingRules } from '../../../../src/cluster/run/pacer.ts';
+import { newClusterConfig, type RunConfig } from '../../../../src/timeline/run/run.ts';
+import { nodeIds } from '../../../../src/timeline/run/world.ts';
+import { leaderOf, nodesOf, operationOf } from '../../../../src/timeline/view/selectors.ts';
+import type { View } from '../../../../src/timeline/view/view.ts';
+import { findGuideLine } from '../../../../src/ui/features/first-steps/guide-line.ts';
+import {
+  findStep,
+  NOTHING_SKIPPED,
+  type RunSoFar,
+  type Step,
+} from '../../../../src/ui/features/first-steps/next-step.ts';
+import { describeLesson, describeStep, planStep } from '../../../../src/ui/features/first-steps/step-offer.ts';
+import { splitAlong } from '../../../../src/ui/views/stage/geometry.ts';
+import { layOut } from '../../../../src/ui/views/stage/layout.ts';
+import { roomOf } from '../../../../src/ui/views/stage/room.ts';
+import { PacedPage } from '../../../support/paced-page.ts';
+
+await loadPacingRules();
+
+/** A first visit at the speed Auto. */
+async function visit(seed: number, settings: Partial<RunConfig> = {}, done: readonly string[] = []) {
+  const page = await PacedPage.open(seed, { ...newClusterConfig, ...settings });
+  page.frameMs = 100;
+  onTestFinished(() => page.playground.dispose());
+  const run = (): RunSoFar => ({ ...page.shown, outline: page.shown.liveTimeline.outline });
+  const step = (): Step | undefined => findStep(run(), { done, skipped: NOTHING_SKIPPED });
+  const awaitStep = async <Type extends Step['type']>(type: Type): Promise<Extract<Step, { type: Type }>> => {
+    await page.playUntil(() => {
+      const now = step();
+      return now?.type === type && describeStep(now).isReady;
+    });
+    return step() as Extract<Step, { type: Type }>;
+  };
+  const take = async (taken: Step): Promise<void> => {
+    const refusals = await page.cluster.actAsOne((view) => planStep(taken, view));
+    expect(new Set(refusals)).toEqual(new Set([undefined]));
+  };
+  const takeAll = async (...types: Step['type'][]): Promise<void> => {
+    for (const type of types) await take(await awaitStep(type));
+  };
+  return { page, step, awaitStep, take, takeAll };
+}
+
+function listHolders({ nodes, world }: View, value: string): readonly string[] {
+  return world.nodes.filter((id) =>
+    nodes[id]?.log.map(operationOf).some((operation) => operation?.type === 'set' && operation.value === value),
+  );
+}
+
+const paper = { noOp: false, plainReplication: true };
+const cases = Array.from({ length: 40 }, (_, seed) => ({
+  seed,
+  nodes: seed < 25 ? 5 : 5 + (seed % 5),
+  settings: seed % 3 === 2 ? paper : {},
+  // Some visitors click at once, and some read first.
+  readMs: seed % 2 === 0 ? 0 : 1_000 * (seed % 7),
+}));
+
+it.each(cases)('each hint is true with seed $seed and $nodes nodes', async ({ seed, nodes, settings, readMs }) => {
+  const { page, awaitStep, take } = await visit(seed, { ...settings, nodes });
+  const read = async <Type extends Step['type']>(type: Type) => {
+    await awaitStep(type);
+    await page.play(readMs);
+    return awaitStep(type);
+  };
+  const leaders = () => nodesOf(page.shown.view).flatMap(({ id, role }) => (role === 'leader' ? [id] : []));
+  await take(await read('write'));
+  const split = await read('split');
+  expect(page.shown.view.requests.toArray()).toMatchObject([{ attempts: 1, outcome: { type: 'committed' } }]);
+  expect(leaders()).toEqual([split.nodes[0]]);
+  await take(split);
+  const both = await read('write-both');
+  expect(both.writes?.map(({ leader }) => leader).sort()).toEqual(leaders());
+  await take(both);
+  const heal = await read('heal');
+  expect(describeStep(heal).detail).toBe('x=6 has no majority. Will it stay?');
+  expect(listHolders(page.shown.view, '6')).toEqual([...split.nodes].sort());
+  const keepers = listHolders(page.shown.view, '7');
+  expect(keepers).toHaveLength(nodes - 2);
+  await take(heal);
+  const kill = await awaitStep('kill');
+  if (readMs === 0) expect(page.nowMs).toBeLessThan(45_000);
+  expect(kill.lesson && describeLesson(kill.lesson, nodes)[1]).toBe(
+    `x=7 had ${keepers.length} of ${nodes} nodes, and stays. x=6 had 2, and is overwritten.`,
+  );
+  expect(listHolders(page.shown.view, '6')).toEqual([]);
+  expect(split.nodes.map((id) => page.shown.view.nodes[id]?.overwritten.size)).toEqual([1, 1]);
+  expect(kill.node).toBe(leaderOf(page.shown.view));
+  await take(kill);
+  const revive = await read('revive');
+  expect(leaderOf(page.shown.view)).not.toBe(kill.node);
+  await take(revive);
+  await awaitStep('learn');
+  await page.playUntil(({ view }) => listHolders(view, '7').length === nodes);
+  expect(listHolders(page.shown.view, '6')).toEqual([]);
+});
+
+it.each<Partial<RunConfig>>([{ nodes: 3 }, { nodes: 4 }])(
+  'a cluster with %o begins with the kill',
+  async (settings) => {
+    const { page, step } = await visit(1, settings);
+    await page.play(10_000);
+    expect(step()).toEqual({ type: 'kill', node: page.leader });
+  },
+);
+
+it.each<Partial<RunConfig>>([
+  { checkQuorum: true },
+  { leases: { durationMs: 200, driftPpm: 0 } },
+  { sabotages: ['half-is-majority'] },
+  { network: { ...newClusterConfig.network, loss: 0.1 } },
+])('a cluster with %o gets no hint', async (settings) => {
+  const { page, step } = await visit(1, settings);
+  await page.play(10_000);
+  expect([page.leader !== '', step()]).toEqual([true, undefined]);
+});
+
+describe('The hint leaves', () => {
+  it.each<[string, Step['type'][]]>([
+    ['kill leader', []],
+    ['load 10', ['write']],
+    ['by-hand on', ['write']],
+    ['heal', ['write', 'split']],
+    ['kill 1', ['write', 'split', 'write-both']],
+    ['disk 800', ['write', 'split', 'write-both', 'heal']],
+  ])('at "%s" after the steps %j', async (line, types) => {
+    const { page, step, takeAll } = await visit(1);
+    await takeAll(...types);
+    await page.play(10_000);
+    expect(step()).toBeDefined();
+    await page.type(line);
+    await page.play(10_000);
+    expect(step()).toBeUndefined();
+  });
+
+  it('if the leader keeps its majority', async () => {
+    const { page, step, takeAll, awaitStep } = await visit(1);
+    await takeAll('write');
+    const { nodes } = await awaitStep('split');
+    await page.cluster.split([[nodes[1]], nodeIds(5).filter((id) => id !== nodes[1])]);
+    await page.play(100);
+    expect(step()).toBeUndefined();
+  });
+
+  it('if the network heals before the two writes have arrived', async () => {
+    const { page, step, takeAll } = await visit(1);
+    await takeAll('write', 'split', 'write-both');
+    await page.type('heal');
+    await page.play(15_000);
+    expect(step()).toBeUndefined();
+  });
+});
+
+it('a typed write is the first step, and the later steps do not use its value', async () => {
+  const { page, awaitStep, takeAll } = await visit(1);
+  await awaitStep('write');
+  await page.type('x=6');
+  await takeAll('split');
+  expect((await awaitStep('write-both')).writes?.map(({ value }) => value)).toEqual(['7', '8']);
+});
+
+it.each([
+  ['write', 'split'],
+  ['write kill revive', 'split'],
+  ['write split', 'kill'],
+  ['write kill revive split', 'learn'],
+  ['write kill revive split learn', undefined],
+])('a browser that has stored "%s" goes on with %s', async (stored, type) => {
+  const { page, step } = await visit(1, {}, stored.split(' '));
+  await page.play(10_000);
+  expect(step()?.type).toBe(type);
+});
+
+it.each([
+  [390, 280],
+  [792, 422],
+  [1114, 771],
+])('a drag along the line cuts off the two nodes on a stage of %d by %d', (width, height) => {
+  for (const count of [5, 6, 7, 8, 9]) {
+    const ids = nodeIds(count);
+    const scene = layOut(ids, [], ['c1'], roomOf(width, height, { hasTools: true }));
+    for (const [place, leader] of ids.entries()) {
+      const pair = [leader, ids.at(place - 1) ?? ''].sort();
+      const line = findGuideLine(scene, pair);
+      expect(line && splitAlong(scene, line.from, line.to), `${leader} of ${count}`).toContainEqual(pair);
+    }
+  }
+});
