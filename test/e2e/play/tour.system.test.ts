@@ -78,8 +78,10 @@ describe('The first tour in the README', () => {
           expect(y >= 0 && y + height <= viewport.height, `${part} after "${heading}"`).toBe(true);
         }
       }
+      const report = await saveShared(page.getByRole('dialog', { name: 'Share and export' }));
+      expect(report.toString()).toMatch(/x=5.*x=7.*n\d is killed/s);
       if (hasTouch) await page.getByRole('tab', { name: 'Keys' }).tap();
-      await expect.poll(() => page.getByRole('region', { name: 'Data' }).innerText()).toMatch(/\bx\s+6\b/);
+      await expect.poll(() => page.getByRole('region', { name: 'Data' }).innerText()).toMatch(/\bx\s+7\b/);
       expect(pageErrors).toEqual([]);
     },
   );
@@ -98,7 +100,7 @@ describe('The first tour in the README', () => {
       await dialog.getByRole('tab', { name: /^Event timeline/ }).click();
       await dialog.getByRole('radio', { name: 'Report Markdown' }).click();
       const report = (await saveShared(dialog)).toString();
-      expect(report).toMatch(/n\d is killed.*x=6/s);
+      expect(report).toMatch(/x=7.*n\d is killed/s);
       expect(report).not.toMatch(/No node stopped|No client sent a write/);
     };
     for (const step of Object.values(steps)) await step({ ...createVisitor(page, false), reload });

@@ -40,13 +40,11 @@ describe.for([
     const { visitor } = await open(inject('siteUrl'));
     for (const step of Object.values(steps)) await step(visitor);
     await visitor.evaluate(catchDownload);
-    await visitor.pressButton('Share');
-    await visitor.press('[role=tab]', /^Event timeline/);
     await visitor.press('[role=radio]', /HTML/);
     await visitor.press('[role=dialog] button', /^Save/);
     await poll(visitor, 'globalThis.saved').toMatch(/^<!doctype html>/);
     const report = await visitor.evaluate('saved');
-    for (const words of ['invariants held', 'x=5', 'x=6']) expect(report).toContain(words);
+    for (const words of ['invariants held', 'x=5', 'x=7']) expect(report).toContain(words);
     await expectNoErrors(visitor);
   });
 

@@ -20,8 +20,8 @@ export const noteCaptions = `(() => {
 })()`;
 
 const nodes = (status: string) => `.stage [data-node][data-status=${status}]`;
-const pressNode = (visitor: Visitor, status: string, place = 0) =>
-  visitor.press(`${nodes(status)} .node-name`, /n\d/, place);
+const pressNode = (visitor: Visitor, status: string) => visitor.press(`${nodes(status)} .node-name`, /n\d/);
+const pressHint = (visitor: Visitor, words: RegExp) => visitor.press('.first-step [aria-disabled=false]', words);
 const expectNode = (visitor: Visitor, status: string) =>
   expect.poll(() => visitor.evaluate(`document.querySelector('${nodes(status)}') !== null`)).toBe(true);
 const readCaption = (visitor: Visitor, words: RegExp) =>
@@ -40,35 +40,34 @@ export const steps: Readonly<Record<string, (visitor: Visitor) => Promise<void>>
     await expectCommitted(visitor, 1, 5);
   },
   'Write a key.': async (visitor) => {
-    await visitor.write('x=5');
+    await pressHint(visitor, /1 of 4\s*Write x=5/);
     await readCaption(visitor, /x=5 is safe/);
     await expectCommitted(visitor, 2, 5);
+  },
+  'Partition the network.': async (visitor) => {
+    await pressHint(visitor, /2 of 4\s*Cut off n\d and n\d/);
+    await expectCommitted(visitor, 3, 3);
+  },
+  'Write to both leaders.': async (visitor) => {
+    await pressHint(visitor, /3 of 4\s*Write to both leaders/);
+    await expectCommitted(visitor, 4, 3);
+  },
+  'Heal the network.': async (visitor) => {
+    await pressHint(visitor, /4 of 4\s*Heal the network/);
+    await expect
+      .poll(() => visitor.evaluate(`document.querySelector('.first-step')?.textContent`))
+      .toContain('x=7 had 3 of 5 nodes, and stays. x=6 had 2, and is overwritten.');
+    await expectCommitted(visitor, 4, 5);
   },
   'Kill the leader.': async (visitor) => {
     await pressNode(visitor, 'leader');
     await visitor.pressButton('Kill');
     await readCaption(visitor, /The leader n\d is down/);
-    await expectCommitted(visitor, 3, 4);
+    await expectCommitted(visitor, 5, 4);
   },
   'Revive the killed node.': async (visitor) => {
     await pressNode(visitor, 'down');
-    await visitor.pressButton('Revive');
-    await expectCommitted(visitor, 3, 5);
-  },
-  'Partition the network.': async (visitor) => {
-    await visitor.pressButton('Partition');
-    await pressNode(visitor, 'follower', 0);
-    await pressNode(visitor, 'follower', 1);
-    await visitor.pressButton(/^Cut off n\d and n\d/);
-    await expectNode(visitor, 'candidate');
-    await visitor.write('x=6');
-    await readCaption(visitor, /x=6 is safe/);
-    await expectCommitted(visitor, 4, 3);
-  },
-  'Heal the network.': async (visitor) => {
-    await visitor.pressButton('Heal');
-    await readCaption(visitor, /came back with term \d+, so n\d had to step down/);
-    await readCaption(visitor, /n\d and n\d have caught up/);
+    await visitor.press('[role=toolbar] button', /^Revive/);
     await expectCommitted(visitor, 5, 5);
   },
   'Watch it again.': async (visitor) => {
@@ -83,5 +82,11 @@ export const steps: Readonly<Record<string, (visitor: Visitor) => Promise<void>>
     await visitor.reload();
     await readCaption(visitor, /power failure/);
     await expectCommitted(visitor, 6, 5);
+  },
+  // The caller saves the file, because each browser does that in its own way.
+  'Export the timeline.': async (visitor) => {
+    await visitor.pressButton(/^Share/);
+    await visitor.press('[role=tab]', /^Event timeline/);
+    await visitor.press('[role=radio]', /Markdown/);
   },
 };
