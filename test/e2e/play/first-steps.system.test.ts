@@ -33,9 +33,8 @@ it('a drag and the keyboard play the four steps on the running clock, and the lo
   await page.keyboard.press('Enter');
 
   await hint.getByText('x=6 had 2, and is overwritten.').waitFor();
-  console.log('TIME', performance.now() - startMs, await page.evaluate(() => performance.now()));
   for (const node of minority) {
-    await page.locator(`.log-row[data-node=${node}] STRUCK`, { hasText: 'x=6' }).waitFor();
+    await page.locator(`.log-row[data-node=${node}] .log-cell.gone`, { hasText: 'x=6' }).waitFor();
   }
   await expect
     .poll(async () => (await getStatus(page)).nodes.map(({ store }) => store['x']))

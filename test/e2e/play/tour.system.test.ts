@@ -14,12 +14,6 @@ function createVisitor(page: Page, hasTouch: boolean): Visitor {
   return {
     press: (selector, hasText, place = 0) => press(page.locator(selector, { hasText }).nth(place)),
     pressButton,
-    async write(line) {
-      const box = page.getByRole('combobox', { name: /^Command line/ });
-      await (hasTouch ? box.tap() : box.waitFor());
-      await page.keyboard.type(line);
-      await (hasTouch ? pressButton('Write') : page.keyboard.press('Enter'));
-    },
     reload: () => page.reload(),
     countRowHeaders: (name) => page.getByRole('rowheader', { name }).count(),
     evaluate: (expression) => page.evaluate(expression),

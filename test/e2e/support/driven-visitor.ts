@@ -1,5 +1,5 @@
 import { expect, vi } from 'vitest';
-import { clickAt, type Driver, ENTER, typeKeys } from '../../support/browsers/driver.ts';
+import { clickAt, type Driver } from '../../support/browsers/driver.ts';
 import { WAIT_MS } from '../../support/eventually.ts';
 import { noteCaptions, type Visitor } from './tour-steps.ts';
 
@@ -48,10 +48,6 @@ export async function visit(driver: Driver, url: string): Promise<Visitor> {
   return {
     press,
     pressButton: (name) => press('button', typeof name === 'string' ? new RegExp(`^${name}\\b`) : name),
-    async write(line) {
-      await press('.command-line > input', /^Command line/);
-      await typeKeys(driver, line + ENTER);
-    },
     async reload() {
       await expectNoErrors(driver);
       await driver.reload();

@@ -5,8 +5,6 @@ export interface Visitor {
   /** Waits for the elements with these words, and presses the one at that place. */
   press(selector: string, words: RegExp, place?: number): Promise<void>;
   pressButton(name: string | RegExp): Promise<void>;
-  /** Sends a line from the write box. */
-  write(line: string): Promise<void>;
   reload(): Promise<unknown>;
   countRowHeaders(name: RegExp): Promise<number>;
   evaluate(expression: string): Promise<unknown>;
