@@ -55,13 +55,13 @@ async function readRealLogs(page: Page): Promise<readonly (readonly number[])[]>
   return [...logs.keys()].sort().map((node) => logs.get(node) ?? []);
 }
 
-describe('Edit logs', () => {
+describe('The editor of logs', () => {
   it('starts from the moment shown, plays its answers on real nodes, and leaves the own cluster as it was', async () => {
     const { page, pageErrors } = await openPausedPlayground({ viewport: LAPTOP });
     await playUntil(page, (now) => now.leader !== undefined, 'a node leads');
     await writeKey(page, 'x', '5');
     const own = await getRun(page);
-    await click(page, 'Edit logs');
+    await click(page, 'Options and legend of the logs', 'Analyze typed logs');
     expect((await readVerdicts(page))[0]).toMatch(/^Yes/);
     expect(await readGrid(page)).toContain('1 1');
 

@@ -22,16 +22,42 @@ function findWholeTexts(page: Page, box: string, selector: string): Promise<read
   }, selector);
 }
 
+describe('The table', () => {
+  it('has entries of one width that grow with the window, and a term and a commit index in each row', async () => {
+    const page = await openWithLeader(1366, 650);
+    await writeKey(page, 'x', '5');
+    await playUntil(page, ({ nodes }) => nodes.every(({ store }) => store['x'] === '5'), 'all nodes store x');
+    const measure = () =>
+      page.locator('.log-row :is(.log-cell, .log-vacant)').evaluateAll((cells: HTMLElement[]) => ({
+        widths: new Set(cells.map(({ offsetWidth }) => offsetWidth)).size,
+        height: Math.min(...cells.map(({ offsetHeight }) => offsetHeight)),
+      }));
+    for (const [width, height, leastPx] of [
+      [1366, 650, 28],
+      [1920, 1080, 44],
+      [390, 664, 20],
+    ] as const) {
+      await page.setViewportSize({ width, height });
+      await expect.poll(measure).toSatisfy((cells) => cells.widths === 1 && cells.height >= leastPx);
+      await expect
+        .poll(() => findWholeTexts(page, '.log-grid', '.log-row > .log-commits, .log-cell'))
+        .toEqual(Array.from({ length: 5 }, () => ['2', '1no-op', '1x=5']).flat());
+      expect(await page.locator('.log-row > .log-terms').allTextContents()).toEqual(['1', '1', '1', '1', '1']);
+      expect(await page.locator('.log-vacant').count()).toBeGreaterThanOrEqual(10);
+    }
+  });
+});
+
 describe('The write box and the logs', () => {
-  it('show five logs and two keys whole at 1366 x 768, and axe finds no violation', async () => {
-    const page = await openWithLeader(1366, 768);
+  it('show five logs and two keys whole at 1440 x 800, and axe finds no violation', async () => {
+    const page = await openWithLeader(1440, 800);
     await writeKey(page, 'grade', 'A');
     await writeKey(page, 'user:42', 'Ada');
     await writeKey(page, 'grade', 'B');
     await playUntil(page, ({ nodes }) => nodes.every(({ store }) => store['grade'] === 'B'), 'all nodes apply it');
     await expect
-      .poll(async () => (await findWholeTexts(page, '.log-grid', '.log-cell')).filter((text) => text !== '1'))
-      .toEqual(Array.from({ length: 5 }, () => ['1grade=A', '1user:42=Ada', '1grade=B']).flat());
+      .poll(() => findWholeTexts(page, '.log-grid', '.log-cell'))
+      .toEqual(Array.from({ length: 5 }, () => ['1no-op', '1grade=A', '1user:42=Ada', '1grade=B']).flat());
     await expect.poll(() => findWholeTexts(page, '.key-list', 'dt')).toEqual(['grade', 'user:42']);
     await runCommand(page, 'kill leader');
     await page.locator('.log-row.down').waitFor();
@@ -45,17 +71,17 @@ describe('The write box and the logs', () => {
     const page = await openWithLeader(1366, 650);
     const before = await page.locator('.log-grid').boundingBox();
     for (const key of 'abcdefghij') await writeKey(page, key, '1');
-    await writeKey(page, 'city', 'Amsterdam');
+    await writeKey(page, 'city', 'Rome');
     const findCommands = () => findWholeTexts(page, '.log-grid', '[data-node=n1] .log-text');
-    await expect.poll(async () => (await findCommands()).slice(-4)).toEqual(['h=1', 'i=1', 'j=1', 'city=Amsterdam']);
-    await expect.poll(() => findWholeTexts(page, '.key-list', 'dt')).toEqual(['city', 'j']);
+    await expect.poll(async () => (await findCommands()).slice(-4)).toEqual(['h=1', 'i=1', 'j=1', 'city=Rome']);
+    await expect.poll(() => findWholeTexts(page, '.key-list', 'dt')).toEqual(['city']);
     expect(await page.locator('.log-grid').boundingBox()).toEqual(before);
     const fold = page.locator('.log-fold').first();
     const last = await fold.getAttribute('data-index');
     await fold.dblclick();
     await page.locator(`#log-n1-${last} .log-text`).waitFor();
     await page.getByRole('button', { name: 'Fold', exact: true }).click();
-    await expect.poll(findCommands).toContain('city=Amsterdam');
+    await expect.poll(findCommands).toContain('city=Rome');
   });
 
   it('stay above the clock in a low window while the requests are unfolded', async () => {

@@ -5,8 +5,6 @@ import { details, findLabel } from '../../../src/narration/names/story-terms.ts'
 import { type Emphasis, EmphasisContext, NO_EMPHASIS } from '../../../src/ui/state/emphasis.ts';
 import { LogsPanel } from '../../../src/ui/views/logs/logs-panel.tsx';
 import { PlainData } from '../../../src/ui/views/logs/plain-data.tsx';
-import { layOutPlainLogs } from '../../../src/ui/views/logs/plain-layout.ts';
-import { PlainLogs } from '../../../src/ui/views/logs/plain-logs.tsx';
 import { PlainRequests } from '../../../src/ui/views/requests/plain-requests.tsx';
 import { headlineOf } from '../../../src/narration/moment/headline.ts';
 import { emptyRoom, layOut, sceneOf } from '../../../src/ui/views/stage/layout.ts';
@@ -64,7 +62,7 @@ describe('the views of a story', () => {
       () => (
         <>
           <Stage isGuided />
-          <PlainLogs />
+          <LogsPanel isGuided />
         </>
       ),
     ],
@@ -119,7 +117,7 @@ describe('the views of a story', () => {
     await draw(
       <>
         <Drawing />
-        <PlainLogs />
+        <LogsPanel isGuided />
         <PlainRequests />
       </>,
       { hide: details },
@@ -136,7 +134,7 @@ describe('the views of a story', () => {
     await draw(
       <>
         <Drawing isGuided />
-        <PlainLogs />
+        <LogsPanel isGuided />
         <PlainRequests />
         <PlainData />
       </>,
@@ -153,7 +151,7 @@ describe('the views of a story', () => {
   });
 
   test('keep an overwritten entry struck out, however long ago that was', async () => {
-    const old = await draw(<PlainLogs />);
+    const old = await draw(<LogsPanel isGuided />);
     await screen.control.isolate(old);
     void screen.control.set('bob', '9', { node: old });
     await screen.playTo(2_500);
@@ -202,10 +200,4 @@ test.each([
 ])('%i nodes on the stage of a phone have a radius of at least %i px', (count, radius) => {
   const ids = Array.from({ length: count }, (_, place) => `n${place + 1}`);
   expect(layOut(ids, [], ['c1'], guidedRoomOf(390, 260, false)).nodeRadius).toBeGreaterThanOrEqual(radius);
-});
-
-test('five logs of six labelled entries fit a phone, and have large type on a laptop', () => {
-  const content = { nodes: 5, entries: 6, scale: 1, nameLetters: 2, letters: 10, termDigits: 1 };
-  expect(layOutPlainLogs(374, 170, content)).toMatchObject({ columns: 6, fontPx: 12 });
-  expect(layOutPlainLogs(900, 250, content).fontPx).toBeGreaterThanOrEqual(18);
 });

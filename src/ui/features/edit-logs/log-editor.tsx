@@ -61,7 +61,7 @@ export function LogEditor() {
   const usage = isText
     ? 'One line for each node, such as “n1: 1 1 2” or “n1 (leader, term 2, commit 1): 1 1 2”. “-” is an empty log, “?” an unknown one, and “down” marks a stopped node.'
     : `Type the term of each entry, or paste logs. ${isPhone ? 'Tap' : 'Click'} a name to mark it as leader, down or unknown.`;
-  const headline = position === undefined ? 'These logs cannot be read' : (told?.headline ?? 'Edit logs');
+  const headline = position === undefined ? 'These logs cannot be read' : (told?.headline ?? 'Analyze typed logs');
 
   return (
     <div className="log-editor">

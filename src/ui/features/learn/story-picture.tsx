@@ -4,14 +4,15 @@ import { usePlayground } from '../../state/hooks.ts';
 import { lazyPart } from '../../state/lazy-part.tsx';
 import { EmphasisContext } from '../../state/emphasis.ts';
 import { PlainData } from '../../views/logs/plain-data.tsx';
-import { PlainLogs } from '../../views/logs/plain-logs.tsx';
+import { LogsPanel } from '../../views/logs/logs-panel.tsx';
+import { noteRestarts } from '../../views/logs/restart-note.ts';
 import { PlainRequests } from '../../views/requests/plain-requests.tsx';
 import { Stage } from '../../views/stage/stage.tsx';
 import { ScenePicture } from './scene-picture.tsx';
 import type { StoryState } from './story-session.ts';
 
 const panels = [
-  { id: 'logs', title: 'Logs', Content: PlainLogs },
+  { id: 'logs', title: 'Logs', Content: () => <LogsPanel isGuided /> },
   { id: 'data', title: 'Data', Content: PlainData },
   { id: 'requests', title: 'Requests', Content: PlainRequests },
   {
@@ -78,8 +79,10 @@ export function StoryPicture({
 
 /** The marks show what each node knows, so a committed entry is dashed again after a restart. */
 function CommitLegend() {
+  const restarts = usePlayground(({ view }) => noteRestarts(view));
   return (
     <ul className="story-legend" aria-label="Marks in the logs">
+      {restarts !== undefined && <li className="story-restarts">{restarts}</li>}
       <li data-mark="filled">Knows it is committed</li>
       <li data-mark="dashed">Only stored</li>
       <li data-mark="bar">Committed up to here</li>

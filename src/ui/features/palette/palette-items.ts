@@ -117,8 +117,8 @@ const screenItems: readonly (PaletteItem & { readonly programLimit?: string })[]
   requestItem('Look inside a node: its state and decisions', 'Run', 'node'),
   requestItem('Saved runs and branches', 'Run', 'runs'),
   {
-    ...requestItem('Edit logs: can this happen, who can win, what is safe?', 'Run', 'edit-logs'),
-    keywords: ['who can become leader?'],
+    ...requestItem('Analyze typed logs: can this happen, who can win, what is safe?', 'Run', 'edit-logs'),
+    keywords: ['edit logs', 'who can become leader?'],
   },
   requestItem('Leader changes and outages', 'Run', 'leader-changes'),
   {

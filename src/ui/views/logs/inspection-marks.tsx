@@ -4,7 +4,7 @@ import { lastIndexOf, termAt } from '../../../timeline/view/view.ts';
 import { type Inspection, type ShownProgress, useInspection } from '../../state/inspection.ts';
 import { ChangedValue } from '../decision/changed-value.tsx';
 import { rightEdgeOf } from './log-columns.ts';
-import { DIGIT_PX, type LogLayout, SNAPSHOT_LETTER_PX } from './log-layout.ts';
+import { INDEX_DIGIT_PX, type LogLayout, SNAPSHOT_LETTER_PX } from './log-layout.ts';
 import type { ShownLog } from './log-places.ts';
 import './inspection-marks.css';
 
@@ -16,7 +16,7 @@ const MIN_INDEX_PX = 68;
 export function measureAside({ progress, compared = [] }: Inspection): number {
   if (progress === undefined) return Math.max(0, ...compared.map(({ note = '' }) => note.length * SNAPSHOT_LETTER_PX));
   const digits = Object.values(progress.peers).map(({ nextIndex }) => nextIndex.value.replaceAll(/\D/g, '').length);
-  return 2 * Math.max(MIN_INDEX_PX, (2 * Math.max(0, ...digits) + 4) * DIGIT_PX);
+  return 2 * Math.max(MIN_INDEX_PX, (2 * Math.max(0, ...digits) + 4) * INDEX_DIGIT_PX);
 }
 
 export function ProgressHeads(): ReactNode {
@@ -35,7 +35,7 @@ export function ProgressHeads(): ReactNode {
 /** Outlines the entries that the decision shown has compared, if the log still has them, and adds a leader's indexes for this log. */
 export function InspectionMarks({ log, layout }: { readonly log: ShownLog; readonly layout: LogLayout }): ReactNode {
   const { compared = [], progress } = useInspection((inspection) => inspection);
-  const { columns, places, content, namesPx } = layout;
+  const { columns, places, roomPx, scale } = layout;
   const own = compared.filter(
     ({ node, index, term }) =>
       node === log.id &&
@@ -46,8 +46,7 @@ export function InspectionMarks({ log, layout }: { readonly log: ShownLog; reado
   )?.note;
   const notePx = rightEdgeOf(columns, Math.max(places.newest, ...log.struck.keys()));
   const fits = (text: string): boolean =>
-    progress === undefined ||
-    namesPx + notePx + (text.length + 3) * SNAPSHOT_LETTER_PX * content.scale <= content.width;
+    progress === undefined || notePx + (text.length + 1) * SNAPSHOT_LETTER_PX * scale <= roomPx;
   return (
     <>
       {columns

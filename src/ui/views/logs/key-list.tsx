@@ -1,3 +1,4 @@
+import { type CSSProperties, useRef } from 'react';
 import { pluralize } from '../../../base/text.ts';
 import type { NodeId } from '../../../raft/types.ts';
 import { nodesOf } from '../../../timeline/view/selectors.ts';
@@ -5,28 +6,38 @@ import type { NodeView, View } from '../../../timeline/view/view.ts';
 import { shortenMiddle } from '../../../narration/names/shorten.ts';
 import { isBusy } from '../../../timeline/view/busy.ts';
 import { Button } from '../../widgets/button.tsx';
+import { useBoxSize } from '../../widgets/use-box-size.ts';
+import { useTypeScale } from '../type-scale.ts';
+import { noteRestarts } from './restart-note.ts';
 import { makeVisible } from './state-grid.tsx';
 import { isSilent } from './store-comparison.ts';
 import { hasUnappliedWrite } from './store-lag.ts';
 import { useStores } from './use-stores.ts';
 import './key-list.css';
 
-const SHOWN_KEYS = 2;
+/** The height of a line, as in key-list.css. */
+const LINE_PX = 22;
+const MAX_LINES = 3;
 const MAX_KEY_LETTERS = 16;
 const MAX_NAMED_NODES = 4;
 
-/** The keys that changed last. Where nodes differ in a key, each value has a column with the names of its nodes. */
+/** The keys that changed last, one a line. Where nodes differ in a key, each value names its nodes. */
 export function KeyList({ showAll }: { readonly showAll: () => void }) {
   const { view, rows, summary } = useStores('list');
   const { keys, differing } = rows;
-  const shown = keys.slice(0, SHOWN_KEYS).map((key) => ({ key, groups: groupByValue(view, key) }));
+  const box = useRef<HTMLElement>(null);
+  const lines = Math.max(1, Math.min(MAX_LINES, Math.floor(useBoxSize(box).height / (LINE_PX * useTypeScale()))));
+  const restarts = noteRestarts(view);
+  const hasFoot = restarts !== undefined || (lines > 1 && keys.length > lines);
+  const shown = keys.slice(0, hasFoot ? lines - 1 : lines).map((key) => ({ key, groups: groupByValue(view, key) }));
   const showsAllDifferences = differing.every(
     ({ node, keys: count }) => count === shown.filter(({ groups }) => groups[0]?.nodes.includes(node) !== true).length,
   );
+  const showsSummary = restarts === undefined && (keys.length === 0 || (hasFoot && !showsAllDifferences));
   const changed = isBusy(view) ? undefined : view.applied?.changedKeys[0];
   return (
-    <section className="panel key-list" aria-label="Data">
-      {keys.length > 0 && (
+    <section ref={box} className="panel key-list" aria-label="Data" style={{ '--lines': lines } as CSSProperties}>
+      {shown.length > 0 && (
         <dl>
           {shown.map(({ key, groups }) => (
             // A new value makes a new element, which starts the animation.
@@ -56,15 +67,17 @@ export function KeyList({ showAll }: { readonly showAll: () => void }) {
         </dl>
       )}
       <div className="key-foot">
-        {keys.length > SHOWN_KEYS && (
+        {lines > 1 && keys.length > shown.length && (
           <Button look="link" onClick={showAll}>
             {`All ${pluralize(keys.length, 'key')}, by node`}
           </Button>
         )}
-        <p
-          className={keys.length > 0 && showsAllDifferences ? 'state-summary visually-hidden' : 'state-summary'}
-          title={summary}
-        >
+        {restarts !== undefined && (
+          <p className="key-note" title={restarts}>
+            {restarts}
+          </p>
+        )}
+        <p className={showsSummary ? 'state-summary' : 'state-summary visually-hidden'} title={summary}>
           {summary}
         </p>
       </div>

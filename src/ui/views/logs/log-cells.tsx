@@ -3,12 +3,13 @@ import { termColor, type TermHues } from '../../../timeline/view/term-hues.ts';
 import { entryAt, lastIndexOf, type NodeView, termAt } from '../../../timeline/view/view.ts';
 import { type LogColumn, PLEATS_PX, rightEdgeOf } from './log-columns.ts';
 import { isCommitted } from './log-details.tsx';
-import { DIGIT_PX, findCells, fitLetters, type LogLayout, measureCells } from './log-layout.ts';
+import { findCells, fitText } from './cell-content.ts';
+import type { LogLayout } from './log-layout.ts';
+import { DIGIT_PX } from './table-frame.ts';
 import type { ShownLog } from './log-places.ts';
-import { isPlain, shortenCommand } from '../../../narration/names/shorten.ts';
+import { isPlain } from '../../../narration/names/shorten.ts';
 import { cellId } from './use-log-pointing.tsx';
 import { useEmphasis } from '../../state/emphasis.ts';
-import { PointerMark } from '../pointer-mark.tsx';
 import { findPointedIndexes } from '../pointing.ts';
 
 /** The gap between two cells, in pixels. */
@@ -30,7 +31,7 @@ interface LogCellsProps {
 
 /** The entries and folds of one log. They change only with the logs, while the node changes with every heartbeat. */
 export const LogCells = memo(function LogCells({ log, drawing, durableIndex, activeIndex }: LogCellsProps) {
-  const { columns, content, plain, hues, isAnimated } = drawing;
+  const { columns, vacant, content, scale, isStacked, hues, isAnimated } = drawing;
   const { point, hide } = useEmphasis();
   const box = useRef<HTMLDivElement>(null);
   const before = useRef(log);
@@ -46,10 +47,12 @@ export const LogCells = memo(function LogCells({ log, drawing, durableIndex, act
     const key = isAnimated && content.opening === undefined ? index : columns.length - position;
     if (type === 'fold') return <LogFold key={`fold ${key}`} log={log} column={column} drawing={drawing} />;
     const cells = findCells(content, log, index).slice(0, type === 'square' ? 1 : 2);
-    const letters = plain?.letters ?? fitLetters(cells, width, content.scale);
-    // An overwritten entry is left of the entry that has replaced it. In a story it is above it.
-    const struckPx = plain === undefined ? measureCells(cells.slice(1), letters, content.scale) : 0;
-    return cells.map(({ entry, text, isLabel, isStruck, isDuplicate }) => {
+    // An overwritten entry is above the entry that has replaced it, or in a low row left of it.
+    const struckPx = cells.length > 1 && !isStacked ? Math.floor(width / 2) : 0;
+    return cells.map((cell) => {
+      const { entry, isLabel, isStruck, isDuplicate } = cell;
+      const cellPx = isStruck && struckPx > 0 ? struckPx : width - struckPx;
+      const fitted = type === 'square' ? undefined : fitText(cell, cellPx, scale);
       const isOpen = !isCommitted(entry, log.commitIndex, log.committed);
       const classes = isStruck
         ? ['gone', cells.length > 1 && 'replaced']
@@ -65,13 +68,15 @@ export const LogCells = memo(function LogCells({ log, drawing, durableIndex, act
           id={`${cellId(log.id, index)}${isStruck ? '-gone' : ''}`}
           index={index}
           term={hide.includes('terms') ? undefined : entry.term}
-          text={type === 'square' ? undefined : isLabel ? text : shortenCommand(text, letters)}
+          text={fitted?.text}
+          textPx={fitted?.textPx}
+          isNoted={fitted?.isNoted === true}
           isDuplicate={isDuplicate}
           isPointed={pointed.has(index)}
           color={termColor(entry.term, hues)}
           left={isStruck ? left : left + struckPx}
-          width={isStruck && struckPx > 0 ? struckPx : width - struckPx}
-          classes={classes.filter(Boolean).join(' ')}
+          width={cellPx}
+          classes={[...classes, isLabel && 'label', fitted?.isWrapped === true && 'wrapped'].filter(Boolean).join(' ')}
         />
       );
     });
@@ -79,10 +84,15 @@ export const LogCells = memo(function LogCells({ log, drawing, durableIndex, act
   return (
     <div ref={box} className="log-cells" onAnimationEnd={unmarkChange}>
       {columns.flatMap(drawColumn)}
-      {[...pointed]
-        .filter((index) => index <= lastIndexOf(log) || log.struck.has(index))
-        .map((index) => (
-          <PointerMark key={index} className="log-pointer" style={{ left: rightEdgeOf(columns, index) }} />
+      {[...columns, ...vacant]
+        .filter(({ from, to }) => from > lastIndexOf(log) && !log.struck.has(to))
+        .map(({ left, width }, position) => (
+          <div key={position} className="log-vacant" style={{ left, width: width - GAP_PX }} />
+        ))}
+      {columns
+        .filter(({ from, to }) => from === to && pointed.has(to) && (to <= lastIndexOf(log) || log.struck.has(to)))
+        .map(({ to, left, width }) => (
+          <div key={to} className="log-pointer" style={{ left, width }} />
         ))}
     </div>
   );
@@ -109,7 +119,10 @@ interface LogCellProps {
   readonly term: number | undefined;
   /** Undefined in a square. */
   readonly text: string | undefined;
+  readonly textPx: number | undefined;
   readonly isDuplicate: boolean;
+  /** The word "duplicate" has room. */
+  readonly isNoted: boolean;
   readonly isPointed: boolean;
   readonly color: string;
   readonly left: number;
@@ -118,16 +131,14 @@ interface LogCellProps {
 }
 
 const LogCell = memo(function LogCell(props: LogCellProps) {
-  const { id, index, term, text, isDuplicate, isPointed, color, left, width, classes } = props;
+  const { id, index, term, text, textPx, isDuplicate, isNoted, isPointed, color, left, width, classes } = props;
   // Clipping is slow: 100 clipped cells cost 30 ms per frame, 100 shortened ones 2 ms.
   const shape = text === undefined ? ' square' : isPlain(text) ? '' : ' clipped';
-  // In a story, two entries in one place have one line each, and plain.css fits their type to it.
-  const letters = /replaced|replacing/.test(classes) ? text?.length : undefined;
   return (
     <div
       id={id}
       className={`log-cell ${classes}${shape}${isDuplicate ? ' duplicate' : ''}`}
-      style={{ left, width: width - GAP_PX, '--term': color, '--letters': letters } as CSSProperties}
+      style={{ left, width: width - GAP_PX, '--term': color, fontSize: textPx } as CSSProperties}
       data-index={index}
       data-pointed={isPointed ? '' : undefined}
       role="gridcell"
@@ -135,7 +146,9 @@ const LogCell = memo(function LogCell(props: LogCellProps) {
     >
       {term !== undefined && <span className="log-term">{term}</span>}
       {text !== undefined && <span className="log-text">{text}</span>}
-      {text !== undefined && isDuplicate && <small>duplicate</small>}
+      {text !== undefined && isDuplicate && (
+        <small className={isNoted ? undefined : 'visually-hidden'}>duplicate</small>
+      )}
     </div>
   );
 });
@@ -143,13 +156,13 @@ const LogCell = memo(function LogCell(props: LogCellProps) {
 /** The part of a fold that one log has. With several terms, it has the colours of the first and the last one. */
 function LogFold({ log, column, drawing }: Pick<LogCellsProps, 'log' | 'drawing'> & { readonly column: LogColumn }) {
   const { hide } = useEmphasis();
-  const { columns, hues, content } = drawing;
+  const { columns, hues, scale } = drawing;
   const first = entryAt(log, Math.max(column.from, log.base.index + 1));
   const last = entryAt(log, Math.min(column.to, lastIndexOf(log)));
   if (first === undefined || last === undefined) return null;
   const left = rightEdgeOf(columns, first.index - 1);
   const width = Math.max(GAP_PX, rightEdgeOf(columns, last.index) - left - GAP_PX);
-  const termsFit = (text: string): boolean => text.length * DIGIT_PX * content.scale + PLEATS_PX + 4 <= width;
+  const termsFit = (text: string): boolean => text.length * DIGIT_PX * scale + PLEATS_PX + 4 <= width;
   const terms = first.term === last.term ? [`${last.term}`] : [`${first.term}–${last.term}`, `${first.term}+`];
   const isOpen = !isCommitted(last, log.commitIndex, log.committed);
   const colors = { '--term': termColor(first.term, hues), '--last-term': termColor(last.term, hues) };

@@ -1,3 +1,4 @@
+import type { Entry } from '../../../raft/types.ts';
 import type { LogPlaces } from './log-places.ts';
 
 /** Beside a decision, this many of the last entries show their terms. The logs of Figure 7 have as many. */
@@ -29,19 +30,19 @@ interface ColumnSizes {
   readonly snapshotPx: number;
   /** True if those words tell of a transfer. They then matter more than any command. */
   readonly hasTransfer: boolean;
-  /** The widths with which the commands at an index can be drawn, the best one first. */
-  readonly measure: (index: number) => readonly number[];
-  /** The same for long commands, which get only the room that nothing else needs. */
-  readonly measureLong: (index: number) => readonly number[];
-  /** True if all logs have only a no-op at an index. It is a square, unless its place matters or a person opens it. */
-  readonly isNoOp: (index: number) => boolean;
+  /** The width of the column at an index with its texts, or 0 if only snapshots cover it. */
+  readonly measure: (index: number) => number;
+  /** True if any log shows an entry of that type at an index. */
+  readonly hasType: (index: number, type: Entry['type']) => boolean;
 }
 
 /** A fold that shows only its colour, and what a fold that shows its term has more than a square. */
 const THIN_FOLD_PX = 10;
 export const PLEATS_PX = 14;
-/** This many of the newest entries get a square before older ones get their commands. */
+/** This many of the newest overwritten entries get their texts. */
 const RECENT_ENTRIES = 5;
+/** Writes are searched among this many of the newest entries. */
+const SEARCHED_ENTRIES = 40;
 
 interface Plan {
   /** The indexes after which a column ends, in ascending order. */
@@ -86,10 +87,10 @@ export function foldLogs(
     (plan.singles.get(index) ?? -1) >= width ||
     wish({ cuts: addCuts(plan, index - 1, index), singles: new Map(plan.singles).set(index, width) });
   const exists = (index: number): boolean => index >= 1 && index <= last;
-  const square = (index: number): boolean => exists(index) && sizes.measure(index).length > 0 && single(index, 0);
-  const entry = (index: number): boolean => exists(index) && sizes.measure(index).some((px) => single(index, px));
-  const whole = (index: number): boolean => exists(index) && single(index, sizes.measure(index)[0] ?? Infinity);
-  const lengthen = (index: number): boolean => sizes.measureLong(index).some((px) => single(index, px));
+  const square = (index: number): boolean => exists(index) && sizes.measure(index) > 0 && single(index, 0);
+  const entry = (index: number): boolean =>
+    exists(index) && sizes.measure(index) > 0 && single(index, sizes.measure(index));
+  const isWrite = (index: number): boolean => sizes.hasType(index, 'command');
   const widenSnapshot = (width: number): boolean => wish({ snapshot: { index: bases.at(-1) ?? 0, width } });
   const walk = (grant: (index: number) => boolean, from: number, step: number, most = Infinity): void => {
     let count = 0;
@@ -103,8 +104,8 @@ export function foldLogs(
     wish({ detail: 'terms' });
     entry(opening.index);
     wish({ detail: 'indexes' });
-    walk(whole, opening.index + opening.step, opening.step);
-    walk(whole, opening.index - opening.step, -opening.step);
+    walk(entry, opening.index + opening.step, opening.step);
+    walk(entry, opening.index - opening.step, -opening.step);
   }
   for (const index of partings) square(index);
   for (const index of [...commits, ...ends]) cut(index);
@@ -113,22 +114,22 @@ export function foldLogs(
   if (sizes.hasTransfer && bases.length > 0) widenSnapshot(sizes.snapshotPx);
   // A decision compares terms, so those come before the commands.
   if (compared !== undefined) walk(square, newest, -1, COMPARED_ENTRIES);
-  entry(newest);
+  if (isWrite(newest) || sizes.hasType(newest, 'configuration')) entry(newest);
   if (plan.detail === 'colors') wish({ detail: 'terms' });
+  for (const index of [...overwritten.slice(0, RECENT_ENTRIES), ...partings].filter(isWrite)) entry(index);
   for (const index of [...commits, ...ends]) square(index);
-  for (const index of [...partings, ...overwritten.slice(0, RECENT_ENTRIES)]) entry(index);
   wish({ detail: 'indexes' });
   // The last entry of a log that has parted is often the write that will be lost.
-  for (const index of ends) if (partings.some((parting) => parting < index)) entry(index);
+  for (const index of ends.filter(isWrite)) if (partings.some((parting) => parting < index)) entry(index);
   if (bases.length > 0 && !widenSnapshot(sizes.snapshotPx)) widenSnapshot(sizes.snapshotPx / 2);
-  const recent = Array.from({ length: RECENT_ENTRIES }, (_, back) => newest - 1 - back);
-  entry(recent.find((index) => !sizes.isNoOp(index)) ?? 0);
-  walk(square, newest, -1, RECENT_ENTRIES);
+  // Writes fold last: a no-op or an older change of members keeps its text only if all writes have theirs.
+  const writes = Array.from({ length: Math.min(last, SEARCHED_ENTRIES) }, (_, back) => last - back).filter(isWrite);
+  writes.slice(0, 2).every(entry);
   for (const index of termEnds.slice(0, 2)) cut(index);
-  walk((index) => (sizes.isNoOp(index) ? square(index) : whole(index) || (plan.singles.get(index) ?? 0) > 0), last, -1);
+  const showsAllWrites = writes.every(entry);
   for (const index of termEnds) cut(index);
   walk(square, last, -1);
-  for (const [index, width] of plan.singles) if (width > 0) lengthen(index);
+  if (showsAllWrites) walk(entry, last, -1);
   return placeColumns(plan, sizes);
 }
 

@@ -21,43 +21,45 @@ import { cellId, useLogPointing } from './use-log-pointing.tsx';
 import { usePacedView } from './use-paced-view.ts';
 import { useBoxSize } from '../../widgets/use-box-size.ts';
 import { useEmphasis } from '../../state/emphasis.ts';
+import { useHiddenDetails } from '../../state/hidden-details.ts';
 import { useTypeScale } from '../type-scale.ts';
 import { useInspection } from '../../state/inspection.ts';
 import { measureAside } from './inspection-marks.tsx';
 import '../emphasis.css';
 
 interface LogGridProps {
-  /** The height of the grid in a story, in pixels. It then has large type, and no breakpoints. */
-  readonly plainHeight?: number;
+  /** True in a story. It has no breakpoints, and its overwritten entries stay. */
+  readonly isGuided: boolean;
   readonly opening: Opening | undefined;
   readonly open: (opening: Opening | undefined) => void;
 }
 
-/** One row per node, with the whole log in sight. The stretches between the places that matter are folded. */
+/** One row per node, with its term, its whole log and its commit index. The stretches between the places that matter are folded. */
 export function LogGrid(props: LogGridProps) {
-  const { opening, open } = props;
+  const { isGuided, opening, open } = props;
   const { hide } = useEmphasis();
   const view = usePacedView();
   const box = useRef<HTMLDivElement>(null);
-  const asidePx = useInspection(measureAside) * useTypeScale();
-  const drawing = useLogDrawing(view, Math.max(0, useBoxSize(box).width - asidePx), props);
-  const { plain } = drawing;
+  const drawing = useLogDrawing(view, useBoxSize(box), props);
   const { newest } = drawing.places;
   const opener = useLogOpening(drawing, open);
   const pointing = useLogPointing(box, newest, opener);
   const hint = useId();
   const style = {
     '--gutter': `${drawing.gutterPx}px`,
-    '--aside': `${asidePx}px`,
+    '--aside': `${(drawing.content.asidePx ?? 0) * drawing.scale}px`,
+    '--terms': `${drawing.termPx}px`,
+    '--commits': `${drawing.commitPx}px`,
+    '--scale': drawing.scale,
+    '--row': `${drawing.rowPx}px`,
     '--names': `${drawing.namesPx}px`,
-    ...(plain && { '--column': `${plain.columnPx}px`, '--row': `${plain.rowPx}px`, '--font': `${plain.fontPx}px` }),
   } as CSSProperties;
   const grid = (
     <div
       ref={box}
       className="log-grid"
       style={style}
-      data-low={plain?.isLow === true ? '' : undefined}
+      data-stacked={drawing.isStacked ? '' : undefined}
       data-animated={drawing.isAnimated ? '' : undefined}
       role="grid"
       aria-label="Logs: one row per node, one column per index"
@@ -74,7 +76,7 @@ export function LogGrid(props: LogGridProps) {
   );
   return (
     <>
-      {plain === undefined ? (
+      {!isGuided ? (
         <BreakMenu offersFor={(target) => offerBreakpoints(target, newest, pointing.active)}>{grid}</BreakMenu>
       ) : (
         grid
@@ -99,13 +101,20 @@ export function LogGrid(props: LogGridProps) {
   );
 }
 
-function useLogDrawing(view: View, width: number, { plainHeight, opening }: LogGridProps): LogDrawing {
+function useLogDrawing(
+  view: View,
+  { width, height }: ReturnType<typeof useBoxSize>,
+  { isGuided, opening }: LogGridProps,
+): LogDrawing {
   const { point, labels } = useEmphasis();
+  const hide = useHiddenDetails();
   const scale = useTypeScale();
+  const asidePx = useInspection(measureAside);
+  const highestTerm = Math.max(0, ...nodesOf(view).map(({ term }) => term));
   const compared = useInspection((inspection) => inspection.compared);
   const firstVoters = usePlayground(countFirstVoters);
   const [shown] = useState(() => new ShownLogs());
-  const logs = shown.of(view, plainHeight !== undefined || point.length > 0);
+  const logs = shown.of(view, isGuided || point.length > 0);
   const places = useMemo(() => findLogPlaces(logs), [logs]);
   const duplicates = view.applied?.duplicates;
   const hasTransfer = nodesOf(view).some(({ progress }) =>
@@ -115,14 +124,18 @@ function useLogDrawing(view: View, width: number, { plainHeight, opening }: LogG
   return useMemo(() => {
     const pointed = point.flatMap((target) => (target.type === 'entry' ? target.index : []));
     const indexes = compared?.map(({ index }) => index);
-    const content = { logs, width, scale, plainHeight, labels, firstVoters, duplicates, hasTransfer, opening, pointed };
-    return { ...layOutLogs({ compared: indexes, ...content }, places), hues, isAnimated };
+    const room = { width, height, scale, hide, asidePx };
+    const content = { logs, highestTerm, labels, firstVoters, duplicates, hasTransfer, opening, pointed };
+    return { ...layOutLogs({ compared: indexes, ...room, ...content }, places), hues, isAnimated };
   }, [
     logs,
     places,
     width,
     scale,
-    plainHeight,
+    height,
+    hide,
+    asidePx,
+    highestTerm,
     labels,
     firstVoters,
     duplicates,

@@ -1,14 +1,16 @@
 import { memo } from 'react';
+import { PointerMark } from '../pointer-mark.tsx';
 import { type LogColumn, measureHead, nameStretch } from './log-columns.ts';
-import { DIGIT_PX, type LogLayout } from './log-layout.ts';
+import { INDEX_DIGIT_PX, type LogLayout } from './log-layout.ts';
 import { ProgressHeads } from './inspection-marks.tsx';
 
-/** The indexes above the columns. An index at which logs part is bold. */
+/** The names of the columns. An index at which logs part is bold, and one that a story points at has the arrow. */
 export const LogHeads = memo(function LogHeads({ layout }: { readonly layout: LogLayout }) {
   const named = chooseHeads(layout);
   return (
     <div className="log-heads" aria-hidden="true">
-      <div className="log-corner">index</div>
+      {layout.termPx > 0 && <div className="log-terms">term</div>}
+      {layout.commitPx > 0 && <div className="log-commits">commit</div>}
       <div className="log-window">
         {layout.columns.map((column) => (
           <div
@@ -19,6 +21,14 @@ export const LogHeads = memo(function LogHeads({ layout }: { readonly layout: Lo
             data-to={column.to}
           >
             {named.includes(column) && nameStretch(column)}
+            {column.from === column.to && layout.content.pointed?.includes(column.to) === true && (
+              <PointerMark className="log-arrow" />
+            )}
+          </div>
+        ))}
+        {layout.vacant.map(({ to, left, width }) => (
+          <div key={left} className="log-vacant-head" style={{ left, width }}>
+            {to}
           </div>
         ))}
         <ProgressHeads />
@@ -28,8 +38,8 @@ export const LogHeads = memo(function LogHeads({ layout }: { readonly layout: Lo
 });
 
 /** A long index is wider than a square. Where two would overlap, the more important one is written. */
-function chooseHeads({ columns, places, content }: LogLayout): readonly LogColumn[] {
-  const widthOf = (column: LogColumn): number => measureHead(column, DIGIT_PX * content.scale);
+function chooseHeads({ columns, places, scale }: LogLayout): readonly LogColumn[] {
+  const widthOf = (column: LogColumn): number => measureHead(column, INDEX_DIGIT_PX * scale);
   const overlap = (one: LogColumn, other: LogColumn): boolean =>
     Math.abs(2 * (one.left - other.left) + one.width - other.width) < widthOf(one) + widthOf(other);
   const important = [places.newest, ...places.partings, ...places.commits, ...places.ends].flatMap(

@@ -1,43 +1,42 @@
 import type { Entry } from '../../../raft/types.ts';
-import { isDuplicateEntry } from '../../../timeline/view/fold-applied.ts';
-import { entryAt, lastIndexOf, termAt } from '../../../timeline/view/view.ts';
-import { MAX_COMMAND_LETTERS } from '../../../narration/names/shorten.ts';
-import type { Emphasis } from '../../state/emphasis.ts';
-import { findLabel } from '../../../narration/names/story-terms.ts';
-import { foldLogs, type LogColumn, type Opening } from './log-columns.ts';
-import { entryBrief } from './log-details.tsx';
+import { lastIndexOf, termAt } from '../../../timeline/view/view.ts';
+import {
+  type CellContent,
+  type CellSource,
+  findCells,
+  LEAST_TEXT_PX,
+  measureCell,
+  measureWrapped,
+  TEXT_PX,
+} from './cell-content.ts';
+import { foldLogs, type LogColumn, type Opening, rightEdgeOf } from './log-columns.ts';
 import { findLogPlaces, type LogPlaces, type ShownLog } from './log-places.ts';
-import { layOutPlainLogs, type PlainLayout } from './plain-layout.ts';
+import { DIGIT_PX, measureFrame, type TableFrame, type TableRoom } from './table-frame.ts';
 
-// All sizes are in pixels. They follow from counts of letters, because measuring a text would lay the page out.
+// All sizes are in pixels.
 
-/** The width of a letter of the monospaced typeface at 14 px, and of a digit of a term or an index. */
-export const LETTER_PX = 8.4;
-export const DIGIT_PX = 7.6;
-/** The borders and paddings of a cell, the space after its term, and the gap to the next cell. */
-const CELL_FRAME_PX = 19;
-/** The word "duplicate" after a command. */
-const DUPLICATE_PX = 60;
 /** The mean width of a letter on a snapshot, and the letters of "snapshot up to " and of " → n3 25 %". */
 export const SNAPSHOT_LETTER_PX = 7;
 const SNAPSHOT_LETTERS = 16;
 const TRANSFER_LETTERS = 11;
-/** Where a command does not fit, it is shortened to this length. */
+/** A digit of an index above the columns. */
+export const INDEX_DIGIT_PX = 7.6;
+/** Commands are shortened to this length before entries fold. With room to spare, they have up to the longer one. */
 const SHORT_LETTERS = 11;
-/** The columns of a story have room for `no-op`, and for the commands of this many of the last entries. */
-const MIN_PLAIN_LETTERS = 6;
-const PLAIN_ENTRIES = 24;
+const LONG_LETTERS = 60;
+/** The width of an entry, unless texts need more or the row has less. */
+const USUAL_ENTRY_PX = 62;
+/** The texts at this many of the last indexes decide how wide all entries are. */
+const MEASURED_ENTRIES = 12;
+/** A row of this height has room for two lines of text. */
+const TWO_LINES_PX = 28;
 
-interface LogContent {
+interface LogContent extends CellSource, TableRoom {
   readonly logs: readonly ShownLog[];
-  readonly width: number;
-  /** The factor for the size of the type. */
-  readonly scale: number;
-  /** The height of the box in a story. All entries then have the same width, and the largest type that fits. */
-  readonly plainHeight?: number | undefined;
-  readonly labels: Emphasis['labels'];
-  readonly firstVoters?: number | undefined;
-  readonly duplicates?: readonly Entry[] | undefined;
+  /** The highest term of a node. It can be higher than that of any entry. */
+  readonly highestTerm?: number;
+  /** The width that marks take between the entries and the commit indexes. */
+  readonly asidePx?: number;
   /** True while a leader sends its snapshot. */
   readonly hasTransfer?: boolean;
   readonly opening?: Opening | undefined;
@@ -47,129 +46,120 @@ interface LogContent {
   readonly compared?: readonly number[] | undefined;
 }
 
-export interface LogLayout {
+export interface LogLayout extends TableFrame {
   readonly content: LogContent;
   readonly places: LogPlaces;
+  /** The width for the columns. */
+  readonly roomPx: number;
   readonly columns: readonly LogColumn[];
-  readonly gutterPx: number;
-  /** The width of the names, with the left gutter. */
-  readonly namesPx: number;
-  readonly plain: PlainLayout | undefined;
+  /** The empty columns after the longest log. */
+  readonly vacant: readonly LogColumn[];
+  /** True if an overwritten entry is above the entry that has replaced it. In a low row it is left of it. */
+  readonly isStacked: boolean;
 }
 
-/** Measures the commands, and folds the logs into the width. */
+/**
+ * Lays the table out. All entries with a text have one width, which the longest of the last texts decides. As the logs grow,
+ * the empty places go first. Then the entries get narrower, down to the smallest type. Only then do they fold.
+ */
 export function layOutLogs(content: LogContent, places: LogPlaces = findLogPlaces(content.logs)): LogLayout {
-  const { logs, width, scale, plainHeight, hasTransfer = false } = content;
-  const nameLetters = Math.min(12, Math.max(2, ...logs.map(({ id }) => id.length)));
+  const { logs, width, asidePx = 0, hasTransfer = false, opening } = content;
+  const last = Math.max(places.newest, places.overwritten[0] ?? 0);
   const termDigits = String(Math.max(0, ...logs.map((log) => termAt(log, lastIndexOf(log)) ?? 0))).length;
-  const entries = Math.max(places.newest, places.overwritten[0] ?? 0);
-  const plain =
-    plainHeight === undefined
-      ? undefined
-      : layOutPlainLogs(width, plainHeight, {
-          nodes: logs.length,
-          entries,
-          scale,
-          nameLetters,
-          termDigits,
-          letters: countPlainLetters(content),
-        });
-  const gutterPx = plain?.gutterPx ?? (width < 400 ? 12 : 20);
-  const namesPx = plain?.namesPx ?? gutterPx + Math.round((nameLetters * 9 + 26) * scale);
-  const frame = { content, places, gutterPx, namesPx, plain };
-  if (plain !== undefined && entries <= plain.columns) return { ...frame, columns: spreadEvenly(entries, plain) };
+  const frame = measureFrame(content, {
+    nodes: logs.length,
+    nameLetters: Math.min(12, Math.max(2, ...logs.map(({ id }) => id.length))),
+    termDigits: String(content.highestTerm ?? 0).length,
+    indexDigits: String(last).length,
+  });
+  const { scale } = frame;
+  const roomPx = Math.max(0, width - frame.namesPx - frame.commitPx - frame.gutterPx - asidePx * scale);
+  const isStacked = frame.rowPx >= TWO_LINES_PX * scale;
+  const layout = { ...frame, content, places, roomPx, isStacked };
 
-  const measured = new Map<number, readonly number[]>();
-  const measure = (index: number): readonly number[] => {
-    const widths =
-      measured.get(index) ?? measureColumn(content, index, LETTER_LIMITS).map((px) => plain?.columnPx ?? px);
-    measured.set(index, widths);
-    return widths;
+  const found = new Map<number, readonly (readonly CellContent[])[]>();
+  const rowsAt = (index: number): readonly (readonly CellContent[])[] => {
+    const rows = found.get(index) ?? logs.map((log) => findCells(content, log, index));
+    found.set(index, rows);
+    return rows;
   };
+  const countSlots = (index: number): number =>
+    Math.min(isStacked ? 1 : 2, Math.max(0, ...rowsAt(index).map(({ length }) => length)));
+  const measured = [
+    ...Array.from({ length: Math.min(last, MEASURED_ENTRIES) }, (_, back) => last - back),
+    ...[...(content.pointed ?? []), ...places.partings, ...(opening === undefined ? [] : [opening.index])],
+  ].flatMap((index) => rowsAt(index).flat());
+  const measure = (one: (cell: CellContent) => number): number => Math.max(1, ...measured.map(one));
+  const wholePx = measure((cell) => measureCell(cell, LONG_LETTERS, LEAST_TEXT_PX, scale));
+  const leastPx = measure((cell) =>
+    cell.isLabel && isStacked
+      ? measureWrapped(cell, scale)
+      : measureCell({ ...cell, isDuplicate: false }, SHORT_LETTERS, LEAST_TEXT_PX, scale),
+  );
+
+  if (places.bases.length === 0 && last * leastPx <= roomPx) {
+    const slots = Array.from({ length: last }, (_, at) => countSlots(at + 1));
+    const used = slots.reduce((sum, count) => sum + count, 0);
+    if (used * leastPx <= roomPx) {
+      const bestPx = measure((cell) =>
+        measureCell(cell, LONG_LETTERS, cell.entry.type === 'no-op' ? LEAST_TEXT_PX : TEXT_PX, scale),
+      );
+      const fitting = Math.floor(roomPx / Math.max(USUAL_ENTRY_PX * scale, bestPx));
+      // The place of the next entry stays, unless that would shorten a text.
+      const count = Math.max(1, fitting, (used + 1) * wholePx <= roomPx ? used + 1 : used);
+      const entryPx = Math.floor(roomPx / count);
+      const columns = lineUp(1, 0, slots, entryPx);
+      return { ...layout, columns, vacant: listVacant(columns, entryPx, roomPx) };
+    }
+  }
+
+  const entryPx = Math.max(
+    Math.ceil((USUAL_ENTRY_PX - 3) * scale),
+    opening === undefined ? leastPx : Math.min(wholePx, Math.max(leastPx, Math.floor(roomPx / 2))),
+  );
   const snapshotLetters = SNAPSHOT_LETTERS + String(places.newest).length + (hasTransfer ? TRANSFER_LETTERS : 0);
   const sizes = {
-    roomPx: width - namesPx - gutterPx,
+    roomPx,
     squarePx: Math.ceil(Math.max(24, 12 + termDigits * DIGIT_PX) * scale),
-    digitPx: DIGIT_PX * scale,
+    digitPx: INDEX_DIGIT_PX * scale,
     snapshotPx: Math.ceil(snapshotLetters * SNAPSHOT_LETTER_PX * scale),
     hasTransfer,
-    measure,
-    // The columns of a story have one width, and its text can speak of any no-op.
-    measureLong: (index: number) => (plain === undefined ? measureColumn(content, index, LONG_LETTER_LIMITS) : []),
-    isNoOp: (index: number) => plain === undefined && logs.every((log) => hasNoCommandAt(log, index)),
+    measure: (index: number) => countSlots(index) * entryPx,
+    hasType: (index: number, type: Entry['type']) =>
+      rowsAt(index).some((row) => row.some(({ entry }) => entry.type === type)),
   };
-  return { ...frame, columns: foldLogs(places, sizes, content.opening, content.pointed, content.compared) };
+  const columns = foldLogs(places, sizes, opening, content.pointed, content.compared);
+  const vacant = columns.every(({ type, to }) => type === 'entry' || countSlots(to) === 0)
+    ? listVacant(columns, entryPx, roomPx)
+    : [];
+  return { ...layout, columns: vacant.length > 0 ? columns : widenEntries(columns, entryPx, roomPx), vacant };
 }
 
-function hasNoCommandAt(log: ShownLog, index: number): boolean {
-  return [entryAt(log, index), log.struck.get(index)].every((entry) => entry === undefined || entry.type === 'no-op');
-}
-
-function spreadEvenly(length: number, { columnPx: width }: PlainLayout): readonly LogColumn[] {
-  return Array.from({ length }, (_, at) => ({ type: 'entry', from: at + 1, to: at + 1, left: at * width, width }));
-}
-
-/** An entry with the words of its cell. */
-interface CellContent {
-  readonly entry: Entry;
-  readonly text: string;
-  /** The text is the label of a story, and is never shortened. */
-  readonly isLabel: boolean;
-  readonly isStruck: boolean;
-  readonly isDuplicate: boolean;
-}
-
-/** What one log has at an index: its entry, the entry that was overwritten there, both, or nothing. */
-export function findCells(content: LogContent, log: ShownLog, index: number): readonly CellContent[] {
-  if (index <= log.base.index) return [];
-  const [present, struck] = [entryAt(log, index), log.struck.get(index)];
-  const source = { base: log.base, log: log.log, firstVoters: content.firstVoters };
-  return [present, struck?.term === present?.term ? undefined : struck].flatMap((entry) => {
-    if (entry === undefined) return [];
-    const isStruck = entry !== present;
-    const brief = entryBrief(entry, isStruck ? undefined : source);
-    const label = findLabel(content.labels, brief);
-    const isDuplicate = isDuplicateEntry(content.duplicates, entry);
-    return { entry, text: label ?? brief, isLabel: label !== undefined, isStruck, isDuplicate };
+function lineUp(first: number, start: number, slots: readonly number[], entryPx: number): readonly LogColumn[] {
+  let right = start;
+  return slots.map((count, at) => {
+    const width = count * entryPx;
+    right += width;
+    return { type: 'entry', from: first + at, to: first + at, left: right - width, width };
   });
 }
 
-const LETTER_LIMITS = [MAX_COMMAND_LETTERS, SHORT_LETTERS];
-const LONG_LETTER_LIMITS = [60, 40, 30];
-const ALL_LETTER_LIMITS = [...LONG_LETTER_LIMITS, ...LETTER_LIMITS];
-
-/** The most letters of a command with which the cells fit side by side into a width. */
-export function fitLetters(cells: readonly CellContent[], width: number, scale: number): number {
-  return ALL_LETTER_LIMITS.find((letters) => measureCells(cells, letters, scale) <= width) ?? SHORT_LETTERS;
+function listVacant(columns: readonly LogColumn[], entryPx: number, roomPx: number): readonly LogColumn[] {
+  const last = columns.at(-1)?.to ?? 0;
+  const left = rightEdgeOf(columns, last);
+  const slots = Array.from({ length: entryPx > 0 ? Math.floor((roomPx - left) / entryPx) : 0 }, () => 1);
+  return lineUp(last + 1, left, slots, entryPx);
 }
 
-export function measureCells(cells: readonly CellContent[], letters: number, scale: number): number {
-  let width = 0;
-  for (const cell of cells) {
-    const wordsPx = countLetters(cell, letters) * LETTER_PX + (cell.isDuplicate ? DUPLICATE_PX : 0);
-    width += Math.ceil((CELL_FRAME_PX + String(cell.entry.term).length * DIGIT_PX + wordsPx) * scale);
-  }
-  return width;
-}
-
-/** The letters of East Asian scripts are about twice as wide as others. */
-function countLetters({ text, isLabel }: CellContent, most: number): number {
-  return isLabel ? text.length : Math.min(most, text.length + (text.match(/[\u2600-\uDBFF]/g)?.length ?? 0));
-}
-
-/** The width for each limit on the letters of a command. None if only snapshots cover the index. */
-function measureColumn(content: LogContent, index: number, limits: readonly number[]): readonly number[] {
-  const rows = content.logs.map((log) => findCells(content, log, index));
-  return limits
-    .map((letters) => Math.max(...rows.map((cells) => measureCells(cells, letters, content.scale))))
-    .filter((width) => width > 0);
-}
-
-function countPlainLetters(content: LogContent): number {
-  const cells = content.logs.flatMap((log) =>
-    [...Array.from({ length: PLAIN_ENTRIES }, (_, back) => lastIndexOf(log) - back), ...log.struck.keys()].flatMap(
-      (index) => findCells(content, log, index),
-    ),
-  );
-  return Math.max(MIN_PLAIN_LETTERS, ...cells.map((cell) => countLetters(cell, MAX_COMMAND_LETTERS)));
+/** Shares the rest of a full row among the entries with a text. */
+function widenEntries(columns: readonly LogColumn[], entryPx: number, roomPx: number): readonly LogColumn[] {
+  const slotsOf = ({ type, width }: LogColumn): number => (type === 'entry' ? Math.round(width / entryPx) : 0);
+  const slots = columns.reduce((sum, column) => sum + slotsOf(column), 0);
+  const morePx = Math.floor((roomPx - rightEdgeOf(columns, Infinity)) / Math.max(1, slots));
+  let right = 0;
+  return columns.map((column) => {
+    const width = column.width + slotsOf(column) * morePx;
+    right += width;
+    return { ...column, left: right - width, width };
+  });
 }

@@ -1,10 +1,10 @@
-import { SlidersHorizontal } from 'lucide-react';
+import { Ellipsis, Pencil } from 'lucide-react';
 import { Popover } from 'radix-ui';
-import { memo, type ReactNode } from 'react';
+import { memo } from 'react';
 import { nodesOf } from '../../../timeline/view/selectors.ts';
 import { lastIndexOf } from '../../../timeline/view/view.ts';
-import { usePlayground } from '../../state/hooks.ts';
-import { IconButton } from '../../widgets/button.tsx';
+import { useActions, usePlayground } from '../../state/hooks.ts';
+import { Button, IconButton } from '../../widgets/button.tsx';
 import { keepMovedFocus } from '../../widgets/keep-moved-focus.ts';
 import './log-options.css';
 
@@ -28,16 +28,15 @@ const progressMarks = [
 
 interface LogOptionsProps {
   readonly goTo: (index: number) => void;
-  /** Further controls. */
-  readonly children: ReactNode;
+  readonly canEdit: boolean;
 }
 
-/** The options of the logs, and the meaning of all marks. */
-export const LogOptions = memo(function LogOptions({ goTo, children }: LogOptionsProps) {
+/** The menu of the table: the editor of logs, the way to an index, and the meaning of all marks. */
+export const LogOptions = memo(function LogOptions({ goTo, canEdit }: LogOptionsProps) {
   return (
     <Popover.Root>
       <Popover.Trigger asChild>
-        <IconButton icon={SlidersHorizontal} label="Options and legend of the logs" />
+        <IconButton icon={Ellipsis} label="Options and legend of the logs" />
       </Popover.Trigger>
       <Popover.Portal>
         <Popover.Content
@@ -48,7 +47,7 @@ export const LogOptions = memo(function LogOptions({ goTo, children }: LogOption
           sideOffset={4}
           collisionPadding={8}
         >
-          {children}
+          {canEdit && <EditorButton />}
           <IndexField goTo={goTo} />
           <ul>
             {[...entryMarks, ...progressMarks].map(([mark, meaning]) => (
@@ -63,6 +62,22 @@ export const LogOptions = memo(function LogOptions({ goTo, children }: LogOption
     </Popover.Root>
   );
 });
+
+function EditorButton() {
+  const actions = useActions();
+  return (
+    <Popover.Close asChild>
+      <Button
+        className="log-edit"
+        icon={Pencil}
+        title="Type any logs, and see whether they can happen, who can win and what is safe"
+        onClick={() => actions.show('edit-logs')}
+      >
+        Analyze typed logs
+      </Button>
+    </Popover.Close>
+  );
+}
 
 /** Unfolds the entries from the typed index on. An index outside the logs leads to the nearest entry. */
 function IndexField({ goTo }: Pick<LogOptionsProps, 'goTo'>) {

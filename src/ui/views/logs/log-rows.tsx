@@ -10,7 +10,7 @@ import { isRemoved } from '../../../narration/moment/node-status.ts';
 import { GAP_PX, LogCells, type LogDrawing } from './log-cells.tsx';
 import type { LogPlace } from './log-details.tsx';
 import { rightEdgeOf } from './log-columns.ts';
-import { DIGIT_PX, SNAPSHOT_LETTER_PX } from './log-layout.ts';
+import { SNAPSHOT_LETTER_PX } from './log-layout.ts';
 import type { ShownLog } from './log-places.ts';
 import { isUnreachable } from '../../../narration/names/devices.ts';
 import { RoleMark, roleWord } from './role-mark.tsx';
@@ -23,6 +23,9 @@ import { tellsStorage } from '../../state/tells-storage.ts';
 import { isNodePointed } from '../pointing.ts';
 import { describePending, findPendingMembership } from '../stage/member-facts.ts';
 import { InspectionMarks } from './inspection-marks.tsx';
+
+/** A row of this height has room for a word below the name. */
+const TALL_ROW_PX = 40;
 
 interface LogRowsProps {
   readonly view: View;
@@ -87,6 +90,16 @@ const LogRow = memo(function LogRow(props: LogRowProps) {
   return (
     <div className={isGone || props.status === 'down' ? 'log-row down' : 'log-row'} role="row" data-node={node.id}>
       <LogName {...props} />
+      {drawing.termPx > 0 && (
+        <div className="log-terms" aria-hidden="true">
+          <span style={{ '--term': termColor(node.term, hues) } as CSSProperties}>{node.term}</span>
+        </div>
+      )}
+      {drawing.commitPx > 0 && (
+        <div className="log-commits" aria-hidden="true">
+          {props.status === 'down' ? '–' : node.commitIndex}
+        </div>
+      )}
       <div className="log-window">
         <LogSnapshot node={node} drawing={drawing} />
         <LogCells
@@ -96,12 +109,7 @@ const LogRow = memo(function LogRow(props: LogRowProps) {
           activeIndex={props.activeIndex}
         />
         {node.commitIndex > 0 && !hide.includes('commits') && (
-          <div
-            className="log-commit"
-            aria-hidden="true"
-            data-name={nameCommitBar(props)}
-            style={{ left: rightEdgeOf(columns, node.commitIndex) }}
-          />
+          <div className="log-commit" aria-hidden="true" style={{ left: rightEdgeOf(columns, node.commitIndex) }} />
         )}
         <InspectionMarks log={props.log} layout={drawing} />
         {matchIndex > 0 && (
@@ -122,17 +130,6 @@ const LogRow = memo(function LogRow(props: LogRowProps) {
     </div>
   );
 });
-
-/** The name of the bar, if the row has room for it behind the bar. */
-function nameCommitBar({ node, log, drawing, nextIndex }: LogRowProps): string | undefined {
-  const { commitIndex, receiving } = node;
-  const { columns, content, namesPx } = drawing;
-  const name = `commit ${commitIndex}`;
-  const isLast =
-    commitIndex === lastIndexOf(node) && !log.struck.has(commitIndex + 1) && (receiving ?? nextIndex) === undefined;
-  const endPx = namesPx + rightEdgeOf(columns, commitIndex) + name.length * DIGIT_PX * content.scale;
-  return isLast && endPx <= content.width ? name : undefined;
-}
 
 function LogName({ node, status, isGone, pending, drawing, activeIndex }: LogRowProps) {
   const color = termColor(node.term, drawing.hues);
@@ -164,7 +161,7 @@ function LogName({ node, status, isGone, pending, drawing, activeIndex }: LogRow
           color={color}
         />
       </span>
-      {absence !== undefined && drawing.plain?.isLow === false && (
+      {absence !== undefined && drawing.rowPx >= TALL_ROW_PX * drawing.scale && (
         <span className="log-role" aria-hidden="true">
           {isLost ? 'no news' : absence}
         </span>
@@ -175,11 +172,11 @@ function LogName({ node, status, isGone, pending, drawing, activeIndex }: LogRow
 }
 
 /** The snapshot as a block in place of the entries that it replaces, and the snapshot that the node is receiving. */
-function LogSnapshot({ node, drawing: { columns, hues, content } }: Pick<LogRowProps, 'node' | 'drawing'>) {
+function LogSnapshot({ node, drawing: { columns, hues, scale } }: Pick<LogRowProps, 'node' | 'drawing'>) {
   const { base, receiving } = node;
   const width = rightEdgeOf(columns, base.index);
   const words = describeSnapshot(node);
-  const fits = (text: string): boolean => (text.length + 1) * SNAPSHOT_LETTER_PX * content.scale <= width;
+  const fits = (text: string): boolean => (text.length + 1) * SNAPSHOT_LETTER_PX * scale <= width;
   return (
     <>
       {base.index > 0 && (

@@ -1,39 +1,39 @@
-import { Pencil } from 'lucide-react';
 import { type CSSProperties, useCallback, useState } from 'react';
 import { nodesOf } from '../../../timeline/view/selectors.ts';
 import { lastIndexOf } from '../../../timeline/view/view.ts';
 import { hasOnlyMessages } from '../../state/hidden-details.ts';
-import { useActions, usePlayground } from '../../state/hooks.ts';
+import { usePlayground } from '../../state/hooks.ts';
 import type { Opening } from './log-columns.ts';
 import { LogGrid } from './log-grid.tsx';
 import { LogOptions } from './log-options.tsx';
+import { noteRestarts } from './restart-note.ts';
 import { countOf } from '../../../base/text.ts';
-import { Button } from '../../widgets/button.tsx';
 import { useInspection } from '../../state/inspection.ts';
 import './logs.css';
 
 interface LogsPanelProps {
   readonly canEdit?: boolean;
-  /** True on a phone. The legend and the button below the logs are then in the options. */
+  /** True in a story, which has its own legend and no menu. */
+  readonly isGuided?: boolean;
+  /** True on a phone. The menu is then in the corner, and no line is below the table. */
   readonly isCompact?: boolean;
 }
 
-/** The logs of all nodes. Its height depends only on their number. */
-export function LogsPanel({ canEdit = false, isCompact = false }: LogsPanelProps) {
+/** The table of terms, logs and commit indexes. It fills its box. */
+export function LogsPanel({ canEdit = false, isGuided = false, isCompact = false }: LogsPanelProps) {
   const [opening, open] = useState<Opening>();
   const goTo = useCallback((index: number) => open({ index, step: 1 }), []);
   const untold = usePlayground(({ clock }) => clock.real?.unsupported.others?.['log']);
   const nodes = usePlayground(({ view }) => view.world.nodes.length);
   const isEmpty = usePlayground(({ view }) => nodesOf(view).every((node) => lastIndexOf(node) === 0));
-  // The line below the logs explains all that a new cluster shows.
-  const isNew = usePlayground(({ view }) => nodesOf(view).every((node) => lastIndexOf(node) <= 1));
+  const restarts = usePlayground(({ view }) => noteRestarts(view));
   const areLogsUnknown = usePlayground(hasOnlyMessages);
-  const edit = canEdit && <EditButton />;
-  const options = <LogOptions goTo={goTo}>{isCompact && edit}</LogOptions>;
+  const options = <LogOptions goTo={goTo} canEdit={canEdit} />;
   return (
     <section
       className="panel logs"
       aria-label="Logs"
+      data-guided={isGuided ? '' : undefined}
       data-compact={isCompact ? '' : undefined}
       style={{ '--nodes': nodes } as CSSProperties}
     >
@@ -41,45 +41,22 @@ export function LogsPanel({ canEdit = false, isCompact = false }: LogsPanelProps
         <CommitIndexes reason={untold} />
       ) : (
         <>
-          <LogGrid opening={opening} open={open} />
-          {isEmpty && (
+          <LogGrid isGuided={isGuided} opening={opening} open={open} />
+          {isEmpty && !isGuided && (
             <p className="log-empty">
               {areLogsUnknown ? 'This file does not tell the logs.' : 'Entries appear here when a leader appends them.'}
             </p>
           )}
-          {isCompact ? (
-            options
-          ) : (
+          {isCompact && options}
+          {!isCompact && !isGuided && (
             <div className="log-foot">
-              <p>
-                {!isEmpty && (
-                  <>
-                    <span>Number: term. </span>Filled: known to be committed.
-                  </>
-                )}
-              </p>
-              {!isNew && options}
-              {edit}
+              <p>{!isEmpty && (restarts ?? 'Filled: known to be committed.')}</p>
+              {options}
             </div>
           )}
         </>
       )}
     </section>
-  );
-}
-
-function EditButton() {
-  const actions = useActions();
-  return (
-    <Button
-      look="quiet"
-      className="log-edit"
-      icon={Pencil}
-      title="Type any logs, and see whether they can happen, who can win and what is safe"
-      onClick={() => actions.show('edit-logs')}
-    >
-      Edit logs
-    </Button>
   );
 }
 

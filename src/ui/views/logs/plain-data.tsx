@@ -5,7 +5,6 @@ import { StateGrid } from './state-grid.tsx';
 import { StoreComparison } from './store-comparison.ts';
 import { usePacedView } from './use-paced-view.ts';
 import './state.css';
-import './plain.css';
 
 /** The data of each node for a story: in large type, without the filter and the summary. */
 export function PlainData() {

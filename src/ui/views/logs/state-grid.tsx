@@ -3,7 +3,6 @@ import { type CSSProperties, memo, useMemo, useRef } from 'react';
 import type { NodeId } from '../../../raft/types.ts';
 import type { View } from '../../../timeline/view/view.ts';
 import { Tip } from '../../widgets/explained-text.tsx';
-import { LETTER_PX } from './log-layout.ts';
 import { shortenMiddle } from '../../../narration/names/shorten.ts';
 import { isUnreachable } from '../../../narration/names/devices.ts';
 import { usePlayground } from '../../state/hooks.ts';
@@ -15,6 +14,8 @@ import { useEmphasis } from '../../state/emphasis.ts';
 import { isNodePointed } from '../pointing.ts';
 import '../emphasis.css';
 
+/** The width of a letter of the monospaced typeface at 14 px. */
+const LETTER_PX = 8.4;
 const ROW_PX = 28;
 /** The limits of the columns, in letters. If the columns do not fit, the nodes scroll. */
 const MIN_KEY_LETTERS = 5;

@@ -54,7 +54,7 @@ function compareLog(
   }
 }
 
-function compareKeys(compare: Compare, { rows, removed, summary }: DrawnPanel, state: TrueState): void {
+function compareKeys(compare: Compare, { rows, removed, summary, hasNote }: DrawnPanel, state: TrueState): void {
   const shown = new Map(
     [...state].flatMap(([id, node]) =>
       node === undefined || node.status === 'down' || removed.includes(id) ? [] : [[id, node] as const],
@@ -62,7 +62,12 @@ function compareKeys(compare: Compare, { rows, removed, summary }: DrawnPanel, s
   );
   const nodes = [...shown.values()];
   const keys = [...new Set(nodes.flatMap(({ store }) => Object.keys(store)))].sort();
-  compare('the number of listed keys', rows.filter(({ key }) => keys.includes(key)).length, Math.min(2, keys.length));
+  compare(
+    'the listed keys that no node has',
+    rows.filter(({ key }) => !keys.includes(key)),
+    [],
+  );
+  if (!hasNote) compare('a key is listed', rows.length > 0, keys.length > 0);
   const newest = nodes.find((node) => nodes.every(({ lastApplied }) => lastApplied <= node.lastApplied))?.store ?? {};
   for (const { key, groups } of rows) {
     compare(`the newest value of ${key}`, groups[0]?.value, newest[key]);

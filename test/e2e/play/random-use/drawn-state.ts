@@ -26,6 +26,8 @@ export interface DrawnPanel {
   /** The keys that changed last, each with its values. */
   readonly rows: readonly { key: string; groups: readonly { value: string | undefined; holders: string }[] }[];
   readonly summary: string;
+  /** A note about restarted nodes can take the only line of the keys. */
+  readonly hasNote: boolean;
 }
 
 export interface Look {
@@ -80,6 +82,7 @@ export async function lookAtPage(): Promise<Look> {
       })),
     })),
     summary: textOf('.state-summary'),
+    hasNote: all('.key-note').length > 0,
   };
   return {
     run,

@@ -50,7 +50,7 @@ describe('the logs panel', () => {
       expect(indexesIn(root).at(-1)).toBe(10_000);
       for (const index of indexesIn(root)) seen.add(index);
     }
-    expect(seen.size).toBeGreaterThan(folded.length + 9);
+    expect(seen.size).toBeGreaterThanOrEqual(folded.length + 9);
     expect(Math.min(...seen)).toBe(10_001 - seen.size);
     await screen?.click(root.querySelector('.log-refold'));
     expect(indexesIn(root)).toEqual(folded);

@@ -6,16 +6,16 @@ import { drawRun } from '../../../../src/sim/fuzz/draw-run.ts';
 import { playRun } from '../../../../src/sim/simulator.ts';
 import { fold, initialView } from '../../../../src/timeline/view/fold.ts';
 import { lastIndexOf, termAt } from '../../../../src/timeline/view/view.ts';
-import { type LogLayout, layOutLogs, LETTER_PX } from '../../../../src/ui/views/logs/log-layout.ts';
+import { type LogLayout, layOutLogs } from '../../../../src/ui/views/logs/log-layout.ts';
 import type { ShownLog } from '../../../../src/ui/views/logs/log-places.ts';
 import { ShownLogs } from '../../../../src/ui/views/logs/shown-logs.ts';
 import { listSeeds } from '../../../support/scale.ts';
 
 /** The panel is at least this wide in a window of 1366 x 650. */
-const LAPTOP_PX = 480;
+const LAPTOP_PX = 573;
 
 const layOut = (logs: readonly ShownLog[], width = LAPTOP_PX): LogLayout =>
-  layOutLogs({ logs, width, scale: 1, labels: {} });
+  layOutLogs({ logs, width, height: 204, scale: 1, labels: {} });
 
 /** Compares all entries of all pairs of logs. */
 function findPartings(logs: readonly ShownLog[]): readonly number[] {
@@ -42,13 +42,13 @@ function findHidden({ columns, content: { logs } }: LogLayout, partings: readonl
   ];
 }
 
-function findMistakes(logs: readonly ShownLog[]): readonly string[] {
+function findMistakes(logs: readonly ShownLog[], enoughPx = 439): readonly string[] {
   const partings = findPartings(logs);
-  return [110, 140, 170, 220, 390, LAPTOP_PX].flatMap((width) => {
+  return [160, 190, 220, 270, 439, LAPTOP_PX].flatMap((width) => {
     const layout = layOut(logs, width);
-    const { columns, namesPx, gutterPx, places } = layout;
+    const { columns, roomPx, places } = layout;
     const [newest = [], parted = [], commits = [], ends = []] = findHidden(layout, partings);
-    const sparePx = width - namesPx - gutterPx - columns.reduce((sum, column) => sum + column.width, 0);
+    const sparePx = roomPx - columns.reduce((sum, column) => sum + column.width, 0);
     const squares = [places.newest, ...partings];
     const hasOnlyEdgesAt = (indexes: readonly number[]): boolean =>
       columns.slice(0, -1).every(({ to }) => indexes.includes(to) || squares.includes(to) || squares.includes(to + 1));
@@ -58,7 +58,7 @@ function findMistakes(logs: readonly ShownLog[]): readonly string[] {
         ({ from, to }, at) => from <= to && from === (columns[at - 1]?.to ?? 0) + 1,
       ),
       'the partings are the true ones': new Set([...partings, ...places.partings]).size === new Set(partings).size,
-      'the newest entry is shown': newest.length === 0 || width === 110,
+      'the newest entry is shown': newest.length === 0 || width === 160,
       // A parting needs the room of a square and a thin fold. Less than that can remain for three edges.
       'partings come before commits and ends':
         parted.length === 0 ||
@@ -67,7 +67,7 @@ function findMistakes(logs: readonly ShownLog[]): readonly string[] {
       'ends come before all else':
         ends.length === 0 ||
         (hasOnlyEdgesAt([...places.commits, ...places.ends]) && columns.every(({ type }) => type !== 'entry')),
-      'five logs show all places': width < 390 || logs.length > 5 || [...parted, ...commits, ...ends].length === 0,
+      'five logs show all places': width < enoughPx || logs.length > 5 || [...parted, ...commits, ...ends].length === 0,
     };
     return Object.entries(rules).flatMap(([rule, holds]) => (holds ? [] : `at ${width} px: ${rule}`));
   });
@@ -124,7 +124,7 @@ test('five long logs that all part, commit and end at different places show all 
           () => 'greeting=Hello there everyone',
         ),
       );
-      expect(findMistakes(logs)).toEqual([]);
+      expect(findMistakes(logs, LAPTOP_PX)).toEqual([]);
     }),
     { numRuns: 20 },
   );
@@ -142,22 +142,23 @@ test('a layout of 10,000 entries reads hardly more of them than one of 100', () 
   expect(countReads(10_000)).toBeLessThan(1.5 * countReads(100));
 });
 
-test('a long command widens only its own column', () => {
-  const { columns } = layOut([
+const describeColumns = ({ columns }: LogLayout): string =>
+  columns.map(({ type, from, to }) => ({ entry: `${to}`, square: `(${to})`, fold: `[${from}-${to}]` })[type]).join(' ');
+
+test('entries have one width, and empty places of that width fill the row', () => {
+  const { columns, vacant, roomPx } = layOut([
     makeLog(
       1,
-      4,
-      4,
+      2,
+      2,
       () => 1,
-      (index) => (index === 4 ? 'city=Amsterdam' : 'x=1'),
+      (index) => (index === 2 ? 'city=Rome' : 'x=1'),
     ),
   ]);
-  expect(columns.map(({ type, width }) => `${type} ${width}`)).toEqual([
-    'entry 52',
-    'entry 52',
-    'entry 52',
-    'entry 145',
-  ]);
+  const all = [...columns, ...vacant];
+  expect(all.map(({ to }) => to)).toEqual([1, 2, 3, 4]);
+  expect(new Set(all.map(({ width }) => width)).size).toBe(1);
+  expect(roomPx - 4 * (all[0]?.width ?? 0)).toBeLessThan(4);
 });
 
 test('logs that differ and then agree again, as with a broken rule, show where they differ', () => {
@@ -165,18 +166,47 @@ test('logs that differ and then agree again, as with a broken rule, show where t
   expect(layOut(logs).columns).toContainEqual(expect.objectContaining({ type: 'entry', from: 80 }));
 });
 
-test('old no-ops leave their room to the writes, unless a person opens them or a story shows them', () => {
-  const written = makeLog(1, 6, 6, () => 1);
+/** A log with writes at the given indexes, and no-ops at all others. */
+function makeMixedLog(length: number, writes: readonly number[]): ShownLog {
+  const written = makeLog(1, length, length, () => 1);
   const log = written.log.map((entry): Entry =>
-    [2, 4].includes(entry.index) ? entry : { type: 'no-op', index: entry.index, term: 1 },
+    writes.includes(entry.index) ? entry : { type: 'no-op', index: entry.index, term: 1 },
   );
-  const content = { logs: [{ ...written, log }], width: 390, scale: 1, labels: {} };
-  const worded = [
-    content,
-    { ...content, opening: { index: 1, step: 1 } as const },
-    { ...content, plainHeight: 200, width: 800 },
-  ].map((one) => layOutLogs(one).columns.flatMap(({ type, to }) => (type === 'entry' ? to : [])));
-  expect(worded).toEqual([[2, 4, 6], expect.arrayContaining([1, 3]), [1, 2, 3, 4, 5, 6]]);
+  return { ...written, log };
+}
+
+test('entries fold only when the row is full, and then the writes keep their texts', () => {
+  expect(describeColumns(layOut([makeMixedLog(6, [2])]))).toBe('1 2 3 4 5 6');
+  expect(describeColumns(layOut([makeMixedLog(7, [2, 4])]))).toBe('(1) 2 3 4 5 6 7');
+  expect(describeColumns(layOut([makeMixedLog(30, [2])]))).toMatch(/^\(1\) 2 \[3-/);
+});
+
+test('in any log, a no-op has its text only if all writes have theirs, and a row that folds has no room for an entry', () => {
+  const logs = fc.tuple(fc.integer({ min: 1, max: 30 }), fc.array(fc.integer({ min: 1, max: 30 })));
+  fc.assert(
+    fc.property(logs, fc.integer({ min: 320, max: 900 }), ([length, writes], width) => {
+      const { columns, vacant, roomPx, scale } = layOut([makeMixedLog(length, writes)], width);
+      const worded = columns.flatMap(({ type, to }) => (type === 'entry' ? to : []));
+      const foldsWrite = writes.some((index) => index <= length && !worded.includes(index));
+      expect(worded.filter((index) => foldsWrite && !writes.includes(index))).toEqual([]);
+      if (worded.length === length) return;
+      expect(vacant).toEqual([]);
+      expect(length * 60 * scale).toBeGreaterThan(roomPx);
+    }),
+    { seed: 1 },
+  );
+});
+
+test('a person can open folded no-ops', () => {
+  const content = { logs: [makeMixedLog(30, [2])], width: 390, height: 144, scale: 1, labels: {} };
+  expect(describeColumns(layOutLogs({ ...content, opening: { index: 9, step: 1 } }))).toContain(' 9 10 ');
+});
+
+test('five logs of six labelled entries fit a phone, and have large type on a laptop', () => {
+  const logs = [1, 2, 3, 4, 5].map((id) => makeLog(id, 6, 6, () => 1));
+  const content = { logs, scale: 1, labels: { 'x=1': 'Ann pays 5' } };
+  expect(describeColumns(layOutLogs({ ...content, width: 374, height: 170 }))).toBe('1 2 3 4 5 6');
+  expect(14 * layOutLogs({ ...content, width: 900, height: 250 }).scale).toBeGreaterThanOrEqual(18);
 });
 
 test('a long command is whole if there is room to spare', () => {
@@ -190,5 +220,5 @@ test('a long command is whole if there is room to spare', () => {
       () => text,
     ),
   ]);
-  expect(columns[0]?.width).toBeGreaterThan(text.length * LETTER_PX);
+  expect(columns[0]?.width).toBeGreaterThan(text.length * 8);
 });

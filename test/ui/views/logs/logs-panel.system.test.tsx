@@ -15,9 +15,28 @@ describe('the logs', () => {
     const rows = [...root.querySelectorAll('.log-row')];
     expect(rows).toHaveLength(5);
     for (const row of rows) {
-      expect(texts(row.querySelectorAll('.log-cell'))).toEqual(['1', '1x=5']);
+      expect(texts(row.querySelectorAll('.log-cell'))).toEqual(['1no-op', '1x=5']);
       expect(row.querySelectorAll('.uncommitted, .volatile, .gone')).toHaveLength(0);
     }
+  });
+
+  test('each row has the term and the commit index, and a line explains the dashed entries of a restarted node', async () => {
+    const drawn = await withKey(<LogsPanel />);
+    const id = leaderIn(drawn) === 'n1' ? 'n2' : 'n1';
+    const read = () => [
+      ...texts(drawn.root.querySelectorAll(`[data-node=${id}] > :is(.log-terms, .log-commits)`)),
+      drawn.text('.log-foot > p'),
+    ];
+    const legend = 'Filled: known to be committed.';
+    expect(read()).toEqual(['1', '2', legend]);
+    await drawn.control.kill(id);
+    await drawn.playTo(2_100);
+    expect(read()).toEqual(['1', '–', legend]);
+    await drawn.control.revive(id);
+    await drawn.frame();
+    expect(read()).toEqual(['1', '0', `${id} restarted, and must learn what is committed.`]);
+    await drawn.playTo(2_600);
+    expect(read()).toEqual(['1', '2', legend]);
   });
 
   test('an entry that only an isolated leader has is dashed, and struck out when another leader overwrites it', async () => {
@@ -34,6 +53,8 @@ describe('the logs', () => {
     await drawn.playTo(4_300);
     expect(texts(oldRow()?.querySelectorAll('.gone') ?? [])).toContain('1lost=1');
     await drawn.playTo(9_000);
+    expect(oldRow()?.querySelectorAll('.gone')).toHaveLength(1);
+    await drawn.playTo(36_000);
     expect(oldRow()?.querySelectorAll('.gone')).toHaveLength(0);
     await isolatedWrite;
   });
@@ -82,6 +103,8 @@ describe('the logs', () => {
     await drawn.control.kill(old);
     // The next leader commits another entry at the same index.
     await drawn.playTo(9_000);
+    expect(oldRow()?.querySelectorAll('.gone')).toHaveLength(1);
+    await drawn.playTo(36_000);
     await isolatedWrite;
     for (const id of ['n1', 'n2', 'n3', 'n4', 'n5']) if (id !== old) await drawn.control.kill(id);
     await drawn.frame();
@@ -169,6 +192,6 @@ describe('the logs', () => {
     await drawn.control.kill(old);
     await drawn.playTo(4_500);
     const cells = drawn.root.querySelectorAll(`[data-node=${leaderIn(drawn)}] .log-cell > :not(.log-term)`);
-    expect(texts(cells)).toEqual(['x=5', 'x=5', 'x=5', 'duplicate']);
+    expect(texts(cells)).toEqual(['no-op', 'x=5', 'x=5', 'no-op', 'x=5', 'duplicate']);
   });
 });

@@ -1,0 +1,21 @@
+import { listed } from '../../../base/text.ts';
+import { nodesOf } from '../../../timeline/view/selectors.ts';
+import type { View } from '../../../timeline/view/view.ts';
+import { isCommitted } from './log-details.tsx';
+
+const MAX_NAMED_NODES = 2;
+
+/** Explains why committed entries are dashed on nodes that have restarted and have not learned a commit index since. */
+export function noteRestarts(view: View): string | undefined {
+  const ids = nodesOf(view)
+    .filter(({ id, base, log, commitIndex }) => {
+      const machine = view.world.machines[id];
+      const first = log.first();
+      if (machine === undefined || machine.status === 'down' || first === undefined) return false;
+      return machine.incarnation > 1 && commitIndex <= base.index && isCommitted(first, 0, view.committed);
+    })
+    .map(({ id }) => id);
+  if (ids.length === 0) return undefined;
+  const nodes = ids.length > MAX_NAMED_NODES ? `${ids.length} nodes` : listed(ids);
+  return `${nodes} restarted, and must learn what is committed.`;
+}

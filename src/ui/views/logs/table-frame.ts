@@ -1,0 +1,56 @@
+import type { Detail } from '../../../narration/names/story-terms.ts';
+
+// All sizes are in pixels. logs.css has the same heights.
+
+/** The width of a digit of a term or an index, at the usual size of the type. */
+export const DIGIT_PX = 8.6;
+const HEADS_PX = 24;
+const MAX_ROW_PX = 52;
+/** The type grows in a table whose rows are higher and longer than this. */
+const USUAL_ROW_PX = 30;
+const USUAL_WIDTH_PX = 580;
+const MAX_GROWTH = 1.4;
+const NARROW_PX = 440;
+
+export interface TableRoom {
+  readonly width: number;
+  readonly height: number;
+  /** The least factor for the size of the type. */
+  readonly scale: number;
+  readonly hide?: readonly Detail[];
+}
+
+interface TableContent {
+  readonly nodes: number;
+  readonly nameLetters: number;
+  /** The digits of the highest term of a node, and of the highest index. */
+  readonly termDigits: number;
+  readonly indexDigits: number;
+}
+
+/** The parts of a row around its entries. */
+export interface TableFrame {
+  /** The factor for the size of the type. */
+  readonly scale: number;
+  readonly rowPx: number;
+  readonly gutterPx: number;
+  /** The width of all that is left of the entries: the gutter, the name and the term. */
+  readonly namesPx: number;
+  /** The widths of the two columns of numbers. A hidden column has 0. */
+  readonly termPx: number;
+  readonly commitPx: number;
+}
+
+export function measureFrame({ width, height, scale: least, hide = [] }: TableRoom, content: TableContent): TableFrame {
+  const sharePx = (height - HEADS_PX * least) / Math.max(1, content.nodes);
+  const scale = Math.max(least, Math.min(MAX_GROWTH, sharePx / USUAL_ROW_PX, width / USUAL_WIDTH_PX));
+  const rowPx = Math.min(MAX_ROW_PX * scale, sharePx);
+  const isNarrow = width < NARROW_PX * least;
+  const gutterPx = isNarrow ? 8 : 20;
+  const measure = (detail: Detail, digits: number, leastPx: number): number =>
+    hide.includes(detail) ? 0 : Math.round(Math.max(leastPx, digits * DIGIT_PX + 12) * scale);
+  const termPx = measure('terms', content.termDigits, isNarrow ? 26 : 38);
+  const commitPx = measure('commits', content.indexDigits, isNarrow ? 26 : 48);
+  const namesPx = gutterPx + Math.round((content.nameLetters * 9 + (isNarrow ? 20 : 26)) * scale) + termPx;
+  return { scale, rowPx, gutterPx, namesPx, termPx, commitPx };
+}
