@@ -3,20 +3,34 @@ import type { Entry } from '../../../raft/types.ts';
 import { termColor } from '../../../timeline/view/term-hues.ts';
 import { entryAt, isInSnapshot, lastIndexOf, type NodeView, type View } from '../../../timeline/view/view.ts';
 import { isCommitted } from '../../views/logs/log-details.tsx';
-import { type Column, type LogsLayout, MARGIN, NAMES_WIDTH, ROW_HEIGHT, TOP } from './logs-layout.ts';
+import {
+  type Column,
+  COMMITS_WIDTH,
+  type LogsLayout,
+  MARGIN,
+  NAMES_WIDTH,
+  ROW_HEIGHT,
+  TERMS_WIDTH,
+  TOP,
+} from './logs-layout.ts';
 
 const CELL_HEIGHT = 36;
 const GAP = 4;
+const TERMS_X = MARGIN + NAMES_WIDTH - TERMS_WIDTH / 2;
 const soft = { fill: 'var(--ink-soft)' };
 
-/** The last entries of all logs, one row per node and one column per index. */
+/** The table of the screen: a row for each node, with its term, its last entries and its commit index. */
 export function LogsDrawing({ view, layout }: { readonly view: View; readonly layout: LogsLayout }) {
   const { rows, columns, width, height } = layout;
+  const commitsX = width - MARGIN - COMMITS_WIDTH / 2;
   return (
     <svg width={width} height={height} style={{ fontSize: 14, fill: 'var(--ink)', fontFamily: 'var(--sans)' }}>
       <g style={{ ...soft, fontSize: 12 }}>
-        <text x={MARGIN} y={TOP - 10}>
-          index
+        <text x={TERMS_X} y={TOP - 10} textAnchor="middle">
+          term
+        </text>
+        <text x={commitsX} y={TOP - 10} textAnchor="middle">
+          commit
         </text>
         {columns.map(({ index, left, width: room }) => (
           <text key={index} x={left + (room - GAP) / 2} y={TOP - 10} textAnchor="middle">
@@ -26,11 +40,14 @@ export function LogsDrawing({ view, layout }: { readonly view: View; readonly la
       </g>
       {rows.map((node, row) => (
         <g key={node.id} transform={`translate(0 ${TOP + row * ROW_HEIGHT})`}>
-          <LogRow row={row} node={node} view={view} columns={columns} />
+          <LogRow row={row} node={node} view={view} columns={columns} commitsX={commitsX} />
         </g>
       ))}
+      <text x={MARGIN} y={height - 28} style={soft}>
+        Colour and number are the term. The bar is the commit index.
+      </text>
       <text x={MARGIN} y={height - 8} style={soft}>
-        Filled entries are committed. The bar is the commit index. Colour and number are the term.
+        Filled entries are known to be committed. Dashed entries are only stored.
       </text>
     </svg>
   );
@@ -41,11 +58,15 @@ interface LogRowProps {
   readonly node: NodeView;
   readonly view: View;
   readonly columns: readonly Column[];
+  readonly commitsX: number;
 }
 
-function LogRow({ row, node, view, columns }: LogRowProps) {
+function LogRow({ row, node, view, columns, commitsX }: LogRowProps) {
   const { id, role, term, base, commitIndex } = node;
   const isDown = view.world.machines[id]?.status === 'down';
+  const absence = view.world.machines[id]?.isUnreachable === true ? 'silent' : 'down';
+  const hue = termColor(term, view.termHues);
+  const termWidth = Math.max(24, 10 + 9 * String(term).length);
   const left = MARGIN + NAMES_WIDTH;
   const endOf = (wanted: number): number | undefined => {
     const column = columns.find(({ index }) => index === wanted);
@@ -57,14 +78,19 @@ function LogRow({ row, node, view, columns }: LogRowProps) {
       <text x={MARGIN} y={24} style={{ fontSize: 16, fontWeight: 600, ...(isDown && soft) }}>
         {id}
       </text>
-      {isDown && (
-        <text x={left - 10} y={23} textAnchor="end" style={soft}>
-          {view.world.machines[id]?.isUnreachable === true ? 'silent' : 'down'}
-        </text>
-      )}
-      {!isDown && role === 'leader' && (
-        <Crown x={left - 34} y={9} size={18} style={{ stroke: termColor(term, view.termHues) }} />
-      )}
+      {!isDown && role === 'leader' && <Crown x={left - TERMS_WIDTH - 22} y={9} size={18} style={{ stroke: hue }} />}
+      <rect x={TERMS_X - termWidth / 2} y={6} width={termWidth} height={24} rx={12} style={{ fill: hue }} />
+      <text x={TERMS_X} y={23} textAnchor="middle" style={{ fill: 'var(--on-term)', fontWeight: 700 }}>
+        {term}
+      </text>
+      <text x={commitsX} y={23} textAnchor="middle" style={isDown ? soft : { fontSize: 16, fontWeight: 700 }}>
+        {isDown ? absence : commitIndex}
+      </text>
+      {columns
+        .filter(({ index }) => index > lastIndexOf(node))
+        .map(({ index, left: x, width }) => (
+          <rect key={index} x={x} width={width - GAP} height={CELL_HEIGHT} rx={6} style={{ fill: 'var(--wash)' }} />
+        ))}
       {lastIndexOf(node) < (columns[0]?.index ?? 1) && (
         <text x={left + 8} y={23} style={soft}>
           {lastIndexOf(node) === 0 ? 'empty' : `ends at index ${lastIndexOf(node)}`}
@@ -127,13 +153,12 @@ function EntryCell({ entry, text, column, color, isFilled }: EntryCellProps) {
           fill: isFilled ? color : 'none',
         }}
       />
-      <text x={7} y={15} style={{ fill: isFilled ? 'var(--on-term)' : color, fontSize: 12, fontWeight: 600 }}>
+      <text x={7} y={23} style={{ fill: isFilled ? 'var(--on-term)' : color, fontWeight: 700 }}>
         {entry.term}
       </text>
       <text
-        x={(width + column.termWidth) / 2}
+        x={12 + 9 * String(entry.term).length}
         y={23}
-        textAnchor="middle"
         style={{ fill: isFilled ? 'var(--on-term)' : 'var(--ink)', fontFamily: 'var(--mono)', fontWeight: 600 }}
       >
         {text}

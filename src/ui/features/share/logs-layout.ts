@@ -4,17 +4,20 @@ import { entryBrief } from '../../views/logs/log-details.tsx';
 import { oneLine } from '../../../base/text.ts';
 
 export const MARGIN = 24;
-export const NAMES_WIDTH = 84;
+export const NAMES_WIDTH = 108;
+/** The columns of the terms, which is a part of `NAMES_WIDTH`, and of the commit indexes. */
+export const TERMS_WIDTH = 44;
+export const COMMITS_WIDTH = 60;
 /** Where the first row starts. */
 export const TOP = 44;
-export const ROW_HEIGHT = 44;
-const KEY_HEIGHT = 32;
-const MIN_WIDTH = 600;
+export const ROW_HEIGHT = 40;
+const KEY_HEIGHT = 52;
+const MIN_WIDTH = 680;
 const MAX_WIDTH = 1_200;
 const MIN_COLUMN_WIDTH = 76;
 /** The room beside the text of an entry. */
-const PADDING = 24;
-const DIGIT_WIDTH = 8;
+const PADDING = 22;
+const DIGIT_WIDTH = 9;
 /** The most characters of a key or a value. Longer ones end with an ellipsis. */
 const MAX_CHARACTERS = 40;
 
@@ -22,8 +25,6 @@ export interface Column {
   readonly index: number;
   readonly left: number;
   readonly width: number;
-  /** The room of the longest term in the column. */
-  readonly termWidth: number;
   /** The command of each row. */
   readonly texts: readonly string[];
 }
@@ -36,29 +37,31 @@ export interface LogsLayout {
   readonly height: number;
 }
 
-/** Makes each column as wide as its entries need, and takes as many of the last ones as fit. `measure` returns the width of a text. */
+/**
+ * Takes as many of the last entries as fit, all as wide as the widest one. Empty places follow short logs. `measure` returns
+ * the width of a text.
+ */
 export function layOutLogs(view: View, firstVoters: number | undefined, measure: (text: string) => number): LogsLayout {
   const rows = nodesOf(view);
-  const sizes: Omit<Column, 'left'>[] = [];
-  let used = 2 * MARGIN + NAMES_WIDTH;
-  for (let index = Math.max(0, ...rows.map(lastIndexOf)); index >= 1; index -= 1) {
+  const frame = 2 * MARGIN + NAMES_WIDTH + COMMITS_WIDTH;
+  const last = Math.max(0, ...rows.map(lastIndexOf));
+  const textsAt = (index: number): readonly string[] => rows.map((node) => entryText(node, index, firstVoters));
+  let [taken, width] = [0, MIN_COLUMN_WIDTH];
+  for (let index = last; index >= 1; index -= 1) {
     const entries = rows.flatMap((node) => entryAt(node, index) ?? []);
     const termWidth = DIGIT_WIDTH * Math.max(1, ...entries.map(({ term }) => String(term).length));
-    const texts = rows.map((node) => entryText(node, index, firstVoters));
-    const textWidth = Math.max(0, ...texts.map(measure));
-    const width = Math.max(MIN_COLUMN_WIDTH, Math.ceil(textWidth) + termWidth + PADDING);
-    if (sizes.length > 0 && used + width > MAX_WIDTH) break;
-    sizes.unshift({ index, width, termWidth, texts });
-    used += width;
+    const needed = Math.max(width, Math.ceil(Math.max(0, ...textsAt(index).map(measure))) + termWidth + PADDING);
+    if (taken > 0 && frame + (taken + 1) * needed > MAX_WIDTH) break;
+    [taken, width] = [taken + 1, needed];
     // Earlier entries are compacted or not loaded.
     if (entries.length === 0) break;
   }
-  let right = MARGIN + NAMES_WIDTH;
-  const columns = sizes.map((size) => {
-    right += size.width;
-    return { ...size, left: right - size.width };
+  const count = Math.max(taken, Math.ceil((MIN_WIDTH - frame) / width));
+  const columns = Array.from({ length: count }, (_, at) => {
+    const index = last - taken + 1 + at;
+    return { index, left: MARGIN + NAMES_WIDTH + at * width, width, texts: textsAt(index) };
   });
-  return { rows, columns, width: Math.max(MIN_WIDTH, used), height: TOP + rows.length * ROW_HEIGHT + KEY_HEIGHT };
+  return { rows, columns, width: frame + count * width, height: TOP + rows.length * ROW_HEIGHT + KEY_HEIGHT };
 }
 
 /** Unlike the screen, a picture has no tooltip for the rest of a key or a value. */
