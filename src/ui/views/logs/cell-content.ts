@@ -68,7 +68,7 @@ export function measureWrapped({ text }: CellContent, scale: number): number {
   return Math.ceil(EDGES_PX + Math.ceil(text.length * 0.6) * LABEL_SHARE * LEAST_TEXT_PX * scale) - 2;
 }
 
-export interface FittedText {
+interface FittedText {
   readonly text: string;
   readonly textPx: number;
   readonly isWrapped: boolean;

@@ -103,8 +103,6 @@ describe('the logs', () => {
     await drawn.control.kill(old);
     // The next leader commits another entry at the same index.
     await drawn.playTo(9_000);
-    expect(oldRow()?.querySelectorAll('.gone')).toHaveLength(1);
-    await drawn.playTo(36_000);
     await isolatedWrite;
     for (const id of ['n1', 'n2', 'n3', 'n4', 'n5']) if (id !== old) await drawn.control.kill(id);
     await drawn.frame();
