@@ -7,6 +7,7 @@ import {
   chooseForNode,
   goToPlace,
   openShare,
+  runCommand,
   saveExport,
   saveShared,
   writeUntilCommitted,
