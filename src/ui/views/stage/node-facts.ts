@@ -17,7 +17,7 @@ export function summarizeNode(node: NodeView, machine: Machine | undefined): rea
   return [`${role.charAt(0).toUpperCase()}${role.slice(1)}.`, ...(fault === '' ? [] : [fault])];
 }
 
-/** Returns the notes about a node at the moment shown. */
+/** Returns the notes about a node at the moment shown. The tab Node has its role and its votes above them. */
 export function nodeFacts(
   node: NodeView,
   machine: Machine | undefined,
@@ -30,15 +30,13 @@ export function nodeFacts(
   if (node.halted !== undefined) lines.push(node.halted);
   if (machine?.failure !== undefined) lines.push(machine.failure);
   lines.push(...machineFacts(node.id, machine));
-  if (isDown) return [...lines, 'Data that was not yet on its disk is lost.', ...snapshotFacts(node)];
-  if (node.role === 'pre-candidate') lines.push('Asks for pre-votes.');
+  if (isDown) return [...lines, ...snapshotFacts(node)];
   if (node.role === 'candidate' || node.role === 'pre-candidate') lines.push(votesFact(node, rules));
   if (node.transferTo !== undefined) lines.push(`Transfers its leadership to ${node.transferTo}.`);
   if (node.role === 'follower') {
-    const voted = node.votedFor === undefined ? '' : `Voted for ${node.votedFor}. `;
     // Such a file does not tell whom a node follows either.
     const leaderless = hasStorage ? 'Knows no leader yet.' : 'The file does not tell whom it follows.';
-    lines.push(node.leader === undefined ? `${voted}${leaderless}` : `Follows ${node.leader}.`);
+    lines.push(node.leader === undefined ? leaderless : `Follows ${node.leader}.`);
   }
   const hasElectionTimer =
     node.halted === undefined && !node.isRemoved && node.role !== 'leader' && isVoter(node.configuration, node.id);
@@ -54,13 +52,9 @@ function votesFact(node: NodeView, rules: Rules): string {
   if (!tellsVotes(node)) return 'The votes of the others are unknown.';
   const unit = node.role === 'candidate' ? 'vote' : 'pre-vote';
   const votersWith = (vote: boolean): readonly string[] =>
-    Object.keys(node.votes)
-      .filter((id) => node.votes[id] === vote)
-      .map((id) => (id === node.id ? 'itself' : id));
+    Object.keys(node.votes).filter((id) => node.votes[id] === vote);
   const [granted, refused] = [votersWith(true), votersWith(false)];
-  const answers =
-    (granted.length > 0 ? ` Granted by ${listed(granted)}.` : '') +
-    (refused.length > 0 ? ` Refused by ${listed(refused)}.` : '');
+  const answers = refused.length > 0 ? ` Refused by ${listed(refused)}.` : '';
   // A trace need not say who the voters are.
   return `${votes.length === 0 ? pluralize(granted.length, unit) : describeTallies(votes, unit)}.${answers}`;
 }

@@ -68,7 +68,7 @@ test('the notes on a candidate count its votes, unless another program runs it t
   const candidate = { ...node, role: 'candidate', votes: { n1: true }, configuration } as const;
   const factsOf = (commitIndex: number): readonly string[] =>
     nodeFacts({ ...candidate, commitIndex }, world.machines['n1'], 0);
-  expect(factsOf(0)).toContain('1 vote, needs 2. Granted by itself.');
+  expect(factsOf(0)).toContain('1 vote, needs 2.');
   // It tells its commit index, but not its log.
   expect(factsOf(7)).toContain('The votes of the others are unknown.');
 });
