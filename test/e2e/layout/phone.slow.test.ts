@@ -117,7 +117,7 @@ it('the leader keeps its crown among 25 nodes on a phone, where no node has a la
   await page.locator('.stage [data-node=n25]').waitFor();
   await page.locator('.stage [data-role=leader]').waitFor();
   expect(await page.locator('.stage [data-role=leader] .lucide-crown').count()).toBe(1);
-  expect(await page.locator('.stage :is(.node-role, .node-commit)').count()).toBe(0);
+  expect(await page.locator('.stage :is(.node-role, .node-detail)').count()).toBe(0);
 });
 
 it('a phone shows all nodes of the first challenge between its card and the clock', async () => {

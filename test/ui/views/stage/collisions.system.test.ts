@@ -19,7 +19,7 @@ import { measureMajorityMark } from '../../../../src/ui/widgets/majority-mark.ts
 
 /** The stage in each window. Its height depends on the panels around it. */
 const stages = [
-  { window: '390 x 664', width: 390, heights: [260, 290], needsRoles: false },
+  { window: '390 x 664', width: 390, heights: [216, 260, 290, 312], needsRoles: false },
   { window: '1366 x 650', width: 792, heights: [406, 422, 440], needsRoles: true },
   { window: '1920 x 1080', width: 1114, heights: [720, 771], needsRoles: true },
 ];
@@ -68,7 +68,8 @@ describe.each(stages)('In a window of $window', ({ width, heights, needsRoles })
           expect
             .soft(listCollisions(scene, { x: 0, y: 0, width: width / zoom, height: height / zoom }), name)
             .toEqual([]);
-          expect.soft(scene.nodeRadius, `terms, ${name}`).toBeGreaterThanOrEqual(MIN_TERM_RADIUS);
+          // Below an open tab, the stage of a phone is too low for the terms of many nodes.
+          if (height >= 260) expect.soft(scene.nodeRadius, `terms, ${name}`).toBeGreaterThanOrEqual(MIN_TERM_RADIUS);
           if (needsRoles) expect.soft(scene.labels, `roles, ${name}`).not.toBe('none');
         }
       }

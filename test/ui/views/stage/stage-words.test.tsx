@@ -148,21 +148,30 @@ describe('The headline and the caption', () => {
     expect(caption()).toBe(`${others[2]} is down, but 3 of 5 are enough to go on.`);
   });
 
-  it.each([true, false])(
-    'offer pre-vote only where another run can open, and only beside the change of leader: %s',
-    async (canOpenRuns) => {
-      await screen.dispose();
-      screen = await drawScreen(<Caption canOpenRuns={canOpenRuns} />);
-      await screen.playTo(1_000);
-      await perform(() => screen.control.isolate(others[0]), 1_000);
-      await perform(() => screen.control.heal(), 1_000);
-      expect(screen.root.textContent).toContain('stopped all writes');
-      expect(screen.root.textContent.includes('Try it with pre-vote')).toBe(canOpenRuns);
-      await perform(async () => void screen.control.set('x', '5'), 300);
-      expect(screen.root.textContent).toContain('x=5');
-      expect(screen.root.textContent).not.toContain('Try it with pre-vote');
-    },
-  );
+  it.each([true, false])('offer pre-vote only where another run can open: %s', async (canOpenRuns) => {
+    await screen.dispose();
+    screen = await drawScreen(<Caption canOpenRuns={canOpenRuns} />);
+    await screen.playTo(1_000);
+    await perform(() => screen.control.isolate(others[0]), 1_000);
+    await perform(() => screen.control.heal(), 1_000);
+    expect(screen.root.textContent).toContain('stopped all writes');
+    expect(screen.root.textContent.includes('Try it with pre-vote')).toBe(canOpenRuns);
+  });
+
+  it('offer pre-vote with the change of leader, and not with other news of the scene', async () => {
+    await perform(() => screen.control.isolate(others[0]), 500);
+    await perform(async () => void screen.control.set('x', '5', { node: leader }), 500);
+    await perform(() => screen.control.heal());
+    let unreadIndex: number | undefined = now().view.eventCount;
+    await advanceBy(1_500);
+    const offers = new Map<string | undefined, boolean>();
+    while (unreadIndex !== undefined) {
+      const told = captionOf(now(), unreadIndex);
+      offers.set(told.fact?.type, told.deposal !== undefined);
+      ({ unreadIndex } = told);
+    }
+    expect(Object.fromEntries(offers)).toMatchObject({ election: true, 'catch-up': false });
+  });
 
   it('are those of the moment shown in the past', async () => {
     const before = [headline(), caption()];
