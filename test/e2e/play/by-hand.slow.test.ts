@@ -115,22 +115,36 @@ describe('By hand on a laptop', () => {
 
   it('quick clicks deliver exactly the chips that were there, and their motion ends', async () => {
     await page.emulateMedia({ reducedMotion: 'no-preference' });
-    await makeMoves('by-hand on', 'heartbeat 5', 'x=1');
+    await makeMoves('by-hand on', 'x=1');
     const centers = await findCenters(page.locator('.waiting-chip > .chip-target'));
     for (const { x, y } of centers) await page.mouse.click(x, y);
-    const round = ['n5>n1', 'n5>n2', 'n5>n3', 'n5>n4'];
-    await expect.poll(listDelivered, patience).toEqual([...round, ...round]);
-    await button('8 messages to n5').waitFor();
+    await expect.poll(listDelivered, patience).toEqual(['n5>n1', 'n5>n2', 'n5>n3', 'n5>n4']);
+    await chip('n4 to n5').waitFor();
     await settle(page);
-    // Further replies wait for a slot, but none takes this one.
+    // No other reply moves into the place of a delivered one.
     const [{ x, y } = { x: 0, y: 0 }] = await findCenters(chip('n1 to n5'));
     await page.mouse.click(x, y);
-    await button('7 messages to n5').waitFor();
+    await chip('n1 to n5').waitFor({ state: 'detached' });
     await page.mouse.click(x, y);
     await settle(page);
-    expect((await listDelivered()).slice(8)).toEqual(['n1>n5']);
+    expect((await listDelivered()).slice(4)).toEqual(['n1>n5']);
     expect(await page.locator('.waiting-trip').count()).toBe(0);
     await page.emulateMedia({ reducedMotion: 'reduce' });
+  });
+
+  it('messages that do not fit become counts and open the list, and are chips again when they fit', async () => {
+    await page.getByRole('tab', { name: 'Timeline' }).click();
+    await makeMoves('by-hand on', 'x=1');
+    await chip('n5 to n1').waitFor();
+    expect(await list().count()).toBe(0);
+    await makeMoves('x=2', 'x=3', 'x=4', 'x=5', 'x=6', 'x=7');
+    await page.getByRole('tab', { name: '28 messages', selected: true }).waitFor();
+    expect(await page.locator('.waiting-chip').count()).toBe(0);
+    await button('7 messages to n3').click();
+    await list().locator(':focus', { hasText: 'Deliver n5 to n3: Append x=1' }).waitFor();
+    await makeMoves('drop all', 'heartbeat 5');
+    await chip('n5 to n1').waitFor();
+    expect(await page.locator('.waiting-count').count()).toBe(0);
   });
 
   it('a held message stays on the running clock, and says why it cannot arrive', async () => {
@@ -191,7 +205,10 @@ describe('By hand on a laptop', () => {
     await visitor.getByTitle('Show the recorded moves').waitFor();
     expect((await getRun(visitor)).actions).toEqual(actions);
     await visitor.evaluate(() => whitewater.act({ type: 'heartbeat', node: 'n5' }));
-    await visitor.getByTitle('Return to the running clock').waitFor();
+    await visitor
+      .getByRole('button', { name: /^Play/ })
+      .and(visitor.getByTitle('Return to the running clock'))
+      .waitFor();
   });
 
   it('a click on a chip of the past starts a branch with that delivery', async () => {
@@ -222,6 +239,8 @@ it('a phone opens the list below the stage, where quick taps deliver and a long 
   await makeMoves('by-hand on', 'x=1');
   await page.getByRole('tab', { name: '4 messages', selected: true }).waitFor();
   await button('1 message to n1').waitFor();
+  const target = await button('1 message to n1').boundingBox();
+  expect(Math.min(target?.width ?? 0, target?.height ?? 0)).toBeGreaterThanOrEqual(44);
   const rows = list().getByRole('button', { name: /^Deliver/ });
   await rows.first().waitFor();
   const centers = (await findCenters(rows)).slice(0, 3);
