@@ -32,7 +32,8 @@ it('a drag and the keyboard play the four steps on the running clock, and the lo
   // The focus has stayed on the hint.
   await page.keyboard.press('Enter');
 
-  await hint.getByText('x=6 had 2, and is overwritten.').waitFor();
+  await hint.getByText('Only one side can have a majority, so only one side can commit.').waitFor();
+  console.log('TIME', performance.now() - startMs, await page.evaluate(() => performance.now()));
   for (const node of minority) {
     await page.locator(`.log-row[data-node=${node}] .log-cell.gone`, { hasText: 'x=6' }).waitFor();
   }

@@ -54,7 +54,7 @@ export const steps: Readonly<Record<string, (visitor: Visitor) => Promise<void>>
     await pressHint(visitor, /4 of 4\s*Heal the network/);
     await expect
       .poll(() => visitor.evaluate(`document.querySelector('.first-step')?.textContent`))
-      .toContain('x=7 had 3 of 5 nodes, and stays. x=6 had 2, and is overwritten.');
+      .toContain('Only one side can have a majority, so only one side can commit.');
     await expectCommitted(visitor, 4, 5);
   },
   'Kill the leader.': async (visitor) => {

@@ -6,7 +6,7 @@ import { angleOf, distance, type Lane, type Scene } from '../../views/stage/geom
 import { IconButton } from '../../widgets/button.tsx';
 import { findGuideLine } from './guide-line.ts';
 import { findStep, type Step } from './next-step.ts';
-import { describeLesson, describeStep, planStep, STEP_COUNT } from './step-offer.ts';
+import { describeStep, LESSON, planStep, STEP_COUNT } from './step-offer.ts';
 import { findOwnRun, useVisit } from './use-visit.ts';
 import './first-steps.css';
 
@@ -48,19 +48,15 @@ export function FirstSteps({ scene }: { readonly scene: Scene }) {
     if (!playground.clock.playing) actions.playback.play({ staysByHand: true });
   };
   const line = step.type === 'split' && isReady ? findGuideLine(scene, step.nodes) : undefined;
-  const lesson = 'lesson' in step && step.lesson ? describeLesson(step.lesson, scene.nodes.length) : undefined;
+  const hasLesson = 'hasLesson' in step && step.hasLesson === true;
   return (
     <>
       {line && <GuideLine line={line} />}
       <div className="first-step floating" role="group" aria-label="First steps" data-step={step.type}>
-        {lesson && (
-          <p>
-            <b>{lesson[0]}</b> <span>{lesson[1]}</span>
-          </p>
-        )}
+        {hasLesson && <p>{LESSON}</p>}
         <button type="button" aria-disabled={!isReady} onClick={accept}>
           {number !== undefined && <small>{`${number} of ${STEP_COUNT} `}</small>}
-          <b>{lesson ? `Next: ${title}` : title}</b> {!lesson && <span>{detail}</span>}
+          <b>{hasLesson ? `Next: ${title}` : title}</b> {!hasLesson && <span>{detail}</span>}
         </button>
         <IconButton icon={X} label="Hide the first steps" onClick={close} />
       </div>

@@ -16,28 +16,19 @@ import type { RequestView, View } from '../../../timeline/view/view.ts';
 /** The browser stores these names for the steps that a person has taken. `learn` ends all hints. */
 export const storedSteps = ['write', 'kill', 'revive', 'split', 'learn'] as const;
 
-/** A write of one of the two leaders, and the nodes on its side. */
-export interface SideWrite {
-  readonly value: string;
-  readonly side: readonly NodeId[];
-}
-
-/** The result of the four steps. */
-export interface Lesson {
-  readonly lost: SideWrite;
-  readonly kept: SideWrite;
-}
-
-/** A step that is not ready stays in sight while the cluster reacts to the one before it. */
+/**
+ * A step that is not ready stays in sight while the cluster reacts to the one before it. `hasLesson` is true once the old leader's
+ * write is overwritten, until the next action.
+ */
 export type Step =
   | { readonly type: 'write'; readonly leader: NodeId; readonly value: string }
   | { readonly type: 'split'; readonly isReady: boolean; readonly nodes: readonly [leader: NodeId, follower: NodeId] }
   | { readonly type: 'write-both'; readonly writes: readonly { leader: NodeId; value: string }[] | undefined }
   | { readonly type: 'heal'; readonly isReady: boolean; readonly value: string }
   | { readonly type: 'repair'; readonly value: string }
-  | { readonly type: 'kill'; readonly node: NodeId; readonly lesson?: Lesson | undefined }
+  | { readonly type: 'kill'; readonly node: NodeId; readonly hasLesson?: boolean }
   | { readonly type: 'revive'; readonly isReady: boolean; readonly node: NodeId }
-  | { readonly type: 'learn'; readonly lesson?: Lesson | undefined };
+  | { readonly type: 'learn'; readonly hasLesson?: boolean };
 
 export interface RunSoFar {
   readonly config: RunConfig;
@@ -161,8 +152,7 @@ function findStepAfterSplit(
     view.nodes[id]?.overwritten.some(({ entry }) => isEntryOf(entry, lost.value)),
   );
   if (!isOverwritten) return { type: 'repair', value: lost.value };
-  const lesson = { lost: { value: lost.value, side: minority }, kept: { value: kept.value, side: majority } };
-  return findLaterStep(view, later, done, lesson);
+  return findLaterStep(view, later, done, true);
 }
 
 function offerBothWrites(view: View, former: NodeId): Step {
@@ -180,13 +170,13 @@ function findLaterStep(
   view: View,
   [kill, revive, other]: readonly ActionMark[],
   done: readonly string[],
-  lesson?: Lesson,
+  hasLesson = false,
 ): Step | undefined {
   const leader = findWorkingLeader(view);
   if (kill === undefined) {
     if (leader === undefined) return undefined;
     const canKill = view.world.nodes.length > 2 && !done.includes('kill');
-    return canKill ? { type: 'kill', node: leader, lesson } : { type: 'learn', lesson };
+    return canKill ? { type: 'kill', node: leader, hasLesson } : { type: 'learn', hasLesson };
   }
   if (kill.action.type !== 'kill' || other !== undefined) return undefined;
   if (revive !== undefined) return revive.action.type === 'revive' ? { type: 'learn' } : undefined;

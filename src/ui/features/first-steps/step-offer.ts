@@ -2,9 +2,10 @@ import { RequestIds } from '../../../cluster/run/action-log.ts';
 import type { Action } from '../../../timeline/run/action.ts';
 import type { View } from '../../../timeline/view/view.ts';
 import { cutOff } from '../../views/stage/cut-off.ts';
-import { KEY, type Lesson, type Step } from './next-step.ts';
+import { KEY, type Step } from './next-step.ts';
 
 export const STEP_COUNT = 4;
+export const LESSON = 'Only one side can have a majority, so only one side can commit.';
 
 export interface StepWords {
   /** Only the first four steps have one. */
@@ -43,15 +44,6 @@ export function describeStep(step: Step): StepWords {
     case 'learn':
       return { title: 'Learn how it works', detail: 'Take a course of short stories.', isReady };
   }
-}
-
-/** Returns what a majority is for, and the two writes that show it. */
-export function describeLesson({ lost, kept }: Lesson, nodes: number): readonly [rule: string, proof: string] {
-  return [
-    'Only one side can have a majority, so only one side can commit.',
-    `${KEY}=${kept.value} had ${kept.side.length} of ${nodes} nodes, and stays. ` +
-      `${KEY}=${lost.value} had ${lost.side.length}, and is overwritten.`,
-  ];
 }
 
 /** Returns the actions of a step that is ready. They are one step of Undo. */

@@ -62,7 +62,7 @@ test('each Undo takes the hint back by one step, and the steps can be taken agai
     expect(offered()).toBe(title);
     await accept();
   }
-  expect(screen.text('.first-step p')).toContain('x=6 had 2, and is overwritten.');
+  expect(screen.text('.first-step p')).toContain('Only one side can have a majority, so only one side can commit.');
 });
 
 test('a step that waits does nothing', async () => {

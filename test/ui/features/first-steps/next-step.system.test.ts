@@ -11,7 +11,7 @@ import {
   type RunSoFar,
   type Step,
 } from '../../../../src/ui/features/first-steps/next-step.ts';
-import { describeLesson, describeStep, planStep } from '../../../../src/ui/features/first-steps/step-offer.ts';
+import { describeStep, planStep } from '../../../../src/ui/features/first-steps/step-offer.ts';
 import { splitAlong } from '../../../../src/ui/views/stage/geometry.ts';
 import { layOut } from '../../../../src/ui/views/stage/layout.ts';
 import { roomOf } from '../../../../src/ui/views/stage/room.ts';
@@ -82,9 +82,7 @@ it.each(cases)('each hint is true with seed $seed and $nodes nodes', async ({ se
   await take(heal);
   const kill = await awaitStep('kill');
   if (readMs === 0) expect(page.nowMs).toBeLessThan(45_000);
-  expect(kill.lesson && describeLesson(kill.lesson, nodes)[1]).toBe(
-    `x=7 had ${keepers.length} of ${nodes} nodes, and stays. x=6 had 2, and is overwritten.`,
-  );
+  expect(kill.hasLesson).toBe(true);
   expect(listHolders(page.shown.view, '6')).toEqual([]);
   expect(split.nodes.map((id) => page.shown.view.nodes[id]?.overwritten.size)).toEqual([1, 1]);
   expect(kill.node).toBe(leaderOf(page.shown.view));
@@ -102,7 +100,7 @@ it.each<Partial<RunConfig>>([{ nodes: 3 }, { nodes: 4 }])(
   async (settings) => {
     const { page, step } = await visit(1, settings);
     await page.play(10_000);
-    expect(step()).toEqual({ type: 'kill', node: page.leader });
+    expect(step()).toEqual({ type: 'kill', node: page.leader, hasLesson: false });
   },
 );
 
