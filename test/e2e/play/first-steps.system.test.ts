@@ -7,7 +7,6 @@ it('a drag and the keyboard play the four steps on the running clock, and the lo
   const hint = page.getByRole('group', { name: 'First steps' });
   const awaitStep = (name: RegExp) => hint.getByRole('button', { name, disabled: false }).waitFor();
   await awaitStep(/^1 of 4 Write x=5/);
-  const startMs = performance.now();
   await hint.getByRole('button').first().press('Enter');
 
   await awaitStep(/^2 of 4 Cut off/);
@@ -33,7 +32,6 @@ it('a drag and the keyboard play the four steps on the running clock, and the lo
   await page.keyboard.press('Enter');
 
   await hint.getByText('Only one side can have a majority, so only one side can commit.').waitFor();
-  console.log('TIME', performance.now() - startMs, await page.evaluate(() => performance.now()));
   for (const node of minority) {
     await page.locator(`.log-row[data-node=${node}] .log-cell.gone`, { hasText: 'x=6' }).waitFor();
   }
