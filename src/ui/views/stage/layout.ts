@@ -75,9 +75,11 @@ const deviceSizes = [
   ...sizesOf('device-name', [20, 18, 16, 14]),
   ...sizesOf('none', [20, 17, 15, 13, 11, 9]),
 ];
+/** A story needs the badges of large nodes more than large type. */
 const guidedSizes = [
-  ...sizesOf('role', [42, 38, 34, 30, 27, SMALL_RADIUS, 22, 20, 18, 16]),
-  ...sizesOf('small-role', [20, 18, 16]),
+  ...sizesOf('role', [42, 38, 34, 30, 27, SMALL_RADIUS]),
+  ...sizesOf('small-role', [SMALL_RADIUS]),
+  ...[22, 20, 18, 16].flatMap((radius) => [...sizesOf('role', [radius]), ...sizesOf('small-role', [radius])]),
   ...sizesOf('none', [20, 17, 15, 13, 11, 9]),
 ];
 

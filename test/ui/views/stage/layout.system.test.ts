@@ -13,7 +13,7 @@ import { blend, layOut, titleBox } from '../../../../src/ui/views/stage/layout.t
 import { placeToolbar, placeTooltip } from '../../../../src/ui/views/stage/free-spot.ts';
 import { findScale } from '../../../../src/ui/views/stage/stage-zoom.ts';
 import { labelBox } from '../../../../src/ui/views/stage/ring.ts';
-import { roomOf } from '../../../../src/ui/views/stage/room.ts';
+import { guidedRoomOf, roomOf } from '../../../../src/ui/views/stage/room.ts';
 
 /** The stage in windows of 1440 x 900, of 1366 x 768 also at 150 %, and on a phone. */
 const stages = [
@@ -158,6 +158,15 @@ describe('A partition', () => {
     const side = sceneWith(5, [[1, 2]], laptop).nodes.slice(2);
     expect([...side].sort((one, other) => one.y - other.y)[0]?.id).toBe('n5');
     expect([...side].sort((one, other) => one.x - other.x).map(({ id }) => id)).toEqual(['n4', 'n5', 'n3']);
+  });
+
+  it('leaves the nodes of a story their roles and badges on a phone', () => {
+    const nodes = nodeIds(5);
+    for (const cut of [1, 2]) {
+      const scene = layOut(nodes, [nodes.slice(0, cut), nodes.slice(cut)], ['c1'], guidedRoomOf(390, 260, false));
+      expect(scene.nodeRadius).toBeGreaterThanOrEqual(24);
+      expect(scene.labels).not.toBe('none');
+    }
   });
 
   it('orders the nodes by number if each is alone', () => {
