@@ -259,6 +259,7 @@ export type ScreenRequest =
   | 'network'
   | 'disk'
   | 'timing'
+  | 'time-tools'
   | 'leader-changes'
   | 'latency'
   | 'load'

@@ -58,7 +58,7 @@ it('the first screen has at most 32 controls beside its five nodes, and the firs
   const page = await openPaused();
   await playUntil(page, ({ nodes }) => nodes.every(({ commitIndex }) => commitIndex > 0), 'all nodes follow');
   // Parts that load late must be counted too.
-  for (const name of [/^Write x=5/, /^Why\?$/, /^By hand$/, /^Time tools$/, /wins the first election/]) {
+  for (const name of [/Write x=5/, /^Why\?$/, /^By hand$/, /^Time tools$/, /wins the first election/]) {
     await page.getByRole('button', { name }).waitFor();
   }
   await page.getByRole('slider', { name: 'Moment shown' }).waitFor();
@@ -68,6 +68,16 @@ it('the first screen has at most 32 controls beside its five nodes, and the firs
   expect(await page.locator('.stage [data-node]').count()).toBe(5);
   await page.evaluate(() => whitewater.kill('n2'));
   for (const name of ['Undo kill n2', 'Export the timeline', 'All events']) await findButton(page, name).waitFor();
+});
+
+it('Search opens the time tools, which lead to the runs', async () => {
+  const page = await openPaused();
+  await findButton(page, 'Time tools').waitFor();
+  await page.getByRole('button', { name: 'Search' }).click();
+  await page.getByRole('dialog').getByRole('combobox').fill('time tools');
+  await page.getByRole('option', { name: /^Time tools/ }).click();
+  await page.getByRole('dialog', { name: 'Time tools' }).getByRole('button', { name: 'Runs' }).click();
+  await page.getByRole('tabpanel', { name: 'Runs' }).waitFor();
 });
 
 it('New keeps the mode By hand, and starts the cluster that is nearest to the paper', async () => {

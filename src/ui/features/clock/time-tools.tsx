@@ -42,6 +42,7 @@ type Page = 'tools' | keyof typeof pages;
 /** A popover with the tools of the clock and the diagram that have no room in the row. */
 export function TimeTools() {
   const [page, setPage] = useState<Page>();
+  useShown('time-tools', () => setPage('tools'));
   useShown('leader-changes', () => setPage('leader-changes'));
   const Content = page === undefined || page === 'tools' ? undefined : pages[page];
   return (

@@ -122,6 +122,10 @@ const screenItems: readonly (PaletteItem & { readonly programLimit?: string })[]
   },
   requestItem('Leader changes and outages', 'Run', 'leader-changes'),
   {
+    ...requestItem('Time tools', 'Clock', 'time-tools'),
+    keywords: ['jump to', 'breakpoints', 'zoom the diagram', 'search the diagram', 'key to the diagram'],
+  },
+  {
     label: 'Maximise the diagram',
     group: 'Page',
     keywords: ['maximize', 'enlarge'],
