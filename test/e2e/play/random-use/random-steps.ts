@@ -122,7 +122,11 @@ function chooseInMenu(menu: string, item: string): Step {
 
 function openTab(name: string): Step {
   const perform = async (page: Page): Promise<void> => {
-    await page.getByRole('tab', { name: new RegExp(`^${name}`) }).click();
+    // The tab Runs is absent until there is a second run, or a person asks for it.
+    if (name === 'Runs') {
+      await page.getByRole('button', { name: 'Time tools' }).click();
+      await page.getByRole('dialog', { name: 'Time tools' }).getByRole('button', { name }).click();
+    } else await page.getByRole('tab', { name: new RegExp(`^${name}`) }).click();
     await page.getByRole('tabpanel', { name }).waitFor();
   };
   return { name: `open the tab ${name}`, kind: 'looks', perform };
