@@ -61,7 +61,8 @@ describe('The editor of logs', () => {
     await playUntil(page, (now) => now.leader !== undefined, 'a node leads');
     await writeKey(page, 'x', '5');
     const own = await getRun(page);
-    await click(page, 'Options and legend of the logs', 'Analyze typed logs');
+    await click(page, 'Options and legend of the logs');
+    await click(page, 'Analyze typed logs');
     expect((await readVerdicts(page))[0]).toMatch(/^Yes/);
     expect(await readGrid(page)).toContain('1 1');
 

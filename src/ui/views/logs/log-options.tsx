@@ -9,7 +9,7 @@ import { keepMovedFocus } from '../../widgets/keep-moved-focus.ts';
 import './log-options.css';
 
 const entryMarks = [
-  ['solid', 'Known to be committed. Colour and number are the term.'],
+  ['solid', 'Known to be committed. The number is the term.'],
   ['dashed', 'Only stored: the node does not know of a commit'],
   ['dimmed', 'Committed, on the disk of a stopped node'],
   ['folded', 'Folded entries. Click to unfold them.'],
