@@ -84,8 +84,32 @@ export function placeCount(scene: Scene, to: string): Point | undefined {
     ...scene.clients.map((client) => squareAround(client, CLIENT_RADIUS)),
     ...scene.nodes.map((other) => (other === node ? labelBox(node, scene) : squareAround(other, radius))),
   ];
-  const costs = places.map(({ x, y }) =>
-    parts.reduce((sum, part) => sum + sharedArea(part, { x: x - 17, y: y - 11, width: 34, height: 22 }), 0),
-  );
+  const costs = places.map((place) => parts.reduce((sum, part) => sum + sharedArea(part, markAround(place)), 0));
   return places[costs.indexOf(Math.min(...costs))];
+}
+
+/** The size of a count's target, for a finger, and how far it reaches towards the receiver, which is a target too. */
+const TARGET_SIZE = 44;
+const TARGET_REACH = 16;
+
+/** Returns the box in which a press chooses a count. It ends half way to a count that it would cover. */
+export function findCountTarget(scene: Scene, { to, at }: Count, counts: readonly Count[]): Box {
+  const side = Math.sign(at.x - (scene.places.get(to) ?? at).x);
+  let left = at.x - (side > 0 ? TARGET_REACH : side < 0 ? TARGET_SIZE - TARGET_REACH : TARGET_SIZE / 2);
+  let top = at.y - (side === 0 ? TARGET_SIZE - TARGET_REACH : TARGET_SIZE / 2);
+  const whole = { x: left, y: top, width: TARGET_SIZE, height: TARGET_SIZE };
+  let [right, bottom] = [left + TARGET_SIZE, top + TARGET_SIZE];
+  for (const other of counts.filter((one) => one.to !== to && sharedArea(whole, markAround(one.at)) > 0)) {
+    const [x, y] = [(at.x + other.at.x) / 2, (at.y + other.at.y) / 2];
+    const isBeside = Math.abs(x - at.x) > Math.abs(y - at.y);
+    if (isBeside && x > at.x) right = Math.min(right, x);
+    else if (isBeside) left = Math.max(left, x);
+    else if (y > at.y) bottom = Math.min(bottom, y);
+    else top = Math.max(top, y);
+  }
+  return { x: left, y: top, width: right - left, height: bottom - top };
+}
+
+function markAround({ x, y }: Point): Box {
+  return { x: x - 17, y: y - 11, width: 34, height: 22 };
 }

@@ -10,7 +10,7 @@ import { isMessagePointed } from '../pointing.ts';
 import type { Box, Point, Scene } from '../stage/geometry.ts';
 import type { MenuRequest } from '../stage/stage-menu.tsx';
 import { focusNode, focusRingFrom } from '../stage/use-node-keys.ts';
-import type { Count } from './arrangement.ts';
+import { type Count, findCountTarget } from './arrangement.ts';
 import { attentionStore, showMessagesTo } from '../../state/waiting.ts';
 import { nameActor, nameWaiting } from './chip-face.ts';
 import { MessageCard } from './message-card.tsx';
@@ -92,7 +92,12 @@ export function WaitingLayer({ scene, zoom, mode, onMenu }: WaitingLayerProps): 
             <TripMark key={`${trip.index} ${trip.message.sent.messageId}`} trip={trip} />
           ))}
           {counts.map((count) => (
-            <CountBadge key={count.to} count={count} receiver={scene.places.get(count.to)} hasList={mode === 'free'} />
+            <CountBadge
+              key={count.to}
+              count={count}
+              target={findCountTarget(scene, count, counts)}
+              hasList={mode === 'free'}
+            />
           ))}
           {pointed.map(({ sent: { messageId } }) => {
             const box = slots.get(messageId);
@@ -201,22 +206,17 @@ function passFocus(chip: Element, receiver: string): void {
   if (document.activeElement === chip) focusRingFrom(chip);
 }
 
-/** The size of a count's target, for a finger. It reaches only to the end of the mark towards the receiver, which is a target too. */
-const COUNT_TARGET = 44;
-const COUNT_REACH = 16;
-
 function CountBadge({
   count: { to, at, total },
-  receiver,
+  target,
   hasList,
 }: {
   readonly count: Count;
-  readonly receiver: Point | undefined;
+  readonly target: Box;
   readonly hasList: boolean;
 }) {
   const actions = useActions();
   const name = `${pluralize(total, 'message')} to ${nameActor(to)}`;
-  const side = Math.sign(at.x - (receiver ?? at).x);
   const show = (): void => showMessagesTo(to, actions);
   return (
     <g transform={moveTo(at)}>
@@ -230,14 +230,7 @@ function CountBadge({
           onKeyDown: (event: KeyboardEvent) => takePress(event) && show(),
         })}
       >
-        <rect
-          className="chip-target"
-          x={side < 0 ? COUNT_REACH - COUNT_TARGET : side > 0 ? -COUNT_REACH : -COUNT_TARGET / 2}
-          y={side === 0 ? COUNT_REACH - COUNT_TARGET : -COUNT_TARGET / 2}
-          width={COUNT_TARGET}
-          height={COUNT_TARGET}
-          rx={9}
-        />
+        <rect className="chip-target" {...target} x={target.x - at.x} y={target.y - at.y} rx={9} />
       </g>
       <CountMark key={total} total={total} />
     </g>

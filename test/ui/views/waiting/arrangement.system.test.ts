@@ -12,7 +12,7 @@ import { isMessagePointed } from '../../../../src/ui/views/pointing.ts';
 import { contains, overlaps, squareAround } from '../../../../src/ui/views/stage/geometry.ts';
 import { sceneOf } from '../../../../src/ui/views/stage/layout.ts';
 import { findGuidedZoom, guidedRoomOf, roomOf } from '../../../../src/ui/views/stage/room.ts';
-import { arrange, type Arrangement } from '../../../../src/ui/views/waiting/arrangement.ts';
+import { arrange, type Arrangement, findCountTarget } from '../../../../src/ui/views/waiting/arrangement.ts';
 import { sortForList } from '../../../../src/ui/views/waiting/list-slots.ts';
 import type { Waiting } from '../../../../src/ui/views/waiting/use-waiting.ts';
 import { laptopRoom } from './laptop.ts';
@@ -99,6 +99,19 @@ it.each([3, 5, 7])('no count of %i nodes is under the tools of a phone', (nodes)
   const { counts } = arrange(sceneOf(view, room), waitingIn(view), { hasList: true });
   expect(counts).toHaveLength(nodes);
   expect(counts.filter(({ at }) => room.covered.some((part) => overlaps(part, squareAround(at, 8))))).toEqual([]);
+});
+
+it('a tap on a count of a phone hits only that count, also beside another one', () => {
+  const scene = sceneOf(startByHand(5).view, roomOf(390, 216, { hasTools: true, isByHand: true }));
+  // Two counts face each other, as across the border of a partition.
+  const counts = [
+    { to: 'n5', at: { x: 190, y: 120 }, total: 2 },
+    { to: 'n2', at: { x: 214, y: 138 }, total: 3 },
+  ];
+  const hits = counts.map(({ at }) =>
+    counts.filter((one) => overlaps(findCountTarget(scene, one, counts), squareAround(at, 6))).map(({ to }) => to),
+  );
+  expect(hits).toEqual([['n5'], ['n2']]);
 });
 
 describe('A story', () => {
