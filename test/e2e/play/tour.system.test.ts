@@ -60,6 +60,8 @@ describe('The first tour in the README', () => {
               /The leader n\d is down.*(?:timed out|each asked for votes|became candidates).*n\d won the election/s,
             );
         }
+        // The dialog of the export has status lines of its own.
+        if (heading === 'Export the timeline.') break;
         expect
           .soft(
             (await readAnnouncements(page)).filter(({ isCaption, text }) => !isCaption || text.startsWith('Starting…')),
