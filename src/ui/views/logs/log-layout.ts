@@ -71,6 +71,7 @@ export function layOutLogs(content: LogContent, places: LogPlaces = findLogPlace
     nameLetters: Math.min(12, Math.max(2, ...logs.map(({ id }) => id.length))),
     termDigits: String(content.highestTerm ?? 0).length,
     indexDigits: String(last).length,
+    hasAside: asidePx > 0,
   });
   const { scale } = frame;
   const roomPx = Math.max(0, width - frame.namesPx - frame.commitPx - frame.gutterPx - asidePx * scale);

@@ -26,6 +26,8 @@ interface TableContent {
   /** The digits of the highest term of a node, and of the highest index. */
   readonly termDigits: number;
   readonly indexDigits: number;
+  /** Other columns stand before the commit indexes, so the word "commit" cannot be wider than its column. */
+  readonly hasAside: boolean;
 }
 
 /** The parts of a row around its entries. */
@@ -50,7 +52,7 @@ export function measureFrame({ width, height, scale: least, hide = [] }: TableRo
   const measure = (detail: Detail, digits: number, leastPx: number): number =>
     hide.includes(detail) ? 0 : Math.round(Math.max(leastPx, digits * DIGIT_PX + 12) * scale);
   const termPx = measure('terms', content.termDigits, isNarrow ? 26 : 38);
-  const commitPx = measure('commits', content.indexDigits, isNarrow ? 26 : 48);
+  const commitPx = measure('commits', content.indexDigits, isNarrow && !content.hasAside ? 26 : 48);
   const namesPx = gutterPx + Math.round((content.nameLetters * 9 + (isNarrow ? 20 : 26)) * scale) + termPx;
   return { scale, rowPx, gutterPx, namesPx, termPx, commitPx };
 }
