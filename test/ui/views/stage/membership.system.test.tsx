@@ -120,7 +120,7 @@ describe('The tooltips', () => {
     expect(mark(other)?.getAttribute('data-membership')).toBe('removed');
     await screen.control.kill(other);
     await advanceBy();
-    expect(facts(other)).toContain('Removed from the cluster. Data that');
+    expect(facts(other)).toBe('Removed from the cluster.');
     expect(mark(other)?.querySelector('.node-role')?.textContent).toBe('Removed');
   });
 
