@@ -21,5 +21,9 @@ export function describeBriefly(action: Action, before?: View): string {
 export function nameStep(action: Action, group: readonly TimedAction[] | undefined, view?: View): string {
   if (action.type === 'deliver' && action.part !== undefined) return 'deliver all';
   const name = group && nameAsOne(group);
-  return name === undefined ? nameAction(action, view) : name.charAt(0).toLowerCase() + name.slice(1);
+  if (name !== undefined) return name.charAt(0).toLowerCase() + name.slice(1);
+  const first = nameAction(action, view);
+  const [, second, ...later] = group ?? [];
+  if (second === undefined) return first;
+  return `${first} and ${later.length === 0 ? nameAction(second.action, view) : `${later.length + 1} more actions`}`;
 }

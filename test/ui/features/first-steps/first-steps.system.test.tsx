@@ -2,6 +2,7 @@
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { nodeIds } from '../../../../src/timeline/run/world.ts';
 import { FirstSteps } from '../../../../src/ui/features/first-steps/first-steps.tsx';
+import { describeRedo, describeUndo } from '../../../../src/ui/state/undo-labels.ts';
 import { emptyRoom, layOut } from '../../../../src/ui/views/stage/layout.ts';
 import { drawScreen, type TestScreen } from '../../screen.tsx';
 import { act } from '../../act.ts';
@@ -63,6 +64,16 @@ test('each Undo takes the hint back by one step, and the steps can be taken agai
     await accept();
   }
   expect(screen.text('.first-step p')).toContain('Only one side can have a majority, so only one side can commit.');
+});
+
+test('Undo and Redo name both writes of the third step', async () => {
+  await start();
+  for (let count = 0; count < 3; count += 1) await accept();
+  const { store, actions } = screen.playground;
+  const writes = /^\w+do set x to 6 on n\d once and set x to 7 on n\d once$/;
+  expect(describeUndo(store.getState())).toMatch(writes);
+  await act(async () => actions.undo());
+  expect(await screen.until(() => describeRedo(store.getState()))).toMatch(writes);
 });
 
 test('a step that waits does nothing', async () => {
