@@ -89,7 +89,8 @@ export function obstacleOf(
   id: NodeId,
   asker: NodeId,
 ): Obstacle | undefined {
-  const { status, isUnreachable = false } = view.world.machines[id] ?? {};
+  // A configuration can still name a node whose machine has left.
+  const { status = 'down', isUnreachable = false } = view.world.machines[id] ?? {};
   if ((status === 'down' && !isUnreachable) || status === 'paused') return status;
   if (view.nodes[id]?.halted !== undefined) return 'halted';
   if (hasOtherDisk(view, configuration, id)) return 'lost-disk';
