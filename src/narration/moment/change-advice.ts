@@ -20,6 +20,6 @@ export function adviseOnChange(narrated: Narrated, { lostUs, electedUs, leader }
   const source = sourceOf(narrated);
   const isPreventable = source.provenance.origin === 'simulator' && config.preVote !== true;
   return isPreventable && (cause.type === 'return' || cause.type === 'removed-node')
-    ? `${wordingOf(fact).long(fact, source)} Pre-vote and check quorum (in New cluster…) prevent this.`
+    ? `${wordingOf(fact).long(fact, source)} Pre-vote and check quorum (under Advanced in New cluster…) prevent this.`
     : undefined;
 }

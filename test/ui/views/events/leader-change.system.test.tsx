@@ -48,7 +48,7 @@ test('if a removed node deposed a leader that worked, the advice is pre-vote and
   };
   const advice = await adviceAfterRemoval();
   expect(advice).toMatch(/The removed n\d started an election for term 2, so n\d had to step down/);
-  expect(advice).toContain('Pre-vote and check quorum (in New cluster…) prevent this.');
+  expect(advice).toContain('Pre-vote and check quorum (under Advanced in New cluster…) prevent this.');
   expect(advice).not.toContain('The election timeout of');
   await act(() => control.reset({ config: { preVote: true, checkQuorum: true } }));
   expect(await adviceAfterRemoval()).toBe('');
