@@ -17,7 +17,7 @@ import { RoleMark, roleWord } from './role-mark.tsx';
 import { cellId } from './use-log-pointing.tsx';
 import { pluralize } from '../../../base/text.ts';
 import { useEmphasis } from '../../state/emphasis.ts';
-import { useHiddenDetails } from '../../state/hidden-details.ts';
+import { useHiddenDetails, wasNeverHeard } from '../../state/hidden-details.ts';
 import { usePlayground } from '../../state/hooks.ts';
 import { tellsStorage } from '../../state/tells-storage.ts';
 import { isNodePointed } from '../pointing.ts';
@@ -86,13 +86,14 @@ const LogRow = memo(function LogRow(props: LogRowProps) {
   const { node, drawing, isGone, leaderTerm, matchIndex = 0, nextIndex, state } = props;
   const { columns, hues } = drawing;
   const { hide } = useEmphasis();
+  const isUnheard = usePlayground((playground) => wasNeverHeard(playground, node.id));
   const leaderColor = leaderTerm === undefined ? undefined : termColor(leaderTerm, hues);
   return (
     <div className={isGone || props.status === 'down' ? 'log-row down' : 'log-row'} role="row" data-node={node.id}>
-      <LogName {...props} />
+      <LogName {...props} isUnheard={isUnheard} />
       {drawing.termPx > 0 && (
         <div className="log-terms" aria-hidden="true">
-          <span style={{ '--term': termColor(node.term, hues) } as CSSProperties}>{node.term}</span>
+          {isUnheard ? '–' : <span style={{ '--term': termColor(node.term, hues) } as CSSProperties}>{node.term}</span>}
         </div>
       )}
       {drawing.commitPx > 0 && (
@@ -131,7 +132,8 @@ const LogRow = memo(function LogRow(props: LogRowProps) {
   );
 });
 
-function LogName({ node, status, isGone, pending, drawing, activeIndex }: LogRowProps) {
+function LogName(props: LogRowProps & { readonly isUnheard: boolean }) {
+  const { node, status, isGone, isUnheard, pending, drawing, activeIndex } = props;
   const color = termColor(node.term, drawing.hues);
   const { point } = useEmphasis();
   const hide = useHiddenDetails();
@@ -141,8 +143,8 @@ function LogName({ node, status, isGone, pending, drawing, activeIndex }: LogRow
     isGone || isLost || hide.includes('roles') ? absence : roleWord(node.role, status),
     isGone && (isLost ? 'unreachable' : status !== 'up' && status),
     pending && describePending(pending),
-    !hide.includes('terms') && `term ${node.term}`,
-    pluralize(lastIndexOf(node), 'entry', 'entries'),
+    !isUnheard && !hide.includes('terms') && `term ${node.term}`,
+    !isUnheard && pluralize(lastIndexOf(node), 'entry', 'entries'),
     status !== 'down' && !hide.includes('commits') && `${node.commitIndex} committed`,
   ];
   return (

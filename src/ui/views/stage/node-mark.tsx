@@ -33,7 +33,7 @@ import {
 } from './member-facts.ts';
 import { CountedRing, JointHalves, MemberMarks } from './member-marks.tsx';
 import { capitalize } from '../../../base/text.ts';
-import { hasOnlyMessages, useHiddenDetails } from '../../state/hidden-details.ts';
+import { hasOnlyMessages, useHiddenDetails, wasNeverHeard } from '../../state/hidden-details.ts';
 import { describeSilence, findDevice } from '../../../narration/names/devices.ts';
 import { rulesIn } from '../../../timeline/view/quorum.ts';
 import { lazyPart } from '../../state/lazy-part.tsx';
@@ -87,11 +87,7 @@ export const NodeMark = memo(function NodeMark({ scene, place, isTabStop, isPick
   const counted = usePlayground(({ view }) =>
     selected === undefined ? undefined : findVoterSets(findOwnConfiguration(view, selected), id),
   );
-  // The page has no state of a real node that was down before it attached.
-  const isUnheard = usePlayground(
-    ({ view, clock }) =>
-      clock.real !== undefined && node?.term === 0 && view.world.machines[node.id]?.status === 'down',
-  );
+  const isUnheard = usePlayground((playground) => wasNeverHeard(playground, id));
   const hue = usePlayground(({ view }) => termColor(node?.term ?? 0, view.termHues));
   const config = usePlayground((playground) => playground.config);
   const silence = usePlayground((playground) => describeSilence(playground, id));

@@ -39,6 +39,18 @@ describe('the logs', () => {
     expect(read()).toEqual(['1', '2', legend]);
   });
 
+  test('a real node that was down before the page attached has no term', async () => {
+    const drawn = await drawForTest(<LogsPanel />);
+    await drawn.control.kill('n1');
+    await drawn.playTo(1_000);
+    const read = () => [drawn.text('[data-node=n1] > .log-terms'), drawn.text('[data-node=n1] .visually-hidden')];
+    expect(read()).toEqual(['0', 'down, term 0, 0 entries']);
+    const { store } = drawn.playground;
+    await act(async () => store.setState({ clock: { ...store.getState().clock, real: { unsupported: {} } as never } }));
+    expect(read()).toEqual(['–', 'down']);
+    expect(drawn.text('[data-node=n2] > .log-terms')).toBe(String(store.getState().view.nodes['n2']?.term));
+  });
+
   test('an entry that only an isolated leader has is dashed, and struck out when another leader overwrites it', async () => {
     const drawn = await withKey(<LogsPanel />);
     const old = leaderIn(drawn);

@@ -34,7 +34,7 @@ const badgeOf = (node: string): string => {
   return [badge.getAttribute('data-state'), badge.textContent, copies].flat().join(' ');
 };
 
-test('a node shows its name, its term, its role and its commit index', () => {
+test('a node shows its name, its term and its role', () => {
   expect(texts(`[data-node=${leader}] text`)).toEqual([leader, 'term 1', 'Leader']);
   expect(texts(`[data-node=${others[0]}] text`)).toEqual([others[0], 'term 1', 'Follower']);
 });
