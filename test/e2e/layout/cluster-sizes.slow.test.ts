@@ -45,7 +45,7 @@ async function startElectionByHand(page: Page): Promise<void> {
   await page.evaluate(async () => {
     await whitewater.byHand(true);
     const { nodes } = await whitewater.status();
-    await whitewater.timeOutNow(nodes.findLast(({ role }) => role === 'follower')?.id ?? '');
+    await whitewater.timeOutNow([...nodes].reverse().find(({ role }) => role === 'follower')?.id ?? '');
   });
   await page.getByRole('tab', { name: /^[1-9]\d* messages?$/ }).waitFor();
 }

@@ -183,7 +183,7 @@ it('Notices move nothing, leave the write box, the clock and the header free, an
     await page.locator('.notice', { hasText: name }).waitFor();
   }
   expect(await measure()).toEqual(before);
-  for (const size of windows.toReversed()) {
+  for (const size of [...windows].reverse()) {
     await page.setViewportSize(size);
     const covered = () => findOverlaps(page, '.notices', '.command-line, .clock-play, .header :is(a, .header-buttons)');
     await expect.poll(covered, { message: String(size.width) }).toEqual([]);

@@ -38,7 +38,8 @@ describe('The table', () => {
       [390, 664, 20],
     ] as const) {
       await page.setViewportSize({ width, height });
-      await expect.poll(measure).toSatisfy((cells) => cells.widths === 1 && cells.height >= leastPx);
+      await expect.poll(async () => (await measure()).height).toBeGreaterThanOrEqual(leastPx);
+      await expect.poll(async () => (await measure()).widths).toBe(1);
       await expect
         .poll(() => findWholeTexts(page, '.log-grid', '.log-row > .log-commits, .log-cell'))
         .toEqual(Array.from({ length: 5 }, () => ['2', '1no-op', '1x=5']).flat());

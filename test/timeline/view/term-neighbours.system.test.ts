@@ -13,9 +13,10 @@ it.each([1, 2, 3, 4, 5, 6])('terms that stand side by side in a log never look a
     nowUs += lengthMs * 1_000;
     simulator.advance(nowUs);
     view = fold(view, simulator.takeEvents());
-    for (const { log } of Object.values(view.nodes)) {
+    const { nodes, termHues } = view;
+    for (const { log } of Object.values(nodes)) {
       const terms = [...new Set(log.map(({ term }) => term))];
-      const hues = terms.map((term) => hueOf(term, view.termHues) ?? NaN);
+      const hues = terms.map((term) => hueOf(term, termHues) ?? NaN);
       for (let at = 1; at < terms.length; at += 1) {
         pairs.set(`${terms[at - 1]} beside ${terms[at]}`, looksAlike(hues[at - 1] ?? NaN, hues[at] ?? NaN));
       }
@@ -28,7 +29,7 @@ it.each([1, 2, 3, 4, 5, 6])('terms that stand side by side in a log never look a
     const few = nodes.filter((_, at) => (at + round * seed) % nodes.length < 2);
     simulator.act({ type: 'split', groups: [few, nodes.filter((id) => !few.includes(id))] });
     play(400 + ((round * 370) % 1_500));
-    simulator.act({ type: 'heal' });
+    simulator.act({ type: 'heal', links: undefined });
     play(700);
   }
   expect(pairs.size).toBeGreaterThan(8);

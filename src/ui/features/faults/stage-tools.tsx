@@ -1,6 +1,6 @@
 import { FilePlus, Hand, type LucideIcon, Plus, Scissors, Zap } from 'lucide-react';
 import { DropdownMenu } from 'radix-ui';
-import { type ComponentProps, type ReactNode } from 'react';
+import type { ComponentProps, ReactNode } from 'react';
 import { FIXED_CLUSTER } from '../../../exam/browser/program-limits.ts';
 import { awaitsMove, cannotGoByHand, GO_ON_BY_HAND } from '../../state/by-hand.ts';
 import { useActions, usePlayground, usePlaygroundStore } from '../../state/hooks.ts';

@@ -48,7 +48,7 @@ export function FirstSteps({ scene }: { readonly scene: Scene }) {
     if (!playground.clock.playing) actions.playback.play({ staysByHand: true });
   };
   const line = step.type === 'split' && isReady ? findGuideLine(scene, step.nodes) : undefined;
-  const hasLesson = 'hasLesson' in step && step.hasLesson === true;
+  const hasLesson = 'hasLesson' in step && step.hasLesson;
   return (
     <>
       {line && <GuideLine line={line} />}

@@ -58,6 +58,10 @@ export function useVisit(): readonly [Visit, close: () => void] {
     follow(store.getState());
     return store.subscribe(follow);
   }, [store]);
+  function begin(skipped: RunLength): void {
+    remember(MEMORY, '');
+    setVisit({ done: [], skipped });
+  }
   useShown('first-steps', () => {
     const run = findOwnRun(store.getState());
     if (run !== undefined && canBeginSteps(run)) return begin(measureRun(run));
@@ -70,10 +74,6 @@ export function useVisit(): readonly [Visit, close: () => void] {
     };
     actions.notify('info', need, { label: 'Start one', accept: () => actions.attempt(startOver) });
   });
-  function begin(skipped: RunLength): void {
-    remember(MEMORY, '');
-    setVisit({ done: [], skipped });
-  }
   function close(): void {
     remember(MEMORY, storedSteps.join(' '));
     setVisit({ done: storedSteps, skipped: NOTHING_SKIPPED });

@@ -93,6 +93,25 @@ function findPreset(config: RunConfig): Preset | undefined {
   return (['default', 'paper'] as const).find((preset) => isSameData(settings, presets[preset]));
 }
 
+function SeedField({ seed, onChange }: { readonly seed: number; readonly onChange: (seed: number) => void }) {
+  return (
+    <div className="fields">
+      <NumberField
+        key={seed}
+        name="seed"
+        label="Seed (same seed, same run)"
+        initial={seed}
+        min={0}
+        max={MAX_SEED}
+        step={1}
+      />
+      <Button look="link" icon={Dices} onClick={() => onChange(Math.floor(Math.random() * MAX_SEED))}>
+        Random seed
+      </Button>
+    </div>
+  );
+}
+
 function NewClusterForm({ request, close }: { readonly request: FormRequest; readonly close: () => void }) {
   const actions = useActions();
   const control = useControl();
@@ -207,20 +226,7 @@ function NewClusterForm({ request, close }: { readonly request: FormRequest; rea
             <SizeLimits config={presetChoices > 0 ? newClusterConfig : config} />
           </div>
           <div className="new-cluster-rest">
-            <div className="fields">
-              <NumberField
-                key={seed}
-                name="seed"
-                label="Seed (same seed, same run)"
-                initial={seed}
-                min={0}
-                max={MAX_SEED}
-                step={1}
-              />
-              <Button look="link" icon={Dices} onClick={() => setSeed(Math.floor(Math.random() * MAX_SEED))}>
-                Random seed
-              </Button>
-            </div>
+            <SeedField seed={seed} onChange={setSeed} />
             {sabotages.length > 0 && (
               <Checkbox checked={keepsSabotages} onChange={setKeepsSabotages}>
                 {`Keep the rules that are broken on purpose: ${sabotages.join(', ')}`}

@@ -98,8 +98,9 @@ function drawNodeSpan(pen: Pen, span: NodeSpan, lane: ActorLane, fromX: number, 
   context.globalAlpha = isFaint ? 0.4 : 1;
   const color = span.term === 0 && tables.whole.outline.knowsRoles ? palette.line : colorOfTerm(pen, span.term);
   if (span.status === 'paused') pen.drawn?.add('paused');
-  else if (span.status === 'up' && span.role !== 'leader')
+  else if (span.status === 'up' && span.role !== 'leader') {
     pen.drawn?.add(span.role === 'candidate' || span.role === 'pre-candidate' ? 'candidate' : 'follower');
+  }
   if (span.status === 'halted') line(palette.broken, thin, [2, 4]);
   else if (span.status === 'paused') line(palette.line, thicknessOf(lane) * 0.75, [2, 2]);
   else if (span.role === 'candidate') line(color, thin * 3, [4, 2]);

@@ -86,8 +86,8 @@ export const LogCells = memo(function LogCells({ log, drawing, durableIndex, act
       {columns.flatMap(drawColumn)}
       {[...columns, ...vacant]
         .filter(({ from, to }) => from > lastIndexOf(log) && !log.struck.has(to))
-        .map(({ left, width }, position) => (
-          <div key={position} className="log-vacant" style={{ left, width: width - GAP_PX }} />
+        .map(({ left, width }) => (
+          <div key={left} className="log-vacant" style={{ left, width: width - GAP_PX }} />
         ))}
       {columns
         .filter(({ from, to }) => from === to && pointed.has(to) && (to <= lastIndexOf(log) || log.struck.has(to)))

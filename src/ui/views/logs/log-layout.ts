@@ -88,7 +88,9 @@ export function layOutLogs(content: LogContent, places: LogPlaces = findLogPlace
     Math.min(isStacked ? 1 : 2, Math.max(0, ...rowsAt(index).map(({ length }) => length)));
   const measured = [
     ...Array.from({ length: Math.min(last, MEASURED_ENTRIES) }, (_, back) => last - back),
-    ...[...(content.pointed ?? []), ...places.partings, ...(opening === undefined ? [] : [opening.index])],
+    ...(content.pointed ?? []),
+    ...places.partings,
+    ...(opening === undefined ? [] : [opening.index]),
   ].flatMap((index) => rowsAt(index).flat());
   const measure = (one: (cell: CellContent) => number): number => Math.max(1, ...measured.map(one));
   const wholePx = measure((cell) => measureCell(cell, LONG_LETTERS, LEAST_TEXT_PX, scale));

@@ -31,10 +31,16 @@ export class ShownLogs {
     const parts = nodes.flatMap((node): readonly unknown[] => Object.values(node));
     if (parts.length === this.#parts.length && parts.every((part, at) => part === this.#parts[at])) return this.#logs;
     this.#parts = parts;
-    this.#logs = nodes.map(({ overwritten, shown: _, ...log }) => ({
-      ...log,
+    this.#logs = nodes.map(({ id, base, log, commitIndex, committed, overwritten }) => ({
+      id,
+      base,
+      log,
+      commitIndex,
+      committed,
       // One index can be overwritten several times.
-      struck: new Map(overwritten.filter((one) => isShown(log, one)).map(({ entry }) => [entry.index, entry] as const)),
+      struck: new Map(
+        overwritten.filter((one) => isShown({ base, log }, one)).map(({ entry }) => [entry.index, entry] as const),
+      ),
     }));
     return this.#logs;
   }

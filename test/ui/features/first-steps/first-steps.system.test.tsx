@@ -55,8 +55,9 @@ test('each Undo takes the hint back by one step, and the steps can be taken agai
     titles.push(offered());
     await accept();
   }
-  for (const title of titles.toReversed()) {
-    await act(async () => screen.playground.actions.undo());
+  const { actions } = screen.playground;
+  for (const title of [...titles].reverse()) {
+    await act(async () => actions.undo());
     await screen.until(() => offered() === title || undefined);
   }
   for (const title of titles) {

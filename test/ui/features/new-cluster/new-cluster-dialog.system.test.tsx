@@ -93,7 +93,7 @@ test.each(['byHand', 'manualElections'] as const)('a new cluster keeps the mode 
   await act(async () =>
     actions.act(mode === 'byHand' ? { type: 'set-by-hand', isOn: true } : { type: 'set-elections', isManual: true }),
   );
-  await drawn.until(() => store.getState().view.world[mode] || undefined);
+  await drawn.until(() => store.getState().view.world[mode] === true || undefined);
   await act(async () => actions.show('new-cluster'));
   const field = await drawn.until(() => document.querySelector<HTMLInputElement>('input[name=nodes]'));
   field.value = '3';
@@ -102,9 +102,9 @@ test.each(['byHand', 'manualElections'] as const)('a new cluster keeps the mode 
   });
   await drawn.until(() => {
     const { world } = store.getState().view;
-    return (world.nodes.length === 3 && world[mode]) || undefined;
+    return (world.nodes.length === 3 && world[mode] === true) || undefined;
   });
-  expect(store.getState().view.leaderChanges.filter(({ leader }) => leader !== undefined)).toEqual([]);
+  expect(store.getState().view.leaderChanges).toEqual([]);
 });
 
 test('the dialog offers the timeouts that were last set for all nodes', async () => {

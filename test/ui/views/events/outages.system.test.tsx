@@ -22,6 +22,11 @@ beforeEach(async () => {
 });
 afterEach(() => drawn.dispose());
 
+/** The answer comes once the planner of commands has loaded. */
+function waitForAnswer(): Promise<string> {
+  return drawn.until(() => (drawn.text('.said') === '' ? undefined : drawn.text('.said')));
+}
+
 async function runLine(line: string): Promise<void> {
   const input = drawn.root.querySelector('.command-line input');
   await drawn.type(input, line);
@@ -33,8 +38,7 @@ test('the client warns of a transfer to a node that is down, and says when it ha
   await act(() => drawn.control.kill(to));
   for (const untilMs of [2_000, 3_000]) {
     await runLine(`transfer ${to}`);
-    // The answer comes once the planner of commands has loaded.
-    expect(await drawn.until(() => drawn.text('.said') || undefined)).toContain(`${to} is down`);
+    expect(await waitForAnswer()).toContain(`${to} is down`);
     await drawn.playTo(untilMs);
     expect(drawn.text('.said')).toBe(`The transfer to ${to} timed out. The leader did not change.`);
   }

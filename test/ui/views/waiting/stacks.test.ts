@@ -83,7 +83,7 @@ it('a delivery moves no other chip, and its Undo puts the message back in its or
   for (const { messageId: clicked } of requests) {
     const rest = requests.filter(({ messageId }) => messageId !== clicked);
     const after = placeStacks(scene, rest, before);
-    expect([...chipsOf(after)].sort()).toEqual([...chipsOf(before)].filter(([id]) => id !== clicked).sort());
+    expect(chipsOf(after)).toEqual(new Map([...chipsOf(before)].filter(([id]) => id !== clicked)));
     const undone = readDown(placeStacks(scene, requests, after));
     expect(undone.filter((id) => id.startsWith('n5'))).toEqual(['n5 0', 'n5 1', 'n5 2', 'n5 3']);
   }
