@@ -103,7 +103,7 @@ function play(seed: number): { readonly spy: Spy; readonly config: RunConfig } {
 const wordsOfRules: Readonly<Record<string, RegExp>> = {
   'log-behind': /log ends/,
   'vote-taken': /has voted for|no vote left/,
-  'leader-heard': /working leader/,
+  'leader-heard': /knew of a leader/,
   'stale-term': /was from before/,
 };
 
