@@ -8,7 +8,7 @@ const RESTING_FRAME_MS = (RESTING_SPAN * 1_000) / 60;
  * Hands out the animation frames of a page. Without a graphics card, drawing heartbeats takes most of a core. So a page that has
  * had no input and no news for a while rests: requests wait here, and are passed on together, so that they share one frame.
  */
-export class FrameGate {
+class FrameGate {
   readonly #waiting = new Set<() => void>();
   #activeMs = performance.now();
   #openedMs = -Infinity;
