@@ -75,11 +75,12 @@ const deviceSizes = [
   ...sizesOf('device-name', [20, 18, 16, 14]),
   ...sizesOf('none', [20, 17, 15, 13, 11, 9]),
 ];
-/** A story needs the badges of large nodes more than large type. */
+/** A story needs the badges of large nodes more than large type. Without badges, smaller nodes leave room for its messages. */
 const guidedSizes = [
   ...sizesOf('role', [42, 38, 34, 30, 27, SMALL_RADIUS]),
   ...sizesOf('small-role', [SMALL_RADIUS]),
-  ...[22, 20, 18, 16].flatMap((radius) => [...sizesOf('role', [radius]), ...sizesOf('small-role', [radius])]),
+  ...sizesOf('role', [22, 20, 18, 16]),
+  ...sizesOf('small-role', [22, 20, 18, 16]),
   ...sizesOf('none', [20, 17, 15, 13, 11, 9]),
 ];
 
