@@ -52,6 +52,20 @@ export function describeWaiting({ view }: Situation, { stage, waitingAnswer }: R
   return hasAnswer ? 'is committed; an answer waits' : 'is committed, but unanswered';
 }
 
+/** Counts the copies of a write that cannot reach a majority now, also after its client has given up. Undefined for other requests. */
+export function describeStrandedWrite(situation: Situation, request: RequestView): string | undefined {
+  if (request.operation.type === 'get' || request.outcome?.type === 'committed') return undefined;
+  // Only the simulator knows every disk. After a violation, nodes can disagree on what is committed.
+  if (situation.origin !== 'simulator' || findViolation(situation) !== undefined) return undefined;
+  const { stage, copies } = accountOfRequest(situation, request);
+  const [tally] = copies;
+  if (tally === undefined || copies.length > 1 || tally.voters !== situation.view.world.nodes.length) return undefined;
+  if (tally.count === 0 || isQuorum(copies)) return undefined;
+  const held = `is on ${tally.count} of ${tally.voters} disks`;
+  if (stage.type === 'logged' && (stage.need === 'reach' || stage.need === 'leader')) return `${held}, and waits.`;
+  return stage.type === 'abandoned' && stage.fate === 'open' ? `${held}, and is not committed.` : undefined;
+}
+
 /** Play helps only if nothing else is wrong. */
 export function waitsForClock({ nowUs }: Situation, { submittedUs }: RequestView, stage: Stage): boolean {
   return nowUs <= submittedUs && stage.type === 'sent' && stage.delay === undefined;

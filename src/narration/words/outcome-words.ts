@@ -123,7 +123,7 @@ function tellOutcome(fact: Outcome, now: Now): Line | undefined {
   // The overwrite says more than the timeout.
   return isOverwritten
     ? undefined
-    : { text: `No node confirmed ${label}, so you cannot know whether it was written.`, why };
+    : { text: `No leader reported a commit of ${label}, so you cannot know its outcome.`, why };
 }
 
 function tellWrite(fact: Outcome, { result }: Success, now: Now): Line {

@@ -1,5 +1,7 @@
 import { Activity, Info, TriangleAlert } from 'lucide-react';
 import type { CSSProperties } from 'react';
+import { describeStrandedWrite } from '../../../narration/moment/request-words.ts';
+import { situationOf } from '../../../narration/narrated.ts';
 import { type Load, loadRate } from '../../../timeline/run/load.ts';
 import { useActions, usePlayground } from '../../state/hooks.ts';
 import { RequestLine } from '../../views/requests/request-line.tsx';
@@ -21,9 +23,16 @@ interface LatestLinesProps {
   readonly hasCaption: boolean;
 }
 
-/** The latest request, or the answer to a command, or the running load. Two of them share the row if both are short. */
+/**
+ * The latest request, or the answer to a command, or the running load. Two of them share the row if both are short.
+ * The request before the latest one takes a free line while it is a write without a majority.
+ */
 export function LatestLines({ answer, hint, hasGraph, hasCaption }: LatestLinesProps) {
   const request = usePlayground(({ view }) => view.requests.last());
+  const earlier = usePlayground(({ view: { requests } }) =>
+    requests.size > 1 ? requests.slice(requests.size - 2, requests.size - 1).last() : undefined,
+  );
+  const stranded = usePlayground((playground) => earlier && describeStrandedWrite(situationOf(playground), earlier));
   const load = usePlayground(({ view }) => view.world.load);
   const isAnswerShown = answer !== undefined && !hasOwnLine(answer);
   const isSilent = usePlayground(
@@ -35,7 +44,9 @@ export function LatestLines({ answer, hint, hasGraph, hasCaption }: LatestLinesP
   const staysBelowAnswer =
     !isLoadShown && (request?.outcome === undefined ? hasRoom : request.requestId === answer?.pendingId);
   const isRequestShown = request !== undefined && hint === undefined && (!isAnswerShown || staysBelowAnswer);
-  const count = [isAnswerShown, isLoadShown, isRequestShown].filter(Boolean).length;
+  const isEarlierShown =
+    earlier !== undefined && stranded !== undefined && isRequestShown && !isAnswerShown && !isLoadShown;
+  const count = [isAnswerShown, isLoadShown, isRequestShown, isEarlierShown].filter(Boolean).length;
   const text = isSilent && !isAnswerShown ? undefined : answer?.text;
   const Icon = answer?.tone === 'problem' ? TriangleAlert : Info;
   return (
@@ -50,6 +61,7 @@ export function LatestLines({ answer, hint, hasGraph, hasCaption }: LatestLinesP
         <span>{text}</span>
       </p>
       {isRequestShown && <RequestLine request={request} hasTicks />}
+      {isEarlierShown && <RequestLine request={earlier} sentence={stranded} />}
       {isLoadShown && <LoadLine load={load} hasGraph={hasGraph} />}
       {count === 0 && <p className="note latest-hint">{hint ?? 'Write a key, and watch it reach every log.'}</p>}
     </div>

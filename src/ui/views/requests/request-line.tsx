@@ -29,12 +29,14 @@ interface RequestLineProps {
   readonly request: RequestView;
   /** True to show the phases of a request in place of its sentence. */
   readonly hasTicks?: boolean;
+  /** Replaces the usual sentence about its progress. */
+  readonly sentence?: string;
   /** More facts, which the same click leads to. */
   readonly children?: ReactNode;
 }
 
 /** A request in one line. A click shows the moment of its outcome. */
-export function RequestLine({ request, hasTicks = false, children }: RequestLineProps) {
+export function RequestLine({ request, hasTicks = false, sentence, children }: RequestLineProps) {
   const { outcome, operation, submittedUs, endedUs } = request;
   const actions = useActions();
   const store = usePlaygroundStore();
@@ -75,7 +77,7 @@ export function RequestLine({ request, hasTicks = false, children }: RequestLine
       onClick={showMoment}
     >
       {phases === undefined ? (
-        <RequestSentence request={request} progress={progress} />
+        <RequestSentence request={request} progress={sentence ?? progress} />
       ) : (
         <>
           <RequestName request={request} />

@@ -55,6 +55,26 @@ describe('the lines below the box', () => {
     );
   });
 
+  test('keep the write of a leader that is cut off, until it is overwritten', async () => {
+    const drawn = await withKey(<WriteBox />);
+    const former = leaderIn(drawn);
+    const [follower = '', ...majority] = ['n1', 'n2', 'n3', 'n4', 'n5'].filter((one) => one !== former);
+    await enter(drawn, `split ${former} ${follower} | ${majority.join(' ')}`);
+    await drawn.playTo(3_000);
+    await enter(drawn, `x=6 on ${former} once`);
+    await enter(drawn, `x=7 on ${leaderIn(drawn)} once`);
+    await drawn.playTo(3_200);
+    expect(lines(drawn)).toEqual([
+      expect.stringMatching(/^x=7.*Committed: done/),
+      'x=6 is on 2 of 5 disks, and waits.',
+    ]);
+    await drawn.playTo(9_000);
+    expect(lines(drawn)[1]).toBe('x=6 is on 2 of 5 disks, and is not committed.');
+    await act(() => drawn.control.heal());
+    await drawn.playTo(10_000);
+    expect(lines(drawn)).toEqual([expect.stringMatching(/^x=7/)]);
+  });
+
   test('tick a read through the log until it has its value', async () => {
     const drawn = await withKey(<WriteBox />);
     await enter(drawn, 'get x');
