@@ -1,11 +1,12 @@
 import { Scissors, X } from 'lucide-react';
+import { useState } from 'react';
 import { ClusterError } from '../../../cluster/cluster-control.ts';
 import { useActions, usePlaygroundStore, useThrottledSelector } from '../../state/hooks.ts';
 import { openPlace } from '../../state/places.ts';
 import { angleOf, distance, type Lane, type Scene } from '../../views/stage/geometry.ts';
 import { IconButton } from '../../widgets/button.tsx';
 import { findGuideLine } from './guide-line.ts';
-import { findStep, type Step } from './next-step.ts';
+import { findStep, type Step, type Visit } from './next-step.ts';
 import { describeStep, LESSON, planStep, STEP_COUNT } from './step-offer.ts';
 import { findOwnRun, useVisit } from './use-visit.ts';
 import './first-steps.css';
@@ -15,14 +16,8 @@ export function FirstSteps({ scene }: { readonly scene: Scene }) {
   const store = usePlaygroundStore();
   const actions = useActions();
   const [visit, close] = useVisit();
-  // As a string, because each call makes a new object.
-  const offered = useThrottledSelector((playground) => {
-    const run = findOwnRun(playground);
-    const step = run && findStep(run, visit);
-    return step && JSON.stringify(step);
-  });
-  if (offered === undefined) return null;
-  const step = JSON.parse(offered) as Step;
+  const step = useStep(visit);
+  if (step === undefined) return null;
   const { number, title, detail, isReady } = describeStep(step);
 
   const accept = (): void => {
@@ -62,6 +57,24 @@ export function FirstSteps({ scene }: { readonly scene: Scene }) {
       </div>
     </>
   );
+}
+
+/** As a string, because each search makes a new object. */
+const REBUILD = JSON.stringify({ type: 'rebuild' } satisfies Step);
+
+/** A hint that is in sight stays while Undo or Redo rebuilds the run, because its button would otherwise lose the focus. */
+function useStep(visit: Visit): Step | undefined {
+  const offered = useThrottledSelector((playground) => {
+    const { task } = playground.clock;
+    if (task === 'going-to-moment' || task === 'going-back') return REBUILD;
+    const run = findOwnRun(playground);
+    const step = run && findStep(run, visit);
+    return step && JSON.stringify(step);
+  });
+  const [wasShown, setShown] = useState(false);
+  const isShown = offered === REBUILD ? wasShown : offered !== undefined;
+  if (isShown !== wasShown) setShown(isShown);
+  return isShown && offered !== undefined ? (JSON.parse(offered) as Step) : undefined;
 }
 
 const SCISSORS_SIZE = 20;

@@ -28,7 +28,9 @@ export type Step =
   | { readonly type: 'repair'; readonly value: string }
   | { readonly type: 'kill'; readonly node: NodeId; readonly hasLesson?: boolean }
   | { readonly type: 'revive'; readonly isReady: boolean; readonly node: NodeId }
-  | { readonly type: 'learn'; readonly hasLesson?: boolean };
+  | { readonly type: 'learn'; readonly hasLesson?: boolean }
+  /** Undo or Redo is under way, so the next step is not known yet. */
+  | { readonly type: 'rebuild' };
 
 export interface RunSoFar {
   readonly config: RunConfig;

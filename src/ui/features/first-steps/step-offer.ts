@@ -43,6 +43,8 @@ export function describeStep(step: Step): StepWords {
     }
     case 'learn':
       return { title: 'Learn how it works', detail: 'Take a course of short stories.', isReady };
+    case 'rebuild':
+      return { title: 'First steps', detail: 'Wait for the cluster.', isReady: false };
   }
 }
 
@@ -72,6 +74,7 @@ export function planStep(step: Step, view: View): readonly Action[] {
       return [{ type: step.type, node: step.node }];
     case 'repair':
     case 'learn':
+    case 'rebuild':
       return [];
   }
 }

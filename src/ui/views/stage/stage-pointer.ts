@@ -106,7 +106,8 @@ export function useStagePointer({
       const actor = target?.type === 'node' ? target.node : target?.type === 'client' ? 'clients' : undefined;
       press.current = {
         from,
-        canDraw: canCarry || (!isGuided && target?.type !== 'node'),
+        // On a phone the reach of a finger would leave no gap between two nodes in which a line can start.
+        canDraw: canCarry || (!isGuided && findTarget(from, REACH.mouse)?.type !== 'node'),
         actor: canCarry ? actor : undefined,
       };
       pressedMessage.current = target?.type === 'message' ? target : undefined;

@@ -67,6 +67,26 @@ test('each Undo takes the hint back by one step, and the steps can be taken agai
   expect(screen.text('.first-step p')).toContain('Only one side can have a majority, so only one side can commit.');
 });
 
+test('the button stays and waits while the run is rebuilt, and a hidden hint stays hidden', async () => {
+  await start();
+  const button = findButton();
+  const { store } = screen.playground;
+  const { clock } = store.getState();
+  const setRebuilding = async (isRebuilding: boolean): Promise<void> => {
+    const rebuilding = { ...clock, busy: 'going to that moment', task: 'going-to-moment' } as const;
+    await act(async () => store.setState({ clock: isRebuilding ? rebuilding : clock }));
+    await screen.frame();
+  };
+  await setRebuilding(true);
+  expect(findButton()?.getAttribute('aria-disabled')).toBe('true');
+  await setRebuilding(false);
+  expect(offered()).toBe('Write x=5');
+  expect(findButton()).toBe(button);
+  await screen.click(screen.root.querySelector('[aria-label="Hide the first steps"]'));
+  await setRebuilding(true);
+  expect(offered()).toBeUndefined();
+});
+
 test('Undo and Redo name both writes of the third step', async () => {
   await start();
   for (let count = 0; count < 3; count += 1) await accept();
