@@ -46,16 +46,6 @@ function useRememberedChoice(): void {
       store.setState(({ stageChoice }) => ({ stageChoice: stageChoice ?? { view, placement } }));
     }
   }, [store]);
-  // Otherwise the next cluster without regions would open on an empty map.
-  useEffect(
-    () =>
-      store.subscribe(({ config, stageChoice }, before) => {
-        if (config !== before.config && config.regions !== undefined && stageChoice?.placement === '') {
-          store.setState({ stageChoice: undefined });
-        }
-      }),
-    [store],
-  );
   const choice = usePlayground(({ stageChoice }) => stageChoice);
   useEffect(() => {
     remember('stage', choice ? `${choice.view}\n${choice.placement}` : '', 'sessionStorage');

@@ -17,13 +17,15 @@ export function canShowMap({ view, clock, challenge }: Playground): boolean {
 /** The view that a person chose for this cluster. Without a choice, a cluster with regions is on the map. */
 export function stageViewOf(playground: Playground): StageView {
   const { stageChoice, config, view } = playground;
-  if (stageChoice?.placement === placementOf(config) && canShowMap(playground)) return stageChoice.view;
-  return view.world.regions === undefined ? 'ring' : 'map';
+  if (view.world.regions !== undefined)
+    return stageChoice?.placement === placementOf(config) ? stageChoice.view : 'map';
+  // Without regions the map only offers a new cluster, and hides the nodes. So that choice ends with its run.
+  return stageChoice?.config === config && canShowMap(playground) ? stageChoice.view : 'ring';
 }
 
 export function chooseStageView(store: PlaygroundStore, view: StageView): void {
   store.setState(({ config }) => ({
-    stageChoice: { view, placement: placementOf(config) },
+    stageChoice: { view, placement: placementOf(config), config },
     cutting: undefined,
     maximized: undefined,
   }));

@@ -76,8 +76,9 @@ export interface Playground {
   readonly panels: readonly string[];
   /** The id of the panel that fills the page, if one does. */
   readonly maximized?: string | undefined;
-  /** The view of the stage that a person chose. It holds for runs that start with the same regions. */
-  readonly stageChoice?: { readonly view: 'ring' | 'map'; readonly placement: string } | undefined;
+  /** The view of the stage that a person chose. It holds for runs that start with the same regions. `config` is that of the run in which it was chosen. */
+  readonly stageChoice?:
+    { readonly view: 'ring' | 'map'; readonly placement: string; readonly config?: RunConfig } | undefined;
   readonly seed: number;
   readonly config: RunConfig;
   /** The timeline shown: the live one, or an older stretch that a simulator has played again. Both count events alike. */
