@@ -157,7 +157,7 @@ describe('the views of a story', () => {
     await screen.playTo(2_500);
     await screen.control.heal();
     await screen.playTo(6_000);
-    expect(texts(`[data-node=${old}] [data-index="3"]:is(.replacing, .gone) .log-text`)).toEqual(['no-op', 'bob=9']);
+    expect(texts(`[data-node=${old}] .log-cell[data-index="3"] .log-text`)).toEqual(['no-op', 'bob=9']);
   });
 
   test('let a node answer a question, and neither select it nor open its menu', async () => {

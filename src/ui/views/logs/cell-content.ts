@@ -68,6 +68,11 @@ export function measureWrapped({ text }: CellContent, scale: number): number {
   return Math.ceil(EDGES_PX + Math.ceil(text.length * 0.6) * LABEL_SHARE * LEAST_TEXT_PX * scale) - 2;
 }
 
+/** The width of an entry's term with the space after it. */
+export function measureTerm({ entry }: CellContent, scale: number): number {
+  return Math.floor((String(entry.term).length * DIGIT_PX + 3) * scale);
+}
+
 interface FittedText {
   readonly text: string;
   readonly textPx: number;

@@ -1,10 +1,11 @@
+import { ArrowRight } from 'lucide-react';
 import { type AnimationEvent, type CSSProperties, memo, useLayoutEffect, useRef } from 'react';
 import { termColor, type TermHues } from '../../../timeline/view/term-hues.ts';
 import { entryAt, lastIndexOf, type NodeView, termAt } from '../../../timeline/view/view.ts';
 import { type LogColumn, PLEATS_PX, rightEdgeOf } from './log-columns.ts';
 import { isCommitted } from './log-details.tsx';
-import { findCells, fitText } from './cell-content.ts';
-import type { LogLayout } from './log-layout.ts';
+import { findCells, fitText, measureTerm } from './cell-content.ts';
+import { ARROW_PX, type LogLayout } from './log-layout.ts';
 import { DIGIT_PX } from './table-frame.ts';
 import type { ShownLog } from './log-places.ts';
 import { isPlain } from '../../../narration/names/shorten.ts';
@@ -47,18 +48,20 @@ export const LogCells = memo(function LogCells({ log, drawing, durableIndex, act
     const key = isAnimated && content.opening === undefined ? index : columns.length - position;
     if (type === 'fold') return <LogFold key={`fold ${key}`} log={log} column={column} drawing={drawing} />;
     const cells = findCells(content, log, index).slice(0, type === 'square' ? 1 : 2);
-    // An overwritten entry is above the entry that has replaced it, or in a low row left of it.
-    const struckPx = cells.length > 1 && !isStacked ? Math.floor(width / 2) : 0;
+    const struckPx = cells.length > 1 ? drawing.struckPx : 0;
     return cells.map((cell) => {
       const { entry, isLabel, isStruck, isDuplicate } = cell;
-      const cellPx = isStruck && struckPx > 0 ? struckPx : width - struckPx;
-      const fitted = type === 'square' ? undefined : fitText(cell, cellPx, scale);
+      const isInset = isStruck && struckPx > 0;
+      const cellPx = isInset ? struckPx - Math.ceil(ARROW_PX * scale) : width;
+      const indentPx = isStruck ? 0 : struckPx;
+      const freedPx = isInset && !isStacked ? measureTerm(cell, scale) : 0;
+      const fitted = type === 'square' ? undefined : fitText(cell, cellPx - indentPx + freedPx, scale);
       const isOpen = !isCommitted(entry, log.commitIndex, log.committed);
       const classes = isStruck
-        ? ['gone', cells.length > 1 && 'replaced']
+        ? ['gone', isInset ? 'inset' : cells.length > 1 && 'replaced']
         : [
             hide.includes('commits') ? 'neutral' : isOpen && 'uncommitted',
-            cells.length > 1 && 'replacing',
+            cells.length > 1 && struckPx === 0 && 'replacing',
             index > durableIndex && 'volatile',
             index === activeIndex && 'active',
           ];
@@ -74,7 +77,8 @@ export const LogCells = memo(function LogCells({ log, drawing, durableIndex, act
           isDuplicate={isDuplicate}
           isPointed={pointed.has(index)}
           color={termColor(entry.term, hues)}
-          left={isStruck ? left : left + struckPx}
+          left={left}
+          indentPx={indentPx}
           width={cellPx}
           classes={[...classes, isLabel && 'label', fitted?.isWrapped === true && 'wrapped'].filter(Boolean).join(' ')}
         />
@@ -127,23 +131,35 @@ interface LogCellProps {
   readonly color: string;
   readonly left: number;
   readonly width: number;
+  /** The room before the term, for the entry that this one has replaced. */
+  readonly indentPx: number;
   readonly classes: string;
 }
 
 const LogCell = memo(function LogCell(props: LogCellProps) {
-  const { id, index, term, text, textPx, isDuplicate, isNoted, isPointed, color, left, width, classes } = props;
+  const { id, index, term, text, textPx, isDuplicate, isNoted, isPointed, color, left, width, indentPx, classes } =
+    props;
   // Clipping is slow: 100 clipped cells cost 30 ms per frame, 100 shortened ones 2 ms.
   const shape = text === undefined ? ' square' : isPlain(text) ? '' : ' clipped';
   return (
     <div
       id={id}
       className={`log-cell ${classes}${shape}${isDuplicate ? ' duplicate' : ''}`}
-      style={{ left, width: width - GAP_PX, '--term': color, fontSize: textPx } as CSSProperties}
+      style={
+        {
+          left,
+          width: width - GAP_PX,
+          '--term': color,
+          '--indent': indentPx > 0 ? `${indentPx}px` : undefined,
+          fontSize: textPx,
+        } as CSSProperties
+      }
       data-index={index}
       data-pointed={isPointed ? '' : undefined}
       role="gridcell"
       aria-colindex={index + 1}
     >
+      {indentPx > 0 && <ArrowRight className="log-replaces" strokeWidth={3} aria-hidden="true" />}
       {term !== undefined && <span className="log-term">{term}</span>}
       {text !== undefined && <span className="log-text">{text}</span>}
       {text !== undefined && isDuplicate && (

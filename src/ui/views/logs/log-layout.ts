@@ -6,6 +6,7 @@ import {
   findCells,
   LEAST_TEXT_PX,
   measureCell,
+  measureTerm,
   measureWrapped,
   TEXT_PX,
 } from './cell-content.ts';
@@ -30,6 +31,8 @@ const USUAL_ENTRY_PX = 62;
 const MEASURED_ENTRIES = 12;
 /** A row of this height has room for two lines of text. */
 const TWO_LINES_PX = 28;
+/** The arrow from an overwritten entry to the entry that has replaced it. */
+export const ARROW_PX = 11;
 
 interface LogContent extends CellSource, TableRoom {
   readonly logs: readonly ShownLog[];
@@ -54,8 +57,13 @@ export interface LogLayout extends TableFrame {
   readonly columns: readonly LogColumn[];
   /** The empty columns after the longest log. */
   readonly vacant: readonly LogColumn[];
-  /** True if an overwritten entry is above the entry that has replaced it. In a low row it is left of it. */
+  /** True if a row has room for two lines. */
   readonly isStacked: boolean;
+  /**
+   * An overwritten entry and an arrow take this width inside the entry that has replaced it, and the column is that much wider.
+   * It is 0 where high rows lack that width. The overwritten entry then takes the upper half of the place.
+   */
+  readonly struckPx: number;
 }
 
 /**
@@ -76,7 +84,6 @@ export function layOutLogs(content: LogContent, places: LogPlaces = findLogPlace
   const { scale } = frame;
   const roomPx = Math.max(0, width - frame.namesPx - frame.commitPx - frame.gutterPx - asidePx * scale);
   const isStacked = frame.rowPx >= TWO_LINES_PX * scale;
-  const layout = { ...frame, content, places, roomPx, isStacked };
 
   const found = new Map<number, readonly (readonly CellContent[])[]>();
   const rowsAt = (index: number): readonly (readonly CellContent[])[] => {
@@ -84,8 +91,7 @@ export function layOutLogs(content: LogContent, places: LogPlaces = findLogPlace
     found.set(index, rows);
     return rows;
   };
-  const countSlots = (index: number): number =>
-    Math.min(isStacked ? 1 : 2, Math.max(0, ...rowsAt(index).map(({ length }) => length)));
+  const countCells = (index: number): number => Math.max(0, ...rowsAt(index).map(({ length }) => length));
   const measured = [
     ...Array.from({ length: Math.min(last, MEASURED_ENTRIES) }, (_, back) => last - back),
     ...(content.pointed ?? []),
@@ -100,18 +106,31 @@ export function layOutLogs(content: LogContent, places: LogPlaces = findLogPlace
       : measureCell({ ...cell, isDuplicate: false }, SHORT_LETTERS, LEAST_TEXT_PX, scale),
   );
 
+  const replaced = places.overwritten
+    .slice(0, MEASURED_ENTRIES)
+    .flatMap((index) => rowsAt(index).flatMap((row) => row.slice(1)));
+  const neededPx = Math.max(0, ...replaced.map((cell) => measureStruck(cell, isStacked, scale)));
+  const hasRoom = last * wholePx + places.overwritten.length * neededPx <= roomPx;
+  const struckPx = isStacked && !hasRoom ? 0 : neededPx;
+  const measureExtra = (index: number): number => (countCells(index) > 1 ? struckPx : 0);
+  const layout = { ...frame, content, places, roomPx, isStacked, struckPx };
+
   if (places.bases.length === 0 && last * leastPx <= roomPx) {
-    const slots = Array.from({ length: last }, (_, at) => countSlots(at + 1));
-    const used = slots.reduce((sum, count) => sum + count, 0);
-    if (used * leastPx <= roomPx) {
+    const extras = Array.from({ length: last }, (_, at) => measureExtra(at + 1));
+    const sharedPx = extras.reduce((rest, extraPx) => rest - extraPx, roomPx);
+    if (last * leastPx <= sharedPx) {
       const bestPx = measure((cell) =>
         measureCell(cell, LONG_LETTERS, cell.entry.type === 'no-op' ? LEAST_TEXT_PX : TEXT_PX, scale),
       );
-      const fitting = Math.floor(roomPx / Math.max(USUAL_ENTRY_PX * scale, bestPx));
+      const fitting = Math.floor(sharedPx / Math.max(USUAL_ENTRY_PX * scale, bestPx));
       // The place of the next entry stays, unless that would shorten a text.
-      const count = Math.max(1, fitting, (used + 1) * wholePx <= roomPx ? used + 1 : used);
-      const entryPx = Math.floor(roomPx / count);
-      const columns = lineUp(1, 0, slots, entryPx);
+      const count = Math.max(1, fitting, (last + 1) * wholePx <= sharedPx ? last + 1 : last);
+      const entryPx = Math.floor(sharedPx / count);
+      const columns = lineUp(
+        1,
+        0,
+        extras.map((extraPx) => entryPx + extraPx),
+      );
       return { ...layout, columns, vacant: listVacant(columns, entryPx, roomPx) };
     }
   }
@@ -127,21 +146,28 @@ export function layOutLogs(content: LogContent, places: LogPlaces = findLogPlace
     digitPx: INDEX_DIGIT_PX * scale,
     snapshotPx: Math.ceil(snapshotLetters * SNAPSHOT_LETTER_PX * scale),
     hasTransfer,
-    measure: (index: number) => countSlots(index) * entryPx,
+    measure: (index: number) => (countCells(index) === 0 ? 0 : entryPx + measureExtra(index)),
     hasType: (index: number, type: Entry['type']) =>
       rowsAt(index).some((row) => row.some(({ entry }) => entry.type === type)),
   };
   const columns = foldLogs(places, sizes, opening, content.pointed, content.compared);
-  const vacant = columns.every(({ type, to }) => type === 'entry' || countSlots(to) === 0)
+  const vacant = columns.every(({ type, to }) => type === 'entry' || countCells(to) === 0)
     ? listVacant(columns, entryPx, roomPx)
     : [];
-  return { ...layout, columns: vacant.length > 0 ? columns : widenEntries(columns, entryPx, roomPx), vacant };
+  return { ...layout, columns: vacant.length > 0 ? columns : widenEntries(columns, roomPx), vacant };
 }
 
-function lineUp(first: number, start: number, slots: readonly number[], entryPx: number): readonly LogColumn[] {
+/** In a low row, an overwritten entry has the smallest type and leaves out its term. */
+function measureStruck(cell: CellContent, isHigh: boolean, scale: number): number {
+  const cellPx = isHigh
+    ? measureCell(cell, SHORT_LETTERS, TEXT_PX + 2, scale)
+    : measureCell(cell, SHORT_LETTERS, LEAST_TEXT_PX, scale) - measureTerm(cell, scale);
+  return cellPx + Math.ceil(ARROW_PX * scale);
+}
+
+function lineUp(first: number, start: number, widths: readonly number[]): readonly LogColumn[] {
   let right = start;
-  return slots.map((count, at) => {
-    const width = count * entryPx;
+  return widths.map((width, at) => {
     right += width;
     return { type: 'entry', from: first + at, to: first + at, left: right - width, width };
   });
@@ -150,18 +176,17 @@ function lineUp(first: number, start: number, slots: readonly number[], entryPx:
 function listVacant(columns: readonly LogColumn[], entryPx: number, roomPx: number): readonly LogColumn[] {
   const last = columns.at(-1)?.to ?? 0;
   const left = rightEdgeOf(columns, last);
-  const slots = Array.from({ length: entryPx > 0 ? Math.floor((roomPx - left) / entryPx) : 0 }, () => 1);
-  return lineUp(last + 1, left, slots, entryPx);
+  const widths = Array.from({ length: entryPx > 0 ? Math.floor((roomPx - left) / entryPx) : 0 }, () => entryPx);
+  return lineUp(last + 1, left, widths);
 }
 
 /** Shares the rest of a full row among the entries with a text. */
-function widenEntries(columns: readonly LogColumn[], entryPx: number, roomPx: number): readonly LogColumn[] {
-  const slotsOf = ({ type, width }: LogColumn): number => (type === 'entry' ? Math.round(width / entryPx) : 0);
-  const slots = columns.reduce((sum, column) => sum + slotsOf(column), 0);
-  const morePx = Math.floor((roomPx - rightEdgeOf(columns, Infinity)) / Math.max(1, slots));
+function widenEntries(columns: readonly LogColumn[], roomPx: number): readonly LogColumn[] {
+  const entries = columns.filter(({ type }) => type === 'entry').length;
+  const morePx = Math.floor((roomPx - rightEdgeOf(columns, Infinity)) / Math.max(1, entries));
   let right = 0;
   return columns.map((column) => {
-    const width = column.width + slotsOf(column) * morePx;
+    const width = column.width + (column.type === 'entry' ? morePx : 0);
     right += width;
     return { ...column, left: right - width, width };
   });

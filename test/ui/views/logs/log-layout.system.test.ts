@@ -197,6 +197,23 @@ test('in any log, a no-op has its text only if all writes have theirs, and a row
   );
 });
 
+test.each([
+  { screen: 'a phone', width: 390, height: 144 },
+  { screen: 'a laptop', width: LAPTOP_PX, height: 204 },
+])(
+  'on $screen, an overwritten write has room inside its replacement, and four entries do not fold',
+  ({ width, height }) => {
+    const lost: Entry = { type: 'command', index: 3, term: 0, command: 'x=6' };
+    const log = makeMixedLog(4, [2, 4]);
+    const logs = [log, log, log, log, { ...log, struck: new Map([[3, lost]]) }];
+    const layout = layOutLogs({ logs, width, height, scale: 1, labels: {} });
+    expect(describeColumns(layout)).toBe('1 2 3 4');
+    const usualPx = layout.columns[0]?.width ?? 0;
+    expect(layout.struckPx).toBeGreaterThan(40);
+    expect(layout.columns.map((column) => column.width - usualPx)).toEqual([0, 0, layout.struckPx, 0]);
+  },
+);
+
 test('a person can open folded no-ops', () => {
   const content = { logs: [makeMixedLog(30, [2])], width: 390, height: 144, scale: 1, labels: {} };
   expect(describeColumns(layOutLogs({ ...content, opening: { index: 9, step: 1 } }))).toContain(' 9 10 ');
