@@ -134,7 +134,7 @@ const runsPanel: Panel = {
   needs: 'runs',
 };
 
-/** The tabs beside the stage. Those that come and go are last, so that the others keep their place. */
+/** The tabs beside the stage. One that appears later goes to the end of the row. */
 export const sideTabs: readonly [Panel, ...Panel[]] = [
   timelinePanel,
   nodePanel,

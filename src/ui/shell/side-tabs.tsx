@@ -13,7 +13,7 @@ import { attachNodeTab, useInspectedNode } from '../state/inspection.ts';
 import { isWaiting } from '../../timeline/run/waiting.ts';
 import { pluralize } from '../../base/text.ts';
 import { lazyPart } from '../state/lazy-part.tsx';
-import { findChosenPanel, listPanels, listPhoneTabs } from './tab-choice.ts';
+import { findChosenPanel, listPanels, listPhoneTabs, orderByArrival } from './tab-choice.ts';
 import { useMessageSheet } from './use-message-sheet.ts';
 
 const MorePanels = lazyPart('The menu of the panels', async () => (await import('./more-panels.tsx')).MorePanels);
@@ -27,6 +27,13 @@ function useIds(select: (playground: Playground) => readonly string[]): readonly
   return usePlayground((playground) => select(playground).join()).split(',');
 }
 
+function useArrivalOrder(ids: readonly string[]): readonly string[] {
+  const [before, setBefore] = useState(ids);
+  const order = orderByArrival(before, ids);
+  if (order.join() !== before.join()) setBefore(order);
+  return order;
+}
+
 const isSideMaximized = (playground: Playground): boolean => findMaximizedBox(playground) === 'side';
 
 /** The panels beside the stage. On a phone their tabs are the handle of the sheet. */
@@ -38,7 +45,8 @@ export function SideTabs({ sheet }: { readonly sheet: Sheet | undefined }) {
   const ids = useIds((playground) => listPanels(playground, sheet !== undefined, hasSecondRun));
   const tabIds = useIds((playground) => (sheet === undefined ? ids : listPhoneTabs(playground, ids)));
   const shown = usePlayground((playground) => findChosenPanel(playground, ids)) ?? sideTabs[0].id;
-  const tabs = sideTabs.filter(({ id }) => tabIds.includes(id));
+  const arrived = useArrivalOrder(ids);
+  const tabs = (sheet === undefined ? arrived : tabIds).flatMap((id) => sideTabs.filter((tab) => tab.id === id));
   const node = useInspectedNode();
   useEffect(() => attachNodeTab(store), [store]);
   const dragHandlers = useSheetDrag(sheet);

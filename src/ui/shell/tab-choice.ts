@@ -20,6 +20,11 @@ export function listPanels(playground: Playground, hasSheet: boolean, hasSecondR
   return sideTabs.flatMap(({ id, needs }) => (needs === undefined || isPresent[needs](id) ? id : []));
 }
 
+/** Orders the ids as their tabs have appeared, so that a new tab moves no other. */
+export function orderByArrival(before: readonly string[], ids: readonly string[]): readonly string[] {
+  return [...new Set([...before.filter((id) => ids.includes(id)), ...ids])];
+}
+
 /** The one of these panels that was chosen last, or else the first. */
 export function findChosenPanel({ maximized, panels }: Playground, ids: readonly string[]): string | undefined {
   return [maximized ?? '', ...panels].find((id) => ids.includes(id)) ?? ids[0];
