@@ -4,10 +4,10 @@ import { termColor } from '../../../timeline/view/term-hues.ts';
 import type { MessageView } from '../../../timeline/view/view.ts';
 import { useEmphasis } from '../../state/emphasis.ts';
 import { usePlayground } from '../../state/hooks.ts';
-import { angleOn, between, distance, laneOf, pathOf, type Point, type Scene } from '../stage/geometry.ts';
+import { angleOn, between, type Box, distance, laneOf, pathOf, type Point, type Scene } from '../stage/geometry.ts';
 import { shapeOf } from '../stage/message-mark.ts';
 import { faceOf, measureFace, measureTerm } from './chip-face.ts';
-import { CHIP_HEIGHT, discOf, type Stack } from './stacks.ts';
+import { centerOf, CHIP_HEIGHT, discOf, type Stack } from './stacks.ts';
 import type { Waiting } from './use-waiting.ts';
 import type { Arrangement } from './arrangement.ts';
 import './waiting.css';
@@ -79,13 +79,15 @@ export function CountMark({ total }: { readonly total: number }): ReactElement {
   );
 }
 
-/** The ground of each stack. It has a tail that points at the receiver, as a speech bubble has. */
+/** The ground of each stack, which is only behind its chips. It has a tail that points at the receiver, as a speech bubble has. */
 export function StackMarks({ scene, stacks }: Pick<Arrangement, 'scene' | 'stacks'>): ReactElement {
   return (
     <g className="stack-marks">
       {stacks.map((stack) => (
         <g key={stack.to}>
-          <rect {...stack.box} rx={7} />
+          {[...stack.chips].map(([messageId, box]) => (
+            <rect key={messageId} {...box} rx={7} />
+          ))}
           <path d={outlineTail(scene, stack)} />
         </g>
       ))}
@@ -93,8 +95,10 @@ export function StackMarks({ scene, stacks }: Pick<Arrangement, 'scene' | 'stack
   );
 }
 
-function outlineTail(scene: Scene, { to, anchor: { side }, box }: Stack): string {
-  const center = scene.places.get(to) ?? box;
+function outlineTail(scene: Scene, { to, anchor: { side }, box: whole, chips }: Stack): string {
+  const center = scene.places.get(to) ?? whole;
+  const measure = (chip: Box): number => distance(center, { x: whole.x, y: centerOf(chip).y });
+  const [box = whole] = [...chips.values()].sort((one, other) => measure(one) - measure(other));
   const within = (at: number, start: number, length: number): number =>
     Math.max(start + CHIP_HEIGHT / 2, Math.min(at, start + length - CHIP_HEIGHT / 2));
   if (side === 'above' || side === 'below') {
