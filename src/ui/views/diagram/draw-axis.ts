@@ -8,6 +8,8 @@ const TICK_PX = 150;
 const MIN_TICKS = 4;
 /** The least distance between two labels. */
 const GAP_PX = 12;
+/** The middle of the labels is this far below the lanes. */
+const LABEL_PX = 9;
 
 /** Round moments below the lanes. */
 export function drawAxis(pen: Pen): void {
@@ -27,7 +29,8 @@ export function drawAxis(pen: Pen): void {
     context.fillStyle = palette.line;
     context.fillRect(Math.round(x(us)), bottom, 1, 3);
     context.fillStyle = palette.inkSoft;
-    if (place % every === 0 && x(us) + widthOf(context, text) / 2 <= width) context.fillText(text, x(us), bottom + 11);
+    if (place % every === 0 && x(us) + widthOf(context, text) / 2 <= width)
+      context.fillText(text, x(us), bottom + LABEL_PX);
   }
   context.textAlign = 'left';
 }
@@ -56,7 +59,7 @@ function drawBrokenAxis(pen: Pen, folds: readonly Fold[], moves: readonly Column
       context.fillRect(Math.round(x(us)), lanes.bottom, 1, 3);
       if (x(us) - halfPx < freeX || x(us) + halfPx > toX) continue;
       context.fillStyle = palette.inkSoft;
-      context.fillText(text, x(us) - halfPx, lanes.bottom + 11);
+      context.fillText(text, x(us) - halfPx, lanes.bottom + LABEL_PX);
       freeX = x(us) + halfPx + GAP_PX;
     }
     if (next === undefined) return;
@@ -82,7 +85,7 @@ function drawMoveNumbers({ context, lanes, palette, x }: Pen, moves: readonly Co
     const endX = (fromX + toX + widthOf(context, String(number))) / 2;
     if (number === 0 || endX - widthOf(context, text) < freeX) continue;
     context.fillStyle = palette.inkSoft;
-    context.fillText(text, endX - widthOf(context, text), lanes.bottom + 11);
+    context.fillText(text, endX - widthOf(context, text), lanes.bottom + LABEL_PX);
     [freeX, isNamed] = [endX + GAP_PX / 2, true];
   }
 }
@@ -108,7 +111,8 @@ function drawFold({ context, lanes, palette, x, drawn }: Pen, { fromUs, toUs, wi
   const texts = isOpen ? ['folded'] : [`${durationOf(toUs - fromUs)} folded`, 'folded'];
   const text = texts.find((one) => widthOf(context, one) + 2 * PLEAT_PX <= widthPx);
   context.fillStyle = palette.inkSoft;
-  if (text !== undefined) context.fillText(text, fromX + (widthPx - widthOf(context, text)) / 2, lanes.bottom + 11);
+  if (text !== undefined)
+    context.fillText(text, fromX + (widthPx - widthOf(context, text)) / 2, lanes.bottom + LABEL_PX);
 }
 
 /** Time is stretched between some moments, so the axis names those. */
@@ -122,7 +126,7 @@ function drawUnevenAxis({ context, lanes, palette, x }: Pen): void {
     context.fillRect(Math.round(x(us)), lanes.bottom, 1, 3);
     if (fromX < freeX) continue;
     context.fillStyle = palette.inkSoft;
-    context.fillText(text, fromX, lanes.bottom + 11);
+    context.fillText(text, fromX, lanes.bottom + LABEL_PX);
     freeX = fromX + width + 2 * GAP_PX;
   }
 }

@@ -3,8 +3,8 @@ import { toSpaced } from '../../../timeline/view/spacing.ts';
 import { isMarked } from './marks.ts';
 
 /** The height of the overview. diagram.css has the same. */
-export const OVERVIEW_PX = 8;
-const BAR_PX = 3;
+export const OVERVIEW_PX = 6;
+const BAR_PX = 2;
 
 /** The whole run in one narrow strip, with a frame around the part that the diagram shows. */
 export function drawOverview(pen: Pen): void {
@@ -34,9 +34,9 @@ export function drawOverview(pen: Pen): void {
     context.fillStyle = color;
     for (const place of new Set(marks.map(({ atUs }) => Math.round(x(atUs))))) context.fillRect(place, top, 1, BAR_PX);
   }
-  context.strokeStyle = palette.ink;
-  context.lineWidth = 1.5;
+  context.strokeStyle = palette.inkSoft;
+  context.lineWidth = 1;
   context.beginPath();
-  context.roundRect(x(window.fromUs), 0.75, Math.max(4, x(window.toUs) - x(window.fromUs)), OVERVIEW_PX - 1.5, 2);
+  context.roundRect(x(window.fromUs), 0.5, Math.max(4, x(window.toUs) - x(window.fromUs)), OVERVIEW_PX - 1, 2);
   context.stroke();
 }
