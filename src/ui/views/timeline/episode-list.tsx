@@ -138,7 +138,9 @@ const EpisodeRow = memo(function EpisodeRow({
         onClick={() => (isOpen ? run.close() : run.open(episode, store.getState()))}
       >
         <span className="episode-number">{number}</span> <span className="episode-title">{title}</span>{' '}
-        <span className="episode-time">{momentOf(episode.fromUs)}</span>
+        <span className="episode-time" title={`The episode starts at ${momentOf(episode.fromUs)}`}>
+          <span className="visually-hidden">episode starts at</span> {momentOf(episode.fromUs)}
+        </span>
         <ChevronRight className="episode-arrow" size={16} aria-hidden="true" />
       </button>
       {isOpen && sentences.length > 0 && <p className="episode-words">{sentences.join(' ')}</p>}

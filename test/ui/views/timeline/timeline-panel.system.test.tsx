@@ -41,6 +41,12 @@ describe('The timeline', () => {
     expect(openNumber(drawn)).toBeUndefined();
   });
 
+  test('says that the time of a line is the start of its episode', async () => {
+    const drawn = await withKey(<TimelinePanel />);
+    expect(drawn.text('.episode-head')).toMatch(/wins the first election episode starts at 0\.00\ss$/);
+    expect(drawn.root.querySelector('.episode-time')?.getAttribute('title')).toMatch(/^The episode starts at 0\.00/);
+  });
+
   test('replays an episode without the quiet time after it, and keeps it open meanwhile', async () => {
     const drawn = await withFailover();
     const { store } = drawn.playground;
