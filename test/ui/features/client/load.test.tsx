@@ -19,6 +19,7 @@ test('a load shows its state and what a killed leader costs, and a button stops 
   expect(drawn.text('.load-plot')).toBeUndefined();
   await drawn.type(drawn.root.querySelector('.command-line input'), 'load 4');
   await drawn.click(drawn.root.querySelector('.command-line > button'));
+  await drawn.until(() => drawn.text('.load-line'));
   const { view } = drawn.playground.store.getState();
   expect(view.world.load).toEqual({ clients: 4, intervalMs: 50, readShare: 0.8 });
   expect(drawn.text('.load-line .one-line')).toBe('80 requests a second, 80 % reads');
