@@ -35,8 +35,8 @@ export async function measureDiagram(page: Page): Promise<DiagramPlaces> {
   const end = await findKnob(page);
   const { clock, nodes } = await page.evaluate(() => whitewater.status());
   const line = await page.locator('.diagram-panel .playhead').boundingBox();
-  // The last 8 pixels are for the rate of commits.
-  const lanePx = ((line?.height ?? 0) - 8) / nodes.length;
+  // The last 6 pixels are for the rate of commits.
+  const lanePx = ((line?.height ?? 0) - 6) / nodes.length;
   return {
     x: (atUs: number): number => start.x + (atUs / clock.nowUs) * (end.x - start.x),
     labelY: start.y - 13,
