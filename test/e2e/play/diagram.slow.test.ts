@@ -151,6 +151,7 @@ it('the controls of the clock stay apart in narrow windows', async () => {
   });
   await page.getByRole('button', { name: 'Step back one event' }).click();
   for (const [width, height] of [
+    [1280, 800],
     [911, 512],
     [820, 700],
     [390, 844],
