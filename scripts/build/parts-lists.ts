@@ -18,8 +18,8 @@ const OUTSIDE_LESSON: readonly RegExp[] = [
   /\/cluster\/run\/(?:restore|older-events)\.ts$/,
   /\/state\/runs\/(?:program|show-harm|try-pre-vote)\.ts$/,
   /\/(?:embed|token-prompt|harm-card|(?:fuzz|sabotage|compare)-dialog)\.tsx$/,
-  // The machines of a lesson have no regions.
-  /\/views\/map\//,
+  // The machines of a lesson have no regions, and their messages never wait for a person.
+  /\/views\/(?:map|waiting)\//,
 ];
 
 /** Follows all imports from the page's script, except those on demand that leave the lesson. So a new part is listed by default. */
