@@ -20,7 +20,7 @@ import { rulesIn } from '../../../timeline/view/quorum.ts';
 const WORD_WIDTH = 7.5;
 const MONO_WIDTH = 8.4;
 const NOTE_WIDTH = 7;
-const MAX_WIDTH_IN_RADII = 5.5;
+const MAX_WIDTH_IN_RADII = 7;
 
 /** How long a committed write stays on the stage: in real milliseconds, and at least in virtual microseconds. */
 const LOCKED_MS = 3_000;
