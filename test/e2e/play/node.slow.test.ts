@@ -40,36 +40,43 @@ it.each([
   await expect.poll(read).toEqual(before);
 });
 
+// On a phone the stage stays in sight, so a person scrolls to the line about Figure 2.
 it.each([
-  { width: 1366, height: 650 },
-  { width: 390, height: 664 },
-])('a long card shows its deciding check and the line about Figure 2 at $width x $height', async (viewport) => {
-  const { page } = await openPausedPlayground({ viewport });
-  await page.evaluate(async () => {
-    await whitewater.reset({ nodes: 5, seed: 1 });
-    await whitewater.byHand();
-    await whitewater.act({ type: 'time-out-now', node: 'n1' });
-    // Four requests for a vote, and two votes.
-    for (let move = 0; move < 6; move += 1) {
-      const [oldest] = (await whitewater.status()).waiting;
-      if (oldest !== undefined) await whitewater.deliver(oldest);
-    }
-  });
-  await chooseForNode(page, 'n1', 'Look inside');
-  const card = page.locator('.decision-card', { hasText: 'n1 wins term 1' });
-  const measure = () =>
-    card.evaluate((element) => {
-      const check = element.querySelector('li:has(strong)')?.getBoundingClientRect();
-      const line = element.querySelector('ol + p')?.getBoundingClientRect();
-      return {
-        scrolls: element.scrollHeight > element.clientHeight,
-        showsCheck: check !== undefined && line !== undefined && check.bottom <= line.top + 1,
-        showsLine: line !== undefined && line.bottom <= element.getBoundingClientRect().bottom + 1,
-      };
+  { width: 1366, height: 650, showsLine: true },
+  { width: 390, height: 664, showsLine: false },
+])(
+  'a long card shows its deciding check, and offers Figure 2 at $width x $height',
+  async ({ showsLine, ...viewport }) => {
+    const { page } = await openPausedPlayground({ viewport });
+    await page.evaluate(async () => {
+      await whitewater.reset({ nodes: 5, seed: 1 });
+      await whitewater.byHand();
+      await whitewater.act({ type: 'time-out-now', node: 'n1' });
+      // Four requests for a vote, and two votes.
+      for (let move = 0; move < 6; move += 1) {
+        const [oldest] = (await whitewater.status()).waiting;
+        if (oldest !== undefined) await whitewater.deliver(oldest);
+      }
     });
-  await expect.poll(measure).toEqual({ scrolls: true, showsCheck: true, showsLine: true });
-  expect(await findViolations(page)).toEqual([]);
-  await card.getByRole('button', { name: 'Try the paper’s version' }).click();
-  await page.getByText('This new cluster appends no no-op').first().waitFor();
-  expect((await getRun(page)).config).toMatchObject({ nodes: 5, noOp: false, plainReplication: true });
-});
+    await chooseForNode(page, 'n1', 'Look inside');
+    const card = page.locator('.decision-card', { hasText: 'n1 wins term 1' });
+    const measure = () =>
+      card.evaluate((element) => {
+        const check = element.querySelector('li:has(strong)')?.getBoundingClientRect();
+        const line = element.querySelector('ol + p')?.getBoundingClientRect();
+        return {
+          scrolls: element.scrollHeight > element.clientHeight,
+          showsCheck:
+            check !== undefined &&
+            line !== undefined &&
+            check.bottom <= Math.min(line.top, element.getBoundingClientRect().bottom) + 1,
+          showsLine: line !== undefined && line.bottom <= element.getBoundingClientRect().bottom + 1,
+        };
+      });
+    await expect.poll(measure).toEqual({ scrolls: true, showsCheck: true, showsLine });
+    expect(await findViolations(page)).toEqual([]);
+    await card.getByRole('button', { name: 'Try the paper’s version' }).click();
+    await page.getByText('This new cluster appends no no-op').first().waitFor();
+    expect((await getRun(page)).config).toMatchObject({ nodes: 5, noOp: false, plainReplication: true });
+  },
+);

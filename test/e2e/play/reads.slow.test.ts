@@ -37,7 +37,10 @@ describe.each([
     await expect.poll(readDots, patience).toEqual(hasBadges ? [dots, dots] : [dots]);
     const badges = await page.locator('.write-badge').allTextContents();
     expect(badges).toEqual(hasBadges ? ['get xwaits', 'get xround'] : []);
-    expect(await line.evaluate((one) => one.scrollWidth - one.clientWidth)).toBe(0);
+    // On a phone the list of messages takes the room of the line.
+    if (!hasBadges) await page.getByRole('button', { name: 'Hide the panel' }).click();
+    await line.waitFor();
+    await expect.poll(() => line.evaluate((one) => one.scrollWidth - one.clientWidth), patience).toBe(0);
 
     await run(page, 'deliver all');
     await expect.poll(readText, patience).toBe('get x found no such key from n3, with the leader’s read index.');

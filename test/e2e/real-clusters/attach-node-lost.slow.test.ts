@@ -27,7 +27,10 @@ describe('A page that a node of a real cluster serves', () => {
     );
     await page.getByRole('button', { name: 'Time tools' }).click();
     await page.getByRole('button', { name: 'Changes', exact: true }).click();
-    for (const name of ['Timeline', 'Node', 'Checks', 'Changes']) {
+    await page.getByRole('tabpanel', { name: 'Changes' }).locator('.panel').first().waitFor();
+    await page.getByRole('button', { name: 'More panels' }).click();
+    await page.getByRole('menuitem', { name: 'Checks' }).click();
+    for (const name of ['Checks', 'Timeline', 'Node']) {
       await page.getByRole('tab', { name }).click();
       await page.getByRole('tabpanel', { name }).locator('.panel, .episode').first().waitFor();
     }
