@@ -17,8 +17,9 @@ export function canShowMap({ view, clock, challenge }: Playground): boolean {
 /** The view that a person chose for this cluster. Without a choice, a cluster with regions is on the map. */
 export function stageViewOf(playground: Playground): StageView {
   const { stageChoice, config, view } = playground;
-  if (view.world.regions !== undefined)
+  if (view.world.regions !== undefined) {
     return stageChoice?.placement === placementOf(config) ? stageChoice.view : 'map';
+  }
   // Without regions the map only offers a new cluster, and hides the nodes. So that choice ends with its run.
   return stageChoice?.config === config && canShowMap(playground) ? stageChoice.view : 'ring';
 }

@@ -29,8 +29,9 @@ export function drawAxis(pen: Pen): void {
     context.fillStyle = palette.line;
     context.fillRect(Math.round(x(us)), bottom, 1, 3);
     context.fillStyle = palette.inkSoft;
-    if (place % every === 0 && x(us) + widthOf(context, text) / 2 <= width)
+    if (place % every === 0 && x(us) + widthOf(context, text) / 2 <= width) {
       context.fillText(text, x(us), bottom + LABEL_PX);
+    }
   }
   context.textAlign = 'left';
 }
@@ -111,8 +112,9 @@ function drawFold({ context, lanes, palette, x, drawn }: Pen, { fromUs, toUs, wi
   const texts = isOpen ? ['folded'] : [`${durationOf(toUs - fromUs)} folded`, 'folded'];
   const text = texts.find((one) => widthOf(context, one) + 2 * PLEAT_PX <= widthPx);
   context.fillStyle = palette.inkSoft;
-  if (text !== undefined)
+  if (text !== undefined) {
     context.fillText(text, fromX + (widthPx - widthOf(context, text)) / 2, lanes.bottom + LABEL_PX);
+  }
 }
 
 /** Time is stretched between some moments, so the axis names those. */
