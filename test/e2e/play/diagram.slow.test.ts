@@ -25,7 +25,8 @@ const pictureOf = (page: Page): Promise<string> =>
   page.locator('.diagram-lanes canvas').evaluate((one) => (one instanceof HTMLCanvasElement ? one.toDataURL() : ''));
 
 it('a person finds an election in the diagram, sees what led to it, and zooms in', async () => {
-  const { page, pageErrors, change } = await openFailover();
+  // In a narrower window, the past has Zoom to fit only in the clock's menu.
+  const { page, pageErrors, change } = await openFailover({ width: 1600, height: 900 });
   const { x, laneY, labelY } = await measureDiagram(page);
   const summary = page.locator('.diagram [role="status"]');
   await expect.poll(() => summary.textContent()).toMatch(/2 leaders: .* Kill n\d at/);
