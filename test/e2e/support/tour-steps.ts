@@ -56,6 +56,8 @@ export const steps: Readonly<Record<string, (visitor: Visitor) => Promise<void>>
       .poll(() => visitor.evaluate(`document.querySelector('.first-step')?.textContent`))
       .toContain('Only one side can have a majority, so only one side can commit.');
     await expectCommitted(visitor, 4, 5);
+    // Only three captions can wait, so those of the heal would displace one of the next election.
+    await readCaption(visitor, /x=6 was overwritten/);
   },
   'Kill the leader.': async (visitor) => {
     await pressNode(visitor, 'leader');
