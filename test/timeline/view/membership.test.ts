@@ -6,7 +6,7 @@ import { obstacleOf, presentConfiguration } from '../../../src/timeline/view/mem
 import { leaderOf } from '../../../src/timeline/view/selectors.ts';
 
 // The page of a hosted cluster can learn that a machine has left before the nodes in its sight have the new configuration.
-test('a voter whose machine has left is down, and gives nobody a majority', () => {
+test('a voter whose machine has left is down, and does not count towards a majority', () => {
   const config = { ...defaultRunConfig, nodes: 3 };
   const simulator = new Simulator({ seed: 3, config });
   simulator.advance(1_000_000);
