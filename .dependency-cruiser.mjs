@@ -1,89 +1,105 @@
-// The imports of each folder. All but `src/raft` also import `src/base`. Any other import is an error.
+// The imports of each folder. All but `src/core/raft` also import `src/core/base`. Any other import is an error.
 /** @typedef {{ folders: readonly string[], packages: readonly string[], node?: boolean }} Folder */
 
 /** One node, without its surroundings. */
-const core = ['src/host', 'src/storage', 'src/timeline', 'src/kv', 'src/raft'];
+const core = ['src/core/driver', 'src/core/storage', 'src/core/timeline', 'src/core/kv', 'src/core/raft'];
 
 /** A simulated cluster, with its checks. */
-const simulator = ['src/sim', 'src/check', ...core];
+const simulator = ['src/core/sim', 'src/core/check', ...core];
+
+/** A real node. */
+const server = ['src/adapter/server', 'src/adapter/protocol', ...core];
 
 /** @type {Readonly<Record<string, Folder>>} */
 const folders = {
-  'src/base': { folders: [], packages: [] },
-  'src/raft': { folders: [], packages: [] },
-  'src/kv': { folders: ['src/raft'], packages: ['msgpackr', 'valibot'] },
-  'src/timeline': {
-    folders: ['src/raft', 'src/kv'],
+  'src/core/base': { folders: [], packages: [] },
+  'src/core/raft': { folders: [], packages: [] },
+  'src/core/kv': { folders: ['src/core/raft'], packages: ['msgpackr', 'valibot'] },
+  'src/core/timeline': {
+    folders: ['src/core/raft', 'src/core/kv'],
     packages: ['@types/d3-dsv', 'd3-dsv', 'fflate', 'immutable', 'valibot'],
   },
-  'src/check': { folders: ['src/timeline', 'src/kv', 'src/raft'], packages: ['valibot'] },
-  'src/yaml': { folders: ['src/timeline'], packages: ['valibot', 'yaml'] },
-  'src/postmortem': {
-    folders: ['src/check', 'src/timeline', 'src/kv'],
+  'src/core/check': { folders: ['src/core/timeline', 'src/core/kv', 'src/core/raft'], packages: ['valibot'] },
+  'src/core/yaml': { folders: ['src/core/timeline'], packages: ['valibot', 'yaml'] },
+  'src/inspect': {
+    folders: ['src/core/check', 'src/core/timeline', 'src/core/kv'],
     packages: ['@noble/hashes', 'fflate', 'modern-tar', 'msgpackr', 'valibot'],
   },
-  'src/host': { folders: ['src/timeline', 'src/kv', 'src/raft'], packages: [] },
-  'src/storage': {
-    folders: ['src/host', 'src/kv', 'src/raft'],
+  'src/core/driver': { folders: ['src/core/timeline', 'src/core/kv', 'src/core/raft'], packages: [] },
+  'src/core/storage': {
+    folders: ['src/core/driver', 'src/core/kv', 'src/core/raft'],
     packages: ['valibot', 'abstract-level', 'browser-level', 'memory-level'],
   },
-  'src/sim': {
-    folders: ['src/check', 'src/storage', 'src/host', 'src/timeline', 'src/kv', 'src/raft'],
+  'src/core/sim': {
+    folders: [
+      'src/core/check',
+      'src/core/storage',
+      'src/core/driver',
+      'src/core/timeline',
+      'src/core/kv',
+      'src/core/raft',
+    ],
     packages: [],
   },
-  'src/typed-logs': { folders: simulator, packages: ['@types/d3-dsv', 'd3-dsv'] },
+  'src/learn/typed-logs': { folders: simulator, packages: ['@types/d3-dsv', 'd3-dsv'] },
   'src/lab': { folders: simulator, packages: [] },
   'src/exam/core': {
-    folders: ['src/sim', 'src/check', 'src/host', 'src/timeline', 'src/kv', 'src/raft'],
+    folders: ['src/core/sim', 'src/core/check', 'src/core/driver', 'src/core/timeline', 'src/core/kv', 'src/core/raft'],
     packages: ['sucrase', 'valibot'],
   },
   'src/exam/sandbox': { folders: ['src/exam/core', ...simulator], packages: ['@lezer/javascript'] },
-  'src/attach': {
-    folders: ['src/host', 'src/timeline', 'src/kv', 'src/raft'],
+  'src/adapter/protocol': {
+    folders: ['src/core/driver', 'src/core/timeline', 'src/core/kv', 'src/core/raft'],
     packages: ['@noble/hashes', 'valibot'],
   },
   workers: {
     folders: [
-      'src/attach',
-      'src/postmortem',
+      'src/adapter/protocol',
+      'src/inspect',
       'src/exam/sandbox',
       'src/exam/core',
       'src/lab',
-      'src/typed-logs',
+      'src/learn/typed-logs',
       ...simulator,
     ],
     packages: ['comlink'],
   },
-  'src/cluster': {
-    folders: ['workers', 'src/attach', ...simulator],
+  'src/play/control': {
+    folders: ['workers', 'src/adapter/protocol', ...simulator],
     packages: ['@noble/ed25519', '@noble/hashes', 'comlink', 'idb-keyval', 'valibot'],
   },
-  'src/narration': { folders: ['src/cluster', 'src/timeline', 'src/kv', 'src/raft'], packages: [] },
-  'src/reports': { folders: ['src/narration', 'src/timeline', 'src/kv', 'src/raft'], packages: [] },
+  'src/play/narration': {
+    folders: ['src/play/control', 'src/core/timeline', 'src/core/kv', 'src/core/raft'],
+    packages: [],
+  },
+  'src/play/reports': {
+    folders: ['src/play/narration', 'src/core/timeline', 'src/core/kv', 'src/core/raft'],
+    packages: [],
+  },
   'src/learn': {
-    folders: ['src/narration', 'src/cluster', 'src/yaml', 'src/typed-logs', ...simulator],
+    folders: ['src/play/narration', 'src/play/control', 'src/core/yaml', 'src/learn/typed-logs', ...simulator],
     packages: ['valibot', 'yaml'],
   },
   'src/exam/browser': {
-    folders: ['src/cluster', 'workers', 'src/exam/sandbox', 'src/exam/core', 'src/attach', ...simulator],
+    folders: ['src/play/control', 'workers', 'src/exam/sandbox', 'src/exam/core', 'src/adapter/protocol', ...simulator],
     packages: ['valibot'],
   },
   'src/ui': {
     folders: [
       'src/learn',
-      'src/reports',
-      'src/narration',
-      'src/typed-logs',
+      'src/play/reports',
+      'src/play/narration',
+      'src/learn/typed-logs',
       'src/lab',
       'src/exam/browser',
       'src/exam/core',
-      'src/cluster',
-      'src/attach',
+      'src/play/control',
+      'src/adapter/protocol',
       'examples',
-      'src/check',
-      'src/timeline',
-      'src/kv',
-      'src/raft',
+      'src/core/check',
+      'src/core/timeline',
+      'src/core/kv',
+      'src/core/raft',
     ],
     packages: [
       'react',
@@ -114,8 +130,8 @@ const folders = {
       '@types/topojson-[a-z]+',
     ],
   },
-  'src/server': {
-    folders: ['src/attach', 'src/yaml', ...core],
+  'src/adapter/server': {
+    folders: ['src/adapter/protocol', 'src/core/yaml', ...core],
     packages: [
       '@types/node',
       '@types/ws',
@@ -130,13 +146,13 @@ const folders = {
     ],
     node: true,
   },
-  'src/etcd': {
-    folders: ['src/server', 'src/attach', 'src/postmortem', ...core],
+  'src/inspect/etcd': {
+    folders: ['src/adapter/server', 'src/adapter/protocol', 'src/inspect', ...core],
     packages: ['@types/node', '@types/ws', 'valibot', 'ws'],
     node: true,
   },
   'src/exam/node': {
-    folders: ['src/exam/core', 'src/server', 'src/attach', ...simulator],
+    folders: ['src/exam/core', 'src/adapter/server', 'src/adapter/protocol', ...simulator],
     packages: [
       '@types/cross-spawn',
       '@types/node',
@@ -150,26 +166,40 @@ const folders = {
     ],
     node: true,
   },
-  'src/ops': {
-    folders: ['src/server', 'src/attach', 'src/lab', ...core],
-    packages: ['@types/node', '@types/ws', 'classic-level', 'valibot', 'ws', 'yaml'],
+  'src/adapter/supervisor': { folders: server, packages: ['@types/node', 'valibot', 'yaml'], node: true },
+  'src/adapter/hosted': {
+    folders: ['src/adapter/supervisor', ...server],
+    packages: ['@types/node', '@types/ws', 'valibot', 'ws', 'yaml'],
+    node: true,
+  },
+  'src/adapter/recovery': {
+    folders: ['src/adapter/supervisor', ...server],
+    packages: ['@types/node', 'classic-level', 'valibot', 'yaml'],
+    node: true,
+  },
+  'src/lab/node': {
+    folders: ['src/lab', 'src/adapter/supervisor', ...server],
+    packages: ['@types/node', 'yaml'],
     node: true,
   },
   'src/cli': {
     folders: [
-      'src/ops',
-      'src/etcd',
+      'src/adapter/hosted',
+      'src/adapter/supervisor',
+      'src/adapter/recovery',
+      'src/lab/node',
+      'src/inspect/etcd',
       'src/exam/node',
       'src/exam/core',
-      'src/server',
+      'src/adapter/server',
       'src/learn',
-      'src/reports',
-      'src/typed-logs',
+      'src/play/reports',
+      'src/learn/typed-logs',
       'src/lab',
-      'src/cluster',
-      'src/yaml',
-      'src/attach',
-      'src/postmortem',
+      'src/play/control',
+      'src/core/yaml',
+      'src/adapter/protocol',
+      'src/inspect',
       ...simulator,
     ],
     packages: ['@types/node', '@types/ws', 'commander', 'entities', 'glob', 'open', 'uqr', 'valibot', 'ws', 'yaml'],
@@ -179,10 +209,10 @@ const folders = {
 
 /** The order of the parts of a folder. Each part imports only those before it, and no file that is not in a part. */
 const layers = {
-  'src/postmortem': ['model/', 'read/', 'facts/', 'systems/', 'diagnosis/', 'advice/', 'report/'],
-  'src/server': [
+  'src/inspect': ['model/', 'read/', 'facts/', 'systems/', 'diagnosis/', 'advice/', 'report/'],
+  'src/adapter/server': [
     'system/', // Permissions, locks, durable writes, timers, the logger
-    'config/', // `cluster.yml`, TLS files, and all fixed limits in `src/server/config/limits.ts`
+    'config/', // `cluster.yml`, TLS files, and all fixed limits in `src/adapter/server/config/limits.ts`
     'disk/', // The database, its journal and marker, free space, the format of backups
     'net/', // Listening, connection limits, errors of the API, the HTTP client
     'peers/', // The WebSockets between nodes
@@ -190,7 +220,7 @@ const layers = {
     'api/', // HTTP routes, guards, metrics, and the sockets of clients and pages
     'library/', // `RaftClient`, and the methods and errors that it shares with `RaftStore`
   ],
-  'src/timeline': [
+  'src/core/timeline': [
     'regions/', // Cities and their round trips
     'run/', // Configuration, actions, and the `World` that they change
     'events/', // The types of events, and their schema
@@ -201,9 +231,9 @@ const layers = {
     'input/', // Reads run files, and validates actions
     'analysis/', // Causes, changes, and warnings about timing
     'account/', // The account of a moment: who leads, which side can commit, where a request is
-    'export/', // The formats of exported timelines. The reports are in `src/reports`.
+    'export/', // The formats of exported timelines. The reports are in `src/play/reports`.
   ],
-  'src/narration': [
+  'src/play/narration': [
     'narrated.ts', // The moment that the screen shows
     'names/', // The names of nodes, requests and events
     'facts/', // Derives typed facts from the events
@@ -215,10 +245,15 @@ const layers = {
   'src/ui': ['widgets/', 'manual/', 'state/', 'views/', 'features/', 'shell/'],
 };
 
-const patternOf = (/** @type {string} */ name) => `^${name}/`;
+/** Matches the files of a folder, except those of an inner folder that has its own entry. */
+function patternOf(/** @type {string} */ name) {
+  const inner = Object.keys(folders).filter((other) => other.startsWith(`${name}/`));
+  return `^${inner.map((other) => `(?!${other}/)`).join('')}${name}/`;
+}
+
 const pathsOf = (/** @type {string} */ name, /** @type {Folder} */ { folders: others, packages }) => [
   patternOf(name),
-  ...(name === 'src/raft' ? [] : [patternOf('src/base')]),
+  ...(name === 'src/core/raft' ? [] : [patternOf('src/core/base')]),
   ...others.map(patternOf),
   ...packages.map((packageName) => `^node_modules/${packageName}/`),
 ];
@@ -247,7 +282,7 @@ const orderOf = (/** @type {string} */ name, /** @type {readonly string[]} */ pa
     name: `unknown-layer-of-${name}`,
     comment: 'A new folder needs a place in `layers`.',
     severity: 'error',
-    from: { path: `^${name}/[^/]+/`, pathNot: `^${name}/(${parts.join('|')})` },
+    from: { path: `${patternOf(name)}[^/]+/`, pathNot: `^${name}/(${parts.join('|')})` },
     to: {},
   },
 ];
@@ -267,10 +302,11 @@ export default {
     {
       name: 'timeline-knows-only-types-of-kv',
       severity: 'error',
-      from: { path: '^src/timeline/' },
+      from: { path: '^src/core/timeline/' },
       to: {
-        path: '^src/kv/',
-        pathNot: '^src/kv/(limits|command|parse-command|sizes|client-message|attempt-reasons|attempt-result)\\.ts$',
+        path: '^src/core/kv/',
+        pathNot:
+          '^src/core/kv/(limits|command|parse-command|sizes|client-message|attempt-reasons|attempt-result)\\.ts$',
         dependencyTypesNot: ['type-only'],
       },
     },

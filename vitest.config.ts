@@ -45,8 +45,8 @@ const sharedModules = {
   isolate: false,
   ...loadInNode('(?!ui/|exam/browser/|learn/library|learn/harm/(?:harm-runs|compare-harm))'),
 };
-/** No test mocks these folders. They leave out src/cluster, whose `import()` in Node.js can take longer than a frame of a test. */
-const coreModules = loadInNode('(?:base|raft|kv|timeline|check)/');
+/** No test mocks these folders. They leave out src/play/control, whose `import()` in Node.js can take longer than a frame of a test. */
+const coreModules = loadInNode('core/(?:base|raft|kv|timeline|check)/');
 
 const setupFiles = ['test/setup.ts'];
 const domSetupFiles = [...setupFiles, 'test/ui/fail-on-warnings.ts'];

@@ -2,8 +2,8 @@ import { spawn, type ChildProcess } from 'node:child_process';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import * as v from 'valibot';
-import type { RaftClient, RaftClientOptions } from '../src/server/raft-store.ts';
-import { findFreePorts } from '../src/server/net/free-ports.ts';
+import type { RaftClient, RaftClientOptions } from '../src/adapter/server/raft-store.ts';
+import { findFreePorts } from '../src/adapter/server/net/free-ports.ts';
 
 const readySchema = v.object({ leader: v.string() });
 const factSchema = v.object({

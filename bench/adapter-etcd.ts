@@ -10,7 +10,7 @@ import { buildGoProgram } from './go-program.ts';
 import { LeanGrpc } from './lean-grpc.ts';
 import { type FetchHeaders, LeanHttp, recordFetchHeaders } from './lean-http.ts';
 import type { Report } from './report.ts';
-import { findFreePorts } from '../src/server/net/free-ports.ts';
+import { findFreePorts } from '../src/adapter/server/net/free-ports.ts';
 
 const VALUE = 'v'.repeat(256);
 const CLIENTS = 64;

@@ -1,4 +1,4 @@
-import type { RaftClient } from '../src/server/raft-store.ts';
+import type { RaftClient } from '../src/adapter/server/raft-store.ts';
 import { TOKEN, withClient } from './adapter-cluster.ts';
 import { isRead, type LoadResult, measureLoad, type RequestSender } from './adapter-load.ts';
 import type { GoProgram } from './go-program.ts';

@@ -1,4 +1,4 @@
-import type { RaftClient } from '../src/server/raft-store.ts';
+import type { RaftClient } from '../src/adapter/server/raft-store.ts';
 import { openSlowLink } from '../test/support/slow-link.ts';
 import { withClient, withCluster } from './adapter-cluster.ts';
 import type { Report } from './report.ts';

@@ -1,5 +1,5 @@
 import * as v from 'valibot';
-import type { RaftClient } from '../src/server/raft-store.ts';
+import type { RaftClient } from '../src/adapter/server/raft-store.ts';
 import { AUTHORIZED, findLeader, withClient, withCluster } from './adapter-cluster.ts';
 import type { Report } from './report.ts';
 

@@ -1,9 +1,9 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { ClusterNode } from '../src/server/node/cluster-node.ts';
-import { NodeDisk } from '../src/server/disk/node-disk.ts';
-import type { RaftClient } from '../src/server/raft-store.ts';
+import { ClusterNode } from '../src/adapter/server/node/cluster-node.ts';
+import { NodeDisk } from '../src/adapter/server/disk/node-disk.ts';
+import type { RaftClient } from '../src/adapter/server/raft-store.ts';
 import { AUTHORIZED, type BenchCluster, findLeader, withClient, withCluster } from './adapter-cluster.ts';
 import { benchBesideEtcd } from './adapter-etcd.ts';
 import { benchFailover } from './adapter-failover.ts';
@@ -12,7 +12,7 @@ import { benchSnapshot } from './adapter-snapshot.ts';
 import { isRead, type LoadResult, measureLoad, type RequestSender } from './adapter-load.ts';
 import { LeanHttp, recordFetchHeaders } from './lean-http.ts';
 import type { Report } from './report.ts';
-import { defaultRun } from '../src/host/real-node-config.ts';
+import { defaultRun } from '../src/core/driver/real-node-config.ts';
 
 const readNumber = (name: string, fallback: number): number => Number(process.env[name] ?? fallback);
 

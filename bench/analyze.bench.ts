@@ -1,11 +1,11 @@
-import { analyze } from '../src/typed-logs/analyze.ts';
-import { examples } from '../src/typed-logs/examples.ts';
-import type { Log } from '../src/typed-logs/position.ts';
-import { findPossibility } from '../src/typed-logs/possibility.ts';
-import { readLogs } from '../src/typed-logs/read-logs.ts';
-import { createRandom } from '../src/raft/random.ts';
-import { allPositions, enumerate, numbersOf } from '../test/typed-logs/enumerate.ts';
-import { drawLogs } from '../test/typed-logs/random-position.ts';
+import { analyze } from '../src/learn/typed-logs/analyze.ts';
+import { examples } from '../src/learn/typed-logs/examples.ts';
+import type { Log } from '../src/learn/typed-logs/position.ts';
+import { findPossibility } from '../src/learn/typed-logs/possibility.ts';
+import { readLogs } from '../src/learn/typed-logs/read-logs.ts';
+import { createRandom } from '../src/core/raft/random.ts';
+import { allPositions, enumerate, numbersOf } from '../test/learn/typed-logs/enumerate.ts';
+import { drawLogs } from '../test/learn/typed-logs/random-position.ts';
 import type { Report } from './report.ts';
 
 const FIGURE_LIMIT_MS = 100;

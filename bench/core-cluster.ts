@@ -1,7 +1,7 @@
-import type { RaftConfig } from '../src/raft/config.ts';
-import type { Entry, NodeId } from '../src/raft/types.ts';
-import type { Input } from '../src/raft/inputs-and-effects.ts';
-import { RaftNode } from '../src/raft/raft-node.ts';
+import type { RaftConfig } from '../src/core/raft/config.ts';
+import type { Entry, NodeId } from '../src/core/raft/types.ts';
+import type { Input } from '../src/core/raft/inputs-and-effects.ts';
+import { RaftNode } from '../src/core/raft/raft-node.ts';
 
 /** The maximum number of commands per cluster. */
 export const MAX_PROPOSALS = 50_000;

@@ -1,5 +1,5 @@
-import type { RaftConfig } from '../src/raft/config.ts';
-import type { Entry } from '../src/raft/types.ts';
+import type { RaftConfig } from '../src/core/raft/config.ts';
+import type { Entry } from '../src/core/raft/types.ts';
 import { Cluster, MAX_PROPOSALS } from './core-cluster.ts';
 import { createStore, reportProposals } from './snapshot.bench.ts';
 import { buildGoProgram } from './go-program.ts';

@@ -1,9 +1,9 @@
 import type { Browser } from 'playwright-core';
-import { Simulator } from '../src/sim/simulator.ts';
-import { eventKinds } from '../src/timeline/describe/describe.ts';
-import { exportTimeline } from '../src/reports/formats.ts';
-import { defaultRunConfig } from '../src/timeline/run/run.ts';
-import { Timeline } from '../src/timeline/timeline.ts';
+import { Simulator } from '../src/core/sim/simulator.ts';
+import { eventKinds } from '../src/core/timeline/describe/describe.ts';
+import { exportTimeline } from '../src/play/reports/formats.ts';
+import { defaultRunConfig } from '../src/core/timeline/run/run.ts';
+import { Timeline } from '../src/core/timeline/timeline.ts';
 import { openPage, waitForDiagram, watchDiagram } from './page-probe.ts';
 import { median, type Report } from './report.ts';
 

@@ -1,10 +1,10 @@
-import { exportTimeline } from '../src/reports/formats.ts';
-import { playRun } from '../src/sim/simulator.ts';
-import type { TimedAction } from '../src/timeline/run/action.ts';
-import { defaultRunConfig, type Run, RUN_VERSION } from '../src/timeline/run/run.ts';
-import type { AnyMessage, EventBody, TimelineEvent } from '../src/timeline/events/event.ts';
-import { fold, initialView } from '../src/timeline/view/fold.ts';
-import { Timeline } from '../src/timeline/timeline.ts';
+import { exportTimeline } from '../src/play/reports/formats.ts';
+import { playRun } from '../src/core/sim/simulator.ts';
+import type { TimedAction } from '../src/core/timeline/run/action.ts';
+import { defaultRunConfig, type Run, RUN_VERSION } from '../src/core/timeline/run/run.ts';
+import type { AnyMessage, EventBody, TimelineEvent } from '../src/core/timeline/events/event.ts';
+import { fold, initialView } from '../src/core/timeline/view/fold.ts';
+import { Timeline } from '../src/core/timeline/timeline.ts';
 import { median, type Report } from './report.ts';
 
 const EVENTS = 200_000;

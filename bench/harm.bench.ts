@@ -1,10 +1,10 @@
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { harmScripts } from '../src/learn/harm/scripts.ts';
-import { sabotageNames } from '../src/raft/rules.ts';
-import { findHarm } from '../src/sim/harm/find-harm.ts';
-import { searchHarm } from '../src/sim/harm/search-harm.ts';
-import { formatRun, parseRun } from '../src/timeline/input/run-file.ts';
+import { sabotageNames } from '../src/core/raft/rules.ts';
+import { findHarm } from '../src/core/sim/harm/find-harm.ts';
+import { searchHarm } from '../src/core/sim/harm/search-harm.ts';
+import { formatRun, parseRun } from '../src/core/timeline/input/run-file.ts';
 import type { Report } from './report.ts';
 
 /** Processor time for each rule. */

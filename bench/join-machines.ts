@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import * as v from 'valibot';
-import { findFreePorts } from '../src/server/net/free-ports.ts';
+import { findFreePorts } from '../src/adapter/server/net/free-ports.ts';
 
 const statusSchema = v.object({ id: v.string(), role: v.string(), term: v.number() });
 

@@ -1,10 +1,10 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import * as v from 'valibot';
-import type { ReadHistory } from '../src/check/history/build-history.ts';
-import { readHistory } from '../src/check/history/read-history.ts';
-import { checkHistory, DEFAULT_SEARCH_LIMITS } from '../src/check/linearizability/linearizability-checker.ts';
-import { randomHistory } from '../test/check/linearizability/random-history.ts';
+import type { ReadHistory } from '../src/core/check/history/build-history.ts';
+import { readHistory } from '../src/core/check/history/read-history.ts';
+import { checkHistory, DEFAULT_SEARCH_LIMITS } from '../src/core/check/linearizability/linearizability-checker.ts';
+import { randomHistory } from '../test/core/check/linearizability/random-history.ts';
 import { median, type Report } from './report.ts';
 
 const folder = resolve('../shared/histories');

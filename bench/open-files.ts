@@ -1,6 +1,6 @@
 import { closeSync, openSync, writeSync } from 'node:fs';
-import { crc32c } from '../src/postmortem/read/disks/binary.ts';
-import { below, createRandom } from '../src/raft/random.ts';
+import { crc32c } from '../src/inspect/read/disks/binary.ts';
+import { below, createRandom } from '../src/core/raft/random.ts';
 
 const MB = 1_000_000;
 const MEMBERS = ['8e9e05c52164694d', '91bc3c398fb3c146', 'fd422379fda50e48'];

@@ -1,5 +1,5 @@
 import type { Browser, CDPSession, Page } from 'playwright-core';
-import type { ClusterControl } from '../src/cluster/cluster-control.ts';
+import type { ClusterControl } from '../src/play/control/cluster-control.ts';
 
 declare global {
   // The scripting API of the page. Functions passed to `evaluate` run there.

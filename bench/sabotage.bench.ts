@@ -1,10 +1,10 @@
 import { writeFileSync } from 'node:fs';
 import { cpus } from 'node:os';
 import { resolve } from 'node:path';
-import { sabotageCatalog } from '../src/raft/sabotage.ts';
-import { type SabotageName, sabotageNames } from '../src/raft/rules.ts';
-import { playChecked } from '../src/sim/fuzz/play-checked.ts';
-import { type FailingSeed, playSeeds } from '../src/sim/fuzz/play-seeds.ts';
+import { sabotageCatalog } from '../src/core/raft/sabotage.ts';
+import { type SabotageName, sabotageNames } from '../src/core/raft/rules.ts';
+import { playChecked } from '../src/core/sim/fuzz/play-checked.ts';
+import { type FailingSeed, playSeeds } from '../src/core/sim/fuzz/play-seeds.ts';
 import type { Report } from './report.ts';
 
 /** The first seed, and the number of seeds after which a sabotage counts as not caught. */
@@ -83,12 +83,12 @@ const intro = `# Sabotages
 A sabotage is a rule that a run breaks on purpose. This page lists them, and what the fuzzer needed to find each one:
 \`npm run fuzz "--" --sabotage NAME\`.
 
-- **common bug**: the number in \`test/raft/common-bugs.test.ts\`, if other Raft implementations had this bug.
+- **common bug**: the number in \`test/core/raft/common-bugs.test.ts\`, if other Raft implementations had this bug.
 - **caught by**: the invariant that was violated. _linearizability_ means that no order of the requests explains what the clients saw.
   _progress_ means that the cluster did not recover in time after the faults ended. _error_ means that the code threw, or made an invalid write.
 - **seed**: the first seed that fails. Seeds count from 1, so this is also the number of runs that were needed.
 - **seconds**: the processor time of one thread (${cpus()[0]?.model ?? 'unknown processor'}, Node.js ${process.versions.node}).
 
-The fuzzer knows only which faults a sabotage needs (\`needs\` in \`src/raft/sabotage.ts\`), not which actions reveal it.
+The fuzzer knows only which faults a sabotage needs (\`needs\` in \`src/core/raft/sabotage.ts\`), not which actions reveal it.
 \`npm run bench -- sabotage\` writes this page.
 `;

@@ -1,10 +1,10 @@
-import { InvariantChecker } from '../src/check/invariants/invariant-checker.ts';
-import { LinearizabilityChecker } from '../src/check/linearizability/linearizability-checker.ts';
-import type { Operation } from '../src/kv/command.ts';
-import { drawRun } from '../src/sim/fuzz/draw-run.ts';
-import { playSeeds } from '../src/sim/fuzz/play-seeds.ts';
-import { playInParts, Simulator } from '../src/sim/simulator.ts';
-import { defaultRunConfig } from '../src/timeline/run/run.ts';
+import { InvariantChecker } from '../src/core/check/invariants/invariant-checker.ts';
+import { LinearizabilityChecker } from '../src/core/check/linearizability/linearizability-checker.ts';
+import type { Operation } from '../src/core/kv/command.ts';
+import { drawRun } from '../src/core/sim/fuzz/draw-run.ts';
+import { playSeeds } from '../src/core/sim/fuzz/play-seeds.ts';
+import { playInParts, Simulator } from '../src/core/sim/simulator.ts';
+import { defaultRunConfig } from '../src/core/timeline/run/run.ts';
 import type { Report } from './report.ts';
 
 /** Virtual seconds of an idle cluster with a leader, in each round. */

@@ -1,6 +1,6 @@
-import { MAX_VALUE_BYTES } from '../src/kv/command.ts';
-import { KvStateMachine } from '../src/kv/state-machine.ts';
-import { readSnapshot, SnapshotWriter } from '../src/kv/store-snapshot.ts';
+import { MAX_VALUE_BYTES } from '../src/core/kv/command.ts';
+import { KvStateMachine } from '../src/core/kv/state-machine.ts';
+import { readSnapshot, SnapshotWriter } from '../src/core/kv/store-snapshot.ts';
 import { Cluster } from './core-cluster.ts';
 import type { Report } from './report.ts';
 

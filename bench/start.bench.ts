@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { promisify } from 'node:util';
 import * as v from 'valibot';
-import { findFreePorts } from '../src/server/net/free-ports.ts';
+import { findFreePorts } from '../src/adapter/server/net/free-ports.ts';
 import { openAndCountBytes } from '../test/e2e/support/fetched-bytes.ts';
 import { launchChromium } from './page-site.ts';
 import type { Report } from './report.ts';

@@ -1,5 +1,5 @@
-import { analyze } from '../src/typed-logs/analyze.ts';
-import type { Position } from '../src/typed-logs/position.ts';
+import { analyze } from '../src/learn/typed-logs/analyze.ts';
+import type { Position } from '../src/learn/typed-logs/position.ts';
 import { exposeJob } from './job.ts';
 
 exposeJob((position: Position) => analyze(position));

@@ -1,6 +1,6 @@
-import { runOfLoss, stageHistory } from '../src/typed-logs/history-run.ts';
-import type { History } from '../src/typed-logs/history.ts';
-import type { EntryPlace, Position } from '../src/typed-logs/position.ts';
+import { runOfLoss, stageHistory } from '../src/learn/typed-logs/history-run.ts';
+import type { History } from '../src/learn/typed-logs/history.ts';
+import type { EntryPlace, Position } from '../src/learn/typed-logs/position.ts';
 import { exposeJob } from './job.ts';
 
 interface RunTask {

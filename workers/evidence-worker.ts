@@ -1,11 +1,11 @@
-import type { EvidenceFile } from '../src/postmortem/model/evidence.ts';
-import { explain, type Explained } from '../src/postmortem/report/explain.ts';
-import { describeLeftOut, type LeftOut } from '../src/postmortem/model/left-out.ts';
-import { readEvidence } from '../src/postmortem/report/report.ts';
-import { setAsideOwnFiles } from '../src/postmortem/read/set-aside.ts';
-import { unpack } from '../src/postmortem/read/unpack.ts';
-import { describeUnreadOutput } from '../src/postmortem/read/outputs/unread-output.ts';
-import { errorMessage } from '../src/base/errors.ts';
+import type { EvidenceFile } from '../src/inspect/model/evidence.ts';
+import { explain, type Explained } from '../src/inspect/report/explain.ts';
+import { describeLeftOut, type LeftOut } from '../src/inspect/model/left-out.ts';
+import { readEvidence } from '../src/inspect/report/report.ts';
+import { setAsideOwnFiles } from '../src/inspect/read/set-aside.ts';
+import { unpack } from '../src/inspect/read/unpack.ts';
+import { describeUnreadOutput } from '../src/inspect/read/outputs/unread-output.ts';
+import { errorMessage } from '../src/core/base/errors.ts';
 import { exposeJob } from './job.ts';
 
 /** A file with its path below the dropped folder. */
@@ -14,7 +14,7 @@ export interface DroppedFile {
   readonly file: File;
 }
 
-export type { Explained } from '../src/postmortem/report/explain.ts';
+export type { Explained } from '../src/inspect/report/explain.ts';
 
 /** `explained` is undefined if no file is of a known system. */
 export type EvidenceResult = { readonly explained: Explained | undefined } | { readonly error: string };

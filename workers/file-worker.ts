@@ -1,8 +1,8 @@
-import { type FileContent, readContent } from '../src/check/traces/read-content.ts';
-import type { ReadOptions } from '../src/check/traces/trace.ts';
-import { errorMessage } from '../src/base/errors.ts';
+import { type FileContent, readContent } from '../src/core/check/traces/read-content.ts';
+import type { ReadOptions } from '../src/core/check/traces/trace.ts';
+import { errorMessage } from '../src/core/base/errors.ts';
 import { exposeJob } from './job.ts';
-import { recoverRecords } from '../src/sim/recover-records.ts';
+import { recoverRecords } from '../src/core/sim/recover-records.ts';
 
 export interface FileRequest {
   readonly file: File;

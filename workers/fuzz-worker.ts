@@ -4,9 +4,9 @@ import {
   type FuzzSettings,
   type FuzzTotals,
   playSeeds,
-} from '../src/sim/fuzz/play-seeds.ts';
-import { shrink } from '../src/sim/fuzz/shrink.ts';
-import { MAX_SEED } from '../src/timeline/run/run.ts';
+} from '../src/core/sim/fuzz/play-seeds.ts';
+import { shrink } from '../src/core/sim/fuzz/shrink.ts';
+import { MAX_SEED } from '../src/core/timeline/run/run.ts';
 import { exposeJob } from './job.ts';
 
 /** The number of seeds between two reports to the page, which take a fraction of a second. */

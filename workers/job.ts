@@ -1,6 +1,6 @@
 import { type Endpoint, expose } from 'comlink';
 
-/** Work that takes too long for the page's thread. `runJobs` in `src/cluster/jobs/run-jobs.ts` is the page's end. */
+/** Work that takes too long for the page's thread. `runJobs` in `src/play/control/jobs/run-jobs.ts` is the page's end. */
 export type Job<Input, Progress, Result> = (
   input: Input,
   report: (progress: Progress) => void,

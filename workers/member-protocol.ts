@@ -1,9 +1,9 @@
-import type { TabRequest, TabResult } from '../src/attach/tab-requests.ts';
-import type { Refusal } from '../src/host/node-driver.ts';
-import type { NodeEnvelope } from '../src/host/node-event-loop.ts';
-import type { NodeId } from '../src/raft/types.ts';
-import type { TimelineEvent } from '../src/timeline/events/event.ts';
-import type { RunConfig } from '../src/timeline/run/run.ts';
+import type { TabRequest, TabResult } from '../src/adapter/protocol/tab-requests.ts';
+import type { Refusal } from '../src/core/driver/node-driver.ts';
+import type { NodeEnvelope } from '../src/core/driver/node-event-loop.ts';
+import type { NodeId } from '../src/core/raft/types.ts';
+import type { TimelineEvent } from '../src/core/timeline/events/event.ts';
+import type { RunConfig } from '../src/core/timeline/run/run.ts';
 
 /** From a page to the worker that runs its member of a real cluster. */
 export type ToMember =

@@ -1,14 +1,14 @@
-import { type NodeEnvelope, NodeEventLoop } from '../src/host/node-event-loop.ts';
-import type { NodeStorage, Recovered } from '../src/host/ports.ts';
-import { stateReportOf } from '../src/host/state-report.ts';
-import type { EventBody, TimelineEvent } from '../src/timeline/events/event.ts';
-import { Pacer } from '../src/attach/hosted/pacer.ts';
-import type { TabRequest, TabStatus } from '../src/attach/tab-requests.ts';
-import { errorMessage } from '../src/base/errors.ts';
-import { FaultLayer, isLinkAction } from '../src/host/fault-layer.ts';
-import { raftTimingOf } from '../src/host/node-config.ts';
-import type { Action } from '../src/timeline/run/action.ts';
-import type { Refusal } from '../src/host/node-driver.ts';
+import { type NodeEnvelope, NodeEventLoop } from '../src/core/driver/node-event-loop.ts';
+import type { NodeStorage, Recovered } from '../src/core/driver/ports.ts';
+import { stateReportOf } from '../src/core/driver/state-report.ts';
+import type { EventBody, TimelineEvent } from '../src/core/timeline/events/event.ts';
+import { Pacer } from '../src/adapter/protocol/hosted/pacer.ts';
+import type { TabRequest, TabStatus } from '../src/adapter/protocol/tab-requests.ts';
+import { errorMessage } from '../src/core/base/errors.ts';
+import { FaultLayer, isLinkAction } from '../src/core/driver/fault-layer.ts';
+import { raftTimingOf } from '../src/core/driver/node-config.ts';
+import type { Action } from '../src/core/timeline/run/action.ts';
+import type { Refusal } from '../src/core/driver/node-driver.ts';
 import type { FromMember, MemberAnswer, ToMember } from './member-protocol.ts';
 import { PauseGate } from './pause-gate.ts';
 

@@ -1,8 +1,8 @@
-import { StorageError } from '../src/host/ports.ts';
-import { openBrowserStorage } from '../src/storage/browser-storage.ts';
+import { StorageError } from '../src/core/driver/ports.ts';
+import { openBrowserStorage } from '../src/core/storage/browser-storage.ts';
 import type { FromMember, ToMember } from './member-protocol.ts';
 import { MemberRuntime } from './member-runtime.ts';
-import { errorMessage } from '../src/base/errors.ts';
+import { errorMessage } from '../src/core/base/errors.ts';
 
 /** The worker's entry point: runs a member of a real cluster on an IndexedDB database. */
 const post = (message: FromMember): void => postMessage(message);

@@ -1,8 +1,8 @@
 import { expose, type Remote, wrap } from 'comlink';
-import { openBrowserStorage } from '../src/storage/browser-storage.ts';
+import { openBrowserStorage } from '../src/core/storage/browser-storage.ts';
 import { NodeWorkerService } from './node-worker-service.ts';
-import { toStorageError } from '../src/storage/storage-failure.ts';
-import { LevelStorage } from '../src/storage/level-storage.ts';
+import { toStorageError } from '../src/core/storage/storage-failure.ts';
+import { LevelStorage } from '../src/core/storage/level-storage.ts';
 import { connectToPageDisk, type PageDisks, type UsePageDisks } from './page-disks.ts';
 import { awaitStorage, type StorageDelay, type StorageIsDelayed } from './slow-storage.ts';
 

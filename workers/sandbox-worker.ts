@@ -1,4 +1,4 @@
-import { errorMessage } from '../src/base/errors.ts';
+import { errorMessage } from '../src/core/base/errors.ts';
 import { examine, type ExamOptions } from '../src/exam/core/exam.ts';
 import { type Program, ProgramError } from '../src/exam/core/program/protocol.ts';
 import { loadGoInBrowser } from '../src/exam/sandbox/go-host.ts';

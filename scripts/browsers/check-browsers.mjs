@@ -8,12 +8,13 @@ import { findLacking } from './support.mjs';
 import { root } from '../root.mjs';
 
 /** The last three also write reports that only the command saves. */
-const files = ['src/ui', 'workers', 'src/check', 'src/postmortem', 'src/timeline'].flatMap((folder) =>
+const files = ['src/ui', 'workers', 'src/core/check', 'src/inspect', 'src/core/timeline'].flatMap((folder) =>
   readdirSync(root + folder, { recursive: true, encoding: 'utf8' }).map((name) => join(root, folder, name)),
 );
+const nodeOnly = join(root, 'src/inspect/etcd');
 
 /** @type {{ path: string, line?: number, id: string }[]} */
-const gaps = findSourceGaps(files.filter((path) => /\.tsx?$/.test(path)));
+const gaps = findSourceGaps(files.filter((path) => /\.tsx?$/.test(path) && !path.startsWith(nodeOnly)));
 for (const path of files.filter((name) => name.endsWith('.css'))) {
   gaps.push(...findStyleGaps(lowerStyle(path, readFileSync(path, 'utf8'))).map((id) => ({ path, id })));
 }

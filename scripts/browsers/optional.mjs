@@ -9,12 +9,12 @@ const optional = {
   // The code asks first.
   'api.ClipboardItem': ['src/ui/widgets/clipboard.ts'],
   'api.Clipboard.write': ['src/ui/widgets/clipboard.ts'],
-  'api.IDBFactory.databases': ['src/cluster/workers/orphaned-databases.ts'],
+  'api.IDBFactory.databases': ['src/play/control/workers/orphaned-databases.ts'],
   'api.TouchList': ['src/ui/views/diagram/zoom-gestures.ts'],
   'api.TouchEvent': ['src/ui/views/diagram/zoom-gestures.ts'],
 
   // Older browsers read the prefixed property beside it.
-  'css.properties.print-color-adjust.exact': ['src/timeline/export/html-style.ts'],
+  'css.properties.print-color-adjust.exact': ['src/core/timeline/export/html-style.ts'],
 
   // For a mouse, or only for phones.
   'css.properties.cursor': ANYWHERE,

@@ -11,11 +11,11 @@ const OUTSIDE_LESSON: readonly RegExp[] = [
   // The other places, and the course.
   /\/src\/ui\/features\/(?:learn|build|lab|edit-logs|new-cluster|latency)\//,
   /\/src\/ui\/features\/inspect\/(?!real-card)/,
-  /\/src\/(?:learn|exam)\//,
+  /\/src\/(?:learn\/(?!typed-logs)|exam\/)/,
   /\/palette\/(?:answers|definitions|manual-search)\.ts$/,
   // Simulated clusters, links and files.
-  /\/src\/(?:host|storage|cluster\/(?:workers|files))\//,
-  /\/cluster\/run\/(?:restore|older-events)\.ts$/,
+  /\/src\/(?:core\/(?:driver|storage)|play\/control\/(?:workers|files))\//,
+  /\/control\/run\/(?:restore|older-events)\.ts$/,
   /\/state\/runs\/(?:program|show-harm|try-pre-vote)\.ts$/,
   /\/(?:embed|token-prompt|harm-card|(?:fuzz|sabotage|compare)-dialog)\.tsx$/,
   // The machines of a lesson have no regions, and their messages never wait for a person.

@@ -5,7 +5,7 @@ import json from 'highlight.js/lib/languages/json';
 import python from 'highlight.js/lib/languages/python';
 import typescript from 'highlight.js/lib/languages/typescript';
 import yaml from 'highlight.js/lib/languages/yaml';
-import { escapeHtml } from '../../src/base/html.ts';
+import { escapeHtml } from '../../src/core/base/html.ts';
 
 for (const [name, language] of Object.entries({ go, javascript, json, python, typescript, yaml })) {
   highlighter.registerLanguage(name, language);

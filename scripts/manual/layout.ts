@@ -1,7 +1,7 @@
 import { type LucideIcon, Menu, Search, SunMoon, Waves } from 'lucide-react';
 import { createElement } from 'react';
 import { renderToStaticMarkup } from 'react-dom/server';
-import { escapeHtml } from '../../src/base/html.ts';
+import { escapeHtml } from '../../src/core/base/html.ts';
 import { places } from '../../src/ui/state/places.ts';
 import type { Entry } from './contents.ts';
 import { type MarkdownText, renderMarkdown, resolveLink, type Section } from './markdown.ts';

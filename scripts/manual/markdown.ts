@@ -1,7 +1,7 @@
 import { posix } from 'node:path';
 import Slugger from 'github-slugger';
 import MarkdownIt from 'markdown-it';
-import { escapeHtml } from '../../src/base/html.ts';
+import { escapeHtml } from '../../src/core/base/html.ts';
 import { highlight } from './highlight.ts';
 
 const markdown = new MarkdownIt({ html: true });

@@ -1,7 +1,7 @@
 import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { build, type Plugin } from 'vite';
-import { contentTypeOf, fileOf } from '../../src/server/api/site-files.ts';
+import { contentTypeOf, fileOf } from '../../src/adapter/server/api/site-files.ts';
 import { buildTarget } from '../browsers/oldest.mjs';
 import { root } from '../root.mjs';
 import { createManualFiles, type Files } from './files.ts';

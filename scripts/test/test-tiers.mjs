@@ -75,5 +75,7 @@ export function partOf(path) {
   if (tierOf(path) === 'quick') return 'quick';
   if (path.startsWith('test/e2e/')) return 'browser';
   if (path.startsWith('test/exam/')) return 'exam';
-  return /^test\/(?:cli|etcd|guides|ops|promises|scripts|server)\//.test(path) ? 'processes' : 'simulations';
+  return /^test\/(?:adapter(?!\/protocol)|cli|inspect\/etcd|guides|promises|scripts)\//.test(path)
+    ? 'processes'
+    : 'simulations';
 }

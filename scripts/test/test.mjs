@@ -25,7 +25,7 @@ if (unknown !== undefined) refuse(`There is no part ${unknown}, only ${parts.joi
  * @returns {never}
  */
 function refuse(message) {
-  console.error(`${message} To run some files: npx vitest run test/raft`);
+  console.error(`${message} To run some files: npx vitest run test/core/raft`);
   process.exit(1);
 }
 

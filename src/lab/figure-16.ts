@@ -1,4 +1,4 @@
-import { countOf, listed, pluralize } from '../base/text.ts';
+import { countOf, listed, pluralize } from '../core/base/text.ts';
 import { type FailoverRow, formatFigure, type Measurement } from './answers/measurement.ts';
 import type { FailoverSettings } from './failover.ts';
 import { broadcastMs, type LabMachines } from './machines.ts';

@@ -1,9 +1,9 @@
-import type { ClientReadMode } from '../kv/command.ts';
-import type { NodeId } from '../raft/types.ts';
-import { fitTiming } from '../timeline/run/fit-timing.ts';
-import { microseconds } from '../timeline/run/links.ts';
-import { type Run, RUN_VERSION, type RunConfig } from '../timeline/run/run.ts';
-import { Simulator } from '../sim/simulator.ts';
+import type { ClientReadMode } from '../core/kv/command.ts';
+import type { NodeId } from '../core/raft/types.ts';
+import { fitTiming } from '../core/timeline/run/fit-timing.ts';
+import { microseconds } from '../core/timeline/run/links.ts';
+import { type Run, RUN_VERSION, type RunConfig } from '../core/timeline/run/run.ts';
+import { Simulator } from '../core/sim/simulator.ts';
 import { leaderLimitUs, LeaderWatch } from './failover.ts';
 import { broadcastMs, configOf, type LabMachines, writeMs } from './machines.ts';
 

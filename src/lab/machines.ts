@@ -1,7 +1,7 @@
-import { placeNodes, type Regions, roundTripMs } from '../timeline/regions/regions.ts';
-import { fitTiming } from '../timeline/run/fit-timing.ts';
-import { newClusterConfig, type RunConfig } from '../timeline/run/run.ts';
-import { nodeIds } from '../timeline/run/world.ts';
+import { placeNodes, type Regions, roundTripMs } from '../core/timeline/regions/regions.ts';
+import { fitTiming } from '../core/timeline/run/fit-timing.ts';
+import { newClusterConfig, type RunConfig } from '../core/timeline/run/run.ts';
+import { nodeIds } from '../core/timeline/run/world.ts';
 
 /** The nodes, the network and the disks of an experiment. Times are virtual milliseconds. */
 export interface LabMachines {

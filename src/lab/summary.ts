@@ -2,8 +2,8 @@ import type { LabCase, LabSample } from './lab-case.ts';
 import { electionSettings, leaderLimitUs } from './failover.ts';
 import { type ElectionRate, rateOf } from './needless-elections.ts';
 import { INTERVAL_MS, type LeaderWork, quantile } from './load.ts';
-import { csvCellOf } from '../base/csv-cell.ts';
-import { listed } from '../base/text.ts';
+import { csvCellOf } from '../core/base/csv-cell.ts';
+import { listed } from '../core/base/text.ts';
 
 /** The results of a case so far. Times are virtual milliseconds. */
 export type Summary =

@@ -1,9 +1,9 @@
-import { below, createRandom } from '../raft/random.ts';
-import type { NodeId } from '../raft/types.ts';
-import { Simulator } from '../sim/simulator.ts';
-import { newClusterConfig, type RunConfig } from '../timeline/run/run.ts';
-import { MAX_TIMEOUT_MS } from '../timeline/run/run-schema.ts';
-import { nodeIds } from '../timeline/run/world.ts';
+import { below, createRandom } from '../core/raft/random.ts';
+import type { NodeId } from '../core/raft/types.ts';
+import { Simulator } from '../core/sim/simulator.ts';
+import { newClusterConfig, type RunConfig } from '../core/timeline/run/run.ts';
+import { MAX_TIMEOUT_MS } from '../core/timeline/run/run-schema.ts';
+import { nodeIds } from '../core/timeline/run/world.ts';
 import { broadcastMs, type LabMachines, writeMs } from './machines.ts';
 
 /** No election and no repeated write disturbs the preparation. */

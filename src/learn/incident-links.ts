@@ -1,4 +1,4 @@
-import type { SabotageName } from '../raft/rules.ts';
+import type { SabotageName } from '../core/raft/rules.ts';
 
 interface IncidentLinks {
   /** The ids of the chapters whose end leads to the incident. */

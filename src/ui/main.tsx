@@ -14,11 +14,11 @@ import {
   hasRun,
   type RunControl,
   TokenError,
-} from '../cluster/cluster-control.ts';
-import { REPORT_PAGE_MARK, WATCH_PAGE_MARK } from '../attach/served-page-mark.ts';
-import { isHostedPage, isServedPage, servedAddress, takeTokenFromAddress } from '../cluster/remote/served-page.ts';
-import { watchInput } from '../cluster/run/frame-gate.ts';
-import { createWorkerCluster } from '../cluster/workers/worker-cluster.ts';
+} from '../play/control/cluster-control.ts';
+import { REPORT_PAGE_MARK, WATCH_PAGE_MARK } from '../adapter/protocol/served-page-mark.ts';
+import { isHostedPage, isServedPage, servedAddress, takeTokenFromAddress } from '../play/control/remote/served-page.ts';
+import { watchInput } from '../play/control/run/frame-gate.ts';
+import { createWorkerCluster } from '../play/control/workers/worker-cluster.ts';
 import { App } from './shell/app.tsx';
 import { recall, remember } from './widgets/memory.ts';
 import { type WiredPlayground, wirePlayground } from './state/playground.ts';
@@ -32,7 +32,7 @@ import { forScripts } from './state/scripted-control.ts';
 import { restoreSpeed, storeSpeed } from './state/stored-speed.ts';
 import { startTheme } from './widgets/theme.ts';
 import { createFrameScheduler } from './state/frame-scheduler.ts';
-import { takeIsBesideOtherTab } from '../cluster/workers/node-database.ts';
+import { takeIsBesideOtherTab } from '../play/control/workers/node-database.ts';
 
 // In a browser that is too old, a sentence has replaced it. The address then stays whole, so that another browser can open it.
 const root = document.querySelector('#root');
@@ -155,7 +155,7 @@ function start(control: ClusterControl, options: StartOptions = {}): WiredPlaygr
 /** Shows the cluster of the node that serves this page, and asks for its token first. After other failures the form to attach opens. */
 async function startServed(): Promise<void> {
   try {
-    const { attachFromPage } = await import('../cluster/remote/attach-from-page.ts');
+    const { attachFromPage } = await import('../play/control/remote/attach-from-page.ts');
     const real = await attachFromPage(servedAddress()).catch(async (error: unknown) => {
       // A link to a run, a story or typed logs needs no token.
       if (!(error instanceof TokenError) || isHostedPage() || /^#(?:run|story|logs)=/.test(location.hash)) throw error;
@@ -179,7 +179,7 @@ async function startHosted(): Promise<void> {
     offerStartOver();
     return;
   }
-  const { attachFromPage } = await import('../cluster/remote/attach-from-page.ts');
+  const { attachFromPage } = await import('../play/control/remote/attach-from-page.ts');
   let real: AttachedCluster;
   try {
     real = await attachFromPage(servedAddress());
@@ -199,7 +199,7 @@ async function startHosted(): Promise<void> {
 async function preloadParts(): Promise<void> {
   try {
     await ShareDialog.load();
-    const { cachePageFiles } = await import('../cluster/remote/attach-from-page.ts');
+    const { cachePageFiles } = await import('../play/control/remote/attach-from-page.ts');
     await cachePageFiles();
   } catch {
     // Each part then loads when it is needed, and reports its own failure.

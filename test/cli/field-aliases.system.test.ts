@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { type RunningServer, startServer } from '../server/api/running-server.ts';
+import { type RunningServer, startServer } from '../adapter/server/api/running-server.ts';
 import { eventually } from '../support/eventually.ts';
 import { RunningCommand } from './run-whitewater.ts';
 import { runClient } from './run-in-process.ts';

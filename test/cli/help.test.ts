@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { createProgram } from '../../src/cli/command-line.ts';
 import { loadCommands } from '../../src/cli/command-table.ts';
 import { wrapHelp } from '../../src/cli/help/help-text.ts';
-import { commandFile } from '../../src/server/system/installation.ts';
+import { commandFile } from '../../src/adapter/server/system/installation.ts';
 import { quoteForSh } from '../support/platform.ts';
 
 const allCommands = await loadCommands();

@@ -2,9 +2,9 @@ import { chmod, mkdir, mkdtemp, readdir, rm, stat, symlink, writeFile } from 'no
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { restrictDataFolder, restrictToUser } from '../../src/server/system/permissions.ts';
+import { restrictDataFolder, restrictToUser } from '../../src/adapter/server/system/permissions.ts';
 import { writeOutput } from '../../src/cli/files/output-files.ts';
-import { makeFolder } from '../../src/server/system/durable-writes.ts';
+import { makeFolder } from '../../src/adapter/server/system/durable-writes.ts';
 import { isPosix } from '../support/platform.ts';
 
 let folder = '';

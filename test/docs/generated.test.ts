@@ -7,15 +7,15 @@ import type { Command, Option } from 'commander';
 import { createProgram } from '../../src/cli/command-line.ts';
 import { loadCommands } from '../../src/cli/command-table.ts';
 import { connectionHelp } from '../../src/cli/client/connection.ts';
-import type { ClusterFile } from '../../src/server/config/cluster-config.ts';
-import { environmentVariables } from '../../src/server/config/environment-variables.ts';
-import { parseConfig } from '../../src/server/config/read-config.ts';
-import { buildOpenApi } from '../../src/server/api/openapi.ts';
-import { problemTypes } from '../../src/server/net/problem.ts';
-import { commandRecords } from '../../src/cluster/commands/catalog.ts';
-import { everywhere } from '../../src/cluster/commands/command-record.ts';
-import { defaultRunConfig } from '../../src/timeline/run/run.ts';
-import { commandFile } from '../../src/server/system/installation.ts';
+import type { ClusterFile } from '../../src/adapter/server/config/cluster-config.ts';
+import { environmentVariables } from '../../src/adapter/server/config/environment-variables.ts';
+import { parseConfig } from '../../src/adapter/server/config/read-config.ts';
+import { buildOpenApi } from '../../src/adapter/server/api/openapi.ts';
+import { problemTypes } from '../../src/adapter/server/net/problem.ts';
+import { commandRecords } from '../../src/play/control/commands/catalog.ts';
+import { everywhere } from '../../src/play/control/commands/command-record.ts';
+import { defaultRunConfig } from '../../src/core/timeline/run/run.ts';
+import { commandFile } from '../../src/adapter/server/system/installation.ts';
 import { wrapHelp } from '../../src/cli/help/help-text.ts';
 import { experiments } from '../../src/lab/experiments.ts';
 import { checks } from '../../src/exam/core/checks.ts';
@@ -48,22 +48,23 @@ const lists: Readonly<Record<string, () => string>> = {
   configuration: () =>
     table(
       ['Setting', 'Default', 'Meaning'],
-      [...membersOf('src/timeline/run/run.ts', 'RunConfig'), ...membersOf('src/timeline/run/action.ts', 'Timing')].map(
-        ({ name, comment }) => {
-          const byDefault = (defaultRunConfig as unknown as Readonly<Record<string, unknown>>)[name];
-          const [meaning = '', leftOut = ''] = comment.split(/ Left out: |\.$/);
-          return [
-            code(name),
-            byDefault === undefined ? leftOut : code(JSON.stringify(byDefault)),
-            `${meaning.replace(/\.$/, '')}.`,
-          ];
-        },
-      ),
+      [
+        ...membersOf('src/core/timeline/run/run.ts', 'RunConfig'),
+        ...membersOf('src/core/timeline/run/action.ts', 'Timing'),
+      ].map(({ name, comment }) => {
+        const byDefault = (defaultRunConfig as unknown as Readonly<Record<string, unknown>>)[name];
+        const [meaning = '', leftOut = ''] = comment.split(/ Left out: |\.$/);
+        return [
+          code(name),
+          byDefault === undefined ? leftOut : code(JSON.stringify(byDefault)),
+          `${meaning.replace(/\.$/, '')}.`,
+        ];
+      }),
     ),
   scripting: () =>
     table(
       ['Call', 'What it does'],
-      membersOf('src/cluster/cluster-control.ts', 'ClusterControl').map(({ name, parameters, comment }) => [
+      membersOf('src/play/control/cluster-control.ts', 'ClusterControl').map(({ name, parameters, comment }) => [
         code(`${name}(${parameters})`),
         comment,
       ]),

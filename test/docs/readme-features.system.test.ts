@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
-import { parseCommandLine } from '../../src/cluster/commands/parse.ts';
-import { playSeeds } from '../../src/sim/fuzz/play-seeds.ts';
+import { parseCommandLine } from '../../src/play/control/commands/parse.ts';
+import { playSeeds } from '../../src/core/sim/fuzz/play-seeds.ts';
 import { hasCommittedNoOp, isAnswered, PacedPage } from '../support/paced-page.ts';
 
 /** The seed of a new page. */

@@ -1,14 +1,14 @@
 import { readFileSync } from 'node:fs';
-import { countOf } from '../../src/base/text.ts';
-import * as limits from '../../src/server/config/limits.ts';
-import { startServer } from '../server/api/running-server.ts';
+import { countOf } from '../../src/core/base/text.ts';
+import * as limits from '../../src/adapter/server/config/limits.ts';
+import { startServer } from '../adapter/server/api/running-server.ts';
 
 type Rows = readonly (readonly string[])[];
 
 /** Returns the name, the value and the comment of each limit, under the headings of its file. */
 export function listLimits(): readonly { readonly heading: string; readonly rows: Rows }[] {
   const values: Readonly<Record<string, unknown>> = limits;
-  const [, ...parts] = readFileSync('src/server/config/limits.ts', 'utf8').split(/\n\n\/\/ (?=[^\n.]+\n\n)/);
+  const [, ...parts] = readFileSync('src/adapter/server/config/limits.ts', 'utf8').split(/\n\n\/\/ (?=[^\n.]+\n\n)/);
   const sections = parts.map((part) => ({
     heading: part.slice(0, part.indexOf('\n')),
     rows: [...part.matchAll(/\/\*\*(.*?)\*\/\nexport const (\w+)/gs)].map(([, comment = '', name = '']) => [

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import { readFile } from '../../src/check/read-file.ts';
+import { readFile } from '../../src/core/check/read-file.ts';
 import { examRules } from '../../src/exam/core/rules/exam-rules.ts';
-import type { TimelineEvent } from '../../src/timeline/events/event.ts';
+import type { TimelineEvent } from '../../src/core/timeline/events/event.ts';
 import { fullOr } from '../support/scale.ts';
 import { mistakes } from './mistakes.ts';
 import { edited, outcomesOf, programOf, withoutState } from './subjects.ts';

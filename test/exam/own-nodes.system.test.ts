@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { examRules, type ExamRuleId } from '../../src/exam/core/rules/exam-rules.ts';
-import { type SabotageName, sabotageNames } from '../../src/raft/rules.ts';
-import { sabotageCatalog } from '../../src/raft/sabotage.ts';
+import { type SabotageName, sabotageNames } from '../../src/core/raft/rules.ts';
+import { sabotageCatalog } from '../../src/core/raft/sabotage.ts';
 import { scaled } from '../support/scale.ts';
 import { OwnNodes, type OwnOptions } from './own-nodes.ts';
 import { aimed, listOf, outcomeFor, outcomesOf } from './subjects.ts';

@@ -4,12 +4,12 @@ import {
   type ProgramInput,
   type ProgramOutput,
 } from '../../src/exam/core/program/protocol.ts';
-import type { Persisted, RaftConfig } from '../../src/raft/config.ts';
-import type { Effect, Input } from '../../src/raft/inputs-and-effects.ts';
-import type { Message } from '../../src/raft/message.ts';
-import { RaftNode } from '../../src/raft/raft-node.ts';
-import { rulesOf, type SabotageName } from '../../src/raft/rules.ts';
-import type { NodeId } from '../../src/raft/types.ts';
+import type { Persisted, RaftConfig } from '../../src/core/raft/config.ts';
+import type { Effect, Input } from '../../src/core/raft/inputs-and-effects.ts';
+import type { Message } from '../../src/core/raft/message.ts';
+import { RaftNode } from '../../src/core/raft/raft-node.ts';
+import { rulesOf, type SabotageName } from '../../src/core/raft/rules.ts';
+import type { NodeId } from '../../src/core/raft/types.ts';
 
 export interface OwnOptions {
   readonly sabotages?: readonly SabotageName[];

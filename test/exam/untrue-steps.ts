@@ -1,6 +1,6 @@
 import type { Outcome } from '../../src/exam/core/exam.ts';
 import type { ExamFailure } from '../../src/exam/core/report/failure.ts';
-import type { TimelineEvent } from '../../src/timeline/events/event.ts';
+import type { TimelineEvent } from '../../src/core/timeline/events/event.ts';
 
 export function failureOf(outcome: Outcome | undefined): ExamFailure {
   if (outcome !== undefined && 'rule' in outcome && outcome.failure !== undefined) return outcome.failure;

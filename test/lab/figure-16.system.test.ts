@@ -4,7 +4,7 @@ import { experiments, playSample, runOfSample, settingsOf, withRegions } from '.
 import { answerRandomness, compareWithPaper, paperGraphs } from '../../src/lab/figure-16.ts';
 import type { LabCase } from '../../src/lab/lab-case.ts';
 import { explainDashes, summarize, tableOf } from '../../src/lab/summary.ts';
-import { playRun } from '../../src/sim/simulator.ts';
+import { playRun } from '../../src/core/sim/simulator.ts';
 
 const paper = settingsOf('thesis');
 const seedsTo = (length: number): number[] => Array.from({ length }, (_, place) => place + 1);

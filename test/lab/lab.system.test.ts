@@ -4,7 +4,7 @@ import type { LabCase, LabSettings } from '../../src/lab/lab-case.ts';
 import { explainDashes, explainGain, noteOf, summarize } from '../../src/lab/summary.ts';
 import { loadResultOf } from '../../src/lab/load.ts';
 import { playTenure, rateOf } from '../../src/lab/needless-elections.ts';
-import { playRun } from '../../src/sim/simulator.ts';
+import { playRun } from '../../src/core/sim/simulator.ts';
 import { fullOr } from '../support/scale.ts';
 
 const slowNetwork = { nodes: 5, latencyMs: 3, syncMs: 0.2 };

@@ -4,8 +4,8 @@ import { type ExperimentName, experiments, playSample, runOfSample, settingsOf }
 import type { LabCase, LabSettings } from '../../src/lab/lab-case.ts';
 import { quantile } from '../../src/lab/load.ts';
 import { summarize } from '../../src/lab/summary.ts';
-import { playRun } from '../../src/sim/simulator.ts';
-import type { TimelineEvent } from '../../src/timeline/events/event.ts';
+import { playRun } from '../../src/core/sim/simulator.ts';
+import type { TimelineEvent } from '../../src/core/timeline/events/event.ts';
 
 /** Measures the chosen cases of an experiment, with its default settings unless `change` has others. */
 function measure(

@@ -4,7 +4,7 @@ import { incidentLinks } from '../../src/learn/incident-links.ts';
 import { course, incidents } from '../../src/learn/library.ts';
 import { playStory, tryStory } from '../../src/learn/stories/play-story.ts';
 import { parseStory, type Story } from '../../src/learn/stories/story.ts';
-import { playRun } from '../../src/sim/simulator.ts';
+import { playRun } from '../../src/core/sim/simulator.ts';
 import { watchOver } from '../support/watched.ts';
 
 const chapterIds = course.flatMap(({ chapters }) => chapters.map(({ id }) => id));

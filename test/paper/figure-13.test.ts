@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { configurationOf } from '../../src/raft/types.ts';
+import { configurationOf } from '../../src/core/raft/types.ts';
 import {
   appendEntries,
   bytes,
@@ -8,7 +8,7 @@ import {
   logOf,
   OneNode,
   refusal,
-} from '../raft/one-node.ts';
+} from '../core/raft/one-node.ts';
 
 /** A follower of n2 in term 3. Its log has entries of these terms, and the first `committed` ones are committed. */
 function follower(terms: readonly number[] = [], committed = 0): OneNode {

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { OneNode, appendEntries, entry, logOf, refusal, requestVote, success } from '../raft/one-node.ts';
+import { OneNode, appendEntries, entry, logOf, refusal, requestVote, success } from '../core/raft/one-node.ts';
 
 const five = ['n1', 'n2', 'n3', 'n4', 'n5'];
 const vote = (term: number, granted = true) => ({ type: 'request-vote-reply', term, granted }) as const;

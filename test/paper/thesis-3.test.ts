@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import type { Message } from '../../src/raft/message.ts';
-import { OneNode, appendEntries, entry, logOf, refusal, requestVote, success } from '../raft/one-node.ts';
+import type { Message } from '../../src/core/raft/message.ts';
+import { OneNode, appendEntries, entry, logOf, refusal, requestVote, success } from '../core/raft/one-node.ts';
 
 const five = ['n1', 'n2', 'n3', 'n4', 'n5'];
 const vote = (term: number) => ({ type: 'request-vote-reply', term, granted: true }) as const;

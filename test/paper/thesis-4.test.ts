@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import type { MembershipChange } from '../../src/raft/membership-change.ts';
-import { OneNode, appendEntries, configurationEntry, logOf, requestVote, success } from '../raft/one-node.ts';
+import type { MembershipChange } from '../../src/core/raft/membership-change.ts';
+import { OneNode, appendEntries, configurationEntry, logOf, requestVote, success } from '../core/raft/one-node.ts';
 
 const vote = (term: number) => ({ type: 'request-vote-reply', term, granted: true }) as const;
 const add4: MembershipChange = { type: 'add-voter', node: 'n4', force: true };

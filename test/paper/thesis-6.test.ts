@@ -1,12 +1,12 @@
 import { describe, expect, test } from 'vitest';
-import { forwardRequest } from '../../src/host/link-message.ts';
-import { Clerk, type ClerkEffect } from '../../src/kv/clerk.ts';
-import type { ClientReply } from '../../src/kv/client-message.ts';
-import type { LogCommand, OperationResult } from '../../src/kv/command.ts';
-import { KvStateMachine } from '../../src/kv/state-machine.ts';
-import { defaultRules } from '../../src/raft/rules.ts';
-import { appendEntries, successInRound, OneNode, refusal, requestVote, success } from '../raft/one-node.ts';
-import { ReadTracker } from '../../src/host/read-tracker.ts';
+import { forwardRequest } from '../../src/core/driver/link-message.ts';
+import { Clerk, type ClerkEffect } from '../../src/core/kv/clerk.ts';
+import type { ClientReply } from '../../src/core/kv/client-message.ts';
+import type { LogCommand, OperationResult } from '../../src/core/kv/command.ts';
+import { KvStateMachine } from '../../src/core/kv/state-machine.ts';
+import { defaultRules } from '../../src/core/raft/rules.ts';
+import { appendEntries, successInRound, OneNode, refusal, requestVote, success } from '../core/raft/one-node.ts';
+import { ReadTracker } from '../../src/core/driver/read-tracker.ts';
 
 const clerkConfig = {
   client: 'c1',

@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import type { TimelineEvent } from '../../src/timeline/events/event.ts';
+import type { TimelineEvent } from '../../src/core/timeline/events/event.ts';
 
 /** The SHA-256 of all events as JSON. The order of the events counts, and the order of their fields does not. */
 export function hashEvents(events: readonly TimelineEvent[]): string {

@@ -1,11 +1,11 @@
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { RaftStore, RaftStoreError, type RaftStoreOptions } from '../../src/server/raft-store.ts';
+import { RaftStore, RaftStoreError, type RaftStoreOptions } from '../../src/adapter/server/raft-store.ts';
 import { reservePorts } from '../support/free-ports.ts';
 import { expected, TOKEN, unpackDataFolders } from './fixtures.ts';
 
-// test/server/raft-store.system.test.ts checks that programs find the packed package by `import` and `require`.
+// test/adapter/server/raft-store.system.test.ts checks that programs find the packed package by `import` and `require`.
 
 async function expectError(failing: Promise<unknown>, code: string, outcome: string): Promise<void> {
   await expect(failing).rejects.toBeInstanceOf(RaftStoreError);

@@ -1,15 +1,15 @@
 import { readdirSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { withRules } from '../../src/check/harm/with-rules.ts';
-import { isJoint } from '../../src/raft/types.ts';
-import { playRun, recordRun } from '../../src/sim/simulator.ts';
-import { parseRun } from '../../src/timeline/input/run-file.ts';
-import { actionTraits } from '../../src/timeline/run/action-traits.ts';
-import { configFields } from '../../src/timeline/run/run-schema.ts';
-import { eventBodies, messages } from '../timeline/samples.ts';
+import { withRules } from '../../src/core/check/harm/with-rules.ts';
+import { isJoint } from '../../src/core/raft/types.ts';
+import { playRun, recordRun } from '../../src/core/sim/simulator.ts';
+import { parseRun } from '../../src/core/timeline/input/run-file.ts';
+import { actionTraits } from '../../src/core/timeline/run/action-traits.ts';
+import { configFields } from '../../src/core/timeline/run/run-schema.ts';
+import { eventBodies, messages } from '../core/timeline/samples.ts';
 import { fixturePath, readFixture } from './fixtures.ts';
 import { hashEvents } from './hash-events.ts';
-import { withoutRecord } from '../../src/timeline/events/event.ts';
+import { withoutRecord } from '../../src/core/timeline/events/event.ts';
 
 const SUFFIX = '.run.json';
 const hashes = JSON.parse(readFixture('replays/hashes.json')) as Readonly<Record<string, unknown>>;

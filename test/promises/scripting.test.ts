@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
-import type { ClusterControl } from '../../src/cluster/cluster-control.ts';
-import { statusOf } from '../../src/cluster/cluster-status.ts';
-import type { Action } from '../../src/timeline/run/action.ts';
-import { defaultRunConfig } from '../../src/timeline/run/run.ts';
-import { Timeline } from '../../src/timeline/timeline.ts';
+import type { ClusterControl } from '../../src/play/control/cluster-control.ts';
+import { statusOf } from '../../src/play/control/cluster-status.ts';
+import type { Action } from '../../src/core/timeline/run/action.ts';
+import { defaultRunConfig } from '../../src/core/timeline/run/run.ts';
+import { Timeline } from '../../src/core/timeline/timeline.ts';
 import { createSimulatedCluster } from '../support/simulated-cluster.ts';
 
 const voters = ['n1', 'n2', 'n3', 'n4'];

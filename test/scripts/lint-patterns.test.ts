@@ -16,5 +16,5 @@ it('each pattern of the lint rules, and each choice in its braces, matches a fil
   const options = { cwd: fileURLToPath(root), nodir: true, ignore: ignorePatterns.map((folder) => `${folder}/**`) };
   const patterns = overrides.flatMap(({ files }) => new Glob(files, {}).patterns.map((one) => one.globString()));
   expect(patterns.filter((pattern) => globIterateSync(pattern, options).next().done === true)).toEqual([]);
-  expect(patterns).toContain('src/typed-logs/**');
+  expect(patterns).toContain('src/learn/typed-logs/**');
 });

@@ -5,7 +5,7 @@ import { expect, it } from 'vitest';
 import { bundleFile, sourcesAmong } from '../../scripts/build/node-bundle.mjs';
 
 it('the bundled decoder keeps the byte order mark of a long text, without the native module of msgpackr', async () => {
-  const { code } = await bundleFile('src/server/peers/frame.ts');
+  const { code } = await bundleFile('src/adapter/server/peers/frame.ts');
   const input = `${code}\nconsole.log(JSON.stringify(packr.unpack(packr.pack('\\ufeff'.padEnd(100)))));`;
   const env = { MSGPACKR_NATIVE_ACCELERATION_DISABLED: 'true' };
   const output = execFileSync(process.execPath, ['--input-type=module'], { input, env });

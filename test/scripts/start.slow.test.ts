@@ -7,7 +7,7 @@ import { afterAll, afterEach, beforeAll, describe, expect, it, onTestFinished } 
 import { eventually } from '../support/eventually.ts';
 import { reservePorts } from '../support/free-ports.ts';
 import { linkFolder } from '../support/platform.ts';
-import { findFreePorts } from '../../src/server/net/free-ports.ts';
+import { findFreePorts } from '../../src/adapter/server/net/free-ports.ts';
 
 const root = fileURLToPath(new URL('../../', import.meta.url));
 

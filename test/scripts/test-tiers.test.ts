@@ -6,8 +6,8 @@ import { findTestRun, listTestFiles, partOf, tierOf } from '../../scripts/test/t
 const files = listTestFiles();
 
 it.each([
-  ['test/raft/commit.test.ts', 'quick'],
-  ['test/server/system/locks.test.ts', 'quick'],
+  ['test/core/raft/commit.test.ts', 'quick'],
+  ['test/adapter/server/system/locks.test.ts', 'quick'],
   ['test/ui/header.system.test.tsx', 'system'],
   ['test/e2e/play/map.slow.test.ts', 'slow'],
 ])('%s is in the tier %s', (path, tier) => {

@@ -1,6 +1,6 @@
 import { randomInt } from 'node:crypto';
 import { createServer, type Server } from 'node:net';
-import { arePortsFree } from '../../src/server/net/free-ports.ts';
+import { arePortsFree } from '../../src/adapter/server/net/free-ports.ts';
 
 /** Below the ports of `findFreePorts`, so that a program under test takes no reserved port. */
 const FIRST_PORT = 12_000;

@@ -1,7 +1,7 @@
-import { drawHandRun } from '../../src/sim/fuzz/draw-moves.ts';
-import { recordRun } from '../../src/sim/simulator.ts';
-import type { Run } from '../../src/timeline/run/run.ts';
-import { Timeline } from '../../src/timeline/timeline.ts';
+import { drawHandRun } from '../../src/core/sim/fuzz/draw-moves.ts';
+import { recordRun } from '../../src/core/sim/simulator.ts';
+import type { Run } from '../../src/core/timeline/run/run.ts';
+import { Timeline } from '../../src/core/timeline/timeline.ts';
 
 export function replay(run: Run): Timeline {
   const timeline = new Timeline(run.config);

@@ -1,10 +1,10 @@
 import { WebSocket } from 'ws';
-import { parseInvitation } from '../../src/attach/hosted/invitation.ts';
-import type { SeatMemory } from '../../src/cluster/remote/hosted-attachment.ts';
-import { HostedLink, type Seat } from '../../src/cluster/remote/hosted-link.ts';
-import { probeParent } from '../../src/cluster/remote/probe-parent.ts';
-import { RemoteCluster } from '../../src/cluster/remote/remote-cluster.ts';
-import type { MemberFactory } from '../../src/cluster/remote/remote-member.ts';
+import { parseInvitation } from '../../src/adapter/protocol/hosted/invitation.ts';
+import type { SeatMemory } from '../../src/play/control/remote/hosted-attachment.ts';
+import { HostedLink, type Seat } from '../../src/play/control/remote/hosted-link.ts';
+import { probeParent } from '../../src/play/control/remote/probe-parent.ts';
+import { RemoteCluster } from '../../src/play/control/remote/remote-cluster.ts';
+import type { MemberFactory } from '../../src/play/control/remote/remote-member.ts';
 import { createMemoryMembers } from './memory-members.ts';
 
 const openSocket = (url: string): WebSocket => new WebSocket(url);

@@ -1,6 +1,6 @@
-import { DataLostError, type MemberFactory } from '../../src/cluster/remote/remote-member.ts';
-import type { NodeStorage } from '../../src/host/ports.ts';
-import { openMemoryStorage } from '../../src/storage/memory-storage.ts';
+import { DataLostError, type MemberFactory } from '../../src/play/control/remote/remote-member.ts';
+import type { NodeStorage } from '../../src/core/driver/ports.ts';
+import { openMemoryStorage } from '../../src/core/storage/memory-storage.ts';
 import { MemberRuntime } from '../../workers/member-runtime.ts';
 
 /** Starts the nodes that a tab runs in its worker, but in this process. Their disks stay in memory until they are forgotten. */

@@ -1,4 +1,4 @@
-import { createMemoryRecords, RunList } from '../../src/cluster/run/run-list.ts';
+import { createMemoryRecords, RunList } from '../../src/play/control/run/run-list.ts';
 
 let count = 0;
 

@@ -1,4 +1,4 @@
-import type { Narrated } from '../../src/narration/narrated.ts';
+import type { Narrated } from '../../src/play/narration/narrated.ts';
 import { pasteLines, startFreshCluster } from './by-hand-scenes.ts';
 import { narrateEvents } from './narrated.ts';
 import { readRecordedEvents } from './recorded-events.ts';

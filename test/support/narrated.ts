@@ -1,9 +1,9 @@
 import { ScenarioPlayer } from '../../src/learn/stories/scenario-player.ts';
-import type { TimelineEvent } from '../../src/timeline/events/event.ts';
-import { defaultRunConfig, type RunConfig } from '../../src/timeline/run/run.ts';
-import { Timeline } from '../../src/timeline/timeline.ts';
-import type { Narrated } from '../../src/narration/narrated.ts';
-import { recordRun } from '../../src/sim/simulator.ts';
+import type { TimelineEvent } from '../../src/core/timeline/events/event.ts';
+import { defaultRunConfig, type RunConfig } from '../../src/core/timeline/run/run.ts';
+import { Timeline } from '../../src/core/timeline/timeline.ts';
+import type { Narrated } from '../../src/play/narration/narrated.ts';
+import { recordRun } from '../../src/core/sim/simulator.ts';
 
 /** A paused playground that shows the end of the timeline. */
 export function narratedOf(timeline: Timeline, config: RunConfig, shownUs: number): Narrated {

@@ -1,5 +1,5 @@
 import { expect } from 'vitest';
-import type { ClusterControl, ClusterStatus } from '../../src/cluster/cluster-control.ts';
+import type { ClusterControl, ClusterStatus } from '../../src/play/control/cluster-control.ts';
 import { eventually, eventuallyStatus } from './eventually.ts';
 import { noViolations, shownOf, verdictInPage, verdictsOnExports } from './reopened.ts';
 

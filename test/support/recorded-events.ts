@@ -1,5 +1,5 @@
-import type { ClusterControl } from '../../src/cluster/cluster-control.ts';
-import type { TimelineEvent } from '../../src/timeline/events/event.ts';
+import type { ClusterControl } from '../../src/play/control/cluster-control.ts';
+import type { TimelineEvent } from '../../src/core/timeline/events/event.ts';
 
 /** The events as the screen has them. Unlike `control.events()`, they have the records of the nodes' turns. */
 export async function readRecordedEvents(

@@ -1,8 +1,8 @@
-import { provenanceOf, RunChecker } from '../../src/check/run-checker.ts';
-import type { ClusterControl, ClusterUpdate } from '../../src/cluster/cluster-control.ts';
-import { readOpenedFile } from '../../src/cluster/files/open-file.ts';
-import type { ExportFilter } from '../../src/timeline/export/excerpt.ts';
-import { exportTimeline, type FormatName } from '../../src/reports/formats.ts';
+import { provenanceOf, RunChecker } from '../../src/core/check/run-checker.ts';
+import type { ClusterControl, ClusterUpdate } from '../../src/play/control/cluster-control.ts';
+import { readOpenedFile } from '../../src/play/control/files/open-file.ts';
+import type { ExportFilter } from '../../src/core/timeline/export/excerpt.ts';
+import { exportTimeline, type FormatName } from '../../src/play/reports/formats.ts';
 import { runInProcess } from '../cli/run-in-process.ts';
 
 /** What the page has of a cluster or a file: its timeline and its clock. */

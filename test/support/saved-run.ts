@@ -1,11 +1,11 @@
 import { readFileSync } from 'node:fs';
 import { gunzipSync } from 'node:zlib';
-import { parseRun } from '../../src/timeline/input/run-file.ts';
-import type { Run } from '../../src/timeline/run/run.ts';
+import { parseRun } from '../../src/core/timeline/input/run-file.ts';
+import type { Run } from '../../src/core/timeline/run/run.ts';
 
 /** Reads a run that the fuzzer once drew. A seed draws another run when the fuzzer changes, so the runs are files. */
 export function readSavedRun(name: string): Run {
-  const path = `${import.meta.dirname}/../sim/fuzz/runs/${name}.run.json.gz`;
+  const path = `${import.meta.dirname}/../core/sim/fuzz/runs/${name}.run.json.gz`;
   const parsed = parseRun(gunzipSync(readFileSync(path)).toString());
   if ('error' in parsed) throw new Error(parsed.error);
   return parsed.run;

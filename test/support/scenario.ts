@@ -1,19 +1,23 @@
 import * as v from 'valibot';
 import { parse } from 'yaml';
-import { isJoint } from '../../src/raft/types.ts';
-import { describe as wordsOf, describeLeaderChange, type EventKind } from '../../src/timeline/describe/describe.ts';
-import type { TimelineEvent } from '../../src/timeline/events/event.ts';
-import { fold, initialView } from '../../src/timeline/view/fold.ts';
-import { defaultRunConfig, type RunConfig } from '../../src/timeline/run/run.ts';
-import { configSchema } from '../../src/timeline/run/run-schema.ts';
-import type { NodeView, View } from '../../src/timeline/view/view.ts';
+import { isJoint } from '../../src/core/raft/types.ts';
+import {
+  describe as wordsOf,
+  describeLeaderChange,
+  type EventKind,
+} from '../../src/core/timeline/describe/describe.ts';
+import type { TimelineEvent } from '../../src/core/timeline/events/event.ts';
+import { fold, initialView } from '../../src/core/timeline/view/fold.ts';
+import { defaultRunConfig, type RunConfig } from '../../src/core/timeline/run/run.ts';
+import { configSchema } from '../../src/core/timeline/run/run-schema.ts';
+import type { NodeView, View } from '../../src/core/timeline/view/view.ts';
 import { type PlayedScenario, ScenarioPlayer } from '../../src/learn/stories/scenario-player.ts';
-import { captionOf } from '../../src/narration/moment/caption.ts';
-import { headlineOf } from '../../src/narration/moment/headline.ts';
+import { captionOf } from '../../src/play/narration/moment/caption.ts';
+import { headlineOf } from '../../src/play/narration/moment/headline.ts';
 import { narrateEvents } from './narrated.ts';
 import { readdirSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
-import { recordRun } from '../../src/sim/simulator.ts';
+import { recordRun } from '../../src/core/sim/simulator.ts';
 
 const scenarioSchema = v.strictObject({
   title: v.string(),

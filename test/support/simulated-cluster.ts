@@ -1,1 +1,1 @@
-export { createSimulatedCluster } from '../../src/cluster/run/simulated-engine.ts';
+export { createSimulatedCluster } from '../../src/play/control/run/simulated-engine.ts';

@@ -1,11 +1,11 @@
-import type { ClusterControl, ClusterUpdate } from '../../src/cluster/cluster-control.ts';
-import { EngineCluster } from '../../src/cluster/run/engine-cluster.ts';
-import type { RestoredRun, SubstituteRun } from '../../src/cluster/run/engine.ts';
-import { restoreCluster } from '../../src/cluster/run/restore.ts';
-import type { RunJournal, SavedRun } from '../../src/cluster/run/journal.ts';
-import { SimulatedEngine } from '../../src/cluster/run/simulated-engine.ts';
-import { Simulator } from '../../src/sim/simulator.ts';
-import { defaultRunConfig } from '../../src/timeline/run/run.ts';
+import type { ClusterControl, ClusterUpdate } from '../../src/play/control/cluster-control.ts';
+import { EngineCluster } from '../../src/play/control/run/engine-cluster.ts';
+import type { RestoredRun, SubstituteRun } from '../../src/play/control/run/engine.ts';
+import { restoreCluster } from '../../src/play/control/run/restore.ts';
+import type { RunJournal, SavedRun } from '../../src/play/control/run/journal.ts';
+import { SimulatedEngine } from '../../src/play/control/run/simulated-engine.ts';
+import { Simulator } from '../../src/core/sim/simulator.ts';
+import { defaultRunConfig } from '../../src/core/timeline/run/run.ts';
 
 /** Restores a cluster without databases, at its last action. */
 export async function restore(saved: SavedRun): Promise<RestoredRun> {

@@ -1,7 +1,7 @@
 import { expose } from 'comlink';
-import type { StorageWrite } from '../../src/host/ports.ts';
-import type { NodeId } from '../../src/raft/types.ts';
-import { MemoryDisk } from '../../src/storage/memory-storage.ts';
+import type { StorageWrite } from '../../src/core/driver/ports.ts';
+import type { NodeId } from '../../src/core/raft/types.ts';
+import { MemoryDisk } from '../../src/core/storage/memory-storage.ts';
 import { NodeWorkerService } from '../../workers/node-worker-service.ts';
 import type { NodeWorkerControl } from '../../workers/protocol.ts';
 

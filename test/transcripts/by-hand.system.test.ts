@@ -1,11 +1,11 @@
 import { expect, it } from 'vitest';
-import type { ClusterControl } from '../../src/cluster/cluster-control.ts';
-import { findSlowdown } from '../../src/cluster/run/slowdown.ts';
-import { shareEpisodes } from '../../src/narration/episodes/shared-episodes.ts';
-import { captionOf } from '../../src/narration/moment/caption.ts';
-import { headlineOf } from '../../src/narration/moment/headline.ts';
-import { describeProgress } from '../../src/narration/moment/request-words.ts';
-import { type Narrated, situationOf } from '../../src/narration/narrated.ts';
+import type { ClusterControl } from '../../src/play/control/cluster-control.ts';
+import { findSlowdown } from '../../src/play/control/run/slowdown.ts';
+import { shareEpisodes } from '../../src/play/narration/episodes/shared-episodes.ts';
+import { captionOf } from '../../src/play/narration/moment/caption.ts';
+import { headlineOf } from '../../src/play/narration/moment/headline.ts';
+import { describeProgress } from '../../src/play/narration/moment/request-words.ts';
+import { type Narrated, situationOf } from '../../src/play/narration/narrated.ts';
 import { listFigure8, pasteLines, scenes, startFreshCluster } from '../support/by-hand-scenes.ts';
 import { narrateEvents } from '../support/narrated.ts';
 import { readRecordedEvents } from '../support/recorded-events.ts';

@@ -4,7 +4,7 @@ import { solutionRun, startingRun } from '../../src/learn/challenges/play-challe
 import { course, ladder } from '../../src/learn/library.ts';
 import { playStory } from '../../src/learn/stories/play-story.ts';
 import { parseStory, type StoryStep } from '../../src/learn/stories/story.ts';
-import type { TextLine } from '../../src/yaml/yaml-file.ts';
+import type { TextLine } from '../../src/core/yaml/yaml-file.ts';
 import { narrate } from './narrate.ts';
 
 // `npm run transcripts` rewrites the files. Read their diff before you accept it.

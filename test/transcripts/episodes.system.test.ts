@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
-import { durationOf } from '../../src/base/text.ts';
+import { durationOf } from '../../src/core/base/text.ts';
 import { ScenarioPlayer } from '../../src/learn/stories/scenario-player.ts';
-import { LiveEpisodes } from '../../src/narration/episodes/live-episodes.ts';
-import { listFacts } from '../../src/narration/facts/fact.ts';
-import { captionOf } from '../../src/narration/moment/caption.ts';
-import { defaultRunConfig, type Run, type RunConfig } from '../../src/timeline/run/run.ts';
-import { findOutageEndUs } from '../../src/timeline/view/view.ts';
+import { LiveEpisodes } from '../../src/play/narration/episodes/live-episodes.ts';
+import { listFacts } from '../../src/play/narration/facts/fact.ts';
+import { captionOf } from '../../src/play/narration/moment/caption.ts';
+import { defaultRunConfig, type Run, type RunConfig } from '../../src/core/timeline/run/run.ts';
+import { findOutageEndUs } from '../../src/core/timeline/view/view.ts';
 import { narratedOf } from '../support/narrated.ts';
 import { printReport, reportOn } from '../support/reported.ts';
 

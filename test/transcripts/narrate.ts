@@ -1,15 +1,15 @@
-import type { Detail } from '../../src/narration/names/story-terms.ts';
-import { recordRun } from '../../src/sim/simulator.ts';
-import type { TimelineEvent } from '../../src/timeline/events/event.ts';
-import { sidesOf } from '../../src/timeline/run/links.ts';
-import type { Run } from '../../src/timeline/run/run.ts';
-import { Timeline } from '../../src/timeline/timeline.ts';
-import { captionOf } from '../../src/narration/moment/caption.ts';
-import { chipLabel } from '../../src/narration/names/followed-writes.ts';
-import { headlineOf } from '../../src/narration/moment/headline.ts';
-import { type Narrated, situationOf } from '../../src/narration/narrated.ts';
-import { describeProgress } from '../../src/narration/moment/request-words.ts';
-import { describeSide } from '../../src/narration/moment/side-words.ts';
+import type { Detail } from '../../src/play/narration/names/story-terms.ts';
+import { recordRun } from '../../src/core/sim/simulator.ts';
+import type { TimelineEvent } from '../../src/core/timeline/events/event.ts';
+import { sidesOf } from '../../src/core/timeline/run/links.ts';
+import type { Run } from '../../src/core/timeline/run/run.ts';
+import { Timeline } from '../../src/core/timeline/timeline.ts';
+import { captionOf } from '../../src/play/narration/moment/caption.ts';
+import { chipLabel } from '../../src/play/narration/names/followed-writes.ts';
+import { headlineOf } from '../../src/play/narration/moment/headline.ts';
+import { type Narrated, situationOf } from '../../src/play/narration/narrated.ts';
+import { describeProgress } from '../../src/play/narration/moment/request-words.ts';
+import { describeSide } from '../../src/play/narration/moment/side-words.ts';
 import { narratedOf } from '../support/narrated.ts';
 
 /** A stretch of a run under one heading. It begins where the one before ends. */

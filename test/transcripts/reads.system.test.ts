@@ -1,11 +1,11 @@
 import { expect, it } from 'vitest';
-import { findPhases } from '../../src/narration/moment/request-phases.ts';
-import { describeProgress } from '../../src/narration/moment/request-words.ts';
-import { type Narrated, situationOf } from '../../src/narration/narrated.ts';
-import { findLease, findLeaseWait } from '../../src/timeline/account/leases.ts';
-import { accountOfRead, type ReadAccount } from '../../src/timeline/account/read.ts';
-import { withoutRecord } from '../../src/timeline/events/event.ts';
-import { Timeline } from '../../src/timeline/timeline.ts';
+import { findPhases } from '../../src/play/narration/moment/request-phases.ts';
+import { describeProgress } from '../../src/play/narration/moment/request-words.ts';
+import { type Narrated, situationOf } from '../../src/play/narration/narrated.ts';
+import { findLease, findLeaseWait } from '../../src/core/timeline/account/leases.ts';
+import { accountOfRead, type ReadAccount } from '../../src/core/timeline/account/read.ts';
+import { withoutRecord } from '../../src/core/timeline/events/event.ts';
+import { Timeline } from '../../src/core/timeline/timeline.ts';
 import { pasteLines, startFreshCluster } from '../support/by-hand-scenes.ts';
 import { narrateEvents } from '../support/narrated.ts';
 import { readRecordedEvents } from '../support/recorded-events.ts';

@@ -1,10 +1,10 @@
 import { readdirSync } from 'node:fs';
 import { expect, it } from 'vitest';
-import { describeEvidence } from '../../src/postmortem/report/describe-report.ts';
-import { type EvidenceFile, memoryFile } from '../../src/postmortem/model/evidence.ts';
-import { readEvidence } from '../../src/postmortem/report/report.ts';
+import { describeEvidence } from '../../src/inspect/report/describe-report.ts';
+import { type EvidenceFile, memoryFile } from '../../src/inspect/model/evidence.ts';
+import { readEvidence } from '../../src/inspect/report/report.ts';
 import { exampleLogs } from '../../src/ui/features/inspect/example-logs.ts';
-import { fixtures, openSample } from '../postmortem/sample-files.ts';
+import { fixtures, openSample } from '../inspect/sample-files.ts';
 
 // The reports of `whitewater open` for the samples in the repository. `npm run transcripts` rewrites them.
 

@@ -2,9 +2,9 @@
 import { readFileSync } from 'node:fs';
 import { act } from 'react';
 import { afterEach, expect, it } from 'vitest';
-import { describeProgress } from '../../src/narration/moment/request-words.ts';
-import { situationOf } from '../../src/narration/narrated.ts';
-import { accountOfRequest, type RequestAccount } from '../../src/timeline/account/request.ts';
+import { describeProgress } from '../../src/play/narration/moment/request-words.ts';
+import { situationOf } from '../../src/play/narration/narrated.ts';
+import { accountOfRequest, type RequestAccount } from '../../src/core/timeline/account/request.ts';
 import { HandState } from '../../src/ui/features/clock/hand-state.tsx';
 import { LogsAndData } from '../../src/ui/views/logs/logs-and-data.tsx';
 import { pasteLines } from '../support/by-hand-scenes.ts';

@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
-import { readFacts } from '../../src/narration/episodes/shared-episodes.ts';
-import type { Fact } from '../../src/narration/facts/fact.ts';
-import { captionOf } from '../../src/narration/moment/caption.ts';
-import { headlineOf } from '../../src/narration/moment/headline.ts';
-import { explainCaption, listEvidence } from '../../src/narration/moment/why-words.ts';
+import { readFacts } from '../../src/play/narration/episodes/shared-episodes.ts';
+import type { Fact } from '../../src/play/narration/facts/fact.ts';
+import { captionOf } from '../../src/play/narration/moment/caption.ts';
+import { headlineOf } from '../../src/play/narration/moment/headline.ts';
+import { explainCaption, listEvidence } from '../../src/play/narration/moment/why-words.ts';
 import { hasCommittedNoOp, PacedPage } from '../support/paced-page.ts';
 import { printReport, reportOn } from '../support/reported.ts';
 

@@ -2,7 +2,7 @@ import type { ReactNode } from 'react';
 import { createRoot } from 'react-dom/client';
 import { vi } from 'vitest';
 import { createSimulatedCluster } from '../support/simulated-cluster.ts';
-import type { ClusterControl } from '../../src/cluster/cluster-control.ts';
+import type { ClusterControl } from '../../src/play/control/cluster-control.ts';
 import { PlaygroundContext } from '../../src/ui/state/hooks.ts';
 import { type WiredPlayground, wirePlayground } from '../../src/ui/state/playground.ts';
 import { eventually } from '../support/eventually.ts';

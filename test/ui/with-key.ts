@@ -1,6 +1,6 @@
 import type { ReactNode } from 'react';
 import { onTestFinished } from 'vitest';
-import { leaderOf } from '../../src/timeline/view/selectors.ts';
+import { leaderOf } from '../../src/core/timeline/view/selectors.ts';
 import { drawScreen, type TestScreen } from './screen.tsx';
 
 /** Draws a part until the end of the test. */

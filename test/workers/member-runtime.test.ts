@@ -1,10 +1,10 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { NodeDriver } from '../../src/host/node-driver.ts';
-import { MAX_TURN_INPUTS, type NodeEnvelope } from '../../src/host/node-event-loop.ts';
-import { StorageError } from '../../src/host/ports.ts';
-import type { LevelStorage } from '../../src/storage/level-storage.ts';
-import { openMemoryStorage } from '../../src/storage/memory-storage.ts';
-import { defaultRunConfig } from '../../src/timeline/run/run.ts';
+import { NodeDriver } from '../../src/core/driver/node-driver.ts';
+import { MAX_TURN_INPUTS, type NodeEnvelope } from '../../src/core/driver/node-event-loop.ts';
+import { StorageError } from '../../src/core/driver/ports.ts';
+import type { LevelStorage } from '../../src/core/storage/level-storage.ts';
+import { openMemoryStorage } from '../../src/core/storage/memory-storage.ts';
+import { defaultRunConfig } from '../../src/core/timeline/run/run.ts';
 import type { FromMember } from '../../workers/member-protocol.ts';
 import { MemberRuntime } from '../../workers/member-runtime.ts';
 import { eventually } from '../support/eventually.ts';

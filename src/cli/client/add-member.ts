@@ -1,8 +1,8 @@
 import * as v from 'valibot';
 import { CommandError, membersSchema, parseBody, requireSuccess, sendRequest } from './connection.ts';
 import { EXIT } from '../terminal/terminal.ts';
-import type { NodeId } from '../../raft/types.ts';
-import type { HttpClient } from '../../server/net/http-client.ts';
+import type { NodeId } from '../../core/raft/types.ts';
+import type { HttpClient } from '../../adapter/server/net/http-client.ts';
 
 /** A node to add to the cluster. */
 interface NewMember {

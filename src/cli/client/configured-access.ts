@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
-import { formatHostPort } from '../../server/config/addresses.ts';
-import { readConfigFile } from '../../server/config/read-config.ts';
+import { formatHostPort } from '../../adapter/server/config/addresses.ts';
+import { readConfigFile } from '../../adapter/server/config/read-config.ts';
 
 /** What a client takes from cluster.yml. It never uses the peer secret or the certificate of a node. */
 export interface ConfiguredAccess {

@@ -1,21 +1,26 @@
 import { readFile } from 'node:fs/promises';
 import { createSecureContext } from 'node:tls';
 import type { Command } from 'commander';
-import { parseInvitation } from '../../attach/hosted/invitation.ts';
-import { describeLoss } from '../../attach/hosted/machine-connection.ts';
-import type { TokenSource } from '../../attach/token-source.ts';
-import { HttpClient, type HttpRequest, type HttpResponse, NoResponseError } from '../../server/net/http-client.ts';
+import { parseInvitation } from '../../adapter/protocol/hosted/invitation.ts';
+import { describeLoss } from '../../adapter/protocol/hosted/machine-connection.ts';
+import type { TokenSource } from '../../adapter/protocol/token-source.ts';
+import {
+  HttpClient,
+  type HttpRequest,
+  type HttpResponse,
+  NoResponseError,
+} from '../../adapter/server/net/http-client.ts';
 import type { ConfiguredAccess } from './configured-access.ts';
 import { findHostedMachines, findLocalNodes, findLocalToken } from './local-tokens.ts';
 import { EXIT, reportError, type Terminal } from '../terminal/terminal.ts';
-import { DEFAULT_PORT } from '../../ops/supervisor/local-defaults.ts';
-import type { NodeId } from '../../raft/types.ts';
-import { decodeText } from '../../base/decode-text.ts';
-import { errorMessage } from '../../base/errors.ts';
-import { describeReadError } from '../../server/system/system-errors.ts';
+import { DEFAULT_PORT } from '../../adapter/supervisor/local-defaults.ts';
+import type { NodeId } from '../../core/raft/types.ts';
+import { decodeText } from '../../core/base/decode-text.ts';
+import { errorMessage } from '../../core/base/errors.ts';
+import { describeReadError } from '../../adapter/server/system/system-errors.ts';
 import { helpText } from '../help/help-text.ts';
 import * as v from 'valibot';
-import type { TlsCredentials } from '../../server/config/tls-files.ts';
+import type { TlsCredentials } from '../../adapter/server/config/tls-files.ts';
 import { splitList } from '../terminal/shell-words.ts';
 
 /** Options of every command that sends requests to a cluster. */

@@ -3,8 +3,8 @@ import { readdir, readFile, rm } from 'node:fs/promises';
 import { homedir } from 'node:os';
 import { isAbsolute, join } from 'node:path';
 import * as v from 'valibot';
-import { restrictToUser } from '../../server/system/permissions.ts';
-import { makeFolder, replaceFile } from '../../server/system/durable-writes.ts';
+import { restrictToUser } from '../../adapter/server/system/permissions.ts';
+import { makeFolder, replaceFile } from '../../adapter/server/system/durable-writes.ts';
 
 /** The folder for what the commands remember between two runs. */
 export function stateFolder(): string {

@@ -2,7 +2,7 @@ import { randomBytes } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { open, rm } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
-import { byteCount, countOf, pluralize } from '../../base/text.ts';
+import { byteCount, countOf, pluralize } from '../../core/base/text.ts';
 import {
   addConnectionOptions,
   CommandError,
@@ -13,11 +13,11 @@ import {
 import { describeExisting, findRefusal, type OutputFile } from '../files/output-files.ts';
 import { withDraft } from '../terminal/signals.ts';
 import { type AddCommand, EXIT, printResult, type Terminal } from '../terminal/terminal.ts';
-import { BackupReader } from '../../server/disk/backup-file.ts';
-import type { HttpClient } from '../../server/net/http-client.ts';
-import { linkNewFile, makeFolder, syncFolder } from '../../server/system/durable-writes.ts';
-import { PRIVATE_FILE } from '../../server/system/permissions.ts';
-import { describeFolderError, isSystemError } from '../../server/system/system-errors.ts';
+import { BackupReader } from '../../adapter/server/disk/backup-file.ts';
+import type { HttpClient } from '../../adapter/server/net/http-client.ts';
+import { linkNewFile, makeFolder, syncFolder } from '../../adapter/server/system/durable-writes.ts';
+import { PRIVATE_FILE } from '../../adapter/server/system/permissions.ts';
+import { describeFolderError, isSystemError } from '../../adapter/server/system/system-errors.ts';
 import { chooseOutput } from '../option-aliases.ts';
 
 const help = `

@@ -6,8 +6,8 @@ import {
   withClient,
 } from '../client/connection.ts';
 import { type AddCommand, EXIT, type Terminal } from '../terminal/terminal.ts';
-import { BackupReader } from '../../server/disk/backup-file.ts';
-import type { HttpClient } from '../../server/net/http-client.ts';
+import { BackupReader } from '../../adapter/server/disk/backup-file.ts';
+import type { HttpClient } from '../../adapter/server/net/http-client.ts';
 import { writeOutput } from '../files/output-files.ts';
 
 /** etcd accepts at most 128 operations in a transaction, and requests of up to 1.5 MiB. A single value always fits. */

@@ -1,9 +1,9 @@
 import { type Command, Option } from 'commander';
 import * as v from 'valibot';
-import { MAX_VALUE_BYTES } from '../../kv/command.ts';
-import { readModes } from '../../cluster/commands/arguments.ts';
+import { MAX_VALUE_BYTES } from '../../core/kv/command.ts';
+import { readModes } from '../../play/control/commands/arguments.ts';
 import { type AddCommand, EXIT, printResult, type Terminal } from '../terminal/terminal.ts';
-import type { HttpClient, HttpRequest, HttpResponse } from '../../server/net/http-client.ts';
+import type { HttpClient, HttpRequest, HttpResponse } from '../../adapter/server/net/http-client.ts';
 import {
   addConnectionOptions,
   CommandError,
@@ -15,7 +15,7 @@ import {
   withClient,
 } from '../client/connection.ts';
 import { parsePositiveInteger } from '../option-parsers.ts';
-import { escapeControls } from '../../base/escape-controls.ts';
+import { escapeControls } from '../../core/base/escape-controls.ts';
 
 interface RequestFlags extends ConnectionFlags {
   /** Called with the log index at which the request was executed. */

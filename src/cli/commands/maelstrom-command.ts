@@ -1,7 +1,7 @@
 import { createInterface } from 'node:readline';
 import { type AddCommand, EXIT } from '../terminal/terminal.ts';
-import { errorMessage } from '../../base/errors.ts';
-import { commandFile } from '../../server/system/installation.ts';
+import { errorMessage } from '../../core/base/errors.ts';
+import { commandFile } from '../../adapter/server/system/installation.ts';
 import { helpText } from '../help/help-text.ts';
 import { parsePositiveInteger } from '../option-parsers.ts';
 import { quoteForPosix } from '../terminal/shell-words.ts';
@@ -45,7 +45,7 @@ export const addMaelstromCommand: AddCommand = (program, terminal, exit) => {
     .option('--json', 'no effect: the output is always JSON')
     .addHelpText('after', helpText(help))
     .action(async ({ data, deadline }: { readonly data?: string; readonly deadline: number }) => {
-      const { MaelstromSession } = await import('../../server/maelstrom-node.ts');
+      const { MaelstromSession } = await import('../../adapter/server/maelstrom-node.ts');
       const lines = createInterface({ input: process.stdin });
       let code: number = EXIT.ok;
       const stop = (exitCode: number, message: string): void => {

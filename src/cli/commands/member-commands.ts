@@ -1,7 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Command } from 'commander';
 import * as v from 'valibot';
-import type { HttpClient, HttpRequest } from '../../server/net/http-client.ts';
+import type { HttpClient, HttpRequest } from '../../adapter/server/net/http-client.ts';
 import { type AddCommand, EXIT, printResult, type Terminal } from '../terminal/terminal.ts';
 import {
   addConnectionOptions,
@@ -17,10 +17,10 @@ import {
   withClient,
   withMember,
 } from '../client/connection.ts';
-import { countOf } from '../../base/text.ts';
+import { countOf } from '../../core/base/text.ts';
 import { fetchMemberStatus, stateOf, STATUS_TIMEOUT_MS } from '../client/member-status.ts';
 import { addMember } from '../client/add-member.ts';
-import { formatTable } from '../../base/table.ts';
+import { formatTable } from '../../core/base/table.ts';
 import { splitList } from '../terminal/shell-words.ts';
 import { expandNodeNumber } from '../option-parsers.ts';
 

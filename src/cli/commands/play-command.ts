@@ -1,4 +1,4 @@
-import { createPageHandler } from '../../server/api/page.ts';
+import { createPageHandler } from '../../adapter/server/api/page.ts';
 import { openBrowser } from '../page/open-browser.ts';
 import {
   type AddCommand,
@@ -8,13 +8,13 @@ import {
   reportError,
   type Terminal,
 } from '../terminal/terminal.ts';
-import { MAX_PORT } from '../../server/config/addresses.ts';
+import { MAX_PORT } from '../../adapter/server/config/addresses.ts';
 import { DEFAULT_PAGE_PORT, describeListenError, NO_PLAYGROUND } from '../page/page-errors.ts';
-import { builtPageFolder } from '../../server/system/installation.ts';
+import { builtPageFolder } from '../../adapter/server/system/installation.ts';
 import { onStopSignal } from '../terminal/signals.ts';
 import { manualHelp } from '../help/manual-help.ts';
 import { helpText } from '../help/help-text.ts';
-import { closeServer, createFileServer, listenLocally } from '../../server/api/file-server.ts';
+import { closeServer, createFileServer, listenLocally } from '../../adapter/server/api/file-server.ts';
 import { quoteWord } from '../terminal/shell-words.ts';
 
 const help = `

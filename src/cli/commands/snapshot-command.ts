@@ -9,7 +9,7 @@ import {
   withClient,
 } from '../client/connection.ts';
 import { type AddCommand, printResult, type Terminal } from '../terminal/terminal.ts';
-import type { HttpClient } from '../../server/net/http-client.ts';
+import type { HttpClient } from '../../adapter/server/net/http-client.ts';
 
 const snapshotJson = '{"node":"n1","index":7}, with the last log index in the snapshot.';
 

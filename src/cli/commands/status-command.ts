@@ -1,5 +1,5 @@
-import { majorityOf } from '../../base/majority.ts';
-import { listed } from '../../base/text.ts';
+import { majorityOf } from '../../core/base/majority.ts';
+import { listed } from '../../core/base/text.ts';
 import {
   addConnectionOptions,
   connect,
@@ -13,9 +13,9 @@ import {
 } from '../client/connection.ts';
 import { fetchMemberStatus, stateOf, STATUS_TIMEOUT_MS } from '../client/member-status.ts';
 import { type AddCommand, printResult, type Terminal } from '../terminal/terminal.ts';
-import type { NodeId } from '../../raft/types.ts';
-import type { HttpClient } from '../../server/net/http-client.ts';
-import { formatTable } from '../../base/table.ts';
+import type { NodeId } from '../../core/raft/types.ts';
+import type { HttpClient } from '../../adapter/server/net/http-client.ts';
+import { formatTable } from '../../core/base/table.ts';
 
 const statusJson =
   '{"term":3,"leader":"n1","nodes":[…]}, with leader null if there is none. Each node has "node" and "address", and either the fields of GET /status or a "role" of "unreachable" or "unauthorized".';

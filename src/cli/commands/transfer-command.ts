@@ -7,7 +7,7 @@ import {
   withClient,
 } from '../client/connection.ts';
 import { type AddCommand, printResult } from '../terminal/terminal.ts';
-import type { HttpClient } from '../../server/net/http-client.ts';
+import type { HttpClient } from '../../adapter/server/net/http-client.ts';
 import { expandNodeNumber } from '../option-parsers.ts';
 
 /** `whitewater transfer`. */

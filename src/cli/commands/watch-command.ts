@@ -1,8 +1,8 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import * as v from 'valibot';
-import type { NodeId } from '../../raft/types.ts';
+import type { NodeId } from '../../core/raft/types.ts';
 import type { AddCommand, Terminal } from '../terminal/terminal.ts';
-import { type HttpClient, NoResponseError } from '../../server/net/http-client.ts';
+import { type HttpClient, NoResponseError } from '../../adapter/server/net/http-client.ts';
 import { droppedSchema } from './dump/dump-command.ts';
 import {
   addConnectionOptions,
@@ -15,7 +15,7 @@ import {
   withClient,
 } from '../client/connection.ts';
 import { onStopSignal } from '../terminal/signals.ts';
-import { escapeControls } from '../../base/escape-controls.ts';
+import { escapeControls } from '../../core/base/escape-controls.ts';
 
 interface WatchFlags extends ConnectionFlags {
   readonly all?: true;

@@ -1,15 +1,15 @@
 import { basename } from 'node:path';
-import { decodeSpreadsheet, decodeText } from '../../base/decode-text.ts';
-import { isTraceOrHistory } from '../../check/file-format.ts';
-import { recognizeOwnFile, SIGNATURE_BYTES } from '../../check/own-files.ts';
-import { MAX_FILE_BYTES, type ReadFile } from '../../check/read-file.ts';
-import type { EvidenceFile } from '../../postmortem/model/evidence.ts';
-import { setAsideOwnFiles } from '../../postmortem/read/set-aside.ts';
-import { unpack } from '../../postmortem/read/unpack.ts';
-import { readEvidence } from '../../postmortem/report/report.ts';
-import { plain } from '../../postmortem/systems/plain.ts';
-import { readLogs } from '../../typed-logs/read-logs.ts';
-import { resemblesLogs } from '../../typed-logs/resemble-logs.ts';
+import { decodeSpreadsheet, decodeText } from '../../core/base/decode-text.ts';
+import { isTraceOrHistory } from '../../core/check/file-format.ts';
+import { recognizeOwnFile, SIGNATURE_BYTES } from '../../core/check/own-files.ts';
+import { MAX_FILE_BYTES, type ReadFile } from '../../core/check/read-file.ts';
+import type { EvidenceFile } from '../../inspect/model/evidence.ts';
+import { setAsideOwnFiles } from '../../inspect/read/set-aside.ts';
+import { unpack } from '../../inspect/read/unpack.ts';
+import { readEvidence } from '../../inspect/report/report.ts';
+import { plain } from '../../inspect/systems/plain.ts';
+import { readLogs } from '../../learn/typed-logs/read-logs.ts';
+import { resemblesLogs } from '../../learn/typed-logs/resemble-logs.ts';
 
 export type FileKind = 'run' | 'trace' | 'history' | 'story' | 'typed-logs' | 'server-file' | 'program';
 

@@ -1,8 +1,8 @@
 import { type BigIntStats, closeSync, fstatSync, openSync, readSync, realpathSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { decodeText } from '../../base/decode-text.ts';
-import { makeFolder } from '../../server/system/durable-writes.ts';
-import { describeFolderError, describeWriteError, isSystemError } from '../../server/system/system-errors.ts';
+import { decodeText } from '../../core/base/decode-text.ts';
+import { makeFolder } from '../../adapter/server/system/durable-writes.ts';
+import { describeFolderError, describeWriteError, isSystemError } from '../../adapter/server/system/system-errors.ts';
 import { type Content, createWhole, replaceWhole } from './write-whole.ts';
 
 // The rule for the files that commands write (docs/reference/commands.md, "Output files"). Files are compared by device and inode,

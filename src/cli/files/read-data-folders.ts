@@ -7,8 +7,8 @@ import {
   type LeftOut,
   readDisk,
   type ReadDiskOptions,
-} from '../../ops/recovery/read-disks.ts';
-import { describeFolderError } from '../../server/system/system-errors.ts';
+} from '../../adapter/recovery/read-disks.ts';
+import { describeFolderError } from '../../adapter/server/system/system-errors.ts';
 import { CommandError } from '../client/connection.ts';
 import { withDraft } from '../terminal/signals.ts';
 import { EXIT, type Terminal } from '../terminal/terminal.ts';

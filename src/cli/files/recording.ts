@@ -1,17 +1,17 @@
 import { open } from 'node:fs/promises';
 import { Option } from 'commander';
-import { type InvariantName, invariantNames } from '../../check/invariants/invariant-catalog.ts';
-import { FILE_TOO_LARGE, MAX_FILE_BYTES, type ReadFile, readFile } from '../../check/read-file.ts';
-import { type ReadOptions, timeUnits } from '../../check/traces/trace.ts';
-import type { NodeId } from '../../raft/types.ts';
-import { playInParts } from '../../sim/simulator.ts';
-import type { RecordedFailure } from '../../timeline/describe/recorded-failure.ts';
-import type { TimelineEvent } from '../../timeline/events/event.ts';
-import type { Origin } from '../../timeline/events/origin.ts';
-import type { Run, RunConfig } from '../../timeline/run/run.ts';
-import { durationOf } from '../../base/text.ts';
+import { type InvariantName, invariantNames } from '../../core/check/invariants/invariant-catalog.ts';
+import { FILE_TOO_LARGE, MAX_FILE_BYTES, type ReadFile, readFile } from '../../core/check/read-file.ts';
+import { type ReadOptions, timeUnits } from '../../core/check/traces/trace.ts';
+import type { NodeId } from '../../core/raft/types.ts';
+import { playInParts } from '../../core/sim/simulator.ts';
+import type { RecordedFailure } from '../../core/timeline/describe/recorded-failure.ts';
+import type { TimelineEvent } from '../../core/timeline/events/event.ts';
+import type { Origin } from '../../core/timeline/events/origin.ts';
+import type { Run, RunConfig } from '../../core/timeline/run/run.ts';
+import { durationOf } from '../../core/base/text.ts';
 import type { Terminal } from '../terminal/terminal.ts';
-import { describeReadError } from '../../server/system/system-errors.ts';
+import { describeReadError } from '../../adapter/server/system/system-errors.ts';
 
 /** The events of a run that is played, or of a trace. */
 export interface Recording {

@@ -1,5 +1,5 @@
 import { stat } from 'node:fs/promises';
-import { type ReadFile, readFile } from '../../check/read-file.ts';
+import { type ReadFile, readFile } from '../../core/check/read-file.ts';
 import { describeOtherShells, quoteWord } from '../terminal/shell-words.ts';
 import type { Detected, FileKind } from './file-kind.ts';
 import { type InputBytes, readBytes } from './recording.ts';

@@ -16,9 +16,9 @@ import {
   writeSync,
 } from 'node:fs';
 import { dirname, isAbsolute, join, sep } from 'node:path';
-import { isOwnedAndOpen, PRIVATE_FILE } from '../../server/system/permissions.ts';
-import { renameWhenFreeSync } from '../../server/system/rename.ts';
-import { codeOf } from '../../server/system/system-errors.ts';
+import { isOwnedAndOpen, PRIVATE_FILE } from '../../adapter/server/system/permissions.ts';
+import { renameWhenFreeSync } from '../../adapter/server/system/rename.ts';
+import { codeOf } from '../../adapter/server/system/system-errors.ts';
 import { deferStopSignals } from '../terminal/signals.ts';
 
 // Writes files so that a failure leaves the earlier state. The content is computed before a file is touched, because that can take long

@@ -1,6 +1,6 @@
-import { errorMessage } from '../../base/errors.ts';
-import { MAX_PORT } from '../../server/config/addresses.ts';
-import { builtPageFolder } from '../../server/system/installation.ts';
+import { errorMessage } from '../../core/base/errors.ts';
+import { MAX_PORT } from '../../adapter/server/config/addresses.ts';
+import { builtPageFolder } from '../../adapter/server/system/installation.ts';
 
 /** The port of `npm start`. It is fixed, because a browser keeps the cluster and the saved runs for each port. */
 export const DEFAULT_PAGE_PORT = 5173;

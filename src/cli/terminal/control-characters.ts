@@ -1,4 +1,4 @@
-import { escapeControls } from '../../base/escape-controls.ts';
+import { escapeControls } from '../../core/base/escape-controls.ts';
 
 /** They mark styled text until it is cleaned. They are random, so that no stored text contains them. */
 const [dimStart, dimEnd] = [crypto.randomUUID(), crypto.randomUUID()];

@@ -1,10 +1,10 @@
-import { countOf } from '../../base/text.ts';
+import { countOf } from '../../core/base/text.ts';
 import { commandIn } from '../core/program/rpc.ts';
 import { formatWrite } from '../core/program/service-data.ts';
-import type { RequestOutcome } from '../../kv/client-message.ts';
-import type { LogPlace, NodeId } from '../../raft/types.ts';
-import type { TimelineEvent } from '../../timeline/events/event.ts';
-import type { Action } from '../../timeline/run/action.ts';
+import type { RequestOutcome } from '../../core/kv/client-message.ts';
+import type { LogPlace, NodeId } from '../../core/raft/types.ts';
+import type { TimelineEvent } from '../../core/timeline/events/event.ts';
+import type { Action } from '../../core/timeline/run/action.ts';
 
 type Request = Extract<Action, { readonly type: 'request' }>;
 

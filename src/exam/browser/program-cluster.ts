@@ -1,20 +1,20 @@
-import { leaderOf } from '../../timeline/view/selectors.ts';
+import { leaderOf } from '../../core/timeline/view/selectors.ts';
 import { invariantsOf } from '../core/exam-play.ts';
 import type { RemoteProgram } from '../core/program/protocol.ts';
 import { examRules } from '../core/rules/exam-rules.ts';
 import { latencyMsOf, type Traits } from '../core/subject.ts';
-import { branchFrom, type BranchPoint } from '../../timeline/analysis/branch.ts';
-import type { Action, TimedAction } from '../../timeline/run/action.ts';
-import { defaultRunConfig, newClusterConfig, type Run, type RunConfig } from '../../timeline/run/run.ts';
-import { changeWorld, initialWorld } from '../../timeline/run/world.ts';
-import type { Timeline } from '../../timeline/timeline.ts';
-import { ClusterError, DEFAULT_SPEED, MAX_SPEED, MIN_SPEED } from '../../cluster/cluster-control.ts';
-import type { CommandPart, Undoable } from '../../cluster/run/action-log.ts';
-import type { FrameSource } from '../../cluster/run/clock.ts';
-import { EngineCluster } from '../../cluster/run/engine-cluster.ts';
-import type { RunOptions } from '../../cluster/run/run-options.ts';
+import { branchFrom, type BranchPoint } from '../../core/timeline/analysis/branch.ts';
+import type { Action, TimedAction } from '../../core/timeline/run/action.ts';
+import { defaultRunConfig, newClusterConfig, type Run, type RunConfig } from '../../core/timeline/run/run.ts';
+import { changeWorld, initialWorld } from '../../core/timeline/run/world.ts';
+import type { Timeline } from '../../core/timeline/timeline.ts';
+import { ClusterError, DEFAULT_SPEED, MAX_SPEED, MIN_SPEED } from '../../play/control/cluster-control.ts';
+import type { CommandPart, Undoable } from '../../play/control/run/action-log.ts';
+import type { FrameSource } from '../../play/control/run/clock.ts';
+import { EngineCluster } from '../../play/control/run/engine-cluster.ts';
+import type { RunOptions } from '../../play/control/run/run-options.ts';
 import { ProgramEngine } from './program-engine.ts';
-import { NOT_BY_HAND } from '../../timeline/input/not-by-hand.ts';
+import { NOT_BY_HAND } from '../../core/timeline/input/not-by-hand.ts';
 import { FIXED_CLUSTER, NO_PROGRAM_RUN, programLimitOf } from './program-limits.ts';
 
 export interface PlayedProgram {

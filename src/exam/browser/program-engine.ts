@@ -9,12 +9,12 @@ import type { Finding } from '../core/rules/exam-rules.ts';
 import { ServiceReferee } from '../core/partial/service-referee.ts';
 import { Referee } from '../core/rules/referee.ts';
 import type { Traits } from '../core/subject.ts';
-import type { NodeId } from '../../raft/types.ts';
-import { Simulator } from '../../sim/simulator.ts';
-import type { Action } from '../../timeline/run/action.ts';
-import type { RunConfig } from '../../timeline/run/run.ts';
-import { nodeIds, type World } from '../../timeline/run/world.ts';
-import type { Engine, Progress } from '../../cluster/run/engine.ts';
+import type { NodeId } from '../../core/raft/types.ts';
+import { Simulator } from '../../core/sim/simulator.ts';
+import type { Action } from '../../core/timeline/run/action.ts';
+import type { RunConfig } from '../../core/timeline/run/run.ts';
+import { nodeIds, type World } from '../../core/timeline/run/world.ts';
+import type { Engine, Progress } from '../../play/control/run/engine.ts';
 import { ProgramClient } from './program-client.ts';
 
 /** How many election timeouts a write waits for its outcome. */

@@ -1,8 +1,8 @@
 import type { SandboxRequest } from '../sandbox/sandbox-protocol.ts';
-import { errorMessage } from '../../base/errors.ts';
-import { durationOf } from '../../base/text.ts';
+import { errorMessage } from '../../core/base/errors.ts';
+import { durationOf } from '../../core/base/text.ts';
 import { ProgramError, type ProgramOutput, type RemoteProgram } from '../core/program/protocol.ts';
-import type { NodeId } from '../../raft/types.ts';
+import type { NodeId } from '../../core/raft/types.ts';
 import { SandboxWorker, SILENCE_MS, SilenceError } from './sandbox.ts';
 
 export const NO_ANSWER = `gives no answer within ${durationOf(SILENCE_MS * 1_000)}`;

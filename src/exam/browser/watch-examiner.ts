@@ -11,8 +11,8 @@ import {
   withUpdate,
   WRONG_TOKEN_CODE,
 } from '../core/watch-protocol.ts';
-import { loadChunk } from '../../cluster/cluster-control.ts';
-import { readPageToken, servedAddress } from '../../cluster/remote/served-page.ts';
+import { loadChunk } from '../../play/control/cluster-control.ts';
+import { readPageToken, servedAddress } from '../../play/control/remote/served-page.ts';
 import type { ExamUpdate, WatchExaminer } from './examiner.ts';
 
 const ENDED = 'whitewater test --watch has ended. Start it again, and open the address that it prints.';

@@ -1,6 +1,6 @@
-import { isRecord } from '../../base/guards.ts';
-import { oneLine } from '../../base/text.ts';
-import type { NodeId } from '../../raft/types.ts';
+import { isRecord } from '../../core/base/guards.ts';
+import { oneLine } from '../../core/base/text.ts';
+import type { NodeId } from '../../core/raft/types.ts';
 import { type Program, ProgramError } from './program/protocol.ts';
 import { examRules } from './rules/exam-rules.ts';
 

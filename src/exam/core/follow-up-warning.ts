@@ -1,4 +1,4 @@
-import { listed } from '../../base/text.ts';
+import { listed } from '../../core/base/text.ts';
 import type { Director } from './director.ts';
 import { StandInError } from './program/protocol.ts';
 import { type ExamRuleId, isWarning } from './rules/exam-rules.ts';

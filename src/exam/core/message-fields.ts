@@ -1,6 +1,6 @@
-import { isRecord } from '../../base/guards.ts';
-import { capitalize, listed, oneLine } from '../../base/text.ts';
-import type { FieldName } from '../../check/traces/field-names.ts';
+import { isRecord } from '../../core/base/guards.ts';
+import { capitalize, listed, oneLine } from '../../core/base/text.ts';
+import type { FieldName } from '../../core/check/traces/field-names.ts';
 import type { Dialect, Shifts } from './program/dialect.ts';
 import { type Rpc, rpcNames, type Shape } from './program/rpc.ts';
 

@@ -1,4 +1,4 @@
-import { pluralize } from '../../base/text.ts';
+import { pluralize } from '../../core/base/text.ts';
 
 /** The number of random runs. `plannedRuns` is present if fewer were completed. */
 export interface RunCount {

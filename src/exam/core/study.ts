@@ -1,4 +1,4 @@
-import { pluralize } from '../../base/text.ts';
+import { pluralize } from '../../core/base/text.ts';
 import { differenceOnRepeat } from './determinism.ts';
 import type { Director } from './director.ts';
 import { describeLayout } from './inference/describe-layout.ts';

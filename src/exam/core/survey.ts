@@ -1,5 +1,5 @@
-import { listed } from '../../base/text.ts';
-import type { NodeId } from '../../raft/types.ts';
+import { listed } from '../../core/base/text.ts';
+import type { NodeId } from '../../core/raft/types.ts';
 import { Director, NotReached } from './director.ts';
 import { type ExamPlay, PlayEnded } from './exam-play.ts';
 import { shiftsOf } from './inference/numbering.ts';

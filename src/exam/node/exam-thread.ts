@@ -1,7 +1,7 @@
 import { parentPort, receiveMessageOnPort, workerData } from 'node:worker_threads';
 import { examine } from '../core/exam.ts';
 import { type Program, ProgramError } from '../core/program/protocol.ts';
-import type { NodeId } from '../../raft/types.ts';
+import type { NodeId } from '../../core/raft/types.ts';
 import { loadGoProgram } from './go-lab/node-host.ts';
 import { BuildError } from './script-file.ts';
 import { loadScriptProgram } from './thread-script.ts';

@@ -1,6 +1,6 @@
 import { type Dirent, readdirSync, realpathSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { countOf } from '../../base/text.ts';
+import { countOf } from '../../core/base/text.ts';
 
 /** The most files and folders that are looked at. */
 export const MAX_FILES = 5_000;

@@ -1,9 +1,9 @@
 import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
 import { existsSync, statSync } from 'node:fs';
 import { extname } from 'node:path';
-import { errorMessage } from '../../base/errors.ts';
-import { oneLine } from '../../base/text.ts';
-import { codeOf } from '../../server/system/system-errors.ts';
+import { errorMessage } from '../../core/base/errors.ts';
+import { oneLine } from '../../core/base/text.ts';
+import { codeOf } from '../../adapter/server/system/system-errors.ts';
 import { killTree, killTreeSync, spawnOnWindows } from './windows-processes.ts';
 
 const isWindows = process.platform === 'win32';

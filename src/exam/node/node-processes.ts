@@ -1,7 +1,7 @@
 import { setImmediate } from 'node:timers/promises';
-import { countOf, oneLine } from '../../base/text.ts';
+import { countOf, oneLine } from '../../core/base/text.ts';
 import { MAX_EFFECTS, MAX_STEP_LENGTH, type ProgramError } from '../core/program/protocol.ts';
-import type { NodeId } from '../../raft/types.ts';
+import type { NodeId } from '../../core/raft/types.ts';
 import { LineProcess } from './line-process.ts';
 import type { Fault, StepResult } from './thread-protocol.ts';
 

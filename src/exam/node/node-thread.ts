@@ -1,5 +1,5 @@
 import { parentPort, workerData } from 'node:worker_threads';
-import { errorMessage } from '../../base/errors.ts';
+import { errorMessage } from '../../core/base/errors.ts';
 import { type Program, ProgramError } from '../core/program/protocol.ts';
 import { loadScriptProgram } from './thread-script.ts';
 import type { StepRequest, StepResult } from './thread-protocol.ts';

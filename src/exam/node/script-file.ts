@@ -3,12 +3,12 @@ import { createRequire } from 'node:module';
 import { dirname, relative, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { compileFunction } from 'node:vm';
-import { decodeText } from '../../base/decode-text.ts';
-import { isRecord } from '../../base/guards.ts';
+import { decodeText } from '../../core/base/decode-text.ts';
+import { isRecord } from '../../core/base/guards.ts';
 import { type Script, type ScriptGlobals, scriptGlobals } from '../core/program/script-program.ts';
 import { placeInCode } from '../core/program/script-locator.ts';
 import { explainSyntaxError, META_NAME, stripTypes } from '../core/program/strip-types.ts';
-import { describeReadError } from '../../server/system/system-errors.ts';
+import { describeReadError } from '../../adapter/server/system/system-errors.ts';
 
 /** A file of the script cannot be read or compiled. The message names the file and the line. */
 export class BuildError extends Error {}

@@ -1,6 +1,6 @@
 import { type MessagePort, Worker } from 'node:worker_threads';
-import { errorMessage } from '../../base/errors.ts';
-import { durationOf, oneLine } from '../../base/text.ts';
+import { errorMessage } from '../../core/base/errors.ts';
+import { durationOf, oneLine } from '../../core/base/text.ts';
 import { MAX_MEMORY_MB } from '../core/program/script-program.ts';
 import { OUT_OF_MEMORY } from './buffer-memory.ts';
 import type { Fault } from './thread-protocol.ts';

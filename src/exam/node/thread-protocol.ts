@@ -2,7 +2,7 @@ import type { MessagePort } from 'node:worker_threads';
 import type { ExamEvent, ExamOptions } from '../core/exam.ts';
 import type { GoBinary } from '../core/go-lab/go-program.ts';
 import type { ProgramError } from '../core/program/protocol.ts';
-import type { NodeId } from '../../raft/types.ts';
+import type { NodeId } from '../../core/raft/types.ts';
 
 /** The data with which the thread of an exam starts. */
 export interface ThreadTask {

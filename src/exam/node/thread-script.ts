@@ -1,8 +1,8 @@
 import { promiseHooks } from 'node:v8';
-import { isRecord } from '../../base/guards.ts';
+import { isRecord } from '../../core/base/guards.ts';
 import { type Program, ProgramError, type ProgramOutput } from '../core/program/protocol.ts';
 import { type Script, ScriptProgram } from '../core/program/script-program.ts';
-import type { NodeId } from '../../raft/types.ts';
+import type { NodeId } from '../../core/raft/types.ts';
 import { OUT_OF_MEMORY, watchBuffers } from './buffer-memory.ts';
 import { readScript } from './script-file.ts';
 

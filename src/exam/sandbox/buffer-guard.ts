@@ -1,5 +1,5 @@
 import { parser } from '@lezer/javascript';
-import { isRecord } from '../../base/guards.ts';
+import { isRecord } from '../../core/base/guards.ts';
 import { ProgramError } from '../core/program/protocol.ts';
 import { classIn, MAX_MEMORY_MB } from '../core/program/script-program.ts';
 import { countHeldBytes } from './held-buffers.ts';

@@ -1,7 +1,7 @@
 import type { ExamEvent, ExamOptions } from '../core/exam.ts';
 import type { GoBinary } from '../core/go-lab/go-program.ts';
 import type { ProgramError, ProgramOutput } from '../core/program/protocol.ts';
-import type { NodeId } from '../../raft/types.ts';
+import type { NodeId } from '../../core/raft/types.ts';
 
 /** The name of the editor's file, in errors and on the disk. */
 export const SOURCE_NAME = 'raft.ts';

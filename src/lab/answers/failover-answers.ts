@@ -1,4 +1,4 @@
-import { countOf, listed, pluralize } from '../../base/text.ts';
+import { countOf, listed, pluralize } from '../../core/base/text.ts';
 import { quantile } from '../load.ts';
 import { type FailoverRow, formatFigure, type Measurement } from './measurement.ts';
 

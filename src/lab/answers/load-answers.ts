@@ -1,5 +1,5 @@
-import { listed, pluralize } from '../../base/text.ts';
-import type { ClientReadMode } from '../../kv/command.ts';
+import { listed, pluralize } from '../../core/base/text.ts';
+import type { ClientReadMode } from '../../core/kv/command.ts';
 import { explainGain, MIN_GAIN } from '../summary.ts';
 import { formatFigure, type LoadRow, type Measurement } from './measurement.ts';
 

@@ -1,4 +1,4 @@
-import { countOf } from '../../base/text.ts';
+import { countOf } from '../../core/base/text.ts';
 import type { FailoverSettings } from '../failover.ts';
 import type { LoadSettings } from '../load.ts';
 import type { LatencyTable } from '../regions/latency-table.ts';

@@ -1,4 +1,4 @@
-import { listed } from '../../base/text.ts';
+import { listed } from '../../core/base/text.ts';
 import { formatMs } from '../regions/describe-table.ts';
 import type { LatencyTable } from '../regions/latency-table.ts';
 import { REQUESTS } from '../regions/measure-requests.ts';

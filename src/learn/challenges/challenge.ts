@@ -1,7 +1,7 @@
 import * as v from 'valibot';
-import { listed, oneLine } from '../../base/text.ts';
-import { readYaml, type TextLine, type YamlFile } from '../../yaml/yaml-file.ts';
-import { ClusterError } from '../../cluster/cluster-control.ts';
+import { listed, oneLine } from '../../core/base/text.ts';
+import { readYaml, type TextLine, type YamlFile } from '../../core/yaml/yaml-file.ts';
+import { ClusterError } from '../../play/control/cluster-control.ts';
 import type { Condition } from '../conditions/condition.ts';
 import { describeCondition } from '../conditions/describe-condition.ts';
 import { parseCondition } from '../conditions/parse-condition.ts';
@@ -28,7 +28,7 @@ import {
 } from '../stories/story.ts';
 import { type GoalPart, parseGoalPart } from './goal.ts';
 import { BY_HAND, moveNames } from './moves.ts';
-import { mustHave } from '../../base/must-have.ts';
+import { mustHave } from '../../core/base/must-have.ts';
 
 /** A story with a goal, as docs/learn/challenges.md describes its file. `summary` is the task. */
 export interface Challenge extends Story {

@@ -1,4 +1,4 @@
-import { capitalize, countOf, oneLine } from '../../base/text.ts';
+import { capitalize, countOf, oneLine } from '../../core/base/text.ts';
 import type { Condition } from '../conditions/condition.ts';
 import { describeCondition } from '../conditions/describe-condition.ts';
 import { parseCondition } from '../conditions/parse-condition.ts';

@@ -1,10 +1,10 @@
-import { capitalize, countOf } from '../../base/text.ts';
-import type { NodeId } from '../../raft/types.ts';
-import type { TimelineEvent } from '../../timeline/events/event.ts';
-import type { Action } from '../../timeline/run/action.ts';
-import { isSameData } from '../../timeline/run/world.ts';
-import { leaderOf } from '../../timeline/view/selectors.ts';
-import type { View } from '../../timeline/view/view.ts';
+import { capitalize, countOf } from '../../core/base/text.ts';
+import type { NodeId } from '../../core/raft/types.ts';
+import type { TimelineEvent } from '../../core/timeline/events/event.ts';
+import type { Action } from '../../core/timeline/run/action.ts';
+import { isSameData } from '../../core/timeline/run/world.ts';
+import { leaderOf } from '../../core/timeline/view/selectors.ts';
+import type { View } from '../../core/timeline/view/view.ts';
 import { describeCondition } from '../conditions/describe-condition.ts';
 import { evaluate } from '../conditions/evaluate.ts';
 import type { Finding } from '../conditions/evidence.ts';

@@ -1,9 +1,9 @@
-import { errorMessage } from '../../base/errors.ts';
-import { oneLine } from '../../base/text.ts';
-import { playInParts } from '../../sim/simulator.ts';
-import type { Run } from '../../timeline/run/run.ts';
-import type { TextLine } from '../../yaml/yaml-file.ts';
-import { ClusterError } from '../../cluster/cluster-control.ts';
+import { errorMessage } from '../../core/base/errors.ts';
+import { oneLine } from '../../core/base/text.ts';
+import { playInParts } from '../../core/sim/simulator.ts';
+import type { Run } from '../../core/timeline/run/run.ts';
+import type { TextLine } from '../../core/yaml/yaml-file.ts';
+import { ClusterError } from '../../play/control/cluster-control.ts';
 import { describeFailures, type NoteListener, playLine, playStory, tryStory } from '../stories/play-story.ts';
 import { ScenarioPlayer } from '../stories/scenario-player.ts';
 import { type Challenge, findAwaitedGoal, parseChallenge } from './challenge.ts';

@@ -1,8 +1,8 @@
-import { completeAction, findNextDelivery } from '../../timeline/input/moves.ts';
-import type { Action } from '../../timeline/run/action.ts';
-import { cutOffRegion } from '../../timeline/run/region-actions.ts';
-import { isSameData, type World } from '../../timeline/run/world.ts';
-import type { View } from '../../timeline/view/view.ts';
+import { completeAction, findNextDelivery } from '../../core/timeline/input/moves.ts';
+import type { Action } from '../../core/timeline/run/action.ts';
+import { cutOffRegion } from '../../core/timeline/run/region-actions.ts';
+import { isSameData, type World } from '../../core/timeline/run/world.ts';
+import type { View } from '../../core/timeline/view/view.ts';
 
 /** The actions to play for one action of a link. `note` tells the teacher why they differ from it. */
 interface Restated {

@@ -1,7 +1,7 @@
 import { stringify } from 'yaml';
-import { isRecord } from '../../base/guards.ts';
-import { ClusterError } from '../../cluster/cluster-control.ts';
-import { readYaml } from '../../yaml/yaml-file.ts';
+import { isRecord } from '../../core/base/guards.ts';
+import { ClusterError } from '../../play/control/cluster-control.ts';
+import { readYaml } from '../../core/yaml/yaml-file.ts';
 import { unfold } from '../stories/opening-logs.ts';
 import { parseChallenge } from './challenge.ts';
 

@@ -1,4 +1,4 @@
-import type { NodeId } from '../../raft/types.ts';
+import type { NodeId } from '../../core/raft/types.ts';
 
 /** A claim about a run, in a story, a challenge or a scenario. docs/learn/stories.md lists how each is written. */
 export type Condition =

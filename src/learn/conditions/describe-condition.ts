@@ -1,4 +1,4 @@
-import { listed, pluralize } from '../../base/text.ts';
+import { listed, pluralize } from '../../core/base/text.ts';
 import type { Condition, EntryClaim, IncidentType, NamedRole, Nodes, Pair } from './condition.ts';
 import { describeValue } from './evidence.ts';
 

@@ -1,10 +1,10 @@
-import { listed, pluralize, shown } from '../../base/text.ts';
-import type { NodeId } from '../../raft/types.ts';
-import { describeRequestOutcome } from '../../timeline/describe/describe-message.ts';
-import { describe } from '../../timeline/describe/describe.ts';
-import type { TimelineEvent } from '../../timeline/events/event.ts';
-import { leaderOf } from '../../timeline/view/selectors.ts';
-import { type NodeView, termAt, type View } from '../../timeline/view/view.ts';
+import { listed, pluralize, shown } from '../../core/base/text.ts';
+import type { NodeId } from '../../core/raft/types.ts';
+import { describeRequestOutcome } from '../../core/timeline/describe/describe-message.ts';
+import { describe } from '../../core/timeline/describe/describe.ts';
+import type { TimelineEvent } from '../../core/timeline/events/event.ts';
+import { leaderOf } from '../../core/timeline/view/selectors.ts';
+import { type NodeView, termAt, type View } from '../../core/timeline/view/view.ts';
 import type { Condition, IncidentType, Pair } from './condition.ts';
 import { describeCondition } from './describe-condition.ts';
 import { describeValue, type Evidence, type Finding, pointAt } from './evidence.ts';

@@ -1,5 +1,5 @@
-import { shown } from '../../base/text.ts';
-import type { NodeId } from '../../raft/types.ts';
+import { shown } from '../../core/base/text.ts';
+import type { NodeId } from '../../core/raft/types.ts';
 
 /** What a run shows: a clause, and the parts of the screen that it is about. */
 export interface Evidence {

@@ -1,8 +1,8 @@
-import { listed } from '../../base/text.ts';
-import type { Entry, NodeId } from '../../raft/types.ts';
-import { describeOperation } from '../../timeline/describe/describe-message.ts';
-import { operationOf } from '../../timeline/view/selectors.ts';
-import { entryAt, lastIndexOf, type NodeView, type View } from '../../timeline/view/view.ts';
+import { listed } from '../../core/base/text.ts';
+import type { Entry, NodeId } from '../../core/raft/types.ts';
+import { describeOperation } from '../../core/timeline/describe/describe-message.ts';
+import { operationOf } from '../../core/timeline/view/selectors.ts';
+import { entryAt, lastIndexOf, type NodeView, type View } from '../../core/timeline/view/view.ts';
 import type { Condition, EntryClaim } from './condition.ts';
 import { describeCondition } from './describe-condition.ts';
 import { describeValue, type Finding, pointAt } from './evidence.ts';

@@ -1,6 +1,6 @@
-import { closestWord } from '../../base/closest-word.ts';
-import { oneLine } from '../../base/text.ts';
-import { splitWords } from '../../cluster/commands/arguments.ts';
+import { closestWord } from '../../core/base/closest-word.ts';
+import { oneLine } from '../../core/base/text.ts';
+import { splitWords } from '../../play/control/commands/arguments.ts';
 import type { Condition, EntryClaim, Nodes, Pair } from './condition.ts';
 
 /** Conditions that are written exactly so. */

@@ -1,6 +1,6 @@
-import type { SabotageName } from '../../raft/rules.ts';
-import type { Action } from '../../timeline/run/action.ts';
-import { defaultRunConfig } from '../../timeline/run/run.ts';
+import type { SabotageName } from '../../core/raft/rules.ts';
+import type { Action } from '../../core/timeline/run/action.ts';
+import { defaultRunConfig } from '../../core/timeline/run/run.ts';
 import {
   burst,
   delay,

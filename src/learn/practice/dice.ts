@@ -1,4 +1,4 @@
-import { below, between, createRandom, type Random } from '../../raft/random.ts';
+import { below, between, createRandom, type Random } from '../../core/raft/random.ts';
 
 /** The random draws of questions. Shared links depend on them, so they do not use the fuzzer's, which may change. */
 export class Dice {

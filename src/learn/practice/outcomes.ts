@@ -1,7 +1,7 @@
-import type { Entry, NodeId } from '../../raft/types.ts';
-import type { AnyMessage, TimelineEvent } from '../../timeline/events/event.ts';
-import { fold } from '../../timeline/view/fold.ts';
-import type { NodeView, View } from '../../timeline/view/view.ts';
+import type { Entry, NodeId } from '../../core/raft/types.ts';
+import type { AnyMessage, TimelineEvent } from '../../core/timeline/events/event.ts';
+import { fold } from '../../core/timeline/view/fold.ts';
+import type { NodeView, View } from '../../core/timeline/view/view.ts';
 import type { Outcome, Topic } from './question.ts';
 import { readNode } from './scene.ts';
 

@@ -1,11 +1,11 @@
-import type { NodeId } from '../../raft/types.ts';
-import { HandPlayer } from '../../sim/hand-player.ts';
-import { Simulator } from '../../sim/simulator.ts';
-import { deliveryOf, listWaiting } from '../../timeline/input/moves.ts';
-import type { Action, TimedAction } from '../../timeline/run/action.ts';
-import { defaultRunConfig, type Run, RUN_VERSION, type RunConfig } from '../../timeline/run/run.ts';
-import { Timeline } from '../../timeline/timeline.ts';
-import type { MessageView, NodeView, View } from '../../timeline/view/view.ts';
+import type { NodeId } from '../../core/raft/types.ts';
+import { HandPlayer } from '../../core/sim/hand-player.ts';
+import { Simulator } from '../../core/sim/simulator.ts';
+import { deliveryOf, listWaiting } from '../../core/timeline/input/moves.ts';
+import type { Action, TimedAction } from '../../core/timeline/run/action.ts';
+import { defaultRunConfig, type Run, RUN_VERSION, type RunConfig } from '../../core/timeline/run/run.ts';
+import { Timeline } from '../../core/timeline/timeline.ts';
+import type { MessageView, NodeView, View } from '../../core/timeline/view/view.ts';
 import type { Dice } from './dice.ts';
 
 /** The settings of `paper`, on the defaults that never change. */

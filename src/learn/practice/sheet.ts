@@ -1,5 +1,5 @@
-import { listPaperFields, type PaperMessage } from '../../timeline/describe/message-fields.ts';
-import type { MessageView } from '../../timeline/view/view.ts';
+import { listPaperFields, type PaperMessage } from '../../core/timeline/describe/message-fields.ts';
+import type { MessageView } from '../../core/timeline/view/view.ts';
 import type { Sheet, Topic } from './question.ts';
 import { readNode, type Scene } from './scene.ts';
 

@@ -1,9 +1,9 @@
-import { isRecord } from '../../base/guards.ts';
-import { listed, oneLine, shown } from '../../base/text.ts';
-import type { Operation } from '../../kv/command.ts';
-import { MAX_NODES } from '../../timeline/run/run-schema.ts';
-import { nodeIds } from '../../timeline/run/world.ts';
-import { type Keys, MAX_LISTED_FAULTS, type TextLine, type YamlFile } from '../../yaml/yaml-file.ts';
+import { isRecord } from '../../core/base/guards.ts';
+import { listed, oneLine, shown } from '../../core/base/text.ts';
+import type { Operation } from '../../core/kv/command.ts';
+import { MAX_NODES } from '../../core/timeline/run/run-schema.ts';
+import { nodeIds } from '../../core/timeline/run/world.ts';
+import { type Keys, MAX_LISTED_FAULTS, type TextLine, type YamlFile } from '../../core/yaml/yaml-file.ts';
 import { parseScenarioCommand, parseScenarioLine } from './scenario-line.ts';
 import type { StoryFault } from './script-faults.ts';
 import { readItems, suggest, valueAt } from './story-file.ts';

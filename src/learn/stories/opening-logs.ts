@@ -1,13 +1,13 @@
-import { isRecord } from '../../base/guards.ts';
-import { searchHistory } from '../../typed-logs/analyze.ts';
-import { tellAnalysis } from '../../typed-logs/answer-words.ts';
-import { stageHistory } from '../../typed-logs/history-run.ts';
-import { hasFacts } from '../../typed-logs/position.ts';
-import { readStatement } from '../../typed-logs/read-facts.ts';
-import { isPlainName } from '../../typed-logs/read-log-line.ts';
-import { readLogs } from '../../typed-logs/read-logs.ts';
-import type { Run } from '../../timeline/run/run.ts';
-import type { YamlFile } from '../../yaml/yaml-file.ts';
+import { isRecord } from '../../core/base/guards.ts';
+import { searchHistory } from '../typed-logs/analyze.ts';
+import { tellAnalysis } from '../typed-logs/answer-words.ts';
+import { stageHistory } from '../typed-logs/history-run.ts';
+import { hasFacts } from '../typed-logs/position.ts';
+import { readStatement } from '../typed-logs/read-facts.ts';
+import { isPlainName } from '../typed-logs/read-log-line.ts';
+import { readLogs } from '../typed-logs/read-logs.ts';
+import type { Run } from '../../core/timeline/run/run.ts';
+import type { YamlFile } from '../../core/yaml/yaml-file.ts';
 
 /** Returns the run that leads to the `logs` of a story or a challenge, or why there is none. */
 export function openWithLogs(

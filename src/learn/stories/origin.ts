@@ -1,6 +1,6 @@
 import * as v from 'valibot';
-import { mustHave } from '../../base/must-have.ts';
-import { shown } from '../../base/text.ts';
+import { mustHave } from '../../core/base/must-have.ts';
+import { shown } from '../../core/base/text.ts';
 import { atMost, text } from './story-file.ts';
 
 /** The real case that a story retells. */

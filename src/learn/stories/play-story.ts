@@ -1,8 +1,8 @@
-import { errorMessage } from '../../base/errors.ts';
-import { oneLine } from '../../base/text.ts';
-import type { Run } from '../../timeline/run/run.ts';
-import type { TextLine } from '../../yaml/yaml-file.ts';
-import { ClusterError } from '../../cluster/cluster-control.ts';
+import { errorMessage } from '../../core/base/errors.ts';
+import { oneLine } from '../../core/base/text.ts';
+import type { Run } from '../../core/timeline/run/run.ts';
+import type { TextLine } from '../../core/yaml/yaml-file.ts';
+import { ClusterError } from '../../play/control/cluster-control.ts';
 import { ScenarioPlayer } from './scenario-player.ts';
 import type { Story, StoryStep } from './story.ts';
 import type { Difference } from './story-exceptions.ts';

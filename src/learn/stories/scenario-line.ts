@@ -1,16 +1,16 @@
 import * as v from 'valibot';
-import { closestWord } from '../../base/closest-word.ts';
-import { countOf, oneLine } from '../../base/text.ts';
-import type { NodeId } from '../../raft/types.ts';
-import type { Action } from '../../timeline/run/action.ts';
-import { actionSchema, faultOf, MAX_CLIENTS } from '../../timeline/run/run-schema.ts';
-import { contentFault } from '../../timeline/input/validate-action.ts';
-import type { World } from '../../timeline/run/world.ts';
-import { isOn, splitWords } from '../../cluster/commands/arguments.ts';
-import { commandRecords, findCommand, findCommandOfLine } from '../../cluster/commands/catalog.ts';
-import { type ClusterCommand, isClusterCommand } from '../../cluster/commands/command.ts';
-import { removeComment } from '../../cluster/commands/line-text.ts';
-import { parseCommandLine } from '../../cluster/commands/parse.ts';
+import { closestWord } from '../../core/base/closest-word.ts';
+import { countOf, oneLine } from '../../core/base/text.ts';
+import type { NodeId } from '../../core/raft/types.ts';
+import type { Action } from '../../core/timeline/run/action.ts';
+import { actionSchema, faultOf, MAX_CLIENTS } from '../../core/timeline/run/run-schema.ts';
+import { contentFault } from '../../core/timeline/input/validate-action.ts';
+import type { World } from '../../core/timeline/run/world.ts';
+import { isOn, splitWords } from '../../play/control/commands/arguments.ts';
+import { commandRecords, findCommand, findCommandOfLine } from '../../play/control/commands/catalog.ts';
+import { type ClusterCommand, isClusterCommand } from '../../play/control/commands/command.ts';
+import { removeComment } from '../../play/control/commands/line-text.ts';
+import { parseCommandLine } from '../../play/control/commands/parse.ts';
 import { parseCondition } from '../conditions/parse-condition.ts';
 
 /** The longest `wait`, virtual milliseconds. */

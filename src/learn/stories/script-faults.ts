@@ -1,5 +1,5 @@
-import type { World } from '../../timeline/run/world.ts';
-import type { TextLine } from '../../yaml/yaml-file.ts';
+import type { World } from '../../core/timeline/run/world.ts';
+import type { TextLine } from '../../core/yaml/yaml-file.ts';
 import { parseCondition } from '../conditions/parse-condition.ts';
 import { parseScenarioCommand, parseScenarioLine } from './scenario-line.ts';
 

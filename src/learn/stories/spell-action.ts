@@ -1,10 +1,10 @@
-import type { Command } from '../../cluster/commands/command.ts';
-import { choiceOf } from '../../cluster/commands/message-choice.ts';
-import { commandOf, printCommand } from '../../cluster/commands/print.ts';
-import { listResendable } from '../../timeline/input/moves.ts';
-import { leaderOf } from '../../timeline/view/selectors.ts';
-import type { Action } from '../../timeline/run/action.ts';
-import type { View } from '../../timeline/view/view.ts';
+import type { Command } from '../../play/control/commands/command.ts';
+import { choiceOf } from '../../play/control/commands/message-choice.ts';
+import { commandOf, printCommand } from '../../play/control/commands/print.ts';
+import { listResendable } from '../../core/timeline/input/moves.ts';
+import { leaderOf } from '../../core/timeline/view/selectors.ts';
+import type { Action } from '../../core/timeline/run/action.ts';
+import type { View } from '../../core/timeline/view/view.ts';
 
 /** Characters that a block of YAML or an editor would not keep. */
 const unprintable = /[\p{Cc}\p{Cs}\u2028\u2029\ufeff\ufffe\uffff]/gu;

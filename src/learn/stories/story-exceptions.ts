@@ -1,11 +1,11 @@
-import { listed } from '../../base/text.ts';
-import type { ClusterCommand } from '../../cluster/commands/command.ts';
-import { type Plan, planCommand, type PlanContext } from '../../cluster/commands/plan.ts';
-import { isMoveByHand } from '../../timeline/input/moves.ts';
-import { isAction, validateAction } from '../../timeline/input/validate-action.ts';
-import type { TimelineEvent } from '../../timeline/events/event.ts';
-import type { Action } from '../../timeline/run/action.ts';
-import type { View } from '../../timeline/view/view.ts';
+import { listed } from '../../core/base/text.ts';
+import type { ClusterCommand } from '../../play/control/commands/command.ts';
+import { type Plan, planCommand, type PlanContext } from '../../play/control/commands/plan.ts';
+import { isMoveByHand } from '../../core/timeline/input/moves.ts';
+import { isAction, validateAction } from '../../core/timeline/input/validate-action.ts';
+import type { TimelineEvent } from '../../core/timeline/events/event.ts';
+import type { Action } from '../../core/timeline/run/action.ts';
+import type { View } from '../../core/timeline/view/view.ts';
 import { spellAsCommand, spellAsJson } from './spell-action.ts';
 
 // A line of a story means what `planCommand` says, with two exceptions. Stored stories can rely on them, so they stay. Add no third.

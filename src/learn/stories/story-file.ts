@@ -1,18 +1,18 @@
 import * as v from 'valibot';
-import { closestName } from '../../base/closest-word.ts';
-import { isRecord } from '../../base/guards.ts';
-import { byteCount, capitalize, countOf, oneLine } from '../../base/text.ts';
-import { unformatLines } from '../../cluster/commands/line-text.ts';
-import { defaultRunConfig, type Run, type RunConfig } from '../../timeline/run/run.ts';
-import { configSchema, MAX_NODES, seed } from '../../timeline/run/run-schema.ts';
-import { initialWorld, nodeIds, type World } from '../../timeline/run/world.ts';
-import { describeIssues } from '../../yaml/field-faults.ts';
-import { type Keys, readYaml, type TextLine, type YamlFile } from '../../yaml/yaml-file.ts';
+import { closestName } from '../../core/base/closest-word.ts';
+import { isRecord } from '../../core/base/guards.ts';
+import { byteCount, capitalize, countOf, oneLine } from '../../core/base/text.ts';
+import { unformatLines } from '../../play/control/commands/line-text.ts';
+import { defaultRunConfig, type Run, type RunConfig } from '../../core/timeline/run/run.ts';
+import { configSchema, MAX_NODES, seed } from '../../core/timeline/run/run-schema.ts';
+import { initialWorld, nodeIds, type World } from '../../core/timeline/run/world.ts';
+import { describeIssues } from '../../core/yaml/field-faults.ts';
+import { type Keys, readYaml, type TextLine, type YamlFile } from '../../core/yaml/yaml-file.ts';
 import { openWithLogs } from './opening-logs.ts';
 import { parseScenarioCommand } from './scenario-line.ts';
 import type { StoryFault } from './script-faults.ts';
-import { expandRegions } from '../../timeline/input/expand-regions.ts';
-import { mustHave } from '../../base/must-have.ts';
+import { expandRegions } from '../../core/timeline/input/expand-regions.ts';
+import { mustHave } from '../../core/base/must-have.ts';
 
 /** A larger file is no story. */
 export const MAX_STORY_BYTES = 1_048_576;

@@ -1,13 +1,13 @@
 import * as v from 'valibot';
-import { listed, shown } from '../../base/text.ts';
-import type { Run, RunConfig } from '../../timeline/run/run.ts';
-import { nodeName } from '../../timeline/run/run-schema.ts';
-import { listFaults, type TextLine, type YamlFile } from '../../yaml/yaml-file.ts';
-import { ClusterError } from '../../cluster/cluster-control.ts';
+import { listed, shown } from '../../core/base/text.ts';
+import type { Run, RunConfig } from '../../core/timeline/run/run.ts';
+import { nodeName } from '../../core/timeline/run/run-schema.ts';
+import { listFaults, type TextLine, type YamlFile } from '../../core/yaml/yaml-file.ts';
+import { ClusterError } from '../../play/control/cluster-control.ts';
 import { findSceneFaults, findUnusedLabels } from './name-faults.ts';
 import { originFields, type StoryOrigin } from './origin.ts';
 import { type DrawnScene, type StoryPart, storyParts, type Target } from './picture.ts';
-import { type Detail, details } from '../../narration/names/story-terms.ts';
+import { type Detail, details } from '../../play/narration/names/story-terms.ts';
 import { findScriptFaults, type Script, type StoryFault } from './script-faults.ts';
 import {
   atMost,
@@ -23,7 +23,7 @@ import {
   valueAt,
 } from './story-file.ts';
 import { parseTarget } from './targets.ts';
-import { mustHave } from '../../base/must-have.ts';
+import { mustHave } from '../../core/base/must-have.ts';
 
 /** A question that a person answers before the step is played. */
 export interface Question {

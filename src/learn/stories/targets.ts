@@ -1,7 +1,7 @@
-import { closestWord } from '../../base/closest-word.ts';
-import { listed, oneLine } from '../../base/text.ts';
-import { messageTypes } from '../../timeline/events/message-schema.ts';
-import { entryAt, type View } from '../../timeline/view/view.ts';
+import { closestWord } from '../../core/base/closest-word.ts';
+import { listed, oneLine } from '../../core/base/text.ts';
+import { messageTypes } from '../../core/timeline/events/message-schema.ts';
+import { entryAt, type View } from '../../core/timeline/view/view.ts';
 import type { Target } from './picture.ts';
 
 /** Reads an item of `point`: `n1`, `entry 2`, `entry 2 on n1 n2`, `request-vote` or `request-vote 3>1`. */

@@ -1,5 +1,5 @@
 import { Activity, useEffect } from 'react';
-import { setPlayHidden } from '../../cluster/run/clock.ts';
+import { setPlayHidden } from '../../play/control/run/clock.ts';
 import { ChallengeEmphasis } from './challenge-emphasis.tsx';
 import { FilePicker, useFileDrop } from './file-input.tsx';
 import { Header } from './header.tsx';

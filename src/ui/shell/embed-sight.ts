@@ -1,4 +1,4 @@
-import { pageGate } from '../../cluster/run/frame-gate.ts';
+import { pageGate } from '../../play/control/run/frame-gate.ts';
 
 /**
  * Stops the page while its frame is out of sight: scrolled away, not displayed, or in a hidden tab. Browsers withhold animation

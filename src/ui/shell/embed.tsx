@@ -1,9 +1,9 @@
 import { ArrowUpRight, RotateCcw, Waves } from 'lucide-react';
 import { StrictMode, useEffect, useState } from 'react';
 import type { Root } from 'react-dom/client';
-import { pageFrames } from '../../cluster/run/clock.ts';
-import { decodeLink, type LinkedRun, STORY_PREFIX } from '../../cluster/run/run-link.ts';
-import { createSimulatedCluster } from '../../cluster/run/simulated-engine.ts';
+import { pageFrames } from '../../play/control/run/clock.ts';
+import { decodeLink, type LinkedRun, STORY_PREFIX } from '../../play/control/run/run-link.ts';
+import { createSimulatedCluster } from '../../play/control/run/simulated-engine.ts';
 import { type FramePart, layOutFrame, parseFrameParts } from '../state/embed-parts.ts';
 import { watchSight } from './embed-sight.ts';
 import { framePanels, nodePanel } from './panel-registry.ts';
@@ -27,12 +27,12 @@ import { findWatchStarts } from '../state/runs/watch-starts.ts';
 import { sharedLinkStore } from '../state/shared-link.ts';
 import { Notices } from '../views/notices.tsx';
 import { type WiredPlayground, wirePlayground } from '../state/playground.ts';
-import { headlineOf } from '../../narration/moment/headline.ts';
+import { headlineOf } from '../../play/narration/moment/headline.ts';
 import { Stage } from '../views/stage/stage.tsx';
 import { createFrameScheduler } from '../state/frame-scheduler.ts';
-import { findUsualSpeed } from '../../cluster/run/pacer.ts';
-import { configForRegions, regionPresets } from '../../timeline/run/region-presets.ts';
-import type { Run } from '../../timeline/run/run.ts';
+import { findUsualSpeed } from '../../play/control/run/pacer.ts';
+import { configForRegions, regionPresets } from '../../core/timeline/run/region-presets.ts';
+import type { Run } from '../../core/timeline/run/run.ts';
 import './embed.css';
 
 /** With this seed the first election needs one candidate. */

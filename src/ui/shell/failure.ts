@@ -1,4 +1,4 @@
-import { errorMessage } from '../../base/errors.ts';
+import { errorMessage } from '../../core/base/errors.ts';
 
 /** Replaces the page with a sentence about an error that it cannot recover from. It uses neither React nor the style sheets. */
 export function showFailure(error: unknown): void {

@@ -1,5 +1,5 @@
-import { errorMessage } from '../../base/errors.ts';
-import { isHostsBrowser, startOverAlone } from '../../cluster/remote/hosted-page.ts';
+import { errorMessage } from '../../core/base/errors.ts';
+import { isHostsBrowser, startOverAlone } from '../../play/control/remote/hosted-page.ts';
 
 /** Adds _Start over_ to a page of the host that shows only a failure, which a guest's events may have caused. It does not use React. */
 export async function offerStartOver(): Promise<void> {

@@ -1,7 +1,7 @@
-import { errorMessage } from '../../base/errors.ts';
-import { type ClusterControl, ClusterError, loadChunk } from '../../cluster/cluster-control.ts';
-import { decodeLink, type LinkedRun, STORY_PREFIX } from '../../cluster/run/run-link.ts';
-import { createWorkerCluster } from '../../cluster/workers/worker-cluster.ts';
+import { errorMessage } from '../../core/base/errors.ts';
+import { type ClusterControl, ClusterError, loadChunk } from '../../play/control/cluster-control.ts';
+import { decodeLink, type LinkedRun, STORY_PREFIX } from '../../play/control/run/run-link.ts';
+import { createWorkerCluster } from '../../play/control/workers/worker-cluster.ts';
 import { placeInAddress } from '../state/places.ts';
 import { InvariantWatcher, loadChallengeOpener, loadStoryOpener } from './registry.ts';
 import { recall, remember } from '../widgets/memory.ts';
@@ -12,7 +12,7 @@ import { dropLink, keepLink } from '../state/runs/keep-link.ts';
 import { findWatchStarts } from '../state/runs/watch-starts.ts';
 import { sharedLinkStore } from '../state/shared-link.ts';
 import { replaceAddress } from '../widgets/browser-history.ts';
-import { PLAYED_FILE_PREFIX } from '../../attach/played-file.ts';
+import { PLAYED_FILE_PREFIX } from '../../adapter/protocol/played-file.ts';
 
 /** `#rule=figure-8` shows the harm of a broken rule. */
 const RULE_PREFIX = '#rule=';

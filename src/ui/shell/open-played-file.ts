@@ -1,8 +1,8 @@
-import { PLAYED_FILE_HEADERS, PLAYED_FILE_PATH } from '../../attach/played-file.ts';
-import { decodeSpreadsheet } from '../../base/decode-text.ts';
-import { ClusterError, loadChunk } from '../../cluster/cluster-control.ts';
-import { encodeLink } from '../../cluster/run/run-link.ts';
-import type { ReadRun } from '../../timeline/input/run-file.ts';
+import { PLAYED_FILE_HEADERS, PLAYED_FILE_PATH } from '../../adapter/protocol/played-file.ts';
+import { decodeSpreadsheet } from '../../core/base/decode-text.ts';
+import { ClusterError, loadChunk } from '../../play/control/cluster-control.ts';
+import { encodeLink } from '../../play/control/run/run-link.ts';
+import type { ReadRun } from '../../core/timeline/input/run-file.ts';
 import { openLogs } from '../state/places.ts';
 import type { WiredPlayground } from '../state/playground.ts';
 import { openFile } from '../state/runs/files.ts';
@@ -24,7 +24,7 @@ export async function openPlayedFile(
     return file.arrayBuffer().then((bytes) => openLogs(decodeSpreadsheet(new Uint8Array(bytes))));
   }
   if (kind !== 'run') return (await loadFileOpener()).openDropped(store, actions, [file], openStory);
-  const opened = await (await loadChunk(import('../../cluster/files/open-file.ts'))).readOpenedFile(file);
+  const opened = await (await loadChunk(import('../../play/control/files/open-file.ts'))).readOpenedFile(file);
   if (!('run' in opened)) throw new ClusterError(`${file.name} is not a run.`);
   const link = await encodeLink(opened.run.run, {});
   return actions.outOfSight(async () => {

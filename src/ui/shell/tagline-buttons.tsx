@@ -1,7 +1,7 @@
 import { ArrowLeft, Play, X } from 'lucide-react';
 import type { ReactNode } from 'react';
 import { useStore } from 'zustand';
-import { hasOwnCluster } from '../../cluster/workers/browser-journal.ts';
+import { hasOwnCluster } from '../../play/control/workers/browser-journal.ts';
 import { useActions, usePlayground, usePlaygroundStore } from '../state/hooks.ts';
 import { openPlace } from '../state/places.ts';
 import { returnToOwnCluster } from '../state/runs/own-cluster.ts';

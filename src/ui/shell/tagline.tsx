@@ -1,6 +1,6 @@
 import { useStore } from 'zustand';
-import { pluralize } from '../../base/text.ts';
-import { countDevices } from '../../narration/names/devices.ts';
+import { pluralize } from '../../core/base/text.ts';
+import { countDevices } from '../../play/narration/names/devices.ts';
 import { usePlayground } from '../state/hooks.ts';
 import { useIsEditingLogs, usePlace } from '../state/places.ts';
 import { SabotageMark } from './registry.ts';

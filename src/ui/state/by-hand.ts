@@ -1,5 +1,5 @@
-import { READ_ONLY } from '../../cluster/cluster-control.ts';
-import { NOT_BY_HAND } from '../../timeline/input/not-by-hand.ts';
+import { READ_ONLY } from '../../play/control/cluster-control.ts';
+import { NOT_BY_HAND } from '../../core/timeline/input/not-by-hand.ts';
 import type { Playground } from './store.ts';
 
 export const GO_ON_BY_HAND = { type: 'set-by-hand', isOn: true } as const;

@@ -1,5 +1,5 @@
-import { type ClusterControl, ClusterError, isSimulated, loadChunk } from '../../cluster/cluster-control.ts';
-import type { Command } from '../../cluster/commands/command.ts';
+import { type ClusterControl, ClusterError, isSimulated, loadChunk } from '../../play/control/cluster-control.ts';
+import type { Command } from '../../play/control/commands/command.ts';
 import { isDemonstration } from './demonstration.ts';
 import type { InputQueue } from './input-queue.ts';
 import type { PlaygroundActions, PlaygroundStore } from './store.ts';

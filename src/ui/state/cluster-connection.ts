@@ -5,7 +5,7 @@ import {
   type ClusterSwitcher,
   type HostedControl,
   loadChunk,
-} from '../../cluster/cluster-control.ts';
+} from '../../play/control/cluster-control.ts';
 
 interface ClusterConnectionOptions {
   /** The cluster shown first. */
@@ -37,7 +37,7 @@ export class ClusterConnection implements ClusterSwitcher {
   }
 
   async attach(address: string, token?: string): Promise<void> {
-    const { attachFromPage } = await loadChunk(import('../../cluster/remote/attach-from-page.ts'));
+    const { attachFromPage } = await loadChunk(import('../../play/control/remote/attach-from-page.ts'));
     const next = await attachFromPage(address, token);
     await this.#pauseOwn();
     const [before, file] = [this.#real, this.#file];

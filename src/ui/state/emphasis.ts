@@ -1,6 +1,6 @@
 import { createContext, useContext } from 'react';
 import type { Target } from '../../learn/stories/picture.ts';
-import type { Detail } from '../../narration/names/story-terms.ts';
+import type { Detail } from '../../play/narration/names/story-terms.ts';
 
 /** How a story or a challenge wants the cluster to be drawn. */
 export interface Emphasis {

@@ -1,4 +1,4 @@
-import { pageGate } from '../../cluster/run/frame-gate.ts';
+import { pageGate } from '../../play/control/run/frame-gate.ts';
 
 /** Returns true if it needs the next frame too. It must not read a layout that another task has changed. */
 type FrameTask = (frameMs: number) => boolean;

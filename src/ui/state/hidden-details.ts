@@ -1,5 +1,5 @@
-import type { Detail } from '../../narration/names/story-terms.ts';
-import type { NodeId } from '../../raft/types.ts';
+import type { Detail } from '../../play/narration/names/story-terms.ts';
+import type { NodeId } from '../../core/raft/types.ts';
 import { useEmphasis } from './emphasis.ts';
 import { usePlayground } from './hooks.ts';
 import type { Playground } from './store.ts';

@@ -1,11 +1,11 @@
 import { useStore } from 'zustand';
 import { createStore, type StoreApi } from 'zustand/vanilla';
-import type { ComparedEntry } from '../../narration/decisions/compared-entries.ts';
-import type { Turn } from '../../timeline/analysis/turns.ts';
-import type { NodeId } from '../../raft/types.ts';
+import type { ComparedEntry } from '../../play/narration/decisions/compared-entries.ts';
+import type { Turn } from '../../core/timeline/analysis/turns.ts';
+import type { NodeId } from '../../core/raft/types.ts';
 import { type PlaygroundContextValue, usePlayground, usePlaygroundStore } from './hooks.ts';
 import type { PlaygroundStore } from './store.ts';
-import type { View } from '../../timeline/view/view.ts';
+import type { View } from '../../core/timeline/view/view.ts';
 
 /** A variable of a node. It has a `former` value if the decision shown has changed it. */
 export interface ShownValue {

@@ -1,7 +1,7 @@
 import { createStore } from 'zustand/vanilla';
-import { regionOf, type Regions } from '../../timeline/regions/regions.ts';
-import { presentConfiguration } from '../../timeline/view/membership.ts';
-import type { View } from '../../timeline/view/view.ts';
+import { regionOf, type Regions } from '../../core/timeline/regions/regions.ts';
+import { presentConfiguration } from '../../core/timeline/view/membership.ts';
+import type { View } from '../../core/timeline/view/view.ts';
 
 /** The regions that the lab measured last. The map offers them to a cluster without regions. */
 export const labRegionsStore = createStore<{ readonly regions: Regions | undefined }>(() => ({ regions: undefined }));

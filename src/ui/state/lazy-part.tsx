@@ -1,7 +1,7 @@
 import { type FunctionComponent, type ReactNode, useEffect, useEffectEvent, useReducer, useState } from 'react';
-import { leaderOf } from '../../timeline/view/selectors.ts';
+import { leaderOf } from '../../core/timeline/view/selectors.ts';
 import { Button } from '../widgets/button.tsx';
-import { yieldToEventLoop } from '../../cluster/run/engine.ts';
+import { yieldToEventLoop } from '../../play/control/run/engine.ts';
 import { useActions, usePlaygroundStore, useShown } from './hooks.ts';
 import { describeLoadFailure } from './load-failure.ts';
 import type { ScreenRequest } from './store.ts';

@@ -1,4 +1,4 @@
-import { isServedPage } from '../../cluster/remote/served-page.ts';
+import { isServedPage } from '../../play/control/remote/served-page.ts';
 
 /** `name` is the subject. A reload would lose a page whose node is gone, although it still works with the other nodes. */
 export function describeLoadFailure(name: string): string {

@@ -1,12 +1,17 @@
-import { listed } from '../../base/text.ts';
-import { ChunkLoadError, ClusterError, type ClusterNoticeCause, loadChunk } from '../../cluster/cluster-control.ts';
-import { isServedPage } from '../../cluster/remote/served-page.ts';
+import { listed } from '../../core/base/text.ts';
+import {
+  ChunkLoadError,
+  ClusterError,
+  type ClusterNoticeCause,
+  loadChunk,
+} from '../../play/control/cluster-control.ts';
+import { isServedPage } from '../../play/control/remote/served-page.ts';
 import { describeLoadFailure } from './load-failure.ts';
-import { errorMessage } from '../../base/errors.ts';
-import type { Action } from '../../timeline/run/action.ts';
-import type { Timeline } from '../../timeline/timeline.ts';
-import { leaderOf } from '../../timeline/view/selectors.ts';
-import type { View } from '../../timeline/view/view.ts';
+import { errorMessage } from '../../core/base/errors.ts';
+import type { Action } from '../../core/timeline/run/action.ts';
+import type { Timeline } from '../../core/timeline/timeline.ts';
+import { leaderOf } from '../../core/timeline/view/selectors.ts';
+import type { View } from '../../core/timeline/view/view.ts';
 import { type Crash, holdsUnsavedData, type Notice, type NoticeCause } from './notice.ts';
 import type { Playground, PlaygroundStore } from './store.ts';
 
@@ -88,7 +93,7 @@ export class NoticeBoard {
 
   async #tieToRefusal(noticeId: number, action: Action): Promise<void> {
     // The cluster has loaded the rules to refuse the action, so this cannot fail.
-    const { validateAction } = await loadChunk(import('../../timeline/input/validate-action.ts'));
+    const { validateAction } = await loadChunk(import('../../core/timeline/input/validate-action.ts'));
     const tie = (notice: Notice): Notice => {
       const holdsIn = (view: View): boolean => {
         const availability = validateAction(view.world, action, view);

@@ -1,6 +1,6 @@
-import type { ClusterNoticeCause } from '../../cluster/cluster-control.ts';
-import type { NodeId } from '../../raft/types.ts';
-import type { View } from '../../timeline/view/view.ts';
+import type { ClusterNoticeCause } from '../../play/control/cluster-control.ts';
+import type { NodeId } from '../../core/raft/types.ts';
+import type { View } from '../../core/timeline/view/view.ts';
 
 export interface Crash {
   readonly node: NodeId;

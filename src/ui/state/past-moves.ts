@@ -1,6 +1,6 @@
-import { type MovePace, partOf } from '../../cluster/run/move-pace.ts';
-import { type Action, isByMachine } from '../../timeline/run/action.ts';
-import type { Timeline } from '../../timeline/timeline.ts';
+import { type MovePace, partOf } from '../../play/control/run/move-pace.ts';
+import { type Action, isByMachine } from '../../core/timeline/run/action.ts';
+import type { Timeline } from '../../core/timeline/timeline.ts';
 import type { Playground } from './store.ts';
 
 function actionAt(timeline: Timeline, index: number): Action | undefined {

@@ -1,11 +1,11 @@
-import { hasRun, isSimulated, loadChunk, type Speed } from '../../cluster/cluster-control.ts';
-import { MAX_FRAME_MS } from '../../cluster/run/clock.ts';
-import { MovePace } from '../../cluster/run/move-pace.ts';
-import { findUsualSpeed, loadPacingRules, Pacer } from '../../cluster/run/pacer.ts';
-import { isSameData } from '../../timeline/run/world.ts';
-import { findMoment, type Moment, type Timeline } from '../../timeline/timeline.ts';
-import { stepEnd, stepStart } from '../../timeline/view/step.ts';
-import type { FoundMoment, OlderEvents } from '../../cluster/run/older-events.ts';
+import { hasRun, isSimulated, loadChunk, type Speed } from '../../play/control/cluster-control.ts';
+import { MAX_FRAME_MS } from '../../play/control/run/clock.ts';
+import { MovePace } from '../../play/control/run/move-pace.ts';
+import { findUsualSpeed, loadPacingRules, Pacer } from '../../play/control/run/pacer.ts';
+import { isSameData } from '../../core/timeline/run/world.ts';
+import { findMoment, type Moment, type Timeline } from '../../core/timeline/timeline.ts';
+import { stepEnd, stepStart } from '../../core/timeline/view/step.ts';
+import type { FoundMoment, OlderEvents } from '../../play/control/run/older-events.ts';
 import type { InputQueue } from './input-queue.ts';
 import { findJump } from './jumps.ts';
 import { findNextMove, paceMoves } from './past-moves.ts';
@@ -271,7 +271,7 @@ async function replayTo(
   isWanted: () => boolean,
 ): Promise<FoundMoment> {
   const { control, liveTimeline } = store.getState();
-  const { findOlder } = await loadChunk(import('../../cluster/run/older-events.ts'));
+  const { findOlder } = await loadChunk(import('../../play/control/run/older-events.ts'));
   return findOlder({
     control,
     liveTimeline,

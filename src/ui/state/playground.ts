@@ -7,13 +7,13 @@ import {
   isSimulated,
   loadChunk,
   type Preview,
-} from '../../cluster/cluster-control.ts';
-import { pageGate } from '../../cluster/run/frame-gate.ts';
-import { isIdle } from '../../timeline/events/idle.ts';
-import type { Action } from '../../timeline/run/action.ts';
-import { defaultRunConfig } from '../../timeline/run/run.ts';
-import { Timeline } from '../../timeline/timeline.ts';
-import { changeWorld } from '../../timeline/run/world.ts';
+} from '../../play/control/cluster-control.ts';
+import { pageGate } from '../../play/control/run/frame-gate.ts';
+import { isIdle } from '../../core/timeline/events/idle.ts';
+import type { Action } from '../../core/timeline/run/action.ts';
+import { defaultRunConfig } from '../../core/timeline/run/run.ts';
+import { Timeline } from '../../core/timeline/timeline.ts';
+import { changeWorld } from '../../core/timeline/run/world.ts';
 import { createChangeGate, type GateOptions, RealPastError } from './change-gate.ts';
 import { ClusterConnection } from './cluster-connection.ts';
 import type { PlaygroundContextValue } from './hooks.ts';
@@ -319,7 +319,7 @@ function createActions(
     const { clock, config, shownUs, view } = store.getState();
     await control.act(action);
     if (action.type !== 'split') {
-      const { timingWarningAfter } = await loadChunk(import('../../timeline/analysis/timing-warnings.ts'));
+      const { timingWarningAfter } = await loadChunk(import('../../core/timeline/analysis/timing-warnings.ts'));
       const warning = clock.program === undefined ? timingWarningAfter(view, config, action) : undefined;
       if (warning !== undefined) notify('info', warning);
       return;

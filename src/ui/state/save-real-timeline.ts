@@ -1,5 +1,5 @@
-import { exportTimeline, formatOf } from '../../reports/formats.ts';
-import type { Timeline } from '../../timeline/timeline.ts';
+import { exportTimeline, formatOf } from '../../play/reports/formats.ts';
+import type { Timeline } from '../../core/timeline/timeline.ts';
 import { download } from '../widgets/download.ts';
 
 /** Saves the timeline of a real cluster that is no longer shown, as a file that the page opens again. */

@@ -1,6 +1,6 @@
-import type { ClusterUpdate } from '../../cluster/cluster-control.ts';
-import { withoutRecord } from '../../timeline/events/event.ts';
-import type { Timeline } from '../../timeline/timeline.ts';
+import type { ClusterUpdate } from '../../play/control/cluster-control.ts';
+import { withoutRecord } from '../../core/timeline/events/event.ts';
+import type { Timeline } from '../../core/timeline/timeline.ts';
 
 /** Returns the update as a script gets it. The screen needs the records of turns, but their form is not promised to scripts. */
 export function updateForScripts(update: ClusterUpdate): ClusterUpdate {

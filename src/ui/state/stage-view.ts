@@ -1,5 +1,5 @@
-import { hasRun } from '../../cluster/cluster-control.ts';
-import type { RunConfig } from '../../timeline/run/run.ts';
+import { hasRun } from '../../play/control/cluster-control.ts';
+import type { RunConfig } from '../../core/timeline/run/run.ts';
 import type { Playground, PlaygroundStore } from './store.ts';
 
 export type StageView = NonNullable<Playground['stageChoice']>['view'];

@@ -1,5 +1,5 @@
-import type { HarmComparison } from '../../check/harm/harm.ts';
-import type { TimeUnit } from '../../check/traces/trace.ts';
+import type { HarmComparison } from '../../core/check/harm/harm.ts';
+import type { TimeUnit } from '../../core/check/traces/trace.ts';
 import { createStore } from 'zustand/vanilla';
 import type {
   ClockStatus,
@@ -9,17 +9,17 @@ import type {
   PlayOptions,
   RunControl,
   Speed,
-} from '../../cluster/cluster-control.ts';
-import type { Command } from '../../cluster/commands/command.ts';
-import { pageGate } from '../../cluster/run/frame-gate.ts';
+} from '../../play/control/cluster-control.ts';
+import type { Command } from '../../play/control/commands/command.ts';
+import { pageGate } from '../../play/control/run/frame-gate.ts';
 import type { Target } from '../../learn/stories/picture.ts';
-import type { NodeId } from '../../raft/types.ts';
-import type { Action, DirectedLink } from '../../timeline/run/action.ts';
-import type { BranchPoint } from '../../timeline/analysis/branch.ts';
-import type { Run, RunConfig } from '../../timeline/run/run.ts';
-import type { Timeline } from '../../timeline/timeline.ts';
-import type { View } from '../../timeline/view/view.ts';
-import { isBusy } from '../../timeline/view/busy.ts';
+import type { NodeId } from '../../core/raft/types.ts';
+import type { Action, DirectedLink } from '../../core/timeline/run/action.ts';
+import type { BranchPoint } from '../../core/timeline/analysis/branch.ts';
+import type { Run, RunConfig } from '../../core/timeline/run/run.ts';
+import type { Timeline } from '../../core/timeline/timeline.ts';
+import type { View } from '../../core/timeline/view/view.ts';
+import { isBusy } from '../../core/timeline/view/busy.ts';
 import type { Notice, NoticeCause } from './notice.ts';
 
 /** The node, link or message that a toolbar or a menu is open for. */

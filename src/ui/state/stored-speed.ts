@@ -1,5 +1,5 @@
-import type { ClockStatus, RunControl } from '../../cluster/cluster-control.ts';
-import { findUsualSpeed } from '../../cluster/run/pacer.ts';
+import type { ClockStatus, RunControl } from '../../play/control/cluster-control.ts';
+import { findUsualSpeed } from '../../play/control/run/pacer.ts';
 import { recall, remember } from '../widgets/memory.ts';
 
 /** Stores the speed for a reload of this tab. */

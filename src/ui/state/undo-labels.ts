@@ -1,5 +1,5 @@
-import { capitalize } from '../../base/text.ts';
-import { nameAction, nameStep } from '../../timeline/describe/name-action.ts';
+import { capitalize } from '../../core/base/text.ts';
+import { nameAction, nameStep } from '../../core/timeline/describe/name-action.ts';
 import { isDemonstration } from './demonstration.ts';
 import type { Playground } from './store.ts';
 

@@ -1,6 +1,6 @@
 import { useState } from 'react';
-import { READ_ONLY } from '../../cluster/cluster-control.ts';
-import { CANNOT_BE_REPLACED } from '../../cluster/remote/remote-actions.ts';
+import { READ_ONLY } from '../../play/control/cluster-control.ts';
+import { CANNOT_BE_REPLACED } from '../../play/control/remote/remote-actions.ts';
 import { useActions, usePlayground, useShown } from './hooks.ts';
 import type { ScreenRequest } from './store.ts';
 

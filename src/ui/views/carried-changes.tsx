@@ -1,6 +1,6 @@
 import type { ReactElement } from 'react';
-import { listCarriedChanges } from '../../timeline/describe/configuration-brief.ts';
-import type { AnyMessage } from '../../timeline/events/event.ts';
+import { listCarriedChanges } from '../../core/timeline/describe/configuration-brief.ts';
+import type { AnyMessage } from '../../core/timeline/events/event.ts';
 import { usePlayground } from '../state/hooks.ts';
 import { countFirstVoters } from './logs/first-voters.ts';
 

@@ -1,6 +1,6 @@
 import { Copy } from 'lucide-react';
 import { useRef, useState } from 'react';
-import { errorMessage } from '../../base/errors.ts';
+import { errorMessage } from '../../core/base/errors.ts';
 import { copyField } from '../state/copy-field.ts';
 import { Button } from '../widgets/button.tsx';
 import './copy-row.css';

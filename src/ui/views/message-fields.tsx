@@ -1,7 +1,7 @@
 import type { ReactElement } from 'react';
-import { listPaperFields } from '../../timeline/describe/message-fields.ts';
-import type { MessageView } from '../../timeline/view/view.ts';
-import { situationOf } from '../../narration/narrated.ts';
+import { listPaperFields } from '../../core/timeline/describe/message-fields.ts';
+import type { MessageView } from '../../core/timeline/view/view.ts';
+import { situationOf } from '../../play/narration/narrated.ts';
 import { usePlayground } from '../state/hooks.ts';
 import './message-fields.css';
 

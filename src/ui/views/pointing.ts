@@ -1,6 +1,6 @@
 import type { Target } from '../../learn/stories/picture.ts';
-import type { NodeId } from '../../raft/types.ts';
-import type { MessageView } from '../../timeline/view/view.ts';
+import type { NodeId } from '../../core/raft/types.ts';
+import type { MessageView } from '../../core/timeline/view/view.ts';
 
 /** The corners of the arrow that points, in a square of size 1. Its tip is at the origin, and it points up and to the left. */
 export const POINTER_OUTLINE = [

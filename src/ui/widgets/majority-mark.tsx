@@ -1,5 +1,5 @@
 import type { ReactElement } from 'react';
-import { describeTallies, neededIn, type Tallies, type Tally, type TallyUnit } from '../../base/tally.ts';
+import { describeTallies, neededIn, type Tallies, type Tally, type TallyUnit } from '../../core/base/tally.ts';
 
 /** Lengths in pixels, beside a text of `FONT_SIZE`. */
 const FONT_SIZE = 14;

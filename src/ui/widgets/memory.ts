@@ -1,4 +1,4 @@
-import { readItem, type WebStorageName, writeItem } from '../../cluster/browser/web-storage.ts';
+import { readItem, type WebStorageName, writeItem } from '../../play/control/browser/web-storage.ts';
 
 /** Reads what the browser remembers for the page; undefined if there is nothing. */
 export function recall(key: string, storage: WebStorageName = 'localStorage'): string | undefined {

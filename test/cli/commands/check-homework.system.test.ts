@@ -2,7 +2,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
-import { encodeLink, encodeStory } from '../../../src/cluster/run/run-link.ts';
+import { encodeLink, encodeStory } from '../../../src/play/control/run/run-link.ts';
 import { parseChallenge } from '../../../src/learn/challenges/challenge.ts';
 import { solutionRun } from '../../../src/learn/challenges/play-challenge.ts';
 import { runInProcess } from '../run-in-process.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { detectFormat } from '../../../src/check/file-format.ts';
+import { detectFormat } from '../../../src/core/check/file-format.ts';
 import { checkStory } from '../../../src/cli/commands/check/check-story.ts';
 import type { OutputOptions } from '../../../src/cli/terminal/terminal.ts';
 import { course } from '../../../src/learn/library.ts';

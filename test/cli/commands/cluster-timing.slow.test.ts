@@ -1,6 +1,6 @@
 import { expect, onTestFinished, test } from 'vitest';
 import { WebSocket } from 'ws';
-import { RemoteCluster } from '../../../src/cluster/remote/remote-cluster.ts';
+import { RemoteCluster } from '../../../src/play/control/remote/remote-cluster.ts';
 import { eventually } from '../../support/eventually.ts';
 import { runWhitewater, startCluster } from '../run-whitewater.ts';
 import { runClient } from '../run-in-process.ts';

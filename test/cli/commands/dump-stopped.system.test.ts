@@ -5,10 +5,10 @@ import { chmod, cp, mkdir, mkdtemp, readdir, readFile, rm, stat, truncate, write
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { KvStateMachine } from '../../../src/kv/state-machine.ts';
-import { SnapshotWriter } from '../../../src/kv/store-snapshot.ts';
-import { configurationOf, type Entry } from '../../../src/raft/types.ts';
-import { NodeDisk } from '../../../src/server/disk/node-disk.ts';
+import { KvStateMachine } from '../../../src/core/kv/state-machine.ts';
+import { SnapshotWriter } from '../../../src/core/kv/store-snapshot.ts';
+import { configurationOf, type Entry } from '../../../src/core/raft/types.ts';
+import { NodeDisk } from '../../../src/adapter/server/disk/node-disk.ts';
 import { fixturePath } from '../../promises/fixtures.ts';
 import { extractArchive } from '../../support/extract-archive.ts';
 import { linkFolder } from '../../support/platform.ts';

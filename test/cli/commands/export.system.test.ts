@@ -2,9 +2,9 @@ import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { decodeLink } from '../../../src/cluster/run/run-link.ts';
-import { defaultRunConfig, type Run } from '../../../src/timeline/run/run.ts';
-import { formatRun } from '../../../src/timeline/input/run-file.ts';
+import { decodeLink } from '../../../src/play/control/run/run-link.ts';
+import { defaultRunConfig, type Run } from '../../../src/core/timeline/run/run.ts';
+import { formatRun } from '../../../src/core/timeline/input/run-file.ts';
 import { runInProcess as run } from '../run-in-process.ts';
 
 const saved: Run = {

@@ -4,9 +4,9 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { readConfiguredAccess } from '../../../src/cli/client/configured-access.ts';
 import { checkListenName, findOwnNode, type Machine } from '../../../src/cli/commands/serve/own-node.ts';
-import { formatHostPort } from '../../../src/server/config/addresses.ts';
-import type { ClusterConfig } from '../../../src/server/config/cluster-config.ts';
-import { checkExposure, parseConfig } from '../../../src/server/config/read-config.ts';
+import { formatHostPort } from '../../../src/adapter/server/config/addresses.ts';
+import type { ClusterConfig } from '../../../src/adapter/server/config/cluster-config.ts';
+import { checkExposure, parseConfig } from '../../../src/adapter/server/config/read-config.ts';
 import { runInProcess } from '../run-in-process.ts';
 import { expectPrivate } from '../../support/platform.ts';
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { readLinkList } from '../../../src/cli/commands/check/link-list.ts';
-import { encodeLink } from '../../../src/cluster/run/run-link.ts';
-import { defaultRunConfig } from '../../../src/timeline/run/run.ts';
+import { encodeLink } from '../../../src/play/control/run/run-link.ts';
+import { defaultRunConfig } from '../../../src/core/timeline/run/run.ts';
 
 const run = {
   format: 'whitewater-run',

@@ -1,9 +1,9 @@
 import { readFileSync } from 'node:fs';
 import { deflateRawSync } from 'node:zlib';
 import { expect, it } from 'vitest';
-import { hasOwnReader, readOpenedFile, recognizePastedFile } from '../../../src/cluster/files/open-file.ts';
-import { writeRunComment } from '../../../src/timeline/input/report-run.ts';
-import type { Run } from '../../../src/timeline/run/run.ts';
+import { hasOwnReader, readOpenedFile, recognizePastedFile } from '../../../src/play/control/files/open-file.ts';
+import { writeRunComment } from '../../../src/core/timeline/input/report-run.ts';
+import type { Run } from '../../../src/core/timeline/run/run.ts';
 import { runInProcess } from '../run-in-process.ts';
 
 const saved = readFileSync(new URL('../../../examples/failover.run.json', import.meta.url), 'utf8');

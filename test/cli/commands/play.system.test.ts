@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
 import { findOnPath } from '../../../scripts/programs/find-program.mjs';
-import { SERVED_PAGE_MARK } from '../../../src/attach/served-page-mark.ts';
+import { SERVED_PAGE_MARK } from '../../../src/adapter/protocol/served-page-mark.ts';
 import { reservePorts } from '../../support/free-ports.ts';
 import { runInProcess } from '../run-in-process.ts';
 import { program, RunningCommand, runWhitewater } from '../run-whitewater.ts';

@@ -1,12 +1,12 @@
 import { describe, expect, it, vi } from 'vitest';
-import { readFile } from '../../../src/check/read-file.ts';
-import { readContent } from '../../../src/check/traces/read-content.ts';
+import { readFile } from '../../../src/core/check/read-file.ts';
+import { readContent } from '../../../src/core/check/traces/read-content.ts';
 import { runCommandLine } from '../../../src/cli/command-line.ts';
-import { playRun } from '../../../src/sim/simulator.ts';
-import { exportTimeline } from '../../../src/reports/formats.ts';
-import { defaultRunConfig, type Run, RUN_VERSION } from '../../../src/timeline/run/run.ts';
-import { formatRun } from '../../../src/timeline/input/run-file.ts';
-import { Timeline } from '../../../src/timeline/timeline.ts';
+import { playRun } from '../../../src/core/sim/simulator.ts';
+import { exportTimeline } from '../../../src/play/reports/formats.ts';
+import { defaultRunConfig, type Run, RUN_VERSION } from '../../../src/core/timeline/run/run.ts';
+import { formatRun } from '../../../src/core/timeline/input/run-file.ts';
+import { Timeline } from '../../../src/core/timeline/timeline.ts';
 import { runInProcess } from '../run-in-process.ts';
 
 const config = { ...defaultRunConfig, nodes: 3 };

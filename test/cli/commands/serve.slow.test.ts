@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { text as readText } from 'node:stream/consumers';
 import { afterEach, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
-import { NodeDisk } from '../../../src/server/disk/node-disk.ts';
+import { NodeDisk } from '../../../src/adapter/server/disk/node-disk.ts';
 import { eventually } from '../../support/eventually.ts';
 import { listen, reservePorts } from '../../support/free-ports.ts';
 import { isRunning, builtProgram, RunningCommand, runWhitewater, startCluster } from '../run-whitewater.ts';

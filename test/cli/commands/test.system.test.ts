@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import { quoteWord } from '../../../src/cli/terminal/shell-words.ts';
-import { readFile } from '../../../src/check/read-file.ts';
+import { readFile } from '../../../src/core/check/read-file.ts';
 import { checks } from '../../../src/exam/core/checks.ts';
 import { stripTypes } from '../../../src/exam/core/program/strip-types.ts';
 import { edited, example } from '../../exam/subjects.ts';

@@ -1,6 +1,6 @@
 import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest';
 import { eventually } from '../../support/eventually.ts';
-import { patient, type RunningServer, startServers } from '../../server/api/running-server.ts';
+import { patient, type RunningServer, startServers } from '../../adapter/server/api/running-server.ts';
 import { runInProcess } from '../run-in-process.ts';
 
 const tokenOf = (node: string): string => `the-token-of-node-${node}`;

@@ -1,8 +1,8 @@
 import type { Page } from 'playwright-core';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { playRun } from '../../../src/sim/simulator.ts';
-import { readTrace } from '../../../src/check/traces/read-content.ts';
-import { formatRun, parseRun } from '../../../src/timeline/input/run-file.ts';
+import { playRun } from '../../../src/core/sim/simulator.ts';
+import { readTrace } from '../../../src/core/check/traces/read-content.ts';
+import { formatRun, parseRun } from '../../../src/core/timeline/input/run-file.ts';
 import type { OpenedPage } from '../support/browser.ts';
 import {
   findCenter,

@@ -2,7 +2,7 @@ import { readFile } from 'node:fs/promises';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { expect, it } from 'vitest';
-import { encodeLink } from '../../../src/cluster/run/run-link.ts';
+import { encodeLink } from '../../../src/play/control/run/run-link.ts';
 import { example } from '../../exam/subjects.ts';
 import { createSimulatedCluster } from '../../support/simulated-cluster.ts';
 import { pickCause, replaceCode, retype, verdictOf } from '../support/build-editor.ts';

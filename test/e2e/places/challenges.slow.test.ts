@@ -1,6 +1,6 @@
 import type { Locator, Page } from 'playwright-core';
 import { expect, it } from 'vitest';
-import { encodeStory } from '../../../src/cluster/run/run-link.ts';
+import { encodeStory } from '../../../src/play/control/run/run-link.ts';
 import { openPage } from '../support/browser.ts';
 import {
   getEvents,

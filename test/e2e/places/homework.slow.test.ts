@@ -1,7 +1,7 @@
 import { readFile } from 'node:fs/promises';
 import type { Page } from 'playwright-core';
 import { expect, it } from 'vitest';
-import { decodeLink, decodeStory, encodeStory } from '../../../src/cluster/run/run-link.ts';
+import { decodeLink, decodeStory, encodeStory } from '../../../src/play/control/run/run-link.ts';
 import { parseChallenge } from '../../../src/learn/challenges/challenge.ts';
 import { readTask, solutionRun } from '../../../src/learn/challenges/play-challenge.ts';
 import { ladder } from '../../../src/learn/library.ts';

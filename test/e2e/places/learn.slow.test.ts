@@ -1,6 +1,6 @@
 import type { Page } from 'playwright-core';
 import { afterEach, describe, expect, it } from 'vitest';
-import { decodeStory, encodeStory } from '../../../src/cluster/run/run-link.ts';
+import { decodeStory, encodeStory } from '../../../src/play/control/run/run-link.ts';
 import { course, ladder } from '../../../src/learn/library.ts';
 import { scaled } from '../../support/scale.ts';
 import { type OpenedPage, openPage, type OpenPageOptions } from '../support/browser.ts';

@@ -1,7 +1,7 @@
 import type { Page } from 'playwright-core';
 import { beforeAll } from 'vitest';
-import { type ClusterControl, ClusterError } from '../../../src/cluster/cluster-control.ts';
-import { describeClusterControl, type ReceivedUpdate } from '../../cluster/acceptance.ts';
+import { type ClusterControl, ClusterError } from '../../../src/play/control/cluster-control.ts';
+import { describeClusterControl, type ReceivedUpdate } from '../../play/control/acceptance.ts';
 import { openWorkers } from '../workers/open-workers.ts';
 
 /** The result of a call in the page. */

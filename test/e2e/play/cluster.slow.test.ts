@@ -1,8 +1,8 @@
 import type { Page } from 'playwright-core';
 import { beforeAll, beforeEach, describe, expect, it } from 'vitest';
-import type { NodeId } from '../../../src/raft/types.ts';
-import { playRun } from '../../../src/sim/simulator.ts';
-import { isNoise } from '../../../src/timeline/view/step.ts';
+import type { NodeId } from '../../../src/core/raft/types.ts';
+import { playRun } from '../../../src/core/sim/simulator.ts';
+import { isNoise } from '../../../src/core/timeline/view/step.ts';
 import { getEvents, getRun, getStatus, playUntil, stopClock } from '../support/playground.ts';
 import { openWorkers } from '../workers/open-workers.ts';
 

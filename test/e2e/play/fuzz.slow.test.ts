@@ -1,7 +1,7 @@
 import { afterEach, describe, expect, it } from 'vitest';
-import { encodeLink } from '../../../src/cluster/run/run-link.ts';
-import { playSeeds } from '../../../src/sim/fuzz/play-seeds.ts';
-import { shrink } from '../../../src/sim/fuzz/shrink.ts';
+import { encodeLink } from '../../../src/play/control/run/run-link.ts';
+import { playSeeds } from '../../../src/core/sim/fuzz/play-seeds.ts';
+import { shrink } from '../../../src/core/sim/fuzz/shrink.ts';
 import type { OpenedPage } from '../support/browser.ts';
 import { getEvents, getRun, getStatus, openPausedPlayground, runCommand } from '../support/playground.ts';
 

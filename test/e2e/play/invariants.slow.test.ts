@@ -1,8 +1,8 @@
 import type { Page } from 'playwright-core';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { invariantNames } from '../../../src/check/invariants/invariant-catalog.ts';
+import { invariantNames } from '../../../src/core/check/invariants/invariant-catalog.ts';
 import { type OpenedPage, openPage } from '../support/browser.ts';
-import { encodeLink } from '../../../src/cluster/run/run-link.ts';
+import { encodeLink } from '../../../src/play/control/run/run-link.ts';
 import { getRun, getStatus, openPausedPlayground, playUntil } from '../support/playground.ts';
 
 const wide = { width: 1440, height: 900 };

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { configForRegions } from '../../../src/timeline/run/region-presets.ts';
+import { configForRegions } from '../../../src/core/timeline/run/region-presets.ts';
 import { openMap, openPausedPlayground, playUntil, stopClock, waitForStatus } from '../support/playground.ts';
 
 it('recommends a leader for a cluster with regions, moves it there, and follows the clients', async () => {

@@ -1,8 +1,8 @@
 import { join } from 'node:path';
 import type { Page } from 'playwright-core';
 import { describe, expect, it } from 'vitest';
-import { encodeLink } from '../../../src/cluster/run/run-link.ts';
-import { defaultRunConfig, type Run } from '../../../src/timeline/run/run.ts';
+import { encodeLink } from '../../../src/play/control/run/run-link.ts';
+import { defaultRunConfig, type Run } from '../../../src/core/timeline/run/run.ts';
 import { openPage } from '../support/browser.ts';
 import { holdScript } from '../support/hold-script.ts';
 import { getRun, getStatus, openPausedPlayground } from '../support/playground.ts';

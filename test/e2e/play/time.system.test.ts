@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { playRun } from '../../../src/sim/simulator.ts';
+import { playRun } from '../../../src/core/sim/simulator.ts';
 import { openPage } from '../support/browser.ts';
 import {
   chooseForNode,

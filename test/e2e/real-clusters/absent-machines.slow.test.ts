@@ -1,5 +1,5 @@
 import { afterAll, expect, it } from 'vitest';
-import { Room } from '../../ops/hosted/room.ts';
+import { Room } from '../../adapter/hosted/room.ts';
 import { eventually, eventuallyStatus } from '../../support/eventually.ts';
 import { attachPage } from '../../support/hosted-page.ts';
 import { openCalmPlayground, waitForStatus } from './calm-page.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { findEtcd } from '../../../scripts/programs/etcd.mjs';
-import { describeLeaderChange } from '../../../src/timeline/describe/describe.ts';
+import { describeLeaderChange } from '../../../src/core/timeline/describe/describe.ts';
 import { startCluster } from '../../cli/run-whitewater.ts';
 import { runCommand, waitForAllParts } from '../support/playground.ts';
 import { openCalmPage, waitForStatus } from './calm-page.ts';

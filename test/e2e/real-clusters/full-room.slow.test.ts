@@ -1,11 +1,11 @@
 import { join } from 'node:path';
 import type { Page } from 'playwright-core';
 import { afterAll, expect, it } from 'vitest';
-import { formatInvitation, type Invitation } from '../../../src/attach/hosted/invitation.ts';
-import { Host } from '../../../src/ops/hosted/host.ts';
-import type { Machine } from '../../../src/ops/hosted/machine.ts';
+import { formatInvitation, type Invitation } from '../../../src/adapter/protocol/hosted/invitation.ts';
+import { Host } from '../../../src/adapter/hosted/host.ts';
+import type { Machine } from '../../../src/adapter/hosted/machine.ts';
 import { builtProgram } from '../../cli/run-whitewater.ts';
-import { Room } from '../../ops/hosted/room.ts';
+import { Room } from '../../adapter/hosted/room.ts';
 import { eventually } from '../../support/eventually.ts';
 import { reservePorts } from '../../support/free-ports.ts';
 import { openCalmPlayground, waitForStatus } from './calm-page.ts';

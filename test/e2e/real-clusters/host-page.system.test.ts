@@ -1,9 +1,9 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
-import { readMachine } from '../../../src/ops/hosted/machine-folder.ts';
+import { readMachine } from '../../../src/adapter/hosted/machine-folder.ts';
 import { builtProgram, RunningCommand } from '../../cli/run-whitewater.ts';
-import { Room } from '../../ops/hosted/room.ts';
+import { Room } from '../../adapter/hosted/room.ts';
 import { eventually } from '../../support/eventually.ts';
 import { reservePorts } from '../../support/free-ports.ts';
 import { openCalmPage } from './calm-page.ts';

@@ -1,7 +1,7 @@
 import type { Page } from 'playwright-core';
 import { afterAll, expect, it } from 'vitest';
-import { clusterFormatNames } from '../../../src/reports/formats.ts';
-import { Room } from '../../ops/hosted/room.ts';
+import { clusterFormatNames } from '../../../src/play/reports/formats.ts';
+import { Room } from '../../adapter/hosted/room.ts';
 import { openAndCountBytes } from '../support/fetched-bytes.ts';
 import {
   chooseForNode,

@@ -1,10 +1,10 @@
 import * as v from 'valibot';
 import { WebSocket } from 'ws';
-import { AwayWatch } from '../../../src/attach/away-watch.ts';
-import type { Invitation } from '../../../src/attach/hosted/invitation.ts';
-import { MachineConnection } from '../../../src/attach/hosted/machine-connection.ts';
-import { admittedTabSchema } from '../../../src/attach/hosted/machine-protocol.ts';
-import { NodeConnection } from '../../../src/cluster/remote/node-connection.ts';
+import { AwayWatch } from '../../../src/adapter/protocol/away-watch.ts';
+import type { Invitation } from '../../../src/adapter/protocol/hosted/invitation.ts';
+import { MachineConnection } from '../../../src/adapter/protocol/hosted/machine-connection.ts';
+import { admittedTabSchema } from '../../../src/adapter/protocol/hosted/machine-protocol.ts';
+import { NodeConnection } from '../../../src/play/control/remote/node-connection.ts';
 
 const ignore = (): void => undefined;
 

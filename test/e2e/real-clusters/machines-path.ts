@@ -4,7 +4,7 @@ import jsQR from 'jsqr';
 import type { Page } from 'playwright-core';
 import UPNG from 'upng-js';
 import { expect } from 'vitest';
-import type { Room } from '../../ops/hosted/room.ts';
+import type { Room } from '../../adapter/hosted/room.ts';
 import { eventually } from '../../support/eventually.ts';
 import { chooseForNode, getStatus, runCommand, saveExport, waitForAllParts } from '../support/playground.ts';
 import { openCalmPage, openCalmPlayground, waitForStatus } from './calm-page.ts';

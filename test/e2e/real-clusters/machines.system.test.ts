@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
-import { Room } from '../../ops/hosted/room.ts';
-import { NetworkNamespaces, whyNoNamespaces } from '../../server/process/network-namespaces.ts';
+import { Room } from '../../adapter/hosted/room.ts';
+import { NetworkNamespaces, whyNoNamespaces } from '../../adapter/server/process/network-namespaces.ts';
 import { installPackage } from '../../support/installed-package.ts';
 import { walkThroughLesson } from './machines-path.ts';
 import { prefixBrowser } from '../support/prefixed-browser.ts';

@@ -1,6 +1,6 @@
 import type { Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import type { ClusterStatus } from '../../../src/cluster/cluster-control.ts';
+import type { ClusterStatus } from '../../../src/play/control/cluster-control.ts';
 import { type RunningCommand, startCluster } from '../../cli/run-whitewater.ts';
 import { getStatus, writeUntilCommitted } from '../support/playground.ts';
 import { openCalmPage, waitForStatus } from './calm-page.ts';

@@ -1,6 +1,6 @@
 import type { Page } from 'playwright-core';
 import { afterAll, expect, it } from 'vitest';
-import { Room } from '../../ops/hosted/room.ts';
+import { Room } from '../../adapter/hosted/room.ts';
 import { eventually } from '../../support/eventually.ts';
 import { openCalmPlayground, waitForStatus } from './calm-page.ts';
 

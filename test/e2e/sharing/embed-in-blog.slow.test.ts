@@ -3,7 +3,7 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import type { Frame, Page } from 'playwright-core';
 import { expect, inject, it, onTestFinished } from 'vitest';
-import { encodeLink, encodeStory } from '../../../src/cluster/run/run-link.ts';
+import { encodeLink, encodeStory } from '../../../src/play/control/run/run-link.ts';
 import { incidents } from '../../../src/learn/library.ts';
 import { playStory } from '../../../src/learn/stories/play-story.ts';
 import { parseStory } from '../../../src/learn/stories/story.ts';

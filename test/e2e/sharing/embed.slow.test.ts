@@ -1,10 +1,10 @@
 import { readFile } from 'node:fs/promises';
 import type { Locator, Page } from 'playwright-core';
 import { afterEach, describe, expect, inject, it } from 'vitest';
-import { decodeLink } from '../../../src/cluster/run/run-link.ts';
+import { decodeLink } from '../../../src/play/control/run/run-link.ts';
 import { type OpenedPage, openPage, type OpenPageOptions } from '../support/browser.ts';
 import { getRun, openPlayground, openShare, stopClock } from '../support/playground.ts';
-import { secondsOf } from '../../../src/base/text.ts';
+import { secondsOf } from '../../../src/core/base/text.ts';
 
 /**
  * Links that Whitewater copied at commit 3de1fd0d, by the panel that was maximised. In their run grade=A is written, then the

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { formatNames } from '../../../src/reports/formats.ts';
-import { parseRun } from '../../../src/timeline/input/run-file.ts';
+import { formatNames } from '../../../src/play/reports/formats.ts';
+import { parseRun } from '../../../src/core/timeline/input/run-file.ts';
 import type { OpenedPage } from '../support/browser.ts';
 import { getEvents, getRun, openPausedPlayground, openShare, saveExport, saveShared } from '../support/playground.ts';
 

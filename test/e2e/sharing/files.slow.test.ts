@@ -1,10 +1,10 @@
 import type { Page } from 'playwright-core';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { runInProcess } from '../../cli/run-in-process.ts';
-import { playRun } from '../../../src/sim/simulator.ts';
-import { exportTimeline } from '../../../src/reports/formats.ts';
-import { defaultRunConfig } from '../../../src/timeline/run/run.ts';
-import { Timeline } from '../../../src/timeline/timeline.ts';
+import { playRun } from '../../../src/core/sim/simulator.ts';
+import { exportTimeline } from '../../../src/play/reports/formats.ts';
+import { defaultRunConfig } from '../../../src/core/timeline/run/run.ts';
+import { Timeline } from '../../../src/core/timeline/timeline.ts';
 import type { OpenedPage } from '../support/browser.ts';
 import { getEvents, getRun, getStatus, openPausedPlayground } from '../support/playground.ts';
 

@@ -1,5 +1,5 @@
 import { describe, expect, inject, it, onTestFinished } from 'vitest';
-import { Room } from '../../ops/hosted/room.ts';
+import { Room } from '../../adapter/hosted/room.ts';
 import { ENTER, typeKeys } from '../../support/browsers/driver.ts';
 import { findFirefox, launchFirefox } from '../../support/browsers/firefox.ts';
 import { hasWebKit, launchWebKit } from '../../support/browsers/webkit.ts';

@@ -6,9 +6,9 @@ import { fileURLToPath } from 'node:url';
 import type { Page } from 'playwright-core';
 import sirv from 'sirv';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
-import { encodeLink, encodeStory } from '../../../src/cluster/run/run-link.ts';
-import { playRun } from '../../../src/sim/simulator.ts';
-import { defaultRunConfig, type Run, RUN_VERSION } from '../../../src/timeline/run/run.ts';
+import { encodeLink, encodeStory } from '../../../src/play/control/run/run-link.ts';
+import { playRun } from '../../../src/core/sim/simulator.ts';
+import { defaultRunConfig, type Run, RUN_VERSION } from '../../../src/core/timeline/run/run.ts';
 import { startCluster } from '../../cli/run-whitewater.ts';
 import { openPage } from '../support/browser.ts';
 import {

@@ -1,11 +1,11 @@
 import { readFile } from 'node:fs/promises';
 import type { Locator, Page } from 'playwright-core';
 import { expect } from 'vitest';
-import type { ClusterControl, ClusterStatus } from '../../../src/cluster/cluster-control.ts';
-import type { TimelineEvent } from '../../../src/timeline/events/event.ts';
-import { HOSTED_PAGE_MARK } from '../../../src/attach/served-page-mark.ts';
-import { type FormatName, formatOf } from '../../../src/reports/formats.ts';
-import type { Run } from '../../../src/timeline/run/run.ts';
+import type { ClusterControl, ClusterStatus } from '../../../src/play/control/cluster-control.ts';
+import type { TimelineEvent } from '../../../src/core/timeline/events/event.ts';
+import { HOSTED_PAGE_MARK } from '../../../src/adapter/protocol/served-page-mark.ts';
+import { type FormatName, formatOf } from '../../../src/play/reports/formats.ts';
+import type { Run } from '../../../src/core/timeline/run/run.ts';
 import { eventually, eventuallyStatus } from '../../support/eventually.ts';
 import { type OpenedPage, openPage, type OpenPageOptions } from './browser.ts';
 

@@ -1,9 +1,9 @@
 import type { Page } from 'playwright-core';
 import { describe, expect, it } from 'vitest';
-import { playRun } from '../../../src/sim/simulator.ts';
+import { playRun } from '../../../src/core/sim/simulator.ts';
 import { openPage } from '../support/browser.ts';
 import { getEvents, getRun, getStatus, playUntil, stopClock, toPlainData } from '../support/playground.ts';
-import { errorMessage } from '../../../src/base/errors.ts';
+import { errorMessage } from '../../../src/core/base/errors.ts';
 import { openWorkers } from './open-workers.ts';
 
 /** Returns the name of the node's database in IndexedDB. */

@@ -1,8 +1,8 @@
 import * as fc from 'fast-check';
 import type { Page } from 'playwright-core';
 import { beforeAll, describe, expect, it } from 'vitest';
-import { sabotageNames } from '../../../src/raft/rules.ts';
-import { playRun } from '../../../src/sim/simulator.ts';
+import { sabotageNames } from '../../../src/core/raft/rules.ts';
+import { playRun } from '../../../src/core/sim/simulator.ts';
 import { backlogRun } from '../../support/backlog-run.ts';
 import { anyRun } from '../../support/random-run.ts';
 import { scaled, seedOr } from '../../support/scale.ts';

@@ -1,8 +1,8 @@
 import type { Page } from 'playwright-core';
 import { beforeAll, describe, expect, it } from 'vitest';
-import { drawHandRun } from '../../../src/sim/fuzz/draw-moves.ts';
-import { playRun, recordRun } from '../../../src/sim/simulator.ts';
-import type { TimelineEvent } from '../../../src/timeline/events/event.ts';
+import { drawHandRun } from '../../../src/core/sim/fuzz/draw-moves.ts';
+import { playRun, recordRun } from '../../../src/core/sim/simulator.ts';
+import type { TimelineEvent } from '../../../src/core/timeline/events/event.ts';
 import type { Answer } from '../../../workers/protocol.ts';
 import { smallRuns } from '../../support/random-run.ts';
 import { scaled } from '../../support/scale.ts';
@@ -17,7 +17,7 @@ import {
 } from '../support/playground.ts';
 import { openWorkers } from './open-workers.ts';
 
-/** The runs that test/cluster/workers/worker-engine.system.test.ts plays in Node.js. */
+/** The runs that test/play/control/workers/worker-engine.system.test.ts plays in Node.js. */
 const small = smallRuns().slice(0, scaled(200));
 
 describe('Web workers and the simulator produce the same events', () => {

@@ -1,8 +1,8 @@
 import type { Page } from 'playwright-core';
 import { describe, expect, it } from 'vitest';
-import { playRun } from '../../../src/sim/simulator.ts';
-import type { TimedAction } from '../../../src/timeline/run/action.ts';
-import { defaultRunConfig, type Run, RUN_VERSION } from '../../../src/timeline/run/run.ts';
+import { playRun } from '../../../src/core/sim/simulator.ts';
+import type { TimedAction } from '../../../src/core/timeline/run/action.ts';
+import { defaultRunConfig, type Run, RUN_VERSION } from '../../../src/core/timeline/run/run.ts';
 import { getEvents, getRun, getStatus, playUntil, stopClock, toPlainData } from '../support/playground.ts';
 import { openWorkers } from './open-workers.ts';
 

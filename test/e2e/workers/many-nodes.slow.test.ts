@@ -1,6 +1,6 @@
 import type { Page } from 'playwright-core';
 import { beforeAll, describe, expect, it } from 'vitest';
-import { playRun } from '../../../src/sim/simulator.ts';
+import { playRun } from '../../../src/core/sim/simulator.ts';
 import { getEvents, getRun, getStatus, playUntil, toPlainData } from '../support/playground.ts';
 import { openWorkers } from './open-workers.ts';
 

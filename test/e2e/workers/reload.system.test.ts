@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { playRun } from '../../../src/sim/simulator.ts';
+import { playRun } from '../../../src/core/sim/simulator.ts';
 import {
   getEvents,
   getRun,

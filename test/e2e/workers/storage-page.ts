@@ -1,5 +1,5 @@
-import { casesFor, runStorageCase } from '../../storage/acceptance.ts';
-import { indexedDbStorage } from '../../storage/indexed-db-storage.ts';
+import { casesFor, runStorageCase } from '../../core/storage/acceptance.ts';
+import { indexedDbStorage } from '../../core/storage/indexed-db-storage.ts';
 
 /** The result of one case of the storage suite in this browser. */
 export interface CaseOutcome {

@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
-import { RunChecker } from '../../../src/check/run-checker.ts';
+import { RunChecker } from '../../../src/core/check/run-checker.ts';
 import { ProgramCluster } from '../../../src/exam/browser/program-cluster.ts';
-import { noFrames } from '../../../src/cluster/run/clock.ts';
+import { noFrames } from '../../../src/play/control/run/clock.ts';
 import { examine } from '../../../src/exam/core/exam.ts';
-import { exportTimeline } from '../../../src/reports/formats.ts';
-import type { Timeline } from '../../../src/timeline/timeline.ts';
+import { exportTimeline } from '../../../src/play/reports/formats.ts';
+import type { Timeline } from '../../../src/core/timeline/timeline.ts';
 import { mistakes } from '../mistakes.ts';
 import { exampleTraits, inProcess } from '../../support/remote-program.ts';
 import { edited, example, programOf } from '../subjects.ts';

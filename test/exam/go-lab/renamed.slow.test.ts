@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { createRandom, nextUint32 } from '../../../src/raft/random.ts';
+import { createRandom, nextUint32 } from '../../../src/core/raft/random.ts';
 import { aimed, type Edits } from '../subjects.ts';
 import { seedOr, shareOf } from '../../support/scale.ts';
 import { type Files, hasGo, NO_GO, subjectWith } from './labs.ts';

@@ -3,7 +3,7 @@ import type { ExamEvent, Gap, Outcome } from '../../../src/exam/core/exam.ts';
 import { examineMaelstrom, type MaelstromOptions } from '../../../src/exam/core/maelstrom/examine.ts';
 import type { Host, HostedNode, NodeListener } from '../../../src/exam/core/maelstrom/host.ts';
 import { maelstromChecks } from '../../../src/exam/core/maelstrom/scenarios.ts';
-import { createRandom, nextUint32, type Random } from '../../../src/raft/random.ts';
+import { createRandom, nextUint32, type Random } from '../../../src/core/raft/random.ts';
 import { startNode } from './kv-node.mjs';
 
 export interface Subject {

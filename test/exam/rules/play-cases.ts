@@ -11,7 +11,7 @@ import { elect, restart } from '../../../src/exam/core/scenarios/moves.ts';
 import { scenarioConfig } from '../../../src/exam/core/subject.ts';
 import { untilEnded } from '../../../src/exam/core/trial.ts';
 import { RoundCounter } from '../../../src/exam/sandbox/loop-guard.ts';
-import type { NodeId } from '../../../src/raft/types.ts';
+import type { NodeId } from '../../../src/core/raft/types.ts';
 import { edited, type Edits, programOf } from '../subjects.ts';
 import { savesItsRole } from '../variations.ts';
 import { nodes } from './steps.ts';

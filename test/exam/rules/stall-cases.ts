@@ -1,6 +1,6 @@
 import { logStart, type Rpc } from '../../../src/exam/core/program/rpc.ts';
 import type { ExamRuleId } from '../../../src/exam/core/rules/exam-rules.ts';
-import type { NodeId } from '../../../src/raft/types.ts';
+import type { NodeId } from '../../../src/core/raft/types.ts';
 import {
   accepts,
   append,

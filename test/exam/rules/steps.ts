@@ -1,7 +1,7 @@
 import { firstState, type Log, type NodeState } from '../../../src/exam/core/program/node-state.ts';
 import { logStart, type Rpc, type RpcOf } from '../../../src/exam/core/program/rpc.ts';
 import type { Send, Step, StepInput, StepOutput } from '../../../src/exam/core/program/step.ts';
-import type { Entry, LogPlace, NodeId } from '../../../src/raft/types.ts';
+import type { Entry, LogPlace, NodeId } from '../../../src/core/raft/types.ts';
 
 // Builders for the steps of three nodes. The last argument of a move is the state that the node reports after it.
 

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { type Challenge, parseChallenge } from '../../../src/learn/challenges/challenge.ts';
 import { Judge } from '../../../src/learn/challenges/judge.ts';
 import { solutionRun, startingRun, trySolution } from '../../../src/learn/challenges/play-challenge.ts';
-import { playRun } from '../../../src/sim/simulator.ts';
+import { playRun } from '../../../src/core/sim/simulator.ts';
 
 const head = `title: A
 summary: B

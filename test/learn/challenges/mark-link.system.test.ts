@@ -1,12 +1,12 @@
 import { expect, it } from 'vitest';
-import { decodeStory, encodeLink, encodeStory } from '../../../src/cluster/run/run-link.ts';
+import { decodeStory, encodeLink, encodeStory } from '../../../src/play/control/run/run-link.ts';
 import { markLink } from '../../../src/learn/challenges/mark-link.ts';
 import { readTask, solutionRun, trySolution } from '../../../src/learn/challenges/play-challenge.ts';
 import { removeSolution } from '../../../src/learn/challenges/without-solution.ts';
 import { ladder } from '../../../src/learn/library.ts';
-import { playRun } from '../../../src/sim/simulator.ts';
-import type { Action } from '../../../src/timeline/run/action.ts';
-import type { Run } from '../../../src/timeline/run/run.ts';
+import { playRun } from '../../../src/core/sim/simulator.ts';
+import type { Action } from '../../../src/core/timeline/run/action.ts';
+import type { Run } from '../../../src/core/timeline/run/run.ts';
 
 const head =
   'title: A\nsummary: B\nseed: 77\nconfig: { nodes: 3 }\nstart: |\n  timeout 1\n  until committed 1 on all\n';

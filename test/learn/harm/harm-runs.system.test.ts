@@ -1,16 +1,16 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { hasHarmRun, loadHarmRun } from '../../../src/learn/harm/harm-runs.ts';
-import type { Harm } from '../../../src/check/harm/harm.ts';
+import type { Harm } from '../../../src/core/check/harm/harm.ts';
 import { classicRules, harmScripts } from '../../../src/learn/harm/scripts.ts';
-import { withRules } from '../../../src/check/harm/with-rules.ts';
-import { InvariantChecker, MAX_VIOLATIONS_OF_ONE } from '../../../src/check/invariants/invariant-checker.ts';
-import { type SabotageName, sabotageNames } from '../../../src/raft/rules.ts';
-import { sabotageCatalog } from '../../../src/raft/sabotage.ts';
-import { findHarm } from '../../../src/sim/harm/find-harm.ts';
-import { playInParts } from '../../../src/sim/simulator.ts';
-import { checkRun, parseRun } from '../../../src/timeline/input/run-file.ts';
-import type { Run } from '../../../src/timeline/run/run.ts';
+import { withRules } from '../../../src/core/check/harm/with-rules.ts';
+import { InvariantChecker, MAX_VIOLATIONS_OF_ONE } from '../../../src/core/check/invariants/invariant-checker.ts';
+import { type SabotageName, sabotageNames } from '../../../src/core/raft/rules.ts';
+import { sabotageCatalog } from '../../../src/core/raft/sabotage.ts';
+import { findHarm } from '../../../src/core/sim/harm/find-harm.ts';
+import { playInParts } from '../../../src/core/sim/simulator.ts';
+import { checkRun, parseRun } from '../../../src/core/timeline/input/run-file.ts';
+import type { Run } from '../../../src/core/timeline/run/run.ts';
 
 const twoLeaders = { type: 'two-leaders', term: 1, leaders: ['n1', 'n3'] } as const;
 const staleRead = { type: 'wrong-answer', result: { value: '1' }, after: { operation: { value: '2' } } } as const;

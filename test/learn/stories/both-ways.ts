@@ -1,13 +1,13 @@
 import { isDeepStrictEqual } from 'node:util';
-import { isRecord } from '../../../src/base/guards.ts';
-import { ClusterError } from '../../../src/cluster/cluster-control.ts';
-import { parseLineInView } from '../../../src/cluster/commands/parse.ts';
-import { readPresent } from '../../../src/cluster/commands/read-present.ts';
-import { runCommand } from '../../../src/cluster/commands/run.ts';
+import { isRecord } from '../../../src/core/base/guards.ts';
+import { ClusterError } from '../../../src/play/control/cluster-control.ts';
+import { parseLineInView } from '../../../src/play/control/commands/parse.ts';
+import { readPresent } from '../../../src/play/control/commands/read-present.ts';
+import { runCommand } from '../../../src/play/control/commands/run.ts';
 import { ScenarioPlayer } from '../../../src/learn/stories/scenario-player.ts';
 import type { Difference } from '../../../src/learn/stories/story-exceptions.ts';
-import type { TimelineEvent } from '../../../src/timeline/events/event.ts';
-import { defaultRunConfig, type RunConfig } from '../../../src/timeline/run/run.ts';
+import type { TimelineEvent } from '../../../src/core/timeline/events/event.ts';
+import { defaultRunConfig, type RunConfig } from '../../../src/core/timeline/run/run.ts';
 import { createSimulatedCluster } from '../../support/simulated-cluster.ts';
 
 const regions = {

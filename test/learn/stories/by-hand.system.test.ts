@@ -2,10 +2,10 @@ import { describe, expect, it } from 'vitest';
 import { playStory } from '../../../src/learn/stories/play-story.ts';
 import { recordStory } from '../../../src/learn/stories/record-story.ts';
 import { parseStory } from '../../../src/learn/stories/story.ts';
-import { drawHandRun } from '../../../src/sim/fuzz/draw-moves.ts';
-import { playRun } from '../../../src/sim/simulator.ts';
-import { newClusterConfig, type Run } from '../../../src/timeline/run/run.ts';
-import { isSameData } from '../../../src/timeline/run/world.ts';
+import { drawHandRun } from '../../../src/core/sim/fuzz/draw-moves.ts';
+import { playRun } from '../../../src/core/sim/simulator.ts';
+import { newClusterConfig, type Run } from '../../../src/core/timeline/run/run.ts';
+import { isSameData } from '../../../src/core/timeline/run/world.ts';
 import { listFigure8, pasteLines, scenes, startFreshCluster } from '../../support/by-hand-scenes.ts';
 
 /** A story with a step for each line. */

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { commandRecords } from '../../../src/cluster/commands/catalog.ts';
+import { commandRecords } from '../../../src/play/control/commands/catalog.ts';
 import { led, otherForms, playBothWays, playInStory, setups } from './both-ways.ts';
 
 describe('A line in the write box and in a story', () => {

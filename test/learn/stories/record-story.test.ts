@@ -1,14 +1,14 @@
 import { describe, expect, it } from 'vitest';
-import { detectFormat } from '../../../src/check/file-format.ts';
+import { detectFormat } from '../../../src/core/check/file-format.ts';
 import { playStory } from '../../../src/learn/stories/play-story.ts';
 import { recordStory } from '../../../src/learn/stories/record-story.ts';
 import { ScenarioPlayer } from '../../../src/learn/stories/scenario-player.ts';
 import { parseStory } from '../../../src/learn/stories/story.ts';
-import { drawRun } from '../../../src/sim/fuzz/draw-run.ts';
-import { playRun } from '../../../src/sim/simulator.ts';
-import type { TimedAction } from '../../../src/timeline/run/action.ts';
-import { newClusterConfig, type Run } from '../../../src/timeline/run/run.ts';
-import { isSameData } from '../../../src/timeline/run/world.ts';
+import { drawRun } from '../../../src/core/sim/fuzz/draw-run.ts';
+import { playRun } from '../../../src/core/sim/simulator.ts';
+import type { TimedAction } from '../../../src/core/timeline/run/action.ts';
+import { newClusterConfig, type Run } from '../../../src/core/timeline/run/run.ts';
+import { isSameData } from '../../../src/core/timeline/run/world.ts';
 
 function runOf(lines: readonly string[]): Run {
   const player = new ScenarioPlayer({ seed: 13, config: { ...newClusterConfig, nodes: 3 } });

@@ -1,6 +1,6 @@
 // @vitest-environment happy-dom
 import { afterEach, expect, onTestFinished, test } from 'vitest';
-import { sabotageCatalog } from '../../../src/raft/sabotage.ts';
+import { sabotageCatalog } from '../../../src/core/raft/sabotage.ts';
 import { Header } from '../../../src/ui/shell/header.tsx';
 import { openPlace } from '../../../src/ui/state/places.ts';
 import { createSimulatedCluster } from '../../support/simulated-cluster.ts';

@@ -1,5 +1,5 @@
 import { assert, describe, expect, it } from 'vitest';
-import { MOVE_MS } from '../../../src/cluster/run/move-pace.ts';
+import { MOVE_MS } from '../../../src/play/control/run/move-pace.ts';
 import { awaitsMove, GO_ON_BY_HAND } from '../../../src/ui/state/by-hand.ts';
 import { runOnPage } from '../../../src/ui/state/run-on-page.ts';
 import { describeUndo } from '../../../src/ui/state/undo-labels.ts';

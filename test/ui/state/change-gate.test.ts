@@ -1,6 +1,6 @@
 // @vitest-environment happy-dom
 import { describe, expect, it } from 'vitest';
-import type { Command } from '../../../src/cluster/commands/command.ts';
+import type { Command } from '../../../src/play/control/commands/command.ts';
 import { createFrameScheduler } from '../../../src/ui/state/frame-scheduler.ts';
 import { MAX_WAITING_INPUTS } from '../../../src/ui/state/input-queue.ts';
 import { wirePlayground } from '../../../src/ui/state/playground.ts';

@@ -1,6 +1,6 @@
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { defaultRunConfig } from '../../../src/timeline/run/run.ts';
-import { Timeline } from '../../../src/timeline/timeline.ts';
+import { defaultRunConfig } from '../../../src/core/timeline/run/run.ts';
+import { Timeline } from '../../../src/core/timeline/timeline.ts';
 import { createFrameScheduler } from '../../../src/ui/state/frame-scheduler.ts';
 import { wirePlayground } from '../../../src/ui/state/playground.ts';
 import { download } from '../../../src/ui/widgets/download.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import type { ClusterControl } from '../../../src/cluster/cluster-control.ts';
-import { exportTimeline } from '../../../src/reports/formats.ts';
+import type { ClusterControl } from '../../../src/play/control/cluster-control.ts';
+import { exportTimeline } from '../../../src/play/reports/formats.ts';
 import { cannotGoByHand } from '../../../src/ui/state/by-hand.ts';
 import { openFile } from '../../../src/ui/state/runs/files.ts';
 import { type WiredPlayground, wirePlayground } from '../../../src/ui/state/playground.ts';

@@ -1,5 +1,5 @@
 import { beforeAll, describe, expect, it } from 'vitest';
-import { playRun } from '../../../src/sim/simulator.ts';
+import { playRun } from '../../../src/core/sim/simulator.ts';
 import { CAPTION_HOLD_MS } from '../../../src/ui/views/stage/word-pace.ts';
 import { hasCommittedNoOp, hasLeader, isAnswered, PacedPage } from '../../support/paced-page.ts';
 

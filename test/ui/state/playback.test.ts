@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { recordRun } from '../../../src/sim/simulator.ts';
-import { Timeline } from '../../../src/timeline/timeline.ts';
+import { recordRun } from '../../../src/core/sim/simulator.ts';
+import { Timeline } from '../../../src/core/timeline/timeline.ts';
 import { stretchOf } from '../../../src/ui/views/events/leader-change.tsx';
 import { wirePlayground } from '../../../src/ui/state/playground.ts';
 import { eventually } from '../../support/eventually.ts';

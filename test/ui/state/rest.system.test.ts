@@ -1,11 +1,11 @@
 // @vitest-environment happy-dom
 import { afterAll, beforeAll, beforeEach, expect, it, onTestFinished, vi } from 'vitest';
-import { MAX_FRAME_MS, pageFrames } from '../../../src/cluster/run/clock.ts';
-import { EngineCluster } from '../../../src/cluster/run/engine-cluster.ts';
-import { pageGate, REST_AFTER_MS, watchInput } from '../../../src/cluster/run/frame-gate.ts';
-import { SimulatedEngine } from '../../../src/cluster/run/simulated-engine.ts';
-import { Simulator } from '../../../src/sim/simulator.ts';
-import { newClusterConfig } from '../../../src/timeline/run/run.ts';
+import { MAX_FRAME_MS, pageFrames } from '../../../src/play/control/run/clock.ts';
+import { EngineCluster } from '../../../src/play/control/run/engine-cluster.ts';
+import { pageGate, REST_AFTER_MS, watchInput } from '../../../src/play/control/run/frame-gate.ts';
+import { SimulatedEngine } from '../../../src/play/control/run/simulated-engine.ts';
+import { Simulator } from '../../../src/core/sim/simulator.ts';
+import { newClusterConfig } from '../../../src/core/timeline/run/run.ts';
 import { createFrameScheduler } from '../../../src/ui/state/frame-scheduler.ts';
 import { wirePlayground } from '../../../src/ui/state/playground.ts';
 

@@ -1,12 +1,12 @@
 // @vitest-environment happy-dom
 import type { ReactNode } from 'react';
 import { afterEach, describe, expect, test, vi } from 'vitest';
-import { details, findLabel } from '../../../src/narration/names/story-terms.ts';
+import { details, findLabel } from '../../../src/play/narration/names/story-terms.ts';
 import { type Emphasis, EmphasisContext, NO_EMPHASIS } from '../../../src/ui/state/emphasis.ts';
 import { LogsPanel } from '../../../src/ui/views/logs/logs-panel.tsx';
 import { PlainData } from '../../../src/ui/views/logs/plain-data.tsx';
 import { PlainRequests } from '../../../src/ui/views/requests/plain-requests.tsx';
-import { headlineOf } from '../../../src/narration/moment/headline.ts';
+import { headlineOf } from '../../../src/play/narration/moment/headline.ts';
 import { emptyRoom, layOut, sceneOf } from '../../../src/ui/views/stage/layout.ts';
 import { drawMessages, drawTimers } from '../../../src/ui/views/stage/motion.ts';
 import { guidedRoomOf } from '../../../src/ui/views/stage/room.ts';

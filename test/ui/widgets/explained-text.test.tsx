@@ -1,6 +1,6 @@
 import { renderToStaticMarkup } from 'react-dom/server';
 import { describe, expect, it } from 'vitest';
-import { ruleCatalog } from '../../../src/raft/rule-catalog.ts';
+import { ruleCatalog } from '../../../src/core/raft/rule-catalog.ts';
 import { ExplainedText, explainText, glossary, sectionAddress } from '../../../src/ui/widgets/explained-text.tsx';
 
 const partsOf = (text: string): readonly string[] =>

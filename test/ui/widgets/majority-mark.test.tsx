@@ -1,6 +1,6 @@
 import { renderToStaticMarkup } from 'react-dom/server';
 import { describe, expect, it } from 'vitest';
-import type { Tallies } from '../../../src/base/tally.ts';
+import type { Tallies } from '../../../src/core/base/tally.ts';
 import { MajorityMark, measureMajorityMark } from '../../../src/ui/widgets/majority-mark.tsx';
 
 /** Reads the drawing back: its rows from left to right, with one character for each shape. */

@@ -1,9 +1,9 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it, test } from 'vitest';
-import { exportTimeline } from '../../../src/reports/formats.ts';
-import { defaultRunConfig } from '../../../src/timeline/run/run.ts';
-import { looksAlike, noTermHues, TERM_HUES, termColor } from '../../../src/timeline/view/term-hues.ts';
-import { Timeline } from '../../../src/timeline/timeline.ts';
+import { exportTimeline } from '../../../src/play/reports/formats.ts';
+import { defaultRunConfig } from '../../../src/core/timeline/run/run.ts';
+import { looksAlike, noTermHues, TERM_HUES, termColor } from '../../../src/core/timeline/view/term-hues.ts';
+import { Timeline } from '../../../src/core/timeline/timeline.ts';
 
 const css = readFileSync(new URL('../../../src/ui/widgets/tokens.css', import.meta.url), 'utf8');
 const [light = '', dark = ''] = css.split("[data-theme='dark']");

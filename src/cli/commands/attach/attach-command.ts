@@ -1,10 +1,10 @@
 import { randomBytes } from 'node:crypto';
 import { LocalTokens } from '../../client/local-tokens.ts';
-import { EtcdError } from '../../../etcd/etcd-client.ts';
-import type { WatchedEtcdCluster } from '../../../etcd/watched-cluster.ts';
+import { EtcdError } from '../../../inspect/etcd/etcd-client.ts';
+import type { WatchedEtcdCluster } from '../../../inspect/etcd/watched-cluster.ts';
 import { type AddCommand, EXIT, printResult, reportError, type Terminal } from '../../terminal/terminal.ts';
 import { CommandError, type ConnectionFlags, readAccess } from '../../client/connection.ts';
-import { errorMessage } from '../../../base/errors.ts';
+import { errorMessage } from '../../../core/base/errors.ts';
 import { onStopSignal } from '../../terminal/signals.ts';
 import { helpText } from '../../help/help-text.ts';
 import { parsePositiveInteger } from '../../option-parsers.ts';
@@ -74,7 +74,7 @@ async function attach(flags: AttachFlags, terminal: Terminal): Promise<number> {
     const [first = '', ...others] = urls;
     const { WHITEWATER_ETCD_PASSWORD: password = '' } = process.env;
     const token = randomBytes(24).toString('base64url');
-    const watched = await import('../../../etcd/watched-cluster.ts');
+    const watched = await import('../../../inspect/etcd/watched-cluster.ts');
     cluster = await watched.WatchedEtcdCluster.open({
       urls: [first, ...others],
       tls,

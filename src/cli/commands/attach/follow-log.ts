@@ -5,7 +5,7 @@ import { createInterface } from 'node:readline';
 import { setInterval as every } from 'node:timers/promises';
 import { CommandError } from '../../client/connection.ts';
 import { EXIT } from '../../terminal/terminal.ts';
-import { describeReadError } from '../../../server/system/system-errors.ts';
+import { describeReadError } from '../../../adapter/server/system/system-errors.ts';
 
 export interface LogReader {
   readonly onLine: (line: string) => void;

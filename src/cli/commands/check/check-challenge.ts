@@ -1,4 +1,4 @@
-import { pluralize } from '../../../base/text.ts';
+import { pluralize } from '../../../core/base/text.ts';
 import { readChallenge } from '../../../learn/challenges/challenge.ts';
 import { trySolution } from '../../../learn/challenges/play-challenge.ts';
 import type { StoryNote } from '../../../learn/stories/play-story.ts';

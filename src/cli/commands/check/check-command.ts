@@ -7,21 +7,21 @@ import {
   type ModelName,
   MODELS,
   type ReadHistory,
-} from '../../../check/history/build-history.ts';
-import { historyPage, printOperation, printValue } from '../../../check/history/history-page.ts';
-import { readHistory } from '../../../check/history/read-history.ts';
+} from '../../../core/check/history/build-history.ts';
+import { historyPage, printOperation, printValue } from '../../../core/check/history/history-page.ts';
+import { readHistory } from '../../../core/check/history/read-history.ts';
 import {
   checkHistory,
   DEFAULT_SEARCH_LIMITS,
   groupByKey,
   LinearizabilityChecker,
   type Verdict,
-} from '../../../check/linearizability/linearizability-checker.ts';
-import { explain, type Explanation, guessInitialValue } from '../../../check/linearizability/explain.ts';
-import type { HistoryOperation } from '../../../check/linearizability/compiled-history.ts';
-import type { SearchLimits } from '../../../check/linearizability/search.ts';
-import { remarkOf } from '../../../check/left-out-lines.ts';
-import { linesOf, type ReadOptions } from '../../../check/traces/trace.ts';
+} from '../../../core/check/linearizability/linearizability-checker.ts';
+import { explain, type Explanation, guessInitialValue } from '../../../core/check/linearizability/explain.ts';
+import type { HistoryOperation } from '../../../core/check/linearizability/compiled-history.ts';
+import type { SearchLimits } from '../../../core/check/linearizability/search.ts';
+import { remarkOf } from '../../../core/check/left-out-lines.ts';
+import { linesOf, type ReadOptions } from '../../../core/check/traces/trace.ts';
 import { readInput, readInputBytes, type Recording, recordingOf, timeUnitOption } from '../../files/recording.ts';
 import {
   type AddCommand,
@@ -31,15 +31,15 @@ import {
   reportError,
   type Terminal,
 } from '../../terminal/terminal.ts';
-import { invariantCatalog } from '../../../check/invariants/invariant-catalog.ts';
-import { InvariantChecker } from '../../../check/invariants/invariant-checker.ts';
-import { RealInvariantChecker } from '../../../check/invariants/real-invariant-checker.ts';
-import type { TimelineEvent } from '../../../timeline/events/event.ts';
-import { PARTIAL_HISTORY } from '../../../timeline/export/history.ts';
-import { hasAllRequests } from '../../../timeline/export/provenance.ts';
-import type { NodeId } from '../../../raft/types.ts';
-import { describeRecordedFailure, type RecordedFailure } from '../../../timeline/describe/recorded-failure.ts';
-import { countOf, milliseconds, pluralize } from '../../../base/text.ts';
+import { invariantCatalog } from '../../../core/check/invariants/invariant-catalog.ts';
+import { InvariantChecker } from '../../../core/check/invariants/invariant-checker.ts';
+import { RealInvariantChecker } from '../../../core/check/invariants/real-invariant-checker.ts';
+import type { TimelineEvent } from '../../../core/timeline/events/event.ts';
+import { PARTIAL_HISTORY } from '../../../core/timeline/export/history.ts';
+import { hasAllRequests } from '../../../core/timeline/export/provenance.ts';
+import type { NodeId } from '../../../core/raft/types.ts';
+import { describeRecordedFailure, type RecordedFailure } from '../../../core/timeline/describe/recorded-failure.ts';
+import { countOf, milliseconds, pluralize } from '../../../core/base/text.ts';
 import { writeOutput } from '../../files/output-files.ts';
 import { helpText } from '../../help/help-text.ts';
 import { parsePositiveInteger } from '../../option-parsers.ts';

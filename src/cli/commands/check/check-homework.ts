@@ -1,8 +1,8 @@
 import { existsSync } from 'node:fs';
-import { decodeSpreadsheet, decodeText } from '../../../base/decode-text.ts';
-import { errorMessage } from '../../../base/errors.ts';
-import { formatTable } from '../../../base/table.ts';
-import { countOf, listed, oneLine } from '../../../base/text.ts';
+import { decodeSpreadsheet, decodeText } from '../../../core/base/decode-text.ts';
+import { errorMessage } from '../../../core/base/errors.ts';
+import { formatTable } from '../../../core/base/table.ts';
+import { countOf, listed, oneLine } from '../../../core/base/text.ts';
 import { isChallengeFile } from '../../../learn/challenges/challenge.ts';
 import { type Mark, markLink, markUnreadable } from '../../../learn/challenges/mark-link.ts';
 import { readTask, type Task } from '../../../learn/challenges/play-challenge.ts';

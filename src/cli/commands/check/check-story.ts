@@ -1,4 +1,4 @@
-import { pluralize } from '../../../base/text.ts';
+import { pluralize } from '../../../core/base/text.ts';
 import { describeFailures, type StoryNote, tryStory } from '../../../learn/stories/play-story.ts';
 import { describeStoryFaults, readStory } from '../../../learn/stories/story.ts';
 import { EXIT, type OutputOptions, printResult, reportError, type Terminal } from '../../terminal/terminal.ts';

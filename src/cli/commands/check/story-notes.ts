@@ -1,4 +1,4 @@
-import { oneLine } from '../../../base/text.ts';
+import { oneLine } from '../../../core/base/text.ts';
 import type { StoryNote } from '../../../learn/stories/play-story.ts';
 import type { OutputOptions, Terminal } from '../../terminal/terminal.ts';
 

@@ -1,4 +1,4 @@
-import { decodeLink, decodeStory, MAX_READ_LENGTH, STORY_PREFIX } from '../../../cluster/run/run-link.ts';
+import { decodeLink, decodeStory, MAX_READ_LENGTH, STORY_PREFIX } from '../../../play/control/run/run-link.ts';
 
 /** Mail programs wrap a link in one of their own, and escape its `#` and `=`. */
 const LINK = /(?:^|#|%23)(run|story)(?:=|%3D)([\w-]*(?:\.\d+)?)/gi;

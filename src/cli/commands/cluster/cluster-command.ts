@@ -1,10 +1,10 @@
 import { Option } from 'commander';
 import type { AddCommand } from '../../terminal/terminal.ts';
-import { DEFAULT_PORT, MAX_LOCAL_NODES } from '../../../ops/supervisor/local-defaults.ts';
+import { DEFAULT_PORT, MAX_LOCAL_NODES } from '../../../adapter/supervisor/local-defaults.ts';
 import { helpText } from '../../help/help-text.ts';
 import { parseTimeoutRange, parseUpTo } from '../../option-parsers.ts';
 import type { ClusterFlags } from './cluster-flags.ts';
-import { MAX_PORT } from '../../../server/config/addresses.ts';
+import { MAX_PORT } from '../../../adapter/server/config/addresses.ts';
 
 const MAX_TIMEOUT_MS = 999_999;
 const MAX_LEASE_MS = 600_000;

@@ -1,4 +1,4 @@
-import type { ClusterSettings } from '../../../ops/supervisor/cluster-folder.ts';
+import type { ClusterSettings } from '../../../adapter/supervisor/cluster-folder.ts';
 
 /** The options of `whitewater cluster`. */
 export interface ClusterFlags {

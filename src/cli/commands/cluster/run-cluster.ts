@@ -3,19 +3,19 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { errorMessage } from '../../../base/errors.ts';
+import { errorMessage } from '../../../core/base/errors.ts';
 import type { ClusterFlags } from './cluster-flags.ts';
 import { LocalTokens } from '../../client/local-tokens.ts';
 import { onStopSignal } from '../../terminal/signals.ts';
 import { EXIT, type OutputOptions, printResult, reportError, type Terminal } from '../../terminal/terminal.ts';
-import type { NodeId } from '../../../raft/types.ts';
-import { HttpClient } from '../../../server/net/http-client.ts';
-import { builtPageFolder } from '../../../server/system/installation.ts';
-import { containerWarning } from '../../../server/system/memory-limits.ts';
-import { describeFolderError } from '../../../server/system/system-errors.ts';
-import { ClusterFolder, heartbeatMsFor } from '../../../ops/supervisor/cluster-folder.ts';
-import { NODE_RUNTIME_OPTIONS, Supervisor } from '../../../ops/supervisor/supervisor.ts';
-import { pluralize } from '../../../base/text.ts';
+import type { NodeId } from '../../../core/raft/types.ts';
+import { HttpClient } from '../../../adapter/server/net/http-client.ts';
+import { builtPageFolder } from '../../../adapter/server/system/installation.ts';
+import { containerWarning } from '../../../adapter/server/system/memory-limits.ts';
+import { describeFolderError } from '../../../adapter/server/system/system-errors.ts';
+import { ClusterFolder, heartbeatMsFor } from '../../../adapter/supervisor/cluster-folder.ts';
+import { NODE_RUNTIME_OPTIONS, Supervisor } from '../../../adapter/supervisor/supervisor.ts';
+import { pluralize } from '../../../core/base/text.ts';
 
 export async function runCluster(flags: ClusterFlags, terminal: Terminal): Promise<number> {
   const { stopped, signal } = onStopSignal();

@@ -2,15 +2,15 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { errorMessage } from '../../../base/errors.ts';
+import { errorMessage } from '../../../core/base/errors.ts';
 import type { ClusterFlags } from './cluster-flags.ts';
 import { findProgram } from './find-program.ts';
 import { LocalTokens } from '../../client/local-tokens.ts';
 import { onStopSignal } from '../../terminal/signals.ts';
 import { EXIT, printResult, reportError, type Terminal } from '../../terminal/terminal.ts';
-import { LocalEtcdCluster } from '../../../etcd/local-cluster.ts';
-import { Supervisor } from '../../../ops/supervisor/supervisor.ts';
-import { DEFAULT_PORT } from '../../../ops/supervisor/local-defaults.ts';
+import { LocalEtcdCluster } from '../../../inspect/etcd/local-cluster.ts';
+import { Supervisor } from '../../../adapter/supervisor/supervisor.ts';
+import { DEFAULT_PORT } from '../../../adapter/supervisor/local-defaults.ts';
 
 const DEFAULT_NODES = 3;
 /** The defaults of etcd. */

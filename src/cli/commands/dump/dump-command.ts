@@ -1,9 +1,9 @@
 import { join } from 'node:path';
-import type { NodeId } from '../../../raft/types.ts';
-import type { TimelineEvent } from '../../../timeline/events/event.ts';
-import { eventSchema } from '../../../timeline/events/event-schema.ts';
-import { exportRealHtml } from '../../../timeline/export/remembered-events.ts';
-import { type HttpClient, NoResponseError } from '../../../server/net/http-client.ts';
+import type { NodeId } from '../../../core/raft/types.ts';
+import type { TimelineEvent } from '../../../core/timeline/events/event.ts';
+import { eventSchema } from '../../../core/timeline/events/event-schema.ts';
+import { exportRealHtml } from '../../../core/timeline/export/remembered-events.ts';
+import { type HttpClient, NoResponseError } from '../../../adapter/server/net/http-client.ts';
 import { type AddCommand, EXIT, printResult, type Terminal } from '../../terminal/terminal.ts';
 import {
   addConnectionOptions,
@@ -17,9 +17,9 @@ import {
   withClient,
   withMember,
 } from '../../client/connection.ts';
-import { upgradeEvent } from '../../../timeline/input/run-version-1.ts';
-import { restrictDataFolder } from '../../../server/system/permissions.ts';
-import { formatEvents, formatLog, formatMetadata, type LogEntry } from '../../../timeline/export/dump-files.ts';
+import { upgradeEvent } from '../../../core/timeline/input/run-version-1.ts';
+import { restrictDataFolder } from '../../../adapter/server/system/permissions.ts';
+import { formatEvents, formatLog, formatMetadata, type LogEntry } from '../../../core/timeline/export/dump-files.ts';
 import { writeOutputFolder } from '../../files/output-files.ts';
 import { Option } from 'commander';
 import * as v from 'valibot';

@@ -1,4 +1,4 @@
-import { listed, pluralize, secondsOf } from '../../../base/text.ts';
+import { listed, pluralize, secondsOf } from '../../../core/base/text.ts';
 import type { Cause } from '../../../exam/core/report/causes.ts';
 import type { ExamFailure } from '../../../exam/core/report/failure.ts';
 import { formatCall } from '../../../exam/core/rules/clues.ts';

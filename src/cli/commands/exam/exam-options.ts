@@ -1,10 +1,10 @@
 import { readFileSync } from 'node:fs';
-import { decodeText } from '../../../base/decode-text.ts';
-import { jsonFault } from '../../../base/json-fault.ts';
+import { decodeText } from '../../../core/base/decode-text.ts';
+import { jsonFault } from '../../../core/base/json-fault.ts';
 import type { Check } from '../../../exam/core/checks.ts';
 import type { ExamOptions } from '../../../exam/core/exam.ts';
 import { type Mapping, parseMapping } from '../../../exam/core/program/dialect.ts';
-import { describeReadError } from '../../../server/system/system-errors.ts';
+import { describeReadError } from '../../../adapter/server/system/system-errors.ts';
 
 export interface ExamFlags {
   readonly seed: number;

@@ -1,6 +1,6 @@
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { detectFormat } from '../../../check/file-format.ts';
+import { detectFormat } from '../../../core/check/file-format.ts';
 import type { Check } from '../../../exam/core/checks.ts';
 import type { ExamEvent, Outcome } from '../../../exam/core/exam.ts';
 import type { ExamFailure } from '../../../exam/core/report/failure.ts';
@@ -16,7 +16,7 @@ import {
   describeTotals,
   runCountIn,
 } from './exam-text.ts';
-import { describeFolderError } from '../../../server/system/system-errors.ts';
+import { describeFolderError } from '../../../adapter/server/system/system-errors.ts';
 import { writeOutput } from '../../files/output-files.ts';
 import { EXIT, type OutputOptions, printResult, reportError, type Terminal } from '../../terminal/terminal.ts';
 

@@ -1,4 +1,4 @@
-import { countOf, pluralize } from '../../../base/text.ts';
+import { countOf, pluralize } from '../../../core/base/text.ts';
 import type { Check } from '../../../exam/core/checks.ts';
 import type { Gap, Outcome } from '../../../exam/core/exam.ts';
 import { describeShortfall, type Shortfall } from '../../../exam/core/report/conclusion.ts';

@@ -1,5 +1,5 @@
 import { resolve } from 'node:path';
-import { pluralize } from '../../../base/text.ts';
+import { pluralize } from '../../../core/base/text.ts';
 import type { Check } from '../../../exam/core/checks.ts';
 import type { DiskProgram } from '../../../exam/node/disk-program.ts';
 import { WatchServer } from '../../../exam/node/watch/watch-server.ts';

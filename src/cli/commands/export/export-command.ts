@@ -1,8 +1,8 @@
 import { InvalidArgumentError } from 'commander';
-import { type EventKind, eventKinds } from '../../../timeline/describe/describe.ts';
-import { describeSize, type FormatName, formatNames, formatOf, prepareExport } from '../../../reports/formats.ts';
-import { Timeline } from '../../../timeline/timeline.ts';
-import type { ReadOptions } from '../../../check/traces/trace.ts';
+import { type EventKind, eventKinds } from '../../../core/timeline/describe/describe.ts';
+import { describeSize, type FormatName, formatNames, formatOf, prepareExport } from '../../../play/reports/formats.ts';
+import { Timeline } from '../../../core/timeline/timeline.ts';
+import type { ReadOptions } from '../../../core/check/traces/trace.ts';
 import { readInput, readInputBytes, recordingOf, timeUnitOption } from '../../files/recording.ts';
 import {
   type AddCommand,
@@ -12,11 +12,11 @@ import {
   reportError,
   type Terminal,
 } from '../../terminal/terminal.ts';
-import { listed, pluralize } from '../../../base/text.ts';
+import { listed, pluralize } from '../../../core/base/text.ts';
 import { writeOutput } from '../../files/output-files.ts';
-import { checkTimeline } from '../../../check/check-timeline.ts';
-import { encodeLink } from '../../../cluster/run/run-link.ts';
-import type { Run } from '../../../timeline/run/run.ts';
+import { checkTimeline } from '../../../core/check/check-timeline.ts';
+import { encodeLink } from '../../../play/control/run/run-link.ts';
+import type { Run } from '../../../core/timeline/run/run.ts';
 import { DEFAULT_PAGE_PORT } from '../../page/page-errors.ts';
 import { describeEmptyRange, findAbsentActors } from './export-selection.ts';
 import { helpText } from '../../help/help-text.ts';
@@ -24,7 +24,7 @@ import { splitList } from '../../terminal/shell-words.ts';
 import { expandNodeNumber } from '../../option-parsers.ts';
 import { formatOption, inferFormat } from './export-format.ts';
 import { explainRefusal } from '../../files/right-command.ts';
-import { recoverRecords } from '../../../sim/recover-records.ts';
+import { recoverRecords } from '../../../core/sim/recover-records.ts';
 
 /** The most events that an export can hold. Of longer runs, these are the last ones up to --to. */
 const MAX_EXPORTED_EVENTS = 1_000_000;

@@ -1,6 +1,6 @@
 import { basename } from 'node:path';
 import { InvalidArgumentError, Option } from 'commander';
-import { type FormatName, formatNames, formatOf } from '../../../reports/formats.ts';
+import { type FormatName, formatNames, formatOf } from '../../../play/reports/formats.ts';
 
 /** The endings of the playground's downloads come first, because they are more specific. `.json` and `.txt` say too little. */
 const endings: readonly (readonly [ending: string, format: FormatName])[] = [

@@ -1,5 +1,5 @@
-import { listed } from '../../../base/text.ts';
-import type { ExportFilter } from '../../../timeline/export/excerpt.ts';
+import { listed } from '../../../core/base/text.ts';
+import type { ExportFilter } from '../../../core/timeline/export/excerpt.ts';
 
 // An export of nothing looks like a run in which nothing went wrong, so options that select nothing are refused.
 

@@ -1,18 +1,18 @@
 import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import { Command, CommanderError, InvalidArgumentError } from 'commander';
-import { encodeLink } from '../../../cluster/run/run-link.ts';
-import { type SabotageName, sabotageNames } from '../../../raft/rules.ts';
-import { sabotageCatalog } from '../../../raft/sabotage.ts';
-import type { DrawOptions } from '../../../sim/fuzz/draw-run.ts';
-import { type FailingSeed, SeedPlan, type SeedShare, type SeedsPlayed } from '../../../sim/fuzz/play-seeds.ts';
-import { formatRun } from '../../../timeline/input/run-file.ts';
-import { MAX_SEED, type Run } from '../../../timeline/run/run.ts';
+import { encodeLink } from '../../../play/control/run/run-link.ts';
+import { type SabotageName, sabotageNames } from '../../../core/raft/rules.ts';
+import { sabotageCatalog } from '../../../core/raft/sabotage.ts';
+import type { DrawOptions } from '../../../core/sim/fuzz/draw-run.ts';
+import { type FailingSeed, SeedPlan, type SeedShare, type SeedsPlayed } from '../../../core/sim/fuzz/play-seeds.ts';
+import { formatRun } from '../../../core/timeline/input/run-file.ts';
+import { MAX_SEED, type Run } from '../../../core/timeline/run/run.ts';
 import { writeOutputFolder } from '../../files/output-files.ts';
 import { EXIT, type Terminal } from '../../terminal/terminal.ts';
 import { Worker } from 'node:worker_threads';
-import type { Shrunk } from '../../../sim/fuzz/shrink.ts';
-import { countOf, milliseconds, pluralize } from '../../../base/text.ts';
+import type { Shrunk } from '../../../core/sim/fuzz/shrink.ts';
+import { countOf, milliseconds, pluralize } from '../../../core/base/text.ts';
 
 interface FuzzFlags {
   readonly seeds: number;

@@ -1,6 +1,6 @@
 import { parentPort } from 'node:worker_threads';
-import { playSeeds } from '../../../sim/fuzz/play-seeds.ts';
-import { shrink } from '../../../sim/fuzz/shrink.ts';
+import { playSeeds } from '../../../core/sim/fuzz/play-seeds.ts';
+import { shrink } from '../../../core/sim/fuzz/shrink.ts';
 import type { FuzzResult, FuzzTask } from './fuzz-command.ts';
 
 // The entry of a fuzzer thread. It runs one task after the other.

@@ -1,5 +1,5 @@
-import { DEFAULT_PORT } from '../../../ops/supervisor/local-defaults.ts';
-import { DEFAULT_CONFIG } from '../../../server/config/cluster-config.ts';
+import { DEFAULT_PORT } from '../../../adapter/supervisor/local-defaults.ts';
+import { DEFAULT_CONFIG } from '../../../adapter/server/config/cluster-config.ts';
 import { helpText } from '../../help/help-text.ts';
 import type { InitFlags } from './init.ts';
 import type { AddCommand } from '../../terminal/terminal.ts';

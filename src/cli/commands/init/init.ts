@@ -1,17 +1,17 @@
 import { randomBytes } from 'node:crypto';
 import { isIPv6 } from 'node:net';
 import { basename } from 'node:path';
-import { DEFAULT_PORT } from '../../../ops/supervisor/local-defaults.ts';
-import type { NodeId } from '../../../raft/types.ts';
+import { DEFAULT_PORT } from '../../../adapter/supervisor/local-defaults.ts';
+import type { NodeId } from '../../../core/raft/types.ts';
 import {
   formatHostPort,
   type HostPort,
   isLoopback,
   MAX_PORT,
   parseHostPort,
-} from '../../../server/config/addresses.ts';
-import { DEFAULT_CONFIG } from '../../../server/config/cluster-config.ts';
-import { parseConfig } from '../../../server/config/read-config.ts';
+} from '../../../adapter/server/config/addresses.ts';
+import { DEFAULT_CONFIG } from '../../../adapter/server/config/cluster-config.ts';
+import { parseConfig } from '../../../adapter/server/config/read-config.ts';
 import { writeOutput } from '../../files/output-files.ts';
 import { EXIT, printResult, reportError, type Terminal } from '../../terminal/terminal.ts';
 import { describeOtherShells, quoteWord } from '../../terminal/shell-words.ts';

@@ -14,9 +14,9 @@ import {
 import type { LabCase, LabSample, LabSettings } from '../../../lab/lab-case.ts';
 import { csvOf, explainDashes, explainGain, hasStalls, jsonLinesOf, summarize, tableOf } from '../../../lab/summary.ts';
 import { type AddCommand, EXIT, reportError, type Terminal } from '../../terminal/terminal.ts';
-import { environmentVariables } from '../../../server/config/environment-variables.ts';
+import { environmentVariables } from '../../../adapter/server/config/environment-variables.ts';
 import { onStopSignal } from '../../terminal/signals.ts';
-import { describeReading, type TableReading } from '../../../timeline/regions/table-reading.ts';
+import { describeReading, type TableReading } from '../../../core/timeline/regions/table-reading.ts';
 import { addRegionOptions, fieldsOfReading, type RegionFlags, regionsOfFlags } from './region-flags.ts';
 import { regionsHelp, runLabRegions } from './lab-regions.ts';
 import { answerOf, measurementOf } from '../../../lab/answers/answer.ts';
@@ -25,8 +25,8 @@ import { compareWithPaper } from '../../../lab/figure-16.ts';
 import { STALL_MODEL } from '../../../lab/needless-elections.ts';
 import { helpText } from '../../help/help-text.ts';
 import { parsePositiveInteger, parseTimeoutRange } from '../../option-parsers.ts';
-import { formatTable } from '../../../base/table.ts';
-import { measureReal, SLOW_SYNC_MS } from '../../../ops/lab/process-cluster.ts';
+import { formatTable } from '../../../core/base/table.ts';
+import { measureReal, SLOW_SYNC_MS } from '../../../lab/node/process-cluster.ts';
 import { saveTable } from './save-table.ts';
 
 const MAX_TIMEOUT_MS = 60_000;

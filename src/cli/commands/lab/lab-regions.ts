@@ -1,4 +1,4 @@
-import { formatTable } from '../../../base/table.ts';
+import { formatTable } from '../../../core/base/table.ts';
 import {
   describeMethod,
   describeOutage,
@@ -19,10 +19,10 @@ import type { PlacedConfig } from '../../../lab/regions/placement.ts';
 import { answerOf } from '../../../lab/answers/answer.ts';
 import { csvOf, jsonLinesOf } from '../../../lab/summary.ts';
 import { regionsConfig } from '../../../lab/regions-config.ts';
-import { completeConfig } from '../../../timeline/input/run-file.ts';
-import { findTimingWarnings } from '../../../timeline/analysis/timing-warnings.ts';
-import type { Regions } from '../../../timeline/regions/regions.ts';
-import { describeReading } from '../../../timeline/regions/table-reading.ts';
+import { completeConfig } from '../../../core/timeline/input/run-file.ts';
+import { findTimingWarnings } from '../../../core/timeline/analysis/timing-warnings.ts';
+import type { Regions } from '../../../core/timeline/regions/regions.ts';
+import { describeReading } from '../../../core/timeline/regions/table-reading.ts';
 import { fieldsOfReading, type RegionFlags, regionsOfFlags } from './region-flags.ts';
 import { onStopSignal } from '../../terminal/signals.ts';
 import { EXIT, reportError, type Terminal } from '../../terminal/terminal.ts';

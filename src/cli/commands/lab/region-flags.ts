@@ -1,13 +1,13 @@
 import { readFileSync } from 'node:fs';
 import type { Command } from 'commander';
-import { listed } from '../../../base/text.ts';
-import { describeReadError } from '../../../server/system/system-errors.ts';
-import { regionPresets } from '../../../timeline/run/region-presets.ts';
-import { publishedTable } from '../../../timeline/regions/published-table.ts';
-import { readRoundTripFile, type ReadTable } from '../../../timeline/regions/read-table.ts';
-import { findRegion, type Regions } from '../../../timeline/regions/regions.ts';
-import type { TableReading } from '../../../timeline/regions/table-reading.ts';
-import { MAX_NODES, MAX_TIMEOUT_MS } from '../../../timeline/run/run-schema.ts';
+import { listed } from '../../../core/base/text.ts';
+import { describeReadError } from '../../../adapter/server/system/system-errors.ts';
+import { regionPresets } from '../../../core/timeline/run/region-presets.ts';
+import { publishedTable } from '../../../core/timeline/regions/published-table.ts';
+import { readRoundTripFile, type ReadTable } from '../../../core/timeline/regions/read-table.ts';
+import { findRegion, type Regions } from '../../../core/timeline/regions/regions.ts';
+import type { TableReading } from '../../../core/timeline/regions/table-reading.ts';
+import { MAX_NODES, MAX_TIMEOUT_MS } from '../../../core/timeline/run/run-schema.ts';
 import { parseUpTo } from '../../option-parsers.ts';
 import { splitNames } from '../../terminal/shell-words.ts';
 

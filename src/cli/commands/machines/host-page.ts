@@ -1,5 +1,5 @@
-import { formatInvitation } from '../../../attach/hosted/invitation.ts';
-import type { Machine } from '../../../ops/hosted/machine.ts';
+import { formatInvitation } from '../../../adapter/protocol/hosted/invitation.ts';
+import type { Machine } from '../../../adapter/hosted/machine.ts';
 import { openBrowser } from '../../page/open-browser.ts';
 
 export interface HostPageFlags {

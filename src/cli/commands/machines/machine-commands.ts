@@ -1,8 +1,8 @@
 import { isIP } from 'node:net';
 import { type Command, InvalidArgumentError } from 'commander';
-import { cleanName, MAX_HOSTED_NODES, MAX_NAME_LENGTH } from '../../../attach/hosted/roster.ts';
-import { DEFAULT_PORT } from '../../../ops/supervisor/local-defaults.ts';
-import { MAX_PORT, parseHostPort } from '../../../server/config/addresses.ts';
+import { cleanName, MAX_HOSTED_NODES, MAX_NAME_LENGTH } from '../../../adapter/protocol/hosted/roster.ts';
+import { DEFAULT_PORT } from '../../../adapter/supervisor/local-defaults.ts';
+import { MAX_PORT, parseHostPort } from '../../../adapter/server/config/addresses.ts';
 import { helpText } from '../../help/help-text.ts';
 import { parseUpTo } from '../../option-parsers.ts';
 import type { LeaveFlags } from './run-leave.ts';

@@ -1,8 +1,8 @@
-import { listed } from '../../../base/text.ts';
-import type { Joined } from '../../../ops/hosted/guest.ts';
-import type { MachineNews } from '../../../ops/hosted/machine.ts';
-import type { StandingChange } from '../../../ops/hosted/node-standing.ts';
-import type { NodeId } from '../../../raft/types.ts';
+import { listed } from '../../../core/base/text.ts';
+import type { Joined } from '../../../adapter/hosted/guest.ts';
+import type { MachineNews } from '../../../adapter/hosted/machine.ts';
+import type { StandingChange } from '../../../adapter/hosted/node-standing.ts';
+import type { NodeId } from '../../../core/raft/types.ts';
 
 const processWords = {
   kill: 'was killed. Revive it on the page.',

@@ -6,9 +6,9 @@ import {
   describeNeeded,
   isAtRisk,
   TWO_VOTERS,
-} from '../../../attach/hosted/attendance.ts';
-import { HOST_ID, isMember, nameMember, type Roster } from '../../../attach/hosted/roster.ts';
-import type { Machine } from '../../../ops/hosted/machine.ts';
+} from '../../../adapter/protocol/hosted/attendance.ts';
+import { HOST_ID, isMember, nameMember, type Roster } from '../../../adapter/protocol/hosted/roster.ts';
+import type { Machine } from '../../../adapter/hosted/machine.ts';
 
 // The host's terminal messages about the members. These are notes, so that the lines of `--json` stay as they are.
 

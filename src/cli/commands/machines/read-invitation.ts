@@ -1,8 +1,8 @@
 import { createInterface } from 'node:readline';
 import type { Readable } from 'node:stream';
-import { parseInvitation } from '../../../attach/hosted/invitation.ts';
-import { decodeText } from '../../../base/decode-text.ts';
-import { byteCount } from '../../../base/text.ts';
+import { parseInvitation } from '../../../adapter/protocol/hosted/invitation.ts';
+import { decodeText } from '../../../core/base/decode-text.ts';
+import { byteCount } from '../../../core/base/text.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
 
 const MAX_TEXT_BYTES = 65_536;

@@ -1,9 +1,9 @@
 import { join, resolve } from 'node:path';
-import { HOST_ID, nameMember } from '../../../attach/hosted/roster.ts';
-import { leaveCluster } from '../../../ops/hosted/leave.ts';
-import { MachineStartError } from '../../../ops/hosted/machine-folder.ts';
-import { canLeave, chooseSeat, listSeats, type Seat } from '../../../ops/hosted/seats.ts';
-import { codeOf, describeFolderError } from '../../../server/system/system-errors.ts';
+import { HOST_ID, nameMember } from '../../../adapter/protocol/hosted/roster.ts';
+import { leaveCluster } from '../../../adapter/hosted/leave.ts';
+import { MachineStartError } from '../../../adapter/hosted/machine-folder.ts';
+import { canLeave, chooseSeat, listSeats, type Seat } from '../../../adapter/hosted/seats.ts';
+import { codeOf, describeFolderError } from '../../../adapter/server/system/system-errors.ts';
 import { stateFolder } from '../../client/local-tokens.ts';
 import { describeOtherShells, quoteWord } from '../../terminal/shell-words.ts';
 import { onStopSignal } from '../../terminal/signals.ts';

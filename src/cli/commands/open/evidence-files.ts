@@ -1,14 +1,14 @@
 import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
 import { readdir, stat } from 'node:fs/promises';
 import { join, resolve, sep } from 'node:path';
-import { errorMessage } from '../../../base/errors.ts';
-import type { EvidenceFile } from '../../../postmortem/model/evidence.ts';
-import type { LeftOut } from '../../../postmortem/model/left-out.ts';
-import { setAsideOwnFiles } from '../../../postmortem/read/set-aside.ts';
-import { unpack } from '../../../postmortem/read/unpack.ts';
+import { errorMessage } from '../../../core/base/errors.ts';
+import type { EvidenceFile } from '../../../inspect/model/evidence.ts';
+import type { LeftOut } from '../../../inspect/model/left-out.ts';
+import { setAsideOwnFiles } from '../../../inspect/read/set-aside.ts';
+import { unpack } from '../../../inspect/read/unpack.ts';
 import { spoolStandardInput } from './standard-input.ts';
 import { expandPatterns } from '../../files/file-patterns.ts';
-import { describeReadError } from '../../../server/system/system-errors.ts';
+import { describeReadError } from '../../../adapter/server/system/system-errors.ts';
 
 /** A file as it was found. It can grow afterwards. */
 interface FoundFile {

@@ -1,15 +1,15 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { errorMessage } from '../../../base/errors.ts';
+import { errorMessage } from '../../../core/base/errors.ts';
 import { findFiles, openFiles } from './evidence-files.ts';
 import { onStopSignal } from '../../terminal/signals.ts';
 import { EXIT, type OutputOptions, printResult, reportError, type Terminal } from '../../terminal/terminal.ts';
-import { answerOf } from '../../../postmortem/report/describe-diagnosis.ts';
-import { describeEvidence, nameOfGroup } from '../../../postmortem/report/describe-report.ts';
-import { explain } from '../../../postmortem/report/explain.ts';
-import { describeLeftOut, leftOutField } from '../../../postmortem/model/left-out.ts';
-import { redact } from '../../../postmortem/report/redact.ts';
-import { readEvidence } from '../../../postmortem/report/report.ts';
-import { summaryOf } from '../../../postmortem/report/summary.ts';
+import { answerOf } from '../../../inspect/report/describe-diagnosis.ts';
+import { describeEvidence, nameOfGroup } from '../../../inspect/report/describe-report.ts';
+import { explain } from '../../../inspect/report/explain.ts';
+import { describeLeftOut, leftOutField } from '../../../inspect/model/left-out.ts';
+import { redact } from '../../../inspect/report/redact.ts';
+import { readEvidence } from '../../../inspect/report/report.ts';
+import { summaryOf } from '../../../inspect/report/summary.ts';
 import { ReportServer } from './report-server.ts';
 
 /** The options of `whitewater open` that apply with `--follow` too. */

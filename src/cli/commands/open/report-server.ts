@@ -1,8 +1,8 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
-import { REPORT_PAGE_MARK } from '../../../attach/served-page-mark.ts';
-import type { Explained } from '../../../postmortem/report/explain.ts';
-import { matchesToken } from '../../../server/config/token.ts';
-import { TokenPage } from '../../../server/api/token-page.ts';
+import { REPORT_PAGE_MARK } from '../../../adapter/protocol/served-page-mark.ts';
+import type { Explained } from '../../../inspect/report/explain.ts';
+import { matchesToken } from '../../../adapter/server/config/token.ts';
+import { TokenPage } from '../../../adapter/server/api/token-page.ts';
 
 /** How long a request for a newer report waits. The page then asks again. */
 const WAIT_MS = 20_000;

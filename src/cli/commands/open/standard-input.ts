@@ -2,7 +2,7 @@ import { randomUUID } from 'node:crypto';
 import { openSync, unlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { errorMessage } from '../../../base/errors.ts';
+import { errorMessage } from '../../../core/base/errors.ts';
 
 /**
  * Copies standard input to a temporary file, because a pipe can be read only once and can hold more than the memory. Resolves to its

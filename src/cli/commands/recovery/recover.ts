@@ -1,18 +1,18 @@
 import { join, resolve } from 'node:path';
-import type { NodeId } from '../../../raft/types.ts';
-import { readBackup } from '../../../server/disk/backup-file.ts';
-import { LOCAL_CLUSTER } from '../../../ops/supervisor/cluster-folder.ts';
+import type { NodeId } from '../../../core/raft/types.ts';
+import { readBackup } from '../../../adapter/server/disk/backup-file.ts';
+import { LOCAL_CLUSTER } from '../../../adapter/supervisor/cluster-folder.ts';
 import { CommandError } from '../../client/connection.ts';
-import { isPresent } from '../../../server/system/files.ts';
+import { isPresent } from '../../../adapter/server/system/files.ts';
 import { EXIT, type OutputOptions, printResult, reportError, type Terminal } from '../../terminal/terminal.ts';
-import { loadLevel } from '../../../server/disk/load-level.ts';
-import { buildStore, type Choice, compareLogs, estimateLosses } from '../../../ops/recovery/compare-logs.ts';
-import { findNodeFolders, isOutOfSpace, nameOf, selectDisks } from '../../../ops/recovery/read-disks.ts';
-import { describeSurvey, reportOf, type Survey } from '../../../ops/recovery/report.ts';
-import { listed, pluralize } from '../../../base/text.ts';
-import { errorMessage } from '../../../base/errors.ts';
-import { describeFolderError, isSystemError } from '../../../server/system/system-errors.ts';
-import { DATABASE } from '../../../server/disk/node-folder.ts';
+import { loadLevel } from '../../../adapter/server/disk/load-level.ts';
+import { buildStore, type Choice, compareLogs, estimateLosses } from '../../../adapter/recovery/compare-logs.ts';
+import { findNodeFolders, isOutOfSpace, nameOf, selectDisks } from '../../../adapter/recovery/read-disks.ts';
+import { describeSurvey, reportOf, type Survey } from '../../../adapter/recovery/report.ts';
+import { listed, pluralize } from '../../../core/base/text.ts';
+import { errorMessage } from '../../../core/base/errors.ts';
+import { describeFolderError, isSystemError } from '../../../adapter/server/system/system-errors.ts';
+import { DATABASE } from '../../../adapter/server/disk/node-folder.ts';
 import { readDataFolders } from '../../files/read-data-folders.ts';
 import { withDraft } from '../../terminal/signals.ts';
 import {
@@ -22,7 +22,7 @@ import {
   newCluster,
   type NewCluster,
   requireOutside,
-} from '../../../ops/recovery/new-cluster.ts';
+} from '../../../adapter/recovery/new-cluster.ts';
 import { describeOtherShells, quoteWord } from '../../terminal/shell-words.ts';
 
 /** Options of `whitewater recover`. */

@@ -1,8 +1,8 @@
 import type { AddCommand } from '../../terminal/terminal.ts';
 import { InvalidArgumentError } from 'commander';
-import type { NodeId } from '../../../raft/types.ts';
+import type { NodeId } from '../../../core/raft/types.ts';
 import type { RecoverFlags, RestoreFlags } from './recover.ts';
-import { isNodeName } from '../../../server/config/cluster-config.ts';
+import { isNodeName } from '../../../adapter/server/config/cluster-config.ts';
 import { helpText } from '../../help/help-text.ts';
 import { expandPatterns } from '../../files/file-patterns.ts';
 import { expandNodeNumber } from '../../option-parsers.ts';

@@ -2,10 +2,10 @@ import { lookup } from 'node:dns/promises';
 import { isIP } from 'node:net';
 import { networkInterfaces } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { listed } from '../../../base/text.ts';
-import type { NodeId } from '../../../raft/types.ts';
-import { formatHostPort, isLoopback } from '../../../server/config/addresses.ts';
-import type { ClusterConfig } from '../../../server/config/cluster-config.ts';
+import { listed } from '../../../core/base/text.ts';
+import type { NodeId } from '../../../core/raft/types.ts';
+import { formatHostPort, isLoopback } from '../../../adapter/server/config/addresses.ts';
+import type { ClusterConfig } from '../../../adapter/server/config/cluster-config.ts';
 
 /** A name that takes longer counts as unknown, milliseconds. */
 const MAX_LOOKUP_MS = 5_000;

@@ -1,6 +1,6 @@
 import { Option } from 'commander';
-import { DEFAULT_CONFIG } from '../../../server/config/cluster-config.ts';
-import { environmentVariables } from '../../../server/config/environment-variables.ts';
+import { DEFAULT_CONFIG } from '../../../adapter/server/config/cluster-config.ts';
+import { environmentVariables } from '../../../adapter/server/config/environment-variables.ts';
 import type { ServeFlags } from './serve.ts';
 import type { AddCommand } from '../../terminal/terminal.ts';
 import { helpText } from '../../help/help-text.ts';

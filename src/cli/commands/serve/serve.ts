@@ -1,21 +1,21 @@
 import { existsSync } from 'node:fs';
 import { setFlagsFromString } from 'node:v8';
-import { StorageError } from '../../../host/ports.ts';
-import type { NodeId } from '../../../raft/types.ts';
-import { type ClusterConfig, DEFAULT_CONFIG } from '../../../server/config/cluster-config.ts';
-import { chooseDataFolder } from '../../../server/disk/choose-data-folder.ts';
-import { checkExposure, readConfigFile } from '../../../server/config/read-config.ts';
-import { followParent } from '../../../server/node/hosting.ts';
-import { describeReplacement } from '../../../server/node/peer-disks.ts';
-import { SupervisedProcess } from '../../../server/node/supervised-process.ts';
+import { StorageError } from '../../../core/driver/ports.ts';
+import type { NodeId } from '../../../core/raft/types.ts';
+import { type ClusterConfig, DEFAULT_CONFIG } from '../../../adapter/server/config/cluster-config.ts';
+import { chooseDataFolder } from '../../../adapter/server/disk/choose-data-folder.ts';
+import { checkExposure, readConfigFile } from '../../../adapter/server/config/read-config.ts';
+import { followParent } from '../../../adapter/server/node/hosting.ts';
+import { describeReplacement } from '../../../adapter/server/node/peer-disks.ts';
+import { SupervisedProcess } from '../../../adapter/server/node/supervised-process.ts';
 import { EXIT, reportError, type Terminal } from '../../terminal/terminal.ts';
-import { ListenError, NodeServer, type NodeServerOptions } from '../../../server/node-server.ts';
-import { errorMessage } from '../../../base/errors.ts';
+import { ListenError, NodeServer, type NodeServerOptions } from '../../../adapter/server/node-server.ts';
+import { errorMessage } from '../../../core/base/errors.ts';
 import { checkListenName, findOwnNode } from './own-node.ts';
 import { onStopSignal } from '../../terminal/signals.ts';
-import { createNodeLogger, logLevels } from '../../../server/system/node-logger.ts';
-import { readTlsFiles } from '../../../server/config/tls-files.ts';
-import { formatHostPort } from '../../../server/config/addresses.ts';
+import { createNodeLogger, logLevels } from '../../../adapter/server/system/node-logger.ts';
+import { readTlsFiles } from '../../../adapter/server/config/tls-files.ts';
+import { formatHostPort } from '../../../adapter/server/config/addresses.ts';
 
 /** How long a node that has stopped waits until its log is read, milliseconds. */
 const LOG_TIMEOUT_MS = 1_000;

@@ -1,5 +1,5 @@
 import { TextDecoder } from 'node:util';
-import { detectEncoding } from '../../../base/decode-text.ts';
+import { detectEncoding } from '../../../core/base/decode-text.ts';
 
 const UTF16_MARK_BYTES = 2;
 

@@ -1,12 +1,12 @@
 import { WebSocket } from 'ws';
-import { ClusterError } from '../../../cluster/cluster-control.ts';
-import { RemoteActionDispatcher, unsupportedReason } from '../../../cluster/remote/remote-actions.ts';
-import { type ClusterIntroduction, RemoteNodes } from '../../../cluster/remote/remote-nodes.ts';
-import type { Action } from '../../../timeline/run/action.ts';
-import { validateAction } from '../../../timeline/input/validate-action.ts';
-import { monotonicNowUs } from '../../../server/system/thread-timers.ts';
+import { ClusterError } from '../../../play/control/cluster-control.ts';
+import { RemoteActionDispatcher, unsupportedReason } from '../../../play/control/remote/remote-actions.ts';
+import { type ClusterIntroduction, RemoteNodes } from '../../../play/control/remote/remote-nodes.ts';
+import type { Action } from '../../../core/timeline/run/action.ts';
+import { validateAction } from '../../../core/timeline/input/validate-action.ts';
+import { monotonicNowUs } from '../../../adapter/server/system/thread-timers.ts';
 import type { Access } from '../../client/connection.ts';
-import { errorMessage } from '../../../base/errors.ts';
+import { errorMessage } from '../../../core/base/errors.ts';
 
 /** Runs playground actions, such as cutting links, on a real cluster. It is connected to every node, as the playground is. */
 export class RemoteClusterClient {

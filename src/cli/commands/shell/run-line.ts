@@ -1,18 +1,18 @@
 import * as v from 'valibot';
-import { listed } from '../../../base/text.ts';
-import { ClusterError } from '../../../cluster/cluster-control.ts';
-import type { Command } from '../../../cluster/commands/command.ts';
-import { removeComment } from '../../../cluster/commands/line-text.ts';
-import { parseWithNote } from '../../../cluster/commands/parse.ts';
-import { planSeveral, type SeveralNodes } from '../../../cluster/commands/several-nodes.ts';
-import { NOT_BY_HAND } from '../../../timeline/input/not-by-hand.ts';
-import { describeOptionInText, parseTypedLine } from '../../../cluster/commands/typed-line.ts';
-import { isSentOnce, type Operation } from '../../../kv/command.ts';
-import type { NodeId } from '../../../raft/types.ts';
-import { type HttpClient, type HttpRequest, NoResponseError } from '../../../server/net/http-client.ts';
-import { describeAction } from '../../../timeline/describe/describe-action.ts';
-import { type Action, isProcessAction } from '../../../timeline/run/action.ts';
-import { nextNode } from '../../../timeline/run/world.ts';
+import { listed } from '../../../core/base/text.ts';
+import { ClusterError } from '../../../play/control/cluster-control.ts';
+import type { Command } from '../../../play/control/commands/command.ts';
+import { removeComment } from '../../../play/control/commands/line-text.ts';
+import { parseWithNote } from '../../../play/control/commands/parse.ts';
+import { planSeveral, type SeveralNodes } from '../../../play/control/commands/several-nodes.ts';
+import { NOT_BY_HAND } from '../../../core/timeline/input/not-by-hand.ts';
+import { describeOptionInText, parseTypedLine } from '../../../play/control/commands/typed-line.ts';
+import { isSentOnce, type Operation } from '../../../core/kv/command.ts';
+import type { NodeId } from '../../../core/raft/types.ts';
+import { type HttpClient, type HttpRequest, NoResponseError } from '../../../adapter/server/net/http-client.ts';
+import { describeAction } from '../../../core/timeline/describe/describe-action.ts';
+import { type Action, isProcessAction } from '../../../core/timeline/run/action.ts';
+import { nextNode } from '../../../core/timeline/run/world.ts';
 import { addMember } from '../../client/add-member.ts';
 import {
   CommandError,

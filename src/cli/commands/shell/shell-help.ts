@@ -1,6 +1,6 @@
-import { capitalize } from '../../../base/text.ts';
-import { commandRecords, findCommand, groupCommands } from '../../../cluster/commands/catalog.ts';
-import { completeLine } from '../../../cluster/commands/complete.ts';
+import { capitalize } from '../../../core/base/text.ts';
+import { commandRecords, findCommand, groupCommands } from '../../../play/control/commands/catalog.ts';
+import { completeLine } from '../../../play/control/commands/complete.ts';
 import type { Members } from '../../client/connection.ts';
 
 const shellRecords = commandRecords.filter(({ places }) => places.includes('shell'));

@@ -1,4 +1,4 @@
-import type { HttpClient } from '../../../server/net/http-client.ts';
+import type { HttpClient } from '../../../adapter/server/net/http-client.ts';
 import {
   type ConnectionFlags,
   fetchMembers,

@@ -1,5 +1,5 @@
-import { isRecord } from '../../../base/guards.ts';
-import { createRandom, nextUint32 } from '../../../raft/random.ts';
+import { isRecord } from '../../../core/base/guards.ts';
+import { createRandom, nextUint32 } from '../../../core/raft/random.ts';
 import { createFileSystem, type FileListener } from './go-file-system.ts';
 import type { LabFacts } from './lab-facts.ts';
 

@@ -1,7 +1,7 @@
-import { errorMessage } from '../../../base/errors.ts';
-import { isRecord } from '../../../base/guards.ts';
-import { countOf, oneLine } from '../../../base/text.ts';
-import type { NodeId } from '../../../raft/types.ts';
+import { errorMessage } from '../../../core/base/errors.ts';
+import { isRecord } from '../../../core/base/guards.ts';
+import { countOf, oneLine } from '../../../core/base/text.ts';
+import type { NodeId } from '../../../core/raft/types.ts';
 import { MAX_EFFECTS, MAX_STEP_LENGTH, ProgramError, type ProgramInput, StandInError } from '../program/protocol.ts';
 import { GoInstance, type GoRuntime } from './go-instance.ts';
 import {

@@ -1,4 +1,4 @@
-import type { NodeId } from '../../../raft/types.ts';
+import type { NodeId } from '../../../core/raft/types.ts';
 import type { Program, ProgramInput, ProgramOutput } from '../program/protocol.ts';
 import type { GoRuntime } from './go-instance.ts';
 import { GoLocator } from './go-locator.ts';

@@ -1,4 +1,4 @@
-import { listed, oneLine } from '../../../base/text.ts';
+import { listed, oneLine } from '../../../core/base/text.ts';
 import { type Clues, formatCall } from '../rules/clues.ts';
 import type { LabFacts } from './lab-facts.ts';
 

@@ -1,4 +1,4 @@
-import { listed, oneLine } from '../../../base/text.ts';
+import { listed, oneLine } from '../../../core/base/text.ts';
 import type { Layout, OwnField } from '../program/layout.ts';
 import { quoted } from '../program/protocol.ts';
 import { rpcNames } from '../program/rpc.ts';

@@ -1,4 +1,4 @@
-import type { FieldName } from '../../../check/traces/field-names.ts';
+import type { FieldName } from '../../../core/check/traces/field-names.ts';
 import type { Dialect } from '../program/dialect.ts';
 import type { OwnField } from '../program/layout.ts';
 

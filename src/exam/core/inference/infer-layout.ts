@@ -1,5 +1,5 @@
-import { isRecord } from '../../../base/guards.ts';
-import type { NodeId } from '../../../raft/types.ts';
+import { isRecord } from '../../../core/base/guards.ts';
+import type { NodeId } from '../../../core/raft/types.ts';
 import type { Dialect } from '../program/dialect.ts';
 import type { Layout, MessageKind, OwnField } from '../program/layout.ts';
 import { type Args, type Expectation, FieldFinder, shareOf } from './field-finder.ts';

@@ -1,4 +1,4 @@
-import type { NodeId } from '../../../raft/types.ts';
+import type { NodeId } from '../../../core/raft/types.ts';
 import { Director, NotReached } from '../director.ts';
 import { PlayEnded } from '../exam-play.ts';
 import { awaitLeader, awaitRoles, commitWrites, findLeader } from '../partial/moves.ts';

@@ -1,4 +1,4 @@
-import type { NodeId } from '../../../raft/types.ts';
+import type { NodeId } from '../../../core/raft/types.ts';
 import { answeredIdOf, requestIdOf } from '../program/open-requests.ts';
 import { unwrap, type Unwrapped } from '../program/rpc.ts';
 import { sendsOf, snapshotIn } from '../program/step.ts';

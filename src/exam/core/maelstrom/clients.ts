@@ -1,6 +1,6 @@
-import { oneLine } from '../../../base/text.ts';
-import type { HistoryOperation, Outcome } from '../../../check/linearizability/compiled-history.ts';
-import type { NodeId } from '../../../raft/types.ts';
+import { oneLine } from '../../../core/base/text.ts';
+import type { HistoryOperation, Outcome } from '../../../core/check/linearizability/compiled-history.ts';
+import type { NodeId } from '../../../core/raft/types.ts';
 import type { Body } from './envelope.ts';
 import type { Recording } from './recording.ts';
 

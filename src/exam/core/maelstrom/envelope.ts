@@ -1,5 +1,5 @@
 import * as v from 'valibot';
-import type { NodeId } from '../../../raft/types.ts';
+import type { NodeId } from '../../../core/raft/types.ts';
 import type { Send } from '../program/step.ts';
 
 const envelopeSchema = v.looseObject({ dest: v.string(), body: v.record(v.string(), v.unknown()) });

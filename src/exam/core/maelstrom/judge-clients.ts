@@ -1,6 +1,6 @@
-import { explain } from '../../../check/linearizability/explain.ts';
-import { checkHistory, groupByKey } from '../../../check/linearizability/linearizability-checker.ts';
-import type { SearchLimits } from '../../../check/linearizability/search.ts';
+import { explain } from '../../../core/check/linearizability/explain.ts';
+import { checkHistory, groupByKey } from '../../../core/check/linearizability/linearizability-checker.ts';
+import type { SearchLimits } from '../../../core/check/linearizability/search.ts';
 import type { Finding } from '../rules/exam-rules.ts';
 import { type ClientRequest, type Clients, describeAnswer, describeOperation } from './clients.ts';
 

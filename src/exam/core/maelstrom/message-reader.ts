@@ -1,5 +1,5 @@
-import { isRecord } from '../../../base/guards.ts';
-import type { Entry, LogPlace } from '../../../raft/types.ts';
+import { isRecord } from '../../../core/base/guards.ts';
+import type { Entry, LogPlace } from '../../../core/raft/types.ts';
 import { omittedFields } from '../message-fields.ts';
 import { Dialect, type Mapping } from '../program/dialect.ts';
 import { ProgramError } from '../program/protocol.ts';

@@ -1,4 +1,4 @@
-import type { NodeId } from '../../../raft/types.ts';
+import type { NodeId } from '../../../core/raft/types.ts';
 import { firstState } from '../program/node-state.ts';
 import { OpenRequests } from '../program/open-requests.ts';
 import type { Rpc } from '../program/rpc.ts';

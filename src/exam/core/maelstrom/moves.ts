@@ -1,6 +1,6 @@
-import { majorityOf } from '../../../base/majority.ts';
-import { listed } from '../../../base/text.ts';
-import type { NodeId } from '../../../raft/types.ts';
+import { majorityOf } from '../../../core/base/majority.ts';
+import { listed } from '../../../core/base/text.ts';
+import type { NodeId } from '../../../core/raft/types.ts';
 import { NotReached } from '../director.ts';
 import { explainStall } from '../rules/stall.ts';
 import { is } from '../scenarios/moves.ts';

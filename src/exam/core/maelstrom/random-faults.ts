@@ -1,6 +1,6 @@
-import { durationOf, percent } from '../../../base/text.ts';
-import { below, between, chance, createRandom, type Random } from '../../../raft/random.ts';
-import type { NodeId } from '../../../raft/types.ts';
+import { durationOf, percent } from '../../../core/base/text.ts';
+import { below, between, chance, createRandom, type Random } from '../../../core/raft/random.ts';
+import type { NodeId } from '../../../core/raft/types.ts';
 import type { ClientRequest } from './clients.ts';
 import type { Cluster } from './cluster.ts';
 import { othersThan } from './envelope.ts';

@@ -1,4 +1,4 @@
-import { listed, oneLine } from '../../../base/text.ts';
+import { listed, oneLine } from '../../../core/base/text.ts';
 import { NotReached } from '../director.ts';
 import { PlayEnded } from '../exam-play.ts';
 import { explainUnknownName, findUnknown, hasEntryList, hasNumbers, type Unknown } from '../message-fields.ts';

@@ -1,5 +1,5 @@
-import { shown } from '../../../base/text.ts';
-import type { NodeId } from '../../../raft/types.ts';
+import { shown } from '../../../core/base/text.ts';
+import type { NodeId } from '../../../core/raft/types.ts';
 import { quoted } from '../program/protocol.ts';
 import { parseWrite } from '../program/service-data.ts';
 import { snapshotIn, type Step, type StepOutput } from '../program/step.ts';

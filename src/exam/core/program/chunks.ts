@@ -1,4 +1,4 @@
-import { isRecord } from '../../../base/guards.ts';
+import { isRecord } from '../../../core/base/guards.ts';
 import type { Send } from './step.ts';
 
 /** The field `done` of Figure 13, at any depth of a message. */

@@ -1,7 +1,7 @@
 import * as v from 'valibot';
-import { isRecord } from '../../../base/guards.ts';
-import { listed } from '../../../base/text.ts';
-import { type FieldName, fieldNames } from '../../../check/traces/field-names.ts';
+import { isRecord } from '../../../core/base/guards.ts';
+import { listed } from '../../../core/base/text.ts';
+import { type FieldName, fieldNames } from '../../../core/check/traces/field-names.ts';
 import { type Layout, layoutByNames, type OwnField, readOwnField } from './layout.ts';
 import { quoted } from './protocol.ts';
 

@@ -1,4 +1,4 @@
-import { isRecord } from '../../../base/guards.ts';
+import { isRecord } from '../../../core/base/guards.ts';
 
 /** An argument of `console.log` on one line. It reads like JSON, but shows what JSON hides: Set, Map, undefined and NaN. */
 export function formatPrinted(value: unknown): string {

@@ -1,4 +1,4 @@
-import type { Entry, LogPlace, NodeId } from '../../../raft/types.ts';
+import type { Entry, LogPlace, NodeId } from '../../../core/raft/types.ts';
 import { endOf, holds, type Log, type NodeState, termAt } from './node-state.ts';
 import { isAccepted, type RpcOf } from './rpc.ts';
 import { rpcIn, type Send, snapshotIn, type Step } from './step.ts';

@@ -1,5 +1,5 @@
 import * as v from 'valibot';
-import { type FieldName, fieldNames } from '../../../check/traces/field-names.ts';
+import { type FieldName, fieldNames } from '../../../core/check/traces/field-names.ts';
 
 // How a program writes its messages, as far as their names do not say it. The folder `inference` finds it out.
 

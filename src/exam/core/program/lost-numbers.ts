@@ -1,5 +1,5 @@
-import { isRecord } from '../../../base/guards.ts';
-import { fieldNames } from '../../../check/traces/field-names.ts';
+import { isRecord } from '../../../core/base/guards.ts';
+import { fieldNames } from '../../../core/check/traces/field-names.ts';
 
 const numberFields = [
   'term',

@@ -1,5 +1,5 @@
-import { isRecord } from '../../../base/guards.ts';
-import type { Entry, LogPlace, NodeId } from '../../../raft/types.ts';
+import { isRecord } from '../../../core/base/guards.ts';
+import type { Entry, LogPlace, NodeId } from '../../../core/raft/types.ts';
 import type { Dialect } from './dialect.ts';
 import { ProgramError, quoted } from './protocol.ts';
 import { indexOf, logStart, placeOf, readEntries, wholeOf } from './rpc.ts';

@@ -1,5 +1,5 @@
-import { isRecord } from '../../../base/guards.ts';
-import type { NodeId } from '../../../raft/types.ts';
+import { isRecord } from '../../../core/base/guards.ts';
+import type { NodeId } from '../../../core/raft/types.ts';
 import { isAccepted, type Rpc } from './rpc.ts';
 import type { Send } from './step.ts';
 

@@ -1,15 +1,15 @@
-import { isRecord } from '../../../base/guards.ts';
-import { oneLine, pluralize } from '../../../base/text.ts';
-import { injectedWriteError } from '../../../host/simulated/disk-faults.ts';
-import { Inbox } from '../../../host/simulated/inbox.ts';
-import { Outbox } from '../../../host/simulated/outbox.ts';
-import type { Envelope } from '../../../host/ports.ts';
-import { createRandom, nextUint32 } from '../../../raft/random.ts';
-import type { NodeId } from '../../../raft/types.ts';
-import type { NodeSurroundings, SimulatedNode } from '../../../sim/simulator.ts';
-import type { EventBody } from '../../../timeline/events/event.ts';
-import type { Action } from '../../../timeline/run/action.ts';
-import { linkKey } from '../../../timeline/run/links.ts';
+import { isRecord } from '../../../core/base/guards.ts';
+import { oneLine, pluralize } from '../../../core/base/text.ts';
+import { injectedWriteError } from '../../../core/driver/simulated/disk-faults.ts';
+import { Inbox } from '../../../core/driver/simulated/inbox.ts';
+import { Outbox } from '../../../core/driver/simulated/outbox.ts';
+import type { Envelope } from '../../../core/driver/ports.ts';
+import { createRandom, nextUint32 } from '../../../core/raft/random.ts';
+import type { NodeId } from '../../../core/raft/types.ts';
+import type { NodeSurroundings, SimulatedNode } from '../../../core/sim/simulator.ts';
+import type { EventBody } from '../../../core/timeline/events/event.ts';
+import type { Action } from '../../../core/timeline/run/action.ts';
+import { linkKey } from '../../../core/timeline/run/links.ts';
 import {
   changeWorld,
   clockReading,
@@ -17,7 +17,7 @@ import {
   type NodeClock,
   trueClock,
   type World,
-} from '../../../timeline/run/world.ts';
+} from '../../../core/timeline/run/world.ts';
 import type { Dialect } from './dialect.ts';
 import { findFailingSave, withoutLostLead } from './failing-save.ts';
 import { inferState, withReport } from './infer-state.ts';

@@ -1,7 +1,7 @@
 import type { Clues } from '../rules/clues.ts';
-import { isRecord } from '../../../base/guards.ts';
-import { countOf, oneLine } from '../../../base/text.ts';
-import type { NodeId } from '../../../raft/types.ts';
+import { isRecord } from '../../../core/base/guards.ts';
+import { countOf, oneLine } from '../../../core/base/text.ts';
+import type { NodeId } from '../../../core/raft/types.ts';
 
 // The step protocol of docs/reference/exam-protocol.md: one line in, one line out.
 

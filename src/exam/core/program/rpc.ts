@@ -1,7 +1,7 @@
-import { isRecord } from '../../../base/guards.ts';
-import { oneLine } from '../../../base/text.ts';
-import { configurationOf, type Entry, type LogPlace } from '../../../raft/types.ts';
-import type { AnyMessage } from '../../../timeline/events/event.ts';
+import { isRecord } from '../../../core/base/guards.ts';
+import { oneLine } from '../../../core/base/text.ts';
+import { configurationOf, type Entry, type LogPlace } from '../../../core/raft/types.ts';
+import type { AnyMessage } from '../../../core/timeline/events/event.ts';
 import type { Dialect, Fields } from './dialect.ts';
 import type { OwnField } from './layout.ts';
 import { nonsense, quoted } from './protocol.ts';

@@ -1,4 +1,4 @@
-import { isRecord } from '../../../base/guards.ts';
+import { isRecord } from '../../../core/base/guards.ts';
 
 /** Finds places in the files of a script, such as `raft.ts:12`. */
 export interface ScriptPlaces {

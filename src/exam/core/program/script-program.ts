@@ -1,9 +1,9 @@
 import type { Slip } from '../rules/clues.ts';
-import { errorMessage } from '../../../base/errors.ts';
-import { isRecord } from '../../../base/guards.ts';
-import { countOf, listed, oneLine } from '../../../base/text.ts';
-import { createRandom, nextUint32 } from '../../../raft/random.ts';
-import type { NodeId } from '../../../raft/types.ts';
+import { errorMessage } from '../../../core/base/errors.ts';
+import { isRecord } from '../../../core/base/guards.ts';
+import { countOf, listed, oneLine } from '../../../core/base/text.ts';
+import { createRandom, nextUint32 } from '../../../core/raft/random.ts';
+import type { NodeId } from '../../../core/raft/types.ts';
 import { MAX_EFFECTS, type Program, ProgramError, type ProgramInput, type ProgramOutput } from './protocol.ts';
 import { formatPrinted } from './format-printed.ts';
 import { findLostNumber } from './lost-numbers.ts';

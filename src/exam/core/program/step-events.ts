@@ -1,6 +1,6 @@
-import { majorityOf } from '../../../base/majority.ts';
-import { configurationOf, type Entry, type NodeId } from '../../../raft/types.ts';
-import type { EventBody } from '../../../timeline/events/event.ts';
+import { majorityOf } from '../../../core/base/majority.ts';
+import { configurationOf, type Entry, type NodeId } from '../../../core/raft/types.ts';
+import type { EventBody } from '../../../core/timeline/events/event.ts';
 import { endOf, entryAt, firstState, holds, type Log, type NodeState } from './node-state.ts';
 import { commandIn } from './rpc.ts';
 import { commandOfSnapshot, parseWrite } from './service-data.ts';

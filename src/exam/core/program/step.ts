@@ -1,4 +1,4 @@
-import type { NodeId } from '../../../raft/types.ts';
+import type { NodeId } from '../../../core/raft/types.ts';
 import type { NodeState } from './node-state.ts';
 import type { EncodingFlaw, Located, Proposed, ServiceStatus } from './protocol.ts';
 import { nameRpc, type Rpc } from './rpc.ts';

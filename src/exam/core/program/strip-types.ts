@@ -1,7 +1,7 @@
 import { transform } from 'sucrase';
-import { errorMessage } from '../../../base/errors.ts';
-import { isRecord } from '../../../base/guards.ts';
-import { oneLine } from '../../../base/text.ts';
+import { errorMessage } from '../../../core/base/errors.ts';
+import { isRecord } from '../../../core/base/guards.ts';
+import { oneLine } from '../../../core/base/text.ts';
 
 /** `place` is the file and the line: `raft.ts:12`. */
 export interface CompileError {

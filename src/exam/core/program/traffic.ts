@@ -1,4 +1,4 @@
-import { countOf } from '../../../base/text.ts';
+import { countOf } from '../../../core/base/text.ts';
 import { ProgramError } from './protocol.ts';
 import { sendsOf, type Step } from './step.ts';
 

@@ -1,4 +1,4 @@
-import { pluralize } from '../../../base/text.ts';
+import { pluralize } from '../../../core/base/text.ts';
 import type { Check } from '../checks.ts';
 import type { Gap, Outcome } from '../exam.ts';
 import type { Stage } from '../subject.ts';

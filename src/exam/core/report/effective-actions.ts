@@ -1,8 +1,8 @@
-import type { TimelineEvent } from '../../../timeline/events/event.ts';
-import type { Action } from '../../../timeline/run/action.ts';
-import { linkKey, microseconds } from '../../../timeline/run/links.ts';
-import type { Run } from '../../../timeline/run/run.ts';
-import { changeWorld, initialWorld } from '../../../timeline/run/world.ts';
+import type { TimelineEvent } from '../../../core/timeline/events/event.ts';
+import type { Action } from '../../../core/timeline/run/action.ts';
+import { linkKey, microseconds } from '../../../core/timeline/run/links.ts';
+import type { Run } from '../../../core/timeline/run/run.ts';
+import { changeWorld, initialWorld } from '../../../core/timeline/run/world.ts';
 
 interface Flight {
   readonly from: string;

@@ -1,6 +1,6 @@
-import { listed } from '../../../base/text.ts';
-import type { NodeId } from '../../../raft/types.ts';
-import { entryRange } from '../../../timeline/describe/words.ts';
+import { listed } from '../../../core/base/text.ts';
+import type { NodeId } from '../../../core/raft/types.ts';
+import { entryRange } from '../../../core/timeline/describe/words.ts';
 
 /** A sentence of a report whose subjects can be joined with those of the next one: "n2 and n3 store entry 1". */
 export interface Sentence {

@@ -1,4 +1,4 @@
-import type { TimelineEvent } from '../../../timeline/events/event.ts';
+import type { TimelineEvent } from '../../../core/timeline/events/event.ts';
 import { describeInput, type Step } from '../program/step.ts';
 import type { Finding } from '../rules/exam-rules.ts';
 import type { Sentence } from './sentences.ts';

@@ -1,7 +1,7 @@
 // Some mistakes break a rule whose usual cause is in other code. The earlier steps of the play point to them, but prove
 // nothing. So the report names what was seen, and keeps the usual cause as the other possibility.
 
-import { listed } from '../../../base/text.ts';
+import { listed } from '../../../core/base/text.ts';
 import { endOf } from '../program/node-state.ts';
 import { rpcIn, sendsOf, snapshotIn, type Step } from '../program/step.ts';
 import { type ExamRuleId, examRules, type Finding } from './exam-rules.ts';

@@ -1,5 +1,5 @@
-import { listed, shown } from '../../../base/text.ts';
-import type { NodeId } from '../../../raft/types.ts';
+import { listed, shown } from '../../../core/base/text.ts';
+import type { NodeId } from '../../../core/raft/types.ts';
 import { endOf, termAt } from '../program/node-state.ts';
 import { quoted } from '../program/protocol.ts';
 import type { RpcOf } from '../program/rpc.ts';

@@ -1,4 +1,4 @@
-import type { Entry, NodeId } from '../../../raft/types.ts';
+import type { Entry, NodeId } from '../../../core/raft/types.ts';
 import { entryAt, type Log } from '../program/node-state.ts';
 import { commandIn } from '../program/rpc.ts';
 import { sendsOf, type Step } from '../program/step.ts';

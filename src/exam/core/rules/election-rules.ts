@@ -1,5 +1,5 @@
-import { capitalize, listed, pluralize } from '../../../base/text.ts';
-import type { LogPlace, NodeId } from '../../../raft/types.ts';
+import { capitalize, listed, pluralize } from '../../../core/base/text.ts';
+import type { LogPlace, NodeId } from '../../../core/raft/types.ts';
 import { endOf } from '../program/node-state.ts';
 import { nameRpc, type Rpc, type RpcOf } from '../program/rpc.ts';
 import { rpcIn, type Send, sendsOf } from '../program/step.ts';

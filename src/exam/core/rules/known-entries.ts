@@ -1,5 +1,5 @@
-import { majorityOf } from '../../../base/majority.ts';
-import type { Entry, LogPlace, NodeId } from '../../../raft/types.ts';
+import { majorityOf } from '../../../core/base/majority.ts';
+import type { Entry, LogPlace, NodeId } from '../../../core/raft/types.ts';
 import { commandIn } from '../program/rpc.ts';
 
 /** An entry that some node has shown. An index and a term name one entry, so all logs are paths in one tree (§5.3). */

@@ -1,4 +1,4 @@
-import { fieldNames } from '../../../check/traces/field-names.ts';
+import { fieldNames } from '../../../core/check/traces/field-names.ts';
 import type { EncodingFlaw, Located } from '../program/protocol.ts';
 import type { Step } from '../program/step.ts';
 import { inSentences } from './clues.ts';

@@ -1,4 +1,4 @@
-import type { LogPlace } from '../../../raft/types.ts';
+import type { LogPlace } from '../../../core/raft/types.ts';
 import { holds, type Log, termAt } from '../program/node-state.ts';
 import { commandIn } from '../program/rpc.ts';
 import { sendsOf } from '../program/step.ts';

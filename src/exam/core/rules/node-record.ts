@@ -1,5 +1,5 @@
 import { inSentences } from './clues.ts';
-import type { LogPlace, NodeId } from '../../../raft/types.ts';
+import type { LogPlace, NodeId } from '../../../core/raft/types.ts';
 import { type DrawnState, entryAt } from '../program/node-state.ts';
 import type { Rpc } from '../program/rpc.ts';
 import type { Step } from '../program/step.ts';

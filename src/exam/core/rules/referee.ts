@@ -1,4 +1,4 @@
-import type { NodeId } from '../../../raft/types.ts';
+import type { NodeId } from '../../../core/raft/types.ts';
 import type { DrawnState } from '../program/node-state.ts';
 import type { Send, Step, StepOutput } from '../program/step.ts';
 import { noteArrival } from './arrivals.ts';

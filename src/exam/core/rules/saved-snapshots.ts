@@ -1,4 +1,4 @@
-import type { NodeId } from '../../../raft/types.ts';
+import type { NodeId } from '../../../core/raft/types.ts';
 import { rpcIn, snapshotIn, type Step } from '../program/step.ts';
 import type { Finding } from './exam-rules.ts';
 import { withCause } from './usual-cause.ts';

@@ -1,5 +1,5 @@
-import { shown } from '../../../base/text.ts';
-import type { Entry, NodeId } from '../../../raft/types.ts';
+import { shown } from '../../../core/base/text.ts';
+import type { Entry, NodeId } from '../../../core/raft/types.ts';
 import { entryAt, type Log } from '../program/node-state.ts';
 import { commandIn } from '../program/rpc.ts';
 import { parseWrite } from '../program/service-data.ts';

@@ -1,5 +1,5 @@
-import { listed } from '../../../base/text.ts';
-import type { NodeId } from '../../../raft/types.ts';
+import { listed } from '../../../core/base/text.ts';
+import type { NodeId } from '../../../core/raft/types.ts';
 import { endOf } from '../program/node-state.ts';
 import { commandIn, type Rpc } from '../program/rpc.ts';
 import { rpcIn, type Send, sendsOf, type Step } from '../program/step.ts';

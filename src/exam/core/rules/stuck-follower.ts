@@ -1,4 +1,4 @@
-import type { LogPlace, NodeId } from '../../../raft/types.ts';
+import type { LogPlace, NodeId } from '../../../core/raft/types.ts';
 import { termAt } from '../program/node-state.ts';
 import { commandIn, type Rpc } from '../program/rpc.ts';
 import { rpcIn, type Send, sendsOf, snapshotIn, type Step } from '../program/step.ts';

@@ -1,4 +1,4 @@
-import type { NodeId } from '../../../raft/types.ts';
+import type { NodeId } from '../../../core/raft/types.ts';
 import type { Finding } from './exam-rules.ts';
 import { type StepContext, finding, lostInRestart, noteUnsaved, judge } from './node-record.ts';
 import { causedIn, suspectedIn } from './places.ts';

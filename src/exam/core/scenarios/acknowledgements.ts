@@ -4,7 +4,7 @@
 // So the follower gets exactly one message that changes its log. It crashes in a save or right after its answer, and must
 // then name its last entry while it is cut off. `saves-before-it-acknowledges` has the crash in the save of a new entry.
 
-import type { NodeId } from '../../../raft/types.ts';
+import type { NodeId } from '../../../core/raft/types.ts';
 import { type Director, type MessageFilter, NotApplicable } from '../director.ts';
 import { lastIndexIn } from '../program/rpc.ts';
 import type { Send } from '../program/step.ts';

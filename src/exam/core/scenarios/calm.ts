@@ -1,4 +1,4 @@
-import { durationOf } from '../../../base/text.ts';
+import { durationOf } from '../../../core/base/text.ts';
 import type { Director } from '../director.ts';
 import type { Step } from '../program/step.ts';
 import type { Finding } from '../rules/exam-rules.ts';

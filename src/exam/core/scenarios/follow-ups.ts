@@ -1,4 +1,4 @@
-import type { NodeId } from '../../../raft/types.ts';
+import type { NodeId } from '../../../core/raft/types.ts';
 import { type Director, NotReached } from '../director.ts';
 import type { WarningId } from '../rules/exam-rules.ts';
 import { ask, commit, forgetLeader, need, restart, settle } from './moves.ts';

@@ -1,4 +1,4 @@
-import type { NodeId } from '../../../raft/types.ts';
+import type { NodeId } from '../../../core/raft/types.ts';
 import { type Director, type MessageFilter, NotReached } from '../director.ts';
 import { type Send, sendsOf, type Step } from '../program/step.ts';
 import { forgetLeader, is, need, startsElection, until, usesPreVote } from './moves.ts';

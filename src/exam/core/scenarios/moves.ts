@@ -1,5 +1,5 @@
-import { listed } from '../../../base/text.ts';
-import type { NodeId } from '../../../raft/types.ts';
+import { listed } from '../../../core/base/text.ts';
+import type { NodeId } from '../../../core/raft/types.ts';
 import { type Director, type MessageFilter, NotReached } from '../director.ts';
 import { commandIn, lastIndexIn, type Rpc } from '../program/rpc.ts';
 import { sendsOf, type Step } from '../program/step.ts';

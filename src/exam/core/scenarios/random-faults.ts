@@ -1,14 +1,14 @@
-import { isRecord } from '../../../base/guards.ts';
-import { createRandom } from '../../../raft/random.ts';
-import { drawFaultRates, type FaultRates } from '../../../sim/fuzz/draw-config.ts';
-import { drawFaults } from '../../../sim/fuzz/draw-run.ts';
-import { drawInteger, pick, pickSome } from '../../../sim/fuzz/draw.ts';
-import { at, type FaultName } from '../../../sim/fuzz/faults.ts';
-import type { NodeId } from '../../../raft/types.ts';
-import type { TimedAction } from '../../../timeline/run/action.ts';
-import { MAX_DELAY_MS } from '../../../timeline/run/run-schema.ts';
-import { defaultRunConfig, type Run, RUN_VERSION } from '../../../timeline/run/run.ts';
-import { nodeIds } from '../../../timeline/run/world.ts';
+import { isRecord } from '../../../core/base/guards.ts';
+import { createRandom } from '../../../core/raft/random.ts';
+import { drawFaultRates, type FaultRates } from '../../../core/sim/fuzz/draw-config.ts';
+import { drawFaults } from '../../../core/sim/fuzz/draw-run.ts';
+import { drawInteger, pick, pickSome } from '../../../core/sim/fuzz/draw.ts';
+import { at, type FaultName } from '../../../core/sim/fuzz/faults.ts';
+import type { NodeId } from '../../../core/raft/types.ts';
+import type { TimedAction } from '../../../core/timeline/run/action.ts';
+import { MAX_DELAY_MS } from '../../../core/timeline/run/run-schema.ts';
+import { defaultRunConfig, type Run, RUN_VERSION } from '../../../core/timeline/run/run.ts';
+import { nodeIds } from '../../../core/timeline/run/world.ts';
 import { MAX_LATENCY_MS, type Subject } from '../subject.ts';
 
 const anyProgram: readonly FaultName[] = [

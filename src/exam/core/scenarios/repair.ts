@@ -1,5 +1,5 @@
-import { majorityOf } from '../../../base/majority.ts';
-import type { NodeId } from '../../../raft/types.ts';
+import { majorityOf } from '../../../core/base/majority.ts';
+import type { NodeId } from '../../../core/raft/types.ts';
 import type { Director } from '../director.ts';
 import { endOf } from '../program/node-state.ts';
 import { lastIndexIn, type Rpc } from '../program/rpc.ts';

@@ -4,7 +4,7 @@
 // n1 promises its vote, to n2 or as the winner to itself. Then a late refusal arrives, or n1 crashes while it enters a
 // later term. Then a rival, n4 or n5, asks for the vote of the first term.
 
-import type { NodeId } from '../../../raft/types.ts';
+import type { NodeId } from '../../../core/raft/types.ts';
 import { type Director, type MessageFilter, NotApplicable } from '../director.ts';
 import { endOf } from '../program/node-state.ts';
 import { isAccepted } from '../program/rpc.ts';

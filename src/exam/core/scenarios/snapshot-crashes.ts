@@ -1,7 +1,7 @@
 // A snapshot and the log after it belong together. If a node saves them one after the other, a crash in the second save
 // leaves a disk that has entries twice or not at all. That shows when the restarted node names its last entry, or applies one.
 
-import type { NodeId } from '../../../raft/types.ts';
+import type { NodeId } from '../../../core/raft/types.ts';
 import { type Director, NotApplicable } from '../director.ts';
 import { rpcIn, snapshotIn, type Step } from '../program/step.ts';
 import { atRestart, type Situation } from '../situations/situation.ts';

@@ -1,4 +1,4 @@
-import type { NodeId } from '../../../raft/types.ts';
+import type { NodeId } from '../../../core/raft/types.ts';
 import type { Director, MessageFilter } from '../director.ts';
 import { doneIn } from '../program/chunks.ts';
 import { lastIndexIn } from '../program/rpc.ts';

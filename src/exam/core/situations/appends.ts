@@ -1,4 +1,4 @@
-import type { LogPlace } from '../../../raft/types.ts';
+import type { LogPlace } from '../../../core/raft/types.ts';
 import { endOf, entryAt, holds } from '../program/node-state.ts';
 import { lastIndexIn } from '../program/rpc.ts';
 import { findConflict, fits, lastOf, logOf } from './logs.ts';

@@ -1,4 +1,4 @@
-import type { LogPlace } from '../../../raft/types.ts';
+import type { LogPlace } from '../../../core/raft/types.ts';
 import { entryAt } from '../program/node-state.ts';
 import { lastIndexIn } from '../program/rpc.ts';
 import type { Step } from '../program/step.ts';

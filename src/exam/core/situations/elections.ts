@@ -1,4 +1,4 @@
-import type { NodeId } from '../../../raft/types.ts';
+import type { NodeId } from '../../../core/raft/types.ts';
 import { holds } from '../program/node-state.ts';
 import { fits, lastOf, logOf } from './logs.ts';
 import { atDelivery, type Context, deliveriesIn, type Delivery, sentIn, type Situation } from './situation.ts';

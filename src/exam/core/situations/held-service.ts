@@ -1,4 +1,4 @@
-import type { NodeId } from '../../../raft/types.ts';
+import type { NodeId } from '../../../core/raft/types.ts';
 import { snapshotIn } from '../program/step.ts';
 import { commitToldTo, lastOf } from './logs.ts';
 import { atDelivery, atRestart, atStep, type Context, deliveriesIn } from './situation.ts';

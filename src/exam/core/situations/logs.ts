@@ -1,4 +1,4 @@
-import type { LogPlace, NodeId } from '../../../raft/types.ts';
+import type { LogPlace, NodeId } from '../../../core/raft/types.ts';
 import { doneIn } from '../program/chunks.ts';
 import { compacted, endingAt, withAppend } from '../program/infer-state.ts';
 import { endOf, firstState, holds, type Log, termAt } from '../program/node-state.ts';

@@ -1,4 +1,4 @@
-import type { NodeId } from '../../../raft/types.ts';
+import type { NodeId } from '../../../core/raft/types.ts';
 import { endOf } from '../program/node-state.ts';
 import { lastIndexIn } from '../program/rpc.ts';
 import { rpcIn, type Step } from '../program/step.ts';

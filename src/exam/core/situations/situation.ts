@@ -1,5 +1,5 @@
-import { majorityOf } from '../../../base/majority.ts';
-import type { NodeId } from '../../../raft/types.ts';
+import { majorityOf } from '../../../core/base/majority.ts';
+import type { NodeId } from '../../../core/raft/types.ts';
 import { firstState, type NodeState } from '../program/node-state.ts';
 import type { Rpc, RpcOf } from '../program/rpc.ts';
 import { type Send, sendsOf, type Step } from '../program/step.ts';

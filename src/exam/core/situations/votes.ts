@@ -1,4 +1,4 @@
-import type { NodeId } from '../../../raft/types.ts';
+import type { NodeId } from '../../../core/raft/types.ts';
 import type { Step } from '../program/step.ts';
 import { isNewer } from '../rules/known-entries.ts';
 import { lastOf } from './logs.ts';

@@ -1,4 +1,4 @@
-import { listed } from '../../../base/text.ts';
+import { listed } from '../../../core/base/text.ts';
 import type { FileNames } from '../../core/go-lab/go-stacks.ts';
 import type { Needs } from './lab-sources.ts';
 

@@ -1,7 +1,7 @@
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { basename, dirname, join, relative, resolve } from 'node:path';
-import { listed } from '../../../base/text.ts';
-import { describeReadError } from '../../../server/system/system-errors.ts';
+import { listed } from '../../../core/base/text.ts';
+import { describeReadError } from '../../../adapter/server/system/system-errors.ts';
 import { BuildError, nameOf } from '../script-file.ts';
 import { codeOf, importsOf } from './go-text.ts';
 

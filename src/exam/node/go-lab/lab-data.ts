@@ -1,6 +1,6 @@
 import { type Dirent, readdirSync, readFileSync, statSync } from 'node:fs';
 import { join, posix } from 'node:path';
-import { describeReadError } from '../../../server/system/system-errors.ts';
+import { describeReadError } from '../../../adapter/server/system/system-errors.ts';
 import { BuildError, nameOf } from '../script-file.ts';
 
 const MAX_FILE_BYTES = 256 * 1024;

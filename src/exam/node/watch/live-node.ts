@@ -1,4 +1,4 @@
-import type { NodeId } from '../../../raft/types.ts';
+import type { NodeId } from '../../../core/raft/types.ts';
 import { NodeProcesses } from '../node-processes.ts';
 import type { Launch } from '../run-exam.ts';
 import { faultOfThread, START_FACTOR, startThread, watchSteps } from '../step-limits.ts';

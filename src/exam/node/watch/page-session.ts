@@ -1,6 +1,6 @@
-import { errorMessage } from '../../../base/errors.ts';
+import { errorMessage } from '../../../core/base/errors.ts';
 import type { WatchMessage, WatchRequest } from '../../core/watch-protocol.ts';
-import type { NodeId } from '../../../raft/types.ts';
+import type { NodeId } from '../../../core/raft/types.ts';
 import type { LiveNode } from './live-node.ts';
 import type { WatchedExam } from './watched-exam.ts';
 

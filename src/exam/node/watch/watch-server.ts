@@ -1,6 +1,6 @@
 import type { IncomingMessage } from 'node:http';
 import { type WebSocket, WebSocketServer } from 'ws';
-import { WATCH_PAGE_MARK } from '../../../attach/served-page-mark.ts';
+import { WATCH_PAGE_MARK } from '../../../adapter/protocol/served-page-mark.ts';
 import { MAX_STEP_LENGTH } from '../../core/program/protocol.ts';
 import {
   parseWatchJson,
@@ -9,8 +9,8 @@ import {
   watchRequestSchema,
   WRONG_TOKEN_CODE,
 } from '../../core/watch-protocol.ts';
-import { matchesToken } from '../../../server/config/token.ts';
-import { TokenPage } from '../../../server/api/token-page.ts';
+import { matchesToken } from '../../../adapter/server/config/token.ts';
+import { TokenPage } from '../../../adapter/server/api/token-page.ts';
 import { PageSession } from './page-session.ts';
 import type { WatchedExam } from './watched-exam.ts';
 

@@ -1,10 +1,10 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { errorMessage } from '../../../base/errors.ts';
-import { shown } from '../../../base/text.ts';
+import { errorMessage } from '../../../core/base/errors.ts';
+import { shown } from '../../../core/base/text.ts';
 import type { ExamEvent, ExamOptions, Outcome } from '../../core/exam.ts';
 import type { GoBinary } from '../../core/go-lab/go-program.ts';
 import { type WatchUpdate, withUpdate } from '../../core/watch-protocol.ts';
-import type { NodeId } from '../../../raft/types.ts';
+import type { NodeId } from '../../../core/raft/types.ts';
 import type { DiskProgram, ProgramFiles } from '../disk-program.ts';
 import { runExam } from '../run-exam.ts';
 import { nameOf } from '../script-file.ts';

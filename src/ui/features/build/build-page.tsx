@@ -1,4 +1,4 @@
-import { WATCH_PAGE_MARK } from '../../../attach/served-page-mark.ts';
+import { WATCH_PAGE_MARK } from '../../../adapter/protocol/served-page-mark.ts';
 import { lazyPart } from '../../state/lazy-part.tsx';
 
 const EditorPage = lazyPart('The editor', async () => (await import('./editor-page.tsx')).EditorPage);

@@ -1,5 +1,5 @@
 import { createStore, type StoreApi } from 'zustand/vanilla';
-import { errorMessage } from '../../../base/errors.ts';
+import { errorMessage } from '../../../core/base/errors.ts';
 import type { Examiner } from '../../../exam/browser/examiner.ts';
 import type { Outcome } from '../../../exam/core/exam.ts';
 import type { Picture } from '../../../exam/core/report/picture.ts';

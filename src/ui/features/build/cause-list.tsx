@@ -1,5 +1,5 @@
 import { useStore } from 'zustand';
-import { capitalize, pluralize } from '../../../base/text.ts';
+import { capitalize, pluralize } from '../../../core/base/text.ts';
 import { groupByCause } from '../../../exam/core/report/causes.ts';
 import type { BuildSession } from './build-session.ts';
 import { aimedAt } from './exam-state.ts';

@@ -1,6 +1,6 @@
 import { Download } from 'lucide-react';
 import { useState } from 'react';
-import { pluralize } from '../../../base/text.ts';
+import { pluralize } from '../../../core/base/text.ts';
 import type { Gap } from '../../../exam/core/exam.ts';
 import { examRules } from '../../../exam/core/rules/exam-rules.ts';
 import { Button } from '../../widgets/button.tsx';

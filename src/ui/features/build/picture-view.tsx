@@ -1,7 +1,7 @@
 import { GitBranch, Pause, Play, StepBack, StepForward } from 'lucide-react';
 import { Tabs } from 'radix-ui';
 import { useCallback, useEffect, useMemo, useRef } from 'react';
-import { secondsOf } from '../../../base/text.ts';
+import { secondsOf } from '../../../core/base/text.ts';
 import type { FailureStep } from '../../../exam/core/report/failure-steps.ts';
 import type { Picture } from '../../../exam/core/report/picture.ts';
 import {

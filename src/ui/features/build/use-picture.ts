@@ -1,5 +1,5 @@
 import { useEffect, useState } from 'react';
-import { readOpenedFile } from '../../../cluster/files/open-file.ts';
+import { readOpenedFile } from '../../../play/control/files/open-file.ts';
 import type { Picture } from '../../../exam/core/report/picture.ts';
 import { useActions, useScheduler } from '../../state/hooks.ts';
 import { type WiredPlayground, wirePlayground } from '../../state/playground.ts';

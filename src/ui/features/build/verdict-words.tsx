@@ -1,4 +1,4 @@
-import { capitalize } from '../../../base/text.ts';
+import { capitalize } from '../../../core/base/text.ts';
 import { examRules, type ResultKind } from '../../../exam/core/rules/exam-rules.ts';
 import { hasPaperRule } from '../../../exam/core/rules/paper-rules.ts';
 import { Source } from './source.tsx';

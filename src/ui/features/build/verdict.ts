@@ -1,4 +1,4 @@
-import { capitalize, listed, pluralize } from '../../../base/text.ts';
+import { capitalize, listed, pluralize } from '../../../core/base/text.ts';
 import { type Check, checks as allChecks } from '../../../exam/core/checks.ts';
 import type { Outcome } from '../../../exam/core/exam.ts';
 import { groupByCause } from '../../../exam/core/report/causes.ts';

@@ -1,7 +1,7 @@
 import { History } from 'lucide-react';
 import { DropdownMenu } from 'radix-ui';
 import { useStore } from 'zustand';
-import { pluralize } from '../../../base/text.ts';
+import { pluralize } from '../../../core/base/text.ts';
 import { useActions } from '../../state/hooks.ts';
 import { IconButton } from '../../widgets/button.tsx';
 import { drafts, replaceDraft, restoreVersion, startOver } from './drafts.ts';

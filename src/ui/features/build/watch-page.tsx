@@ -1,5 +1,5 @@
 import { useEffect, useState } from 'react';
-import { errorMessage } from '../../../base/errors.ts';
+import { errorMessage } from '../../../core/base/errors.ts';
 import { connectWatchExaminer } from '../../../exam/browser/watch-examiner.ts';
 import { Button } from '../../widgets/button.tsx';
 import { BuildSession } from './build-session.ts';

@@ -1,15 +1,15 @@
 import { ArrowRight, Pin } from 'lucide-react';
 import { useMemo } from 'react';
-import { compareViews, type NodeChanges } from '../../../timeline/analysis/changes.ts';
-import { describeActionOnScreen } from '../../../narration/names/event-words.ts';
-import { describeBriefly } from '../../../timeline/describe/name-action.ts';
-import { initialView } from '../../../timeline/view/fold.ts';
-import { termColor, type TermHues } from '../../../timeline/view/term-hues.ts';
-import type { View } from '../../../timeline/view/view.ts';
+import { compareViews, type NodeChanges } from '../../../core/timeline/analysis/changes.ts';
+import { describeActionOnScreen } from '../../../play/narration/names/event-words.ts';
+import { describeBriefly } from '../../../core/timeline/describe/name-action.ts';
+import { initialView } from '../../../core/timeline/view/fold.ts';
+import { termColor, type TermHues } from '../../../core/timeline/view/term-hues.ts';
+import type { View } from '../../../core/timeline/view/view.ts';
 import { useActions, usePlayground, usePlaygroundStore } from '../../state/hooks.ts';
 import type { Playground } from '../../state/store.ts';
 import { Button } from '../../widgets/button.tsx';
-import { capitalize, countOf, secondsOf } from '../../../base/text.ts';
+import { capitalize, countOf, secondsOf } from '../../../core/base/text.ts';
 import './changes.css';
 
 /** The most actions that are listed. */

@@ -10,13 +10,13 @@ import {
   X,
 } from 'lucide-react';
 import { memo } from 'react';
-import { invariantCatalog } from '../../../check/invariants/invariant-catalog.ts';
-import type { RunChecker, RunReport } from '../../../check/run-checker.ts';
+import { invariantCatalog } from '../../../core/check/invariants/invariant-catalog.ts';
+import type { RunChecker, RunReport } from '../../../core/check/run-checker.ts';
 import { useActions, usePlayground } from '../../state/hooks.ts';
 import { Button } from '../../widgets/button.tsx';
 import { ExplainedText } from '../../widgets/explained-text.tsx';
 import { ClientEvidence, ExamEvidence, LaterViolations, ViolationEvidence } from './violation-evidence.tsx';
-import { countOf, pluralize, secondsOf } from '../../../base/text.ts';
+import { countOf, pluralize, secondsOf } from '../../../core/base/text.ts';
 import { useRunMonitor } from '../../state/runs/use-run-monitor.ts';
 import { ruleTitles } from './rule-titles.ts';
 import './checks.css';

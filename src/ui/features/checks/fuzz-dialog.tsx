@@ -1,9 +1,9 @@
 import { type SyntheticEvent, useEffect, useState } from 'react';
 import { useStore } from 'zustand';
-import type { Counterexample } from '../../../cluster/jobs/fuzz-in-worker.ts';
-import { sabotageCatalog } from '../../../raft/sabotage.ts';
-import { type SabotageName, sabotageNames } from '../../../raft/rules.ts';
-import { MAX_SEED } from '../../../timeline/run/run.ts';
+import type { Counterexample } from '../../../play/control/jobs/fuzz-in-worker.ts';
+import { sabotageCatalog } from '../../../core/raft/sabotage.ts';
+import { type SabotageName, sabotageNames } from '../../../core/raft/rules.ts';
+import { MAX_SEED } from '../../../core/timeline/run/run.ts';
 import { ModalDialog } from '../../widgets/modal-dialog.tsx';
 import { NumberField, numbersOf } from '../../widgets/number-field.tsx';
 import { useActions, useControl, usePlayground, useShown } from '../../state/hooks.ts';
@@ -12,7 +12,7 @@ import { type Choice, Select } from '../../widgets/select.tsx';
 import { type FuzzSession, fuzzStore, replayCounterexample, startFuzzing, stopFuzzing } from './fuzz-session.ts';
 import { describeReduction, describeTotals } from './fuzz-words.ts';
 import { ruleTitles } from './rule-titles.ts';
-import { capitalize } from '../../../base/text.ts';
+import { capitalize } from '../../../core/base/text.ts';
 import './fuzz.css';
 
 /** More nodes make a run slower than it is worth. */

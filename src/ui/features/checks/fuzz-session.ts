@@ -1,12 +1,12 @@
 import { createStore } from 'zustand/vanilla';
-import { errorMessage } from '../../../base/errors.ts';
-import type { RunControl } from '../../../cluster/cluster-control.ts';
+import { errorMessage } from '../../../core/base/errors.ts';
+import type { RunControl } from '../../../play/control/cluster-control.ts';
 import {
   type Counterexample,
   fuzzInWorker,
   type FuzzSettings,
   type FuzzTotals,
-} from '../../../cluster/jobs/fuzz-in-worker.ts';
+} from '../../../play/control/jobs/fuzz-in-worker.ts';
 import type { PlaygroundActions } from '../../state/store.ts';
 
 /** The state of the fuzzer, which runs on while the dialog is closed. */

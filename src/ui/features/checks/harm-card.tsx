@@ -1,8 +1,8 @@
 import { ChevronLeft, ChevronRight, List, ShieldCheck, ShieldX, Unlink } from 'lucide-react';
-import { secondsOf } from '../../../base/text.ts';
+import { secondsOf } from '../../../core/base/text.ts';
 import type { HarmScript } from '../../../learn/harm/script.ts';
 import { harmScripts } from '../../../learn/harm/scripts.ts';
-import { sabotageCatalog } from '../../../raft/sabotage.ts';
+import { sabotageCatalog } from '../../../core/raft/sabotage.ts';
 import { useActions, usePlayground, usePlaygroundStore } from '../../state/hooks.ts';
 import { chosenSpeedOf } from '../../state/playback.ts';
 import { showHarm } from '../../state/runs/show-harm.ts';

@@ -1,9 +1,9 @@
-import { durationOf, pluralize, shown } from '../../../base/text.ts';
-import type { AppliedEntry, ClientRequest, Harm, RunResult, Stall } from '../../../check/harm/harm.ts';
-import type { OperationResult } from '../../../kv/command.ts';
-import { assertUnreachable } from '../../../raft/types.ts';
-import { describeResult } from '../../../timeline/describe/describe-message.ts';
-import { chipLabel } from '../../../narration/names/followed-writes.ts';
+import { durationOf, pluralize, shown } from '../../../core/base/text.ts';
+import type { AppliedEntry, ClientRequest, Harm, RunResult, Stall } from '../../../core/check/harm/harm.ts';
+import type { OperationResult } from '../../../core/kv/command.ts';
+import { assertUnreachable } from '../../../core/raft/types.ts';
+import { describeResult } from '../../../core/timeline/describe/describe-message.ts';
+import { chipLabel } from '../../../play/narration/names/followed-writes.ts';
 
 /** A few words, and the facts behind them. */
 export interface HarmWords {

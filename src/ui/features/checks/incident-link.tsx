@@ -1,5 +1,5 @@
 import { findIncidentOfSabotage } from '../../../learn/incident-links.ts';
-import type { SabotageName } from '../../../raft/rules.ts';
+import type { SabotageName } from '../../../core/raft/rules.ts';
 import { openChapter } from '../../state/places.ts';
 import { Button } from '../../widgets/button.tsx';
 

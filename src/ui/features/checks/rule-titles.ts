@@ -1,4 +1,4 @@
-import type { SabotageName } from '../../../raft/rules.ts';
+import type { SabotageName } from '../../../core/raft/rules.ts';
 
 /** The bug of each broken rule in a few words, for lists and the header. Commands and files use the name. */
 export const ruleTitles: Readonly<Record<SabotageName, string>> = {

@@ -2,15 +2,15 @@ import { Play } from 'lucide-react';
 import { type SyntheticEvent, useState } from 'react';
 import { hasHarmRun } from '../../../learn/harm/harm-runs.ts';
 import { classicRules } from '../../../learn/harm/scripts.ts';
-import { type SabotageName, sabotageNames } from '../../../raft/rules.ts';
-import { sabotageCatalog, type SabotageNeed } from '../../../raft/sabotage.ts';
+import { type SabotageName, sabotageNames } from '../../../core/raft/rules.ts';
+import { sabotageCatalog, type SabotageNeed } from '../../../core/raft/sabotage.ts';
 import { useActions, usePlayground, usePlaygroundStore } from '../../state/hooks.ts';
 import { showHarm } from '../../state/runs/show-harm.ts';
 import { useReplacingDialog } from '../../state/use-replacing-dialog.ts';
 import { Button } from '../../widgets/button.tsx';
 import { Checkbox } from '../../widgets/checkbox.tsx';
 import { ModalDialog } from '../../widgets/modal-dialog.tsx';
-import { capitalize, pluralize } from '../../../base/text.ts';
+import { capitalize, pluralize } from '../../../core/base/text.ts';
 import { IncidentLink } from './incident-link.tsx';
 import './sabotage-dialog.css';
 

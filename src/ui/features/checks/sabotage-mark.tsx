@@ -1,6 +1,6 @@
 import { Popover } from 'radix-ui';
-import type { SabotageName } from '../../../raft/rules.ts';
-import { sabotageCatalog } from '../../../raft/sabotage.ts';
+import type { SabotageName } from '../../../core/raft/rules.ts';
+import { sabotageCatalog } from '../../../core/raft/sabotage.ts';
 import { keepMovedFocus } from '../../widgets/keep-moved-focus.ts';
 import { ruleTitles } from './rule-titles.ts';
 import './sabotage-mark.css';

@@ -1,5 +1,5 @@
 import { useEffect } from 'react';
-import { invariantCatalog } from '../../../check/invariants/invariant-catalog.ts';
+import { invariantCatalog } from '../../../core/check/invariants/invariant-catalog.ts';
 import { usePlaygroundStore } from '../../state/hooks.ts';
 import { useRunMonitor } from '../../state/runs/use-run-monitor.ts';
 

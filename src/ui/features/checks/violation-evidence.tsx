@@ -1,15 +1,15 @@
 import { Play, ShieldX } from 'lucide-react';
 import type { ReactNode } from 'react';
-import { type EventRef, invariantCatalog, type Violation } from '../../../check/invariants/invariant-catalog.ts';
-import type { RunReport } from '../../../check/run-checker.ts';
-import { hasRun, isSimulated } from '../../../cluster/cluster-control.ts';
-import type { RecordedFailure } from '../../../timeline/describe/recorded-failure.ts';
-import { termColor } from '../../../timeline/view/term-hues.ts';
+import { type EventRef, invariantCatalog, type Violation } from '../../../core/check/invariants/invariant-catalog.ts';
+import type { RunReport } from '../../../core/check/run-checker.ts';
+import { hasRun, isSimulated } from '../../../play/control/cluster-control.ts';
+import type { RecordedFailure } from '../../../core/timeline/describe/recorded-failure.ts';
+import { termColor } from '../../../core/timeline/view/term-hues.ts';
 import { useActions, usePlayground } from '../../state/hooks.ts';
-import { describeOnScreen, OWN_CLIENT } from '../../../narration/names/event-words.ts';
+import { describeOnScreen, OWN_CLIENT } from '../../../play/narration/names/event-words.ts';
 import { Button } from '../../widgets/button.tsx';
 import { ExplainedText } from '../../widgets/explained-text.tsx';
-import { listed, secondsOf } from '../../../base/text.ts';
+import { listed, secondsOf } from '../../../core/base/text.ts';
 import './violation-evidence.css';
 
 /** Shows the promise of an invariant, and the events, nodes and entries that contradict it. */

@@ -1,7 +1,7 @@
 import { ChevronRight } from 'lucide-react';
-import { capitalize } from '../../../base/text.ts';
-import { commandRecords, groupCommands, listMeanings } from '../../../cluster/commands/catalog.ts';
-import type { CommandRecord } from '../../../cluster/commands/command-record.ts';
+import { capitalize } from '../../../core/base/text.ts';
+import { commandRecords, groupCommands, listMeanings } from '../../../play/control/commands/catalog.ts';
+import type { CommandRecord } from '../../../play/control/commands/command-record.ts';
 import { Button } from '../../widgets/button.tsx';
 
 interface CommandHelpProps {

@@ -1,8 +1,8 @@
 import { CornerDownLeft } from 'lucide-react';
 import { type ClipboardEvent, type KeyboardEvent, useEffect, useEffectEvent, useId, useRef } from 'react';
-import { findCommand } from '../../../cluster/commands/catalog.ts';
-import { unformatLines } from '../../../cluster/commands/line-text.ts';
-import { parseBoxLine } from '../../../cluster/commands/typed-line.ts';
+import { findCommand } from '../../../play/control/commands/catalog.ts';
+import { unformatLines } from '../../../play/control/commands/line-text.ts';
+import { parseBoxLine } from '../../../play/control/commands/typed-line.ts';
 import { usePlayground, usePlaygroundStore } from '../../state/hooks.ts';
 import { recallTypedNames } from '../../state/runs/typed-run-memory.ts';
 import type { Playground } from '../../state/store.ts';

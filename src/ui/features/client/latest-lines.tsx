@@ -1,13 +1,13 @@
 import { Activity, Info, TriangleAlert } from 'lucide-react';
 import type { CSSProperties } from 'react';
-import { describeStrandedWrite } from '../../../narration/moment/request-words.ts';
-import { situationOf } from '../../../narration/narrated.ts';
-import { type Load, loadRate } from '../../../timeline/run/load.ts';
+import { describeStrandedWrite } from '../../../play/narration/moment/request-words.ts';
+import { situationOf } from '../../../play/narration/narrated.ts';
+import { type Load, loadRate } from '../../../core/timeline/run/load.ts';
 import { useActions, usePlayground } from '../../state/hooks.ts';
 import { RequestLine } from '../../views/requests/request-line.tsx';
 import { isToldByCaption } from './told-by-caption.ts';
 import type { Answer } from './use-commands.ts';
-import { countOf, percent, pluralize } from '../../../base/text.ts';
+import { countOf, percent, pluralize } from '../../../core/base/text.ts';
 import { Button } from '../../widgets/button.tsx';
 
 /** An answer of this many letters fits in one line on a phone. */

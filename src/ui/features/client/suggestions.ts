@@ -1,11 +1,11 @@
 import { ONLY_WRITES } from '../../../exam/browser/program-limits.ts';
-import { READ_ONLY } from '../../../cluster/cluster-control.ts';
-import { quoteWord } from '../../../cluster/commands/arguments.ts';
-import { completeLine } from '../../../cluster/commands/complete.ts';
-import type { Completion } from '../../../cluster/commands/offers.ts';
-import { defaultLoad } from '../../../timeline/run/load.ts';
-import { leaderOf } from '../../../timeline/view/selectors.ts';
-import type { View } from '../../../timeline/view/view.ts';
+import { READ_ONLY } from '../../../play/control/cluster-control.ts';
+import { quoteWord } from '../../../play/control/commands/arguments.ts';
+import { completeLine } from '../../../play/control/commands/complete.ts';
+import type { Completion } from '../../../play/control/commands/offers.ts';
+import { defaultLoad } from '../../../core/timeline/run/load.ts';
+import { leaderOf } from '../../../core/timeline/view/selectors.ts';
+import type { View } from '../../../core/timeline/view/view.ts';
 import type { Playground } from '../../state/store.ts';
 import {
   actionItem,

@@ -1,16 +1,16 @@
 import { useCallback, useEffect, useRef, useState } from 'react';
-import type { Command } from '../../../cluster/commands/command.ts';
-import { nameOf } from '../../../cluster/commands/print.ts';
-import { runLines } from '../../../cluster/commands/run-lines.ts';
-import { describeOptionInText, parseBoxLine } from '../../../cluster/commands/typed-line.ts';
-import { isSameData } from '../../../timeline/run/world.ts';
+import type { Command } from '../../../play/control/commands/command.ts';
+import { nameOf } from '../../../play/control/commands/print.ts';
+import { runLines } from '../../../play/control/commands/run-lines.ts';
+import { describeOptionInText, parseBoxLine } from '../../../play/control/commands/typed-line.ts';
+import { isSameData } from '../../../core/timeline/run/world.ts';
 import { useActions, useControl, usePlayground, usePlaygroundStore } from '../../state/hooks.ts';
 import { recallTypedNames } from '../../state/runs/typed-run-memory.ts';
 import { chosenSpeedOf } from '../../state/playback.ts';
 import { runOnPage } from '../../state/run-on-page.ts';
 import type { Playground } from '../../state/store.ts';
-import { wasOverwritten } from '../../../timeline/account/request.ts';
-import { errorMessage } from '../../../base/errors.ts';
+import { wasOverwritten } from '../../../core/timeline/account/request.ts';
+import { errorMessage } from '../../../core/base/errors.ts';
 
 /** The answer to a typed line. */
 export interface Answer {

@@ -1,5 +1,5 @@
 import { useRef, useState } from 'react';
-import { parseLineInView } from '../../../cluster/commands/parse.ts';
+import { parseLineInView } from '../../../play/control/commands/parse.ts';
 import { usePlaygroundStore } from '../../state/hooks.ts';
 import { recallTypedNames } from '../../state/runs/typed-run-memory.ts';
 import { type Suggestion, suggestCompletions, suggestStarters } from './suggestions.ts';

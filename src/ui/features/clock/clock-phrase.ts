@@ -1,7 +1,7 @@
-import type { ClockStatus } from '../../../cluster/cluster-control.ts';
-import { describeBreakpoint, findBreakpoint } from '../../../timeline/analysis/breakpoint.ts';
-import { chipLabel } from '../../../narration/names/followed-writes.ts';
-import { nameNodes } from '../../../narration/names/node-names.ts';
+import type { ClockStatus } from '../../../play/control/cluster-control.ts';
+import { describeBreakpoint, findBreakpoint } from '../../../core/timeline/analysis/breakpoint.ts';
+import { chipLabel } from '../../../play/narration/names/followed-writes.ts';
+import { nameNodes } from '../../../play/narration/names/node-names.ts';
 import { isDemonstration } from '../../state/demonstration.ts';
 import type { Playground } from '../../state/store.ts';
 

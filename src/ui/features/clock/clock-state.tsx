@@ -1,15 +1,15 @@
 import { GitBranch, Scan } from 'lucide-react';
 import { memo } from 'react';
 import { useStore } from 'zustand';
-import { hasRun, isSimulated } from '../../../cluster/cluster-control.ts';
+import { hasRun, isSimulated } from '../../../play/control/cluster-control.ts';
 import { isDemonstration } from '../../state/demonstration.ts';
 import { useActions, useControl, usePlayground, usePlaygroundStore } from '../../state/hooks.ts';
 import { useRunDiagram } from '../../views/diagram/run-diagram.ts';
 import { defaultWindow, isPartial, RECENT_US, wholeRun } from '../../views/diagram/time-window.ts';
 import { Button } from '../../widgets/button.tsx';
 import { slowdownPhrase, statePhrase } from './clock-phrase.ts';
-import { capitalize } from '../../../base/text.ts';
-import { spacingOf, toSpaced } from '../../../timeline/view/spacing.ts';
+import { capitalize } from '../../../core/base/text.ts';
+import { spacingOf, toSpaced } from '../../../core/timeline/view/spacing.ts';
 
 /** Says what is unusual about the clock, and offers the way back. */
 export const ClockState = memo(function ClockState() {

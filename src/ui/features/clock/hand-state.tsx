@@ -1,5 +1,10 @@
-import { pluralize } from '../../../base/text.ts';
-import { cannotDropAll, describeNoDelivery, findNextDelivery, listWaiting } from '../../../timeline/input/moves.ts';
+import { pluralize } from '../../../core/base/text.ts';
+import {
+  cannotDropAll,
+  describeNoDelivery,
+  findNextDelivery,
+  listWaiting,
+} from '../../../core/timeline/input/moves.ts';
 import { useActions, usePlayground } from '../../state/hooks.ts';
 import type { Playground } from '../../state/store.ts';
 import { Button } from '../../widgets/button.tsx';

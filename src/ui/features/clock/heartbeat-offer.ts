@@ -1,8 +1,8 @@
-import type { NodeId } from '../../../raft/types.ts';
-import { canTalk, runningAmong } from '../../../timeline/account/network.ts';
-import { listWaiting } from '../../../timeline/input/moves.ts';
-import { workingLeader } from '../../../timeline/view/membership.ts';
-import { entryAt, type View } from '../../../timeline/view/view.ts';
+import type { NodeId } from '../../../core/raft/types.ts';
+import { canTalk, runningAmong } from '../../../core/timeline/account/network.ts';
+import { listWaiting } from '../../../core/timeline/input/moves.ts';
+import { workingLeader } from '../../../core/timeline/view/membership.ts';
+import { entryAt, type View } from '../../../core/timeline/view/view.ts';
 
 /** Returns the leader if no message waits, and a follower that it reaches has not heard that a request is committed. */
 export function findDueHeartbeat(view: View): NodeId | undefined {

@@ -1,5 +1,5 @@
-import type { TimelineEvent } from '../../../timeline/events/event.ts';
-import type { Timeline } from '../../../timeline/timeline.ts';
+import type { TimelineEvent } from '../../../core/timeline/events/event.ts';
+import type { Timeline } from '../../../core/timeline/timeline.ts';
 
 /** A moment at which a presenter pauses. `index` is the last event to show. */
 export interface KeyMoment {

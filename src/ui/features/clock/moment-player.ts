@@ -1,5 +1,5 @@
-import { isSimulated } from '../../../cluster/cluster-control.ts';
-import type { Timeline } from '../../../timeline/timeline.ts';
+import { isSimulated } from '../../../play/control/cluster-control.ts';
+import type { Timeline } from '../../../core/timeline/timeline.ts';
 import type { PlaygroundActions, PlaygroundStore } from '../../state/store.ts';
 import { findKeyMoment, type KeyMoment } from './key-moments.ts';
 

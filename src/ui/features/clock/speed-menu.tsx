@@ -1,7 +1,7 @@
 import { Check, ChevronDown } from 'lucide-react';
 import { DropdownMenu } from 'radix-ui';
 import { useState } from 'react';
-import { hasRun, type Speed, speedInWords } from '../../../cluster/cluster-control.ts';
+import { hasRun, type Speed, speedInWords } from '../../../play/control/cluster-control.ts';
 import { awaitsMove } from '../../state/by-hand.ts';
 import { useActions, usePlayground } from '../../state/hooks.ts';
 import { chosenSpeedOf } from '../../state/playback.ts';

@@ -15,13 +15,13 @@ import {
 } from 'lucide-react';
 import { Popover } from 'radix-ui';
 import { useState } from 'react';
-import { describeBreakpoint } from '../../../timeline/analysis/breakpoint.ts';
+import { describeBreakpoint } from '../../../core/timeline/analysis/breakpoint.ts';
 import { useActions, usePlayground, usePlaygroundStore, useShown } from '../../state/hooks.ts';
 import { lazyPart } from '../../state/lazy-part.tsx';
 import { useRunDiagram } from '../../views/diagram/run-diagram.ts';
 import { Button, IconButton } from '../../widgets/button.tsx';
 import { ContinueButton } from './clock-state.tsx';
-import { listed, pluralize } from '../../../base/text.ts';
+import { listed, pluralize } from '../../../core/base/text.ts';
 import { keepMovedFocus } from '../../widgets/keep-moved-focus.ts';
 import './time-tools.css';
 

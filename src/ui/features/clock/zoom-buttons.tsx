@@ -1,5 +1,5 @@
 import { ZoomIn, ZoomOut } from 'lucide-react';
-import { spacingOf, toSpaced } from '../../../timeline/view/spacing.ts';
+import { spacingOf, toSpaced } from '../../../core/timeline/view/spacing.ts';
 import { useActions, usePlaygroundStore } from '../../state/hooks.ts';
 import { useRunDiagram } from '../../views/diagram/run-diagram.ts';
 import { latest, wholeRun, zoomAround } from '../../views/diagram/time-window.ts';

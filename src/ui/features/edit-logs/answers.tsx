@@ -1,8 +1,8 @@
 import { Play } from 'lucide-react';
 import { type ReactNode, useState } from 'react';
-import { type Answer, type HistoryLine, tellLoss, type ToldAnalysis } from '../../../typed-logs/answer-words.ts';
-import type { EntryPlace } from '../../../typed-logs/position.ts';
-import { noTermHues, termColor } from '../../../timeline/view/term-hues.ts';
+import { type Answer, type HistoryLine, tellLoss, type ToldAnalysis } from '../../../learn/typed-logs/answer-words.ts';
+import type { EntryPlace } from '../../../learn/typed-logs/position.ts';
+import { noTermHues, termColor } from '../../../core/timeline/view/term-hues.ts';
 import { Button } from '../../widgets/button.tsx';
 import { Select } from '../../widgets/select.tsx';
 import { isSameEntry, listUnsafe, termAt } from './marks.ts';

@@ -1,6 +1,6 @@
-import { examples } from '../../../typed-logs/examples.ts';
-import { positionAt } from '../../../typed-logs/moment-position.ts';
-import { printLogs } from '../../../typed-logs/print-logs.ts';
+import { examples } from '../../../learn/typed-logs/examples.ts';
+import { positionAt } from '../../../learn/typed-logs/moment-position.ts';
+import { printLogs } from '../../../learn/typed-logs/print-logs.ts';
 import { usePlaygroundStore, useShown } from '../../state/hooks.ts';
 import { logsInAddress, openLogs } from '../../state/places.ts';
 

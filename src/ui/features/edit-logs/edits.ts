@@ -1,4 +1,4 @@
-import type { EntryPlace, Log, Position, PositionNode } from '../../../typed-logs/position.ts';
+import type { EntryPlace, Log, Position, PositionNode } from '../../../learn/typed-logs/position.ts';
 
 /** An entry of the grid, or the free place after a log. */
 export type Cell = EntryPlace;

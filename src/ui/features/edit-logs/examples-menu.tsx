@@ -1,7 +1,7 @@
 import { BookOpen, Check, ChevronDown } from 'lucide-react';
 import { DropdownMenu } from 'radix-ui';
 import { useMemo } from 'react';
-import { examples } from '../../../typed-logs/examples.ts';
+import { examples } from '../../../learn/typed-logs/examples.ts';
 import { useIsPhone } from '../../state/phone.ts';
 import { Button, IconButton } from '../../widgets/button.tsx';
 

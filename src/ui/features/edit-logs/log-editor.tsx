@@ -1,10 +1,10 @@
 import { ArrowRight, Grid3x3, Plus, TextAlignStart, Undo2, X } from 'lucide-react';
 import { useEffect, useEffectEvent, useMemo, useRef, useState } from 'react';
 import { flushSync } from 'react-dom';
-import { ASSUMPTIONS } from '../../../typed-logs/answer-words.ts';
-import { findLimit, type Position } from '../../../typed-logs/position.ts';
-import { printLogs } from '../../../typed-logs/print-logs.ts';
-import { readLogs } from '../../../typed-logs/read-logs.ts';
+import { ASSUMPTIONS } from '../../../learn/typed-logs/answer-words.ts';
+import { findLimit, type Position } from '../../../learn/typed-logs/position.ts';
+import { printLogs } from '../../../learn/typed-logs/print-logs.ts';
+import { readLogs } from '../../../learn/typed-logs/read-logs.ts';
 import { usePlayground } from '../../state/hooks.ts';
 import { useIsPhone } from '../../state/phone.ts';
 import { openPlace, useTypedLogs } from '../../state/places.ts';

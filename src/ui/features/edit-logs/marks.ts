@@ -1,6 +1,6 @@
-import type { Chance } from '../../../typed-logs/analyze.ts';
-import { isSafeEntry } from '../../../typed-logs/answer-words.ts';
-import { beginsWith, type EntryPlace, logsOf, type Position } from '../../../typed-logs/position.ts';
+import type { Chance } from '../../../learn/typed-logs/analyze.ts';
+import { isSafeEntry } from '../../../learn/typed-logs/answer-words.ts';
+import { beginsWith, type EntryPlace, logsOf, type Position } from '../../../learn/typed-logs/position.ts';
 import type { Analyzed } from './use-analysis.ts';
 
 /** `chosen` is a copy of the entry whose loss the answer tells. */

@@ -1,6 +1,6 @@
 import { CircleHelp, Crown, Eraser, type LucideIcon, Power, Trash2 } from 'lucide-react';
 import { DropdownMenu } from 'radix-ui';
-import type { Position } from '../../../typed-logs/position.ts';
+import type { Position } from '../../../learn/typed-logs/position.ts';
 import { changeNode, removeNode } from './edits.ts';
 
 interface NodeMenuProps {

@@ -1,7 +1,7 @@
 import { type CSSProperties, useId, useRef, useState } from 'react';
-import { listed } from '../../../base/text.ts';
-import { MAX_ENTRIES, type Position, type PositionNode } from '../../../typed-logs/position.ts';
-import { noTermHues, termColor } from '../../../timeline/view/term-hues.ts';
+import { listed } from '../../../core/base/text.ts';
+import { MAX_ENTRIES, type Position, type PositionNode } from '../../../learn/typed-logs/position.ts';
+import { noTermHues, termColor } from '../../../core/timeline/view/term-hues.ts';
 import { useIsPhone } from '../../state/phone.ts';
 import { MajorityMark } from '../../widgets/majority-mark.tsx';
 import { useBoxSize } from '../../widgets/use-box-size.ts';

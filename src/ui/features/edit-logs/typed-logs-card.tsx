@@ -1,5 +1,5 @@
 import { Rows3 } from 'lucide-react';
-import type { HistoryLine } from '../../../typed-logs/answer-words.ts';
+import type { HistoryLine } from '../../../learn/typed-logs/answer-words.ts';
 import { usePlayground } from '../../state/hooks.ts';
 import { openLogs } from '../../state/places.ts';
 import { Button } from '../../widgets/button.tsx';

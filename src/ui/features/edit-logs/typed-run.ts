@@ -1,6 +1,6 @@
-import { encodeLink } from '../../../cluster/run/run-link.ts';
-import type { HistoryLine } from '../../../typed-logs/answer-words.ts';
-import type { Run } from '../../../timeline/run/run.ts';
+import { encodeLink } from '../../../play/control/run/run-link.ts';
+import type { HistoryLine } from '../../../learn/typed-logs/answer-words.ts';
+import type { Run } from '../../../core/timeline/run/run.ts';
 import type { PlaygroundContextValue } from '../../state/hooks.ts';
 import { openPlace } from '../../state/places.ts';
 import { showBeside } from '../../state/runs/links.ts';

@@ -1,8 +1,8 @@
 import { useEffect, useState } from 'react';
-import { errorMessage } from '../../../base/errors.ts';
-import { runJob } from '../../../cluster/jobs/run-jobs.ts';
-import type { Analysis } from '../../../typed-logs/analyze.ts';
-import type { Position } from '../../../typed-logs/position.ts';
+import { errorMessage } from '../../../core/base/errors.ts';
+import { runJob } from '../../../play/control/jobs/run-jobs.ts';
+import type { Analysis } from '../../../learn/typed-logs/analyze.ts';
+import type { Position } from '../../../learn/typed-logs/position.ts';
 
 export interface Analyzed {
   readonly position: Position;

@@ -1,10 +1,10 @@
 import { useEffect, useRef, useState } from 'react';
-import { listed } from '../../../base/text.ts';
-import { runJob } from '../../../cluster/jobs/run-jobs.ts';
-import { isPipelining } from '../../../raft/config.ts';
-import { tellAnalysis, tellLoss } from '../../../typed-logs/answer-words.ts';
-import { type EntryPlace, hasFacts, type Position } from '../../../typed-logs/position.ts';
-import type { StagedRun } from '../../../typed-logs/fact-run.ts';
+import { listed } from '../../../core/base/text.ts';
+import { runJob } from '../../../play/control/jobs/run-jobs.ts';
+import { isPipelining } from '../../../core/raft/config.ts';
+import { tellAnalysis, tellLoss } from '../../../learn/typed-logs/answer-words.ts';
+import { type EntryPlace, hasFacts, type Position } from '../../../learn/typed-logs/position.ts';
+import type { StagedRun } from '../../../learn/typed-logs/fact-run.ts';
 import { useActions, usePlaygroundStore } from '../../state/hooks.ts';
 import { termAt } from './marks.ts';
 import { showTypedRun } from './typed-run.ts';

@@ -1,6 +1,6 @@
 import { useMemo, useState } from 'react';
-import { isSafeEntry, tellAnalysis, type ToldAnalysis } from '../../../typed-logs/answer-words.ts';
-import type { EntryPlace, Position } from '../../../typed-logs/position.ts';
+import { isSafeEntry, tellAnalysis, type ToldAnalysis } from '../../../learn/typed-logs/answer-words.ts';
+import type { EntryPlace, Position } from '../../../learn/typed-logs/position.ts';
 import { type Marks, marksOf, noMarks, termAt } from './marks.ts';
 import { type Analyzed, useAnalysis } from './use-analysis.ts';
 

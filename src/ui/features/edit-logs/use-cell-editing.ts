@@ -1,6 +1,6 @@
 import { type ClipboardEvent, type KeyboardEvent, type RefObject, useState } from 'react';
 import { flushSync } from 'react-dom';
-import type { Position } from '../../../typed-logs/position.ts';
+import type { Position } from '../../../learn/typed-logs/position.ts';
 import { type Cell, spliceLog } from './edits.ts';
 
 interface CellEditing {

@@ -1,5 +1,5 @@
 import { useEffect } from 'react';
-import { isSimulated, type RunControl } from '../../../cluster/cluster-control.ts';
+import { isSimulated, type RunControl } from '../../../play/control/cluster-control.ts';
 import { useActions, useControl, usePlaygroundStore } from '../../state/hooks.ts';
 
 /** The cluster that ran until the editor paused it. It is a promise, so that a release waits for the pause before it. */

@@ -1,12 +1,12 @@
 import { Popover } from 'radix-ui';
 import { Fragment, type ReactNode, type SyntheticEvent, useRef, useState } from 'react';
-import { timingWarningAfter } from '../../../timeline/analysis/timing-warnings.ts';
+import { timingWarningAfter } from '../../../core/timeline/analysis/timing-warnings.ts';
 import { Button } from '../../widgets/button.tsx';
 import { programLimitOf } from '../../../exam/browser/program-limits.ts';
-import { unsupportedReason } from '../../../cluster/remote/remote-actions.ts';
-import type { Action, Lateness, LinkQuality, Timing } from '../../../timeline/run/action.ts';
-import { validateAction } from '../../../timeline/input/validate-action.ts';
-import { isSameData } from '../../../timeline/run/world.ts';
+import { unsupportedReason } from '../../../play/control/remote/remote-actions.ts';
+import type { Action, Lateness, LinkQuality, Timing } from '../../../core/timeline/run/action.ts';
+import { validateAction } from '../../../core/timeline/input/validate-action.ts';
+import { isSameData } from '../../../core/timeline/run/world.ts';
 import { useActions, usePlayground, usePlaygroundStore, useShown } from '../../state/hooks.ts';
 import type { ScreenRequest } from '../../state/store.ts';
 import { TimingFields, timingFrom } from '../../views/actions/timing-fields.tsx';

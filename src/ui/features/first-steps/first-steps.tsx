@@ -1,6 +1,6 @@
 import { Scissors, X } from 'lucide-react';
 import { useState } from 'react';
-import { ClusterError } from '../../../cluster/cluster-control.ts';
+import { ClusterError } from '../../../play/control/cluster-control.ts';
 import { useActions, usePlaygroundStore, useThrottledSelector } from '../../state/hooks.ts';
 import { openPlace } from '../../state/places.ts';
 import { angleOf, distance, type Lane, type Scene } from '../../views/stage/geometry.ts';

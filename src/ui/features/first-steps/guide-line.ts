@@ -1,4 +1,4 @@
-import type { NodeId } from '../../../raft/types.ts';
+import type { NodeId } from '../../../core/raft/types.ts';
 import { between, distance, type Lane, type Scene } from '../../views/stage/geometry.ts';
 
 /**

@@ -1,10 +1,10 @@
-import type { NodeId } from '../../../raft/types.ts';
-import { type Action, isByMachine } from '../../../timeline/run/action.ts';
-import { newClusterConfig, type RunConfig } from '../../../timeline/run/run.ts';
-import { isSameData } from '../../../timeline/run/world.ts';
-import type { ActionMark, Outline } from '../../../timeline/view/outline.ts';
-import { leaderOf, operationOf } from '../../../timeline/view/selectors.ts';
-import type { RequestView, View } from '../../../timeline/view/view.ts';
+import type { NodeId } from '../../../core/raft/types.ts';
+import { type Action, isByMachine } from '../../../core/timeline/run/action.ts';
+import { newClusterConfig, type RunConfig } from '../../../core/timeline/run/run.ts';
+import { isSameData } from '../../../core/timeline/run/world.ts';
+import type { ActionMark, Outline } from '../../../core/timeline/view/outline.ts';
+import { leaderOf, operationOf } from '../../../core/timeline/view/selectors.ts';
+import type { RequestView, View } from '../../../core/timeline/view/view.ts';
 
 // The hint follows from the actions of the run, so Undo takes it back without a state of its own. The actions must follow one path:
 //

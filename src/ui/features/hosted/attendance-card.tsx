@@ -5,9 +5,9 @@ import {
   describeAttendance,
   isAtRisk,
   TWO_VOTERS,
-} from '../../../attach/hosted/attendance.ts';
-import type { HostedStatus } from '../../../cluster/cluster-control.ts';
-import { namesIn } from '../../../narration/names/devices.ts';
+} from '../../../adapter/protocol/hosted/attendance.ts';
+import type { HostedStatus } from '../../../play/control/cluster-control.ts';
+import { namesIn } from '../../../play/narration/names/devices.ts';
 import { GuideCard } from '../../widgets/guide-card.tsx';
 import { RemoveAbsentButton } from './remove-absent-button.tsx';
 

@@ -1,15 +1,15 @@
 import { TriangleAlert, Wifi, WifiOff } from 'lucide-react';
 import { useStore } from 'zustand';
-import type { HostedStatus } from '../../../cluster/cluster-control.ts';
-import { accountOf } from '../../../timeline/account/account.ts';
+import type { HostedStatus } from '../../../play/control/cluster-control.ts';
+import { accountOf } from '../../../core/timeline/account/account.ts';
 import {
   describeReturns,
   findMissingMajority,
   isReconnecting,
   listAbsences,
   namesIn,
-} from '../../../narration/names/devices.ts';
-import { situationOf } from '../../../narration/narrated.ts';
+} from '../../../play/narration/names/devices.ts';
+import { situationOf } from '../../../play/narration/narrated.ts';
 import { useThrottledSelector } from '../../state/hooks.ts';
 import { GuideCard } from '../../widgets/guide-card.tsx';
 import { AttendanceCard } from './attendance-card.tsx';

@@ -1,13 +1,13 @@
-import { describeFull } from '../../../attach/hosted/full-cluster.ts';
-import { majorityOf } from '../../../base/majority.ts';
-import { pluralize } from '../../../base/text.ts';
-import type { HostedStatus } from '../../../cluster/cluster-control.ts';
-import { type Configuration, membersOf, type NodeId } from '../../../raft/types.ts';
-import { canTalk } from '../../../timeline/account/network.ts';
-import type { Situation } from '../../../timeline/account/situation.ts';
-import { isOffline, isUnseen } from '../../../timeline/account/unseen.ts';
-import type { Absence, NameNode } from '../../../narration/names/devices.ts';
-import { membershipNow } from '../../../narration/moment/node-status.ts';
+import { describeFull } from '../../../adapter/protocol/hosted/full-cluster.ts';
+import { majorityOf } from '../../../core/base/majority.ts';
+import { pluralize } from '../../../core/base/text.ts';
+import type { HostedStatus } from '../../../play/control/cluster-control.ts';
+import { type Configuration, membersOf, type NodeId } from '../../../core/raft/types.ts';
+import { canTalk } from '../../../core/timeline/account/network.ts';
+import type { Situation } from '../../../core/timeline/account/situation.ts';
+import { isOffline, isUnseen } from '../../../core/timeline/account/unseen.ts';
+import type { Absence, NameNode } from '../../../play/narration/names/devices.ts';
+import { membershipNow } from '../../../play/narration/moment/node-status.ts';
 
 type Devices = Pick<HostedStatus, 'devices'>;
 

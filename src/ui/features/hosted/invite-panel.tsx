@@ -1,13 +1,13 @@
 import { Check, Copy, X } from 'lucide-react';
 import { useEffect, useRef, useState } from 'react';
 import { useStore } from 'zustand';
-import type { HostedStatus } from '../../../cluster/cluster-control.ts';
-import { presentConfiguration } from '../../../timeline/view/membership.ts';
+import type { HostedStatus } from '../../../play/control/cluster-control.ts';
+import { presentConfiguration } from '../../../core/timeline/view/membership.ts';
 import { copyField } from '../../state/copy-field.ts';
 import { useActions, usePlayground } from '../../state/hooks.ts';
 import { IconButton } from '../../widgets/button.tsx';
 import { Checkbox } from '../../widgets/checkbox.tsx';
-import { countDevices } from '../../../narration/names/devices.ts';
+import { countDevices } from '../../../play/narration/names/devices.ts';
 import { AttendanceCard } from './attendance-card.tsx';
 import { hostedScreen, useHosted } from './hosted-state.ts';
 import { countParticipants, explainNoJoins } from './hosted-words.ts';

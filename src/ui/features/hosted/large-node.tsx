@@ -1,5 +1,5 @@
 import { type CSSProperties, useMemo, useRef } from 'react';
-import type { NodeId } from '../../../raft/types.ts';
+import type { NodeId } from '../../../core/raft/types.ts';
 import type { Scene } from '../../views/stage/geometry.ts';
 import { useMotion } from '../../views/stage/motion.ts';
 import { NodeLayer } from '../../views/stage/node-layer.tsx';

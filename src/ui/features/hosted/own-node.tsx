@@ -1,13 +1,13 @@
 import { type CSSProperties, type ReactNode, useId, useRef } from 'react';
-import type { HostedStatus } from '../../../cluster/cluster-control.ts';
-import { runCommand } from '../../../cluster/commands/run.ts';
-import type { Entry, NodeId } from '../../../raft/types.ts';
-import { presentConfiguration } from '../../../timeline/view/membership.ts';
-import { termColor } from '../../../timeline/view/term-hues.ts';
-import { lastIndexOf, type NodeView } from '../../../timeline/view/view.ts';
-import { namesIn } from '../../../narration/names/devices.ts';
-import { membershipNow } from '../../../narration/moment/node-status.ts';
-import { shortenCommand } from '../../../narration/names/shorten.ts';
+import type { HostedStatus } from '../../../play/control/cluster-control.ts';
+import { runCommand } from '../../../play/control/commands/run.ts';
+import type { Entry, NodeId } from '../../../core/raft/types.ts';
+import { presentConfiguration } from '../../../core/timeline/view/membership.ts';
+import { termColor } from '../../../core/timeline/view/term-hues.ts';
+import { lastIndexOf, type NodeView } from '../../../core/timeline/view/view.ts';
+import { namesIn } from '../../../play/narration/names/devices.ts';
+import { membershipNow } from '../../../play/narration/moment/node-status.ts';
+import { shortenCommand } from '../../../play/narration/names/shorten.ts';
 import { useActions, usePlayground, usePlaygroundStore, useThrottledSelector } from '../../state/hooks.ts';
 import { itemOfKey } from '../../views/actions/action-list.ts';
 import { countFirstVoters } from '../../views/logs/first-voters.ts';
@@ -17,7 +17,7 @@ import { Button } from '../../widgets/button.tsx';
 import { useBoxSize } from '../../widgets/use-box-size.ts';
 import { describeOwnNode, isJoinAbandoned, warnOfPromotion } from './hosted-words.ts';
 import { LargeNode } from './large-node.tsx';
-import { situationOf } from '../../../narration/narrated.ts';
+import { situationOf } from '../../../play/narration/narrated.ts';
 
 interface OwnNodeProps {
   readonly hosted: HostedStatus;

@@ -1,8 +1,8 @@
 import { useState } from 'react';
-import { listed } from '../../../base/text.ts';
-import type { HostedStatus } from '../../../cluster/cluster-control.ts';
-import { namesIn } from '../../../narration/names/devices.ts';
-import type { NodeId } from '../../../raft/types.ts';
+import { listed } from '../../../core/base/text.ts';
+import type { HostedStatus } from '../../../play/control/cluster-control.ts';
+import { namesIn } from '../../../play/narration/names/devices.ts';
+import type { NodeId } from '../../../core/raft/types.ts';
 import { useActions } from '../../state/hooks.ts';
 import { Button } from '../../widgets/button.tsx';
 

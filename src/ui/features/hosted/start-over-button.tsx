@@ -1,7 +1,7 @@
 import { useStore } from 'zustand';
-import type { ClusterSwitcher } from '../../../cluster/cluster-control.ts';
-import { enterNewCluster } from '../../../cluster/remote/hosted-page.ts';
-import { servedAddress } from '../../../cluster/remote/served-page.ts';
+import type { ClusterSwitcher } from '../../../play/control/cluster-control.ts';
+import { enterNewCluster } from '../../../play/control/remote/hosted-page.ts';
+import { servedAddress } from '../../../play/control/remote/served-page.ts';
 import { useActions } from '../../state/hooks.ts';
 import { Button } from '../../widgets/button.tsx';
 import { hostedScreen } from './hosted-state.ts';

@@ -1,11 +1,11 @@
 import { Plug } from 'lucide-react';
 import { type SyntheticEvent, useRef, useState } from 'react';
-import { isServedPage, servedAddress } from '../../../cluster/remote/served-page.ts';
+import { isServedPage, servedAddress } from '../../../play/control/remote/served-page.ts';
 import { useActions, usePlaygroundStore, useShown } from '../../state/hooks.ts';
 import { holdsUnsavedData } from '../../state/notice.ts';
 import { openPlace } from '../../state/places.ts';
 import { Button } from '../../widgets/button.tsx';
-import { errorMessage } from '../../../base/errors.ts';
+import { errorMessage } from '../../../core/base/errors.ts';
 
 /** Asks for the address of a real cluster, attaches to it, and shows it in Play. */
 export function AttachForm() {

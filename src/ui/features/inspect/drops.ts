@@ -1,5 +1,5 @@
-import { pluralize } from '../../../base/text.ts';
-import type { DroppedFile } from '../../../cluster/files/open-file.ts';
+import { pluralize } from '../../../core/base/text.ts';
+import type { DroppedFile } from '../../../play/control/files/open-file.ts';
 
 /** The files that were opened together. Drops count from 1, and keep their number when another is removed. */
 export interface Drop {

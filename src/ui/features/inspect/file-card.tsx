@@ -1,6 +1,6 @@
 import { FileText } from 'lucide-react';
 import { useId } from 'react';
-import type { TimeUnit } from '../../../check/traces/trace.ts';
+import type { TimeUnit } from '../../../core/check/traces/trace.ts';
 import { useActions, usePlayground, usePlaygroundStore } from '../../state/hooks.ts';
 import { openFile } from '../../state/runs/files.ts';
 import { Button } from '../../widgets/button.tsx';

@@ -1,4 +1,4 @@
-import { ClusterError } from '../../../cluster/cluster-control.ts';
+import { ClusterError } from '../../../play/control/cluster-control.ts';
 import {
   areRaftTraces,
   detectStory,
@@ -7,8 +7,8 @@ import {
   explainFiles,
   hasOwnReader,
   joinTraces,
-} from '../../../cluster/files/open-file.ts';
-import { readPageToken, servedAddress } from '../../../cluster/remote/served-page.ts';
+} from '../../../play/control/files/open-file.ts';
+import { readPageToken, servedAddress } from '../../../play/control/remote/served-page.ts';
 import { openPlace } from '../../state/places.ts';
 import { openFile } from '../../state/runs/files.ts';
 import type { PlaygroundActions, PlaygroundStore } from '../../state/store.ts';

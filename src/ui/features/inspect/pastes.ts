@@ -1,5 +1,5 @@
-import { errorMessage } from '../../../base/errors.ts';
-import { explainFiles } from '../../../cluster/files/open-file.ts';
+import { errorMessage } from '../../../core/base/errors.ts';
+import { explainFiles } from '../../../play/control/files/open-file.ts';
 import { type Drop, separateDrops } from './drops.ts';
 import { exampleLogs } from './example-logs.ts';
 import { hasStartedReading, noPastes, type Paste, reportStore, startReading } from './report-store.ts';

@@ -1,14 +1,14 @@
 import { ChevronDown, Server } from 'lucide-react';
 import { Popover } from 'radix-ui';
-import type { RealNode, RealTime } from '../../../cluster/cluster-control.ts';
+import type { RealNode, RealTime } from '../../../play/control/cluster-control.ts';
 import { useActions, useThrottledSelector } from '../../state/hooks.ts';
 import { Button } from '../../widgets/button.tsx';
 import { GuideCard } from '../../widgets/guide-card.tsx';
-import { pluralize } from '../../../base/text.ts';
+import { pluralize } from '../../../core/base/text.ts';
 import { keepMovedFocus } from '../../widgets/keep-moved-focus.ts';
-import { measuredRoundTrips } from '../../../cluster/measured-round-trips.ts';
-import { findWorldWarnings } from '../../../timeline/analysis/timing-warnings.ts';
-import { presentConfiguration } from '../../../timeline/view/membership.ts';
+import { measuredRoundTrips } from '../../../play/control/measured-round-trips.ts';
+import { findWorldWarnings } from '../../../core/timeline/analysis/timing-warnings.ts';
+import { presentConfiguration } from '../../../core/timeline/view/membership.ts';
 import './cards.css';
 
 /** The interval at which the figures are redrawn, in milliseconds. */

@@ -1,11 +1,11 @@
 import * as v from 'valibot';
 import { type ExperimentName, isExperimentName, settingsOf, withRegions } from '../../../lab/experiments.ts';
 import type { LabSettings } from '../../../lab/lab-case.ts';
-import { regionPresets } from '../../../timeline/run/region-presets.ts';
-import { regionsSchema } from '../../../timeline/regions/regions-schema.ts';
-import { type Regions, roundTripMs } from '../../../timeline/regions/regions.ts';
-import { isSameData } from '../../../timeline/run/world.ts';
-import { listed } from '../../../base/text.ts';
+import { regionPresets } from '../../../core/timeline/run/region-presets.ts';
+import { regionsSchema } from '../../../core/timeline/regions/regions-schema.ts';
+import { type Regions, roundTripMs } from '../../../core/timeline/regions/regions.ts';
+import { isSameData } from '../../../core/timeline/run/world.ts';
+import { listed } from '../../../core/base/text.ts';
 import { addressOf } from '../../state/places.ts';
 
 /** The most nodes of a simulated cluster. */

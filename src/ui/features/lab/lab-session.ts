@@ -1,5 +1,5 @@
 import { createStore } from 'zustand/vanilla';
-import { errorMessage } from '../../../base/errors.ts';
+import { errorMessage } from '../../../core/base/errors.ts';
 import { answerOf, measurementOf } from '../../../lab/answers/answer.ts';
 import type { Summary } from '../../../lab/summary.ts';
 import { findOwnError } from '../../../lab/conditions.ts';

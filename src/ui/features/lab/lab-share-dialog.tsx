@@ -1,6 +1,6 @@
 import { Copy, Download } from 'lucide-react';
 import { useRef, useState } from 'react';
-import { errorMessage } from '../../../base/errors.ts';
+import { errorMessage } from '../../../core/base/errors.ts';
 import { answerRegions } from '../../../lab/answers/regions-answer.ts';
 import { findOwnError } from '../../../lab/conditions.ts';
 import type { Experiment } from '../../../lab/experiment.ts';
@@ -8,7 +8,7 @@ import { experiments } from '../../../lab/experiments.ts';
 import { regionsConfig } from '../../../lab/regions-config.ts';
 import { flattenTable } from '../../../lab/regions/describe-table.ts';
 import { csvOf, jsonLinesOf, summarize, tableOf } from '../../../lab/summary.ts';
-import type { RunConfig } from '../../../timeline/run/run.ts';
+import type { RunConfig } from '../../../core/timeline/run/run.ts';
 import { copyField } from '../../state/copy-field.ts';
 import { useShown } from '../../state/hooks.ts';
 import { remarkOnLength } from '../../state/runs/copy-link.ts';

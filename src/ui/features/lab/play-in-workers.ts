@@ -1,4 +1,4 @@
-import { MAX_JOB_WORKERS, runJobs } from '../../../cluster/jobs/run-jobs.ts';
+import { MAX_JOB_WORKERS, runJobs } from '../../../play/control/jobs/run-jobs.ts';
 import type { LabReport, LabTask } from '../../../lab/experiments.ts';
 
 /** Plays the clusters of an experiment in workers, which share the seeds. */

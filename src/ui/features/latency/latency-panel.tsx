@@ -1,11 +1,11 @@
 import { Crown, Timer } from 'lucide-react';
 import { useMemo } from 'react';
-import type { RunConfig } from '../../../timeline/run/run.ts';
-import { checkWorldTiming, spellRemedy, type Warning } from '../../../timeline/analysis/timing-warnings.ts';
-import { hasRegionFailed, isRegionCutOff } from '../../../timeline/run/region-actions.ts';
-import { obstacleOf, presentConfiguration } from '../../../timeline/view/membership.ts';
-import { leaderOf } from '../../../timeline/view/selectors.ts';
-import type { View } from '../../../timeline/view/view.ts';
+import type { RunConfig } from '../../../core/timeline/run/run.ts';
+import { checkWorldTiming, spellRemedy, type Warning } from '../../../core/timeline/analysis/timing-warnings.ts';
+import { hasRegionFailed, isRegionCutOff } from '../../../core/timeline/run/region-actions.ts';
+import { obstacleOf, presentConfiguration } from '../../../core/timeline/view/membership.ts';
+import { leaderOf } from '../../../core/timeline/view/selectors.ts';
+import type { View } from '../../../core/timeline/view/view.ts';
 import { useActions, usePlayground } from '../../state/hooks.ts';
 import { actionItem, withLimits } from '../../views/actions/cluster-actions.ts';
 import { MeasuredLatency } from '../../views/regions/measured-latency.tsx';

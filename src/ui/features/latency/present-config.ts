@@ -1,5 +1,5 @@
-import type { RunConfig } from '../../../timeline/run/run.ts';
-import type { View } from '../../../timeline/view/view.ts';
+import type { RunConfig } from '../../../core/timeline/run/run.ts';
+import type { View } from '../../../core/timeline/view/view.ts';
 import { regionsOfVoters } from '../../state/lab-regions.ts';
 
 /** A new cluster with the present voters, regions and settings, but without faults. Undefined without regions. */

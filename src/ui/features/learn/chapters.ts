@@ -1,4 +1,4 @@
-import { shown } from '../../../base/text.ts';
+import { shown } from '../../../core/base/text.ts';
 import { course, incidents } from '../../../learn/library.ts';
 import { parseStory, type Story } from '../../../learn/stories/story.ts';
 

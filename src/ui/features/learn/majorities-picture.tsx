@@ -1,6 +1,6 @@
 import { GripHorizontal, Server } from 'lucide-react';
 import { type CSSProperties, type KeyboardEvent, type PointerEvent, useRef, useState } from 'react';
-import { listed } from '../../../base/text.ts';
+import { listed } from '../../../core/base/text.ts';
 import '../../views/emphasis.css';
 import './majorities.css';
 

@@ -1,5 +1,5 @@
-import { decodeText } from '../../../base/decode-text.ts';
-import { errorMessage } from '../../../base/errors.ts';
+import { decodeText } from '../../../core/base/decode-text.ts';
+import { errorMessage } from '../../../core/base/errors.ts';
 import { isChallengeFile } from '../../../learn/challenges/challenge.ts';
 import { playStory } from '../../../learn/stories/play-story.ts';
 import { parseStory } from '../../../learn/stories/story.ts';

@@ -1,9 +1,9 @@
 import { type ReactNode, useMemo } from 'react';
-import { decide } from '../../../narration/decisions/decide.ts';
-import { findLastTurn } from '../../../narration/decisions/last-turn.ts';
-import { isEarlier } from '../../../narration/decisions/shown-turn.ts';
-import type { NodeId } from '../../../raft/types.ts';
-import { turnAt } from '../../../timeline/analysis/turns.ts';
+import { decide } from '../../../play/narration/decisions/decide.ts';
+import { findLastTurn } from '../../../play/narration/decisions/last-turn.ts';
+import { isEarlier } from '../../../play/narration/decisions/shown-turn.ts';
+import type { NodeId } from '../../../core/raft/types.ts';
+import { turnAt } from '../../../core/timeline/analysis/turns.ts';
 import { usePlayground } from '../../state/hooks.ts';
 import { DecisionCard, useDecisionWords } from '../../views/decision/decision-card.tsx';
 

@@ -1,6 +1,6 @@
 import { ArrowUpRight } from 'lucide-react';
 import { type ComponentProps, type ReactNode, useState } from 'react';
-import { errorMessage } from '../../../base/errors.ts';
+import { errorMessage } from '../../../core/base/errors.ts';
 import { isChallengeFile, parseChallenge } from '../../../learn/challenges/challenge.ts';
 import { incidents } from '../../../learn/library.ts';
 import { chapterInAddress, isPractice, placeInAddress } from '../../state/places.ts';

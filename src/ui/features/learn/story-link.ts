@@ -1,5 +1,5 @@
-import { ClusterError } from '../../../cluster/cluster-control.ts';
-import { decodeStory, STORY_PREFIX } from '../../../cluster/run/run-link.ts';
+import { ClusterError } from '../../../play/control/cluster-control.ts';
+import { decodeStory, STORY_PREFIX } from '../../../play/control/run/run-link.ts';
 import { chapterInAddress } from '../../state/places.ts';
 import { OWN_STORY_ID } from './own-story.ts';
 

@@ -1,6 +1,6 @@
 import { Download } from 'lucide-react';
 import { useState } from 'react';
-import { encodeStory } from '../../../cluster/run/run-link.ts';
+import { encodeStory } from '../../../play/control/run/run-link.ts';
 import { htmlOfStoryFrame } from '../../state/embed-parts.ts';
 import { useActions, useShown } from '../../state/hooks.ts';
 import { addressOfLink, remarkOnLength } from '../../state/runs/copy-link.ts';

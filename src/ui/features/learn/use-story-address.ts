@@ -1,7 +1,7 @@
 import { useEffect, useState } from 'react';
 import { useStore } from 'zustand';
-import { loadChunk } from '../../../cluster/cluster-control.ts';
-import { decodeStory, encodeStory, STORY_PREFIX } from '../../../cluster/run/run-link.ts';
+import { loadChunk } from '../../../play/control/cluster-control.ts';
+import { decodeStory, encodeStory, STORY_PREFIX } from '../../../play/control/run/run-link.ts';
 import { useActions, usePlaygroundStore } from '../../state/hooks.ts';
 import { addressOfChapter, chapterInAddress, openChapter } from '../../state/places.ts';
 import { replaceAddress } from '../../widgets/browser-history.ts';

@@ -1,7 +1,7 @@
 import { useEffect, useEffectEvent, useMemo, useState } from 'react';
-import { errorMessage } from '../../../base/errors.ts';
-import { pageFrames } from '../../../cluster/run/clock.ts';
-import { createSimulatedCluster } from '../../../cluster/run/simulated-engine.ts';
+import { errorMessage } from '../../../core/base/errors.ts';
+import { pageFrames } from '../../../play/control/run/clock.ts';
+import { createSimulatedCluster } from '../../../play/control/run/simulated-engine.ts';
 import { playStory } from '../../../learn/stories/play-story.ts';
 import { parseStory } from '../../../learn/stories/story.ts';
 import { createFrameScheduler } from '../../state/frame-scheduler.ts';

@@ -1,5 +1,5 @@
-import { electionWarning } from '../../../timeline/analysis/election-warning.ts';
-import { leasesToSee, type RunConfig, sessionsToSee, snapshotsToSee } from '../../../timeline/run/run.ts';
+import { electionWarning } from '../../../core/timeline/analysis/election-warning.ts';
+import { leasesToSee, type RunConfig, sessionsToSee, snapshotsToSee } from '../../../core/timeline/run/run.ts';
 import { Checkbox } from '../../widgets/checkbox.tsx';
 
 export interface Switch {

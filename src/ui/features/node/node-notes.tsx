@@ -1,11 +1,11 @@
 import type { ReactNode } from 'react';
-import { describeMembership } from '../../../narration/moment/member-notes.ts';
-import { noteOwnTermWait } from '../../../narration/moment/own-term-words.ts';
-import { describeChance } from '../../../narration/moment/side-words.ts';
-import type { NodeId } from '../../../raft/types.ts';
-import { hasStoppedTimers } from '../../../timeline/run/world.ts';
-import { isOutOfSight } from '../../../timeline/view/contact.ts';
-import { rulesIn } from '../../../timeline/view/quorum.ts';
+import { describeMembership } from '../../../play/narration/moment/member-notes.ts';
+import { noteOwnTermWait } from '../../../play/narration/moment/own-term-words.ts';
+import { describeChance } from '../../../play/narration/moment/side-words.ts';
+import type { NodeId } from '../../../core/raft/types.ts';
+import { hasStoppedTimers } from '../../../core/timeline/run/world.ts';
+import { isOutOfSight } from '../../../core/timeline/view/contact.ts';
+import { rulesIn } from '../../../core/timeline/view/quorum.ts';
 import { hasOnlyMessages } from '../../state/hidden-details.ts';
 import { usePlayground } from '../../state/hooks.ts';
 import type { Playground } from '../../state/store.ts';

@@ -1,9 +1,9 @@
 import { type ReactNode, useLayoutEffect } from 'react';
-import type { Decision } from '../../../narration/decisions/decision.ts';
-import { hasPartialState } from '../../../narration/decisions/node-state.ts';
-import { sourceOf } from '../../../narration/narrated.ts';
-import type { NodeId } from '../../../raft/types.ts';
-import { isSameData } from '../../../timeline/run/world.ts';
+import type { Decision } from '../../../play/narration/decisions/decision.ts';
+import { hasPartialState } from '../../../play/narration/decisions/node-state.ts';
+import { sourceOf } from '../../../play/narration/narrated.ts';
+import type { NodeId } from '../../../core/raft/types.ts';
+import { isSameData } from '../../../core/timeline/run/world.ts';
 import { usePlayground, usePlaygroundStore } from '../../state/hooks.ts';
 import { inspectionOf } from '../../state/inspection.ts';
 import { ChangedValue } from '../../views/decision/changed-value.tsx';

@@ -1,11 +1,11 @@
-import { listed } from '../../../base/text.ts';
-import type { Decision } from '../../../narration/decisions/decision.ts';
-import { type NodeState, readNodeState } from '../../../narration/decisions/node-state.ts';
-import type { NodeId } from '../../../raft/types.ts';
-import type { Provenance } from '../../../timeline/export/provenance.ts';
-import { isOutOfSight } from '../../../timeline/view/contact.ts';
-import { lastIndexOf, termAt, type View } from '../../../timeline/view/view.ts';
-import { statusOf } from '../../../narration/moment/node-status.ts';
+import { listed } from '../../../core/base/text.ts';
+import type { Decision } from '../../../play/narration/decisions/decision.ts';
+import { type NodeState, readNodeState } from '../../../play/narration/decisions/node-state.ts';
+import type { NodeId } from '../../../core/raft/types.ts';
+import type { Provenance } from '../../../core/timeline/export/provenance.ts';
+import { isOutOfSight } from '../../../core/timeline/view/contact.ts';
+import { lastIndexOf, termAt, type View } from '../../../core/timeline/view/view.ts';
+import { statusOf } from '../../../play/narration/moment/node-status.ts';
 import type { ShownProgress, ShownValue } from '../../state/inspection.ts';
 
 interface Variable extends ShownValue {

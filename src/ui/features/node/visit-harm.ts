@@ -1,4 +1,4 @@
-import type { SabotageName } from '../../../raft/rules.ts';
+import type { SabotageName } from '../../../core/raft/rules.ts';
 import { isEmbedded } from '../../state/places.ts';
 import type { PlaygroundContextValue } from '../../state/hooks.ts';
 import { inspectionOf } from '../../state/inspection.ts';

@@ -1,4 +1,4 @@
-import type { SabotageName } from '../../../raft/rules.ts';
+import type { SabotageName } from '../../../core/raft/rules.ts';
 
 // The words of textbooks, forums and other implementations for what our titles say in plain words.
 

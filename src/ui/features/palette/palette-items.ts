@@ -6,13 +6,13 @@ import {
   ONLY_WRITES,
   OWN_TIMEOUTS,
 } from '../../../exam/browser/program-limits.ts';
-import { hasRun } from '../../../cluster/cluster-control.ts';
-import { type Command, isClusterCommand } from '../../../cluster/commands/command.ts';
-import { reviveAll } from '../../../cluster/commands/several-nodes.ts';
-import { parseCommandLine, parseLineInView } from '../../../cluster/commands/parse.ts';
-import { planCommand } from '../../../cluster/commands/plan.ts';
-import { defaultLoad } from '../../../timeline/run/load.ts';
-import type { View } from '../../../timeline/view/view.ts';
+import { hasRun } from '../../../play/control/cluster-control.ts';
+import { type Command, isClusterCommand } from '../../../play/control/commands/command.ts';
+import { reviveAll } from '../../../play/control/commands/several-nodes.ts';
+import { parseCommandLine, parseLineInView } from '../../../play/control/commands/parse.ts';
+import { planCommand } from '../../../play/control/commands/plan.ts';
+import { defaultLoad } from '../../../core/timeline/run/load.ts';
+import type { View } from '../../../core/timeline/view/view.ts';
 import { openPlace, type PlaceId } from '../../state/places.ts';
 import { presentingStore, setPresenting } from '../../state/presenting.ts';
 import { copyLink } from '../../state/runs/copy-link.ts';

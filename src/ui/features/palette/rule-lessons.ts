@@ -1,4 +1,4 @@
-import type { RuleId } from '../../../raft/rule-catalog.ts';
+import type { RuleId } from '../../../core/raft/rule-catalog.ts';
 
 // A hit of Search leads to a lesson: the id of a chapter, or a page of the manual. The default is “Differences from Figure 2”.
 

@@ -1,9 +1,9 @@
 import { ChevronLeft, ChevronRight, GitFork } from 'lucide-react';
 import { Slider } from 'radix-ui';
 import { useCallback, useId, useMemo, useState } from 'react';
-import type { ListedRun } from '../../../cluster/run/run-list.ts';
-import type { Timeline } from '../../../timeline/timeline.ts';
-import { leaderOf } from '../../../timeline/view/selectors.ts';
+import type { ListedRun } from '../../../play/control/run/run-list.ts';
+import type { Timeline } from '../../../core/timeline/timeline.ts';
+import { leaderOf } from '../../../core/timeline/view/selectors.ts';
 import { Diagram } from '../../views/diagram/diagram.tsx';
 import { createTimeWindow, reveal, type TimeWindow } from '../../views/diagram/time-window.ts';
 import { Button, IconButton } from '../../widgets/button.tsx';
@@ -12,11 +12,11 @@ import { Select } from '../../widgets/select.tsx';
 import { EventsAround, neighboursOf, NodeTable, runNames } from './compared-moment.tsx';
 import { RequestTable } from './compared-requests.tsx';
 import { type Played, usePlayedRuns } from './use-played-runs.ts';
-import { secondsOf } from '../../../base/text.ts';
+import { secondsOf } from '../../../core/base/text.ts';
 import './compare.css';
-import { spacingOf, toSpaced } from '../../../timeline/view/spacing.ts';
-import { findMoveNumber } from '../../../timeline/view/move-columns.ts';
-import { COLUMN_US } from '../../../timeline/view/outline.ts';
+import { spacingOf, toSpaced } from '../../../core/timeline/view/spacing.ts';
+import { findMoveNumber } from '../../../core/timeline/view/move-columns.ts';
+import { COLUMN_US } from '../../../core/timeline/view/outline.ts';
 
 interface CompareDialogProps {
   readonly runs: readonly ListedRun[];

@@ -1,8 +1,8 @@
-import { isListed } from '../../../timeline/view/step.ts';
-import type { Timeline } from '../../../timeline/timeline.ts';
-import { lastIndexOf, type View } from '../../../timeline/view/view.ts';
-import { describeOnScreen } from '../../../narration/names/event-words.ts';
-import { secondsOf } from '../../../base/text.ts';
+import { isListed } from '../../../core/timeline/view/step.ts';
+import type { Timeline } from '../../../core/timeline/timeline.ts';
+import { lastIndexOf, type View } from '../../../core/timeline/view/view.ts';
+import { describeOnScreen } from '../../../play/narration/names/event-words.ts';
+import { secondsOf } from '../../../core/base/text.ts';
 
 export const runNames = ['First run', 'Second run'] as const;
 

@@ -1,8 +1,8 @@
 import { useMemo } from 'react';
-import { countOf, durationOf, secondsOf } from '../../../base/text.ts';
+import { countOf, durationOf, secondsOf } from '../../../core/base/text.ts';
 import { quantile } from '../../../lab/load.ts';
 import { REQUESTS } from '../../../lab/regions/measure-requests.ts';
-import type { Timeline } from '../../../timeline/timeline.ts';
+import type { Timeline } from '../../../core/timeline/timeline.ts';
 import { runNames } from './compared-moment.tsx';
 import { type RequestTotals, totalRequests } from './request-totals.ts';
 

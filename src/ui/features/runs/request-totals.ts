@@ -1,4 +1,4 @@
-import type { Timeline } from '../../../timeline/timeline.ts';
+import type { Timeline } from '../../../core/timeline/timeline.ts';
 
 export interface RequestTotals {
   /** The latencies of the requests that succeeded, sorted, virtual microseconds. */

@@ -3,12 +3,12 @@ import { DropdownMenu } from 'radix-ui';
 import { type ReactNode, useCallback, useEffect, useState } from 'react';
 import { Button, IconButton } from '../../widgets/button.tsx';
 import { NO_PROGRAM_RUN } from '../../../exam/browser/program-limits.ts';
-import type { ListedRun } from '../../../cluster/run/run-list.ts';
+import type { ListedRun } from '../../../play/control/run/run-list.ts';
 import { useActions, usePlayground, usePlaygroundStore } from '../../state/hooks.ts';
 import { lazyPart } from '../../state/lazy-part.tsx';
 import { savedRunsOf, type SavedRuns } from '../../state/runs/saved-runs.ts';
-import { pluralize, secondsOf } from '../../../base/text.ts';
-import { errorMessage } from '../../../base/errors.ts';
+import { pluralize, secondsOf } from '../../../core/base/text.ts';
+import { errorMessage } from '../../../core/base/errors.ts';
 import './runs.css';
 
 const CompareDialog = lazyPart('The comparison', async () => (await import('./compare-dialog.tsx')).CompareDialog);

@@ -1,13 +1,13 @@
 import { useEffect, useState } from 'react';
-import { type ListedRun, requireRun } from '../../../cluster/run/run-list.ts';
-import { playRunAround } from '../../../cluster/run/simulated-engine.ts';
-import { describeDifference, firstDifference } from '../../../timeline/analysis/branch.ts';
-import { commonPart } from '../../../timeline/run/common-part.ts';
-import { describeDifferentSettings } from '../../../timeline/describe/describe-settings.ts';
-import type { Run } from '../../../timeline/run/run.ts';
-import type { Timeline } from '../../../timeline/timeline.ts';
-import { listed } from '../../../base/text.ts';
-import { errorMessage } from '../../../base/errors.ts';
+import { type ListedRun, requireRun } from '../../../play/control/run/run-list.ts';
+import { playRunAround } from '../../../play/control/run/simulated-engine.ts';
+import { describeDifference, firstDifference } from '../../../core/timeline/analysis/branch.ts';
+import { commonPart } from '../../../core/timeline/run/common-part.ts';
+import { describeDifferentSettings } from '../../../core/timeline/describe/describe-settings.ts';
+import type { Run } from '../../../core/timeline/run/run.ts';
+import type { Timeline } from '../../../core/timeline/timeline.ts';
+import { listed } from '../../../core/base/text.ts';
+import { errorMessage } from '../../../core/base/errors.ts';
 
 export interface Played {
   readonly timelines: readonly [Timeline, Timeline];

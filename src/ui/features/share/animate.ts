@@ -2,7 +2,7 @@ import { applyPalette, GIFEncoder, quantize } from 'gifenc';
 import type { Playground } from '../../state/store.ts';
 import type { Drawer, Stretch } from './draw-picture.tsx';
 import { rasterize } from '../../widgets/picture.ts';
-import { spacingOf } from '../../../timeline/view/spacing.ts';
+import { spacingOf } from '../../../core/timeline/view/spacing.ts';
 import { type Animated, listFrames } from './frames.ts';
 
 /** The last frame stays for a moment before the animation starts again. */

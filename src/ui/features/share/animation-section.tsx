@@ -11,8 +11,8 @@ import { createDrawer, type Stretch } from './draw-picture.tsx';
 import { NO_STRETCH, StretchFields, ThemeOption } from './picture-options.tsx';
 import { PicturePreview, usePicture } from './picture-preview.tsx';
 import { SectionForm, type SectionProps } from './section.tsx';
-import { secondsOf } from '../../../base/text.ts';
-import { spacingOf } from '../../../timeline/view/spacing.ts';
+import { secondsOf } from '../../../core/base/text.ts';
+import { spacingOf } from '../../../core/timeline/view/spacing.ts';
 import { measureAnimation } from './frames.ts';
 
 const speeds = [

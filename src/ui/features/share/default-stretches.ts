@@ -4,8 +4,8 @@ import { followEnd, reveal } from '../../views/diagram/time-window.ts';
 import { stretchOfEpisode } from '../../views/timeline/episode-stretch.ts';
 import { runEpisodesOf } from '../../views/timeline/run-episodes.ts';
 import type { Stretch } from './draw-picture.tsx';
-import { spacingOf, toSpaced } from '../../../timeline/view/spacing.ts';
-import { findHandStartUs, listColumns, toVirtualStretch } from '../../../timeline/view/move-columns.ts';
+import { spacingOf, toSpaced } from '../../../core/timeline/view/spacing.ts';
+import { findHandStartUs, listColumns, toVirtualStretch } from '../../../core/timeline/view/move-columns.ts';
 import { MAX_FRAMES } from './frames.ts';
 
 export function findWholeStretch({ clock, liveTimeline }: Playground): Stretch {

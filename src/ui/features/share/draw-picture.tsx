@@ -8,7 +8,7 @@ import { EventTables } from '../../views/diagram/event-tables.ts';
 import { layOutLanes } from '../../views/diagram/lanes.ts';
 import { foldLanes, type KeyMark, readPalette, scaleOf, Targets } from '../../views/diagram/pen.ts';
 import { PlaygroundContext, type PlaygroundContextValue } from '../../state/hooks.ts';
-import { headlineOf } from '../../../narration/moment/headline.ts';
+import { headlineOf } from '../../../play/narration/moment/headline.ts';
 import { sceneOf } from '../../views/stage/layout.ts';
 import { roomOf } from '../../views/stage/room.ts';
 import { createInk } from '../../widgets/ink.ts';
@@ -28,10 +28,10 @@ import type { Theme } from '../../widgets/theme.ts';
 import { standaloneMarkup } from '../../widgets/standalone-svg.ts';
 import { measureText, SvgContext } from '../../widgets/svg-context.ts';
 import { MONO, SANS } from '../../widgets/svg-values.ts';
-import { secondsOf } from '../../../base/text.ts';
+import { secondsOf } from '../../../core/base/text.ts';
 import { WaitingPicture } from '../../views/waiting/waiting-picture.tsx';
-import { spacingOf } from '../../../timeline/view/spacing.ts';
-import { listColumns } from '../../../timeline/view/move-columns.ts';
+import { spacingOf } from '../../../core/timeline/view/spacing.ts';
+import { listColumns } from '../../../core/timeline/view/move-columns.ts';
 
 export type Subject = 'ring' | 'logs' | 'diagram';
 

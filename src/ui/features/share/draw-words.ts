@@ -1,6 +1,6 @@
-import { captionOf } from '../../../narration/moment/caption.ts';
-import { headlineOf } from '../../../narration/moment/headline.ts';
-import type { Narrated } from '../../../narration/narrated.ts';
+import { captionOf } from '../../../play/narration/moment/caption.ts';
+import { headlineOf } from '../../../play/narration/moment/headline.ts';
+import type { Narrated } from '../../../play/narration/narrated.ts';
 import type { Ink } from '../../widgets/ink.ts';
 import { measureText } from '../../widgets/svg-context.ts';
 import { escapeXml, hexOf, SANS } from '../../widgets/svg-values.ts';

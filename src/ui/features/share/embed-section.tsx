@@ -7,7 +7,7 @@ import { Segmented } from '../../widgets/segmented.tsx';
 import { copyField } from '../../state/copy-field.ts';
 import { Option, SectionForm, type SectionProps } from './section.tsx';
 import { useLink } from './use-link.ts';
-import { secondsOf } from '../../../base/text.ts';
+import { secondsOf } from '../../../core/base/text.ts';
 
 type Start = 'moment' | 'new';
 

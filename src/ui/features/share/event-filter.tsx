@@ -1,8 +1,8 @@
 import { SlidersHorizontal } from 'lucide-react';
 import { type SyntheticEvent, useEffect, useId, useRef, useState } from 'react';
-import { eventKinds } from '../../../timeline/describe/describe.ts';
-import type { ExportFilter } from '../../../timeline/export/excerpt.ts';
-import { type FormatName, formatOf } from '../../../reports/formats.ts';
+import { eventKinds } from '../../../core/timeline/describe/describe.ts';
+import type { ExportFilter } from '../../../core/timeline/export/excerpt.ts';
+import { type FormatName, formatOf } from '../../../play/reports/formats.ts';
 import { Button } from '../../widgets/button.tsx';
 import { Checkbox } from '../../widgets/checkbox.tsx';
 import { NumberField, numbersOf } from '../../widgets/number-field.tsx';

@@ -1,9 +1,15 @@
 import { Download } from 'lucide-react';
 import { RadioGroup } from 'radix-ui';
 import { type MouseEvent, useState } from 'react';
-import { provenanceOf } from '../../../check/run-checker.ts';
-import { hasNodeFiles } from '../../../timeline/export/node-files.ts';
-import { clusterFormatNames, describeSize, type FormatName, formatNames, formatOf } from '../../../reports/formats.ts';
+import { provenanceOf } from '../../../core/check/run-checker.ts';
+import { hasNodeFiles } from '../../../core/timeline/export/node-files.ts';
+import {
+  clusterFormatNames,
+  describeSize,
+  type FormatName,
+  formatNames,
+  formatOf,
+} from '../../../play/reports/formats.ts';
 import { TOO_LONG } from '../../state/runs/copy-link.ts';
 import { Button } from '../../widgets/button.tsx';
 import { download } from '../../widgets/download.ts';

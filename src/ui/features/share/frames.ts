@@ -1,5 +1,5 @@
-import { type Column, listColumns } from '../../../timeline/view/move-columns.ts';
-import type { Spacing } from '../../../timeline/view/spacing.ts';
+import { type Column, listColumns } from '../../../core/timeline/view/move-columns.ts';
+import type { Spacing } from '../../../core/timeline/view/spacing.ts';
 import type { Stretch } from './draw-picture.tsx';
 
 /** How long a frame of the running clock is shown. Browsers slow down animations with less than 20 ms. */

@@ -6,7 +6,7 @@ import { copyField } from '../../state/copy-field.ts';
 import { PicturePreview, usePicture } from './picture-preview.tsx';
 import { SectionForm, type SectionProps } from './section.tsx';
 import { useLink } from './use-link.ts';
-import { secondsOf } from '../../../base/text.ts';
+import { secondsOf } from '../../../core/base/text.ts';
 
 export function LinkSection({ playground }: SectionProps) {
   const { link, problem } = useLink(playground);

@@ -1,7 +1,7 @@
 import { Crown } from 'lucide-react';
-import type { Entry } from '../../../raft/types.ts';
-import { termColor } from '../../../timeline/view/term-hues.ts';
-import { entryAt, isInSnapshot, lastIndexOf, type NodeView, type View } from '../../../timeline/view/view.ts';
+import type { Entry } from '../../../core/raft/types.ts';
+import { termColor } from '../../../core/timeline/view/term-hues.ts';
+import { entryAt, isInSnapshot, lastIndexOf, type NodeView, type View } from '../../../core/timeline/view/view.ts';
 import { isCommitted } from '../../views/logs/log-details.tsx';
 import {
   type Column,

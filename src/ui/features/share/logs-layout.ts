@@ -1,7 +1,7 @@
-import { nodesOf, operationOf } from '../../../timeline/view/selectors.ts';
-import { entryAt, lastIndexOf, type NodeView, type View } from '../../../timeline/view/view.ts';
+import { nodesOf, operationOf } from '../../../core/timeline/view/selectors.ts';
+import { entryAt, lastIndexOf, type NodeView, type View } from '../../../core/timeline/view/view.ts';
 import { entryBrief } from '../../views/logs/log-details.tsx';
-import { oneLine } from '../../../base/text.ts';
+import { oneLine } from '../../../core/base/text.ts';
 
 export const MARGIN = 24;
 export const NAMES_WIDTH = 108;

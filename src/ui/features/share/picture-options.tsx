@@ -3,7 +3,7 @@ import { NumberField, numbersOf } from '../../widgets/number-field.tsx';
 import { Segmented } from '../../widgets/segmented.tsx';
 import type { Theme } from '../../widgets/theme.ts';
 import type { Stretch } from './draw-picture.tsx';
-import { secondsOf } from '../../../base/text.ts';
+import { secondsOf } from '../../../core/base/text.ts';
 
 const themes = [
   { value: 'light', label: 'Light' },

@@ -4,7 +4,7 @@ import type { Playground } from '../../state/store.ts';
 import { embedFonts, type Picture, urlOf } from '../../widgets/picture.ts';
 import type { Theme } from '../../widgets/theme.ts';
 import { createDrawer, type Stretch, type Subject } from './draw-picture.tsx';
-import { errorMessage } from '../../../base/errors.ts';
+import { errorMessage } from '../../../core/base/errors.ts';
 
 interface Drawn {
   /** Missing until the picture of the present choices is drawn. */

@@ -8,7 +8,7 @@ import type { Stretch, Subject } from './draw-picture.tsx';
 import { NO_STRETCH, StretchFields, ThemeOption } from './picture-options.tsx';
 import { PicturePreview, usePicture } from './picture-preview.tsx';
 import { SectionForm, type SectionProps } from './section.tsx';
-import { secondsOf } from '../../../base/text.ts';
+import { secondsOf } from '../../../core/base/text.ts';
 
 const subjects = [
   { value: 'ring', label: 'Stage' },

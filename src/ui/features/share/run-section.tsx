@@ -1,12 +1,12 @@
 import { Download } from 'lucide-react';
 import { useEffect, useState } from 'react';
-import { hasRun } from '../../../cluster/cluster-control.ts';
-import { formatRun } from '../../../timeline/input/run-file.ts';
+import { hasRun } from '../../../play/control/cluster-control.ts';
+import { formatRun } from '../../../core/timeline/input/run-file.ts';
 import { saveRun } from '../../state/runs/files.ts';
 import { describeNoRun, SectionForm, type SectionProps } from './section.tsx';
 import { PREVIEW_LENGTH, TextPreview } from './text-preview.tsx';
-import { byteCount, pluralize } from '../../../base/text.ts';
-import { errorMessage } from '../../../base/errors.ts';
+import { byteCount, pluralize } from '../../../core/base/text.ts';
+import { errorMessage } from '../../../core/base/errors.ts';
 
 export function RunSection({ playground }: SectionProps) {
   const { control } = playground;

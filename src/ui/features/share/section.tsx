@@ -3,7 +3,7 @@ import { type ReactNode, useState } from 'react';
 import { NO_PROGRAM_RUN } from '../../../exam/browser/program-limits.ts';
 import type { Playground } from '../../state/store.ts';
 import { Button } from '../../widgets/button.tsx';
-import { errorMessage } from '../../../base/errors.ts';
+import { errorMessage } from '../../../core/base/errors.ts';
 
 export interface SectionProps {
   /** As it was when the dialog opened. */

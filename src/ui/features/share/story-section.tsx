@@ -1,8 +1,8 @@
 import { Download } from 'lucide-react';
 import { useEffect, useState } from 'react';
-import { errorMessage } from '../../../base/errors.ts';
-import { byteCount, pluralize } from '../../../base/text.ts';
-import { type RunControl, hasRun, loadChunk } from '../../../cluster/cluster-control.ts';
+import { errorMessage } from '../../../core/base/errors.ts';
+import { byteCount, pluralize } from '../../../core/base/text.ts';
+import { type RunControl, hasRun, loadChunk } from '../../../play/control/cluster-control.ts';
 import { download } from '../../widgets/download.ts';
 import { describeNoRun, SectionForm, type SectionProps } from './section.tsx';
 import { PREVIEW_LENGTH, TextPreview } from './text-preview.tsx';

@@ -1,15 +1,15 @@
 import { useEffect, useEffectEvent, useState } from 'react';
-import { checkTimeline } from '../../../check/check-timeline.ts';
-import { provenanceOf } from '../../../check/run-checker.ts';
-import { hasRun } from '../../../cluster/cluster-control.ts';
-import { yieldToEventLoop } from '../../../cluster/run/engine.ts';
-import type { ExportFilter } from '../../../timeline/export/excerpt.ts';
-import { type FormatName, formatOf, prepareExport } from '../../../reports/formats.ts';
+import { checkTimeline } from '../../../core/check/check-timeline.ts';
+import { provenanceOf } from '../../../core/check/run-checker.ts';
+import { hasRun } from '../../../play/control/cluster-control.ts';
+import { yieldToEventLoop } from '../../../play/control/run/engine.ts';
+import type { ExportFilter } from '../../../core/timeline/export/excerpt.ts';
+import { type FormatName, formatOf, prepareExport } from '../../../play/reports/formats.ts';
 import { addressOfLink } from '../../state/runs/copy-link.ts';
 import type { Playground } from '../../state/store.ts';
 import { PREVIEW_LENGTH } from './text-preview.tsx';
 import type { Linked } from './use-link.ts';
-import { errorMessage } from '../../../base/errors.ts';
+import { errorMessage } from '../../../core/base/errors.ts';
 
 export interface ExportOptions {
   readonly format: FormatName;

@@ -1,10 +1,10 @@
 import { useEffect, useState } from 'react';
-import { hasRun } from '../../../cluster/cluster-control.ts';
+import { hasRun } from '../../../play/control/cluster-control.ts';
 import { useActions, usePlaygroundStore } from '../../state/hooks.ts';
 import { createLink, nameOfRun, TOO_LONG } from '../../state/runs/copy-link.ts';
 import type { Playground } from '../../state/store.ts';
 import { describeNoRun } from './section.tsx';
-import { errorMessage } from '../../../base/errors.ts';
+import { errorMessage } from '../../../core/base/errors.ts';
 
 /** Both are missing while the link is made. */
 export interface Linked {

@@ -1,9 +1,9 @@
-import { ClusterError, loadChunk } from '../../../cluster/cluster-control.ts';
-import { type Command, isClusterCommand } from '../../../cluster/commands/command.ts';
-import { planCommand } from '../../../cluster/commands/plan.ts';
+import { ClusterError, loadChunk } from '../../../play/control/cluster-control.ts';
+import { type Command, isClusterCommand } from '../../../play/control/commands/command.ts';
+import { planCommand } from '../../../play/control/commands/plan.ts';
 import { programLimitOf } from '../../../exam/browser/program-limits.ts';
-import { branchFrom, type BranchPoint, nameBranch } from '../../../timeline/analysis/branch.ts';
-import type { Action } from '../../../timeline/run/action.ts';
+import { branchFrom, type BranchPoint, nameBranch } from '../../../core/timeline/analysis/branch.ts';
+import type { Action } from '../../../core/timeline/run/action.ts';
 import type { Playground, PlaygroundActions, PlaygroundStore } from '../store.ts';
 import { savedRunsOf } from './saved-runs.ts';
 

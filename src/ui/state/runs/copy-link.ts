@@ -1,11 +1,11 @@
-import { encodeLink, MAX_LINK_LENGTH, type Shown } from '../../../cluster/run/run-link.ts';
+import { encodeLink, MAX_LINK_LENGTH, type Shown } from '../../../play/control/run/run-link.ts';
 import { htmlOfFrame, parseFrameParts } from '../embed-parts.ts';
 import { chapterInAddress, logsInAddress, placeInAddress } from '../places.ts';
 import type { Playground, PlaygroundActions, PlaygroundStore, ShownChallenge } from '../store.ts';
 import { drawnViewOf } from '../stage-view.ts';
 import { saveRun } from './files.ts';
 import { nameInTitle, savedRunsOf } from './saved-runs.ts';
-import { countOf, secondsOf } from '../../../base/text.ts';
+import { countOf, secondsOf } from '../../../core/base/text.ts';
 import { replaceAddress } from '../../widgets/browser-history.ts';
 import { copyWhenReady } from '../../widgets/clipboard.ts';
 

@@ -1,6 +1,6 @@
-import { type RunControl, ClusterError, loadChunk } from '../../../cluster/cluster-control.ts';
-import type { TimeUnit } from '../../../check/traces/trace.ts';
-import { formatRun } from '../../../timeline/input/run-file.ts';
+import { type RunControl, ClusterError, loadChunk } from '../../../play/control/cluster-control.ts';
+import type { TimeUnit } from '../../../core/check/traces/trace.ts';
+import { formatRun } from '../../../core/timeline/input/run-file.ts';
 import { download } from '../../widgets/download.ts';
 import type { PlaygroundActions, PlaygroundStore } from '../store.ts';
 
@@ -15,7 +15,7 @@ export async function openFile(
   timeUnit?: TimeUnit,
 ): Promise<void> {
   const { clusters, notify, replaceRun } = actions;
-  const { readOpenedFile } = await loadChunk(import('../../../cluster/files/open-file.ts'));
+  const { readOpenedFile } = await loadChunk(import('../../../play/control/files/open-file.ts'));
   const opened = await readOpenedFile(file, { timeUnit });
   if (store.getState().opened !== undefined) await (await loadChunk(import('./links.ts'))).leaveLink(store, actions);
   if ('recorded' in opened) {

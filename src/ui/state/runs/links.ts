@@ -1,13 +1,13 @@
-import { decodeLink, type LinkedRun } from '../../../cluster/run/run-link.ts';
+import { decodeLink, type LinkedRun } from '../../../play/control/run/run-link.ts';
 import type { Playground, PlaygroundActions, PlaygroundStore } from '../store.ts';
 import { placementOf } from '../stage-view.ts';
 import { recall, remember } from '../../widgets/memory.ts';
-import { hasOwnActions } from '../../../cluster/run/run-name.ts';
-import { commonPart } from '../../../timeline/run/common-part.ts';
-import type { Run } from '../../../timeline/run/run.ts';
+import { hasOwnActions } from '../../../play/control/run/run-name.ts';
+import { commonPart } from '../../../core/timeline/run/common-part.ts';
+import type { Run } from '../../../core/timeline/run/run.ts';
 import { presentRunOf, savedRunsOf } from './saved-runs.ts';
-import type { ClusterControl } from '../../../cluster/cluster-control.ts';
-import { createWorkerCluster } from '../../../cluster/workers/worker-cluster.ts';
+import type { ClusterControl } from '../../../play/control/cluster-control.ts';
+import { createWorkerCluster } from '../../../play/control/workers/worker-cluster.ts';
 import type { PlaygroundContextValue } from '../hooks.ts';
 
 type SavingActions = Parameters<typeof savedRunsOf>[1];

@@ -1,8 +1,8 @@
-import { checkTimeline } from '../../../check/check-timeline.ts';
-import { provenanceOf } from '../../../check/run-checker.ts';
-import { yieldToEventLoop } from '../../../cluster/run/engine.ts';
-import { excerptOf } from '../../../timeline/export/excerpt.ts';
-import { createReport } from '../../../reports/report.ts';
+import { checkTimeline } from '../../../core/check/check-timeline.ts';
+import { provenanceOf } from '../../../core/check/run-checker.ts';
+import { yieldToEventLoop } from '../../../play/control/run/engine.ts';
+import { excerptOf } from '../../../core/timeline/export/excerpt.ts';
+import { createReport } from '../../../play/reports/report.ts';
 import type { Playground } from '../store.ts';
 
 /** How long the page cannot draw, in milliseconds. */

@@ -1,6 +1,6 @@
-import { RunChecker } from '../../../check/run-checker.ts';
-import type { RunControl, ClusterUpdate } from '../../../cluster/cluster-control.ts';
-import { isSameData } from '../../../timeline/run/world.ts';
+import { RunChecker } from '../../../core/check/run-checker.ts';
+import type { RunControl, ClusterUpdate } from '../../../play/control/cluster-control.ts';
+import { isSameData } from '../../../core/timeline/run/world.ts';
 import type { PlaygroundActions } from '../store.ts';
 import type { FrameScheduler } from '../frame-scheduler.ts';
 

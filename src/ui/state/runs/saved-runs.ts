@@ -4,10 +4,10 @@ import {
   type ClusterUpdate,
   hasRun,
   type RunControl,
-} from '../../../cluster/cluster-control.ts';
-import { type ListedRun, openRunList, requireRun, type RunList } from '../../../cluster/run/run-list.ts';
-import { hasOwnActions } from '../../../cluster/run/run-name.ts';
-import { type SlotKind, slotsOfPage } from '../../../cluster/workers/node-database.ts';
+} from '../../../play/control/cluster-control.ts';
+import { type ListedRun, openRunList, requireRun, type RunList } from '../../../play/control/run/run-list.ts';
+import { hasOwnActions } from '../../../play/control/run/run-name.ts';
+import { type SlotKind, slotsOfPage } from '../../../play/control/workers/node-database.ts';
 import {
   branchFrom,
   type BranchPoint,
@@ -15,13 +15,13 @@ import {
   firstDifference,
   isBeginningOf,
   nameBranch,
-} from '../../../timeline/analysis/branch.ts';
-import type { Action } from '../../../timeline/run/action.ts';
-import type { Run } from '../../../timeline/run/run.ts';
-import type { Timeline } from '../../../timeline/timeline.ts';
+} from '../../../core/timeline/analysis/branch.ts';
+import type { Action } from '../../../core/timeline/run/action.ts';
+import type { Run } from '../../../core/timeline/run/run.ts';
+import type { Timeline } from '../../../core/timeline/timeline.ts';
 import type { PlaygroundActions, PlaygroundStore } from '../store.ts';
 import { recall, remember } from '../../widgets/memory.ts';
-import { errorMessage } from '../../../base/errors.ts';
+import { errorMessage } from '../../../core/base/errors.ts';
 
 /** The title of a run without a name that the page shows beside its own cluster. */
 export const UNNAMED = 'Another run';

@@ -1,8 +1,8 @@
-import { shown } from '../../../base/text.ts';
-import { withRules } from '../../../check/harm/with-rules.ts';
-import { ClusterError, loadChunk } from '../../../cluster/cluster-control.ts';
-import { encodeLink } from '../../../cluster/run/run-link.ts';
-import { sabotageNames } from '../../../raft/rules.ts';
+import { shown } from '../../../core/base/text.ts';
+import { withRules } from '../../../core/check/harm/with-rules.ts';
+import { ClusterError, loadChunk } from '../../../play/control/cluster-control.ts';
+import { encodeLink } from '../../../play/control/run/run-link.ts';
+import { sabotageNames } from '../../../core/raft/rules.ts';
 import type { PlaygroundContextValue } from '../hooks.ts';
 import { inspectionOf } from '../inspection.ts';
 import { openPlace } from '../places.ts';

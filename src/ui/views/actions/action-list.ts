@@ -1,18 +1,25 @@
-import { NO_LEADER_TO_CHANGE, NO_LEADER_TO_TRANSFER } from '../../../cluster/cluster-control.ts';
-import type { Command } from '../../../cluster/commands/command.ts';
-import type { MembershipChange } from '../../../raft/membership-change.ts';
-import type { NodeId } from '../../../raft/types.ts';
-import type { Action, Delay, DirectedLink, DiskDamage, DiskWrites, LinkQuality } from '../../../timeline/run/action.ts';
-import { changedQuality, notLate, sameQuality, linkKey } from '../../../timeline/run/links.ts';
-import { describeForceRisk } from '../../../timeline/describe/describe-membership.ts';
-import { hasOtherDisk, membershipIn, presentConfiguration } from '../../../timeline/view/membership.ts';
-import { findMembershipRefusal } from '../../../timeline/input/membership-refusal.ts';
-import { validateAction } from '../../../timeline/input/validate-action.ts';
-import { leaderOf } from '../../../timeline/view/selectors.ts';
-import type { View } from '../../../timeline/view/view.ts';
-import { shownDrift } from '../../../timeline/describe/drift-words.ts';
-import { shownDelay } from '../../../timeline/describe/words.ts';
-import { changeWorld, isSameData, nextNode, noDelay, settingsOfLink } from '../../../timeline/run/world.ts';
+import { NO_LEADER_TO_CHANGE, NO_LEADER_TO_TRANSFER } from '../../../play/control/cluster-control.ts';
+import type { Command } from '../../../play/control/commands/command.ts';
+import type { MembershipChange } from '../../../core/raft/membership-change.ts';
+import type { NodeId } from '../../../core/raft/types.ts';
+import type {
+  Action,
+  Delay,
+  DirectedLink,
+  DiskDamage,
+  DiskWrites,
+  LinkQuality,
+} from '../../../core/timeline/run/action.ts';
+import { changedQuality, notLate, sameQuality, linkKey } from '../../../core/timeline/run/links.ts';
+import { describeForceRisk } from '../../../core/timeline/describe/describe-membership.ts';
+import { hasOtherDisk, membershipIn, presentConfiguration } from '../../../core/timeline/view/membership.ts';
+import { findMembershipRefusal } from '../../../core/timeline/input/membership-refusal.ts';
+import { validateAction } from '../../../core/timeline/input/validate-action.ts';
+import { leaderOf } from '../../../core/timeline/view/selectors.ts';
+import type { View } from '../../../core/timeline/view/view.ts';
+import { shownDrift } from '../../../core/timeline/describe/drift-words.ts';
+import { shownDelay } from '../../../core/timeline/describe/words.ts';
+import { changeWorld, isSameData, nextNode, noDelay, settingsOfLink } from '../../../core/timeline/run/world.ts';
 import {
   type ActionGroups,
   type ActionItem,
@@ -22,7 +29,7 @@ import {
   withLimits,
 } from './cluster-actions.ts';
 import { mustWaitToAdd } from './addition-queue.ts';
-import { countOf } from '../../../base/text.ts';
+import { countOf } from '../../../core/base/text.ts';
 
 /** Lists all actions on a node, in the order of its menu. The last group has the rare ones. */
 export function nodeActions(view: View, node: NodeId): ActionGroups {

@@ -1,10 +1,10 @@
 import { ContextMenu, DropdownMenu } from 'radix-ui';
 import { Fragment, type ReactElement, type ReactNode, useState } from 'react';
-import type { Action } from '../../../timeline/run/action.ts';
+import type { Action } from '../../../core/timeline/run/action.ts';
 import { useActions, useControl, usePlaygroundStore } from '../../state/hooks.ts';
 import type { ActionGroups, ActionItem, ActionSubmenu } from './cluster-actions.ts';
-import type { NodeId } from '../../../raft/types.ts';
-import { type Breakpoint, describeBreakpoint, withBreakpoint } from '../../../timeline/analysis/breakpoint.ts';
+import type { NodeId } from '../../../core/raft/types.ts';
+import { type Breakpoint, describeBreakpoint, withBreakpoint } from '../../../core/timeline/analysis/breakpoint.ts';
 import { BranchItems } from './branch-items.tsx';
 import { useMedia } from '../../widgets/use-media.ts';
 

@@ -1,8 +1,8 @@
-import type { MembershipRefusal } from '../../../raft/membership-change.ts';
-import { findMembershipRefusal } from '../../../timeline/input/membership-refusal.ts';
-import { changeWorld, nextNode } from '../../../timeline/run/world.ts';
-import { leaderOf } from '../../../timeline/view/selectors.ts';
-import type { View } from '../../../timeline/view/view.ts';
+import type { MembershipRefusal } from '../../../core/raft/membership-change.ts';
+import { findMembershipRefusal } from '../../../core/timeline/input/membership-refusal.ts';
+import { changeWorld, nextNode } from '../../../core/timeline/run/world.ts';
+import { leaderOf } from '../../../core/timeline/view/selectors.ts';
+import type { View } from '../../../core/timeline/view/view.ts';
 import type { PlaygroundActions, PlaygroundStore } from '../../state/store.ts';
 
 const MAX_WAITING = 16;

@@ -1,15 +1,15 @@
 import { Check, ChevronDown, GitBranch } from 'lucide-react';
 import { type ContextMenu, DropdownMenu } from 'radix-ui';
 import { type ReactNode, useState } from 'react';
-import { hasRun, isSimulated } from '../../../cluster/cluster-control.ts';
+import { hasRun, isSimulated } from '../../../play/control/cluster-control.ts';
 import { useActions, usePlayground, usePlaygroundStore } from '../../state/hooks.ts';
-import { type BranchPoint, findSending, messageOf } from '../../../timeline/analysis/branch.ts';
-import { describeBriefly } from '../../../timeline/describe/name-action.ts';
-import { isByMachine, type MessageChange } from '../../../timeline/run/action.ts';
-import type { ActorId } from '../../../timeline/events/event.ts';
+import { type BranchPoint, findSending, messageOf } from '../../../core/timeline/analysis/branch.ts';
+import { describeBriefly } from '../../../core/timeline/describe/name-action.ts';
+import { isByMachine, type MessageChange } from '../../../core/timeline/run/action.ts';
+import type { ActorId } from '../../../core/timeline/events/event.ts';
 import { Button } from '../../widgets/button.tsx';
-import type { Timeline } from '../../../timeline/timeline.ts';
-import { findMoveNumber } from '../../../timeline/view/move-columns.ts';
+import type { Timeline } from '../../../core/timeline/timeline.ts';
+import { findMoveNumber } from '../../../core/timeline/view/move-columns.ts';
 
 interface BranchItemsProps {
   readonly index: number;

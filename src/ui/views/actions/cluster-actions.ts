@@ -1,11 +1,11 @@
 import { programLimitOf } from '../../../exam/browser/program-limits.ts';
-import { type ClockStatus, READ_ONLY, type RealTime } from '../../../cluster/cluster-control.ts';
-import { unsupportedReason } from '../../../cluster/remote/remote-actions.ts';
-import type { NodeId } from '../../../raft/types.ts';
-import { type Action, isProcessAction } from '../../../timeline/run/action.ts';
-import { validateAction } from '../../../timeline/input/validate-action.ts';
-import { leaderOf } from '../../../timeline/view/selectors.ts';
-import type { View } from '../../../timeline/view/view.ts';
+import { type ClockStatus, READ_ONLY, type RealTime } from '../../../play/control/cluster-control.ts';
+import { unsupportedReason } from '../../../play/control/remote/remote-actions.ts';
+import type { NodeId } from '../../../core/raft/types.ts';
+import { type Action, isProcessAction } from '../../../core/timeline/run/action.ts';
+import { validateAction } from '../../../core/timeline/input/validate-action.ts';
+import { leaderOf } from '../../../core/timeline/view/selectors.ts';
+import type { View } from '../../../core/timeline/view/view.ts';
 import { orderSides } from '../side-order.ts';
 
 export interface ActionItem {

@@ -1,13 +1,13 @@
 import { Check } from 'lucide-react';
 import { DropdownMenu } from 'radix-ui';
 import { programLimitOf } from '../../../exam/browser/program-limits.ts';
-import { hasRun } from '../../../cluster/cluster-control.ts';
-import { TRY_SPLIT_VOTE } from '../../../timeline/describe/action-groups.ts';
-import { shownDelay } from '../../../timeline/describe/words.ts';
-import { nodesIn, tableOf } from '../../../timeline/regions/regions.ts';
-import { defaultLoad } from '../../../timeline/run/load.ts';
-import { hasRegionFailed, isRegionCutOff } from '../../../timeline/run/region-actions.ts';
-import { isSameData, type Machine, nextNode, noDelay, type World } from '../../../timeline/run/world.ts';
+import { hasRun } from '../../../play/control/cluster-control.ts';
+import { TRY_SPLIT_VOTE } from '../../../core/timeline/describe/action-groups.ts';
+import { shownDelay } from '../../../core/timeline/describe/words.ts';
+import { nodesIn, tableOf } from '../../../core/timeline/regions/regions.ts';
+import { defaultLoad } from '../../../core/timeline/run/load.ts';
+import { hasRegionFailed, isRegionCutOff } from '../../../core/timeline/run/region-actions.ts';
+import { isSameData, type Machine, nextNode, noDelay, type World } from '../../../core/timeline/run/world.ts';
 import { useActions, usePlayground, usePlaygroundStore } from '../../state/hooks.ts';
 import type { Playground } from '../../state/store.ts';
 import { addNodeItems, leaveJointAction } from './action-list.ts';
@@ -16,7 +16,7 @@ import { ActionMenu, MenuFold } from './action-menu.tsx';
 import { clusterActions, limitOf, withLimits } from './cluster-actions.ts';
 import { planSplitVote, splitVote } from './split-vote.ts';
 import { useReviveAll } from './use-revive-all.ts';
-import { percent, pluralize } from '../../../base/text.ts';
+import { percent, pluralize } from '../../../core/base/text.ts';
 
 /** The menu items that change which nodes there are. */
 export function MemberItems() {

@@ -1,8 +1,8 @@
-import { deliveryOf } from '../../../timeline/input/moves.ts';
-import { validateAction } from '../../../timeline/input/validate-action.ts';
-import type { Action, MessageChange } from '../../../timeline/run/action.ts';
-import { isWaiting } from '../../../timeline/run/waiting.ts';
-import type { MessageView } from '../../../timeline/view/view.ts';
+import { deliveryOf } from '../../../core/timeline/input/moves.ts';
+import { validateAction } from '../../../core/timeline/input/validate-action.ts';
+import type { Action, MessageChange } from '../../../core/timeline/run/action.ts';
+import { isWaiting } from '../../../core/timeline/run/waiting.ts';
+import type { MessageView } from '../../../core/timeline/view/view.ts';
 import type { Playground } from '../../state/store.ts';
 import { type ActionItem, limitOf, type Limits } from './cluster-actions.ts';
 

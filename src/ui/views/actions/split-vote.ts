@@ -1,12 +1,12 @@
-import { type ClusterControl, ClusterError } from '../../../cluster/cluster-control.ts';
-import { isVoter, type NodeId } from '../../../raft/types.ts';
-import { listReached, runningAmong } from '../../../timeline/account/network.ts';
-import type { Action } from '../../../timeline/run/action.ts';
-import type { RunConfig } from '../../../timeline/run/run.ts';
-import { isDiskBad, isSameData } from '../../../timeline/run/world.ts';
-import { hasOtherDisk, workingLeader } from '../../../timeline/view/membership.ts';
-import { isQuorum, tally } from '../../../timeline/view/quorum.ts';
-import type { NodeView, View } from '../../../timeline/view/view.ts';
+import { type ClusterControl, ClusterError } from '../../../play/control/cluster-control.ts';
+import { isVoter, type NodeId } from '../../../core/raft/types.ts';
+import { listReached, runningAmong } from '../../../core/timeline/account/network.ts';
+import type { Action } from '../../../core/timeline/run/action.ts';
+import type { RunConfig } from '../../../core/timeline/run/run.ts';
+import { isDiskBad, isSameData } from '../../../core/timeline/run/world.ts';
+import { hasOtherDisk, workingLeader } from '../../../core/timeline/view/membership.ts';
+import { isQuorum, tally } from '../../../core/timeline/view/quorum.ts';
+import type { NodeView, View } from '../../../core/timeline/view/view.ts';
 import { limitOf, type Limits } from './cluster-actions.ts';
 
 type Plan = { readonly actions: readonly [Action, ...Action[]] } | { readonly reason: string };

@@ -1,11 +1,11 @@
 import { type SyntheticEvent, useState } from 'react';
-import { presentTimingWarning, timingWarningAfter } from '../../../timeline/analysis/timing-warnings.ts';
-import type { Timing } from '../../../timeline/run/action.ts';
+import { presentTimingWarning, timingWarningAfter } from '../../../core/timeline/analysis/timing-warnings.ts';
+import type { Timing } from '../../../core/timeline/run/action.ts';
 import { usePlayground } from '../../state/hooks.ts';
 import { NumberField, numbersOf } from '../../widgets/number-field.tsx';
-import type { RunConfig } from '../../../timeline/run/run.ts';
-import { initialWorld } from '../../../timeline/run/world.ts';
-import type { NodeId } from '../../../raft/types.ts';
+import type { RunConfig } from '../../../core/timeline/run/run.ts';
+import { initialWorld } from '../../../core/timeline/run/world.ts';
+import type { NodeId } from '../../../core/raft/types.ts';
 import './timing-fields.css';
 
 const MAX_MS = 60_000;

@@ -1,4 +1,4 @@
-import { reviveAll } from '../../../cluster/commands/several-nodes.ts';
+import { reviveAll } from '../../../play/control/commands/several-nodes.ts';
 import { useActions, usePlayground, usePlaygroundStore } from '../../state/hooks.ts';
 import { runOnPage } from '../../state/run-on-page.ts';
 import { canReviveSeveral } from './cluster-actions.ts';

@@ -1,8 +1,8 @@
 import { type ReactNode, useLayoutEffect, useMemo, useRef } from 'react';
-import type { Decision } from '../../../narration/decisions/decision.ts';
-import { sourceOf } from '../../../narration/narrated.ts';
-import { type DecisionWords, wordDecision } from '../../../narration/words/decision-words.ts';
-import type { SabotageName } from '../../../raft/rules.ts';
+import type { Decision } from '../../../play/narration/decisions/decision.ts';
+import { sourceOf } from '../../../play/narration/narrated.ts';
+import { type DecisionWords, wordDecision } from '../../../play/narration/words/decision-words.ts';
+import type { SabotageName } from '../../../core/raft/rules.ts';
 import { usePlaygroundStore } from '../../state/hooks.ts';
 import { DecisionSteps } from './decision-steps.tsx';
 import './decision-card.css';

@@ -1,7 +1,7 @@
 import { type ReactNode, useMemo } from 'react';
-import { decidingTurnAt } from '../../../narration/decisions/deciding-turns.ts';
-import type { Turn } from '../../../timeline/analysis/turns.ts';
-import { readMove } from '../../../narration/decisions/move.ts';
+import { decidingTurnAt } from '../../../play/narration/decisions/deciding-turns.ts';
+import type { Turn } from '../../../core/timeline/analysis/turns.ts';
+import { readMove } from '../../../play/narration/decisions/move.ts';
 import { watchReceipt } from './watch-receipt.ts';
 import { useActions, usePlayground, usePlaygroundStore } from '../../state/hooks.ts';
 import { inspectionOf, showTurn, useInspection } from '../../state/inspection.ts';

@@ -1,7 +1,7 @@
 import { ArrowRight, Check, Minus, Unlink, X } from 'lucide-react';
 import type { ReactNode } from 'react';
-import type { DecisionWords } from '../../../narration/words/decision-words.ts';
-import type { SabotageName } from '../../../raft/rules.ts';
+import type { DecisionWords } from '../../../play/narration/words/decision-words.ts';
+import type { SabotageName } from '../../../core/raft/rules.ts';
 import { Button } from '../../widgets/button.tsx';
 import { ExplainedText } from '../../widgets/explained-text.tsx';
 import './decision-steps.css';

@@ -1,5 +1,5 @@
 import { useEffect } from 'react';
-import { readMove } from '../../../narration/decisions/move.ts';
+import { readMove } from '../../../play/narration/decisions/move.ts';
 import { usePlaygroundStore } from '../../state/hooks.ts';
 import { inspectionOf, useInspection } from '../../state/inspection.ts';
 import type { Playground } from '../../state/store.ts';

@@ -1,4 +1,4 @@
-import type { Timeline } from '../../../timeline/timeline.ts';
+import type { Timeline } from '../../../core/timeline/timeline.ts';
 
 /** After this many events the search checks that the message is still on its way. That needs a view, which is slow. */
 const CHECK_EVENTS = 20_000;

@@ -1,8 +1,8 @@
 import { describeMarkedAction } from './marks.ts';
-import { type NodeSpan, type Outline, spanAt } from '../../../timeline/view/outline.ts';
+import { type NodeSpan, type Outline, spanAt } from '../../../core/timeline/view/outline.ts';
 import type { Lanes } from './lanes.ts';
 import type { TimeWindow } from './time-window.ts';
-import { durationOf, listed, pluralize, secondsOf, splitFew } from '../../../base/text.ts';
+import { durationOf, listed, pluralize, secondsOf, splitFew } from '../../../core/base/text.ts';
 
 /** `n3 is a candidate in term 4, from 1.143 s for 190 ms`. */
 function describeSpan(node: string, { role, term, status, fromUs, toUs }: NodeSpan): string {

@@ -1,11 +1,11 @@
-import type { EventTrace } from '../../../timeline/analysis/causes.ts';
-import type { LiveEpisodes } from '../../../narration/episodes/live-episodes.ts';
-import type { Timeline } from '../../../timeline/timeline.ts';
-import type { View } from '../../../timeline/view/view.ts';
+import type { EventTrace } from '../../../core/timeline/analysis/causes.ts';
+import type { LiveEpisodes } from '../../../play/narration/episodes/live-episodes.ts';
+import type { Timeline } from '../../../core/timeline/timeline.ts';
+import type { View } from '../../../core/timeline/view/view.ts';
 import { presentingStore } from '../../state/presenting.ts';
 import { themeStore } from '../../widgets/theme.ts';
 import type { EventIndex } from '../events/event-index.ts';
-import { isBusy } from '../../../timeline/view/busy.ts';
+import { isBusy } from '../../../core/timeline/view/busy.ts';
 import type { NumberedEpisodes } from '../timeline/run-episodes.ts';
 import { drawEpisodes, type EpisodeBadge } from './draw-episodes.ts';
 import { momentsOf, type NumberedSteps } from './draw-numbered.ts';
@@ -19,8 +19,8 @@ import { foldLanes, forgetWidths, type Palette, type Pen, readPalette, scaleOf, 
 import { hasStayedQuiet } from './quiet-run.ts';
 import { followEnd, isPartial, isZoomed, type TimeWindow, type TimeWindowStore } from './time-window.ts';
 import { listenToGestures } from './zoom-gestures.ts';
-import { spacingOf, toSpaced } from '../../../timeline/view/spacing.ts';
-import { toVirtualStretch } from '../../../timeline/view/move-columns.ts';
+import { spacingOf, toSpaced } from '../../../core/timeline/view/spacing.ts';
+import { toVirtualStretch } from '../../../core/timeline/view/move-columns.ts';
 import { fitMoves } from './moves-window.ts';
 
 /** The state of a canvas besides the run. Moments are virtual microseconds. */

@@ -1,7 +1,7 @@
 import { useCallback, useEffect, useMemo, useRef, useState } from 'react';
 import { useStore } from 'zustand';
-import { traceEvent } from '../../../timeline/analysis/causes.ts';
-import type { Timeline } from '../../../timeline/timeline.ts';
+import { traceEvent } from '../../../core/timeline/analysis/causes.ts';
+import type { Timeline } from '../../../core/timeline/timeline.ts';
 import { useActions, usePlayground, usePlaygroundStore } from '../../state/hooks.ts';
 import { lazyPart } from '../../state/lazy-part.tsx';
 import { BreakMenu } from '../actions/action-menu.tsx';
@@ -15,7 +15,7 @@ import type { Mark } from './marks.ts';
 import { useRunDiagram } from './run-diagram.ts';
 import { reveal } from './time-window.ts';
 import './diagram-panel.css';
-import { spacingOf, toSpaced } from '../../../timeline/view/spacing.ts';
+import { spacingOf, toSpaced } from '../../../core/timeline/view/spacing.ts';
 
 const DiagramCard = lazyPart('The card of the event', async () => (await import('./diagram-card.tsx')).DiagramCard);
 

@@ -4,7 +4,7 @@ import { usePlayground } from '../../state/hooks.ts';
 import { IconButton } from '../../widgets/button.tsx';
 import type { EventFilter, EventIndex } from '../events/event-index.ts';
 import { EventFilters } from '../events/event-filters.tsx';
-import { countOf } from '../../../base/text.ts';
+import { countOf } from '../../../core/base/text.ts';
 
 export interface Search {
   readonly filter: EventFilter;

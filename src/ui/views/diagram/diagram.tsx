@@ -1,7 +1,7 @@
 import { type KeyboardEvent, type MouseEvent, type PointerEvent, useEffect, useRef } from 'react';
-import type { EventTrace } from '../../../timeline/analysis/causes.ts';
-import type { Episode } from '../../../narration/episodes/episodes.ts';
-import type { Timeline } from '../../../timeline/timeline.ts';
+import type { EventTrace } from '../../../core/timeline/analysis/causes.ts';
+import type { Episode } from '../../../play/narration/episodes/episodes.ts';
+import type { Timeline } from '../../../core/timeline/timeline.ts';
 import { useScheduler } from '../../state/hooks.ts';
 import { Tip } from '../../widgets/explained-text.tsx';
 import type { EventIndex } from '../events/event-index.ts';
@@ -13,10 +13,10 @@ import { useScrubbing } from './use-scrubbing.ts';
 import type { Mark } from './marks.ts';
 import { WindowSummary } from './window-summary.tsx';
 import { isPanning } from './zoom-gestures.ts';
-import { secondsOf } from '../../../base/text.ts';
+import { secondsOf } from '../../../core/base/text.ts';
 import { useBoxSize } from '../../widgets/use-box-size.ts';
 import './diagram.css';
-import { spacingOf, toSpaced, toVirtual } from '../../../timeline/view/spacing.ts';
+import { spacingOf, toSpaced, toVirtual } from '../../../core/timeline/view/spacing.ts';
 
 /** Moments are virtual microseconds. */
 interface DiagramProps {

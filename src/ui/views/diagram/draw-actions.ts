@@ -1,4 +1,4 @@
-import { outagesIn } from '../../../timeline/view/view.ts';
+import { outagesIn } from '../../../core/timeline/view/view.ts';
 import { fontOf, heightOfLine, type Label, placeNames, SPACE_PX } from './labels.ts';
 import { isBroken } from './marks.ts';
 import type { Pen } from './pen.ts';

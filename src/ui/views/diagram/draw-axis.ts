@@ -1,8 +1,8 @@
 import { scaleLinear } from 'd3-scale';
-import { durationOf } from '../../../base/text.ts';
+import { durationOf } from '../../../core/base/text.ts';
 import { type Pen, widthOf } from './pen.ts';
 import { type Fold, unfoldedPxPerUs } from './quiet-time.ts';
-import { type Column, findMoveNumber, listMoves, toSpacedStretch } from '../../../timeline/view/move-columns.ts';
+import { type Column, findMoveNumber, listMoves, toSpacedStretch } from '../../../core/timeline/view/move-columns.ts';
 
 const TICK_PX = 150;
 const MIN_TICKS = 4;

@@ -3,7 +3,7 @@ import { thicknessOf } from './draw-lanes.ts';
 import { markKinds } from './event-tables.ts';
 import { type Pen, writeWithin } from './pen.ts';
 import { unfoldedPxPerUs } from './quiet-time.ts';
-import { listColumns } from '../../../timeline/view/move-columns.ts';
+import { listColumns } from '../../../core/timeline/view/move-columns.ts';
 
 const COLUMN_PX = 8;
 /** A summary shows fewer commits than that as single writes. */

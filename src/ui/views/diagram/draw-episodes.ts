@@ -1,5 +1,5 @@
-import type { Episode } from '../../../narration/episodes/episodes.ts';
-import { firstWhere } from '../../../timeline/view/outline.ts';
+import type { Episode } from '../../../play/narration/episodes/episodes.ts';
+import { firstWhere } from '../../../core/timeline/view/outline.ts';
 import type { NumberedEpisodes } from '../timeline/run-episodes.ts';
 import { EPISODES_PX } from './lanes.ts';
 import { type Pen, widthOf } from './pen.ts';

@@ -1,14 +1,14 @@
-import type { Action } from '../../../timeline/run/action.ts';
-import type { EventTrace } from '../../../timeline/analysis/causes.ts';
-import type { ActorId } from '../../../timeline/events/event.ts';
-import { isLoadClient } from '../../../timeline/run/load.ts';
+import type { Action } from '../../../core/timeline/run/action.ts';
+import type { EventTrace } from '../../../core/timeline/analysis/causes.ts';
+import type { ActorId } from '../../../core/timeline/events/event.ts';
+import { isLoadClient } from '../../../core/timeline/run/load.ts';
 import type { EventIndex } from '../events/event-index.ts';
 import type { Bar } from './draw-lanes.ts';
 import { fates, LOAD_LANE } from './event-tables.ts';
 import { endOfLost, fillDots, fillHeads, strokeLines } from './draw-messages.ts';
 import { colorOfTerm, type Pen } from './pen.ts';
 import { placeArrow } from './draw-hand-messages.ts';
-import { findMoveNumber } from '../../../timeline/view/move-columns.ts';
+import { findMoveNumber } from '../../../core/timeline/view/move-columns.ts';
 
 /** Finds the places of single events, for marks above all others. */
 export class EventPlaces {

@@ -1,10 +1,10 @@
-import type { HandMessage } from '../../../timeline/analysis/hand-messages.ts';
-import { nameSoleChange } from '../../../timeline/describe/configuration-brief.ts';
-import { DELIVERY_US } from '../../../timeline/run/waiting.ts';
+import type { HandMessage } from '../../../core/timeline/analysis/hand-messages.ts';
+import { nameSoleChange } from '../../../core/timeline/describe/configuration-brief.ts';
+import { DELIVERY_US } from '../../../core/timeline/run/waiting.ts';
 import { thicknessOf } from './draw-lanes.ts';
 import { endOfLost, fillDots, fillHeads, strokeCrosses, strokeLines } from './draw-messages.ts';
 import { colorOfTerm, type Pen, widthOf } from './pen.ts';
-import { spanAt } from '../../../timeline/view/outline.ts';
+import { spanAt } from '../../../core/timeline/view/outline.ts';
 import { shapeOf } from '../stage/message-mark.ts';
 import { faceOf } from '../waiting/chip-face.ts';
 

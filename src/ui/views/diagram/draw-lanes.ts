@@ -1,9 +1,9 @@
-import { sidesOf } from '../../../timeline/run/links.ts';
-import { type LeaderSpan, type NodeSpan, spanIndexAt } from '../../../timeline/view/outline.ts';
+import { sidesOf } from '../../../core/timeline/run/links.ts';
+import { type LeaderSpan, type NodeSpan, spanIndexAt } from '../../../core/timeline/view/outline.ts';
 import type { ActorLane } from './lanes.ts';
 import { colorOfTerm, type Pen, widthOf, writeWithin } from './pen.ts';
-import { durationOf } from '../../../base/text.ts';
-import { findMoveNumber } from '../../../timeline/view/move-columns.ts';
+import { durationOf } from '../../../core/base/text.ts';
+import { findMoveNumber } from '../../../core/timeline/view/move-columns.ts';
 
 /** The place where a state ends. A state that still holds ends with the run. */
 function endOf({ window, x, endUs, isAhead = false }: Pen, toUs: number): number {

@@ -1,6 +1,6 @@
-import { causeOf } from '../../../timeline/analysis/causes.ts';
-import type { EventBody } from '../../../timeline/events/event.ts';
-import type { Timeline } from '../../../timeline/timeline.ts';
+import { causeOf } from '../../../core/timeline/analysis/causes.ts';
+import type { EventBody } from '../../../core/timeline/events/event.ts';
+import type { Timeline } from '../../../core/timeline/timeline.ts';
 import { EventPlaces } from './draw-events.ts';
 import { fillDots, fillHeads, strokeLines } from './draw-messages.ts';
 import { type Pen, widthOf } from './pen.ts';

@@ -1,5 +1,5 @@
 import { colorOfTerm, type Pen } from './pen.ts';
-import { toSpaced } from '../../../timeline/view/spacing.ts';
+import { toSpaced } from '../../../core/timeline/view/spacing.ts';
 import { isMarked } from './marks.ts';
 
 /** The height of the overview. diagram.css has the same. */

@@ -1,8 +1,8 @@
-import { describeOperation } from '../../../timeline/describe/describe-message.ts';
+import { describeOperation } from '../../../core/timeline/describe/describe-message.ts';
 import { outcomes } from './event-tables.ts';
 import { type Pen, writeWithin } from './pen.ts';
-import { durationOf } from '../../../base/text.ts';
-import { findMoveNumber } from '../../../timeline/view/move-columns.ts';
+import { durationOf } from '../../../core/base/text.ts';
+import { findMoveNumber } from '../../../core/timeline/view/move-columns.ts';
 
 /** Requests from the first attempt to the answer. */
 export function drawRequests(pen: Pen): void {

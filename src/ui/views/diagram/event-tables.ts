@@ -1,16 +1,16 @@
-import type { Operation } from '../../../kv/command.ts';
-import type { ActorId, AnyMessage, EventBody, TimelineEvent } from '../../../timeline/events/event.ts';
-import { nameOperation } from '../../../timeline/describe/name-operation.ts';
-import { isLoadClient } from '../../../timeline/run/load.ts';
-import { isLinkCut, linkKey } from '../../../timeline/run/links.ts';
-import { type OutlineMark, spanAt } from '../../../timeline/view/outline.ts';
-import { isHeartbeat } from '../../../timeline/view/step.ts';
-import type { Timeline } from '../../../timeline/timeline.ts';
+import type { Operation } from '../../../core/kv/command.ts';
+import type { ActorId, AnyMessage, EventBody, TimelineEvent } from '../../../core/timeline/events/event.ts';
+import { nameOperation } from '../../../core/timeline/describe/name-operation.ts';
+import { isLoadClient } from '../../../core/timeline/run/load.ts';
+import { isLinkCut, linkKey } from '../../../core/timeline/run/links.ts';
+import { type OutlineMark, spanAt } from '../../../core/timeline/view/outline.ts';
+import { isHeartbeat } from '../../../core/timeline/view/step.ts';
+import type { Timeline } from '../../../core/timeline/timeline.ts';
 import { QuietTime } from './quiet-time.ts';
 import { Table } from './table.ts';
-import { durationOf } from '../../../base/text.ts';
-import { HandMessages } from '../../../timeline/analysis/hand-messages.ts';
-import type { Action } from '../../../timeline/run/action.ts';
+import { durationOf } from '../../../core/base/text.ts';
+import { HandMessages } from '../../../core/timeline/analysis/hand-messages.ts';
+import type { Action } from '../../../core/timeline/run/action.ts';
 
 /** How much a message matters. Zoomed out, only votes are drawn, and messages of traces that do not say what theirs are for. */
 export const messageRanks = { vote: 0, entries: 1, answer: 2, heartbeat: 3, other: 4 } as const;

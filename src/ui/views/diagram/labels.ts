@@ -1,10 +1,10 @@
-import { firstWhere } from '../../../timeline/view/outline.ts';
+import { firstWhere } from '../../../core/timeline/view/outline.ts';
 import { LABEL_LINE_PX } from './lanes.ts';
 import { kindOfMark, type Mark, marksIn, nameMark, nameMarks } from './marks.ts';
 import { type Pen, widthOf } from './pen.ts';
-import { durationOf } from '../../../base/text.ts';
-import { findMoveNumber } from '../../../timeline/view/move-columns.ts';
-import { findOutageEndUs } from '../../../timeline/view/view.ts';
+import { durationOf } from '../../../core/base/text.ts';
+import { findMoveNumber } from '../../../core/timeline/view/move-columns.ts';
+import { findOutageEndUs } from '../../../core/timeline/view/view.ts';
 
 /** The words of a label. `remark` follows `text` in a quiet colour. */
 interface Wording {

@@ -1,8 +1,8 @@
-import type { ActorId } from '../../../timeline/events/event.ts';
-import { numberOf } from '../../../timeline/run/world.ts';
+import type { ActorId } from '../../../core/timeline/events/event.ts';
+import { numberOf } from '../../../core/timeline/run/world.ts';
 import { type EventTables, LOAD_LANE } from './event-tables.ts';
 import type { Fold } from './quiet-time.ts';
-import { type Spacing, spacingOf } from '../../../timeline/view/spacing.ts';
+import { type Spacing, spacingOf } from '../../../core/timeline/view/spacing.ts';
 
 /** A horizontal row of the diagram; `y` is its middle. */
 interface Lane {

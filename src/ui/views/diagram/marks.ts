@@ -1,9 +1,14 @@
-import { nameAsOne } from '../../../timeline/describe/action-groups.ts';
-import { describeBriefly } from '../../../timeline/describe/name-action.ts';
-import { type ActionMark, firstWhere, type OutlineMark, type ViolationMark } from '../../../timeline/view/outline.ts';
+import { nameAsOne } from '../../../core/timeline/describe/action-groups.ts';
+import { describeBriefly } from '../../../core/timeline/describe/name-action.ts';
+import {
+  type ActionMark,
+  firstWhere,
+  type OutlineMark,
+  type ViolationMark,
+} from '../../../core/timeline/view/outline.ts';
 import type { EventTables, WriteMark } from './event-tables.ts';
 import type { TimeWindow } from './time-window.ts';
-import { capitalize, durationOf, pluralize } from '../../../base/text.ts';
+import { capitalize, durationOf, pluralize } from '../../../core/base/text.ts';
 
 /** Something that has a label above the lanes. */
 export type Mark = ViolationMark | ActionMark | WriteMark;

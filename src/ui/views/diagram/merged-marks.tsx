@@ -1,6 +1,6 @@
 import { Button } from '../../widgets/button.tsx';
 import { describeMark, kindOfMark, type Mark, nameMarks } from './marks.ts';
-import { countOf, listed, secondsOf, splitFew } from '../../../base/text.ts';
+import { countOf, listed, secondsOf, splitFew } from '../../../core/base/text.ts';
 
 const MAX_LISTED = 8;
 

@@ -1,6 +1,6 @@
-import { findHandStartUs } from '../../../timeline/view/move-columns.ts';
-import { COLUMN_US } from '../../../timeline/view/outline.ts';
-import { type Spacing, toSpaced } from '../../../timeline/view/spacing.ts';
+import { findHandStartUs } from '../../../core/timeline/view/move-columns.ts';
+import { COLUMN_US } from '../../../core/timeline/view/outline.ts';
+import { type Spacing, toSpaced } from '../../../core/timeline/view/spacing.ts';
 import type { TimeWindow } from './time-window.ts';
 
 const MIN_COLUMN_PX = 14;

@@ -1,12 +1,12 @@
 import { scaleLinear, type ScaleLinear } from 'd3-scale';
-import { hueOf, TERM_HUES, type TermHues } from '../../../timeline/view/term-hues.ts';
+import { hueOf, TERM_HUES, type TermHues } from '../../../core/timeline/view/term-hues.ts';
 import type { DrawingContext } from '../../widgets/svg-context.ts';
 import type { EventTables } from './event-tables.ts';
 import type { Lanes } from './lanes.ts';
 import { unfoldedPxPerUs } from './quiet-time.ts';
 import { isPartial, type TimeWindow } from './time-window.ts';
-import { findPosition, listKnots, toVirtual } from '../../../timeline/view/spacing.ts';
-import { listColumns, toSpacedStretch } from '../../../timeline/view/move-columns.ts';
+import { findPosition, listKnots, toVirtual } from '../../../core/timeline/view/spacing.ts';
+import { listColumns, toSpacedStretch } from '../../../core/timeline/view/move-columns.ts';
 
 /** The colours of the page for a canvas, which knows no CSS variables. */
 export interface Palette {

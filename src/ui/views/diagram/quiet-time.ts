@@ -1,5 +1,5 @@
-import type { TimelineEvent } from '../../../timeline/events/event.ts';
-import { isNoise } from '../../../timeline/view/step.ts';
+import type { TimelineEvent } from '../../../core/timeline/events/event.ts';
+import { isNoise } from '../../../core/timeline/view/step.ts';
 import { AHEAD, type TimeWindow } from './time-window.ts';
 
 type Stretch = Pick<TimeWindow, 'fromUs' | 'toUs'>;

@@ -1,9 +1,9 @@
 import { createStore, type StoreApi } from 'zustand/vanilla';
-import type { Timeline } from '../../../timeline/timeline.ts';
+import type { Timeline } from '../../../core/timeline/timeline.ts';
 import { usePlayground } from '../../state/hooks.ts';
 import type { Playground } from '../../state/store.ts';
 import { createTimeWindow, defaultWindow, type TimeWindowStore, wholeRun } from './time-window.ts';
-import { spacingOf, toSpaced } from '../../../timeline/view/spacing.ts';
+import { spacingOf, toSpaced } from '../../../core/timeline/view/spacing.ts';
 
 /** How the diagram shows a run. The diagram and the tools of the clock share it. */
 interface RunDiagram {

@@ -1,23 +1,23 @@
 import { ChevronDown, ChevronRight } from 'lucide-react';
 import { useState } from 'react';
-import type { EventTrace } from '../../../timeline/analysis/causes.ts';
-import { kindOf } from '../../../timeline/describe/describe.ts';
-import { leaderChangeAt } from '../../../timeline/view/view.ts';
+import type { EventTrace } from '../../../core/timeline/analysis/causes.ts';
+import { kindOf } from '../../../core/timeline/describe/describe.ts';
+import { leaderChangeAt } from '../../../core/timeline/view/view.ts';
 import { usePlayground } from '../../state/hooks.ts';
 import { Button } from '../../widgets/button.tsx';
 import { ExplainedText } from '../../widgets/explained-text.tsx';
 import { WhatIfOffer } from '../actions/branch-items.tsx';
 import { CarriedChanges } from '../carried-changes.tsx';
 import { AffectedRequests } from '../events/affected-requests.tsx';
-import { describeOnScreen } from '../../../narration/names/event-words.ts';
-import { situationOf } from '../../../narration/narrated.ts';
+import { describeOnScreen } from '../../../play/narration/names/event-words.ts';
+import { situationOf } from '../../../play/narration/narrated.ts';
 import { explainReason } from '../events/explain-event.tsx';
 import { WatchAgain } from '../events/leader-change.tsx';
 import { useRunDiagram } from './run-diagram.ts';
 import { windowAround } from './time-window.ts';
-import { durationOf, pluralize } from '../../../base/text.ts';
+import { durationOf, pluralize } from '../../../core/base/text.ts';
 import { EventDecisionLink } from '../decision/decision-link.tsx';
-import { spacingOf, toSpaced } from '../../../timeline/view/spacing.ts';
+import { spacingOf, toSpaced } from '../../../core/timeline/view/spacing.ts';
 
 interface SelectedEventProps {
   readonly trace: EventTrace;

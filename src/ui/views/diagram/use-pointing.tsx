@@ -1,8 +1,8 @@
 import { type PointerEvent, type ReactNode, type RefObject, useEffect, useRef, useState } from 'react';
 import { describeMarkedAction } from './marks.ts';
-import { situationOf } from '../../../narration/narrated.ts';
-import type { Origin } from '../../../timeline/events/origin.ts';
-import type { Timeline } from '../../../timeline/timeline.ts';
+import { situationOf } from '../../../play/narration/narrated.ts';
+import type { Origin } from '../../../core/timeline/events/origin.ts';
+import type { Timeline } from '../../../core/timeline/timeline.ts';
 import { usePlayground } from '../../state/hooks.ts';
 import { hasOnlyMessages } from '../../state/hidden-details.ts';
 import type { TipContent } from '../../widgets/explained-text.tsx';
@@ -11,8 +11,8 @@ import { LeaderChangeCost } from '../events/leader-change.tsx';
 import { describePlace } from './describe-window.ts';
 import type { DiagramCanvas, DiagramEpisodes } from './diagram-canvas.ts';
 import { MergedMarksTip } from './merged-marks.tsx';
-import { countOf, secondsOf, splitFew } from '../../../base/text.ts';
-import { findMoveNumber } from '../../../timeline/view/move-columns.ts';
+import { countOf, secondsOf, splitFew } from '../../../core/base/text.ts';
+import { findMoveNumber } from '../../../core/timeline/view/move-columns.ts';
 
 /** How near to a mark the mouse must be. */
 export const REACH_PX = 7;

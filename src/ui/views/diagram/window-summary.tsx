@@ -1,13 +1,13 @@
 import { useEffect, useState } from 'react';
-import { pageGate } from '../../../cluster/run/frame-gate.ts';
-import type { Timeline } from '../../../timeline/timeline.ts';
+import { pageGate } from '../../../play/control/run/frame-gate.ts';
+import type { Timeline } from '../../../core/timeline/timeline.ts';
 import { usePlayground, usePlaygroundStore } from '../../state/hooks.ts';
 import { hasOnlyMessages } from '../../state/hidden-details.ts';
 import { summarizeWindow } from './describe-window.ts';
 import { countMilestones } from './diagram-canvas.ts';
 import type { TimeWindowStore } from './time-window.ts';
-import { spacingOf } from '../../../timeline/view/spacing.ts';
-import { toVirtualStretch } from '../../../timeline/view/move-columns.ts';
+import { spacingOf } from '../../../core/timeline/view/spacing.ts';
+import { toVirtualStretch } from '../../../core/timeline/view/move-columns.ts';
 
 interface WindowSummaryProps {
   readonly timeline: Timeline;

@@ -1,6 +1,6 @@
 import { Popover } from 'radix-ui';
 import { memo, useCallback } from 'react';
-import { hasRun } from '../../../cluster/cluster-control.ts';
+import { hasRun } from '../../../play/control/cluster-control.ts';
 import {
   type AffectedRequest,
   costOf,
@@ -8,16 +8,16 @@ import {
   findAffectedRequests,
   hasAttemptTimedOut,
   type OutageCost,
-} from '../../../timeline/analysis/affected-requests.ts';
-import { describeOperation } from '../../../timeline/describe/describe-message.ts';
-import { describeLeaderChange } from '../../../timeline/describe/describe.ts';
-import { describeUnsent, estimateAffected } from '../../../timeline/analysis/unsent-requests.ts';
+} from '../../../core/timeline/analysis/affected-requests.ts';
+import { describeOperation } from '../../../core/timeline/describe/describe-message.ts';
+import { describeLeaderChange } from '../../../core/timeline/describe/describe.ts';
+import { describeUnsent, estimateAffected } from '../../../core/timeline/analysis/unsent-requests.ts';
 import { useActions, usePlayground, useThrottledSelector } from '../../state/hooks.ts';
 import type { Playground } from '../../state/store.ts';
 import { Button } from '../../widgets/button.tsx';
-import { wasOverwritten } from '../../../timeline/account/request.ts';
-import { OVERWRITTEN } from '../../../narration/moment/request-words.ts';
-import { countOf, durationOf, pluralize, secondsOf, splitFew } from '../../../base/text.ts';
+import { wasOverwritten } from '../../../core/timeline/account/request.ts';
+import { OVERWRITTEN } from '../../../play/narration/moment/request-words.ts';
+import { countOf, durationOf, pluralize, secondsOf, splitFew } from '../../../core/base/text.ts';
 import { keepMovedFocus } from '../../widgets/keep-moved-focus.ts';
 import './affected-requests.css';
 

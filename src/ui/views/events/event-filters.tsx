@@ -1,11 +1,11 @@
 import { ListFilter, Search } from 'lucide-react';
 import { Popover } from 'radix-ui';
 import { memo } from 'react';
-import { eventKinds } from '../../../timeline/describe/describe.ts';
+import { eventKinds } from '../../../core/timeline/describe/describe.ts';
 import { usePlayground } from '../../state/hooks.ts';
 import { Button } from '../../widgets/button.tsx';
 import type { EventFilter } from './event-index.ts';
-import { OWN_CLIENT } from '../../../narration/names/event-words.ts';
+import { OWN_CLIENT } from '../../../play/narration/names/event-words.ts';
 import { keepMovedFocus } from '../../widgets/keep-moved-focus.ts';
 import './event-filters.css';
 

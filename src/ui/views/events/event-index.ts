@@ -1,15 +1,15 @@
-import type { Timeline } from '../../../timeline/timeline.ts';
-import { describe, describeLeaderChange, type EventKind, kindOf } from '../../../timeline/describe/describe.ts';
-import { findMoveNumber } from '../../../timeline/view/move-columns.ts';
-import { operationOf } from '../../../timeline/view/selectors.ts';
-import { isNoise, repeatsAppend } from '../../../timeline/view/step.ts';
-import type { ActorId, EventBody, TimelineEvent } from '../../../timeline/events/event.ts';
-import { type LeaderChange, leaderChangeAt } from '../../../timeline/view/view.ts';
-import type { Operation } from '../../../kv/command.ts';
-import type { Entry } from '../../../raft/types.ts';
-import { describeOnScreen } from '../../../narration/names/event-words.ts';
+import type { Timeline } from '../../../core/timeline/timeline.ts';
+import { describe, describeLeaderChange, type EventKind, kindOf } from '../../../core/timeline/describe/describe.ts';
+import { findMoveNumber } from '../../../core/timeline/view/move-columns.ts';
+import { operationOf } from '../../../core/timeline/view/selectors.ts';
+import { isNoise, repeatsAppend } from '../../../core/timeline/view/step.ts';
+import type { ActorId, EventBody, TimelineEvent } from '../../../core/timeline/events/event.ts';
+import { type LeaderChange, leaderChangeAt } from '../../../core/timeline/view/view.ts';
+import type { Operation } from '../../../core/kv/command.ts';
+import type { Entry } from '../../../core/raft/types.ts';
+import { describeOnScreen } from '../../../play/narration/names/event-words.ts';
 import { isMainEvent } from './main-events.ts';
-import { parseCommand } from '../../../kv/parse-command.ts';
+import { parseCommand } from '../../../core/kv/parse-command.ts';
 
 /** How many events are looked at between two looks at the clock. */
 const SLICE_EVENTS = 256;

@@ -1,21 +1,21 @@
 import { ArrowDown } from 'lucide-react';
 import { type KeyboardEvent, type PointerEvent, useCallback, useEffect, useMemo, useRef, useState } from 'react';
-import { hasRun } from '../../../cluster/cluster-control.ts';
-import type { Breakpoint } from '../../../timeline/analysis/breakpoint.ts';
-import type { TimelineEvent } from '../../../timeline/events/event.ts';
-import { termColor } from '../../../timeline/view/term-hues.ts';
-import type { Timeline } from '../../../timeline/timeline.ts';
-import { leaderChangeAt } from '../../../timeline/view/view.ts';
+import { hasRun } from '../../../play/control/cluster-control.ts';
+import type { Breakpoint } from '../../../core/timeline/analysis/breakpoint.ts';
+import type { TimelineEvent } from '../../../core/timeline/events/event.ts';
+import { termColor } from '../../../core/timeline/view/term-hues.ts';
+import type { Timeline } from '../../../core/timeline/timeline.ts';
+import { leaderChangeAt } from '../../../core/timeline/view/view.ts';
 import { useActions, usePlayground, usePlaygroundStore } from '../../state/hooks.ts';
 import { Button } from '../../widgets/button.tsx';
 import { Tip, type TipContent } from '../../widgets/explained-text.tsx';
 import { BreakMenu } from '../actions/action-menu.tsx';
 import type { EventIndex } from './event-index.ts';
 import { EventRow, eventRowId } from './event-row.tsx';
-import { situationOf } from '../../../narration/narrated.ts';
+import { situationOf } from '../../../play/narration/narrated.ts';
 import { explainEvent } from './explain-event.tsx';
 import { ROW_PX, useWrappedRows } from './use-wrapped-rows.ts';
-import { countOf, secondsOf } from '../../../base/text.ts';
+import { countOf, secondsOf } from '../../../core/base/text.ts';
 
 /** The events that match the filter. Selecting one shows the cluster just after it. */
 export function EventList({ index }: { readonly index: EventIndex }) {

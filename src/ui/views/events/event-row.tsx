@@ -15,12 +15,12 @@ import {
   Zap,
 } from 'lucide-react';
 import { memo } from 'react';
-import { describeLeaderChange } from '../../../timeline/describe/describe.ts';
-import type { EventBody, TimelineEvent } from '../../../timeline/events/event.ts';
-import type { LeaderChange } from '../../../timeline/view/view.ts';
-import { describeOnScreen } from '../../../narration/names/event-words.ts';
+import { describeLeaderChange } from '../../../core/timeline/describe/describe.ts';
+import type { EventBody, TimelineEvent } from '../../../core/timeline/events/event.ts';
+import type { LeaderChange } from '../../../core/timeline/view/view.ts';
+import { describeOnScreen } from '../../../play/narration/names/event-words.ts';
 import { isMainEvent } from './main-events.ts';
-import { secondsOf } from '../../../base/text.ts';
+import { secondsOf } from '../../../core/base/text.ts';
 
 interface EventRowProps {
   readonly event: TimelineEvent;

@@ -6,10 +6,10 @@ import { Checkbox } from '../../widgets/checkbox.tsx';
 import { EventFilters } from './event-filters.tsx';
 import { type EventFilter, everything, foldsDetails } from './event-index.ts';
 import { EventList } from './event-list.tsx';
-import { OWN_CLIENT } from '../../../narration/names/event-words.ts';
+import { OWN_CLIENT } from '../../../play/narration/names/event-words.ts';
 import { SelectedEvent } from './selected-event.tsx';
 import { type EventRange, useEventIndex } from './use-event-index.ts';
-import { countOf } from '../../../base/text.ts';
+import { countOf } from '../../../core/base/text.ts';
 import './events.css';
 
 interface EventsPanelProps {

@@ -1,13 +1,13 @@
 import type { ReactNode } from 'react';
-import type { EventDescription } from '../../../timeline/describe/describe.ts';
-import type { Origin } from '../../../timeline/events/origin.ts';
-import type { Timeline } from '../../../timeline/timeline.ts';
-import { leaderChangeAt } from '../../../timeline/view/view.ts';
-import { isRemoved } from '../../../narration/moment/node-status.ts';
-import { describeOnScreen } from '../../../narration/names/event-words.ts';
-import { citeReason } from '../../../narration/words/rules.ts';
+import type { EventDescription } from '../../../core/timeline/describe/describe.ts';
+import type { Origin } from '../../../core/timeline/events/origin.ts';
+import type { Timeline } from '../../../core/timeline/timeline.ts';
+import { leaderChangeAt } from '../../../core/timeline/view/view.ts';
+import { isRemoved } from '../../../play/narration/moment/node-status.ts';
+import { describeOnScreen } from '../../../play/narration/names/event-words.ts';
+import { citeReason } from '../../../play/narration/words/rules.ts';
 import { LeaderChangeCost } from './leader-change.tsx';
-import { secondsOf } from '../../../base/text.ts';
+import { secondsOf } from '../../../core/base/text.ts';
 
 /** The full text of an event with its reason, for a tooltip. Undefined if the timeline dropped it. */
 export function explainEvent(

@@ -1,12 +1,12 @@
-import { costOf } from '../../../timeline/analysis/affected-requests.ts';
-import type { Timeline } from '../../../timeline/timeline.ts';
-import type { Interruption, LeaderChange } from '../../../timeline/view/view.ts';
-import { changeWorld, initialWorld, isSameData } from '../../../timeline/run/world.ts';
+import { costOf } from '../../../core/timeline/analysis/affected-requests.ts';
+import type { Timeline } from '../../../core/timeline/timeline.ts';
+import type { Interruption, LeaderChange } from '../../../core/timeline/view/view.ts';
+import { changeWorld, initialWorld, isSameData } from '../../../core/timeline/run/world.ts';
 import { useActions, usePlayground } from '../../state/hooks.ts';
 import { Button } from '../../widgets/button.tsx';
 import { AffectedRequests } from './affected-requests.tsx';
 import { describeCause, describeInterruption, describeLostLease } from './leader-change.tsx';
-import { countOf, durationOf, secondsOf } from '../../../base/text.ts';
+import { countOf, durationOf, secondsOf } from '../../../core/base/text.ts';
 
 /** Lists all changes of leader with their costs. */
 export function LeaderChangeList() {

@@ -1,20 +1,20 @@
 import { useMemo } from 'react';
-import { adviseOnChange } from '../../../narration/moment/change-advice.ts';
+import { adviseOnChange } from '../../../play/narration/moment/change-advice.ts';
 import { Button } from '../../widgets/button.tsx';
-import { describeLeaderChange } from '../../../timeline/describe/describe.ts';
-import type { Origin } from '../../../timeline/events/origin.ts';
-import { situationOf } from '../../../narration/narrated.ts';
-import { accountOf, isStandstill } from '../../../timeline/account/account.ts';
-import { findLeaseWait } from '../../../timeline/account/leases.ts';
-import { describeUnsent } from '../../../timeline/analysis/unsent-requests.ts';
-import { spanAt } from '../../../timeline/view/outline.ts';
-import type { Timeline } from '../../../timeline/timeline.ts';
-import type { Interruption, LeaderChange } from '../../../timeline/view/view.ts';
+import { describeLeaderChange } from '../../../core/timeline/describe/describe.ts';
+import type { Origin } from '../../../core/timeline/events/origin.ts';
+import { situationOf } from '../../../play/narration/narrated.ts';
+import { accountOf, isStandstill } from '../../../core/timeline/account/account.ts';
+import { findLeaseWait } from '../../../core/timeline/account/leases.ts';
+import { describeUnsent } from '../../../core/timeline/analysis/unsent-requests.ts';
+import { spanAt } from '../../../core/timeline/view/outline.ts';
+import type { Timeline } from '../../../core/timeline/timeline.ts';
+import type { Interruption, LeaderChange } from '../../../core/timeline/view/view.ts';
 import { useActions, usePlayground, usePlaygroundStore } from '../../state/hooks.ts';
 import type { PlaybackActions } from '../../state/store.ts';
-import { countOf, durationOf } from '../../../base/text.ts';
-import { LEASE_LOST } from '../../../timeline/describe/event-texts.ts';
-import { findShortTiming } from '../../../timeline/analysis/short-timing.ts';
+import { countOf, durationOf } from '../../../core/base/text.ts';
+import { LEASE_LOST } from '../../../core/timeline/describe/event-texts.ts';
+import { findShortTiming } from '../../../core/timeline/analysis/short-timing.ts';
 
 /** Undefined unless the leader before this change stepped down because of its lease. */
 export function describeLostLease({ view }: Timeline, { term }: LeaderChange): string | undefined {

@@ -1,4 +1,4 @@
-import type { EventBody, TimelineEvent } from '../../../timeline/events/event.ts';
+import type { EventBody, TimelineEvent } from '../../../core/timeline/events/event.ts';
 
 const mainTypes: ReadonlySet<EventBody['type']> = new Set([
   'started',

@@ -1,5 +1,5 @@
 import { useEffect, useMemo, useReducer } from 'react';
-import type { Timeline } from '../../../timeline/timeline.ts';
+import type { Timeline } from '../../../core/timeline/timeline.ts';
 import { usePlayground, useScheduler } from '../../state/hooks.ts';
 import { type EventFilter, EventIndex, type EventSource } from './event-index.ts';
 

@@ -1,8 +1,8 @@
 import { type ScaleLinear, scaleLinear } from 'd3-scale';
 import { type PointerEvent, useMemo, useRef, useState } from 'react';
-import { countOf, durationOf, secondsOf } from '../../../base/text.ts';
-import { termColor } from '../../../timeline/view/term-hues.ts';
-import { outagesIn, type View } from '../../../timeline/view/view.ts';
+import { countOf, durationOf, secondsOf } from '../../../core/base/text.ts';
+import { termColor } from '../../../core/timeline/view/term-hues.ts';
+import { outagesIn, type View } from '../../../core/timeline/view/view.ts';
 import { usePlayground, usePlaygroundStore, useThrottledSelector } from '../../state/hooks.ts';
 import { useBoxSize } from '../../widgets/use-box-size.ts';
 import { RequestHistory, type RequestSpan } from '../requests/request-history.ts';

@@ -1,8 +1,8 @@
-import { shortenCommand } from '../../../narration/names/shorten.ts';
-import { findLabel } from '../../../narration/names/story-terms.ts';
-import type { Entry } from '../../../raft/types.ts';
-import { isDuplicateEntry } from '../../../timeline/view/fold-applied.ts';
-import { entryAt } from '../../../timeline/view/view.ts';
+import { shortenCommand } from '../../../play/narration/names/shorten.ts';
+import { findLabel } from '../../../play/narration/names/story-terms.ts';
+import type { Entry } from '../../../core/raft/types.ts';
+import { isDuplicateEntry } from '../../../core/timeline/view/fold-applied.ts';
+import { entryAt } from '../../../core/timeline/view/view.ts';
 import type { Emphasis } from '../../state/emphasis.ts';
 import { entryBrief } from './log-details.tsx';
 import type { ShownLog } from './log-places.ts';

@@ -1,5 +1,5 @@
-import { type ClockStatus, isSimulated } from '../../../cluster/cluster-control.ts';
-import type { RunConfig } from '../../../timeline/run/run.ts';
+import { type ClockStatus, isSimulated } from '../../../play/control/cluster-control.ts';
+import type { RunConfig } from '../../../core/timeline/run/run.ts';
 
 /** Only a simulated run says with which nodes its cluster started. */
 export function countFirstVoters({

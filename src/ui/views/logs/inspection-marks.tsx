@@ -1,6 +1,6 @@
 import type { ReactNode } from 'react';
-import type { NodeId } from '../../../raft/types.ts';
-import { lastIndexOf, termAt } from '../../../timeline/view/view.ts';
+import type { NodeId } from '../../../core/raft/types.ts';
+import { lastIndexOf, termAt } from '../../../core/timeline/view/view.ts';
 import { type Inspection, type ShownProgress, useInspection } from '../../state/inspection.ts';
 import { ChangedValue } from '../decision/changed-value.tsx';
 import { rightEdgeOf } from './log-columns.ts';

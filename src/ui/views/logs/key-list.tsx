@@ -1,10 +1,10 @@
 import { type CSSProperties, useRef } from 'react';
-import { pluralize } from '../../../base/text.ts';
-import type { NodeId } from '../../../raft/types.ts';
-import { nodesOf } from '../../../timeline/view/selectors.ts';
-import type { NodeView, View } from '../../../timeline/view/view.ts';
-import { shortenMiddle } from '../../../narration/names/shorten.ts';
-import { isBusy } from '../../../timeline/view/busy.ts';
+import { pluralize } from '../../../core/base/text.ts';
+import type { NodeId } from '../../../core/raft/types.ts';
+import { nodesOf } from '../../../core/timeline/view/selectors.ts';
+import type { NodeView, View } from '../../../core/timeline/view/view.ts';
+import { shortenMiddle } from '../../../play/narration/names/shorten.ts';
+import { isBusy } from '../../../core/timeline/view/busy.ts';
 import { Button } from '../../widgets/button.tsx';
 import { useBoxSize } from '../../widgets/use-box-size.ts';
 import { useTypeScale } from '../type-scale.ts';

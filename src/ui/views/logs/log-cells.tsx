@@ -1,14 +1,14 @@
 import { ArrowRight } from 'lucide-react';
 import { type AnimationEvent, type CSSProperties, memo, useLayoutEffect, useRef } from 'react';
-import { termColor, type TermHues } from '../../../timeline/view/term-hues.ts';
-import { entryAt, lastIndexOf, type NodeView, termAt } from '../../../timeline/view/view.ts';
+import { termColor, type TermHues } from '../../../core/timeline/view/term-hues.ts';
+import { entryAt, lastIndexOf, type NodeView, termAt } from '../../../core/timeline/view/view.ts';
 import { type LogColumn, PLEATS_PX, rightEdgeOf } from './log-columns.ts';
 import { isCommitted } from './log-details.tsx';
 import { findCells, fitText, measureTerm } from './cell-content.ts';
 import { ARROW_PX, type LogLayout } from './log-layout.ts';
 import { DIGIT_PX } from './table-frame.ts';
 import type { ShownLog } from './log-places.ts';
-import { isPlain } from '../../../narration/names/shorten.ts';
+import { isPlain } from '../../../play/narration/names/shorten.ts';
 import { cellId } from './use-log-pointing.tsx';
 import { useEmphasis } from '../../state/emphasis.ts';
 import { findPointedIndexes } from '../pointing.ts';

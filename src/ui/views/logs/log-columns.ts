@@ -1,4 +1,4 @@
-import type { Entry } from '../../../raft/types.ts';
+import type { Entry } from '../../../core/raft/types.ts';
 import type { LogPlaces } from './log-places.ts';
 
 /** Beside a decision, this many of the last entries show their terms. The logs of Figure 7 have as many. */

@@ -1,18 +1,18 @@
-import { leaderOf, operationOf } from '../../../timeline/view/selectors.ts';
+import { leaderOf, operationOf } from '../../../core/timeline/view/selectors.ts';
 import { useThrottledSelector } from '../../state/hooks.ts';
-import { noteOwnTermWait } from '../../../narration/moment/own-term-words.ts';
+import { noteOwnTermWait } from '../../../play/narration/moment/own-term-words.ts';
 import { tellsStorage } from '../../state/tells-storage.ts';
-import { describeConfiguration } from '../../../timeline/describe/describe-membership.ts';
-import { describeOperation } from '../../../timeline/describe/describe-message.ts';
-import type { Entry } from '../../../raft/types.ts';
-import { isDuplicateEntry } from '../../../timeline/view/fold-applied.ts';
-import { entryAt, isInSnapshot, type NodeView, type View } from '../../../timeline/view/view.ts';
-import { inFlightLimit } from '../../../raft/config.ts';
-import type { Progress } from '../../../raft/state.ts';
-import type { RunConfig } from '../../../timeline/run/run.ts';
-import { byteCount, listed, oneLine } from '../../../base/text.ts';
-import { configurationBrief, type EntrySource } from '../../../timeline/describe/configuration-brief.ts';
-import { nameOperation } from '../../../timeline/describe/name-operation.ts';
+import { describeConfiguration } from '../../../core/timeline/describe/describe-membership.ts';
+import { describeOperation } from '../../../core/timeline/describe/describe-message.ts';
+import type { Entry } from '../../../core/raft/types.ts';
+import { isDuplicateEntry } from '../../../core/timeline/view/fold-applied.ts';
+import { entryAt, isInSnapshot, type NodeView, type View } from '../../../core/timeline/view/view.ts';
+import { inFlightLimit } from '../../../core/raft/config.ts';
+import type { Progress } from '../../../core/raft/state.ts';
+import type { RunConfig } from '../../../core/timeline/run/run.ts';
+import { byteCount, listed, oneLine } from '../../../core/base/text.ts';
+import { configurationBrief, type EntrySource } from '../../../core/timeline/describe/configuration-brief.ts';
+import { nameOperation } from '../../../core/timeline/describe/name-operation.ts';
 
 /** A position in one log. Index 0 is the name of the node. */
 export interface LogPlace {

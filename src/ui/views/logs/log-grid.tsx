@@ -1,11 +1,11 @@
 import { type CSSProperties, useId, useMemo, useRef, useState } from 'react';
-import type { Breakpoint } from '../../../timeline/analysis/breakpoint.ts';
-import { nodesOf } from '../../../timeline/view/selectors.ts';
-import type { View } from '../../../timeline/view/view.ts';
+import type { Breakpoint } from '../../../core/timeline/analysis/breakpoint.ts';
+import { nodesOf } from '../../../core/timeline/view/selectors.ts';
+import type { View } from '../../../core/timeline/view/view.ts';
 import { Button } from '../../widgets/button.tsx';
 import { Tip } from '../../widgets/explained-text.tsx';
 import { BreakMenu } from '../actions/action-menu.tsx';
-import { isBusy } from '../../../timeline/view/busy.ts';
+import { isBusy } from '../../../core/timeline/view/busy.ts';
 import type { LogDrawing } from './log-cells.tsx';
 import type { Opening } from './log-columns.ts';
 import type { LogPlace } from './log-details.tsx';

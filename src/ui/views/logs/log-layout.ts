@@ -1,5 +1,5 @@
-import type { Entry } from '../../../raft/types.ts';
-import { lastIndexOf, termAt } from '../../../timeline/view/view.ts';
+import type { Entry } from '../../../core/raft/types.ts';
+import { lastIndexOf, termAt } from '../../../core/timeline/view/view.ts';
 import {
   type CellContent,
   type CellSource,

@@ -1,8 +1,8 @@
 import { Ellipsis, Pencil } from 'lucide-react';
 import { Popover } from 'radix-ui';
 import { memo } from 'react';
-import { nodesOf } from '../../../timeline/view/selectors.ts';
-import { lastIndexOf } from '../../../timeline/view/view.ts';
+import { nodesOf } from '../../../core/timeline/view/selectors.ts';
+import { lastIndexOf } from '../../../core/timeline/view/view.ts';
 import { useActions, usePlayground } from '../../state/hooks.ts';
 import { Button, IconButton } from '../../widgets/button.tsx';
 import { keepMovedFocus } from '../../widgets/keep-moved-focus.ts';

@@ -1,7 +1,7 @@
-import { entryAt, lastIndexOf, type NodeView, termAt, type View } from '../../../timeline/view/view.ts';
-import { firstWhere } from '../../../timeline/view/outline.ts';
-import { findTermEnds } from '../../../timeline/view/term-ends.ts';
-import type { Entry } from '../../../raft/types.ts';
+import { entryAt, lastIndexOf, type NodeView, termAt, type View } from '../../../core/timeline/view/view.ts';
+import { firstWhere } from '../../../core/timeline/view/outline.ts';
+import { findTermEnds } from '../../../core/timeline/view/term-ends.ts';
+import type { Entry } from '../../../core/raft/types.ts';
 import { isCommitted } from './log-details.tsx';
 
 /** The part of a node that decides how its log is drawn. */

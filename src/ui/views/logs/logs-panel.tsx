@@ -1,13 +1,13 @@
 import { type CSSProperties, useCallback, useState } from 'react';
-import { nodesOf } from '../../../timeline/view/selectors.ts';
-import { lastIndexOf } from '../../../timeline/view/view.ts';
+import { nodesOf } from '../../../core/timeline/view/selectors.ts';
+import { lastIndexOf } from '../../../core/timeline/view/view.ts';
 import { hasOnlyMessages } from '../../state/hidden-details.ts';
 import { usePlayground } from '../../state/hooks.ts';
 import type { Opening } from './log-columns.ts';
 import { LogGrid } from './log-grid.tsx';
 import { LogOptions } from './log-options.tsx';
 import { noteRestarts } from './restart-note.ts';
-import { countOf } from '../../../base/text.ts';
+import { countOf } from '../../../core/base/text.ts';
 import { useInspection } from '../../state/inspection.ts';
 import './logs.css';
 

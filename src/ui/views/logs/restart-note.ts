@@ -1,6 +1,6 @@
-import { listed } from '../../../base/text.ts';
-import { nodesOf } from '../../../timeline/view/selectors.ts';
-import type { View } from '../../../timeline/view/view.ts';
+import { listed } from '../../../core/base/text.ts';
+import { nodesOf } from '../../../core/timeline/view/selectors.ts';
+import type { View } from '../../../core/timeline/view/view.ts';
 import { isCommitted } from './log-details.tsx';
 
 const MAX_NAMED_NODES = 2;

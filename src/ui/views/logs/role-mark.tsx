@@ -1,6 +1,6 @@
 import { CircleDashed, Crown, type LucideIcon, Pause, PowerOff, WifiOff } from 'lucide-react';
 import { memo } from 'react';
-import type { Role } from '../../../raft/types.ts';
+import type { Role } from '../../../core/raft/types.ts';
 
 type Status = 'up' | 'paused' | 'down' | 'unreachable';
 

@@ -1,5 +1,5 @@
-import { nodesOf } from '../../../timeline/view/selectors.ts';
-import { lastIndexOf, type NodeView, type View } from '../../../timeline/view/view.ts';
+import { nodesOf } from '../../../core/timeline/view/selectors.ts';
+import { lastIndexOf, type NodeView, type View } from '../../../core/timeline/view/view.ts';
 import type { ShownLog } from './log-places.ts';
 
 /** How long an overwritten entry stays to be seen, in virtual microseconds. */

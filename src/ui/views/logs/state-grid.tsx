@@ -1,10 +1,10 @@
 import { useVirtualizer } from '@tanstack/react-virtual';
 import { type CSSProperties, memo, useMemo, useRef } from 'react';
-import type { NodeId } from '../../../raft/types.ts';
-import type { View } from '../../../timeline/view/view.ts';
+import type { NodeId } from '../../../core/raft/types.ts';
+import type { View } from '../../../core/timeline/view/view.ts';
 import { Tip } from '../../widgets/explained-text.tsx';
-import { shortenMiddle } from '../../../narration/names/shorten.ts';
-import { isUnreachable } from '../../../narration/names/devices.ts';
+import { shortenMiddle } from '../../../play/narration/names/shorten.ts';
+import { isUnreachable } from '../../../play/narration/names/devices.ts';
 import { usePlayground } from '../../state/hooks.ts';
 import { absenceOf, isSilent, type StoreRows } from './store-comparison.ts';
 import { hasUnappliedWrite } from './store-lag.ts';

@@ -1,8 +1,8 @@
 import { useMemo, useState } from 'react';
-import { isBusy } from '../../../timeline/view/busy.ts';
+import { isBusy } from '../../../core/timeline/view/busy.ts';
 import { StateGrid } from './state-grid.tsx';
 import { useStores } from './use-stores.ts';
-import { pluralize } from '../../../base/text.ts';
+import { pluralize } from '../../../core/base/text.ts';
 import { useTypeScale } from '../type-scale.ts';
 import './state.css';
 

@@ -1,7 +1,7 @@
 import type { Map as ImmutableMap } from 'immutable';
-import type { NodeId } from '../../../raft/types.ts';
-import { type NodeView, tellsLog, type View } from '../../../timeline/view/view.ts';
-import { isRemoved } from '../../../narration/moment/node-status.ts';
+import type { NodeId } from '../../../core/raft/types.ts';
+import { type NodeView, tellsLog, type View } from '../../../core/timeline/view/view.ts';
+import { isRemoved } from '../../../play/narration/moment/node-status.ts';
 
 /** Why the keys of a node are not compared with the others. */
 export function absenceOf(view: View, id: NodeId): 'removed' | 'down' | undefined {

@@ -1,5 +1,5 @@
-import { operationOf } from '../../../timeline/view/selectors.ts';
-import { entryAt, type NodeView, termAt } from '../../../timeline/view/view.ts';
+import { operationOf } from '../../../core/timeline/view/selectors.ts';
+import { entryAt, type NodeView, termAt } from '../../../core/timeline/view/view.ts';
 
 /** A node can be far behind, and each cell asks. */
 const MAX_SEARCHED_ENTRIES = 1_000;

@@ -1,7 +1,7 @@
-import type { NodeId } from '../../../raft/types.ts';
-import type { View } from '../../../timeline/view/view.ts';
+import type { NodeId } from '../../../core/raft/types.ts';
+import type { View } from '../../../core/timeline/view/view.ts';
 import { absenceOf, isSilent, type StoreRows } from './store-comparison.ts';
-import { listed, pluralize } from '../../../base/text.ts';
+import { listed, pluralize } from '../../../core/base/text.ts';
 
 /** Says in one line whether the nodes agree on their keys. */
 export function summarizeStores(

@@ -1,4 +1,4 @@
-import type { Detail } from '../../../narration/names/story-terms.ts';
+import type { Detail } from '../../../play/narration/names/story-terms.ts';
 
 // All sizes are in pixels. logs.css has the same heights.
 

@@ -1,6 +1,6 @@
-import type { View } from '../../../timeline/view/view.ts';
+import type { View } from '../../../core/timeline/view/view.ts';
 import { usePlayground, useThrottledSelector } from '../../state/hooks.ts';
-import { isBusy } from '../../../timeline/view/busy.ts';
+import { isBusy } from '../../../core/timeline/view/busy.ts';
 
 /** Under load every cell changes between two drawings, and a person cannot read them faster than this. Real milliseconds. */
 const LOAD_INTERVAL_MS = 400;

@@ -1,5 +1,5 @@
 import { useMemo, useState } from 'react';
-import type { View } from '../../../timeline/view/view.ts';
+import type { View } from '../../../core/timeline/view/view.ts';
 import { usePlayground } from '../../state/hooks.ts';
 import { tellsStorage } from '../../state/tells-storage.ts';
 import { StoreComparison, type StoreRows } from './store-comparison.ts';

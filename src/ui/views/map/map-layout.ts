@@ -1,8 +1,8 @@
 import type { GeoProjection } from 'd3-geo';
-import type { NodeId } from '../../../raft/types.ts';
-import { type Coordinates, coordinatesOf } from '../../../timeline/regions/coordinates.ts';
-import { SHORT_TABLE_SOURCE, TABLE_SOURCE } from '../../../timeline/regions/published-table.ts';
-import { regionOf, type Regions, tableOf } from '../../../timeline/regions/regions.ts';
+import type { NodeId } from '../../../core/raft/types.ts';
+import { type Coordinates, coordinatesOf } from '../../../core/timeline/regions/coordinates.ts';
+import { SHORT_TABLE_SOURCE, TABLE_SOURCE } from '../../../core/timeline/regions/published-table.ts';
+import { regionOf, type Regions, tableOf } from '../../../core/timeline/regions/regions.ts';
 import {
   bendLane,
   between,

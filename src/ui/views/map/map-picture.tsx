@@ -1,5 +1,5 @@
 import type { ReactNode } from 'react';
-import type { View } from '../../../timeline/view/view.ts';
+import type { View } from '../../../core/timeline/view/view.ts';
 import type { Scene } from '../stage/geometry.ts';
 import { clientsOf } from '../stage/layout.ts';
 import { drawLand, loadFineLand } from './land.ts';

@@ -1,10 +1,10 @@
 import { type CSSProperties, memo } from 'react';
-import { nearestMajority } from '../../../timeline/analysis/nearest-majority.ts';
-import { regionOf } from '../../../timeline/regions/regions.ts';
-import { CLIENTS, linkKey } from '../../../timeline/run/links.ts';
-import { qualityOf, type World } from '../../../timeline/run/world.ts';
-import { leaderOf } from '../../../timeline/view/selectors.ts';
-import { termColor } from '../../../timeline/view/term-hues.ts';
+import { nearestMajority } from '../../../core/timeline/analysis/nearest-majority.ts';
+import { regionOf } from '../../../core/timeline/regions/regions.ts';
+import { CLIENTS, linkKey } from '../../../core/timeline/run/links.ts';
+import { qualityOf, type World } from '../../../core/timeline/run/world.ts';
+import { leaderOf } from '../../../core/timeline/view/selectors.ts';
+import { termColor } from '../../../core/timeline/view/term-hues.ts';
 import { usePlayground, useThrottledSelector } from '../../state/hooks.ts';
 import type { Playground } from '../../state/store.ts';
 import { useEmphasis } from '../../state/emphasis.ts';

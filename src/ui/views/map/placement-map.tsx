@@ -1,7 +1,7 @@
 import { useMemo, useRef } from 'react';
-import { listed } from '../../../base/text.ts';
-import { coordinatesOf } from '../../../timeline/regions/coordinates.ts';
-import { nodesIn, type Regions } from '../../../timeline/regions/regions.ts';
+import { listed } from '../../../core/base/text.ts';
+import { coordinatesOf } from '../../../core/timeline/regions/coordinates.ts';
+import { nodesIn, type Regions } from '../../../core/timeline/regions/regions.ts';
 import { useBoxSize } from '../../widgets/use-box-size.ts';
 import { type Box, contains, overlaps, pathOf, squareAround } from '../stage/geometry.ts';
 import { useLand } from './land.ts';

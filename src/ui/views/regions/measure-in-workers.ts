@@ -1,4 +1,4 @@
-import { runJobs } from '../../../cluster/jobs/run-jobs.ts';
+import { runJobs } from '../../../play/control/jobs/run-jobs.ts';
 import {
   assembleTable,
   countFirstRows,

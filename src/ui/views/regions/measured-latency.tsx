@@ -1,6 +1,6 @@
 import type { ReactNode } from 'react';
-import type { RunConfig } from '../../../timeline/run/run.ts';
-import { findTimingWarnings } from '../../../timeline/analysis/timing-warnings.ts';
+import type { RunConfig } from '../../../core/timeline/run/run.ts';
+import { findTimingWarnings } from '../../../core/timeline/analysis/timing-warnings.ts';
 import { LatencyTables, type LatencyTablesProps } from './latency-tables.tsx';
 import { useLatencyTable } from './use-latency-table.ts';
 import './latency.css';

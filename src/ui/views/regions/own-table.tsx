@@ -1,10 +1,10 @@
 import { FolderOpen } from 'lucide-react';
 import { useEffect, useRef, useState } from 'react';
-import { decodeSpreadsheet } from '../../../base/decode-text.ts';
-import { pluralize } from '../../../base/text.ts';
-import { MAX_TABLE_BYTES, readRoundTripFile, readRoundTrips } from '../../../timeline/regions/read-table.ts';
-import type { RoundTripTable } from '../../../timeline/regions/regions.ts';
-import { describeReading, type TableReading } from '../../../timeline/regions/table-reading.ts';
+import { decodeSpreadsheet } from '../../../core/base/decode-text.ts';
+import { pluralize } from '../../../core/base/text.ts';
+import { MAX_TABLE_BYTES, readRoundTripFile, readRoundTrips } from '../../../core/timeline/regions/read-table.ts';
+import type { RoundTripTable } from '../../../core/timeline/regions/regions.ts';
+import { describeReading, type TableReading } from '../../../core/timeline/regions/table-reading.ts';
 import { Button } from '../../widgets/button.tsx';
 import { recall, remember } from '../../widgets/memory.ts';
 

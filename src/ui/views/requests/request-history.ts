@@ -1,6 +1,6 @@
-import type { TimelineEvent } from '../../../timeline/events/event.ts';
-import { isLoadClient } from '../../../timeline/run/load.ts';
-import type { Timeline } from '../../../timeline/timeline.ts';
+import type { TimelineEvent } from '../../../core/timeline/events/event.ts';
+import { isLoadClient } from '../../../core/timeline/run/load.ts';
+import type { Timeline } from '../../../core/timeline/timeline.ts';
 
 /** The most ended requests that are remembered. Beyond it the oldest are dropped. */
 export const MAX_ENDED_REQUESTS = 50_000;

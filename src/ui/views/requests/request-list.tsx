@@ -1,12 +1,12 @@
 import { useVirtualizer } from '@tanstack/react-virtual';
 import { memo, useRef } from 'react';
-import { nameOf } from '../../../cluster/commands/print.ts';
-import type { RequestView } from '../../../timeline/view/view.ts';
+import { nameOf } from '../../../play/control/commands/print.ts';
+import type { RequestView } from '../../../core/timeline/view/view.ts';
 import { usePlayground, useThrottledSelector } from '../../state/hooks.ts';
 import { RequestLine } from './request-line.tsx';
-import { situationOf } from '../../../narration/narrated.ts';
-import { describeDetails } from '../../../narration/moment/request-words.ts';
-import { durationOf } from '../../../base/text.ts';
+import { situationOf } from '../../../play/narration/narrated.ts';
+import { describeDetails } from '../../../play/narration/moment/request-words.ts';
+import { durationOf } from '../../../core/base/text.ts';
 import { ResendButton } from './resend-button.tsx';
 
 const REQUEST_PX = 72;

@@ -1,5 +1,5 @@
 import { Check, ChevronRight } from 'lucide-react';
-import type { Phases } from '../../../narration/moment/request-phases.ts';
+import type { Phases } from '../../../play/narration/moment/request-phases.ts';
 import { MajorityMark } from '../../widgets/majority-mark.tsx';
 
 const spokenStates = { done: 'done', current: 'under way', ahead: 'not yet' } as const;

@@ -1,4 +1,4 @@
-import { nodesOf } from '../../../timeline/view/selectors.ts';
+import { nodesOf } from '../../../core/timeline/view/selectors.ts';
 import type { Playground } from '../../state/store.ts';
 
 /** The key and the first value of the tour. */

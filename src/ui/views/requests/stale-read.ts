@@ -1,4 +1,4 @@
-import type { RequestView, View } from '../../../timeline/view/view.ts';
+import type { RequestView, View } from '../../../core/timeline/view/view.ts';
 
 /**
  * Returns true for a read that one node answered alone, and for a read that missed a write which had ended before it began. The

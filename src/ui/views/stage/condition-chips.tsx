@@ -1,8 +1,8 @@
 import { X } from 'lucide-react';
 import type { ReactElement } from 'react';
-import { listed, listFew } from '../../../base/text.ts';
-import { shownDelay } from '../../../timeline/describe/words.ts';
-import { describeQuality } from '../../../timeline/describe/describe-action.ts';
+import { listed, listFew } from '../../../core/base/text.ts';
+import { shownDelay } from '../../../core/timeline/describe/words.ts';
+import { describeQuality } from '../../../core/timeline/describe/describe-action.ts';
 import { useActions, usePlayground } from '../../state/hooks.ts';
 import { IconButton } from '../../widgets/button.tsx';
 import { limitOf } from '../actions/cluster-actions.ts';

@@ -1,15 +1,15 @@
 import { Bandage, X } from 'lucide-react';
 import { useEffect, useRef } from 'react';
-import type { NodeId } from '../../../raft/types.ts';
-import { linkKey, linksAmong, sidesOf } from '../../../timeline/run/links.ts';
+import type { NodeId } from '../../../core/raft/types.ts';
+import { linkKey, linksAmong, sidesOf } from '../../../core/timeline/run/links.ts';
 import { useActions, usePlayground, usePlaygroundStore } from '../../state/hooks.ts';
 import { Button, IconButton } from '../../widgets/button.tsx';
 import { halves } from '../actions/cluster-actions.ts';
-import type { World } from '../../../timeline/run/world.ts';
+import type { World } from '../../../core/timeline/run/world.ts';
 import { isFocusByPointer } from '../../widgets/focus-origin.ts';
 import { focusRingFrom } from './use-node-keys.ts';
 import { cutOff } from './cut-off.ts';
-import { listed } from '../../../base/text.ts';
+import { listed } from '../../../core/base/text.ts';
 
 interface CutBarProps {
   readonly picked: readonly NodeId[];

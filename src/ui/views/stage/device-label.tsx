@@ -1,7 +1,7 @@
 import { Laptop, Smartphone } from 'lucide-react';
 import { memo } from 'react';
-import type { Device } from '../../../cluster/cluster-control.ts';
-import { shortenMiddle } from '../../../narration/names/shorten.ts';
+import type { Device } from '../../../play/control/cluster-control.ts';
+import { shortenMiddle } from '../../../play/narration/names/shorten.ts';
 import type { NodePlace, Scene } from './geometry.ts';
 import { labelBox } from './ring.ts';
 import { estimateWidth } from './text-width.ts';

@@ -1,4 +1,4 @@
-import { describeSide, FALSE_MAJORITY, type SideText } from '../../../narration/moment/side-words.ts';
+import { describeSide, FALSE_MAJORITY, type SideText } from '../../../play/narration/moment/side-words.ts';
 import { useThrottledSelector } from '../../state/hooks.ts';
 import type { Island } from './geometry.ts';
 import { titleBox } from './layout.ts';

@@ -1,6 +1,6 @@
-import type { NodeId } from '../../../raft/types.ts';
-import { sidesOf } from '../../../timeline/run/links.ts';
-import type { View } from '../../../timeline/view/view.ts';
+import type { NodeId } from '../../../core/raft/types.ts';
+import { sidesOf } from '../../../core/timeline/run/links.ts';
+import type { View } from '../../../core/timeline/view/view.ts';
 import {
   between,
   type Box,

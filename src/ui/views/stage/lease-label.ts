@@ -1,7 +1,7 @@
-import { momentOf } from '../../../narration/names/report-names.ts';
-import type { NodeId } from '../../../raft/types.ts';
-import { findLease, findLeaseWait } from '../../../timeline/account/leases.ts';
-import type { View } from '../../../timeline/view/view.ts';
+import { momentOf } from '../../../play/narration/names/report-names.ts';
+import type { NodeId } from '../../../core/raft/types.ts';
+import { findLease, findLeaseWait } from '../../../core/timeline/account/leases.ts';
+import type { View } from '../../../core/timeline/view/view.ts';
 
 export interface LeaseLabel {
   readonly state: 'held' | 'waiting';

@@ -1,5 +1,5 @@
-import { linkKey, linkState } from '../../../timeline/run/links.ts';
-import { qualityFault, qualityOf, type World } from '../../../timeline/run/world.ts';
+import { linkKey, linkState } from '../../../core/timeline/run/links.ts';
+import { qualityFault, qualityOf, type World } from '../../../core/timeline/run/world.ts';
 import { usePlayground } from '../../state/hooks.ts';
 import {
   angleOn,
@@ -13,7 +13,7 @@ import {
   pointOn,
   type Scene,
 } from './geometry.ts';
-import { countOf, percent } from '../../../base/text.ts';
+import { countOf, percent } from '../../../core/base/text.ts';
 
 interface MarkedLink extends Link {
   readonly isSelected: boolean;

@@ -1,9 +1,9 @@
-import { majorityOf } from '../../../base/majority.ts';
-import { listed, pluralize } from '../../../base/text.ts';
-import { type Configuration, isJoint, isVoter, type NodeId } from '../../../raft/types.ts';
-import { findDisagreement, findPendingChange } from '../../../timeline/account/configurations.ts';
-import { type Membership, membershipIn } from '../../../timeline/view/membership.ts';
-import type { View } from '../../../timeline/view/view.ts';
+import { majorityOf } from '../../../core/base/majority.ts';
+import { listed, pluralize } from '../../../core/base/text.ts';
+import { type Configuration, isJoint, isVoter, type NodeId } from '../../../core/raft/types.ts';
+import { findDisagreement, findPendingChange } from '../../../core/timeline/account/configurations.ts';
+import { type Membership, membershipIn } from '../../../core/timeline/view/membership.ts';
+import type { View } from '../../../core/timeline/view/view.ts';
 
 // The facts about members that the pictures mark on a node. All are plain values, so that a mark is drawn only when it changes.
 

@@ -1,4 +1,4 @@
-import type { Membership } from '../../../timeline/view/membership.ts';
+import type { Membership } from '../../../core/timeline/view/membership.ts';
 import type { VoterSets } from './member-facts.ts';
 
 /** The old voters have the left half of a circle, and the new ones the right half. */

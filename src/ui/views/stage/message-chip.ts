@@ -1,10 +1,10 @@
-import type { AnyMessage } from '../../../timeline/events/event.ts';
-import { isLoadClient } from '../../../timeline/run/load.ts';
-import { termColor, type TermHues } from '../../../timeline/view/term-hues.ts';
+import type { AnyMessage } from '../../../core/timeline/events/event.ts';
+import { isLoadClient } from '../../../core/timeline/run/load.ts';
+import { termColor, type TermHues } from '../../../core/timeline/view/term-hues.ts';
 import type { Ink } from '../../widgets/ink.ts';
 import type { DrawingContext } from '../../widgets/svg-context.ts';
-import { chipLabel, personalOperation } from '../../../narration/names/followed-writes.ts';
-import { parseCommand } from '../../../kv/parse-command.ts';
+import { chipLabel, personalOperation } from '../../../play/narration/names/followed-writes.ts';
+import { parseCommand } from '../../../core/kv/parse-command.ts';
 import type { Emphasis } from '../../state/emphasis.ts';
 
 /** A message that is drawn with a label, because it carries a person's request or a change of members, or decides an election. */

@@ -1,4 +1,4 @@
-import type { AnyMessage } from '../../../timeline/events/event.ts';
+import type { AnyMessage } from '../../../core/timeline/events/event.ts';
 import type { DrawingContext } from '../../widgets/svg-context.ts';
 import type { Point } from './geometry.ts';
 

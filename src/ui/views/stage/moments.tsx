@@ -1,10 +1,10 @@
 import { useEffect, useState } from 'react';
-import type { NodeId } from '../../../raft/types.ts';
-import { termColor } from '../../../timeline/view/term-hues.ts';
-import type { View } from '../../../timeline/view/view.ts';
+import type { NodeId } from '../../../core/raft/types.ts';
+import { termColor } from '../../../core/timeline/view/term-hues.ts';
+import type { View } from '../../../core/timeline/view/view.ts';
 import { usePlaygroundStore } from '../../state/hooks.ts';
-import type { Timeline } from '../../../timeline/timeline.ts';
-import { followedWrites } from '../../../narration/names/followed-writes.ts';
+import type { Timeline } from '../../../core/timeline/timeline.ts';
+import { followedWrites } from '../../../play/narration/names/followed-writes.ts';
 import type { Scene } from './geometry.ts';
 
 /** A wave that spreads from a node. */

@@ -1,13 +1,13 @@
 import { type RefObject, useCallback, useEffect, useEffectEvent, useRef } from 'react';
-import { isVoter } from '../../../raft/types.ts';
-import { nameSoleChange } from '../../../timeline/describe/configuration-brief.ts';
-import { presentConfiguration } from '../../../timeline/view/membership.ts';
-import { isHeartbeat } from '../../../timeline/view/step.ts';
-import { termColor } from '../../../timeline/view/term-hues.ts';
-import type { MessageView, NodeView, View } from '../../../timeline/view/view.ts';
+import { isVoter } from '../../../core/raft/types.ts';
+import { nameSoleChange } from '../../../core/timeline/describe/configuration-brief.ts';
+import { presentConfiguration } from '../../../core/timeline/view/membership.ts';
+import { isHeartbeat } from '../../../core/timeline/view/step.ts';
+import { termColor } from '../../../core/timeline/view/term-hues.ts';
+import type { MessageView, NodeView, View } from '../../../core/timeline/view/view.ts';
 import type { DrawingContext } from '../../widgets/svg-context.ts';
 import { usePlaygroundStore, useScheduler } from '../../state/hooks.ts';
-import { isBusy, isFlooded } from '../../../timeline/view/busy.ts';
+import { isBusy, isFlooded } from '../../../core/timeline/view/busy.ts';
 import { type Box, laneOf, lineOf, type Point, pointOn, type Scene, SMALL_RADIUS } from './geometry.ts';
 import { dotOf, Dots } from './message-dots.ts';
 import { type Chip, chipOf, drawChip, measureChip } from './message-chip.ts';
@@ -20,8 +20,8 @@ import { drawArrow, drawPointedMessages } from './pointed-messages.ts';
 import { type Emphasis, NO_EMPHASIS, useEmphasis } from '../../state/emphasis.ts';
 import { countFirstVoters } from '../logs/first-voters.ts';
 import { isMessagePointed } from '../pointing.ts';
-import { isWaiting } from '../../../timeline/run/waiting.ts';
-import { hasStoppedTimers } from '../../../timeline/run/world.ts';
+import { isWaiting } from '../../../core/timeline/run/waiting.ts';
+import { hasStoppedTimers } from '../../../core/timeline/run/world.ts';
 
 /** The most messages drawn at once, the oldest first. */
 const MAX_MARKS = 400;

@@ -1,7 +1,7 @@
 import { useMemo } from 'react';
-import { isCrowded, shortenDeviceName } from '../../../narration/names/devices.ts';
-import { findPendingChange } from '../../../timeline/account/configurations.ts';
-import { presentConfiguration } from '../../../timeline/view/membership.ts';
+import { isCrowded, shortenDeviceName } from '../../../play/narration/names/devices.ts';
+import { findPendingChange } from '../../../core/timeline/account/configurations.ts';
+import { presentConfiguration } from '../../../core/timeline/view/membership.ts';
 import { usePlayground } from '../../state/hooks.ts';
 import { pathOf, type Scene } from './geometry.ts';
 import { placeNameTags, TAG_FONT_PX } from './name-tag-places.ts';

@@ -1,5 +1,5 @@
 import { memo } from 'react';
-import type { Tallies } from '../../../base/tally.ts';
+import type { Tallies } from '../../../core/base/tally.ts';
 import { MajorityMark, measureMajorityMark } from '../../widgets/majority-mark.tsx';
 import { SMALL_RADIUS } from './geometry.ts';
 import { measureTermBadge } from './term-badge.ts';

@@ -1,14 +1,21 @@
-import { describeTallies } from '../../../base/tally.ts';
-import { isVoter, type NodeId } from '../../../raft/types.ts';
-import { describeDamage } from '../../../timeline/describe/describe-action.ts';
-import { heldUntilUs, linkKey, linkState } from '../../../timeline/run/links.ts';
-import { clockReading, isSameData, isSlow, type Machine, qualityOf, type World } from '../../../timeline/run/world.ts';
-import { type NodeView, tellsVotes, type View } from '../../../timeline/view/view.ts';
-import { shownDrift } from '../../../timeline/describe/drift-words.ts';
-import { shareOf, shownDelay, shownLateness } from '../../../timeline/describe/words.ts';
-import { roleText, tallyVotes } from '../../../narration/moment/node-status.ts';
-import { byteCount, countOf, listed, percent, pluralize } from '../../../base/text.ts';
-import { type Rules, rulesOf } from '../../../raft/rules.ts';
+import { describeTallies } from '../../../core/base/tally.ts';
+import { isVoter, type NodeId } from '../../../core/raft/types.ts';
+import { describeDamage } from '../../../core/timeline/describe/describe-action.ts';
+import { heldUntilUs, linkKey, linkState } from '../../../core/timeline/run/links.ts';
+import {
+  clockReading,
+  isSameData,
+  isSlow,
+  type Machine,
+  qualityOf,
+  type World,
+} from '../../../core/timeline/run/world.ts';
+import { type NodeView, tellsVotes, type View } from '../../../core/timeline/view/view.ts';
+import { shownDrift } from '../../../core/timeline/describe/drift-words.ts';
+import { shareOf, shownDelay, shownLateness } from '../../../core/timeline/describe/words.ts';
+import { roleText, tallyVotes } from '../../../play/narration/moment/node-status.ts';
+import { byteCount, countOf, listed, percent, pluralize } from '../../../core/base/text.ts';
+import { type Rules, rulesOf } from '../../../core/raft/rules.ts';
 
 /** Returns the lines of a node's tooltip: its role, and its faults. */
 export function summarizeNode(node: NodeView, machine: Machine | undefined): readonly string[] {

@@ -1,6 +1,6 @@
 import { User } from 'lucide-react';
 import { memo } from 'react';
-import type { NodeId } from '../../../raft/types.ts';
+import type { NodeId } from '../../../core/raft/types.ts';
 import { usePlayground } from '../../state/hooks.ts';
 import { lazyPart } from '../../state/lazy-part.tsx';
 import { CLIENT_RADIUS, type Point, type Scene } from './geometry.ts';

@@ -1,11 +1,11 @@
 import { Crown, Power, TriangleAlert, WifiOff } from 'lucide-react';
 import { type CSSProperties, memo, useState } from 'react';
-import { describeTallies, type Tallies } from '../../../base/tally.ts';
-import type { NodeId } from '../../../raft/types.ts';
-import { termColor } from '../../../timeline/view/term-hues.ts';
+import { describeTallies, type Tallies } from '../../../core/base/tally.ts';
+import type { NodeId } from '../../../core/raft/types.ts';
+import { termColor } from '../../../core/timeline/view/term-hues.ts';
 import { usePlayground, useThrottledSelector } from '../../state/hooks.ts';
 import type { Playground } from '../../state/store.ts';
-import { isBusy } from '../../../timeline/view/busy.ts';
+import { isBusy } from '../../../core/timeline/view/busy.ts';
 import { badgeRoom } from './badge-room.ts';
 import { type NodePlace, type Scene, SMALL_RADIUS } from './geometry.ts';
 import { NodeLabel } from './node-label.tsx';
@@ -19,7 +19,7 @@ import {
   shownStatusOf,
   tallyVotes,
   voteShare,
-} from '../../../narration/moment/node-status.ts';
+} from '../../../play/narration/moment/node-status.ts';
 import { RimMarks } from './rim-marks.tsx';
 import {
   countOwnVoters,
@@ -32,10 +32,10 @@ import {
   type VoterSets,
 } from './member-facts.ts';
 import { CountedRing, JointHalves, MemberMarks } from './member-marks.tsx';
-import { capitalize } from '../../../base/text.ts';
+import { capitalize } from '../../../core/base/text.ts';
 import { hasOnlyMessages, useHiddenDetails, wasNeverHeard } from '../../state/hidden-details.ts';
-import { describeSilence, findDevice } from '../../../narration/names/devices.ts';
-import { rulesIn } from '../../../timeline/view/quorum.ts';
+import { describeSilence, findDevice } from '../../../play/narration/names/devices.ts';
+import { rulesIn } from '../../../core/timeline/view/quorum.ts';
 import { lazyPart } from '../../state/lazy-part.tsx';
 
 export const DeviceLabel = lazyPart('The device', async () => (await import('./device-label.tsx')).DeviceLabel);

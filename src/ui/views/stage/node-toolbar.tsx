@@ -1,7 +1,7 @@
 import { AlarmClock, Bandage, Ellipsis, HeartPulse, Pause, Play, Power, ScanSearch, Unplug, Vote } from 'lucide-react';
 import { Toolbar } from 'radix-ui';
 import { useEffect, useLayoutEffect, useRef } from 'react';
-import type { NodeId } from '../../../raft/types.ts';
+import type { NodeId } from '../../../core/raft/types.ts';
 import { useActions, usePlayground, useThrottledSelector } from '../../state/hooks.ts';
 import type { Playground } from '../../state/store.ts';
 import { Button, IconButton } from '../../widgets/button.tsx';
@@ -13,7 +13,7 @@ import { listCountedVoters } from './member-facts.ts';
 import { placeToolbar } from './free-spot.ts';
 import type { Point, Scene } from './geometry.ts';
 import { useInspection } from '../../state/inspection.ts';
-import { hasStoppedTimers } from '../../../timeline/run/world.ts';
+import { hasStoppedTimers } from '../../../core/timeline/run/world.ts';
 
 interface NodeToolbarProps {
   readonly node: NodeId;

@@ -1,6 +1,6 @@
-import type { AnyMessage } from '../../../timeline/events/event.ts';
-import type { TermHues } from '../../../timeline/view/term-hues.ts';
-import type { MessageView } from '../../../timeline/view/view.ts';
+import type { AnyMessage } from '../../../core/timeline/events/event.ts';
+import type { TermHues } from '../../../core/timeline/view/term-hues.ts';
+import type { MessageView } from '../../../core/timeline/view/view.ts';
 import type { Ink } from '../../widgets/ink.ts';
 import type { DrawingContext } from '../../widgets/svg-context.ts';
 import type { Emphasis } from '../../state/emphasis.ts';

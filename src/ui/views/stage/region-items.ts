@@ -4,9 +4,9 @@ import {
   isRegionCutOff,
   reconnectRegion,
   reviveRegion,
-} from '../../../timeline/run/region-actions.ts';
-import { regionOf, tableOf } from '../../../timeline/regions/regions.ts';
-import type { View } from '../../../timeline/view/view.ts';
+} from '../../../core/timeline/run/region-actions.ts';
+import { regionOf, tableOf } from '../../../core/timeline/regions/regions.ts';
+import type { View } from '../../../core/timeline/view/view.ts';
 import { type ActionGroups, type ActionItem, actionItem } from '../actions/cluster-actions.ts';
 
 function moveItem(view: View, label: string, actor: string, region: string): ActionItem {

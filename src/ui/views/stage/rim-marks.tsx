@@ -1,7 +1,7 @@
-import type { NodeView } from '../../../timeline/view/view.ts';
-import { isDiskBad, isSlow, type Machine } from '../../../timeline/run/world.ts';
+import type { NodeView } from '../../../core/timeline/view/view.ts';
+import { isDiskBad, isSlow, type Machine } from '../../../core/timeline/run/world.ts';
 import { SMALL_RADIUS } from './geometry.ts';
-import { statusOf } from '../../../narration/moment/node-status.ts';
+import { statusOf } from '../../../play/narration/moment/node-status.ts';
 
 interface RimMarksProps {
   readonly node: NodeView;

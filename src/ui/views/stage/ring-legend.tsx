@@ -1,5 +1,5 @@
 import { type CSSProperties, type ReactNode, useLayoutEffect, useRef } from 'react';
-import { noTermHues } from '../../../timeline/view/term-hues.ts';
+import { noTermHues } from '../../../core/timeline/view/term-hues.ts';
 import { ExplainedText } from '../../widgets/explained-text.tsx';
 import { MajorityMark } from '../../widgets/majority-mark.tsx';
 import { drawBurst, drawMessage, type MessageShape } from './message-mark.ts';

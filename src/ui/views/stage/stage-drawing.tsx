@@ -1,5 +1,5 @@
 import { type ReactNode, useCallback, useEffect, useRef, useState } from 'react';
-import type { NodeId } from '../../../raft/types.ts';
+import type { NodeId } from '../../../core/raft/types.ts';
 import { useActions, usePlayground, usePlaygroundStore } from '../../state/hooks.ts';
 import { lazyPart } from '../../state/lazy-part.tsx';
 import { cutOff } from './cut-off.ts';
@@ -14,7 +14,7 @@ import { focusNode, useNodeKeys } from './use-node-keys.ts';
 import { enlarge } from './layout.ts';
 import { useEmphasis } from '../../state/emphasis.ts';
 import { showMessagesTo, showsWaiting } from '../../state/waiting.ts';
-import type { View } from '../../../timeline/view/view.ts';
+import type { View } from '../../../core/timeline/view/view.ts';
 
 const MotionLayer = lazyPart('The messages', async () => (await import('./motion-layer.ts')).MotionLayer);
 const Moments = lazyPart('The waves', async () => (await import('./moments.tsx')).Moments);

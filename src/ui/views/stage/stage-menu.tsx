@@ -1,8 +1,8 @@
 import { DropdownMenu } from 'radix-ui';
 import { type KeyboardEvent, useEffect, useState } from 'react';
-import { isSimulated } from '../../../cluster/cluster-control.ts';
-import type { NodeId } from '../../../raft/types.ts';
-import { nameMessage } from '../../../timeline/describe/describe-message.ts';
+import { isSimulated } from '../../../play/control/cluster-control.ts';
+import type { NodeId } from '../../../core/raft/types.ts';
+import { nameMessage } from '../../../core/timeline/describe/describe-message.ts';
 import { linkActions, nodeActions } from '../actions/action-list.ts';
 import { type ActionGroups, withLimits } from '../actions/cluster-actions.ts';
 import { FaultItems, MemberItems } from '../actions/cluster-items.tsx';

@@ -8,7 +8,7 @@ import {
   useRef,
   useState,
 } from 'react';
-import type { NodeId } from '../../../raft/types.ts';
+import type { NodeId } from '../../../core/raft/types.ts';
 import { useActions } from '../../state/hooks.ts';
 import { isFocusByPointer } from '../../widgets/focus-origin.ts';
 import { distance, type Lane, type Point, REACH, type Target } from './geometry.ts';

@@ -1,5 +1,5 @@
 import type { KeyboardEvent } from 'react';
-import type { NodeId } from '../../../raft/types.ts';
+import type { NodeId } from '../../../core/raft/types.ts';
 import { useActions, usePlaygroundStore } from '../../state/hooks.ts';
 import { isFocusByPointer } from '../../widgets/focus-origin.ts';
 

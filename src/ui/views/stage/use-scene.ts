@@ -1,5 +1,5 @@
 import { useEffect, useMemo, useState } from 'react';
-import { sidesOf } from '../../../timeline/run/links.ts';
+import { sidesOf } from '../../../core/timeline/run/links.ts';
 import { usePlayground, useScheduler, useThrottledSelector } from '../../state/hooks.ts';
 import type { Playground } from '../../state/store.ts';
 import type { Scene } from './geometry.ts';

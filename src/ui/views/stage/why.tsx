@@ -3,13 +3,13 @@ import { useActions, usePlayground } from '../../state/hooks.ts';
 import { Button } from '../../widgets/button.tsx';
 import { ExplainedText } from '../../widgets/explained-text.tsx';
 import { LeaderChangeCost, stretchOf } from '../events/leader-change.tsx';
-import type { CaptionText } from '../../../narration/moment/caption.ts';
-import { type Narrated, situationOf } from '../../../narration/narrated.ts';
-import { explainCaption, explainDepartures, listEvidence } from '../../../narration/moment/why-words.ts';
-import { decidingTurnAt, findDecidingTurn } from '../../../narration/decisions/deciding-turns.ts';
-import type { Turn } from '../../../timeline/analysis/turns.ts';
-import { tellStep } from '../../../narration/moment/step-news.ts';
-import { findOwnTermWait } from '../../../timeline/account/own-term-wait.ts';
+import type { CaptionText } from '../../../play/narration/moment/caption.ts';
+import { type Narrated, situationOf } from '../../../play/narration/narrated.ts';
+import { explainCaption, explainDepartures, listEvidence } from '../../../play/narration/moment/why-words.ts';
+import { decidingTurnAt, findDecidingTurn } from '../../../play/narration/decisions/deciding-turns.ts';
+import type { Turn } from '../../../core/timeline/analysis/turns.ts';
+import { tellStep } from '../../../play/narration/moment/step-news.ts';
+import { findOwnTermWait } from '../../../core/timeline/account/own-term-wait.ts';
 import { DecisionLink } from '../decision/decision-link.tsx';
 
 interface WhyProps {

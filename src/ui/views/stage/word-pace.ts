@@ -1,12 +1,12 @@
 import { useEffect, useState } from 'react';
-import { pageGate } from '../../../cluster/run/frame-gate.ts';
-import { findLastAction } from '../../../timeline/account/recent-actions.ts';
-import { captionOf, type CaptionText, isStillTrue } from '../../../narration/moment/caption.ts';
-import { headlineOf } from '../../../narration/moment/headline.ts';
-import type { Narrated } from '../../../narration/narrated.ts';
-import { DELIVERY_US } from '../../../timeline/run/waiting.ts';
-import { isBusy } from '../../../timeline/view/busy.ts';
-import { isInFlight } from '../../../timeline/view/fold-messages.ts';
+import { pageGate } from '../../../play/control/run/frame-gate.ts';
+import { findLastAction } from '../../../core/timeline/account/recent-actions.ts';
+import { captionOf, type CaptionText, isStillTrue } from '../../../play/narration/moment/caption.ts';
+import { headlineOf } from '../../../play/narration/moment/headline.ts';
+import type { Narrated } from '../../../play/narration/narrated.ts';
+import { DELIVERY_US } from '../../../core/timeline/run/waiting.ts';
+import { isBusy } from '../../../core/timeline/view/busy.ts';
+import { isInFlight } from '../../../core/timeline/view/fold-messages.ts';
 import { usePlaygroundStore } from '../../state/hooks.ts';
 import type { Playground } from '../../state/store.ts';
 

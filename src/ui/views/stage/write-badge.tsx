@@ -1,20 +1,20 @@
 import { Lock } from 'lucide-react';
 import { type CSSProperties, memo, useMemo } from 'react';
-import type { Tallies, TallyUnit } from '../../../base/tally.ts';
-import type { NodeId } from '../../../raft/types.ts';
-import { tallyConfirmed } from '../../../timeline/account/copies.ts';
-import { accountOfRead } from '../../../timeline/account/read.ts';
-import { findEntry } from '../../../timeline/account/request-entry.ts';
-import { isFlooded } from '../../../timeline/view/busy.ts';
-import { isSameData } from '../../../timeline/run/world.ts';
-import { termColor } from '../../../timeline/view/term-hues.ts';
-import { termAt } from '../../../timeline/view/view.ts';
+import type { Tallies, TallyUnit } from '../../../core/base/tally.ts';
+import type { NodeId } from '../../../core/raft/types.ts';
+import { tallyConfirmed } from '../../../core/timeline/account/copies.ts';
+import { accountOfRead } from '../../../core/timeline/account/read.ts';
+import { findEntry } from '../../../core/timeline/account/request-entry.ts';
+import { isFlooded } from '../../../core/timeline/view/busy.ts';
+import { isSameData } from '../../../core/timeline/run/world.ts';
+import { termColor } from '../../../core/timeline/view/term-hues.ts';
+import { termAt } from '../../../core/timeline/view/view.ts';
 import { usePlayground } from '../../state/hooks.ts';
 import type { Playground } from '../../state/store.ts';
-import { chipLabel, followedWrites } from '../../../narration/names/followed-writes.ts';
+import { chipLabel, followedWrites } from '../../../play/narration/names/followed-writes.ts';
 import { MajorityMark, measureMajorityMark } from '../../widgets/majority-mark.tsx';
 import { type Emphasis, useEmphasis } from '../../state/emphasis.ts';
-import { rulesIn } from '../../../timeline/view/quorum.ts';
+import { rulesIn } from '../../../core/timeline/view/quorum.ts';
 
 /** The widths of characters in badges, in pixels. Measuring a text would force a layout. */
 const WORD_WIDTH = 7.5;

@@ -1,6 +1,6 @@
 import { Play } from 'lucide-react';
-import { hasRun, MAX_SPEED, MIN_SPEED } from '../../../cluster/cluster-control.ts';
-import type { Episode } from '../../../narration/episodes/episodes.ts';
+import { hasRun, MAX_SPEED, MIN_SPEED } from '../../../play/control/cluster-control.ts';
+import type { Episode } from '../../../play/narration/episodes/episodes.ts';
 import { useActions, usePlayground, usePlaygroundStore } from '../../state/hooks.ts';
 import { Button } from '../../widgets/button.tsx';
 import { stretchOfEpisode } from './episode-stretch.ts';

@@ -1,8 +1,8 @@
 import { ChevronRight } from 'lucide-react';
 import { memo, type ReactNode, useEffect, useRef, useState } from 'react';
-import { pluralize } from '../../../base/text.ts';
-import type { Episode } from '../../../narration/episodes/episodes.ts';
-import { momentOf } from '../../../narration/names/report-names.ts';
+import { pluralize } from '../../../core/base/text.ts';
+import type { Episode } from '../../../play/narration/episodes/episodes.ts';
+import { momentOf } from '../../../play/narration/names/report-names.ts';
 import { usePlayground, usePlaygroundStore } from '../../state/hooks.ts';
 import { Button } from '../../widgets/button.tsx';
 import { EpisodeActions } from './episode-actions.tsx';

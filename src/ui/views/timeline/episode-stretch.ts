@@ -1,4 +1,4 @@
-import type { Episode } from '../../../narration/episodes/episodes.ts';
+import type { Episode } from '../../../play/narration/episodes/episodes.ts';
 import type { Playground } from '../../state/store.ts';
 
 /** The virtual time shown before an episode and after its last progress, in microseconds. */

@@ -1,12 +1,12 @@
 import { useEffect } from 'react';
 import { useStore } from 'zustand';
 import { createStore } from 'zustand/vanilla';
-import type { Episode } from '../../../narration/episodes/episodes.ts';
-import { shareEpisodes } from '../../../narration/episodes/shared-episodes.ts';
-import type { LiveEpisodes } from '../../../narration/episodes/live-episodes.ts';
-import type { Timeline } from '../../../timeline/timeline.ts';
-import { firstWhere } from '../../../timeline/view/outline.ts';
-import { isBusy } from '../../../timeline/view/busy.ts';
+import type { Episode } from '../../../play/narration/episodes/episodes.ts';
+import { shareEpisodes } from '../../../play/narration/episodes/shared-episodes.ts';
+import type { LiveEpisodes } from '../../../play/narration/episodes/live-episodes.ts';
+import type { Timeline } from '../../../core/timeline/timeline.ts';
+import { firstWhere } from '../../../core/timeline/view/outline.ts';
+import { isBusy } from '../../../core/timeline/view/busy.ts';
 import { usePlayground, usePlaygroundStore, useScheduler } from '../../state/hooks.ts';
 import type { Playground } from '../../state/store.ts';
 

@@ -1,8 +1,8 @@
-import type { ClientReply } from '../../../kv/client-message.ts';
-import { chipLabel, personalOperation } from '../../../narration/names/followed-writes.ts';
-import type { Entry } from '../../../raft/types.ts';
-import type { AnyMessage } from '../../../timeline/events/event.ts';
-import type { MessageView } from '../../../timeline/view/view.ts';
+import type { ClientReply } from '../../../core/kv/client-message.ts';
+import { chipLabel, personalOperation } from '../../../play/narration/names/followed-writes.ts';
+import type { Entry } from '../../../core/raft/types.ts';
+import type { AnyMessage } from '../../../core/timeline/events/event.ts';
+import type { MessageView } from '../../../core/timeline/view/view.ts';
 import type { Emphasis } from '../../state/emphasis.ts';
 import { shapeOf } from '../stage/message-mark.ts';
 

@@ -1,8 +1,8 @@
 import { type ReactElement, type RefObject, useEffect, useLayoutEffect, useRef } from 'react';
 import { createPortal } from 'react-dom';
-import { describeMessage } from '../../../timeline/describe/describe-message.ts';
-import { listPaperFields } from '../../../timeline/describe/message-fields.ts';
-import type { MessageView } from '../../../timeline/view/view.ts';
+import { describeMessage } from '../../../core/timeline/describe/describe-message.ts';
+import { listPaperFields } from '../../../core/timeline/describe/message-fields.ts';
+import type { MessageView } from '../../../core/timeline/view/view.ts';
 import { usePlayground } from '../../state/hooks.ts';
 import { Button } from '../../widgets/button.tsx';
 import { messageActions } from '../actions/message-actions.ts';

@@ -1,8 +1,8 @@
 import { useRef, useState } from 'react';
-import { nameSoleChange } from '../../../timeline/describe/configuration-brief.ts';
-import { cannotDeliver, listWaiting } from '../../../timeline/input/moves.ts';
-import type { Action } from '../../../timeline/run/action.ts';
-import type { MessageView } from '../../../timeline/view/view.ts';
+import { nameSoleChange } from '../../../core/timeline/describe/configuration-brief.ts';
+import { cannotDeliver, listWaiting } from '../../../core/timeline/input/moves.ts';
+import type { Action } from '../../../core/timeline/run/action.ts';
+import type { MessageView } from '../../../core/timeline/view/view.ts';
 import { useActions, usePlayground } from '../../state/hooks.ts';
 import type { Playground } from '../../state/store.ts';
 import { countFirstVoters } from '../logs/first-voters.ts';

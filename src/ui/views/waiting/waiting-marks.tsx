@@ -1,7 +1,7 @@
 import { Ban, Mail, Pause } from 'lucide-react';
 import type { ReactElement } from 'react';
-import { termColor } from '../../../timeline/view/term-hues.ts';
-import type { MessageView } from '../../../timeline/view/view.ts';
+import { termColor } from '../../../core/timeline/view/term-hues.ts';
+import type { MessageView } from '../../../core/timeline/view/view.ts';
 import { useEmphasis } from '../../state/emphasis.ts';
 import { usePlayground } from '../../state/hooks.ts';
 import { angleOn, between, type Box, distance, laneOf, pathOf, type Point, type Scene } from '../stage/geometry.ts';

@@ -1,5 +1,5 @@
 import type { Locator, Page } from 'playwright-core';
-import { below, chance, type Random } from '../../../../src/raft/random.ts';
+import { below, chance, type Random } from '../../../../src/core/raft/random.ts';
 import { chooseForNode, runCommand } from '../../support/playground.ts';
 import type { Look } from './drawn-state.ts';
 import type { TrueState } from './true-state.ts';

@@ -1,8 +1,8 @@
 import type { Page } from 'playwright-core';
 import { expect } from 'vitest';
-import { errorMessage } from '../../../../src/base/errors.ts';
-import { MIN_SPEED } from '../../../../src/cluster/cluster-control.ts';
-import { chance, createRandom } from '../../../../src/raft/random.ts';
+import { errorMessage } from '../../../../src/core/base/errors.ts';
+import { MIN_SPEED } from '../../../../src/play/control/cluster-control.ts';
+import { chance, createRandom } from '../../../../src/core/raft/random.ts';
 import { openPlayground } from '../../support/playground.ts';
 import { findDifferences } from './differences.ts';
 import { type Look, lookAtPage } from './drawn-state.ts';

@@ -1,8 +1,8 @@
 import { expect } from 'vitest';
-import type { NodeId } from '../../../../src/raft/types.ts';
-import { Room } from '../../../ops/hosted/room.ts';
-import { FakeClocks } from '../../../server/process/fake-clocks.ts';
-import { NetworkNamespaces } from '../../../server/process/network-namespaces.ts';
+import type { NodeId } from '../../../../src/core/raft/types.ts';
+import { Room } from '../../../adapter/hosted/room.ts';
+import { FakeClocks } from '../../../adapter/server/process/fake-clocks.ts';
+import { NetworkNamespaces } from '../../../adapter/server/process/network-namespaces.ts';
 import { eventually } from '../../../support/eventually.ts';
 import { HOST, listHaving, type MachineName, machines, type RoomState } from './room-state.ts';
 

@@ -1,4 +1,4 @@
-import type { NodeId } from '../../../../src/raft/types.ts';
+import type { NodeId } from '../../../../src/core/raft/types.ts';
 import type { TrueNode } from './lesson-client.ts';
 import type { Look } from './lesson-page.ts';
 import { hasMajority, listHaving, listInReach, listMembers, type MachineName, type RoomState } from './room-state.ts';

@@ -1,6 +1,6 @@
-import { membersOf, type NodeId, type Role } from '../../../../src/raft/types.ts';
-import type { NodeStatus } from '../../../../src/server/node/node-status.ts';
-import type { HttpProcess } from '../../../server/process/http-process.ts';
+import { membersOf, type NodeId, type Role } from '../../../../src/core/raft/types.ts';
+import type { NodeStatus } from '../../../../src/adapter/server/node/node-status.ts';
+import type { HttpProcess } from '../../../adapter/server/process/http-process.ts';
 import type { Classroom } from './classroom.ts';
 import type { MachineName } from './room-state.ts';
 

@@ -1,4 +1,4 @@
-import type { NodeId } from '../../../../src/raft/types.ts';
+import type { NodeId } from '../../../../src/core/raft/types.ts';
 import type { OpenedPage } from '../../support/browser.ts';
 import { openCalmPlayground } from '../calm-page.ts';
 import type { Classroom } from './classroom.ts';

@@ -1,7 +1,7 @@
 import { expect, onTestFinished, vi } from 'vitest';
-import { errorMessage } from '../../../../src/base/errors.ts';
-import { HttpProcess } from '../../../server/process/http-process.ts';
-import { bundleProcess } from '../../../server/process/process-bundle.ts';
+import { errorMessage } from '../../../../src/core/base/errors.ts';
+import { HttpProcess } from '../../../adapter/server/process/http-process.ts';
+import { bundleProcess } from '../../../adapter/server/process/process-bundle.ts';
 import { closeBrowser } from '../../support/browser.ts';
 import { prefixBrowser } from '../../support/prefixed-browser.ts';
 import { Classroom } from './classroom.ts';

@@ -1,4 +1,4 @@
-import { below, createRandom, type Random } from '../../../../src/raft/random.ts';
+import { below, createRandom, type Random } from '../../../../src/core/raft/random.ts';
 import type { Classroom } from './classroom.ts';
 import type { LessonPage } from './lesson-page.ts';
 import {

@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
-import { readOpenedFile } from '../../../../src/cluster/files/open-file.ts';
+import { readOpenedFile } from '../../../../src/play/control/files/open-file.ts';
 import type { Examiner, ExamUpdate } from '../../../../src/exam/browser/examiner.ts';
 import { checks as allChecks } from '../../../../src/exam/core/checks.ts';
 import { examine, type Outcome } from '../../../../src/exam/core/exam.ts';
-import { Timeline } from '../../../../src/timeline/timeline.ts';
+import { Timeline } from '../../../../src/core/timeline/timeline.ts';
 import { BuildSession } from '../../../../src/ui/features/build/build-session.ts';
 import { findBlamedMessage } from '../../../../src/ui/views/diagram/draw-numbered.ts';
 import { edited, example, outcomesOf, programOf } from '../../../exam/subjects.ts';

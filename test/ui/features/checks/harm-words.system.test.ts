@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { compareHarm } from '../../../../src/learn/harm/compare-harm.ts';
-import { sabotageNames } from '../../../../src/raft/rules.ts';
+import { sabotageNames } from '../../../../src/core/raft/rules.ts';
 import { describeHarm, describeWithRule } from '../../../../src/ui/features/checks/harm-words.ts';
 
 test('the outcome of each run is told with and without its rule', async () => {

@@ -1,7 +1,7 @@
 // @vitest-environment happy-dom
 import { afterEach, expect, test } from 'vitest';
-import { describe } from '../../../../src/timeline/describe/describe.ts';
-import { leaderOf } from '../../../../src/timeline/view/selectors.ts';
+import { describe } from '../../../../src/core/timeline/describe/describe.ts';
+import { leaderOf } from '../../../../src/core/timeline/view/selectors.ts';
 import { ClientPanel } from '../../../../src/ui/features/client/client-panel.tsx';
 import { LoadPanel } from '../../../../src/ui/features/load/load-panel.tsx';
 import { drawScreen, type TestScreen } from '../../screen.tsx';

@@ -1,6 +1,6 @@
 // @vitest-environment happy-dom
 import { describe, expect, test } from 'vitest';
-import { parseCommandLine } from '../../../../src/cluster/commands/parse.ts';
+import { parseCommandLine } from '../../../../src/play/control/commands/parse.ts';
 import { WriteBox } from '../../../../src/ui/features/client/client-panel.tsx';
 import { suggestStarters } from '../../../../src/ui/features/client/suggestions.ts';
 import type { TestScreen } from '../../screen.tsx';

@@ -2,13 +2,13 @@
 import { act } from 'react';
 import { createRoot } from 'react-dom/client';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
-import { analyze } from '../../../../src/typed-logs/analyze.ts';
-import type { Log, Position } from '../../../../src/typed-logs/position.ts';
+import { analyze } from '../../../../src/learn/typed-logs/analyze.ts';
+import type { Log, Position } from '../../../../src/learn/typed-logs/position.ts';
 import { useAnswers } from '../../../../src/ui/features/edit-logs/use-answers.ts';
 
 const signals = vi.hoisted((): AbortSignal[] => []);
 
-vi.mock('../../../../src/cluster/jobs/run-jobs.ts', () => ({
+vi.mock('../../../../src/play/control/jobs/run-jobs.ts', () => ({
   runJob: async (position: Position, { signal }: { readonly signal: AbortSignal }) => {
     signals.push(signal);
     return analyze(position);

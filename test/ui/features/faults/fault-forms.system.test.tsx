@@ -1,7 +1,7 @@
 // @vitest-environment happy-dom
 import { DropdownMenu } from 'radix-ui';
 import { afterEach, expect, test } from 'vitest';
-import { describeAction } from '../../../../src/timeline/describe/describe-action.ts';
+import { describeAction } from '../../../../src/core/timeline/describe/describe-action.ts';
 import { FaultForms } from '../../../../src/ui/features/faults/fault-forms.tsx';
 import { FaultItems } from '../../../../src/ui/views/actions/cluster-items.tsx';
 import { drawScreen, type TestScreen } from '../../screen.tsx';

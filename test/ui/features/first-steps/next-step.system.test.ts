@@ -1,9 +1,9 @@
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { loadPacingRules } from '../../../../src/cluster/run/pacer.ts';
-import { newClusterConfig, type RunConfig } from '../../../../src/timeline/run/run.ts';
-import { nodeIds } from '../../../../src/timeline/run/world.ts';
-import { leaderOf, nodesOf, operationOf } from '../../../../src/timeline/view/selectors.ts';
-import type { View } from '../../../../src/timeline/view/view.ts';
+import { loadPacingRules } from '../../../../src/play/control/run/pacer.ts';
+import { newClusterConfig, type RunConfig } from '../../../../src/core/timeline/run/run.ts';
+import { nodeIds } from '../../../../src/core/timeline/run/world.ts';
+import { leaderOf, nodesOf, operationOf } from '../../../../src/core/timeline/view/selectors.ts';
+import type { View } from '../../../../src/core/timeline/view/view.ts';
 import { findGuideLine } from '../../../../src/ui/features/first-steps/guide-line.ts';
 import {
   findStep,

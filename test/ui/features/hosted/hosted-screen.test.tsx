@@ -1,18 +1,18 @@
 // @vitest-environment happy-dom
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import type { HostedStatus, RealTime } from '../../../../src/cluster/cluster-control.ts';
-import type { NodeId } from '../../../../src/raft/types.ts';
+import type { HostedStatus, RealTime } from '../../../../src/play/control/cluster-control.ts';
+import type { NodeId } from '../../../../src/core/raft/types.ts';
 import { HostedCard } from '../../../../src/ui/features/hosted/hosted-card.tsx';
 import { describeOwnNode, warnOfPromotion } from '../../../../src/ui/features/hosted/hosted-words.ts';
 import { OwnNode } from '../../../../src/ui/features/hosted/own-node.tsx';
-import { captionOf } from '../../../../src/narration/moment/caption.ts';
-import { namesIn } from '../../../../src/narration/names/devices.ts';
-import { headlineOf } from '../../../../src/narration/moment/headline.ts';
+import { captionOf } from '../../../../src/play/narration/moment/caption.ts';
+import { namesIn } from '../../../../src/play/narration/names/devices.ts';
+import { headlineOf } from '../../../../src/play/narration/moment/headline.ts';
 import { itemOfKey } from '../../../../src/ui/views/actions/action-list.ts';
 import { Stage, StageDrawing } from '../../../../src/ui/views/stage/stage.tsx';
 import { act } from '../../act.ts';
 import { drawScreen, type TestScreen } from '../../screen.tsx';
-import { situationOf } from '../../../../src/narration/narrated.ts';
+import { situationOf } from '../../../../src/play/narration/narrated.ts';
 
 await StageDrawing.load();
 

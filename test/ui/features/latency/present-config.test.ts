@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import { Simulator } from '../../../../src/sim/simulator.ts';
-import { configForRegions } from '../../../../src/timeline/run/region-presets.ts';
-import { Timeline } from '../../../../src/timeline/timeline.ts';
+import { Simulator } from '../../../../src/core/sim/simulator.ts';
+import { configForRegions } from '../../../../src/core/timeline/run/region-presets.ts';
+import { Timeline } from '../../../../src/core/timeline/timeline.ts';
 import { presentConfig } from '../../../../src/ui/features/latency/present-config.ts';
 
 it('copies the present voters, regions and timing', () => {

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { expect, it, onTestFinished } from 'vitest';
 import { createStore } from 'zustand/vanilla';
-import { createSimulatedCluster } from '../../../../src/cluster/run/simulated-engine.ts';
+import { createSimulatedCluster } from '../../../../src/play/control/run/simulated-engine.ts';
 import { parseChallenge } from '../../../../src/learn/challenges/challenge.ts';
 import { startingRun } from '../../../../src/learn/challenges/play-challenge.ts';
 import { type ChallengePage, ChallengeSession } from '../../../../src/ui/features/learn/challenge/challenge-session.ts';

@@ -1,10 +1,10 @@
 import { describe, expect, it, onTestFinished } from 'vitest';
-import type { ClusterControl } from '../../../../src/cluster/cluster-control.ts';
-import { createSimulatedCluster } from '../../../../src/cluster/run/simulated-engine.ts';
+import type { ClusterControl } from '../../../../src/play/control/cluster-control.ts';
+import { createSimulatedCluster } from '../../../../src/play/control/run/simulated-engine.ts';
 import { playStory } from '../../../../src/learn/stories/play-story.ts';
 import { parseStory } from '../../../../src/learn/stories/story.ts';
-import type { Action } from '../../../../src/timeline/run/action.ts';
-import type { Run } from '../../../../src/timeline/run/run.ts';
+import type { Action } from '../../../../src/core/timeline/run/action.ts';
+import type { Run } from '../../../../src/core/timeline/run/run.ts';
 import { chapters } from '../../../../src/ui/features/learn/chapters.ts';
 import { leaveStory } from '../../../../src/ui/features/learn/leave-story.ts';
 

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import { playStory } from '../../../../src/learn/stories/play-story.ts';
 import type { Story } from '../../../../src/learn/stories/story.ts';
-import { playInParts } from '../../../../src/sim/simulator.ts';
-import type { AnyMessage } from '../../../../src/timeline/events/event.ts';
-import { fold, initialView } from '../../../../src/timeline/view/fold.ts';
+import { playInParts } from '../../../../src/core/sim/simulator.ts';
+import type { AnyMessage } from '../../../../src/core/timeline/events/event.ts';
+import { fold, initialView } from '../../../../src/core/timeline/view/fold.ts';
 import { chapters } from '../../../../src/ui/features/learn/chapters.ts';
 import { chipOf } from '../../../../src/ui/views/stage/message-chip.ts';
 import { type MessageShape, shapeOf } from '../../../../src/ui/views/stage/message-mark.ts';

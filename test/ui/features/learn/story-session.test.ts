@@ -1,5 +1,5 @@
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { createSimulatedCluster } from '../../../../src/cluster/run/simulated-engine.ts';
+import { createSimulatedCluster } from '../../../../src/play/control/run/simulated-engine.ts';
 import { playStory } from '../../../../src/learn/stories/play-story.ts';
 import { parseStory } from '../../../../src/learn/stories/story.ts';
 import { scoreOf } from '../../../../src/ui/features/learn/score.ts';

@@ -1,6 +1,6 @@
 // @vitest-environment happy-dom
 import { expect, test } from 'vitest';
-import type { TimelineEvent } from '../../../../src/timeline/events/event.ts';
+import type { TimelineEvent } from '../../../../src/core/timeline/events/event.ts';
 import { SideTabs } from '../../../../src/ui/shell/side-tabs.tsx';
 import { usePlayground } from '../../../../src/ui/state/hooks.ts';
 import { inspectionOf } from '../../../../src/ui/state/inspection.ts';

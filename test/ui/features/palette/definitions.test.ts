@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { parseCommandLine } from '../../../../src/cluster/commands/parse.ts';
-import { runCommand } from '../../../../src/cluster/commands/run.ts';
+import { parseCommandLine } from '../../../../src/play/control/commands/parse.ts';
+import { runCommand } from '../../../../src/play/control/commands/run.ts';
 import { definitions, findDefinition } from '../../../../src/ui/features/palette/definitions.ts';
 import { createSimulatedCluster } from '../../../support/simulated-cluster.ts';
 

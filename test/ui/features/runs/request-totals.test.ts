@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import { Simulator } from '../../../../src/sim/simulator.ts';
-import { newClusterConfig } from '../../../../src/timeline/run/run.ts';
-import { Timeline } from '../../../../src/timeline/timeline.ts';
+import { Simulator } from '../../../../src/core/sim/simulator.ts';
+import { newClusterConfig } from '../../../../src/core/timeline/run/run.ts';
+import { Timeline } from '../../../../src/core/timeline/timeline.ts';
 import { totalRequests } from '../../../../src/ui/features/runs/request-totals.ts';
 
 it('counts the answered, failed and waiting requests of a span of time', () => {

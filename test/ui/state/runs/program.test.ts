@@ -1,13 +1,13 @@
 import { expect, it } from 'vitest';
 import { ProgramCluster } from '../../../../src/exam/browser/program-cluster.ts';
-import { noFrames } from '../../../../src/cluster/run/clock.ts';
+import { noFrames } from '../../../../src/play/control/run/clock.ts';
 import { paletteItems } from '../../../../src/ui/features/palette/palette-items.ts';
 import { cannotGoByHand } from '../../../../src/ui/state/by-hand.ts';
 import { createFrameScheduler } from '../../../../src/ui/state/frame-scheduler.ts';
 import { wirePlayground } from '../../../../src/ui/state/playground.ts';
 import { returnToOwnCluster } from '../../../../src/ui/state/runs/own-cluster.ts';
 import { SavedRuns } from '../../../../src/ui/state/runs/saved-runs.ts';
-import { captionOf } from '../../../../src/narration/moment/caption.ts';
+import { captionOf } from '../../../../src/play/narration/moment/caption.ts';
 import { example } from '../../../exam/subjects.ts';
 import { pasteLines } from '../../../support/by-hand-scenes.ts';
 import { memoryRuns } from '../../../support/memory-runs.ts';

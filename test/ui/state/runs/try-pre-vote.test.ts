@@ -1,6 +1,6 @@
 // @vitest-environment happy-dom
 import { expect, it, vi } from 'vitest';
-import type { Run } from '../../../../src/timeline/run/run.ts';
+import type { Run } from '../../../../src/core/timeline/run/run.ts';
 import { createFrameScheduler } from '../../../../src/ui/state/frame-scheduler.ts';
 import { wirePlayground } from '../../../../src/ui/state/playground.ts';
 import { closeLink, saveChanges } from '../../../../src/ui/state/runs/links.ts';
@@ -8,7 +8,7 @@ import { savedRunsOf } from '../../../../src/ui/state/runs/saved-runs.ts';
 import { tryPreVote } from '../../../../src/ui/state/runs/try-pre-vote.ts';
 import { createSimulatedCluster } from '../../../support/simulated-cluster.ts';
 
-vi.mock('../../../../src/cluster/workers/worker-cluster.ts', () => ({
+vi.mock('../../../../src/play/control/workers/worker-cluster.ts', () => ({
   createWorkerCluster: (run: Run) => createSimulatedCluster({ seed: run.seed, config: run.config, recording: run }),
 }));
 

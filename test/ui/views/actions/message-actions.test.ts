@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import type { MessageView } from '../../../../src/timeline/view/view.ts';
-import { defaultRunConfig } from '../../../../src/timeline/run/run.ts';
-import { Timeline } from '../../../../src/timeline/timeline.ts';
+import type { MessageView } from '../../../../src/core/timeline/view/view.ts';
+import { defaultRunConfig } from '../../../../src/core/timeline/run/run.ts';
+import { Timeline } from '../../../../src/core/timeline/timeline.ts';
 import { messageActions } from '../../../../src/ui/views/actions/message-actions.ts';
 
 function listPossible(dueUs: number, allowsByHand: boolean): readonly string[] {

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
-import { defaultRunConfig } from '../../../../src/timeline/run/run.ts';
-import { Simulator } from '../../../../src/sim/simulator.ts';
+import { defaultRunConfig } from '../../../../src/core/timeline/run/run.ts';
+import { Simulator } from '../../../../src/core/sim/simulator.ts';
 import { watchReceipt } from '../../../../src/ui/views/decision/watch-receipt.ts';
-import { timelineOf } from '../../../narration/decisions/list-turns.ts';
+import { timelineOf } from '../../../play/narration/decisions/list-turns.ts';
 
 test('the receipt of a held message is found when it comes, however late', () => {
   const simulator = new Simulator({ seed: 1, config: defaultRunConfig, recordsTurns: true });

@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
-import { Simulator } from '../../../../src/sim/simulator.ts';
-import { defaultRunConfig } from '../../../../src/timeline/run/run.ts';
-import type { Action } from '../../../../src/timeline/run/action.ts';
-import { below, createRandom } from '../../../../src/raft/random.ts';
-import type { TimelineEvent } from '../../../../src/timeline/events/event.ts';
-import { Timeline } from '../../../../src/timeline/timeline.ts';
+import { Simulator } from '../../../../src/core/sim/simulator.ts';
+import { defaultRunConfig } from '../../../../src/core/timeline/run/run.ts';
+import type { Action } from '../../../../src/core/timeline/run/action.ts';
+import { below, createRandom } from '../../../../src/core/raft/random.ts';
+import type { TimelineEvent } from '../../../../src/core/timeline/events/event.ts';
+import { Timeline } from '../../../../src/core/timeline/timeline.ts';
 import { detailOf } from '../../../../src/ui/views/diagram/draw-messages.ts';
 import { EventTables, fates, type MessageTable } from '../../../../src/ui/views/diagram/event-tables.ts';
 import { drawDiagram } from '../../../../src/ui/views/diagram/draw.ts';

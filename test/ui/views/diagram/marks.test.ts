@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { defaultRunConfig } from '../../../../src/timeline/run/run.ts';
-import { Timeline } from '../../../../src/timeline/timeline.ts';
+import { defaultRunConfig } from '../../../../src/core/timeline/run/run.ts';
+import { Timeline } from '../../../../src/core/timeline/timeline.ts';
 import { type Mark, nameMark, nameMarks } from '../../../../src/ui/views/diagram/marks.ts';
 
 it('counts crashes apart from the actions of a person', () => {

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { listColumns, toVirtualStretch } from '../../../../src/timeline/view/move-columns.ts';
-import { spacingOf, toSpaced } from '../../../../src/timeline/view/spacing.ts';
+import { listColumns, toVirtualStretch } from '../../../../src/core/timeline/view/move-columns.ts';
+import { spacingOf, toSpaced } from '../../../../src/core/timeline/view/spacing.ts';
 import { listFrames } from '../../../../src/ui/features/share/frames.ts';
 import { EventTables } from '../../../../src/ui/views/diagram/event-tables.ts';
 import { layOutLanes } from '../../../../src/ui/views/diagram/lanes.ts';
@@ -8,7 +8,7 @@ import { marksIn, nameMark } from '../../../../src/ui/views/diagram/marks.ts';
 import { fitMoves } from '../../../../src/ui/views/diagram/moves-window.ts';
 import { foldLanes, scaleOf } from '../../../../src/ui/views/diagram/pen.ts';
 import { wholeRun } from '../../../../src/ui/views/diagram/time-window.ts';
-import { listWaiting } from '../../../../src/timeline/input/moves.ts';
+import { listWaiting } from '../../../../src/core/timeline/input/moves.ts';
 import { playHandRuns } from '../../../support/hand-runs.ts';
 
 describe.each(playHandRuns(12))('The diagram of a run by hand with seed $run.seed', ({ run, timeline }) => {

@@ -1,11 +1,11 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { playRun } from '../../../../src/sim/simulator.ts';
-import { defaultRunConfig, RUN_VERSION } from '../../../../src/timeline/run/run.ts';
-import { Timeline } from '../../../../src/timeline/timeline.ts';
-import type { TimelineEvent } from '../../../../src/timeline/events/event.ts';
+import { playRun } from '../../../../src/core/sim/simulator.ts';
+import { defaultRunConfig, RUN_VERSION } from '../../../../src/core/timeline/run/run.ts';
+import { Timeline } from '../../../../src/core/timeline/timeline.ts';
+import type { TimelineEvent } from '../../../../src/core/timeline/events/event.ts';
 import { narrateMoves } from '../../../support/narrated-moves.ts';
-import { noOp } from '../../../timeline/samples.ts';
+import { noOp } from '../../../core/timeline/samples.ts';
 import {
   type EventFilter,
   EventIndex,

@@ -1,6 +1,6 @@
 // @vitest-environment happy-dom
 import { afterEach, describe, expect, test, vi } from 'vitest';
-import { leaderOf } from '../../../../src/timeline/view/selectors.ts';
+import { leaderOf } from '../../../../src/core/timeline/view/selectors.ts';
 import { EventsPanel } from '../../../../src/ui/views/events/events-panel.tsx';
 import { ROW_PX } from '../../../../src/ui/views/events/use-wrapped-rows.ts';
 import { drawScreen, type TestScreen } from '../../screen.tsx';

@@ -1,8 +1,8 @@
 import { List } from 'immutable';
 import { expect, test } from 'vitest';
-import { type Configuration, configurationOf, type Entry } from '../../../../src/raft/types.ts';
-import { nameSoleChange } from '../../../../src/timeline/describe/configuration-brief.ts';
-import { initialNode } from '../../../../src/timeline/view/fold-node.ts';
+import { type Configuration, configurationOf, type Entry } from '../../../../src/core/raft/types.ts';
+import { nameSoleChange } from '../../../../src/core/timeline/describe/configuration-brief.ts';
+import { initialNode } from '../../../../src/core/timeline/view/fold-node.ts';
 import { entryBrief } from '../../../../src/ui/views/logs/log-details.tsx';
 import { chipOf } from '../../../../src/ui/views/stage/message-chip.ts';
 

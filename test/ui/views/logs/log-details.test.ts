@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
-import { inFlightLimit } from '../../../../src/raft/config.ts';
-import { defaultRunConfig } from '../../../../src/timeline/run/run.ts';
-import { fold, initialView } from '../../../../src/timeline/view/fold.ts';
-import type { EventBody } from '../../../../src/timeline/events/event.ts';
+import { inFlightLimit } from '../../../../src/core/raft/config.ts';
+import { defaultRunConfig } from '../../../../src/core/timeline/run/run.ts';
+import { fold, initialView } from '../../../../src/core/timeline/view/fold.ts';
+import type { EventBody } from '../../../../src/core/timeline/events/event.ts';
 import { explainProgress } from '../../../../src/ui/views/logs/log-details.tsx';
 
 test('the details of a node show the progress of replication', () => {

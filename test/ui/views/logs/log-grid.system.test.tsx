@@ -1,7 +1,7 @@
 // @vitest-environment happy-dom
 import { List } from 'immutable';
 import { afterEach, describe, expect, test } from 'vitest';
-import type { Entry } from '../../../../src/raft/types.ts';
+import type { Entry } from '../../../../src/core/raft/types.ts';
 import { LogsPanel } from '../../../../src/ui/views/logs/logs-panel.tsx';
 import { drawScreen, type TestScreen } from '../../screen.tsx';
 import { act } from '../../act.ts';

@@ -1,11 +1,11 @@
 import fc from 'fast-check';
 import { List } from 'immutable';
 import { expect, test, vi } from 'vitest';
-import type { Entry } from '../../../../src/raft/types.ts';
-import { drawRun } from '../../../../src/sim/fuzz/draw-run.ts';
-import { playRun } from '../../../../src/sim/simulator.ts';
-import { fold, initialView } from '../../../../src/timeline/view/fold.ts';
-import { lastIndexOf, termAt } from '../../../../src/timeline/view/view.ts';
+import type { Entry } from '../../../../src/core/raft/types.ts';
+import { drawRun } from '../../../../src/core/sim/fuzz/draw-run.ts';
+import { playRun } from '../../../../src/core/sim/simulator.ts';
+import { fold, initialView } from '../../../../src/core/timeline/view/fold.ts';
+import { lastIndexOf, termAt } from '../../../../src/core/timeline/view/view.ts';
 import { type LogLayout, layOutLogs } from '../../../../src/ui/views/logs/log-layout.ts';
 import type { ShownLog } from '../../../../src/ui/views/logs/log-places.ts';
 import { ShownLogs } from '../../../../src/ui/views/logs/shown-logs.ts';

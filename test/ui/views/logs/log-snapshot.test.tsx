@@ -2,10 +2,10 @@
 import { afterEach, describe, expect, test } from 'vitest';
 import { explainPlace } from '../../../../src/ui/views/logs/log-details.tsx';
 import { LogsPanel } from '../../../../src/ui/views/logs/logs-panel.tsx';
-import { shareOf } from '../../../../src/timeline/describe/words.ts';
+import { shareOf } from '../../../../src/core/timeline/describe/words.ts';
 import { nodeFacts } from '../../../../src/ui/views/stage/node-facts.ts';
 import { shapeOf } from '../../../../src/ui/views/stage/message-mark.ts';
-import { messages } from '../../../timeline/samples.ts';
+import { messages } from '../../../core/timeline/samples.ts';
 import { drawScreen, type TestScreen } from '../../screen.tsx';
 
 let screen: TestScreen | undefined;

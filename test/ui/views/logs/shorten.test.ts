@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { isPlain, shortenCommand } from '../../../../src/narration/names/shorten.ts';
+import { isPlain, shortenCommand } from '../../../../src/play/narration/names/shorten.ts';
 
 test('a shortened command keeps the end of its key and the start of its value', () => {
   expect(shortenCommand('grade=A', 7)).toBe('grade=A');

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import type { EventBody, TimelineEvent } from '../../../../src/timeline/events/event.ts';
-import { defaultRunConfig } from '../../../../src/timeline/run/run.ts';
-import { Timeline } from '../../../../src/timeline/timeline.ts';
+import type { EventBody, TimelineEvent } from '../../../../src/core/timeline/events/event.ts';
+import { defaultRunConfig } from '../../../../src/core/timeline/run/run.ts';
+import { Timeline } from '../../../../src/core/timeline/timeline.ts';
 import { MAX_ENDED_REQUESTS, RequestHistory } from '../../../../src/ui/views/requests/request-history.ts';
 
 const of = (atMs: number, event: EventBody, actor = 'c101'): TimelineEvent => ({ atUs: atMs * 1_000, actor, event });

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { sidesOf } from '../../../../src/timeline/run/links.ts';
-import { defaultRunConfig } from '../../../../src/timeline/run/run.ts';
-import { changeWorld, initialWorld } from '../../../../src/timeline/run/world.ts';
+import { sidesOf } from '../../../../src/core/timeline/run/links.ts';
+import { defaultRunConfig } from '../../../../src/core/timeline/run/run.ts';
+import { changeWorld, initialWorld } from '../../../../src/core/timeline/run/world.ts';
 import { cutOff } from '../../../../src/ui/views/stage/cut-off.ts';
 import { emptyRoom, layOut } from '../../../../src/ui/views/stage/layout.ts';
 

@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
-import { Simulator } from '../../../../src/sim/simulator.ts';
-import type { Action } from '../../../../src/timeline/run/action.ts';
-import { defaultRunConfig } from '../../../../src/timeline/run/run.ts';
-import { fold, initialView } from '../../../../src/timeline/view/fold.ts';
+import { Simulator } from '../../../../src/core/sim/simulator.ts';
+import type { Action } from '../../../../src/core/timeline/run/action.ts';
+import { defaultRunConfig } from '../../../../src/core/timeline/run/run.ts';
+import { fold, initialView } from '../../../../src/core/timeline/view/fold.ts';
 import { listDiskConditions } from '../../../../src/ui/views/stage/disk-conditions.ts';
 
 function listAfter(...actions: readonly Action[]) {

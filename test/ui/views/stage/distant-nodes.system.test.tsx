@@ -1,13 +1,13 @@
 // @vitest-environment happy-dom
 import { afterEach, expect, test, vi } from 'vitest';
-import { parseCommandLine } from '../../../../src/cluster/commands/parse.ts';
-import { runCommand } from '../../../../src/cluster/commands/run.ts';
-import { configForRegions } from '../../../../src/timeline/run/region-presets.ts';
+import { parseCommandLine } from '../../../../src/play/control/commands/parse.ts';
+import { runCommand } from '../../../../src/play/control/commands/run.ts';
+import { configForRegions } from '../../../../src/core/timeline/run/region-presets.ts';
 import { FaultForms } from '../../../../src/ui/features/faults/fault-forms.tsx';
 import { LatencyPanel } from '../../../../src/ui/features/latency/latency-panel.tsx';
 import { LeaderChangeList } from '../../../../src/ui/views/events/leader-change-list.tsx';
-import { captionOf } from '../../../../src/narration/moment/caption.ts';
-import { headlineOf } from '../../../../src/narration/moment/headline.ts';
+import { captionOf } from '../../../../src/play/narration/moment/caption.ts';
+import { headlineOf } from '../../../../src/play/narration/moment/headline.ts';
 import { drawScreen, type TestScreen } from '../../screen.tsx';
 import { act } from '../../act.ts';
 

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { nodeIds } from '../../../../src/timeline/run/world.ts';
+import { nodeIds } from '../../../../src/core/timeline/run/world.ts';
 import {
   between,
   cutShare,

@@ -1,11 +1,11 @@
 // @vitest-environment happy-dom
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { addNodeItems, leaveJointAction, membershipActions } from '../../../../src/ui/views/actions/action-list.ts';
-import { headlineOf } from '../../../../src/narration/moment/headline.ts';
-import { describeMembership } from '../../../../src/narration/moment/member-notes.ts';
+import { headlineOf } from '../../../../src/play/narration/moment/headline.ts';
+import { describeMembership } from '../../../../src/play/narration/moment/member-notes.ts';
 import { nodeFacts } from '../../../../src/ui/views/stage/node-facts.ts';
 import { explainPlace } from '../../../../src/ui/views/logs/log-details.tsx';
-import type { View } from '../../../../src/timeline/view/view.ts';
+import type { View } from '../../../../src/core/timeline/view/view.ts';
 import { Drawing } from './drawing.tsx';
 import { drawScreen, type TestScreen } from '../../screen.tsx';
 

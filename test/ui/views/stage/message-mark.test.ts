@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import type { Entry } from '../../../../src/raft/types.ts';
-import type { AnyMessage } from '../../../../src/timeline/events/event.ts';
-import { defaultRunConfig } from '../../../../src/timeline/run/run.ts';
-import type { MessageView } from '../../../../src/timeline/view/view.ts';
-import { changeWorld, initialWorld, nodeIds } from '../../../../src/timeline/run/world.ts';
+import type { Entry } from '../../../../src/core/raft/types.ts';
+import type { AnyMessage } from '../../../../src/core/timeline/events/event.ts';
+import { defaultRunConfig } from '../../../../src/core/timeline/run/run.ts';
+import type { MessageView } from '../../../../src/core/timeline/view/view.ts';
+import { changeWorld, initialWorld, nodeIds } from '../../../../src/core/timeline/run/world.ts';
 import { between, cutShare, distance, laneOf } from '../../../../src/ui/views/stage/geometry.ts';
 import { emptyRoom, layOut } from '../../../../src/ui/views/stage/layout.ts';
 import { BURST_US, flightOf, MAX_TICKS, shapeOf } from '../../../../src/ui/views/stage/message-mark.ts';

@@ -1,7 +1,7 @@
 // @vitest-environment happy-dom
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { captionOf } from '../../../../src/narration/moment/caption.ts';
-import { headlineOf } from '../../../../src/narration/moment/headline.ts';
+import { captionOf } from '../../../../src/play/narration/moment/caption.ts';
+import { headlineOf } from '../../../../src/play/narration/moment/headline.ts';
 import { Caption } from '../../../../src/ui/views/stage/stage-words.tsx';
 import { drawScreen, type TestScreen } from '../../screen.tsx';
 import { act } from '../../act.ts';

@@ -1,6 +1,6 @@
 // @vitest-environment happy-dom
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import type { View } from '../../../../src/timeline/view/view.ts';
+import type { View } from '../../../../src/core/timeline/view/view.ts';
 import { halves } from '../../../../src/ui/views/actions/cluster-actions.ts';
 import { cutOff } from '../../../../src/ui/views/stage/cut-off.ts';
 import { chipOf } from '../../../../src/ui/views/stage/message-chip.ts';

@@ -1,5 +1,5 @@
 import { beforeEach, describe, expect, it } from 'vitest';
-import { captionOf } from '../../../../src/narration/moment/caption.ts';
+import { captionOf } from '../../../../src/play/narration/moment/caption.ts';
 import { CAPTION_HOLD_MS, type HeldCaption, holdCaption } from '../../../../src/ui/views/stage/word-pace.ts';
 import { narrateMoves } from '../../../support/narrated-moves.ts';
 import { hasCommittedNoOp, isAnswered, PacedPage } from '../../../support/paced-page.ts';

@@ -1,7 +1,7 @@
 // @vitest-environment happy-dom
 import { describe, expect, test } from 'vitest';
 import { findAnimatedStretch, findDiagramStretch } from '../../../../src/ui/features/share/default-stretches.ts';
-import { exportTimeline } from '../../../../src/reports/formats.ts';
+import { exportTimeline } from '../../../../src/play/reports/formats.ts';
 import { openFile } from '../../../../src/ui/state/runs/files.ts';
 import { runDiagramOf } from '../../../../src/ui/views/diagram/run-diagram.ts';
 import { TimelinePanel } from '../../../../src/ui/views/timeline/timeline-panel.tsx';

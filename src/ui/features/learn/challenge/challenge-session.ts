@@ -1,16 +1,16 @@
 import { createStore } from 'zustand/vanilla';
 import type { Task } from '../../../../learn/challenges/play-challenge.ts';
 import { Judge, type Verdict, type Win } from '../../../../learn/challenges/judge.ts';
-import type { RunControl, ClusterUpdate, Preview } from '../../../../cluster/cluster-control.ts';
-import { isBeginningOf } from '../../../../timeline/analysis/branch.ts';
-import { isByMachine } from '../../../../timeline/run/action.ts';
-import type { Run } from '../../../../timeline/run/run.ts';
-import type { Timeline } from '../../../../timeline/timeline.ts';
+import type { RunControl, ClusterUpdate, Preview } from '../../../../play/control/cluster-control.ts';
+import { isBeginningOf } from '../../../../core/timeline/analysis/branch.ts';
+import { isByMachine } from '../../../../core/timeline/run/action.ts';
+import type { Run } from '../../../../core/timeline/run/run.ts';
+import type { Timeline } from '../../../../core/timeline/timeline.ts';
 import type { PlaygroundContextValue } from '../../../state/hooks.ts';
 import { waitFor } from '../../../state/runs/links.ts';
 import type { ShownChallenge } from '../../../state/store.ts';
 import { saveResult } from './results.ts';
-import { isSameData } from '../../../../timeline/run/world.ts';
+import { isSameData } from '../../../../core/timeline/run/world.ts';
 import { BY_HAND } from '../../../../learn/challenges/moves.ts';
 
 export type ChallengePage = Pick<PlaygroundContextValue, 'store' | 'actions'>;

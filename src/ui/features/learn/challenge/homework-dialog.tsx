@@ -1,6 +1,6 @@
 import { Download, GraduationCap } from 'lucide-react';
 import { useState } from 'react';
-import { encodeStory } from '../../../../cluster/run/run-link.ts';
+import { encodeStory } from '../../../../play/control/run/run-link.ts';
 import { removeSolution } from '../../../../learn/challenges/without-solution.ts';
 import { useActions } from '../../../state/hooks.ts';
 import { addressOfLink, remarkOnLength } from '../../../state/runs/copy-link.ts';

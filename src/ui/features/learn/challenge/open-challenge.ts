@@ -1,9 +1,9 @@
 import * as v from 'valibot';
 import { readTask, solutionRun, type Task } from '../../../../learn/challenges/play-challenge.ts';
-import { type ClusterControl, ClusterError } from '../../../../cluster/cluster-control.ts';
-import { createWorkerCluster } from '../../../../cluster/workers/worker-cluster.ts';
-import { checkRun } from '../../../../timeline/input/run-file.ts';
-import type { Run } from '../../../../timeline/run/run.ts';
+import { type ClusterControl, ClusterError } from '../../../../play/control/cluster-control.ts';
+import { createWorkerCluster } from '../../../../play/control/workers/worker-cluster.ts';
+import { checkRun } from '../../../../core/timeline/input/run-file.ts';
+import type { Run } from '../../../../core/timeline/run/run.ts';
 import { openPlace } from '../../../state/places.ts';
 import { holdsUnsavedData } from '../../../state/notice.ts';
 import { showBeside } from '../../../state/runs/links.ts';

@@ -1,6 +1,6 @@
 import { ArrowUpRight } from 'lucide-react';
 import { type ReactNode, useState } from 'react';
-import { encodeLink } from '../../../../cluster/run/run-link.ts';
+import { encodeLink } from '../../../../play/control/run/run-link.ts';
 import type { Question } from '../../../../learn/practice/question.ts';
 import { addressOfLink } from '../../../state/runs/copy-link.ts';
 import { IconButton } from '../../../widgets/button.tsx';

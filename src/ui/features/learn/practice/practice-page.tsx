@@ -1,8 +1,8 @@
 import { X } from 'lucide-react';
 import { type ReactNode, useLayoutEffect, useState } from 'react';
-import { encodeLink } from '../../../../cluster/run/run-link.ts';
+import { encodeLink } from '../../../../play/control/run/run-link.ts';
 import type { Question } from '../../../../learn/practice/question.ts';
-import type { SabotageName } from '../../../../raft/rules.ts';
+import type { SabotageName } from '../../../../core/raft/rules.ts';
 import { htmlOfStoryFrame } from '../../../state/embed-parts.ts';
 import { useActions, usePlaygroundStore, useShown } from '../../../state/hooks.ts';
 import { inspectionOf } from '../../../state/inspection.ts';

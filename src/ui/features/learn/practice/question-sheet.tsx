@@ -1,11 +1,11 @@
 import { ArrowUp, Crown } from 'lucide-react';
 import type { ReactNode } from 'react';
 import type { Question } from '../../../../learn/practice/question.ts';
-import { listCompared } from '../../../../narration/decisions/compared-entries.ts';
-import type { NodeId, Role } from '../../../../raft/types.ts';
+import { listCompared } from '../../../../play/narration/decisions/compared-entries.ts';
+import type { NodeId, Role } from '../../../../core/raft/types.ts';
 import { entryBrief } from '../../../../ui/views/logs/log-details.tsx';
-import type { PaperMessage } from '../../../../timeline/describe/message-fields.ts';
-import { termColor } from '../../../../timeline/view/term-hues.ts';
+import type { PaperMessage } from '../../../../core/timeline/describe/message-fields.ts';
+import { termColor } from '../../../../core/timeline/view/term-hues.ts';
 import '../../../views/logs/inspection-marks.css';
 import '../../../views/logs/logs.css';
 import './question-sheet.css';

@@ -1,9 +1,9 @@
 import { ArrowLeft, Check, Minus, X } from 'lucide-react';
 import { type ReactNode, useEffect, useRef, useState } from 'react';
-import { capitalize } from '../../../../base/text.ts';
+import { capitalize } from '../../../../core/base/text.ts';
 import { drawQuestion } from '../../../../learn/practice/draw-question.ts';
 import { type Question, QUESTIONS_PER_SET } from '../../../../learn/practice/question.ts';
-import type { SabotageName } from '../../../../raft/rules.ts';
+import type { SabotageName } from '../../../../core/raft/rules.ts';
 import { useClicker } from '../../../state/clicker.ts';
 import { DecisionSteps } from '../../../views/decision/decision-steps.tsx';
 import { Button, IconButton } from '../../../widgets/button.tsx';

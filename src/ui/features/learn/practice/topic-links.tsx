@@ -1,6 +1,6 @@
 import { CheckCheck, ListPlus, Vote } from 'lucide-react';
 import type { ReactNode } from 'react';
-import { capitalize } from '../../../../base/text.ts';
+import { capitalize } from '../../../../core/base/text.ts';
 import { type Topic, topics } from '../../../../learn/practice/question.ts';
 import { addressOfChapter } from '../../../state/places.ts';
 import './practice.css';

@@ -1,0 +1,38 @@
+import type { EventBody, NodeStateReport, TimelineEvent } from '../../core/timeline/events/event.ts';
+
+type Convert = (momentUs: number) => number;
+
+/** Converts every time in the event from one clock to another. */
+export function mapMoments(event: EventBody, convert: Convert): EventBody {
+  switch (event.type) {
+    case 'state-report': {
+      const { deadlineUs, lease } = event.report;
+      return {
+        ...event,
+        report: { ...event.report, deadlineUs: convert(deadlineUs), lease: mapLease(lease, convert) },
+      };
+    }
+    case 'clock-changed':
+      return { ...event, deadlineUs: convert(event.deadlineUs), ...mapLease(event, convert) };
+    default:
+      if ('deadlineUs' in event) return { ...event, deadlineUs: convert(event.deadlineUs) };
+      if ('untilUs' in event) return { ...event, untilUs: convert(event.untilUs) };
+      if ('dueUs' in event) return { ...event, dueUs: convert(event.dueUs) };
+      return event;
+  }
+}
+
+/** The same, with the time at which the event happened. */
+export function mapTimes({ atUs, actor, event }: TimelineEvent, convert: Convert): TimelineEvent {
+  return { atUs: convert(atUs), actor, event: mapMoments(event, convert) };
+}
+
+function mapLease(lease: NodeStateReport['lease'], convert: Convert): NodeStateReport['lease'] {
+  const convertIfAny = (momentUs: number | undefined): number | undefined =>
+    momentUs === undefined ? undefined : convert(momentUs);
+  return {
+    heldUntilUs: convertIfAny(lease.heldUntilUs),
+    promisedUntilUs: convertIfAny(lease.promisedUntilUs),
+    waitUntilUs: convertIfAny(lease.waitUntilUs),
+  };
+}

@@ -1,0 +1,26 @@
+import { type Pace, paceOf, planPaceChange } from '../../../core/driver/hosted-config.ts';
+
+/** Takes one node into slow motion and out of it. */
+export class Pacer {
+  readonly #apply: (pace: Pace) => void;
+  #isSlowMotion: boolean | undefined;
+  #timers: ReturnType<typeof setTimeout>[] = [];
+
+  constructor(apply: (pace: Pace) => void) {
+    this.#apply = apply;
+  }
+
+  /** A node that has just started takes the pace of the others at once. */
+  set(isSlowMotion: boolean): void {
+    const before = this.#isSlowMotion;
+    this.#isSlowMotion = isSlowMotion;
+    if (before === undefined && isSlowMotion) this.#apply(paceOf(true));
+    if (before === undefined || before === isSlowMotion) return;
+    this.close();
+    this.#timers = planPaceChange(isSlowMotion).map((step) => setTimeout(() => this.#apply(step), step.afterMs));
+  }
+
+  close(): void {
+    for (const timer of this.#timers) clearTimeout(timer);
+  }
+}

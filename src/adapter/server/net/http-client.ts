@@ -1,0 +1,361 @@
+import { Agent as HttpAgent, type ClientRequest, type IncomingHttpHeaders, request as httpRequest } from 'node:http';
+import { Agent as HttpsAgent, request as httpsRequest } from 'node:https';
+import { isIP } from 'node:net';
+import type { PeerCertificate } from 'node:tls';
+import { tokenFor, type TokenSource } from '../../protocol/token-source.ts';
+import { problemUri } from './problem.ts';
+import { classifyFailure, describeFailure, type FailureKind } from './connection-failures.ts';
+import { lookupHost } from './host-resolver.ts';
+import type { TlsCredentials } from '../config/tls-files.ts';
+import { isError } from '../../../core/base/errors.ts';
+
+export interface TlsOptions extends Partial<TlsCredentials> {
+  /** The name that the certificate of the server must have. Default: the host of the URL. */
+  readonly servername?: string;
+  /** Replaces the check of that name. */
+  readonly checkServerIdentity?: (host: string, certificate: PeerCertificate) => Error | undefined;
+}
+
+export interface HttpClientOptions {
+  /** Node URLs such as http://127.0.0.1:4101, at least one. They are tried in turn. */
+  readonly urls: readonly string[];
+  readonly token?: TokenSource;
+  readonly tls?: Partial<TlsCredentials> | undefined;
+  /** The prefix of `ca`, `cert` and `key` in advice. Default: `--`. */
+  readonly tlsPrefix?: string;
+  /** Time limit for the start of a response, and then for each further part, milliseconds. Default: 10,000. */
+  readonly timeoutMs?: number | undefined;
+  /**
+   * With several URLs, each request goes to a node that answers `/ready`. It also goes on to another such node if it was not executed, or
+   * if it is a read without a response. Default: false.
+   */
+  readonly prefersReadyNode?: boolean | undefined;
+  /** Time limit for the connection of `send`, if that of the request is longer, milliseconds. Default: 2,000. */
+  readonly connectTimeoutMs?: number;
+  /** Default: true. */
+  readonly keepAlive?: boolean | undefined;
+  /** Default: 1 GiB. */
+  readonly maxResponseBytes?: number | undefined;
+  /** Called when a connection ends, for example because the process of the node has ended. */
+  readonly onDisconnected?: () => void;
+}
+
+/** The type of the problem of a node that is no member of the cluster. */
+const NO_MEMBER = problemUri('no-member');
+const NOT_EXECUTED = problemUri('not-executed');
+
+/** Time limit for a connection and for `/ready`, milliseconds. After that the next URL is tried. */
+const CONNECT_TIMEOUT_MS = 2_000;
+/** If a node has not answered `/ready` after this time, the next one is asked too. */
+const NEXT_PROBE_MS = 250;
+const MAX_RESPONSE_BYTES = 2 ** 30;
+
+export interface HttpRequest {
+  readonly method: string;
+  readonly path: string;
+  readonly headers?: Readonly<Record<string, string>>;
+  readonly body?: string | Buffer;
+  /** Replaces the time limit of the client. */
+  readonly timeoutMs?: number;
+  /** For a client that has no `tls`. A connection is reused only for the same options. */
+  readonly tls?: TlsOptions;
+  /** Takes the body of a successful response as it arrives. The response then has an empty body. */
+  readonly onBody?: (body: AsyncIterable<Buffer>) => Promise<void>;
+}
+
+export interface HttpResponse {
+  readonly status: number;
+  readonly headers: IncomingHttpHeaders;
+  readonly body: string;
+}
+
+/** `at` is the index of its URL. */
+interface FoundNode {
+  readonly at: number;
+  readonly isReady: boolean;
+}
+
+/** No usable response came. `wasNeverSent`: no node received the request, so it was not executed. */
+export class NoResponseError extends Error {
+  override readonly name = 'NoResponseError';
+  readonly wasNeverSent: boolean;
+  readonly kind: FailureKind | undefined;
+
+  constructor(message: string, wasNeverSent: boolean, kind?: FailureKind) {
+    super(message);
+    this.wasNeverSent = wasNeverSent;
+    this.kind = kind;
+  }
+}
+
+/** A client of the HTTP API. By default it tries the next URL only if a node has not received the request, or is no member of the cluster. */
+export class HttpClient {
+  readonly #options: HttpClientOptions;
+  readonly #agents: { readonly http: HttpAgent; readonly https: HttpsAgent };
+  /** The index of the URL that answered last. */
+  #current = 0;
+
+  constructor(options: HttpClientOptions) {
+    this.#options = options;
+    const { keepAlive = true } = options;
+    const settings = { keepAlive, lookup: lookupHost };
+    this.#agents = { http: new HttpAgent(settings), https: new HttpsAgent({ ...settings, ...options.tls }) };
+  }
+
+  /** The URL that answered last, or the first one. */
+  get url(): string {
+    return this.#options.urls[this.#current] ?? '';
+  }
+
+  /** Whether requests to that URL have a token. */
+  get hasToken(): boolean {
+    return tokenFor(this.#options.token, this.url) !== undefined;
+  }
+
+  /** Returns the response of the first reachable node, whatever its status. Rejects with a {@link NoResponseError}. */
+  async send(request: HttpRequest): Promise<HttpResponse> {
+    const { urls, prefersReadyNode = false } = this.#options;
+    let untried = urls.map((_url, tried) => (this.#current + tried) % urls.length);
+    let lastError = new NoResponseError('No node address is given.', true);
+    let refusal: HttpResponse | undefined;
+    // Without a leader, each further node would let the request wait until its deadline again.
+    let needsReadyNode = false;
+    let shouldProbe = prefersReadyNode && urls.length > 1;
+    while (untried.length > 0) {
+      const found: FoundNode | undefined = shouldProbe ? await this.#findNode(untried) : undefined;
+      shouldProbe = found !== undefined;
+      if (needsReadyNode && found?.isReady !== true) break;
+      const at = found?.at ?? untried[0] ?? 0;
+      untried = untried.filter((other) => other !== at);
+      try {
+        const response = await this.#sendTo(urls[at] ?? '', request);
+        this.#current = at;
+        if (prefersReadyNode && isRefusal(response, NOT_EXECUTED)) needsReadyNode = true;
+        else if (!isRefusal(response, NO_MEMBER)) return response;
+        refusal = response;
+      } catch (error) {
+        if (!(error instanceof NoResponseError)) throw error;
+        // `onBody` may have taken a part of the body already.
+        const canRepeat = prefersReadyNode && request.method === 'GET' && request.onBody === undefined;
+        if (!error.wasNeverSent && !canRepeat) throw error;
+        needsReadyNode ||= !error.wasNeverSent;
+        lastError = error;
+      }
+    }
+    if (refusal !== undefined) return refusal;
+    throw lastError;
+  }
+
+  /**
+   * Asks the URLs with these indexes for `/ready`, in order, without waiting long for any of them. Returns the first node that knows a
+   * leader, or else the first that responds.
+   */
+  async #findNode(indexes: readonly number[]): Promise<FoundNode | undefined> {
+    const probes: Promise<void>[] = [];
+    const responding = new Set<number>();
+    let readyAt: number | undefined;
+    let onReady = (): void => undefined;
+    const ready = new Promise<void>((resolve) => (onReady = resolve));
+    const ask = async (at: number): Promise<void> => {
+      const status = await this.#probe(this.#options.urls[at] ?? '');
+      if (status !== undefined) responding.add(at);
+      if (status !== 200) return;
+      readyAt ??= at;
+      onReady();
+    };
+    for (const at of indexes) {
+      if (readyAt !== undefined) break;
+      const probe = ask(at);
+      probes.push(probe);
+      // The probe keeps the process alive meanwhile.
+      await Promise.race([ready, probe, new Promise((resolve) => setTimeout(resolve, NEXT_PROBE_MS).unref())]);
+    }
+    await Promise.race([ready, Promise.all(probes)]);
+    const at = readyAt ?? indexes.find((one) => responding.has(one));
+    return at === undefined ? undefined : { at, isReady: readyAt !== undefined };
+  }
+
+  /** Returns the status of `/ready`, or undefined without a response. It sends no token, because the route needs none. */
+  #probe(url: string): Promise<number | undefined> {
+    return new Promise((resolve) => {
+      const sent = this.#open(url, '/ready', { headers: {} });
+      const timer = setTimeout(() => sent.destroy(), CONNECT_TIMEOUT_MS);
+      let status: number | undefined;
+      sent.on('response', (response) => (status = response.resume().statusCode));
+      sent.on('error', () => (status = undefined));
+      sent.on('close', () => {
+        clearTimeout(timer);
+        resolve(status);
+      });
+      sent.end();
+    });
+  }
+
+  /**
+   * Calls `onLine` for each line of a response that continues. `ended` resolves when the response ends. It rejects with a
+   * {@link NoResponseError} if there is none, or with the error that `onLine` throws. With `idleMs`, it also rejects after that long without data.
+   */
+  follow(
+    url: string,
+    path: string,
+    onLine: (line: string) => void,
+    idleMs = 0,
+  ): { readonly ended: Promise<void>; stop(): void } {
+    const sent = this.#open(url, path, { headers: this.#authorizationFor(url) });
+    watchConnecting(sent, CONNECT_TIMEOUT_MS);
+    const ended = new Promise<void>((resolve, reject) => {
+      if (idleMs > 0) sent.setTimeout(idleMs, () => sent.destroy(new Error(`timeout after ${idleMs} ms`)));
+      sent.on('error', (error) =>
+        reject(new NoResponseError(describeFailure(url, error, this.#options.tlsPrefix), true)),
+      );
+      sent.on('response', (response) => {
+        if (response.statusCode !== 200) {
+          response.resume();
+          reject(new NoResponseError(`${url} refused the request (status ${response.statusCode ?? 0}).`, true));
+          return;
+        }
+        let rest = '';
+        response.setEncoding('utf8').on('data', (text: string) => {
+          const lines = (rest + text).split('\n');
+          rest = lines.pop() ?? '';
+          try {
+            for (const line of lines) if (line !== '') onLine(line);
+          } catch (error) {
+            reject(isError(error) ? error : new Error(String(error)));
+            sent.destroy();
+          }
+        });
+        response.on('error', () => resolve());
+        response.on('close', () => resolve());
+      });
+      sent.end();
+    });
+    return { ended, stop: () => sent.destroy() };
+  }
+
+  /** A field of a JSON object in a response body. Undefined if there is none. */
+  fieldOf({ body }: HttpResponse, name: string): unknown {
+    try {
+      const value: unknown = JSON.parse(body);
+      return typeof value === 'object' && value !== null
+        ? Object.getOwnPropertyDescriptor(value, name)?.value
+        : undefined;
+    } catch {
+      return undefined;
+    }
+  }
+
+  close(): void {
+    this.#agents.http.destroy();
+    this.#agents.https.destroy();
+  }
+
+  #authorizationFor(url: string): Readonly<Record<string, string>> {
+    const token = tokenFor(this.#options.token, url);
+    return token === undefined ? {} : { authorization: `Bearer ${token}` };
+  }
+
+  #open(
+    url: string,
+    path: string,
+    options: TlsOptions & { readonly method?: string; readonly headers: object },
+  ): ClientRequest {
+    // As part of a URL, the path would lose the keys `.` and `..`.
+    const settings = {
+      ...options,
+      headers: { ...options.headers },
+      path: new URL(url).pathname.replace(/\/$/, '') + path,
+    };
+    return url.startsWith('https:')
+      ? httpsRequest(url, { ...settings, agent: this.#agents.https })
+      : httpRequest(url, { ...settings, agent: this.#agents.http });
+  }
+
+  #sendTo(url: string, request: HttpRequest): Promise<HttpResponse> {
+    const { method, path, headers, body, onBody, timeoutMs = this.#options.timeoutMs ?? 10_000 } = request;
+    const {
+      maxResponseBytes = MAX_RESPONSE_BYTES,
+      connectTimeoutMs = CONNECT_TIMEOUT_MS,
+      onDisconnected,
+    } = this.#options;
+    const length = body === undefined ? {} : { 'content-length': Buffer.byteLength(body) };
+    return new Promise((resolve, reject) => {
+      const sent = this.#open(url, path, {
+        ...request.tls,
+        method,
+        headers: { ...headers, ...this.#authorizationFor(url), ...length },
+      });
+      const timer = setTimeout(() => sent.destroy(new Error(`timeout after ${timeoutMs} ms`)), timeoutMs);
+      const hasConnected = watchConnecting(sent, Math.min(connectTimeoutMs, timeoutMs));
+      const fail = (error: Error): void => {
+        clearTimeout(timer);
+        const message = describeFailure(url, error, this.#options.tlsPrefix);
+        reject(new NoResponseError(message, !hasConnected(), classifyFailure(error)));
+      };
+      sent.on('error', fail);
+      if (onDisconnected !== undefined) {
+        sent.on('socket', (socket) => socket.connecting && socket.once('close', onDisconnected));
+      }
+      sent.on('response', (response) => {
+        if (onBody !== undefined && response.statusCode === 200) {
+          clearTimeout(timer);
+          response.setTimeout(timeoutMs, () => response.destroy(new Error(`silent for ${timeoutMs} ms`)));
+          const { statusCode: status, headers: received } = response;
+          onBody(response).then(
+            () => resolve({ status, headers: received, body: '' }),
+            (error: unknown) => {
+              const broken = response.errored;
+              if (broken !== null && broken === error) fail(broken);
+              else reject(isError(error) ? error : new Error(String(error)));
+            },
+          );
+          return;
+        }
+        timer.refresh();
+        const chunks: Buffer[] = [];
+        let bytes = 0;
+        response.on('data', (chunk: Buffer) => {
+          timer.refresh();
+          bytes += chunk.length;
+          if (bytes > maxResponseBytes) response.destroy(new Error('the response is too long'));
+          else chunks.push(chunk);
+        });
+        response.on('error', fail);
+        response.on('end', () => {
+          clearTimeout(timer);
+          const text = Buffer.concat(chunks).toString('utf8');
+          resolve({ status: response.statusCode ?? 0, headers: response.headers, body: text });
+        });
+      });
+      sent.end(body);
+    });
+  }
+}
+
+function isRefusal({ status, body }: HttpResponse, type: string): boolean {
+  return status === 503 && body.includes(`"type":"${type}"`);
+}
+
+/**
+ * Destroys a request that does not connect in time. The lookup of a name does not count, because it takes 5 s if the first name server is
+ * down. Returns a function that tells whether it has connected.
+ */
+function watchConnecting(sent: ClientRequest, timeoutMs: number): () => boolean {
+  let hasConnected = false;
+  let timer: NodeJS.Timeout | undefined;
+  const startTimer = (): void => {
+    timer = setTimeout(() => sent.destroy(new Error(`timeout after ${timeoutMs} ms`)), timeoutMs);
+  };
+  if (isIP(sent.host) !== 0) startTimer();
+  const onConnect = (): void => {
+    hasConnected = true;
+    clearTimeout(timer);
+  };
+  sent.on('socket', (socket) => {
+    // A kept socket is connected already.
+    if (!socket.connecting) return onConnect();
+    socket.once('lookup', startTimer).once(sent.protocol === 'https:' ? 'secureConnect' : 'connect', onConnect);
+  });
+  sent.on('close', () => clearTimeout(timer));
+  return () => hasConnected;
+}

@@ -1,0 +1,288 @@
+import { RealTimeClerk, type RealTimeClerkOptions } from '../../protocol/real-time-clerk.ts';
+import {
+  classifyOperation,
+  MAX_SHORT_CHARACTERS,
+  type RequestSize,
+} from '../../../core/driver/admission/request-windows.ts';
+import { DEFAULT_MAX_IN_FLIGHT } from '../../../core/kv/limits.ts';
+import type { OwnNumber } from '../../../core/kv/clerk-request.ts';
+import type { ClientRead, ClientReply, ClientRequest, RequestOutcome } from '../../../core/kv/client-message.ts';
+import type { ClientReadMode, Operation } from '../../../core/kv/command.ts';
+import type { NodeId } from '../../../core/raft/types.ts';
+import type { ClusterConfig } from '../config/cluster-config.ts';
+import type { ServedNode } from './served-node.ts';
+import { MAX_WAITING_CHARACTERS } from '../system/memory-limits.ts';
+import { countOperationCharacters, countResultCharacters } from './text-size.ts';
+import { TransientMap } from '../../../core/base/transient-map.ts';
+import { OWN_CLIENT_PREFIX } from './own-clients.ts';
+import { MAX_WAITING_READS } from '../../../core/driver/read-tracker.ts';
+
+/** Requests through the log have their size as their kind. */
+type RequestKind = RequestSize | 'read' | 'stale';
+
+interface PendingRequest {
+  readonly isRead: boolean;
+  /** The session keeps no value for a `set`, and nothing for a read outside the log. */
+  readonly keepsResult: boolean;
+  readonly clerk: RealTimeClerk;
+  /** The node that got the request last. */
+  sentTo: NodeId | undefined;
+  /** The characters of its keys and values, once for each caller that waits. */
+  characters: number;
+  readonly resolvers: ((outcome: RequestOutcome) => void)[];
+}
+
+const closedUnchanged: RequestOutcome = {
+  type: 'failed',
+  reason: 'The client was closed before the reply. Nothing was changed.',
+};
+const closedUnknown: RequestOutcome = {
+  type: 'unknown',
+  reason: 'The client was closed before the reply, so the write may still happen.',
+};
+
+/** The clients for HTTP and for RaftStore together stay within the limit of their node, because new reads would overtake refused ones. */
+const MAX_READS_IN_FLIGHT = MAX_WAITING_READS / 2;
+
+/** When a client becomes idle, it lets the store drop its latest results if they have more characters than this. */
+export const MAX_KEPT_CHARACTERS = 262_144;
+
+/** Short requests have more room, so that a bulk load cannot keep them out. */
+const SHORT_REQUEST_FACTOR = 1.25;
+
+const TOO_MUCH_DATA = 'Too much data waits for the cluster. Try again later.';
+
+interface AsyncClientOptions extends Omit<RealTimeClerkOptions, 'nowUs' | 'onEvent' | 'send' | 'opensSession'> {
+  /** Must pass replies, if any come, to {@link AsyncClient.handleReply}. */
+  readonly send: (to: NodeId, message: ClientRequest | ClientRead) => void;
+  /** A message to a node for which this returns false is not sent. Default: always true. */
+  readonly canSend?: (to: NodeId) => boolean;
+  /** The start of each request id. Default: the name of the client, which makes the ids unique in the cluster. */
+  readonly requestIdPrefix?: string;
+  /** Returns the characters in the current value of the key. Default: 0. */
+  readonly valueLength?: (key: string) => number;
+}
+
+/** A clerk in real time whose requests are promises. */
+export class AsyncClient {
+  readonly #requestIdPrefix: string;
+  /**
+   * Each kind of request has its own queue, because writes and reads that wait for a majority must not hold back stale reads. Each size has
+   * its own session too, because a command that a node keeps refusing blocks the window of its session.
+   */
+  readonly #clerks: Readonly<Record<RequestKind, RealTimeClerk>>;
+  readonly #readMode: ClientReadMode;
+  readonly #valueLength: (key: string) => number;
+  readonly #pending = new TransientMap<string, PendingRequest>();
+  #requestCount = 0;
+  #pendingCharacters = 0;
+  readonly #keptCharacters = new Map<RealTimeClerk, number>();
+  #callerCount = 0;
+  #refusal: string | undefined;
+  #endIdleWait = (): void => undefined;
+
+  constructor(options: AsyncClientOptions) {
+    this.#requestIdPrefix = options.requestIdPrefix ?? `${options.client}-`;
+    this.#readMode = options.readMode ?? 'log';
+    this.#valueLength = options.valueLength ?? (() => 0);
+    const clerkOptions: RealTimeClerkOptions = {
+      ...options,
+      nowUs: () => performance.now() * 1_000,
+      send: (to, message) => {
+        if (options.canSend?.(to) === false) return false;
+        const request = this.#pending.get(message.requestId);
+        if (request !== undefined) request.sentTo = to;
+        options.send(to, message);
+        return true;
+      },
+      onEvent: (event) => {
+        if (event.type !== 'request-ended') return;
+        const request = this.#pending.get(event.requestId);
+        this.#pending.delete(event.requestId);
+        this.#pendingCharacters -= request?.characters ?? 0;
+        if (request !== undefined) this.#answer(request, event.outcome);
+        if (request?.keepsResult === true && event.outcome.type === 'committed') {
+          const earlier = this.#keptCharacters.get(request.clerk) ?? 0;
+          this.#keptCharacters.set(request.clerk, earlier + countResultCharacters(event.outcome.result));
+        }
+        this.#releaseResults();
+      },
+    };
+    const maxReads = Math.min(options.maxInFlight ?? DEFAULT_MAX_IN_FLIGHT, MAX_READS_IN_FLIGHT);
+    this.#clerks = {
+      tiny: new RealTimeClerk(clerkOptions),
+      medium: new RealTimeClerk({ ...clerkOptions, client: `${options.client}+m` }),
+      long: new RealTimeClerk({ ...clerkOptions, client: `${options.client}+l` }),
+      'long-result': new RealTimeClerk({ ...clerkOptions, client: `${options.client}+r` }),
+      read: new RealTimeClerk({ ...clerkOptions, maxInFlight: maxReads }),
+      stale: new RealTimeClerk(clerkOptions),
+    };
+  }
+
+  get pendingCount(): number {
+    return this.#pending.size;
+  }
+
+  /** Never rejects. A repeated own number shares the outcome of the pending request. `notBefore` must be a number. */
+  submit(operation: Operation, ownNumber?: OwnNumber): Promise<RequestOutcome> {
+    // The id of an own number is the same in all clients. Other ids must be unique, hence the two separators.
+    const requestId = ownNumber === undefined ? this.#createRequestId() : `${ownNumber.client}#${ownNumber.sequence}`;
+    return new Promise((resolve) => {
+      const pending = this.#pending.get(requestId);
+      const characters = countOperationCharacters(operation);
+      const kind = this.#classify(operation);
+      const maxCharacters = MAX_WAITING_CHARACTERS * (characters > MAX_SHORT_CHARACTERS ? 1 : SHORT_REQUEST_FACTOR);
+      const isFull = kind !== 'stale' && this.#pendingCharacters >= maxCharacters;
+      const refusal = this.#refusal ?? (isFull ? TOO_MUCH_DATA : undefined);
+      if (refusal !== undefined) {
+        // The request that this one repeats may still be applied.
+        const type = pending === undefined ? 'failed' : 'unknown';
+        resolve({ type, reason: refusal });
+        return;
+      }
+      this.#callerCount += 1;
+      this.#pendingCharacters += characters;
+      if (pending !== undefined) {
+        pending.characters += characters;
+        pending.resolvers.push(resolve);
+        return;
+      }
+      const clerk = this.#clerks[kind];
+      this.#pending.set(requestId, {
+        isRead: operation.type === 'get',
+        keepsResult: kind !== 'read' && kind !== 'stale' && operation.type !== 'set',
+        clerk,
+        sentTo: undefined,
+        characters,
+        resolvers: [resolve],
+      });
+      clerk.submit(requestId, operation, ownNumber);
+    });
+  }
+
+  handleReply(from: NodeId, reply: ClientReply): void {
+    // After `close`, a reply would make a clerk send queued writes that have ended as not executed.
+    this.#pending.get(reply.requestId)?.clerk.handleReply(from, reply);
+  }
+
+  handleDisconnected(node: NodeId): void {
+    for (const clerk of Object.values(this.#clerks)) clerk.handleDisconnected(node);
+  }
+
+  setNodes(nodes: readonly NodeId[]): void {
+    for (const clerk of Object.values(this.#clerks)) clerk.setNodes(nodes);
+  }
+
+  /** Answers all waiting callers with `reason`. The clerks keep retrying, so each write may still happen. */
+  abandon(reason: string): void {
+    for (const request of this.#pending.values()) {
+      this.#answer(request, { type: request.isRead ? 'failed' : 'unknown', reason });
+    }
+  }
+
+  /** New requests fail with `reason`. */
+  refuseRequests(reason: string): void {
+    this.#refusal ??= reason;
+  }
+
+  /** Resolves when no caller waits. That takes at most the deadline of the requests. */
+  async waitForIdle(): Promise<void> {
+    if (this.#callerCount > 0) await new Promise<void>((resolve) => (this.#endIdleWait = resolve));
+  }
+
+  /** Ends all requests. A write that was sent may still happen. */
+  close(): void {
+    this.refuseRequests('The client is closed.');
+    for (const clerk of Object.values(this.#clerks)) clerk.close();
+    for (const request of this.#pending.values()) {
+      this.#answer(request, request.isRead || request.sentTo === undefined ? closedUnchanged : closedUnknown);
+    }
+    this.#pending.clear();
+  }
+
+  #answer({ resolvers }: PendingRequest, outcome: RequestOutcome): void {
+    this.#callerCount -= resolvers.length;
+    for (const resolve of resolvers) resolve(outcome);
+    resolvers.length = 0;
+    if (this.#callerCount === 0) this.#endIdleWait();
+  }
+
+  /**
+   * The store keeps the results of concurrent commands until a later command confirms them. They count towards the quota, which could
+   * refuse that very command. So a read confirms them when the client becomes idle.
+   */
+  #releaseResults(): void {
+    for (const [clerk, characters] of this.#keptCharacters) {
+      if (characters === 0 || clerk.pendingCount > 0) continue;
+      this.#keptCharacters.set(clerk, 0);
+      if (characters <= MAX_KEPT_CHARACTERS) continue;
+      const requestId = this.#createRequestId();
+      const request = { isRead: true, keepsResult: false, clerk, sentTo: undefined, characters: 0, resolvers: [] };
+      this.#pending.set(requestId, request);
+      clerk.submit(requestId, { type: 'get', key: ' ', mode: 'log' });
+    }
+  }
+
+  #createRequestId(): string {
+    this.#requestCount += 1;
+    return `${this.#requestIdPrefix}${this.#requestCount}`;
+  }
+
+  #classify(operation: Operation): RequestKind {
+    const mode = operation.type === 'get' ? (operation.mode ?? this.#readMode) : 'log';
+    if (mode === 'log') return classifyOperation(operation, this.#valueLength);
+    return mode === 'stale' ? mode : 'read';
+  }
+}
+
+interface LocalClientOptions {
+  /** The most requests of each kind that wait for their first attempt. Default: `limits.waiting`. */
+  readonly maxQueued?: number;
+  /** Can delay an attempt. Default: no delay. */
+  readonly schedule?: (attempt: () => void) => void;
+}
+
+/** The client of a process that runs a node. It sends all requests to that node, which forwards commands to the leader. */
+export function localClient(
+  node: Pick<ServedNode, 'id' | 'request' | 'core' | 'store' | 'removal' | 'subscribe' | 'isQuotaFixed'>,
+  { run, limits }: ClusterConfig,
+  { maxQueued = limits.waiting, schedule = (attempt) => attempt() }: LocalClientOptions = {},
+): AsyncClient {
+  // The listener stays if the reply is lost, so it must not share a closure with the message and its value.
+  const createReplyListener =
+    (to: NodeId, requestId: string): Parameters<ServedNode['request']>[1] =>
+    (outcome, answeredBy) => {
+      client.handleReply(to, { type: 'client-reply', requestId, outcome, ...(answeredBy && { answeredBy }) });
+    };
+  const client = new AsyncClient({
+    // Unique, because a restarted process must not reuse sequence numbers.
+    client: `${OWN_CLIENT_PREFIX}${node.id}-${crypto.randomUUID().slice(0, 13)}`,
+    nodes: [node.id],
+    attemptTimeoutUs: run.client.attemptTimeoutMs * 1_000,
+    deadlineUs: run.client.deadlineMs * 1_000,
+    retryDelayUs: run.client.retryDelayMs * 1_000,
+    forwarding: true,
+    isQuotaFixed: node.isQuotaFixed,
+    readMode: run.reads ?? 'follower',
+    maxInFlight: limits.waiting,
+    maxQueued,
+    valueLength: (key) => node.store.get(key)?.length ?? 0,
+    send: (to, message) => {
+      const onReply = createReplyListener(to, message.requestId);
+      schedule(() => node.request(asAnswerableBy(message, node.core.leader === node.id), onReply));
+    },
+  });
+  node.subscribe(() => {
+    const removal = node.core.leader === undefined ? node.removal : undefined;
+    // No leader will contact this node again, so its requests would wait until their deadline. The replies of this turn go first.
+    if (removal !== undefined) queueMicrotask(() => client.abandon(removal));
+  });
+  return client;
+}
+
+/** Only a leader answers `read-index` and `lease`. A follower can answer `follower`: it asks the leader for a read index. */
+export function asAnswerableBy(message: ClientRequest | ClientRead, isLeader: boolean): ClientRequest | ClientRead {
+  if (isLeader || message.type !== 'client-read') return message;
+  const isForLeader = message.mode === 'read-index' || message.mode === 'lease';
+  return isForLeader ? { ...message, mode: 'follower' } : message;
+}

@@ -1,8 +1,0 @@
-import type { RoundTrips } from '../timeline/analysis/timing-warnings.ts';
-import type { RealTime } from './cluster-control.ts';
-
-/** The round trips that the nodes of a real cluster measure. Undefined if they report none. */
-export function measuredRoundTrips(real: RealTime | undefined): RoundTrips | undefined {
-  if (real?.nodes.some(({ peerRoundTripsMs }) => peerRoundTripsMs !== undefined) !== true) return undefined;
-  return (from, to) => real.nodes.find(({ id }) => id === from)?.peerRoundTripsMs?.[to] ?? Infinity;
-}

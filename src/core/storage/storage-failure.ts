@@ -1,0 +1,77 @@
+import { StorageError } from '../driver/ports.ts';
+import type { NodeId } from '../raft/types.ts';
+import { fullMessage } from '../driver/simulated/disk-faults.ts';
+
+/** The operation that failed. */
+export type DiskTask = 'open' | 'read' | 'write' | 'close' | 'delete';
+
+/** The causes of an error that are examined. */
+const MAX_CAUSES = 16;
+
+const FULL = new Set(['QuotaExceededError', 'ENOSPC', 'EDQUOT']);
+const BLOCKED = new Set(['LEVEL_LOCKED', 'SecurityError', 'NotAllowedError', 'EACCES', 'EPERM', 'EROFS']);
+const CORRUPT = new Set(['LEVEL_CORRUPTION', 'NotReadableError', 'DataError']);
+const FOREIGN = new Set(['VersionError']);
+/** LevelDB's message for a table that was cut short. */
+const CUT_TABLE = /\.(?:ldb|sst): Invalid argument/;
+const FULL_WORDS = /no space left|disk quota|quota.*exceeded/i;
+
+/**
+ * Converts an error of IndexedDB or LevelDB. They wrap errors in each other, and identify them by name, by code or only by message,
+ * so all causes are examined.
+ */
+export function toStorageError(node: NodeId, task: DiskTask, error: unknown): StorageError {
+  if (error instanceof StorageError) return error;
+  const causes = causesOf(error);
+  const messages = causes.map(({ message }) => message).filter((message) => message !== '');
+  const reason = messages.at(-1) ?? (typeof error === 'string' ? error : 'unknown reason');
+  const has = (names: ReadonlySet<string>): boolean =>
+    causes.some(({ name, code }) => names.has(name) || names.has(code));
+  const options = { cause: error };
+  if (has(FULL) || messages.some((text) => FULL_WORDS.test(text))) {
+    return new StorageError('full', fullMessage(node), options);
+  }
+  if (has(BLOCKED)) {
+    const problem = `another process or tab uses it, or access is denied (${reason})`;
+    return new StorageError('blocked', `${node}'s disk is unavailable: ${problem}.`, {
+      ...options,
+      advice: `Free it, and start ${node} again.`,
+    });
+  }
+  if (has(CORRUPT) || messages.some((text) => CUT_TABLE.test(text))) {
+    return corruptError(node, `it cannot be read (${reason})`, options);
+  }
+  if (has(FOREIGN)) {
+    const message = `${node}'s disk was written by a newer version of Whitewater.`;
+    return new StorageError('foreign', message, { ...options, advice: `Update Whitewater, and start ${node} again.` });
+  }
+  return new StorageError('failed', `${node}'s disk could not ${task}: ${reason}.`, options);
+}
+
+/** The error for a corrupt disk. `problem` is a clause without a full stop. */
+export function corruptError(node: NodeId, problem: string, options: ErrorOptions = {}): StorageError {
+  const advice = `${node} stays down, because it may have forgotten a vote or an entry. Replace it with a new node, or start a new cluster.`;
+  return new StorageError('corrupt', `${node}'s disk is corrupt: ${problem}.`, { ...options, advice });
+}
+
+interface Cause {
+  readonly name: string;
+  readonly code: string;
+  readonly message: string;
+}
+
+/** The error and its causes, outermost first. */
+function causesOf(error: unknown): readonly Cause[] {
+  const causes: Cause[] = [];
+  let current = error;
+  while (typeof current === 'object' && current !== null && causes.length < MAX_CAUSES) {
+    causes.push({ name: textOf(current, 'name'), code: textOf(current, 'code'), message: textOf(current, 'message') });
+    current = 'cause' in current ? current.cause : undefined;
+  }
+  return causes;
+}
+
+function textOf(error: object, property: string): string {
+  const value: unknown = Reflect.get(error, property);
+  return typeof value === 'string' ? value : '';
+}

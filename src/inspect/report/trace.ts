@@ -1,0 +1,105 @@
+import { OWN_WRITER } from '../../core/check/traces/raft-trace-fields.ts';
+import { commonTimes, compareClocks } from '../facts/clocks.ts';
+import { baseOf, type LogEvent, type MemberDisk, storedMembers } from '../model/evidence.ts';
+import type { GroupReport } from './report.ts';
+
+/** The ring has no room for more, and the ends of the logs are what differs. */
+const MAX_ENTRIES = 200;
+
+/**
+ * Returns what the logs tell, and after it the state of the disks, as a Raft trace (docs/reference/trace-format.md). Each line has a note that names
+ * its source.
+ */
+export function traceOf(report: GroupReport): string {
+  const { members } = report;
+  const events = withoutCopies(report.events);
+  const times = commonTimes(events, compareClocks(events));
+  const lines: object[] = events.map(({ member, change, path, line }, at) => ({
+    time: times[at],
+    node: member,
+    ...change,
+    note: `${path}:${line}`,
+  }));
+  // After the events, so that a stop at the same time comes last.
+  lines.push(...stopsOf(report, events, times));
+  const endMs = times.reduce((latest, time) => Math.max(latest, time), 0) + 1;
+  const terms = new Map<string, number>();
+  for (const { member, change } of events) {
+    terms.set(member, Math.max(terms.get(member) ?? 0, change.term ?? 0));
+  }
+  const disks = storedMembers(members);
+  const from = Math.max(1, Math.min(...disks.map(({ disk }) => disk.lastIndex)) - MAX_ENTRIES);
+  for (const { label, disk } of disks) {
+    // A leader that hears of a newer term steps down.
+    const term = disk.term ?? disk.lastTerm;
+    const isNewer = term > (terms.get(label) ?? 0);
+    const state = { ...(isNewer && { term, role: 'follower' }), ...logOf(disk, from) };
+    lines.push({ time: endMs, node: label, ...state, note: 'The log on the disk' });
+  }
+  return lines.map((line, at) => `${JSON.stringify(at === 0 ? { ...line, writer: OWN_WRITER } : line)}\n`).join('');
+}
+
+/** Tells a text of {@link traceOf} from the traces of other programs, by the writer in its first line. Without events it is empty. */
+export function isTraceOfReport(start: string): boolean {
+  const [first = ''] = start.split(/\r?\n/, 1);
+  return start === '' || first.endsWith(`,"writer":"${OWN_WRITER}"}`);
+}
+
+/**
+ * Returns a line for each leader whose process ended, because no log says when. The member is drawn as stopped from the latest possible
+ * moment on: when another member requests votes, or it starts again.
+ */
+function stopsOf(
+  { elections, ends }: GroupReport,
+  events: readonly LogEvent[],
+  times: readonly number[],
+): readonly object[] {
+  const places = new Map(events.map(({ path, line }, at) => [`${path}:${line}`, at]));
+  const candidacies = events.flatMap(({ member, change: { role, term = 0 } }, at) =>
+    role === 'candidate' ? [{ member, term, ms: times[at] ?? 0 }] : [],
+  );
+  return elections.flatMap(({ seen, term = 0 }, place) => {
+    const end = ends[place];
+    let last = places.get(`${seen?.path}:${seen?.line}`);
+    if (end?.hasStopped !== true || last === undefined) return [];
+    const { member: node, path } = events[last] ?? {};
+    let startMs = Infinity;
+    for (let at = last + 1; startMs === Infinity && events[at]?.path === path; at += 1) {
+      if (events[at]?.member !== node) continue;
+      if (events[at]?.change.running === true) startMs = times[at] ?? 0;
+      else last = at;
+    }
+    const lastMs = times[last] ?? 0;
+    const later = candidacies.filter(({ member, ms, ...other }) => member !== node && other.term > term && ms > lastMs);
+    const stopMs = later.reduce((earliest, { ms }) => Math.min(earliest, ms), startMs);
+    // A start ends the process before it.
+    if (stopMs === startMs && startMs !== Infinity) return [];
+    const note = `The process had ended by now (${path}:${end.line})`;
+    return [{ time: stopMs === Infinity ? lastMs : stopMs, node, running: false, note }];
+  });
+}
+
+/** Leaves out the events of a second copy of a log, such as one in an archive. */
+function withoutCopies(events: readonly LogEvent[]): readonly LogEvent[] {
+  const paths = new Map<string, string>();
+  return events.filter(({ path, member, writtenMs, change }) => {
+    const key = JSON.stringify([member, writtenMs, change]);
+    const first = paths.get(key) ?? path;
+    paths.set(key, first);
+    return first === path;
+  });
+}
+
+/** The end of the log without gaps, and what is committed of it. */
+function logOf(disk: MemberDisk, from: number): object {
+  const { lastIndex, lastTerm, terms, commit, commandAt } = disk;
+  let first = Math.max(from, baseOf(disk) + 1);
+  // If the log does not begin with the first entry of all, the trace needs the term of the entry before.
+  const previousTerm = first === 1 ? undefined : (terms.get(first) ?? lastTerm);
+  if (first > 1 && first <= lastIndex) first += 1;
+  const entries = Array.from({ length: lastIndex + 1 - first }, (_, place) => ({
+    term: terms.get(first + place),
+    command: commandAt(first + place),
+  }));
+  return { log: { from: first, previousTerm, entries }, commit: Math.max(first - 1, Math.min(commit ?? 0, lastIndex)) };
+}

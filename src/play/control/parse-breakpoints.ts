@@ -1,0 +1,28 @@
+import * as v from 'valibot';
+import { type Breakpoint, MAX_BREAKPOINTS } from '../../core/timeline/analysis/breakpoint.ts';
+import { eventTypeSchema } from '../../core/timeline/events/event-schema.ts';
+import { actorName, whole } from '../../core/timeline/events/message-schema.ts';
+import { faultOf } from '../../core/timeline/run/run-schema.ts';
+import { ClusterError } from './cluster-control.ts';
+import { mustHave } from '../../core/base/must-have.ts';
+
+const schema = v.pipe(
+  v.array(
+    v.strictObject(
+      { event: eventTypeSchema, actor: v.exactOptional(actorName), index: v.exactOptional(whole) },
+      'must be an object with an event, and optionally an actor and an index',
+    ),
+    'must be an array',
+  ),
+  v.maxLength(MAX_BREAKPOINTS, mustHave(`at most ${MAX_BREAKPOINTS} items`)),
+);
+
+/** Returns a copy of the breakpoints from a script, or throws a {@link ClusterError}. */
+export function parseBreakpoints(given: unknown): readonly Breakpoint[] {
+  const parsed = v.safeParse(schema, given, { abortEarly: true });
+  if (parsed.success) return parsed.output;
+  const fault = faultOf(parsed.issues, 'The list');
+  throw new ClusterError(
+    `The breakpoints did not change. ${fault} Example: [{ event: 'became-leader', actor: 'n3' }].`,
+  );
+}

@@ -1,0 +1,161 @@
+import type { EventBody, TimelineEvent } from '../../../core/timeline/events/event.ts';
+import { actorRank } from '../../../core/driver/simulated/actor.ts';
+
+/** The most events that wait. Beyond it, the oldest are taken early. */
+export const MAX_WAITING_EVENTS = 100_000;
+/** The most messages of which only the sending, or only the receipt, is remembered. */
+const MAX_HALF_SEEN = 10_000;
+/** The assumed latency of a link before its first message has arrived, microseconds. */
+const DEFAULT_LATENCY_US = 1_000;
+
+interface Stream {
+  readonly events: TimelineEvent[];
+  /** How many events at the start of `events` have been taken. */
+  taken: number;
+}
+
+/**
+ * Merges the events of several machines into one timeline, ordered by time and then by actor. Clocks are never exactly known. If a
+ * message would arrive before it was sent, its receipt moves to just after the sending, with the events that follow it on that
+ * machine. A message's `dueUs` is the time of its receipt, or an estimate from the link's recent latency.
+ */
+export class EventMerge {
+  readonly #streams = new Map<string, Stream>();
+  /** When waiting messages were sent and received. */
+  readonly #sentUs = new Map<string, number>();
+  readonly #receivedUs = new Map<string, number>();
+  /** Messages that were taken as sent but not yet as received, and the other way round. */
+  readonly #inFlight = new Map<string, { readonly link: string; readonly atUs: number }>();
+  readonly #receivedEarly = new Set<string>();
+  /** The average latency of each link, microseconds. */
+  readonly #latencyUs = new Map<string, number>();
+  #last: { readonly atUs: number; readonly rank: number } = { atUs: 0, rank: -2 };
+  #size = 0;
+
+  /** How many events wait. */
+  get size(): number {
+    return this.#size;
+  }
+
+  /** Adds the next events of a machine, in order. Times are the page's. */
+  add(machine: string, events: readonly TimelineEvent[]): void {
+    const stream = this.#streams.get(machine) ?? { events: [], taken: 0 };
+    this.#streams.set(machine, stream);
+    for (const timed of events) {
+      stream.events.push(timed);
+      this.#size += 1;
+      this.#noteTime(timed.event, timed.atUs);
+    }
+  }
+
+  /** The time of the next event; Infinity if none waits. */
+  nextUs(): number {
+    return Math.max(this.#first()?.head.atUs ?? Infinity, this.#last.atUs);
+  }
+
+  /** Takes all events before that time, in order. */
+  take(untilUs: number): readonly TimelineEvent[] {
+    const taken: TimelineEvent[] = [];
+    let delays = 0;
+    for (let first = this.#first(); first !== undefined; first = this.#first()) {
+      const { head, stream } = first;
+      if (head.atUs >= untilUs && this.#size <= MAX_WAITING_EVENTS) break;
+      // More delays in a row mean that receipts wait for each other. Repeated vote requests of etcd have the same id.
+      if (delays < this.#streams.size ** 2 && this.#delayReceipt(head, stream)) {
+        delays += 1;
+        continue;
+      }
+      delays = 0;
+      this.#removeHead(stream);
+      const event = this.#placeInOrder(head);
+      if (event !== undefined) taken.push(event);
+    }
+    return taken;
+  }
+
+  #noteTime(event: EventBody, atUs: number): void {
+    if (event.type === 'message-sent') this.#sentUs.set(event.messageId, atUs);
+    if (event.type === 'message-received') this.#receivedUs.set(event.messageId, atUs);
+  }
+
+  #first(): { readonly head: TimelineEvent; readonly stream: Stream } | undefined {
+    let first: { readonly head: TimelineEvent; readonly stream: Stream } | undefined;
+    for (const stream of this.#streams.values()) {
+      const head = stream.events[stream.taken];
+      if (head !== undefined && (first === undefined || precedes(head, first.head))) first = { head, stream };
+    }
+    return first;
+  }
+
+  /** Moves a receipt behind its sending if that still waits. Returns false if there is nothing to move. */
+  #delayReceipt({ atUs, event }: TimelineEvent, stream: Stream): boolean {
+    const sentUs = event.type === 'message-received' ? this.#sentUs.get(event.messageId) : undefined;
+    if (sentUs === undefined) return false;
+    const toUs = Math.max(sentUs, this.#last.atUs, atUs) + 1;
+    for (let index = stream.taken; index < stream.events.length; index += 1) {
+      const timed = stream.events[index];
+      if (timed === undefined || timed.atUs >= toUs) break;
+      stream.events[index] = { ...timed, atUs: toUs };
+      this.#noteTime(timed.event, toUs);
+    }
+    return true;
+  }
+
+  #removeHead(stream: Stream): void {
+    stream.taken += 1;
+    this.#size -= 1;
+    // Removing taken events in blocks is cheaper than shifting the array for each.
+    if (stream.taken < 1_024 && stream.taken < stream.events.length) return;
+    stream.events.splice(0, stream.taken);
+    stream.taken = 0;
+  }
+
+  /** Adjusts the event's time to the order. Returns undefined for a sending whose receipt was taken already. */
+  #placeInOrder(timed: TimelineEvent): TimelineEvent | undefined {
+    const { actor, event } = timed;
+    if (event.type === 'message-sent') {
+      this.#sentUs.delete(event.messageId);
+      if (this.#receivedEarly.delete(event.messageId)) return undefined;
+    }
+    const rank = actorRank(actor);
+    const last = this.#last;
+    const atUs = Math.max(timed.atUs, last.atUs + (rank < last.rank ? 1 : 0));
+    this.#last = { atUs, rank };
+    if (event.type === 'message-sent') {
+      const dueUs = this.#estimateDueUs(`${actor}>${event.to}`, event.messageId, atUs);
+      return { ...timed, atUs, event: { ...event, dueUs } };
+    }
+    if (event.type === 'message-received') this.#noteReceipt(event.messageId, atUs);
+    return atUs === timed.atUs ? timed : { ...timed, atUs };
+  }
+
+  #estimateDueUs(link: string, messageId: string, atUs: number): number {
+    this.#inFlight.set(messageId, { link, atUs });
+    if (this.#inFlight.size > MAX_HALF_SEEN) deleteOldest(this.#inFlight);
+    const receivedUs = this.#receivedUs.get(messageId);
+    if (receivedUs !== undefined) return Math.max(atUs + 1, receivedUs);
+    return atUs + Math.max(1, Math.round(this.#latencyUs.get(link) ?? DEFAULT_LATENCY_US));
+  }
+
+  #noteReceipt(messageId: string, atUs: number): void {
+    this.#receivedUs.delete(messageId);
+    const sent = this.#inFlight.get(messageId);
+    if (sent === undefined) {
+      this.#receivedEarly.add(messageId);
+      if (this.#receivedEarly.size > MAX_HALF_SEEN) deleteOldest(this.#receivedEarly);
+      return;
+    }
+    this.#inFlight.delete(messageId);
+    const latencyUs = atUs - sent.atUs;
+    this.#latencyUs.set(sent.link, (this.#latencyUs.get(sent.link) ?? latencyUs) * 0.9 + latencyUs * 0.1);
+  }
+}
+
+function precedes(one: TimelineEvent, other: TimelineEvent): boolean {
+  return one.atUs !== other.atUs ? one.atUs < other.atUs : actorRank(one.actor) < actorRank(other.actor);
+}
+
+function deleteOldest(names: Set<string> | Map<string, unknown>): void {
+  const oldest = names.keys().next();
+  if (oldest.done !== true) names.delete(oldest.value);
+}

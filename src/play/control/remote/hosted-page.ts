@@ -1,0 +1,124 @@
+import * as v from 'valibot';
+import { CUT_OFF, isSecret, parseInvitation } from '../../../adapter/protocol/hosted/invitation.ts';
+import { describeLoss, MachineConnection, MachineError } from '../../../adapter/protocol/hosted/machine-connection.ts';
+import { admittedTabSchema, startedOverSchema } from '../../../adapter/protocol/hosted/machine-protocol.ts';
+import { readItem, writeItem } from '../browser/web-storage.ts';
+import { ClusterError } from '../cluster-control.ts';
+import type { SeatMemory } from './hosted-attachment.ts';
+import type { HostedAccess } from './hosted-link.ts';
+import { OPENED_INVITATION_KEY } from './served-page.ts';
+
+/** These are in local storage, so that a closed tab returns through the bare address. */
+const INVITATION_KEY = 'whitewater.invitation';
+const HOST_SECRET_KEY = 'whitewater.host-secret';
+
+const USED_LINK =
+  'This link to the host’s page is used or has expired. Start whitewater host again to get a new one, or reload to go on as a guest.';
+
+/**
+ * Stores the invitation that this tab has opened, if any. The secret of the host is replaced only by one that the host confirms, so no
+ * link from a guest can erase it. Rejects with a {@link ClusterError}.
+ */
+export async function findHostedAccess(): Promise<HostedAccess> {
+  const opened = readItem('sessionStorage', OPENED_INVITATION_KEY) ?? '';
+  if (opened === '') return readHostedAccess();
+  const invitation = parseInvitation(`${location.host}/${opened}`);
+  if ('secret' in invitation) writeItem('localStorage', INVITATION_KEY, invitation.secret);
+  const offered = /&host=(\w{1,128})/.exec(opened)?.[1];
+  const isUsed = 'secret' in invitation && offered !== undefined && !(await takeHostSecret(offered));
+  writeItem('sessionStorage', OPENED_INVITATION_KEY, '');
+  if ('error' in invitation) throw new ClusterError(invitation.error);
+  if (isUsed && !(await isHostsBrowser())) throw new ClusterError(USED_LINK);
+  return readHostedAccess();
+}
+
+/** Resolves to false if `offered` is neither the secret of the host nor a valid code for it. */
+async function takeHostSecret(offered: string): Promise<boolean> {
+  try {
+    const hostSecret = await askServer({ ...readHostedAccess(), hostSecret: offered }, async (server) =>
+      server.isHost ? offered : v.parse(v.string(), await server.request({ type: 'redeem-code', code: offered })),
+    );
+    writeItem('localStorage', HOST_SECRET_KEY, hostSecret);
+    return true;
+  } catch (error) {
+    if (error instanceof MachineError && error.isRefusal) return false;
+    throw error;
+  }
+}
+
+/** Resolves to true if the host serves this page, and accepts the secret that this browser has. */
+export async function isHostsBrowser(): Promise<boolean> {
+  try {
+    return await askServer(readHostedAccess(), ({ isHost }) => isHost);
+  } catch {
+    return false;
+  }
+}
+
+/** Starts over without a connection to any guest. Resolves when the new cluster answers. */
+export async function startOverAlone(): Promise<void> {
+  const answer = await askServer(readHostedAccess(), (server) => server.request({ type: 'start-over' }));
+  await enterNewCluster(v.parse(startedOverSchema, answer));
+}
+
+/** The new cluster needs a second or two until it answers. */
+const START_ATTEMPTS = 30;
+const START_INTERVAL_MS = 500;
+
+/** Stores the secrets of a cluster that the host is starting, and waits for it. Rejects with a {@link ClusterError}. */
+export async function enterNewCluster({ secret, hostSecret }: v.InferOutput<typeof startedOverSchema>): Promise<void> {
+  writeItem('localStorage', INVITATION_KEY, secret);
+  writeItem('localStorage', HOST_SECRET_KEY, hostSecret);
+  for (let attempt = 1; attempt <= START_ATTEMPTS; attempt += 1) {
+    await new Promise((resolve) => setTimeout(resolve, START_INTERVAL_MS));
+    if (await isHostsBrowser()) return;
+  }
+  throw new ClusterError(`The new cluster does not answer at ${location.host}. See the terminal of the host.`);
+}
+
+/** Uses a connection of its own to the machine that serves this page. */
+async function askServer<Answer>(
+  access: HostedAccess,
+  ask: (server: MachineConnection) => Answer | Promise<Answer>,
+): Promise<Answer> {
+  const openSocket = (url: string): WebSocket => new WebSocket(url);
+  const server = new MachineConnection({ ...access, isPage: false, openSocket, onState: () => undefined });
+  try {
+    const first = await server.first;
+    if (typeof first === 'string') throw new ClusterError(describeLoss(first, access.address));
+    return await ask(server);
+  } finally {
+    server.close();
+  }
+}
+
+/** Throws a {@link ClusterError} if this browser has no whole invitation for the machine that serves the page. */
+function readHostedAccess(): HostedAccess {
+  const [secret = '', hostSecret = ''] = [INVITATION_KEY, HOST_SECRET_KEY].map((key) => readItem('localStorage', key));
+  if (secret === '') {
+    throw new ClusterError(
+      'This cluster needs an invitation. Scan its code, or open the whole link that whitewater host prints.',
+    );
+  }
+  if (!isSecret(secret)) throw new ClusterError(CUT_OFF);
+  return {
+    address: `${location.hostname}:${location.port === '' ? 80 : location.port}`,
+    secret,
+    hostSecret: hostSecret === '' ? undefined : hostSecret,
+  };
+}
+
+const SEATS_PREFIX = 'whitewater.seats.';
+
+export const browserSeats: SeatMemory = {
+  read(cluster) {
+    try {
+      return v.parse(v.array(admittedTabSchema), JSON.parse(readItem('localStorage', SEATS_PREFIX + cluster) ?? '[]'));
+    } catch {
+      return [];
+    }
+  },
+  write(cluster, seats) {
+    writeItem('localStorage', SEATS_PREFIX + cluster, JSON.stringify(seats));
+  },
+};

@@ -1,0 +1,86 @@
+import type { NodeId } from '../../../../core/raft/types.ts';
+import type { EventBody, TimelineEvent } from '../../../../core/timeline/events/event.ts';
+import type { NodeConnection } from '../node-connection.ts';
+import { mapTimes } from '../../../../adapter/protocol/event-moments.ts';
+import type { KnownWorld } from './known-world.ts';
+import type { LinkCuts } from './link-cuts.ts';
+import type { NodeLiveness } from './node-liveness.ts';
+import type { OtherTabs } from './other-tabs.ts';
+import type { RemoteNodesOptions } from './options.ts';
+
+/** A worker that has started after a sleep has another clock than its page. A smaller difference is taken for a delay. */
+const MAX_WORKER_LAG_US = 1_000_000;
+
+/** Moves the nodes' events to the page's clock, and passes on what they reveal about processes, tabs and links. */
+export class EventIntake {
+  readonly #options: RemoteNodesOptions;
+  readonly #known: KnownWorld;
+  readonly #liveness: NodeLiveness;
+  readonly #otherTabs: OtherTabs;
+  readonly #cuts: LinkCuts;
+
+  constructor(
+    options: RemoteNodesOptions,
+    known: KnownWorld,
+    liveness: NodeLiveness,
+    otherTabs: OtherTabs,
+    cuts: LinkCuts,
+  ) {
+    this.#options = options;
+    this.#known = known;
+    this.#liveness = liveness;
+    this.#otherTabs = otherTabs;
+    this.#cuts = cuts;
+  }
+
+  /** Takes events with the times of this page's worker. Returns them with the times of the page. */
+  addFromWorker(node: NodeId, reported: readonly TimelineEvent[]): readonly TimelineEvent[] {
+    const lagUs = this.#options.nowUs() - (reported.at(-1)?.atUs ?? 0);
+    const isSameClock = Math.abs(lagUs) < MAX_WORKER_LAG_US;
+    const events = isSameClock ? reported : reported.map((timed) => mapTimes(timed, (momentUs) => momentUs + lagUs));
+    this.add(node, events);
+    return events;
+  }
+
+  /**
+   * Converts the events' times and sorts them by node. A node may report its own events and those of nodes in tabs. No event is earlier
+   * than the connection: if this page notices a crash while a state report is on its way, the report is the newer of the two.
+   * No event is later than its arrival, because after a step of a clock it would hold up all others.
+   */
+  add(node: NodeId, events: readonly TimelineEvent[], connection?: NodeConnection): void {
+    const { attachedUs = 0, clock: { aheadUs = 0 } = {} } = connection ?? {};
+    const toPageTime = (momentUs: number): number =>
+      Math.max(0, Math.round(Math.max(momentUs - aheadUs, attachedUs) - this.#known.startedUs));
+    const arrivedUs = this.#options.nowUs();
+    const streams = new Map<string, TimelineEvent[]>();
+    for (const { atUs, actor, event: reported } of events) {
+      const event = reported.type === 'action' ? this.#known.toEvent(reported.action, connection) : reported;
+      const isRelayed = actor !== node && actor !== 'cluster';
+      if (isRelayed && !this.#otherTabs.includes(actor)) continue;
+      if (actor === 'cluster' && !this.#applyReportedAction(event)) continue;
+      const stream = isRelayed ? actor : node;
+      const converted = streams.get(stream) ?? [];
+      if (isRelayed && converted.length === 0) this.#otherTabs.addActiveTab(actor, node);
+      const excessUs = Math.max(0, atUs - aheadUs - arrivedUs);
+      if (event.type === 'message-received') this.#liveness.noteLifeSign(event.from, toPageTime(atUs - excessUs));
+      if (event.type === 'configuration-changed') this.#otherTabs.updateConfiguration(actor, event.configuration);
+      if (event.type === 'state-report') this.#otherTabs.updateConfiguration(actor, event.report.configuration);
+      converted.push(mapTimes({ atUs, actor, event }, (momentUs) => toPageTime(momentUs - excessUs)));
+      streams.set(stream, converted);
+      this.#liveness.noteEvent(stream, toPageTime(atUs));
+    }
+    for (const [stream, converted] of streams) this.#known.addEvents(stream, converted);
+  }
+
+  /** Returns false if the action changes nothing. */
+  #applyReportedAction(event: EventBody): boolean {
+    if (event.type !== 'action') return false;
+    const { action } = event;
+    const before = this.#known.world;
+    if (!this.#known.applyReported(action)) return false;
+    this.#otherTabs.noteAction(action);
+    const hasChanged = this.#known.world !== before;
+    if (hasChanged && action.type === 'heal') this.#cuts.healHeldCuts(action.links ?? []);
+    return hasChanged;
+  }
+}

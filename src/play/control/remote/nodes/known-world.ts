@@ -1,0 +1,80 @@
+import { isLinkAction } from '../../../../core/driver/fault-layer.ts';
+import type { NodeId } from '../../../../core/raft/types.ts';
+import { type Action, isProcessAction } from '../../../../core/timeline/run/action.ts';
+import type { ActionEvent, TimelineEvent } from '../../../../core/timeline/events/event.ts';
+import type { RunConfig } from '../../../../core/timeline/run/run.ts';
+import { validateAction } from '../../../../core/timeline/input/validate-action.ts';
+import {
+  changeWorld,
+  initialWorld,
+  regainsContact,
+  withoutMachine,
+  type World,
+} from '../../../../core/timeline/run/world.ts';
+import { InitialState } from './initial-state.ts';
+import type { NodeConnection } from '../node-connection.ts';
+import type { RemoteNodesOptions } from './options.ts';
+
+/** The processes and links of a real cluster, as far as the page knows them. */
+export class KnownWorld {
+  /** When the page attached, microseconds since 1970. */
+  readonly startedUs: number;
+  #world: World | undefined;
+  readonly #initialState = new InitialState();
+  readonly #options: RemoteNodesOptions;
+
+  constructor(options: RemoteNodesOptions) {
+    this.#options = options;
+    this.startedUs = options.nowUs();
+  }
+
+  /** Undefined until a node is connected. */
+  get world(): World | undefined {
+    return this.#world;
+  }
+
+  /** Only the first call counts. */
+  start(config: RunConfig): void {
+    this.#world ??= initialWorld(config);
+  }
+
+  /** The present moment of the timeline. */
+  nowUs(): number {
+    return this.#options.nowUs() - this.startedUs;
+  }
+
+  /** Applies an action of the world to the timeline, unless it would change nothing. */
+  record(action: Action, atUs: number = this.nowUs()): void {
+    if (this.#world === undefined || !validateAction(this.#world, action).possible) return;
+    const event = this.toEvent(action);
+    this.#world = changeWorld(this.#world, action, atUs);
+    this.#options.onEvents('cluster', [{ atUs, actor: 'cluster', event }]);
+  }
+
+  /** Applies an action whose event a node has sent. Returns false if the action is ruled out. */
+  applyReported(action: Action): boolean {
+    if (this.#world === undefined) return false;
+    // This page has recorded its own commands already.
+    if (isProcessAction(action) && !validateAction(this.#world, action).possible) return false;
+    this.#world = changeWorld(this.#world, action, this.nowUs());
+    return true;
+  }
+
+  addEvents(stream: string, events: readonly TimelineEvent[]): void {
+    this.#initialState.noteReport(stream, this.#world?.nodes ?? []);
+    this.#options.onEvents(stream, events);
+  }
+
+  remove(node: NodeId): void {
+    if (this.#world?.machines[node] === undefined) return;
+    this.#world = withoutMachine(this.#world, node);
+    this.#options.onEvents('cluster', [{ atUs: this.nowUs(), actor: node, event: { type: 'node-left' } }]);
+  }
+
+  /** Call it before the action changes the world. */
+  toEvent(action: Action, reporter?: NodeConnection): ActionEvent {
+    if (regainsContact(action, this.#world)) return { type: 'action', action, isContact: true };
+    const isInitial = this.#initialState.includes(action) || (reporter?.hasReported === false && isLinkAction(action));
+    return { type: 'action', action, ...(isInitial && { isInitial }) };
+  }
+}

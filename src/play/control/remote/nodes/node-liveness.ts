@@ -1,0 +1,141 @@
+import type { NodeId } from '../../../../core/raft/types.ts';
+import { LifeSigns } from './life-signs.ts';
+import type { NodeConnection, Frame } from '../node-connection.ts';
+import type { KnownWorld } from './known-world.ts';
+import type { LinkCuts } from './link-cuts.ts';
+import type { NodeConnections } from './node-connections.ts';
+import type { PageContact } from './page-contact.ts';
+import type { RemoteNodesOptions } from './options.ts';
+
+/** How long a node may be disconnected before it is shown as crashed, milliseconds. */
+export const DISCONNECT_GRACE_MS = 400;
+/** So much longer if its parent process can still tell whether it has ended. */
+const PARENT_WAIT_US = 4_000_000;
+
+/** Decides whether a process is up, paused, down or unreachable, from its connection, its parent and its peers. */
+export class NodeLiveness {
+  /** The last status of each node, as its parent process reported it. */
+  readonly #processes = new Map<NodeId, Frame<'processes'>['processes'][number]['status']>();
+  /** When the page first heard that status. */
+  readonly #statusSinceUs = new Map<NodeId, number>();
+  readonly #lastEventUs = new Map<NodeId, number>();
+  readonly #lifeSigns = new LifeSigns();
+  readonly #options: RemoteNodesOptions;
+  readonly #known: KnownWorld;
+  readonly #connections: NodeConnections;
+  readonly #contact: PageContact;
+  readonly #cuts: LinkCuts;
+
+  constructor(
+    options: RemoteNodesOptions,
+    known: KnownWorld,
+    connections: NodeConnections,
+    contact: PageContact,
+    cuts: LinkCuts,
+  ) {
+    this.#options = options;
+    this.#known = known;
+    this.#connections = connections;
+    this.#contact = contact;
+    this.#cuts = cuts;
+  }
+
+  /** True if no node runs, and a parent process says so. */
+  get isKnownIdle(): boolean {
+    const nodes = [...this.#connections.byNode.keys()];
+    return (
+      nodes.every((id) => this.#known.world?.machines[id]?.status !== 'up') &&
+      nodes.some((id) => this.#processes.get(id) !== 'up' && this.#options.hasParent?.(id) === true)
+    );
+  }
+
+  /** In a hosted cluster, a node ends with its parent. Elsewhere, other nodes pass on what the parent says. */
+  mayRun(node: NodeId): boolean {
+    const { hosted, hasParent } = this.#options;
+    const isDown = this.#processes.get(node) === 'down';
+    return hosted === undefined
+      ? !isDown || this.#connections.findConnected() === undefined
+      : !isDown && hasParent?.(node) === true;
+  }
+
+  isKnownPaused(node: NodeId): boolean {
+    return this.#known.world?.machines[node]?.status === 'paused' && this.mayRun(node);
+  }
+
+  updateProcesses(processes: Frame<'processes'>['processes']): void {
+    this.#contact.noteAnswer();
+    for (const { node, status } of processes) {
+      const known = this.#known.world?.machines[node]?.status;
+      if (this.#processes.get(node) !== status) this.#statusSinceUs.set(node, this.#known.nowUs());
+      this.#processes.set(node, status);
+      // It counts as up when it is connected.
+      if (status === 'up') this.#connections.get(node)?.retryNow();
+      if (status === 'up') this.#cuts.sendHeldCuts(node);
+      // A node that was only unreachable is now known to be down.
+      if (known === undefined || (known === status && status !== 'down')) continue;
+      // The page had lost its machine.
+      if (known === 'down' && status === 'paused') this.#known.record({ type: 'revive', node });
+      if (status === 'down') this.#known.record({ type: 'kill', node });
+      else if (status === 'paused') this.#known.record({ type: 'pause', node });
+      else if (known === 'paused') this.#known.record({ type: 'resume', node });
+    }
+  }
+
+  noteEvent(node: NodeId, atUs: number): void {
+    this.#lastEventUs.set(node, atUs);
+  }
+
+  noteLifeSign(node: NodeId, atUs: number): void {
+    const machine = this.#known.world?.machines[node];
+    if (machine?.status !== 'down' || machine.failure !== undefined) return this.#lifeSigns.forget(node);
+    // A page that wakes can hear of a node's end before it has read the events from before that.
+    const isRefuted =
+      this.#processes.get(node) === 'down' &&
+      (this.#options.hasParent?.(node) === true || atUs <= (this.#statusSinceUs.get(node) ?? 0));
+    if (isRefuted || !this.#lifeSigns.add(node, atUs)) return;
+    const reason = `${node} runs again, but this page cannot reach it.`;
+    this.#known.record({ type: 'crash', node, reason, isUnreachable: true });
+  }
+
+  /** `reason` is a clause. */
+  handleLoss(node: NodeId, connection: NodeConnection, reason: string): void {
+    this.#recordGap(node);
+    // The supervisor may report the reason soon, and the page may reconnect at once.
+    const judge = (sinceUs = this.#known.nowUs()): void => {
+      if (
+        this.#connections.isClosed ||
+        this.#connections.isConnected(node) ||
+        this.#known.world?.machines[node]?.status === 'down'
+      ) {
+        return;
+      }
+      // If this connection is lost too, that is judged anew.
+      if (connection.isAttached) return;
+      if (this.isKnownPaused(node) && this.#options.hosted !== undefined) {
+        return void setTimeout(() => judge(), DISCONNECT_GRACE_MS);
+      }
+      if (this.#known.nowUs() - sinceUs < PARENT_WAIT_US && this.#options.hasParent?.(node) === true) {
+        setTimeout(() => judge(sinceUs), DISCONNECT_GRACE_MS);
+      } else {
+        this.#known.record({
+          type: 'crash',
+          node,
+          reason: `${node} cannot be reached by this page: ${reason}.`,
+          isUnreachable: true,
+        });
+      }
+    };
+    setTimeout(() => judge(), DISCONNECT_GRACE_MS);
+  }
+
+  /** A connection that has not survived the page's sleep leaves a gap in the events, even if the page reconnects at once. */
+  #recordGap(node: NodeId): void {
+    const { absentSinceUs } = this.#contact;
+    if (absentSinceUs === undefined) return;
+    const lastUs = this.#lastEventUs.get(node);
+    if (lastUs === undefined || this.#known.world?.machines[node]?.status !== 'up') return;
+    const reason = `This page was asleep or busy, and lost its connection to ${node}.`;
+    const sinceUs = Math.max(absentSinceUs, lastUs + 1);
+    this.#known.record({ type: 'crash', node, reason, isUnreachable: true }, sinceUs);
+  }
+}

@@ -1,0 +1,34 @@
+import type { NodeId } from '../../../../core/raft/types.ts';
+import type { TimelineEvent } from '../../../../core/timeline/events/event.ts';
+import type { RunConfig } from '../../../../core/timeline/run/run.ts';
+import type { UnsupportedCommands } from '../../../../adapter/protocol/attach-protocol.ts';
+import type { Frame } from '../node-connection.ts';
+import type { OpenSocket } from '../../../../adapter/protocol/page-socket.ts';
+import type { TokenSource } from '../../../../adapter/protocol/token-source.ts';
+
+export interface RemoteNodesOptions {
+  /** `ws://host:port` of any node. */
+  readonly address: string;
+  readonly token: TokenSource;
+  /** Set for a hosted cluster. Its addresses then come from `RemoteNodes.setPlaces`, and `address` is not dialled. */
+  readonly hosted?: ClusterIntroduction | undefined;
+  /** Returns true while the page is connected to the parent process of that node. */
+  readonly hasParent?: (node: NodeId) => boolean;
+  readonly openSocket: OpenSocket;
+  /** The page's clock, microseconds since 1970. */
+  readonly nowUs: () => number;
+  /** Events of one node, or of `cluster`. Times are the page's, since `RemoteNodes.startedUs`. */
+  readonly onEvents: (stream: string, events: readonly TimelineEvent[]) => void;
+  readonly onReply: (from: NodeId, reply: Frame<'reply'>) => void;
+  readonly onNodesChanged: () => void;
+  readonly onProblem: (message: string) => void;
+  /** More nodes of another cluster answer than of this one, such as at that address. It is called again at each attempt. */
+  readonly onReplaced?: ((address: string) => void) | undefined;
+}
+
+/** The first node's report about its cluster. */
+export interface ClusterIntroduction {
+  readonly cluster: string;
+  readonly config: RunConfig;
+  readonly unsupported: UnsupportedCommands;
+}

@@ -1,0 +1,94 @@
+import type { NodeId } from '../../../../core/raft/types.ts';
+import type { World } from '../../../../core/timeline/run/world.ts';
+import type { NodeConnection } from '../node-connection.ts';
+import { AwayWatch, SILENCE_LIMIT_MS } from '../../../../adapter/protocol/away-watch.ts';
+import type { KnownWorld } from './known-world.ts';
+import type { NodeConnections } from './node-connections.ts';
+import type { RemoteNodesOptions } from './options.ts';
+
+/** A page that wakes renews its connections within this time. */
+const AFTER_WAKE_US = 3_000_000;
+/** An attempt from before the network returned can hang until the silence limit. A backoff and two handshakes follow. */
+const RECONNECT_US = (SILENCE_LIMIT_MS + 3_000) * 1_000;
+/** A node answers a ping each second. Without any news for this long, the picture is not live, milliseconds. */
+export const STALE_MS = 2_500;
+/** A page that keeps pace has given up a silent node by this time. A slow page has not, so it must not vouch for that node. */
+const UNHEARD_MS = SILENCE_LIMIT_MS + 1_000;
+
+/** Tracks when the page itself was out of touch with the cluster: it slept, stalled or lost all nodes. */
+export class PageContact {
+  readonly watch = new AwayWatch();
+  /** When the picture was last known to be current, on the clock of the watch. */
+  #currentMs = this.watch.check();
+  /** The same for each node. */
+  readonly #heardMs = new Map<NodeId, number>();
+  /** When the page itself last slept or stalled. */
+  #absence: { readonly fromUs: number; readonly untilUs: number } | undefined;
+  /** When the page last got an answer after it had lost all nodes, microseconds since 1970. */
+  #regainedUs = -Infinity;
+  readonly #options: RemoteNodesOptions;
+  readonly #known: KnownWorld;
+  readonly #connections: NodeConnections;
+
+  constructor(options: RemoteNodesOptions, known: KnownWorld, connections: NodeConnections) {
+    this.#options = options;
+    this.#known = known;
+    this.#connections = connections;
+    this.watch.subscribe((countedMs) => this.#handleWake(countedMs));
+  }
+
+  /** True while the page renews its connections after a sleep or a stall. */
+  get isWaking(): boolean {
+    return this.#absence !== undefined && this.#known.nowUs() - this.#absence.untilUs <= AFTER_WAKE_US;
+  }
+
+  /** When the absence began from which the page is waking. Undefined if it is not waking. */
+  get absentSinceUs(): number | undefined {
+    return this.isWaking ? this.#absence?.fromUs : undefined;
+  }
+
+  /** True after a sleep or a loss of all nodes, until the page has had the time to try each node again. */
+  get isReconnecting(): boolean {
+    return this.isWaking || (this.#options.nowUs() - this.#regainedUs < RECONNECT_US && !this.#hasLostAll());
+  }
+
+  noteCurrent(node?: NodeId): void {
+    this.#currentMs = this.watch.check();
+    if (node !== undefined) this.#heardMs.set(node, this.#currentMs);
+  }
+
+  /** The nodes that are shown as running, although the page has not heard them for too long. */
+  listUnheard(shown: World | undefined): readonly NodeId[] {
+    const nowMs = this.watch.check();
+    for (const node of this.#heardMs.keys()) {
+      // A pause or a crash explains the silence.
+      if (shown?.machines[node]?.status !== 'up') this.#heardMs.delete(node);
+    }
+    return [...this.#heardMs].flatMap(([node, heardMs]) => (nowMs - heardMs > UNHEARD_MS ? node : []));
+  }
+
+  /** How long ago the page last had news of the cluster or of an unheard node, sleep included. Undefined while the picture is live. */
+  measurePictureAgeUs(shown: World | undefined): number | undefined {
+    const heardMs = this.listUnheard(shown).flatMap((node) => this.#heardMs.get(node) ?? []);
+    const ageMs = this.watch.check() - Math.min(this.#currentMs, ...heardMs);
+    return ageMs > STALE_MS ? Math.round(ageMs * 1_000) : undefined;
+  }
+
+  noteAnswer(returned?: NodeConnection): void {
+    if (this.#hasLostAll(returned)) this.#regainedUs = this.#options.nowUs();
+  }
+
+  /** Returns true if the page has lost its last node, and no answer has been noted since. `returned` has just answered. */
+  #hasLostAll(returned?: NodeConnection): boolean {
+    const all = [...this.#connections.byNode.values()];
+    return (
+      all.every((one) => one === returned || !one.isAttached) &&
+      all.some(({ lostUs }) => lostUs !== Infinity && lostUs > this.#regainedUs)
+    );
+  }
+
+  #handleWake(countedMs: number): void {
+    const untilUs = this.#known.nowUs();
+    this.#absence = { fromUs: Math.max(0, untilUs - Math.round(countedMs * 1_000)), untilUs };
+  }
+}

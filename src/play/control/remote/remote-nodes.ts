@@ -1,0 +1,379 @@
+import { fromJsonMessage } from '../../../core/driver/link-message.ts';
+import type { NodeEnvelope } from '../../../core/driver/node-event-loop.ts';
+import type { NodeId } from '../../../core/raft/types.ts';
+import type { Action, DirectedLink } from '../../../core/timeline/run/action.ts';
+import type { TimelineEvent } from '../../../core/timeline/events/event.ts';
+import { nodeIds, type World } from '../../../core/timeline/run/world.ts';
+import { ClusterError, type RealNode, TokenError } from '../cluster-control.ts';
+import type { NodeAddress, PageFrame } from '../../../adapter/protocol/attach-protocol.ts';
+import { MemberEventRelay } from '../../../adapter/protocol/event-feed.ts';
+import { type ContentFrame, NodeConnection, type Frame } from './node-connection.ts';
+import type { TabRequest, TabResult } from '../../../adapter/protocol/tab-requests.ts';
+import { ClusterIdentity } from './nodes/cluster-identity.ts';
+import { EventIntake } from './nodes/event-intake.ts';
+import { KnownWorld } from './nodes/known-world.ts';
+import { LinkCuts } from './nodes/link-cuts.ts';
+import { NodeCommands } from './nodes/node-commands.ts';
+import { NodeConnections } from './nodes/node-connections.ts';
+import { NodeLiveness } from './nodes/node-liveness.ts';
+import { OtherTabs } from './nodes/other-tabs.ts';
+import { OwnTab } from './nodes/own-tab.ts';
+import { PageContact } from './nodes/page-contact.ts';
+import type { RemoteNodesOptions, ClusterIntroduction } from './nodes/options.ts';
+
+export type { ClusterIntroduction };
+
+/** The nodes of a real cluster, as a page reaches them. It dials their addresses, and routes their frames to the parts in `nodes/`. */
+export class RemoteNodes {
+  /** Rejects with a ClusterError if no node accepts this page. */
+  readonly introduction: Promise<ClusterIntroduction>;
+  /** Receives the messages to the node in this page. */
+  onMemberMessage: (envelope: NodeEnvelope) => void = () => undefined;
+  /** Called when another page needs a state report of the node in this page. */
+  onStateReportRequest: () => void = () => undefined;
+  /** Answers the requests of other pages and of commands for the node in this page. */
+  onTabRequest: (request: TabRequest) => Promise<TabResult> = () => Promise.resolve({ type: 'done' });
+  readonly #options: RemoteNodesOptions;
+  readonly #known: KnownWorld;
+  readonly #connections: NodeConnections;
+  readonly #commands: NodeCommands;
+  readonly #contact: PageContact;
+  readonly #liveness: NodeLiveness;
+  readonly #cuts: LinkCuts;
+  readonly #ownTab: OwnTab;
+  readonly #otherTabs: OtherTabs;
+  readonly #identity: ClusterIdentity;
+  readonly #intake: EventIntake;
+  readonly #eventRelay: MemberEventRelay;
+  readonly #firstConnection: NodeConnection | undefined;
+  readonly #facts = new Map<NodeId, readonly string[]>();
+  /** Removed members that have ended for good. */
+  readonly #removed = new Set<NodeId>();
+  readonly #startedElsewhere = new Set<NodeId>();
+  #resolveIntroduction: (introduction: ClusterIntroduction) => void = () => undefined;
+  #rejectIntroduction: (error: Error) => void = () => undefined;
+  /** Whether a node has proved that it knows the token. */
+  #hasProof = false;
+
+  constructor(options: RemoteNodesOptions) {
+    this.#options = options;
+    const known = new KnownWorld(options);
+    const connections = new NodeConnections();
+    this.#known = known;
+    this.#connections = connections;
+    this.#identity = new ClusterIdentity(options, known, connections);
+    this.#contact = new PageContact(options, known, connections);
+    this.#commands = new NodeCommands(options, known, connections, this.#contact);
+    this.#cuts = new LinkCuts(options, known, connections, this.#commands);
+    this.#liveness = new NodeLiveness(options, known, connections, this.#contact, this.#cuts);
+    this.#ownTab = new OwnTab(options, connections);
+    this.#otherTabs = new OtherTabs(known, connections, this.#commands, this.#cuts, this.#ownTab);
+    this.#intake = new EventIntake(options, known, this.#liveness, this.#otherTabs, this.#cuts);
+    this.introduction = new Promise((resolve, reject) => {
+      this.#resolveIntroduction = resolve;
+      this.#rejectIntroduction = reject;
+    });
+    this.#eventRelay = new MemberEventRelay({
+      connectedNodes: () => this.#connections.listConnected(),
+      clockAheadUs: (node) => this.#connections.get(node)?.clock.aheadUs ?? 0,
+      send: (node, frame) => this.#connections.send(node, frame),
+      requestStateReport: () => this.onStateReportRequest(),
+    });
+    const { hosted } = options;
+    this.#firstConnection = hosted === undefined ? this.#connect([options.address], undefined) : undefined;
+    if (hosted === undefined) return;
+    known.start(hosted.config);
+    this.#resolveIntroduction(hosted);
+  }
+
+  get startedUs(): number {
+    return this.#known.startedUs;
+  }
+
+  get world(): World | undefined {
+    return this.#known.world;
+  }
+
+  get clusterId(): string | undefined {
+    return this.#identity.clusterId;
+  }
+
+  get isWaking(): boolean {
+    return this.#contact.isWaking;
+  }
+
+  get isReconnecting(): boolean {
+    return this.#contact.isReconnecting;
+  }
+
+  status(): readonly RealNode[] {
+    const nodes = this.world?.nodes ?? [];
+    return nodes.map((id) => {
+      const connection = this.#connections.get(id);
+      return {
+        id,
+        address: connection?.address,
+        facts: this.#facts.get(id),
+        isRemoved: this.#removed.has(id),
+        isStartedElsewhere: this.#startedElsewhere.has(id),
+        isConnected: connection?.isReady ?? (id === this.#ownTab.member || this.#otherTabs.isActive(id)),
+        roundTripUs: connection?.clock.roundTripUs,
+        peerRoundTripsMs: connection?.peerRoundTripsMs,
+        clockAheadUs: connection?.clock.aheadUs,
+        clockDoubtUs: connection?.clock.doubtUs,
+        dropped: connection?.dropped ?? 0,
+      };
+    });
+  }
+
+  measurePictureAgeUs(shown: World | undefined): number | undefined {
+    // While no node runs, a parent that says so is all the news there is.
+    if (this.#liveness.isKnownIdle) this.#contact.noteCurrent();
+    return this.#contact.measurePictureAgeUs(shown);
+  }
+
+  listUnheard(shown: World | undefined): readonly NodeId[] {
+    return this.#contact.listUnheard(shown);
+  }
+
+  isConnected(node: NodeId): boolean {
+    return this.#connections.isConnected(node);
+  }
+
+  /** Returns true for a node that runs in a tab, this one or another. */
+  isInTab(node: NodeId): boolean {
+    return node === this.#ownTab.member || this.#otherTabs.includes(node);
+  }
+
+  setDeparted(nodes: readonly NodeId[]): void {
+    this.#otherTabs.setDeparted(nodes);
+  }
+
+  /** Connects to the nodes of a hosted cluster's machines, and drops those that are no longer among them. */
+  setPlaces(places: readonly { readonly id: NodeId; readonly address: string }[]): void {
+    for (const [id, connection] of this.#connections.byNode) {
+      const address = places.find((place) => place.id === id)?.address;
+      if (connection.address === `ws://${address}`) continue;
+      this.#connections.remove(id);
+      this.#commands.endAllOf(id);
+      // Its machine has started it at another address.
+      this.#known.record({ type: 'kill', node: id });
+    }
+    this.#addAddresses(places.map(({ id, address }) => ({ id, addresses: [address] })));
+    this.#otherTabs.removeFormerTabs();
+  }
+
+  updateProcesses(processes: Frame<'processes'>['processes']): void {
+    this.#liveness.updateProcesses(processes);
+  }
+
+  listCutsFrom(node: NodeId): readonly DirectedLink[] {
+    return this.#cuts.listCutsFrom(node);
+  }
+
+  changePausedLinks(node: NodeId, type: 'cut' | 'heal', links: readonly DirectedLink[]): void {
+    this.#cuts.changePausedLinks(node, type, links);
+  }
+
+  sendHeldCuts(node: NodeId): void {
+    this.#cuts.sendHeldCuts(node);
+  }
+
+  findConnected(excluded?: NodeId): NodeId | undefined {
+    return this.#connections.findConnected(excluded);
+  }
+
+  send(node: NodeId, frame: PageFrame): boolean {
+    return this.#connections.send(node, frame);
+  }
+
+  execute(node: NodeId, action: Action): Promise<void> {
+    return this.#commands.execute(node, action);
+  }
+
+  waitForConnections(nodes?: readonly NodeId[]): Promise<void> {
+    return this.#commands.waitForConnections(nodes);
+  }
+
+  recordAction(action: Action, atUs?: number): void {
+    this.#known.record(action, atUs);
+  }
+
+  /** Announces the node in this page. Rejects with a NameTakenError if another node has its name. */
+  async join(node: NodeId, key?: string): Promise<void> {
+    try {
+      await this.#ownTab.join(node, key);
+    } catch (error) {
+      this.#otherTabs.removeFormerTabs();
+      throw error;
+    }
+    this.#otherTabs.takeOver(node);
+  }
+
+  /** Announces that this page runs no node any more. */
+  part(): void {
+    this.#ownTab.part();
+    this.#otherTabs.removeFormerTabs();
+  }
+
+  sendFromMember(envelope: NodeEnvelope): void {
+    this.#ownTab.sendFromMember(envelope);
+  }
+
+  /** Tells the other pages of an action on the node in this page, or on its links. */
+  announce(action: Action): void {
+    this.#eventRelay.add([{ atUs: this.#options.nowUs(), actor: 'cluster', event: { type: 'action', action } }]);
+  }
+
+  /** Takes events of the node in this page. Their times are those of its worker. */
+  addMemberEvents(node: NodeId, reported: readonly TimelineEvent[]): void {
+    this.#eventRelay.add(this.#intake.addFromWorker(node, reported));
+  }
+
+  close(): void {
+    this.#eventRelay.close();
+    this.#connections.close();
+    this.#firstConnection?.close();
+    this.#commands.close();
+  }
+
+  #connect(addresses: readonly [string, ...string[]], expected: NodeId | undefined): NodeConnection {
+    const { token, openSocket, nowUs } = this.#options;
+    const report = (reason: string): void =>
+      this.#options.onProblem(`${expected ?? connection.node ?? connection.address}: ${reason}`);
+    const connection: NodeConnection = new NodeConnection({
+      addresses,
+      token,
+      expected,
+      requiresProof: () => this.#hasProof,
+      openSocket,
+      nowUs,
+      watch: this.#contact.watch,
+      isWorthDialling: () => this.#liveness.mayRun(connection.node ?? expected ?? ''),
+      onCurrent: () => this.#contact.noteCurrent(connection.node),
+      onBadFrame: report,
+      onFrame: (frame) => {
+        if (!this.#connections.isClosed) this.#handleFrame(connection, expected, frame);
+      },
+      onLost: (reason) => this.#handleLoss(connection, expected, reason),
+      onRejected: (reason, needsToken) => {
+        if (this.world === undefined) this.#rejectIntroduction(new (needsToken ? TokenError : ClusterError)(reason));
+        // Its host has started over, which the parent process tells.
+        else if (needsToken && this.#options.hosted !== undefined) {
+          this.#handleLoss(connection, expected, 'another cluster runs there');
+        } else {
+          report(reason);
+          this.#handleLoss(connection, expected, 'it refuses this page');
+        }
+      },
+      isPaused: () => this.#liveness.isKnownPaused(connection.node ?? expected ?? ''),
+    });
+    return connection;
+  }
+
+  #handleLoss(connection: NodeConnection, expected: NodeId | undefined, reason: string): void {
+    const node = connection.node ?? expected;
+    if (this.world === undefined) {
+      connection.close();
+      const message = `No node of a cluster can be reached at ${connection.address}: ${reason}.`;
+      return this.#rejectIntroduction(new ClusterError(message));
+    }
+    if (node === undefined) return;
+    this.#commands.endAllOf(node);
+    this.#otherTabs.doubtTabsBehind(node);
+    this.#liveness.handleLoss(node, connection, reason);
+  }
+
+  #handleFrame(connection: NodeConnection, expected: NodeId | undefined, frame: ContentFrame): void {
+    const { node } = connection;
+    switch (frame.type) {
+      case 'welcome':
+        return this.#handleWelcome(connection, expected, frame);
+      case 'events':
+        if (frame.clusterId !== undefined && !this.#identity.admit(connection, frame.clusterId)) return;
+        if (node !== undefined) this.#intake.add(node, frame.events, connection);
+        return;
+      case 'nodes':
+        return this.#options.hosted === undefined ? this.#addAddresses(frame.nodes) : undefined;
+      case 'processes':
+        // The parents of a hosted cluster know it sooner than their nodes.
+        return this.#options.hosted === undefined ? this.updateProcesses(frame.processes) : undefined;
+      case 'tab-request':
+        return void this.onTabRequest(frame.request).then((result) =>
+          connection.send({ type: 'tab-reply', id: frame.id, result }),
+        );
+      case 'reply':
+        if (node !== undefined) this.#options.onReply(node, frame);
+        return;
+      case 'peer-message': {
+        const { messageId, from, disk } = frame;
+        const message = fromJsonMessage(frame.message);
+        if (message === undefined || this.#ownTab.member === undefined) return;
+        return this.onMemberMessage({ messageId, from, disk, to: this.#ownTab.member, message });
+      }
+      case 'report-state':
+        return this.onStateReportRequest();
+      case 'joined':
+        this.#identity.clusterId ??= frame.clusterId;
+        return this.#ownTab.handleAcceptance(connection, frame);
+      case 'join-refused':
+        return this.#ownTab.handleRefusal(connection, frame);
+      case 'command-done':
+        return this.#commands.end(frame.id, undefined);
+      case 'command-refused':
+        return this.#commands.end(frame.id, new ClusterError(frame.reason));
+    }
+  }
+
+  #handleWelcome(connection: NodeConnection, expected: NodeId | undefined, frame: Frame<'welcome'>): void {
+    const { node, cluster, unsupported, nodes } = frame;
+    if (!this.#identity.admitWelcome(connection, expected, frame)) return;
+    this.#contact.noteAnswer(connection);
+    this.#hasProof ||= frame.proof !== undefined;
+    this.#otherTabs.hasTabs = frame.hasTabs ?? unsupported.others?.['join'] === undefined;
+    this.#connections.set(node, connection);
+    const config = { ...frame.config, nodes: countInitialNodes(nodes.filter(({ isRemoved }) => isRemoved !== true)) };
+    this.#known.start(config);
+    if (this.#options.hosted === undefined) this.#addAddresses(nodes);
+    if (this.world?.machines[node]?.status === 'down') this.#known.record({ type: 'revive', node });
+    this.#resolveIntroduction({ cluster, config, unsupported });
+    this.#cuts.restore(node, connection);
+    this.#ownTab.sendJoin(connection);
+  }
+
+  #addAddresses(nodes: readonly NodeAddress[]): void {
+    const scheme = this.#options.address.startsWith('wss:') ? 'wss' : 'ws';
+    for (const { id, addresses, facts, isRemoved, isStartedElsewhere } of nodes) {
+      if (facts !== undefined) this.#facts.set(id, facts);
+      if (isStartedElsewhere === true) this.#startedElsewhere.add(id);
+      else this.#startedElsewhere.delete(id);
+      if (isRemoved === true) {
+        this.#endRemoved(id);
+        continue;
+      }
+      this.#otherTabs.addNodes([id]);
+      const [url, ...others] = addresses.map((address) => `${scheme}://${address}`);
+      if (url === undefined) continue;
+      // A new member can have the name of a removed one.
+      const connection = this.#removed.delete(id) ? undefined : this.#connections.get(id);
+      if (connection === undefined) this.#connections.set(id, this.#connect([url, ...others], id));
+      else if (others.length > 0) connection.addAddresses([url, ...others]);
+    }
+    this.#options.onNodesChanged();
+  }
+
+  /** Stops reconnecting to a removed member. It stays on the ring if this page has seen it run. */
+  #endRemoved(node: NodeId): void {
+    if (!this.#connections.has(node)) return;
+    this.#removed.add(node);
+    this.#connections.get(node)?.close();
+    this.#known.record({ type: 'kill', node });
+  }
+}
+
+/** How many nodes have the names n1, n2, ... without a gap. A timeline starts with these. */
+function countInitialNodes(nodes: readonly NodeAddress[]): number {
+  const ids = new Set(nodes.map(({ id }) => id));
+  const gap = nodeIds(ids.size).findIndex((id) => !ids.has(id));
+  return gap === -1 ? ids.size : gap;
+}

@@ -1,0 +1,181 @@
+import type { Breakpoint } from '../../../core/timeline/analysis/breakpoint.ts';
+import type { TimelineEvent } from '../../../core/timeline/events/event.ts';
+import type { World } from '../../../core/timeline/run/world.ts';
+import type { Timeline } from '../../../core/timeline/timeline.ts';
+import { ClusterError, requireSpeed } from '../cluster-control.ts';
+import { Playhead } from '../run/run-session.ts';
+import type { EventMerge } from './event-merge.ts';
+
+/** How far the screen is behind the cluster, so that the events of all nodes have arrived, microseconds. */
+const DELAY_US = 100_000;
+/** How often to check for new events, milliseconds. */
+const POLL_MS = 5;
+/** How often a step checks for an event: for a second, or longer if the page is so busy that events wait. */
+const MAX_STEP_POLLS = 200;
+
+export interface RemoteViewOptions {
+  readonly timeline: Timeline;
+  readonly merge: EventMerge;
+  /** Microseconds since the page attached. */
+  readonly nowUs: () => number;
+  readonly onShown: (events: readonly TimelineEvent[]) => void;
+  /** Returns an error message once the cluster is closed. */
+  readonly onBreak: (breakpoint: Breakpoint) => void;
+  readonly onClosed: () => string | undefined;
+}
+
+/**
+ * The view of a real cluster. The cluster itself cannot be paused, so pause, speed and steps control only the view. Events wait in
+ * the {@link EventMerge} until the view reaches their time.
+ */
+export class RemoteView {
+  readonly merge: EventMerge;
+  playing = true;
+  speed = 1;
+  /** The view pauses at these events. */
+  breakpoints: readonly Breakpoint[] = [];
+  readonly #options: RemoteViewOptions;
+  readonly #playhead: Playhead;
+  #shownUs = 0;
+  #lastFrameUs: number;
+
+  constructor(options: RemoteViewOptions) {
+    this.#options = options;
+    this.merge = options.merge;
+    this.#playhead = new Playhead(options.timeline);
+    this.#lastFrameUs = options.nowUs();
+  }
+
+  /** Undefined while the view is paused or slowed, because then it does not claim to show the present. */
+  get liveWorld(): World | undefined {
+    return this.playing && this.speed >= 1 ? this.#options.timeline.view.world : undefined;
+  }
+
+  /** The time that is shown, microseconds since the page attached. */
+  get shownUs(): number {
+    return this.#shownUs;
+  }
+
+  /** How far the view is behind the present, microseconds. */
+  get behindUs(): number {
+    return Math.max(0, this.#options.nowUs() - this.#shownUs);
+  }
+
+  /** Advances the view by the time since the last call, at its speed. */
+  frame(): void {
+    const nowUs = this.#options.nowUs();
+    const elapsedUs = nowUs - this.#lastFrameUs;
+    this.#lastFrameUs = nowUs;
+    if (!this.playing) return;
+    const liveUs = nowUs - DELAY_US;
+    // At real speed, the view jumps to the present.
+    const targetUs = this.speed === 1 ? liveUs : this.#shownUs + Math.round(elapsedUs * this.speed);
+    this.#showToBreak(Math.min(liveUs, targetUs));
+  }
+
+  /** Shows all events that have arrived, even those of a clock that is ahead. */
+  catchUp(): void {
+    const { nowUs, timeline } = this.#options;
+    this.#playhead.take(this.merge.take(Infinity));
+    this.#showAll(Math.max(nowUs(), timeline.view.atUs));
+  }
+
+  setSpeed(timesRealTime: number): void {
+    requireSpeed(timesRealTime);
+    this.speed = timesRealTime;
+  }
+
+  /** Pauses and shows the next step. Returns its events, or none if nothing happens in time. */
+  async step(): Promise<readonly TimelineEvent[]> {
+    const { nowUs, onShown } = this.#options;
+    this.playing = false;
+    let polls = 0;
+    while (!this.#playhead.isBehind) {
+      const nextUs = this.merge.nextUs();
+      if (nextUs >= nowUs() - DELAY_US) {
+        if (polls === MAX_STEP_POLLS) return [];
+        polls += 1;
+        await this.#wait(POLL_MS);
+        continue;
+      }
+      this.#playhead.take(this.merge.take(nextUs + 1));
+      this.#shownUs = Math.max(this.#shownUs, nextUs);
+    }
+    const events = this.#playhead.showStep();
+    if (events.length > 0) onShown(events);
+    return events;
+  }
+
+  /** Resolves when that time is shown, which takes real time. */
+  async advanceTo(untilUs: number): Promise<void> {
+    for (;;) {
+      const remainingUs = untilUs + DELAY_US - this.#options.nowUs();
+      if (remainingUs <= 0) break;
+      await this.#wait(Math.min(POLL_MS * 10, remainingUs / 1_000 + 1));
+    }
+    this.#showToBreak(untilUs);
+  }
+
+  async #wait(milliseconds: number): Promise<void> {
+    await new Promise((resolve) => setTimeout(resolve, milliseconds));
+    const error = this.#options.onClosed();
+    if (error !== undefined) throw new ClusterError(error);
+  }
+
+  /** Shows the events until then, or until a breakpoint, at which it pauses the view. */
+  #showToBreak(untilUs: number): void {
+    this.#playhead.take(this.merge.take(untilUs));
+    const { events, breakpoint } = this.#playhead.showToBreak(this.breakpoints);
+    const shownUs = breakpoint === undefined ? untilUs : (events.at(-1)?.atUs ?? 0);
+    this.#shownUs = Math.max(this.#shownUs, shownUs);
+    if (events.length > 0) this.#options.onShown(events);
+    if (breakpoint === undefined) return;
+    this.playing = false;
+    this.#options.onBreak(breakpoint);
+  }
+
+  #showAll(untilUs: number): void {
+    this.#shownUs = Math.max(this.#shownUs, untilUs);
+    const events = this.#playhead.showAll();
+    if (events.length > 0) this.#options.onShown(events);
+  }
+}
+
+/** Rates are averages over this time, in buckets of a tenth of a second, microseconds. */
+const RATE_WINDOW_US = 2_000_000;
+const BUCKET_US = 100_000;
+
+/** Committed entries and sent messages per second. */
+export interface Rates {
+  readonly committed: number;
+  readonly messages: number;
+}
+
+export class RateMeter {
+  #buckets: { readonly startUs: number; committed: number; messages: number }[] = [];
+
+  /** Counts shown events. An entry counts when a leader commits it. */
+  add(events: readonly TimelineEvent[], isLeader: (actor: string) => boolean): void {
+    for (const { atUs, actor, event } of events) {
+      if (event.type === 'message-sent') this.#bucketAt(atUs).messages += 1;
+      if (event.type !== 'commit-advanced' || !isLeader(actor)) continue;
+      this.#bucketAt(atUs).committed += event.commitIndex - event.from;
+    }
+  }
+
+  rates(nowUs: number): Rates {
+    this.#buckets = this.#buckets.filter(({ startUs }) => startUs > nowUs - RATE_WINDOW_US);
+    const perSecond = (key: keyof Rates): number =>
+      Math.round(this.#buckets.reduce((sum, bucket) => sum + bucket[key], 0) / (RATE_WINDOW_US / 1_000_000));
+    return { committed: perSecond('committed'), messages: perSecond('messages') };
+  }
+
+  #bucketAt(atUs: number): { committed: number; messages: number } {
+    const startUs = Math.floor(atUs / BUCKET_US) * BUCKET_US;
+    const last = this.#buckets.at(-1);
+    if (last?.startUs === startUs) return last;
+    const bucket = { startUs, committed: 0, messages: 0 };
+    this.#buckets.push(bucket);
+    return bucket;
+  }
+}

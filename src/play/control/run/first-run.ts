@@ -1,0 +1,91 @@
+import { errorMessage } from '../../../core/base/errors.ts';
+import { nodesOfRun } from '../../../core/timeline/run/world.ts';
+import { ChunkLoadError, ClusterError } from '../cluster-control.ts';
+import { ActionLog } from './action-log.ts';
+import type { RestoredRun, SubstituteRun } from './engine.ts';
+import type { SavedRun } from './journal.ts';
+import type { RunJumps } from './run-jumps.ts';
+import type { RunLoop } from './run-loop.ts';
+import { Replay } from './run-session.ts';
+
+/**
+ * Continues the run in the journal, or starts a new one. `isUnwanted` says that a caller waits for another run. If a part of the
+ * page cannot be loaded, the loop stays in `opening`, so that a reload still finds the saved run.
+ */
+export async function openFirstRun(loop: RunLoop, jumps: RunJumps, isUnwanted: () => boolean): Promise<void> {
+  const { journal, openedAtMs, prepare, recording } = loop.options;
+  const problem = prepare && (await prepare());
+  if (problem !== undefined) loop.notify('problem', problem, { type: 'page' });
+  const loaded = recording === undefined ? await journal?.load() : undefined;
+  if (loaded?.problem !== undefined) loop.notify('problem', loaded.problem);
+  const saved = loaded?.saved;
+  const restored = saved && (await restore(loop, saved, isUnwanted));
+  if (saved === undefined || restored === undefined) {
+    if (saved !== undefined && isUnwanted()) {
+      // A reset keeps the seed of the run before it.
+      await loop.session.engine.dispose();
+      loop.show(loop.createParts(saved.run.seed, loop.options.config));
+    }
+    // The first picture does not wait for the workers.
+    loop.endWaitForRun();
+    await loop.saveSession();
+    await loop.session.begin();
+    if (saved === undefined && openedAtMs !== undefined) loop.frames.clock.countFrom(openedAtMs);
+  } else if ('recording' in restored) {
+    await jumps.rebuild(restored, 'restoring');
+    await loop.session.finishMove();
+    loop.deleteDatabases(saved.cluster, nodesOfRun(saved.run));
+    if (restored.remark !== undefined) loop.notify('info', restored.remark);
+  } else await restartNodes(loop, saved, restored);
+}
+
+/** Resolves to undefined if the run cannot be restored, or is unwanted. */
+async function restore(
+  loop: RunLoop,
+  saved: SavedRun,
+  isUnwanted: () => boolean,
+): Promise<RestoredRun | SubstituteRun | undefined> {
+  if (loop.options.restore === undefined) return undefined;
+  try {
+    loop.setBusy('restoring');
+    return await loop.options.restore(saved, (share) => {
+      if (isUnwanted()) throw new ClusterError('A new cluster was asked for.');
+      loop.setBusy('restoring', { share, canStop: false });
+    });
+  } catch (error) {
+    if (error instanceof ChunkLoadError) throw error;
+    loop.setBusy(undefined);
+    if (!isUnwanted()) {
+      loop.notify('problem', `The saved cluster cannot be restored, so a new one starts: ${errorMessage(error)}`);
+    }
+    return undefined;
+  }
+}
+
+/** Starts the nodes from the databases of the saved run. */
+async function restartNodes(loop: RunLoop, saved: SavedRun, restored: RestoredRun): Promise<void> {
+  const { engine, timeline, powerReturn, remark } = restored;
+  await loop.session.engine.dispose();
+  const { cluster, run, marks } = saved;
+  const actionLog = new ActionLog(run.seed, run.config);
+  for (const [position, timed] of restored.actions.entries()) actionLog.add(timed, marks.get(position));
+  const replay = Replay.resume(saved, engine.nowUs);
+  // The task lasts until the power is back, so that the screen never shows the stopped nodes as a fault to repair.
+  const session = loop.show({ cluster, engine, actionLog, timeline, replay }, 'restoring');
+  if (saved.remark === undefined) loop.resumeSession(cluster, run.actions.length);
+  // The journal gets the format of this version, so that the remark appears only once.
+  else await loop.saveSession();
+  await session.writeDown();
+  for (const message of [saved.remark, remark]) if (message !== undefined) loop.notify('info', message);
+  const { length } = timeline;
+  try {
+    if (powerReturn !== undefined) {
+      await session.perform(powerReturn);
+      await session.writeDown();
+    }
+  } finally {
+    loop.setBusy(undefined);
+  }
+  const difference = restored.compare(timeline.slice(length));
+  if (difference !== undefined) loop.notify('problem', difference);
+}

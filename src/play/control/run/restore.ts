@@ -1,0 +1,192 @@
+import type { Recovered } from '../../../core/driver/ports.ts';
+import type { NodeId } from '../../../core/raft/types.ts';
+import { Simulator } from '../../../core/sim/simulator.ts';
+import { isByMachine, type TimedAction } from '../../../core/timeline/run/action.ts';
+import type { TimelineEvent } from '../../../core/timeline/events/event.ts';
+import type { Run } from '../../../core/timeline/run/run.ts';
+import { Timeline } from '../../../core/timeline/timeline.ts';
+import { smallestLatencyUs, type World } from '../../../core/timeline/run/world.ts';
+import type { Resume } from '../workers/worker-engine.ts';
+import type { Engine, RestoredRun, SubstituteRun } from './engine.ts';
+import type { SavedRun } from './journal.ts';
+import { replayInSlices } from './simulated-engine.ts';
+import { continueReplay, findSubstitute } from './substitute-run.ts';
+
+const HOUR_US = 3_600_000_000;
+/** The longest run that is restored, in virtual microseconds. It takes about ten minutes. */
+export const MAX_RESTORED_US = 48 * HOUR_US;
+/** How far the saved clock may be ahead of the last action and the last write, in virtual microseconds. */
+export const MAX_IDLE_US = HOUR_US;
+
+/** Restores a cluster on its readable databases. If the replay of its run does not give them, returns a run with the same keys. */
+export async function restoreFromDatabases(
+  saved: SavedRun,
+  databases: ReadonlyMap<NodeId, Recovered>,
+  createEngine: (resume: Resume) => Engine,
+  onProgress: (share: number) => void,
+): Promise<RestoredRun | SubstituteRun> {
+  if (saved.hasNoDatabases === true) return restoreFromRecording(saved, createEngine, onProgress);
+  if (endsByHand(saved.run)) return continueByHand(saved);
+  const lastWrites = new Map([...databases].map(([node, { atUs }]) => [node, atUs]));
+  const restored = await restoreCluster(saved, lastWrites, createEngine, onProgress);
+  const substitute = await findSubstitute(saved, restored, databases);
+  if (substitute !== undefined) await restored.engine.dispose();
+  return substitute ?? restored;
+}
+
+function endsByHand({ actions }: Run): boolean {
+  return actions.flatMap(({ action }) => (action.type === 'set-by-hand' ? [action.isOn] : [])).at(-1) === true;
+}
+
+/** A power failure would spoil the sequence that the person is staging. By hand the moves decide everything, so the run is played again. */
+function continueByHand(saved: SavedRun): SubstituteRun {
+  const { run, remark } = withPlausibleClock(saved.run, new Map());
+  const { seed, config, actions } = run;
+  const { recording, atUs: movedUs } = continueReplay(saved, { actions, powerReturn: undefined });
+  // In a replay the next move is due at the saved clock, and must not happen yet.
+  if (recording.actions.length > actions.length) return { seed, config, recording, atUs: movedUs, remark };
+  const atUs = Math.max(recording.untilUs, run.untilUs);
+  return { seed, config, recording: { ...recording, untilUs: atUs }, atUs, remark };
+}
+
+/** Returns the recording of a run without databases, with a power failure at the moment that it had reached. */
+async function restoreFromRecording(
+  saved: SavedRun,
+  createEngine: (resume: Resume) => Engine,
+  onProgress: (share: number) => void,
+): Promise<SubstituteRun> {
+  const { seed, config, untilUs } = saved.run;
+  const actions = saved.recording?.actions.filter(({ atUs }) => atUs <= untilUs) ?? [];
+  const marks = new Map(actions.map(({ mark }, position) => [position, { ...mark, replays: position }]));
+  // No disk tells the moment of the last write, but each request has ended by its deadline. Only a load writes on.
+  const load = actions.flatMap(({ action }) => (action.type === 'set-load' ? [action.load] : [])).at(-1);
+  const endedUs =
+    load !== undefined && untilUs <= MAX_RESTORED_US
+      ? untilUs
+      : (actions.at(-1)?.atUs ?? 0) + config.client.deadlineMs * 1_000;
+  const played = { ...saved, run: { ...saved.run, actions }, marks };
+  if (endsByHand(played.run)) return continueByHand(played);
+  const restored = await restoreCluster(played, new Map(), createEngine, onProgress, Math.min(untilUs, endedUs));
+  await restored.engine.dispose();
+  return { seed, config, ...continueReplay(played, restored), remark: restored.remark };
+}
+
+/**
+ * Restores a cluster whose page was closed. That was a power failure for all its nodes, and the run records it as one.
+ *
+ * The timeline is not saved: the simulator replays the run, which gives the same events. Only the moment of the power
+ * failure is unknown, and the nodes' disks reveal it, because each write carries its moment. Let T be the latest write
+ * on any disk, and L the smallest latency of a link. Workers run in windows of at most L, side by side. So every node
+ * had reached T - L, and no node had received anything that was sent after T - L. A node whose last write is at w
+ * therefore stopped at or after max(T - L, w), and wrote nothing later. A power failure just after max(T - L, w) gives
+ * exactly the disks that are there. The saved clock can only make it later.
+ *
+ * `onProgress` is told the share that is done, 0 to 1. Rejects if the run is longer than {@link MAX_RESTORED_US}.
+ */
+export async function restoreCluster(
+  saved: SavedRun,
+  lastWrites: ReadonlyMap<NodeId, number>,
+  createEngine: (resume: Resume) => Engine,
+  onProgress: (share: number) => void,
+  earliestUs?: number,
+): Promise<RestoredRun> {
+  const { run, remark } = withPlausibleClock(saved.run, lastWrites, earliestUs);
+  const simulator = new Simulator({ seed: run.seed, config: run.config, recordsTurns: true });
+  const timeline = new Timeline(run.config);
+  const replay = (actions: readonly TimedAction[], untilUs: number): Promise<void> =>
+    replayInSlices(simulator, { actions, untilUs }, (events) => timeline.append(events), onProgress);
+  await replay(run.actions, run.actions.at(-1)?.atUs ?? 0);
+  const running = simulator.world.nodes.filter((node) => simulator.world.machines[node]?.status !== 'down');
+  const failures = powerFailures(run, simulator.world, running, lastWrites);
+  await replay(failures, failures.at(-1)?.atUs ?? run.untilUs);
+  const { world, nowUs, clientIncarnation } = simulator;
+  const begun = new Set([...simulator.disks].filter(([, disk]) => disk.lastWriteUs >= 0).map(([node]) => node));
+  const withoutPower = nodesWithoutPower(run);
+  const nodes = world.nodes.filter((node) => running.includes(node) || withoutPower.has(node));
+  const powerReturn = nodes.length === 0 ? undefined : ({ type: 'power-return', nodes } as const);
+  return {
+    engine: createEngine({ world, nowUs, clientIncarnation, begun, waiting: simulator.waiting.envelopes }),
+    // With the crashes that simulated disks caused after the last saved action.
+    actions: simulator.takePerformed(),
+    timeline,
+    disks: simulator.disks,
+    powerReturn,
+    remark,
+    compare: (events) => {
+      simulator.takeEvents();
+      if (powerReturn !== undefined) simulator.act(powerReturn);
+      return compareStarts(events, simulator.takeEvents());
+    },
+  };
+}
+
+/** Drops a saved clock that is far ahead of all actions and writes, because replaying up to it could take for ever. */
+function withPlausibleClock(
+  run: Run,
+  lastWrites: ReadonlyMap<NodeId, number>,
+  earliestUs = run.actions.at(-1)?.atUs ?? 0,
+): { readonly run: Run; readonly remark: string | undefined } {
+  const lastUs = Math.max(earliestUs, ...lastWrites.values());
+  if (lastUs > MAX_RESTORED_US) {
+    throw new Error(`it is longer than the limit of ${hours(MAX_RESTORED_US)} virtual hours.`);
+  }
+  if (run.untilUs <= lastUs + MAX_IDLE_US) return { run, remark: undefined };
+  const idle = hours(run.untilUs - lastUs);
+  const remark = `The saved clock was ${idle} virtual hours ahead of the last action and the last write, so it was ignored.`;
+  return { run: { ...run, untilUs: earliestUs }, remark };
+}
+
+function hours(us: number): number {
+  return Math.round(us / HOUR_US);
+}
+
+/** Nodes that had lost their power when the page was closed: an earlier page was about to start them again. */
+function nodesWithoutPower({ actions }: Run): ReadonlySet<NodeId> {
+  const nodes = new Set<NodeId>();
+  for (const { action } of [...actions].reverse()) {
+    // A disk may have failed its node between two power failures.
+    if (action.type === 'crash') continue;
+    if (action.type !== 'power-failure' || !isByMachine(action)) break;
+    for (const node of action.nodes) nodes.add(node);
+  }
+  return nodes;
+}
+
+/** The power failure of each node, in order of time. The clients fail with the last of them. */
+function powerFailures(
+  run: Run,
+  world: World,
+  running: readonly NodeId[],
+  lastWrites: ReadonlyMap<NodeId, number>,
+): TimedAction[] {
+  const earliestUs = Math.max(run.untilUs, Math.max(-1, ...lastWrites.values()) - smallestLatencyUs(world) + 1);
+  const nodesByMoment = new Map<number, NodeId[]>();
+  for (const node of running) {
+    const atUs = Math.max(earliestUs, (lastWrites.get(node) ?? -1) + 1);
+    nodesByMoment.set(atUs, [...(nodesByMoment.get(atUs) ?? []), node]);
+  }
+  const failures = [...nodesByMoment].sort(([one], [other]) => one - other);
+  if (failures.length === 0) failures.push([earliestUs, []]);
+  return failures.map(([atUs, nodes], position) => ({
+    atUs,
+    action: { type: 'power-failure', nodes, clients: position === failures.length - 1 },
+  }));
+}
+
+/** Describes the nodes that did not start as in the simulator, because their databases hold something else. */
+function compareStarts(events: readonly TimelineEvent[], simulated: readonly TimelineEvent[]): string | undefined {
+  const expected = startsOf(simulated);
+  const different = [...startsOf(events)].filter(([node, start]) => expected.get(node) !== start).map(([node]) => node);
+  if (different.length === 0) return undefined;
+  return `The database of ${different.join(', ')} does not hold what the run says. A replay will differ from here on.`;
+}
+
+function startsOf(events: readonly TimelineEvent[]): ReadonlyMap<NodeId, string> {
+  const starts = new Map<NodeId, string>();
+  for (const { actor, event } of events) {
+    // `store-restored` holds the content of the snapshot.
+    if (event.type !== 'started' && event.type !== 'store-restored') continue;
+    starts.set(actor, `${starts.get(actor) ?? ''}${JSON.stringify(event)}`);
+  }
+  return starts;
+}

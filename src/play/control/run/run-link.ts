@@ -1,0 +1,151 @@
+import * as v from 'valibot';
+import { checkRun, type ReadRun } from '../../../core/timeline/input/run-file.ts';
+import type { Run } from '../../../core/timeline/run/run.ts';
+import { countOf } from '../../../core/base/text.ts';
+
+/**
+ * The longest link that is created, in characters. Every program should take addresses of 8,000 bytes (RFC 9110, section 4.1), and
+ * Slack, Teams and GitHub take messages of that length. The rest is room for the address of the page.
+ */
+export const MAX_LINK_LENGTH = 7_800;
+/** The longest link that is read, in characters. It is above the longest link of any version, which has 16,384. */
+export const MAX_READ_LENGTH = 65_536;
+/** The largest run that a link can hold, in bytes of JSON. A few bytes can inflate to very many. */
+const MAX_JSON_BYTES = 2 * 1024 * 1024;
+
+const PREFIX = 'run=';
+export const STORY_PREFIX = 'story=';
+const VERSION = '2';
+
+/** The name of a run, and the moment and panels that a link opens. */
+export interface Shown {
+  /** The name of the run or branch. */
+  readonly name?: string | undefined;
+  /** The file of the challenge that the run is an attempt at. */
+  readonly challenge?: string | undefined;
+  /** The moment shown. Left out: the run plays from its start. */
+  readonly moment?: Moment | undefined;
+  /** The ids of the panels whose tabs are open, the last chosen one first. */
+  readonly panels?: readonly string[] | undefined;
+  /** The id of the panel that fills the page. */
+  readonly maximized?: string | undefined;
+  /** Left out: the map if the run has regions. */
+  readonly stage?: 'ring' | 'map' | undefined;
+}
+
+/** The moment after an event. Several events can have the same time, and `back` is the number of those that follow it. */
+interface Moment {
+  readonly atUs: number;
+  readonly back?: number | undefined;
+}
+
+export type LinkedRun = ReadRun & Shown;
+
+const panelId = v.pipe(v.string(), v.maxLength(40));
+const count = v.pipe(v.number(), v.safeInteger(), v.minValue(0));
+const shownSchema = v.object({
+  name: v.optional(v.pipe(v.string(), v.maxLength(200))),
+  challenge: v.optional(v.string()),
+  moment: v.optional(v.object({ atUs: count, back: v.optional(count) })),
+  panels: v.optional(v.pipe(v.array(panelId), v.maxLength(20))),
+  maximized: v.optional(panelId),
+  stage: v.optional(v.picklist(['ring', 'map'])),
+});
+
+/**
+ * Encodes a run for the part of an address after its `#`: JSON in the zlib format, whose checksum finds links that were changed, in
+ * base64url. The version comes last, so that a missing end is noticed. Resolves to undefined if the link would be longer than
+ * {@link MAX_LINK_LENGTH}.
+ */
+export function encodeLink(run: Run, shown: Shown = {}): Promise<string | undefined> {
+  return encode(PREFIX, JSON.stringify({ ...shown, run }));
+}
+
+/** Encodes the file of a story in the same way. */
+export function encodeStory(yaml: string): Promise<string | undefined> {
+  return encode(STORY_PREFIX, yaml);
+}
+
+async function encode(prefix: string, content: string): Promise<string | undefined> {
+  const deflated = await pipe(new TextEncoder().encode(content), new CompressionStream('deflate'), Infinity);
+  const text = btoa(Array.from(deflated, (byte) => String.fromCodePoint(byte)).join(''));
+  const data = text.replaceAll('+', '-').replaceAll('/', '_').replaceAll('=', '');
+  const link = `${prefix}${data}.${VERSION}`;
+  return link.length > MAX_LINK_LENGTH ? undefined : link;
+}
+
+/** Decodes the story in the `hash` of an address. Resolves to undefined if it has none that can be read. */
+export async function decodeStory(hash: string): Promise<string | undefined> {
+  const text = hash.replace(/^#/, '');
+  if (!text.startsWith(STORY_PREFIX) || text.length > MAX_READ_LENGTH) return undefined;
+  return inflate(text.slice(STORY_PREFIX.length).split('.')[0] ?? '', 'deflate');
+}
+
+/**
+ * Decodes the run in the `hash` of an address, with or without its `#`. Resolves to undefined if there is none. `error` says why the
+ * run cannot be read.
+ */
+export async function decodeLink(hash: string): Promise<LinkedRun | { readonly error: string } | undefined> {
+  const text = hash.replace(/^#/, '');
+  if (!text.startsWith(PREFIX)) return undefined;
+  if (text.length > MAX_READ_LENGTH) {
+    return { error: `The link is too long: a link with a run has at most ${countOf(MAX_READ_LENGTH)} characters.` };
+  }
+  const [data = '', version = '1', rest = ''] = text.slice(PREFIX.length).split('.');
+  if (rest === '' && /^\d+$/.test(version) && Number(version) > Number(VERSION)) {
+    return { error: 'The link is from a newer version of Whitewater: open it there.' };
+  }
+  const json = await inflate(data, version === '1' ? 'deflate-raw' : 'deflate');
+  const value = json === undefined ? undefined : parseJson(json);
+  if (value === undefined) return { error: 'The link has no readable run: it was cut off or changed.' };
+  const read = version === '1' ? checkRun(value) : readLinked(value);
+  return 'error' in read ? { error: `The run in the link: ${read.error}` } : read;
+}
+
+function parseJson(text: string): unknown {
+  try {
+    return JSON.parse(text);
+  } catch {
+    return undefined;
+  }
+}
+
+function readLinked(value: unknown): LinkedRun | { readonly error: string } {
+  const whole = v.safeParse(v.object({ run: v.optional(v.unknown()) }), value);
+  const checked = checkRun(whole.success ? whole.output.run : undefined);
+  if ('error' in checked) return checked;
+  // Someone can have written the link by hand: a run is worth opening without its moment.
+  const shown = v.safeParse(shownSchema, value);
+  return shown.success ? { ...checked, ...shown.output } : checked;
+}
+
+async function inflate(text: string, format: 'deflate' | 'deflate-raw'): Promise<string | undefined> {
+  try {
+    const binary = atob(text.replaceAll('-', '+').replaceAll('_', '/'));
+    const deflated = Uint8Array.from(binary, (letter) => letter.charCodeAt(0));
+    const bytes = await pipe(deflated, new DecompressionStream(format), MAX_JSON_BYTES);
+    return new TextDecoder('utf-8', { fatal: true }).decode(bytes);
+  } catch {
+    return undefined;
+  }
+}
+
+/** Rejects if the result is larger than `maxBytes`. */
+async function pipe(
+  bytes: Uint8Array<ArrayBuffer>,
+  through: CompressionStream | DecompressionStream,
+  maxBytes: number,
+): Promise<Uint8Array> {
+  const reader = new Blob([bytes]).stream().pipeThrough(through).getReader();
+  const parts: Uint8Array<ArrayBuffer>[] = [];
+  let length = 0;
+  for (let next = await reader.read(); !next.done; next = await reader.read()) {
+    parts.push(next.value);
+    length += next.value.length;
+    if (length > maxBytes) {
+      await reader.cancel();
+      throw new RangeError('The run is too large.');
+    }
+  }
+  return new Uint8Array(await new Blob(parts).arrayBuffer());
+}

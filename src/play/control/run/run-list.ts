@@ -1,0 +1,196 @@
+import * as v from 'valibot';
+import { isBeginningOf } from '../../../core/timeline/analysis/branch.ts';
+import { commonPart } from '../../../core/timeline/run/common-part.ts';
+import { checkRun } from '../../../core/timeline/input/run-file.ts';
+import type { Run } from '../../../core/timeline/run/run.ts';
+import { canUseIndexedDb } from '../browser/indexed-db-check.ts';
+import { createRandomId } from '../browser/random-id.ts';
+import { ClusterError } from '../cluster-control.ts';
+import { makeNameUnique, MAX_NAME_LENGTH, nameRun } from './run-name.ts';
+import { createStore, del, entries, promisifyRequest } from 'idb-keyval';
+import { errorMessage } from '../../../core/base/errors.ts';
+
+/** The most saved runs. Nothing is deleted to make room. */
+export const MAX_SAVED_RUNS = 200;
+
+/** Where the runs are stored, one record for each, so that several tabs do not overwrite each other's runs. */
+export interface RunRecords {
+  entries(): Promise<readonly (readonly [id: string, record: unknown])[]>;
+  /** Replaces one record in one transaction. */
+  update(id: string, change: (present: unknown) => unknown): Promise<void>;
+  delete(id: string): Promise<void>;
+}
+
+/** The run from which a branch comes, and the moment up to which both are the same. */
+interface Parent {
+  readonly id: string;
+  readonly untilUs: number;
+}
+
+export interface ListedRun {
+  readonly id: string;
+  readonly name: string;
+  /** Real milliseconds since 1970. */
+  readonly savedMs: number;
+  readonly sizeBytes: number;
+  readonly parent?: Parent | undefined;
+  readonly run: Run;
+}
+
+const id = v.pipe(v.string(), v.maxLength(80));
+/** The run itself is checked when it is opened. */
+const recordSchema = v.object({
+  name: v.pipe(v.string(), v.maxLength(MAX_NAME_LENGTH)),
+  savedMs: v.number(),
+  sizeBytes: v.number(),
+  parent: v.optional(v.object({ id, untilUs: v.number() })),
+  run: v.looseObject({ untilUs: v.number(), actions: v.array(v.unknown()), config: v.looseObject({}) }),
+});
+
+type RunRecord = Omit<ListedRun, 'id'>;
+
+interface RunListOptions {
+  readonly records: RunRecords;
+  /** Real milliseconds since 1970. */
+  readonly nowMs: () => number;
+  readonly createId: () => string;
+}
+
+/** The saved runs of this browser. Branches and other runs are one list. */
+export class RunList {
+  readonly #options: RunListOptions;
+
+  constructor(options: RunListOptions) {
+    this.#options = options;
+  }
+
+  /** The latest first. `damaged` are the ids of records that cannot be read. */
+  async read(): Promise<{ readonly runs: readonly ListedRun[]; readonly damaged: readonly string[] }> {
+    const runs: ListedRun[] = [];
+    const damaged: string[] = [];
+    for (const [key, record] of await this.#options.records.entries()) {
+      if (isRecord(record)) runs.push({ id: key, ...record });
+      else damaged.push(key);
+    }
+    return { runs: runs.sort((one, other) => other.savedMs - one.savedMs), damaged };
+  }
+
+  /** Adds a run, under a name that no other has. Resolves to its id. */
+  async add(
+    run: Run,
+    { name = nameRun(run), parent }: { readonly name?: string | undefined; readonly parent?: Parent } = {},
+  ): Promise<string> {
+    const { runs, damaged } = await this.read();
+    if (runs.length + damaged.length >= MAX_SAVED_RUNS) {
+      throw new ClusterError(`${MAX_SAVED_RUNS} runs are saved, and there is no room for more: delete some of them.`);
+    }
+    const key = this.#options.createId();
+    const unique = makeNameUnique({ name, run }, runs);
+    await this.#write(key, () => this.#recordOf(run, unique, parent));
+    return key;
+  }
+
+  /**
+   * Saves how far a run has come. If its record has gone another way, because another tab has opened it too or because an action
+   * was undone, the run becomes a branch of it. `name` is for a run that is not in the list yet. Resolves to its id.
+   */
+  async save(run: Run, key: string | undefined, name?: string): Promise<string> {
+    const found: { record?: RunRecord } = {};
+    if (key !== undefined) {
+      await this.#write(key, (present) => {
+        if (!isRecord(present)) return present;
+        found.record = present;
+        const isLonger = !isBeginningOf(run, present.run) && isBeginningOf(present.run, run);
+        return isLonger ? this.#recordOf(run, present.name, present.parent) : present;
+      });
+    }
+    const other = found.record?.run;
+    if (key === undefined || other === undefined) return this.add(run, { name });
+    if (isBeginningOf(run, other) || isBeginningOf(other, run)) return key;
+    const common = commonPart(run, other);
+    return this.add(run, common === undefined ? {} : { parent: { id: key, untilUs: common.untilUs } });
+  }
+
+  async rename(key: string, name: string): Promise<void> {
+    const short = name.trim().slice(0, MAX_NAME_LENGTH);
+    if (short === '') throw new ClusterError('A run needs a name.');
+    await this.#write(key, (present) => (isRecord(present) ? { ...present, name: short } : present));
+  }
+
+  async delete(key: string): Promise<void> {
+    await this.#options.records.delete(key);
+  }
+
+  /** Takes back a deletion. */
+  async restore({ id: key, ...record }: ListedRun): Promise<void> {
+    const name = makeNameUnique(record, (await this.read()).runs);
+    await this.#write(key, (present) => present ?? { ...record, name });
+  }
+
+  #recordOf(run: Run, name: string, parent: Parent | undefined): RunRecord {
+    const sizeBytes = JSON.stringify(run).length;
+    return { name, savedMs: this.#options.nowMs(), sizeBytes, parent, run };
+  }
+
+  async #write(key: string, change: (present: unknown) => unknown): Promise<void> {
+    try {
+      await this.#options.records.update(key, change);
+    } catch (error) {
+      const isFull = error instanceof Error && error.name === 'QuotaExceededError';
+      const reason = isFull
+        ? 'its storage is full. Delete saved runs, or save this one as a file'
+        : errorMessage(error);
+      throw new ClusterError(`The browser cannot save the run: ${reason}.`);
+    }
+  }
+}
+
+function isRecord(record: unknown): record is RunRecord {
+  return v.is(recordSchema, record);
+}
+
+/** Checks a saved run before it is played. Throws a {@link ClusterError} if it is damaged. */
+export function requireRun({ name, run }: ListedRun): Run {
+  const checked = checkRun(run);
+  if ('error' in checked) throw new ClusterError(`The saved run “${name}” is damaged: ${checked.error}`);
+  return checked.run;
+}
+
+/** The saved runs of this browser, in an IndexedDB database that all its tabs share. If that is blocked, they last as long as the page. */
+export function openRunList(): RunList {
+  let opened: Promise<RunRecords> | undefined;
+  const open = (): Promise<RunRecords> =>
+    (opened ??= canUseIndexedDb().then((canUse) => (canUse ? openStoredRecords() : createMemoryRecords())));
+  const records: RunRecords = {
+    entries: async () => (await open()).entries(),
+    update: async (id, change) => (await open()).update(id, change),
+    delete: async (id) => (await open()).delete(id),
+  };
+  return new RunList({ records, nowMs: () => Date.now(), createId: createRandomId });
+}
+
+function openStoredRecords(): RunRecords {
+  const store = createStore('whitewater/runs', 'runs');
+  return {
+    entries: () => entries<string, unknown>(store),
+    update: (id, change) =>
+      store('readwrite', async (runs) => {
+        const next = change(await promisifyRequest<unknown>(runs.get(id)));
+        if (next !== undefined) runs.put(next, id);
+        return promisifyRequest(runs.transaction);
+      }),
+    delete: (id) => del(id, store),
+  };
+}
+
+export function createMemoryRecords(stored = new Map<string, unknown>()): RunRecords {
+  return {
+    entries: async () => [...stored],
+    update: async (id, change) => {
+      const next = change(stored.get(id));
+      // IndexedDB stores a copy too.
+      if (next !== undefined) stored.set(id, structuredClone(next));
+    },
+    delete: async (id) => void stored.delete(id),
+  };
+}

@@ -1,0 +1,149 @@
+import { Simulator } from '../../../core/sim/simulator.ts';
+import type { Action, TimedAction } from '../../../core/timeline/run/action.ts';
+import type { TimelineEvent } from '../../../core/timeline/events/event.ts';
+import type { World } from '../../../core/timeline/run/world.ts';
+import { type Engine, type Progress, yieldToEventLoop } from './engine.ts';
+import { defaultRunConfig, type Run, type RunConfig } from '../../../core/timeline/run/run.ts';
+import { MAX_EVENTS, Timeline } from '../../../core/timeline/timeline.ts';
+import type { ClusterControl } from '../cluster-control.ts';
+import { type FrameSource, noFrames } from './clock.ts';
+import { EngineCluster } from './engine-cluster.ts';
+import type { Recording } from './journal.ts';
+
+/** An engine that runs all nodes in the simulator, without workers and databases. */
+export class SimulatedEngine implements Engine {
+  readonly #simulator: Simulator;
+
+  constructor(simulator: Simulator) {
+    this.#simulator = simulator;
+  }
+
+  get nowUs(): number {
+    return this.#simulator.nowUs;
+  }
+
+  get world(): World {
+    return this.#simulator.world;
+  }
+
+  nextDueUs(): number {
+    return this.#simulator.nextDueUs();
+  }
+
+  async start(): Promise<Progress> {
+    return this.#takeProgress();
+  }
+
+  async advance(untilUs: number): Promise<Progress> {
+    this.#simulator.advance(untilUs);
+    return this.#takeProgress();
+  }
+
+  async act(action: Action): Promise<Progress> {
+    this.#simulator.act(action);
+    return this.#takeProgress();
+  }
+
+  async dispose(): Promise<void> {
+    // It holds only memory.
+  }
+
+  #takeProgress(): Progress {
+    return { events: this.#simulator.takeEvents(), performed: this.#simulator.takePerformed() };
+  }
+}
+
+/** How much virtual time is simulated between two looks at the real clock, in microseconds. */
+const SLICE_US = 200_000;
+/** How long the page cannot draw, in real milliseconds. */
+const SLICE_WALL_MS = 20;
+
+/** Replays actions without blocking the page. `onProgress` gets the share that is done, and can throw to stop. */
+export async function replayInSlices(
+  simulator: Simulator,
+  { actions, untilUs }: { readonly actions: readonly TimedAction[]; readonly untilUs: number },
+  onEvents: (events: readonly TimelineEvent[]) => void,
+  onProgress: (share: number) => void,
+): Promise<void> {
+  let yieldedMs = performance.now();
+  const advance = async (toUs: number): Promise<void> => {
+    while (simulator.nowUs < toUs) {
+      simulator.advance(Math.min(toUs, simulator.nowUs + SLICE_US));
+      onEvents(simulator.takeEvents());
+      if (performance.now() - yieldedMs < SLICE_WALL_MS) continue;
+      onProgress(simulator.nowUs / untilUs);
+      await yieldToEventLoop();
+      yieldedMs = performance.now();
+    }
+  };
+  for (const { atUs, action } of actions) {
+    await advance(atUs);
+    simulator.act(action);
+  }
+  await advance(untilUs);
+  onEvents(simulator.takeEvents());
+}
+
+/** Ends a replay early. */
+class Stop extends Error {}
+
+/** Half of what a timeline keeps, so that the part before the moment stays visible, too. */
+const MAX_EVENTS_AFTER = MAX_EVENTS / 2;
+
+/**
+ * Plays a run in a simulator, without blocking the page. Of a long run the timeline has the events around `aroundUs`, and ends
+ * early, at `untilUs`. Resolves to undefined if the signal is aborted.
+ */
+export async function playRunAround(
+  run: Run,
+  aroundUs: number,
+  { signal, onProgress }: { readonly signal: AbortSignal; readonly onProgress: (share: number) => void },
+): Promise<{ readonly timeline: Timeline; readonly untilUs: number } | undefined> {
+  const timeline = new Timeline(run.config);
+  let eventsAfter = 0;
+  try {
+    await replayInSlices(
+      new Simulator({ seed: run.seed, config: run.config, recordsTurns: true }),
+      run,
+      (events) => {
+        timeline.append(events);
+        if (timeline.view.atUs > aroundUs) eventsAfter += events.length;
+        if (eventsAfter > MAX_EVENTS_AFTER) throw new Stop();
+      },
+      (share) => {
+        if (signal.aborted) throw new Stop();
+        onProgress(share);
+      },
+    );
+  } catch (error) {
+    if (!(error instanceof Stop)) throw error;
+  }
+  const untilUs = eventsAfter > MAX_EVENTS_AFTER ? timeline.view.atUs : run.untilUs;
+  return signal.aborted ? undefined : { timeline, untilUs };
+}
+
+interface SimulatedClusterOptions {
+  readonly seed?: number;
+  readonly config?: RunConfig;
+  /** A run of that seed and config to replay. */
+  readonly recording?: Recording;
+  /** Drives the clock. Left out: time passes only by `step` and `advanceTo`. */
+  readonly frames?: FrameSource;
+  readonly playing?: boolean;
+}
+
+/** A cluster in the simulator. It has no workers, and stores nothing. */
+export function createSimulatedCluster(options: SimulatedClusterOptions = {}): ClusterControl {
+  const { seed = 1, config = defaultRunConfig, recording, frames = noFrames } = options;
+  return EngineCluster.create({
+    seed,
+    config,
+    ...(recording && { recording }),
+    playing: options.playing ?? frames !== noFrames,
+    frames,
+    wallMs: () => performance.now(),
+    createEngine: (next, nextConfig) =>
+      new SimulatedEngine(new Simulator({ seed: next, config: nextConfig, recordsTurns: true })),
+    nameCluster: () => 'simulated',
+  });
+}

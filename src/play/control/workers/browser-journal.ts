@@ -1,0 +1,86 @@
+import { createStore, del, entries, promisifyRequest, setMany, type UseStore } from 'idb-keyval';
+import { readItem, writeItem } from '../browser/web-storage.ts';
+import { ChunkLoadError, loadChunk } from '../cluster-control.ts';
+import type { RecordedAction } from '../run/action-log.ts';
+import { keyOf, RECORDING_KEY, RUN_KEY, type RunJournal, type RunStart, unreadable } from '../run/journal.ts';
+import { errorMessage } from '../../../core/base/errors.ts';
+import { slotsOfPage } from './node-database.ts';
+
+/** The most actions that one write stores before the page can draw again. */
+const ACTIONS_PER_WRITE = 500;
+
+function clockKeyOf(slot: string): string {
+  return `whitewater/${slot}/nowUs`;
+}
+
+/** False for a visitor who has only opened links so far. */
+export function hasOwnCluster(): boolean {
+  return slotsOfPage.has('slot') || readItem('localStorage', clockKeyOf('slot-1')) !== undefined;
+}
+
+/**
+ * The journal of one slot, in its own IndexedDB database. The clock is in localStorage, which is written synchronously,
+ * so that a page can still store it while it is being closed. No transaction covers both, so the clock names its cluster.
+ */
+export class BrowserJournal implements RunJournal {
+  readonly #opened: Promise<UseStore | undefined>;
+  #clockKey: string | undefined;
+
+  /** Without a slot it stores nothing. */
+  constructor(slot: Promise<string | undefined>) {
+    this.#opened = slot.then((name) => {
+      if (name === undefined) return undefined;
+      this.#clockKey = clockKeyOf(name);
+      return createStore(`whitewater/journal/${name}`, 'journal');
+    });
+    // Each method rejects with the error. Until one is called, that is no unhandled rejection.
+    this.#opened.catch(() => undefined);
+  }
+
+  async load(): ReturnType<RunJournal['load']> {
+    try {
+      const store = await this.#opened;
+      const records = new Map(store && (await entries<string, unknown>(store)));
+      if (!records.has(RUN_KEY)) return { saved: undefined, problem: undefined };
+      const { readJournal } = await loadChunk(import('./read-journal.ts'));
+      return readJournal(records, this.#clockKey && readItem('localStorage', this.#clockKey));
+    } catch (error) {
+      if (error instanceof ChunkLoadError) throw error;
+      return { saved: undefined, problem: unreadable(errorMessage(error)) };
+    }
+  }
+
+  async begin({ cluster, hasNoDatabases, run, recording, actions = [] }: RunStart): Promise<void> {
+    const store = await this.#opened;
+    if (store === undefined) return;
+    // In one transaction, so that a page that is closed meanwhile leaves the old run or the new one.
+    await store('readwrite', async (records) => {
+      records.clear();
+      records.put({ cluster, run: { ...run, actions: [] }, ...(hasNoDatabases && { hasNoDatabases }) }, RUN_KEY);
+      for (let first = 0; first < actions.length; first += ACTIONS_PER_WRITE) {
+        const part = actions.slice(first, first + ACTIONS_PER_WRITE);
+        const requests = part.map((action, offset) => records.put(action, keyOf(first + offset)));
+        const last = requests.at(-1);
+        // The page can draw while it waits. The transaction stays open, because more requests follow each answer.
+        if (last !== undefined) await promisifyRequest(last);
+      }
+      if (recording !== undefined) records.put(recording, RECORDING_KEY);
+      return promisifyRequest(records.transaction);
+    });
+  }
+
+  async write(position: number, actions: readonly RecordedAction[]): Promise<void> {
+    const records = actions.map((action, offset): [string, RecordedAction] => [keyOf(position + offset), action]);
+    const store = await this.#opened;
+    if (store !== undefined) await setMany(records, store);
+  }
+
+  async forgetRecording(): Promise<void> {
+    const store = await this.#opened;
+    if (store !== undefined) await del(RECORDING_KEY, store);
+  }
+
+  reached(nowUs: number, cluster: string): void {
+    if (this.#clockKey !== undefined) writeItem('localStorage', this.#clockKey, `${nowUs} ${cluster}`);
+  }
+}

@@ -1,0 +1,78 @@
+import type { NodeId } from '../../../core/raft/types.ts';
+import { takeLock } from '../browser/locks.ts';
+import { readItem, writeItem } from '../browser/web-storage.ts';
+import { ClusterError } from '../cluster-control.ts';
+import { promisifyRequest } from 'idb-keyval';
+
+export function databaseName(cluster: string, node: NodeId): string {
+  return `whitewater/${cluster}/${node}`;
+}
+
+/** The database with the backup of a node's disk. */
+export function copyName(cluster: string, node: NodeId): string {
+  return `${databaseName(cluster, node)}/copy`;
+}
+
+/** Resolves when the database is deleted, which waits for everyone who has it open. */
+export async function deleteDatabase(name: string): Promise<void> {
+  await promisifyRequest(indexedDB.deleteDatabase(name));
+}
+
+/** The lock of the page that uses the databases of that cluster. */
+export function lockOfCluster(cluster: string): string {
+  return `whitewater/cluster/${cluster}`;
+}
+
+/** Keeps other pages from deleting the databases of that cluster. Call it before the first of them is opened. */
+export function claimCluster(cluster: string): void {
+  // Without locks no page stores or deletes databases.
+  takeLock(lockOfCluster(cluster), {}).catch(() => undefined);
+}
+
+/** How long a reloaded page waits until its former self releases the slot, in real milliseconds. */
+const RELEASE_TIMEOUT_MS = 2_000;
+/** The most open pages of one origin that each keep a cluster. */
+const MAX_SLOTS = 100;
+
+/** The page's own cluster, or a run that was opened from a link. */
+export type SlotKind = 'slot' | 'link';
+
+const taken = new Map<SlotKind, Promise<string>>();
+/** The slots that this page has, by kind. */
+export const slotsOfPage = new Map<SlotKind, string>();
+
+let isBesideOtherTab = false;
+
+/** Returns true, once, if this tab is new and an open tab has the first cluster of this browser. */
+export function takeIsBesideOtherTab(): boolean {
+  const wasBeside = isBesideOtherTab;
+  isBesideOtherTab = false;
+  return wasBeside;
+}
+
+/**
+ * Takes a slot, which names the journal of this page, so that two tabs never share one. A reloaded tab gets its own
+ * slot again, and a new tab gets the first free one. The page keeps its slot until it is closed.
+ */
+export async function takeSlot(kind: SlotKind): Promise<string> {
+  const finding = taken.get(kind) ?? findSlot(kind);
+  taken.set(kind, finding);
+  const slot = await finding;
+  slotsOfPage.set(kind, slot);
+  return slot;
+}
+
+async function findSlot(kind: SlotKind): Promise<string> {
+  const key = `whitewater/${kind}`;
+  const own = readItem('sessionStorage', key);
+  const signal = AbortSignal.timeout(RELEASE_TIMEOUT_MS);
+  if (own !== undefined && (await takeLock(`whitewater/${own}`, { signal })) !== undefined) return own;
+  for (let number = 1; number <= MAX_SLOTS; number += 1) {
+    const slot = `${kind}-${number}`;
+    if ((await takeLock(`whitewater/${slot}`)) === undefined) continue;
+    writeItem('sessionStorage', key, slot);
+    if (kind === 'slot') isBesideOtherTab = number > 1;
+    return slot;
+  }
+  throw new ClusterError(`${MAX_SLOTS} playgrounds are open already: close one of them.`);
+}

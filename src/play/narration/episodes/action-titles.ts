@@ -1,0 +1,152 @@
+import { capitalize, listed } from '../../../core/base/text.ts';
+import type { NodeId } from '../../../core/raft/types.ts';
+import { describeAction } from '../../../core/timeline/describe/describe-action.ts';
+import { sidesOf } from '../../../core/timeline/run/links.ts';
+import { changeWorld, regainsContact } from '../../../core/timeline/run/world.ts';
+import { workingLeader } from '../../../core/timeline/view/membership.ts';
+import type { NotedAction } from './chronicle.ts';
+import { findContactChange } from './contact.ts';
+import { type Fault, findFault } from '../../../core/timeline/run/action-traits.ts';
+import { describeChange } from '../../../core/timeline/describe/describe-membership.ts';
+
+/** The words of a report for one action. */
+export interface ActionWords {
+  /** For the title of an episode: `n1 is killed`. Undefined if only the command names it. */
+  readonly clause: string | undefined;
+  /** Set for a fault, for the title of the report: `links were cut`, or only `was killed` if it has a `victim`. */
+  readonly fault: string | undefined;
+  /** `faultOfMany` is for several victims: `were killed`. */
+  readonly victim?: { readonly node: NodeId; readonly isLeader: boolean; readonly faultOfMany: string };
+}
+
+export function commandOf({ action, before }: NotedAction): string {
+  const contact = findContactChange(action, before);
+  if (contact !== undefined) return `${contact.isLoss ? 'lost' : 'regained'} contact with ${contact.node}`;
+  return action.type === 'change-membership' ? describeChange(action.change) : describeAction(action, before);
+}
+
+/** The shortest name, for the diagram. */
+export function labelOf(noted: NotedAction): string {
+  const { action } = noted;
+  if (action.type === 'crash') return `${action.node} ${action.isUnreachable === true ? 'unreachable' : 'crashes'}`;
+  if (action.type === 'revive' && noted.before.world.machines[action.node]?.isUnreachable === true) {
+    return `${action.node} answers`;
+  }
+  if (action.type === 'set-by-hand') return action.isOn ? 'By hand' : 'Clock runs';
+  return shortLabels[action.type] ?? capitalize(commandOf(noted));
+}
+
+const shortLabels: Partial<Record<NotedAction['action']['type'], string>> = {
+  split: 'Split',
+  cut: 'Cut',
+  heal: 'Heal',
+  transfer: 'Transfer',
+  snapshot: 'Snapshot',
+  'time-out-now': 'Timeout',
+  'set-links': 'Links',
+  'set-load': 'Load',
+  'set-disk': 'Disks',
+  'set-elections': 'Timers',
+  'set-timing': 'Timing',
+  'set-regions': 'Regions',
+  'change-membership': 'Members',
+  'power-failure': 'Power failure',
+  'power-return': 'Power returns',
+};
+
+const faultNames: Readonly<Record<Fault, string>> = {
+  kill: 'was killed',
+  restart: 'was restarted',
+  pause: 'was paused',
+  crash: 'crashed',
+  isolation: 'was cut off',
+  'power-failure': 'the power failed',
+  cut: 'links were cut',
+  clog: 'links were clogged',
+  flap: 'links went down and up',
+  'lossy-link': 'links lost messages',
+  'repeating-link': 'links repeated messages',
+  'reordering-link': 'links reordered messages',
+  'slow-link': 'links were slowed down',
+  'drop-message': 'a message was dropped',
+  'delay-message': 'a message was delayed',
+  'duplicate-message': 'a message was duplicated',
+  'faulty-disk': 'a disk was faulty',
+  'slow-disk': 'a disk was slowed down',
+  'damaged-disk': 'a disk was damaged',
+  'lost-disk': 'a disk was lost',
+  'swapped-disks': 'disks were swapped',
+  'restored-disk': 'a disk was restored from a backup',
+  'slow-node': 'a node was slowed down',
+  'clock-drift': 'a clock drifted',
+  'clock-jump': 'a clock jumped',
+};
+
+export function wordsOf({ action, before, atUs }: NotedAction, name = (id: NodeId): string => id): ActionWords {
+  const kind = findFault(action, before.world);
+  const fault = kind && faultNames[kind];
+  const say = (clause: string | undefined): ActionWords => ({ clause, fault });
+  const onNode = (node: NodeId, present: string, faultOfMany: string): ActionWords => ({
+    clause: `${name(node)} ${present}`,
+    fault,
+    victim: { node, isLeader: node === workingLeader(before)?.id, faultOfMany },
+  });
+  switch (action.type) {
+    case 'kill':
+      return onNode(action.node, 'is killed', 'were killed');
+    case 'restart':
+      return onNode(action.node, 'restarts', 'were restarted');
+    case 'pause':
+      return onNode(action.node, 'is paused', 'were paused');
+    case 'isolate':
+      return onNode(action.node, 'is cut off', 'were cut off');
+    case 'crash':
+      return action.isUnreachable === true
+        ? { clause: `${name(action.node)} becomes unreachable`, fault: undefined }
+        : onNode(action.node, 'crashes', 'crashed');
+    case 'revive':
+      return say(
+        regainsContact(action, before.world)
+          ? `The page hears ${name(action.node)} again`
+          : `${name(action.node)} returns`,
+      );
+    case 'time-out-now':
+      return say(`${name(action.node)} times out`);
+    case 'set-by-hand':
+      return say(action.isOn ? 'The run goes on by hand' : 'The clock runs again');
+    case 'resume':
+      return say(`${name(action.node)} resumes`);
+    case 'power-failure':
+      return action.region === undefined
+        ? say('The power fails')
+        : { clause: `${action.region} fails`, fault: 'a region failed' };
+    case 'power-return':
+      return say(action.region === undefined ? 'The power returns' : `${action.region} returns`);
+    case 'cut':
+    case 'split':
+    case 'heal': {
+      const world = changeWorld(before.world, action, atUs);
+      if (world.cuts.size === 0) return say(before.world.cuts.size > 0 ? 'The network is repaired' : undefined);
+      if (action.type === 'heal') return say(undefined);
+      const sides = [...sidesOf(world)].sort((one, other) => one.length - other.length);
+      const [smallest = []] = sides;
+      const apart = `${listed(smallest.map(name))} ${smallest.length === 1 ? 'is' : 'are'} split off`;
+      return sides.length > 1
+        ? {
+            clause: sides.length === 2 ? apart : `The network splits into ${sides.length} parts`,
+            fault: 'the network was split',
+          }
+        : say('Links are cut');
+    }
+    case 'damage-disk':
+      return say(`The disk of ${action.node} is damaged`);
+    case 'empty-disk':
+      return say(`${name(action.node)} loses its disk`);
+    case 'swap-disks':
+      return say(`The disks of ${listed([action.node, action.with])} are swapped`);
+    case 'set-load':
+      return say(action.load === undefined ? 'The load stops' : 'A steady load starts');
+    default:
+      return say(undefined);
+  }
+}

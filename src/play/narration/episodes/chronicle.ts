@@ -1,0 +1,393 @@
+import type { RequestOutcome } from '../../../core/kv/client-message.ts';
+import type { Operation } from '../../../core/kv/command.ts';
+import type { Entry, NodeId } from '../../../core/raft/types.ts';
+import type { EventBody } from '../../../core/timeline/events/event.ts';
+import type { Origin } from '../../../core/timeline/events/origin.ts';
+import type { Action } from '../../../core/timeline/run/action.ts';
+import { leadershipEvents } from '../../../core/timeline/view/fold.ts';
+import { firstWhere } from '../../../core/timeline/view/outline.ts';
+import { entryAt, lastIndexOf, type NodeView, type View } from '../../../core/timeline/view/view.ts';
+import { createNoiseTest, type Excerpt, type Row, rowsOf } from '../../../core/timeline/export/excerpt.ts';
+import { isInitialState } from './contact.ts';
+import { type Cut, EpisodeCutter, type Start } from './episode-cuts.ts';
+import { divideOutage, followPhase, noCause, type OutagePhase } from './outage-parts.ts';
+import { findLeaseWait } from '../../../core/timeline/account/leases.ts';
+import { isOutOfSight } from '../../../core/timeline/view/contact.ts';
+import { FactReader } from '../facts/fact-reader.ts';
+import { type Fact, isRoutine, type Noted } from '../facts/fact.ts';
+
+/** A stretch of time. `end` is undefined if it lasts beyond the last event. */
+export interface Stretch {
+  readonly start: Noted;
+  end: Noted | undefined;
+}
+
+export interface Outage extends Stretch {
+  /** Set for the wait for the first leader of the run. */
+  readonly isFirstWait?: true;
+  phases?: OutagePhase[];
+}
+
+export interface NotedAction extends Noted {
+  readonly action: Exclude<Action, { readonly type: 'request' }>;
+  readonly before: View;
+}
+
+export interface NotedRequest extends Stretch {
+  readonly requestId: string;
+  readonly operation: Operation;
+  outcome: RequestOutcome | undefined;
+}
+
+/** A time in which the page saw too few nodes to tell whether a leader had a majority. */
+export interface BlindSpot extends Stretch {
+  /** The entries that a leader in sight committed meanwhile. */
+  commits?: number;
+}
+
+/** A time in which a node did not run, or the page did not reach it. */
+export interface Stop extends Stretch {
+  readonly node: NodeId;
+  readonly state: 'down' | 'unreachable' | 'paused' | 'halted';
+  /** The page found the node so when it attached. */
+  readonly isInitial: boolean;
+}
+
+/** The facts, actions, requests and outages of an excerpt, in the order of time. */
+export interface Chronicle {
+  readonly actions: NotedAction[];
+  readonly facts: Fact[];
+  /** With those that were pending at the start. */
+  readonly requests: NotedRequest[];
+  /** The times in which no leader could commit a new write. The wait for the first leader is one of them. */
+  readonly outages: Outage[];
+  readonly blindSpots: BlindSpot[];
+  readonly stops: Stop[];
+  /** The times in which any link was cut. */
+  readonly partitions: Stretch[];
+  /** The entries that nodes have applied, by index. More than one means that Raft's safety is broken. */
+  readonly applied: Map<number, Entry[]>;
+  readonly cuts: Cut[];
+  /** The view after the last event. */
+  after: View;
+  /** The number of events that the filter leaves out only because they are heartbeats. */
+  heartbeats: number;
+}
+
+/** Reads the events of an excerpt once. It yields after each piece, so that the page can draw. */
+export function* readChronicle(excerpt: Excerpt): Generator<string, Chronicle, void> {
+  const { filter } = excerpt;
+  const writer = new ChronicleWriter(excerpt);
+  const { chronicle } = writer;
+  const isNoise = createNoiseTest(excerpt);
+  for (const rows of rowsOf({ ...excerpt, filter: { ...filter, heartbeats: true } })) {
+    for (const row of rows) {
+      const isQuiet = isNoise(row.event.event, row.before);
+      const isLeftOut = row.isExported && isQuiet && filter.heartbeats !== true;
+      if (isLeftOut) chronicle.heartbeats += 1;
+      if (isQuiet && writer.awaits(row.event)) writer.see({ ...row, isExported: row.isExported && !isLeftOut }, false);
+      else if (!isLeftOut) writer.see(row, isQuiet);
+      chronicle.after = row.after;
+    }
+    yield '';
+  }
+  return chronicle;
+}
+
+/** It reads the views of a row only at the few events that need them, because a live reader has to fold them first. */
+export class ChronicleWriter {
+  readonly chronicle: Chronicle;
+  readonly #origin: Origin;
+  readonly #cutter: EpisodeCutter;
+  readonly #facts: FactReader;
+  readonly #start: Noted;
+  readonly #openRequests = new Map<string, NotedRequest>();
+  readonly #openStops = new Map<NodeId, Stop>();
+  /** The commands that a leader appended during each outage. */
+  readonly #appendedDuring = new WeakMap<Outage, Set<string>>();
+  /** The last index of the newest leader's log when it was elected. */
+  #electedAfter: number;
+  #hasLoad = false;
+  /** The index of the last move by hand. */
+  #movedIndex = -1;
+  /** The leader whose commit has ended the last outage. */
+  #committer: NodeId | undefined;
+
+  constructor(excerpt: Start) {
+    const { before, firstIndex, fromUs } = excerpt;
+    this.#origin = excerpt.provenance.origin;
+    this.#cutter = new EpisodeCutter(excerpt);
+    this.#facts = new FactReader({ config: excerpt.config, origin: this.#origin }, before);
+    this.chronicle = {
+      actions: [],
+      facts: this.#facts.facts,
+      requests: [],
+      outages: [],
+      blindSpots: [],
+      stops: [],
+      partitions: [],
+      applied: new Map(),
+      cuts: this.#cutter.cuts,
+      after: before,
+      heartbeats: 0,
+    };
+    const start = { index: firstIndex, atUs: fromUs };
+    this.#start = start;
+    const newest = before.nodes[before.leaderChanges.at(-1)?.leader ?? ''];
+    this.#electedAfter = newest === undefined ? 0 : lastInheritedIndex(newest);
+    follow(this.chronicle.blindSpots, before.leadership.state === 'unknown', start);
+    this.#followWorld(before, start);
+    if (this.#hasOutage(before)) {
+      const isFirstWait = (before.leadership.lostUs ?? before.leaderChanges.at(-1)?.lostUs) === 0;
+      this.chronicle.outages.push({ start, end: undefined, ...(isFirstWait && { isFirstWait }) });
+      this.#followPhase(before, start);
+    }
+    for (const { requestId, operation, submittedUs, outcome } of before.requests) {
+      if (outcome !== undefined) continue;
+      this.#openRequest(requestId, {
+        start: { index: firstIndex - 1, atUs: submittedUs },
+        operation,
+      });
+    }
+  }
+
+  /** Returns true for an event that must be seen, even if it is only a heartbeat. */
+  awaits(event: Row['event']): boolean {
+    return this.#facts.awaits(event);
+  }
+
+  see(row: Row, isQuiet: boolean): void {
+    const { outages, blindSpots } = this.chronicle;
+    const { atUs, event } = row.event;
+    const noted = { index: row.index, atUs };
+    const hadOutage = isOpen(outages);
+    if (isInitialState(event)) this.#followWorld(row.after, noted, true);
+    else if (!isQuiet) this.#note(row, noted);
+    if (canChangeOutage(event, hadOutage)) {
+      this.#followOutage(row, this.#hasOutage(row.after));
+      this.#followPhase(row.after, noted);
+      follow(blindSpots, row.after.leadership.state === 'unknown', noted);
+    }
+    this.#cutter.see(row, { isQuiet, hadOutage, hasOutage: isOpen(outages), hasLoad: this.#hasLoad });
+  }
+
+  /** Removes all that was over before that event, except the facts. */
+  forgetBefore(index: number): void {
+    const { actions, cuts, requests, outages, stops, partitions } = this.chronicle;
+    for (const list of [actions, cuts]) {
+      takeWhere<{ readonly index: number }>(list, (one) => one.index < index);
+    }
+    const isOver = ({ end }: Stretch): boolean => end !== undefined && end.index < index;
+    for (const list of [requests, stops, partitions, this.chronicle.blindSpots]) takeWhere<Stretch>(list, isOver);
+    // The last outage goes on if another one begins at the moment of its end.
+    outages.splice(0, outages.length - 2);
+  }
+
+  /** Removes and returns the requests that have ended, but the first few. Also forgets the entries that were applied. */
+  takeAnswered(kept: number): readonly NotedRequest[] {
+    this.chronicle.applied.clear();
+    let count = 0;
+    return takeWhere(this.chronicle.requests, ({ end }) => end !== undefined && (count += 1) > kept);
+  }
+
+  /** Removes the facts before an event, and those that a busy cluster repeats before another. */
+  forgetFacts(allBefore: number, routineBefore: number): void {
+    takeWhere(
+      this.chronicle.facts,
+      (fact) => fact.index < (isRoutine(fact) || fact.type === 'snapshot' ? routineBefore : allBefore),
+    );
+  }
+
+  #followOutage(row: Row, hasOutage: boolean): void {
+    const { outages, facts } = this.chronicle;
+    const { atUs, actor, event } = row.event;
+    const last = outages.at(-1);
+    if (hasOutage === isOpen(outages)) return;
+    if (!hasOutage) this.#committer = event.type === 'commit-advanced' ? actor : undefined;
+    else if ((this.#committer ?? actor) !== actor) {
+      // That commit counts, even if another node times out at the same moment.
+      outages.push({ start: { index: row.index, atUs }, end: undefined });
+      return;
+    }
+    // An election ends an outage for no time, before its leader appends the no-op.
+    if (hasOutage && last?.end?.atUs === atUs) {
+      const recent = facts.splice(firstWhere(facts.length, (place) => (facts[place]?.atUs ?? 0) >= atUs));
+      facts.push(...recent.filter(({ type }) => type !== 'outage'));
+    }
+    follow(outages, hasOutage, { index: row.index, atUs });
+    if (hasOutage || last === undefined || last.isFirstWait === true || last.start.atUs === atUs) return;
+    const { after } = row;
+    // A member of etcd reports its no-op only after its election.
+    const isEarly = this.#origin === 'real' && row.event.event.type === 'became-leader';
+    // The reading can begin between an election and its no-op.
+    const { atUs: firstUs } = this.#start;
+    const isCut = last.start.atUs === firstUs && after.leaderChanges.some(({ electedUs }) => electedUs === firstUs);
+    const isLowerBound =
+      isEarly || isCut || last.start === this.#start || after.world.nodes.some((id) => isOutOfSight(after, id));
+    const causes = this.#hasOutage(after) ? noCause : divideOutage(last.phases ?? [], after);
+    const isByHand = after.world.byHand === true || this.#movedIndex >= last.start.index;
+    this.#facts.note(
+      { type: 'outage', lengthUs: atUs - last.start.atUs, isLowerBound, ...causes, ...(isByHand && { isByHand }) },
+      [last.start.index],
+    );
+  }
+
+  #note(row: Row, noted: Noted): void {
+    this.#facts.see(row);
+    const { chronicle } = this;
+    const { actor, event } = row.event;
+    switch (event.type) {
+      case 'action': {
+        if (event.action.type === 'request') return;
+        if (row.before.world.byHand === true) this.#movedIndex = row.index;
+        chronicle.actions.push({ ...noted, action: event.action, before: row.before });
+        this.#followWorld(row.after, noted);
+        return;
+      }
+      case 'started':
+      case 'halted':
+      case 'state-report':
+      case 'node-left':
+        this.#followWorld(row.after, noted);
+        return;
+      case 'became-leader':
+        if (row.after.leaderChanges.at(-1)?.leader === actor) this.#electedAfter = event.lastIndex;
+        return;
+      case 'commit-advanced': {
+        const spot = chronicle.blindSpots.at(-1);
+        if (spot === undefined || spot.end !== undefined || event.rule !== 'commit-majority') return;
+        spot.commits = (spot.commits ?? 0) + event.commitIndex - event.from;
+        return;
+      }
+      case 'entries-appended': {
+        const outage = chronicle.outages.at(-1);
+        // An outage that has ended at this moment can still go on.
+        if (event.from !== undefined || outage === undefined || (outage.end ?? noted).atUs < noted.atUs) return;
+        const appended = this.#appendedDuring.get(outage) ?? new Set<string>();
+        for (const { type, index, term } of event.entries) if (type === 'command') appended.add(`${index}/${term}`);
+        this.#appendedDuring.set(outage, appended);
+        return;
+      }
+      case 'applied': {
+        const { index, term } = event.entry;
+        const outage = chronicle.outages.at(-1);
+        if (outage !== undefined && this.#appendedDuring.get(outage)?.has(`${index}/${term}`) === true) {
+          this.#interruptOutage(row, noted);
+        }
+        const known = chronicle.applied.get(index) ?? [];
+        if (!known.some((one) => one.term === term)) chronicle.applied.set(index, [...known, event.entry]);
+        return;
+      }
+      case 'request-submitted':
+        this.#openRequest(event.requestId, { start: noted, operation: event.operation });
+        return;
+      case 'request-ended': {
+        const request = this.#openRequests.get(event.requestId);
+        if (request !== undefined) Object.assign(request, { end: noted, outcome: event.outcome });
+        this.#openRequests.delete(event.requestId);
+        return;
+      }
+      default:
+    }
+  }
+
+  #openRequest(requestId: string, known: Pick<NotedRequest, 'start' | 'operation'>): void {
+    const request = { ...known, requestId, end: undefined, outcome: undefined };
+    this.chronicle.requests.push(request);
+    this.#openRequests.set(requestId, request);
+  }
+
+  /** A write that was accepted during an outage can commit before a leader is ready again, such as during a transfer. */
+  #interruptOutage(row: Row, noted: Noted): void {
+    const { outages } = this.chronicle;
+    if (!isOpen(outages)) return;
+    this.#followOutage(row, false);
+    outages.push({ start: noted, end: undefined });
+    this.#followPhase(row.after, noted);
+  }
+
+  #followPhase(view: View, noted: Noted): void {
+    const outage = this.chronicle.outages.at(-1);
+    if (outage !== undefined && outage.end === undefined) followPhase((outage.phases ??= []), view, noted);
+  }
+
+  #followWorld(view: View, noted: Noted, isInitial = false): void {
+    this.#hasLoad = view.world.load !== undefined;
+    follow(this.chronicle.partitions, view.world.cuts.size > 0, noted);
+    for (const node of new Set([...view.world.nodes, ...this.#openStops.keys()])) {
+      const state = this.#stateOf(view, node);
+      const open = this.#openStops.get(node);
+      if (open?.state === state) continue;
+      if (open !== undefined) open.end = noted;
+      this.#openStops.delete(node);
+      if (state === undefined) continue;
+      const stop = { start: noted, end: undefined, node, state, isInitial };
+      this.chronicle.stops.push(stop);
+      this.#openStops.set(node, stop);
+    }
+  }
+
+  #stateOf({ world, nodes }: View, node: NodeId): Stop['state'] | undefined {
+    const status = world.machines[node]?.status;
+    if (status === 'down') return world.machines[node]?.isUnreachable === true ? 'unreachable' : 'down';
+    if (status === 'paused') return status;
+    return nodes[node]?.halted === undefined ? undefined : 'halted';
+  }
+
+  /**
+   * A new leader ends an outage when its no-op is committed. Without a no-op the election ends it, or the end of its wait
+   * for a lease. The election also ends it for another program, which need not report its commits.
+   */
+  #hasOutage(view: View): boolean {
+    const { leadership, leaderChanges, nodes } = view;
+    if (leadership.lostUs !== undefined) return true;
+    const last = leaderChanges.at(-1);
+    if (this.#origin === 'program' || last === undefined || last.committedUs !== undefined) return false;
+    const leader = nodes[last.leader];
+    if (leader?.role !== 'leader' || leader.term !== last.term) return false;
+    if (findLeaseWait({ view, nowUs: view.atUs }, leader.id) !== undefined) return true;
+    const first = entryAt(leader, this.#electedAfter + 1);
+    return first?.type === 'no-op' && leader.commitIndex < first.index;
+  }
+}
+
+/** A leader has no entry of its own term between its election and its no-op. */
+function lastInheritedIndex(leader: NodeView): number {
+  const own = leader.log.find(({ term }) => term === leader.term);
+  return own === undefined ? lastIndexOf(leader) : own.index - 1;
+}
+
+/** An outage depends on the leadership, and on the no-op of a new leader and its wait for a lease. */
+function canChangeOutage(event: EventBody, hasOutage: boolean): boolean {
+  if (event.type === 'entries-appended') return event.entries.some(({ type }) => type === 'no-op');
+  if (event.type === 'commit-advanced' || event.type === 'lease-wait-ended') return hasOutage;
+  if (event.type === 'lease-wait-started') return true;
+  if (event.type === 'action') return event.action.type !== 'request';
+  return event.type === 'node-left' || leadershipEvents.has(event.type);
+}
+
+/** Removes items from the list, and returns them. */
+function takeWhere<Item>(list: Item[], isTaken: (item: Item) => boolean): readonly Item[] {
+  const taken: Item[] = [];
+  for (const item of list.splice(0)) (isTaken(item) ? taken : list).push(item);
+  return taken;
+}
+
+function isOpen(stretches: readonly Stretch[]): boolean {
+  const last = stretches.at(-1);
+  return last !== undefined && last.end === undefined;
+}
+
+/** Opens or closes the last stretch. One that begins at the moment when the last one ended continues it. */
+function follow(stretches: Stretch[], holds: boolean, noted: Noted): void {
+  const last = stretches.at(-1);
+  if (holds === isOpen(stretches)) return;
+  if (last !== undefined && !holds) last.end = noted;
+  else if (last !== undefined && last.end?.atUs === noted.atUs) last.end = undefined;
+  else stretches.push({ start: noted, end: undefined });
+}
+
+/** The length of a stretch in microseconds. An open one lasts until `endUs`. */
+export function lengthOf({ start, end }: Stretch, endUs: number): number {
+  return (end?.atUs ?? endUs) - start.atUs;
+}

@@ -1,0 +1,150 @@
+import { canTalk } from '../../../core/timeline/account/network.ts';
+import type { EventBody } from '../../../core/timeline/events/event.ts';
+import type { Action } from '../../../core/timeline/run/action.ts';
+import { workingLeader } from '../../../core/timeline/view/membership.ts';
+import type { View } from '../../../core/timeline/view/view.ts';
+import type { Excerpt, Row } from '../../../core/timeline/export/excerpt.ts';
+import { isAside, isSmallMove } from '../facts/small-moves.ts';
+import { type ContactChange, findContactChange, isInitialState } from './contact.ts';
+
+/** The start of an episode. Every event belongs to the last episode that has started. */
+export interface Cut {
+  /** `election`: the cluster elects a leader, or loses one, without an action as the cause. */
+  readonly cause: 'start' | 'action' | 'request' | 'election';
+  readonly index: number;
+  readonly fromUs: number;
+  readonly before: View;
+  /** The time of its last event that is no heartbeat. */
+  toUs: number;
+  /** The time of its last progress. Retries and elections that fail can go on long after it. */
+  settledUs: number;
+  /** The number of its events that the export contains. */
+  events: number;
+  /** The number of outages that began in it, or that it inherited. */
+  outages: number;
+}
+
+/** Where the reading of events begins. */
+export type Start = Pick<Excerpt, 'before' | 'firstIndex' | 'fromUs' | 'config' | 'provenance'>;
+
+interface Seen {
+  readonly isQuiet: boolean;
+  readonly hasLoad: boolean;
+  readonly hadOutage: boolean;
+  readonly hasOutage: boolean;
+}
+
+/** Actions that follow each other this closely are one episode, because no message arrives between them. */
+const BURST_US = 5_000;
+/** A page notices within this time that its other connections have ended too, or work again. */
+const CONTACT_BURST_US = 7_000_000;
+/** An election this many timeouts after an action is no longer told as its consequence. */
+const CONSEQUENCE_TIMEOUTS = 4;
+
+const progressEvents: ReadonlySet<EventBody['type']> = new Set([
+  'action',
+  'started',
+  'halted',
+  'became-leader',
+  'entries-appended',
+  'entries-truncated',
+  'snapshot-installed',
+  'commit-advanced',
+  'request-submitted',
+  'request-ended',
+]);
+
+/** An election is not the consequence of such an action, if it has left the leader its majority. */
+const quietActions: ReadonlySet<Action['type']> = new Set([
+  'snapshot',
+  'copy-disk',
+  'kill',
+  'crash',
+  'pause',
+  'isolate',
+]);
+
+/** Decides at which events episodes start: at an action, at a request to a calm cluster, and at an election without a cause. */
+export class EpisodeCutter {
+  readonly cuts: Cut[];
+  #current: Cut;
+  readonly #consequenceUs: number;
+  /** The current episode has an action that can lead to an election. */
+  #canUnseat = false;
+  /** Set if a change of contact began the current episode: the nodes lost in it, and the time of the last change. */
+  #gap: { readonly lost: Set<string>; lastUs: number } | undefined;
+
+  constructor({ before, firstIndex: index, fromUs, config }: Start) {
+    const outages = before.leadership.lostUs === undefined ? 0 : 1;
+    this.#current = { cause: 'start', index, fromUs, before, toUs: fromUs, settledUs: fromUs, events: 0, outages };
+    this.cuts = [this.#current];
+    this.#consequenceUs = CONSEQUENCE_TIMEOUTS * config.electionTimeoutMs.max * 1_000;
+  }
+
+  see(row: Row, seen: Seen): void {
+    const { index, event } = row;
+    const body = event.event;
+    const isAction = body.type === 'action' && body.action.type !== 'request';
+    const contact = isAction ? findContactChange(body.action, row.before) : undefined;
+    const continues = isInitialState(body) || (contact !== undefined && this.#continuesGap(contact, event.atUs));
+    const cause = seen.isQuiet || continues ? undefined : this.#findCause(row, seen);
+    if (cause !== undefined) {
+      this.#gap = contact && { lost: new Set(), lastUs: event.atUs };
+      this.#canUnseat = false;
+      const outages = seen.hadOutage ? 1 : 0;
+      // An excerpt can begin with an action, and then has no episode before it.
+      if (this.#current.index === index) this.cuts.pop();
+      const fromUs = event.atUs;
+      this.#current = { cause, index, fromUs, before: row.before, toUs: fromUs, settledUs: fromUs, events: 0, outages };
+      this.cuts.push(this.#current);
+    }
+    if (isAction && !isSmallMove(body.action, row)) {
+      this.#canUnseat ||= !quietActions.has(body.action.type) || row.after.leadership.state !== 'leader';
+    }
+    if (contact !== undefined && this.#gap !== undefined) {
+      this.#gap.lastUs = event.atUs;
+      if (contact.isLoss) this.#gap.lost.add(contact.node);
+    }
+    const current = this.#current;
+    if (!seen.isQuiet) current.toUs = event.atUs;
+    if (progressEvents.has(event.event.type)) current.settledUs = event.atUs;
+    if (row.isExported) current.events += 1;
+    if (seen.hasOutage && !seen.hadOutage) current.outages += 1;
+  }
+
+  #continuesGap({ node, isLoss }: ContactChange, atUs: number): boolean {
+    const gap = this.#gap;
+    return gap !== undefined && (atUs - gap.lastUs <= CONTACT_BURST_US || (!isLoss && gap.lost.has(node)));
+  }
+
+  #findCause(row: Row, { hadOutage, hasOutage, hasLoad }: Seen): Cut['cause'] | undefined {
+    const { atUs, actor, event } = row.event;
+    const { cause, fromUs, outages } = this.#current;
+    const sinceUs = atUs - fromUs;
+    if (event.type === 'action' && event.action.type !== 'request') {
+      if (isSmallMove(event.action, row) || isAside(event.action, row)) return undefined;
+      // Moves follow each other within microseconds.
+      if (row.before.world.byHand === true && sinceUs > 0) return 'action';
+      const isSetUp = cause === 'start' && hadOutage && sinceUs <= BURST_US;
+      return isSetUp || (cause === 'action' && sinceUs <= BURST_US) ? undefined : 'action';
+    }
+    if (hadOutage) return undefined;
+    if (event.type === 'action' || event.type === 'request-submitted') {
+      const isBusy = hasLoad || row.before.traffic.pending > 0;
+      return isBusy || (cause === 'request' && sinceUs === 0) ? undefined : 'request';
+    }
+    if (!hasOutage && !(event.type === 'became-candidate' && reachesLeader(row.before, actor))) return undefined;
+    const canCause = cause === 'election' || (cause === 'action' && this.#canUnseat);
+    const isExpected = canCause && outages === 0 && sinceUs < this.#consequenceUs;
+    // An election can end an outage for no time, before its leader appends the no-op or waits for a lease.
+    return isExpected || event.type === 'entries-appended' || event.type === 'lease-wait-started'
+      ? undefined
+      : 'election';
+  }
+}
+
+/** The elections of a node that is cut off change nothing, so they are no episodes. */
+function reachesLeader(view: View, node: string): boolean {
+  const leader = workingLeader(view);
+  return leader !== undefined && canTalk(view.world, node, leader.id);
+}

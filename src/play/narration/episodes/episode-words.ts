@@ -1,0 +1,181 @@
+import { countOf, durationOf, listed } from '../../../core/base/text.ts';
+import { workingLeader } from '../../../core/timeline/view/membership.ts';
+import type { View } from '../../../core/timeline/view/view.ts';
+import { type Episode, MAX_NAMED_REQUESTS } from './episodes.ts';
+import { nameLeaderless, nameNode, nameRequest, stopsWrites } from '../names/report-names.ts';
+import { type Fact, listFacts } from '../facts/fact.ts';
+import { wordingOf } from '../words/fact-words.ts';
+import { type EpisodeContext, labelEpisode, listActions, nameCount, titleOf } from './episode-titles.ts';
+
+export interface EpisodeWords {
+  readonly title: string;
+  /** One to three words, for the diagram. */
+  readonly label: string;
+  /** Empty if the title says all. */
+  readonly sentences: readonly string[];
+}
+
+const MAX_SENTENCES = 5;
+/** Of one kind. Many of them have no sentence, or the same. */
+const MAX_TOLD_FACTS = 50;
+
+/** A sentence, with the place of its fact in the episode. */
+interface Sentence {
+  readonly text: string | undefined;
+  readonly rank: number;
+  readonly order: number;
+}
+
+/** Tells the facts of an episode in their order, and then what is still open at its end. */
+export function tellEpisode(episode: Episode, context: EpisodeContext): EpisodeWords {
+  const atEnd = (rank: number, text: string | undefined): Sentence => ({ text, rank, order: episode.facts.length });
+  const facts = selectFacts(episode);
+  const all = [
+    { text: listActions(episode, context), rank: 11, order: -1 },
+    { text: tellInitialLeader(episode, context), rank: 8, order: -1 },
+    ...tellFacts(facts, context),
+    ...tellLeaseWaits(episode, facts, context),
+    atEnd(9, tellRequests(episode, context)),
+    atEnd(8, context.knowsRoles ? tellOpenOutage(episode, context) : 'The file does not say which nodes led.'),
+    atEnd(8, tellBlindSpot(episode, context)),
+    atEnd(12, tellViolation(episode, context)),
+  ];
+  const sentences = all
+    .filter(({ text }, place) => text !== undefined && all.findIndex((one) => one.text === text) === place)
+    .sort((one, other) => other.rank - one.rank)
+    .slice(0, MAX_SENTENCES)
+    .sort((one, other) => one.order - other.order)
+    .flatMap(({ text }) => text ?? []);
+  return { title: titleOf(episode, context), label: labelEpisode(episode), sentences };
+}
+
+/** Leaves out the facts that a later one includes, and those that are beside the point. */
+function selectFacts({ facts, cause }: Episode): readonly Fact[] {
+  const splitTerms = new Set(listFacts(facts, 'split-vote').map(({ term }) => term));
+  const committed = new Set(
+    listFacts(facts, 'configuration').flatMap((one) => (one.isCommitted ? [one.entryIndex] : [])),
+  );
+  const wonTerm = listFacts(facts, 'election').at(-1)?.term ?? 0;
+  const has = new Set(facts.map(({ type }) => type));
+  const isElecting = facts.some((fact) => fact.type === 'campaign' && !fact.isInMinority);
+  return facts.filter((fact) => {
+    if (fact.type === 'campaign') {
+      return fact.isInMinority
+        ? cause !== 'request' && !isElecting
+        : !splitTerms.has(fact.term) && fact.term >= wonTerm;
+    }
+    if (fact.type === 'outage') return fact.isByHand !== true;
+    if (fact.type === 'configuration') return fact.isCommitted || !committed.has(fact.entryIndex);
+    return !(fact.type === 'action' && has.has('restart-of-all'));
+  });
+}
+
+function tellFacts(facts: readonly Fact[], context: EpisodeContext): readonly Sentence[] {
+  return [...new Set(facts.map(({ type }) => type))].flatMap((type) => {
+    const same = listFacts(facts, type);
+    const [first, last] = [same[0], same.at(-1)];
+    if (first === undefined || last === undefined) return [];
+    const wording = wordingOf(last);
+    const { rank } = wording;
+    const text = same.length > 1 ? wording.together?.(same, last, context) : undefined;
+    // Causes stand where they began, and results where they were complete.
+    if (text !== undefined) {
+      return [{ text, rank, order: facts.indexOf(wording.part === 'step' || type === 'step-down' ? first : last) }];
+    }
+    return same
+      .slice(-MAX_TOLD_FACTS)
+      .map((fact) => ({ text: wording.long(fact, context), rank, order: facts.lastIndexOf(fact) }));
+  });
+}
+
+function tellLeaseWaits(episode: Episode, facts: readonly Fact[], context: EpisodeContext): readonly Sentence[] {
+  const { outages, firstIndex, endIndex } = episode;
+  return outages.flatMap(({ phases = [], end }) =>
+    phases.flatMap((phase, place) => {
+      const lastIndex = (phases[place + 1]?.start ?? end)?.index ?? Infinity;
+      if (phase.state !== 'lease' || phase.start.index >= endIndex || lastIndex <= firstIndex) return [];
+      const verb = context.isOngoing && lastIndex >= endIndex ? 'waits' : 'waited';
+      const text = `${nameNode(context, phase.leader)} ${verb} for the old leader’s lease to expire.`;
+      return { text, rank: 9, order: facts.filter(({ index }) => index <= phase.start.index).length - 0.5 };
+    }),
+  );
+}
+
+function tellInitialLeader({ firstIndex, after }: Episode, context: EpisodeContext): string | undefined {
+  if (context.provenance.origin !== 'real' || firstIndex > 0 || after.leaderChanges.length > 0) return undefined;
+  const leader = workingLeader(after);
+  return leader && `The page found ${nameNode(context, leader.id)} as the leader of term ${leader.term}.`;
+}
+
+function tellOpenOutage({ outages, endIndex, after }: Episode, context: EpisodeContext): string | undefined {
+  const last = outages.at(-1);
+  if (last === undefined || (last.end !== undefined && last.end.index < endIndex)) return undefined;
+  // By hand such a leader only waits for the next moves.
+  if (after.world.byHand === true && after.leadership.state === 'leader') return undefined;
+  if (context.isOngoing) return tellOngoingOutage(after, context);
+  if (context.provenance.origin === 'real') return `${nameLeaderless(context)} at the end.`;
+  const isPlain = stopsWrites(context);
+  if (after.leadership.state === 'no-quorum') {
+    if (context.provenance.origin !== 'simulator') return 'No node was known to reach a majority of the voters.';
+    return `No node reached a majority of the voters${isPlain ? ', so no new write could commit' : ''}.`;
+  }
+  if (after.leadership.state !== 'leader') return 'At the end, no leader had a majority.';
+  return isPlain ? 'At the end, the leader was not yet able to commit new writes.' : undefined;
+}
+
+function tellBlindSpot({ after: { leadership }, fromUs }: Episode, context: EpisodeContext): string | undefined {
+  const { state, proof } = leadership;
+  if (state !== 'unknown') return undefined;
+  if (proof !== undefined && proof.atUs >= fromUs) {
+    return `${nameNode(context, proof.leader)} still committed, with voters that the page did not reach.`;
+  }
+  return `The leader or its majority ${context.isOngoing ? 'is' : 'was'} out of the page’s sight.`;
+}
+
+function tellOngoingOutage({ leadership: { state } }: View, context: EpisodeContext): string | undefined {
+  const { origin } = context.provenance;
+  const isPlain = stopsWrites(context);
+  if (origin === 'real') return 'The page sees no working leader.';
+  if (state === 'leader') return isPlain ? 'The leader cannot commit new writes yet.' : undefined;
+  if (state !== 'no-quorum') return 'No leader has a majority now.';
+  if (origin !== 'simulator') return 'No node is known to reach a majority of the voters.';
+  return `No node reaches a majority of the voters${isPlain ? ', so no new write can commit' : ''}.`;
+}
+
+/** Tells the requests that have no fact for their outcome. */
+function tellRequests(episode: Episode, { isOngoing }: EpisodeContext): string | undefined {
+  const { requests, facts, endIndex, before, after } = episode;
+  const { all: total, ended, succeeded, unknown, slowestUs } = episode.counts;
+  if (total <= MAX_NAMED_REQUESTS && listFacts(facts, 'outcome').length === ended) {
+    const open = requests.flatMap(({ end, operation }) =>
+      end === undefined || end.index >= endIndex ? [nameRequest(operation)] : [],
+    );
+    if (open.length === 0) return undefined;
+    return `${listed(open)} ${isOngoing ? `${open.length === 1 ? 'has' : 'have'} no answer yet` : 'had no answer by the end of this episode'}.`;
+  }
+  const all = nameCount(episode);
+  if (succeeded === total) {
+    const isByHand = before.world.byHand === true || after.world.byHand === true;
+    return `${total === 1 ? '' : 'All '}${all} succeeded${isByHand ? '' : `, the slowest after ${durationOf(slowestUs)}`}.`;
+  }
+  const waiting = total - ended;
+  const counts: readonly (readonly [number, string])[] = [
+    [succeeded, 'succeeded'],
+    [ended - succeeded - unknown, 'changed nothing'],
+    [unknown, 'ended with an unknown outcome'],
+    [waiting, isOngoing ? `${waiting === 1 ? 'has' : 'have'} no answer yet` : 'still waited at the end'],
+  ];
+  const whole = counts.find(([count]) => count === total);
+  if (whole !== undefined) return `All ${all} ${whole[1]}.`;
+  return `Of ${all}, ${listed(counts.flatMap(([count, what]) => (count === 0 ? [] : [`${countOf(count)} ${what}`])))}.`;
+}
+
+function tellViolation({ violations: [first], endIndex }: Episode, context: EpisodeContext): string | undefined {
+  // A run of the exam ends with its failure.
+  const { examFailure } = context.provenance;
+  const isLast = endIndex === context.endIndex;
+  if (isLast && examFailure !== undefined && examFailure.atUs <= context.toUs) {
+    return `The exam has found: ${examFailure.what}`;
+  }
+  return first && `The check “${first.property}” failed: ${first.description}`;
+}

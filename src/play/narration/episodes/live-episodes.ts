@@ -1,0 +1,222 @@
+import type { TimelineEvent } from '../../../core/timeline/events/event.ts';
+import type { Timeline } from '../../../core/timeline/timeline.ts';
+import { noMessages } from '../../../core/timeline/view/fold-messages.ts';
+import type { View } from '../../../core/timeline/view/view.ts';
+import type { Provenance } from '../../../core/timeline/export/provenance.ts';
+import { ChronicleWriter } from './chronicle.ts';
+import type { Cut } from './episode-cuts.ts';
+import { type EpisodeWords, tellEpisode } from './episode-words.ts';
+import {
+  type Episode,
+  episodeOf,
+  type EpisodeEnd,
+  groupOf,
+  joinEpisodes,
+  MAX_NAMED_REQUESTS,
+  MAX_SINGLE_EPISODES,
+} from './episodes.ts';
+import { addCounts, countRequests, noRequests, type RequestCounts } from './request-counts.ts';
+import { LazyRow, ViewFinder } from './view-finder.ts';
+import type { Fact } from '../facts/fact.ts';
+import { canShowFact } from '../facts/fact-reader.ts';
+
+/** The most finished episodes that are kept. Later ones keep their numbers when the oldest are dropped. */
+export const MAX_LIVE_EPISODES = 1_000;
+/** How many events are read between two questions for more time. */
+const SLICE_EVENTS = 256;
+/** After this many new facts, those of dropped events are removed. */
+const SWEEP_FACTS = 10_000;
+
+/**
+ * The episodes of a timeline while it grows. They are those of its report, but a report also merges neighbours until few are left.
+ *
+ * The cost of an event does not depend on the length of the run. Each event is read once. When an episode ends, the chronicle
+ * keeps only its facts and what is still open. The answered requests of the last episode are counted and forgotten, because a
+ * load never ends it. Words are made only for the episodes that are shown.
+ */
+export class LiveEpisodes {
+  /** Its origin must stay the same. The names of devices can change. */
+  provenance: Provenance;
+  readonly #timeline: Timeline;
+  readonly #views: ViewFinder;
+  #reading: Reading;
+  #revision = 0;
+  #factLimit = SWEEP_FACTS;
+
+  constructor(timeline: Timeline, provenance: Provenance, fromIndex = 0) {
+    this.#timeline = timeline;
+    this.provenance = provenance;
+    this.#views = new ViewFinder(timeline);
+    this.#reading = this.#startReading(Math.max(fromIndex, timeline.first));
+  }
+
+  /** The facts of the events from `firstIndex` up to but not including `endIndex`. Those of dropped events can be missing. */
+  get facts(): readonly Fact[] {
+    return this.#reading.writer.chronicle.facts;
+  }
+
+  get firstIndex(): number {
+    return this.#reading.firstIndex;
+  }
+
+  get endIndex(): number {
+    return this.#reading.index;
+  }
+
+  /** Rises when the episodes or their words may have changed. Heartbeats and timers do not change them. */
+  get revision(): number {
+    return this.#revision + this.#timeline.outline.violations.length;
+  }
+
+  get isBehind(): boolean {
+    return this.#reading.index < this.#timeline.length;
+  }
+
+  /** The number of the first episode of {@link list}, counted from 1. */
+  get firstNumber(): number {
+    return this.#reading.firstNumber;
+  }
+
+  /** When the last episode that was read came to rest. */
+  get settledUs(): number {
+    return this.#reading.writer.chronicle.cuts.at(-1)?.settledUs ?? 0;
+  }
+
+  /** Reads new events for as long as `hasTime` allows, and at least some. */
+  advance(hasTime: () => boolean): void {
+    // Events were dropped before they were read. Nothing is known about them, so the episodes begin after them, as in a report.
+    if (this.#reading.index < this.#timeline.first) {
+      this.#reading = this.#startReading(this.#timeline.first);
+      this.#revision += 1;
+    }
+    while (this.isBehind) {
+      const { index } = this.#reading;
+      for (const event of this.#timeline.slice(index, index + SLICE_EVENTS)) this.#read(event);
+      this.#forgetAnswered();
+      this.#forgetFacts();
+      if (!hasTime()) break;
+    }
+    // The next view is then folded from here.
+    if (this.#reading.index === this.#timeline.length) this.#views.findBefore(this.#reading.index);
+  }
+
+  /** The episodes that have been read. A finished one stays the same object. */
+  list(): readonly Episode[] {
+    const { finished, writer, index } = this.#reading;
+    const cut = writer.chronicle.cuts.at(-1);
+    if (cut === undefined || cut.index === index) return [...finished];
+    const before = this.#views.findBefore(index);
+    return [...finished, this.#episodeOf(cut, { index, fromUs: before.atUs, before })];
+  }
+
+  /** They are not part of the episodes, because the checks can find them later. */
+  findViolations({ firstIndex, endIndex }: Episode): Episode['violations'] {
+    return this.#timeline.outline.violations
+      .filter(({ index }) => index >= firstIndex && index < endIndex)
+      .sort((one, other) => one.index - other.index);
+  }
+
+  /** `isOngoing`: more can happen in the episode. */
+  tell(episode: Episode, isOngoing: boolean): EpisodeWords {
+    const { config, outline, length, view } = this.#timeline;
+    const violations = this.findViolations(episode);
+    const { knowsRoles } = outline;
+    const { provenance } = this;
+    const toUs = Math.max(view.atUs, provenance.examFailure?.atUs ?? 0);
+    return tellEpisode(
+      { ...episode, violations },
+      { config, provenance, knowsRoles, endIndex: length, toUs, isOngoing },
+    );
+  }
+
+  #startReading(firstIndex: number): Reading {
+    const { config } = this.#timeline;
+    const before = this.#views.findBefore(firstIndex);
+    const writer = new ChronicleWriter({
+      config,
+      provenance: this.provenance,
+      before,
+      firstIndex,
+      fromUs: before.atUs,
+    });
+    return {
+      firstIndex,
+      index: firstIndex,
+      writer,
+      finished: [],
+      finishedCuts: 0,
+      firstNumber: 1,
+      forgotten: noRequests,
+    };
+  }
+
+  #read(event: TimelineEvent): void {
+    const { index, writer } = this.#reading;
+    if (canShowFact(event) || writer.awaits(event)) {
+      writer.see(new LazyRow(this.#views, index, event), false);
+      this.#revision += 1;
+      const [cut, next] = writer.chronicle.cuts;
+      if (cut !== undefined && next !== undefined) this.#finish(cut, next);
+    }
+    this.#reading.index += 1;
+  }
+
+  #episodeOf(cut: Cut, end: EpisodeEnd): Episode {
+    const { writer, forgotten } = this.#reading;
+    return episodeOf(writer.chronicle, groupOf(cut), end, [], forgotten);
+  }
+
+  #finish(cut: Cut, next: Cut): void {
+    const reading = this.#reading;
+    const { finished, writer } = reading;
+    const waiting = [withoutTraffic(this.#episodeOf(cut, next))];
+    writer.forgetBefore(next.index);
+    reading.forgotten = noRequests;
+    reading.finishedCuts += 1;
+    // From here on requests that follow each other are told together, the earlier ones too.
+    if (reading.finishedCuts === MAX_SINGLE_EPISODES) waiting.unshift(...finished.splice(0));
+    for (const episode of waiting) {
+      const last = finished.at(-1);
+      const joins = reading.finishedCuts >= MAX_SINGLE_EPISODES && last?.isCalm === true && episode.isCalm;
+      if (joins) finished[finished.length - 1] = joinEpisodes(last, episode);
+      else finished.push(episode);
+    }
+    reading.firstNumber += finished.splice(0, Math.max(0, finished.length - MAX_LIVE_EPISODES)).length;
+  }
+
+  #forgetFacts(): void {
+    if (this.facts.length < this.#factLimit) return;
+    const { writer } = this.#reading;
+    const { first } = this.#timeline;
+    writer.forgetFacts(Math.min(first, writer.chronicle.cuts[0]?.index ?? 0), first);
+    this.#factLimit = this.facts.length + SWEEP_FACTS;
+  }
+
+  #forgetAnswered(): void {
+    const reading = this.#reading;
+    const answered = reading.writer.takeAnswered(MAX_NAMED_REQUESTS);
+    if (answered.length > 0) reading.forgotten = addCounts(reading.forgotten, countRequests(answered, Infinity));
+  }
+}
+
+/** The state of a pass over events without a gap. */
+interface Reading {
+  readonly firstIndex: number;
+  /** The next event to read. */
+  index: number;
+  readonly writer: ChronicleWriter;
+  readonly finished: Episode[];
+  finishedCuts: number;
+  firstNumber: number;
+  /** The requests of the last episode that are no longer in the chronicle. */
+  forgotten: RequestCounts;
+}
+
+/** Messages and requests take most of the memory of a view, and only an action on a message is told with them. */
+function withoutTraffic(episode: Episode): Episode {
+  const strip = (view: View): View => ({ ...view, messages: noMessages, requests: view.requests.clear() });
+  const actions = episode.actions.map((one) =>
+    'messageId' in one.action ? one : { ...one, before: strip(one.before) },
+  );
+  return { ...episode, actions, before: strip(episode.before), after: strip(episode.after) };
+}

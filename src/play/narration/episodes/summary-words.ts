@@ -1,0 +1,364 @@
+import {
+  capitalize,
+  countOf,
+  durationOf,
+  listed,
+  oneLine,
+  percent,
+  pluralize,
+  splitFew,
+} from '../../../core/base/text.ts';
+import { describeRecordedFailure } from '../../../core/timeline/describe/recorded-failure.ts';
+import type { Excerpt } from '../../../core/timeline/export/excerpt.ts';
+import { hasAllRequests } from '../../../core/timeline/export/provenance.ts';
+import { operationOf } from '../../../core/timeline/view/selectors.ts';
+import { type ActionWords, commandOf, wordsOf } from './action-titles.ts';
+import { type Chronicle, lengthOf, type NotedRequest, type Stop, type Stretch } from './chronicle.ts';
+import {
+  listNodes,
+  momentOf,
+  nameLeaderless,
+  nameQuorum,
+  nameRequest,
+  stopsWrites,
+  timesOf,
+} from '../names/report-names.ts';
+import { resolveUnanswered, type WriteFates } from './write-fates.ts';
+import { listFacts } from '../facts/fact.ts';
+
+/** The first screen of a report: what failed, for how long, and whether a write was lost. */
+export interface Summary {
+  readonly title: string;
+  /** The title with its verdict first, for a place that can cut off its end. */
+  readonly verdictFirstTitle: string;
+  readonly facts: readonly SummaryFact[];
+}
+
+export interface SummaryFact {
+  readonly subject: 'Devices' | 'Faults' | 'Contact' | 'Outages' | 'Writes' | 'Checks';
+  readonly text: string;
+  /** It tells of a broken promise of Raft. */
+  readonly isBroken: boolean;
+}
+
+export function summarize(chronicle: Chronicle, fates: WriteFates, excerpt: Excerpt): Summary {
+  const isBroken = excerpt.violations.length > 0 || excerpt.provenance.examFailure !== undefined;
+  const named = excerpt.nodes.filter((id) => excerpt.provenance.deviceNames?.[id] !== undefined);
+  const contact = tellContact(chronicle, excerpt);
+  return {
+    ...titlesOf(chronicle, fates, excerpt, isBroken),
+    facts: [
+      ...(named.length === 0
+        ? []
+        : [{ subject: 'Devices', text: `${listNodes(excerpt, named, Infinity)}.`, isBroken: false } as const]),
+      { subject: 'Faults', text: tellFaults(chronicle, excerpt) + tellLoss(excerpt), isBroken: false },
+      ...(contact === undefined ? [] : [{ subject: 'Contact', text: contact, isBroken: false } as const]),
+      { subject: 'Outages', text: tellOutages(chronicle, excerpt), isBroken: false },
+      { subject: 'Writes', text: tellWrites(fates, chronicle, excerpt), isBroken: fates.lost.length > 0 },
+      { subject: 'Checks', text: tellChecks(chronicle, excerpt), isBroken },
+    ],
+  };
+}
+
+/** The outages after the wait for the first leader. */
+export function laterOutages({ outages }: Chronicle): readonly Stretch[] {
+  return outages.filter(({ isFirstWait }) => isFirstWait !== true);
+}
+
+function titlesOf(
+  chronicle: Chronicle,
+  fates: WriteFates,
+  excerpt: Excerpt,
+  isBroken: boolean,
+): Omit<Summary, 'facts'> {
+  if (excerpt.provenance.examFailure !== undefined) {
+    const title = 'The program broke a rule of Raft';
+    return { title, verdictFirstTitle: title };
+  }
+  const faults = nameFaults(chronicle);
+  const result = nameResult(fates, excerpt, isBroken);
+  const story = faults.length > 0 ? [...faults] : [nameCalm(chronicle, excerpt)];
+  if (excerpt.provenance.origin === 'real' && hasLostMajority(chronicle)) story.push('the majority was lost');
+  return {
+    title: joinClauses(result === undefined ? story : [...story, result]),
+    verdictFirstTitle: result === undefined ? joinClauses(story) : `${capitalize(result)}. ${joinClauses(story)}.`,
+  };
+}
+
+function joinClauses([...clauses]: readonly string[]): string {
+  const last = clauses.pop() ?? '';
+  return capitalize(clauses.length === 0 ? last : `${clauses.join(', ')}, and ${last}`);
+}
+
+function hasLostMajority({ cuts, after }: Chronicle): boolean {
+  return [...cuts.map(({ before }) => before), after].some(({ leadership }) => leadership.state === 'no-quorum');
+}
+
+function nameResult(
+  { kept, lost, unproven, unanswered }: WriteFates,
+  excerpt: Excerpt,
+  isBroken: boolean,
+): string | undefined {
+  if (lost.length > 1) return `${countOf(lost.length)} acknowledged writes were lost`;
+  if (lost.length === 1) return 'an acknowledged write was lost';
+  if (isBroken) return 'safety was violated';
+  if (unproven.length > 0 || kept.length === 0) return undefined;
+  const isWhole = hasAllRequests(excerpt.provenance) && excerpt.firstIndex === 0;
+  return `no ${unanswered.length > 0 ? 'acknowledged ' : ''}write ${isWhole ? '' : 'in this report '}was lost`;
+}
+
+/** At most two clauses. */
+function nameFaults({ actions }: Chronicle): readonly string[] {
+  const byFault = new Map<string, ActionWords[]>();
+  for (const words of actions.map((action) => wordsOf(action))) {
+    if (words.fault === undefined) continue;
+    const same = byFault.get(words.fault) ?? [];
+    same.push(words);
+    byFault.set(words.fault, same);
+  }
+  if (byFault.size > 2) return [`there were ${countOf([...byFault.values()].flat().length)} faults`];
+  const [firstVictim] = [...byFault.values()].flat().map(({ victim }) => victim);
+  return [...byFault].map(([fault, same], place) => {
+    const times = same.length === 1 ? '' : ` ${timesOf(same.length)}`;
+    const victims = same.flatMap(({ victim }) => victim ?? []);
+    if (victims.length === 0) return fault + times;
+    const leaders = victims.filter(({ isLeader }) => isLeader).length;
+    if (leaders === victims.length) {
+      const isOther =
+        place > 0 && firstVictim?.isLeader === true && victims.every(({ node }) => node !== firstVictim.node);
+      return `${isOther ? 'another' : 'the'} leader ${fault}${times}`;
+    }
+    const nodes = new Set(victims.map(({ node }) => node)).size;
+    if (nodes === 1) return `a node ${fault}${times}`;
+    const subject = leaders === 1 ? `the leader and ${pluralize(nodes - 1, 'other node')}` : `${nodes} nodes`;
+    return `${subject} ${victims[0]?.faultOfMany ?? fault}`;
+  });
+}
+
+/** Returns the first clause of the title for a run without an injected fault. */
+function nameCalm(chronicle: Chronicle, { knowsRoles, provenance }: Excerpt): string {
+  const { stops, partitions, facts } = chronicle;
+  const elections = listFacts(facts, 'election');
+  const known = stops.filter((stop) => !isLostContact(stop));
+  if (known.length > 0) return nameStops(known);
+  const losses = stops.filter(({ isInitial }) => !isInitial);
+  if (losses.length > 0) return `the page lost contact with ${countNodes(losses)}`;
+  if (partitions.length > 0) return 'links were cut';
+  if (!knowsRoles) return 'nodes exchanged messages';
+  if (elections.length > 1) return `${countOf(elections.length)} leaders were elected`;
+  if (provenance.origin === 'real') {
+    if (chronicle.after.leadership.state !== 'leader') return 'the page saw no working leader at the end';
+    return laterOutages(chronicle).length > 0
+      ? 'the page saw no working leader for a time'
+      : 'the page saw no node fail';
+  }
+  if (laterOutages(chronicle).length > 0) return 'the cluster had an outage';
+  if (chronicle.after.leadership.state !== 'leader') return 'no leader was elected yet';
+  return provenance.origin === 'program' ? 'the cluster kept its leader' : 'no node failed';
+}
+
+function nameStops(stops: readonly Stop[]): string {
+  const count = new Set(stops.map(({ node }) => node)).size;
+  const [nodes, were] = count === 1 ? ['a node', 'was'] : [`${count} nodes`, 'were'];
+  if (stops.every(({ state }) => state === 'halted')) return `${nodes} halted`;
+  return `${nodes} ${were} stopped`;
+}
+
+function tellStretches(stretches: readonly Stretch[], endUs: number): string {
+  const total = durationOf(stretches.reduce((sum, one) => sum + lengthOf(one, endUs), 0));
+  const isOpen = stretches.some(({ end }) => end === undefined);
+  if (stretches.every(({ start }) => start.atUs >= endUs)) return 'at the end';
+  if (stretches.length === 1) return isOpen ? `for the last ${total}` : `for ${total}`;
+  return `${timesOf(stretches.length)}, for ${total} in total`;
+}
+
+/** The most sentences about stopped nodes. Beyond it the stops are counted. */
+const MAX_NAMED = 3;
+const MAX_COMMAND_LENGTH = 60;
+
+function isLostContact({ state }: Stop): boolean {
+  return state === 'unreachable';
+}
+
+function hasLasted({ start, end }: Stop): boolean {
+  return end?.atUs !== start.atUs;
+}
+
+function countNodes(stops: readonly Stop[]): string {
+  return pluralize(new Set(stops.map(({ node }) => node)).size, 'node');
+}
+
+/** `verb` is for the sentence that only counts them. */
+function tellStops(stops: readonly Stop[], verb: string, excerpt: Excerpt): string[] {
+  const { toUs } = excerpt;
+  const byNode = new Map<string, Stop[]>();
+  for (const stop of stops) {
+    const key = `${stop.node} ${stop.state}`;
+    byNode.set(key, [...(byNode.get(key) ?? []), stop]);
+  }
+  // Nodes that stopped together share a sentence.
+  const alike = new Map<string, string[]>();
+  for (const same of byNode.values()) {
+    const [first] = same;
+    if (first === undefined) continue;
+    const rest = `${first.state} ${tellStretches(same, toUs)}`;
+    alike.set(rest, [...(alike.get(rest) ?? []), first.node]);
+  }
+  const stopped = [...alike].map(
+    ([rest, nodes]) => `${listNodes(excerpt, nodes, 5)} ${nodes.length === 1 ? 'was' : 'were'} ${rest}.`,
+  );
+  const longestUs = stops.reduce((most, one) => Math.max(most, lengthOf(one, toUs)), 0);
+  if (stopped.length <= MAX_NAMED) return stopped;
+  return [`${countNodes(stops)} ${verb} ${timesOf(stops.length)}, for ${durationOf(longestUs)} at most.`];
+}
+
+/** Undefined if the page reached all running nodes all the time. */
+function tellContact({ stops, blindSpots }: Chronicle, excerpt: Excerpt): string | undefined {
+  const losses = stops.filter(isLostContact);
+  if (losses.length === 0) return undefined;
+  const commits = blindSpots.reduce((sum, spot) => sum + (spot.commits ?? 0), 0);
+  const absent = losses.filter(({ isInitial }) => isInitial).map(({ node }) => node);
+  const later = losses.filter(({ isInitial }) => !isInitial);
+  const sentences = [
+    absent.length > 0 && `The page did not reach ${listNodes(excerpt, absent, MAX_NAMED)} when it attached.`,
+    ...tellStops(later.filter(hasLasted), 'became unreachable', excerpt),
+    'An unreachable node may have kept running, and the page itself may have been offline.',
+    blindSpots.length > 0 && `The leader or its majority was out of sight ${tellStretches(blindSpots, excerpt.toUs)}.`,
+    commits > 0 && `Meanwhile a leader committed ${pluralize(commits, 'entry', 'entries')}, so it had a majority then.`,
+  ];
+  return sentences.filter((sentence) => sentence !== false).join(' ');
+}
+
+function tellFaults({ stops: all, partitions, actions }: Chronicle, excerpt: Excerpt): string {
+  const { toUs, provenance } = excerpt;
+  const stops = all.filter((stop) => !isLostContact(stop));
+  // A stop that took no time is told by its action, for all nodes alike.
+  const sentences = tellStops(stops.filter(hasLasted), 'stopped', excerpt);
+  if (partitions.length > 0) sentences.push(`Links were cut ${tellStretches(partitions, toUs)}.`);
+  const others = actions.filter(
+    (one) =>
+      one.action.type === 'restart' ||
+      (wordsOf(one).fault !== undefined && !toldAbove.has(one.action.type)) ||
+      isInstant(one.index, stops),
+  );
+  if (others.length > 0) {
+    const { few, rest } = splitFew(others, 2);
+    const named = few.map((one) => `${oneLine(commandOf(one), MAX_COMMAND_LENGTH)} at ${momentOf(one.atUs)}`);
+    const more = rest > 0 ? `; and ${countOf(rest)} more` : '';
+    sentences.push(`${sentences.length > 0 ? 'Other actions' : 'Actions'}: ${named.join('; ')}${more}.`);
+  }
+  if (sentences.length > 0) return sentences.join(' ');
+  return provenance.origin === 'simulator'
+    ? 'No node stopped, and no link was cut.'
+    : 'The events show no node that stopped, and no cut link.';
+}
+
+/** No action tells of a loss in the settings. */
+function tellLoss({ provenance, config: { network } }: Excerpt): string {
+  const isLossy = provenance.origin === 'simulator' && network.loss > 0;
+  return isLossy ? ` The run began with a loss of ${percent(network.loss)} of the messages.` : '';
+}
+
+/** The faults whose effect is a stopped node or a cut link. */
+const toldAbove: ReadonlySet<string> = new Set(['kill', 'pause', 'crash', 'power-failure', 'isolate', 'cut', 'split']);
+
+/** Returns true if the action at that index stopped nodes for no time, as a reload of the page does. */
+function isInstant(index: number, stops: readonly Stop[]): boolean {
+  return stops.some((stop) => stop.start.index === index && !hasLasted(stop));
+}
+
+function tellOutages(chronicle: Chronicle, excerpt: Excerpt): string {
+  const { toUs, knowsRoles } = excerpt;
+  const { origin } = excerpt.provenance;
+  const isPlain = stopsWrites(excerpt);
+  if (!knowsRoles) return 'Unknown, because the file does not say which nodes led.';
+  const later = laterOutages(chronicle);
+  const first = chronicle.outages.find(({ isFirstWait }) => isFirstWait === true);
+  if (first !== undefined && first.end === undefined) {
+    const what = isPlain ? 'No leader could commit a write' : 'No leader was seen to be ready with a majority';
+    return `${what} in the whole ${durationOf(lengthOf(first, toUs))}.`;
+  }
+  // The first outage of a real cluster is only the wait for its first reports.
+  const start =
+    first?.end && origin === 'simulator' ? `The first leader was ready at ${momentOf(first.end.atUs)}. ` : '';
+  const view = origin === 'real' ? 'As far as the events show, ' : '';
+  if (later.length === 0) {
+    if (chronicle.blindSpots.length > 0) return 'The page saw none. It can have missed one while it had lost contact.';
+    const quorum = nameQuorum(excerpt);
+    const kept = start === '' ? `a leader kept its ${quorum} once there was one.` : `it kept its ${quorum}.`;
+    return start + capitalize(view + (first === undefined ? `a leader had a ${quorum} all the time.` : kept));
+  }
+  const subject = isPlain ? 'Writes stopped' : nameLeaderless(excerpt);
+  const longestUs = later.reduce((most, one) => Math.max(most, lengthOf(one, toUs)), 0);
+  const isOpen = later.at(-1)?.end === undefined;
+  const once = later.length === 1 && !isOpen && isPlain ? 'once, ' : '';
+  const longest = later.length > 1 ? ` The longest outage took ${durationOf(longestUs)}.` : '';
+  const open = isOpen ? ` ${later.length > 1 ? 'The last one' : 'The outage'} was not over at the end.` : '';
+  return `${subject} ${once}${tellStretches(later, toUs)}.${longest}${open}`;
+}
+
+function tellWrites(
+  { kept, lost, unproven, refused, unanswered }: WriteFates,
+  chronicle: Chronicle,
+  excerpt: Excerpt,
+): string {
+  const { provenance } = excerpt;
+  const { committed, overwritten } = resolveUnanswered(unanswered, chronicle);
+  const logged = provenance.origin === 'real' ? countAppliedWrites(chronicle) : 0;
+  const acknowledged = kept.length + lost.length + unproven.length;
+  const name = (writes: readonly NotedRequest[]): string =>
+    writes.length <= 2
+      ? listed(writes.map(({ operation }) => nameRequest(operation)))
+      : pluralize(writes.length, 'write');
+  const was = (writes: readonly unknown[]): string => (writes.length === 1 ? 'was' : 'were');
+  const them = (writes: readonly unknown[]): string => (writes.length === 1 ? 'it' : 'them');
+  const sentences = [
+    lost.length > 0 && `${name(lost)} ${was(lost)} acknowledged, but the last leader does not have ${them(lost)}.`,
+    kept.length > 0 && `${name(kept)} ${was(kept)} acknowledged, and the cluster still has ${them(kept)}.`,
+    unproven.length > 0 &&
+      `${name(unproven)} ${was(unproven)} acknowledged. Whether the cluster keeps ${them(unproven)} is unknown.`,
+    unanswered.length > 0 &&
+      `${name(unanswered)} ${was(unanswered)} not acknowledged, so the client cannot know the outcome.`,
+    committed.length > 0 && `In fact ${name(committed)} ${was(committed)} committed.`,
+    overwritten.length > 0 && `In fact ${name(overwritten)} ${was(overwritten)} overwritten.`,
+    refused.length > 0 && `${name(refused)} changed nothing, and the client was told so.`,
+    acknowledged + unanswered.length + refused.length + logged === 0 &&
+      (hasAllRequests(provenance) ? 'No client sent a write.' : 'The events show no write of a client.'),
+    logged > 0 &&
+      `The page saw the nodes apply ${pluralize(logged, 'committed write')}, counting all clients and their retries.`,
+    provenance.origin === 'real' && 'Other clients of a real cluster can have sent writes that the events do not show.',
+  ];
+  return sentences.filter((sentence) => sentence !== false).join(' ');
+}
+
+function countAppliedWrites({ applied }: Chronicle): number {
+  const operations = [...applied.values()].flat().map((entry) => operationOf(entry));
+  return operations.filter((operation) => operation !== undefined && operation.type !== 'get').length;
+}
+
+function tellChecks({ requests }: Chronicle, excerpt: Excerpt): string {
+  const {
+    violations: [first, ...later],
+    provenance: { examFailure },
+    checked,
+    config,
+  } = excerpt;
+  if (examFailure !== undefined) return describeRecordedFailure(examFailure);
+  if (first !== undefined) {
+    const others = new Set(later.map(({ property }) => property).filter((property) => property !== first.property));
+    const rest =
+      others.size === 0 ? '' : ` Later, ${listed([...others].map((property) => `“${property}”`))} failed too.`;
+    return `“${first.property}” failed at ${momentOf(first.atUs)}: ${first.description}${rest}`;
+  }
+  if (checked === undefined || checked.invariants === 0) return 'No invariant was checked.';
+  const { invariants, areAll, isLinearizable } = checked;
+  const held = areAll
+    ? `All ${invariants} invariants held`
+    : `The ${pluralize(invariants, 'invariant')} that these events can test held`;
+  if (!isLinearizable) return `${held}.`;
+  // The check skips stale reads, because they promise nothing.
+  const hasStale = requests.some(
+    ({ operation }) => operation.type === 'get' && (operation.mode ?? config.reads) === 'stale',
+  );
+  return `${held}, and the clients’ answers are linearizable${hasStale ? ', apart from stale reads' : ''}.`;
+}

@@ -1,0 +1,111 @@
+import type { NodeId } from '../../../core/raft/types.ts';
+import { findCommittedEnd, isCommitted } from '../../../core/timeline/account/copies.ts';
+import { listReached, runningAmong } from '../../../core/timeline/account/network.ts';
+import type { Row } from '../../../core/timeline/export/excerpt.ts';
+import { isOutOfSight } from '../../../core/timeline/view/contact.ts';
+import { workingLeader } from '../../../core/timeline/view/membership.ts';
+import { lastIndexOf, tellsLog } from '../../../core/timeline/view/view.ts';
+import type { NoteFact } from './fact.ts';
+
+/** The committed entries that a node lacked at the action `index`. */
+interface Gap {
+  readonly index: number;
+  readonly missed: number;
+  readonly upTo: number;
+  /** The index of its first refusal since then. */
+  refusal?: number;
+}
+
+/** Finds snapshots, and the steps in which the log of a node is repaired. */
+export class RepairReader {
+  readonly #note: NoteFact;
+  readonly #gaps = new Map<NodeId, Gap>();
+  /** Since the last action. */
+  #caughtUp: readonly NodeId[] = [];
+
+  constructor(note: NoteFact) {
+    this.#note = note;
+  }
+
+  see(row: Row): void {
+    const { actor: node, event } = row.event;
+    switch (event.type) {
+      case 'action':
+        if (event.action.type !== 'request') this.#findGaps(row);
+        return;
+      case 'started': {
+        // The disk of a real node can have entries of which the page has not heard.
+        const known = this.#gaps.has(node) ? row.before.nodes[node] : undefined;
+        if (known !== undefined && lastIndexOf(known) !== event.lastIndex) this.#gaps.delete(node);
+        return;
+      }
+      case 'state-report': {
+        // The node may have caught up out of sight, and before its first report its log is unknown.
+        const gap = this.#gaps.get(node);
+        if (gap !== undefined && (event.report.commitIndex >= gap.upTo || row.before.nodes[node]?.term === 0)) {
+          this.#gaps.delete(node);
+        }
+        return;
+      }
+      case 'append-refused': {
+        const gap = this.#gaps.get(node);
+        const isConflict = event.rule === 'log-conflict';
+        if (gap === undefined || gap.refusal !== undefined || !(isConflict || event.rule === 'log-too-short')) return;
+        gap.refusal = row.index;
+        this.#note({ type: 'log-mismatch', node, leader: event.from, entryIndex: event.prevLogIndex, isConflict });
+        return;
+      }
+      case 'entries-truncated': {
+        const { fromIndex, lastIndex, by: leader } = event;
+        // The leader is unknown, or a new leader breaks a rule.
+        if (leader === node) return;
+        const own = row.before.nodes[node];
+        const entries = own?.log.slice(Math.max(0, fromIndex - own.base.index - 1)).toArray() ?? [];
+        const wasCommitted = entries.some((entry) => isCommitted(row.before, entry));
+        this.#note({ type: 'truncation', node, leader, fromIndex, lastIndex, entries, wasCommitted }, [
+          this.#gaps.get(node)?.refusal,
+        ]);
+        return;
+      }
+      case 'snapshot-taken':
+        this.#note({ type: 'snapshot', node, upTo: event.index });
+        return;
+      case 'snapshot-installed':
+        if (event.keepsLog) return;
+        this.#note({ type: 'snapshot-install', node, leader: event.from, upTo: event.index });
+        this.#seeCommit(node, event.index);
+        return;
+      case 'commit-advanced':
+        // A leader receives no entries. It lacks committed ones only if a rule is broken or a disk has lied.
+        if (event.rule === 'commit-majority') this.#gaps.delete(node);
+        else this.#seeCommit(node, event.commitIndex);
+        return;
+      default:
+    }
+  }
+
+  /** A follower in reach can lack the last entries too, but needs no repair. */
+  #findGaps({ index, before, after }: Row): void {
+    this.#caughtUp = [];
+    const upTo = after.committed.at(-1)?.to ?? 0;
+    const leader = workingLeader(before)?.id ?? before.leaderChanges.at(-1)?.leader;
+    const present = leader === undefined ? [] : listReached(before, leader);
+    for (const node of runningAmong(after, after.world.nodes)) {
+      const { id } = node;
+      if (present.includes(id)) continue;
+      const missed = upTo - findCommittedEnd(after, node);
+      const isKnown = before.nodes[id] !== undefined && !isOutOfSight(before, id) && tellsLog(node);
+      if (isKnown && missed > 0) this.#gaps.set(id, { index, missed, upTo });
+      else this.#gaps.delete(id);
+    }
+  }
+
+  #seeCommit(node: NodeId, commitIndex: number): void {
+    const gap = this.#gaps.get(node);
+    if (gap === undefined || commitIndex < gap.upTo) return;
+    const { missed, upTo, index, refusal } = gap;
+    this.#gaps.delete(node);
+    this.#note({ type: 'catch-up', node, missed, upTo, others: this.#caughtUp }, [index, refusal]);
+    this.#caughtUp = [...this.#caughtUp, node];
+  }
+}

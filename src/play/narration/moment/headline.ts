@@ -1,0 +1,195 @@
+import { neededIn, type Tally } from '../../../core/base/tally.ts';
+import { countOf, listed, pluralize } from '../../../core/base/text.ts';
+import type { Detail } from '../names/story-terms.ts';
+import { type Account, accountOf } from '../../../core/timeline/account/account.ts';
+import { findDisagreement, findPendingChange } from '../../../core/timeline/account/configurations.ts';
+import type { Leader } from '../../../core/timeline/account/leaders.ts';
+import { findLeases, findLeaseWait } from '../../../core/timeline/account/leases.ts';
+import { runningAmong } from '../../../core/timeline/account/network.ts';
+import { rulesIn, tally } from '../../../core/timeline/view/quorum.ts';
+import { hasBrokenRules, type Situation } from '../../../core/timeline/account/situation.ts';
+import { nearestMajority } from '../../../core/timeline/analysis/nearest-majority.ts';
+import { hasLostMembers, obstacleOf, presentConfiguration } from '../../../core/timeline/view/membership.ts';
+import type { NodeView, View } from '../../../core/timeline/view/view.ts';
+import { isReconnecting, type NameNode, namesIn } from '../names/devices.ts';
+import { chanceOf, findCandidates } from '../../../core/timeline/account/elections.ts';
+import { type Narrated, situationOf } from '../narrated.ts';
+import { tallyVotes } from './node-status.ts';
+import { nameProblem } from './problem-words.ts';
+import { tellTask } from './task-words.ts';
+import { findUnheardLeader } from './unheard-leader.ts';
+import { nameViolation } from './violation-words.ts';
+import { countWord } from '../names/node-names.ts';
+
+/** The state of the cluster, as a title and one line below it. */
+export interface HeadlineText {
+  readonly title: string;
+  readonly detail: string;
+  /** True if the cluster cannot repair itself, or has broken a rule. */
+  readonly isBroken: boolean;
+}
+
+const DISAGREEMENT = 'The nodes disagree about the members.';
+
+const say = (title: string, detail = '', isBroken = false): HeadlineText => ({ title, detail, isBroken });
+
+/** With hidden details there is only a title, because the line below it speaks of terms, timers and commits. */
+export function headlineOf(narrated: Narrated, hide: readonly Detail[] = []): HeadlineText {
+  if (hide.includes('roles')) return say(pluralize(narrated.view.world.nodes.length, 'node'));
+  const text = describeState(narrated);
+  return hide.length === 0 ? text : { ...text, detail: '' };
+}
+
+function describeState(narrated: Narrated): HeadlineText {
+  const { view, shownUs, clock } = narrated;
+  if (clock.task === 'going-back') return say('Going back…');
+  const task = tellTask(narrated);
+  if (task !== undefined) return say(task.title);
+  if (clock.file?.invariants.length === 0) return say('Messages only', 'This file says nothing about roles.');
+  const failure = clock.file?.examFailure;
+  if (failure !== undefined && shownUs >= failure.atUs && clock.nowUs > 0) {
+    return say('The exam fails here', `Broken rule: ${failure.source}.`, true);
+  }
+  const situation = situationOf(narrated);
+  const account = accountOf(situation);
+  const { violation, problem, leaders } = account;
+  if (violation !== undefined) return say(...nameViolation(violation), true);
+  if (presentConfiguration(view).voters.length === 0 && problem?.type !== 'offline') {
+    return say(hasLostMembers(view) ? 'No members' : 'Starting');
+  }
+  if (isReconnecting(narrated, problem)) return say('Reconnecting', 'This page tries each node again.');
+  const name = namesIn(clock.real?.hosted);
+  const unheard = findUnheardLeader(narrated);
+  if (unheard !== undefined) return say(`No news from ${name(unheard)}`, 'It led when this page last heard it.');
+  const named = problem && nameProblem(problem, name);
+  if (named !== undefined && (problem?.type === 'unseen' || problem?.type === 'offline')) return say(...named);
+  const isDisputed = situation.origin !== 'program' && findDisagreement(view).length > 0;
+  // The line below a problem does not wrap, and its count of voters would hold for only some nodes.
+  if (named !== undefined) return say(named[0], isDisputed ? DISAGREEMENT : named[1], true);
+  const leader = leaders.find(({ state }) => state === 'working');
+  const text =
+    leader === undefined
+      ? describeLeaderless(situation, account, name)
+      : describeLeader(situation, account, leader, name);
+  return isDisputed && !text.isBroken ? { ...text, detail: `${text.detail} ${DISAGREEMENT}` } : text;
+}
+
+function describeLeader(
+  situation: Situation,
+  { leaders, problem }: Account,
+  { id, term }: Leader,
+  name: NameNode,
+): HeadlineText {
+  const { view, origin } = situation;
+  const working = leaders.filter(({ state }) => state === 'working').map((leader) => leader.id);
+  if (working.length > 1) {
+    const count = countWord(working.length);
+    return say(
+      `${count} leaders, ${count.toLowerCase()} quorums`,
+      `${listed(working)} each have enough followers to commit.`,
+      true,
+    );
+  }
+  const leaseWait = describeLeaseWait(situation, id, name);
+  if (leaders.length > 1) {
+    const keepsRules = origin !== 'program' && !hasBrokenRules(situation);
+    return say(
+      `${countWord(leaders.length)} leaders, one majority`,
+      leaseWait ?? (keepsRules ? `Only ${name(id)} can commit new writes.` : `A majority follows only ${id}.`),
+    );
+  }
+  if (problem?.type === 'snapshot-loop') {
+    return say(`${id} is the leader`, `${problem.follower} needs snapshot after snapshot.`);
+  }
+  const configuration = view.nodes[id]?.configuration ?? presentConfiguration(view);
+  const tallies = tally(situation, configuration, (voter) => obstacleOf(view, configuration, voter, id) === undefined);
+  const [reach = { count: 0, voters: 0 }, incoming] = tallies;
+  const region = view.world.regions?.nodes[id];
+  const title = region === undefined ? `${name(id)} is the leader` : `${id} leads from ${region}`;
+  if (leaseWait !== undefined) return say(title, leaseWait);
+  if (incoming !== undefined) {
+    return say(
+      title,
+      `Joint: it needs ${neededIn(reach)} of ${reach.voters} old and ${neededIn(incoming)} of ${incoming.voters} new voters.`,
+    );
+  }
+  if (view.leadership.state === 'unknown') {
+    return say(title, `Term ${term}, with a majority partly out of sight.`);
+  }
+  // On the running clock, the next heartbeat ends this state.
+  const ahead =
+    view.world.byHand === true ? runningAmong(view, configuration.voters).find((node) => node.term > term) : undefined;
+  if (ahead !== undefined) return say(title, `Term ${term}, but ${ahead.id} is already in term ${ahead.term}.`);
+  if (findPendingChange(view) !== undefined) return say(title, 'A change is not committed yet.');
+  const wait = region === undefined || view.world.byHand === true ? undefined : describeWait(view, id);
+  return say(
+    title,
+    wait ?? `Term ${term}${describeReach(reach, configuration.learners.length > 0 ? 'voters' : 'nodes')}.`,
+  );
+}
+
+/** The new leader knows only how long an earlier lease can last. That lease may have ended already, for example in a crash. */
+function describeLeaseWait(situation: Situation, id: string, name: NameNode): string | undefined {
+  if (findLeaseWait(situation, id) === undefined) return undefined;
+  const earlier = findLeases(situation).find(({ holder }) => holder !== id);
+  return earlier === undefined
+    ? `${name(id)} waits, because an earlier lease may still run.`
+    : `${name(id)} waits for the lease of ${name(earlier.holder)} to end.`;
+}
+
+function describeLeaderless(situation: Situation, { leaders, problem }: Account, name: NameNode): HeadlineText {
+  const { view, nowUs } = situation;
+  const { sinceUs, leaderlessUs = sinceUs } = view.leadership;
+  const wait = `${(Math.max(0, nowUs - leaderlessUs) / 1_000_000).toFixed(1)} s`;
+  const candidates = findCandidates(situation);
+  const isElecting = candidates.length > 0;
+  // By hand, the time that has passed means nothing.
+  const isByHand = view.world.byHand === true;
+  // While a node wears the crown on the ring, the headline names it and does not say "No leader".
+  const [crowned] = leaders;
+  if (crowned !== undefined) {
+    const isPaused = view.world.machines[crowned.id]?.status === 'paused';
+    const trouble = isPaused ? `The leader ${name(crowned.id)} is paused` : `${name(crowned.id)} has lost its majority`;
+    if (isElecting) return say('Electing a new leader', `${trouble}.`);
+    return say(trouble, isByHand ? 'No working leader.' : `No working leader for ${wait}.`);
+  }
+  if (isByHand) return describeCandidates(situation, candidates);
+  if (problem?.type === 'old-messages') return say('No leader', `Old messages delay the election, for ${wait} now.`);
+  if (isElecting) return say('Electing a leader', `No leader for ${wait}.`);
+  if (view.world.manualElections === true) return say('No leader', `For ${wait} now. The election timers are stopped.`);
+  return say('No leader', `For ${wait} now. The election timers run.`);
+}
+
+function describeCandidates(situation: Situation, [first, ...rivals]: readonly NodeView[]): HeadlineText {
+  const { view } = situation;
+  if (first === undefined) {
+    const mayWin = view.world.nodes.some((id) => ['can-win', 'unknown'].includes(chanceOf(situation, id).type));
+    return say('No leader', mayWin ? 'No timer runs. Time out a node.' : 'No timer runs.');
+  }
+  if (rivals.length > 0) return say('Electing a leader', `${countWord(rivals.length + 1)} nodes campaign.`);
+  const [votes, incoming] = tallyVotes(first, rulesIn(view));
+  const count =
+    votes === undefined || incoming !== undefined
+      ? ''
+      : ` It has ${votes.count} of the ${neededIn(votes)} that it needs.`;
+  return say(
+    `${first.id} asks for ${first.role === 'candidate' ? 'votes' : 'pre-votes'}`,
+    `Term ${first.term}.${count}`,
+  );
+}
+
+/** Names the farthest region of the leader's nearest majority. */
+function describeWait(view: View, leader: string): string | undefined {
+  const majority = nearestMajority(view, leader);
+  if (majority === undefined || majority.farthest === leader) return undefined;
+  const { [leader]: home, [majority.farthest]: region = majority.farthest } = view.world.regions?.nodes ?? {};
+  return `A commit waits for ${region === home ? 'another zone' : region}: ${countOf(Math.round(majority.roundTripMs))} ms.`;
+}
+
+/** The links and machines tell whom a leader can reach, but not who has heard it. */
+function describeReach({ count: reached, voters }: Tally, noun: string): string {
+  if (voters === 1) return ', as a majority by itself';
+  if (reached === voters) return `. All ${voters} ${noun} are running`;
+  // A broken rule can make do with less.
+  return `. It reaches ${2 * reached > voters ? 'a majority: ' : ''}${reached} of ${voters} ${noun}`;
+}

@@ -1,0 +1,82 @@
+import { capitalize } from '../../../core/base/text.ts';
+import { findCandidates, hasGivenUp } from '../../../core/timeline/account/elections.ts';
+import { findLeader } from '../../../core/timeline/account/leaders.ts';
+import { runningAmong } from '../../../core/timeline/account/network.ts';
+import { findLastAction } from '../../../core/timeline/account/recent-actions.ts';
+import type { Situation } from '../../../core/timeline/account/situation.ts';
+import { isUnseen } from '../../../core/timeline/account/unseen.ts';
+import { nodesOf } from '../../../core/timeline/view/selectors.ts';
+import { nameNodes, verbFor } from '../names/node-names.ts';
+import { NO_CAMPAIGN } from '../words/action-effects.ts';
+import { explainRefusals } from '../words/election-words.ts';
+import { cite } from '../words/rules.ts';
+import type { Line, Now } from '../words/wording.ts';
+
+/** The caption while no leader has a majority, and no election has news. */
+export function tellLeaderless(situation: Now): Line {
+  const { view, leaders, name } = situation;
+  const candidates = findCandidates(situation);
+  if (candidates.length > 0) {
+    const names = candidates.map(({ id }) => name(id));
+    const refusals = candidates.flatMap((node) => explainRefusals(situation, node));
+    return {
+      text: `${nameNodes(names)} ${verbFor(names, 'waits', 'wait')} for votes.`,
+      why: [...refusals, ...cite(situation, 'majority')],
+    };
+  }
+  const isManual = view.world.manualElections === true;
+  const next = isManual ? 'so the nodes wait for you to start an election' : 'so the nodes wait for a timer to run out';
+  const why = isManual
+    ? [
+        'The election timers are stopped. Click a node, and choose Start election.',
+        ...cite(situation, 'election-timeout'),
+      ]
+    : cite(situation, 'election-timeout');
+  const term = Math.max(...nodesOf(view).map((node) => node.term));
+  const losers = runningAmong(view, view.world.nodes).filter(
+    (node) => node.term === term && hasGivenUp(situation, node),
+  );
+  if (losers.length > 0 && view.leaderChanges.at(-1)?.term !== term) {
+    return {
+      text: `${capitalize(nameNodes(losers.map(({ id }) => id)))} got too few votes, ${next}.`,
+      why: [...losers.flatMap((node) => explainRefusals(situation, node)), ...why],
+    };
+  }
+  const former = view.leaderChanges.at(-1)?.leader;
+  // The page can attach to a real cluster after its election.
+  if (former === undefined && nodesOf(view).some((node) => node.term > 0)) {
+    return { text: `No node leads, ${next}.`, why };
+  }
+  if (former === undefined || (leaders.length === 0 && findLastAction(situation)?.action.type === 'power-return')) {
+    return {
+      text: isManual ? NO_CAMPAIGN : 'The first node whose timer runs out asks for votes.',
+      why,
+      holds: () => !isManual,
+    };
+  }
+  const status = view.world.machines[former]?.status;
+  if (isUnseen(situation, former)) return { text: `The leader ${name(former)} has stopped answering.`, why };
+  if (status !== 'up') {
+    const holds = (later: Situation): boolean =>
+      !isManual &&
+      later.view.world.machines[former]?.status === status &&
+      later.view.leaderChanges.at(-1)?.leader === former;
+    const effect = isManual ? next : 'so its heartbeats have stopped';
+    return { text: `The leader ${name(former)} is ${status ?? 'gone'}, ${effect}.`, why, holds };
+  }
+  switch (leaders.find(({ id }) => id === former)?.state) {
+    case 'stuck':
+      return {
+        text: `The leader ${name(former)} gets no answer from a majority any more.`,
+        why,
+        holds: (later) => findLeader(later, former)?.state === 'stuck',
+      };
+    case 'outvoted':
+      return {
+        text: `Too many nodes are in a later term than the leader ${former}, so they reject its entries.`,
+        why: cite(situation, 'higher-term'),
+      };
+    default:
+      return { text: `${former} has stopped leading, ${next}.`, why };
+  }
+}

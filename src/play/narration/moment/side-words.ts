@@ -1,0 +1,110 @@
+import { majorityOf } from '../../../core/base/majority.ts';
+import type { Tallies } from '../../../core/base/tally.ts';
+import { listed } from '../../../core/base/text.ts';
+import type { NodeId } from '../../../core/raft/types.ts';
+import { judgeSides } from '../../../core/timeline/account/account.ts';
+import { chanceOf } from '../../../core/timeline/account/elections.ts';
+import { findLeader } from '../../../core/timeline/account/leaders.ts';
+import { findLeaseWait } from '../../../core/timeline/account/leases.ts';
+import { findForemost } from '../../../core/timeline/view/membership.ts';
+import { formQuorum, isQuorum, rulesIn, tally } from '../../../core/timeline/view/quorum.ts';
+import { runningAmong } from '../../../core/timeline/account/network.ts';
+import type { Situation } from '../../../core/timeline/account/situation.ts';
+import { isUnseen } from '../../../core/timeline/account/unseen.ts';
+import { findViolation } from '../../../core/timeline/account/violation.ts';
+import { type Narrated, situationOf } from '../narrated.ts';
+import { nameNodes, verbFor } from '../names/node-names.ts';
+
+/** No majority, but enough for a broken rule. */
+export const FALSE_MAJORITY = 'Counts as a majority (the bug)';
+
+/** The title of an island. */
+export interface SideText {
+  /** It names only the size of the side if its progress is unknown. */
+  readonly verdict:
+    | 'Can commit'
+    | 'Cannot commit'
+    | 'Waits for a lease'
+    | 'Majority'
+    | typeof FALSE_MAJORITY
+    | 'Minority'
+    | 'No majority'
+    | 'Voters disputed';
+  /** `3 of 5`: its running voters, in a joint configuration among the set that has too few. Empty if the nodes disagree about it. */
+  readonly count: string;
+}
+
+/** Describes the side that contains a node. A story asks its reader which side can commit, so it gets only the size. */
+export function describeSide(narrated: Narrated, node: NodeId, isGuided: boolean): SideText {
+  const situation = situationOf(narrated);
+  const {
+    nodes = [],
+    voters: tallies = [],
+    progress,
+  } = judgeSides(situation).find((side) => side.nodes.includes(node)) ?? {};
+  const { verdict: size, count } = describeSize(situation, nodes, tallies);
+  const verdicts = { can: 'Can commit', cannot: 'Cannot commit', unknown: size } as const;
+  const isSilent = isGuided || findViolation(situation) !== undefined;
+  const waitsForLease = nodes.some(
+    (id) => findLeaseWait(situation, id) !== undefined && findLeader(situation, id)?.state === 'working',
+  );
+  const verdict = waitsForLease ? 'Waits for a lease' : verdicts[progress?.type ?? 'unknown'];
+  return { verdict: isSilent ? size : verdict, count };
+}
+
+/**
+ * With a broken rule, a side is measured by the voters of the whole cluster, but its foremost node acts by its own configuration.
+ * Both can lead to a commit. So the label keeps only what is true by both.
+ */
+function describeSize(situation: Situation, nodes: readonly NodeId[], tallies: Tallies): SideText {
+  const size = nameSize(tallies);
+  if (size.verdict !== 'Majority' && hasOwnMajority(situation, nodes)) return { ...size, verdict: FALSE_MAJORITY };
+  const running = runningAmong(situation.view, nodes);
+  const configuration = findForemost(situation.view, running)?.configuration;
+  if (configuration === undefined || configuration.voters.length === 0) return size;
+  const counts = (id: NodeId): boolean =>
+    running.some((one) => one.id === id) || (nodes.includes(id) && isUnseen(situation, id));
+  const own = nameSize(tally(situation, configuration, counts));
+  const count = own.count === size.count ? size.count : '';
+  if (own.verdict === size.verdict) return { verdict: size.verdict, count };
+  const isShort = [own, size].every(({ verdict }) => verdict === 'Minority' || verdict === 'No majority');
+  return { verdict: isShort ? 'No majority' : 'Voters disputed', count };
+}
+
+function nameSize(tallies: Tallies): SideText {
+  const short = tallies.filter(({ count, voters }) => count < majorityOf(voters)).at(-1);
+  const { count = 0, voters = 0 } = short ?? tallies.at(-1) ?? {};
+  const share = count > 0 && 2 * count === voters ? 'No majority' : 'Minority';
+  const lack = isQuorum(tallies) ? FALSE_MAJORITY : share;
+  return { verdict: short === undefined && voters > 0 ? 'Majority' : lack, count: `${count} of ${voters}` };
+}
+
+/** Without joint consensus, a side that has missed a change can still be a majority of the old voters (Figure 10). */
+function hasOwnMajority(situation: Situation, nodes: readonly NodeId[]): boolean {
+  if (rulesIn(situation.view).needsJoint(2)) return false;
+  const running = runningAmong(situation.view, nodes);
+  return running.length > 0 && running.every(({ configuration }) => formQuorum(situation, configuration, running));
+}
+
+/** Says how an election would end that a node starts now. Empty if there is nothing to say. */
+export function describeChance(narrated: Narrated, node: NodeId): readonly string[] {
+  if (narrated.view.nodes[node]?.role === 'leader') return [];
+  const chance = chanceOf(situationOf(narrated), node);
+  switch (chance.type) {
+    case 'can-win': {
+      const others = chance.votes.filter((id) => id !== node);
+      return others.length === 0
+        ? []
+        : [`Its log is recent enough to win an election, with the votes of ${nameNodes(others, 8)}.`];
+    }
+    case 'log-behind':
+      return [
+        `Cannot win an election now: ${listed(chance.ahead)} ${verbFor(chance.ahead, 'has a newer log', 'have newer logs')} (§5.4.1).`,
+      ];
+    case 'no-majority':
+      return ['Reaches no majority, so it cannot get enough votes for a new term.'];
+    case 'no-candidate':
+    case 'unknown':
+      return [];
+  }
+}

@@ -1,0 +1,277 @@
+import { neededIn } from '../../../core/base/tally.ts';
+import { capitalize, oneLine } from '../../../core/base/text.ts';
+import type { HostedStatus } from '../../control/cluster-control.ts';
+import { type Configuration, membersOf, type NodeId } from '../../../core/raft/types.ts';
+import { judgeSides } from '../../../core/timeline/account/account.ts';
+import { findPendingChange } from '../../../core/timeline/account/configurations.ts';
+import { findCommittedEnd } from '../../../core/timeline/account/copies.ts';
+import { canTalk } from '../../../core/timeline/account/network.ts';
+import { hasKeptLead } from '../../../core/timeline/account/recent-actions.ts';
+import type { Situation } from '../../../core/timeline/account/situation.ts';
+import { isRecent } from '../../../core/timeline/account/unseen.ts';
+import { CONTACT_MEANING, explainAction } from '../../../core/timeline/describe/describe-action.ts';
+import { describe } from '../../../core/timeline/describe/describe.ts';
+import { shownDelay } from '../../../core/timeline/describe/words.ts';
+import type { Action } from '../../../core/timeline/run/action.ts';
+import { linksAmong } from '../../../core/timeline/run/links.ts';
+import { hasStoppedTimers } from '../../../core/timeline/run/world.ts';
+import { hasOtherDisk, membershipIn, presentConfiguration } from '../../../core/timeline/view/membership.ts';
+import { isQuorum, tally } from '../../../core/timeline/view/quorum.ts';
+import type { ActionFact, FactOf, Harm } from '../facts/fact.ts';
+import { type NameNode, namesIn } from '../names/devices.ts';
+import { UNREACHABLE_MEANING } from '../names/event-words.ts';
+import { nameNodes, nameShare, verbFor } from '../names/node-names.ts';
+import { listNodes, nameNode, nameQuorum } from '../names/report-names.ts';
+import { NO_CAMPAIGN, tellFixedEffect } from './action-effects.ts';
+import { cite, markIfBroken } from './rules.ts';
+import type { Line, Now, Source, Wordings } from './wording.ts';
+
+/** A longer reason for a crash, such as a panic, would cover the nodes on a phone. */
+const MAX_REASON_LENGTH = 60;
+
+const RESTART_RULE =
+  'A node keeps its term, its vote and its log on disk. It learns again from a leader what is committed (Figure 2).';
+
+export const actionWords: Wordings<ActionFact['type']> = {
+  action: {
+    part: 'step',
+    rank: 4,
+    short: (fact, now) => now.leader && tellAction(fact, now, now.leader.id),
+    long({ action, harm }, source) {
+      if (action.type === 'crash') return action.isUnreachable === true ? explainAction(action) : action.reason;
+      return harm && tellHarm(harm, source);
+    },
+    together(facts, last, source) {
+      const harm = facts.find((fact) => fact.harm?.reach === 'stopped')?.harm ?? last.harm;
+      return harm && tellHarm(harm, source);
+    },
+  },
+  'restart-of-all': {
+    part: 'turn',
+    rank: 9,
+    short: ({ isReload }, { view, config }) => ({
+      text: isReload
+        ? 'Reloading the page restarted the nodes, like a power failure.'
+        : 'All nodes restarted from their disks, and none of them as the leader.',
+      why: [
+        markIfBroken({ config }, RESTART_RULE, ['vote-not-on-disk', 'term-not-on-disk', 'log-committed-at-start']),
+        ...(hasStoppedTimers(view.world) ? [NO_CAMPAIGN] : []),
+      ],
+    }),
+    long: (_fact, { provenance }) =>
+      `The nodes started again from their disks${provenance.origin === 'simulator' ? ', as followers that had to learn again what is committed' : ''}.`,
+  },
+  refusal: {
+    part: 'result',
+    rank: 9,
+    short: (fact, now) => ({ text: tellRefusal(fact), why: cite(now, fact.event.rule) }),
+    long: tellRefusal,
+  },
+  halt: {
+    part: 'result',
+    rank: 10,
+    short: ({ node, reason }, now) => ({
+      text: `${now.name(node)} has halted, because it cannot trust its state.`,
+      why: [reason],
+    }),
+    long: ({ node, reason }) => `${node} halted: ${oneLine(reason).replace(/\.$/, '')}.`,
+    together: (facts, _last, source) =>
+      `${listNodes(
+        source,
+        facts.map(({ node }) => node),
+        4,
+      )} halted.`,
+  },
+};
+
+function tellRefusal({ atUs, node, event }: FactOf<'refusal'>): string {
+  return `${describe({ atUs, actor: node, event }).text}.`;
+}
+
+function tellHarm({ leader, term, reach }: Harm, source: Source): string {
+  const name = nameNode(source, leader);
+  if (reach === 'stopped') return `The leader ${name} stopped, and so did the heartbeats of term ${term}.`;
+  const voters = nameShare(reach, ({ count }) => count, 'voters');
+  return isQuorum(reach)
+    ? `The leader ${name} still had a ${nameQuorum(source)} on its side: ${voters}.`
+    : `The leader ${name} had only ${voters} on its side, too few to commit.`;
+}
+
+/** Tells what an action means now, for a cluster that has a leader. */
+function tellAction(fact: FactOf<'action'>, now: Now, leader: NodeId): Line | undefined {
+  const { action, isContact } = fact;
+  const { view, name, hosted } = now;
+  if ('node' in action && view.world.machines[action.node] === undefined) return undefined;
+  if (action.type === 'crash' && action.isUnreachable === true) {
+    const text = isRecent(now, view.nodes[action.node]?.silence?.answer, leader)
+      ? `This page cannot reach ${name(action.node)}, but it still answers the leader.`
+      : `${name(action.node)} is unreachable, but ${explainHarmless(now, action.node)}.`;
+    return { text, why: [action.reason, UNREACHABLE_MEANING] };
+  }
+  if (action.type === 'revive' && isContact) {
+    // The node may have run all the time, so it is not said to be back.
+    const rest = action.node === leader ? `, which ${nameLead(now, leader)}` : '';
+    return { text: `This page hears ${name(action.node)} again${rest}.`, why: [CONTACT_MEANING] };
+  }
+  const told = (hosted && tellHosted(now, action, hosted)) ?? tellEffect(now, action, leader);
+  if (told !== undefined) return told;
+  const effect = tellFixedEffect(action.type, action, fact);
+  return effect === undefined ? undefined : { text: `${effect}.`, why: [explainAction(action)] };
+}
+
+function tellEffect(now: Now, action: Action, leader: NodeId): Line | undefined {
+  const { view, name } = now;
+  const { world } = view;
+  switch (action.type) {
+    case 'kill':
+    case 'pause': {
+      const text = `${name(action.node)} is ${world.machines[action.node]?.status}, but ${explainHarmless(now, action.node)}.`;
+      return world.machines[action.node]?.status === 'up' ? undefined : { text, why: cite(now, 'commit-majority') };
+    }
+    case 'crash':
+      return action.reason.length <= MAX_REASON_LENGTH
+        ? { text: `${name(action.node)} crashed: ${action.reason}`, why: [] }
+        : { text: `${name(action.node)} stopped with an error.`, why: [action.reason] };
+    case 'power-failure':
+      return {
+        text: `${action.region ?? nameNodes(action.nodes)} lost power, but ${nameMajority(now)} are enough to go on.`,
+        why: cite(now, 'commit-majority'),
+      };
+    case 'power-return':
+      return { text: `The power is back for ${nameNodes(action.nodes)}.`, why: [] };
+    case 'revive':
+    case 'restart':
+    case 'resume':
+      return tellReturn(now, action.node, leader, name);
+    case 'time-out-now':
+      if (action.node === leader) {
+        return { text: `${name(leader)} leads, so it has no election timer that could run out.`, why: [] };
+      }
+      return view.nodes[action.node]?.role.endsWith('candidate') === true
+        ? { text: `${name(action.node)} campaigns, but ${name(leader)} still leads.`, why: cite(now, 'majority') }
+        : undefined;
+    case 'transfer':
+      if (view.nodes[leader]?.transferTo !== action.to) return undefined;
+      return {
+        text: `${name(leader)} takes no writes while it hands its leadership to ${name(action.to)}.`,
+        why: cite(now, 'transfer'),
+      };
+    case 'cut':
+    case 'split':
+    case 'isolate':
+    case 'heal':
+      return tellLinks(now, action.type, leader);
+    default:
+      return undefined;
+  }
+}
+
+function tellLinks(now: Now, type: Action['type'], leader: NodeId): Line | undefined {
+  const { world } = now.view;
+  if (world.cuts.size === 0 && linksAmong(world.nodes).every(({ from, to }) => canTalk(world, from, to))) {
+    return { text: 'The links work again.', why: [], holds: ({ view }) => view.world.cuts.size === 0 };
+  }
+  const partial =
+    type === 'split'
+      ? { text: `Some links are cut, but ${leader} keeps its majority.`, why: cite(now, 'commit-majority') }
+      : undefined;
+  return type === 'heal' ? undefined : (tellCut(now, leader) ?? partial);
+}
+
+/** The working leader decides what is enough, so its own configuration counts. */
+function configurationOfLeader({ view, leader }: Now): Configuration {
+  return view.nodes[leader?.id ?? '']?.configuration ?? presentConfiguration(view);
+}
+
+/** Says why the leader does not count a node that its configuration lacks. */
+function explainOutsider({ view }: Now, id: NodeId): string {
+  return findPendingChange(view)?.changed.includes(id) === true ? 'is being removed' : 'is not a member';
+}
+
+function nameMajority(situation: Now): string {
+  return nameShare(
+    tally(situation, configurationOfLeader(situation), () => true),
+    neededIn,
+  );
+}
+
+function nameLead(situation: Situation, id: NodeId): string {
+  return hasKeptLead(situation, id) ? 'still leads' : `leads term ${situation.view.nodes[id]?.term}`;
+}
+
+/** In a hosted cluster a node starts when a device joins, and slow motion sets the latency of all links. */
+function tellHosted(situation: Now, action: Action, hosted: HostedStatus): Line | undefined {
+  if (action.type === 'start-node' && membersOf(configurationOfLeader(situation)).includes(action.node)) {
+    return {
+      text: `${namesIn(hosted)(action.node)} has joined, so a majority is ${nameMajority(situation)}.`,
+      why: cite(situation, 'majority'),
+    };
+  }
+  const latency = action.type === 'set-links' && action.links === undefined ? action.quality.latency : undefined;
+  if (latency?.meanMs === 0 && !hosted.isSlowMotion) {
+    return { text: 'Messages travel at the speed of the network again.', why: [] };
+  }
+  if (latency === undefined || latency.meanMs === 0 || !hosted.isSlowMotion) return undefined;
+  return { text: `Slow motion: each message takes ${shownDelay(latency)}, and the timeouts are longer.`, why: [] };
+}
+
+/** Says why the cluster goes on without a node. */
+function explainHarmless(situation: Now, id: NodeId): string {
+  const membership = membershipIn(configurationOfLeader(situation), id);
+  if (membership === 'outsider') return `it ${explainOutsider(situation, id)}`;
+  return membership === 'learner' ? 'a learner has no vote' : `${nameMajority(situation)} are enough to go on`;
+}
+
+function tellReturn(situation: Now, id: NodeId, leader: NodeId, name: NameNode): Line | undefined {
+  const { view, origin } = situation;
+  const node = view.nodes[id];
+  if (node === undefined || view.world.machines[id]?.status !== 'up') return undefined;
+  if (id === leader) {
+    return {
+      text: `${name(id)} is back, and ${nameLead(situation, id)}.`,
+      why: [],
+    };
+  }
+  const configuration = configurationOfLeader(situation);
+  if (!membersOf(configuration).includes(id)) {
+    return { text: `${name(id)} is back, but ${explainOutsider(situation, id)}.`, why: [] };
+  }
+  if (hasOtherDisk(view, configuration, id)) {
+    return { text: `${name(id)} is back with another disk, so it does not count.`, why: [] };
+  }
+  if (!canTalk(view.world, id, leader)) return { text: `${name(id)} is back, but cut off from the leader.`, why: [] };
+  const lacksCommits = node.commitIndex < (view.nodes[leader]?.commitIndex ?? 0);
+  // Another author's program need not tell which leader a node follows.
+  if (origin === 'program' && node.leader === undefined && !lacksCommits) {
+    return {
+      text: `${name(id)} is back${node.commitIndex > 0 ? ', and has committed as much as the leader' : ''}.`,
+      why: [],
+    };
+  }
+  if (node.term > (view.nodes[leader]?.term ?? 0)) {
+    return {
+      text: `${name(id)} is back with term ${node.term}, which is higher than the leader’s.`,
+      why: cite(situation, 'higher-term'),
+    };
+  }
+  const say = (state: string): Line => ({
+    text: `${name(id)} is back, and ${state}.`,
+    why: cite(situation, 'log-matches'),
+  });
+  if (view.world.load !== undefined) return say('receives the log again');
+  if (node.leader === leader && !lacksCommits) {
+    return { ...say(`follows ${name(leader)}`), holds: (later) => later.view.nodes[id]?.leader === leader };
+  }
+  const hasMissed = findCommittedEnd(view, node) < (view.committed.at(-1)?.to ?? 0);
+  return say(hasMissed ? 'waits for the leader to send what it missed' : 'waits to hear from the leader');
+}
+
+function tellCut(situation: Situation, leader: NodeId): Line | undefined {
+  const others = judgeSides(situation).filter(({ nodes }) => !nodes.includes(leader));
+  const away = situation.view.world.nodes.filter((id) => others.some(({ nodes }) => nodes.includes(id)));
+  if (away.length === 0) return undefined;
+  const subject = `${capitalize(nameNodes(away))} ${verbFor(away, 'is', 'are')} cut off`;
+  const why = cite(situation, 'majority', 'commit-majority');
+  if (others.some(({ voters }) => isQuorum(voters))) return { text: `${subject} from the leader ${leader}.`, why };
+  return { text: `${subject}, but ${leader} keeps its majority.`, why };
+}

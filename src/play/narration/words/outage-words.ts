@@ -1,0 +1,73 @@
+import { durationOf, listed, pluralize } from '../../../core/base/text.ts';
+import type { RuleId } from '../../../core/raft/rule-catalog.ts';
+import { hasBrokenRules } from '../../../core/timeline/account/situation.ts';
+import type { FactOf, OutagePart } from '../facts/fact.ts';
+import { nameLeaderless, stopsWrites } from '../names/report-names.ts';
+import { findOldLeader } from './election-words.ts';
+import { cite } from './rules.ts';
+import { always, type Source, type Wordings } from './wording.ts';
+
+type Outage = FactOf<'outage'>;
+
+const causes: Readonly<Record<Exclude<Outage['cause'], 'unknown'>, string>> = {
+  'new-leader': 'The change of leader',
+  'same-leader': 'The election',
+  'no-quorum': 'A lost quorum',
+  'leader-stayed': 'The outage',
+  'failed-transfer': 'The failed transfer',
+};
+
+const partWords: Readonly<Record<OutagePart['cause'], { readonly name: string; readonly rule: RuleId }>> = {
+  'no-quorum': { name: 'without a quorum', rule: 'commit-majority' },
+  election: { name: 'for the election', rule: 'majority' },
+  lease: { name: 'for the old leader’s lease', rule: 'lease-wait' },
+  transfer: { name: 'for a transfer', rule: 'transfer' },
+};
+
+export const outageWords: Wordings<'outage'> = {
+  outage: {
+    part: 'detail',
+    rank: 6,
+    short(fact, now) {
+      const { cause, parts } = fact;
+      // The leader of a program need not commit anything before it gets a write. With a broken rule, a minority may commit.
+      if (now.origin === 'program' || hasBrokenRules(now)) return undefined;
+      if (fact.isByHand === true || now.leader === undefined) return undefined;
+      const change = now.view.leaderChanges.filter(({ electedUs }) => electedUs <= fact.atUs).at(-1);
+      const hasElection = parts.some((part) => part.cause === 'election');
+      // Two leaders are the greater news.
+      if (hasElection && findOldLeader(now) !== undefined) return undefined;
+      if (cause === 'unknown') {
+        if (parts.length < 2) return undefined;
+        const why = cite(now, ...parts.map((part) => partWords[part.cause].rule));
+        const text = `Writes stopped for ${sumUp([fact])}${listParts(fact)}.`;
+        return { text, why, change: hasElection ? change : undefined, holds: always };
+      }
+      const text = `${causes[cause]} stopped all writes for ${sumUp([fact])}`;
+      if (hasElection) {
+        return { text: `${text}.`, why: cite(now, 'election-timeout', 'majority'), change, holds: always };
+      }
+      const why =
+        cause === 'failed-transfer' ? cite(now, 'transfer', 'transfer-timeout') : cite(now, 'commit-majority');
+      return { text: `${text}, but the leader stayed.`, why, holds: always };
+    },
+    long: (fact, source) => `${nameEffect(source)} for ${sumUp([fact])}${listParts(fact)}.`,
+    together: (facts, _last, source) =>
+      `${nameEffect(source)} during ${pluralize(facts.length, 'outage')}, of ${sumUp(facts)} in total.`,
+  },
+};
+
+function nameEffect(source: Source): string {
+  return stopsWrites(source) ? 'No new write could commit' : nameLeaderless(source);
+}
+
+/** Empty unless the outage has several causes. */
+function listParts({ parts }: Outage): string {
+  const named = parts.map(({ cause, lengthUs }) => `${durationOf(lengthUs)} ${partWords[cause].name}`);
+  return named.length > 1 ? `: ${listed(named)}` : '';
+}
+
+function sumUp(outages: readonly Outage[]): string {
+  const bound = outages.some(({ isLowerBound }) => isLowerBound) ? 'at least ' : '';
+  return bound + durationOf(outages.reduce((sum, { lengthUs }) => sum + lengthUs, 0));
+}

@@ -1,0 +1,193 @@
+import { escapeHtml } from '../../core/base/html.ts';
+import { durationOf } from '../../core/base/text.ts';
+import { type NodeSpan, spanAt } from '../../core/timeline/view/outline.ts';
+import { hueOf } from '../../core/timeline/view/term-hues.ts';
+import type { Excerpt } from '../../core/timeline/export/excerpt.ts';
+import { lengthOf, type Stretch } from '../narration/episodes/chronicle.ts';
+import type { Report } from './report.ts';
+import { laterOutages } from '../narration/episodes/summary-words.ts';
+import { toSpaced } from '../../core/timeline/view/spacing.ts';
+import { findMoveNumber, listMoves, toSpacedStretch } from '../../core/timeline/view/move-columns.ts';
+import { nameHandMessage } from './move-list.ts';
+import { DELIVERY_US } from '../../core/timeline/run/waiting.ts';
+
+const LANE_HEIGHT = 24;
+const AXIS_HEIGHT = 24;
+/** More messages would be a smear. */
+const MAX_ARROWS = 400;
+/** The diagram has this many steps from left to right. Spans that are shorter than one are left out. */
+const STEPS = 1_000;
+
+/** The row of numbers is laid out for three widths, in pixels. The style sheet shows the widest that fits. */
+const markerWidths = { narrow: 290, middle: 560, wide: 880 } as const;
+const MARKER_SIZE = 24;
+const LETTER_WIDTH = 7.5;
+
+/** Returns the place of a moment, in percent of the width. */
+type Scale = (atUs: number) => number;
+
+/** Draws the nodes' terms and roles over time. All places are in percent, so the drawing fits any width and its text keeps its size. */
+export function drawDiagram(report: Report, excerpt: Excerpt): string {
+  const { fromUs, toUs, spans, spacing } = excerpt;
+  if (toUs <= fromUs) return '';
+  const spaced = toSpacedStretch(spacing, excerpt);
+  const scale: Scale = (atUs) => {
+    const offsetUs = toSpaced(spacing, Math.min(Math.max(atUs, fromUs), toUs)) - spaced.fromUs;
+    return (Math.round((STEPS * offsetUs) / (spaced.toUs - spaced.fromUs)) * 100) / STEPS;
+  };
+  const hasArrows = excerpt.handMessages.length > 0 && excerpt.handMessages.length <= MAX_ARROWS;
+  const laneHeight = hasArrows ? 2 * LANE_HEIGHT : LANE_HEIGHT;
+  const { partitions, stops } = report.chronicle;
+  const names = [...spans.keys(), ...(partitions.length > 0 ? ['cut'] : [])];
+  const height = names.length * laneHeight;
+  const middleOf = (lane: number): number => (lane + 0.5) * laneHeight;
+  const outages = excerpt.knowsRoles ? laterOutages(report.chronicle) : [];
+  const shapes = [
+    ...drawStretches(outages, scale, (box, one) => {
+      const title = `<title>Outage: ${durationOf(lengthOf(one, toUs))}</title>`;
+      return `<rect class="outage" ${box} height="${height}">${title}</rect>`;
+    }),
+    ...(hasArrows ? drawArrows(excerpt, scale, (node) => middleOf(names.indexOf(node))) : []),
+    ...[...spans.values()].flatMap((all, lane) => all.map((span) => drawSpan(span, middleOf(lane), scale, excerpt))),
+    ...new Set(
+      stops
+        .filter(({ state, start }) => state !== 'paused' && (start.index > excerpt.firstIndex || start.index === 0))
+        .map(
+          ({ node, start, state }) =>
+            `<text class="stop" x="${scale(start.atUs)}%" y="${middleOf(names.indexOf(node))}">${state === 'unreachable' ? '?' : '×'}</text>`,
+        ),
+    ),
+    ...drawStretches(
+      partitions,
+      scale,
+      (box) => `<rect class="cut" ${box} y="${middleOf(names.length - 1) - 3}" height="6" rx="3"/>`,
+    ),
+    ...names.map((name, lane) => `<text class="name" x="-10" y="${middleOf(lane)}">${escapeHtml(name)}</text>`),
+    ...drawAxis(excerpt, scale, height + AXIS_HEIGHT / 2 + 2),
+  ];
+  const markers = Object.entries(markerWidths).map(([name, width]) => drawMarkers(report, scale, name, width));
+  const legend = [
+    '<span><em class="leads"></em>leader</span><span><em></em>running, in the colour of its term</span>',
+    stops.some(({ state }) => state === 'unreachable') ? '<span><em class="stop">?</em>unreachable</span>' : '',
+    stops.some(({ state }) => state === 'down' || state === 'halted')
+      ? '<span><em class="stop">×</em>stopped</span>'
+      : '',
+    stops.some(({ state }) => state === 'paused') ? '<span><em class="paused"></em>paused</span>' : '',
+    hasArrows ? '<span>A thin line is a message: ● received, ○ not yet, × lost</span>' : '',
+    outages.length > 0 ? '<span><em class="outage"></em>outage</span>' : '',
+  ];
+  const label = 'The terms and leaders of the nodes over time. The episodes below tell the same.';
+  return `<figure>${markers.join('')}
+<svg height="${height + AXIS_HEIGHT}" role="img" aria-label="${label}">${shapes.join('')}</svg>
+<figcaption>${legend.join('')}</figcaption></figure>
+`;
+}
+
+/** Each stretch is at least one step wide. Those that would cover each other are drawn once. */
+function drawStretches(
+  stretches: readonly Stretch[],
+  scale: Scale,
+  draw: (box: string, stretch: Stretch) => string,
+): readonly string[] {
+  const boxes = new Map<string, Stretch>();
+  for (const stretch of stretches) {
+    const left = scale(stretch.start.atUs);
+    const width = Math.max(200 / STEPS, scale(stretch.end?.atUs ?? Infinity) - left);
+    boxes.set(`x="${left}%" width="${width.toFixed(1)}%"`, stretch);
+  }
+  return [...boxes].map(([box, stretch]) => draw(box, stretch));
+}
+
+function drawSpan({ fromUs, toUs, role, term, status }: NodeSpan, y: number, scale: Scale, excerpt: Excerpt): string {
+  const [left, right] = [scale(fromUs), scale(toUs)];
+  if (left === right || status === 'down' || status === 'halted') return '';
+  const hue = hueOf(term, excerpt.termHues);
+  const color = hue === undefined ? '' : `h${hue}`;
+  if (status === 'paused' || role !== 'leader') {
+    const look = `${color}${status === 'paused' ? ' paused' : ''}`;
+    return `<line class="${look}" x1="${left}%" x2="${right}%" y1="${y}" y2="${y}"/>`;
+  }
+  // The style sheet hides the name in a window where the bar is too short for it.
+  const length = right - left < 12 ? ' shortest' : right - left < 22 ? ' short' : '';
+  const name = right - left < 8 ? '' : `<text class="term${length}" x="8" y="8">term ${term}</text>`;
+  const bar = `<rect class="${color}" width="100%" height="16" rx="8"><title>Leader of term ${term}</title></rect>`;
+  return `<svg x="${left}%" y="${y - 8}" width="${(right - left).toFixed(1)}%" height="16">${bar}${name}</svg>`;
+}
+
+/** The messages between nodes whose arrival a person decided. Each ends beside the lane of its receiver, clear of a leader's bar. */
+function drawArrows(excerpt: Excerpt, scale: Scale, heightOf: (node: string) => number): readonly string[] {
+  const { handMessages, spans, termHues } = excerpt;
+  return handMessages
+    .filter(({ from, to }) => spans.has(from) && spans.has(to))
+    .map((subject) => {
+      const { from, to, message, sent, end } = subject;
+      const isLost = end?.isReceived === false;
+      const endUs = Math.min(end?.atUs ?? Infinity, excerpt.toUs);
+      const gap = isLost || spanAt(spans.get(to) ?? [], endUs)?.role === 'leader' ? 11 : 0;
+      const [x, y] = [
+        `${scale(endUs + (isLost ? DELIVERY_US : 0))}%`,
+        heightOf(to) - Math.sign(heightOf(to) - heightOf(from)) * gap,
+      ];
+      const hue = 'term' in message ? hueOf(message.term, termHues) : undefined;
+      const look = `message h${hue ?? 'none'}${end === undefined ? ' waits' : isLost ? ' dropped' : ''}`;
+      const line = `<line x1="${scale(sent.atUs)}%" y1="${heightOf(from)}" x2="${x}" y2="${y}"/>`;
+      const tip = isLost ? `<text x="${x}" y="${y}">×</text>` : `<circle cx="${x}" cy="${y}" r="3"/>`;
+      return `<g class="${look}"><title>${escapeHtml(nameHandMessage(excerpt, subject))}</title>${line}${tip}</g>`;
+    });
+}
+
+/** Two labels of the axis are this far apart, in percent, so that they have room on a phone. */
+const LABEL_GAP = 18;
+
+function drawAxis(excerpt: Excerpt, scale: Scale, y: number): readonly string[] {
+  const { fromUs, toUs, spacing } = excerpt;
+  const moves = listMoves(spacing, excerpt).filter(({ number }) => number > 0);
+  const power = 10 ** Math.floor(Math.log10(Math.max(1, (toUs - fromUs) / 5)));
+  const stepUs = [1, 2, 5, 10].map((factor) => factor * power).find((step) => (toUs - fromUs) / step <= 5.5) ?? power;
+  const ticks: { readonly x: number; readonly text: string }[] = [];
+  const add = (x: number, text: string): void => {
+    if (moves.length === 0 || ticks.every((tick) => Math.abs(tick.x - x) >= LABEL_GAP)) ticks.push({ x, text });
+  };
+  for (const move of moves) add(scale(move.fromUs + DELIVERY_US), `move ${move.number}`);
+  for (let atUs = Math.ceil(fromUs / stepUs) * stepUs; atUs <= toUs; atUs += stepUs) {
+    if (findMoveNumber(spacing, atUs) === undefined) add(scale(atUs), `${atUs / 1_000_000} s`);
+  }
+  return ticks.map(({ x, text }) => `<text class="tick" x="${x}%" y="${y}">${text}</text>`);
+}
+
+/** The numbers of the episodes. One that would cover its neighbour moves aside, and a line leads to its moment. */
+function drawMarkers({ episodes }: Report, scale: Scale, name: string, width: number): string {
+  const labelled = episodes.map(({ label }) => MARKER_SIZE + 12 + LETTER_WIDTH * label.length);
+  const hasLabels = labelled.reduce((sum, size) => sum + size, 0) <= width;
+  const rows = hasLabels ? 1 : Math.ceil((episodes.length * MARKER_SIZE) / width);
+  const sizes = hasLabels ? labelled : episodes.map(() => MARKER_SIZE / rows + (rows > 1 ? 2 : 0));
+  const wanted = episodes.map(({ fromUs }) => (scale(fromUs) * width) / 100);
+  const places = spread(wanted, sizes, width + MARKER_SIZE / 2);
+  const height = rows * MARKER_SIZE + 12;
+  const lines: string[] = [];
+  const discs = episodes.map(({ fromUs, label, title }, place) => {
+    const x = `${(((places[place] ?? 0) * 100) / width).toFixed(1)}%`;
+    const y = ((place % rows) + 0.5) * MARKER_SIZE;
+    lines.push(`<line class="pointer" x1="${x}" y1="${y + 10}" x2="${scale(fromUs)}%" y2="${height}"/>`);
+    const text = hasLabels ? `<text class="label" x="${x}" dx="16" y="${y}">${escapeHtml(label)}</text>` : '';
+    const number = `<circle cx="${x}" cy="${y}" r="11"/><text class="number" x="${x}" y="${y}">${place + 1}</text>`;
+    return `<g><title>${escapeHtml(title)}</title>${number}${text}</g>`;
+  });
+  return `<svg class="${name}" height="${height}" aria-hidden="true">${lines.join('')}${discs.join('')}</svg>`;
+}
+
+/** Moves places to the right until each has its size, and back to the left where they would end beyond the limit. */
+function spread(wanted: readonly number[], sizes: readonly number[], limit: number): readonly number[] {
+  let edge = 0;
+  const places = wanted.map((place, at) => {
+    const moved = Math.max(place, edge);
+    edge = moved + (sizes[at] ?? 0);
+    return moved;
+  });
+  edge = limit;
+  for (let at = places.length - 1; at >= 0; at -= 1) {
+    edge = Math.min(places[at] ?? 0, edge - (sizes[at] ?? 0));
+    places[at] = edge;
+  }
+  return places;
+}

@@ -1,0 +1,210 @@
+import { pluralize, withoutBreaks } from '../../core/base/text.ts';
+import { writeRunComment } from '../../core/timeline/input/report-run.ts';
+import { describeRow, type Excerpt, type Row } from '../../core/timeline/export/excerpt.ts';
+import type { Stretch } from '../narration/episodes/chronicle.ts';
+import { findFinalLogs, type LogRow } from './final-logs.ts';
+import { createReport, type Report, type ToldEpisode } from './report.ts';
+import { laterOutages } from '../narration/episodes/summary-words.ts';
+import { nameNode } from '../narration/names/report-names.ts';
+import { toSpaced } from '../../core/timeline/view/spacing.ts';
+import { listMoves } from '../../core/timeline/view/move-columns.ts';
+
+/** GitHub takes no longer issue or comment. */
+export const MAX_MARKDOWN_LENGTH = 65_536;
+/** A longer run would leave too little room for the events, so it comes on top of that limit. */
+const MAX_RUN_LENGTH = MAX_MARKDOWN_LENGTH / 2;
+/** The characters around the events of an episode, with the line that says how many are left out. */
+const FOLD_LENGTH = 250;
+/** The most bars of the diagram in one row. Of more, the longest are drawn. */
+const MAX_BARS = 12;
+
+/** The report as Markdown, with a Mermaid diagram. It lists as many events as fit into an issue on GitHub, and counts the others. */
+export function* writeMarkdownReport(
+  excerpt: Excerpt,
+  pieces: Iterable<readonly Row[]>,
+): Generator<string, void, void> {
+  const report = yield* createReport(excerpt);
+  const { episodes } = report;
+  const head = writeHead(report, excerpt) + drawGantt(report, excerpt) + writeMoves(report);
+  const stories = episodes.map((episode, place) => writeEpisode(episode, place + 1, excerpt));
+  const foot = ['---', ...report.notes.map(escapeMarkdown), LOGS_LEGEND].join('\n\n');
+  const comment = writeRunComment(excerpt);
+  const counted = comment.length > MAX_RUN_LENGTH ? '' : comment;
+  const room = MAX_MARKDOWN_LENGTH - [head, ...stories, foot, counted].join('').length - FOLD_LENGTH * episodes.length;
+  // Until all lengths are known, each episode can have all the room.
+  const lists = episodes.map(() => ({ lines: [] as string[], length: 0 }));
+  let place = 0;
+  for (const rows of pieces) {
+    for (const row of rows) {
+      while (row.index >= (episodes[place]?.endIndex ?? Infinity)) place += 1;
+      const list = lists[place];
+      if (!row.isExported || list === undefined || list.length > room) continue;
+      const line = `${(row.event.atUs / 1_000).toFixed(3).padStart(10)} ms  ${withoutBreaks(describeRow(row).text)}\n`;
+      list.lines.push(line);
+      list.length += line.length;
+    }
+    yield '';
+  }
+  const share = findShare(
+    lists.map(({ length }) => length),
+    room,
+  );
+  const folds = episodes.map((episode, at) => foldEvents(episode, lists[at]?.lines ?? [], share));
+  yield `${head}${stories.map((story, at) => story + folds[at]).join('')}${foot}\n${comment}`;
+}
+
+/** Returns a remark if the run can make the report too long for GitHub. */
+export function describeLongRun(excerpt: Excerpt): string | undefined {
+  if (writeRunComment(excerpt).length <= MAX_RUN_LENGTH) return undefined;
+  return 'The last line holds the run, which is long. Leave that line out if you paste the report into an issue on GitHub.';
+}
+
+const LOGS_LEGEND =
+  'The logs are those at the end of each episode. The term of an entry is in brackets, and a bold entry is committed.';
+
+/** Returns the most characters for one list, so that all fit into the room and only the longest are cut. */
+function findShare(lengths: readonly number[], room: number): number {
+  let left = room;
+  for (const [place, length] of [...lengths].sort((one, other) => one - other).entries()) {
+    const share = left / (lengths.length - place);
+    if (length > share) return share;
+    left -= length;
+  }
+  return Infinity;
+}
+
+function foldEvents({ events }: ToldEpisode, lines: readonly string[], share: number): string {
+  if (events === 0) return '';
+  let length = 0;
+  const kept = lines.filter((line) => (length += line.length) <= share);
+  const rest = events - kept.length;
+  const note = rest === 0 ? '' : `${pluralize(rest, 'more event')} did not fit. The HTML report has all of them.\n\n`;
+  // Each line begins with its time, so no text of the run can end the fence.
+  const list = kept.length === 0 ? '' : `\`\`\`text\n${kept.join('')}\`\`\`\n\n`;
+  return `<details><summary>${pluralize(events, 'event')}</summary>\n\n${list}${note}</details>\n\n`;
+}
+
+function writeHead({ title, about, caveat, facts }: Report, { link }: Excerpt): string {
+  const opener = link === undefined ? [] : [`[Open in the playground](<${link}>)`];
+  return [
+    `# ${escapeMarkdown(title)}`,
+    ['Whitewater timeline', ...about, ...opener].join(' · '),
+    ...(caveat === undefined ? [] : [caveat]),
+    facts.map(({ subject, text }) => `- **${subject}:** ${escapeMarkdown(text)}`).join('\n'),
+    '',
+  ].join('\n\n');
+}
+
+function writeMoves({ moves }: Report): string {
+  if (moves === undefined) return '';
+  const lists = moves.lists.map((list) =>
+    list.moves.map((move, place) => `${list.start + place}. ${escapeMarkdown(move)}`).join('\n'),
+  );
+  return [
+    '## Moves by hand',
+    lists.join('\n\nThe clock ran, and then:\n\n'),
+    ...moves.notes.map(escapeMarkdown),
+    '',
+  ].join('\n\n');
+}
+
+function writeEpisode({ title, time, sentences, after }: ToldEpisode, number: number, excerpt: Excerpt): string {
+  const text = [`_${time}._`, ...sentences.map(escapeMarkdown)].join(' ');
+  const story = `## ${number}. ${escapeMarkdown(title)}\n\n${text}\n\n`;
+  const logs = findFinalLogs(after, excerpt);
+  if (logs === undefined) return story;
+  const { indexes, rows } = logs;
+  const table = [
+    ['Log', ...indexes],
+    ['---', ...indexes.map(() => '---')],
+    ...rows.map((row) => cellsOf({ ...row, node: nameNode(excerpt, row.node) })),
+  ];
+  return `${story}${table.map((cells) => `| ${cells.join(' | ')} |\n`).join('')}\n`;
+}
+
+function cellsOf({ node, state, cells }: LogRow): readonly string[] {
+  const entries = cells.map((cell) => {
+    if (cell === undefined || typeof cell === 'string') return cell ?? '';
+    const text = `${escapeMarkdown(cell.text)} (${cell.term})`.trim();
+    return cell.isCommitted ? `**${text}**` : text;
+  });
+  return [escapeMarkdown(state === undefined ? node : `${node}, ${state}`), ...entries];
+}
+
+/** Keys and values stay text: no markup, formula, emoji, link or mention. */
+function escapeMarkdown(text: string): string {
+  return withoutBreaks(text)
+    .replaceAll(/[\\`*_[\]<>|~&$#]|:(?=\S)|(?<=www)\./g, '\\$&')
+    .replaceAll('@', '@&ZeroWidthSpace;');
+}
+
+/** A Gantt chart with a row for each node. It has only our own words and the names of nodes, so nothing needs an escape. */
+function drawGantt({ chronicle, episodes }: Report, excerpt: Excerpt): string {
+  const { fromUs, toUs, spans, knowsRoles, spacing } = excerpt;
+  if (toUs <= fromUs) return '';
+  const moves = listMoves(spacing, excerpt);
+  const placeOf = (atUs: number): number => (moves.length === 0 ? atUs : toSpaced(spacing, atUs));
+  const timeOf = (atUs: number): string => clockTimeOf(placeOf(Math.min(Math.max(atUs, fromUs), toUs)));
+  const every = Math.ceil(moves.length / MAX_BARS);
+  const counted = moves.filter(({ number }) => number > 0 && number % every === 0);
+  const timeFormat = toUs < 60_000_000 ? '%-S.%L s' : toUs < 3_600_000_000 ? '%-M:%S min' : '%-H:%M h';
+  interface Bar {
+    readonly name: string;
+    readonly tag: string;
+    readonly fromUs: number;
+    readonly toUs: number;
+  }
+  const barOf = (name: string, tag: string, { start, end }: Stretch): Bar => ({
+    name,
+    tag,
+    fromUs: start.atUs,
+    toUs: end?.atUs ?? toUs,
+  });
+  const section = (title: string, bars: readonly Bar[]): readonly string[] => {
+    const lengthOf = (bar: Bar): number => placeOf(Math.min(bar.toUs, toUs)) - placeOf(bar.fromUs);
+    const longest = new Set([...bars].sort((one, other) => lengthOf(other) - lengthOf(one)).slice(0, MAX_BARS));
+    const lines = bars
+      .filter((bar) => longest.has(bar))
+      .sort((one, other) => one.fromUs - other.fromUs)
+      .map((bar) => `  ${bar.name} :${bar.tag}${timeOf(bar.fromUs)}, ${timeOf(bar.toUs)}`);
+    const cut = bars.length > MAX_BARS ? ` (${MAX_BARS} longest of ${bars.length})` : '';
+    return lines.length === 0 ? [] : [`  section ${title}${cut}`, ...lines];
+  };
+  const lines = [
+    '---\ndisplayMode: compact\n---\ngantt',
+    '  dateFormat YYYY-MM-DDTHH:mm:ss.SSS',
+    // Moves are spaced evenly, so times on the axis would be wrong. A row counts the moves.
+    `  axisFormat ${moves.length === 0 ? timeFormat : '.'}`,
+    '  todayMarker off',
+    ...section(
+      'Moves',
+      counted.map((move) => ({ ...move, name: String(move.number), tag: 'done, ' })),
+    ),
+    '  section Episodes',
+    ...episodes.map((one, place) => `  ${place + 1} :done, ${timeOf(one.fromUs)}, ${timeOf(one.untilUs)}`),
+    ...[...spans].flatMap(([node, all]) =>
+      section(node, [
+        ...all
+          .filter(({ role, status }) => role === 'leader' && status === 'up')
+          .map((span) => ({ ...span, name: `leads term ${span.term}`, tag: 'active, ' })),
+        ...chronicle.stops
+          .filter((stop) => stop.node === node)
+          .map((stop) => barOf(stop.state, stop.state === 'unreachable' ? 'done, ' : 'crit, done, ', stop)),
+      ]),
+    ),
+    ...section(
+      'Links',
+      chronicle.partitions.map((one) => barOf('cut', 'crit, done, ', one)),
+    ),
+    ...section('Outages', knowsRoles ? laterOutages(chronicle).map((one) => barOf('outage', 'crit, done, ', one)) : []),
+  ];
+  return `\`\`\`mermaid\n${lines.join('\n')}\n\`\`\`\n\n`;
+}
+
+/** A moment as a date. Mermaid reads and prints it as a local time, so the time zone of the reader does not matter. */
+function clockTimeOf(atUs: number): string {
+  const ms = Math.round(atUs / 1_000);
+  const digits = (value: number, count = 2): string => String(Math.floor(value)).padStart(count, '0');
+  const time = [(ms / 3_600_000) % 24, (ms / 60_000) % 60, (ms / 1_000) % 60].map((part) => digits(part)).join(':');
+  return `1970-01-${digits(1 + ms / 86_400_000)}T${time}.${digits(ms % 1_000, 3)}`;
+}

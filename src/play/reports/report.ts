@@ -1,0 +1,108 @@
+import { durationOf, countOf, listed, percent, pluralize } from '../../core/base/text.ts';
+import { describeRegions } from '../../core/timeline/describe/describe-regions.ts';
+import { shownDelay } from '../../core/timeline/describe/words.ts';
+import type { RunConfig } from '../../core/timeline/run/run.ts';
+import type { Excerpt } from '../../core/timeline/export/excerpt.ts';
+import { type Chronicle, readChronicle } from '../narration/episodes/chronicle.ts';
+import { type EpisodeWords, tellEpisode } from '../narration/episodes/episode-words.ts';
+import { type Episode, findEpisodes } from '../narration/episodes/episodes.ts';
+import { momentOf } from '../narration/names/report-names.ts';
+import { type Summary, summarize } from '../narration/episodes/summary-words.ts';
+import { findWriteFates } from '../narration/episodes/write-fates.ts';
+import { createMoveList, type MoveList } from './move-list.ts';
+import { findHandStartUs, findMoveNumber } from '../../core/timeline/view/move-columns.ts';
+
+/** A timeline as a story. The HTML page and the Markdown file only lay it out. */
+export interface Report extends Summary {
+  /** The line above the title: `3 nodes`, `2.50 s`, `seed 42`. */
+  readonly about: readonly string[];
+  /** Set if the report does not begin with the run. */
+  readonly caveat: string | undefined;
+  readonly episodes: readonly ToldEpisode[];
+  readonly moves: MoveList | undefined;
+  readonly chronicle: Chronicle;
+  /** The paragraphs at the end: the count of events, and the settings. */
+  readonly notes: readonly string[];
+}
+
+export interface ToldEpisode extends Episode, EpisodeWords {
+  /** `0.60 to 0.68 s`, or `Moves 3 to 7`. */
+  readonly time: string;
+}
+
+/** It yields empty pieces while it reads the events, so that the page can draw. */
+export function* createReport(excerpt: Excerpt): Generator<string, Report, void> {
+  const chronicle = yield* readChronicle(excerpt);
+  const episodes: ToldEpisode[] = [];
+  const context = { ...excerpt, endIndex: excerpt.firstIndex + excerpt.events.length, isOngoing: false };
+  for (const episode of findEpisodes(chronicle, excerpt)) {
+    episodes.push({ ...episode, ...tellEpisode(episode, context), time: describeTime(episode, excerpt) });
+    yield '';
+  }
+  const { seed, nodes, fromUs, toUs, provenance } = excerpt;
+  const source = { simulator: `seed ${seed}`, real: 'a real cluster', program: 'another program' }[provenance.origin];
+  return {
+    ...summarize(chronicle, findWriteFates(chronicle, excerpt), excerpt),
+    about: [pluralize(nodes.length, 'node'), durationOf(toUs - fromUs), source],
+    caveat: describeStart(excerpt),
+    episodes,
+    moves: createMoveList(excerpt),
+    chronicle,
+    notes: listNotes(excerpt, chronicle),
+  };
+}
+
+function describeTime({ fromUs, toUs }: Episode, { spacing }: Excerpt): string {
+  const [first, last] = [findMoveNumber(spacing, fromUs), findMoveNumber(spacing, toUs)];
+  if (first !== undefined && findHandStartUs(spacing, fromUs) === findHandStartUs(spacing, toUs)) {
+    return first === last ? `Move ${first}` : `Moves ${first} to ${last}`;
+  }
+  const [from, to] = [momentOf(fromUs), momentOf(toUs)];
+  return from === to ? from : `${from.slice(0, -' s'.length)} to ${to}`;
+}
+
+function describeStart({ firstIndex, dropped, fromUs }: Excerpt): string | undefined {
+  if (firstIndex === 0) return undefined;
+  const start = `This report begins at ${momentOf(fromUs)}, and says nothing about the time before.`;
+  return firstIndex > dropped ? start : `${start} The first ${countOf(dropped)} events were dropped.`;
+}
+
+function listNotes(
+  { provenance: { origin }, seed, config }: Excerpt,
+  { cuts, heartbeats }: Chronicle,
+): readonly string[] {
+  const events = cuts.reduce((sum, cut) => sum + cut.events, 0);
+  const source = { simulator: `Seed ${seed}`, real: 'A real cluster', program: 'Another program' }[origin];
+  const leftOut = heartbeats === 0 ? '' : ` Left out: ${pluralize(heartbeats, 'event')} of heartbeats and timers.`;
+  const times = { simulator: ' Times are virtual.', real: ' Times are real.', program: '' }[origin];
+  // The settings of other clusters are not known: their configuration has only what the playground adds.
+  return [
+    `${source}, ${pluralize(events, 'event')}.${leftOut}${times}`,
+    ...(origin === 'simulator' ? [describeConfig(config)] : []),
+  ];
+}
+
+/** The settings at the start of the run that decide what happens in it. */
+function describeConfig(config: RunConfig): string {
+  const { nodes, electionTimeoutMs, heartbeatMs, network, disk, sabotages = [] } = config;
+  const settings = [
+    pluralize(nodes, 'node'),
+    `election timeout ${electionTimeoutMs.min} to ${electionTimeoutMs.max} ms`,
+    `heartbeat ${heartbeatMs} ms`,
+    config.regions === undefined ? `latency ${shownDelay(network.latency)}` : describeRegions(config.regions),
+    network.loss > 0 && `loss ${percent(network.loss)}`,
+    network.duplication > 0 && `duplication ${percent(network.duplication)}`,
+    `disk ${shownDelay(disk)}`,
+    config.manualElections === true && 'manual elections',
+    config.noOp === false && 'no no-op',
+    config.plainReplication === true && 'plain replication',
+    config.preVote === true && 'pre-vote',
+    config.checkQuorum === true && 'check quorum',
+    config.leaderStickiness === true && 'leader stickiness',
+    config.forwarding === true && 'forwarding',
+    config.snapshot !== undefined && 'snapshots',
+    config.sessions !== undefined && 'sessions',
+    config.leases !== undefined && `leases of ${config.leases.durationMs} ms`,
+  ].filter((setting) => setting !== false);
+  return `${settings.join(', ')}.${sabotages.length === 0 ? '' : ` Broken on purpose: ${listed(sabotages)}.`}`;
+}

@@ -1,0 +1,15 @@
+import { expect, it } from 'vitest';
+import { computeDataHeapBytes, containerWarning } from '../../../../src/adapter/server/system/memory-limits.ts';
+import { byteCount } from '../../../../src/core/base/text.ts';
+
+const GIGABYTE = 2 ** 30;
+
+it('the memory limit of a container reduces the heap for data', () => {
+  const mebibytes = [0, 4_096, 1_200].map((limit) => computeDataHeapBytes(1_080 * 2 ** 20, limit * 2 ** 20) / 2 ** 20);
+  expect(mebibytes).toEqual([1_000, 1_000, 500]);
+});
+
+it('a local cluster warns if its nodes have to share a small container', () => {
+  expect([0, 1_024 * GIGABYTE].map((limitBytes) => containerWarning(3, limitBytes))).toEqual([undefined, undefined]);
+  expect(containerWarning(3, 3 * 260 * 2 ** 20)).toContain(`a store of ${byteCount(10 * 2 ** 20)}.`);
+});

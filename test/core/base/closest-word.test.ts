@@ -1,0 +1,18 @@
+import { describe, expect, test } from 'vitest';
+import { closestWord } from '../../../src/core/base/closest-word.ts';
+
+describe('closestWord', () => {
+  test.each([
+    ['kil', 'kill'],
+    ['klil', 'kill'],
+    ['kkill', 'kill'],
+    ['xill', 'kill'],
+  ])('finds kill for %s', (typed, word) => {
+    expect(closestWord(typed, ['get', 'kill'])).toBe(word);
+  });
+
+  test('finds nothing for an unrelated word', () => {
+    expect(closestWord('banana', ['get', 'kill'])).toBeUndefined();
+    expect(closestWord('', ['get'])).toBeUndefined();
+  });
+});

@@ -1,0 +1,44 @@
+// @vitest-environment happy-dom
+import { afterEach, describe, expect, it, vi } from 'vitest';
+import { readPageToken, savePageToken, takeTokenFromAddress } from '../../../../src/play/control/remote/served-page.ts';
+
+const OWN_ADDRESS = location.origin.replace(/^http/, 'ws');
+afterEach(() => {
+  sessionStorage.clear();
+  history.replaceState(undefined, '', '/');
+});
+
+describe('The token in the address of a page', () => {
+  it.each([
+    ['/#token=a%26b%25', 'a&b%', '/'],
+    ['/?x=1#run=abc&token=secret', 'secret', '/?x=1#run=abc'],
+    ['/#token=secret&run=abc', 'secret', '/#run=abc'],
+    ['/#token=100%', '100%', '/'],
+  ])('moves from %s into the storage of the tab', (address, token, rest) => {
+    history.replaceState({ kept: true }, '', address);
+    expect(takeTokenFromAddress()).toBe(true);
+    expect(readPageToken(OWN_ADDRESS)).toBe(token);
+    expect(location.pathname + location.search + location.hash).toBe(rest);
+    expect(history.state).toEqual({ kept: true });
+  });
+
+  it('is kept until a reload if the browser forbids storage', () => {
+    const storage = vi.spyOn(globalThis, 'sessionStorage', 'get').mockImplementation(() => {
+      throw new DOMException('The operation is insecure.', 'SecurityError');
+    });
+    history.replaceState(undefined, '', '/#token=secret');
+    expect(takeTokenFromAddress()).toBe(true);
+    expect(readPageToken(OWN_ADDRESS)).toBe('secret');
+    storage.mockRestore();
+    // A token that can be stored replaces it.
+    savePageToken(OWN_ADDRESS, 'stored');
+    expect(readPageToken(OWN_ADDRESS)).toBe('stored');
+  });
+
+  it.each(['/', '/#run=token', '/#token=', '/#run=abc'])('is missing in %s, which stays as it is', (address) => {
+    history.replaceState(undefined, '', address);
+    expect(takeTokenFromAddress()).toBe(false);
+    expect(readPageToken(OWN_ADDRESS)).toBeUndefined();
+    expect(location.pathname + location.hash).toBe(address);
+  });
+});

@@ -1,0 +1,96 @@
+import { isDeepStrictEqual as isEqual } from 'node:util';
+import type { ActionFact, Harm } from '../../../../src/play/narration/facts/fact.ts';
+import { isSmallMove } from '../../../../src/play/narration/facts/small-moves.ts';
+import type { Checks } from './check.ts';
+import type { Recording, Step } from './recording.ts';
+import { countVoters, listLeaders, listPeers, listRunning } from './state.ts';
+
+export const actionChecks: Checks<ActionFact['type']> = {
+  action: {
+    evidence: ['action'],
+    judge({ action, isContact, message, harm }, { recording, step }) {
+      const packet = 'messageId' in action ? recording.findPacket(action.messageId) : undefined;
+      return {
+        action: isEqual(action, step.action),
+        isContact: !isContact,
+        message: message === undefined || (packet?.isLost === false && isEqual(message, packet.message)),
+        harm: isEqual(harm, measureHarm(recording, step)),
+      };
+    },
+    listDue: ({ steps }) =>
+      steps.filter(
+        ({ action, before }) => action !== undefined && action.type !== 'request' && !isSmallMove(action, { before }),
+      ),
+  },
+  'restart-of-all': {
+    evidence: ['action'],
+    judge({ isReload }, { recording: { steps }, step, earlier, fromIndex }) {
+      const moment = steps.filter(({ atUs, number }) => atUs === step.atUs && number <= step.number);
+      const nodes = [...step.after.nodes.values()];
+      const disks = moment.flatMap((one) => one.disks);
+      const last = moment.at(-2);
+      const hasReloaded =
+        step.action?.type === 'power-return' && last?.action?.type === 'power-failure' && last.action.clients;
+      return {
+        started: nodes.every(({ id, host }) => moment[0]?.before.nodes.get(id)?.host !== host),
+        all: isReload || nodes.length === step.after.world.nodes.length,
+        fromDisks: nodes.every(({ term, log }) =>
+          disks.some((disk) => disk.term === term && isEqual(disk.entries, log)),
+        ),
+        forgotten: nodes.every(
+          ({ role, commitIndex, snapshot }) => role === 'follower' && commitIndex === (snapshot?.index ?? 0),
+        ),
+        isReload: isReload ? hasReloaded && earlier[0] === last : !hasReloaded || fromIndex > 0,
+      };
+    },
+    listDue: ({ steps }) =>
+      steps.filter(({ action, disks, after }) => action !== undefined && disks.length === after.world.nodes.length),
+  },
+  refusal: {
+    evidence: ['membership-refused', 'snapshot-refused', 'transfer-refused'],
+    judge({ node, event }, { recording: { steps }, step }) {
+      const [was, is] = [step.before.nodes.get(node), step.after.nodes.get(node)];
+      if (event.type === 'snapshot-refused') {
+        const asked = steps.slice(0, step.number + 1).some(({ action }) => isEqual(action, { type: 'snapshot', node }));
+        return {
+          asked,
+          unchanged: was?.snapshot === is?.snapshot,
+          reason: (event.reason === 'nothing-new') === event.index <= (was?.snapshot?.index ?? 0),
+        };
+      }
+      const isTransfer = event.type === 'transfer-refused';
+      return {
+        asked: isEqual(
+          step.action,
+          isTransfer
+            ? { type: 'transfer', from: node, to: event.to }
+            : { ...step.action, type: 'change-membership', from: node },
+        ),
+        unchanged: isTransfer
+          ? is?.transfer === undefined || is.transfer === was?.transfer
+          : was?.configuration === is?.configuration,
+        reason: (event.reason === 'not-leader') === (was?.role !== 'leader'),
+      };
+    },
+  },
+  halt: {
+    evidence: ['halted'],
+    judge: ({ node, reason }, { step }) => ({ reason: step.after.nodes.get(node)?.halted === reason }),
+    listDue: ({ steps }) =>
+      steps.filter(({ before, after }) =>
+        [...after.nodes.values()].some(
+          ({ id, halted }) => halted !== undefined && before.nodes.get(id)?.halted === undefined,
+        ),
+      ),
+  },
+};
+
+function measureHarm({ rules }: Recording, { before, after }: Step): Harm | undefined {
+  const [led] = listLeaders(before);
+  if (led === undefined) return undefined;
+  const { id: leader, term, configuration } = led;
+  if (!listRunning(after).some(({ host }) => host === led.host)) return { leader, term, reach: 'stopped' };
+  const had = countVoters(rules, configuration, listPeers(before, leader));
+  const reach = countVoters(rules, configuration, listPeers(after, leader));
+  return had.some(({ count }, row) => count > (reach[row]?.count ?? 0)) ? { leader, term, reach } : undefined;
+}
