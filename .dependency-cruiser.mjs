@@ -1,16 +1,24 @@
-// The imports of each folder. All but `src/core/raft` also import `src/core/base`. Any other import is an error.
-/** @typedef {{ folders: readonly string[], packages: readonly string[], node?: boolean }} Folder */
+// The rules for imports, from coarse to fine: `parts` orders the folders of src, `folders` lists what each folder may import,
+// and `layers` orders the inside of the large folders. An import must pass all three.
+/** @typedef {{ folders: readonly string[], packages: readonly string[], needsNodeJs?: boolean }} Folder */
+
+/** A part imports only those in earlier rows, so no tool imports another. `workers` has entry points, which import what they run. */
+const parts = [['core'], ['adapter'], ['play'], ['learn', 'exam', 'lab', 'inspect'], ['ui', 'cli']];
 
 /** One node, without its surroundings. */
-const core = ['src/core/driver', 'src/core/storage', 'src/core/timeline', 'src/core/kv', 'src/core/raft'];
+const node = ['src/core/driver', 'src/core/storage', 'src/core/timeline', 'src/core/kv', 'src/core/raft'];
 
 /** A simulated cluster, with its checks. */
-const simulator = ['src/core/sim', 'src/core/check', ...core];
+const simulator = ['src/core/sim', 'src/core/check', ...node];
 
 /** A real node. */
-const server = ['src/adapter/server', 'src/adapter/protocol', ...core];
+const server = ['src/adapter/server', 'src/adapter/protocol', ...node];
 
-/** @type {Readonly<Record<string, Folder>>} */
+/**
+ * The imports of each folder. All but `src/core/raft` also import `src/core/base`. `needsNodeJs` keeps a folder out of browsers.
+ *
+ * @type {Readonly<Record<string, Folder>>}
+ */
 const folders = {
   'src/core/base': { folders: [], packages: [] },
   'src/core/raft': { folders: [], packages: [] },
@@ -131,7 +139,7 @@ const folders = {
     ],
   },
   'src/adapter/server': {
-    folders: ['src/adapter/protocol', 'src/core/yaml', ...core],
+    folders: ['src/adapter/protocol', 'src/core/yaml', ...node],
     packages: [
       '@types/node',
       '@types/ws',
@@ -144,12 +152,12 @@ const folders = {
       'valibot',
       'ws',
     ],
-    node: true,
+    needsNodeJs: true,
   },
   'src/inspect/etcd': {
-    folders: ['src/adapter/server', 'src/adapter/protocol', 'src/inspect', ...core],
+    folders: ['src/adapter/server', 'src/adapter/protocol', 'src/inspect', ...node],
     packages: ['@types/node', '@types/ws', 'valibot', 'ws'],
-    node: true,
+    needsNodeJs: true,
   },
   'src/exam/node': {
     folders: ['src/exam/core', 'src/adapter/server', 'src/adapter/protocol', ...simulator],
@@ -164,23 +172,23 @@ const folders = {
       'ws',
       'yaml',
     ],
-    node: true,
+    needsNodeJs: true,
   },
-  'src/adapter/supervisor': { folders: server, packages: ['@types/node', 'valibot', 'yaml'], node: true },
+  'src/adapter/supervisor': { folders: server, packages: ['@types/node', 'valibot', 'yaml'], needsNodeJs: true },
   'src/adapter/hosted': {
     folders: ['src/adapter/supervisor', ...server],
     packages: ['@types/node', '@types/ws', 'valibot', 'ws', 'yaml'],
-    node: true,
+    needsNodeJs: true,
   },
   'src/adapter/recovery': {
     folders: ['src/adapter/supervisor', ...server],
     packages: ['@types/node', 'classic-level', 'valibot', 'yaml'],
-    node: true,
+    needsNodeJs: true,
   },
   'src/lab/node': {
     folders: ['src/lab', 'src/adapter/supervisor', ...server],
     packages: ['@types/node', 'yaml'],
-    node: true,
+    needsNodeJs: true,
   },
   'src/cli': {
     folders: [
@@ -203,11 +211,11 @@ const folders = {
       ...simulator,
     ],
     packages: ['@types/node', '@types/ws', 'commander', 'entities', 'glob', 'open', 'uqr', 'valibot', 'ws', 'yaml'],
-    node: true,
+    needsNodeJs: true,
   },
 };
 
-/** The order of the parts of a folder. Each part imports only those before it, and no file that is not in a part. */
+/** The order of the layers of a folder. Each imports only those before it, and no file that is not in a layer. */
 const layers = {
   'src/inspect': ['model/', 'read/', 'facts/', 'systems/', 'diagnosis/', 'advice/', 'report/'],
   'src/adapter/server': [
@@ -266,32 +274,54 @@ const importsOf = (/** @type {string} */ name, /** @type {Folder} */ folder) => 
   to: {
     couldNotResolve: false,
     pathNot: pathsOf(name, folder),
-    dependencyTypesNot: folder.node === true ? ['core'] : [],
+    dependencyTypesNot: folder.needsNodeJs === true ? ['core'] : [],
   },
 });
 
 /** @returns {import('dependency-cruiser').IForbiddenRuleType[]} */
-const orderOf = (/** @type {string} */ name, /** @type {readonly string[]} */ parts) => [
-  ...parts.map((part, place) => ({
-    name: `layer-of-${name}/${part}`,
+const orderOf = (/** @type {string} */ name, /** @type {readonly string[]} */ order) => [
+  ...order.map((layer, place) => ({
+    name: `layer-of-${name}/${layer}`,
     severity: /** @type {const} */ ('error'),
-    from: { path: `^${name}/${part}` },
-    to: { path: patternOf(name), pathNot: `^${name}/(${parts.slice(0, place + 1).join('|')})` },
+    from: { path: `^${name}/${layer}` },
+    to: { path: patternOf(name), pathNot: `^${name}/(${order.slice(0, place + 1).join('|')})` },
   })),
   {
     name: `unknown-layer-of-${name}`,
     comment: 'A new folder needs a place in `layers`.',
     severity: 'error',
-    from: { path: `${patternOf(name)}[^/]+/`, pathNot: `^${name}/(${parts.join('|')})` },
+    from: { path: `${patternOf(name)}[^/]+/`, pathNot: `^${name}/(${order.join('|')})` },
     to: {},
   },
 ];
 
+/** @type {import('dependency-cruiser').IForbiddenRuleType[]} */
+const orderOfParts = parts.flatMap((row, place) =>
+  row.map((part) => ({
+    name: `order-of-parts-from-${part}`,
+    severity: 'error',
+    from: { path: `^src/${part}/` },
+    to: { path: '^src/', pathNot: `^src/(${[part, ...parts.slice(0, place).flat()].join('|')})/` },
+  })),
+);
+
+const nodeJsFolders = Object.keys(folders)
+  .filter((name) => folders[name]?.needsNodeJs === true)
+  .map(patternOf);
+
 /** @type {import('dependency-cruiser').IConfiguration} */
 export default {
   forbidden: [
+    ...orderOfParts,
+    {
+      name: 'browser-code-imports-no-node-js-folder',
+      comment: 'Of the adapter, that leaves src/adapter/protocol.',
+      severity: 'error',
+      from: { path: '^(src|workers)/', pathNot: nodeJsFolders },
+      to: { path: nodeJsFolders },
+    },
     ...Object.entries(folders).map(([name, folder]) => importsOf(name, folder)),
-    ...Object.entries(layers).flatMap(([name, parts]) => orderOf(name, parts)),
+    ...Object.entries(layers).flatMap(([name, order]) => orderOf(name, order)),
     {
       name: 'unknown-folder',
       comment: 'A new folder needs an entry in the table above.',
