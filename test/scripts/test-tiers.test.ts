@@ -18,10 +18,14 @@ it('no test file has a misspelt tier, which would make it a quick one', () => {
   expect(files.filter((path) => !/(?:^|\/)[a-z\d-]+(?:\.system|\.slow)?\.test\.tsx?$/.test(path))).toEqual([]);
 });
 
-it('every folder of src has quick tests', () => {
-  const folderOf = (path: string): string | undefined => path.split('/')[1];
-  const quick = new Set(files.filter((path) => tierOf(path) === 'quick').map(folderOf));
-  expect(readdirSync(new URL('../../src', import.meta.url)).filter((folder) => !quick.has(folder))).toEqual([]);
+it('every folder of src, and of its parts core, adapter and play, has quick tests', () => {
+  const folders = ['', 'core/', 'adapter/', 'play/'].flatMap((parent) =>
+    readdirSync(new URL(`../../src/${parent}`, import.meta.url), { withFileTypes: true })
+      .filter((entry) => entry.isDirectory())
+      .map(({ name }) => parent + name),
+  );
+  const quick = files.filter((path) => tierOf(path) === 'quick');
+  expect(folders.filter((folder) => !quick.some((path) => path.startsWith(`test/${folder}/`)))).toEqual([]);
 });
 
 it('the quick and the system run share no tier and no seed, and the full run has all tiers', () => {
