@@ -5,7 +5,7 @@ import { shareEpisodes } from '../../src/play/narration/episodes/shared-episodes
 import { captionOf } from '../../src/play/narration/moment/caption.ts';
 import { headlineOf } from '../../src/play/narration/moment/headline.ts';
 import { describeProgress } from '../../src/play/narration/moment/request-words.ts';
-import { type Narrated, situationOf } from '../../src/play/narration/narrated.ts';
+import { type Narrated, contextOf } from '../../src/play/narration/narrated.ts';
 import { listFigure8, pasteLines, scenes, startFreshCluster } from '../support/by-hand-scenes.ts';
 import { narrateEvents } from '../support/narrated.ts';
 import { readRecordedEvents } from '../support/recorded-events.ts';
@@ -30,8 +30,8 @@ async function transcribe(lines: readonly string[]): Promise<string> {
     const request = shown.view.requests.last();
     const words = [
       `headline: ${title} | ${detail}`,
-      ...(request === undefined ? [] : [`${request.requestId} ${describeProgress(situationOf(shown), request, true)}`]),
-      ...(findSlowdown(situationOf(shown))?.cause.type === 'message' ? ['Auto is slow for the message'] : []),
+      ...(request === undefined ? [] : [`${request.requestId} ${describeProgress(contextOf(shown), request, true)}`]),
+      ...(findSlowdown(contextOf(shown))?.cause.type === 'message' ? ['Auto is slow for the message'] : []),
     ];
     rows.push(`> ${line}`, `  ${captionOf(shown).text}`);
     for (const text of words) if (!said.includes(text)) rows.push(`    ${text}`);

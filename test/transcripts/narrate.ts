@@ -7,7 +7,7 @@ import { Timeline } from '../../src/core/timeline/timeline.ts';
 import { captionOf } from '../../src/play/narration/moment/caption.ts';
 import { chipLabel } from '../../src/play/narration/names/followed-writes.ts';
 import { headlineOf } from '../../src/play/narration/moment/headline.ts';
-import { type Narrated, situationOf } from '../../src/play/narration/narrated.ts';
+import { type Narrated, contextOf } from '../../src/play/narration/narrated.ts';
 import { describeProgress } from '../../src/play/narration/moment/request-words.ts';
 import { describeSide } from '../../src/play/narration/moment/side-words.ts';
 import { narratedOf } from '../support/narrated.ts';
@@ -33,7 +33,7 @@ function wordsOf(narrated: Narrated, hide: readonly Detail[]): ReadonlyMap<strin
   });
   if (sides.length > 1) words.set('islands', sides.join(' | '));
   for (const request of view.requests) {
-    const progress = describeProgress(situationOf(narrated), request);
+    const progress = describeProgress(contextOf(narrated), request);
     words.set(request.requestId, `${chipLabel(request.operation)} ${progress}`);
   }
   return words;

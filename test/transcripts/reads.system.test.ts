@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { findPhases } from '../../src/play/narration/moment/request-phases.ts';
 import { describeProgress } from '../../src/play/narration/moment/request-words.ts';
-import { type Narrated, situationOf } from '../../src/play/narration/narrated.ts';
+import { type Narrated, contextOf } from '../../src/play/narration/narrated.ts';
 import { findLease, findLeaseWait } from '../../src/core/timeline/account/leases.ts';
 import { accountOfRead, type ReadAccount } from '../../src/core/timeline/account/read.ts';
 import { withoutRecord } from '../../src/core/timeline/events/event.ts';
@@ -41,12 +41,12 @@ function readAt(moment: Narrated, place = -1): ReadAccount | undefined {
 function wordsAt(moment: Narrated): readonly string[] {
   const request = moment.view.requests.last();
   if (request === undefined) return [];
-  const phases = findPhases(situationOf(moment), request, true);
+  const phases = findPhases(contextOf(moment), request, true);
   const row = phases?.list.map(({ label, dots }, place) => {
     const counts = dots?.tallies.map(({ count, voters }) => ` ${count}/${voters}`).join('') ?? '';
     return place === phases.doneCount ? `[${label}${counts}]` : label + counts;
   });
-  return [describeProgress(situationOf(moment), request, true), ...(row === undefined ? [] : [row.join(' > ')])];
+  return [describeProgress(contextOf(moment), request, true), ...(row === undefined ? [] : [row.join(' > ')])];
 }
 
 const written = ['x=5', '+300', 'by-hand on'];
@@ -128,7 +128,7 @@ it('a round in a joint configuration counts both sets', async () => {
 
 it('a write waits for the lease that the old leader still holds', async () => {
   const end = await endOf([...afterLease, 'x=5 on 2', 'deliver all']);
-  const now = situationOf(end);
+  const now = contextOf(end);
   expect(findLeaseWait(now, 'n2')?.untilUs).toBeGreaterThan(findLease(now, 'n1')?.untilUs ?? Infinity);
   expect(wordsAt(end)).toEqual(['waits for an earlier lease to end; a majority has it']);
   const later = { ...now, nowUs: now.nowUs + 3_000_000 };

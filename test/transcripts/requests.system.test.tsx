@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { act } from 'react';
 import { afterEach, expect, it } from 'vitest';
 import { describeProgress } from '../../src/play/narration/moment/request-words.ts';
-import { situationOf } from '../../src/play/narration/narrated.ts';
+import { contextOf } from '../../src/play/narration/narrated.ts';
 import { accountOfRequest, type RequestAccount } from '../../src/core/timeline/account/request.ts';
 import { HandState } from '../../src/ui/features/clock/hand-state.tsx';
 import { LogsAndData } from '../../src/ui/views/logs/logs-and-data.tsx';
@@ -33,13 +33,13 @@ async function play(lines: readonly string[]): Promise<{ text: string; account: 
     await act(() => pasteLines(control, [line]));
     await screen.frame();
     const { config, clock } = await screen.control.status();
-    const situation = situationOf(narrateEvents(await readRecordedEvents(screen.control), config, clock.nowUs));
-    const request = situation.view.requests.last();
+    const context = contextOf(narrateEvents(await readRecordedEvents(screen.control), config, clock.nowUs));
+    const request = context.view.requests.last();
     rows.push(`> ${line}`);
     if (request === undefined) continue;
-    account = accountOfRequest(situation, request);
+    account = accountOfRequest(context, request);
     rows.push(
-      `  ${request.requestId} ${describeProgress(situation, request, true)}`,
+      `  ${request.requestId} ${describeProgress(context, request, true)}`,
       ...listKeys().map((key) => `  key: ${key}`),
     );
   }

@@ -1,6 +1,6 @@
 import type { ClockStatus } from '../control/cluster-control.ts';
 import { measuredRoundTrips } from '../control/measured-round-trips.ts';
-import type { Situation } from '../../core/timeline/account/situation.ts';
+import type { ViewContext } from '../../core/timeline/account/view-context.ts';
 import type { Origin } from '../../core/timeline/events/origin.ts';
 import type { RunConfig } from '../../core/timeline/run/run.ts';
 import type { Timeline } from '../../core/timeline/timeline.ts';
@@ -20,7 +20,7 @@ export interface Narrated {
   readonly stepped?: Pick<View, 'atUs' | 'eventCount'> | undefined;
 }
 
-export function situationOf({ timeline, view, config, shownUs, clock }: Narrated): Situation {
+export function contextOf({ timeline, view, config, shownUs, clock }: Narrated): ViewContext {
   const { real } = clock;
   const origin = originOf(clock);
   const devices = Object.values(real?.hosted?.devices ?? {});

@@ -1,13 +1,13 @@
 import type { ReactElement } from 'react';
 import { listPaperFields } from '../../core/timeline/describe/message-fields.ts';
 import type { MessageView } from '../../core/timeline/view/view.ts';
-import { situationOf } from '../../play/narration/narrated.ts';
+import { contextOf } from '../../play/narration/narrated.ts';
 import { usePlayground } from '../state/hooks.ts';
 import './message-fields.css';
 
 /** The fields of a message under the names of the paper. Traces and other programs need not report them all, so they get none. */
 export function MessageFields({ from, message }: Pick<MessageView, 'from' | 'message'>): ReactElement | null {
-  const isComplete = usePlayground((playground) => situationOf(playground).origin === 'simulator');
+  const isComplete = usePlayground((playground) => contextOf(playground).origin === 'simulator');
   const paper = listPaperFields(message, from);
   if (!isComplete || paper === undefined) return null;
   return (

@@ -4,7 +4,7 @@ import { findRemedy } from '../../../src/core/timeline/account/remedy.ts';
 import { planPreVoteTrial } from '../../../src/core/timeline/analysis/pre-vote-trial.ts';
 import { Timeline } from '../../../src/core/timeline/timeline.ts';
 import { captionOf, isStillTrue } from '../../../src/play/narration/moment/caption.ts';
-import { type Narrated, situationOf } from '../../../src/play/narration/narrated.ts';
+import { type Narrated, contextOf } from '../../../src/play/narration/narrated.ts';
 import { findPhases } from '../../../src/play/narration/moment/request-phases.ts';
 import { describeProgress } from '../../../src/play/narration/moment/request-words.ts';
 import { narratedOf, narrateEvents, narrateSteps } from '../../support/narrated.ts';
@@ -64,7 +64,7 @@ describe('The first write', () => {
         nodes.filter(({ durableIndex }) => durableIndex === 2).length >= 3,
         nodes.some(({ commitIndex }) => commitIndex === 2),
       ];
-      expect(findPhases(situationOf(moment), request)?.doneCount).toBe(done.filter(Boolean).length);
+      expect(findPhases(contextOf(moment), request)?.doneCount).toBe(done.filter(Boolean).length);
     }
   });
 });
@@ -139,7 +139,7 @@ it.each([
   ['y=2 on 5', 'may or may not happen. A log has it, without a commit.'],
 ])('a write without an answer says whether a log has it, after “%s”', (steps, text) => {
   const end = after(`kill 1; kill 2; kill 3; ${steps}; wait 4500ms`);
-  expect(end.view.requests.map((request) => describeProgress(situationOf(end), request)).toArray()).toEqual([text]);
+  expect(end.view.requests.map((request) => describeProgress(contextOf(end), request)).toArray()).toEqual([text]);
 });
 
 it('the caption names all writes that one repair overwrites', () => {
@@ -163,7 +163,7 @@ it('the caption at the end of a long run reads only its last events', () => {
 
 it('a read through the log without an answer is not told as a write', () => {
   const end = after('kill 1; kill 2; kill 3; get y via log on 5; wait 4500ms');
-  expect(end.view.requests.map((request) => describeProgress(situationOf(end), request)).toArray()).toEqual([
+  expect(end.view.requests.map((request) => describeProgress(contextOf(end), request)).toArray()).toEqual([
     'got no answer in time.',
   ]);
 });
@@ -177,7 +177,7 @@ it('the caption is one short sentence, and never that of the write box', () => {
     const { text } = captionOf(moment);
     expect(text).toMatch(/^(?!.*\. ).{1,85}\.$/);
     for (const request of moment.view.requests) {
-      expect(text).not.toContain(describeProgress(situationOf(moment), request));
+      expect(text).not.toContain(describeProgress(contextOf(moment), request));
     }
   }
 });
@@ -201,7 +201,7 @@ describe('The remedy', () => {
     const moments = [...momentsOf(after(`${kills}; wait 600ms`, 1, { nodes: 25 }))].filter(
       ({ shownUs }) => shownUs > 300_000,
     );
-    const remedies = new Set(moments.slice(-100).map((moment) => findRemedy(situationOf(moment))));
+    const remedies = new Set(moments.slice(-100).map((moment) => findRemedy(contextOf(moment))));
     expect([...remedies].map((remedy) => remedy?.count)).toEqual([1]);
   });
 
@@ -214,9 +214,9 @@ describe('The remedy', () => {
     ),
   ])('is always that of a new search, after “%s”', (steps) => {
     for (const moment of momentsOf(after(`${steps}; wait 600ms`))) {
-      const situation = situationOf(moment);
+      const context = contextOf(moment);
       const view = { ...moment.view, world: { ...moment.view.world } };
-      expect(findRemedy(situation)).toEqual(findRemedy({ ...situation, view }));
+      expect(findRemedy(context)).toEqual(findRemedy({ ...context, view }));
     }
   });
 });

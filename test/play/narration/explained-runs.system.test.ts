@@ -8,7 +8,7 @@ import { parseRun } from '../../../src/core/timeline/input/run-file.ts';
 import type { Run } from '../../../src/core/timeline/run/run.ts';
 import { captionOf } from '../../../src/play/narration/moment/caption.ts';
 import { headlineOf } from '../../../src/play/narration/moment/headline.ts';
-import { situationOf } from '../../../src/play/narration/narrated.ts';
+import { contextOf } from '../../../src/play/narration/narrated.ts';
 import { narrateEvents } from '../../support/narrated.ts';
 
 function readRun(name: string): Run {
@@ -28,7 +28,7 @@ function explain(run: Run, shownUs = run.untilUs) {
   const events = recordRun({ ...run, actions: run.actions.filter(({ atUs }) => atUs <= shownUs), untilUs: shownUs });
   const narrated = narrateEvents(events, run.config, shownUs);
   const caption = captionOf(narrated);
-  const advice = accountOf(situationOf(narrated)).problem && caption.why[0];
+  const advice = accountOf(contextOf(narrated)).problem && caption.why[0];
   return { headline: headlineOf(narrated), caption, advice };
 }
 

@@ -10,7 +10,7 @@ import { outagesIn } from '../../../src/core/timeline/view/view.ts';
 import { describeOwnNode } from '../../../src/ui/features/hosted/hosted-words.ts';
 import { captionOf } from '../../../src/play/narration/moment/caption.ts';
 import { headlineOf } from '../../../src/play/narration/moment/headline.ts';
-import { type Narrated, situationOf } from '../../../src/play/narration/narrated.ts';
+import { type Narrated, contextOf } from '../../../src/play/narration/narrated.ts';
 import { leaderTrouble } from '../../../src/play/narration/moment/node-status.ts';
 import { narrateEvents, narrateSteps } from '../../support/narrated.ts';
 
@@ -87,7 +87,7 @@ describe('A page that does not reach all nodes', () => {
           run,
           ['n1', 'n2', 'n3'].filter((_, place) => (mask & (1 << place)) !== 0),
         );
-        const { problem } = accountOf(situationOf(seen));
+        const { problem } = accountOf(contextOf(seen));
         const isUnknown = problem?.type === 'unseen' || problem?.type === 'offline';
         expect([headlineOf(run).title, 'unknown'], `mask ${mask}`).toContain(
           isUnknown ? 'unknown' : headlineOf(seen).title,
@@ -144,8 +144,8 @@ describe('A page that does not reach all nodes', () => {
   });
 
   it('does not tell the owner of a node that it follows an unreachable leader', () => {
-    const situation = situationOf(watch(play('wait 100ms'), ['n1']));
-    expect(describeOwnNode(situation, 'n3', String)).toEqual([
+    const context = contextOf(watch(play('wait 100ms'), ['n1']));
+    expect(describeOwnNode(context, 'n3', String)).toEqual([
       'Your last leader was n1',
       'This page has no news from it.',
     ]);

@@ -4,7 +4,7 @@ import { sidesOf } from '../../../src/core/timeline/run/links.ts';
 import { captionOf } from '../../../src/play/narration/moment/caption.ts';
 import { followedWrites } from '../../../src/play/narration/names/followed-writes.ts';
 import { headlineOf } from '../../../src/play/narration/moment/headline.ts';
-import { type Narrated, situationOf } from '../../../src/play/narration/narrated.ts';
+import { type Narrated, contextOf } from '../../../src/play/narration/narrated.ts';
 import { describeProgress } from '../../../src/play/narration/moment/request-words.ts';
 import { describeChance, describeSide } from '../../../src/play/narration/moment/side-words.ts';
 import { defaultRunConfig, RUN_VERSION } from '../../../src/core/timeline/run/run.ts';
@@ -22,7 +22,7 @@ function wordsOf(narrated: Narrated) {
   return {
     headline: `${title}: ${detail}`,
     caption: captionOf(narrated).text,
-    request: request && describeProgress(situationOf(narrated), request, true),
+    request: request && describeProgress(contextOf(narrated), request, true),
     islands: sidesOf(narrated.view.world).map(([node = '']) => describeSide(narrated, node, false).verdict),
   };
 }

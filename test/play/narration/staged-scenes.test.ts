@@ -8,7 +8,7 @@ import { Timeline } from '../../../src/core/timeline/timeline.ts';
 import { outagesIn } from '../../../src/core/timeline/view/view.ts';
 import { captionOf } from '../../../src/play/narration/moment/caption.ts';
 import { headlineOf } from '../../../src/play/narration/moment/headline.ts';
-import { type Narrated, situationOf } from '../../../src/play/narration/narrated.ts';
+import { type Narrated, contextOf } from '../../../src/play/narration/narrated.ts';
 
 const STEP_US = 1_000_000;
 
@@ -37,7 +37,7 @@ const write: Action = {
 };
 const split: Action = { type: 'split', groups: [['n1', 'n2']] };
 const progressIn = (narrated: Narrated): readonly string[] =>
-  accountOf(situationOf(narrated)).sides.map(({ progress }) => progress.type);
+  accountOf(contextOf(narrated)).sides.map(({ progress }) => progress.type);
 
 describe('With stopped election timers', () => {
   it('the words promise no election', () => {

@@ -12,7 +12,7 @@ import { type Blockage, judgeProgress, type Progress } from './progress.ts';
 import { findQuorumLoss, type QuorumLoss } from './quorum-loss.ts';
 import { mayRegainQuorum } from './regain-quorum.ts';
 import { tally } from '../view/quorum.ts';
-import { hasBrokenRules, type Situation } from './situation.ts';
+import { hasBrokenRules, type ViewContext } from './view-context.ts';
 import { findUnrest, type Unrest } from './unrest.ts';
 import { findUnseen, isOffline, isUnseen, type Offline, type Unseen } from './unseen.ts';
 import { findViolation, type Violation } from './violation.ts';
@@ -48,43 +48,43 @@ export type Problem =
   | Unseen
   | Offline;
 
-export function accountOf(situation: Situation): Account {
-  const violation = findViolation(situation);
-  const leaders = findLeaders(situation);
-  const sides = judgeSides(situation);
-  return { violation, leaders, sides, problem: findProblem(situation, leaders, sides) };
+export function accountOf(context: ViewContext): Account {
+  const violation = findViolation(context);
+  const leaders = findLeaders(context);
+  const sides = judgeSides(context);
+  return { violation, leaders, sides, problem: findProblem(context, leaders, sides) };
 }
 
 const knownSides = new WeakMap<View, readonly Side[]>();
 
 /** Nothing happens between two events, so the sides are judged once for each view. */
-export function judgeSides(situation: Situation): readonly Side[] {
-  const { view } = situation;
+export function judgeSides(context: ViewContext): readonly Side[] {
+  const { view } = context;
   const sides =
-    knownSides.get(view) ?? sidesOf(view.world).map((nodes) => judgeSide({ ...situation, nowUs: view.atUs }, nodes));
+    knownSides.get(view) ?? sidesOf(view.world).map((nodes) => judgeSide({ ...context, nowUs: view.atUs }, nodes));
   knownSides.set(view, sides);
   return sides;
 }
 
-function judgeSide(situation: Situation, nodes: readonly NodeId[]): Side {
-  const { view } = situation;
+function judgeSide(context: ViewContext, nodes: readonly NodeId[]): Side {
+  const { view } = context;
   const running = new Set(runningAmong(view, nodes).map(({ id }) => id));
   const voters = tally(
-    situation,
-    configurationOfSide(situation, nodes),
-    (id) => running.has(id) || (nodes.includes(id) && isUnseen(situation, id)),
+    context,
+    configurationOfSide(context, nodes),
+    (id) => running.has(id) || (nodes.includes(id) && isUnseen(context, id)),
   );
-  const progress = judgeProgress(situation, nodes);
+  const progress = judgeProgress(context, nodes);
   const isLost =
-    progress.type === 'unknown' && presentConfiguration(view).voters.length > 0 && !mayRegainQuorum(situation, nodes);
+    progress.type === 'unknown' && presentConfiguration(view).voters.length > 0 && !mayRegainQuorum(context, nodes);
   return { nodes, voters, progress: isLost ? { type: 'cannot', cause: { type: 'no-majority' } } : progress };
 }
 
 /** Only with Raft's rules do the majorities of all sides' configurations overlap (§6). Otherwise the cluster's one is the measure. */
-function configurationOfSide(situation: Situation, nodes: readonly NodeId[]): Configuration {
-  const { view, origin } = situation;
+function configurationOfSide(context: ViewContext, nodes: readonly NodeId[]): Configuration {
+  const { view, origin } = context;
   const own = findForemost(view, runningAmong(view, nodes))?.configuration;
-  const isKnown = own !== undefined && own.voters.length > 0 && origin !== 'program' && !hasBrokenRules(situation);
+  const isKnown = own !== undefined && own.voters.length > 0 && origin !== 'program' && !hasBrokenRules(context);
   return isKnown ? own : presentConfiguration(view);
 }
 
@@ -93,18 +93,18 @@ export function isStandstill(problem: Problem | undefined): boolean {
   return problem?.type === 'no-quorum' || problem?.type === 'logs-behind' || problem?.type === 'blocking-leader';
 }
 
-function findProblem(situation: Situation, leaders: readonly Leader[], sides: readonly Side[]): Problem | undefined {
-  const { view, config, nowUs, measured, origin } = situation;
-  if (isOffline(situation)) return { type: 'offline' };
+function findProblem(context: ViewContext, leaders: readonly Leader[], sides: readonly Side[]): Problem | undefined {
+  const { view, config, nowUs, measured, origin } = context;
+  if (isOffline(context)) return { type: 'offline' };
   if (presentConfiguration(view).voters.length === 0) return undefined;
   const working = leaders.find(({ state }) => state === 'working');
   // The other problems follow from the settings and the rules of our own nodes.
-  if (origin === 'program') return working === undefined ? findLostQuorum(situation) : undefined;
+  if (origin === 'program') return working === undefined ? findLostQuorum(context) : undefined;
   // That state holds whether or not the nodes out of sight run.
   if (origin === 'real' && working === undefined && view.leadership.state === 'no-quorum') {
-    return findLostQuorum(situation);
+    return findLostQuorum(context);
   }
-  const unseen = working === undefined ? findUnseen(situation) : undefined;
+  const unseen = working === undefined ? findUnseen(context) : undefined;
   if (unseen !== undefined) return unseen;
   const causes = sides.map(({ progress }) => (progress.type === 'cannot' ? progress.cause : undefined));
   if (causes.every((cause) => cause !== undefined)) {
@@ -112,21 +112,21 @@ function findProblem(situation: Situation, leaders: readonly Leader[], sides: re
     const held = runningAmong(view, view.world.nodes)
       .filter((node) => !lacksCommitted(view, node))
       .map((node) => node.configuration);
-    return causes.find((cause) => cause.type !== 'no-majority') ?? findLostQuorum(situation, held);
+    return causes.find((cause) => cause.type !== 'no-majority') ?? findLostQuorum(context, held);
   }
   // The remaining problems come from timers and latencies.
   if (view.world.byHand === true) return undefined;
   const isManual = view.world.manualElections === true;
   const short = findShortTiming(view, config, nowUs, measured);
   // Stopped timers cause no elections, and nothing delays them.
-  const trouble = isManual ? (short?.type === 'short-lease' ? short : undefined) : (short ?? findUnrest(situation));
+  const trouble = isManual ? (short?.type === 'short-lease' ? short : undefined) : (short ?? findUnrest(context));
   if (trouble !== undefined) return trouble;
   const leader = working && view.nodes[working.id];
   if (leader !== undefined) return findSnapshotLoop(view, leader);
   return isManual ? undefined : findOldMessages(view);
 }
 
-function findLostQuorum(situation: Situation, others: readonly Configuration[] = []): Problem | undefined {
-  const loss = others.reduce((found, one) => found ?? findQuorumLoss(situation, one), findQuorumLoss(situation));
+function findLostQuorum(context: ViewContext, others: readonly Configuration[] = []): Problem | undefined {
+  const loss = others.reduce((found, one) => found ?? findQuorumLoss(context, one), findQuorumLoss(context));
   return loss && { type: 'no-quorum', ...loss };
 }

@@ -4,18 +4,18 @@ import type { LogPlace } from '../../raft/types.ts';
 import { presentConfiguration } from '../view/membership.ts';
 import { lastIndexOf, type NodeView, termAt, type View } from '../view/view.ts';
 import { tally, tallyVoters } from '../view/quorum.ts';
-import type { Situation } from './situation.ts';
+import type { ViewContext } from './view-context.ts';
 
 /**
  * Counts the voters that have an entry on an intact disk, whether they run or not. The voters are those that the leader of the
  * entry's term knows while the entry waits for its commit, and otherwise the present ones.
  */
-export function countCopies(situation: Pick<Situation, 'view' | 'config'>, entry: LogPlace): Tallies {
-  const { view } = situation;
+export function countCopies(context: Pick<ViewContext, 'view' | 'config'>, entry: LogPlace): Tallies {
+  const { view } = context;
   const leader = Object.values(view.nodes).find(({ role, term }) => role === 'leader' && term === entry.term);
   const configuration =
     leader !== undefined && !isCommitted(view, entry) ? leader.configuration : presentConfiguration(view);
-  return tally(situation, configuration, (id) => {
+  return tally(context, configuration, (id) => {
     const node = view.nodes[id];
     const isIntact = view.world.machines[id]?.damage.every(({ type }) => type === 'torn-write') !== false;
     return node !== undefined && isIntact && hasOnDisk(view, node, entry);

@@ -2,7 +2,7 @@ import type { NodeId } from '../../raft/types.ts';
 import { causeOf } from '../analysis/causes.ts';
 import { nodesOf } from '../view/selectors.ts';
 import { termAt } from '../view/view.ts';
-import { hasBrokenRules, type Situation } from './situation.ts';
+import { hasBrokenRules, type ViewContext } from './view-context.ts';
 
 /** Something that has just happened, and that the rules of the paper's Figure 2 alone would not cause. */
 export type Departure =
@@ -22,14 +22,14 @@ export type Departure =
     };
 
 /** Refusals count from the event at `fromIndex` on. Only the simulator reports every message and disk write. */
-export function findDepartures(situation: Situation, fromIndex: number): readonly Departure[] {
-  if (situation.origin !== 'simulator' || hasBrokenRules(situation)) return [];
-  const refusal = findRefusal(situation, fromIndex);
-  return [...findCommitsAhead(situation), ...(refusal ? [refusal] : [])];
+export function findDepartures(context: ViewContext, fromIndex: number): readonly Departure[] {
+  if (context.origin !== 'simulator' || hasBrokenRules(context)) return [];
+  const refusal = findRefusal(context, fromIndex);
+  return [...findCommitsAhead(context), ...(refusal ? [refusal] : [])];
 }
 
 /** A commit index at an entry of an earlier term is one that the node learned as a follower. */
-function findCommitsAhead({ view }: Situation): readonly Departure[] {
+function findCommitsAhead({ view }: ViewContext): readonly Departure[] {
   return nodesOf(view).flatMap((node) => {
     const { id: leader, role, term, commitIndex, durableIndex } = node;
     const isAhead = role === 'leader' && commitIndex > durableIndex && termAt(node, commitIndex) === term;
@@ -38,10 +38,10 @@ function findCommitsAhead({ view }: Situation): readonly Departure[] {
 }
 
 /** Returns the latest refusal of a pipelined append, or else of an early heartbeat. */
-function findRefusal(situation: Situation, fromIndex: number): Departure | undefined {
+function findRefusal(context: ViewContext, fromIndex: number): Departure | undefined {
   let heartbeat: Departure | undefined;
-  for (let index = situation.view.eventCount - 1; index >= fromIndex; index -= 1) {
-    const found = judgeRefusal(situation, index);
+  for (let index = context.view.eventCount - 1; index >= fromIndex; index -= 1) {
+    const found = judgeRefusal(context, index);
     if (found?.type === 'pipelined-append') return found;
     heartbeat ??= found;
   }
@@ -53,7 +53,7 @@ function findRefusal(situation: Situation, fromIndex: number): Departure | undef
  * follower that still has this entry accepts it. So a refusal departs from Figure 2 if the leader knew of a match when it sent
  * the append, and the logs differ only after its matchIndex. Refused probes, stale terms and lost disks fail that test.
  */
-function judgeRefusal({ timeline }: Situation, index: number): Departure | undefined {
+function judgeRefusal({ timeline }: ViewContext, index: number): Departure | undefined {
   const { actor: follower = '', event } = timeline.at(index) ?? {};
   if (event?.type !== 'append-refused') return undefined;
   const { from: leader, prevLogIndex, conflictIndex } = event;

@@ -3,7 +3,7 @@ import { nodesOf } from '../view/selectors.ts';
 import type { NodeView } from '../view/view.ts';
 import { canTalk, runningAmong } from './network.ts';
 import { formQuorum } from '../view/quorum.ts';
-import type { Situation } from './situation.ts';
+import type { ViewContext } from './view-context.ts';
 import { isOutOfSight } from '../view/contact.ts';
 import { isRecent } from './unseen.ts';
 
@@ -19,41 +19,40 @@ export interface Leader {
   readonly state: 'working' | 'old' | 'stuck' | 'outvoted' | 'paused' | 'unconfirmed';
 }
 
-type Facts = Pick<Situation, 'view' | 'config'> & { readonly nowUs?: number };
+type LeaderContext = Pick<ViewContext, 'view' | 'config'> & { readonly nowUs?: number };
 
 /** Returns all leaders, the one of the highest term first. */
-export function findLeaders(situation: Facts): readonly Leader[] {
-  return nodesOf(situation.view)
-    .flatMap(({ id }) => findLeader(situation, id) ?? [])
+export function findLeaders(context: LeaderContext): readonly Leader[] {
+  return nodesOf(context.view)
+    .flatMap(({ id }) => findLeader(context, id) ?? [])
     .sort((one, other) => other.term - one.term);
 }
 
 /** Undefined if that node does not lead. */
-export function findLeader(situation: Facts, id: NodeId): Leader | undefined {
-  const node = situation.view.nodes[id];
+export function findLeader(context: LeaderContext, id: NodeId): Leader | undefined {
+  const node = context.view.nodes[id];
   if (node?.role !== 'leader' || node.halted !== undefined) return undefined;
-  return { id, term: node.term, state: judgeLeader(situation, node) };
+  return { id, term: node.term, state: judgeLeader(context, node) };
 }
 
-function judgeLeader(situation: Facts, { id, term, configuration }: NodeView): Leader['state'] {
-  const { view } = situation;
+function judgeLeader(context: LeaderContext, { id, term, configuration }: NodeView): Leader['state'] {
+  const { view } = context;
   const isOld = (view.leaderChanges.at(-1)?.term ?? 0) > term;
   if (view.world.machines[id]?.status !== 'up') return isOld ? 'old' : 'paused';
   // A trace need not say who the voters are.
   if (configuration.voters.length === 0) return isOld ? 'old' : 'working';
   const reached = runningAmong(view, view.world.nodes).filter((node) => canTalk(view.world, id, node.id));
   const following = reached.filter((node) => node.term <= term);
-  if (formQuorum(situation, configuration, following)) return 'working';
+  if (formQuorum(context, configuration, following)) return 'working';
   if (isOld) return 'old';
   const hidden = nodesOf(view).filter(
     (node) => isOutOfSight(view, node.id) && node.term <= term && canTalk(view.world, id, node.id),
   );
-  if (formQuorum(situation, configuration, [...following, ...hidden])) {
-    const answering = hidden.filter(({ silence }) => isRecent(situation, silence?.answer, id));
+  if (formQuorum(context, configuration, [...following, ...hidden])) {
+    const answering = hidden.filter(({ silence }) => isRecent(context, silence?.answer, id));
     const isProven =
-      isRecent(situation, view.leadership.proof, id) ||
-      formQuorum(situation, configuration, [...following, ...answering]);
+      isRecent(context, view.leadership.proof, id) || formQuorum(context, configuration, [...following, ...answering]);
     return isProven ? 'working' : 'unconfirmed';
   }
-  return formQuorum(situation, configuration, reached) ? 'outvoted' : 'stuck';
+  return formQuorum(context, configuration, reached) ? 'outvoted' : 'stuck';
 }

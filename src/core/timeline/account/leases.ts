@@ -3,7 +3,7 @@ import { isOutOfSight } from '../view/contact.ts';
 import { rulesIn } from '../view/quorum.ts';
 import { nodesOf } from '../view/selectors.ts';
 import type { NodeView } from '../view/view.ts';
-import type { Situation } from './situation.ts';
+import type { ViewContext } from './view-context.ts';
 
 // Leases (thesis §6.4.1), as the nodes have reported them. Each node measures a lease on its own clock, and its host converts the
 // end to the time of the timeline. The rules of the run decide, so a leader with a broken rule does not wait here either.
@@ -24,33 +24,33 @@ export interface LeaseWait {
   readonly untilUs: number;
 }
 
-type Moment = Pick<Situation, 'view' | 'nowUs'>;
+type LeaseContext = Pick<ViewContext, 'view' | 'nowUs'>;
 
 /** Returns the leases in force, the one of the highest term first. A new leader can hold one while it waits for an earlier one. */
-export function findLeases(moment: Moment): readonly Lease[] {
-  return nodesOf(moment.view)
-    .flatMap(({ id }) => findLease(moment, id) ?? [])
+export function findLeases(context: LeaseContext): readonly Lease[] {
+  return nodesOf(context.view)
+    .flatMap(({ id }) => findLease(context, id) ?? [])
     .sort((one, other) => other.term - one.term);
 }
 
-export function findLease(moment: Moment, id: NodeId): Lease | undefined {
-  const node = findKnownLeader(moment, id);
+export function findLease(context: LeaseContext, id: NodeId): Lease | undefined {
+  const node = findKnownLeader(context, id);
   const untilUs = node?.lease.heldUntilUs;
   if (node === undefined || untilUs === undefined) return undefined;
-  return rulesIn(moment.view).isLeaseValid(moment.nowUs, untilUs)
+  return rulesIn(context.view).isLeaseValid(context.nowUs, untilUs)
     ? { holder: id, term: node.term, untilUs }
     : undefined;
 }
 
 /** Undefined unless that node leads, and waits now. */
-export function findLeaseWait(moment: Moment, id: NodeId): LeaseWait | undefined {
-  const untilUs = findKnownLeader(moment, id)?.lease.waitUntilUs;
-  if (untilUs === undefined || rulesIn(moment.view).isEarlierLeaseOver(moment.nowUs, untilUs)) return undefined;
+export function findLeaseWait(context: LeaseContext, id: NodeId): LeaseWait | undefined {
+  const untilUs = findKnownLeader(context, id)?.lease.waitUntilUs;
+  if (untilUs === undefined || rulesIn(context.view).isEarlierLeaseOver(context.nowUs, untilUs)) return undefined;
   return { leader: id, untilUs };
 }
 
 /** A paused leader counts, because its lease runs on. */
-function findKnownLeader({ view }: Moment, id: NodeId): NodeView | undefined {
+function findKnownLeader({ view }: LeaseContext, id: NodeId): NodeView | undefined {
   const node = view.nodes[id];
   const isGone = view.world.machines[id]?.status === 'down' || isOutOfSight(view, id);
   return node?.role === 'leader' && node.halted === undefined && !isGone ? node : undefined;

@@ -3,7 +3,7 @@ import { isQuorum, rulesIn } from '../view/quorum.ts';
 import { lastIndexOf, termAt } from '../view/view.ts';
 import { countCopies, isCommitted } from './copies.ts';
 import { findLeaders } from './leaders.ts';
-import type { Situation } from './situation.ts';
+import type { ViewContext } from './view-context.ts';
 
 /** A majority has an entry of an earlier term, which the leader must not commit by counting its copies (§5.4.2, Figure 8). */
 export interface OwnTermWait {
@@ -18,16 +18,16 @@ export interface OwnTermWait {
 }
 
 /** Tells whether the working leader's entry at an index waits. The default is the first entry after its commit index. */
-export function findOwnTermWaitAt(situation: Situation, wanted?: number): OwnTermWait | undefined {
-  const { view, origin } = situation;
-  const leader = view.nodes[findLeaders(situation).find(({ state }) => state === 'working')?.id ?? ''];
+export function findOwnTermWaitAt(context: ViewContext, wanted?: number): OwnTermWait | undefined {
+  const { view, origin } = context;
+  const leader = view.nodes[findLeaders(context).find(({ state }) => state === 'working')?.id ?? ''];
   // A program need not keep the rule.
   if (leader === undefined || origin === 'program') return undefined;
   const index = wanted ?? leader.commitIndex + 1;
   const term = termAt(leader, index);
   if (index <= leader.commitIndex || term === undefined || rulesIn(view).canCommit(term, leader.term)) return undefined;
   const entry = { index, term };
-  if (!isQuorum(countCopies(situation, entry))) return undefined;
+  if (!isQuorum(countCopies(context, entry))) return undefined;
   return {
     ...entry,
     leader: leader.id,
@@ -38,11 +38,11 @@ export function findOwnTermWaitAt(situation: Situation, wanted?: number): OwnTer
 }
 
 /** Returns the last entry that waits. The waiting entries have no gaps (Log Matching), so the search can take long strides. */
-export function findOwnTermWait(situation: Situation): OwnTermWait | undefined {
-  let last = findOwnTermWaitAt(situation);
+export function findOwnTermWait(context: ViewContext): OwnTermWait | undefined {
+  let last = findOwnTermWaitAt(context);
   let stride = 1;
   while (last !== undefined && stride >= 1) {
-    const later = findOwnTermWaitAt(situation, last.index + stride);
+    const later = findOwnTermWaitAt(context, last.index + stride);
     stride = later === undefined ? stride / 2 : stride * 2;
     last = later ?? last;
   }

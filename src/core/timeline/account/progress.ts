@@ -8,7 +8,7 @@ import { canPass, canTalk, type Connection, runningAmong } from './network.ts';
 import { formQuorum } from '../view/quorum.ts';
 import { mayBeFull } from './quota.ts';
 import { isMember, listInContact, predictReign } from './reign.ts';
-import { hasBrokenRules, hasLyingDisk, type Situation } from './situation.ts';
+import { hasBrokenRules, hasLyingDisk, type ViewContext } from './view-context.ts';
 import { canSettleElections, connectPromptly, timesOf } from './timing.ts';
 import { isUnseen } from './unseen.ts';
 
@@ -34,13 +34,13 @@ const unknown: Progress = { type: 'unknown' };
 const MAX_WAIT = 25;
 
 /** Judges nodes that exchange no messages with the others. */
-export function judgeProgress(situation: Situation, side: readonly NodeId[]): Progress {
+export function judgeProgress(context: ViewContext, side: readonly NodeId[]): Progress {
   // Another author's program can do anything.
-  if (situation.origin === 'program') return unknown;
-  const progress = judgeByRaft(situation, side);
-  if (progress.type === 'cannot' && side.some((id) => isUnseen(situation, id))) return unknown;
-  if (progress.type === 'can' && hasLongLease(situation, side)) return unknown;
-  const isPredictable = situation.origin === 'simulator' && !hasBrokenRules(situation) && !hasLyingDisk(situation);
+  if (context.origin === 'program') return unknown;
+  const progress = judgeByRaft(context, side);
+  if (progress.type === 'cannot' && side.some((id) => isUnseen(context, id))) return unknown;
+  if (progress.type === 'can' && hasLongLease(context, side)) return unknown;
+  const isPredictable = context.origin === 'simulator' && !hasBrokenRules(context) && !hasLyingDisk(context);
   const isPlain =
     progress.type === 'can'
       ? progress.leader !== undefined
@@ -49,41 +49,41 @@ export function judgeProgress(situation: Situation, side: readonly NodeId[]): Pr
 }
 
 /** Returns true if a new leader may have to wait for an earlier lease for longer than `can` allows. */
-function hasLongLease(situation: Situation, side: readonly NodeId[]): boolean {
-  const { leaseMs = 0, longestLeaseMs = leaseMs } = situation.view.world;
-  return side.some((id) => longestLeaseMs > MAX_WAIT * timesOf(situation, id).maxMs);
+function hasLongLease(context: ViewContext, side: readonly NodeId[]): boolean {
+  const { leaseMs = 0, longestLeaseMs = leaseMs } = context.view.world;
+  return side.some((id) => longestLeaseMs > MAX_WAIT * timesOf(context, id).maxMs);
 }
 
 /** Judges as if all nodes followed Raft, and all faults were known. */
-export function judgeByRaft(situation: Situation, side: readonly NodeId[]): Progress {
-  const { view } = situation;
-  if (situation.timeline.outline.firstUnmodelled < view.eventCount) return unknown;
+export function judgeByRaft(context: ViewContext, side: readonly NodeId[]): Progress {
+  const { view } = context;
+  if (context.timeline.outline.firstUnmodelled < view.eventCount) return unknown;
   const nodes = runningAmong(view, side);
-  const configurations = listConfigurations(situation, side);
-  const usable = listUsableConfigurations(situation, side, configurations);
+  const configurations = listConfigurations(context, side);
+  const usable = listUsableConfigurations(context, side, configurations);
   const isConnected = ({ id }: NodeView): boolean => {
     const reached = nodes.filter((other) => canTalk(view.world, id, other.id));
-    return usable.some((configuration) => formQuorum(situation, configuration, reached));
+    return usable.some((configuration) => formQuorum(context, configuration, reached));
   };
   if (presentConfiguration(view).voters.length === 0) return unknown;
   if (!nodes.some(isConnected)) return { type: 'cannot', cause: { type: 'no-majority' } };
-  const group: Group = { situation, nodes, configurations, isPrompt: connectPromptly(situation, nodes) };
+  const group: Group = { context, nodes, configurations, isPrompt: connectPromptly(context, nodes) };
   const can = hasStoppedTimers(view.world) ? findLastingLeader(group) : findWay(group);
-  if (can !== undefined) return view.world.byHand === true || mayBeFull(situation, nodes) ? unknown : can;
+  if (can !== undefined) return view.world.byHand === true || mayBeFull(context, nodes) ? unknown : can;
   const cause = findBlockage(group, nodes.filter(isConnected));
   return cause === undefined ? unknown : { type: 'cannot', cause };
 }
 
 /** The running nodes of a side. */
 interface Group {
-  readonly situation: Situation;
+  readonly context: ViewContext;
   readonly nodes: readonly NodeView[];
   /** Those that the nodes hold, and those that a leader changes to by itself. */
   readonly configurations: readonly Configuration[];
   readonly isPrompt: Connection;
 }
 
-function listConfigurations({ view }: Situation, side: readonly NodeId[]): readonly Configuration[] {
+function listConfigurations({ view }: ViewContext, side: readonly NodeId[]): readonly Configuration[] {
   const all: Configuration[] = [];
   for (const id of side) {
     const held = view.nodes[id]?.configuration;
@@ -98,17 +98,17 @@ function listConfigurations({ view }: Situation, side: readonly NodeId[]): reado
  * that leader's configuration. This rests on leader completeness (§5.4), so it does not hold after a broken rule or a lying disk.
  */
 function listUsableConfigurations(
-  situation: Situation,
+  context: ViewContext,
   side: readonly NodeId[],
   held: readonly Configuration[],
 ): readonly Configuration[] {
-  if (held.length < 2 || hasBrokenRules(situation) || hasLyingDisk(situation)) return held;
-  const { view } = situation;
+  if (held.length < 2 || hasBrokenRules(context) || hasLyingDisk(context)) return held;
+  const { view } = context;
   const complete = side.filter((id) => {
     const node = view.nodes[id];
-    return node !== undefined && (isUnseen(situation, id) || !lacksCommitted(view, node));
+    return node !== undefined && (isUnseen(context, id) || !lacksCommitted(view, node));
   });
-  return listConfigurations(situation, complete);
+  return listConfigurations(context, complete);
 }
 
 /** A leader leaves a joint configuration and promotes learners without being asked. */
@@ -125,11 +125,11 @@ function listSuccessors(configuration: Configuration): readonly Configuration[] 
 }
 
 /** Returns true if the node and those that answer it in time are a quorum, now and after the changes that follow by themselves. */
-function hasPromptQuorum({ situation, isPrompt }: Group, node: NodeView, among: readonly NodeView[]): boolean {
+function hasPromptQuorum({ context, isPrompt }: Group, node: NodeView, among: readonly NodeView[]): boolean {
   const answering = among.filter(({ id }) => isPrompt(node.id, id));
   const { configuration } = node;
   const next = isJoint(configuration) ? listSuccessors(configuration) : [];
-  return [configuration, ...next].every((one) => formQuorum(situation, one, answering));
+  return [configuration, ...next].every((one) => formQuorum(context, one, answering));
 }
 
 /** Returns true if the node steps down once its configuration is committed (thesis §4.2.2). */
@@ -139,13 +139,13 @@ function isLeaving({ id, configuration }: NodeView): boolean {
 
 /** Finds a leader that stays, or proves that the elections end with one. */
 function findWay(group: Group): Progress | undefined {
-  const { situation, nodes } = group;
-  if (hasLateMessages(situation, nodes)) return undefined;
+  const { context, nodes } = group;
+  if (hasLateMessages(context, nodes)) return undefined;
   const leaders = nodes.filter(({ role }) => role === 'leader');
   const held = new Set<NodeView>();
   let working: NodeView | undefined;
   for (const leader of leaders) {
-    const reign = predictReign(situation, leader, nodes);
+    const reign = predictReign(context, leader, nodes);
     const following = nodes.filter(({ term }) => term <= leader.term);
     if (hasPromptQuorum(group, leader, following)) {
       working = leader;
@@ -164,25 +164,25 @@ function findWay(group: Group): Progress | undefined {
   const stranded = nodes.filter(
     (node) => node.role === 'candidate' && !hasPromptQuorum(group, node, nodes) && !stepsDown(group, node),
   );
-  if (mayGetOldVotes(situation, nodes, stranded)) return undefined;
+  if (mayGetOldVotes(context, nodes, stranded)) return undefined;
   const free = nodes.filter((node) => !held.has(node));
-  if (!canSettleElections(situation, free) || !hasWinner(group, free, leaders)) return undefined;
+  if (!canSettleElections(context, free) || !hasWinner(group, free, leaders)) return undefined;
   return { type: 'can', leader: working?.id };
 }
 
 /** With stopped timers, only a leader that nothing deposes is sure to commit, because no election follows by itself. */
 function findLastingLeader(group: Group): Progress | undefined {
-  const { situation, nodes } = group;
-  const { view, config, nowUs } = situation;
+  const { context, nodes } = group;
+  const { view, config, nowUs } = context;
   const leader = nodes.find((node) => node.role === 'leader' && nodes.every(({ term }) => term <= node.term));
   if (leader === undefined || leader.transferTo !== undefined || isLeaving(leader)) return undefined;
   const mayStepDown =
     nodes.some(({ role }) => role === 'pre-candidate') ||
-    hasMessage(situation, nodes, (message) => mayDepose(message, leader)) ||
+    hasMessage(context, nodes, (message) => mayDepose(message, leader)) ||
     ((config.checkQuorum === true || config.leases !== undefined) &&
       (findShortTiming(view, config, nowUs) !== undefined ||
-        !hasPromptQuorum(group, leader, listInContact(situation, leader, nodes))));
-  if (mayStepDown || hasLateMessages(situation, nodes) || !hasPromptQuorum(group, leader, nodes)) return undefined;
+        !hasPromptQuorum(group, leader, listInContact(context, leader, nodes))));
+  if (mayStepDown || hasLateMessages(context, nodes) || !hasPromptQuorum(group, leader, nodes)) return undefined;
   return { type: 'can', leader: leader.id };
 }
 
@@ -194,31 +194,28 @@ function mayDepose(message: MessageView['message'], leader: NodeView): boolean {
 }
 
 /** A leader that leaves has copied its configuration to the new voters before it steps down, so they can elect one of them. */
-function canHandOver({ situation, nodes, isPrompt }: Group): boolean {
-  return (
-    canSettleElections(situation, nodes) && nodes.every((one) => nodes.every((other) => isPrompt(one.id, other.id)))
-  );
+function canHandOver({ context, nodes, isPrompt }: Group): boolean {
+  return canSettleElections(context, nodes) && nodes.every((one) => nodes.every((other) => isPrompt(one.id, other.id)));
 }
 
 /** Returns true if a node that does not follow the leader can be elected, and then fails to commit. */
 function mayLoseTo(group: Group, leader: NodeView, followers: readonly NodeView[]): boolean {
-  const { situation, nodes } = group;
+  const { context, nodes } = group;
   return nodes.some(
     (node) =>
       node !== leader &&
       !followers.includes(node) &&
-      chanceOf(situation, node.id).type === 'can-win' &&
+      chanceOf(context, node.id).type === 'can-win' &&
       !hasPromptQuorum(group, node, nodes),
   );
 }
 
 /** With check quorum or leases, a leader that reaches no quorum steps down. */
-function stepsDown({ situation, nodes }: Group, leader: NodeView): boolean {
-  const { config, view } = situation;
+function stepsDown({ context, nodes }: Group, leader: NodeView): boolean {
+  const { config, view } = context;
   const reached = nodes.filter(({ id }) => canTalk(view.world, leader.id, id));
   return (
-    (config.checkQuorum === true || config.leases !== undefined) &&
-    !formQuorum(situation, leader.configuration, reached)
+    (config.checkQuorum === true || config.leases !== undefined) && !formQuorum(context, leader.configuration, reached)
   );
 }
 
@@ -228,8 +225,8 @@ function stepsDown({ situation, nodes }: Group, leader: NodeView): boolean {
  * get no entries that it lacks.
  */
 function hasWinner(group: Group, nodes: readonly NodeView[], leaders: readonly NodeView[]): boolean {
-  const { situation } = group;
-  const candidates = nodes.filter((node) => canCampaign(situation, node) && !isLeaving(node));
+  const { context } = group;
+  const candidates = nodes.filter((node) => canCampaign(context, node) && !isLeaving(node));
   let core = candidates;
   for (let size = Infinity; core.length < size;) {
     size = core.length;
@@ -243,15 +240,15 @@ function hasWinner(group: Group, nodes: readonly NodeView[], leaders: readonly N
     const rivals = leaders.filter((leader) => leader !== node);
     const voters = nodes.filter(
       (voter) =>
-        isUpToDate(situation, node, voter) &&
-        (voter === node || !rivals.some((leader) => canWriteTo(situation, leader, voter))),
+        isUpToDate(context, node, voter) &&
+        (voter === node || !rivals.some((leader) => canWriteTo(context, leader, voter))),
     );
     return hasPromptQuorum(group, node, voters);
   });
   return winners.length > 0 && canOutlastRivals(group, winners);
 }
 
-function canWriteTo({ view }: Situation, leader: NodeView, node: NodeView): boolean {
+function canWriteTo({ view }: ViewContext, leader: NodeView, node: NodeView): boolean {
   return node.term <= leader.term && canPass(view.world, leader.id, node.id);
 }
 
@@ -260,13 +257,13 @@ function canWriteTo({ view }: Situation, leader: NodeView, node: NodeView): bool
  * then has to fit between two such timeouts. A node that the leader does not count gets no heartbeats over a working link
  * either. A write fits between its timeouts, unless each new leader must first wait for a lease.
  */
-function canOutlastRivals({ situation, nodes }: Group, winners: readonly NodeView[]): boolean {
-  const { config, view } = situation;
+function canOutlastRivals({ context, nodes }: Group, winners: readonly NodeView[]): boolean {
+  const { config, view } = context;
   if (config.preVote === true) return true;
   const hasLeases = (view.world.longestLeaseMs ?? view.world.leaseMs ?? 0) > 0;
   const deaf = nodes.filter(
     (node) =>
-      canCampaign(situation, node) &&
+      canCampaign(context, node) &&
       nodes.some((other) => other !== node && canPass(view.world, node.id, other.id)) &&
       !winners.some((winner) => (!hasLeases || isMember(winner, node.id)) && canPass(view.world, winner.id, node.id)),
   );
@@ -274,24 +271,24 @@ function canOutlastRivals({ situation, nodes }: Group, winners: readonly NodeVie
 }
 
 /** Returns true if a message is due only after many timeouts. It holds up an ordered link, even if the fault that delayed it has ended. */
-export function hasLateMessages(situation: Situation, nodes: readonly NodeView[]): boolean {
+export function hasLateMessages(context: ViewContext, nodes: readonly NodeView[]): boolean {
   const [first] = nodes;
-  const limitUs = situation.nowUs + MAX_WAIT * timesOf(situation, first?.id ?? '').maxMs * 1_000;
-  return situation.view.messages.some(({ delivery, dueUs }) => delivery === 'sent' && dueUs > limitUs);
+  const limitUs = context.nowUs + MAX_WAIT * timesOf(context, first?.id ?? '').maxMs * 1_000;
+  return context.view.messages.some(({ delivery, dueUs }) => delivery === 'sent' && dueUs > limitUs);
 }
 
 /** Proves that no leader with a quorum can come. `connected` are the nodes that reach a quorum of some configuration. */
 function findBlockage(group: Group, connected: readonly NodeView[]): Blockage | undefined {
-  const { situation, nodes, configurations } = group;
-  const { view, config } = situation;
+  const { context, nodes, configurations } = group;
+  const { view, config } = context;
   if (configurations.length > 1) return undefined;
   const leaders = nodes.filter(({ role }) => role === 'leader');
-  if (leaders.some((leader) => connected.includes(leader)) || mayGetOldVotes(situation, nodes)) return undefined;
-  const candidates = connected.filter((node) => canCampaign(situation, node));
+  if (leaders.some((leader) => connected.includes(leader)) || mayGetOldVotes(context, nodes)) return undefined;
+  const candidates = connected.filter((node) => canCampaign(context, node));
   const areLogsFixed =
-    !leaders.some((leader) => nodes.some((node) => node !== leader && canWriteTo(situation, leader, node))) &&
-    !hasMessage(situation, nodes, ({ type }) => type === 'append-entries' || type === 'install-snapshot');
-  if (areLogsFixed && candidates.every(({ id }) => chanceOf(situation, id).type === 'log-behind')) {
+    !leaders.some((leader) => nodes.some((node) => node !== leader && canWriteTo(context, leader, node))) &&
+    !hasMessage(context, nodes, ({ type }) => type === 'append-entries' || type === 'install-snapshot');
+  if (areLogsFixed && candidates.every(({ id }) => chanceOf(context, id).type === 'log-behind')) {
     return candidates.length === 0
       ? { type: 'no-majority' }
       : { type: 'logs-behind', candidates: candidates.map(({ id }) => id) };
@@ -302,15 +299,15 @@ function findBlockage(group: Group, connected: readonly NodeView[]): Blockage | 
   if (leader === undefined || leaders.length > 1 || config.checkQuorum === true || config.leases !== undefined) {
     return undefined;
   }
-  const { followers, isCertain } = predictReign(situation, leader, nodes);
+  const { followers, isCertain } = predictReign(context, leader, nodes);
   if (!isCertain || followers.length === 0 || leader.transferTo !== undefined) return undefined;
-  if (hasMessage(situation, [leader, ...followers], (message) => mayDepose(message, leader))) return undefined;
+  if (hasMessage(context, [leader, ...followers], (message) => mayDepose(message, leader))) return undefined;
   const free = nodes.filter((node) => !followers.includes(node));
   const canElect = candidates.some(
     (node) =>
       free.includes(node) &&
       formQuorum(
-        situation,
+        context,
         node.configuration,
         free.filter(({ id }) => canTalk(view.world, node.id, id)),
       ),
@@ -321,8 +318,8 @@ function findBlockage(group: Group, connected: readonly NodeView[]): Blockage | 
 }
 
 /** Returns true if a candidate can still win with votes that it got before a link or a log changed. */
-function mayGetOldVotes(situation: Situation, nodes: readonly NodeView[], candidates = nodes): boolean {
-  const { view } = situation;
+function mayGetOldVotes(context: ViewContext, nodes: readonly NodeView[], candidates = nodes): boolean {
+  const { view } = context;
   return candidates.some((node) => {
     if (node.role !== 'candidate' && node.role !== 'pre-candidate') return false;
     const voters = Object.values(view.nodes).filter(
@@ -330,11 +327,11 @@ function mayGetOldVotes(situation: Situation, nodes: readonly NodeView[], candid
         hasVotedFor(voter, node) ||
         (nodes.includes(voter) &&
           canPass(view.world, voter.id, node.id) &&
-          isUpToDate(situation, node, voter) &&
+          isUpToDate(context, node, voter) &&
           canPass(view.world, node.id, voter.id)),
     );
-    const hasOldVote = voters.some((voter) => !nodes.includes(voter) || !canVoteAgain(situation, voter, node));
-    return hasOldVote && formQuorum(situation, node.configuration, voters);
+    const hasOldVote = voters.some((voter) => !nodes.includes(voter) || !canVoteAgain(context, voter, node));
+    return hasOldVote && formQuorum(context, node.configuration, voters);
   });
 }
 
@@ -344,13 +341,13 @@ export function hasVotedFor(voter: NodeView, { id, role, term, votes }: NodeView
 }
 
 /** Returns true if the links and the logs would allow the vote now. */
-export function canVoteAgain(situation: Situation, voter: NodeView, candidate: NodeView): boolean {
-  return canTalk(situation.view.world, candidate.id, voter.id) && isUpToDate(situation, candidate, voter);
+export function canVoteAgain(context: ViewContext, voter: NodeView, candidate: NodeView): boolean {
+  return canTalk(context.view.world, candidate.id, voter.id) && isUpToDate(context, candidate, voter);
 }
 
 /** Returns true if such a message is on its way to one of the nodes, or waits there. */
 function hasMessage(
-  { view }: Situation,
+  { view }: ViewContext,
   nodes: readonly NodeView[],
   matches: (message: MessageView['message']) => boolean,
 ): boolean {

@@ -3,7 +3,7 @@ import { isJoint, isVoter, type NodeId } from '../../raft/types.ts';
 import { type Obstacle, obstacleOf, presentConfiguration } from '../view/membership.ts';
 import { canTalk, isRunning, runningAmong } from './network.ts';
 import { countMissing, isQuorum, tally } from '../view/quorum.ts';
-import type { Situation } from './situation.ts';
+import type { ViewContext } from './view-context.ts';
 
 /** The figures of a cluster in which no node reaches a majority. */
 export interface QuorumLoss {
@@ -19,13 +19,13 @@ export interface QuorumLoss {
 
 /** Undefined if a voter reaches a majority of the configuration. */
 export function findQuorumLoss(
-  situation: Situation,
-  configuration = presentConfiguration(situation.view),
+  context: ViewContext,
+  configuration = presentConfiguration(context.view),
 ): QuorumLoss | undefined {
-  const { view } = situation;
+  const { view } = context;
   const countFor = (asker: NodeId | undefined) => ({
     asker,
-    tallies: tally(situation, configuration, (id) => {
+    tallies: tally(context, configuration, (id) => {
       const node = view.nodes[id];
       return node !== undefined && isRunning(view, node) && canTalk(view.world, asker ?? id, id);
     }),

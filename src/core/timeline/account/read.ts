@@ -6,7 +6,7 @@ import type { Fallback, Visit } from '../requests/read-steps.ts';
 import type { ReadTrail } from '../requests/request-life.ts';
 import { rulesIn, tallyVoters } from '../view/quorum.ts';
 import type { RequestView, View } from '../view/view.ts';
-import type { Situation } from './situation.ts';
+import type { ViewContext } from './view-context.ts';
 
 /** The way that a read takes, and how far it has come on the node that the client asks. */
 export interface ReadAccount {
@@ -27,7 +27,7 @@ export interface ReadAccount {
 
 /** Undefined for a write. */
 export function accountOfRead(
-  { timeline, view, config }: Pick<Situation, 'timeline' | 'view' | 'config'>,
+  { timeline, view, config }: Pick<ViewContext, 'timeline' | 'view' | 'config'>,
   request: RequestView,
 ): ReadAccount | undefined {
   const { operation, outcome } = request;

@@ -1,28 +1,28 @@
 import { isByMachine } from '../run/action.ts';
 import { type ActionMark, firstWhere } from '../view/outline.ts';
-import type { Situation } from './situation.ts';
+import type { ViewContext } from './view-context.ts';
 import type { NodeId } from '../../raft/types.ts';
 
-type Facts = Pick<Situation, 'timeline' | 'view'>;
+type ActionContext = Pick<ViewContext, 'timeline' | 'view'>;
 
 /** The number of actions up to the moment, apart from requests. */
-function countActions({ timeline, view }: Facts): number {
+function countActions({ timeline, view }: ActionContext): number {
   const { actions } = timeline.outline;
   return firstWhere(actions.length, (place) => (actions[place]?.index ?? 0) >= view.eventCount);
 }
 
-export function findLastAction(situation: Facts): ActionMark | undefined {
-  return situation.timeline.outline.actions[countActions(situation) - 1];
+export function findLastAction(context: ActionContext): ActionMark | undefined {
+  return context.timeline.outline.actions[countActions(context) - 1];
 }
 
 /** Returns true between the power failure of a reload and the return of the power. */
-export function isWithinReload(situation: Facts): boolean {
-  const last = findLastAction(situation);
-  return last?.action.type === 'power-failure' && isReloadAt(situation, last.atUs);
+export function isWithinReload(context: ActionContext): boolean {
+  const last = findLastAction(context);
+  return last?.action.type === 'power-failure' && isReloadAt(context, last.atUs);
 }
 
 /** A reload takes the power from the clients too, and it returns at the same moment. No fault of a person or the fuzzer does that. */
-export function isReloadAt({ timeline }: Pick<Facts, 'timeline'>, atUs: number): boolean {
+export function isReloadAt({ timeline }: Pick<ActionContext, 'timeline'>, atUs: number): boolean {
   const { actions } = timeline.outline;
   const from = firstWhere(actions.length, (place) => (actions[place]?.atUs ?? 0) >= atUs);
   const to = firstWhere(actions.length, (place) => (actions[place]?.atUs ?? 0) > atUs);
@@ -34,10 +34,10 @@ export function isReloadAt({ timeline }: Pick<Facts, 'timeline'>, atUs: number):
 }
 
 /** Returns true if the node led its present term before it was last paused or lost. False if those events are dropped. */
-export function hasKeptLead(situation: Facts, id: NodeId): boolean {
-  const { timeline, view } = situation;
+export function hasKeptLead(context: ActionContext, id: NodeId): boolean {
+  const { timeline, view } = context;
   const absence = timeline.outline.actions
-    .slice(0, countActions(situation))
+    .slice(0, countActions(context))
     .filter(({ action }) => (action.type === 'pause' || action.type === 'crash') && action.node === id)
     .at(-1);
   if (absence === undefined || absence.index <= timeline.first) return false;

@@ -3,7 +3,7 @@ import { causeOf } from '../analysis/causes.ts';
 import type { EventBody } from '../events/event.ts';
 import type { Timeline } from '../timeline.ts';
 import type { NodeView } from '../view/view.ts';
-import type { Situation } from './situation.ts';
+import type { ViewContext } from './view-context.ts';
 
 export type VoteCast = Extract<EventBody, { readonly type: 'vote-cast' | 'pre-vote-cast' }>;
 
@@ -12,7 +12,7 @@ export type VoteCast = Extract<EventBody, { readonly type: 'vote-cast' | 'pre-vo
  * cannot tell its reason. Undefined if the timeline does not prove which event it was.
  */
 export function findRefusedVote(
-  { timeline, view }: Pick<Situation, 'timeline' | 'view'>,
+  { timeline, view }: Pick<ViewContext, 'timeline' | 'view'>,
   candidate: NodeView,
   voter: NodeId,
 ): VoteCast | undefined {

@@ -5,23 +5,23 @@ import { type NodeView, termAt, type View } from '../view/view.ts';
 import { canCampaign } from './elections.ts';
 import { canPass, canTalk, isRunning, runningAmong } from './network.ts';
 import { hasVotedFor } from './progress.ts';
-import { hasBrokenRules, hasLyingDisk, type Situation } from './situation.ts';
+import { hasBrokenRules, hasLyingDisk, type ViewContext } from './view-context.ts';
 
 /**
  * Returns false only if no node of a side can ever lead a quorum. A node counts by the configuration that it holds, and passes on no
  * messages, so good links are worth nothing without the right configuration. Its own is of use only if it has all committed entries
  * (§5.4). Until a node reaches a quorum, others come only from those that send entries already, or can with the votes that they have.
  */
-export function mayRegainQuorum(situation: Situation, side: readonly NodeId[]): boolean {
-  const { view, origin, timeline } = situation;
-  if (origin !== 'simulator' || hasBrokenRules(situation) || hasLyingDisk(situation)) return true;
+export function mayRegainQuorum(context: ViewContext, side: readonly NodeId[]): boolean {
+  const { view, origin, timeline } = context;
+  if (origin !== 'simulator' || hasBrokenRules(context) || hasLyingDisk(context)) return true;
   if (timeline.outline.firstUnmodelled < view.eventCount) return true;
   const nodes = runningAmong(view, side);
-  const writers = nodes.filter((node) => node.role === 'leader' || mayWin(situation, node));
+  const writers = nodes.filter((node) => node.role === 'leader' || mayWin(context, node));
   return nodes.some((node) => {
     const reached = nodes.filter(({ id }) => canTalk(view.world, node.id, id));
-    const isEnough = (configuration: Configuration): boolean => formQuorum(situation, configuration, reached);
-    const mayLead = writers.includes(node) || isVoter(node.configuration, node.id) || canCampaign(situation, node);
+    const isEnough = (configuration: Configuration): boolean => formQuorum(context, configuration, reached);
+    const mayLead = writers.includes(node) || isVoter(node.configuration, node.id) || canCampaign(context, node);
     if (mayLead && !lacksCommitted(view, node) && isEnough(node.configuration)) return true;
     const senders = writers.filter(({ id }) => canPass(view.world, id, node.id));
     const offered = [...senders.flatMap((sender) => listOffered(sender, node)), ...listUnderWay(view, node)];
@@ -30,12 +30,12 @@ export function mayRegainQuorum(situation: Situation, side: readonly NodeId[]): 
 }
 
 /** Votes that were given before a fault still count. */
-function mayWin(situation: Situation, node: NodeView): boolean {
-  const { view } = situation;
+function mayWin(context: ViewContext, node: NodeView): boolean {
+  const { view } = context;
   const voters = Object.values(view.nodes).filter(
     (voter) => hasVotedFor(voter, node) || (isRunning(view, voter) && canPass(view.world, voter.id, node.id)),
   );
-  return node.role === 'candidate' && formQuorum(situation, node.configuration, voters);
+  return node.role === 'candidate' && formQuorum(context, node.configuration, voters);
 }
 
 /** The configurations among the entries that the node lacks. */

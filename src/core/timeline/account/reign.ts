@@ -2,7 +2,7 @@ import type { NodeId } from '../../raft/types.ts';
 import type { NodeView } from '../view/view.ts';
 import { canCampaign } from './elections.ts';
 import { canPass } from './network.ts';
-import type { Situation } from './situation.ts';
+import type { ViewContext } from './view-context.ts';
 import { hearsInTime, isFit, isSteady, roundTripMs, timesOf } from './timing.ts';
 
 /** The nodes whose election timers a leader keeps restarting. */
@@ -18,8 +18,8 @@ export interface Reign {
  * Finds out whom a leader keeps, if it does not step down by itself. A node that does not hear it campaigns again and again. Without
  * pre-vote, its growing term reaches others, which then campaign too, until it reaches the leader. `nodes` are the running nodes.
  */
-export function predictReign(situation: Situation, leader: NodeView, nodes: readonly NodeView[]): Reign {
-  const { view, config } = situation;
+export function predictReign(context: ViewContext, leader: NodeView, nodes: readonly NodeView[]): Reign {
+  const { view, config } = context;
   const passes = (from: NodeView, to: NodeView): boolean => canPass(view.world, from.id, to.id);
   const others = nodes.filter((node) => node !== leader);
   const isSentTo = ({ id }: NodeView): boolean => isMember(leader, id);
@@ -30,7 +30,7 @@ export function predictReign(situation: Situation, leader: NodeView, nodes: read
   const deposed = { followers: [], isDeposed: true, isCertain: true };
   // The loop also visits the nodes that it adds.
   for (const node of free) {
-    const isRising = config.preVote !== true && canCampaign(situation, node);
+    const isRising = config.preVote !== true && canCampaign(context, node);
     if (!isRising && node.term <= leader.term) continue;
     const rejectsHeartbeats = isSentTo(node) && passes(leader, node) && passes(node, leader);
     if (rejectsHeartbeats) return deposed;
@@ -43,7 +43,7 @@ export function predictReign(situation: Situation, leader: NodeView, nodes: read
       free.push(follower);
     }
   }
-  const isCertain = isFit(situation, leader) && [...followers].every((node) => isHeld(situation, leader, node));
+  const isCertain = isFit(context, leader) && [...followers].every((node) => isHeld(context, leader, node));
   return { followers: [...followers], isDeposed: false, isCertain };
 }
 
@@ -51,9 +51,9 @@ export function predictReign(situation: Situation, leader: NodeView, nodes: read
  * Returns the nodes that will answer the leader again before its check of the quorum counts them as silent (thesis §6.2), and the leader
  * itself. Working links do not prove that, because the silence from before a repair still counts.
  */
-export function listInContact(situation: Situation, leader: NodeView, nodes: readonly NodeView[]): readonly NodeView[] {
-  const { timeline, view, nowUs } = situation;
-  const { maxMs, heartbeatMs } = timesOf(situation, leader.id);
+export function listInContact(context: ViewContext, leader: NodeView, nodes: readonly NodeView[]): readonly NodeView[] {
+  const { timeline, view, nowUs } = context;
+  const { maxMs, heartbeatMs } = timesOf(context, leader.id);
   const answeredUs = new Map<string, number>();
   let electedUs = -Infinity;
   for (const { atUs, actor, event } of timeline.slice(timeline.indexAt(nowUs - maxMs * 1_000) + 1, view.eventCount)) {
@@ -65,7 +65,7 @@ export function listInContact(situation: Situation, leader: NodeView, nodes: rea
   }
   return nodes.filter(({ id }) => {
     const silentMs = (nowUs - Math.max(electedUs, answeredUs.get(id) ?? -Infinity)) / 1_000;
-    return id === leader.id || silentMs + heartbeatMs + 2 * roundTripMs(situation, leader.id, id) < maxMs;
+    return id === leader.id || silentMs + heartbeatMs + 2 * roundTripMs(context, leader.id, id) < maxMs;
   });
 }
 
@@ -74,13 +74,13 @@ export function isMember({ configuration: { voters, outgoing, learners } }: Node
 }
 
 /** Returns true if the next heartbeat and all later ones arrive before the timer of the follower runs out. */
-function isHeld(situation: Situation, leader: NodeView, follower: NodeView): boolean {
-  const nextMs = timesOf(situation, leader.id).heartbeatMs + roundTripMs(situation, leader.id, follower.id);
+function isHeld(context: ViewContext, leader: NodeView, follower: NodeView): boolean {
+  const nextMs = timesOf(context, leader.id).heartbeatMs + roundTripMs(context, leader.id, follower.id);
   return (
     follower.leader === leader.id &&
-    follower.deadlineUs > situation.nowUs + nextMs * 1_000 &&
-    isFit(situation, follower) &&
-    isSteady(situation, leader.id, follower.id, 0) &&
-    hearsInTime(situation, leader.id, follower.id)
+    follower.deadlineUs > context.nowUs + nextMs * 1_000 &&
+    isFit(context, follower) &&
+    isSteady(context, leader.id, follower.id, 0) &&
+    hearsInTime(context, leader.id, follower.id)
   );
 }

@@ -7,7 +7,7 @@ import type { NodeView, View } from '../view/view.ts';
 import { endOfLog } from './elections.ts';
 import { isRunning } from './network.ts';
 import { canVoteAgain, hasLateMessages, hasVotedFor, judgeByRaft } from './progress.ts';
-import type { Situation } from './situation.ts';
+import type { ViewContext } from './view-context.ts';
 import { isFit } from './timing.ts';
 
 /** The steps after which the cluster commits again. All of them are needed. With stopped timers, a person may also have to start an election. */
@@ -23,10 +23,10 @@ export interface Remedy {
 const known = new WeakMap<World, { readonly facts: string; readonly remedy: Remedy | undefined }>();
 
 /** Finds a small remedy by trying it on the facts. Undefined if none is sure to help. */
-export function findRemedy(situation: Situation): Remedy | undefined {
-  const { world } = situation.view;
-  const facts = summarize(situation);
-  if (known.get(world)?.facts !== facts) known.set(world, { facts, remedy: searchRemedy(situation) });
+export function findRemedy(context: ViewContext): Remedy | undefined {
+  const { world } = context.view;
+  const facts = summarize(context);
+  if (known.get(world)?.facts !== facts) known.set(world, { facts, remedy: searchRemedy(context) });
   return known.get(world)?.remedy;
 }
 
@@ -35,34 +35,34 @@ export function findRemedy(situation: Situation): Remedy | undefined {
  * events are failed elections. Those change only votes, timers and terms, and a term matters only by whether it exceeds a leader's.
  * A vote matters only if the candidate could not get it again.
  */
-function summarize(situation: Situation): string {
-  const { view, nowUs } = situation;
+function summarize(context: ViewContext): string {
+  const { view, nowUs } = context;
   const nodes = Object.values(view.nodes);
   const leaders = nodes.filter(({ role }) => role === 'leader');
   return JSON.stringify([
-    hasLateMessages(situation, nodes),
+    hasLateMessages(context, nodes),
     linksAmong(view.world.nodes).filter(({ from, to }) => linkState(view.world, from, to, nowUs) !== undefined),
     nodes.map((node) => [
       leaders.map(({ id, term }) => [id, node.term > term]),
       [endOfLog(node), node.base.index, node.commitIndex, node.configuration],
-      [node.halted, node.diskId, node.isRemoved, isFit(situation, node)],
-      listOldVoters(situation, node),
+      [node.halted, node.diskId, node.isRemoved, isFit(context, node)],
+      listOldVoters(context, node),
     ]),
   ]);
 }
 
 /** Those who voted for a candidate, and could not do so now. */
-function listOldVoters(situation: Situation, candidate: NodeView): readonly NodeId[] {
+function listOldVoters(context: ViewContext, candidate: NodeView): readonly NodeId[] {
   if (candidate.role !== 'candidate') return [];
-  const { view } = situation;
+  const { view } = context;
   return Object.values(view.nodes)
     .filter((voter) => voter !== candidate && hasVotedFor(voter, candidate))
-    .filter((voter) => !isRunning(view, voter) || !canVoteAgain(situation, voter, candidate))
+    .filter((voter) => !isRunning(view, voter) || !canVoteAgain(context, voter, candidate))
     .map(({ id }) => id);
 }
 
-function searchRemedy(situation: Situation): Remedy | undefined {
-  const { view } = situation;
+function searchRemedy(context: ViewContext): Remedy | undefined {
+  const { view } = context;
   const { world } = view;
   const configuration = presentConfiguration(view);
   const stopped = world.nodes.filter((id) => canReturn(view, id));
@@ -75,11 +75,11 @@ function searchRemedy(situation: Situation): Remedy | undefined {
     { healsCuts: true, endsLoss: false },
     { healsCuts: true, endsLoss: true },
   ].filter(({ healsCuts, endsLoss }) => (hasCuts || !healsCuts) && (hasLoss || !endsLoss));
-  const ofLinks = repairs.slice(1).find((repair) => helps(situation, repair, []));
+  const ofLinks = repairs.slice(1).find((repair) => helps(context, repair, []));
   if (ofLinks !== undefined) return { ...ofLinks, nodes: [], count: 0 };
   for (const repair of repairs) {
-    const pool = [voters, stopped].find((nodes) => nodes.length > 0 && helps(situation, repair, nodes));
-    if (pool !== undefined) return { ...repair, ...chooseNodes(pool, (nodes) => helps(situation, repair, nodes)) };
+    const pool = [voters, stopped].find((nodes) => nodes.length > 0 && helps(context, repair, nodes));
+    if (pool !== undefined) return { ...repair, ...chooseNodes(pool, (nodes) => helps(context, repair, nodes)) };
   }
   return undefined;
 }
@@ -119,8 +119,8 @@ function listChoices(pool: readonly NodeId[], count: number): readonly (readonly
 
 type Repair = Pick<Remedy, 'healsCuts' | 'endsLoss'>;
 
-function helps(situation: Situation, { healsCuts, endsLoss }: Repair, nodes: readonly NodeId[]): boolean {
-  const { view, nowUs } = situation;
+function helps(context: ViewContext, { healsCuts, endsLoss }: Repair, nodes: readonly NodeId[]): boolean {
+  const { view, nowUs } = context;
   const actions: Action[] = nodes.map((node) => ({
     type: view.world.machines[node]?.status === 'paused' ? 'resume' : 'revive',
     node,
@@ -129,6 +129,6 @@ function helps(situation: Situation, { healsCuts, endsLoss }: Repair, nodes: rea
   if (healsCuts) actions.push({ type: 'heal', links: undefined });
   if (endsLoss) actions.push({ type: 'set-links', links: undefined, quality: { loss: 0 } });
   const world = actions.reduce((before, action) => changeWorld(before, action, nowUs), view.world);
-  const repaired = { ...situation, view: { ...view, world } };
+  const repaired = { ...context, view: { ...view, world } };
   return sidesOf(world).some((side) => judgeByRaft(repaired, side).type === 'can');
 }

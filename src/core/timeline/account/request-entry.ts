@@ -4,16 +4,16 @@ import type { Attempt, LoggedEntry } from '../requests/request-life.ts';
 import { nodesOf } from '../view/selectors.ts';
 import { type RequestView, termAt, type View } from '../view/view.ts';
 import { isCommitted, isReplaced } from './copies.ts';
-import type { Situation } from './situation.ts';
+import type { ViewContext } from './view-context.ts';
 
 // The first screen needs the entry of a request, but not the rest of its account.
 
-type Shown = Pick<Situation, 'timeline' | 'view'>;
+type Shown = Pick<ViewContext, 'timeline' | 'view'>;
 
 /** The entry of a request, if a log has one. It is cheap enough for every frame. */
-export function findEntry(situation: Shown, request: RequestView): LogPlace | undefined {
-  const entries = request.outcome?.type === 'committed' ? [] : listEntries(situation, request);
-  return chooseEntry(situation.view, request, entries);
+export function findEntry(context: Shown, request: RequestView): LogPlace | undefined {
+  const entries = request.outcome?.type === 'committed' ? [] : listEntries(context, request);
+  return chooseEntry(context.view, request, entries);
 }
 
 /** The entries that a request has got up to the moment of the view. */

@@ -15,7 +15,7 @@ import { canTalk, isRunning } from './network.ts';
 import { isQuorum, tally } from '../view/quorum.ts';
 import { isReloadAt } from './recent-actions.ts';
 import { chooseEntry, isHeld, listEntries } from './request-entry.ts';
-import { hasBrokenRules, hasLyingDisk, type Situation } from './situation.ts';
+import { hasBrokenRules, hasLyingDisk, type ViewContext } from './view-context.ts';
 import { isUnseen } from './unseen.ts';
 
 /** Where a request is at one moment, and why it waits. */
@@ -69,18 +69,18 @@ export type Need =
   /** No present leader has it. */
   | 'leader';
 
-export function accountOfRequest(situation: Situation, request: RequestView): RequestAccount {
-  const { view } = situation;
-  const entries = listEntries(situation, request);
+export function accountOfRequest(context: ViewContext, request: RequestView): RequestAccount {
+  const { view } = context;
+  const entries = listEntries(context, request);
   const entry = chooseEntry(view, request, entries);
-  const copies = entry === undefined ? [] : countCopies(situation, entry);
-  const stage = findStage(situation, request, entries, entry, copies);
+  const copies = entry === undefined ? [] : countCopies(context, entry);
+  const stage = findStage(context, request, entries, entry, copies);
   return {
     stage,
     entry,
     copies,
     waitingAnswer: findWaitingAnswer(view, request),
-    isSafe: entry !== undefined && isSafe(situation, entry, copies),
+    isSafe: entry !== undefined && isSafe(context, entry, copies),
   };
 }
 
@@ -98,14 +98,14 @@ function findWaitingAnswer({ messages }: View, { client, requestId }: RequestVie
 }
 
 /** The number of committed entries of a request that was sent again. Only the first had an effect (§8). */
-export function countCommittedEntries(situation: Pick<Situation, 'timeline' | 'view'>, request: RequestView): number {
-  return listEntries(situation, request).filter((entry) => isCommitted(situation.view, entry)).length;
+export function countCommittedEntries(context: Pick<ViewContext, 'timeline' | 'view'>, request: RequestView): number {
+  return listEntries(context, request).filter((entry) => isCommitted(context.view, entry)).length;
 }
 
 /** A majority alone is not enough, because a node with a later last term can still win (§5.4.2). */
-function isSafe(situation: Situation, entry: LogPlace, copies: Tallies): boolean {
-  const { view, origin, timeline } = situation;
-  if (origin === 'program' || hasBrokenRules(situation) || hasLyingDisk(situation)) return false;
+function isSafe(context: ViewContext, entry: LogPlace, copies: Tallies): boolean {
+  const { view, origin, timeline } = context;
+  if (origin === 'program' || hasBrokenRules(context) || hasLyingDisk(context)) return false;
   if (timeline.outline.violations.some(({ index }) => index < view.eventCount)) return false;
   return isQuorum(copies) && (isCommitted(view, entry) || (origin === 'simulator' && isOfLatestTerm(view, entry)));
 }
@@ -115,29 +115,29 @@ function isOfLatestTerm({ leaderChanges }: View, { term }: LogPlace): boolean {
 }
 
 function findStage(
-  situation: Situation,
+  context: ViewContext,
   request: RequestView,
   entries: readonly LoggedEntry[],
   entry: LogPlace | undefined,
   copies: Tallies,
 ): Stage {
-  const { view } = situation;
+  const { view } = context;
   const { outcome, requestId, endedUs = 0 } = request;
   if (outcome?.type === 'committed') return { type: 'answered' };
   if (outcome?.type === 'failed') return { type: 'failed' };
   const isDone = entry !== undefined && isCommitted(view, entry);
   if (outcome !== undefined) {
-    const fate = wasOverwritten(situation, request) ? 'overwritten' : 'open';
+    const fate = wasOverwritten(context, request) ? 'overwritten' : 'open';
     const first = Math.min(...entries.map(({ deletion = Infinity }) => deletion));
     const deletion = fate === 'overwritten' && first < view.eventCount ? first : undefined;
     return {
       type: 'abandoned',
       fate: isDone ? 'committed' : fate,
       isInNoLog:
-        situation.origin === 'simulator' &&
-        requestsOf(situation.timeline).find(request) !== undefined &&
+        context.origin === 'simulator' &&
+        requestsOf(context.timeline).find(request) !== undefined &&
         entry === undefined,
-      isByReload: isReloadAt(situation, endedUs),
+      isByReload: isReloadAt(context, endedUs),
       deletion,
     };
   }
@@ -152,43 +152,43 @@ function findStage(
     return { type: 'committed', isReplyInFlight };
   }
   if (entry === undefined) {
-    return { type: 'sent', node: request.forwardedTo ?? request.node, delay: findDelay(situation, request) };
+    return { type: 'sent', node: request.forwardedTo ?? request.node, delay: findDelay(context, request) };
   }
-  const leaders = findLeaders(situation);
+  const leaders = findLeaders(context);
   const holders = leaders.flatMap(({ id }) => view.nodes[id] ?? []);
   const leader = holders.find((node) => termAt(node, entry.index) === entry.term);
   const node = leader?.id ?? entries.find((one) => one === entry)?.leader ?? '';
   const working = view.nodes[leaders.find(({ state }) => state === 'working')?.id ?? ''];
   const isMissing = working !== undefined && tellsLog(working) && termAt(working, entry.index) !== entry.term;
   const missingOn = isMissing ? working.id : undefined;
-  return { type: 'logged', node, need: findNeed(situation, entry, copies, leader), missingOn };
+  return { type: 'logged', node, need: findNeed(context, entry, copies, leader), missingOn };
 }
 
-function findNeed(situation: Situation, entry: LogPlace, copies: Tallies, leader: NodeView | undefined): Need {
-  const { view } = situation;
+function findNeed(context: ViewContext, entry: LogPlace, copies: Tallies, leader: NodeView | undefined): Need {
+  const { view } = context;
   const isOnMajority = isQuorum(copies);
   if (isOnMajority && leader?.term !== entry.term && !isOfLatestTerm(view, entry)) return 'own-term';
   if (leader === undefined || !isRunning(view, leader)) return 'leader';
-  if (!canGetMajority(situation, leader, entry)) return 'reach';
+  if (!canGetMajority(context, leader, entry)) return 'reach';
   if (leader.term !== entry.term) return isOnMajority ? 'own-term' : 'copies-and-own-term';
   if (!isOnMajority) return 'copies';
-  return findLeaseWait(situation, leader.id) === undefined ? 'replies' : 'lease';
+  return findLeaseWait(context, leader.id) === undefined ? 'replies' : 'lease';
 }
 
 /** Replies that the leader has, and those that can still come, count too. So a leader that is cut off can commit an earlier write. */
-function canGetMajority(situation: Situation, leader: NodeView, { index, term }: LogPlace): boolean {
-  const { view } = situation;
+function canGetMajority(context: ViewContext, leader: NodeView, { index, term }: LogPlace): boolean {
+  const { view } = context;
   const mayAcknowledge = (id: NodeId): boolean => {
     const node = view.nodes[id];
     if (node === undefined) return false;
-    if (id === leader.id || isUnseen(situation, id) || (leader.progress[id]?.matchIndex ?? 0) >= index) return true;
-    if ((isRunning(view, node) || isUnseen(situation, id)) && canTalk(view.world, leader.id, id)) return true;
+    if (id === leader.id || isUnseen(context, id) || (leader.progress[id]?.matchIndex ?? 0) >= index) return true;
+    if ((isRunning(view, node) || isUnseen(context, id)) && canTalk(view.world, leader.id, id)) return true;
     // A cut does not lose a reply that has arrived, and waits for a slow leader.
     const isQueued = ({ from, to, delivery, dueUs, message }: MessageView): boolean =>
       from === id &&
       to === leader.id &&
       delivery === 'sent' &&
-      dueUs <= situation.nowUs &&
+      dueUs <= context.nowUs &&
       'matchIndex' in message &&
       message.matchIndex >= index;
     if (isLinkCut(view.world, id, leader.id)) return view.messages.some(isQueued);
@@ -200,16 +200,16 @@ function canGetMajority(situation: Situation, leader: NodeView, { index, term }:
   };
   const { configuration } = leader;
   const mayChange = configuration.outgoing.length > 0 || (configuration.joining ?? []).length > 0;
-  return mayChange || isQuorum(tally(situation, configuration, mayAcknowledge));
+  return mayChange || isQuorum(tally(context, configuration, mayAcknowledge));
 }
 
-function findDelay(situation: Situation, { operation, client, node, attempts }: RequestView): Delay | undefined {
-  const { view, config } = situation;
+function findDelay(context: ViewContext, { operation, client, node, attempts }: RequestView): Delay | undefined {
+  const { view, config } = context;
   const { world } = view;
   if (node !== undefined && (losesAll(world, client, node) || losesAll(world, node, client))) return 'total-loss';
   const mode = operation.type === 'get' ? (operation.mode ?? config.reads) : undefined;
   const needsMajority = mode !== 'stale' && mode !== 'lease';
-  const { problem, leaders } = accountOf(situation);
+  const { problem, leaders } = accountOf(context);
   if (needsMajority && isStandstill(problem)) return problem?.type === 'logs-behind' ? 'no-winner' : 'no-quorum';
   if (
     needsMajority &&
@@ -220,28 +220,28 @@ function findDelay(situation: Situation, { operation, client, node, attempts }: 
   ) {
     return 'no-leader';
   }
-  if (node === undefined || isUnseen(situation, node)) return undefined;
+  if (node === undefined || isUnseen(context, node)) return undefined;
   const status = world.machines[node]?.status;
   if (status === 'down' || status === 'paused') return status;
   return isLinkCut(world, client, node) || isLinkCut(world, node, client) ? 'cut-off' : undefined;
 }
 
 /** Returns the leader that holds back this read, because it has no entry of its own term to commit (thesis §6.4). */
-export function findIdleLeader(situation: Situation, { operation, outcome }: RequestView): NodeId | undefined {
-  const { view, config } = situation;
+export function findIdleLeader(context: ViewContext, { operation, outcome }: RequestView): NodeId | undefined {
+  const { view, config } = context;
   if (view.lacksNoOp !== true || operation.type !== 'get' || outcome !== undefined) return undefined;
   const mode = operation.mode ?? config.reads ?? 'log';
-  const leader = view.nodes[findLeaders(situation).find(({ state }) => state === 'working')?.id ?? ''];
+  const leader = view.nodes[findLeaders(context).find(({ state }) => state === 'working')?.id ?? ''];
   if (mode === 'log' || mode === 'stale' || leader === undefined) return undefined;
   return endOfLog(leader).term < leader.term ? leader.id : undefined;
 }
 
 /** Returns true if the client has given up, and no entry of the request can commit any more. */
-export function wasOverwritten(situation: Pick<Situation, 'timeline' | 'view'>, request: RequestView): boolean {
-  const { timeline, view } = situation;
+export function wasOverwritten(context: Pick<ViewContext, 'timeline' | 'view'>, request: RequestView): boolean {
+  const { timeline, view } = context;
   const life = request.outcome?.type === 'unknown' ? requestsOf(timeline).find(request) : undefined;
   if (life === undefined) return false;
-  const entries = listEntries(situation, request);
+  const entries = listEntries(context, request);
   if (entries.length === 0 || entries.some((entry) => isCommitted(view, entry))) return false;
   // A log can also lose an entry without an event: in a crash, or out of the page's sight.
   return (

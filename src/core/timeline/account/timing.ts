@@ -5,7 +5,7 @@ import { type Machine, qualityOf } from '../run/world.ts';
 import { lastIndexOf, type NodeView, termAt } from '../view/view.ts';
 import { endOfLog } from './elections.ts';
 import { canTalk, type Connection } from './network.ts';
-import type { Situation } from './situation.ts';
+import type { ViewContext } from './view-context.ts';
 
 // Raft makes progress only if broadcasts are much faster than elections (§5.6). No formula tells exactly when it stops, so these
 // tests are sufficient conditions with a margin. If one fails, the account says "unknown".
@@ -26,7 +26,7 @@ interface Times {
   readonly leaseMs: number;
 }
 
-export function timesOf({ view: { world }, config }: Situation, id: NodeId): Times {
+export function timesOf({ view: { world }, config }: ViewContext, id: NodeId): Times {
   const machine = world.machines[id];
   const { electionTimeoutMs, heartbeatMs } = machine?.timing ?? world.newTiming;
   const rate = 1 + (machine?.clock.driftPpm ?? 0) / 1_000_000;
@@ -43,7 +43,7 @@ const longest = ({ meanMs, spreadMs }: Delay): number => meanMs + spreadMs;
 const isRare = (late: Lateness | undefined): boolean => (late?.chance ?? 0) <= MAX_CHANCE;
 
 /** The time from a request of one node to the reply of another, with a write to each disk. */
-export function roundTripMs({ view: { world } }: Situation, one: NodeId, other: NodeId): number {
+export function roundTripMs({ view: { world } }: ViewContext, one: NodeId, other: NodeId): number {
   const workMs = (id: NodeId): number => {
     const machine = world.machines[id];
     return machine === undefined ? 0 : machine.disk.meanMs + machine.handling.meanMs * world.nodes.length;
@@ -58,60 +58,60 @@ export function roundTripMs({ view: { world } }: Situation, one: NodeId, other: 
 }
 
 /** Returns true if the follower's timer never runs out between two heartbeats that arrive. */
-export function hearsInTime(situation: Situation, leader: NodeId, follower: NodeId): boolean {
-  const { world } = situation.view;
+export function hearsInTime(context: ViewContext, leader: NodeId, follower: NodeId): boolean {
+  const { world } = context.view;
   const handlingMs = (id: NodeId): number => longest(world.machines[id]?.handling ?? { meanMs: 0, spreadMs: 0 });
   const jitterMs = 2 * qualityOf(world, leader, follower).latency.spreadMs + handlingMs(leader) + handlingMs(follower);
-  return timesOf(situation, leader).heartbeatMs + jitterMs < timesOf(situation, follower).minMs;
+  return timesOf(context, leader).heartbeatMs + jitterMs < timesOf(context, follower).minMs;
 }
 
 /** Returns true if the link loses or delays at most that share of its messages. */
-export function isSteady({ view, nowUs }: Situation, from: NodeId, to: NodeId, maxChance = MAX_CHANCE): boolean {
+export function isSteady({ view, nowUs }: ViewContext, from: NodeId, to: NodeId, maxChance = MAX_CHANCE): boolean {
   const { loss, reordering } = qualityOf(view.world, from, to);
   const isClear = linkState(view.world, from, to, nowUs) === undefined;
   return isClear && loss <= maxChance && (reordering?.chance ?? 0) <= maxChance;
 }
 
 /** Returns true if the node keeps running, and handles its messages as they come. */
-export function isFit(situation: Situation, { id, diskWrite }: NodeView): boolean {
-  const machine = situation.view.world.machines[id];
+export function isFit(context: ViewContext, { id, diskWrite }: NodeView): boolean {
+  const machine = context.view.world.machines[id];
   if (machine?.writes !== 'kept') return false;
-  const { minMs, maxMs } = timesOf(situation, id);
-  const isDiskStalled = (diskWrite?.dueUs ?? 0) - situation.nowUs > MAX_CATCH_UP * maxMs * 1_000;
-  return !isDiskStalled && !isOverloaded(situation, id, machine) && roundTripMs(situation, id, id) < minMs;
+  const { minMs, maxMs } = timesOf(context, id);
+  const isDiskStalled = (diskWrite?.dueUs ?? 0) - context.nowUs > MAX_CATCH_UP * maxMs * 1_000;
+  return !isDiskStalled && !isOverloaded(context, id, machine) && roundTripMs(context, id, id) < minMs;
 }
 
-function isOverloaded(situation: Situation, id: NodeId, { handling }: Machine): boolean {
-  const { nodes, network, load } = situation.view.world;
+function isOverloaded(context: ViewContext, id: NodeId, { handling }: Machine): boolean {
+  const { nodes, network, load } = context.view.world;
   if (handling.meanMs === 0) return false;
   const copies = 1 + network.duplication + (network.replay?.chance ?? 0);
-  return load !== undefined || handling.meanMs * nodes.length * copies > MAX_LOAD * timesOf(situation, id).heartbeatMs;
+  return load !== undefined || handling.meanMs * nodes.length * copies > MAX_LOAD * timesOf(context, id).heartbeatMs;
 }
 
 /** Returns a test of whether one node, as a candidate or a leader, gets the answers of another in time. */
-export function connectPromptly(situation: Situation, nodes: readonly NodeView[]): Connection {
-  const { view } = situation;
-  const fit = new Map(nodes.filter((node) => isFit(situation, node)).map((node) => [node.id, node]));
+export function connectPromptly(context: ViewContext, nodes: readonly NodeView[]): Connection {
+  const { view } = context;
+  const fit = new Map(nodes.filter((node) => isFit(context, node)).map((node) => [node.id, node]));
   return (from, to) => {
     const [leader, follower] = [fit.get(from), fit.get(to)];
     if (leader === undefined || follower === undefined) return false;
     if (from === to) return true;
-    if (!canTalk(view.world, from, to) || !isSteady(situation, from, to) || !isSteady(situation, to, from)) {
+    if (!canTalk(view.world, from, to) || !isSteady(context, from, to) || !isSteady(context, to, from)) {
       return false;
     }
-    const { minMs, maxMs, heartbeatMs, leaseMs } = timesOf(situation, from);
-    const tripMs = roundTripMs(situation, from, to);
+    const { minMs, maxMs, heartbeatMs, leaseMs } = timesOf(context, from);
+    const tripMs = roundTripMs(context, from, to);
     return (
-      tripMs < Math.min(minMs, timesOf(situation, to).minMs, leaseMs - heartbeatMs) &&
-      hearsInTime(situation, from, to) &&
+      tripMs < Math.min(minMs, timesOf(context, to).minMs, leaseMs - heartbeatMs) &&
+      hearsInTime(context, from, to) &&
       isRare(qualityOf(view.world, from, to).replay) &&
-      countRounds(situation, leader, follower) * (tripMs + heartbeatMs) < MAX_CATCH_UP * maxMs
+      countRounds(context, leader, follower) * (tripMs + heartbeatMs) < MAX_CATCH_UP * maxMs
     );
   };
 }
 
 /** An upper estimate of the round trips in which a follower catches up. */
-function countRounds({ config }: Situation, leader: NodeView, follower: NodeView): number {
+function countRounds({ config }: ViewContext, leader: NodeView, follower: NodeView): number {
   const end = endOfLog(follower);
   const agreed = termAt(leader, end.index) === end.term ? end.index : Math.min(end.index, follower.commitIndex);
   const { maxEntriesPerAppend, maxBytesPerAppend, snapshot } = config;
@@ -126,12 +126,12 @@ function countRounds({ config }: Situation, leader: NodeView, follower: NodeView
 }
 
 /** Returns true if the timeouts of these nodes are alike and random enough, so that one election of a few has a single candidate. */
-export function canSettleElections(situation: Situation, nodes: readonly NodeView[]): boolean {
-  const times = nodes.map(({ id }) => timesOf(situation, id));
+export function canSettleElections(context: ViewContext, nodes: readonly NodeView[]): boolean {
+  const times = nodes.map(({ id }) => timesOf(context, id));
   const earliestEndMs = Math.min(...times.map(({ maxMs }) => maxMs));
   const latestStartMs = Math.max(...times.map(({ minMs }) => minMs));
   const [first] = nodes;
   if (first === undefined || nodes.length === 1) return true;
-  const tripsMs = nodes.map(({ id }) => roundTripMs(situation, first.id, id)).sort((one, other) => one - other);
+  const tripsMs = nodes.map(({ id }) => roundTripMs(context, first.id, id)).sort((one, other) => one - other);
   return earliestEndMs - latestStartMs > (tripsMs[Math.floor(tripsMs.length / 2)] ?? 0) / 2;
 }

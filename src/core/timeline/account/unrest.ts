@@ -3,7 +3,7 @@ import { firstWhere } from '../view/outline.ts';
 import { chanceOf } from './elections.ts';
 import { canPass, runningAmong } from './network.ts';
 import { findLastAction } from './recent-actions.ts';
-import { hasBrokenRules, type Situation } from './situation.ts';
+import { hasBrokenRules, type ViewContext } from './view-context.ts';
 import { connectPromptly, timesOf } from './timing.ts';
 
 /** Leaders come and go, because nodes that cannot win keep starting elections. Pre-vote prevents that (thesis §9.6). */
@@ -16,15 +16,15 @@ export interface Unrest {
 const MIN_ELECTIONS = 3;
 const WINDOW_TIMEOUTS = 20;
 
-export function findUnrest(situation: Situation): Unrest | undefined {
-  const { view, config, nowUs, origin } = situation;
-  if (origin !== 'simulator' || config.preVote === true || hasBrokenRules(situation)) return undefined;
-  const windowUs = WINDOW_TIMEOUTS * timesOf(situation, view.leaderChanges.at(-1)?.leader ?? '').maxMs * 1_000;
-  const sinceUs = Math.max(nowUs - windowUs, findLastAction(situation)?.atUs ?? 0);
+export function findUnrest(context: ViewContext): Unrest | undefined {
+  const { view, config, nowUs, origin } = context;
+  if (origin !== 'simulator' || config.preVote === true || hasBrokenRules(context)) return undefined;
+  const windowUs = WINDOW_TIMEOUTS * timesOf(context, view.leaderChanges.at(-1)?.leader ?? '').maxMs * 1_000;
+  const sinceUs = Math.max(nowUs - windowUs, findLastAction(context)?.atUs ?? 0);
   const recent = view.leaderChanges.filter(({ electedUs }) => electedUs > sinceUs);
   if (recent.length < MIN_ELECTIONS) return undefined;
   const nodes = runningAmong(view, view.world.nodes);
-  const isPrompt = connectPromptly(situation, nodes);
+  const isPrompt = connectPromptly(context, nodes);
   const links = nodes.flatMap((one) => nodes.map((other) => [one.id, other.id] as const));
   // Slow or lossy links cause elections too, and pre-vote does not end those.
   const isUnsteady = ([from, to]: readonly [NodeId, NodeId]): boolean =>
@@ -34,15 +34,15 @@ export function findUnrest(situation: Situation): Unrest | undefined {
     .map(({ id }) => id)
     .filter(
       (id) =>
-        chanceOf(situation, id).type !== 'no-candidate' &&
+        chanceOf(context, id).type !== 'no-candidate' &&
         recent.some(({ leader }) => !canPass(view.world, leader, id)) &&
         links.some(([from, to]) => from === id && to !== id && canPass(view.world, from, to)) &&
-        hasCampaigned(situation, id, recent[0]?.electedUs ?? sinceUs),
+        hasCampaigned(context, id, recent[0]?.electedUs ?? sinceUs),
     );
   return disruptors.length === 0 ? undefined : { type: 'unrest', disruptors };
 }
 
-function hasCampaigned({ timeline, nowUs }: Situation, id: NodeId, sinceUs: number): boolean {
+function hasCampaigned({ timeline, nowUs }: ViewContext, id: NodeId, sinceUs: number): boolean {
   const spans = timeline.outline.nodes.get(id) ?? [];
   const first = firstWhere(spans.length, (place) => (spans[place]?.fromUs ?? 0) > sinceUs);
   return spans.slice(first).some(({ role, fromUs }) => role === 'candidate' && fromUs <= nowUs);

@@ -4,7 +4,7 @@ import { isUnreported, presentConfiguration } from '../view/membership.ts';
 import type { Sighting } from '../view/view.ts';
 import { runningAmong } from './network.ts';
 import { findQuorumLoss, type QuorumLoss } from './quorum-loss.ts';
-import type { Situation } from './situation.ts';
+import type { ViewContext } from './view-context.ts';
 
 /** The page cannot tell whether a real cluster works, because it lacks the state of some nodes. */
 export interface Unseen {
@@ -22,13 +22,13 @@ export interface Offline {
 }
 
 /** Returns true for a real node that has not reported yet, or that the page cannot reach. It may well be running. */
-export function isUnseen({ view, origin }: Pick<Situation, 'view' | 'origin'>, id: NodeId): boolean {
+export function isUnseen({ view, origin }: Pick<ViewContext, 'view' | 'origin'>, id: NodeId): boolean {
   const machine = view.world.machines[id];
   if (origin !== 'real' || machine === undefined) return false;
   return isOutOfSight(view, id) || (machine.status !== 'down' && isUnreported(view, presentConfiguration(view), id));
 }
 
-export function isOffline({ view: { world }, origin, page }: Situation): boolean {
+export function isOffline({ view: { world }, origin, page }: ViewContext): boolean {
   if (origin !== 'real' || page?.reachesMachine === true) return false;
   const others = world.nodes.flatMap((id) => (id === page?.member ? [] : (world.machines[id] ?? [])));
   return others.every(({ status }) => status !== 'up') && others.some(({ isUnreachable }) => isUnreachable === true);
@@ -39,7 +39,7 @@ const MIN_SIGHTING_MS = 2_000;
 
 /** Returns true if the sighting is of that leader, and new enough to speak for the present. */
 export function isRecent(
-  { view, nowUs = view.atUs }: Pick<Situation, 'view'> & { readonly nowUs?: number },
+  { view, nowUs = view.atUs }: Pick<ViewContext, 'view'> & { readonly nowUs?: number },
   sighting: Sighting | undefined,
   leader: NodeId,
 ): boolean {
@@ -48,16 +48,16 @@ export function isRecent(
 }
 
 /** Call it while no leader is known to work. Undefined if the visible nodes are about to elect one. */
-export function findUnseen(situation: Situation): Unseen | undefined {
-  const { view } = situation;
+export function findUnseen(context: ViewContext): Unseen | undefined {
+  const { view } = context;
   const configuration = presentConfiguration(view);
   const voters = [...new Set([...configuration.voters, ...configuration.outgoing])];
-  const nodes = voters.filter((id) => isUnseen(situation, id));
+  const nodes = voters.filter((id) => isUnseen(context, id));
   if (nodes.length === 0) return undefined;
   const witness = runningAmong(view, voters).find(
     ({ role, leader = '' }) => role === 'follower' && nodes.includes(leader),
   );
-  const loss = witness === undefined ? findQuorumLoss(situation) : undefined;
+  const loss = witness === undefined ? findQuorumLoss(context) : undefined;
   const isUnknown = (witness ?? loss) !== undefined || view.leadership.state === 'unknown';
   return isUnknown ? { type: 'unseen', nodes, leader: witness?.leader, loss } : undefined;
 }

@@ -4,7 +4,7 @@ import type { ViolationMark } from '../view/outline.ts';
 import { nodesOf } from '../view/selectors.ts';
 import { type NodeView, termAt, type View } from '../view/view.ts';
 import { findLeaders } from './leaders.ts';
-import type { Situation } from './situation.ts';
+import type { ViewContext } from './view-context.ts';
 
 /** Something that Raft forbids has happened. */
 export interface Violation {
@@ -24,8 +24,8 @@ export type Damage =
     }
   | { readonly type: 'two-leaders'; readonly term: number; readonly nodes: readonly NodeId[] };
 
-export function findViolation(situation: Situation): Violation | undefined {
-  const { timeline, view } = situation;
+export function findViolation(context: ViewContext): Violation | undefined {
+  const { timeline, view } = context;
   const found = timeline.outline.violations
     .filter(({ index }) => index < view.eventCount)
     .reduce<ViolationMark | undefined>(
@@ -34,14 +34,12 @@ export function findViolation(situation: Situation): Violation | undefined {
     );
   // The events of a real cluster arrive late and with gaps, so only the checks may judge them.
   const damage =
-    found === undefined && situation.origin === 'real'
-      ? undefined
-      : (findTwoCommits(view) ?? findTwoLeaders(situation));
+    found === undefined && context.origin === 'real' ? undefined : (findTwoCommits(view) ?? findTwoLeaders(context));
   return found === undefined && damage === undefined ? undefined : { found, damage };
 }
 
-function findTwoLeaders(situation: Situation): Damage | undefined {
-  const leaders = findLeaders(situation);
+function findTwoLeaders(context: ViewContext): Damage | undefined {
+  const leaders = findLeaders(context);
   const twice = leaders.find(({ term }, place) => leaders[place + 1]?.term === term);
   if (twice === undefined) return undefined;
   return {

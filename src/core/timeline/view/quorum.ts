@@ -52,10 +52,10 @@ export function isQuorum(tallies: Tallies): boolean {
 
 /** Returns true if these nodes are a quorum of the configuration. */
 export function formQuorum(
-  situation: Counting,
+  context: Counting,
   configuration: Configuration,
   nodes: readonly { readonly id: NodeId }[],
 ): boolean {
   const ids = new Set(nodes.map(({ id }) => id));
-  return isQuorum(tally(situation, configuration, (id) => ids.has(id)));
+  return isQuorum(tally(context, configuration, (id) => ids.has(id)));
 }

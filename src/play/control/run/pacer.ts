@@ -1,4 +1,4 @@
-import type { Situation } from '../../../core/timeline/account/situation.ts';
+import type { ViewContext } from '../../../core/timeline/account/view-context.ts';
 import type { RunConfig } from '../../../core/timeline/run/run.ts';
 import { DEFAULT_SPEED, MIN_SPEED, type PacerControl } from '../cluster-control.ts';
 import type * as Rules from './slowdown.ts';
@@ -45,12 +45,12 @@ export class Pacer implements PacerControl {
   }
 
   /** `nextActionUs` is the moment of the next recorded action, which can begin a slowdown too. */
-  plan(moment: Omit<Situation, 'origin'>, nextActionUs = Infinity): FramePlan {
+  plan(moment: Omit<ViewContext, 'origin'>, nextActionUs = Infinity): FramePlan {
     const usual = findUsualSpeed(moment.config);
     if (rules === undefined || this.#isScripted) return { speed: usual, untilUs: Infinity };
-    const situation: Situation = { ...moment, origin: 'simulator' };
-    const untilUs = rules.findNextPhaseUs(situation, nextActionUs);
-    const found = rules.findSlowdown(situation);
+    const context: ViewContext = { ...moment, origin: 'simulator' };
+    const untilUs = rules.findNextPhaseUs(context, nextActionUs);
+    const found = rules.findSlowdown(context);
     if (found === undefined || found.sinceUs <= this.#skippedUs) return { speed: usual, untilUs };
     if (found.speed >= usual) return { speed: usual, untilUs };
     const speed = Math.max(MIN_SPEED, found.speed);

@@ -4,7 +4,7 @@ import { chanceOf } from '../../../core/timeline/account/elections.ts';
 import { canTalk, runningAmong } from '../../../core/timeline/account/network.ts';
 import { findLastAction } from '../../../core/timeline/account/recent-actions.ts';
 import { listAttempts } from '../../../core/timeline/account/request-entry.ts';
-import type { Situation } from '../../../core/timeline/account/situation.ts';
+import type { ViewContext } from '../../../core/timeline/account/view-context.ts';
 import { isWaiting } from '../../../core/timeline/run/waiting.ts';
 import { qualityOf, type World } from '../../../core/timeline/run/world.ts';
 import { workingLeader } from '../../../core/timeline/view/membership.ts';
@@ -64,31 +64,31 @@ export interface Slowdown {
 }
 
 /** Returns what a person should have time to watch at this moment, if anything. */
-export function findSlowdown(situation: Situation): Slowdown | undefined {
-  const { view } = situation;
+export function findSlowdown(context: ViewContext): Slowdown | undefined {
+  const { view } = context;
   if (view.world.byHand === true) return undefined;
-  const arrival = paceArrival(situation);
+  const arrival = paceArrival(context);
   if (arrival !== undefined || isCrowded(view)) return arrival;
   const leader = view.leadership.state === 'leader' ? workingLeader(view) : undefined;
-  if (leader === undefined) return paceElection(situation);
+  if (leader === undefined) return paceElection(context);
   // The oldest request that makes progress sets the pace.
-  const [request] = findPacedRequests(view).flatMap((one) => paceRequest(situation, leader, one) ?? []);
-  return request ?? paceNoOp(situation, leader) ?? paceMembers(situation, leader) ?? paceRepair(situation, leader);
+  const [request] = findPacedRequests(view).flatMap((one) => paceRequest(context, leader, one) ?? []);
+  return request ?? paceNoOp(context, leader) ?? paceMembers(context, leader) ?? paceRepair(context, leader);
 }
 
 /**
  * Returns the next moment at which a phase can begin, or Infinity. A frame ends there, because on fast links a whole election
  * is shorter than one frame at the usual speed.
  */
-export function findNextPhaseUs(situation: Situation, nextActionUs: number): number {
-  const { view, nowUs, config } = situation;
+export function findNextPhaseUs(context: ViewContext, nextActionUs: number): number {
+  const { view, nowUs, config } = context;
   const approachUs = Math.min(...listApproaches(view).filter((atUs) => atUs >= nowUs));
   if (isCrowded(view)) return approachUs + 1;
   const nodes = runningAmong(view, view.world.nodes);
   const moments = nodes.filter(({ role }) => role !== 'leader').map(({ deadlineUs }) => deadlineUs);
   const requests = findPacedRequests(view);
   for (const request of requests) {
-    const attempt = listAttempts(situation, request).at(-1);
+    const attempt = listAttempts(context, request).at(-1);
     if (attempt !== undefined) moments.push(attempt.atUs + config.client.attemptTimeoutMs * 1_000);
   }
   if (requests.length > 0 || nodes.some(({ transferTo }) => transferTo !== undefined)) {
@@ -106,9 +106,9 @@ function listApproaches({ messages }: View): readonly number[] {
 }
 
 /** A held message arrives at once, so the time after its delivery is slowed down instead. */
-function paceArrival(situation: Situation): Slowdown | undefined {
-  const { view, nowUs } = situation;
-  const last = findLastAction(situation);
+function paceArrival(context: ViewContext): Slowdown | undefined {
+  const { view, nowUs } = context;
+  const last = findLastAction(context);
   const sinceUs = [...(last?.action.type === 'deliver' ? [last.atUs] : []), ...listApproaches(view)].find(
     (atUs) => atUs <= nowUs && nowUs <= atUs + APPROACH_US,
   );
@@ -119,10 +119,10 @@ function isCrowded({ world, traffic }: View): boolean {
   return world.load !== undefined || traffic.pending > MAX_PACED_REQUESTS;
 }
 
-function paceRequest(situation: Situation, leader: NodeView, request: RequestView): Slowdown | undefined {
-  const { view, nowUs } = situation;
+function paceRequest(context: ViewContext, leader: NodeView, request: RequestView): Slowdown | undefined {
+  const { view, nowUs } = context;
   const { operation, submittedUs, requestId, client, node, forwardedTo } = request;
-  const attempts = listAttempts(situation, request);
+  const attempts = listAttempts(context, request);
   const [attempt, ...earlier] = [...attempts].reverse();
   // A client that asks the same node again gets nowhere, unless that node has been elected since.
   const electedUs = view.leaderChanges.at(-1)?.electedUs ?? 0;
@@ -159,16 +159,16 @@ function findPacedRequests({ requests, traffic }: View): readonly RequestView[] 
  * Every timer runs out within one longest timeout after the leader is lost or the person has acted. So that is the time of the
  * first round. In the time of a second round, only a lone candidate is worth watching. Later rounds are failures that repeat.
  */
-function paceElection(situation: Situation): Slowdown | undefined {
-  const { view, nowUs } = situation;
+function paceElection(context: ViewContext): Slowdown | undefined {
+  const { view, nowUs } = context;
   const { state, leaderlessUs = 0 } = view.leadership;
-  if (state === 'no-quorum' || isUnstable(situation, view.leaderChanges.length - 1)) return undefined;
-  const sinceUs = Math.max(leaderlessUs, findLastAction(situation)?.atUs ?? 0);
+  if (state === 'no-quorum' || isUnstable(context, view.leaderChanges.length - 1)) return undefined;
+  const sinceUs = Math.max(leaderlessUs, findLastAction(context)?.atUs ?? 0);
   const slow = (lengthUs: number, realMs: number): Slowdown => stretch({ type: 'election' }, sinceUs, lengthUs, realMs);
   const timeoutUs = longestTimeoutUs(view);
   if (nowUs > sinceUs + 3 * timeoutUs) return undefined;
   const nodes = runningAmong(view, view.world.nodes);
-  const canWin = ({ id }: NodeView): boolean => ['can-win', 'unknown'].includes(chanceOf(situation, id).type);
+  const canWin = ({ id }: NodeView): boolean => ['can-win', 'unknown'].includes(chanceOf(context, id).type);
   const candidates = nodes.filter((node) => node.role.endsWith('candidate') && canWin(node));
   const term = Math.max(...candidates.map((node) => node.term));
   const [first, ...rivals] = candidates
@@ -196,42 +196,42 @@ function paceElection(situation: Situation): Slowdown | undefined {
 }
 
 /** An election ends when the new leader has committed its first entry (§8). */
-function paceNoOp(situation: Situation, leader: NodeView): Slowdown | undefined {
-  const { view, nowUs } = situation;
+function paceNoOp(context: ViewContext, leader: NodeView): Slowdown | undefined {
+  const { view, nowUs } = context;
   const change = view.leaderChanges.at(-1);
   if (change === undefined || change.committedUs !== undefined) return undefined;
   const tripUs = quorumTripUs(view, leader);
   const isStuck = nowUs > change.electedUs + PATIENCE * tripUs;
-  if (isStuck || isUnstable(situation, view.leaderChanges.length - 2)) return undefined;
-  const sinceUs = Math.max(change.leaderlessUs, findLastAction(situation)?.atUs ?? 0);
+  if (isStuck || isUnstable(context, view.leaderChanges.length - 2)) return undefined;
+  const sinceUs = Math.max(change.leaderlessUs, findLastAction(context)?.atUs ?? 0);
   // A long election has used up the reader's time.
   if (change.electedUs > sinceUs + longestTimeoutUs(view) + tripUs) return undefined;
   return stretch({ type: 'election' }, sinceUs, tripUs, phaseMs.noOp);
 }
 
 /** A change of the members is copied like a write. */
-function paceMembers(situation: Situation, leader: NodeView): Slowdown | undefined {
-  const [entry, last] = [leader.log.get(-1), findLastAction(situation)];
+function paceMembers(context: ViewContext, leader: NodeView): Slowdown | undefined {
+  const [entry, last] = [leader.log.get(-1), findLastAction(context)];
   if (last?.action.type !== 'change-membership' || entry?.type !== 'configuration') return undefined;
-  const tripUs = quorumTripUs(situation.view, leader);
-  const isOver = leader.commitIndex >= entry.index || situation.nowUs >= last.atUs + PATIENCE * tripUs;
+  const tripUs = quorumTripUs(context.view, leader);
+  const isOver = leader.commitIndex >= entry.index || context.nowUs >= last.atUs + PATIENCE * tripUs;
   return isOver ? undefined : stretch({ type: 'members' }, last.atUs, tripUs, phaseMs.copy);
 }
 
 /** Returns true if the leader at that place of the leader changes was lost soon, although the person has done nothing since. */
-function isUnstable(situation: Situation, place: number): boolean {
-  const { view, nowUs } = situation;
+function isUnstable(context: ViewContext, place: number): boolean {
+  const { view, nowUs } = context;
   const change = view.leaderChanges[place];
-  if (change === undefined || change.electedUs <= (findLastAction(situation)?.atUs ?? 0)) return false;
+  if (change === undefined || change.electedUs <= (findLastAction(context)?.atUs ?? 0)) return false;
   return nowUs < change.electedUs + STABLE_TIMEOUTS * longestTimeoutUs(view);
 }
 
 /** A repair begins when an action or an election connects the leader with a node that lacks committed entries. */
-function paceRepair(situation: Situation, leader: NodeView): Slowdown | undefined {
-  const { view, nowUs } = situation;
+function paceRepair(context: ViewContext, leader: NodeView): Slowdown | undefined {
+  const { view, nowUs } = context;
   const { world } = view;
   const { electedUs = 0, leaderlessUs = 0 } = view.leaderChanges.at(-1) ?? {};
-  const actedUs = findLastAction(situation)?.atUs ?? 0;
+  const actedUs = findLastAction(context)?.atUs ?? 0;
   const startUs = Math.max(actedUs, electedUs);
   // A distant follower that only waits for the no-op or for a new write needs no repair.
   if (startUs < (view.requests.last()?.submittedUs ?? 0)) return undefined;
@@ -241,7 +241,7 @@ function paceRepair(situation: Situation, leader: NodeView): Slowdown | undefine
   const nodes = runningAmong(view, membersOf(leader.configuration)).filter(
     (node) => (node.term > leader.term || lacksEntry(node)) && canTalk(world, leader.id, node.id),
   );
-  if (nodes.length === 0 || isUnstable(situation, view.leaderChanges.length - 2)) return undefined;
+  if (nodes.length === 0 || isUnstable(context, view.leaderChanges.length - 2)) return undefined;
   const heartbeatUs = (world.machines[leader.id]?.timing.heartbeatMs ?? 0) * 1_000;
   const lengthUs =
     heartbeatUs + REPAIR_ROUND_TRIPS * Math.max(...nodes.map(({ id }) => roundTripUs(world, leader.id, id)));

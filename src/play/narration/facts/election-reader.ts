@@ -2,7 +2,7 @@ import { neededIn } from '../../../core/base/tally.ts';
 import type { RuleId } from '../../../core/raft/rule-catalog.ts';
 import { type Configuration, isVoter, type NodeId } from '../../../core/raft/types.ts';
 import { listReached, runningAmong } from '../../../core/timeline/account/network.ts';
-import type { Situation } from '../../../core/timeline/account/situation.ts';
+import type { ViewContext } from '../../../core/timeline/account/view-context.ts';
 import type { Row } from '../../../core/timeline/export/excerpt.ts';
 import { waitOfMove } from '../../../core/timeline/run/waiting.ts';
 import { hasStoppedTimers } from '../../../core/timeline/run/world.ts';
@@ -27,7 +27,7 @@ interface Campaign {
 /** Finds campaigns, split votes and won elections. */
 export class ElectionReader {
   readonly #note: NoteFact;
-  readonly #run: Pick<Situation, 'config' | 'origin'>;
+  readonly #run: Pick<ViewContext, 'config' | 'origin'>;
   /** The last campaign of each node. */
   readonly #campaigns = new Map<NodeId, Campaign>();
   /** The endless campaigns that have their fact. */
@@ -38,7 +38,7 @@ export class ElectionReader {
   #settledTerm: number;
   #splitTerm: number | undefined;
 
-  constructor(note: NoteFact, run: Pick<Situation, 'config' | 'origin'>, before: View) {
+  constructor(note: NoteFact, run: Pick<ViewContext, 'config' | 'origin'>, before: View) {
     this.#note = note;
     this.#run = run;
     this.#settledTerm = Math.max(0, ...nodesOf(before).map(({ term }) => term));

@@ -1,4 +1,4 @@
-import type { Situation } from '../../../core/timeline/account/situation.ts';
+import type { ViewContext } from '../../../core/timeline/account/view-context.ts';
 import type { TimelineEvent } from '../../../core/timeline/events/event.ts';
 import type { Row } from '../../../core/timeline/export/excerpt.ts';
 import { isNoise } from '../../../core/timeline/view/step.ts';
@@ -23,7 +23,7 @@ export class FactReader {
   readonly #messages: MessageReader;
   #at: Noted = { index: 0, atUs: 0 };
 
-  constructor(run: Pick<Situation, 'config' | 'origin'>, before: View) {
+  constructor(run: Pick<ViewContext, 'config' | 'origin'>, before: View) {
     const { note } = this;
     this.#messages = new MessageReader(note, before);
     this.#readers = [

@@ -3,7 +3,7 @@ import { isVoter, membersOf, type NodeId } from '../../../core/raft/types.ts';
 import { endOfLog } from '../../../core/timeline/account/elections.ts';
 import { findLeaders } from '../../../core/timeline/account/leaders.ts';
 import { listReached } from '../../../core/timeline/account/network.ts';
-import type { Situation } from '../../../core/timeline/account/situation.ts';
+import type { ViewContext } from '../../../core/timeline/account/view-context.ts';
 import type { Row } from '../../../core/timeline/export/excerpt.ts';
 import { nodesOf } from '../../../core/timeline/view/selectors.ts';
 import type { NodeView, View } from '../../../core/timeline/view/view.ts';
@@ -20,10 +20,10 @@ interface Return {
 /** Finds out why a leader stepped down, or why nodes that returned did not depose it. */
 export class StepDownReader {
   readonly #note: NoteFact;
-  readonly #run: Pick<Situation, 'config' | 'origin'>;
+  readonly #run: Pick<ViewContext, 'config' | 'origin'>;
   #returns: readonly Return[] = [];
 
-  constructor(note: NoteFact, run: Pick<Situation, 'config' | 'origin'>) {
+  constructor(note: NoteFact, run: Pick<ViewContext, 'config' | 'origin'>) {
     this.#note = note;
     this.#run = run;
   }

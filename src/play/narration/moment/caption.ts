@@ -8,7 +8,7 @@ import { type Fact, type FactOf, listFacts } from '../facts/fact.ts';
 import { tellMove } from './move-words.ts';
 import { readMove } from '../decisions/move.ts';
 import { describeReturns, findMissingMajority, listAbsences, namesIn } from '../names/devices.ts';
-import { type Narrated, situationOf } from '../narrated.ts';
+import { type Narrated, contextOf } from '../narrated.ts';
 import { NO_CAMPAIGN } from '../words/action-effects.ts';
 import { wordingOf } from '../words/fact-words.ts';
 import { cite } from '../words/rules.ts';
@@ -103,11 +103,11 @@ function findDeposal(scene: readonly Fact[], fact: Fact | undefined): FactOf<'st
 }
 
 function nowOf(narrated: Narrated, unreadIndex: number): Now {
-  const situation = situationOf(narrated);
+  const context = contextOf(narrated);
   const hosted = narrated.clock.real?.hosted;
-  const leaders = findLeaders(situation);
+  const leaders = findLeaders(context);
   return {
-    ...situation,
+    ...context,
     scene: findScene(narrated, unreadIndex),
     hosted,
     name: namesIn(hosted),

@@ -7,13 +7,13 @@ import type { Leader } from '../../../core/timeline/account/leaders.ts';
 import { findLeases, findLeaseWait } from '../../../core/timeline/account/leases.ts';
 import { runningAmong } from '../../../core/timeline/account/network.ts';
 import { rulesIn, tally } from '../../../core/timeline/view/quorum.ts';
-import { hasBrokenRules, type Situation } from '../../../core/timeline/account/situation.ts';
+import { hasBrokenRules, type ViewContext } from '../../../core/timeline/account/view-context.ts';
 import { nearestMajority } from '../../../core/timeline/analysis/nearest-majority.ts';
 import { hasLostMembers, obstacleOf, presentConfiguration } from '../../../core/timeline/view/membership.ts';
 import type { NodeView, View } from '../../../core/timeline/view/view.ts';
 import { isReconnecting, type NameNode, namesIn } from '../names/devices.ts';
 import { chanceOf, findCandidates } from '../../../core/timeline/account/elections.ts';
-import { type Narrated, situationOf } from '../narrated.ts';
+import { type Narrated, contextOf } from '../narrated.ts';
 import { tallyVotes } from './node-status.ts';
 import { nameProblem } from './problem-words.ts';
 import { tellTask } from './task-words.ts';
@@ -50,8 +50,8 @@ function describeState(narrated: Narrated): HeadlineText {
   if (failure !== undefined && shownUs >= failure.atUs && clock.nowUs > 0) {
     return say('The exam fails here', `Broken rule: ${failure.source}.`, true);
   }
-  const situation = situationOf(narrated);
-  const account = accountOf(situation);
+  const context = contextOf(narrated);
+  const account = accountOf(context);
   const { violation, problem, leaders } = account;
   if (violation !== undefined) return say(...nameViolation(violation), true);
   if (presentConfiguration(view).voters.length === 0 && problem?.type !== 'offline') {
@@ -63,24 +63,22 @@ function describeState(narrated: Narrated): HeadlineText {
   if (unheard !== undefined) return say(`No news from ${name(unheard)}`, 'It led when this page last heard it.');
   const named = problem && nameProblem(problem, name);
   if (named !== undefined && (problem?.type === 'unseen' || problem?.type === 'offline')) return say(...named);
-  const isDisputed = situation.origin !== 'program' && findDisagreement(view).length > 0;
+  const isDisputed = context.origin !== 'program' && findDisagreement(view).length > 0;
   // The line below a problem does not wrap, and its count of voters would hold for only some nodes.
   if (named !== undefined) return say(named[0], isDisputed ? DISAGREEMENT : named[1], true);
   const leader = leaders.find(({ state }) => state === 'working');
   const text =
-    leader === undefined
-      ? describeLeaderless(situation, account, name)
-      : describeLeader(situation, account, leader, name);
+    leader === undefined ? describeLeaderless(context, account, name) : describeLeader(context, account, leader, name);
   return isDisputed && !text.isBroken ? { ...text, detail: `${text.detail} ${DISAGREEMENT}` } : text;
 }
 
 function describeLeader(
-  situation: Situation,
+  context: ViewContext,
   { leaders, problem }: Account,
   { id, term }: Leader,
   name: NameNode,
 ): HeadlineText {
-  const { view, origin } = situation;
+  const { view, origin } = context;
   const working = leaders.filter(({ state }) => state === 'working').map((leader) => leader.id);
   if (working.length > 1) {
     const count = countWord(working.length);
@@ -90,9 +88,9 @@ function describeLeader(
       true,
     );
   }
-  const leaseWait = describeLeaseWait(situation, id, name);
+  const leaseWait = describeLeaseWait(context, id, name);
   if (leaders.length > 1) {
-    const keepsRules = origin !== 'program' && !hasBrokenRules(situation);
+    const keepsRules = origin !== 'program' && !hasBrokenRules(context);
     return say(
       `${countWord(leaders.length)} leaders, one majority`,
       leaseWait ?? (keepsRules ? `Only ${name(id)} can commit new writes.` : `A majority follows only ${id}.`),
@@ -102,7 +100,7 @@ function describeLeader(
     return say(`${id} is the leader`, `${problem.follower} needs snapshot after snapshot.`);
   }
   const configuration = view.nodes[id]?.configuration ?? presentConfiguration(view);
-  const tallies = tally(situation, configuration, (voter) => obstacleOf(view, configuration, voter, id) === undefined);
+  const tallies = tally(context, configuration, (voter) => obstacleOf(view, configuration, voter, id) === undefined);
   const [reach = { count: 0, voters: 0 }, incoming] = tallies;
   const region = view.world.regions?.nodes[id];
   const title = region === undefined ? `${name(id)} is the leader` : `${id} leads from ${region}`;
@@ -129,19 +127,19 @@ function describeLeader(
 }
 
 /** The new leader knows only how long an earlier lease can last. That lease may have ended already, for example in a crash. */
-function describeLeaseWait(situation: Situation, id: string, name: NameNode): string | undefined {
-  if (findLeaseWait(situation, id) === undefined) return undefined;
-  const earlier = findLeases(situation).find(({ holder }) => holder !== id);
+function describeLeaseWait(context: ViewContext, id: string, name: NameNode): string | undefined {
+  if (findLeaseWait(context, id) === undefined) return undefined;
+  const earlier = findLeases(context).find(({ holder }) => holder !== id);
   return earlier === undefined
     ? `${name(id)} waits, because an earlier lease may still run.`
     : `${name(id)} waits for the lease of ${name(earlier.holder)} to end.`;
 }
 
-function describeLeaderless(situation: Situation, { leaders, problem }: Account, name: NameNode): HeadlineText {
-  const { view, nowUs } = situation;
+function describeLeaderless(context: ViewContext, { leaders, problem }: Account, name: NameNode): HeadlineText {
+  const { view, nowUs } = context;
   const { sinceUs, leaderlessUs = sinceUs } = view.leadership;
   const wait = `${(Math.max(0, nowUs - leaderlessUs) / 1_000_000).toFixed(1)} s`;
-  const candidates = findCandidates(situation);
+  const candidates = findCandidates(context);
   const isElecting = candidates.length > 0;
   // By hand, the time that has passed means nothing.
   const isByHand = view.world.byHand === true;
@@ -153,17 +151,17 @@ function describeLeaderless(situation: Situation, { leaders, problem }: Account,
     if (isElecting) return say('Electing a new leader', `${trouble}.`);
     return say(trouble, isByHand ? 'No working leader.' : `No working leader for ${wait}.`);
   }
-  if (isByHand) return describeCandidates(situation, candidates);
+  if (isByHand) return describeCandidates(context, candidates);
   if (problem?.type === 'old-messages') return say('No leader', `Old messages delay the election, for ${wait} now.`);
   if (isElecting) return say('Electing a leader', `No leader for ${wait}.`);
   if (view.world.manualElections === true) return say('No leader', `For ${wait} now. The election timers are stopped.`);
   return say('No leader', `For ${wait} now. The election timers run.`);
 }
 
-function describeCandidates(situation: Situation, [first, ...rivals]: readonly NodeView[]): HeadlineText {
-  const { view } = situation;
+function describeCandidates(context: ViewContext, [first, ...rivals]: readonly NodeView[]): HeadlineText {
+  const { view } = context;
   if (first === undefined) {
-    const mayWin = view.world.nodes.some((id) => ['can-win', 'unknown'].includes(chanceOf(situation, id).type));
+    const mayWin = view.world.nodes.some((id) => ['can-win', 'unknown'].includes(chanceOf(context, id).type));
     return say('No leader', mayWin ? 'No timer runs. Time out a node.' : 'No timer runs.');
   }
   if (rivals.length > 0) return say('Electing a leader', `${countWord(rivals.length + 1)} nodes campaign.`);

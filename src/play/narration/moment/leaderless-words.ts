@@ -3,7 +3,7 @@ import { findCandidates, hasGivenUp } from '../../../core/timeline/account/elect
 import { findLeader } from '../../../core/timeline/account/leaders.ts';
 import { runningAmong } from '../../../core/timeline/account/network.ts';
 import { findLastAction } from '../../../core/timeline/account/recent-actions.ts';
-import type { Situation } from '../../../core/timeline/account/situation.ts';
+import type { ViewContext } from '../../../core/timeline/account/view-context.ts';
 import { isUnseen } from '../../../core/timeline/account/unseen.ts';
 import { nodesOf } from '../../../core/timeline/view/selectors.ts';
 import { nameNodes, verbFor } from '../names/node-names.ts';
@@ -13,15 +13,15 @@ import { cite } from '../words/rules.ts';
 import type { Line, Now } from '../words/wording.ts';
 
 /** The caption while no leader has a majority, and no election has news. */
-export function tellLeaderless(situation: Now): Line {
-  const { view, leaders, name } = situation;
-  const candidates = findCandidates(situation);
+export function tellLeaderless(context: Now): Line {
+  const { view, leaders, name } = context;
+  const candidates = findCandidates(context);
   if (candidates.length > 0) {
     const names = candidates.map(({ id }) => name(id));
-    const refusals = candidates.flatMap((node) => explainRefusals(situation, node));
+    const refusals = candidates.flatMap((node) => explainRefusals(context, node));
     return {
       text: `${nameNodes(names)} ${verbFor(names, 'waits', 'wait')} for votes.`,
-      why: [...refusals, ...cite(situation, 'majority')],
+      why: [...refusals, ...cite(context, 'majority')],
     };
   }
   const isManual = view.world.manualElections === true;
@@ -29,17 +29,15 @@ export function tellLeaderless(situation: Now): Line {
   const why = isManual
     ? [
         'The election timers are stopped. Click a node, and choose Start election.',
-        ...cite(situation, 'election-timeout'),
+        ...cite(context, 'election-timeout'),
       ]
-    : cite(situation, 'election-timeout');
+    : cite(context, 'election-timeout');
   const term = Math.max(...nodesOf(view).map((node) => node.term));
-  const losers = runningAmong(view, view.world.nodes).filter(
-    (node) => node.term === term && hasGivenUp(situation, node),
-  );
+  const losers = runningAmong(view, view.world.nodes).filter((node) => node.term === term && hasGivenUp(context, node));
   if (losers.length > 0 && view.leaderChanges.at(-1)?.term !== term) {
     return {
       text: `${capitalize(nameNodes(losers.map(({ id }) => id)))} got too few votes, ${next}.`,
-      why: [...losers.flatMap((node) => explainRefusals(situation, node)), ...why],
+      why: [...losers.flatMap((node) => explainRefusals(context, node)), ...why],
     };
   }
   const former = view.leaderChanges.at(-1)?.leader;
@@ -47,7 +45,7 @@ export function tellLeaderless(situation: Now): Line {
   if (former === undefined && nodesOf(view).some((node) => node.term > 0)) {
     return { text: `No node leads, ${next}.`, why };
   }
-  if (former === undefined || (leaders.length === 0 && findLastAction(situation)?.action.type === 'power-return')) {
+  if (former === undefined || (leaders.length === 0 && findLastAction(context)?.action.type === 'power-return')) {
     return {
       text: isManual ? NO_CAMPAIGN : 'The first node whose timer runs out asks for votes.',
       why,
@@ -55,9 +53,9 @@ export function tellLeaderless(situation: Now): Line {
     };
   }
   const status = view.world.machines[former]?.status;
-  if (isUnseen(situation, former)) return { text: `The leader ${name(former)} has stopped answering.`, why };
+  if (isUnseen(context, former)) return { text: `The leader ${name(former)} has stopped answering.`, why };
   if (status !== 'up') {
-    const holds = (later: Situation): boolean =>
+    const holds = (later: ViewContext): boolean =>
       !isManual &&
       later.view.world.machines[former]?.status === status &&
       later.view.leaderChanges.at(-1)?.leader === former;
@@ -74,7 +72,7 @@ export function tellLeaderless(situation: Now): Line {
     case 'outvoted':
       return {
         text: `Too many nodes are in a later term than the leader ${former}, so they reject its entries.`,
-        why: cite(situation, 'higher-term'),
+        why: cite(context, 'higher-term'),
       };
     default:
       return { text: `${former} has stopped leading, ${next}.`, why };

@@ -9,7 +9,7 @@ import {
 } from '../../../core/timeline/view/membership.ts';
 import { findPendingChange } from '../../../core/timeline/account/configurations.ts';
 import { findLeader } from '../../../core/timeline/account/leaders.ts';
-import type { Situation } from '../../../core/timeline/account/situation.ts';
+import type { ViewContext } from '../../../core/timeline/account/view-context.ts';
 import { type NodeView, tellsLog, tellsVotes, type View } from '../../../core/timeline/view/view.ts';
 import { shownDrift } from '../../../core/timeline/describe/drift-words.ts';
 import type { Machine } from '../../../core/timeline/run/world.ts';
@@ -124,7 +124,7 @@ export function membershipWord(membership: MembershipNow): string | undefined {
 }
 
 /** Says why a node that believes that it leads cannot commit new writes; undefined for all other nodes. */
-export function leaderTrouble(shown: Pick<Situation, 'view' | 'config'>, id: NodeId): 'old' | 'stuck' | undefined {
+export function leaderTrouble(shown: Pick<ViewContext, 'view' | 'config'>, id: NodeId): 'old' | 'stuck' | undefined {
   const state = findLeader(shown, id)?.state;
   return state === 'old' || state === 'stuck' ? state : undefined;
 }

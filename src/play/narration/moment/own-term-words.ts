@@ -1,9 +1,9 @@
 import type { NodeId } from '../../../core/raft/types.ts';
 import { findOwnTermWait, findOwnTermWaitAt, type OwnTermWait } from '../../../core/timeline/account/own-term-wait.ts';
 import { findIdleLeader } from '../../../core/timeline/account/request.ts';
-import type { Situation } from '../../../core/timeline/account/situation.ts';
+import type { ViewContext } from '../../../core/timeline/account/view-context.ts';
 import { termAt } from '../../../core/timeline/view/view.ts';
-import { type Narrated, situationOf } from '../narrated.ts';
+import { type Narrated, contextOf } from '../narrated.ts';
 import type { Line } from '../words/wording.ts';
 import { cite } from '../words/rules.ts';
 
@@ -19,24 +19,24 @@ function describeOwnTermWait({ leader, index, wasCommitted, hasOwnEntry }: OwnTe
 
 /** The line for the tooltip of a leader that waits, or with `index` for that of a waiting entry in any log. */
 export function noteOwnTermWait(narrated: Narrated, id: NodeId, index?: number): readonly string[] {
-  const situation = situationOf(narrated);
+  const context = contextOf(narrated);
   const node = narrated.view.nodes[id];
-  const wait = index === undefined ? findOwnTermWait(situation) : findOwnTermWaitAt(situation, index);
+  const wait = index === undefined ? findOwnTermWait(context) : findOwnTermWaitAt(context, index);
   if (node === undefined || wait === undefined) return [];
   const isConcerned = index === undefined ? wait.leader === id : termAt(node, index) === wait.term;
   return isConcerned ? [describeOwnTermWait(wait)] : [];
 }
 
 /** The caption of a wait that only a write can end. It outranks the facts before `atUs`. */
-export function tellOwnTermWait(situation: Situation): (Line & { readonly atUs: number }) | undefined {
-  const { view, nowUs } = situation;
-  const wait = findOwnTermWait(situation);
+export function tellOwnTermWait(context: ViewContext): (Line & { readonly atUs: number }) | undefined {
+  const { view, nowUs } = context;
+  const wait = findOwnTermWait(context);
   const request = view.requests.last();
   // The caption of a waiting read gives the same cause.
-  if (wait?.hasOwnEntry !== false || (request && findIdleLeader(situation, request)) !== undefined) return undefined;
+  if (wait?.hasOwnEntry !== false || (request && findIdleLeader(context, request)) !== undefined) return undefined;
   return {
     atUs: Math.max(view.leaderChanges.at(-1)?.electedUs ?? 0, nowUs - OTHER_NEWS_US),
     text: describeOwnTermWait(wait),
-    why: cite(situation, 'commit-majority'),
+    why: cite(context, 'commit-majority'),
   };
 }

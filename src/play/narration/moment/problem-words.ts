@@ -4,7 +4,7 @@ import type { NodeId } from '../../../core/raft/types.ts';
 import type { Problem } from '../../../core/timeline/account/account.ts';
 import type { QuorumLoss } from '../../../core/timeline/account/quorum-loss.ts';
 import { findRemedy, type Remedy } from '../../../core/timeline/account/remedy.ts';
-import type { Situation } from '../../../core/timeline/account/situation.ts';
+import type { ViewContext } from '../../../core/timeline/account/view-context.ts';
 import { describeOldMessages, summarizeOldMessages } from '../../../core/timeline/analysis/old-messages.ts';
 import { describeSnapshotLoop, summarizeSnapshotLoop } from '../../../core/timeline/analysis/snapshot-loop.ts';
 import { describeRemedy, spellRemedy } from '../../../core/timeline/analysis/timing-warnings.ts';
@@ -81,19 +81,19 @@ function countVoters(loss: QuorumLoss): string {
 }
 
 /** A challenge asks for harm, so it gets no advice. */
-export function tellProblem(situation: Situation, problem: Problem, givesAdvice: boolean, name: NameNode): Line {
+export function tellProblem(context: ViewContext, problem: Problem, givesAdvice: boolean, name: NameNode): Line {
   const advise = (cause: string, advice: () => string, otherwise = ''): string => {
     const steps = givesAdvice ? advice() : '';
     return steps === '' ? `${cause}${otherwise}.` : `${cause}: ${steps}.`;
   };
   const remedy = (): string => {
-    const steps = tellRemedy(situation, findRemedy(situation));
-    const needsElection = steps !== '' && situation.view.world.manualElections === true;
+    const steps = tellRemedy(context, findRemedy(context));
+    const needsElection = steps !== '' && context.view.world.manualElections === true;
     return needsElection ? `${steps}, then start an election if no node leads` : steps;
   };
   switch (problem.type) {
     case 'no-quorum': {
-      const effect = situation.origin === 'program' ? 'Raft must commit nothing new' : 'nothing new can commit';
+      const effect = context.origin === 'program' ? 'Raft must commit nothing new' : 'nothing new can commit';
       const areDisksLost = problem.tally.voters - nodesWith(problem, 'lost-disk').length < neededIn(problem.tally);
       const recovery = 'For real nodes, whitewater recover creates a new cluster from the disks that are left.';
       return {
@@ -105,7 +105,7 @@ export function tellProblem(situation: Situation, problem: Problem, givesAdvice:
         why: [
           listObstacles(problem),
           ...(areDisksLost ? [recovery] : []),
-          ...cite(situation, 'majority', 'commit-majority'),
+          ...cite(context, 'majority', 'commit-majority'),
         ],
       };
     }
@@ -114,7 +114,7 @@ export function tellProblem(situation: Situation, problem: Problem, givesAdvice:
       const subject = `Only ${nameNodes(candidates)} ${verbFor(candidates, 'reaches', 'reach')} a majority`;
       return {
         text: advise(`${subject}, but too many voters have newer logs`, remedy),
-        why: cite(situation, 'log-behind', 'majority'),
+        why: cite(context, 'log-behind', 'majority'),
       };
     }
     case 'blocking-leader': {
@@ -125,21 +125,21 @@ export function tellProblem(situation: Situation, problem: Problem, givesAdvice:
         why: [
           `${hearing}, so no other node is elected.`,
           `With check quorum, ${leader} would step down.`,
-          ...cite(situation, 'commit-majority', 'quorum-lost'),
+          ...cite(context, 'commit-majority', 'quorum-lost'),
         ],
       };
     }
     case 'short-lease':
     case 'short-timeout': {
-      const command = situation.origin === 'real' ? '' : ` The command is “${spellRemedy(problem.remedy)}”.`;
+      const command = context.origin === 'real' ? '' : ` The command is “${spellRemedy(problem.remedy)}”.`;
       return {
         // The figures would need a third line.
         text: `${capitalize(problem.cause)}.${givesAdvice ? ` ${describeRemedy(problem.remedy)}` : ''}`,
         why: [
           problem.advice + command,
           ...(problem.type === 'short-lease'
-            ? cite(situation, 'lease', 'lease-lost')
-            : cite(situation, 'election-timeout')),
+            ? cite(context, 'lease', 'lease-lost')
+            : cite(context, 'election-timeout')),
         ],
       };
     }
@@ -149,7 +149,7 @@ export function tellProblem(situation: Situation, problem: Problem, givesAdvice:
           `${nameDisruptors(problem.disruptors)}, because no leader reaches all nodes`,
           () => 'use pre-vote',
         ),
-        why: ['Pre-vote is a setting of a new cluster.', ...cite(situation, 'higher-term', 'pre-vote')],
+        why: ['Pre-vote is a setting of a new cluster.', ...cite(context, 'higher-term', 'pre-vote')],
       };
     case 'unseen': {
       const { nodes, loss } = problem;
@@ -157,7 +157,7 @@ export function tellProblem(situation: Situation, problem: Problem, givesAdvice:
         loss === undefined ? 'so it cannot tell whether writes commit.' : 'so it cannot tell whether a majority runs.';
       return {
         text: `This page gets no news from ${nameNodes(nodes.map(name), 3)}, ${effect}`,
-        why: [UNREACHABLE_MEANING, ...cite(situation, 'majority')],
+        why: [UNREACHABLE_MEANING, ...cite(context, 'majority')],
       };
     }
     case 'offline':
@@ -168,7 +168,7 @@ export function tellProblem(situation: Situation, problem: Problem, givesAdvice:
     case 'old-messages':
       return {
         text: summarizeOldMessages(problem),
-        why: [describeOldMessages(problem), ...cite(situation, 'election-timeout')],
+        why: [describeOldMessages(problem), ...cite(context, 'election-timeout')],
       };
     case 'snapshot-loop':
       return { text: summarizeSnapshotLoop(problem), why: [describeSnapshotLoop(problem)] };
@@ -199,7 +199,7 @@ function listObstacles(loss: QuorumLoss): string {
 }
 
 /** Empty if no remedy is known to work. */
-function tellRemedy({ view }: Situation, remedy: Remedy | undefined): string {
+function tellRemedy({ view }: ViewContext, remedy: Remedy | undefined): string {
   if (remedy === undefined) return '';
   const { healsCuts, endsLoss, nodes, count } = remedy;
   const steps = [...(healsCuts ? ['heal the cut'] : []), ...(endsLoss ? ['set the loss to 0 %'] : [])];

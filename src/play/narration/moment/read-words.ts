@@ -1,7 +1,7 @@
 import { describeTallies } from '../../../core/base/tally.ts';
 import { findLeaseWait } from '../../../core/timeline/account/leases.ts';
 import type { ReadAccount } from '../../../core/timeline/account/read.ts';
-import type { Situation } from '../../../core/timeline/account/situation.ts';
+import type { ViewContext } from '../../../core/timeline/account/view-context.ts';
 import type { Fallback } from '../../../core/timeline/requests/read-steps.ts';
 
 /** Each is about the moment at which the read reached the leader. */
@@ -37,7 +37,7 @@ export function describeWay(read: ReadAccount): string {
 }
 
 /** Says what a read outside the log waits for. Undefined unless a node is known to have it. */
-export function describeReadStep(situation: Situation, read: ReadAccount): string | undefined {
+export function describeReadStep(context: ViewContext, read: ReadAccount): string | undefined {
   const { step, node, leader, index, confirmations } = read;
   if (node === undefined) return undefined;
   const instead = read.fallback === undefined ? '' : ', instead of a lease';
@@ -48,7 +48,7 @@ export function describeReadStep(situation: Situation, read: ReadAccount): strin
     case 'ask-leader':
       return `is on ${node}, which needs a read index from the leader`;
     case 'first-commit':
-      return findLeaseWait(situation, leader ?? '') === undefined
+      return findLeaseWait(context, leader ?? '') === undefined
         ? `waits for ${leader}’s first commit in its term`
         : `waits for an earlier lease and ${leader}’s first commit`;
     case 'next-round':

@@ -2,7 +2,7 @@ import type { Tallies, TallyUnit } from '../../../core/base/tally.ts';
 import type { ClientReadMode } from '../../../core/kv/command.ts';
 import { accountOfRead, type ReadAccount } from '../../../core/timeline/account/read.ts';
 import { accountOfRequest } from '../../../core/timeline/account/request.ts';
-import type { Situation } from '../../../core/timeline/account/situation.ts';
+import type { ViewContext } from '../../../core/timeline/account/view-context.ts';
 import { isQuorum } from '../../../core/timeline/view/quorum.ts';
 import type { RequestView } from '../../../core/timeline/view/view.ts';
 import { describeWaiting, waitsForClock } from './request-words.ts';
@@ -22,21 +22,21 @@ export interface Phases {
 }
 
 /** Undefined if the request needs a sentence: it has returned a value, has not succeeded, or waits for something that no phase shows. */
-export function findPhases(situation: Situation, request: RequestView, isPaused = false): Phases | undefined {
+export function findPhases(context: ViewContext, request: RequestView, isPaused = false): Phases | undefined {
   const { operation, outcome } = request;
   if (operation.type === 'get' && outcome !== undefined) return undefined;
-  const read = accountOfRead(situation, request);
+  const read = accountOfRead(context, request);
   if (read !== undefined && read.step !== 'sent') return findReadPhases(read);
-  const account = accountOfRequest(situation, request);
+  const account = accountOfRequest(context, request);
   const { stage, copies } = account;
-  if (describeWaiting(situation, account) !== undefined) return undefined;
+  if (describeWaiting(context, account) !== undefined) return undefined;
   const isRead = read !== undefined;
   switch (stage.type) {
     case 'sent':
-      if (stage.delay !== undefined || (isPaused && waitsForClock(situation, request, stage))) return undefined;
+      if (stage.delay !== undefined || (isPaused && waitsForClock(context, request, stage))) return undefined;
       if (read === undefined || read.way === 'log') return listLogPhases(0, copies, isRead);
       // Only the simulator is sure to tell when a node has the read.
-      return situation.origin === 'simulator' ? findReadPhases(read) : undefined;
+      return context.origin === 'simulator' ? findReadPhases(read) : undefined;
     case 'logged':
       if (stage.need === 'leader' || stage.need === 'lease') return undefined;
       return listLogPhases(isQuorum(copies) ? 2 : 1, copies, isRead);
@@ -46,7 +46,7 @@ export function findPhases(situation: Situation, request: RequestView, isPaused 
         return undefined;
       }
       // The members of another program need not tell their logs.
-      return listLogPhases(3, situation.origin === 'simulator' || isQuorum(copies) ? copies : [], isRead);
+      return listLogPhases(3, context.origin === 'simulator' || isQuorum(copies) ? copies : [], isRead);
     }
     case 'failed':
     case 'abandoned':

@@ -9,7 +9,7 @@ import {
   type Stage,
 } from '../../../core/timeline/account/request.ts';
 import { isQuorum } from '../../../core/timeline/view/quorum.ts';
-import { hasBrokenRules, type Situation } from '../../../core/timeline/account/situation.ts';
+import { hasBrokenRules, type ViewContext } from '../../../core/timeline/account/view-context.ts';
 import { findViolation } from '../../../core/timeline/account/violation.ts';
 import { atIndex } from '../../../core/timeline/describe/describe-message.ts';
 import type { RequestView } from '../../../core/timeline/view/view.ts';
@@ -18,12 +18,12 @@ import { describeFallback, describeReadStep, describeWay } from './read-words.ts
 export const OVERWRITTEN = 'unknown to the client; its entry was overwritten';
 
 /** Says in a beginner's words how far a request has come. The text follows its name. */
-export function describeProgress(situation: Situation, request: RequestView, isPaused = false): string {
+export function describeProgress(context: ViewContext, request: RequestView, isPaused = false): string {
   const { outcome } = request;
-  const account = accountOfRequest(situation, request);
+  const account = accountOfRequest(context, request);
   const { stage } = account;
-  const read = accountOfRead(situation, request);
-  if (outcome?.type === 'committed') return describeSuccess(situation, request, outcome, account, read);
+  const read = accountOfRead(context, request);
+  if (outcome?.type === 'committed') return describeSuccess(context, request, outcome, account, read);
   if (outcome?.type === 'failed') return `failed. ${outcome.reason}`;
   if (outcome !== undefined && stage.type === 'abandoned') {
     if (stage.fate === 'overwritten') return OVERWRITTEN;
@@ -33,16 +33,16 @@ export function describeProgress(situation: Situation, request: RequestView, isP
     if (stage.isInNoLog) return 'has an outcome that you cannot know. In fact no log has it.';
     if (account.entry === undefined) return `may or may not happen. ${outcome.reason}`;
     // After a violation, nodes can disagree on what is committed.
-    return `may or may not happen. A log has it${findViolation(situation) === undefined ? ', without a commit' : ''}.`;
+    return `may or may not happen. A log has it${findViolation(context) === undefined ? ', without a commit' : ''}.`;
   }
-  const waiting = (read && describeReadStep(situation, read)) ?? describeWaiting(situation, account);
+  const waiting = (read && describeReadStep(context, read)) ?? describeWaiting(context, account);
   if (waiting !== undefined) return waiting;
-  if (isPaused && waitsForClock(situation, request, stage)) return 'waits, because the clock is paused. Press Play.';
+  if (isPaused && waitsForClock(context, request, stage)) return 'waits, because the clock is paused. Press Play.';
   return describePending(account);
 }
 
 /** Undefined unless the request depends on a move. A client repeats nothing by hand, so it does not wait for a node or a leader. */
-export function describeWaiting({ view }: Situation, { stage, waitingAnswer }: RequestAccount): string | undefined {
+export function describeWaiting({ view }: ViewContext, { stage, waitingAnswer }: RequestAccount): string | undefined {
   const isByHand = view.world.byHand === true;
   if (stage.type !== 'committed' && !(stage.type === 'sent' && isByHand)) return undefined;
   // A committed write can also have a refusal of an earlier attempt on its way.
@@ -53,13 +53,13 @@ export function describeWaiting({ view }: Situation, { stage, waitingAnswer }: R
 }
 
 /** Counts the copies of a write that cannot reach a majority now, also after its client has given up. Undefined for other requests. */
-export function describeStrandedWrite(situation: Situation, request: RequestView): string | undefined {
+export function describeStrandedWrite(context: ViewContext, request: RequestView): string | undefined {
   if (request.operation.type === 'get' || request.outcome?.type === 'committed') return undefined;
   // Only the simulator knows every disk. After a violation, nodes can disagree on what is committed.
-  if (situation.origin !== 'simulator' || findViolation(situation) !== undefined) return undefined;
-  const { stage, copies } = accountOfRequest(situation, request);
+  if (context.origin !== 'simulator' || findViolation(context) !== undefined) return undefined;
+  const { stage, copies } = accountOfRequest(context, request);
   const [tally] = copies;
-  if (tally === undefined || copies.length > 1 || tally.voters !== situation.view.world.nodes.length) return undefined;
+  if (tally === undefined || copies.length > 1 || tally.voters !== context.view.world.nodes.length) return undefined;
   if (tally.count === 0 || isQuorum(copies)) return undefined;
   const held = `is on ${tally.count} of ${tally.voters} disks`;
   if (stage.type === 'logged' && (stage.need === 'reach' || stage.need === 'leader')) return `${held}, and waits.`;
@@ -67,7 +67,7 @@ export function describeStrandedWrite(situation: Situation, request: RequestView
 }
 
 /** Play helps only if nothing else is wrong. */
-export function waitsForClock({ nowUs }: Situation, { submittedUs }: RequestView, stage: Stage): boolean {
+export function waitsForClock({ nowUs }: ViewContext, { submittedUs }: RequestView, stage: Stage): boolean {
   return nowUs <= submittedUs && stage.type === 'sent' && stage.delay === undefined;
 }
 
@@ -130,7 +130,7 @@ function describeDelay({ node, delay }: Extract<Stage, { readonly type: 'sent' }
 }
 
 /** Says how certain a committed write is. */
-function describeCommit({ view }: Situation, { isSafe, copies }: RequestAccount): string {
+function describeCommit({ view }: ViewContext, { isSafe, copies }: RequestAccount): string {
   const [tally] = copies;
   if (!isSafe || tally === undefined) return 'was committed.';
   if (copies.length > 1) return 'is safe: both majorities have it on disk.';
@@ -141,7 +141,7 @@ function describeCommit({ view }: Situation, { isSafe, copies }: RequestAccount)
 type Committed = Extract<RequestOutcome, { readonly type: 'committed' }>;
 
 function describeSuccess(
-  situation: Situation,
+  context: ViewContext,
   { operation }: RequestView,
   { result }: Committed,
   account: RequestAccount,
@@ -157,16 +157,16 @@ function describeSuccess(
   }
   const key = shown(operation.key);
   const effect = operation.type === 'append' ? ` The new value of ${key} is ${shown(result.value ?? '')}.` : '';
-  return `${describeCommit(situation, account)}${effect}`;
+  return `${describeCommit(context, account)}${effect}`;
 }
 
 /** The exact facts of a request: its index, the node that answered, and why it was sent again. */
-export function describeDetails(situation: Situation, request: RequestView): string {
+export function describeDetails(context: ViewContext, request: RequestView): string {
   const isWritten = request.outcome?.type === 'committed' && request.operation.type !== 'get';
-  const count = isWritten ? countCommittedEntries(situation, request) : 0;
-  const once = hasBrokenRules(situation) ? '' : ', applied once';
+  const count = isWritten ? countCommittedEntries(context, request) : 0;
+  const once = hasBrokenRules(context) ? '' : ', applied once';
   const logged = count > 1 ? `logged ${count === 2 ? 'twice' : `${count} times`}${once}; ` : '';
-  return logged + describeOutcome(request, accountOfRead(situation, request));
+  return logged + describeOutcome(request, accountOfRead(context, request));
 }
 
 export function describeOutcome(request: RequestView, read?: ReadAccount): string {

@@ -9,10 +9,10 @@ import { findLeaseWait } from '../../../core/timeline/account/leases.ts';
 import { findForemost } from '../../../core/timeline/view/membership.ts';
 import { formQuorum, isQuorum, rulesIn, tally } from '../../../core/timeline/view/quorum.ts';
 import { runningAmong } from '../../../core/timeline/account/network.ts';
-import type { Situation } from '../../../core/timeline/account/situation.ts';
+import type { ViewContext } from '../../../core/timeline/account/view-context.ts';
 import { isUnseen } from '../../../core/timeline/account/unseen.ts';
 import { findViolation } from '../../../core/timeline/account/violation.ts';
-import { type Narrated, situationOf } from '../narrated.ts';
+import { type Narrated, contextOf } from '../narrated.ts';
 import { nameNodes, verbFor } from '../names/node-names.ts';
 
 /** No majority, but enough for a broken rule. */
@@ -36,17 +36,17 @@ export interface SideText {
 
 /** Describes the side that contains a node. A story asks its reader which side can commit, so it gets only the size. */
 export function describeSide(narrated: Narrated, node: NodeId, isGuided: boolean): SideText {
-  const situation = situationOf(narrated);
+  const context = contextOf(narrated);
   const {
     nodes = [],
     voters: tallies = [],
     progress,
-  } = judgeSides(situation).find((side) => side.nodes.includes(node)) ?? {};
-  const { verdict: size, count } = describeSize(situation, nodes, tallies);
+  } = judgeSides(context).find((side) => side.nodes.includes(node)) ?? {};
+  const { verdict: size, count } = describeSize(context, nodes, tallies);
   const verdicts = { can: 'Can commit', cannot: 'Cannot commit', unknown: size } as const;
-  const isSilent = isGuided || findViolation(situation) !== undefined;
+  const isSilent = isGuided || findViolation(context) !== undefined;
   const waitsForLease = nodes.some(
-    (id) => findLeaseWait(situation, id) !== undefined && findLeader(situation, id)?.state === 'working',
+    (id) => findLeaseWait(context, id) !== undefined && findLeader(context, id)?.state === 'working',
   );
   const verdict = waitsForLease ? 'Waits for a lease' : verdicts[progress?.type ?? 'unknown'];
   return { verdict: isSilent ? size : verdict, count };
@@ -56,15 +56,15 @@ export function describeSide(narrated: Narrated, node: NodeId, isGuided: boolean
  * With a broken rule, a side is measured by the voters of the whole cluster, but its foremost node acts by its own configuration.
  * Both can lead to a commit. So the label keeps only what is true by both.
  */
-function describeSize(situation: Situation, nodes: readonly NodeId[], tallies: Tallies): SideText {
+function describeSize(context: ViewContext, nodes: readonly NodeId[], tallies: Tallies): SideText {
   const size = nameSize(tallies);
-  if (size.verdict !== 'Majority' && hasOwnMajority(situation, nodes)) return { ...size, verdict: FALSE_MAJORITY };
-  const running = runningAmong(situation.view, nodes);
-  const configuration = findForemost(situation.view, running)?.configuration;
+  if (size.verdict !== 'Majority' && hasOwnMajority(context, nodes)) return { ...size, verdict: FALSE_MAJORITY };
+  const running = runningAmong(context.view, nodes);
+  const configuration = findForemost(context.view, running)?.configuration;
   if (configuration === undefined || configuration.voters.length === 0) return size;
   const counts = (id: NodeId): boolean =>
-    running.some((one) => one.id === id) || (nodes.includes(id) && isUnseen(situation, id));
-  const own = nameSize(tally(situation, configuration, counts));
+    running.some((one) => one.id === id) || (nodes.includes(id) && isUnseen(context, id));
+  const own = nameSize(tally(context, configuration, counts));
   const count = own.count === size.count ? size.count : '';
   if (own.verdict === size.verdict) return { verdict: size.verdict, count };
   const isShort = [own, size].every(({ verdict }) => verdict === 'Minority' || verdict === 'No majority');
@@ -80,16 +80,16 @@ function nameSize(tallies: Tallies): SideText {
 }
 
 /** Without joint consensus, a side that has missed a change can still be a majority of the old voters (Figure 10). */
-function hasOwnMajority(situation: Situation, nodes: readonly NodeId[]): boolean {
-  if (rulesIn(situation.view).needsJoint(2)) return false;
-  const running = runningAmong(situation.view, nodes);
-  return running.length > 0 && running.every(({ configuration }) => formQuorum(situation, configuration, running));
+function hasOwnMajority(context: ViewContext, nodes: readonly NodeId[]): boolean {
+  if (rulesIn(context.view).needsJoint(2)) return false;
+  const running = runningAmong(context.view, nodes);
+  return running.length > 0 && running.every(({ configuration }) => formQuorum(context, configuration, running));
 }
 
 /** Says how an election would end that a node starts now. Empty if there is nothing to say. */
 export function describeChance(narrated: Narrated, node: NodeId): readonly string[] {
   if (narrated.view.nodes[node]?.role === 'leader') return [];
-  const chance = chanceOf(situationOf(narrated), node);
+  const chance = chanceOf(contextOf(narrated), node);
   switch (chance.type) {
     case 'can-win': {
       const others = chance.votes.filter((id) => id !== node);

@@ -1,6 +1,6 @@
 import { isListed, stepStart } from '../../../core/timeline/view/step.ts';
 import { describeOnScreen } from '../names/event-words.ts';
-import { type Narrated, situationOf } from '../narrated.ts';
+import { type Narrated, contextOf } from '../narrated.ts';
 import type { Line } from '../words/wording.ts';
 import { citeReason } from '../words/rules.ts';
 
@@ -26,7 +26,7 @@ export function tellStep(narrated: Narrated): Line | undefined {
     isReal: clock.real !== undefined,
     before: index > timeline.first ? timeline.viewAfter(index - 1) : undefined,
   });
-  const reasons = why === undefined ? [] : [citeReason(situationOf(narrated), event.event, why)];
+  const reasons = why === undefined ? [] : [citeReason(contextOf(narrated), event.event, why)];
   const caption = { text: text.replace(/\.?$/, '.'), why: reasons };
   known.set(stepped, caption);
   return caption;

@@ -1,7 +1,7 @@
 import { type Departure, findDepartures } from '../../../core/timeline/account/departures.ts';
 import { findOwnTermWait } from '../../../core/timeline/account/own-term-wait.ts';
 import { stepStart } from '../../../core/timeline/view/step.ts';
-import { type Narrated, situationOf, sourceOf } from '../narrated.ts';
+import { type Narrated, contextOf, sourceOf } from '../narrated.ts';
 import { tellStep } from './step-news.ts';
 import { secondsOf } from '../../../core/base/text.ts';
 import { describeOnScreen } from '../names/event-words.ts';
@@ -30,7 +30,7 @@ export function listEvidence({ fact }: CaptionText, { timeline, clock }: Narrate
 
 /** Says why entries on a majority do not commit. Empty if none wait for an entry of the leader's term. */
 export function explainOwnTermWait(narrated: Narrated): readonly string[] {
-  const wait = findOwnTermWait(situationOf(narrated));
+  const wait = findOwnTermWait(contextOf(narrated));
   if (wait === undefined || (wait.wasCommitted && wait.hasOwnEntry)) return [];
   const { leader, leaderTerm, index, term, hasOwnEntry } = wait;
   return [
@@ -50,7 +50,7 @@ export function explainDepartures(narrated: Narrated): readonly string[] {
     (tellStep(narrated) === undefined
       ? timeline.indexAt(shownUs - RECENT_US) + 1
       : stepStart(timeline, view.eventCount - 1));
-  return findDepartures(situationOf(narrated), fromIndex).map(describeDeparture);
+  return findDepartures(contextOf(narrated), fromIndex).map(describeDeparture);
 }
 
 function describeDeparture(departure: Departure): string {

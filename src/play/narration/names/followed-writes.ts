@@ -3,7 +3,7 @@ import type { Entry, LogPlace } from '../../../core/raft/types.ts';
 import { isLoadClient } from '../../../core/timeline/run/load.ts';
 import type { RequestView, View } from '../../../core/timeline/view/view.ts';
 import { findEntry } from '../../../core/timeline/account/request-entry.ts';
-import type { Situation } from '../../../core/timeline/account/situation.ts';
+import type { ViewContext } from '../../../core/timeline/account/view-context.ts';
 import { isFlooded } from '../../../core/timeline/view/busy.ts';
 import { oneLine } from '../../../core/base/text.ts';
 import { parseCommand } from '../../../core/kv/parse-command.ts';
@@ -38,7 +38,7 @@ const MAX_FOLLOWED = 3;
 const known = new WeakMap<View, readonly FollowedWrite[]>();
 
 /** Returns the latest writes of the clients on the stage, the newest first. Cached, because each node asks. */
-export function followedWrites(shown: Pick<Situation, 'timeline' | 'view'>): readonly FollowedWrite[] {
+export function followedWrites(shown: Pick<ViewContext, 'timeline' | 'view'>): readonly FollowedWrite[] {
   const { view } = shown;
   if (isFlooded(view)) return [];
   let writes = known.get(view);

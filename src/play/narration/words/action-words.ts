@@ -7,7 +7,7 @@ import { findPendingChange } from '../../../core/timeline/account/configurations
 import { findCommittedEnd } from '../../../core/timeline/account/copies.ts';
 import { canTalk } from '../../../core/timeline/account/network.ts';
 import { hasKeptLead } from '../../../core/timeline/account/recent-actions.ts';
-import type { Situation } from '../../../core/timeline/account/situation.ts';
+import type { ViewContext } from '../../../core/timeline/account/view-context.ts';
 import { isRecent } from '../../../core/timeline/account/unseen.ts';
 import { CONTACT_MEANING, explainAction } from '../../../core/timeline/describe/describe-action.ts';
 import { describe } from '../../../core/timeline/describe/describe.ts';
@@ -188,23 +188,23 @@ function explainOutsider({ view }: Now, id: NodeId): string {
   return findPendingChange(view)?.changed.includes(id) === true ? 'is being removed' : 'is not a member';
 }
 
-function nameMajority(situation: Now): string {
+function nameMajority(context: Now): string {
   return nameShare(
-    tally(situation, configurationOfLeader(situation), () => true),
+    tally(context, configurationOfLeader(context), () => true),
     neededIn,
   );
 }
 
-function nameLead(situation: Situation, id: NodeId): string {
-  return hasKeptLead(situation, id) ? 'still leads' : `leads term ${situation.view.nodes[id]?.term}`;
+function nameLead(context: ViewContext, id: NodeId): string {
+  return hasKeptLead(context, id) ? 'still leads' : `leads term ${context.view.nodes[id]?.term}`;
 }
 
 /** In a hosted cluster a node starts when a device joins, and slow motion sets the latency of all links. */
-function tellHosted(situation: Now, action: Action, hosted: HostedStatus): Line | undefined {
-  if (action.type === 'start-node' && membersOf(configurationOfLeader(situation)).includes(action.node)) {
+function tellHosted(context: Now, action: Action, hosted: HostedStatus): Line | undefined {
+  if (action.type === 'start-node' && membersOf(configurationOfLeader(context)).includes(action.node)) {
     return {
-      text: `${namesIn(hosted)(action.node)} has joined, so a majority is ${nameMajority(situation)}.`,
-      why: cite(situation, 'majority'),
+      text: `${namesIn(hosted)(action.node)} has joined, so a majority is ${nameMajority(context)}.`,
+      why: cite(context, 'majority'),
     };
   }
   const latency = action.type === 'set-links' && action.links === undefined ? action.quality.latency : undefined;
@@ -216,25 +216,25 @@ function tellHosted(situation: Now, action: Action, hosted: HostedStatus): Line 
 }
 
 /** Says why the cluster goes on without a node. */
-function explainHarmless(situation: Now, id: NodeId): string {
-  const membership = membershipIn(configurationOfLeader(situation), id);
-  if (membership === 'outsider') return `it ${explainOutsider(situation, id)}`;
-  return membership === 'learner' ? 'a learner has no vote' : `${nameMajority(situation)} are enough to go on`;
+function explainHarmless(context: Now, id: NodeId): string {
+  const membership = membershipIn(configurationOfLeader(context), id);
+  if (membership === 'outsider') return `it ${explainOutsider(context, id)}`;
+  return membership === 'learner' ? 'a learner has no vote' : `${nameMajority(context)} are enough to go on`;
 }
 
-function tellReturn(situation: Now, id: NodeId, leader: NodeId, name: NameNode): Line | undefined {
-  const { view, origin } = situation;
+function tellReturn(context: Now, id: NodeId, leader: NodeId, name: NameNode): Line | undefined {
+  const { view, origin } = context;
   const node = view.nodes[id];
   if (node === undefined || view.world.machines[id]?.status !== 'up') return undefined;
   if (id === leader) {
     return {
-      text: `${name(id)} is back, and ${nameLead(situation, id)}.`,
+      text: `${name(id)} is back, and ${nameLead(context, id)}.`,
       why: [],
     };
   }
-  const configuration = configurationOfLeader(situation);
+  const configuration = configurationOfLeader(context);
   if (!membersOf(configuration).includes(id)) {
-    return { text: `${name(id)} is back, but ${explainOutsider(situation, id)}.`, why: [] };
+    return { text: `${name(id)} is back, but ${explainOutsider(context, id)}.`, why: [] };
   }
   if (hasOtherDisk(view, configuration, id)) {
     return { text: `${name(id)} is back with another disk, so it does not count.`, why: [] };
@@ -251,12 +251,12 @@ function tellReturn(situation: Now, id: NodeId, leader: NodeId, name: NameNode):
   if (node.term > (view.nodes[leader]?.term ?? 0)) {
     return {
       text: `${name(id)} is back with term ${node.term}, which is higher than the leader’s.`,
-      why: cite(situation, 'higher-term'),
+      why: cite(context, 'higher-term'),
     };
   }
   const say = (state: string): Line => ({
     text: `${name(id)} is back, and ${state}.`,
-    why: cite(situation, 'log-matches'),
+    why: cite(context, 'log-matches'),
   });
   if (view.world.load !== undefined) return say('receives the log again');
   if (node.leader === leader && !lacksCommits) {
@@ -266,12 +266,12 @@ function tellReturn(situation: Now, id: NodeId, leader: NodeId, name: NameNode):
   return say(hasMissed ? 'waits for the leader to send what it missed' : 'waits to hear from the leader');
 }
 
-function tellCut(situation: Situation, leader: NodeId): Line | undefined {
-  const others = judgeSides(situation).filter(({ nodes }) => !nodes.includes(leader));
-  const away = situation.view.world.nodes.filter((id) => others.some(({ nodes }) => nodes.includes(id)));
+function tellCut(context: ViewContext, leader: NodeId): Line | undefined {
+  const others = judgeSides(context).filter(({ nodes }) => !nodes.includes(leader));
+  const away = context.view.world.nodes.filter((id) => others.some(({ nodes }) => nodes.includes(id)));
   if (away.length === 0) return undefined;
   const subject = `${capitalize(nameNodes(away))} ${verbFor(away, 'is', 'are')} cut off`;
-  const why = cite(situation, 'majority', 'commit-majority');
+  const why = cite(context, 'majority', 'commit-majority');
   if (others.some(({ voters }) => isQuorum(voters))) return { text: `${subject} from the leader ${leader}.`, why };
   return { text: `${subject}, but ${leader} keeps its majority.`, why };
 }

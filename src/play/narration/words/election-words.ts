@@ -172,13 +172,13 @@ function tellCampaign(fact: FactOf<'campaign'>, now: Now): Line | undefined {
 }
 
 /** Says why each voter that refused a candidate did so, with the values that the voter compared. */
-export function explainRefusals(situation: Pick<Now, 'timeline' | 'view'>, candidate: NodeView): readonly string[] {
+export function explainRefusals(context: Pick<Now, 'timeline' | 'view'>, candidate: NodeView): readonly string[] {
   const request = candidate.role === 'pre-candidate' ? 'pre-vote request' : 'vote request';
-  return nodesOf(situation.view)
+  return nodesOf(context.view)
     .filter(({ id }) => candidate.votes[id] === false)
     .slice(0, 3)
     .map(({ id }) => {
-      const cast = findRefusedVote(situation, candidate, id);
+      const cast = findRefusedVote(context, candidate, id);
       const reason = cast && nameRefusal(cast, id);
       return `${id} rejected ${candidate.id}’s ${request}${reason === undefined ? '' : `: ${reason}`}.`;
     });

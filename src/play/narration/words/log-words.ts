@@ -1,6 +1,6 @@
 import { countOf, pluralize } from '../../../core/base/text.ts';
 import type { NodeId } from '../../../core/raft/types.ts';
-import { hasBrokenRules, hasLyingDisk } from '../../../core/timeline/account/situation.ts';
+import { hasBrokenRules, hasLyingDisk } from '../../../core/timeline/account/view-context.ts';
 import { entryRange } from '../../../core/timeline/describe/words.ts';
 import { isBusy } from '../../../core/timeline/view/busy.ts';
 import { type FactOf, listFacts } from '../facts/fact.ts';

@@ -2,7 +2,7 @@ import { capitalize, durationOf, listed, shown } from '../../../core/base/text.t
 import type { RequestOutcome } from '../../../core/kv/client-message.ts';
 import type { ClientReadMode } from '../../../core/kv/command.ts';
 import { accountOfRequest, type RequestAccount } from '../../../core/timeline/account/request.ts';
-import { hasBrokenRules } from '../../../core/timeline/account/situation.ts';
+import { hasBrokenRules } from '../../../core/timeline/account/view-context.ts';
 import { type FactOf, listFacts, type RequestFact } from '../facts/fact.ts';
 import { chipLabel } from '../names/followed-writes.ts';
 import { listedFew, nameRequest } from '../names/report-names.ts';

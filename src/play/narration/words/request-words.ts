@@ -7,7 +7,7 @@ import {
   type RequestAccount,
   type Stage,
 } from '../../../core/timeline/account/request.ts';
-import type { Situation } from '../../../core/timeline/account/situation.ts';
+import type { ViewContext } from '../../../core/timeline/account/view-context.ts';
 import { isQuorum } from '../../../core/timeline/view/quorum.ts';
 import type { RequestView } from '../../../core/timeline/view/view.ts';
 import type { RequestFact } from '../facts/fact.ts';
@@ -97,7 +97,7 @@ export function nameSetback({ from, cause }: Setback): string {
 }
 
 /** Undefined if the view no longer has it. */
-export function findRequest({ view }: Situation, { requestId }: RequestFact): RequestView | undefined {
+export function findRequest({ view }: ViewContext, { requestId }: RequestFact): RequestView | undefined {
   return view.requests.findLast((request) => request.requestId === requestId);
 }
 
@@ -143,18 +143,18 @@ function tellCopying(now: Now, { stage, entry, copies }: RequestAccount, label: 
 
 /** Undefined if the entry only takes its time. */
 function tellObstacle(
-  situation: Situation,
+  context: ViewContext,
   { node, need }: Extract<Stage, { readonly type: 'logged' }>,
   { copies }: RequestAccount,
   label: string,
 ): Line | undefined {
   switch (need) {
     case 'reach': {
-      const verb = situation.origin === 'program' ? 'must not' : 'cannot';
+      const verb = context.origin === 'program' ? 'must not' : 'cannot';
       const cause = isQuorum(copies) ? 'too few replies reach it' : 'it reaches no majority';
       return {
         text: `${node} ${verb} commit ${label}, because ${cause}.`,
-        why: cite(situation, 'commit-majority', 'overwrite-conflict'),
+        why: cite(context, 'commit-majority', 'overwrite-conflict'),
       };
     }
     case 'own-term':
@@ -169,12 +169,12 @@ function tellObstacle(
     case 'leader':
       return {
         text: `${node} took ${label}, but no leader with a majority has it now.`,
-        why: cite(situation, 'overwrite-conflict'),
+        why: cite(context, 'overwrite-conflict'),
       };
     case 'lease':
       return {
         text: `${node} cannot commit ${label} until the previous leader’s lease ends.`,
-        why: cite(situation, 'lease-wait'),
+        why: cite(context, 'lease-wait'),
       };
     case 'replies':
     case 'copies':
@@ -182,8 +182,8 @@ function tellObstacle(
   }
 }
 
-export function explainRead(situation: Situation, mode: ClientReadMode | undefined): Line['why'] {
-  if (mode === 'lease') return cite(situation, 'lease');
+export function explainRead(context: ViewContext, mode: ClientReadMode | undefined): Line['why'] {
+  if (mode === 'lease') return cite(context, 'lease');
   if (mode === undefined || mode === 'log') {
     return ['This read is an entry of the log, so it sees every write that was committed before it (thesis §6.4).'];
   }
@@ -191,7 +191,7 @@ export function explainRead(situation: Situation, mode: ClientReadMode | undefin
     mode === 'stale'
       ? 'A stale read skips the check with a majority. The node answers from its own data, which can lack committed writes (§8).'
       : markIfBroken(
-          situation,
+          context,
           'A read must see every write that was committed before it, so the leader first confirms that it still leads (§8).',
           ['read-before-commit', 'late-answer-confirms-read', 'read-before-applied'],
         ),

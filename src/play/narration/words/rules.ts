@@ -1,11 +1,11 @@
 import { isPipelining } from '../../../core/raft/config.ts';
 import { type Rule, ruleCatalog, type RuleId, type RuleSetting } from '../../../core/raft/rule-catalog.ts';
 import type { SabotageName } from '../../../core/raft/rules.ts';
-import type { Situation } from '../../../core/timeline/account/situation.ts';
+import type { ViewContext } from '../../../core/timeline/account/view-context.ts';
 import type { AnyMessage, EventBody } from '../../../core/timeline/events/event.ts';
 import { hasStoppedTimers } from '../../../core/timeline/run/world.ts';
 
-type Run = Pick<Situation, 'config' | 'origin' | 'view'>;
+type Run = Pick<ViewContext, 'config' | 'origin' | 'view'>;
 
 const settings: Readonly<
   Record<RuleSetting, readonly [name: string, verb: 'is' | 'are', isOn: (run: Run) => boolean]>

@@ -1,6 +1,6 @@
 import type { HostedStatus } from '../../control/cluster-control.ts';
 import type { Leader } from '../../../core/timeline/account/leaders.ts';
-import type { Situation } from '../../../core/timeline/account/situation.ts';
+import type { ViewContext } from '../../../core/timeline/account/view-context.ts';
 import type { Excerpt } from '../../../core/timeline/export/excerpt.ts';
 import type { LeaderChange } from '../../../core/timeline/view/view.ts';
 import type { Turn } from '../../../core/timeline/analysis/turns.ts';
@@ -12,7 +12,7 @@ export interface Line {
   readonly text: string;
   readonly why: readonly string[];
   /** Tells whether the text is true at a later moment. Without it, it is true for as long as it is worded the same. */
-  readonly holds?: (later: Situation) => boolean;
+  readonly holds?: (later: ViewContext) => boolean;
   /** The election that the line is about, which a person can watch again. */
   readonly change?: LeaderChange | undefined;
   /** The turn whose decision the line tells. */
@@ -23,7 +23,7 @@ export interface Line {
 export const always = (): boolean => true;
 
 /** The moment at which a caption tells a fact. It can be later than the fact. */
-export interface Now extends Situation {
+export interface Now extends ViewContext {
   /** The facts since the last action or request. */
   readonly scene: readonly Fact[];
   readonly name: NameNode;

@@ -1,7 +1,7 @@
 import { Activity, Info, TriangleAlert } from 'lucide-react';
 import type { CSSProperties } from 'react';
 import { describeStrandedWrite } from '../../../play/narration/moment/request-words.ts';
-import { situationOf } from '../../../play/narration/narrated.ts';
+import { contextOf } from '../../../play/narration/narrated.ts';
 import { type Load, loadRate } from '../../../core/timeline/run/load.ts';
 import { useActions, usePlayground } from '../../state/hooks.ts';
 import { RequestLine } from '../../views/requests/request-line.tsx';
@@ -32,7 +32,7 @@ export function LatestLines({ answer, hint, hasGraph, hasCaption }: LatestLinesP
   const earlier = usePlayground(({ view: { requests } }) =>
     requests.size > 1 ? requests.slice(requests.size - 2, requests.size - 1).last() : undefined,
   );
-  const stranded = usePlayground((playground) => earlier && describeStrandedWrite(situationOf(playground), earlier));
+  const stranded = usePlayground((playground) => earlier && describeStrandedWrite(contextOf(playground), earlier));
   const load = usePlayground(({ view }) => view.world.load);
   const isAnswerShown = answer !== undefined && !hasOwnLine(answer);
   const isSilent = usePlayground(

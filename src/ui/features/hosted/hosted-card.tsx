@@ -9,7 +9,7 @@ import {
   listAbsences,
   namesIn,
 } from '../../../play/narration/names/devices.ts';
-import { situationOf } from '../../../play/narration/narrated.ts';
+import { contextOf } from '../../../play/narration/narrated.ts';
 import { useThrottledSelector } from '../../state/hooks.ts';
 import { GuideCard } from '../../widgets/guide-card.tsx';
 import { AttendanceCard } from './attendance-card.tsx';
@@ -50,7 +50,7 @@ export function Trouble({ hosted }: { readonly hosted: HostedStatus }) {
   }
   const { view } = playground.liveTimeline;
   const present = { ...playground, view, shownUs: playground.clock.nowUs };
-  const { problem } = accountOf(situationOf(present));
+  const { problem } = accountOf(contextOf(present));
   if (isReconnecting(present, problem)) return <GuideCard icon={Wifi} title="Reconnecting…" role="status" />;
   if (problem?.type === 'offline') {
     return (

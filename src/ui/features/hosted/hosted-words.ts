@@ -4,7 +4,7 @@ import { pluralize } from '../../../core/base/text.ts';
 import type { HostedStatus } from '../../../play/control/cluster-control.ts';
 import { type Configuration, membersOf, type NodeId } from '../../../core/raft/types.ts';
 import { canTalk } from '../../../core/timeline/account/network.ts';
-import type { Situation } from '../../../core/timeline/account/situation.ts';
+import type { ViewContext } from '../../../core/timeline/account/view-context.ts';
 import { isOffline, isUnseen } from '../../../core/timeline/account/unseen.ts';
 import type { Absence, NameNode } from '../../../play/narration/names/devices.ts';
 import { membershipNow } from '../../../play/narration/moment/node-status.ts';
@@ -65,17 +65,17 @@ export function isJoinAbandoned(
 
 /** Tells the owner of a node what that node does and believes. */
 export function describeOwnNode(
-  situation: Situation,
+  context: ViewContext,
   id: NodeId,
   name: NameNode,
 ): readonly [title: string, detail: string] {
-  const { view } = situation;
+  const { view } = context;
   const [node, machine] = [view.nodes[id], view.world.machines[id]];
   if (node === undefined || machine === undefined) return ['Your node starts', 'It reads its disk.'];
   if (node.halted !== undefined) return ['Your node has halted', node.halted];
   if (machine.status === 'down') return ['Your node is down', machine.failure ?? 'Its log is still on its disk.'];
   if (machine.status === 'paused') return ['Your node is paused', 'Messages to it wait.'];
-  if (isOffline(situation)) return ['You hear no other node', 'Your node keeps its log, and waits.'];
+  if (isOffline(context)) return ['You hear no other node', 'Your node keeps its log, and waits.'];
   const membership = membershipNow(view, id);
   if (membership === 'removed') return ['You were removed', 'Your node is no longer a member.'];
   if (membership === 'outsider' || membership === 'starting') return ['You are joining', 'The leader adds your node.'];
@@ -93,7 +93,7 @@ export function describeOwnNode(
     const known = status === 'up' ? 'It no longer leads.' : `It is ${status ?? 'gone'}.`;
     return [
       `Your last leader was ${name(leader)}`,
-      isUnseen(situation, leader) ? 'This page has no news from it.' : known,
+      isUnseen(context, leader) ? 'This page has no news from it.' : known,
     ];
   }
   const title = leader === undefined ? 'You know no leader' : `You follow ${name(leader)}`;

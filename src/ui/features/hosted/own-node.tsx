@@ -17,7 +17,7 @@ import { Button } from '../../widgets/button.tsx';
 import { useBoxSize } from '../../widgets/use-box-size.ts';
 import { describeOwnNode, isJoinAbandoned, warnOfPromotion } from './hosted-words.ts';
 import { LargeNode } from './large-node.tsx';
-import { situationOf } from '../../../play/narration/narrated.ts';
+import { contextOf } from '../../../play/narration/narrated.ts';
 
 interface OwnNodeProps {
   readonly hosted: HostedStatus;
@@ -33,7 +33,7 @@ export function OwnNode({ hosted, children }: OwnNodeProps) {
     if (isJoinAbandoned(hosted, membershipNow(playground.view, id), id)) {
       return 'You have not joined\nThe host has not added your node.';
     }
-    return describeOwnNode(situationOf(playground), id, namesIn(hosted)).join('\n');
+    return describeOwnNode(contextOf(playground), id, namesIn(hosted)).join('\n');
   }).split('\n');
   if (id === undefined) return null;
   return (

@@ -10,7 +10,7 @@ import { WhatIfOffer } from '../actions/branch-items.tsx';
 import { CarriedChanges } from '../carried-changes.tsx';
 import { AffectedRequests } from '../events/affected-requests.tsx';
 import { describeOnScreen } from '../../../play/narration/names/event-words.ts';
-import { situationOf } from '../../../play/narration/narrated.ts';
+import { contextOf } from '../../../play/narration/narrated.ts';
 import { explainReason } from '../events/explain-event.tsx';
 import { WatchAgain } from '../events/leader-change.tsx';
 import { useRunDiagram } from './run-diagram.ts';
@@ -29,7 +29,7 @@ export function SelectedEvent({ trace, onSelect }: SelectedEventProps) {
   const timeline = usePlayground((playground) => playground.timeline);
   const isFile = usePlayground(({ clock }) => clock.file !== undefined);
   const isReal = usePlayground(({ clock }) => clock.real !== undefined);
-  const origin = usePlayground((playground) => situationOf(playground).origin);
+  const origin = usePlayground((playground) => contextOf(playground).origin);
   const event = timeline.at(trace.index);
   if (event === undefined) return null;
   const description = describeOnScreen(event, { isFile, isReal });

@@ -1,6 +1,6 @@
 import { type PointerEvent, type ReactNode, type RefObject, useEffect, useRef, useState } from 'react';
 import { describeMarkedAction } from './marks.ts';
-import { situationOf } from '../../../play/narration/narrated.ts';
+import { contextOf } from '../../../play/narration/narrated.ts';
 import type { Origin } from '../../../core/timeline/events/origin.ts';
 import type { Timeline } from '../../../core/timeline/timeline.ts';
 import { usePlayground } from '../../state/hooks.ts';
@@ -29,7 +29,7 @@ export function usePointing(
 ) {
   const isFile = usePlayground(({ clock }) => clock.file !== undefined);
   const isReal = usePlayground(({ clock }) => clock.real !== undefined);
-  const origin = usePlayground((playground) => situationOf(playground).origin);
+  const origin = usePlayground((playground) => contextOf(playground).origin);
   const knowsRoles = !usePlayground(hasOnlyMessages);
   const [tip, setTip] = useState<TipContent>();
   const waiting = useRef<ReturnType<typeof setTimeout>>(undefined);

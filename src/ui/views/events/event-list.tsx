@@ -12,7 +12,7 @@ import { Tip, type TipContent } from '../../widgets/explained-text.tsx';
 import { BreakMenu } from '../actions/action-menu.tsx';
 import type { EventIndex } from './event-index.ts';
 import { EventRow, eventRowId } from './event-row.tsx';
-import { situationOf } from '../../../play/narration/narrated.ts';
+import { contextOf } from '../../../play/narration/narrated.ts';
 import { explainEvent } from './explain-event.tsx';
 import { ROW_PX, useWrappedRows } from './use-wrapped-rows.ts';
 import { countOf, secondsOf } from '../../../core/base/text.ts';
@@ -210,7 +210,7 @@ function useEventTips() {
           // The row may have left, or show another event.
           if (!row.isConnected || row.getAttribute('data-position') !== position) return;
           const { timeline, clock } = store.getState();
-          const { origin } = situationOf(store.getState());
+          const { origin } = contextOf(store.getState());
           const content = explainEvent(timeline, Number(position), origin, clock.file !== undefined);
           if (content !== undefined) setTip({ anchor: row.getBoundingClientRect(), content });
         }, TIP_DELAY_MS);

@@ -3,7 +3,7 @@ import { adviseOnChange } from '../../../play/narration/moment/change-advice.ts'
 import { Button } from '../../widgets/button.tsx';
 import { describeLeaderChange } from '../../../core/timeline/describe/describe.ts';
 import type { Origin } from '../../../core/timeline/events/origin.ts';
-import { situationOf } from '../../../play/narration/narrated.ts';
+import { contextOf } from '../../../play/narration/narrated.ts';
 import { accountOf, isStandstill } from '../../../core/timeline/account/account.ts';
 import { findLeaseWait } from '../../../core/timeline/account/leases.ts';
 import { describeUnsent } from '../../../core/timeline/analysis/unsent-requests.ts';
@@ -79,7 +79,7 @@ export function LeaderChangeCost({ timeline, change }: LeaderChangeCostProps) {
   const { min, max } = (machines[change.leader]?.timing ?? timeline.config).electionTimeoutMs;
   const waitMs = timeline.config.client.attemptTimeoutMs;
   const isProgram = usePlayground(({ clock }) => clock.program !== undefined);
-  const origin = usePlayground((playground) => situationOf(playground).origin);
+  const origin = usePlayground((playground) => contextOf(playground).origin);
   const store = usePlaygroundStore();
   const advice = useMemo(() => adviseOnChange({ ...store.getState(), timeline }, change), [store, timeline, change]);
   const lostLease = describeLostLease(timeline, change);

@@ -10,7 +10,7 @@ import { MessageFields } from '../message-fields.tsx';
 import { AffectedRequests } from './affected-requests.tsx';
 import type { EventIndex } from './event-index.ts';
 import { describeOnScreen } from '../../../play/narration/names/event-words.ts';
-import { situationOf } from '../../../play/narration/narrated.ts';
+import { contextOf } from '../../../play/narration/narrated.ts';
 import { explainReason } from './explain-event.tsx';
 import { WatchAgain } from './leader-change.tsx';
 import { EventDecisionLink } from '../decision/decision-link.tsx';
@@ -41,7 +41,7 @@ function Explanation({ position, isListed }: { readonly position: number; readon
   const timeline = usePlayground((playground) => playground.timeline);
   const isFile = usePlayground(({ clock }) => clock.file !== undefined);
   const isReal = usePlayground(({ clock }) => clock.real !== undefined);
-  const origin = usePlayground((playground) => situationOf(playground).origin);
+  const origin = usePlayground((playground) => contextOf(playground).origin);
   const isReplaying = usePlayground(({ playback }) => playback?.isPlaying === true);
   const event = timeline.at(position);
   if (event === undefined) return null;

@@ -8,7 +8,7 @@ import { useActions, usePlayground, usePlaygroundStore } from '../../state/hooks
 import type { Playground } from '../../state/store.ts';
 import { accountOfRequest, wasOverwritten } from '../../../core/timeline/account/request.ts';
 import { findEntry } from '../../../core/timeline/account/request-entry.ts';
-import { situationOf } from '../../../play/narration/narrated.ts';
+import { contextOf } from '../../../play/narration/narrated.ts';
 import { describeDetails, describeProgress } from '../../../play/narration/moment/request-words.ts';
 import { chipLabel } from '../../../play/narration/names/followed-writes.ts';
 import { findPhases, type Phases } from '../../../play/narration/moment/request-phases.ts';
@@ -41,18 +41,18 @@ export function RequestLine({ request, hasTicks = false, sentence, children }: R
   const actions = useActions();
   const store = usePlaygroundStore();
   const progress = usePlayground((playground) =>
-    describeProgress(situationOf(playground), request, isClockPaused(playground)),
+    describeProgress(contextOf(playground), request, isClockPaused(playground)),
   );
   // As text, because a new object would redraw the line for ever.
   const phases = usePlayground((playground) => {
-    const found = hasTicks ? findPhases(situationOf(playground), request, isClockPaused(playground)) : undefined;
+    const found = hasTicks ? findPhases(contextOf(playground), request, isClockPaused(playground)) : undefined;
     return found && JSON.stringify(found);
   });
   const color = usePlayground((playground) => phases && findColor(request, playground));
-  const details = usePlayground((playground) => describeDetails(situationOf(playground), request));
+  const details = usePlayground((playground) => describeDetails(contextOf(playground), request));
   const isOverwritten = usePlayground((playground) => wasOverwritten(playground, request));
   const showMoment = (): void => {
-    const { stage } = accountOfRequest(situationOf(store.getState()), request);
+    const { stage } = accountOfRequest(contextOf(store.getState()), request);
     const deletion = stage.type === 'abandoned' ? stage.deletion : undefined;
     if (deletion === undefined) actions.playback.goTo(endedUs ?? submittedUs);
     else actions.rewind(deletion);
@@ -95,7 +95,7 @@ export function RequestLine({ request, hasTicks = false, sentence, children }: R
 
 /** A request in a story, where the steps control the clock. */
 export function PlainRequestLine({ request }: Pick<RequestLineProps, 'request'>) {
-  const progress = usePlayground((playground) => describeProgress(situationOf(playground), request));
+  const progress = usePlayground((playground) => describeProgress(contextOf(playground), request));
   const hasRegions = usePlayground(({ view }) => view.world.regions !== undefined);
   const isStale = usePlayground(({ view }) => isStaleRead(request, view));
   const { submittedUs, endedUs } = request;

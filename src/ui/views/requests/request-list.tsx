@@ -4,7 +4,7 @@ import { nameOf } from '../../../play/control/commands/print.ts';
 import type { RequestView } from '../../../core/timeline/view/view.ts';
 import { usePlayground, useThrottledSelector } from '../../state/hooks.ts';
 import { RequestLine } from './request-line.tsx';
-import { situationOf } from '../../../play/narration/narrated.ts';
+import { contextOf } from '../../../play/narration/narrated.ts';
 import { describeDetails } from '../../../play/narration/moment/request-words.ts';
 import { durationOf } from '../../../core/base/text.ts';
 import { ResendButton } from './resend-button.tsx';
@@ -64,7 +64,7 @@ interface RequestRowProps {
 
 const RequestRow = memo(function RequestRow({ request, nowUs, place, count }: RequestRowProps) {
   const { operation, outcome, submittedUs, endedUs } = request;
-  const details = usePlayground((playground) => describeDetails(situationOf(playground), request));
+  const details = usePlayground((playground) => describeDetails(contextOf(playground), request));
   const latencyUs = endedUs === undefined ? Math.max(0, nowUs - submittedUs) : endedUs - submittedUs;
   // The short name leaves out the options.
   const hasOptions =

@@ -4,7 +4,7 @@ import { Button } from '../../widgets/button.tsx';
 import { ExplainedText } from '../../widgets/explained-text.tsx';
 import { LeaderChangeCost, stretchOf } from '../events/leader-change.tsx';
 import type { CaptionText } from '../../../play/narration/moment/caption.ts';
-import { type Narrated, situationOf } from '../../../play/narration/narrated.ts';
+import { type Narrated, contextOf } from '../../../play/narration/narrated.ts';
 import { explainCaption, explainDepartures, listEvidence } from '../../../play/narration/moment/why-words.ts';
 import { decidingTurnAt, findDecidingTurn } from '../../../play/narration/decisions/deciding-turns.ts';
 import type { Turn } from '../../../core/timeline/analysis/turns.ts';
@@ -28,7 +28,7 @@ function listTurns({ fact, turn }: CaptionText, moment: Narrated): readonly (Tur
     return fact.evidence.filter((index) => index >= timeline.first).map((index) => decidingTurnAt(timeline, index));
   }
   if (tellStep(moment) !== undefined) return [decidingTurnAt(timeline, view.eventCount - 1)];
-  const wait = findOwnTermWait(situationOf(moment));
+  const wait = findOwnTermWait(contextOf(moment));
   return [wait === undefined ? findRefusal(moment) : findDecidingTurn(timeline, wait.leader, view.eventCount - 1, -1)];
 }
 

@@ -4,14 +4,14 @@ import { findRemedy } from '../../../../src/core/timeline/account/remedy.ts';
 import { accountOfRequest } from '../../../../src/core/timeline/account/request.ts';
 import type { RunConfig } from '../../../../src/core/timeline/run/run.ts';
 import { nodeIds } from '../../../../src/core/timeline/run/world.ts';
-import { situationOf } from '../../../../src/play/narration/narrated.ts';
+import { contextOf } from '../../../../src/play/narration/narrated.ts';
 import { narrateSteps } from '../../../support/narrated.ts';
 import { actionTraits } from '../../../../src/core/timeline/run/action-traits.ts';
 import { accountOf } from '../../../../src/core/timeline/account/account.ts';
 
 /** n1 is elected first. */
 const after = (steps: string, settings: Partial<RunConfig> = {}) =>
-  situationOf(narrateSteps(`timeout 1; wait 200ms; ${steps}`, settings));
+  contextOf(narrateSteps(`timeout 1; wait 200ms; ${steps}`, settings));
 
 it('a leader is outvoted once most of the nodes that it reaches are in a later term', () => {
   expect(findLeader(after('timeout 2; wait 1ms', { nodes: 3 }), 'n1')?.state).toBe('working');
@@ -22,8 +22,8 @@ it.each([
   [0, true],
   [2, false],
 ])('with %i unsynced writes on the disks, the safety of a committed write is %s', (unsynced, isSafe) => {
-  const situation = after(`disk lies ${unsynced}; x=1; until answered`);
-  const accounts = situation.view.requests.toArray().map((request) => accountOfRequest(situation, request));
+  const context = after(`disk lies ${unsynced}; x=1; until answered`);
+  const accounts = context.view.requests.toArray().map((request) => accountOfRequest(context, request));
   expect(accounts).toMatchObject([{ stage: { type: 'answered' }, isSafe }]);
 });
 
@@ -36,8 +36,8 @@ it('the account predicts nothing after an action that it does not model', () => 
 });
 
 it('the view and the account count a quorum by the same broken rule', () => {
-  const situation = after('kill 3; kill 4; wait 10ms', { nodes: 4, sabotages: ['half-is-majority'] });
-  expect([situation.view.leadership.state, findLeader(situation, 'n1')?.state]).toEqual(['leader', 'working']);
+  const context = after('kill 3; kill 4; wait 10ms', { nodes: 4, sabotages: ['half-is-majority'] });
+  expect([context.view.leadership.state, findLeader(context, 'n1')?.state]).toEqual(['leader', 'working']);
 });
 
 it.each([

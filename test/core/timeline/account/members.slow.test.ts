@@ -70,8 +70,8 @@ describe('The oracle finds the mistake of an account that', () => {
       'counts a copy before it is on disk',
       'copies on disk',
       {
-        accountOfRequest: (situation, request) => {
-          const account = claimant.accountOfRequest(situation, request);
+        accountOfRequest: (context, request) => {
+          const account = claimant.accountOfRequest(context, request);
           return { ...account, copies: account.copies.map((one) => ({ ...one, count: Math.max(1, one.count) })) };
         },
       },

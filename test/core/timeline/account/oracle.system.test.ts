@@ -12,16 +12,16 @@ function findFalseClaim(claims: typeof claimant): string | undefined {
 
 describe('The oracle finds the mistake of an account that', () => {
   it('calls each entry on a majority safe, as Figure 8 warns', () => {
-    const accountOfRequest: typeof claimant.accountOfRequest = (situation, request) => {
-      const account = claimant.accountOfRequest(situation, request);
+    const accountOfRequest: typeof claimant.accountOfRequest = (context, request) => {
+      const account = claimant.accountOfRequest(context, request);
       return { ...account, isSafe: isQuorum(account.copies) };
     };
     expect(findFalseClaim({ ...claimant, accountOfRequest })).toMatch(/safe: \S+ but n\d is elected without entry/);
   });
 
   it('takes two leaders of different terms for a violation', () => {
-    const accountOf: typeof claimant.accountOf = (situation) => {
-      const account = claimant.accountOf(situation);
+    const accountOf: typeof claimant.accountOf = (context) => {
+      const account = claimant.accountOf(context);
       const damage = { type: 'two-leaders', term: 1, nodes: account.leaders.map(({ id }) => id) } as const;
       return damage.nodes.length > 1 ? { ...account, violation: { found: undefined, damage } } : account;
     };
@@ -29,8 +29,8 @@ describe('The oracle finds the mistake of an account that', () => {
   });
 
   it('lets a side commit although the logs of its candidates are behind', () => {
-    const accountOf: typeof claimant.accountOf = (situation) => {
-      const account = claimant.accountOf(situation);
+    const accountOf: typeof claimant.accountOf = (context) => {
+      const account = claimant.accountOf(context);
       const sides = account.sides.map((side) => {
         const isBehind = side.progress.type === 'cannot' && side.progress.cause.type === 'logs-behind';
         return isBehind ? { ...side, progress: { type: 'can', leader: undefined } as const } : side;

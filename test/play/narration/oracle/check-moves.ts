@@ -1,7 +1,7 @@
 import { captionOf, type CaptionText } from '../../../../src/play/narration/moment/caption.ts';
 import { headlineOf } from '../../../../src/play/narration/moment/headline.ts';
 import { describeProgress } from '../../../../src/play/narration/moment/request-words.ts';
-import { situationOf } from '../../../../src/play/narration/narrated.ts';
+import { contextOf } from '../../../../src/play/narration/narrated.ts';
 import { isByMachine } from '../../../../src/core/timeline/run/action.ts';
 import { Timeline } from '../../../../src/core/timeline/timeline.ts';
 import { narratedOf } from '../../../support/narrated.ts';
@@ -51,7 +51,7 @@ export function findFalseCaptions(
         ...caption.why,
         title,
         detail,
-        request === undefined ? '' : describeProgress(situationOf(narrated), request, true),
+        request === undefined ? '' : describeProgress(contextOf(narrated), request, true),
       ];
       mistakes.push(...texts.filter((text) => FORBIDDEN.test(text)).map((text) => `wrong by hand: ${text}`));
       judge(distort(caption.text), moveClaims, { ...step.after, recording, steps });

@@ -106,8 +106,8 @@ it.each<readonly [string, (read: ReadAccount) => Partial<ReadAccount>]>([
   ['majority', ({ confirmations }) => ({ confirmations: confirmations.map((one) => ({ ...one, count: 1 })) })],
   ['index', ({ index }) => ({ index: index === undefined ? undefined : index - 1 })],
 ])('the oracle notices a false read.%s', (name, change) => {
-  const tell: typeof accountOfRead = (situation, request) => {
-    const read = accountOfRead(situation, request);
+  const tell: typeof accountOfRead = (context, request) => {
+    const read = accountOfRead(context, request);
     return read && { ...read, ...change(read) };
   };
   const isNoticed = (seed: number): boolean =>

@@ -12,7 +12,7 @@ import { itemOfKey } from '../../../../src/ui/views/actions/action-list.ts';
 import { Stage, StageDrawing } from '../../../../src/ui/views/stage/stage.tsx';
 import { act } from '../../act.ts';
 import { drawScreen, type TestScreen } from '../../screen.tsx';
-import { situationOf } from '../../../../src/play/narration/narrated.ts';
+import { contextOf } from '../../../../src/play/narration/narrated.ts';
 
 await StageDrawing.load();
 
@@ -111,7 +111,7 @@ describe('the screen of a hosted cluster', () => {
     await showHosted([]);
     const name = hosted.devices[leader]?.name;
     expect(headlineOf(now()).title).toBe(`${name} is the leader`);
-    expect(describeOwnNode(situationOf(now()), leader === 'n4' ? 'n5' : 'n4', namesIn(hosted))[0]).toBe(
+    expect(describeOwnNode(contextOf(now()), leader === 'n4' ? 'n5' : 'n4', namesIn(hosted))[0]).toBe(
       `You follow ${name}`,
     );
   });

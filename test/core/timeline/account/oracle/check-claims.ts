@@ -4,7 +4,7 @@ import { drawInteger, pick, pickSome } from '../../../../../src/core/sim/fuzz/dr
 import { goalOf } from '../../../../../src/core/sim/fuzz/progress.ts';
 import { Simulator } from '../../../../../src/core/sim/simulator.ts';
 import { isStandstill } from '../../../../../src/core/timeline/account/account.ts';
-import type { Situation } from '../../../../../src/core/timeline/account/situation.ts';
+import type { ViewContext } from '../../../../../src/core/timeline/account/view-context.ts';
 import type { Run } from '../../../../../src/core/timeline/run/run.ts';
 import { Timeline } from '../../../../../src/core/timeline/timeline.ts';
 import type { View } from '../../../../../src/core/timeline/view/view.ts';
@@ -53,11 +53,11 @@ export function checkRun(run: Run, findings: Findings, claims = claimant): reado
   const commits = new Commits();
   const falseKinds = new Set<string>();
   let checked: View | undefined;
-  for (const [situation, simulator] of replay(run, commits)) {
-    const place = `seed ${seed} at ${situation.nowUs} µs`;
+  for (const [context, simulator] of replay(run, commits)) {
+    const place = `seed ${seed} at ${context.nowUs} µs`;
     const sample: Sample = {
       run,
-      situation,
+      context,
       random,
       claims,
       judge: (kind, isTrue, subject) => {
@@ -72,15 +72,15 @@ export function checkRun(run: Run, findings: Findings, claims = claimant): reado
         if (!isKnown) findings.plain.unknown.push(place);
       },
     };
-    if (situation.nowUs + STEP_US > run.untilUs) findings.coverage.add(situation.timeline.slice(0));
+    if (context.nowUs + STEP_US > run.untilUs) findings.coverage.add(context.timeline.slice(0));
     checkSafety(sample, simulator, seenSafe);
     // A run by hand changes in few of its steps. On the running clock, each fifth step is enough.
-    const isDue = simulator.world.byHand === true || situation.nowUs % (5 * STEP_US) === 0;
-    if (isDue && situation.view !== checked && isLawful(run, simulator)) {
-      checked = situation.view;
+    const isDue = simulator.world.byHand === true || context.nowUs % (5 * STEP_US) === 0;
+    if (isDue && context.view !== checked && isLawful(run, simulator)) {
+      checked = context.view;
       checkState(sample, simulator, commits);
     }
-    if (!moments.has(situation.nowUs)) continue;
+    if (!moments.has(context.nowUs)) continue;
     checkViolation(sample);
     checkProgress(sample);
     checkCounts(sample, simulator);
@@ -93,7 +93,7 @@ export function checkRun(run: Run, findings: Findings, claims = claimant): reado
 function* replay(
   { seed, config, actions, untilUs }: Run,
   commits: Commits,
-): Generator<readonly [Situation, Simulator]> {
+): Generator<readonly [ViewContext, Simulator]> {
   const simulator = new Simulator({ seed, config, afterStep: (played) => commits.update(played) });
   const timeline = new Timeline(config);
   let next = 0;
@@ -128,16 +128,16 @@ function isPlain(run: Run, simulator: Simulator): boolean {
 const MAX_SAFE_CLAIMS = 2;
 
 /** Tests a write at the first moment at which it is called safe, because it is then in the most danger. */
-function checkSafety({ run, situation, claims, judge }: Sample, simulator: Simulator, seen: Set<string>): void {
-  const { view, nowUs } = situation;
+function checkSafety({ run, context, claims, judge }: Sample, simulator: Simulator, seen: Set<string>): void {
+  const { view, nowUs } = context;
   // Only a disk write or a commit can make an entry safe.
-  const isNews = situation.timeline
-    .slice(situation.timeline.indexAt(nowUs - STEP_US - 1) + 1)
+  const isNews = context.timeline
+    .slice(context.timeline.indexAt(nowUs - STEP_US - 1) + 1)
     .some(({ event }) => event.type === 'durable' || event.type === 'commit-advanced');
   if (!isNews) return;
   for (const request of view.requests.takeLast(8)) {
     if (seen.has(request.requestId)) continue;
-    const { isSafe, entry } = claims.accountOfRequest(situation, request);
+    const { isSafe, entry } = claims.accountOfRequest(context, request);
     if (!isSafe || entry === undefined) continue;
     seen.add(request.requestId);
     const hasRival = [...simulator.nodes].some(
@@ -150,31 +150,31 @@ function checkSafety({ run, situation, claims, judge }: Sample, simulator: Simul
 }
 
 /** The invariants judge the events without the view. They must confirm each violation that the account claims. */
-function checkViolation({ run, situation, claims, judge }: Sample): void {
-  const { violation } = claims.accountOf(situation);
+function checkViolation({ run, context, claims, judge }: Sample): void {
+  const { violation } = claims.accountOf(context);
   if (violation === undefined) return;
   const copy = new Timeline(run.config);
-  copy.append(situation.timeline.slice(0));
+  copy.append(context.timeline.slice(0));
   Array.from(checkTimeline(copy, {}));
   judge('violation', copy.outline.violations.length > 0, JSON.stringify(violation));
 }
 
-function checkProgress({ run, situation, claims, judge, count }: Sample): void {
-  const { sides, violation } = claims.accountOf(situation);
+function checkProgress({ run, context, claims, judge, count }: Sample): void {
+  const { sides, violation } = claims.accountOf(context);
   if (violation !== undefined) return;
   const known = sides.filter(({ progress }) => progress.type !== 'unknown');
-  const isRunning = (id: string): boolean => situation.view.world.machines[id]?.status === 'up';
+  const isRunning = (id: string): boolean => context.view.world.machines[id]?.status === 'up';
   // A side without a running node would make the share of unknown claims look better.
   for (const side of sides.filter(({ nodes }) => nodes.some(isRunning))) count(known.includes(side));
-  const blocked = situation.view.requests.toArray().flatMap((request) => {
-    const { stage, entry } = claims.accountOfRequest(situation, request);
+  const blocked = context.view.requests.toArray().flatMap((request) => {
+    const { stage, entry } = claims.accountOfRequest(context, request);
     return stage.type === 'logged' && stage.need === 'reach' && entry !== undefined
       ? [{ leader: stage.node, entry }]
       : [];
   });
   const canEndEarly = blocked.length === 0 && known.every(({ progress }) => progress.type === 'can');
   const { writers, commits } = probe(
-    copyAt(run, situation.nowUs),
+    copyAt(run, context.nowUs),
     (probed) => canEndEarly && known.every(({ nodes }) => nodes.some((id) => probed.writers.has(id))),
   );
   for (const { nodes, progress } of known) {
@@ -188,18 +188,18 @@ function checkProgress({ run, situation, claims, judge, count }: Sample): void {
 }
 
 /** A count of copies or replies promises a commit, which holds only for an entry of the leader's own term (§5.4.2). */
-function checkCounts({ situation, claims, judge }: Sample, { nodes }: Simulator): void {
-  for (const request of situation.view.requests) {
-    const { stage, entry } = claims.accountOfRequest(situation, request);
+function checkCounts({ context, claims, judge }: Sample, { nodes }: Simulator): void {
+  for (const request of context.view.requests) {
+    const { stage, entry } = claims.accountOfRequest(context, request);
     if (stage.type !== 'logged' || (stage.need !== 'copies' && stage.need !== 'replies')) continue;
     judge('a count commits it', nodes.get(stage.node)?.core.term === entry?.term, request.requestId);
   }
 }
 
-function checkAdvice({ run, situation, random, claims, judge, count }: Sample): void {
-  const { problem, violation } = claims.accountOf(situation);
+function checkAdvice({ run, context, random, claims, judge, count }: Sample): void {
+  const { problem, violation } = claims.accountOf(context);
   if (violation !== undefined) return;
-  const { nowUs } = situation;
+  const { nowUs } = context;
   if (problem?.type === 'unrest') {
     const withPreVote = { ...run, config: { ...run.config, preVote: true } };
     judge(
@@ -209,7 +209,7 @@ function checkAdvice({ run, situation, random, claims, judge, count }: Sample): 
     );
   }
   if (!isStandstill(problem)) return;
-  const remedy = claims.findRemedy(situation);
+  const remedy = claims.findRemedy(context);
   count(remedy !== undefined);
   if (remedy === undefined) return;
   const copy = copyAt(run, nowUs);
@@ -222,12 +222,12 @@ function checkAdvice({ run, situation, random, claims, judge, count }: Sample): 
 }
 
 /** A chance is about the logs of the moment, so it is tested only while no leader changes them, and no election is under way. */
-function checkChance({ run, situation, random, claims, judge }: Sample): void {
-  const { view, nowUs } = situation;
+function checkChance({ run, context, random, claims, judge }: Sample): void {
+  const { view, nowUs } = context;
   const isCalm = view.messages.size === 0 || view.messages.every(({ delivery }) => delivery !== 'sent');
   if (!isCalm || Object.values(view.nodes).some(({ role }) => role === 'leader') || run.seed % 4 === 0) return;
   const node = pick(random, view.world.nodes);
-  const { type } = claims.chanceOf(situation, node);
+  const { type } = claims.chanceOf(context, node);
   const winner = campaign(copyAt(run, nowUs), node);
   // In a small cluster another node can win first.
   if (winner === undefined || winner === node) {

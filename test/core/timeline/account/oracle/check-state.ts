@@ -42,12 +42,12 @@ export function checkState(sample: Sample, simulator: Simulator, commits: Commit
 }
 
 /** Judges the latest requests, while the leader that has appended one waits for its commit. */
-function checkCopies({ situation, claims, judge }: Sample, { nodes, disks, world }: Simulator): void {
+function checkCopies({ context, claims, judge }: Sample, { nodes, disks, world }: Simulator): void {
   // A disk that was replaced or swapped does not count for its node.
   if (Object.entries(world.machines).some(([id, one]) => one.disks > 1 || one.drive !== id)) return;
-  for (const request of situation.view.requests.takeLast(2)) {
+  for (const request of context.view.requests.takeLast(2)) {
     if (request.outcome !== undefined) continue;
-    const { stage, entry, copies } = claims.accountOfRequest(situation, request);
+    const { stage, entry, copies } = claims.accountOfRequest(context, request);
     const leader = stage.type === 'logged' ? nodes.get(stage.node)?.core : undefined;
     if (entry === undefined || leader?.role !== 'leader' || leader.term !== entry.term) continue;
     const sets = [leader.configuration.outgoing, leader.configuration.voters].filter(({ length }) => length > 0);
@@ -67,16 +67,16 @@ function checkCopies({ situation, claims, judge }: Sample, { nodes, disks, world
     const isKnown = (id: NodeId): boolean =>
       (id === leader.id ? leader.durableIndex : (leader.progress(id)?.matchIndex ?? 0)) >= entry.index;
     const known = sets.map((voters) => voters.filter(isKnown).length);
-    const shown = situation.view.nodes[leader.id];
-    const confirmed = shown === undefined ? [] : claims.tallyConfirmed(shown, entry.index, rulesIn(situation.view));
+    const shown = context.view.nodes[leader.id];
+    const confirmed = shown === undefined ? [] : claims.tallyConfirmed(shown, entry.index, rulesIn(context.view));
     const told = confirmed.map(({ count }) => count);
     judge('confirmed copies', isEqual(told, known), `${request.requestId}: ${told.join()}, but really ${known.join()}`);
     judge('copies on disk', isTrue, `${request.requestId}: ${JSON.stringify(copies)}`);
   }
 }
 
-function checkLeases({ situation, claims, judge }: Sample, { nodes, nowUs }: Simulator): void {
-  const held = claims.findLeases(situation);
+function checkLeases({ context, claims, judge }: Sample, { nodes, nowUs }: Simulator): void {
+  const held = claims.findLeases(context);
   for (const [id, { core, clock }] of nodes) {
     if (core.halted !== undefined) continue;
     const endOf = (readingUs: number): number | undefined => {
@@ -85,7 +85,7 @@ function checkLeases({ situation, claims, judge }: Sample, { nodes, nowUs }: Sim
     };
     const ends = [
       ['lease', held.find(({ holder }) => holder === id)?.untilUs, endOf(core.lease.heldUntilUs)],
-      ['wait for a lease', claims.findLeaseWait(situation, id)?.untilUs, endOf(core.lease.waitUntilUs)],
+      ['wait for a lease', claims.findLeaseWait(context, id)?.untilUs, endOf(core.lease.waitUntilUs)],
     ] as const;
     for (const [kind, told, real] of ends) {
       if ((told ?? real) !== undefined) judge(kind, told === real, `${id} until ${told}, but really until ${real}`);
@@ -98,7 +98,7 @@ function placeOfChange({ configurationIndex: index, log }: RaftNode): LogPlace |
   return index > log.base.index ? { index, term: log.termAt(index) ?? 0 } : undefined;
 }
 
-function checkChanges({ situation: { view }, claims, judge }: Sample, { nodes }: Simulator, commits: Commits): void {
+function checkChanges({ context: { view }, claims, judge }: Sample, { nodes }: Simulator, commits: Commits): void {
   const cores = [...nodes.values()].map(({ core }) => core);
   for (const core of cores) {
     const [own, node] = [placeOfChange(core), view.nodes[core.id]];
@@ -141,12 +141,12 @@ function roleIn({ voters, outgoing, learners }: Configuration, id: NodeId): stri
   return isNew || isOld ? `old: ${isOld}, new: ${isNew}` : `learner: ${learners.includes(id)}`;
 }
 
-function checkDisagreement({ situation, claims, judge }: Sample, { nodes, world }: Simulator): void {
+function checkDisagreement({ context, claims, judge }: Sample, { nodes, world }: Simulator): void {
   const keyOf = (configuration: Configuration): string => world.nodes.map((id) => roleIn(configuration, id)).join();
   const running = [...nodes.values()]
     .map(({ core }) => core)
     .filter(({ id, halted }) => world.machines[id]?.status === 'up' && halted === undefined);
-  const camps = claims.findDisagreement(situation.view);
+  const camps = claims.findDisagreement(context.view);
   for (const camp of camps) {
     const isTrue = camp.nodes.every((id) =>
       running.some((core) => core.id === id && keyOf(core.configuration) === keyOf(camp.configuration)),

@@ -10,7 +10,7 @@ import { chanceOf } from '../../../../../src/core/timeline/account/elections.ts'
 import { findLeases, findLeaseWait } from '../../../../../src/core/timeline/account/leases.ts';
 import { findRemedy } from '../../../../../src/core/timeline/account/remedy.ts';
 import { accountOfRequest } from '../../../../../src/core/timeline/account/request.ts';
-import type { Situation } from '../../../../../src/core/timeline/account/situation.ts';
+import type { ViewContext } from '../../../../../src/core/timeline/account/view-context.ts';
 import type { Run } from '../../../../../src/core/timeline/run/run.ts';
 
 /** The code under test. A test replaces a part of it, to see that the oracle notices. */
@@ -30,7 +30,7 @@ export const claimant = {
 /** One sampled moment of a run. */
 export interface Sample {
   readonly run: Run;
-  readonly situation: Situation;
+  readonly context: ViewContext;
   readonly random: Random;
   readonly claims: typeof claimant;
   /** Records a tested claim. */

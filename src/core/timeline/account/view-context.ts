@@ -5,8 +5,8 @@ import type { Timeline } from '../timeline.ts';
 import type { View } from '../view/view.ts';
 import type { NodeId } from '../../raft/types.ts';
 
-/** The facts from which the account of one moment follows. */
-export interface Situation {
+/** A view, with all else that the account of its moment depends on. */
+export interface ViewContext {
   readonly timeline: Timeline;
   readonly view: View;
   readonly config: RunConfig;
@@ -20,11 +20,11 @@ export interface Situation {
   readonly page?: { readonly member: NodeId | undefined; readonly reachesMachine: boolean } | undefined;
 }
 
-export function hasBrokenRules({ config }: Pick<Situation, 'config'>): boolean {
+export function hasBrokenRules({ config }: Pick<ViewContext, 'config'>): boolean {
   return (config.sabotages ?? []).length > 0;
 }
 
 /** Returns true once a disk may have lost data that it had acknowledged. Raft promises nothing after that. */
-export function hasLyingDisk({ timeline, view }: Situation): boolean {
+export function hasLyingDisk({ timeline, view }: ViewContext): boolean {
   return timeline.outline.firstLie < view.eventCount;
 }
