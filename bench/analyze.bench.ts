@@ -1,15 +1,15 @@
 import { analyze } from '../src/learn/typed-logs/analyze.ts';
 import { examples } from '../src/learn/typed-logs/examples.ts';
-import type { Log } from '../src/learn/typed-logs/position.ts';
+import type { Log } from '../src/learn/typed-logs/typed-logs.ts';
 import { findPossibility } from '../src/learn/typed-logs/possibility.ts';
 import { readLogs } from '../src/learn/typed-logs/read-logs.ts';
 import { createRandom } from '../src/core/raft/random.ts';
-import { allPositions, enumerate, numbersOf } from '../test/learn/typed-logs/enumerate.ts';
-import { drawLogs } from '../test/learn/typed-logs/random-position.ts';
+import { allTypedLogs, enumerate, numbersOf } from '../test/learn/typed-logs/enumerate.ts';
+import { drawLogs } from '../test/learn/typed-logs/random-logs.ts';
 import type { Report } from './report.ts';
 
 const FIGURE_LIMIT_MS = 100;
-const POSITION_LIMIT_MS = 1_000;
+const ANALYSIS_LIMIT_MS = 1_000;
 const MEMORY_LIMIT_MB = 300;
 
 function time<Result>(work: () => Result): { readonly result: Result; readonly ms: number } {
@@ -21,7 +21,7 @@ function time<Result>(work: () => Result): { readonly result: Result; readonly m
 export function run(report: Report): Promise<void> {
   const read = readLogs(examples.find(({ id }) => id === 'figure-7')?.text ?? '');
   if ('error' in read) throw new Error(read.error);
-  const figure = time(() => analyze(read.position));
+  const figure = time(() => analyze(read.typedLogs));
   report('Figure 7, first call', figure.ms, 'ms');
   report(`Figure 7, to the limit of ${FIGURE_LIMIT_MS} ms`, figure.ms / FIGURE_LIMIT_MS, 'times');
   measureRandom(report, '5 nodes, 8 entries, 6 terms', (random) => drawLogs(random, 5, 8, 6));
@@ -32,7 +32,7 @@ export function run(report: Report): Promise<void> {
   );
   measureRandom(report, '9 nodes, 30 entries, 15 terms', (random) => drawLogs(random, 9, 30, 15));
 
-  const small = allPositions(3, 4, 3).map(numbersOf);
+  const small = allTypedLogs(3, 4, 3).map(numbersOf);
   const search = time(() => small.map((logs) => findPossibility(logs, 4)));
   const plain = time(() => enumerate(['', '', ''], 1, 4, 3));
   report(
@@ -44,7 +44,7 @@ export function run(report: Report): Promise<void> {
   return Promise.resolve();
 }
 
-/** Draws positions until 50 are possible and 50 are impossible. One that is undecided takes a place of the latter. */
+/** Draws sets of logs until 50 are possible and 50 are impossible. One that is undecided takes a place of the latter. */
 function measureRandom(
   report: Report,
   name: string,
@@ -60,9 +60,9 @@ function measureRandom(
     const kind = type === 'possible' ? type : 'other';
     if (counts[kind] === 50) continue;
     counts[kind] += 1;
-    if (type !== 'undecided' && ms <= POSITION_LIMIT_MS) counts.decided += 1;
+    if (type !== 'undecided' && ms <= ANALYSIS_LIMIT_MS) counts.decided += 1;
     slowestMs = Math.max(slowestMs, ms);
   }
   report(`${name}: decided within a second`, counts.decided, 'of 100');
-  report(`${name}: slowest, to the limit of a second`, slowestMs / POSITION_LIMIT_MS, 'times');
+  report(`${name}: slowest, to the limit of a second`, slowestMs / ANALYSIS_LIMIT_MS, 'times');
 }

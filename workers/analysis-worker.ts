@@ -1,5 +1,5 @@
 import { analyze } from '../src/learn/typed-logs/analyze.ts';
-import type { Position } from '../src/learn/typed-logs/position.ts';
+import type { TypedLogs } from '../src/learn/typed-logs/typed-logs.ts';
 import { exposeJob } from './job.ts';
 
-exposeJob((position: Position) => analyze(position));
+exposeJob((typedLogs: TypedLogs) => analyze(typedLogs));

@@ -1,10 +1,10 @@
 import { runOfLoss, stageHistory } from '../src/learn/typed-logs/history-run.ts';
 import type { History } from '../src/learn/typed-logs/history.ts';
-import type { EntryPlace, Position } from '../src/learn/typed-logs/position.ts';
+import type { EntryPlace, TypedLogs } from '../src/learn/typed-logs/typed-logs.ts';
 import { exposeJob } from './job.ts';
 
 interface RunTask {
-  readonly position: Position;
+  readonly typedLogs: TypedLogs;
   readonly history: History;
   /** The entry that is lost after the history. */
   readonly lost: EntryPlace | undefined;
@@ -12,8 +12,8 @@ interface RunTask {
   readonly isPlain: boolean;
 }
 
-exposeJob(({ position, history, lost, isPlain }: RunTask) =>
+exposeJob(({ typedLogs, history, lost, isPlain }: RunTask) =>
   lost === undefined
-    ? { ...stageHistory(position, history, undefined, isPlain), fromUs: 0 }
-    : runOfLoss(position, history, lost.node, lost.index),
+    ? { ...stageHistory(typedLogs, history, undefined, isPlain), fromUs: 0 }
+    : runOfLoss(typedLogs, history, lost.node, lost.index),
 );

@@ -3,7 +3,7 @@ import { errorMessage } from '../../core/base/errors.ts';
 import { type Analysis, analyze } from '../../learn/typed-logs/analyze.ts';
 import { type Answer, ASSUMPTIONS, tellAnalysis, type ToldAnalysis } from '../../learn/typed-logs/answer-words.ts';
 import { stageHistory } from '../../learn/typed-logs/history-run.ts';
-import { MAX_NODES, MAX_TERM, type Position } from '../../learn/typed-logs/position.ts';
+import { MAX_NODES, MAX_TERM, type TypedLogs } from '../../learn/typed-logs/typed-logs.ts';
 import { printLogs } from '../../learn/typed-logs/print-logs.ts';
 import { readLogs } from '../../learn/typed-logs/read-logs.ts';
 import { formatRun } from '../../core/timeline/input/run-file.ts';
@@ -61,19 +61,19 @@ async function analyzeFile(file: string, flags: AnalyzeFlags, terminal: Terminal
   const bytes = await readInputBytes(file, terminal);
   const read = 'error' in bytes ? bytes : readLogs(decodeSpreadsheet(bytes), flags);
   if ('error' in read) return fail(await explainRefusal({ command: 'analyze', file, error: read.error }, bytes));
-  const { position } = read;
+  const { typedLogs } = read;
   const notes: string[] = [];
   const addNote = (note: string): void => {
     notes.push(note);
     terminal.note(`Note: ${note}\n`);
   };
   for (const note of read.notes) addNote(note);
-  const analysis = analyze(position, flags);
+  const analysis = analyze(typedLogs, flags);
   const { possibility } = analysis;
   const { out } = flags;
   if (out !== undefined && possibility.type === 'possible') {
     try {
-      const { run, differences } = stageHistory(position, possibility.history);
+      const { run, differences } = stageHistory(typedLogs, possibility.history);
       const problem = writeOutput({ path: out, inputs: [file] }, formatRun(run));
       if (problem !== undefined) return fail(problem);
       for (const difference of differences) addNote(difference);
@@ -82,12 +82,12 @@ async function analyzeFile(file: string, flags: AnalyzeFlags, terminal: Terminal
     }
     terminal.note(`The history is saved as ${out}. Its nodes are n1, n2 and so on, in the order of the logs.\n`);
   } else if (out !== undefined) terminal.note(`Note: ${out} is not written, because no history was found.\n`);
-  const told = tellAnalysis(position, analysis);
-  printResult(terminal, flags, { ...resultOf(position, analysis, told), notes }, printAnswers(position, told));
+  const told = tellAnalysis(typedLogs, analysis);
+  printResult(terminal, flags, { ...resultOf(typedLogs, analysis, told), notes }, printAnswers(typedLogs, told));
   return exitCodes[possibility.type];
 }
 
-function resultOf({ nodes }: Position, { possibility, chances, safe }: Analysis, told: ToldAnalysis): object {
+function resultOf({ nodes }: TypedLogs, { possibility, chances, safe }: Analysis, told: ToldAnalysis): object {
   const { possible } = told;
   const history = possible.history.map(({ term, text }) => `Term ${term}: ${text}`);
   return {
@@ -104,11 +104,11 @@ function hintsOf({ sizeHint }: ToldAnalysis): readonly string[] {
   return sizeHint === undefined ? [] : [`${sizeHint} The option --nodes does that.`];
 }
 
-function printAnswers(position: Position, told: ToldAnalysis): string {
+function printAnswers(typedLogs: TypedLogs, told: ToldAnalysis): string {
   const { possible, winners, safe } = told;
   const print = ({ question, title, sentences }: Answer, first: readonly string[] = []): string =>
     [`${question} ${title}.`, ...[...first, ...sentences].map((line) => `  ${line}`)].join('\n');
   const history = possible.history.map(({ term, text }) => `Term ${term}: ${text}`);
   const answers = [winners, safe].flatMap((answer) => (answer === undefined ? [] : [print(answer)]));
-  return `${[printLogs(position), print(possible, history), ...hintsOf(told), ...answers, ASSUMPTIONS].join('\n\n')}\n`;
+  return `${[printLogs(typedLogs), print(possible, history), ...hintsOf(told), ...answers, ASSUMPTIONS].join('\n\n')}\n`;
 }

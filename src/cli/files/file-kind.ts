@@ -38,7 +38,7 @@ export async function detectKind(path: string, bytes: Uint8Array, read: ReadFile
   if (read.type === 'trace') return kindOfRead(read);
   const table = decodeSpreadsheet(bytes.subarray(0, SIGNATURE_BYTES));
   const typed = readLogs(table);
-  if ('position' in typed && typed.position.nodes.length > 1) {
+  if ('typedLogs' in typed && typed.typedLogs.nodes.length > 1) {
     return { kind: 'typed-logs', what: 'a set of typed logs' };
   }
   const hasStoryFields = /\b(?:say|solution)["']?:/.test(start);

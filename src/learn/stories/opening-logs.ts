@@ -2,7 +2,7 @@ import { isRecord } from '../../core/base/guards.ts';
 import { searchHistory } from '../typed-logs/analyze.ts';
 import { tellAnalysis } from '../typed-logs/answer-words.ts';
 import { stageHistory } from '../typed-logs/history-run.ts';
-import { hasFacts } from '../typed-logs/position.ts';
+import { hasFacts } from '../typed-logs/typed-logs.ts';
 import { readStatement } from '../typed-logs/read-facts.ts';
 import { isPlainName } from '../typed-logs/read-log-line.ts';
 import { readLogs } from '../typed-logs/read-logs.ts';
@@ -22,17 +22,17 @@ export function openWithLogs(
   }
   const read = readLogs(withEmptyLogs(text));
   if ('error' in read) return { error: `logs cannot be read. ${read.error}` };
-  const { position } = read;
-  const renamed = position.nodes.find(({ name }, node) => name !== `n${node + 1}`);
+  const { typedLogs } = read;
+  const renamed = typedLogs.nodes.find(({ name }, node) => name !== `n${node + 1}`);
   if (renamed !== undefined) {
     return { error: `logs must name its nodes n1, n2 and so on, in order, but has ${renamed.name}.` };
   }
-  const possibility = searchHistory(position);
+  const possibility = searchHistory(typedLogs);
   if (possibility.type === 'possible') {
-    const { run, differences } = stageHistory(position, possibility.history, seed, isPlain);
+    const { run, differences } = stageHistory(typedLogs, possibility.history, seed, isPlain);
     return differences.length === 0 ? run : { error: `logs cannot be played exactly. ${differences.join(' ')}` };
   }
-  const { headline, possible } = tellAnalysis(position, { possibility });
+  const { headline, possible } = tellAnalysis(typedLogs, { possibility });
   return { error: `${headline}. ${possible.sentences.join(' ')}` };
 }
 
@@ -48,7 +48,7 @@ function withPlainHeadings(text: string): string {
     place < first && readStatement(line, isPlainName)?.type === 'facts';
   const plain = lines.map((line, place) => (isHeading(line, place) ? '' : line)).join('\n');
   const read = readLogs(plain);
-  return 'error' in read || hasFacts(read.position) ? text : plain;
+  return 'error' in read || hasFacts(read.typedLogs) ? text : plain;
 }
 
 /** A story numbers its nodes in order. So a bare `n1` above several logs without names is an empty log, and not ambiguous. */

@@ -11,9 +11,9 @@ import {
   type Log,
   logsOf,
   nameNodes,
-  type Position,
+  type TypedLogs,
   termsOf,
-} from './position.ts';
+} from './typed-logs.ts';
 import type { Possibility, Reason } from './possibility.ts';
 import { findLoss } from './safety.ts';
 
@@ -42,16 +42,18 @@ export interface ToldAnalysis {
   readonly safe: (Answer & { readonly unsafe: EntryPlace | undefined }) | undefined;
 }
 
-export function tellAnalysis(position: Position, { possibility, chances, safe }: Analysis): ToldAnalysis {
-  const unsafe = safe === undefined ? undefined : findMostCopied(logsOf(position), safe);
+export function tellAnalysis(typedLogs: TypedLogs, { possibility, chances, safe }: Analysis): ToldAnalysis {
+  const unsafe = safe === undefined ? undefined : findMostCopied(logsOf(typedLogs), safe);
   const threat =
-    possibility.type === 'possible' && safe !== undefined ? tellThreat(position, possibility.history, safe) : undefined;
+    possibility.type === 'possible' && safe !== undefined
+      ? tellThreat(typedLogs, possibility.history, safe)
+      : undefined;
   const ofLogs = ({ title, sentences }: Omit<Answer, 'question'>, warning?: string): Omit<Answer, 'question'> => ({
     title,
-    sentences: hasFacts(position)
+    sentences: hasFacts(typedLogs)
       ? [
           ...sentences,
-          `This answer is about new terms, and does not use ${nameFacts(position, 'or')}.`,
+          `This answer is about new terms, and does not use ${nameFacts(typedLogs, 'or')}.`,
           ...(warning === undefined ? [] : [`${warning}.`]),
         ]
       : sentences,
@@ -59,15 +61,15 @@ export function tellAnalysis(position: Position, { possibility, chances, safe }:
   return {
     sizeHint:
       possibility.type === 'impossible' && dependsOnSize(possibility.reason)
-        ? `This answer is for a cluster of ${pluralize(position.nodes.length, 'node')}. If yours has more, add them, and mark their logs as unknown.`
+        ? `This answer is for a cluster of ${pluralize(typedLogs.nodes.length, 'node')}. If yours has more, add them, and mark their logs as unknown.`
         : undefined,
-    headline: threat ?? headlineOf(position, possibility, safe, unsafe),
-    possible: { question: 'Can this happen?', ...tellPossibility(position, possibility) },
-    winners: chances && { question: 'Who can win the next election?', ...ofLogs(tellWinners(position, chances)) },
+    headline: threat ?? headlineOf(typedLogs, possibility, safe, unsafe),
+    possible: { question: 'Can this happen?', ...tellPossibility(typedLogs, possibility) },
+    winners: chances && { question: 'Who can win the next election?', ...ofLogs(tellWinners(typedLogs, chances)) },
     safe:
       safe === undefined
         ? undefined
-        : { question: 'Which entries are safe?', ...ofLogs(tellSafe(position, safe, unsafe), threat), unsafe },
+        : { question: 'Which entries are safe?', ...ofLogs(tellSafe(typedLogs, safe, unsafe), threat), unsafe },
   };
 }
 
@@ -79,20 +81,20 @@ function dependsOnSize(reason: Reason): boolean {
 }
 
 function headlineOf(
-  position: Position,
+  typedLogs: TypedLogs,
   possibility: Possibility,
   safe: number | undefined,
   unsafe: EntryPlace | undefined,
 ): string {
-  const subject = hasFacts(position) ? 'this state' : 'these logs';
+  const subject = hasFacts(typedLogs) ? 'this state' : 'these logs';
   if (possibility.type === 'impossible') {
     const { reason } = possibility;
     return reason.type === 'not-newest-leader'
-      ? `${nameNodes(position, [reason.node])} cannot be the newest leader`
+      ? `${nameNodes(typedLogs, [reason.node])} cannot be the newest leader`
       : `Raft cannot produce ${subject}`;
   }
   if (possibility.type === 'undecided') return `Whether Raft can produce ${subject} is undecided`;
-  const logs = logsOf(position);
+  const logs = logsOf(typedLogs);
   if (unsafe !== undefined && countCopies(logs, unsafe) >= majorityOf(logs.length)) {
     return `Entry ${unsafe.index} is on a majority, and can still be lost`;
   }
@@ -107,33 +109,33 @@ function nameEntries(from: number, to: number, one = 'entry', many = 'entries'):
   return from === to ? `${one} ${from}` : `${many} ${from} ${to === from + 1 ? 'and' : 'to'} ${to}`;
 }
 
-function tellPossibility(position: Position, possibility: Possibility): Omit<ToldAnalysis['possible'], 'question'> {
+function tellPossibility(typedLogs: TypedLogs, possibility: Possibility): Omit<ToldAnalysis['possible'], 'question'> {
   switch (possibility.type) {
     case 'possible': {
       const { history } = possibility;
       if (history.length === 0) {
         return {
           title: 'Yes',
-          sentences: ['Every cluster starts with empty logs.', ...tellFacts(position, history)],
+          sentences: ['Every cluster starts with empty logs.', ...tellFacts(typedLogs, history)],
           history: [],
         };
       }
-      const lines = tellSteps(position, emptyLogs(position.nodes.length), history);
+      const lines = tellSteps(typedLogs, emptyLogs(typedLogs.nodes.length), history);
       const hasGaps = history.at(-1)?.term !== history.length;
       const sentences = [
         ...(hasGaps ? ['In the other terms, no election succeeds.'] : []),
-        ...tellFacts(position, history),
+        ...tellFacts(typedLogs, history),
       ];
       return { title: `Yes, with ${pluralize(history.length, 'election')}`, sentences, history: lines };
     }
     case 'impossible':
-      return { title: 'No', sentences: tellReason(position, possibility.reason), history: [] };
+      return { title: 'No', sentences: tellReason(typedLogs, possibility.reason), history: [] };
     case 'undecided':
       return {
         title: 'Undecided',
         sentences: [
-          hasFacts(position)
-            ? `The search found no history with ${nameFacts(position)}, and no proof that there is none. State only the logs to get the answers for them.`
+          hasFacts(typedLogs)
+            ? `The search found no history with ${nameFacts(typedLogs)}, and no proof that there is none. State only the logs to get the answers for them.`
             : 'The search found no history, and no proof that there is none. A history would need entries that all nodes have lost again.',
         ],
         history: [],
@@ -141,15 +143,15 @@ function tellPossibility(position: Position, possibility: Possibility): Omit<Tol
   }
 }
 
-function tellReason(position: Position, reason: Reason): readonly string[] {
-  const logs = logsOf(position);
-  const name = ({ node }: EntryPlace): string => nameNodes(position, [node]);
+function tellReason(typedLogs: TypedLogs, reason: Reason): readonly string[] {
+  const logs = logsOf(typedLogs);
+  const name = ({ node }: EntryPlace): string => nameNodes(typedLogs, [node]);
   const termOf = ({ node, index }: EntryPlace): number => logs[node]?.[index - 1] ?? 0;
   switch (reason.type) {
     case 'fact':
-      return tellFactFlaw(position, reason.flaw);
+      return tellFactFlaw(typedLogs, reason.flaw);
     case 'not-newest-leader':
-      return tellNotNewest(position, reason);
+      return tellNotNewest(typedLogs, reason);
     case 'term-falls': {
       const [first, second] = reason.causes;
       return [
@@ -185,7 +187,7 @@ function tellReason(position: Position, reason: Reason): readonly string[] {
       const entries = newer.map((one) => `entry ${one.index} of ${name(one)}`);
       return [
         `The leader of term ${term} was elected with ${log}, and needed ${pluralize(majorityOf(logs.length), 'vote')}.`,
-        ...(absent.length === 0 ? [] : [tellAbsent(position, absent, term)]),
+        ...(absent.length === 0 ? [] : [tellAbsent(typedLogs, absent, term)]),
         ...(newer.length === 0
           ? []
           : [
@@ -199,12 +201,12 @@ function tellReason(position: Position, reason: Reason): readonly string[] {
 }
 
 function tellNotNewest(
-  position: Position,
+  typedLogs: TypedLogs,
   { node, cases, deposedTerm }: Extract<Reason, { type: 'not-newest-leader' }>,
 ): readonly string[] {
-  const name = nameNodes(position, [node]);
+  const name = nameNodes(typedLogs, [node]);
   const supposed = cases.map(({ term, reason }) => {
-    const told = tellReason(position, reason.type === 'too-few-votes' ? { ...reason, maxTerm: undefined } : reason);
+    const told = tellReason(typedLogs, reason.type === 'too-few-votes' ? { ...reason, maxTerm: undefined } : reason);
     return `Suppose that it leads term ${term}, and no later term has a leader. ${told.join(' ')}`;
   });
   return [
@@ -217,12 +219,12 @@ function tellNotNewest(
 }
 
 /** One line for each step. The steps must be possible. */
-function tellSteps(position: Position, start: readonly Log[], history: History): readonly HistoryLine[] {
+function tellSteps(typedLogs: TypedLogs, start: readonly Log[], history: History): readonly HistoryLine[] {
   const moments = playHistory(start, history) ?? [];
-  return history.map((step, place) => ({ term: step.term, text: tellStep(position, step, moments[place] ?? []) }));
+  return history.map((step, place) => ({ term: step.term, text: tellStep(typedLogs, step, moments[place] ?? []) }));
 }
 
-function tellStep(position: Position, step: Step, logs: readonly Log[]): string {
+function tellStep(typedLogs: TypedLogs, step: Step, logs: readonly Log[]): string {
   const { term, leader, appends, copies, commits } = step;
   const voters = votersIn(logs, step).filter((node) => node !== leader);
   const before = logs[leader] ?? [];
@@ -230,7 +232,7 @@ function tellStep(position: Position, step: Step, logs: readonly Log[]): string 
   const wins =
     voters.length === 0
       ? 'wins with its own vote'
-      : `wins with the ${voters.length === 1 ? 'vote' : 'votes'} of ${nameNodes(position, voters)}`;
+      : `wins with the ${voters.length === 1 ? 'vote' : 'votes'} of ${nameNodes(typedLogs, voters)}`;
   const appended = appends === 0 ? '' : `, and appends ${nameEntries(before.length + 1, own.length)}`;
   const receivers = new Map<string, number[]>();
   const overwritten: number[] = [];
@@ -243,18 +245,18 @@ function tellStep(position: Position, step: Step, logs: readonly Log[]): string 
   }
   const copied = [...receivers].map(([entries, nodes]) => {
     const isAppended = receivers.size === 1 && entries === nameEntries(before.length + 1, own.length);
-    return `${isAppended ? (appends === 1 ? 'it' : 'them') : entries} to ${nodes.length === logs.length - 1 && nodes.length > 1 ? 'all others' : nameNodes(position, nodes)}`;
+    return `${isAppended ? (appends === 1 ? 'it' : 'them') : entries} to ${nodes.length === logs.length - 1 && nodes.length > 1 ? 'all others' : nameNodes(typedLogs, nodes)}`;
   });
   const copying =
     copied.length > 0 ? ` It copies ${copied.join(', and ')}.` : logs.length > 1 ? ' It copies nothing.' : '';
   const overwriting =
-    overwritten.length === 0 ? '' : ` That overwrites entries of ${nameNodes(position, overwritten)}.`;
+    overwritten.length === 0 ? '' : ` That overwrites entries of ${nameNodes(typedLogs, overwritten)}.`;
   const committing = commits === undefined ? '' : ` It commits up to entry ${commits}.`;
-  return `${nameNodes(position, [leader])} ${wins}${appended}.${copying}${overwriting}${committing}`;
+  return `${nameNodes(typedLogs, [leader])} ${wins}${appended}.${copying}${overwriting}${committing}`;
 }
 
-function tellWinners(position: Position, chances: readonly Chance[]): Omit<Answer, 'question'> {
-  const { nodes } = position;
+function tellWinners(typedLogs: TypedLogs, chances: readonly Chance[]): Omit<Answer, 'question'> {
+  const { nodes } = typedLogs;
   const needed = majorityOf(nodes.length);
   const winners = chances.flatMap(({ canWin }, node) => (canWin ? [node] : []));
   if (winners.length === 0) {
@@ -276,12 +278,12 @@ function tellWinners(position: Position, chances: readonly Chance[]): Omit<Answe
   const sentences = [...byVoters.values()].map((same) => {
     const voters = chances[same[0] ?? 0]?.voters ?? [];
     const others = same.length === 1 ? voters.filter((node) => node !== same[0]) : voters;
-    const subject = same.length === 1 ? nameNodes(position, same) : `Each of ${nameNodes(position, same)}`;
+    const subject = same.length === 1 ? nameNodes(typedLogs, same) : `Each of ${nameNodes(typedLogs, same)}`;
     if (voters.length === running) return `${subject} gets ${running === 1 ? 'its own vote' : `all ${running} votes`}.`;
-    return `${subject} gets the ${others.length === 1 ? 'vote' : 'votes'} of ${nameNodes(position, others)}${same.length === 1 ? ', and its own' : ''}.`;
+    return `${subject} gets the ${others.length === 1 ? 'vote' : 'votes'} of ${nameNodes(typedLogs, others)}${same.length === 1 ? ', and its own' : ''}.`;
   });
   const rule = `A winner needs ${pluralize(needed, 'vote')}. A node votes for a log that ends in a later term than its own, or in the same term and is at least as long.`;
-  return { title: nameNodes(position, winners, 'or'), sentences: [...sentences, rule] };
+  return { title: nameNodes(typedLogs, winners, 'or'), sentences: [...sentences, rule] };
 }
 
 function countCopies(logs: readonly Log[], { node, index }: EntryPlace): number {
@@ -295,8 +297,8 @@ function safeLogOf(logs: readonly Log[], safe: number): Log {
 }
 
 /** An entry with a safe index is still not safe if it differs from the one that the leaders have. */
-export function isSafeEntry(position: Position, safe: number, { node, index }: EntryPlace): boolean {
-  return index <= countShared(position.nodes[node]?.log ?? [], safeLogOf(logsOf(position), safe));
+export function isSafeEntry(typedLogs: TypedLogs, safe: number, { node, index }: EntryPlace): boolean {
+  return index <= countShared(typedLogs.nodes[node]?.log ?? [], safeLogOf(logsOf(typedLogs), safe));
 }
 
 function findMostCopied(logs: readonly Log[], safe: number): EntryPlace | undefined {
@@ -311,36 +313,36 @@ function findMostCopied(logs: readonly Log[], safe: number): EntryPlace | undefi
   );
 }
 
-function tellSafe(position: Position, safe: number, unsafe: EntryPlace | undefined): Omit<Answer, 'question'> {
-  const kept = safeLogOf(logsOf(position), safe);
+function tellSafe(typedLogs: TypedLogs, safe: number, unsafe: EntryPlace | undefined): Omit<Answer, 'question'> {
+  const kept = safeLogOf(logsOf(typedLogs), safe);
   // Logs do not show that a node without these entries has won a term, and has yet to append in it (Figure 8).
-  const meaning = logsOf(position).every((log) => beginsWith(log, kept))
+  const meaning = logsOf(typedLogs).every((log) => beginsWith(log, kept))
     ? 'Safe means that every later leader has the entry. It need not be committed yet.'
     : 'Safe means that every later leader has the entry, if no deposed leader still adds entries. It need not be committed yet.';
   if (unsafe === undefined) {
     return { title: safe === 0 ? 'There is no entry' : 'All entries', sentences: safe === 0 ? [] : [meaning] };
   }
-  const hasRivals = logsOf(position).some((log) => countShared(log, kept) < Math.min(log.length, safe));
-  const holders = logsOf(position).flatMap((log, node) => (beginsWith(log, kept) ? [node] : []));
-  const holder = holders.find((node) => position.nodes[node]?.isDown === false) ?? holders[0] ?? 0;
-  const whose = hasRivals ? ` of ${nameNodes(position, [holder])}` : '';
+  const hasRivals = logsOf(typedLogs).some((log) => countShared(log, kept) < Math.min(log.length, safe));
+  const holders = logsOf(typedLogs).flatMap((log, node) => (beginsWith(log, kept) ? [node] : []));
+  const holder = holders.find((node) => typedLogs.nodes[node]?.isDown === false) ?? holders[0] ?? 0;
+  const whose = hasRivals ? ` of ${nameNodes(typedLogs, [holder])}` : '';
   return {
     title: safe === 0 ? 'No entry' : `Only ${nameEntries(1, safe)}${whose}`,
-    sentences: [tellLoss(position, unsafe.node, unsafe.index), meaning],
+    sentences: [tellLoss(typedLogs, unsafe.node, unsafe.index), meaning],
   };
 }
 
 /** Says in a sentence how an entry can be lost. All logs must be known and possible. */
-export function tellLoss(position: Position, node: number, index: number): string {
-  const logs = logsOf(position);
+export function tellLoss(typedLogs: TypedLogs, node: number, index: number): string {
+  const logs = logsOf(typedLogs);
   const doomed = logs[node]?.slice(0, index) ?? [];
   const entry = `entry ${index} of term ${doomed.at(-1)}`;
   const loss = findLoss(logs, doomed, (termsOf(logs).at(-1) ?? 0) + 1);
   const last = loss?.at(-1);
   if (loss === undefined || last === undefined) return `Every later leader has ${entry}.`;
   const copies = countCopies(logs, { node, index });
-  const winner = nameNodes(position, [last.leader]);
-  const isRunning = (one: number): boolean => position.nodes[one]?.isDown === false;
+  const winner = nameNodes(typedLogs, [last.leader]);
+  const isRunning = (one: number): boolean => typedLogs.nodes[one]?.isDown === false;
   const canWinNow =
     isRunning(last.leader) && votersOf(logs, last.leader).filter(isRunning).length >= majorityOf(logs.length);
   const needsReturn = loss.length === 1 ? !canWinNow : !logs.every((_, one) => isRunning(one));
@@ -348,6 +350,6 @@ export function tellLoss(position: Position, node: number, index: number): strin
   if (loss.length === 1) {
     return `If ${winner} wins${returns}, it can overwrite ${entry} on ${pluralize(copies, 'node')}.`;
   }
-  const others = nameNodes(position, [...new Set(loss.slice(0, -1).map(({ leader }) => leader))]);
+  const others = nameNodes(typedLogs, [...new Set(loss.slice(0, -1).map(({ leader }) => leader))]);
   return `If ${others} ${loss.length > 2 ? 'lead' : 'leads'} first${returns}, other logs can be cut back. Then ${winner} can win, and overwrite ${entry}.`;
 }

@@ -1,6 +1,6 @@
 import { majorityOf } from '../../core/base/majority.ts';
 import { absentIn, type Step } from './history.ts';
-import { countShared, type EntryPlace, type Log, rankOf, replaceAt, termsOf } from './position.ts';
+import { countShared, type EntryPlace, type Log, rankOf, replaceAt, termsOf } from './typed-logs.ts';
 
 // docs/internals/decisions/log-search.md proves that this search misses no history.
 

@@ -1,12 +1,12 @@
 import type { Run, RunConfig } from '../../core/timeline/run/run.ts';
 import { lastIndexOf, termAt } from '../../core/timeline/view/view.ts';
 import { applyStep, emptyLogs, type History, type Step } from './history.ts';
-import { beginsWith, type Log, type Position } from './position.ts';
+import { beginsWith, type Log, type TypedLogs } from './typed-logs.ts';
 import { idOf, PAUSE_US, plainSettings, StagedCluster } from './staged-cluster.ts';
 
 export interface StagedRun {
   readonly run: Run;
-  /** Sentences about the facts of the position that the run does not have. */
+  /** Sentences about the stated facts that the run does not have. */
   readonly differences: readonly string[];
 }
 
@@ -28,10 +28,10 @@ const PLAIN_SETTINGS = plainSettings.flatMap((plain) =>
 );
 
 /** Plays a history so that it ends with the logs, the leaders and the current terms, and as near to the commit indexes as it can. */
-export function stageFacts(position: Position, history: History, seed: number, isPlain: boolean): StagedRun {
+export function stageFacts(typedLogs: TypedLogs, history: History, seed: number, isPlain: boolean): StagedRun {
   let best: StagedRun | undefined;
   for (const settings of isPlain ? PLAIN_SETTINGS : SETTINGS) {
-    const staged = new FactDirector(position, seed, settings).play(history);
+    const staged = new FactDirector(typedLogs, seed, settings).play(history);
     if (staged !== undefined && staged.differences.length < (best?.differences.length ?? Infinity)) best = staged;
     if (best?.differences.length === 0) break;
   }
@@ -41,11 +41,11 @@ export function stageFacts(position: Position, history: History, seed: number, i
 
 /** Only the links of the leader of the moment are whole. So other nodes keep their terms, roles and commit indexes. */
 class FactDirector {
-  readonly #nodes: Position['nodes'];
+  readonly #nodes: TypedLogs['nodes'];
   readonly #cluster: StagedCluster;
   readonly #settings: Settings;
 
-  constructor({ nodes }: Position, seed: number, settings: Settings) {
+  constructor({ nodes }: TypedLogs, seed: number, settings: Settings) {
     this.#nodes = nodes;
     this.#settings = settings;
     const { mutesReplies: _mutesReplies, ...config } = settings;

@@ -3,11 +3,11 @@ import { listed, pluralize } from '../../core/base/text.ts';
 import { commitsTooMuch } from './commit-leaders.ts';
 import type { FactFlaw, Obstacle } from './fact-flaws.ts';
 import type { History } from './history.ts';
-import { logsOf, nameNodes, type Position, replaceAt } from './position.ts';
+import { logsOf, nameNodes, type TypedLogs, replaceAt } from './typed-logs.ts';
 import { countSafe } from './safety.ts';
 
-/** The kinds of facts that the position states, such as "the leader and the current terms". */
-export function nameFacts({ nodes }: Position, word: 'and' | 'or' = 'and'): string {
+/** The kinds of facts that the typed logs state, such as "the leader and the current terms". */
+export function nameFacts({ nodes }: TypedLogs, word: 'and' | 'or' = 'and'): string {
   const kinds = [
     ['the leader', 'the leaders', nodes.filter(({ isLeader = false }) => isLeader)],
     ['the current term', 'the current terms', nodes.filter(({ term }) => term !== undefined)],
@@ -20,7 +20,7 @@ export function nameFacts({ nodes }: Position, word: 'and' | 'or' = 'and'): stri
 }
 
 /** Says how the history ends in the facts. */
-export function tellFacts({ nodes }: Position, history: History): readonly string[] {
+export function tellFacts({ nodes }: TypedLogs, history: History): readonly string[] {
   const newest = history.at(-1)?.term;
   const sentences = nodes.flatMap(({ name, isLeader = false, isDown, term = 0 }, node) => {
     if (!isLeader) {
@@ -52,17 +52,17 @@ function lastTermLed(history: History, node: number): number {
 }
 
 /** A headline about a stated leader that makes a safe entry unsafe as soon as it appends another (Figure 8). */
-export function tellThreat(position: Position, history: History, safe: number): string | undefined {
-  for (const [node, { name, log = [], isLeader = false, isDown }] of position.nodes.entries()) {
+export function tellThreat(typedLogs: TypedLogs, history: History, safe: number): string | undefined {
+  for (const [node, { name, log = [], isLeader = false, isDown }] of typedLogs.nodes.entries()) {
     if (!isLeader || isDown) continue;
-    const left = countSafe(replaceAt(logsOf(position), node, [...log, lastTermLed(history, node)]));
+    const left = countSafe(replaceAt(logsOf(typedLogs), node, [...log, lastTermLed(history, node)]));
     if (left < safe) return `Entry ${left + 1} can still be lost if ${name} takes a write`;
   }
   return undefined;
 }
 
-export function tellFactFlaw(position: Position, flaw: FactFlaw): readonly string[] {
-  const { nodes } = position;
+export function tellFactFlaw(typedLogs: TypedLogs, flaw: FactFlaw): readonly string[] {
+  const { nodes } = typedLogs;
   const { name, log = [], term, commitIndex } = nodes[flaw.node] ?? {};
   switch (flaw.type) {
     case 'leads-term-zero':
@@ -78,38 +78,38 @@ export function tellFactFlaw(position: Position, flaw: FactFlaw): readonly strin
       ];
     case 'two-leaders':
       return [
-        `${nameNodes(position, [flaw.node, flaw.other])} both lead term ${flaw.term}.`,
+        `${nameNodes(typedLogs, [flaw.node, flaw.other])} both lead term ${flaw.term}.`,
         'A term has at most one leader (Election Safety, §5.2).',
       ];
     case 'term-on-minority':
       return [
         `${name} needed ${pluralize(majorityOf(nodes.length), 'vote')} to lead term ${flaw.term}.`,
-        tellAbsent(position, flaw.absent, flaw.term),
+        tellAbsent(typedLogs, flaw.absent, flaw.term),
       ];
     case 'leader-lacks-entry':
       return [
-        `${nameNodes(position, [flaw.entry.node])} has entry ${flaw.entry.index} of term ${flaw.term}, and ${name} lacks it.`,
+        `${nameNodes(typedLogs, [flaw.entry.node])} has entry ${flaw.entry.index} of term ${flaw.term}, and ${name} lacks it.`,
         'A leader has all entries of its own term (Leader Append-Only, §5.3).',
       ];
     case 'commits-differ':
       return [
-        `${nameNodes(position, [flaw.node, flaw.entry.node])} have committed different entries at index ${flaw.entry.index}.`,
+        `${nameNodes(typedLogs, [flaw.node, flaw.entry.node])} have committed different entries at index ${flaw.entry.index}.`,
         'Only one entry is ever committed at an index (State Machine Safety, §5.4.3).',
       ];
     case 'not-committed':
       return [
         `${name} has the commit index ${commitIndex}, but entry ${commitIndex} of term ${log[flaw.entry.index - 1]} was not committed in that term.`,
-        tellObstacle(position, flaw.obstacle),
+        tellObstacle(typedLogs, flaw.obstacle),
         `A later leader commits it only with an entry of its own term (§5.4.2), and ${name} can know of no such commit.`,
       ];
   }
 }
 
-export function tellAbsent(position: Position, absent: readonly number[], term: number): string {
-  return `${nameNodes(position, absent)} ${absent.length === 1 ? 'has' : 'have'} not reached term ${term}, and so did not vote in it.`;
+export function tellAbsent(typedLogs: TypedLogs, absent: readonly number[], term: number): string {
+  return `${nameNodes(typedLogs, absent)} ${absent.length === 1 ? 'has' : 'have'} not reached term ${term}, and so did not vote in it.`;
 }
 
-function tellObstacle({ nodes }: Position, obstacle: Obstacle): string {
+function tellObstacle({ nodes }: TypedLogs, obstacle: Obstacle): string {
   if (obstacle.type === 'minority') {
     return `It is on at most ${obstacle.copies} of the ${nodes.length} nodes, which is no majority.`;
   }

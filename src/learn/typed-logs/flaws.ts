@@ -1,6 +1,6 @@
-import { countShared, type EntryPlace, type Log } from './position.ts';
+import { countShared, type EntryPlace, type Log } from './typed-logs.ts';
 
-/** A reason against a position that shows in one or two entries. */
+/** A reason against typed logs that shows in one or two entries. */
 export type Flaw =
   /** The first entry has a higher term than the second, which follows it. */
   | { readonly type: 'term-falls'; readonly causes: readonly [EntryPlace, EntryPlace] }

@@ -4,34 +4,34 @@ import { lossAfter } from './analyze.ts';
 import { stageFacts, type StagedRun } from './fact-run.ts';
 import { nameFacts } from './fact-words.ts';
 import { applyStep, emptyLogs, type History, type Step } from './history.ts';
-import { hasFacts, type Log, type Position } from './position.ts';
+import { hasFacts, type Log, type TypedLogs } from './typed-logs.ts';
 import { idOf, PAUSE_US, plainSettings, StagedCluster } from './staged-cluster.ts';
 
 const SEED = 1;
 
-/** Plays a history on our nodes, which are n1, n2 and so on. The run ends with the logs of the position. `isPlain` turns on `plainReplication`. */
-export function stageHistory(position: Position, history: History, seed = SEED, isPlain = false): StagedRun {
-  if (hasFacts(position)) return stageFacts(position, history, seed, isPlain);
+/** Plays a history on our nodes, which are n1, n2 and so on. The run ends with the typed logs. `isPlain` turns on `plainReplication`. */
+export function stageHistory(typedLogs: TypedLogs, history: History, seed = SEED, isPlain = false): StagedRun {
+  if (hasFacts(typedLogs)) return stageFacts(typedLogs, history, seed, isPlain);
   for (const settings of isPlain ? plainSettings : [{}]) {
-    const director = new HistoryDirector(position.nodes.length, seed, settings);
-    if (director.reach(position, history)) return { run: director.run, differences: [] };
+    const director = new HistoryDirector(typedLogs.nodes.length, seed, settings);
+    if (director.reach(typedLogs, history)) return { run: director.run, differences: [] };
   }
   throw new Error('The nodes did not follow the history.');
 }
 
-/** Continues the run of the history until no log has that entry. `fromUs` is the moment with the logs of the position. */
+/** Continues the run of the history until no log has that entry. `fromUs` is the moment with the typed logs. */
 export function runOfLoss(
-  position: Position,
+  typedLogs: TypedLogs,
   history: History,
   node: number,
   index: number,
 ): StagedRun & { readonly fromUs: number } {
-  const director = new HistoryDirector(position.nodes.length, SEED);
-  director.reach(position, history);
+  const director = new HistoryDirector(typedLogs.nodes.length, SEED);
+  director.reach(typedLogs, history);
   const fromUs = director.run.untilUs;
   director.reviveAll();
-  director.play(lossAfter(position, history, node, index) ?? []);
-  const differences = hasFacts(position) ? [`This run does not keep ${nameFacts(position, 'or')}.`] : [];
+  director.play(lossAfter(typedLogs, history, node, index) ?? []);
+  const differences = hasFacts(typedLogs) ? [`This run does not keep ${nameFacts(typedLogs, 'or')}.`] : [];
   return { run: director.run, fromUs, differences };
 }
 
@@ -50,7 +50,7 @@ class HistoryDirector {
   }
 
   /** Returns false if the nodes stray from the history, which takes several entries in one append. */
-  reach({ nodes }: Position, history: History): boolean {
+  reach({ nodes }: TypedLogs, history: History): boolean {
     if (!this.play(history)) return false;
     for (const [node, { isDown }] of nodes.entries()) if (isDown) this.#cluster.act({ type: 'kill', node: idOf(node) });
     this.#cluster.wait(PAUSE_US / 4);

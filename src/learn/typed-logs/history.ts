@@ -1,5 +1,5 @@
 import { majorityOf } from '../../core/base/majority.ts';
-import { beginsWith, type Log, rankOf } from './position.ts';
+import { beginsWith, type Log, rankOf } from './typed-logs.ts';
 
 /** One term with a leader. A node's term never falls, so every history of Raft can be told in such steps. */
 export interface Step {
@@ -11,7 +11,7 @@ export interface Step {
   readonly copies: readonly number[];
   /** The nodes that never reach this term. They neither vote nor get entries. */
   readonly absent?: readonly number[];
-  /** The leader commits the entries up to this index. Only the commits that a position needs are told. */
+  /** The leader commits the entries up to this index. Only the commits that the typed logs need are told. */
   readonly commits?: number;
 }
 

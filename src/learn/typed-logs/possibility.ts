@@ -2,7 +2,7 @@ import { BackwardSearch, type LostElection, type NodeTerms } from './backward-se
 import type { FactFlaw } from './fact-flaws.ts';
 import { findFlaw, type Flaw } from './flaws.ts';
 import { applyStep, emptyLogs, endsIn, type History } from './history.ts';
-import { countShared, type EntryPlace, type Log, replaceAt } from './position.ts';
+import { countShared, type EntryPlace, type Log, replaceAt } from './typed-logs.ts';
 import { addVanishedEntries } from './vanished-entries.ts';
 
 export type Possibility =

@@ -1,14 +1,14 @@
-import type { Log, Position, PositionNode } from './position.ts';
+import type { Log, TypedLogs, TypedLogsNode } from './typed-logs.ts';
 import { judgeFirstRow } from './read-headings.ts';
 
-/** Writes a position as `readLogs` reads it. */
-export function printLogs({ nodes }: Position): string {
+/** Writes typed logs as `readLogs` reads them. */
+export function printLogs({ nodes }: TypedLogs): string {
   const kind = judgeFirstRow(nodes.map(({ name, log }) => ({ name, numbers: log })));
   const isLikeIndexes = kind === 'indexes' || kind === 'unclear';
   return nodes.map((node, place) => printNode(node, place === 0 && isLikeIndexes)).join('\n');
 }
 
-function printNode({ name, log, isDown, isLeader, term, commitIndex }: PositionNode, isList: boolean): string {
+function printNode({ name, log, isDown, isLeader, term, commitIndex }: TypedLogsNode, isList: boolean): string {
   const facts = [
     ...(isLeader === true ? ['leader'] : []),
     ...(term === undefined ? [] : [`term ${term}`]),

@@ -109,7 +109,7 @@ function readNode(key: string | undefined, value: unknown, source: Source): void
     if (field !== log && field !== named) leaveOut(field[0], source);
     return [];
   });
-  // A position is saved as lines, so a line must be able to hold the name.
+  // Typed logs are saved as lines, so a line must be able to hold the name.
   if (name !== undefined && /[:=[|]|^$|^#/.test(name)) refuse(line, `${whose} cannot be a name. Use one such as “n1”.`);
   const read = readLogLine(`${name === undefined ? '' : `${name}: `}${writeLog(log[1], line, source)}`);
   if ('error' in read) refuse(line, `in the log of ${whose}, ${read.error}`);

@@ -1,5 +1,5 @@
 import { countOf, listed, shown } from '../../core/base/text.ts';
-import { findLimit, MAX_ENTRIES, MAX_NODES, MAX_TERM, type Position, type PositionNode } from './position.ts';
+import { findLimit, MAX_ENTRIES, MAX_NODES, MAX_TERM, type TypedLogs, type TypedLogsNode } from './typed-logs.ts';
 import { firstIndexOf, isInSeries, isNodeName, judgeFirstRow } from './read-headings.ts';
 import { readJsonLogs } from './read-json-logs.ts';
 import { readLines } from './read-lines.ts';
@@ -8,9 +8,10 @@ import { quote, type Reading, Refusal, refuse, type TypedNode } from './reading.
 import { shortName, withFacts } from './stated-facts.ts';
 
 /** `notes` say what was left out, and how the text was read where it could mean something else. */
-export type ReadLogs = { readonly position: Position; readonly notes: readonly string[] } | { readonly error: string };
+export type ReadLogs =
+  { readonly typedLogs: TypedLogs; readonly notes: readonly string[] } | { readonly error: string };
 
-/** A longer text is no position. */
+/** A longer text is not read as logs. */
 const MAX_TEXT_LENGTH = 20_000;
 
 /** Reads logs as people write them: docs/reference/typed-logs.md lists the forms. With `nodes`, the logs of further nodes are unknown. */
@@ -33,9 +34,9 @@ export function readLogs(text: string, { nodes: count }: { readonly nodes?: numb
     noteOddName(reading);
     noteLeaderNumber(reading);
     checkPairs(reading);
-    const position = { nodes: withFacts(withUnknown(nodesOf(reading), sizeOf(reading, count)), reading) };
-    const limit = findLimit(position);
-    return limit === undefined ? { position, notes: [...new Set(reading.notes)] } : { error: limit };
+    const typedLogs = { nodes: withFacts(withUnknown(nodesOf(reading), sizeOf(reading, count)), reading) };
+    const limit = findLimit(typedLogs);
+    return limit === undefined ? { typedLogs, notes: [...new Set(reading.notes)] } : { error: limit };
   } catch (error) {
     if (error instanceof Refusal) return { error: error.message };
     throw error;
@@ -53,10 +54,10 @@ function numberNamesakes({ nodes, notes }: Reading): readonly TypedNode[] {
   });
 }
 
-function nodesOf(reading: Reading): readonly PositionNode[] {
+function nodesOf(reading: Reading): readonly TypedLogsNode[] {
   const [lines, { notes }] = [numberNamesakes(reading), reading];
   const isPacked = arePacked(lines, notes);
-  const nodes: PositionNode[] = [];
+  const nodes: TypedLogsNode[] = [];
   for (const { line, name = `n${nodes.length + 1}`, numbers } of lines) {
     const log = (isPacked ? numbers?.flatMap((digits) => Array.from(digits)) : numbers)?.map(Number);
     const wrong = log?.find((term) => term < 1 || term > MAX_TERM);
@@ -88,7 +89,7 @@ function sizeOf({ statements, nodes: { length } }: Reading, given: number | unde
   return size ?? length;
 }
 
-function withUnknown(known: readonly PositionNode[], size: number): readonly PositionNode[] {
+function withUnknown(known: readonly TypedLogsNode[], size: number): readonly TypedLogsNode[] {
   const nodes = [...known];
   for (let number = nodes.length + 1; nodes.length > 0 && nodes.length < size; number += 1) {
     if (nodes.every(({ name }) => name !== `n${number}`)) {

@@ -1,5 +1,5 @@
 import { applyStep, canBeElected, type History, type Step } from './history.ts';
-import { beginsWith, countShared, type Log, rankOf } from './position.ts';
+import { beginsWith, countShared, type Log, rankOf } from './typed-logs.ts';
 
 // docs/internals/decisions/log-search.md has the argument.
 

@@ -4,7 +4,7 @@ import { newClusterConfig, type Run, RUN_VERSION, type RunConfig } from '../../c
 import { fold, initialView } from '../../core/timeline/view/fold.ts';
 import { nodesOf } from '../../core/timeline/view/selectors.ts';
 import { lastIndexOf, type NodeView, termAt, type View } from '../../core/timeline/view/view.ts';
-import type { Log } from './position.ts';
+import type { Log } from './typed-logs.ts';
 
 /** The pause after each term, in which the followers learn the commit index and a person reads the caption. */
 export const PAUSE_US = 120_000;

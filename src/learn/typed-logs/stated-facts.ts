@@ -1,12 +1,12 @@
 import { listed } from '../../core/base/text.ts';
-import type { PositionNode } from './position.ts';
+import type { TypedLogsNode } from './typed-logs.ts';
 import type { Facts } from './read-facts.ts';
 import { joinFacts, quote, type Reading, refuse, type TypedStatement } from './reading.ts';
 
 type Stated = Extract<TypedStatement, { type: 'facts' }>;
 
 /** Gives each node the facts of its own line and of the statements about it. */
-export function withFacts(nodes: readonly PositionNode[], reading: Reading): readonly PositionNode[] {
+export function withFacts(nodes: readonly TypedLogsNode[], reading: Reading): readonly TypedLogsNode[] {
   if (nodes.length === 0) return nodes;
   const known = reading.nodes.map(({ line, facts }) => joinFacts(line, facts));
   const add = (node: number, { line, facts }: Stated): void => {
@@ -36,7 +36,7 @@ export function withFacts(nodes: readonly PositionNode[], reading: Reading): rea
   return result;
 }
 
-function findNode(nodes: readonly PositionNode[], name: string, line: number, notes: string[]): number {
+function findNode(nodes: readonly TypedLogsNode[], name: string, line: number, notes: string[]): number {
   const exact = nodes.findIndex((node) => node.name === name);
   const place =
     exact >= 0 ? exact : nodes.findIndex((node) => [name.toLowerCase(), `n${name}`].includes(node.name.toLowerCase()));
@@ -58,7 +58,7 @@ function isBelowOther({ line }: Stated, node: number, { nodes }: Reading): boole
   return next > 0 && next - 1 !== node;
 }
 
-function nodeWith(node: PositionNode, { role, ...facts }: Facts, { firstIndex, notes }: Reading): PositionNode {
+function nodeWith(node: TypedLogsNode, { role, ...facts }: Facts, { firstIndex, notes }: Reading): TypedLogsNode {
   const result = { ...node, ...facts, ...(role === 'leader' ? { isLeader: true } : {}) };
   if (facts.commitIndex === undefined || firstIndex === 1) return result;
   const commitIndex = Math.max(0, facts.commitIndex - firstIndex + 1);
@@ -66,7 +66,7 @@ function nodeWith(node: PositionNode, { role, ...facts }: Facts, { firstIndex, n
   return { ...result, commitIndex };
 }
 
-function noteRoles(nodes: readonly PositionNode[], known: readonly Facts[]): readonly string[] {
+function noteRoles(nodes: readonly TypedLogsNode[], known: readonly Facts[]): readonly string[] {
   const unused = nodes.flatMap(({ name }, node) => {
     const role = known[node]?.role;
     return role === undefined || role === 'leader' ? [] : [`${name} is a ${role}`];

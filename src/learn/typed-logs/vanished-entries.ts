@@ -1,6 +1,6 @@
 import type { PlannedStep } from './backward-search.ts';
 import { applyStep, emptyLogs, endsIn, type History, type Step } from './history.ts';
-import type { Log } from './position.ts';
+import type { Log } from './typed-logs.ts';
 
 /**
  * Turns a plan into a history, if it can. The plan lets a node win with an entry that no final log has, and does not say how that

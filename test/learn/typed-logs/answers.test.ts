@@ -86,5 +86,5 @@ it('the answers have the words of the transcript', async () => {
   for (const text of texts) {
     transcript += `${(await runInProcess(['analyze', '-'], text)).out.replace(/Assumes .*\n$/, '')}=====\n\n`;
   }
-  await expect(transcript).toMatchFileSnapshot('../../transcripts/positions.txt');
+  await expect(transcript).toMatchFileSnapshot('../../transcripts/typed-logs.txt');
 });

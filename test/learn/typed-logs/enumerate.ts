@@ -13,7 +13,7 @@ export function canLead(logs: Logs, log: string): boolean {
   return logs.filter((voter) => isUpToDate(log, voter)).length > logs.length / 2;
 }
 
-/** All positions after one more term with a leader, in which no log has more than `maxEntries` entries. */
+/** All sets of logs after one more term with a leader, in which no log has more than `maxEntries` entries. */
 function* successorsOf(logs: Logs, term: string, maxEntries: number): Generator<Logs> {
   for (const before of new Set(logs)) {
     if (!canLead(logs, before)) continue;
@@ -29,7 +29,7 @@ function* successorsOf(logs: Logs, term: string, maxEntries: number): Generator<
   }
 }
 
-/** Returns the keys of the positions that are reached from `start` by the end of each term, from `firstTerm` to `lastTerm`. */
+/** Returns the keys of the sets of logs that are reached from `start` by the end of each term, from `firstTerm` to `lastTerm`. */
 export function enumerate(
   start: Logs,
   firstTerm: number,
@@ -49,8 +49,8 @@ export function enumerate(
   return reached;
 }
 
-/** All positions whose terms do not fall, without those that differ only in the order of their nodes. */
-export function allPositions(nodes: number, terms: number, entries: number): readonly Logs[] {
+/** All sets of logs whose terms do not fall, without those that differ only in the order of their nodes. */
+export function allTypedLogs(nodes: number, terms: number, entries: number): readonly Logs[] {
   let logs = [''];
   for (let length = 0; length < entries; length += 1) {
     const longer = logs

@@ -5,7 +5,7 @@ import { stageHistory } from '../../../src/learn/typed-logs/history-run.ts';
 import { printLogs } from '../../../src/learn/typed-logs/print-logs.ts';
 import { readLogs } from '../../../src/learn/typed-logs/read-logs.ts';
 import { runInProcess } from '../../cli/run-in-process.ts';
-import { drawState } from './random-position.ts';
+import { drawState } from './random-logs.ts';
 
 const linesOf = (text: string): string => text.replaceAll(' | ', '\n');
 
@@ -67,6 +67,6 @@ it.each([
 ])('the run of %s has its commit indexes', (text) => {
   const read = readLogs(linesOf(text));
   if ('error' in read) throw new Error(read.error);
-  const { possibility } = analyze(read.position);
-  expect(possibility.type === 'possible' && stageHistory(read.position, possibility.history).differences).toEqual([]);
+  const { possibility } = analyze(read.typedLogs);
+  expect(possibility.type === 'possible' && stageHistory(read.typedLogs, possibility.history).differences).toEqual([]);
 });

@@ -9,9 +9,9 @@ import { readLogs } from '../../../src/learn/typed-logs/read-logs.ts';
 function stage(text: string): Run {
   const read = readLogs(text);
   if ('error' in read) throw new Error(read.error);
-  const { possibility } = analyze(read.position);
+  const { possibility } = analyze(read.typedLogs);
   if (possibility.type !== 'possible') throw new Error('The logs have no history.');
-  return stageHistory(read.position, possibility.history, 1, true).run;
+  return stageHistory(read.typedLogs, possibility.history, 1, true).run;
 }
 
 it.each([0, 1])(

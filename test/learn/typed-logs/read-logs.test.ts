@@ -3,10 +3,10 @@ import { examples } from '../../../src/learn/typed-logs/examples.ts';
 import { printLogs } from '../../../src/learn/typed-logs/print-logs.ts';
 import { readLogs } from '../../../src/learn/typed-logs/read-logs.ts';
 
-/** The position in one line, and its notes. */
+/** The logs in one line, and their notes. */
 function read(text: string, nodes?: number): readonly string[] {
   const result = readLogs(text, { nodes });
-  return 'error' in result ? [result.error] : [printLogs(result.position).replaceAll('\n', ' | '), ...result.notes];
+  return 'error' in result ? [result.error] : [printLogs(result.typedLogs).replaceAll('\n', ' | '), ...result.notes];
 }
 
 const INDEXES = 'Line 1 was read as a row of indexes.';
@@ -218,7 +218,7 @@ it.each([
     /^The logs have 16 different terms, and the limit is 15/,
   ],
   ['1'.repeat(20_001), /the limit is 20,000/],
-])('a text that is no position gets one sentence: %#', (text, expected) => {
+])('a text that cannot be read as logs gets one sentence: %#', (text, expected) => {
   expect(read(text)).toEqual([expect.stringMatching(expected)]);
 });
 

@@ -2,8 +2,8 @@ import { existsSync, readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { analyze } from '../../../src/learn/typed-logs/analyze.ts';
 import { runOfLoss, stageHistory } from '../../../src/learn/typed-logs/history-run.ts';
-import { positionAt } from '../../../src/learn/typed-logs/moment-position.ts';
-import { beginsWith, countShared, type Log, logsOf, type Position } from '../../../src/learn/typed-logs/position.ts';
+import { typedLogsAt } from '../../../src/learn/typed-logs/moment-logs.ts';
+import { beginsWith, countShared, type Log, logsOf, type TypedLogs } from '../../../src/learn/typed-logs/typed-logs.ts';
 import { findPossibility } from '../../../src/learn/typed-logs/possibility.ts';
 import { printLogs } from '../../../src/learn/typed-logs/print-logs.ts';
 import { countSafe } from '../../../src/learn/typed-logs/safety.ts';
@@ -15,9 +15,9 @@ import type { Run } from '../../../src/core/timeline/run/run.ts';
 import { Timeline } from '../../../src/core/timeline/timeline.ts';
 import { nodesOf } from '../../../src/core/timeline/view/selectors.ts';
 import { listSeeds, scaled, seedOr } from '../../support/scale.ts';
-import { drawLogs, drawState } from './random-position.ts';
+import { drawLogs, drawState } from './random-logs.ts';
 
-const positionOf = (logs: readonly Log[]): Position => ({
+const typedLogsOf = (logs: readonly Log[]): TypedLogs => ({
   nodes: logs.map((log, node) => ({ name: `n${node + 1}`, log, isDown: false })),
 });
 
@@ -30,14 +30,14 @@ function replay(run: Run): Timeline {
   return timeline;
 }
 
-function expectHistoryToEndIn(position: Position, isPlain = false): boolean {
-  const { possibility, safe = 0 } = analyze(position);
+function expectHistoryToEndIn(typedLogs: TypedLogs, isPlain = false): boolean {
+  const { possibility, safe = 0 } = analyze(typedLogs);
   if (possibility.type !== 'possible') return false;
-  const { run } = stageHistory(position, possibility.history, 1, isPlain);
+  const { run } = stageHistory(typedLogs, possibility.history, 1, isPlain);
   const timeline = replay(run);
   const { view } = timeline;
-  const name = printLogs(position);
-  expect(positionAt(timeline, view, run.config), name).toEqual({ position, broken: undefined });
+  const name = printLogs(typedLogs);
+  expect(typedLogsAt(timeline, view, run.config), name).toEqual({ typedLogs, broken: undefined });
   expect(view.traffic.pending, name).toBe(0);
   expect(view.world.cuts.size, name).toBe(0);
   // Nothing that a node has committed may be called unsafe.
@@ -46,15 +46,15 @@ function expectHistoryToEndIn(position: Position, isPlain = false): boolean {
   expect(
     nodesOf(later).map(({ log }) => log.size),
     name,
-  ).toEqual(logsOf(position).map(({ length }) => length));
+  ).toEqual(logsOf(typedLogs).map(({ length }) => length));
   return true;
 }
 
-describe('The history of a possible position ends in exactly its logs on real nodes', () => {
-  it('for random positions, with and without plain replication', () => {
+describe('The history of possible logs ends in exactly those logs on real nodes', () => {
+  it('for random logs, with and without plain replication', () => {
     const random = createRandom(seedOr(3));
     for (let played = 0; played < scaled(500);) {
-      const { nodes } = positionOf(drawLogs(random, 3 + (played % 5), 6, 6));
+      const { nodes } = typedLogsOf(drawLogs(random, 3 + (played % 5), 6, 6));
       if (
         expectHistoryToEndIn(
           { nodes: nodes.map((node) => ({ ...node, isDown: chance(random, 0.1) })) },
@@ -76,7 +76,7 @@ describe('The history of a possible position ends in exactly its logs on real no
       ),
     ],
   ])('for an unusual one: %#', (logs) => {
-    expect(expectHistoryToEndIn(positionOf(logs))).toBe(true);
+    expect(expectHistoryToEndIn(typedLogsOf(logs))).toBe(true);
   });
 });
 
@@ -84,11 +84,11 @@ it('an entry that is not safe is lost on real nodes', () => {
   const random = createRandom(seedOr(4));
   const fixed = [[[1, 1, 3], [1, 4], [1, 4], [2], []]];
   for (const logs of [...fixed, ...Array.from({ length: scaled(200) }, () => drawLogs(random, 5, 5, 5))]) {
-    const position = positionOf(logs);
-    const { possibility, safe = 0 } = analyze(position);
+    const typedLogs = typedLogsOf(logs);
+    const { possibility, safe = 0 } = analyze(typedLogs);
     const node = logs.findIndex(({ length }) => length > safe);
     if (possibility.type !== 'possible' || node === -1) continue;
-    const { run, fromUs } = runOfLoss(position, possibility.history, node, safe + 1);
+    const { run, fromUs } = runOfLoss(typedLogs, possibility.history, node, safe + 1);
     const timeline = replay(run);
     const doomed = logs[node]?.slice(0, safe + 1) ?? [];
     const logsAt = (atUs: number): readonly Log[] =>
@@ -96,12 +96,12 @@ it('an entry that is not safe is lost on real nodes', () => {
     expect(logsAt(fromUs)).toEqual(logs);
     expect(
       logsAt(run.untilUs).filter((log) => beginsWith(log, doomed)),
-      printLogs(position),
+      printLogs(typedLogs),
     ).toEqual([]);
   }
 });
 
-function withFacts({ nodes }: Position, view: Timeline['view']): Position {
+function withFacts({ nodes }: TypedLogs, view: Timeline['view']): TypedLogs {
   const facts = nodesOf(view).map(({ role, term, commitIndex }) => ({
     isLeader: role === 'leader',
     term,
@@ -110,9 +110,9 @@ function withFacts({ nodes }: Position, view: Timeline['view']): Position {
   return { nodes: nodes.map((node, place) => ({ ...node, ...facts[place] })) };
 }
 
-it('no position that the fuzzer reaches within the assumptions is impossible, and no safe entry is lost later', () => {
+it('no logs that the fuzzer reaches within the assumptions are impossible, and no safe entry is lost later', () => {
   const seen = new Set<string>();
-  const states = new Map<string, Position>();
+  const states = new Map<string, TypedLogs>();
   for (const seed of listSeeds(80)) {
     const drawn = drawRun(seed, { nodes: 3 + (seed % 4) });
     const untilUs = Math.min(drawn.untilUs, 5_000_000);
@@ -139,19 +139,19 @@ it('no position that the fuzzer reaches within the assumptions is impossible, an
       // Only an action breaks an assumption, and the look at all actions is slow.
       const hasActed = timeline.outline.actions.length > checkedActions;
       checkedActions = timeline.outline.actions.length;
-      const moment = positionAt(hasActed ? timeline : unplayed, timeline.view, drawn.config);
+      const moment = typedLogsAt(hasActed ? timeline : unplayed, timeline.view, drawn.config);
       if ('error' in moment || moment.broken !== undefined) break;
-      const logs = logsOf(moment.position);
+      const logs = logsOf(moment.typedLogs);
       const key = logs.map((log) => log.join(' ')).join(' | ');
       if (!seen.has(key)) expect(findPossibility(logs).type, `seed ${seed}: ${key}`).toBe('possible');
       seen.add(key);
-      const state = withFacts(moment.position, timeline.view);
+      const state = withFacts(moment.typedLogs, timeline.view);
       states.set(JSON.stringify(state), state);
       for (const [place, { role }] of nodes.entries()) {
         const isNewest = role === 'leader' && nodes.every(({ term }) => term <= (nodes[place]?.term ?? 0));
         if (isNewest) expect(countShared(logs[place] ?? [], safeLog), `seed ${seed}: ${key}`).toBe(safeLog.length);
       }
-      // An election that is under way, or a write that is not on disk, is no part of a position.
+      // An election that is under way, or a write that is not on disk, is not part of typed logs.
       const isAtRest = nodes.every(
         (node) => node.diskWrite === undefined && node.term === nodes[0]?.term && node.role !== 'candidate',
       );
@@ -168,13 +168,13 @@ it('no position that the fuzzer reaches within the assumptions is impossible, an
   expect(all.filter((state) => analyze(state).possibility.type !== 'possible').map(printLogs)).toEqual([]);
 });
 
-it('a run ends with the leaders and terms of a position, and names each commit index that it misses', () => {
+it('a run ends with the leaders and terms of the typed logs, and names each commit index that it misses', () => {
   const random = createRandom(seedOr(5));
   for (let count = 0; count < scaled(400); count += 1) {
-    const position = drawState(random, 1 + (count % 5));
-    const { possibility } = analyze(position);
+    const typedLogs = drawState(random, 1 + (count % 5));
+    const { possibility } = analyze(typedLogs);
     if (possibility.type !== 'possible') continue;
-    const { run, differences } = stageHistory(position, possibility.history, 1, count % 3 === 0);
+    const { run, differences } = stageHistory(typedLogs, possibility.history, 1, count % 3 === 0);
     const { view } = replay(run);
     const reached = nodesOf(view).map(({ log, role, term, commitIndex }) => ({
       log: log.map((entry) => entry.term).toArray(),
@@ -182,11 +182,11 @@ it('a run ends with the leaders and terms of a position, and names each commit i
       term,
       commitIndex,
     }));
-    const wanted = position.nodes.map(
+    const wanted = typedLogs.nodes.map(
       ({ log, isLeader, term }) => JSON.parse(JSON.stringify({ log, isLeader, term })) as object,
     );
-    expect(reached, printLogs(position)).toMatchObject(wanted);
-    const missed = position.nodes.filter(
+    expect(reached, printLogs(typedLogs)).toMatchObject(wanted);
+    const missed = typedLogs.nodes.filter(
       ({ commitIndex }, node) => commitIndex !== undefined && commitIndex !== reached[node]?.commitIndex,
     );
     expect(differences).toHaveLength(missed.length);
@@ -196,11 +196,11 @@ it('a run ends with the leaders and terms of a position, and names each commit i
 
 const CASES = new URL('../../../../shared/cases/logs.ndjson', import.meta.url);
 
-it.skipIf(!existsSync(CASES))('the shared positions get the answers of their enumeration', () => {
+it.skipIf(!existsSync(CASES))('the shared cases get the answers of their enumeration', () => {
   for (const line of readFileSync(CASES, 'utf8').trim().split('\n')) {
     const { logs, maxTerm, ...expected } = JSON.parse(line) as { logs: string[]; maxTerm: number };
-    const position = positionOf(logs.map((log) => (log === '-' ? [] : log.split(' ').map(Number))));
-    const { possibility, chances, safe } = analyze(position, { maxTerm });
+    const typedLogs = typedLogsOf(logs.map((log) => (log === '-' ? [] : log.split(' ').map(Number))));
+    const { possibility, chances, safe } = analyze(typedLogs, { maxTerm });
     const canWin = chances?.flatMap((one, node) => (one.canWin ? [`n${node + 1}`] : []));
     expect({ possible: possibility.type === 'possible', canWin, safe }, line).toEqual(expected);
   }

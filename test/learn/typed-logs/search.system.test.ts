@@ -1,12 +1,12 @@
 import { describe, expect, it } from 'vitest';
 import { endsIn, playHistory } from '../../../src/learn/typed-logs/history.ts';
-import { beginsWith } from '../../../src/learn/typed-logs/position.ts';
+import { beginsWith } from '../../../src/learn/typed-logs/typed-logs.ts';
 import { findPossibility } from '../../../src/learn/typed-logs/possibility.ts';
 import { countSafe, findLoss } from '../../../src/learn/typed-logs/safety.ts';
 import { createRandom } from '../../../src/core/raft/random.ts';
 import { fullOr, scaled, seedOr } from '../../support/scale.ts';
-import { allPositions, canLead, enumerate, keyOf, numbersOf } from './enumerate.ts';
-import { drawLogs } from './random-position.ts';
+import { allTypedLogs, canLead, enumerate, keyOf, numbersOf } from './enumerate.ts';
+import { drawLogs } from './random-logs.ts';
 
 describe('The search agrees with a plain enumeration', () => {
   // The enumeration may use one entry more, which later vanishes.
@@ -15,29 +15,26 @@ describe('The search agrees with a plain enumeration', () => {
     { nodes: 2, terms: 4, entries: 3, later: 2, room: 1 },
     { nodes: 4, terms: 4, entries: 2, later: fullOr(2, 1), room: 1 },
     { nodes: 5, terms: 4, entries: 2, later: 1, room: 0 },
-  ])(
-    'on all positions of $nodes nodes, $terms terms and $entries entries',
-    ({ nodes, terms, entries, later, room }) => {
-      const reached = enumerate(
-        Array.from({ length: nodes }, () => ''),
-        1,
-        terms + later,
-        entries + room,
-      );
-      const wrong: string[] = [];
-      for (const logs of allPositions(nodes, terms, entries)) {
-        for (let maxTerm = terms; maxTerm <= terms + later; maxTerm += 1) {
-          const found = findPossibility(numbersOf(logs), maxTerm);
-          const expected = reached[maxTerm - 1]?.has(keyOf(logs)) === true ? 'possible' : 'impossible';
-          if (found.type !== expected) wrong.push(`${keyOf(logs)} up to term ${maxTerm}: ${found.type}`);
-          if (found.type === 'possible' && (found.history.at(-1)?.term ?? 0) > maxTerm) {
-            wrong.push(`${keyOf(logs)}: too many terms`);
-          }
+  ])('on all logs of $nodes nodes, $terms terms and $entries entries', ({ nodes, terms, entries, later, room }) => {
+    const reached = enumerate(
+      Array.from({ length: nodes }, () => ''),
+      1,
+      terms + later,
+      entries + room,
+    );
+    const wrong: string[] = [];
+    for (const logs of allTypedLogs(nodes, terms, entries)) {
+      for (let maxTerm = terms; maxTerm <= terms + later; maxTerm += 1) {
+        const found = findPossibility(numbersOf(logs), maxTerm);
+        const expected = reached[maxTerm - 1]?.has(keyOf(logs)) === true ? 'possible' : 'impossible';
+        if (found.type !== expected) wrong.push(`${keyOf(logs)} up to term ${maxTerm}: ${found.type}`);
+        if (found.type === 'possible' && (found.history.at(-1)?.term ?? 0) > maxTerm) {
+          wrong.push(`${keyOf(logs)}: too many terms`);
         }
       }
-      expect(wrong).toEqual([]);
-    },
-  );
+    }
+    expect(wrong).toEqual([]);
+  });
 
   it('on the entries that every later leader has', () => {
     const random = createRandom(seedOr(1));
@@ -62,7 +59,7 @@ function enumerateLeaders(start: readonly string[]): readonly string[] {
   return [...new Set([...keys].flatMap((key) => key.split('|').filter((log, _, logs) => canLead(logs, log))))];
 }
 
-it('finds a history for each possible position, and a loss for exactly those entries that are not safe', () => {
+it('finds a history for all possible logs, and a loss for exactly those entries that are not safe', () => {
   const random = createRandom(seedOr(2));
   const counts = { possible: 0, impossible: 0, undecided: 0 };
   let longLosses = 0;

@@ -1,11 +1,11 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import type { PositionNode } from '../../../src/learn/typed-logs/position.ts';
+import type { TypedLogsNode } from '../../../src/learn/typed-logs/typed-logs.ts';
 import { printLogs } from '../../../src/learn/typed-logs/print-logs.ts';
 import { readLogs } from '../../../src/learn/typed-logs/read-logs.ts';
 import { scaled, seedOr } from '../../support/scale.ts';
 
-type Nodes = readonly PositionNode[];
+type Nodes = readonly TypedLogsNode[];
 
 interface Form {
   readonly write: (nodes: Nodes) => string;
@@ -28,13 +28,13 @@ const NAMES = [
 const HEADINGS = ['(b)', 'Q3', '(b) (4 marks)', 'Figure 7', 'Question 2:', '# 1 2 | 1', '3. Look at these logs.'];
 const REMARKS = ['', ' # was down in term 2', ' // 1 2', ' <- look here'];
 
-function terms({ log }: PositionNode, gap = ' ', write: (term: number, place: number) => string = String): string {
+function terms({ log }: TypedLogsNode, gap = ' ', write: (term: number, place: number) => string = String): string {
   if (log === undefined) return '?';
   const text = log.map((term, place) => write(term, place + 1)).join(gap) || '-';
   return log.length === 1 && /^\d\d$/.test(text) ? `[${text}]` : text;
 }
 
-function each(write: (node: PositionNode) => string, gap = '\n'): Form['write'] {
+function each(write: (node: TypedLogsNode) => string, gap = '\n'): Form['write'] {
   return (nodes) => nodes.map(write).join(gap);
 }
 
@@ -116,7 +116,7 @@ const forms: Readonly<Record<string, Form>> = {
   },
 };
 
-function statementsOf({ name, isLeader, term, commitIndex, isDown }: PositionNode): readonly string[] {
+function statementsOf({ name, isLeader, term, commitIndex, isDown }: TypedLogsNode): readonly string[] {
   return [
     isLeader === true && `leader: ${name}`,
     term !== undefined && `${name} is in term ${term}`,
@@ -125,7 +125,7 @@ function statementsOf({ name, isLeader, term, commitIndex, isDown }: PositionNod
   ].filter((line) => line !== false);
 }
 
-function positions({ isUnnamed, names, maxTerm = 14 }: Form): fc.Arbitrary<Nodes> {
+function arbitraryLogs({ isUnnamed, names, maxTerm = 14 }: Form): fc.Arbitrary<Nodes> {
   const node = fc.record(
     {
       log: fc.option(fc.array(fc.integer({ min: 1, max: maxTerm }), { maxLength: 4 }), { nil: undefined }),
@@ -143,20 +143,17 @@ function positions({ isUnnamed, names, maxTerm = 14 }: Form): fc.Arbitrary<Nodes
     );
 }
 
-it.each(Object.entries(forms))(
-  'a position that is written as %s is read back, and its headings are named',
-  (_, form) => {
-    const extras = [fc.shuffledSubarray(HEADINGS, { maxLength: 2 }), fc.constantFrom(...REMARKS)] as const;
-    const property = fc.property(positions(form), ...extras, (nodes, headings, remark) => {
-      const logs = form
-        .write(nodes)
-        .split('\n')
-        .map((line) => (form.isJson || line.includes('---') ? line : line + remark));
-      const text = [...headings, ...(form.hasFacts ? [] : nodes.flatMap(statementsOf)), ...logs].join('\n');
-      const read = readLogs(text);
-      expect('error' in read ? read.error : read.position.nodes, text).toEqual(nodes);
-      for (const heading of headings) expect('notes' in read && read.notes.join(' '), text).toContain(`“${heading}”`);
-    });
-    fc.assert(property, { seed: seedOr(1), numRuns: scaled(300) });
-  },
-);
+it.each(Object.entries(forms))('logs that are written as %s are read back, and their headings are named', (_, form) => {
+  const extras = [fc.shuffledSubarray(HEADINGS, { maxLength: 2 }), fc.constantFrom(...REMARKS)] as const;
+  const property = fc.property(arbitraryLogs(form), ...extras, (nodes, headings, remark) => {
+    const logs = form
+      .write(nodes)
+      .split('\n')
+      .map((line) => (form.isJson || line.includes('---') ? line : line + remark));
+    const text = [...headings, ...(form.hasFacts ? [] : nodes.flatMap(statementsOf)), ...logs].join('\n');
+    const read = readLogs(text);
+    expect('error' in read ? read.error : read.typedLogs.nodes, text).toEqual(nodes);
+    for (const heading of headings) expect('notes' in read && read.notes.join(' '), text).toContain(`“${heading}”`);
+  });
+  fc.assert(property, { seed: seedOr(1), numRuns: scaled(300) });
+});

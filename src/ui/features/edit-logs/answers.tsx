@@ -1,7 +1,7 @@
 import { Play } from 'lucide-react';
 import { type ReactNode, useState } from 'react';
 import { type Answer, type HistoryLine, tellLoss, type ToldAnalysis } from '../../../learn/typed-logs/answer-words.ts';
-import type { EntryPlace } from '../../../learn/typed-logs/position.ts';
+import type { EntryPlace } from '../../../learn/typed-logs/typed-logs.ts';
 import { noTermHues, termColor } from '../../../core/timeline/view/term-hues.ts';
 import { Button } from '../../widgets/button.tsx';
 import { Select } from '../../widgets/select.tsx';
@@ -27,10 +27,10 @@ export function Answers({
   onChoose,
   runs,
 }: AnswersProps) {
-  const { position } = analyzed;
+  const { typedLogs } = analyzed;
   const unsafe = listUnsafe(analyzed);
   // The first sentence of the last answer is about one entry.
-  const sentences = chosen && [tellLoss(position, chosen.node, chosen.index), ...(safe?.sentences.slice(1) ?? [])];
+  const sentences = chosen && [tellLoss(typedLogs, chosen.node, chosen.index), ...(safe?.sentences.slice(1) ?? [])];
   const { possibility } = analyzed.analysis;
   return (
     <>
@@ -61,9 +61,9 @@ export function Answers({
                   label="Entry that is not safe"
                   choices={unsafe.map((entry, place) => ({
                     value: String(place),
-                    label: `Entry ${entry.index} of term ${termAt(position, entry)}`,
+                    label: `Entry ${entry.index} of term ${termAt(typedLogs, entry)}`,
                   }))}
-                  value={String(unsafe.findIndex((entry) => isSameEntry(position, entry, chosen)))}
+                  value={String(unsafe.findIndex((entry) => isSameEntry(typedLogs, entry, chosen)))}
                   onChange={(place) => onChoose(unsafe[Number(place)] ?? chosen)}
                 />
               )}

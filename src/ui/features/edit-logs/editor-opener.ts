@@ -1,5 +1,5 @@
 import { examples } from '../../../learn/typed-logs/examples.ts';
-import { positionAt } from '../../../learn/typed-logs/moment-position.ts';
+import { typedLogsAt } from '../../../learn/typed-logs/moment-logs.ts';
 import { printLogs } from '../../../learn/typed-logs/print-logs.ts';
 import { usePlaygroundStore, useShown } from '../../state/hooks.ts';
 import { logsInAddress, openLogs } from '../../state/places.ts';
@@ -25,11 +25,11 @@ export function EditorOpener(): null {
   useShown('edit-logs', () => {
     if (logsInAddress() !== undefined) return;
     const { timeline, view, config } = store.getState();
-    const found = positionAt(timeline, view, config);
+    const found = typedLogsAt(timeline, view, config);
     origin =
       'error' in found
         ? { text: examples[0]?.text ?? '', refusal: `${found.error} This is an example instead.` }
-        : { text: printLogs(found.position), broken: found.broken };
+        : { text: printLogs(found.typedLogs), broken: found.broken };
     openLogs(origin.text);
   });
   return null;

@@ -2,7 +2,7 @@ import { ArrowRight, Grid3x3, Plus, TextAlignStart, Undo2, X } from 'lucide-reac
 import { useEffect, useEffectEvent, useMemo, useRef, useState } from 'react';
 import { flushSync } from 'react-dom';
 import { ASSUMPTIONS } from '../../../learn/typed-logs/answer-words.ts';
-import { findLimit, type Position } from '../../../learn/typed-logs/position.ts';
+import { findLimit, type TypedLogs } from '../../../learn/typed-logs/typed-logs.ts';
 import { printLogs } from '../../../learn/typed-logs/print-logs.ts';
 import { readLogs } from '../../../learn/typed-logs/read-logs.ts';
 import { usePlayground } from '../../state/hooks.ts';
@@ -27,9 +27,9 @@ import './log-editor.css';
 export function LogEditor() {
   const text = useTypedLogs() ?? '';
   const read = useMemo(() => readLogs(text), [text]);
-  const position = 'error' in read ? undefined : read.position;
+  const typedLogs = 'error' in read ? undefined : read.typedLogs;
   const origin = originOf(text);
-  const answers = useAnswers(position, origin?.broken);
+  const answers = useAnswers(typedLogs, origin?.broken);
   const { analyzed, told, isSearching, isImpossible, failure } = answers;
   const runs = useAnswerRuns(text, isSearching ? undefined : analyzed);
   const { change, undo } = useUndo(text);
@@ -42,16 +42,16 @@ export function LogEditor() {
   // The button that had the focus is gone.
   useEffect(() => board.current?.querySelector('h2')?.focus({ preventScroll: true }), []);
   // The text must not turn into the grid while a person repairs it.
-  if (position === undefined && !isText) setText(true);
+  if (typedLogs === undefined && !isText) setText(true);
 
-  const changePosition = (next: Position): boolean => {
+  const changeTypedLogs = (next: TypedLogs): boolean => {
     const limit = findLimit(next);
     setRefused(limit === undefined ? undefined : { text, limit: `That change is not possible. ${limit}` });
     if (limit === undefined) change(printLogs(next));
     return limit === undefined;
   };
   const add = (): void => {
-    if (position === undefined || !flushSync(() => changePosition(addNode(position)))) return;
+    if (typedLogs === undefined || !flushSync(() => changeTypedLogs(addNode(typedLogs)))) return;
     [...(board.current?.querySelectorAll('input') ?? [])].at(-1)?.focus();
   };
   const problem = 'error' in read ? read.error : refused?.text === text ? refused.limit : origin?.refusal;
@@ -61,7 +61,7 @@ export function LogEditor() {
   const usage = isText
     ? 'One line for each node, such as “n1: 1 1 2” or “n1 (leader, term 2, commit 1): 1 1 2”. “-” is an empty log, “?” an unknown one, and “down” marks a stopped node.'
     : `Type the term of each entry, or paste logs. ${isPhone ? 'Tap' : 'Click'} a name to mark it as leader, down or unknown.`;
-  const headline = position === undefined ? 'These logs cannot be read' : (told?.headline ?? 'Analyze typed logs');
+  const headline = typedLogs === undefined ? 'These logs cannot be read' : (told?.headline ?? 'Analyze typed logs');
 
   return (
     <div className="log-editor">
@@ -76,11 +76,11 @@ export function LogEditor() {
           <ExamplesMenu text={text} onChoose={change} />
           <IconButton icon={X} label="Close the editor" onClick={close} />
         </div>
-        {isText || position === undefined ? (
+        {isText || typedLogs === undefined ? (
           <textarea
             className="editor-text"
             aria-label="Logs as text"
-            aria-invalid={position === undefined}
+            aria-invalid={typedLogs === undefined}
             autoCapitalize="off"
             autoCorrect="off"
             spellCheck={false}
@@ -88,16 +88,16 @@ export function LogEditor() {
             onChange={({ target }) => change(target.value)}
           />
         ) : (
-          <TypedGrid position={position} marks={answers.marks} onChange={changePosition} onSelect={answers.choose} />
+          <TypedGrid typedLogs={typedLogs} marks={answers.marks} onChange={changeTypedLogs} onSelect={answers.choose} />
         )}
         <div className="editor-foot">
-          <Button look="quiet" icon={Plus} disabled={position === undefined} onClick={add}>
+          <Button look="quiet" icon={Plus} disabled={typedLogs === undefined} onClick={add}>
             Add a node
           </Button>
           <Button
             look="quiet"
             icon={isText ? Grid3x3 : TextAlignStart}
-            disabled={position === undefined}
+            disabled={typedLogs === undefined}
             onClick={() => setText(!isText)}
           >
             {isText ? 'As grid' : 'As text'}

@@ -1,6 +1,6 @@
 import type { Chance } from '../../../learn/typed-logs/analyze.ts';
 import { isSafeEntry } from '../../../learn/typed-logs/answer-words.ts';
-import { beginsWith, type EntryPlace, logsOf, type Position } from '../../../learn/typed-logs/position.ts';
+import { beginsWith, type EntryPlace, logsOf, type TypedLogs } from '../../../learn/typed-logs/typed-logs.ts';
 import type { Analyzed } from './use-analysis.ts';
 
 /** `chosen` is a copy of the entry whose loss the answer tells. */
@@ -17,39 +17,39 @@ export interface Marks {
 
 export const noMarks: Marks = { safe: 0, chances: undefined, markOf: () => undefined };
 
-export function marksOf({ position, analysis }: Analyzed, chosen: EntryPlace | undefined): Marks {
+export function marksOf({ typedLogs, analysis }: Analyzed, chosen: EntryPlace | undefined): Marks {
   const { possibility, safe, chances } = analysis;
   const causes = possibility.type === 'impossible' ? possibility.causes : [];
   return {
     safe: safe ?? 0,
     chances,
     markOf(entry, term) {
-      if (termAt(position, entry) !== term) return undefined;
+      if (termAt(typedLogs, entry) !== term) return undefined;
       if (causes.some(({ node, index }) => node === entry.node && index === entry.index)) return 'cause';
       if (safe === undefined) return undefined;
-      if (isSafeEntry(position, safe, entry)) return 'safe';
-      return chosen !== undefined && isSameEntry(position, entry, chosen) ? 'chosen' : 'unsafe';
+      if (isSafeEntry(typedLogs, safe, entry)) return 'safe';
+      return chosen !== undefined && isSameEntry(typedLogs, entry, chosen) ? 'chosen' : 'unsafe';
     },
   };
 }
 
-export function termAt({ nodes }: Position, { node, index }: EntryPlace): number | undefined {
+export function termAt({ nodes }: TypedLogs, { node, index }: EntryPlace): number | undefined {
   return nodes[node]?.log?.[index - 1];
 }
 
 /** In possible logs, index and term identify an entry (§5.3). */
-export function isSameEntry(position: Position, one: EntryPlace, other: EntryPlace): boolean {
-  return one.index === other.index && termAt(position, one) === termAt(position, other);
+export function isSameEntry(typedLogs: TypedLogs, one: EntryPlace, other: EntryPlace): boolean {
+  return one.index === other.index && termAt(typedLogs, one) === termAt(typedLogs, other);
 }
 
 /** The first copy of each entry that is not safe, by index and term. */
-export function listUnsafe({ position, analysis: { safe } }: Analyzed): readonly EntryPlace[] {
+export function listUnsafe({ typedLogs, analysis: { safe } }: Analyzed): readonly EntryPlace[] {
   if (safe === undefined) return [];
-  const logs = logsOf(position);
+  const logs = logsOf(typedLogs);
   const isFirstCopy = ({ node, index }: EntryPlace): boolean =>
     logs.findIndex((log) => beginsWith(log, logs[node]?.slice(0, index) ?? [])) === node;
   return logs
     .flatMap((log, node) => log.map((term, place) => ({ node, index: place + 1, term })))
-    .filter((entry) => isFirstCopy(entry) && !isSafeEntry(position, safe, entry))
+    .filter((entry) => isFirstCopy(entry) && !isSafeEntry(typedLogs, safe, entry))
     .sort((one, other) => one.index - other.index || one.term - other.term);
 }

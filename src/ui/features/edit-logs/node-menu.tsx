@@ -1,19 +1,19 @@
 import { CircleHelp, Crown, Eraser, type LucideIcon, Power, Trash2 } from 'lucide-react';
 import { DropdownMenu } from 'radix-ui';
-import type { Position } from '../../../learn/typed-logs/position.ts';
+import type { TypedLogs } from '../../../learn/typed-logs/typed-logs.ts';
 import { changeNode, removeNode } from './edits.ts';
 
 interface NodeMenuProps {
-  readonly position: Position;
+  readonly typedLogs: TypedLogs;
   readonly node: number;
-  readonly onChange: (next: Position) => void;
+  readonly onChange: (next: TypedLogs) => void;
   readonly onArrowRight: () => void;
 }
 
 /** The name of a node, which opens the actions on it. */
-export function NodeMenu({ position, node, onChange, onArrowRight }: NodeMenuProps) {
-  const { name = '', log, isDown = false, isLeader = false } = position.nodes[node] ?? {};
-  const item = (Icon: LucideIcon, label: string, next: () => Position, isDisabled = false) => (
+export function NodeMenu({ typedLogs, node, onChange, onArrowRight }: NodeMenuProps) {
+  const { name = '', log, isDown = false, isLeader = false } = typedLogs.nodes[node] ?? {};
+  const item = (Icon: LucideIcon, label: string, next: () => TypedLogs, isDisabled = false) => (
     <DropdownMenu.Item className="menu-item" disabled={isDisabled} onSelect={() => onChange(next())}>
       <span className="menu-item-label">
         <Icon size={16} aria-hidden="true" />
@@ -37,18 +37,18 @@ export function NodeMenu({ position, node, onChange, onArrowRight }: NodeMenuPro
       </DropdownMenu.Trigger>
       <DropdownMenu.Portal container={document.querySelector('main')}>
         <DropdownMenu.Content className="menu" align="start" sideOffset={4} collisionPadding={8}>
-          {item(Power, isDown ? 'Mark as up' : 'Mark as down', () => changeNode(position, node, { isDown: !isDown }))}
+          {item(Power, isDown ? 'Mark as up' : 'Mark as down', () => changeNode(typedLogs, node, { isDown: !isDown }))}
           {item(Crown, isLeader ? 'Remove leader mark' : 'Mark as leader', () =>
-            changeNode(position, node, { isLeader: !isLeader }),
+            changeNode(typedLogs, node, { isLeader: !isLeader }),
           )}
-          {item(Eraser, 'Clear log', () => changeNode(position, node, { log: [] }), log?.length === 0)}
+          {item(Eraser, 'Clear log', () => changeNode(typedLogs, node, { log: [] }), log?.length === 0)}
           {item(
             CircleHelp,
             'Mark log as unknown',
-            () => changeNode(position, node, { log: undefined }),
+            () => changeNode(typedLogs, node, { log: undefined }),
             log === undefined,
           )}
-          {item(Trash2, 'Remove node', () => removeNode(position, node), position.nodes.length === 1)}
+          {item(Trash2, 'Remove node', () => removeNode(typedLogs, node), typedLogs.nodes.length === 1)}
         </DropdownMenu.Content>
       </DropdownMenu.Portal>
     </DropdownMenu.Root>

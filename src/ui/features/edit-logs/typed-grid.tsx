@@ -1,6 +1,6 @@
 import { type CSSProperties, useId, useRef, useState } from 'react';
 import { listed } from '../../../core/base/text.ts';
-import { MAX_ENTRIES, type Position, type PositionNode } from '../../../learn/typed-logs/position.ts';
+import { MAX_ENTRIES, type TypedLogs, type TypedLogsNode } from '../../../learn/typed-logs/typed-logs.ts';
 import { noTermHues, termColor } from '../../../core/timeline/view/term-hues.ts';
 import { useIsPhone } from '../../state/phone.ts';
 import { MajorityMark } from '../../widgets/majority-mark.tsx';
@@ -13,10 +13,10 @@ import { useCellEditing } from './use-cell-editing.ts';
 import './typed-grid.css';
 
 interface TypedGridProps {
-  readonly position: Position;
+  readonly typedLogs: TypedLogs;
   readonly marks: Marks;
-  /** Returns false if it refuses the position. */
-  readonly onChange: (next: Position) => boolean;
+  /** Returns false if it refuses the logs. */
+  readonly onChange: (next: TypedLogs) => boolean;
   readonly onSelect: (cell: Cell) => void;
 }
 
@@ -33,14 +33,14 @@ const markWords: Readonly<Record<EntryMark, string>> = {
 };
 
 /** One row for each node: its name, a field for the term of each entry, and the votes that it can get. */
-export function TypedGrid({ position, marks, onChange, onSelect }: TypedGridProps) {
+export function TypedGrid({ typedLogs, marks, onChange, onSelect }: TypedGridProps) {
   const box = useRef<HTMLDivElement>(null);
   const { width, height } = useBoxSize(box);
   const isPhone = useIsPhone();
   const hint = useId();
-  const editing = useCellEditing(box, position, onChange);
+  const editing = useCellEditing(box, typedLogs, onChange);
   const [active, setActive] = useState<Cell>({ node: 0, index: 1 });
-  const { nodes } = position;
+  const { nodes } = typedLogs;
   const logs = nodes.map(({ log = [] }) => log);
   const facts = nodes.map(labelFacts);
   const factsPx = FACTS_PX * facts.filter((label) => label !== '').length;
@@ -125,14 +125,14 @@ export function TypedGrid({ position, marks, onChange, onSelect }: TypedGridProp
             <div key={name} role="row" className="typed-row" data-node={name} data-down={isDown ? '' : undefined}>
               <div role="rowheader" className="typed-head">
                 <NodeMenu
-                  position={position}
+                  typedLogs={typedLogs}
                   node={node}
                   onChange={onChange}
                   onArrowRight={() => editing.focus({ node, index: 1 })}
                 />
               </div>
               {Array.from({ length: count }, (_, place) => drawCell({ node, index: place + 1 }, place + 1 === tabStop))}
-              <Votes position={position} node={node} chance={marks.chances?.[node]} hasVerdict={layout.hasVerdicts} />
+              <Votes typedLogs={typedLogs} node={node} chance={marks.chances?.[node]} hasVerdict={layout.hasVerdicts} />
               {facts[node] !== '' && (
                 <div role="gridcell" className="typed-facts">
                   {facts[node]}
@@ -152,7 +152,7 @@ export function TypedGrid({ position, marks, onChange, onSelect }: TypedGridProp
   );
 }
 
-function labelFacts({ name, isLeader = false, term, commitIndex }: PositionNode): string {
+function labelFacts({ name, isLeader = false, term, commitIndex }: TypedLogsNode): string {
   const facts = [
     ...(isLeader ? ['leader'] : []),
     ...(term === undefined ? [] : [`term ${term}`]),
@@ -162,13 +162,13 @@ function labelFacts({ name, isLeader = false, term, commitIndex }: PositionNode)
 }
 
 interface VotesProps {
-  readonly position: Position;
+  readonly typedLogs: TypedLogs;
   readonly node: number;
   readonly chance: NonNullable<Marks['chances']>[number] | undefined;
   readonly hasVerdict: boolean;
 }
 
-function Votes({ position: { nodes }, node, chance, hasVerdict }: VotesProps) {
+function Votes({ typedLogs: { nodes }, node, chance, hasVerdict }: VotesProps) {
   const isDown = nodes[node]?.isDown === true;
   if (isDown || chance === undefined) {
     return (

@@ -3,7 +3,7 @@ import { listed } from '../../../core/base/text.ts';
 import { runJob } from '../../../play/control/jobs/run-jobs.ts';
 import { isPipelining } from '../../../core/raft/config.ts';
 import { tellAnalysis, tellLoss } from '../../../learn/typed-logs/answer-words.ts';
-import { type EntryPlace, hasFacts, type Position } from '../../../learn/typed-logs/position.ts';
+import { type EntryPlace, hasFacts, type TypedLogs } from '../../../learn/typed-logs/typed-logs.ts';
 import type { StagedRun } from '../../../learn/typed-logs/fact-run.ts';
 import { useActions, usePlaygroundStore } from '../../state/hooks.ts';
 import { termAt } from './marks.ts';
@@ -35,32 +35,32 @@ export function useAnswerRuns(text: string, analyzed: Analyzed | undefined): Ans
   const job = useRef<AbortController>(undefined);
   useEffect(() => () => job.current?.abort(), [text]);
   if (analyzed?.analysis.possibility.type !== 'possible') return { pending, play: undefined };
-  const { position, analysis } = analyzed;
+  const { typedLogs, analysis } = analyzed;
   const { history } = analyzed.analysis.possibility;
   const prepare = async (wanted: AnswerRun): Promise<void> => {
     job.current = new AbortController();
     const { signal } = job.current;
     const isPlain = wanted.type === 'continue' && wanted.isPlain;
-    const task = { position, history, isPlain, lost: wanted.type === 'loss' ? wanted.entry : undefined };
+    const task = { typedLogs, history, isPlain, lost: wanted.type === 'loss' ? wanted.entry : undefined };
     try {
       const { run, fromUs, differences } = await runJob<never, StagedRun & { fromUs: number }>(task, {
         subject: 'The run',
         startWorker,
         signal,
       });
-      const { title, lead } = tellRun(position, wanted, run);
+      const { title, lead } = tellRun(typedLogs, wanted, run);
       await showTypedRun(page, {
         run,
         text,
-        names: position.nodes.map(({ name }) => name),
+        names: typedLogs.nodes.map(({ name }) => name),
         title,
-        lead: [lead + tellNames(position), ...tellSettings(run), ...differences].join(' '),
-        lines: wanted.type === 'history' ? tellAnalysis(withRunNames(position), analysis).possible.history : [],
+        lead: [lead + tellNames(typedLogs), ...tellSettings(run), ...differences].join(' '),
+        lines: wanted.type === 'history' ? tellAnalysis(withRunNames(typedLogs), analysis).possible.history : [],
         fromUs: wanted.type === 'continue' ? undefined : fromUs,
         isByHand: wanted.type === 'continue' && wanted.isByHand === true,
       });
       // A leader would change the logs before a person has seen them.
-      if (wanted.type === 'continue' && hasFacts(position)) page.actions.playback.pause();
+      if (wanted.type === 'continue' && hasFacts(typedLogs)) page.actions.playback.pause();
     } catch (error) {
       if (error !== signal.reason) throw error;
     } finally {
@@ -78,15 +78,15 @@ export function useAnswerRuns(text: string, analyzed: Analyzed | undefined): Ans
 }
 
 function tellRun(
-  position: Position,
+  typedLogs: TypedLogs,
   wanted: AnswerRun,
   { config }: StagedRun['run'],
 ): { readonly title: string; readonly lead: string } {
   if (wanted.type === 'loss') {
     const { node, index } = wanted.entry;
     return {
-      title: `How entry ${index} of term ${termAt(position, wanted.entry)} is lost`,
-      lead: tellLoss(position, node, index),
+      title: `How entry ${index} of term ${termAt(typedLogs, wanted.entry)} is lost`,
+      lead: tellLoss(typedLogs, node, index),
     };
   }
   const limit = config.maxEntriesPerAppend === 1 ? ' Leaders send one entry per append.' : '';
@@ -94,12 +94,12 @@ function tellRun(
     ? { title: 'How it happens', lead: 'The run starts with empty logs, and pauses at yours.' }
     : {
         title: 'A cluster with your logs',
-        lead: `${tellStart(position, wanted.isByHand === true)}${limit}`,
+        lead: `${tellStart(typedLogs, wanted.isByHand === true)}${limit}`,
       };
 }
 
-function tellStart(position: Position, isByHand: boolean): string {
-  if (!hasFacts(position)) return 'Click a node to start an election.';
+function tellStart(typedLogs: TypedLogs, isByHand: boolean): string {
+  if (!hasFacts(typedLogs)) return 'Click a node to start an election.';
   return isByHand ? 'Click a node to make the first move.' : 'It starts paused.';
 }
 
@@ -116,11 +116,11 @@ function tellSettings({ config }: StagedRun['run']): readonly string[] {
 }
 
 /** The nodes of a run are always n1, n2 and so on. */
-function withRunNames(position: Position): Position {
-  return { ...position, nodes: position.nodes.map((node, place) => ({ ...node, name: `n${place + 1}` })) };
+function withRunNames(typedLogs: TypedLogs): TypedLogs {
+  return { ...typedLogs, nodes: typedLogs.nodes.map((node, place) => ({ ...node, name: `n${place + 1}` })) };
 }
 
-function tellNames({ nodes }: Position): string {
+function tellNames({ nodes }: TypedLogs): string {
   if (nodes.every(({ name }, node) => name === `n${node + 1}`)) return '';
   const ids = nodes.length === 1 ? 'n1 is' : `n1 to n${nodes.length} are`;
   return ` Here ${ids} ${listed(nodes.map(({ name }) => name))}.`;

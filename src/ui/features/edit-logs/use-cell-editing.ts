@@ -1,6 +1,6 @@
 import { type ClipboardEvent, type KeyboardEvent, type RefObject, useState } from 'react';
 import { flushSync } from 'react-dom';
-import type { Position } from '../../../learn/typed-logs/position.ts';
+import type { TypedLogs } from '../../../learn/typed-logs/typed-logs.ts';
 import { type Cell, spliceLog } from './edits.ts';
 
 interface CellEditing {
@@ -19,14 +19,14 @@ const SEPARATORS = /[\s,.;]+/;
 
 const termsIn = (text: string): readonly number[] => text.split(SEPARATORS).filter(Boolean).map(Number);
 
-/** Lets the cells of the grid behave as one text. `change` returns false if it refuses a position. */
+/** Lets the cells of the grid behave as one text. `change` returns false if it refuses the logs. */
 export function useCellEditing(
   grid: RefObject<HTMLElement | null>,
-  position: Position,
-  change: (next: Position) => boolean,
+  typedLogs: TypedLogs,
+  change: (next: TypedLogs) => boolean,
 ): CellEditing {
   const [emptied, setEmptied] = useState<Cell>();
-  const lengthOf = (node: number): number => position.nodes[node]?.log?.length ?? 0;
+  const lengthOf = (node: number): number => typedLogs.nodes[node]?.log?.length ?? 0;
   const focus = ({ node, index }: Cell): void => {
     const row = grid.current?.querySelectorAll('[data-node]')[node];
     const cells = [...(row?.querySelectorAll<HTMLElement>('button, input') ?? [])];
@@ -35,7 +35,7 @@ export function useCellEditing(
     if (target instanceof HTMLInputElement) target.select();
   };
   /** The cell to focus may exist only after the change is drawn. */
-  const changeAndFocus = (next: Position, cell: Cell): void => {
+  const changeAndFocus = (next: TypedLogs, cell: Cell): void => {
     const isAccepted = flushSync(() => {
       setEmptied(undefined);
       return change(next);
@@ -45,10 +45,10 @@ export function useCellEditing(
   const move = (to: Cell): void => {
     if (emptied === undefined) return focus(to);
     const isShifted = to.node === emptied.node && to.index > emptied.index;
-    return changeAndFocus(spliceLog(position, emptied, 1), isShifted ? { node: to.node, index: to.index - 1 } : to);
+    return changeAndFocus(spliceLog(typedLogs, emptied, 1), isShifted ? { node: to.node, index: to.index - 1 } : to);
   };
   const write = (cell: Cell, terms: readonly number[]): void =>
-    changeAndFocus(spliceLog(position, cell, terms.length, terms), { ...cell, index: cell.index + terms.length });
+    changeAndFocus(spliceLog(typedLogs, cell, terms.length, terms), { ...cell, index: cell.index + terms.length });
 
   return {
     emptied,
@@ -62,7 +62,7 @@ export function useCellEditing(
         if (terms.length > 0) write(cell, terms);
         else move({ ...cell, index: cell.index + 1 });
       } else if (terms.length === 0 && cell.index < lengthOf(cell.node)) setEmptied(cell);
-      else if (change(spliceLog(position, cell, 1, terms))) setEmptied(undefined);
+      else if (change(spliceLog(typedLogs, cell, 1, terms))) setEmptied(undefined);
     },
     onKeyDown(cell, event) {
       if (event.ctrlKey || event.metaKey || event.altKey) return;
@@ -77,9 +77,9 @@ export function useCellEditing(
         Home: () => move({ node, index: 1 }),
         End: () => move({ node, index: lengthOf(node) + 1 }),
         Enter: () => move({ node: node + 1, index: 1 }),
-        Delete: () => isFree || changeAndFocus(spliceLog(position, cell, 1), cell),
+        Delete: () => isFree || changeAndFocus(spliceLog(typedLogs, cell, 1), cell),
         ...(emptied !== undefined && { Backspace: () => move(before) }),
-        ...(isFree && { Backspace: () => changeAndFocus(spliceLog(position, before, 1), before) }),
+        ...(isFree && { Backspace: () => changeAndFocus(spliceLog(typedLogs, before, 1), before) }),
       };
       const handle = keys[event.key];
       if (handle === undefined) return;
@@ -96,7 +96,7 @@ export function useCellEditing(
     onBlur() {
       if (emptied === undefined) return;
       setEmptied(undefined);
-      change(spliceLog(position, emptied, 1));
+      change(spliceLog(typedLogs, emptied, 1));
     },
   };
 }

@@ -23,9 +23,9 @@ it('words the first decision of each kind in the runs of Show me', async () => {
 it('words the repair of the logs (d) and (f) of Figure 7 with the numbers of the paper', async () => {
   const read = readLogs(examples.find(({ id }) => id === 'figure-7')?.text ?? '');
   if ('error' in read) throw new Error(read.error);
-  const { possibility } = analyze(read.position);
+  const { possibility } = analyze(read.typedLogs);
   if (possibility.type !== 'possible') throw new Error('The logs have no history.');
-  const staged = stageHistory(read.position, possibility.history, 1, true).run;
+  const staged = stageHistory(read.typedLogs, possibility.history, 1, true).run;
   const startUs = staged.untilUs + 100_000;
   const operation = { type: 'set', key: 'x', value: '5', node: 'n1' } as const;
   const run: Run = {

@@ -1,4 +1,4 @@
-import { beginsWith, type Log, type Position, rankOf } from '../../../src/learn/typed-logs/position.ts';
+import { beginsWith, type Log, type TypedLogs, rankOf } from '../../../src/learn/typed-logs/typed-logs.ts';
 import { below, between, chance, type Random } from '../../../src/core/raft/random.ts';
 
 /** Logs whose terms rise and that obey Log Matching. Each term continues some earlier entry, and each node has some path. */
@@ -20,8 +20,8 @@ export function drawLogs(random: Random, nodes: number, maxEntries: number, term
   });
 }
 
-/** Plays random terms of Raft, and tells the logs and most facts at their end. So the position is possible. */
-export function drawState(random: Random, count: number): Position {
+/** Plays random terms of Raft, and tells the logs and most facts at their end. So the result is possible. */
+export function drawState(random: Random, count: number): TypedLogs {
   const nodes = Array.from({ length: count }, () => ({ log: [] as Log, term: 0, commitIndex: 0, isLeader: false }));
   for (let term = 1, last = between(random, 1, 9); term <= last; term += 1) {
     const leader = nodes[below(random, count)];

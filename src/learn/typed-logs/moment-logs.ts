@@ -3,21 +3,21 @@ import type { RunConfig } from '../../core/timeline/run/run.ts';
 import type { Timeline } from '../../core/timeline/timeline.ts';
 import { nodesOf } from '../../core/timeline/view/selectors.ts';
 import { lastIndexOf, type NodeView, termAt, type View } from '../../core/timeline/view/view.ts';
-import { findLimit, type Log, MAX_ENTRIES, type Position } from './position.ts';
+import { findLimit, type Log, MAX_ENTRIES, type TypedLogs } from './typed-logs.ts';
 import { findDataLoss } from '../../core/timeline/run/action-traits.ts';
 
-export interface MomentPosition {
-  readonly position: Position;
+export interface MomentLogs {
+  readonly typedLogs: TypedLogs;
   /** Says which assumption of the model the run has broken. Its logs can then be impossible in the model. */
   readonly broken: string | undefined;
 }
 
-/** Returns the logs of a moment of a timeline, or why they are no position. */
-export function positionAt(
+/** Returns the logs of a moment of a timeline, or why they cannot be analyzed. */
+export function typedLogsAt(
   timeline: Timeline,
   view: View,
   config: RunConfig,
-): MomentPosition | { readonly error: string } {
+): MomentLogs | { readonly error: string } {
   const nodes = [];
   for (const node of nodesOf(view)) {
     const last = lastIndexOf(node);
@@ -33,7 +33,7 @@ export function positionAt(
     });
   }
   const limit = findLimit({ nodes });
-  return limit === undefined ? { position: { nodes }, broken: findBroken(timeline, view, config) } : { error: limit };
+  return limit === undefined ? { typedLogs: { nodes }, broken: findBroken(timeline, view, config) } : { error: limit };
 }
 
 /** A snapshot replaces committed entries, whose terms the view still knows. 0 stands for an unknown term. */

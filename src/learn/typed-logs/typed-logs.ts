@@ -4,11 +4,11 @@ import { countOf, listed } from '../../core/base/text.ts';
 export type Log = readonly number[];
 
 /** The logs of all nodes at one moment, as a person types them. Other types name a node by its place in `nodes`. */
-export interface Position {
-  readonly nodes: readonly PositionNode[];
+export interface TypedLogs {
+  readonly nodes: readonly TypedLogsNode[];
 }
 
-export interface PositionNode {
+export interface TypedLogsNode {
   readonly name: string;
   /** Undefined if it is unknown. */
   readonly log: Log | undefined;
@@ -35,8 +35,8 @@ const MAX_TERMS = 15;
 /** The highest term. A run needs one election for each term. */
 export const MAX_TERM = 999;
 
-/** Returns a sentence that names the limit which the position exceeds. */
-export function findLimit({ nodes }: Position): string | undefined {
+/** Returns a sentence that names the limit which the logs exceed. */
+export function findLimit({ nodes }: TypedLogs): string | undefined {
   if (nodes.length === 0) return 'There is no log. Write one line for each node, such as “n1: 1 1 2”.';
   if (nodes.length > MAX_NODES) return `There are ${countOf(nodes.length)} nodes, and the limit is ${MAX_NODES}.`;
   for (const { name, log = [] } of nodes) {
@@ -60,14 +60,14 @@ function isUpTo(value: number, highest: number): boolean {
   return Number.isInteger(value) && value >= 0 && value <= highest;
 }
 
-/** True if the position says more than the logs and who is down. */
-export function hasFacts({ nodes }: Position): boolean {
+/** True if the typed logs say more than the entries and who is down. */
+export function hasFacts({ nodes }: TypedLogs): boolean {
   return nodes.some(
     ({ isLeader = false, term, commitIndex }) => isLeader || term !== undefined || commitIndex !== undefined,
   );
 }
 
-export function nameNodes({ nodes }: Position, places: readonly number[], word: 'and' | 'or' = 'and'): string {
+export function nameNodes({ nodes }: TypedLogs, places: readonly number[], word: 'and' | 'or' = 'and'): string {
   return listed(
     places.map((place) => nodes[place]?.name ?? ''),
     word,
@@ -80,7 +80,7 @@ export function termsOf(logs: readonly Log[]): readonly number[] {
 }
 
 /** The logs of all nodes. An unknown one is empty. */
-export function logsOf({ nodes }: Position): readonly Log[] {
+export function logsOf({ nodes }: TypedLogs): readonly Log[] {
   return nodes.map(({ log = [] }) => log);
 }
 
