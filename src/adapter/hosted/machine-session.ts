@@ -10,7 +10,7 @@ import {
   type ParentFrame,
   proveSecret,
 } from '../protocol/hosted/machine-protocol.ts';
-import { findPlaceFault } from '../protocol/hosted/roster.ts';
+import { findPlaceError } from '../protocol/hosted/roster.ts';
 import { errorMessage } from '../../core/base/errors.ts';
 import { ATTACH_TIMEOUT_MS, MAX_GREETING_BYTES } from '../server/config/limits.ts';
 import { matchesToken } from '../server/config/token.ts';
@@ -40,8 +40,8 @@ export interface ServedMachine {
 function requireValidPlaces(request: MachineRequest): void {
   const synced = request.type === 'sync' ? request.roster.places : [];
   for (const place of request.type === 'enrol' ? [request.place] : synced) {
-    const fault = findPlaceFault(place);
-    if (fault !== undefined) throw new Error(fault);
+    const error = findPlaceError(place);
+    if (error !== undefined) throw new Error(error);
   }
 }
 

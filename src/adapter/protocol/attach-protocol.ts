@@ -10,7 +10,7 @@ import {
   whole,
   yesOrNo,
 } from '../../core/timeline/events/message-schema.ts';
-import { actionSchema, configSchema, faultOf, nodeName } from '../../core/timeline/run/run-schema.ts';
+import { actionSchema, configSchema, describeSchemaError, nodeName } from '../../core/timeline/run/run-schema.ts';
 import { tabRequestSchema, tabResultSchema } from './tab-requests.ts';
 import { splitFragment } from './token-source.ts';
 import { hmac } from '@noble/hashes/hmac.js';
@@ -201,7 +201,7 @@ export function readFrame<Frame>(schema: v.GenericSchema<unknown, Frame>, data: 
     return 'A frame must be JSON.';
   }
   const parsed = v.safeParse(schema, value, { abortEarly: true });
-  return parsed.success ? parsed.output : faultOf(parsed.issues, 'The frame');
+  return parsed.success ? parsed.output : describeSchemaError(parsed.issues, 'The frame');
 }
 
 const schemes: Readonly<Record<string, string>> = { 'ws:': 'ws', 'http:': 'ws', 'wss:': 'wss', 'https:': 'wss' };

@@ -14,7 +14,7 @@ import { resemblesLogs } from '../../learn/typed-logs/resemble-logs.ts';
 export type FileKind = 'run' | 'trace' | 'history' | 'story' | 'typed-logs' | 'server-file' | 'program';
 
 export type Detected =
-  /** `what` continues "This is …". With `isGuess`, it can also be a faulty file of another kind. */
+  /** `what` continues "This is …". With `isGuess`, it can also be an invalid file of another kind. */
   | { readonly kind: FileKind; readonly what: string; readonly isGuess?: boolean }
   /** A known kind of file that is damaged, or that no command reads. */
   | { readonly kind: 'unusable'; readonly error: string }
@@ -46,7 +46,7 @@ export async function detectKind(path: string, bytes: Uint8Array, read: ReadFile
     return { kind: 'typed-logs', what: 'a set of typed logs', isGuess: true };
   }
   if (read.type === 'story') return { kind: 'story', what: 'a story', isGuess: !hasStoryFields };
-  // Typed logs with a fault speak of leaders and terms too, but have no time of day.
+  // Typed logs with an error speak of leaders and terms too, but have no time of day.
   if (system === undefined || !/\d:\d\d:\d\d/.test(start)) return { kind: 'unknown' };
   return { kind: 'server-file', what: 'the log of a server', isGuess: true };
 }

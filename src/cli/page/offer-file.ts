@@ -5,7 +5,7 @@ import { decodeSpreadsheet } from '../../core/base/decode-text.ts';
 import { readFile } from '../../core/check/read-file.ts';
 import { isChallengeFile, readChallenge } from '../../learn/challenges/challenge.ts';
 import { describeFailures, tryStory } from '../../learn/stories/play-story.ts';
-import { describeStoryFaults, readStory } from '../../learn/stories/story.ts';
+import { describeStoryErrors, readStory } from '../../learn/stories/story.ts';
 import type { PageHandler } from '../../adapter/server/api/page.ts';
 import { matchesToken } from '../../adapter/server/config/token.ts';
 import { readLogs } from '../../learn/typed-logs/read-logs.ts';
@@ -33,22 +33,22 @@ export async function offerFile(file: string, terminal: Terminal): Promise<Offer
     const logs = readLogs(decodeSpreadsheet(bytes));
     if ('error' in logs) return logs;
   }
-  const isFaulty = !('what' in detected) || (detected.isGuess === true && read.type === 'error');
-  if (isFaulty || kind === 'history' || kind === 'program') {
+  const isInvalid = !('what' in detected) || (detected.isGuess === true && read.type === 'error');
+  if (isInvalid || kind === 'history' || kind === 'program') {
     const error = read.type === 'error' ? read.error : UNKNOWN;
     return { error: describeRefusal({ command: 'play', file, error }, detected) };
   }
-  const fault = kind === 'story' && read.type === 'story' ? findStoryFault(read.text) : undefined;
-  return fault === undefined ? serve(file === '-' ? 'Standard input' : basename(file), kind, bytes) : { error: fault };
+  const error = kind === 'story' && read.type === 'story' ? findStoryError(read.text) : undefined;
+  return error === undefined ? serve(file === '-' ? 'Standard input' : basename(file), kind, bytes) : { error };
 }
 
-function findStoryFault(text: string): string | undefined {
+function findStoryError(text: string): string | undefined {
   if (isChallengeFile(text)) {
     const challenge = readChallenge(text);
-    return 'faults' in challenge ? describeStoryFaults(challenge.faults) : undefined;
+    return 'errors' in challenge ? describeStoryErrors(challenge.errors) : undefined;
   }
   const story = readStory(text);
-  if ('faults' in story) return describeStoryFaults(story.faults);
+  if ('errors' in story) return describeStoryErrors(story.errors);
   const played = tryStory(story);
   return 'failures' in played ? describeFailures(played.failures) : undefined;
 }

@@ -48,7 +48,7 @@ export function decodeSpreadsheet(bytes: Uint8Array): string {
 interface InvalidLine {
   readonly number: number;
   readonly line: string;
-  /** The only fault is that the file ends within a character. */
+  /** The only error is that the file ends within a character. */
   readonly isCutOff: boolean;
 }
 

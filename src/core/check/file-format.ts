@@ -9,7 +9,7 @@ export type FileFormat = 'run' | 'timeline' | 'raft-trace' | 'shiviz' | 'history
 /** The field by which Whitewater's own files name their format. Within a JSON string, its quotes would be escaped. */
 const ownFormat = /"format"\s*:\s*"whitewater-(run|timeline)"/;
 
-/** The reader takes an object without a node at the start of a file, to name its fault. Among other lines, that is a line of a logger. */
+/** The reader takes an object without a node at the start of a file, to name its error. Among other lines, that is a line of a logger. */
 export function isTraceLine(line: string): boolean {
   return raftTraceReader.accepts(`.\n${line}`);
 }
@@ -59,7 +59,7 @@ function isStory(text: string): boolean {
   return (hasSteps || isChallenge) && /^(?:title|summary|seed)[ \t]*:/m.test(text);
 }
 
-/** Returns true for a story with faults, or one in JSON. Other JSON can have one field of a story too. */
+/** Returns true for a story with errors, or one in JSON. Other JSON can have one field of a story too. */
 function resemblesStory(text: string): boolean {
   if (text.trimStart().startsWith('{')) {
     return new Set(text.match(/\b(?:title|summary|steps)(?=["']? ?:)/g)).size >= 2;

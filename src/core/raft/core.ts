@@ -4,7 +4,7 @@ import { inFlightLimit, type Persisted, type RaftConfig, type RaftTiming } from 
 import { Durability } from './durability.ts';
 import type { Effect } from './inputs-and-effects.ts';
 import type { RaftEvent } from './event.ts';
-import { ConfigurationHistory, emptyLogPlace, findLogFault, Log, sizeOfEntry } from './log.ts';
+import { ConfigurationHistory, emptyLogPlace, findLogError, Log, sizeOfEntry } from './log.ts';
 import type { Message } from './message.ts';
 import { between, createRandom, nextUint32, type Random } from './random.ts';
 import type { RuleId } from './rule-catalog.ts';
@@ -116,8 +116,8 @@ export class RaftCore {
     // A separate generator keeps the tokens different after a restart without a change to the election timeouts.
     const nextToken = nextUint32(createRandom(seed, 'reads', config.id)) * TOKENS_PER_START;
     this.reads = { round: 0, confirmedRound: 0, open: [], waiting: [], nextToken, asked: undefined };
-    const fault = findLogFault(persisted);
-    if (fault !== undefined) this.halted = `The log on its disk is invalid: ${fault}.`;
+    const error = findLogError(persisted);
+    if (error !== undefined) this.halted = `The log on its disk is invalid: ${error}.`;
   }
 
   /** The active configuration: the latest one in the log, committed or not (§6, thesis 4.1). */

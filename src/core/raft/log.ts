@@ -160,7 +160,7 @@ export class Log implements ReadonlyLog {
 }
 
 /** Describes what is inconsistent in a log and snapshot read from disk, as one clause. Undefined if they are valid. */
-export function findLogFault({ entries, term, base = emptyLogPlace, snapshot }: Persisted): string | undefined {
+export function findLogError({ entries, term, base = emptyLogPlace, snapshot }: Persisted): string | undefined {
   let previous = base.term;
   for (const [position, entry] of entries.entries()) {
     const index = base.index + position + 1;

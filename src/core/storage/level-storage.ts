@@ -252,9 +252,9 @@ export class LevelStorage implements NodeStorage {
       throw new StorageError('failed', message, { cause: this.#failure });
     }
     const before = this.#state;
-    const fault = before === undefined ? 'it was not read before' : checkWrite(write, before);
-    if (before === undefined || fault !== undefined) {
-      this.#failure = new StorageError('failed', `${node}'s disk rejected a write: ${fault}.`);
+    const error = before === undefined ? 'it was not read before' : checkWrite(write, before);
+    if (before === undefined || error !== undefined) {
+      this.#failure = new StorageError('failed', `${node}'s disk rejected a write: ${error}.`);
       throw this.#failure;
     }
     const { snapshot } = write;

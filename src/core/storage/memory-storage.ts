@@ -97,10 +97,10 @@ export class MemoryDisk implements NodeStorage {
   write(write: StorageWrite): void {
     const base = this.#base;
     const lastIndex = base.index + this.#entries.length;
-    const fault = this.#hasFailed ? 'an earlier write failed' : checkWrite(write, { base, lastIndex });
-    if (fault !== undefined) {
+    const error = this.#hasFailed ? 'an earlier write failed' : checkWrite(write, { base, lastIndex });
+    if (error !== undefined) {
       this.#hasFailed = true;
-      throw new StorageError('failed', `${this.#owner}'s disk rejected a write: ${fault}.`);
+      throw new StorageError('failed', `${this.#owner}'s disk rejected a write: ${error}.`);
     }
     // The node has loaded the disk, so the only possible damage was a torn write.
     this.#damaged = undefined;

@@ -3,8 +3,8 @@ import { Composer, CST, type Document, Lexer, type LineCounter, Parser } from 'y
 /** The most lists and objects inside each other. */
 const MAX_DEPTH = 32;
 
-/** A fault at an offset of the text. */
-export interface SyntaxFault {
+/** An error at an offset of the text. */
+export interface OffsetError {
   readonly offset: number;
   readonly message: string;
 }
@@ -12,10 +12,10 @@ export interface SyntaxFault {
 type YamlError = Document['errors'][number];
 
 export type ParsedDocument =
-  | { readonly document: Document.Parsed; readonly warnings: readonly SyntaxFault[] }
-  | { readonly faults: readonly SyntaxFault[] };
+  | { readonly document: Document.Parsed; readonly warnings: readonly OffsetError[] }
+  | { readonly errors: readonly OffsetError[] };
 
-/** Parses the only document of a text, and tells `lines` where the lines start. Repeated keys are not faults here. */
+/** Parses the only document of a text, and tells `lines` where the lines start. Repeated keys are not errors here. */
 export function parseDocument(text: string, lines: LineCounter): ParsedDocument {
   const parser = new Parser(lines.addNewLine);
   const tokens: CST.Token[] = [];
@@ -27,20 +27,20 @@ export function parseDocument(text: string, lines: LineCounter): ParsedDocument 
     // After a stray token at the top, each further one would be an error too.
     if (tokens.at(-1)?.type === 'error') break;
     if (stack.length > MAX_DEPTH && stack.filter(CST.isCollection).length > MAX_DEPTH) {
-      return { faults: [{ offset, message: `Lists and objects are nested deeper than the limit of ${MAX_DEPTH}.` }] };
+      return { errors: [{ offset, message: `Lists and objects are nested deeper than the limit of ${MAX_DEPTH}.` }] };
     }
   }
   tokens.push(...parser.end());
   // The library compares each key with all earlier ones, which takes quadratic time.
   const [document, second] = new Composer({ uniqueKeys: false, logLevel: 'error' }).compose(tokens, true, text.length);
   if (document === undefined) throw new Error('The composer returned no document.');
-  const describe = (error: YamlError): SyntaxFault => describeError(error, text);
+  const describe = (error: YamlError): OffsetError => describeError(error, text);
   const mistypings = document.errors.length > 0 ? findMistypings(text, document.errors[0]?.pos[0] ?? 0) : [];
-  const faults = mistypings.length > 0 ? mistypings : document.errors.map(describe);
+  const errors = mistypings.length > 0 ? mistypings : document.errors.map(describe);
   if (second !== undefined) {
-    faults.push({ offset: second.range[0], message: 'A second YAML document starts here. A file can have only one.' });
+    errors.push({ offset: second.range[0], message: 'A second YAML document starts here. A file can have only one.' });
   }
-  return faults.length > 0 ? { faults } : { document, warnings: document.warnings.map(describe) };
+  return errors.length > 0 ? { errors } : { document, warnings: document.warnings.map(describe) };
 }
 
 /** Characters that look right in an editor, or that come with a pasted text. The parser reports only what follows from them. */
@@ -51,23 +51,23 @@ const mistyped: readonly (readonly [RegExp, string])[] = [
 ];
 
 /** Returns all mistyped lines if the first error is at one of them, or beside it. */
-function findMistypings(text: string, errorOffset: number): SyntaxFault[] {
-  const faults: SyntaxFault[] = [];
+function findMistypings(text: string, errorOffset: number): OffsetError[] {
+  const errors: OffsetError[] = [];
   const errorLine = text.slice(0, errorOffset).split('\n').length - 1;
   let isCause = false;
   let offset = 0;
   for (const [at, line] of text.split('\n').entries()) {
     const message = mistyped.find(([pattern]) => pattern.test(line))?.[1];
     if (message !== undefined && line.trim() !== '') {
-      faults.push({ offset, message });
+      errors.push({ offset, message });
       isCause ||= Math.abs(at - errorLine) <= 1;
     }
     offset += line.length + 1;
   }
-  return isCause ? faults : [];
+  return isCause ? errors : [];
 }
 
-function describeError({ pos, code, message }: YamlError, text: string): SyntaxFault {
+function describeError({ pos, code, message }: YamlError, text: string): OffsetError {
   // YAML takes the label of `[label](address)` for a list.
   if (code === 'UNEXPECTED_TOKEN' && text.startsWith('](', pos[0] - 1)) {
     return { offset: pos[0], message: 'Put a string that starts with a link in quotes.' };

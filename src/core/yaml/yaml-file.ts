@@ -11,12 +11,12 @@ import {
   type Pair,
 } from 'yaml';
 import { pluralize, shown, splitFew } from '../base/text.ts';
-import { parseDocument, type SyntaxFault } from './parse-document.ts';
+import { parseDocument, type OffsetError } from './parse-document.ts';
 
 /** The most aliases of a file. One inside an anchor counts again at each use of the anchor. */
 const MAX_ALIASES = 100;
-/** The most faults that one message lists. */
-export const MAX_LISTED_FAULTS = 50;
+/** The most errors that one message lists. */
+export const MAX_LISTED_ERRORS = 50;
 
 /** The names and positions that lead from the top of a file to a value. */
 export type Keys = readonly unknown[];
@@ -27,7 +27,7 @@ export interface Position {
   readonly column: number;
 }
 
-export interface YamlFault extends Position {
+export interface YamlFileError extends Position {
   readonly message: string;
 }
 
@@ -41,7 +41,7 @@ export interface TextLine {
 export interface YamlFile {
   readonly value: unknown;
   /** Parts that YAML allows to ignore, such as unknown tags. */
-  readonly warnings: readonly YamlFault[];
+  readonly warnings: readonly YamlFileError[];
   /**
    * The position of a value, or with `isKey` of the last key. Returns the closest parent if the file has no such value. Ignores
    * keys that a short form implies, such as the position in a list that is written as its only item.
@@ -53,30 +53,30 @@ export interface YamlFile {
 
 /**
  * Reads YAML from people. Where `isText` returns true, a number or a boolean is the text that was typed: `007` stays `007`.
- * Returns the faults of the syntax, if there are any.
+ * Returns the errors of the syntax, if there are any.
  */
 export function readYaml(
   source: string,
   isText: (keys: Keys) => boolean,
-): YamlFile | { readonly faults: readonly YamlFault[] } {
+): YamlFile | { readonly errors: readonly YamlFileError[] } {
   const lines = new LineCounter();
   const positionAt = (offset: number): Position => {
     const { line, col } = lines.linePos(offset);
     return { line, column: col };
   };
-  const locate = (faults: readonly SyntaxFault[]): readonly YamlFault[] => {
-    const located = faults.map(({ offset, message }) => ({ ...positionAt(offset), message }));
-    // Further faults of a line follow from its first one.
+  const locate = (errors: readonly OffsetError[]): readonly YamlFileError[] => {
+    const located = errors.map(({ offset, message }) => ({ ...positionAt(offset), message }));
+    // Further errors of a line follow from its first one.
     return located.filter(({ line }, at) => line !== located[at - 1]?.line);
   };
   if (/^[^\0]\0[^\0]\0/.test(source)) {
-    return { faults: [{ line: 1, column: 1, message: 'This is UTF-16 without a byte order mark. Save it as UTF-8.' }] };
+    return { errors: [{ line: 1, column: 1, message: 'This is UTF-16 without a byte order mark. Save it as UTF-8.' }] };
   }
   const parsed = parseDocument(source, lines);
-  if ('faults' in parsed) return { faults: locate(parsed.faults) };
+  if ('errors' in parsed) return { errors: locate(parsed.errors) };
   const { document } = parsed;
-  const { fields, faults } = prepareNodes(document, isText);
-  if (faults.length > 0) return { faults: locate(faults) };
+  const { fields, errors } = prepareNodes(document, isText);
+  if (errors.length > 0) return { errors: locate(errors) };
   const nodeAt = (keys: Keys, isKey: boolean): unknown => findNode(document.contents, fields, keys, isKey);
   return {
     value: document.toJS({ maxAliasCount: -1 }),
@@ -104,14 +104,14 @@ export function readYaml(
 /** The fields of each object by name. */
 type Fields = ReadonlyMap<unknown, ReadonlyMap<string, Pair>>;
 
-/** Indexes the fields, restores the texts that look like numbers or booleans, and finds the faults of keys and aliases. */
+/** Indexes the fields, restores the texts that look like numbers or booleans, and finds the errors of keys and aliases. */
 function prepareNodes(
   document: Document.Parsed,
   isText: (keys: Keys) => boolean,
-): { readonly fields: Fields; readonly faults: readonly SyntaxFault[] } {
+): { readonly fields: Fields; readonly errors: readonly OffsetError[] } {
   const fields = new Map<unknown, Map<string, Pair>>();
-  const faults: SyntaxFault[] = [];
-  const report = (node: unknown, message: string): void => void faults.push({ offset: rangeOf(node)[0], message });
+  const errors: OffsetError[] = [];
+  const report = (node: unknown, message: string): void => void errors.push({ offset: rangeOf(node)[0], message });
   /** The aliases inside each complete anchor. */
   const anchors = new Map<string, number>();
   let aliases = 0;
@@ -153,7 +153,7 @@ function prepareNodes(
     if (node.anchor !== undefined) anchors.set(node.anchor, aliases - aliasesBefore);
   };
   visit(document.contents, []);
-  return { fields, faults };
+  return { fields, errors };
 }
 
 function findNode(top: unknown, fields: Fields, keys: Keys, isKey: boolean): unknown {
@@ -174,12 +174,12 @@ function rangeOf(node: unknown): readonly [number, number] {
   return [start, end];
 }
 
-/** One fault a line, in the order of the file. */
-export function listFaults<Fault extends { readonly line: number }>(
-  faults: readonly Fault[],
-  describe: (fault: Fault) => string,
+/** One error a line, in the order of the file. */
+export function listErrors<HistoryError extends { readonly line: number }>(
+  errors: readonly HistoryError[],
+  describe: (error: HistoryError) => string,
 ): string {
-  const sorted = [...faults].sort((one, other) => one.line - other.line);
-  const { few, rest } = splitFew(sorted, MAX_LISTED_FAULTS);
+  const sorted = [...errors].sort((one, other) => one.line - other.line);
+  const { few, rest } = splitFew(sorted, MAX_LISTED_ERRORS);
   return [...few.map(describe), ...(rest > 0 ? [`The file has ${pluralize(rest, 'more error')}.`] : [])].join('\n');
 }

@@ -6,7 +6,7 @@ import type { Condition } from '../conditions/condition.ts';
 import { describeCondition } from '../conditions/describe-condition.ts';
 import { parseCondition } from '../conditions/parse-condition.ts';
 import { parseScenarioCommand, parseScenarioLine } from '../stories/scenario-line.ts';
-import { findScriptFaults, type StoryFault } from '../stories/script-faults.ts';
+import { findScriptErrors, type StoryError } from '../stories/script-errors.ts';
 import {
   lines,
   MAX_STORY_BYTES,
@@ -19,7 +19,7 @@ import {
   valueAt,
 } from '../stories/story-file.ts';
 import {
-  describeStoryFaults,
+  describeStoryErrors,
   oneOf,
   readWrittenSteps,
   resolveSteps,
@@ -69,15 +69,15 @@ const challengeSchema = v.strictObject(
   'must be an object',
 );
 
-/** Returns true if a story file has a goal or a solution. A file with invalid YAML has the same faults as a story. */
+/** Returns true if a story file has a goal or a solution. A file with invalid YAML has the same errors as a story. */
 export function isChallengeFile(yaml: string): boolean {
   if (yaml.length > MAX_STORY_BYTES) return false;
   const file = readYaml(yaml, () => true);
-  return !('faults' in file) && ['goal', 'solution'].some((field) => valueAt(file, [field]) !== undefined);
+  return !('errors' in file) && ['goal', 'solution'].some((field) => valueAt(file, [field]) !== undefined);
 }
 
-/** Reads a challenge from YAML, or finds all its faults. */
-export function readChallenge(yaml: string): Challenge | { readonly faults: readonly StoryFault[] } {
+/** Reads a challenge from YAML, or finds all its errors. */
+export function readChallenge(yaml: string): Challenge | { readonly errors: readonly StoryError[] } {
   const read = readStoryFile(yaml, challengeSchema, 'The challenge', ['par']);
   if (!('file' in read)) return read;
   const { file, world } = read;
@@ -91,8 +91,8 @@ export function readChallenge(yaml: string): Challenge | { readonly faults: read
     ...written.map(({ parts }) => parts),
     { do: solution.filter((line) => findAwaitedGoal(line.text) === undefined), check: [] },
   ];
-  const faults = [...[read, goal, keep, ...written].flatMap((one) => one.faults), ...findScriptFaults(scripts, world)];
-  if (read.fields === undefined || faults.length > 0) return { faults };
+  const errors = [...[read, goal, keep, ...written].flatMap((one) => one.errors), ...findScriptErrors(scripts, world)];
+  if (read.fields === undefined || errors.length > 0) return { errors };
   const { allow, forbid = [], ...fields } = read.fields;
   const named = allow ?? moveNames.filter((name) => name !== BY_HAND);
   const startsByHand = [...start, ...written.flatMap(({ parts }) => parts.do)].some(switchesToHand);
@@ -117,10 +117,10 @@ export function readChallenge(yaml: string): Challenge | { readonly faults: read
   };
 }
 
-/** As {@link readChallenge}, but throws a {@link ClusterError} that lists the faults. */
+/** As {@link readChallenge}, but throws a {@link ClusterError} that lists the errors. */
 export function parseChallenge(yaml: string): Challenge {
   const challenge = readChallenge(yaml);
-  if ('faults' in challenge) throw new ClusterError(describeStoryFaults(challenge.faults));
+  if ('errors' in challenge) throw new ClusterError(describeStoryErrors(challenge.errors));
   return challenge;
 }
 
@@ -165,18 +165,18 @@ function isMove(written: TextLine): boolean {
 function readConditions(
   file: YamlFile,
   field: 'goal' | 'keep',
-): { readonly parts: Challenge['goal']; readonly faults: readonly StoryFault[] } {
+): { readonly parts: Challenge['goal']; readonly errors: readonly StoryError[] } {
   const parts: (GoalPart & TextLine)[] = [];
-  const faults: StoryFault[] = [];
+  const errors: StoryError[] = [];
   const items = Array.isArray(valueAt(file, [field]))
     ? readItems(file, [field])
     : readLines(file, [field], (line) => !('error' in parseGoalPart(line)));
   for (const item of items) {
     const part = parseGoalPart(item.text);
-    if ('error' in part) faults.push({ line: item.line, message: part.error });
+    if ('error' in part) errors.push({ line: item.line, message: part.error });
     else if (field === 'keep' && (part.isNextStage || part.forUs > 0)) {
-      faults.push({ line: item.line, message: `keep takes neither then nor for, but has “${oneLine(item.text)}”.` });
+      errors.push({ line: item.line, message: `keep takes neither then nor for, but has “${oneLine(item.text)}”.` });
     } else parts.push({ ...item, ...part });
   }
-  return { parts, faults };
+  return { parts, errors };
 }

@@ -80,7 +80,7 @@ function findDifferences(
 
 function readRules(yaml: string): Record<string, unknown> {
   const file = readYaml(yaml.slice(0, MAX_STORY_BYTES), () => true);
-  const read = (field: string): unknown => ('faults' in file ? [] : [valueAt(file, [field])].flat());
+  const read = (field: string): unknown => ('errors' in file ? [] : [valueAt(file, [field])].flat());
   return Object.fromEntries(['goal', 'keep', 'allow', 'forbid'].map((field) => [field, read(field)]));
 }
 

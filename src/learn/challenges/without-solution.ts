@@ -12,7 +12,7 @@ import { parseChallenge } from './challenge.ts';
 export function removeSolution(yaml: string): string {
   const { par } = parseChallenge(yaml);
   const file = readYaml(yaml, ([field]) => field !== 'seed' && field !== 'config');
-  if ('faults' in file || !isRecord(file.value)) throw new ClusterError('The file is not a challenge.');
+  if ('errors' in file || !isRecord(file.value)) throw new ClusterError('The file is not a challenge.');
   const { solution, hint, rule, logs, ...fields } = file.value;
   // An alias can repeat the solution.
   const unlessSolution = (text: unknown): unknown => (text === solution ? undefined : text);

@@ -39,8 +39,8 @@ export const originFields = {
       v.pipe(
         text,
         v.check(
-          (source) => findSourceFault(source) === undefined,
-          (issue) => mustHave(findSourceFault(issue.input) ?? '')(issue),
+          (source) => findSourceError(source) === undefined,
+          (issue) => mustHave(findSourceError(issue.input) ?? '')(issue),
         ),
       ),
       once,
@@ -68,7 +68,7 @@ function findLinks(source: string) {
 }
 
 /** Continues the words "must have". */
-function findSourceFault(source: string): string | undefined {
+function findSourceError(source: string): string | undefined {
   const wrong = findLinks(source).find(({ address }) => !WEB_ADDRESS.test(address));
   if (wrong !== undefined) return `only links to http:// or https:// addresses, but has ${shown(wrong.address)}`;
   const length = splitSource(source).reduce((sum, part) => sum + part.text.length, 0);

@@ -3,8 +3,8 @@ import { closestWord } from '../../core/base/closest-word.ts';
 import { countOf, oneLine } from '../../core/base/text.ts';
 import type { NodeId } from '../../core/raft/types.ts';
 import type { Action } from '../../core/timeline/run/action.ts';
-import { actionSchema, faultOf, MAX_CLIENTS } from '../../core/timeline/run/run-schema.ts';
-import { contentFault } from '../../core/timeline/input/validate-action.ts';
+import { actionSchema, describeSchemaError, MAX_CLIENTS } from '../../core/timeline/run/run-schema.ts';
+import { findContentError } from '../../core/timeline/input/validate-action.ts';
 import type { World } from '../../core/timeline/run/world.ts';
 import { isOn, splitWords } from '../../play/control/commands/arguments.ts';
 import { commandRecords, findCommand, findCommandOfLine } from '../../play/control/commands/catalog.ts';
@@ -79,8 +79,8 @@ function parseAction(json: string): ScenarioLine | { readonly error: string } {
     return { error: `action needs JSON such as {"type":"kill","node":"n1"}, but has “${oneLine(json)}”.` };
   }
   const read = v.safeParse(actionSchema, value.output);
-  if (!read.success) return { error: faultOf(read.issues, 'The action') };
-  const error = contentFault(read.output);
+  if (!read.success) return { error: describeSchemaError(read.issues, 'The action') };
+  const error = findContentError(read.output);
   return error === undefined ? { type: 'action', action: read.output } : { error };
 }
 
@@ -97,7 +97,7 @@ export function parseScenarioCommand(
   const { command } = parsed;
   // The page refuses a run with a value beyond its limits.
   const issues = command.type === 'action' ? v.safeParse(actionSchema, command.action).issues : undefined;
-  if (issues !== undefined) return { error: faultOf(issues, 'The command') };
+  if (issues !== undefined) return { error: describeSchemaError(issues, 'The command') };
   return isClusterCommand(command)
     ? command
     : { error: `“${oneLine(text)}” controls the page, so a story cannot use it.` };

@@ -6,11 +6,11 @@ import { unformatLines } from '../../play/control/commands/line-text.ts';
 import { defaultRunConfig, type Run, type RunConfig } from '../../core/timeline/run/run.ts';
 import { configSchema, MAX_NODES, seed } from '../../core/timeline/run/run-schema.ts';
 import { initialWorld, nodeIds, type World } from '../../core/timeline/run/world.ts';
-import { describeIssues } from '../../core/yaml/field-faults.ts';
+import { describeIssues } from '../../core/yaml/field-errors.ts';
 import { type Keys, readYaml, type TextLine, type YamlFile } from '../../core/yaml/yaml-file.ts';
 import { openWithLogs } from './opening-logs.ts';
 import { parseScenarioCommand } from './scenario-line.ts';
-import type { StoryFault } from './script-faults.ts';
+import type { StoryError } from './script-errors.ts';
 import { expandRegions } from '../../core/timeline/input/expand-regions.ts';
 import { mustHave } from '../../core/base/must-have.ts';
 
@@ -80,10 +80,10 @@ export const sharedFields = {
 /** A file whose YAML is valid. */
 interface StoryFile<Fields> {
   readonly file: YamlFile;
-  /** Undefined if there are `faults`. */
+  /** Undefined if there are `errors`. */
   readonly fields: Fields | undefined;
-  readonly faults: readonly StoryFault[];
-  /** The cluster at the start. Undefined if the config has a fault. */
+  readonly errors: readonly StoryError[];
+  /** The cluster at the start. Undefined if the config has an error. */
   readonly world: World | undefined;
   /** For a file with `logs`: the run that leads to them, and its settings. */
   readonly fromLogs?: { readonly opening: Run; readonly config: RunConfig };
@@ -95,27 +95,27 @@ export function readStoryFile<Fields>(
   schema: v.GenericSchema<unknown, Fields>,
   whole: string,
   numberFields: readonly string[] = [],
-): StoryFile<Fields> | { readonly faults: readonly StoryFault[] } {
-  if (yaml.length > MAX_STORY_BYTES) return { faults: [{ line: 1, message: STORY_TOO_LARGE }] };
+): StoryFile<Fields> | { readonly errors: readonly StoryError[] } {
+  if (yaml.length > MAX_STORY_BYTES) return { errors: [{ line: 1, message: STORY_TOO_LARGE }] };
   const typed = new Set<unknown>(['seed', 'config', ...numberFields]);
   const file = readYaml(yaml, ([field]) => !typed.has(field));
-  if ('faults' in file) {
-    return { faults: file.faults.map(({ line, message }) => ({ line, message: capitalize(message) })) };
+  if ('errors' in file) {
+    return { errors: file.errors.map(({ line, message }) => ({ line, message: capitalize(message) })) };
   }
   const read = v.safeParse(schema, file.value ?? {});
-  const faults = describeIssues(schema, read.issues ?? [], {
+  const errors = describeIssues(schema, read.issues ?? [], {
     whole,
     // The line says which step it is.
     countHiddenKeys: (keys) => (keys[0] === 'steps' && keys.length > 2 ? 2 : 0),
   });
   const hints = new Map(read.issues?.map((issue) => [v.getDotPath(issue), suggestOption(issue)]));
   const config = v.safeParse(sharedFields.config, valueAt(file, ['config']));
-  // A fault of the config can be a misspelt `nodes`.
-  const areNodesKnown = faults.every(({ keys, meant }) => keys[0] !== 'config' && meant !== 'config');
+  // An error of the config can be a misspelt `nodes`.
+  const areNodesKnown = errors.every(({ keys, meant }) => keys[0] !== 'config' && meant !== 'config');
   const result = {
     file,
     fields: read.success ? read.output : undefined,
-    faults: faults.map(({ keys, isKey = false, message }) => ({
+    errors: errors.map(({ keys, isKey = false, message }) => ({
       line: file.positionOf(keys, isKey).line,
       message: message + (hints.get(keys.join('.')) ?? ''),
     })),
@@ -139,8 +139,8 @@ function withLogs<Fields>(read: StoryFile<Fields>, isPlain: boolean): StoryFile<
   if (!('error' in opening)) {
     return { ...read, world: initialWorld(opening.config), fromLogs: { opening, config: opening.config } };
   }
-  const fault = { line: file.positionOf(['logs'], true).line, message: opening.error };
-  return { ...read, world: undefined, faults: [...read.faults, fault] };
+  const error = { line: file.positionOf(['logs'], true).line, message: opening.error };
+  return { ...read, world: undefined, errors: [...read.errors, error] };
 }
 
 function suggestOption({ type, input, expected }: v.BaseIssue<unknown>): string {
@@ -155,7 +155,7 @@ export function suggest(typed: string, words: readonly string[]): string {
 }
 
 /**
- * The lines of a block. It reads the file and not the fields, so that a fault of a field hides no fault of a command.
+ * The lines of a block. It reads the file and not the fields, so that an error of a field hides no error of a command.
  * Stored files can use a key such as `#x`, so a line that starts with `#` is a comment only if it is not valid.
  */
 export function readLines(

@@ -2,13 +2,13 @@ import * as v from 'valibot';
 import { listed, shown } from '../../core/base/text.ts';
 import type { Run, RunConfig } from '../../core/timeline/run/run.ts';
 import { nodeName } from '../../core/timeline/run/run-schema.ts';
-import { listFaults, type TextLine, type YamlFile } from '../../core/yaml/yaml-file.ts';
+import { listErrors, type TextLine, type YamlFile } from '../../core/yaml/yaml-file.ts';
 import { ClusterError } from '../../play/control/cluster-control.ts';
-import { findSceneFaults, findUnusedLabels } from './name-faults.ts';
+import { findSceneErrors, findUnusedLabels } from './name-errors.ts';
 import { originFields, type StoryOrigin } from './origin.ts';
 import { type DrawnScene, type StoryPart, storyParts, type Target } from './picture.ts';
 import { type Detail, details } from '../../play/narration/names/story-terms.ts';
-import { findScriptFaults, type Script, type StoryFault } from './script-faults.ts';
+import { findScriptErrors, type Script, type StoryError } from './script-errors.ts';
 import {
   atMost,
   lines,
@@ -162,20 +162,20 @@ function findWrongAnswer({ choices, answer }: Question): string | undefined {
   return answer.find((one) => !(choices?.includes(one) ?? v.is(nodeName, one)));
 }
 
-/** Reads a story from YAML, or finds all its faults. */
-export function readStory(yaml: string): Story | { readonly faults: readonly StoryFault[] } {
+/** Reads a story from YAML, or finds all its errors. */
+export function readStory(yaml: string): Story | { readonly errors: readonly StoryError[] } {
   const read = readStoryFile(yaml, storySchema, 'The story');
   if (!('file' in read)) return read;
   const { file, fields, world } = read;
   const start = readLines(file, ['start']);
   const written = readWrittenSteps(file, { canRewind: true });
-  const faults = [
-    ...read.faults,
-    ...findScriptFaults([{ do: start, check: [] }, ...written.map(({ parts }) => parts)], world),
-    ...written.flatMap((step) => step.faults),
+  const errors = [
+    ...read.errors,
+    ...findScriptErrors([{ do: start, check: [] }, ...written.map(({ parts }) => parts)], world),
+    ...written.flatMap((step) => step.errors),
     ...findUnusedLabels(file, [...start, ...written.flatMap(({ parts }) => parts.do)]),
   ];
-  if (fields === undefined || faults.length > 0) return { faults };
+  if (fields === undefined || errors.length > 0) return { errors };
   return { ...fields, ...read.fromLogs, start, steps: resolveSteps(fields.steps, written) };
 }
 
@@ -193,21 +193,21 @@ export function resolveSteps(
   return steps;
 }
 
-/** As {@link readStory}, but throws a {@link ClusterError} that lists the faults. */
+/** As {@link readStory}, but throws a {@link ClusterError} that lists the errors. */
 export function parseStory(yaml: string): Story {
   const story = readStory(yaml);
-  if ('faults' in story) throw new ClusterError(describeStoryFaults(story.faults));
+  if ('errors' in story) throw new ClusterError(describeStoryErrors(story.errors));
   return story;
 }
 
-export function describeStoryFaults(faults: readonly StoryFault[]): string {
-  return listFaults(faults, ({ line, message }) => `Line ${line}: ${message}`);
+export function describeStoryErrors(errors: readonly StoryError[]): string {
+  return listErrors(errors, ({ line, message }) => `Line ${line}: ${message}`);
 }
 
 /** The parts of a step that keep their lines in the file. */
 interface WrittenStep {
   readonly parts: Pick<StoryStep, 'do' | 'check' | 'point'>;
-  readonly faults: readonly StoryFault[];
+  readonly errors: readonly StoryError[];
 }
 
 export function readWrittenSteps(file: YamlFile, { canRewind = false } = {}): readonly WrittenStep[] {
@@ -220,16 +220,16 @@ export function readWrittenSteps(file: YamlFile, { canRewind = false } = {}): re
         check: readItems(file, ['steps', at, 'check']),
         point: targets.flatMap((target) => ('error' in target ? [] : [target])),
       },
-      faults: [
+      errors: [
         ...targets.flatMap((target) => ('error' in target ? [{ line: target.line, message: target.error }] : [])),
-        ...findSceneFaults(file, ['steps', at, 'scene']),
-        ...findRewindFaults(file, at, canRewind),
+        ...findSceneErrors(file, ['steps', at, 'scene']),
+        ...findRewindErrors(file, at, canRewind),
       ],
     };
   });
 }
 
-function findRewindFaults(file: YamlFile, at: number, canRewind: boolean): readonly StoryFault[] {
+function findRewindErrors(file: YamlFile, at: number, canRewind: boolean): readonly StoryError[] {
   const keys = ['steps', at, 'rewind'];
   const given = valueAt(file, keys);
   if (typeof given !== 'string' || (canRewind && /^[1-9]\d*$/.test(given) && Number(given) <= at)) return [];

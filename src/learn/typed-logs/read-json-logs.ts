@@ -1,5 +1,5 @@
 import { isRecord } from '../../core/base/guards.ts';
-import { jsonFault } from '../../core/base/json-fault.ts';
+import { locateJsonError } from '../../core/base/json-error.ts';
 import { ONLY_LENGTH } from './read-entries.ts';
 import { type Facts, fieldOf, isFactField, readField, readStatement } from './read-facts.ts';
 import { readLogLine } from './read-log-line.ts';
@@ -23,7 +23,7 @@ export function readJsonLogs(lines: readonly string[], reading: Reading): readon
     // Lists with a trailing comma, a remark or a `?` are clear if no log spans two lines.
     const isClosed = text.split('[').length === text.split(']').length;
     if (isClosed && !/\{|^[ \t]*\d+,?[ \t]*$|\[[ \t]*\d[^\]]*\n/m.test(text)) return lines;
-    const { line, column } = jsonFault(text.trimEnd());
+    const { line, column } = locateJsonError(text.trimEnd());
     refuse(line, `the JSON has an error or ends too early, at column ${column}.`);
   }
   checkKeys(text);

@@ -73,7 +73,7 @@ export function readLogLine(line: string): ReadLine {
   return { ...named, ...entries, facts: [...facts, ...after.facts], isBare, remark: REMARK.exec(rest)?.[1] };
 }
 
-/** The fault of a line that is meant as a statement, and not as a log. `rest` follows its name. */
+/** The error of a line that is meant as a statement, and not as a log. `rest` follows its name. */
 function describeStatement(line: string, rest: string): string | undefined {
   const label = /^\s*(\w+) *[:=]/.exec(line)?.[1];
   if (label !== undefined && DOWN.test(label)) {

@@ -15,7 +15,7 @@ export interface Reading {
   firstIndex: number;
 }
 
-/** Ends the reading at the first fault. `readLogs` returns its message. */
+/** Ends the reading at the first error. `readLogs` returns its message. */
 export class Refusal extends Error {}
 
 export function refuse(line: number, message: string): never {

@@ -2,7 +2,7 @@ import * as v from 'valibot';
 import { type Breakpoint, MAX_BREAKPOINTS } from '../../core/timeline/analysis/breakpoint.ts';
 import { eventTypeSchema } from '../../core/timeline/events/event-schema.ts';
 import { actorName, whole } from '../../core/timeline/events/message-schema.ts';
-import { faultOf } from '../../core/timeline/run/run-schema.ts';
+import { describeSchemaError } from '../../core/timeline/run/run-schema.ts';
 import { ClusterError } from './cluster-control.ts';
 import { mustHave } from '../../core/base/must-have.ts';
 
@@ -21,8 +21,8 @@ const schema = v.pipe(
 export function parseBreakpoints(given: unknown): readonly Breakpoint[] {
   const parsed = v.safeParse(schema, given, { abortEarly: true });
   if (parsed.success) return parsed.output;
-  const fault = faultOf(parsed.issues, 'The list');
+  const error = describeSchemaError(parsed.issues, 'The list');
   throw new ClusterError(
-    `The breakpoints did not change. ${fault} Example: [{ event: 'became-leader', actor: 'n3' }].`,
+    `The breakpoints did not change. ${error} Example: [{ event: 'became-leader', actor: 'n3' }].`,
   );
 }

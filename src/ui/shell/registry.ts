@@ -128,10 +128,10 @@ export const ShareDialog = lazyPart(
 export const dialogs: readonly Overlay[] = [
   {
     Part: lazyPart(
-      'The list of faults',
-      async () => (await import('../features/learn/faults-dialog.tsx')).FaultsDialog,
+      'The list of errors',
+      async () => (await import('../features/learn/errors-dialog.tsx')).ErrorsDialog,
     ),
-    requests: ['story-faults'],
+    requests: ['story-errors'],
     needsRun: false,
   },
   {

@@ -152,7 +152,7 @@ const requestsInPlace: ReadonlySet<ScreenRequest> = new Set([
   'share-story',
   'share-page',
   'edit-logs',
-  'story-faults',
+  'story-errors',
 ]);
 
 const placesOfRequests: Readonly<Partial<Record<ScreenRequest, PlaceId>>> = {

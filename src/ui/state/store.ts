@@ -277,7 +277,7 @@ export type ScreenRequest =
   | 'share-story'
   | 'share-page'
   | 'edit-logs'
-  | 'story-faults'
+  | 'story-errors'
   | 'post-mortem'
   | 'invariants'
   | 'changes'

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { findLogFault, Log } from '../../../src/core/raft/log.ts';
+import { findLogError, Log } from '../../../src/core/raft/log.ts';
 import { configurationOf, type Entry, isJoint, isVoter, membersOf } from '../../../src/core/raft/types.ts';
 import { configurationEntry, entry, logOf, OneNode } from './one-node.ts';
 
@@ -59,13 +59,13 @@ test('the log finds the first and the last index of a term, whatever terms it ha
 });
 
 test('a log from disk is valid only without gaps, with terms that never decrease and never exceed the node’s', () => {
-  const faultIn = (entries: readonly Entry[], term: number) => findLogFault({ term, votedFor: undefined, entries });
-  expect(faultIn(logOf(1, 1, 3), 3)).toBeUndefined();
-  expect(faultIn([], 0)).toBeUndefined();
-  expect(faultIn(logOf(1, 1, 3), 2)).toBe("the last entry has term 3, but the node's term is 2");
-  expect(faultIn([entry(1, 1), entry(3, 1)], 1)).toBe('entry 2 has index 3');
-  expect(faultIn(logOf(2, 1), 2)).toBe('entry 2 has term 1, but the entry before it 2');
-  expect(faultIn(logOf(0), 2)).toBe('entry 1 has term 0');
+  const errorIn = (entries: readonly Entry[], term: number) => findLogError({ term, votedFor: undefined, entries });
+  expect(errorIn(logOf(1, 1, 3), 3)).toBeUndefined();
+  expect(errorIn([], 0)).toBeUndefined();
+  expect(errorIn(logOf(1, 1, 3), 2)).toBe("the last entry has term 3, but the node's term is 2");
+  expect(errorIn([entry(1, 1), entry(3, 1)], 1)).toBe('entry 2 has index 3');
+  expect(errorIn(logOf(2, 1), 2)).toBe('entry 2 has term 1, but the entry before it 2');
+  expect(errorIn(logOf(0), 2)).toBe('entry 1 has term 0');
 });
 
 const joint = { voters: ['n1', 'n4'], outgoing: ['n1', 'n2'], learners: ['n2', 'n9'], autoLeave: true };

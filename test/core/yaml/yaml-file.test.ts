@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import { listFaults, readYaml } from '../../../src/core/yaml/yaml-file.ts';
+import { listErrors, readYaml } from '../../../src/core/yaml/yaml-file.ts';
 
-function faultsOf(text: string): string {
+function errorsOf(text: string): string {
   const file = readYaml(text, () => false);
-  return 'faults' in file ? listFaults(file.faults, ({ line, message }) => `${line}: ${message}`) : 'none';
+  return 'errors' in file ? listErrors(file.errors, ({ line, message }) => `${line}: ${message}`) : 'none';
 }
 
 const nestings: Readonly<Record<string, (depth: number) => string>> = {
@@ -15,15 +15,15 @@ const nestings: Readonly<Record<string, (depth: number) => string>> = {
 
 describe('A YAML file', () => {
   it.each(Object.entries(nestings))('can have 32 levels of %s, and no more', (_, nest) => {
-    expect(faultsOf(nest(32))).toBe('none');
+    expect(errorsOf(nest(32))).toBe('none');
     for (const depth of [33, 20_000]) {
-      expect(faultsOf(nest(depth))).toMatch(/^(1|33): Lists and objects are nested deeper than the limit of 32\.$/);
+      expect(errorsOf(nest(depth))).toMatch(/^(1|33): Lists and objects are nested deeper than the limit of 32\.$/);
     }
   });
 
   it('can have 100 aliases, and no more', () => {
-    expect(faultsOf(`a: &a 1\nb: [${'*a,'.repeat(100)}]`)).toBe('none');
-    expect(faultsOf(`a: &a 1\nb: [${'*a,'.repeat(101)}]`)).toBe('2: The aliases expand to more than the limit of 100.');
+    expect(errorsOf(`a: &a 1\nb: [${'*a,'.repeat(100)}]`)).toBe('none');
+    expect(errorsOf(`a: &a 1\nb: [${'*a,'.repeat(101)}]`)).toBe('2: The aliases expand to more than the limit of 100.');
   });
 
   it.each([
@@ -37,10 +37,10 @@ describe('A YAML file', () => {
     ['a: 1\nb: ]]]', '2: invalid YAML'],
     ['a: {{b}}', '1: The name of a field must be a string'],
     ['a\0:\0 \0b\0', '1: This is UTF-16 without a byte order mark.'],
-  ])('is refused with the line and the cause: %j', (text, fault) => expect(faultsOf(text)).toContain(fault));
+  ])('is refused with the line and the cause: %j', (text, error) => expect(errorsOf(text)).toContain(error));
 
-  it('lists 50 faults, and counts the others', () => {
-    const lines = faultsOf('a: 1\n'.repeat(61)).split('\n');
+  it('lists 50 errors, and counts the others', () => {
+    const lines = errorsOf('a: 1\n'.repeat(61)).split('\n');
     expect(lines.slice(49)).toEqual([
       '51: invalid YAML: Map keys must be unique, but a is repeated.',
       'The file has 10 more errors.',

@@ -25,7 +25,7 @@ it.each([
   ['source: [A](https://example.com), [B](https://example.org)', 'Put a string that starts with a link in quotes.'],
   ['source: "[A](example.com)"', 'source must have only links to http:// or https:// addresses, but has example.com.'],
 ])('gives one error with its line for bad value %#', (field, message) => {
-  expect(readStory(fileWith(field))).toEqual({ faults: [{ line: 4, message }] });
+  expect(readStory(fileWith(field))).toEqual({ errors: [{ line: 4, message }] });
 });
 
 it('does not count the address of a link as visible', () => {

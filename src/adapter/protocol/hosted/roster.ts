@@ -87,7 +87,7 @@ export const rosterSchema = v.object({
 export type Roster = v.InferOutput<typeof rosterSchema>;
 
 /** Returns a sentence if no roster may hold the place, even with a valid signature. */
-export function findPlaceFault(place: Place): string | undefined {
+export function findPlaceError(place: Place): string | undefined {
   const { id, nodes } = place;
   const invalid = [place, ...nodes].find((one) => machineIpOf(one.address) === undefined);
   if (invalid !== undefined) return `${invalid.id} cannot be at ${invalid.address}: no machine has such an address.`;
@@ -108,7 +108,7 @@ export const storedRosterSchema = v.pipe(
   rosterSchema,
   v.transform((roster): Roster => ({
     ...roster,
-    places: roster.places.filter((place) => findPlaceFault(place) === undefined),
+    places: roster.places.filter((place) => findPlaceError(place) === undefined),
     slowMotion: canBeFollowed(roster.slowMotion) ? roster.slowMotion : { ...roster.slowMotion, version: 0 },
   })),
 );
@@ -150,7 +150,7 @@ export function mergeRosters(own: Roster, other: Roster, isSigned: SignatureChec
     const isNewer = place.version > (places.get(place.id)?.version ?? -1);
     if (!isNewer || publicKey === undefined || checked.has(place.id)) continue;
     checked.add(place.id);
-    if (findPlaceFault(place) !== undefined || !isSigned(place, publicKey)) continue;
+    if (findPlaceError(place) !== undefined || !isSigned(place, publicKey)) continue;
     places.set(place.id, place);
     hasNews = true;
   }

@@ -3,7 +3,7 @@ import * as v from 'valibot';
 import type { MembershipChange } from '../../../core/raft/membership-change.ts';
 import { type Entry, membersOf, type NodeId } from '../../../core/raft/types.ts';
 import { refusalSentence } from '../../../core/timeline/describe/describe-membership.ts';
-import { faultOf } from '../../../core/timeline/run/run-schema.ts';
+import { describeSchemaError } from '../../../core/timeline/run/run-schema.ts';
 import { addressesSchema, nodeIdSchema } from '../config/cluster-config.ts';
 import { Problem } from '../net/problem.ts';
 import { requireMember, requireRunning, type ServedNode } from '../node/served-node.ts';
@@ -110,7 +110,7 @@ function addLeaderRoutes(app: FastifyInstance, node: ServedNode, tls: TlsCredent
   const change = (request: FastifyRequest, reply: FastifyReply, wanted: MembershipChange): Promise<FastifyReply> =>
     runOnLeader(request, reply, async (tab) => {
       const query = v.safeParse(forceSchema, request.query);
-      if (!query.success) throw new Problem('bad-request', faultOf(query.issues, 'The query'));
+      if (!query.success) throw new Problem('bad-request', describeSchemaError(query.issues, 'The query'));
       const isForced = query.output.force === 'true';
       const forced: MembershipChange = isForced ? { ...wanted, force: true } : wanted;
       if (tab !== undefined) await runOnTab(node, { type: 'change-membership', from: tab, change: forced });

@@ -17,7 +17,7 @@ import * as v from 'valibot';
 import type { RequestOutcome } from '../../../core/kv/client-message.ts';
 import type { Operation, OperationResult } from '../../../core/kv/command.ts';
 import { checkOperation } from '../../../core/kv/limits.ts';
-import { faultOf } from '../../../core/timeline/run/run-schema.ts';
+import { describeSchemaError } from '../../../core/timeline/run/run-schema.ts';
 import type { AsyncClient } from '../node/async-client.ts';
 import { Problem } from '../net/problem.ts';
 import { requireMember, type ServedNode } from '../node/served-node.ts';
@@ -106,7 +106,7 @@ export function addKvRoutes(
   const lister = new KeyLister(node);
   app.get('/kv', async (request, reply) => {
     const query = v.safeParse(rangeSchema, request.query);
-    if (!query.success) throw new Problem('bad-request', faultOf(query.issues, 'The query'));
+    if (!query.success) throw new Problem('bad-request', describeSchemaError(query.issues, 'The query'));
     const { prefix, after, limit } = query.output;
     // This node answers the read when its own store is recent enough, so the list is too.
     const result = await execute(request, reply, ({ mode, notBefore }) => ({

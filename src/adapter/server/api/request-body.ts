@@ -1,9 +1,9 @@
 import type { FastifyInstance, FastifyRequest } from 'fastify';
 import * as v from 'valibot';
-import { jsonFault } from '../../../core/base/json-fault.ts';
+import { locateJsonError } from '../../../core/base/json-error.ts';
 import { MAX_VALUE_BYTES } from '../../../core/kv/command.ts';
 import { Problem } from '../net/problem.ts';
-import { faultOf } from '../../../core/timeline/run/run-schema.ts';
+import { describeSchemaError } from '../../../core/timeline/run/run-schema.ts';
 import { toProblem } from './guards.ts';
 import { readBody } from '../net/read-body.ts';
 
@@ -41,12 +41,12 @@ export function parseJsonBody<Output>(body: unknown, schema: v.GenericSchema<unk
   try {
     value = JSON.parse(text);
   } catch {
-    const { line, column } = jsonFault(text);
+    const { line, column } = locateJsonError(text);
     throw new Problem('bad-request', `The body is not valid JSON: line ${line}, column ${column}.`);
   }
   const parsed = v.safeParse(schema, value, { abortEarly: true });
   if (parsed.success) return parsed.output;
-  throw new Problem('bad-request', faultOf(parsed.issues, 'The body'));
+  throw new Problem('bad-request', describeSchemaError(parsed.issues, 'The body'));
 }
 
 /** Routes get each body as bytes, whatever its content type. */

@@ -5,7 +5,7 @@ import type { OwnNumber } from '../../../core/kv/clerk-request.ts';
 import { type ClientReadMode, READ_MODES } from '../../../core/kv/command.ts';
 import { MAX_CLIENT_BYTES } from '../../../core/kv/limits.ts';
 import { Problem } from '../net/problem.ts';
-import { faultOf } from '../../../core/timeline/run/run-schema.ts';
+import { describeSchemaError } from '../../../core/timeline/run/run-schema.ts';
 import type { NodeId } from '../../../core/raft/types.ts';
 import { isNodeName } from '../config/cluster-config.ts';
 import { mustHave } from '../../../core/base/must-have.ts';
@@ -52,7 +52,7 @@ export function readRequestOptions(headers: IncomingHttpHeaders): RequestOptions
   // Most requests have none of these headers. Validation costs time.
   if (!hasOptions(headers)) return defaultOptions;
   const parsed = v.safeParse(headersSchema, headers, { abortEarly: true });
-  if (!parsed.success) throw new Problem('bad-request', `The header ${faultOf(parsed.issues, 'list')}`);
+  if (!parsed.success) throw new Problem('bad-request', `The header ${describeSchemaError(parsed.issues, 'list')}`);
   const { output } = parsed;
   return {
     mode: output['whitewater-read'],

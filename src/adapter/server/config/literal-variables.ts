@@ -1,5 +1,5 @@
 import { isRecord } from '../../../core/base/guards.ts';
-import type { FieldFault } from '../../../core/yaml/field-faults.ts';
+import type { FieldError } from '../../../core/yaml/field-errors.ts';
 import type { Environment } from './secret-variables.ts';
 
 /** Variables of sh, make, PowerShell, cmd and templates. A random secret can have `$` or `%`, so these alone are not enough. */
@@ -27,7 +27,7 @@ export function findLiteralVariables(
   written: unknown,
   expanded: readonly string[],
   environment: Environment,
-): readonly FieldFault[] {
+): readonly FieldError[] {
   return textFields.flatMap(({ keys, overriding, isSecret }) => {
     const field = keys.join('.');
     if (expanded.includes(field) || (environment[overriding] ?? '') !== '') return [];

@@ -3,7 +3,7 @@ import { dirname, resolve } from 'node:path';
 import * as v from 'valibot';
 import type { NodeId } from '../../../core/raft/types.ts';
 import { impossibleTiming } from '../../../core/timeline/analysis/timing-warnings.ts';
-import { configSchema, faultOf } from '../../../core/timeline/run/run-schema.ts';
+import { configSchema, describeSchemaError } from '../../../core/timeline/run/run-schema.ts';
 import {
   type ClusterConfig,
   type ClusterFile,
@@ -15,8 +15,8 @@ import { byteCount, listed } from '../../../core/base/text.ts';
 import { closestName } from '../../../core/base/closest-word.ts';
 import { decodeText } from '../../../core/base/decode-text.ts';
 import { isRecord } from '../../../core/base/guards.ts';
-import { describeIssues, type FieldFault } from '../../../core/yaml/field-faults.ts';
-import { listFaults, readYaml, type YamlFault } from '../../../core/yaml/yaml-file.ts';
+import { describeIssues, type FieldError } from '../../../core/yaml/field-errors.ts';
+import { listErrors, readYaml, type YamlFileError } from '../../../core/yaml/yaml-file.ts';
 import { describeReadError } from '../system/system-errors.ts';
 import { MAX_APPEND_ENTRIES_BYTES, MAX_CONFIG_BYTES } from './limits.ts';
 import { defaultRun } from '../../../core/driver/real-node-config.ts';
@@ -26,7 +26,7 @@ import { findLiteralVariables } from './literal-variables.ts';
 import { type Environment, expandSecrets } from './secret-variables.ts';
 import { environmentVariables } from './environment-variables.ts';
 
-/** `error` has a line for each fault, with its position in the file. */
+/** `error` has a line for each error, with its position in the file. */
 export type ReadConfig = { readonly config: ClusterConfig } | { readonly error: string };
 
 /** `faults` overrides the field of the file. */
@@ -67,19 +67,19 @@ export function parseConfig(
   environment: Environment,
   { isClient = false, ...overrides }: ReadOptions = {},
 ): ReadConfig {
-  const format = ({ line, column, message }: YamlFault): string => `${path}:${line}:${column}: ${message}`;
-  const refuse = (faults: readonly YamlFault[]): ReadConfig => ({ error: listFaults(faults, format) });
+  const format = ({ line, column, message }: YamlFileError): string => `${path}:${line}:${column}: ${message}`;
+  const refuse = (errors: readonly YamlFileError[]): ReadConfig => ({ error: listErrors(errors, format) });
   const file = readYaml(text, ([field]) => textFields.has(field));
-  if ('faults' in file) return refuse(file.faults);
+  if ('errors' in file) return refuse(file.errors);
   const value = file.value ?? {};
   const isMap = isRecord(value) && !Array.isArray(value);
   const secrets = expandSecrets(isMap ? value : {}, environment);
   const overriding = selectOverriding(environment, isClient, Object.values(secrets.variables));
   const read = validate(isMap ? { ...secrets.fields, ...overrides } : value, dirname(resolve(path)), overriding);
-  const faults = [...(isClient ? [] : secrets.faults), ...('faults' in read ? read.faults : [])].map(
+  const errors = [...(isClient ? [] : secrets.errors), ...('errors' in read ? read.errors : [])].map(
     ({ keys, isKey = false, message }) => ({ ...file.positionOf(keys, isKey), message }),
   );
-  if ('faults' in read || faults.length > 0 || file.warnings.length > 0) return refuse([...file.warnings, ...faults]);
+  if ('errors' in read || errors.length > 0 || file.warnings.length > 0) return refuse([...file.warnings, ...errors]);
   if ('error' in read) return read;
   const warnings = findLiteralVariables(value, Object.keys(secrets.variables), environment).map(({ keys, message }) =>
     format({ ...file.positionOf(keys, false), message }),
@@ -99,7 +99,7 @@ function selectOverriding(environment: Environment, isClient: boolean, named: re
 /** Validates the fields of cluster.yml that a program gives, and adds the defaults. `folder` is the base of relative paths. */
 export function buildConfig(value: unknown, folder: string): ReadConfig {
   const read = validate(value, folder, {});
-  return 'faults' in read ? { error: read.faults.map(({ message }) => message).join('\n') } : read;
+  return 'errors' in read ? { error: read.errors.map(({ message }) => message).join('\n') } : read;
 }
 
 function validate(
@@ -109,56 +109,56 @@ function validate(
 ):
   | { readonly config: ClusterConfig; readonly file: ClusterFile }
   | { readonly error: string }
-  | { readonly faults: readonly FieldFault[] } {
+  | { readonly errors: readonly FieldError[] } {
   const parsed = v.safeParse(clusterSchema, value);
   if (!parsed.success) {
-    const faults = describeIssues(clusterSchema, parsed.issues, { whole: 'The configuration' });
-    return { faults: [...faults, ...findConflictsOfValidFields(value, faults, folder)] };
+    const errors = describeIssues(clusterSchema, parsed.issues, { whole: 'The configuration' });
+    return { errors: [...errors, ...findConflictsOfValidFields(value, errors, folder)] };
   }
   const overridden = applyEnvironment(parsed.output, environment);
   if ('error' in overridden) return overridden;
   const config = addDefaults(overridden.file, folder);
-  const faults = findConflicts(overridden.file, config, new Set());
-  return faults.length > 0 ? { faults } : { config, file: overridden.file };
+  const errors = findConflicts(overridden.file, config, new Set());
+  return errors.length > 0 ? { errors } : { config, file: overridden.file };
 }
 
 function findConflictsOfValidFields(
   value: unknown,
-  faults: readonly FieldFault[],
+  errors: readonly FieldError[],
   folder: string,
-): readonly FieldFault[] {
-  const invalid = new Set(faults.flatMap(({ keys, meant }) => (keys.length === 1 ? [keys[0], meant] : [keys[0]])));
+): readonly FieldError[] {
+  const invalid = new Set(errors.flatMap(({ keys, meant }) => (keys.length === 1 ? [keys[0], meant] : [keys[0]])));
   const valid = Object.entries(isRecord(value) ? value : {}).filter(([name]) => !invalid.has(name));
   const rest = v.safeParse(clusterSchema, { nodes: { n1: '127.0.0.1:4101' }, ...Object.fromEntries(valid) });
   return rest.success ? findConflicts(rest.output, addDefaults(rest.output, folder), invalid) : [];
 }
 
-/** Finds the faults that the schema of a single field does not show. It leaves out those that depend on an `invalid` field. */
-function findConflicts(file: ClusterFile, config: ClusterConfig, invalid: ReadonlySet<unknown>): readonly FieldFault[] {
+/** Finds the errors that the schema of a single field does not show. It leaves out those that depend on an `invalid` field. */
+function findConflicts(file: ClusterFile, config: ClusterConfig, invalid: ReadonlySet<unknown>): readonly FieldError[] {
   const { run } = config;
-  const faults: FieldFault[] = [];
+  const errors: FieldError[] = [];
   const isTimingKnown = ['heartbeatMs', 'electionTimeoutMs', 'network', 'disk'].every((name) => !invalid.has(name));
   const { issues } = v.safeParse(configSchema, run);
   if (isTimingKnown && issues !== undefined) {
     const ofRun = describeIssues(configSchema, issues, { whole: 'The configuration' });
     // The only rule of the whole run is about leases.
-    faults.push(...ofRun.map((fault) => (fault.keys.length === 0 ? { ...fault, keys: ['leases'] } : fault)));
+    errors.push(...ofRun.map((error) => (error.keys.length === 0 ? { ...error, keys: ['leases'] } : error)));
   }
   const impossible = isTimingKnown ? impossibleTiming(run) : undefined;
   if (impossible !== undefined) {
-    faults.push({ keys: [file.heartbeatMs === undefined ? 'electionTimeoutMs' : 'heartbeatMs'], message: impossible });
+    errors.push({ keys: [file.heartbeatMs === undefined ? 'electionTimeoutMs' : 'heartbeatMs'], message: impossible });
   }
   const { maxBytesPerAppend = 0 } = run;
   if (maxBytesPerAppend > MAX_APPEND_ENTRIES_BYTES) {
     const message = `maxBytesPerAppend must be at most ${MAX_APPEND_ENTRIES_BYTES}, so that an append fits into a frame, but is ${maxBytesPerAppend}.`;
-    faults.push({ keys: ['maxBytesPerAppend'], message });
+    errors.push({ keys: ['maxBytesPerAppend'], message });
   }
   for (const field of ['network', 'disk'] as const) {
     if (file[field] === undefined || config.faults || invalid.has('faults')) continue;
-    faults.push({ keys: [field], isKey: true, message: `${field} slows the nodes down, so it needs faults: true.` });
+    errors.push({ keys: [field], isKey: true, message: `${field} slows the nodes down, so it needs faults: true.` });
   }
   if (config.peerSecret !== undefined && config.peerSecret === config.token) {
-    faults.push({
+    errors.push({
       keys: ['peerSecret'],
       message: 'peerSecret must differ from token, because clients know the token.',
     });
@@ -166,12 +166,12 @@ function findConflicts(file: ClusterFile, config: ClusterConfig, invalid: Readon
   // Bytes that are no text do no harm in a comment.
   for (const field of ['cluster', 'data', 'tls'] as const) {
     if (!JSON.stringify(file[field] ?? '').includes('\uFFFD')) continue;
-    faults.push({ keys: [field], message: `${field} has bytes that are not UTF-8. Save the file as UTF-8.` });
+    errors.push({ keys: [field], message: `${field} has bytes that are not UTF-8. Save the file as UTF-8.` });
   }
-  return invalid.has('nodes') ? faults : [...faults, ...findMemberFaults(config), ...findDuplicateAddresses(config)];
+  return invalid.has('nodes') ? errors : [...errors, ...findMemberErrors(config), ...findDuplicateAddresses(config)];
 }
 
-function findMemberFaults({ members, nodes }: ClusterConfig): readonly FieldFault[] {
+function findMemberErrors({ members, nodes }: ClusterConfig): readonly FieldError[] {
   const seen = new Set<NodeId>();
   return members.flatMap((id, at) => {
     const keys = ['members', at];
@@ -207,9 +207,9 @@ function addDefaults(file: ClusterFile, folder: string): ClusterConfig {
   };
 }
 
-function findDuplicateAddresses({ nodes }: ClusterConfig): readonly FieldFault[] {
+function findDuplicateAddresses({ nodes }: ClusterConfig): readonly FieldError[] {
   const owners = new Map<string, NodeId>();
-  const faults: FieldFault[] = [];
+  const errors: FieldError[] = [];
   for (const [id, { addresses }] of nodes) {
     for (const [at, address] of addresses.entries()) {
       const text = formatHostPort(address);
@@ -217,11 +217,11 @@ function findDuplicateAddresses({ nodes }: ClusterConfig): readonly FieldFault[]
       if (owner === undefined) owners.set(text, id);
       else {
         const message = `${owner} and ${id} have the same address ${text}.`;
-        faults.push({ keys: ['nodes', id, 'address', at], message });
+        errors.push({ keys: ['nodes', id, 'address', at], message });
       }
     }
   }
-  return faults;
+  return errors;
 }
 
 const overridesSchema = v.pick(clusterSchema, ['cluster', 'data', 'token', 'peerSecret', 'tls', 'origins']);
@@ -258,7 +258,7 @@ function applyEnvironment(
     origins: read('WHITEWATER_ORIGINS')?.split(','),
   });
   const parsed = v.safeParse(overridesSchema, overrides, { abortEarly: true });
-  if (!parsed.success) return { error: `Invalid environment variable: ${faultOf(parsed.issues, 'it')}` };
+  if (!parsed.success) return { error: `Invalid environment variable: ${describeSchemaError(parsed.issues, 'it')}` };
   return { file: { ...file, ...parsed.output } };
 }
 

@@ -1,5 +1,5 @@
 import * as v from 'valibot';
-import type { FieldFault } from '../../../core/yaml/field-faults.ts';
+import type { FieldError } from '../../../core/yaml/field-errors.ts';
 import { clusterSchema } from './cluster-config.ts';
 import { MAX_TEXT_LENGTH, MIN_TOKEN_LENGTH } from './limits.ts';
 
@@ -12,18 +12,18 @@ const VARIABLE = /^\$\{([a-z_]\w*)\}$/i;
 const SHELL_SYNTAX = /^\$(?:\{.*\}|WHITEWATER_\w+)$/;
 
 interface ExpandedSecrets {
-  /** Without the secrets that are overridden or have a fault. */
+  /** Without the secrets that are overridden or have an error. */
   readonly fields: Readonly<Record<string, unknown>>;
   /** The names of the variables, by field. */
   readonly variables: Readonly<Record<string, string>>;
-  readonly faults: readonly FieldFault[];
+  readonly errors: readonly FieldError[];
 }
 
-/** Replaces the secrets of the form `${NAME}` among the fields of cluster.yml. No fault shows a value. */
+/** Replaces the secrets of the form `${NAME}` among the fields of cluster.yml. No error shows a value. */
 export function expandSecrets(written: Readonly<Record<string, unknown>>, environment: Environment): ExpandedSecrets {
   const fields = new Map(Object.entries(written));
   const variables: Record<string, string> = {};
-  const faults: FieldFault[] = [];
+  const errors: FieldError[] = [];
   for (const [field, overriding] of Object.entries(overridingVariables)) {
     const text = written[field];
     if (typeof text !== 'string' || !SHELL_SYNTAX.test(text)) continue;
@@ -33,9 +33,9 @@ export function expandSecrets(written: Readonly<Record<string, unknown>>, enviro
     if ((environment[overriding] ?? '') !== '') continue;
     const read = readVariable(name, environment);
     if ('secret' in read) fields.set(field, read.secret);
-    else faults.push({ keys: [field], message: `${field} ${read.problem}.` });
+    else errors.push({ keys: [field], message: `${field} ${read.problem}.` });
   }
-  return { fields: Object.fromEntries(fields), variables, faults };
+  return { fields: Object.fromEntries(fields), variables, errors };
 }
 
 function readVariable(

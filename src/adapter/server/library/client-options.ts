@@ -2,7 +2,7 @@ import { isIP } from 'node:net';
 import * as v from 'valibot';
 import { parseInvitation } from '../../protocol/hosted/invitation.ts';
 import { splitFragment } from '../../protocol/token-source.ts';
-import { faultOf } from '../../../core/timeline/run/run-schema.ts';
+import { describeSchemaError } from '../../../core/timeline/run/run-schema.ts';
 import { parseHostPort } from '../config/addresses.ts';
 import type { TlsOptions } from '../net/http-client.ts';
 import { ClientTls } from './client-tls.ts';
@@ -58,7 +58,7 @@ const optionsSchema = v.strictObject(
 /** Rejects with a RaftStoreError if an option is invalid. */
 export async function readClientOptions(options: unknown): Promise<ClientSettings> {
   const parsed = v.safeParse(optionsSchema, options);
-  if (!parsed.success) throw invalidOption(faultOf(parsed.issues, 'The argument of RaftClient.connect'));
+  if (!parsed.success) throw invalidOption(describeSchemaError(parsed.issues, 'The argument of RaftClient.connect'));
   const { endpoints, token, tls, client } = parsed.output;
   const texts = [endpoints].flat().flatMap((text) => text.match(/[^\s,]+/g) ?? []);
   if (texts.length === 0) throw invalidOption('endpoints needs at least one address, such as 127.0.0.1:4101.');

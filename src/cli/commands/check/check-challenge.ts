@@ -2,14 +2,14 @@ import { pluralize } from '../../../core/base/text.ts';
 import { readChallenge } from '../../../learn/challenges/challenge.ts';
 import { trySolution } from '../../../learn/challenges/play-challenge.ts';
 import type { StoryNote } from '../../../learn/stories/play-story.ts';
-import { describeStoryFaults } from '../../../learn/stories/story.ts';
+import { describeStoryErrors } from '../../../learn/stories/story.ts';
 import { EXIT, type OutputOptions, printResult, reportError, type Terminal } from '../../terminal/terminal.ts';
 import { reportNotes } from './story-notes.ts';
 
 /** Plays the solution of a challenge in the simulator, and checks that it reaches the goal. Returns the exit code. */
 export function checkChallenge(text: string, options: OutputOptions, terminal: Terminal): number {
   const challenge = readChallenge(text);
-  if ('faults' in challenge) return reportError(terminal, options, describeStoryFaults(challenge.faults), EXIT.invalid);
+  if ('errors' in challenge) return reportError(terminal, options, describeStoryErrors(challenge.errors), EXIT.invalid);
   terminal.progress('Playing the solution …');
   const found: StoryNote[] = [];
   const played = trySolution(challenge, undefined, (note) => found.push(note));

@@ -1,13 +1,13 @@
 import { pluralize } from '../../../core/base/text.ts';
 import { describeFailures, type StoryNote, tryStory } from '../../../learn/stories/play-story.ts';
-import { describeStoryFaults, readStory } from '../../../learn/stories/story.ts';
+import { describeStoryErrors, readStory } from '../../../learn/stories/story.ts';
 import { EXIT, type OutputOptions, printResult, reportError, type Terminal } from '../../terminal/terminal.ts';
 import { reportNotes } from './story-notes.ts';
 
 /** Plays a story in the simulator, and checks its claims. Returns the exit code. */
 export function checkStory(text: string, options: OutputOptions, terminal: Terminal): number {
   const story = readStory(text);
-  if ('faults' in story) return reportError(terminal, options, describeStoryFaults(story.faults), EXIT.invalid);
+  if ('errors' in story) return reportError(terminal, options, describeStoryErrors(story.errors), EXIT.invalid);
   terminal.progress('Playing the story …');
   const found: StoryNote[] = [];
   const played = tryStory(story, (note) => found.push(note));

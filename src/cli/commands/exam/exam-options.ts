@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { decodeText } from '../../../core/base/decode-text.ts';
-import { jsonFault } from '../../../core/base/json-fault.ts';
+import { locateJsonError } from '../../../core/base/json-error.ts';
 import type { Check } from '../../../exam/core/checks.ts';
 import type { ExamOptions } from '../../../exam/core/exam.ts';
 import { type Mapping, parseMapping } from '../../../exam/core/program/dialect.ts';
@@ -44,7 +44,7 @@ function readMapping(path: string): Mapping | { readonly error: string } {
       error:
         text === undefined
           ? describeReadError(path, error)
-          : `${path}: Line ${jsonFault(text).line} is not valid JSON.`,
+          : `${path}: Line ${locateJsonError(text).line} is not valid JSON.`,
     };
   }
 }

@@ -1,7 +1,7 @@
 import type { Call, HistoryOperation, Outcome, Value } from '../linearizability/compiled-history.ts';
 import { brief, type EdnMap, type EdnValue, type Literals, printEdn } from './edn.ts';
 import * as v from 'valibot';
-import { faultOf } from '../../timeline/run/run-schema.ts';
+import { describeSchemaError } from '../../timeline/run/run-schema.ts';
 import { countOf } from '../../base/text.ts';
 
 /** A register has read, write and compare-and-set. A key-value store has get, put, append, delete and compare-and-set. */
@@ -124,8 +124,8 @@ class HistoryBuilder {
 
   build(): { readonly history: ReadHistory } | { readonly error: string } {
     const { initial } = this.#options;
-    const fault = this.#findOtherType();
-    if (fault !== undefined) return { error: fault };
+    const error = this.#findOtherType();
+    if (error !== undefined) return { error };
     const seen = new Set(this.#drafts.flatMap(valuesIn));
     const normalize = this.#normalizeAbsence(seen);
     const operations = this.#drafts.map(({ event, key, call, outcome, invokedAt, returnedAt }) => ({
@@ -346,7 +346,7 @@ function parseHeading(entries: EdnMap['entries']): Heading | string {
   const text = (key: string): string | undefined => (entries.has(key) ? plain(entries.get(key)) : undefined);
   const given = { ':process': entries.get(':process'), ':type': text(':type'), ':f': text(':f') };
   const parsed = v.safeParse(eventSchema, given, { abortEarly: true });
-  if (!parsed.success) return faultOf(parsed.issues, 'the operation');
+  if (!parsed.success) return describeSchemaError(parsed.issues, 'the operation');
   return { process: parsed.output[':process'], type: parsed.output[':type'], name: parsed.output[':f'] };
 }
 

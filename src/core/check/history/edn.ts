@@ -13,10 +13,10 @@ export interface EdnMap {
 /** Undefined is nil. Keywords, symbols, characters and numbers that no double can hold are literals. */
 export type EdnValue = undefined | boolean | number | string | Literal | EdnList | EdnMap;
 
-export interface EdnFault {
+export interface EdnError {
   readonly line: number;
   /** Continues a sentence that starts with "Line 3: ". */
-  readonly fault: string;
+  readonly error: string;
 }
 
 export const MAX_EDN_DEPTH = 64;
@@ -40,14 +40,14 @@ export class Literals {
   }
 }
 
-/** Reads EDN (Clojure's data notation) one form at a time. Ignores tags. Stops at the first fault, and never throws. */
+/** Reads EDN (Clojure's data notation) one form at a time. Ignores tags. Stops at the first error, and never throws. */
 export class EdnReader {
   readonly #text: string;
   readonly #literals: Literals;
   #at = 0;
   line: number;
   #depth = 0;
-  #fault: EdnFault | undefined;
+  #error: EdnError | undefined;
 
   constructor(text: string, literals: Literals, firstLine = 1) {
     this.#text = text;
@@ -55,14 +55,14 @@ export class EdnReader {
     this.line = firstLine;
   }
 
-  /** Returns the next form with its first line, a fault, or undefined at the end. */
-  next(): { readonly value: EdnValue; readonly line: number } | EdnFault | undefined {
+  /** Returns the next form with its first line, an error, or undefined at the end. */
+  next(): { readonly value: EdnValue; readonly line: number } | EdnError | undefined {
     this.#skip();
-    if (this.#fault !== undefined) return this.#fault;
+    if (this.#error !== undefined) return this.#error;
     if (this.#at >= this.#text.length) return undefined;
     const line = this.line;
     const value = this.#form();
-    return this.#currentFault() ?? { value, line };
+    return this.#currentError() ?? { value, line };
   }
 
   /**
@@ -89,7 +89,7 @@ export class EdnReader {
   /** Returns the text from the next form to the end of its line. Returns nothing if that line is `line` or an earlier one. */
   peekLineAfter(line: number): string {
     this.#skip();
-    if (this.line <= line || this.#fault !== undefined) return '';
+    if (this.line <= line || this.#error !== undefined) return '';
     const end = this.#text.indexOf('\n', this.#at);
     return this.#text.slice(this.#at, end === -1 ? undefined : end);
   }
@@ -100,12 +100,12 @@ export class EdnReader {
   }
 
   /** A method, because the compiler does not see that reading a form can change the field. */
-  #currentFault(): EdnFault | undefined {
-    return this.#fault;
+  #currentError(): EdnError | undefined {
+    return this.#error;
   }
 
-  #fail(fault: string): EdnValue {
-    this.#fault ??= { line: this.line, fault };
+  #fail(error: string): EdnValue {
+    this.#error ??= { line: this.line, error };
     return undefined;
   }
 
@@ -120,7 +120,7 @@ export class EdnReader {
       } else if (character === '#' && this.#text[this.#at + 1] === '_') {
         this.#at += 2;
         this.#form();
-        if (this.#fault !== undefined) return;
+        if (this.#error !== undefined) return;
       } else if (character !== undefined && ' ,\t\n\r\f\uFEFF'.includes(character)) this.#at += 1;
       else return;
     }
@@ -130,7 +130,7 @@ export class EdnReader {
     if (this.#depth >= MAX_EDN_DEPTH) return this.#fail(`more than ${MAX_EDN_DEPTH} nested forms`);
     this.#depth += 1;
     this.#skip();
-    const value = this.#fault === undefined ? this.#formHere() : undefined;
+    const value = this.#error === undefined ? this.#formHere() : undefined;
     this.#depth -= 1;
     return value;
   }
@@ -208,14 +208,14 @@ export class EdnReader {
     const closing = CLOSING[opening];
     for (;;) {
       this.#skip();
-      if (this.#fault !== undefined) return undefined;
+      if (this.#error !== undefined) return undefined;
       const character = this.#text[this.#at];
       if (character === undefined) {
         return this.#fail(`the text ends before the "${opening}" of line ${startLine} is closed`);
       }
       if (character === closing) break;
       items.push(this.#form());
-      if (this.#currentFault() !== undefined) return undefined;
+      if (this.#currentError() !== undefined) return undefined;
     }
     this.#at += 1;
     return opening === '{' && !isSet ? this.#map(items) : { items };

@@ -26,9 +26,9 @@ export interface ReadHistoryOptions {
   readonly fail: FailMeaning;
 }
 
-interface Fault {
+interface HistoryError {
   readonly error: string;
-  /** The line that has the fault, if more text could complete it. */
+  /** The line that has the error, if more text could complete it. */
   readonly incompleteLine?: number;
 }
 
@@ -40,7 +40,7 @@ class Collected {
   nemesisEvents = 0;
   readonly #reader = new EventReader();
 
-  add(operation: EdnMap, line: number): Fault | undefined {
+  add(operation: EdnMap, line: number): HistoryError | undefined {
     const read = this.#reader.eventOf(operation, line);
     if ('error' in read) return read;
     if (isClient(read.event.process)) this.events.push(read.event);
@@ -84,7 +84,7 @@ export function readHistory(
   return { ...built, ...remarkOf(otherLines, cutLine, nemesisEvents === 0 ? undefined : nemesis) };
 }
 
-function collect(text: string, isEdn: boolean): Collected | Fault {
+function collect(text: string, isEdn: boolean): Collected | HistoryError {
   const collected = new Collected();
   return (isEdn ? readEdnHistory(text, collected) : readLogHistory(text, collected)) ?? collected;
 }
@@ -111,7 +111,7 @@ function parseInitial(
   if (text === undefined) return undefined;
   const reader = new EdnReader(text, literals);
   const form = reader.next();
-  const isWhole = form !== undefined && !('fault' in form) && reader.next() === undefined;
+  const isWhole = form !== undefined && !('error' in form) && reader.next() === undefined;
   if (!isWhole) return { edn: text, text };
   // A symbol is no value, so a bare word is text.
   const { value } = form;
@@ -123,7 +123,7 @@ function parseInitial(
 const FIELDS = [':process', ':type', ':f', ':value'];
 
 /** Reads the events of a history in EDN. Operations are maps or vectors, one after another or in one list. */
-function readEdnHistory(text: string, collected: Collected, firstLine = 1): Fault | undefined {
+function readEdnHistory(text: string, collected: Collected, firstLine = 1): HistoryError | undefined {
   const reader = new EdnReader(text, collected.literals, firstLine);
   let seenLine = firstLine - 1;
   /** Skips lines of other output, and the prefix of a logger. Returns the rest of the line if it is a new one. */
@@ -148,16 +148,16 @@ function readEdnHistory(text: string, collected: Collected, firstLine = 1): Faul
     const form = reader.next();
     if (form === undefined && isList) return { error: `Line ${reader.line}: the list of operations is not closed.` };
     if (form === undefined) return undefined;
-    if ('fault' in form) {
-      const error = `Line ${form.line}: this is not EDN: ${form.fault}.`;
+    if ('error' in form) {
+      const error = `Line ${form.line}: this is not EDN: ${form.error}.`;
       return text.endsWith('}') ? { error } : { error, incompleteLine: form.line };
     }
     const operation = toMap(form.value);
     if (operation === undefined) {
       return { error: `Line ${form.line}: an operation must be a map, such as {:process 0, :type :invoke, …}.` };
     }
-    const fault = collected.add(operation, form.line);
-    if (fault !== undefined) return fault;
+    const error = collected.add(operation, form.line);
+    if (error !== undefined) return error;
   }
   seenLine = reader.line;
   skipOtherOutput();
@@ -188,13 +188,13 @@ const partOfOperation = /jepsen\.util|(?:^|\t):(?:invoke|ok|fail|info)\t|\d :(?:
 const vectorInLog = /\[\s*(?:\d+|:nemesis)[\s,]+:(?:invoke|ok|fail|info)[\s,]+:/;
 
 /** Reads the events of Jepsen's log. Leaves out the lines of other loggers, but not incomplete operations. */
-function readLogHistory(text: string, collected: Collected): Fault | undefined {
+function readLogHistory(text: string, collected: Collected): HistoryError | undefined {
   for (const { number, line } of linesOf(text)) {
     if (line.startsWith(';')) continue;
     const vectorAt = findVector(line);
-    const fault =
+    const error =
       vectorAt === -1 ? readLogLine(line, number, collected) : readEdnHistory(line.slice(vectorAt), collected, number);
-    if (fault !== undefined) return fault;
+    if (error !== undefined) return error;
   }
   return undefined;
 }
@@ -206,8 +206,8 @@ function findVector(line: string): number {
   return at === -1 || line.slice(0, at).includes('{') ? -1 : at;
 }
 
-function readLogLine(content: string, line: number, collected: Collected): Fault | undefined {
-  const incomplete = (fault: string): Fault => ({ error: `Line ${line}${fault}`, incompleteLine: line });
+function readLogLine(content: string, line: number, collected: Collected): HistoryError | undefined {
+  const incomplete = (error: string): HistoryError => ({ error: `Line ${line}${error}`, incompleteLine: line });
   const parts = operationInLog.exec(content);
   // Maps that the log prints have keywords after numbers too.
   const isOperation = isLogOperation(content) || partOfOperation.test(content) || /^\d+[ \t]+:/.test(content);
@@ -240,5 +240,5 @@ function parseValue(
 ): { readonly value: EdnValue } | { readonly error: string } {
   const form = new EdnReader(text ?? 'nil', literals, line).next();
   if (form === undefined) return { value: undefined };
-  return 'fault' in form ? { error: `Line ${line}: :value is not EDN: ${form.fault}.` } : form;
+  return 'error' in form ? { error: `Line ${line}: :value is not EDN: ${form.error}.` } : form;
 }

@@ -1,7 +1,7 @@
 import * as v from 'valibot';
 import { countOf } from '../../base/text.ts';
 import { anyText, whole as wholeNumber, yesOrNo } from '../../timeline/events/message-schema.ts';
-import { faultOf } from '../../timeline/run/run-schema.ts';
+import { describeSchemaError } from '../../timeline/run/run-schema.ts';
 import { type FieldName, fieldNames } from './field-names.ts';
 import { parseTime, type PrintedTime } from './raft-trace-times.ts';
 import { checkDepth, checkLength, TraceError } from './trace.ts';
@@ -204,7 +204,7 @@ export class LineParser {
     if (isObject(send)) line['send'] = this.#readSend(send);
     this.#restoreDigits(line, source);
     const parsed = v.safeParse(lineSchema, line, { abortEarly: true });
-    if (!parsed.success) throw new TraceError(number, `: ${faultOf(parsed.issues, 'The line')}`);
+    if (!parsed.success) throw new TraceError(number, `: ${describeSchemaError(parsed.issues, 'The line')}`);
     const canHaveZeroValues = 'role' in line ? line['role'] === undefined : 'Node' in value;
     return Object.assign(parsed.output, { number, canHaveZeroValues, isVoteNumeric: typeof vote === 'number' });
   }

@@ -1,4 +1,4 @@
-import { jsonFault } from '../../base/json-fault.ts';
+import { locateJsonError } from '../../base/json-error.ts';
 import { classify, isObject, type JsonObject, plainName } from './raft-trace-fields.ts';
 
 /** Something in a line of output that is, or was meant to be, a line of a trace. Columns count from 1. */
@@ -35,9 +35,9 @@ export function findTraceLines(line: string, wrappers = 0): readonly Finding[] {
       // A file that was cut off has no last line end, so the next file continues its line.
       const firstField = /^\{\s*"\w+"/.exec(source)?.[0];
       const next = firstField === undefined ? -1 : source.indexOf(firstField, 1);
-      const fault = describeFault(next === -1 ? source : source.slice(0, next), index);
-      if (fault !== undefined) findings.push(fault);
-      if (next === -1 && fault !== undefined && end === undefined) break;
+      const error = describeJsonError(next === -1 ? source : source.slice(0, next), index);
+      if (error !== undefined) findings.push(error);
+      if (next === -1 && error !== undefined && end === undefined) break;
       if (next !== -1) {
         opening.lastIndex = index + next;
         continue;
@@ -69,8 +69,8 @@ function findInObject(value: JsonObject, source: string, isAlone: boolean, wrapp
 }
 
 /** Undefined if the broken JSON does not look like a line of a trace. */
-function describeFault(source: string, offset: number): Finding | undefined {
-  const { column } = jsonFault(source);
+function describeJsonError(source: string, offset: number): Finding | undefined {
+  const { column } = locateJsonError(source);
   const place = { column: offset + column };
   if (/'time'\s*:/i.test(source) && /'node'\s*:/i.test(source)) return { type: 'python-dict', ...place };
   const isTraceLine = hasTimeAndNode(source);

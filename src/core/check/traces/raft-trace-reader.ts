@@ -49,7 +49,7 @@ function readLines(text: string): { readonly lines: readonly PrintedLine[]; read
   const cutOff = new Set<number>();
   /** By node. A line is only cut off if its node prints nothing more, or starts again. */
   const cuts = new Map<string | undefined, () => TraceError>();
-  let firstFault: TraceError | undefined;
+  let firstError: TraceError | undefined;
   let firstOfLogger: (Extract<Finding, { readonly source: string }> & { readonly number: number }) | undefined;
   for (const { number, text: output } of outputLinesOf(text, hasTimeAndNode)) {
     const findings = findTraceLines(output);
@@ -68,7 +68,7 @@ function readLines(text: string): { readonly lines: readonly PrintedLine[]; read
         continue;
       }
       if (finding.type === 'invalid') throw syntaxError(number, finding);
-      firstFault ??= syntaxError(number, finding);
+      firstError ??= syntaxError(number, finding);
       if (finding.type !== 'cut-off') continue;
       cutOff.add(number);
       cuts.set(finding.node, () => syntaxError(number, finding));
@@ -77,7 +77,7 @@ function readLines(text: string): { readonly lines: readonly PrintedLine[]; read
   if (lines.length === 0) {
     // Without a good line, it was meant to be one. The parser says what it lacks.
     if (firstOfLogger !== undefined) parser.parse(firstOfLogger.value, firstOfLogger.source, firstOfLogger.number);
-    throw firstFault ?? new TraceError(1, ' and all after it have no JSON object with time and node.');
+    throw firstError ?? new TraceError(1, ' and all after it have no JSON object with time and node.');
   }
   return { lines, notes: describeLeftOut(others, [...cutOff], [...parser.ignoredFields]) };
 }

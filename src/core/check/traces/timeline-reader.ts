@@ -5,11 +5,11 @@ import { anyText } from '../../timeline/events/message-schema.ts';
 import { TIMELINE_VERSION, type TimelineHeader } from '../../timeline/export/ndjson.ts';
 import { type Origin, origins } from '../../timeline/events/origin.ts';
 import { noTermHues } from '../../timeline/view/term-hues.ts';
-import { configSchema, faultOf, moment, seed } from '../../timeline/run/run-schema.ts';
+import { configSchema, describeSchemaError, moment, seed } from '../../timeline/run/run-schema.ts';
 import { type InvariantName, invariantNames } from '../invariants/invariant-catalog.ts';
 import { realInvariantNames } from '../invariants/real-invariant-checker.ts';
 import { countOf } from '../../base/text.ts';
-import { jsonFault } from '../../base/json-fault.ts';
+import { locateJsonError } from '../../base/json-error.ts';
 import { upgradeEvent } from '../../timeline/input/run-version-1.ts';
 import { describeCutLine, LeftOutLines, remarkOf } from '../left-out-lines.ts';
 import { readEarlierFailure } from './earlier-exam-failure.ts';
@@ -66,8 +66,8 @@ function isCutOff(json: string): boolean {
     JSON.parse(json);
     return false;
   } catch {
-    // The place of the fault is that of the last word, if the text ends within one such as `true`.
-    return jsonFault(json).column > json.length - 'false'.length;
+    // The place of the error is that of the last word, if the text ends within one such as `true`.
+    return locateJsonError(json).column > json.length - 'false'.length;
   }
 }
 
@@ -123,7 +123,7 @@ function readEvents(text: string): Trace {
       continue;
     }
     const parsed = v.safeParse(eventSchema, isEarlier ? upgradeEvent(value) : value, { abortEarly: true });
-    if (!parsed.success) throw new TraceError(number, `: ${faultOf(parsed.issues, 'The event')}`);
+    if (!parsed.success) throw new TraceError(number, `: ${describeSchemaError(parsed.issues, 'The event')}`);
     const event = parsed.output;
     const previous = events.at(-1);
     if (previous !== undefined && event.atUs < previous.atUs) {
@@ -180,7 +180,7 @@ function readHeader(value: unknown, line: number): TimelineHeader {
     throw new TraceError(line, ` says that this is version ${version} of the timeline format; ${known}.`);
   }
   const parsed = v.safeParse(headerSchema, value, { abortEarly: true });
-  if (!parsed.success) throw new TraceError(line, `: ${faultOf(parsed.issues, 'The header')}`);
+  if (!parsed.success) throw new TraceError(line, `: ${describeSchemaError(parsed.issues, 'The header')}`);
   return parsed.output;
 }
 

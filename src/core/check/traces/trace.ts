@@ -7,7 +7,7 @@ import type { InvariantName } from '../invariants/invariant-catalog.ts';
 import { MAX_NODES } from '../../timeline/run/run-schema.ts';
 import { nodeIds } from '../../timeline/run/world.ts';
 import { countOf, oneLine } from '../../base/text.ts';
-import { jsonFault } from '../../base/json-fault.ts';
+import { locateJsonError } from '../../base/json-error.ts';
 
 /** The events of a cluster, read from a file. */
 export interface Trace {
@@ -73,7 +73,7 @@ export function* jsonLinesOf(text: string): Generator<Line, void, void> {
     try {
       value = JSON.parse(line);
     } catch {
-      throw new TraceError(number, ` is not valid JSON at column ${jsonFault(line).column}.`);
+      throw new TraceError(number, ` is not valid JSON at column ${locateJsonError(line).column}.`);
     }
     checkDepth(value, number);
     yield { number, value };
@@ -108,17 +108,17 @@ function isDeeper(value: unknown, levels: number): boolean {
   return levels === 0 || Object.values(value).some((part) => isDeeper(part, levels - 1));
 }
 
-/** A fault in a line of a trace. */
+/** An error in a line of a trace. */
 export class TraceError extends Error {
   override readonly name = 'TraceError';
 
-  /** `fault` continues "Line 3". */
-  constructor(line: number, fault: string) {
-    super(`Line ${line}${fault}`);
+  /** `error` continues "Line 3". */
+  constructor(line: number, error: string) {
+    super(`Line ${line}${error}`);
   }
 }
 
-/** Returns the result of `read`, or the fault that it threw. */
+/** Returns the result of `read`, or the error that it threw. */
 export function readOrFail(read: () => Trace): ReadResult {
   try {
     return { trace: read() };

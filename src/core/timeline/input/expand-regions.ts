@@ -28,7 +28,7 @@ export function expandRegions(config: Readonly<Record<string, unknown>>): Readon
     const added = v.is(savedForm, config['regions']) ? { nodes, electionTimeoutMs, heartbeatMs, client } : fitted;
     return { ...added, ...config, regions };
   }
-  // An unknown city must not cause a second fault about the number of nodes.
+  // An unknown city must not cause a second error about the number of nodes.
   return { ...(parsed.typed && { nodes: Object.keys(parsed.output.nodes).length }), ...config, regions };
 }
 

@@ -1,11 +1,11 @@
 import * as v from 'valibot';
-import { cannotMoveTo, cannotStart, contentFault, unknownNode } from './validate-action.ts';
+import { cannotMoveTo, cannotStart, findContentError, unknownNode } from './validate-action.ts';
 import { MAX_ACTIONS_IN_ALL, newClusterConfig, type Run, RUN_VERSION, type RunConfig } from '../run/run.ts';
-import { actionSchema, configSchema, faultOf, moment, seed } from '../run/run-schema.ts';
+import { actionSchema, configSchema, describeSchemaError, moment, seed } from '../run/run-schema.ts';
 import { nodeIds } from '../run/world.ts';
 import { byteCount, countOf } from '../../base/text.ts';
 import { fits } from '../../base/utf8.ts';
-import { jsonFault } from '../../base/json-fault.ts';
+import { locateJsonError } from '../../base/json-error.ts';
 import { upgradeRun } from './run-version-1.ts';
 import { expandRegions } from './expand-regions.ts';
 import { mustHave } from '../../base/must-have.ts';
@@ -49,7 +49,7 @@ export function parseRun(text: string): ReadRun | { readonly error: string } {
   try {
     value = JSON.parse(text);
   } catch {
-    const { line, column } = jsonFault(text);
+    const { line, column } = locateJsonError(text);
     return { error: `This is not a run file: it is not valid JSON at line ${line}, column ${column}.` };
   }
   return checkRun(value);
@@ -61,9 +61,9 @@ export function checkRun(value: unknown): ReadRun | { readonly error: string } {
   if (foreign !== undefined) return { error: foreign };
   const upgraded = upgradeRun(value);
   const parsed = v.safeParse(runSchema, upgraded, { abortEarly: true });
-  if (!parsed.success) return { error: faultOf(parsed.issues, 'The run') };
-  const fault = runFault(parsed.output);
-  if (fault !== undefined) return { error: fault };
+  if (!parsed.success) return { error: describeSchemaError(parsed.issues, 'The run') };
+  const error = findRunError(parsed.output);
+  if (error !== undefined) return { error };
   return { run: parsed.output, ...(upgraded !== value && { remark: EARLIER_VERSION }) };
 }
 
@@ -86,7 +86,9 @@ export function completeConfig(
 ): { readonly config: RunConfig } | { readonly error: string } {
   const given = Object.fromEntries(Object.entries(part).filter(([, value]) => (value as unknown) !== undefined));
   const parsed = v.safeParse(configSchema, { ...newClusterConfig, ...expandRegions(given) }, { abortEarly: true });
-  return parsed.success ? { config: parsed.output } : { error: faultOf(parsed.issues, 'The configuration') };
+  return parsed.success
+    ? { config: parsed.output }
+    : { error: describeSchemaError(parsed.issues, 'The configuration') };
 }
 
 /** Says why the value is not a run of this version, judged by its `format` and `version`. */
@@ -110,7 +112,7 @@ function foreignFormat(value: unknown): string | undefined {
 }
 
 /** Checks what a schema cannot: whether the parts of a run agree with each other. */
-function runFault(run: Run): string | undefined {
+function findRunError(run: Run): string | undefined {
   const nodes = [...nodeIds(run.config.nodes)];
   const requests = new Set<string>();
   let last = 0;
@@ -122,14 +124,14 @@ function runFault(run: Run): string | undefined {
     }
     last = atUs;
     if (action.type === 'set-regions') ({ regions } = action);
-    const fault =
+    const error =
       unknownNode(action, nodes) ??
-      contentFault(action) ??
+      findContentError(action) ??
       (action.type === 'move' ? cannotMoveTo(regions, action.region) : undefined);
-    if (fault !== undefined) return `${where}.action: ${fault}`;
+    if (error !== undefined) return `${where}.action: ${error}`;
     if (action.type === 'start-node') {
-      const startFault = cannotStart(action.node, nodes);
-      if (startFault !== undefined) return `${where}.action: ${startFault}`;
+      const startError = cannotStart(action.node, nodes);
+      if (startError !== undefined) return `${where}.action: ${startError}`;
       nodes.push(action.node);
     }
     if (action.type !== 'request') continue;

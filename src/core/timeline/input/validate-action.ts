@@ -8,7 +8,7 @@ import { describeBlockedMove } from '../run/region-actions.ts';
 import { describeUnknownRegion, type Regions, tableOf } from '../regions/regions.ts';
 import { CLIENTS } from '../run/links.ts';
 import { loadRate, MAX_LOAD_RATE } from '../run/load.ts';
-import { actionSchema, faultOf, MAX_NODES } from '../run/run-schema.ts';
+import { actionSchema, describeSchemaError, MAX_NODES } from '../run/run-schema.ts';
 import { isInFlight } from '../view/fold-messages.ts';
 import { listedLinks } from '../describe/words.ts';
 import { refusalSentence } from '../describe/describe-membership.ts';
@@ -23,17 +23,17 @@ import { cannotAddMessages, cannotDeliver, cannotDropAll, cannotResend } from '.
 import { NOT_BY_HAND } from './not-by-hand.ts';
 
 /** Describes what is wrong with an action regardless of the cluster, in one sentence; undefined if it is valid. */
-function shapeFault(action: unknown): string | undefined {
+function findShapeError(action: unknown): string | undefined {
   const parsed = safeParse(actionSchema, action);
-  return parsed.success ? contentFault(parsed.output) : faultOf(parsed.issues, 'The action');
+  return parsed.success ? findContentError(parsed.output) : describeSchemaError(parsed.issues, 'The action');
 }
 
 export function isAction(value: unknown): value is Action {
-  return shapeFault(value) === undefined;
+  return findShapeError(value) === undefined;
 }
 
 /** Checks what the schema cannot: links to itself, duplicate nodes, and the limits of keys and values. */
-export function contentFault(action: Action): string | undefined {
+export function findContentError(action: Action): string | undefined {
   if (action.type === 'request') return checkOperation(action.operation);
   if (action.type === 'set-load' && action.load !== undefined && loadRate(action.load) > MAX_LOAD_RATE) {
     return `A load may have at most ${countOf(MAX_LOAD_RATE)} requests a second.`;
@@ -47,13 +47,13 @@ export function contentFault(action: Action): string | undefined {
   }
   const own = linksOf(action).find(({ from, to }) => from === to);
   if (own !== undefined) return `${own.from} has no link to itself.`;
-  if (action.type === 'change-membership') return changeFault(action.change);
+  if (action.type === 'change-membership') return findChangeError(action.change);
   if (action.type !== 'split') return undefined;
   const twice = action.groups.map(firstTwice).find((node) => node !== undefined);
   return twice === undefined ? undefined : `${twice} appears twice in one group.`;
 }
 
-function changeFault(change: MembershipChange): string | undefined {
+function findChangeError(change: MembershipChange): string | undefined {
   if (change.type !== 'set-voters') return undefined;
   if (change.voters.length === 0) return 'No voter would be left.';
   const twice = firstTwice(change.voters);
@@ -139,7 +139,7 @@ export type Availability = { readonly possible: true } | { readonly possible: fa
  */
 export function validateAction(world: World, action: Action, view?: View, nowUs = view?.atUs ?? 0): Availability {
   const reason =
-    shapeFault(action) ??
+    findShapeError(action) ??
     unknownNode(action, world.nodes) ??
     (view && cannotAddMessages(view, action)) ??
     reasonAgainst(world, action, view, nowUs);

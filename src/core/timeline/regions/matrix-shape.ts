@@ -8,7 +8,7 @@ const MAX_COLUMNS = 200;
  * Explains why a refused table is no plain matrix, although the names of its rows are titles of its columns. The readers take such a
  * table for a list, or stumble over one of its cells.
  */
-export function findMatrixFault(rows: readonly Row[]): TableError | undefined {
+export function findMatrixError(rows: readonly Row[]): TableError | undefined {
   const start = rows.findIndex(hasNumber);
   const header = rows[start - 1];
   if (header === undefined) return undefined;

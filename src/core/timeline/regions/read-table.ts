@@ -1,7 +1,7 @@
 import { closestWord } from '../../base/closest-word.ts';
 import { decodeSpreadsheet } from '../../base/decode-text.ts';
 import { countOf, shown } from '../../base/text.ts';
-import { findMatrixFault } from './matrix-shape.ts';
+import { findMatrixError } from './matrix-shape.ts';
 import { publishedTable } from './published-table.ts';
 import { MAX_REGION_LENGTH, MAX_REGIONS, type RoundTripTable, simplifyName } from './regions.ts';
 import { hasNumber, isBlank, isName, type Row, splitLines, splitRows, TableError } from './table-cells.ts';
@@ -58,7 +58,7 @@ export function readRoundTrips(text: string): Result {
       reading: { layout: body.layout, column: body.column, units, isUnitAssumed, isOneWay: scale.isOneWay },
     };
   } catch (error) {
-    if (error instanceof TableError) return { error: (findMatrixFault(rows) ?? error).message };
+    if (error instanceof TableError) return { error: (findMatrixError(rows) ?? error).message };
     throw error;
   }
 }

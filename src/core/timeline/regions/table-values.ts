@@ -73,22 +73,22 @@ export function readValues(all: readonly Cell[], scale: Scale): Values {
 
 function readValue(cell: Cell, unit: TimeUnit, isOneWay: boolean, hasDecimalCommas: boolean): number {
   const time = readTime(cell.text);
-  const fault = (words: string): TableError => valueError(cell, `is ${shown(cell.text)}, ${words}`);
-  if (time === undefined) throw fault('which is not a number of milliseconds.');
+  const error = (words: string): TableError => valueError(cell, `is ${shown(cell.text)}, ${words}`);
+  if (time === undefined) throw error('which is not a number of milliseconds.');
   const { value, isBound } = time;
   const ms = Number((value * MS_PER_UNIT[unit] * (isOneWay ? 2 : 1)).toPrecision(12));
-  if (ms < 0) throw fault('but it cannot be negative.');
-  if (isBound && value * MS_PER_UNIT[unit] > 1) throw fault('which is only a bound. Write the measured time.');
+  if (ms < 0) throw error('but it cannot be negative.');
+  if (isBound && value * MS_PER_UNIT[unit] > 1) throw error('which is only a bound. Write the measured time.');
   if (ms > MAX_ROUND_TRIP_MS) {
     const advice = unit === 'ms' ? 'If the values have another unit, name it in the title.' : `It is read in ${unit}.`;
-    throw fault(`but the maximum is ${countOf(MAX_ROUND_TRIP_MS)} ms. ${advice}`);
+    throw error(`but the maximum is ${countOf(MAX_ROUND_TRIP_MS)} ms. ${advice}`);
   }
   // The mark before three digits can separate thousands, which are usual in small units.
   const isAmbiguous =
     MS_PER_UNIT[unit] < 1
       ? /^[1-9]\d{0,2}[.,]\d{3}(?![\de])/i.test(cell.text)
       : /^[1-9]([.,])\d{3}(?![\de])/i.exec(cell.text)?.[1] === (hasDecimalCommas ? '.' : ',');
-  if (isAmbiguous) throw fault(`which is ambiguous. Write ${Math.round(value * 1_000)} or ${value.toFixed(2)}.`);
+  if (isAmbiguous) throw error(`which is ambiguous. Write ${Math.round(value * 1_000)} or ${value.toFixed(2)}.`);
   return ms;
 }
 

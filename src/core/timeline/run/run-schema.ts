@@ -373,7 +373,7 @@ export const actionSchema: v.GenericSchema<unknown, Action> = v.variant(
 const MAX_FOUND = 60;
 
 /** Describes the first issue in one sentence: the field, what it must be, and what it is. */
-export function faultOf(
+export function describeSchemaError(
   issues: readonly [v.BaseIssue<unknown>, ...v.BaseIssue<unknown>[]],
   whole: string,
   nullName = 'null',

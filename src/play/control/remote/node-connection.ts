@@ -201,8 +201,8 @@ export class NodeConnection {
     else this.#options.onFrame(frame);
   }
 
-  #handleUnreadable(fault: string): void {
-    if (this.#isAttached) return this.#handleBadFrame(`The node sent a frame that this page cannot read: ${fault}`);
+  #handleUnreadable(error: string): void {
+    if (this.#isAttached) return this.#handleBadFrame(`The node sent a frame that this page cannot read: ${error}`);
     const isNodeKnown = (this.node ?? this.#options.expected) !== undefined;
     if (isNodeKnown) return this.#retry('the program at its address is not a node of this version');
     this.#reject(`The server at ${this.address} is not a Whitewater node, or a version that this page cannot read.`);

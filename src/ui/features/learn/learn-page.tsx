@@ -7,7 +7,7 @@ import { useOpening } from './challenge/use-opening.ts';
 import { readVisit, returnTo, saveVisit } from './chapter-visit.ts';
 import { type Chapter, chapters, describeUnknownChapter } from './chapters.ts';
 import { CoursePage } from './course-page.tsx';
-import { showFaults } from './faults-dialog.tsx';
+import { showErrors } from './errors-dialog.tsx';
 import { FollowUpLinks } from './follow-up-links.tsx';
 import { IncidentScreen } from './incident-screen.tsx';
 import { INCIDENT_LIST_ID, incidents } from './incidents.ts';
@@ -85,7 +85,7 @@ function MissingStory({ id }: { readonly id: string }) {
       id === OWN_STORY_ID
         ? 'This address works only in the tab that opened the story. “Share and export” there gives its link.'
         : describeUnknownChapter(id);
-    showFaults(actions, { title: 'This address has no story', advice: 'Choose a chapter of the course.', lines });
+    showErrors(actions, { title: 'This address has no story', advice: 'Choose a chapter of the course.', lines });
     openChapter(undefined, 'replace');
   }, [actions, id]);
   return null;

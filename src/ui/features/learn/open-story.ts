@@ -7,13 +7,13 @@ import { MAX_STORY_BYTES, STORY_TOO_LARGE } from '../../../learn/stories/story-f
 import type { PlaygroundContextValue } from '../../state/hooks.ts';
 import { openChapter, placeInAddress } from '../../state/places.ts';
 import { openChallenge } from './challenge/open-challenge.ts';
-import { closeFaults, showFaults } from './faults-dialog.tsx';
+import { closeErrors, showErrors } from './errors-dialog.tsx';
 import { keepOwnStory, OWN_STORY_ID, ownStoryStore } from './own-story.ts';
 import { BROKEN_LINK, readStoryLink } from './story-link.ts';
 
 type Page = Pick<PlaygroundContextValue, 'store' | 'actions'>;
 
-/** Opens a story in Learn, or a challenge in Play. A dialog shows the faults of a file that does not open. */
+/** Opens a story in Learn, or a challenge in Play. A dialog shows the errors of a file that does not open. */
 export async function openStoryFile(page: Page, file: File): Promise<void> {
   let invalidLine: number | undefined;
   try {
@@ -24,7 +24,7 @@ export async function openStoryFile(page: Page, file: File): Promise<void> {
   } catch (error) {
     const encoding =
       invalidLine === undefined ? '' : `\nLine ${invalidLine} is not UTF-8 text. Save the file as UTF-8.`;
-    showFaults(page.actions, {
+    showErrors(page.actions, {
       title: `${file.name} does not open`,
       advice: 'Correct the file, and open it again.',
       lines: `${errorMessage(error)}${encoding}`,
@@ -37,7 +37,7 @@ export async function openStoryLink(page: Page, hash: string): Promise<void> {
   try {
     await open(page, await readStoryLink(hash), 'replace');
   } catch (error) {
-    showFaults(page.actions, { ...BROKEN_LINK, lines: errorMessage(error) });
+    showErrors(page.actions, { ...BROKEN_LINK, lines: errorMessage(error) });
   }
 }
 
@@ -48,7 +48,7 @@ export function resumeStory(yaml: string, step: number): void {
 }
 
 async function open(page: Page, yaml: string, entry: 'push' | 'replace'): Promise<void> {
-  closeFaults();
+  closeErrors();
   if (isChallengeFile(yaml)) {
     await openChallenge(page, yaml);
     return;

@@ -5,7 +5,7 @@ import { isChallengeFile, parseChallenge } from '../../../learn/challenges/chall
 import { incidents } from '../../../learn/library.ts';
 import { chapterInAddress, isPractice, placeInAddress } from '../../state/places.ts';
 import { chapters, describeUnknownChapter } from './chapters.ts';
-import { FaultList } from './faults-dialog.tsx';
+import { ErrorList } from './errors-dialog.tsx';
 import { openInPlayTab, PlayTabButton } from './play-tab.tsx';
 import { PracticeFrame } from './practice/practice-frame.tsx';
 import { BROKEN_LINK, readStoryLink, storyLinkInAddress } from './story-link.ts';
@@ -105,7 +105,7 @@ function renderFailure(error: unknown) {
     <div className="story-message">
       <h2>{BROKEN_LINK.title}</h2>
       <p>{BROKEN_LINK.advice}</p>
-      <FaultList lines={errorMessage(error)} />
+      <ErrorList lines={errorMessage(error)} />
     </div>
   );
 }

@@ -6,7 +6,7 @@ import { useClicker } from '../../state/clicker.ts';
 import { PlaygroundContext, useActions, usePlaygroundStore } from '../../state/hooks.ts';
 import { Notices } from '../../views/notices.tsx';
 import { Button, IconButton } from '../../widgets/button.tsx';
-import { FaultList } from './faults-dialog.tsx';
+import { ErrorList } from './errors-dialog.tsx';
 import { OriginLine } from './story-origin.tsx';
 import { StoryPicture } from './story-picture.tsx';
 import type { Bookmark, StorySession } from './story-session.ts';
@@ -45,7 +45,7 @@ export function StoryScreen({ yaml, bookmark, onMove, ...surroundings }: StorySc
     return (
       <div className="story-message">
         <h2>This story does not open</h2>
-        <FaultList lines={running.error} />
+        <ErrorList lines={running.error} />
       </div>
     );
   }

@@ -17,7 +17,7 @@ interface OwnTableProps {
 const HINT = 'Paste a matrix, or rows of from, to and ms.';
 const EXAMPLE = 'from,to,ms\nParis,Dublin,17\nParis,Stockholm,30\nDublin,Stockholm,39';
 
-/** Takes one's own round trips, pasted or from a file. A form around it cannot be sent while they have a fault. */
+/** Takes one's own round trips, pasted or from a file. A form around it cannot be sent while they have an error. */
 export function OwnTable({ table, onChange }: OwnTableProps) {
   const [text, setText] = useState(() => (table === undefined ? '' : formatTable(table)));
   const [error, setError] = useState('');

@@ -7,7 +7,7 @@ function readAll(text: string): EdnValue[] {
   const reader = new EdnReader(text, new Literals());
   const values: EdnValue[] = [];
   for (let form = reader.next(); form !== undefined; form = reader.next()) {
-    if ('fault' in form) throw new Error(`line ${form.line}: ${form.fault}`);
+    if ('error' in form) throw new Error(`line ${form.line}: ${form.error}`);
     values.push(form.value);
   }
   return values;
@@ -88,7 +88,7 @@ describe('EDN', () => {
     fc.assert(
       fc.property(fc.array(piece, { maxLength: 40 }), (pieces) => {
         const reader = new EdnReader(pieces.join(''), new Literals());
-        for (let form = reader.next(); form !== undefined && !('fault' in form);) form = reader.next();
+        for (let form = reader.next(); form !== undefined && !('error' in form);) form = reader.next();
       }),
       { numRuns: scaled(5_000) },
     );

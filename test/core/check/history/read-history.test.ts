@@ -20,9 +20,9 @@ function sound(text: string, options: Partial<ReadHistoryOptions> = {}): ReadHis
   return read.history;
 }
 
-function faultOf(text: string, options: Partial<ReadHistoryOptions> = {}): string {
+function errorOf(text: string, options: Partial<ReadHistoryOptions> = {}): string {
   const read = readHistory(text, { ...plain, ...options });
-  return 'error' in read ? read.error : `no fault, ${read.history.operations.length} operations`;
+  return 'error' in read ? read.error : `no error, ${read.history.operations.length} operations`;
 }
 
 function isLinearizable(text: string, options: Partial<ReadHistoryOptions> = {}): boolean {
@@ -99,15 +99,15 @@ describe("Jepsen's log", () => {
       'Line 2: process 0 starts an operation, but its operation of line 1 has not ended.',
     ],
     [log('0\t:invoke\t:write\t1', '0\t:ok\t:read\t1'), 'Line 2: :f is :read, but process 0 invoked :write on line 1.'],
-  ])('with a fault is rejected with the line: %j', (text, fault) => {
-    expect(faultOf(text)).toBe(fault);
+  ])('with an error is rejected with the line: %j', (text, error) => {
+    expect(errorOf(text)).toBe(error);
   });
 
   it('rejects functions that the model does not have', () => {
-    expect(faultOf(log('0\t:invoke\t:append\t"1"'), { model: 'register' })).toBe(
+    expect(errorOf(log('0\t:invoke\t:append\t"1"'), { model: 'register' })).toBe(
       'Line 1: :f is :append, but a register has only :read, :write, :cas.',
     );
-    expect(faultOf(log('0\t:invoke\t:txn\t"1"'))).toBe(
+    expect(errorOf(log('0\t:invoke\t:txn\t"1"'))).toBe(
       'Line 1: :f is :txn, but a kv has only :get, :put, :append, :delete, :cas.',
     );
   });
@@ -185,8 +185,8 @@ describe("Jepsen's EDN", () => {
       edn(0, 'invoke', 'read', ':value [7 nil]') + edn(0, 'ok', 'read', ':value 3'),
       'Line 2: :value must be a key and a value, such as [0 nil], but is 3.',
     ],
-  ])('with a fault is rejected with the line: %j', (text, fault) => {
-    expect(faultOf(text)).toBe(fault);
+  ])('with an error is rejected with the line: %j', (text, error) => {
+    expect(errorOf(text)).toBe(error);
   });
 });
 
@@ -227,8 +227,8 @@ describe('A history of vectors', () => {
     ['[0 :invoke]', 'Line 1: :f is missing.'],
     ['[0 :begin :read nil]', 'Line 1: :type must be :invoke, :ok, :fail or :info, but is ":begin".'],
     ['[0 :invoke :acquire 0x1F]', 'Line 1: :f is :acquire, but a kv has only :get, :put, :append, :delete, :cas.'],
-  ])('with a fault is rejected with the line: %j', (text, fault) => {
-    expect(faultOf(text)).toBe(fault);
+  ])('with an error is rejected with the line: %j', (text, error) => {
+    expect(errorOf(text)).toBe(error);
   });
 });
 
@@ -281,15 +281,15 @@ describe('readHistory', () => {
 
 describe('A history file', () => {
   it('is rejected if it has too many bytes', () => {
-    expect(faultOf(' '.repeat(MAX_HISTORY_BYTES + 1))).toBe('The history is too large: the limit is 67,108,864 bytes.');
-    expect(faultOf('é'.repeat(MAX_HISTORY_BYTES / 2 + 1))).toContain('history is too large');
+    expect(errorOf(' '.repeat(MAX_HISTORY_BYTES + 1))).toBe('The history is too large: the limit is 67,108,864 bytes.');
+    expect(errorOf('é'.repeat(MAX_HISTORY_BYTES / 2 + 1))).toContain('history is too large');
   });
 
   it('is rejected if it has more operations than the limit', { tags: 'slow' }, () => {
     const line = (process: number): string => `${process}\t:invoke\t:write\t1\n`;
     const most = Array.from({ length: MAX_HISTORY_OPERATIONS }, (_, process) => line(process)).join('');
     expect(sound(most).operations).toHaveLength(MAX_HISTORY_OPERATIONS);
-    expect(faultOf(most + line(MAX_HISTORY_OPERATIONS))).toBe(
+    expect(errorOf(most + line(MAX_HISTORY_OPERATIONS))).toBe(
       `Line ${MAX_HISTORY_OPERATIONS + 1}: a history may have at most 200,000 operations.`,
     );
   });

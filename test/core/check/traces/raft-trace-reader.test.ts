@@ -131,7 +131,7 @@ describe('A Raft trace among other output', () => {
       '{"time":1772532000.5,"node":"a"}\n{"time":1772532000600,"node":"b"}',
       'Line 2: time is in milliseconds, but line 1 has seconds. Use one unit for all lines.',
     ],
-  ])('is refused with the line of a fault: %j', (text, error) => {
+  ])('is refused with the line of an error: %j', (text, error) => {
     expect(raftTraceReader.read(text)).toEqual({ error });
   });
 

@@ -48,7 +48,7 @@ export function drawSteps(seed: number, count: number): readonly Step[] {
     const choices = [
       ...machines.flatMap((one) => [
         ...listMemberChanges(before, one),
-        ...listFaults(before, one, seconds),
+        ...listErrors(before, one, seconds),
         ...listReturns(before, one),
       ]),
       ...listPageSteps(state, seconds),
@@ -85,7 +85,7 @@ function listMemberChanges(state: RoomState, one: MachineName): readonly Choice[
   ];
 }
 
-function listFaults(state: RoomState, one: MachineName, seconds: number): readonly Choice[] {
+function listErrors(state: RoomState, one: MachineName, seconds: number): readonly Choice[] {
   const isUp = state.conditions[one] === 'up';
   const off = change(state, one, 'off');
   const restartWithClock = async (room: Classroom): Promise<void> => {

@@ -28,7 +28,7 @@ async function paste(text: string): Promise<readonly unknown[]> {
 /** The meaning of a text as the `start` of a story. */
 function readStart(text: string): readonly unknown[] {
   const file = readYaml(`start: ${JSON.stringify(text)}`, () => true);
-  if ('faults' in file) throw new Error('The file is not YAML.');
+  if ('errors' in file) throw new Error('The file is not YAML.');
   return readLines(file, ['start']).map((written) => {
     const line = parseScenarioLine(written.text);
     return 'command' in line ? parseScenarioCommand(line.command, nodes) : line;

@@ -2,11 +2,11 @@ import type { BaseIssue, IssuePathItem } from 'valibot';
 import { closestName } from '../base/closest-word.ts';
 import { isRecord } from '../base/guards.ts';
 import { oneLine } from '../base/text.ts';
-import { faultOf } from '../timeline/run/run-schema.ts';
-import { type Keys, MAX_LISTED_FAULTS } from './yaml-file.ts';
+import { describeSchemaError } from '../timeline/run/run-schema.ts';
+import { type Keys, MAX_LISTED_ERRORS } from './yaml-file.ts';
 
-/** A fault of the value at `keys`, or with `isKey` of the last key itself. */
-export interface FieldFault {
+/** An error of the value at `keys`, or with `isKey` of the last key itself. */
+export interface FieldError {
   readonly keys: Keys;
   readonly isKey?: boolean;
   readonly message: string;
@@ -24,16 +24,16 @@ export interface FieldNames {
 type Issue = BaseIssue<unknown>;
 
 /** Describes each issue of a schema once, with the value that was found, and suggests the closest field for an unknown one. */
-export function describeIssues(schema: unknown, issues: readonly Issue[], names: FieldNames): readonly FieldFault[] {
-  const describe = (issue: Issue): FieldFault => {
+export function describeIssues(schema: unknown, issues: readonly Issue[], names: FieldNames): readonly FieldError[] {
+  const describe = (issue: Issue): FieldError => {
     const [first, ...rest] = (issue.path ?? []).slice(names.countHiddenKeys?.(keysOf(issue.path)) ?? 0);
     // YAML reads a field without a value as null.
-    const message = faultOf([{ ...issue, path: first && [first, ...rest] }], names.whole, 'empty');
+    const message = describeSchemaError([{ ...issue, path: first && [first, ...rest] }], names.whole, 'empty');
     // A key can contain a line break.
     const line = /\p{Cc}/u.test(message) ? oneLine(message) : message;
     return { keys: keysOf(issue.path), isKey: issue.path?.at(-1)?.origin === 'key', message: line };
   };
-  const faults = issues.flatMap((issue): readonly FieldFault[] => {
+  const errors = issues.flatMap((issue): readonly FieldError[] => {
     const parents = issue.path?.slice(0, -1) ?? [];
     const last = issue.path?.at(-1);
     // valibot takes a list for an object with the fields 0, 1, …
@@ -54,15 +54,15 @@ export function describeIssues(schema: unknown, issues: readonly Issue[], names:
     const unknown = Object.keys(last.input).filter((key) => !known.includes(key));
     return unknown.map((key, at) => {
       const [first, ...rest] = [...parents, { ...last, key }];
-      const fault = describe({ ...issue, path: [first, ...rest] });
-      const meant = at < MAX_LISTED_FAULTS ? closestName(key, known) : undefined;
-      return meant === undefined ? fault : { ...fault, meant, message: `${fault.message} Did you mean ${meant}?` };
+      const error = describe({ ...issue, path: [first, ...rest] });
+      const meant = at < MAX_LISTED_ERRORS ? closestName(key, known) : undefined;
+      return meant === undefined ? error : { ...error, meant, message: `${error.message} Did you mean ${meant}?` };
     });
   });
-  const misspelt = new Set(faults.flatMap(({ keys, meant }) => (meant ? [[...keys.slice(0, -1), meant].join()] : [])));
+  const misspelt = new Set(errors.flatMap(({ keys, meant }) => (meant ? [[...keys.slice(0, -1), meant].join()] : [])));
   // A field that is misspelt is not also missing.
-  const causes = faults.filter(({ keys, isKey }) => isKey !== true || !misspelt.has(keys.join()));
-  return [...new Map(causes.map((fault) => [`${fault.keys.join()} ${fault.message}`, fault])).values()];
+  const causes = errors.filter(({ keys, isKey }) => isKey !== true || !misspelt.has(keys.join()));
+  return [...new Map(causes.map((error) => [`${error.keys.join()} ${error.message}`, error])).values()];
 }
 
 function keysOf(path: readonly IssuePathItem[] = []): Keys {

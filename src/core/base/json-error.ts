@@ -15,7 +15,7 @@ type Expected = 'value' | 'value-or-end' | 'name' | 'name-or-end' | 'colon' | 'c
  * Finds the first syntax error of a text that JSON.parse rejected; its end if the text is incomplete. JavaScript engines word
  * their errors differently, and some give no place.
  */
-export function jsonFault(text: string): TextPlace {
+export function locateJsonError(text: string): TextPlace {
   const open: ('{' | '[')[] = [];
   let expected: Expected = 'value';
   let position = 0;

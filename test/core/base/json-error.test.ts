@@ -1,8 +1,8 @@
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { jsonFault } from '../../../src/core/base/json-fault.ts';
+import { locateJsonError } from '../../../src/core/base/json-error.ts';
 
-describe('jsonFault', () => {
+describe('locateJsonError', () => {
   it.each([
     ['', 1, 1],
     ['{', 1, 2],
@@ -22,7 +22,7 @@ describe('jsonFault', () => {
     ['[1]}', 1, 4],
   ])('finds the line and column of the first error in %j', (text, line, column) => {
     expect(() => JSON.parse(text) as unknown).toThrow();
-    expect(jsonFault(text)).toEqual({ line, column });
+    expect(locateJsonError(text)).toEqual({ line, column });
   });
 
   it('finds the error at the end of a truncated JSON text', () => {
@@ -30,7 +30,7 @@ describe('jsonFault', () => {
       fc.property(fc.json(), fc.nat(), (text, at) => {
         const cut = text.slice(0, at % text.length);
         fc.pre(!parses(cut));
-        const { line, column } = jsonFault(cut);
+        const { line, column } = locateJsonError(cut);
         const place =
           cut
             .split('\n')

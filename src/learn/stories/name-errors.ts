@@ -3,13 +3,13 @@ import { listed, oneLine, shown } from '../../core/base/text.ts';
 import type { Operation } from '../../core/kv/command.ts';
 import { MAX_NODES } from '../../core/timeline/run/run-schema.ts';
 import { nodeIds } from '../../core/timeline/run/world.ts';
-import { type Keys, MAX_LISTED_FAULTS, type TextLine, type YamlFile } from '../../core/yaml/yaml-file.ts';
+import { type Keys, MAX_LISTED_ERRORS, type TextLine, type YamlFile } from '../../core/yaml/yaml-file.ts';
 import { parseScenarioCommand, parseScenarioLine } from './scenario-line.ts';
-import type { StoryFault } from './script-faults.ts';
+import type { StoryError } from './script-errors.ts';
 import { readItems, suggest, valueAt } from './story-file.ts';
 
 /** Finds the labels whose write is in none of the lines. */
-export function findUnusedLabels(file: YamlFile, lines: readonly TextLine[]): readonly StoryFault[] {
+export function findUnusedLabels(file: YamlFile, lines: readonly TextLine[]): readonly StoryError[] {
   const labels = valueAt(file, ['labels']);
   if (!isRecord(labels) || Array.isArray(labels)) return [];
   const operations = lines.map(({ text }) => findOperation(text));
@@ -18,7 +18,7 @@ export function findUnusedLabels(file: YamlFile, lines: readonly TextLine[]): re
     .filter((write) => !writes.has(write))
     .map((write, at) => ({
       line: file.positionOf(['labels', write], true).line,
-      message: `labels has “${oneLine(write)}”, but no command sets that key to that value.${at < MAX_LISTED_FAULTS ? suggest(write, [...writes]) : ''}`,
+      message: `labels has “${oneLine(write)}”, but no command sets that key to that value.${at < MAX_LISTED_ERRORS ? suggest(write, [...writes]) : ''}`,
     }));
 }
 
@@ -32,10 +32,10 @@ function findOperation(text: string): Operation | undefined {
 }
 
 /** Finds the servers of a drawn scene that share a name, and the clients that talk to an unknown server. */
-export function findSceneFaults(file: YamlFile, scene: Keys): readonly StoryFault[] {
+export function findSceneErrors(file: YamlFile, scene: Keys): readonly StoryError[] {
   const readNames = (list: string, field: string): readonly TextLine[] => {
     const items = valueAt(file, [...scene, list]);
-    return (Array.isArray(items) ? items.slice(0, MAX_LISTED_FAULTS) : []).flatMap((_, at) =>
+    return (Array.isArray(items) ? items.slice(0, MAX_LISTED_ERRORS) : []).flatMap((_, at) =>
       readItems(file, [...scene, list, at, field]),
     );
   };

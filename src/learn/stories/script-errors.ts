@@ -11,7 +11,7 @@ export interface Script {
   readonly check: readonly TextLine[];
 }
 
-export interface StoryFault {
+export interface StoryError {
   readonly line: number;
   readonly message: string;
 }
@@ -20,7 +20,7 @@ export interface StoryFault {
  * Finds the invalid commands and conditions of a story without playing it. Arguments that depend on the run are left to the
  * player: the leader, a follower, and all nodes after a change of members or regions, or if `world` is undefined.
  */
-export function findScriptFaults(scripts: readonly Script[], world: World | undefined): readonly StoryFault[] {
+export function findScriptErrors(scripts: readonly Script[], world: World | undefined): readonly StoryError[] {
   let nodes = world?.nodes;
   const checkLine = (text: string): string | undefined => {
     const line = parseScenarioLine(text);
@@ -33,7 +33,7 @@ export function findScriptFaults(scripts: readonly Script[], world: World | unde
     if ('error' in command || command.type === 'add-node' || command.type === 'membership') nodes = undefined;
     return undefined;
   };
-  return scripts.flatMap((script) => [...faultsOf(script.do, checkLine), ...faultsOf(script.check, checkCondition)]);
+  return scripts.flatMap((script) => [...errorsOf(script.do, checkLine), ...errorsOf(script.check, checkCondition)]);
 }
 
 function checkCondition(text: string): string | undefined {
@@ -41,7 +41,7 @@ function checkCondition(text: string): string | undefined {
   return 'error' in condition ? condition.error : undefined;
 }
 
-function faultsOf(lines: readonly TextLine[], check: (text: string) => string | undefined): readonly StoryFault[] {
+function errorsOf(lines: readonly TextLine[], check: (text: string) => string | undefined): readonly StoryError[] {
   return lines.flatMap(({ text, line }) => {
     const message = check(text);
     return message === undefined ? [] : [{ line, message }];
