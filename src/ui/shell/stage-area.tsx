@@ -30,7 +30,7 @@ export function StageArea() {
         <>
           <StageTools />
           {isHosted ? <HostedTools /> : (hasRegions || view === 'map') && <StageSwitch isNarrow={shape === 'narrow'} />}
-          {ring && !isPresenting && <FirstSteps scene={ring} />}
+          {ring && !isPresenting && <FirstSteps layout={ring} />}
         </>
       )}
     />

@@ -7,7 +7,7 @@ import { LogsPanel } from '../../../src/ui/views/logs/logs-panel.tsx';
 import { PlainData } from '../../../src/ui/views/logs/plain-data.tsx';
 import { PlainRequests } from '../../../src/ui/views/requests/plain-requests.tsx';
 import { headlineOf } from '../../../src/play/narration/moment/headline.ts';
-import { emptyRoom, layOut, sceneOf } from '../../../src/ui/views/stage/layout.ts';
+import { emptyRoom, layOut, stageLayoutOf } from '../../../src/ui/views/stage/layout.ts';
 import { drawMessages, drawTimers } from '../../../src/ui/views/stage/motion.ts';
 import { guidedRoomOf } from '../../../src/ui/views/stage/room.ts';
 import { Stage, StageDrawing } from '../../../src/ui/views/stage/stage.tsx';
@@ -50,8 +50,8 @@ describe('the views of a story', () => {
       get: (known, name): unknown => Reflect.get(known, name) ?? vi.fn<() => void>(),
     }) as unknown as DrawingContext;
     const { view, shownUs: nowUs } = now();
-    const scene = sceneOf(view, emptyRoom({ x: 0, y: 0, width: 900, height: 600 }));
-    const moment = { view, scene, nowUs, isStepwise: false, ink: String, emphasis: { ...NO_EMPHASIS, ...emphasis } };
+    const layout = stageLayoutOf(view, emptyRoom({ x: 0, y: 0, width: 900, height: 600 }));
+    const moment = { view, layout, nowUs, isStepwise: false, ink: String, emphasis: { ...NO_EMPHASIS, ...emphasis } };
     drawMessages(context, moment, () => undefined);
     return { words, hasTimers: drawTimers(context, moment) };
   }

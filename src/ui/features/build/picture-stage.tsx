@@ -5,7 +5,7 @@ import { angleOf, distance, type Lane, laneOf, partOf, type Point, pointOn } fro
 import { nameMessage } from '../../views/stage/pointed-messages.ts';
 import { bareRoomOf } from '../../views/stage/room.ts';
 import { StageDrawing } from '../../views/stage/stage-drawing.tsx';
-import { useScene } from '../../views/stage/use-scene.ts';
+import { useStageLayout } from '../../views/stage/use-stage-layout.ts';
 import { useBoxSize } from '../../widgets/use-box-size.ts';
 import type { Blame } from './build-session.ts';
 import '../../views/emphasis.css';
@@ -16,13 +16,13 @@ import '../../views/stage/marks.css';
 export function PictureStage({ blame }: { readonly blame: Blame | undefined }) {
   const area = useRef<HTMLElement>(null);
   const { width, height } = useBoxSize(area);
-  const scene = useScene(useMemo(() => (width === 0 ? undefined : bareRoomOf(width, height)), [width, height]));
+  const layout = useStageLayout(useMemo(() => (width === 0 ? undefined : bareRoomOf(width, height)), [width, height]));
   const message = useBlamedMessage(blame);
-  const lane = scene && message && laneOf(scene, message.from, message.to);
+  const lane = layout && message && laneOf(layout, message.from, message.to);
   return (
     <section ref={area} className="stage-area" aria-label="Cluster" data-mark={blame?.type}>
-      {scene !== undefined && <StageDrawing scene={scene} zoom={1} mode="inert" />}
-      {lane && <BlamedMessage lane={lane} nodes={scene.nodes} {...message} />}
+      {layout !== undefined && <StageDrawing layout={layout} zoom={1} mode="inert" />}
+      {lane && <BlamedMessage lane={lane} nodes={layout.nodes} {...message} />}
     </section>
   );
 }

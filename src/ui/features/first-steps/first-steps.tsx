@@ -3,7 +3,7 @@ import { useState } from 'react';
 import { ClusterError } from '../../../play/control/cluster-control.ts';
 import { useActions, usePlaygroundStore, useThrottledSelector } from '../../state/hooks.ts';
 import { openPlace } from '../../state/places.ts';
-import { angleOf, distance, type Lane, type Scene } from '../../views/stage/geometry.ts';
+import { angleOf, distance, type Lane, type StageLayout } from '../../views/stage/geometry.ts';
 import { IconButton } from '../../widgets/button.tsx';
 import { findGuideLine } from './guide-line.ts';
 import { findStep, type Step, type Visit } from './next-step.ts';
@@ -12,7 +12,7 @@ import { findOwnRun, useVisit } from './use-visit.ts';
 import './first-steps.css';
 
 /** The next step of a first visit. Its button stays from step to step, so that it keeps the focus of the keyboard. */
-export function FirstSteps({ scene }: { readonly scene: Scene }) {
+export function FirstSteps({ layout }: { readonly layout: StageLayout }) {
   const store = usePlaygroundStore();
   const actions = useActions();
   const [visit, close] = useVisit();
@@ -42,7 +42,7 @@ export function FirstSteps({ scene }: { readonly scene: Scene }) {
     // A step that waits would wait for ever on a paused clock.
     if (!playground.clock.playing) actions.playback.play({ staysByHand: true });
   };
-  const line = step.type === 'split' && isReady ? findGuideLine(scene, step.nodes) : undefined;
+  const line = step.type === 'split' && isReady ? findGuideLine(layout, step.nodes) : undefined;
   const hasLesson = 'hasLesson' in step && step.hasLesson;
   return (
     <>

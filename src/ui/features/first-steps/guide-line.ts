@@ -1,11 +1,11 @@
 import type { NodeId } from '../../../core/raft/types.ts';
-import { between, distance, type Lane, type Scene } from '../../views/stage/geometry.ts';
+import { between, distance, type Lane, type StageLayout } from '../../views/stage/geometry.ts';
 
 /**
  * Returns a line that cuts these neighbours off the ring, from its upper end to its lower end. It passes through the middles of the
  * two links that lead from them to the rest. A ring is convex, so no other node is on their side.
  */
-export function findGuideLine({ nodes, nodeRadius }: Scene, cutOff: readonly NodeId[]): Lane | undefined {
+export function findGuideLine({ nodes, nodeRadius }: StageLayout, cutOff: readonly NodeId[]): Lane | undefined {
   const [upper, lower] = nodes
     .flatMap((node, place) => {
       const next = nodes[(place + 1) % nodes.length] ?? node;

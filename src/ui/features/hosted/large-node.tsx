@@ -1,6 +1,6 @@
 import { type CSSProperties, useMemo, useRef } from 'react';
 import type { NodeId } from '../../../core/raft/types.ts';
-import type { Scene } from '../../views/stage/geometry.ts';
+import type { StageLayout } from '../../views/stage/geometry.ts';
 import { useMotion } from '../../views/stage/motion.ts';
 import { NodeLayer } from '../../views/stage/node-layer.tsx';
 import { useBoxSize } from '../../widgets/use-box-size.ts';
@@ -15,19 +15,19 @@ export function LargeNode({ id }: { readonly id: NodeId }) {
   const canvas = useRef<HTMLCanvasElement>(null);
   const { width, height } = useBoxSize(area);
   const zoom = height === 0 ? 1 : height / HEIGHT;
-  const scene = useMemo((): Scene => {
+  const layout = useMemo((): StageLayout => {
     const box = { x: 0, y: 0, width: width / zoom, height: HEIGHT };
     const place = { id, x: box.width / 2, y: 61, labelAt: 'below' } as const;
     const ground = { islands: [], borders: [], clients: [], isGuided: false };
     return { ...ground, box, nodeRadius: RADIUS, labels: 'none', nodes: [place], places: new Map([[id, place]]) };
   }, [id, width, zoom]);
-  useMotion(scene, canvas, zoom);
+  useMotion(layout, canvas, zoom);
   return (
     <div ref={area} className="large-node" style={{ '--zoom': zoom } as CSSProperties}>
       {/* The sentences beside it say the same. */}
       <div className="stage" inert>
         <canvas ref={canvas} className="messages" />
-        <NodeLayer scene={scene} hasClients={false} />
+        <NodeLayer layout={layout} hasClients={false} />
       </div>
     </div>
   );

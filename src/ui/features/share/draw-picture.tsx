@@ -9,7 +9,7 @@ import { layOutLanes } from '../../views/diagram/lanes.ts';
 import { foldLanes, type KeyMark, readPalette, scaleOf, Targets } from '../../views/diagram/pen.ts';
 import { PlaygroundContext, type PlaygroundContextValue } from '../../state/hooks.ts';
 import { headlineOf } from '../../../play/narration/moment/headline.ts';
-import { sceneOf } from '../../views/stage/layout.ts';
+import { stageLayoutOf } from '../../views/stage/layout.ts';
 import { roomOf } from '../../views/stage/room.ts';
 import { createInk } from '../../widgets/ink.ts';
 import { createOutlines, drawMessages, drawTimers } from '../../views/stage/motion.ts';
@@ -88,18 +88,18 @@ export async function createDrawer(context: PlaygroundContextValue, theme: Theme
       hasDevices: playground.clock.real?.hosted !== undefined,
     };
     const map = drawMap?.(view, { room, width: WIDTH, height: HEIGHT });
-    const scene = map?.scene ?? sceneOf(view, room);
+    const layout = map?.layout ?? stageLayoutOf(view, room);
     const marks = new SvgContext();
-    const moment = { view, scene, nowUs: shownUs, isStepwise: false, ink, firstVoters: countFirstVoters(playground) };
+    const moment = { view, layout, nowUs: shownUs, isStepwise: false, ink, firstVoters: countFirstVoters(playground) };
     drawTimers(marks, moment);
     drawMessages(marks, moment, createOutlines(marks, ink));
-    const network = markupOf(map?.ground) + markupOf(<NetworkLayer scene={scene} />) + markupOf(map?.routes);
-    const nodes = markupOf(<NodeLayer scene={scene} hasClients={map === undefined} />) + markupOf(map?.signs);
+    const network = markupOf(map?.ground) + markupOf(<NetworkLayer layout={layout} />) + markupOf(map?.routes);
+    const nodes = markupOf(<NodeLayer layout={layout} hasClients={map === undefined} />) + markupOf(map?.signs);
     return (
       network +
       marks.markup +
       nodes +
-      markupOf(<WaitingPicture scene={scene} />) +
+      markupOf(<WaitingPicture layout={layout} />) +
       drawWords(playground, WIDTH, HEIGHT, ink)
     );
   };

@@ -5,13 +5,13 @@ import './map.css';
 
 /** The part of the map that changes only when something moves: the land, the places of the regions, and the source. */
 export const MapGround = memo(function MapGround({
-  layout,
+  mapLayout,
   land,
 }: {
-  readonly layout: MapLayout;
+  readonly mapLayout: MapLayout;
   readonly land: string;
 }) {
-  const { sites, locations, regions, clients, area, notes } = layout;
+  const { sites, locations, regions, clients, area, notes } = mapLayout;
   return (
     <svg className="stage-drawing map-ground">
       <path className="map-land" d={land} />
@@ -30,7 +30,7 @@ export const MapGround = memo(function MapGround({
       {!sites.some(({ region }) => region === regions.clients) && (
         <Pin mark={clients} location={locations.get(regions.clients)} />
       )}
-      <VacantRegions layout={layout} />
+      <VacantRegions mapLayout={mapLayout} />
       {notes.map((note, line) => (
         <text
           key={note}
@@ -46,17 +46,17 @@ export const MapGround = memo(function MapGround({
 });
 
 /** The regions that are not in use, with their names where there is room. */
-function VacantRegions({ layout }: { readonly layout: MapLayout }) {
-  const dots = findVacantRegions(layout).map((dot) => ({
+function VacantRegions({ mapLayout }: { readonly mapLayout: MapLayout }) {
+  const dots = findVacantRegions(mapLayout).map((dot) => ({
     ...dot,
     name: boxOfVacantName(dot),
   }));
   return dots.map(({ region, x, y, name }, at) => {
-    const covered = [...layout.taken, ...dots.slice(0, at).map((dot) => dot.name)];
+    const covered = [...mapLayout.taken, ...dots.slice(0, at).map((dot) => dot.name)];
     return (
       <g key={region} className="map-vacant">
         <circle cx={x} cy={y} r={3} />
-        {contains(layout.area, name) && !covered.some((box) => overlaps(box, name)) && (
+        {contains(mapLayout.area, name) && !covered.some((box) => overlaps(box, name)) && (
           <text x={x} y={y + 17}>
             {region}
           </text>

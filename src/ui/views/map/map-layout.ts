@@ -16,7 +16,7 @@ import {
   overlaps,
   type Point,
   pointOn,
-  type Scene,
+  type StageLayout,
   SMALL_RADIUS,
   squareAround,
 } from '../stage/geometry.ts';
@@ -162,13 +162,13 @@ export function layOutMap(nodes: readonly NodeId[], regions: Regions, { room, wi
   // Nodes that stand on their cities matter more than their size and the room for their messages.
   for (const radius of radii.slice(0, TRUE_PLACE_RADII)) {
     for (const isSpaced of [true, false]) {
-      const layout = arrange(radius, isSpaced);
-      if (layout.fits && layout.isTrue) return layout;
+      const mapLayout = arrange(radius, isSpaced);
+      if (mapLayout.fits && mapLayout.isTrue) return mapLayout;
     }
   }
   for (const radius of radii) {
-    const layout = arrange(radius, true);
-    if (layout.fits) return layout;
+    const mapLayout = arrange(radius, true);
+    if (mapLayout.fits) return mapLayout;
   }
   return arrange(SMALLEST_RADIUS, true);
 }
@@ -254,27 +254,27 @@ export function findVacantRegions({
     .map(([region, at]) => ({ region, ...at }));
 }
 
-/** The scene of the map, in which all clients share one place. */
-export function sceneOfMap(layout: MapLayout, clientIds: readonly string[], room: Room): Scene {
-  const nodes = layout.sites
+/** The layout of the stage on the map, in which all clients share one place. */
+export function stageLayoutOfMap(mapLayout: MapLayout, clientIds: readonly string[], room: Room): StageLayout {
+  const nodes = mapLayout.sites
     .flatMap((site) => site.nodes)
     .sort((one, other) => one.id.localeCompare(other.id, 'en', { numeric: true }));
-  const clients = clientIds.map((id) => ({ id, ...layout.clients }));
+  const clients = clientIds.map((id) => ({ id, ...mapLayout.clients }));
   const places = new Map([...nodes, ...clients].map(({ id, x, y }) => [id, { x, y }]));
   const bends = new Map<string, number>();
   const bendOf = (from: string, to: string): number => {
     if (from > to) return -bendOf(to, from);
     const [key, start, end] = [`${from} ${to}`, places.get(from), places.get(to)];
-    const isLocal = regionOf(layout.regions, from) === regionOf(layout.regions, to);
-    const bend = bends.get(key) ?? (start && end && !isLocal ? chooseBend(start, end, nodes, layout) : 0);
+    const isLocal = regionOf(mapLayout.regions, from) === regionOf(mapLayout.regions, to);
+    const bend = bends.get(key) ?? (start && end && !isLocal ? chooseBend(start, end, nodes, mapLayout) : 0);
     bends.set(key, bend);
     return bend;
   };
   const signs = [
-    ...layout.sites.map(({ region, sign }) => ({ region, ...sign })),
-    ...findVacantRegions(layout).map((dot) => ({ region: dot.region, ...squareAround(dot, 6) })),
+    ...mapLayout.sites.map(({ region, sign }) => ({ region, ...sign })),
+    ...findVacantRegions(mapLayout).map((dot) => ({ region: dot.region, ...squareAround(dot, 6) })),
   ];
-  const { nodeRadius } = layout;
+  const { nodeRadius } = mapLayout;
   return {
     nodeRadius,
     labels: 'none',
@@ -287,7 +287,7 @@ export function sceneOfMap(layout: MapLayout, clientIds: readonly string[], room
     isGuided: room.isGuided === true,
     bendOf,
     signs,
-    notes: boxOfNotes(layout),
+    notes: boxOfNotes(mapLayout),
   };
 }
 

@@ -17,7 +17,7 @@ import {
   overlaps,
   pathOf,
   pointOn,
-  type Scene,
+  type StageLayout,
   squareAround,
 } from '../stage/geometry.ts';
 import { boxOfNotes, boxOfVacantName, findVacantRegions, type MapLayout } from './map-layout.ts';
@@ -50,29 +50,29 @@ const selectLeader = ({ view }: Playground): unknown => leaderOf(view);
 
 /** The leader's nearest majority, the clients' way to each leader, and the round trips on the arcs. */
 export const MapRoutes = memo(function MapRoutes({
+  mapLayout,
   layout,
-  scene,
 }: {
-  readonly layout: MapLayout;
-  readonly scene: Scene;
+  readonly mapLayout: MapLayout;
+  readonly layout: StageLayout;
 }) {
   const world = usePlayground(({ view }) => view.world);
   const lead = useThrottledSelector(selectLead, 0, selectLeader);
   const allLeaders = usePlayground(selectAllLeaders).split('\n');
   const [leader = '', hue, ...members] = useEmphasis().hide.includes('roles') ? [] : lead.split('\n');
-  const routes = linksOf(scene).map((link): Route => {
+  const routes = linksOf(layout).map((link): Route => {
     const ends = [link.from.id, link.to.id] as const;
     const isNear = ends.every((id) => id === leader || members.includes(id));
     return {
       kind: ends.includes(leader) ? (isNear ? 'majority' : 'leader') : 'other',
       ends,
-      line: lineOf(scene, link),
+      line: lineOf(layout, link),
     };
   });
-  const [from] = leader === '' ? [] : scene.clients;
-  for (const to of scene.nodes) {
+  const [from] = leader === '' ? [] : layout.clients;
+  for (const to of layout.nodes) {
     if (from === undefined || !allLeaders.includes(to.id) || world.cuts.has(linkKey(CLIENTS, to.id))) continue;
-    routes.push({ kind: 'clients', ends: [from.id, to.id], line: lineOf(scene, { from, to }) });
+    routes.push({ kind: 'clients', ends: [from.id, to.id], line: lineOf(layout, { from, to }) });
   }
   routes.sort((one, other) => kinds.indexOf(one.kind) - kinds.indexOf(other.kind));
   return (
@@ -82,7 +82,7 @@ export const MapRoutes = memo(function MapRoutes({
         .map(({ kind, ends, line }) => (
           <path key={ends.join()} className="map-route" data-kind={kind} d={pathOf(line)} />
         ))}
-      {placeLabels(routes, world, layout).map(({ kind, ends, box, text }) => (
+      {placeLabels(routes, world, mapLayout).map(({ kind, ends, box, text }) => (
         <g key={ends.join()} className="map-trip" data-kind={kind}>
           <desc>{`Round trip between ${kind === 'clients' ? 'the clients' : ends[0]} and ${ends[1]}${kind === 'majority' ? ', in the nearest majority' : ''}`}</desc>
           <rect {...box} rx={box.height / 2} />
@@ -104,12 +104,12 @@ const MAX_FULLY_LABELLED = 5;
 function placeLabels(
   routes: readonly Route[],
   world: World,
-  layout: MapLayout,
+  mapLayout: MapLayout,
 ): readonly (Route & { readonly box: Box; readonly text: string })[] {
-  const { regions, sites, nodeRadius, taken } = layout;
+  const { regions, sites, nodeRadius, taken } = mapLayout;
   const covered = [
-    boxOfNotes(layout),
-    ...findVacantRegions(layout).map(boxOfVacantName),
+    boxOfNotes(mapLayout),
+    ...findVacantRegions(mapLayout).map(boxOfVacantName),
     ...sites.map(({ sign }) => sign),
     ...taken.slice(sites.length),
   ];

@@ -9,14 +9,14 @@ import { findDropRegion, type MapLayout, placeDropSpots, shorten } from './map-l
 import { centerOf } from './spread.ts';
 
 interface MapSignsProps {
-  readonly layout: MapLayout;
+  readonly mapLayout: MapLayout;
   /** Undefined where the map has no menus. */
   readonly onMenu?: ((request: MenuRequest) => void) | undefined;
 }
 
 /** The names of the regions, and the clients. */
 export const MapSigns = memo(function MapSigns({
-  layout: { sites, clients, regions, locations },
+  mapLayout: { sites, clients, regions, locations },
   onMenu,
 }: MapSignsProps) {
   const world = usePlayground(({ view }) => view.world);
@@ -92,22 +92,22 @@ function Name({ region, box }: { readonly region: string; readonly box: Box }) {
 
 /** During a drag: all regions, and the mark that the pointer carries. */
 export function DropSigns({
-  layout,
+  mapLayout,
   carried: { actor, at },
 }: {
-  readonly layout: MapLayout;
+  readonly mapLayout: MapLayout;
   readonly carried: Carried;
 }) {
-  const spots = useMemo(() => placeDropSpots(layout), [layout]);
+  const spots = useMemo(() => placeDropSpots(mapLayout), [mapLayout]);
   const chosen = findDropRegion(spots, at);
   return (
     <svg className="stage-drawing map-drops" aria-hidden="true">
       {spots.map(({ region, sign }) => {
-        const to = layout.locations.get(region);
+        const to = mapLayout.locations.get(region);
         const isTied =
           to !== undefined &&
-          contains(layout.area, squareAround(to, 1)) &&
-          !layout.sites.some((site) => site.region === region);
+          contains(mapLayout.area, squareAround(to, 1)) &&
+          !mapLayout.sites.some((site) => site.region === region);
         return (
           isTied && (
             <g key={region} className="map-pin">

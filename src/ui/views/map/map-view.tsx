@@ -3,10 +3,10 @@ import { regionOf, type Regions } from '../../../core/timeline/regions/regions.t
 import { useActions, usePlayground } from '../../state/hooks.ts';
 import { StageDrawing, type StageDrawingProps } from '../stage/stage-drawing.tsx';
 import type { Carried } from '../stage/stage-pointer.ts';
-import { useClients } from '../stage/use-scene.ts';
+import { useClients } from '../stage/use-stage-layout.ts';
 import { useLand } from './land.ts';
 import { MapGround } from './map-ground.tsx';
-import { findDropRegion, layOutMap, type MapFrame, placeDropSpots, sceneOfMap } from './map-layout.ts';
+import { findDropRegion, layOutMap, type MapFrame, placeDropSpots, stageLayoutOfMap } from './map-layout.ts';
 import { MapRoutes } from './map-routes.tsx';
 import { DropSigns, MapSigns } from './map-signs.tsx';
 import { PresetOffer } from './preset-offer.tsx';
@@ -28,30 +28,30 @@ function ClusterMap({ regions, room, width, height, zoom, mode }: MapViewProps &
   const actions = useActions();
   const nodes = usePlayground(({ view }) => view.world.nodes);
   const clients = useClients();
-  const layout = useMemo(
+  const mapLayout = useMemo(
     () => layOutMap(nodes, regions, { room, width, height }),
     [nodes, regions, room, width, height],
   );
-  const scene = useMemo(() => sceneOfMap(layout, clients, room), [layout, clients, room]);
-  const land = useLand(layout.projection);
+  const layout = useMemo(() => stageLayoutOfMap(mapLayout, clients, room), [mapLayout, clients, room]);
+  const land = useLand(mapLayout.projection);
   const drop = ({ actor, at }: Carried): void => {
-    const region = findDropRegion(placeDropSpots(layout), at);
+    const region = findDropRegion(placeDropSpots(mapLayout), at);
     if (region === undefined) actions.notify('info', 'Nothing moved. Drop it on the name of a region.');
     else if (region !== regionOf(regions, actor)) actions.act({ type: 'move', actor, region });
   };
   return (
     <>
       <StageDrawing
-        scene={scene}
+        layout={layout}
         zoom={zoom}
         mode={mode}
         map={{
-          ground: <MapGround layout={layout} land={land} />,
-          routes: <MapRoutes layout={layout} scene={scene} />,
+          ground: <MapGround mapLayout={mapLayout} land={land} />,
+          routes: <MapRoutes mapLayout={mapLayout} layout={layout} />,
           renderSigns: (carried, onMenu) => (
             <>
-              <MapSigns layout={layout} onMenu={mode === 'free' ? onMenu : undefined} />
-              {carried && <DropSigns layout={layout} carried={carried} />}
+              <MapSigns mapLayout={mapLayout} onMenu={mode === 'free' ? onMenu : undefined} />
+              {carried && <DropSigns mapLayout={mapLayout} carried={carried} />}
             </>
           ),
           onDrop: drop,

@@ -2,22 +2,22 @@ import { Laptop, Smartphone } from 'lucide-react';
 import { memo } from 'react';
 import type { Device } from '../../../play/control/cluster-control.ts';
 import { shortenMiddle } from '../../../play/narration/names/shorten.ts';
-import type { NodePlace, Scene } from './geometry.ts';
+import type { NodePlace, StageLayout } from './geometry.ts';
 import { labelBox } from './ring.ts';
 import { estimateWidth } from './text-width.ts';
 
 interface DeviceLabelProps extends Pick<Device, 'name' | 'kind'> {
-  readonly scene: Scene;
+  readonly layout: StageLayout;
   readonly place: NodePlace;
   /** The role of the node, or why it has none. */
   readonly state: string;
 }
 
 /** The name of the device that runs a node, and below it the state of the node if there is room. */
-export const DeviceLabel = memo(function DeviceLabel({ scene, place, name, kind, state }: DeviceLabelProps) {
-  const box = labelBox({ ...place, x: 0, y: 0 }, scene);
+export const DeviceLabel = memo(function DeviceLabel({ layout, place, name, kind, state }: DeviceLabelProps) {
+  const box = labelBox({ ...place, x: 0, y: 0 }, layout);
   const { labelAt } = place;
-  const size = scene.labels === 'device' ? 14 : 12;
+  const size = layout.labels === 'device' ? 14 : 12;
   const iconRoom = size + 6;
   let shown = name;
   for (let letters = name.length - 1; letters > 2 && estimateWidth(shown) * size > box.width - iconRoom; letters -= 1) {
@@ -38,7 +38,7 @@ export const DeviceLabel = memo(function DeviceLabel({ scene, place, name, kind,
       >
         {shown}
       </text>
-      {scene.labels !== 'device-name' && (
+      {layout.labels !== 'device-name' && (
         <text
           className="node-role"
           textAnchor={labelAt === 'left' ? 'end' : labelAt === 'right' ? 'start' : 'middle'}

@@ -1,8 +1,8 @@
 import type { CSSProperties } from 'react';
-import type { Scene } from './geometry.ts';
+import type { StageLayout } from './geometry.ts';
 
 /** The nodes with their names, until the drawing has loaded. That loads with the engine, before which no node does anything. */
-export function FirstPicture({ scene: { nodes, nodeRadius } }: { readonly scene: Scene }) {
+export function FirstPicture({ layout: { nodes, nodeRadius } }: { readonly layout: StageLayout }) {
   const fontSize = Math.round(Math.max(nodeRadius * 0.56, Math.min(14, nodeRadius)));
   return (
     <svg

@@ -1,5 +1,13 @@
 import type { NodeId } from '../../../core/raft/types.ts';
-import { type Box, distance, distanceToBox, type Point, type Scene, sharedArea, squareAround } from './geometry.ts';
+import {
+  type Box,
+  distance,
+  distanceToBox,
+  type Point,
+  type StageLayout,
+  sharedArea,
+  squareAround,
+} from './geometry.ts';
 import { labelBox } from './ring.ts';
 
 // Places for the controls that float over the stage.
@@ -15,17 +23,17 @@ const RIM = 8;
 
 /** Returns the first of the boxes that cover the least of the nodes, their labels, the clients, the names of regions and `texts`. */
 function findFreest(
-  scene: Scene,
+  layout: StageLayout,
   boxes: readonly Box[],
   texts: readonly Box[] = [],
   costOf?: (box: Box) => number,
 ): Box | undefined {
-  const discs = [...scene.nodes, ...scene.clients].map((place) => squareAround(place, scene.nodeRadius + RIM));
+  const discs = [...layout.nodes, ...layout.clients].map((place) => squareAround(place, layout.nodeRadius + RIM));
   const words = [
     ...texts,
-    ...scene.nodes.map((place) => labelBox(place, scene)),
-    ...(scene.signs ?? []),
-    ...(scene.notes ? [scene.notes] : []),
+    ...layout.nodes.map((place) => labelBox(place, layout)),
+    ...(layout.signs ?? []),
+    ...(layout.notes ? [layout.notes] : []),
   ];
   const sumOf = (parts: readonly Box[], box: Box): number =>
     parts.reduce((sum, part) => sum + sharedArea(part, box), 0);
@@ -42,39 +50,39 @@ const WAY_WEIGHT = 20;
 
 /** Returns the box of a node's toolbar: above or below the node, else beside it, else beyond all nodes. By hand it also avoids `chips`. */
 export function placeToolbar(
-  scene: Scene,
+  layout: StageLayout,
   node: NodeId,
   size: Size,
   stage: Size,
   chips?: readonly Box[],
 ): Box | undefined {
-  const place = scene.nodes.find(({ id }) => id === node);
+  const place = layout.nodes.find(({ id }) => id === node);
   if (place === undefined) return undefined;
   const { width, height } = size;
-  const reach = scene.nodeRadius + GAP;
-  const levels = scene.nodes.map(({ y }) => y);
+  const reach = layout.nodeRadius + GAP;
+  const levels = layout.nodes.map(({ y }) => y);
   const centered = place.x - width / 2;
   const corners: readonly Point[] = [
-    ...[centered, place.x - width + scene.nodeRadius, place.x - scene.nodeRadius].flatMap((x) => [
+    ...[centered, place.x - width + layout.nodeRadius, place.x - layout.nodeRadius].flatMap((x) => [
       { x, y: place.y - reach - height },
       { x, y: place.y + reach },
     ]),
     { x: place.x - reach - width, y: place.y - height / 2 },
     { x: place.x + reach, y: place.y - height / 2 },
-    { x: centered, y: place.y + reach + labelBox(place, scene).height },
+    { x: centered, y: place.y + reach + labelBox(place, layout).height },
     ...[Math.min(...levels) - reach - height, Math.max(...levels) + reach]
       .sort((one, other) => Math.abs(one - place.y) - Math.abs(other - place.y))
       .map((y) => ({ x: centered, y })),
   ];
   const inside = (at: number, room: number, least = EDGE): number => Math.max(least, Math.min(at, room - EDGE));
   // On a narrow stage the headline is above the box.
-  const top = Math.max(EDGE, scene.box.y + 2);
+  const top = Math.max(EDGE, layout.box.y + 2);
   const boxes = corners.map(({ x, y }) => ({
     x: inside(x, stage.width - width),
     y: inside(y, stage.height - height, top),
     ...size,
   }));
-  if (chips === undefined) return findFreest(scene, boxes, scene.covered);
+  if (chips === undefined) return findFreest(layout, boxes, layout.covered);
   // Chips take the usual places, and the only free one can be far from the node. So a near place may cover a label.
   const near = [-1, -0.75, -0.5, -0.25, 0].flatMap((share) =>
     NEAR_STEPS.map((step) => ({
@@ -85,18 +93,18 @@ export function placeToolbar(
   );
   const costOf = (box: Box): number =>
     chips.reduce((sum, chip) => sum + CHIP_WEIGHT * sharedArea(chip, box), WAY_WEIGHT * distanceToBox(place, box));
-  return findFreest(scene, [...boxes, ...near], [], costOf);
+  return findFreest(layout, [...boxes, ...near], [], costOf);
 }
 
 /** Returns the box of a node's tooltip: the nearest one that covers the least. It can reach beyond the stage, within `bounds`. */
 export function placeTooltip(
-  scene: Scene,
+  layout: StageLayout,
   node: NodeId,
   size: Size,
   bounds: Box,
   texts: readonly Box[],
 ): Box | undefined {
-  const place = scene.places.get(node);
+  const place = layout.places.get(node);
   if (place === undefined) return undefined;
   const spread = (start: number, room: number): readonly number[] =>
     Array.from({ length: 25 }, (_, step) => start + EDGE + (Math.max(0, room - 2 * EDGE) * step) / 24);
@@ -105,7 +113,7 @@ export function placeTooltip(
     spread(bounds.y, bounds.height - size.height).map((y) => ({ x, y, ...size })),
   );
   return findFreest(
-    scene,
+    layout,
     boxes.sort((one, other) => wayTo(one) - wayTo(other)),
     texts,
   );

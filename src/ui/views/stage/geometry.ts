@@ -24,7 +24,7 @@ export interface Island extends Box {
 }
 
 /** The layout of the stage: one ring, or in a partition one for each side. */
-export interface Scene {
+export interface StageLayout {
   readonly nodeRadius: number;
   /**
    * The content of a label: the role, the role in small type, or nothing. In a hosted
@@ -74,8 +74,11 @@ export function bendLane(from: Point, to: Point, bend = 0): Lane {
 }
 
 /** Returns the line of a link from centre to centre. */
-export function lineOf(scene: Scene, { from, to }: Record<'from' | 'to', Point & { readonly id: string }>): Lane {
-  return bendLane(from, to, scene.bendOf?.(from.id, to.id));
+export function lineOf(
+  layout: StageLayout,
+  { from, to }: Record<'from' | 'to', Point & { readonly id: string }>,
+): Lane {
+  return bendLane(from, to, layout.bendOf?.(from.id, to.id));
 }
 
 export function pointOn({ from, to, via }: Lane, share: number): Point {
@@ -119,20 +122,21 @@ const LANE_OFFSET = 4;
  * Returns the line of messages from rim to rim, a little to the right of the middle so that the two directions do not meet.
  * Undefined if one of the two is not on the stage.
  */
-export function laneOf(scene: Scene, from: string, to: string): Lane | undefined {
-  const start = scene.places.get(from);
-  const end = scene.places.get(to);
+export function laneOf(layout: StageLayout, from: string, to: string): Lane | undefined {
+  const start = layout.places.get(from);
+  const end = layout.places.get(to);
   if (start === undefined || end === undefined) return undefined;
   const length = distance(start, end);
   if (length === 0) return undefined;
   const along = { x: (end.x - start.x) / length, y: (end.y - start.y) / length };
   const aside = { x: -along.y * LANE_OFFSET, y: along.x * LANE_OFFSET };
-  const isClient = (id: string): boolean => scene.clients.some((client) => client.id === id);
+  const isClient = (id: string): boolean => layout.clients.some((client) => client.id === id);
   const [isRequest, isReply] = [isClient(from), isClient(to)];
-  const near = (isRequest ? CLIENT_RADIUS : scene.nodeRadius) + 8;
-  const far = (isReply ? CLIENT_RADIUS : scene.nodeRadius) + 8;
+  const near = (isRequest ? CLIENT_RADIUS : layout.nodeRadius) + 8;
+  const far = (isReply ? CLIENT_RADIUS : layout.nodeRadius) + 8;
   const bend =
-    scene.bendOf?.(from, to) ?? (isRequest ? detourOf(scene, start, end) : isReply ? -detourOf(scene, end, start) : 0);
+    layout.bendOf?.(from, to) ??
+    (isRequest ? detourOf(layout, start, end) : isReply ? -detourOf(layout, end, start) : 0);
   if (bend !== 0) {
     const shift = ({ x, y }: Point): Point => ({ x: x + aside.x, y: y + aside.y });
     return partOf(bendLane(shift(start), shift(end), bend), near / length, 1 - far / length);
@@ -147,11 +151,11 @@ export function laneOf(scene: Scene, from: string, to: string): Lane | undefined
 const DETOUR_BENDS = [0, ...[0.08, 0.16, 0.24, 0.32, 0.4, 0.5, 0.6].flatMap((bend) => [bend, -bend])];
 /** The distance that this way keeps from the rims of other nodes if it can, in pixels. */
 const DETOUR_GAP = 24;
-/** By the places of the client and of the node. Each scene has its own places. */
+/** By the places of the client and of the node. Each layout has its own places. */
 const detours = new WeakMap<Point, Map<Point, number>>();
 
 /** Returns the bend that leads a client's message around the other nodes. A message that passes below one seems to come from it. */
-function detourOf({ nodes, nodeRadius, box }: Scene, client: Point, node: Point): number {
+function detourOf({ nodes, nodeRadius, box }: StageLayout, client: Point, node: Point): number {
   const known = detours.get(client)?.get(node);
   if (known !== undefined) return known;
   const others = nodes.filter((other) => distance(other, node) > 0);
@@ -191,14 +195,14 @@ export function distanceToSegment(point: Point, from: Point, to: Point): number 
  * Returns the place of a cut on the lane between two nodes, 0 to 1: at the first border between islands. Links through the centre of
  * a ring are cut beside it, so that no cuts overlap.
  */
-export function cutShare(scene: Scene, from: NodeId, to: NodeId): number {
-  const lane = scene.borders.length === 0 ? undefined : laneOf(scene, from, to);
-  const crossings = lane === undefined ? [] : scene.borders.flatMap((border) => crossingOf(lane, border) ?? []);
+export function cutShare(layout: StageLayout, from: NodeId, to: NodeId): number {
+  const lane = layout.borders.length === 0 ? undefined : laneOf(layout, from, to);
+  const crossings = lane === undefined ? [] : layout.borders.flatMap((border) => crossingOf(lane, border) ?? []);
   if (crossings.length > 0) return Math.min(...crossings);
-  const start = scene.nodes.findIndex((node) => node.id === from);
-  const end = scene.nodes.findIndex((node) => node.id === to);
-  const isDiameter = Math.abs(start - end) * 2 === scene.nodes.length;
-  if (!isDiameter || scene.bendOf !== undefined || scene.nodes.length === 2) return 0.5;
+  const start = layout.nodes.findIndex((node) => node.id === from);
+  const end = layout.nodes.findIndex((node) => node.id === to);
+  const isDiameter = Math.abs(start - end) * 2 === layout.nodes.length;
+  if (!isDiameter || layout.bendOf !== undefined || layout.nodes.length === 2) return 0.5;
   return start < end ? 0.4 : 0.6;
 }
 
@@ -222,23 +226,23 @@ export const REACH = { mouse: 8, finger: 18 };
 
 /** Finds the target at a point: a node, else a message, else a client, else a link, with its nodes in the order of the ring. */
 export function targetAt(
-  scene: Scene,
+  layout: StageLayout,
   point: Point,
   messages: Iterable<Point & { readonly messageId: string }>,
   reach: number = REACH.mouse,
 ): Target {
-  const isOnSign = scene.signs?.some((box) => overlaps(box, squareAround(point, 1))) === true;
-  const node = nearest(scene.nodes, (place) => distance(place, point), scene.nodeRadius + (isOnSign ? 0 : reach));
+  const isOnSign = layout.signs?.some((box) => overlaps(box, squareAround(point, 1))) === true;
+  const node = nearest(layout.nodes, (place) => distance(place, point), layout.nodeRadius + (isOnSign ? 0 : reach));
   if (node !== undefined) return { type: 'node', node: node.id };
-  const client = nearest(scene.clients, (place) => distance(place, point), CLIENT_RADIUS + reach);
+  const client = nearest(layout.clients, (place) => distance(place, point), CLIENT_RADIUS + reach);
   // On the map a message that passes must not take the press that drags the clients or opens a region.
-  if (client !== undefined && scene.signs !== undefined) return { type: 'client', client: client.id };
-  const sign = scene.signs?.find((box) => overlaps(box, squareAround(point, reach / 2)));
+  if (client !== undefined && layout.signs !== undefined) return { type: 'client', client: client.id };
+  const sign = layout.signs?.find((box) => overlaps(box, squareAround(point, reach / 2)));
   if (sign !== undefined) return { type: 'region', region: sign.region };
   const message = nearest(messages, (place) => distance(place, point), 10 + reach);
   if (message !== undefined) return { type: 'message', messageId: message.messageId };
   if (client !== undefined) return { type: 'client', client: client.id };
-  const link = nearest(linksOf(scene), (one) => distanceToLane(point, lineOf(scene, one)), reach);
+  const link = nearest(linksOf(layout), (one) => distanceToLane(point, lineOf(layout, one)), reach);
   return link === undefined ? undefined : { type: 'link', link: { from: link.from.id, to: link.to.id } };
 }
 
@@ -248,7 +252,7 @@ export interface Link {
 }
 
 /** Returns every pair of nodes on the same island once, in the order of the nodes. */
-export function linksOf({ nodes, islands }: Scene): readonly Link[] {
+export function linksOf({ nodes, islands }: StageLayout): readonly Link[] {
   return nodes.flatMap((from, position) => {
     const island = islands.find((one) => one.nodes.includes(from.id));
     return nodes.slice(position + 1).flatMap((to) => (island?.nodes.includes(to.id) === false ? [] : [{ from, to }]));
@@ -273,13 +277,13 @@ export const MIN_SPLIT_LINE = 40;
 
 /** Returns the nodes on each side of a line; undefined if it is too short or leaves all nodes on one side. */
 export function splitAlong(
-  scene: Scene,
+  layout: StageLayout,
   from: Point,
   to: Point,
 ): readonly [readonly NodeId[], readonly NodeId[]] | undefined {
   if (distance(from, to) < MIN_SPLIT_LINE) return undefined;
-  const left = scene.nodes.filter((node) => sideOf(node, from, to) < 0).map(({ id }) => id);
-  const right = scene.nodes.map(({ id }) => id).filter((id) => !left.includes(id));
+  const left = layout.nodes.filter((node) => sideOf(node, from, to) < 0).map(({ id }) => id);
+  const right = layout.nodes.map(({ id }) => id).filter((id) => !left.includes(id));
   return left.length === 0 || right.length === 0 ? undefined : [left, right];
 }
 

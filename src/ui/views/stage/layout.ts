@@ -8,7 +8,7 @@ import {
   type Island,
   type Lane,
   type Point,
-  type Scene,
+  type StageLayout,
   SMALL_RADIUS,
   squareAround,
 } from './geometry.ts';
@@ -52,11 +52,11 @@ export function clientsOf({ requests }: Pick<View, 'requests'>): readonly string
 }
 
 /** Lays out the cluster of a moment. */
-export function sceneOf(view: View, room: Room): Scene {
+export function stageLayoutOf(view: View, room: Room): StageLayout {
   return layOut(view.world.nodes, sidesOf(view.world), clientsOf(view), room);
 }
 
-const sizesOf = (labels: Scene['labels'], radii: readonly number[]): readonly NodeSize[] =>
+const sizesOf = (labels: StageLayout['labels'], radii: readonly number[]): readonly NodeSize[] =>
   radii.map((nodeRadius) => ({ nodeRadius, labels }));
 const SMALLEST: NodeSize = { nodeRadius: 8, labels: 'none' };
 /** The sizes that are tried, the best one first. A node loses its role, then its term, and never its crown. */
@@ -98,7 +98,7 @@ export function layOut(
   sides: readonly (readonly NodeId[])[],
   clients: readonly string[],
   room: Room,
-): Scene {
+): StageLayout {
   const step = Math.min(60, (room.client.y - room.clear.y) / clients.length);
   const clientPlaces = clients.map((id, position) => ({
     id,
@@ -141,41 +141,41 @@ export function layOut(
   };
 }
 
-type Arrangement = Pick<Scene, 'nodes' | 'islands' | 'borders'>;
+type Arrangement = Pick<StageLayout, 'nodes' | 'islands' | 'borders'>;
 
-function placesOf(nodes: Scene['nodes'], clients: Scene['clients']): Scene['places'] {
+function placesOf(nodes: StageLayout['nodes'], clients: StageLayout['clients']): StageLayout['places'] {
   return new Map([...nodes, ...clients].map(({ id, x, y }) => [id, { x, y }]));
 }
 
-/** Returns the scene on the way from one layout to the next. `share` is the part of the way that is done, 0 to 1. */
-export function blend(from: Scene, to: Scene, share: number): Scene {
+/** Returns the layout on the way from one to the next. `share` is the part of the way that is done, 0 to 1. */
+export function blend(from: StageLayout, to: StageLayout, share: number): StageLayout {
   if (share >= 1) return to;
   const nodes = to.nodes.map((node) => ({ ...node, ...between(from.places.get(node.id) ?? node, node, share) }));
   const nodeRadius = from.nodeRadius + (to.nodeRadius - from.nodeRadius) * share;
   return { ...to, nodeRadius, isGliding: true, nodes, places: placesOf(nodes, to.clients) };
 }
 
-/** Returns the scene of an enlarged drawing in the pixels of the page, for the controls that lie over it. */
-export function enlarge(scene: Scene, zoom: number): Scene {
-  if (zoom === 1) return scene;
+/** Returns the layout of an enlarged drawing in the pixels of the page, for the controls that lie over it. */
+export function enlarge(layout: StageLayout, zoom: number): StageLayout {
+  if (zoom === 1) return layout;
   const move = <Place extends Point>(place: Place): Place => ({ ...place, x: place.x * zoom, y: place.y * zoom });
   const grow = <Area extends Box>(box: Area): Area => ({
     ...move(box),
     width: box.width * zoom,
     height: box.height * zoom,
   });
-  const [nodes, clients] = [scene.nodes.map(move), scene.clients.map(move)];
+  const [nodes, clients] = [layout.nodes.map(move), layout.clients.map(move)];
   return {
-    ...scene,
-    nodeRadius: scene.nodeRadius * zoom,
+    ...layout,
+    nodeRadius: layout.nodeRadius * zoom,
     nodes,
     clients,
     places: placesOf(nodes, clients),
-    islands: scene.islands.map(grow),
-    borders: scene.borders.map(({ from, to }) => ({ from: move(from), to: move(to) })),
-    box: grow(scene.box),
-    ...(scene.covered && { covered: scene.covered.map(grow) }),
-    ...(scene.signs && { signs: scene.signs.map(grow) }),
+    islands: layout.islands.map(grow),
+    borders: layout.borders.map(({ from, to }) => ({ from: move(from), to: move(to) })),
+    box: grow(layout.box),
+    ...(layout.covered && { covered: layout.covered.map(grow) }),
+    ...(layout.signs && { signs: layout.signs.map(grow) }),
   };
 }
 
@@ -244,7 +244,7 @@ function arrangeIslands(
  * Turns the nodes of an island through its places, so that they lie to each other as on the whole ring. The best turn has the
  * largest sum of dot products of old and new places, which is the least sum of squared ways, wherever the island is.
  */
-function keepBearings(ring: Scene['nodes'], nodes: readonly NodeId[]): Scene['nodes'] {
+function keepBearings(ring: StageLayout['nodes'], nodes: readonly NodeId[]): StageLayout['nodes'] {
   const turns = ring.map((_, turn) => ring.map((place, at) => ({ ...place, id: ring.at(at - turn)?.id ?? place.id })));
   const fits = turns.map((places) =>
     places.reduce((sum, { id, x, y }) => {
@@ -261,7 +261,7 @@ function divide(
   rows: readonly (readonly (readonly NodeId[])[])[],
   box: Box,
   gap: number,
-): Pick<Scene, 'islands' | 'borders'> {
+): Pick<StageLayout, 'islands' | 'borders'> {
   const weightOf = (side: readonly NodeId[]): number => side.length ** 0.6;
   const islands: Island[] = [];
   const borders: Lane[] = [];

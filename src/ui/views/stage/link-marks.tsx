@@ -11,7 +11,7 @@ import {
   partOf,
   pathOf,
   pointOn,
-  type Scene,
+  type StageLayout,
 } from './geometry.ts';
 import { countOf, percent } from '../../../core/base/text.ts';
 
@@ -23,12 +23,12 @@ interface MarkedLink extends Link {
 const MAX_LABELS = 12;
 
 /** The links that differ from the others, or are selected. */
-export function LinkMarks({ scene, links }: { readonly scene: Scene; readonly links: readonly MarkedLink[] }) {
+export function LinkMarks({ layout, links }: { readonly layout: StageLayout; readonly links: readonly MarkedLink[] }) {
   return links.map((link) => (
     <LinkMark
       key={`${link.from.id}-${link.to.id}`}
-      scene={scene}
-      hasLabel={links.length <= MAX_LABELS && scene.signs === undefined}
+      layout={layout}
+      hasLabel={links.length <= MAX_LABELS && layout.signs === undefined}
       {...link}
     />
   ));
@@ -55,12 +55,12 @@ const GAP = 9;
 
 /** The link between two nodes: a faint line that shows cuts and faults. */
 function LinkMark({
-  scene,
+  layout,
   from,
   to,
   isSelected,
   hasLabel,
-}: MarkedLink & { readonly scene: Scene; readonly hasLabel: boolean }) {
+}: MarkedLink & { readonly layout: StageLayout; readonly hasLabel: boolean }) {
   const world = usePlayground(({ view }) => view.world);
   const state = usePlayground(
     ({ view, shownUs }) =>
@@ -70,8 +70,8 @@ function LinkMark({
   const isCutBack = world.cuts.has(linkKey(to.id, from.id));
   const fault = qualityFault(world, from.id, to.id);
   const label = hasLabel && state === undefined ? describeLink(world, { from, to }) : '';
-  const line = lineOf(scene, { from, to });
-  const share = cutShare(scene, from.id, to.id);
+  const line = lineOf(layout, { from, to });
+  const share = cutShare(layout, from.id, to.id);
   const at = pointOn(line, share);
   const angle = angleOn(line, share);
   const gap = Math.min(share, 1 - share, GAP / (distance(from, to) || 1));

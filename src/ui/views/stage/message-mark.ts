@@ -4,7 +4,7 @@ import type { MessageView } from '../../../core/timeline/view/view.ts';
 import { hasInboxDelay, type World } from '../../../core/timeline/run/world.ts';
 import type { DrawingContext } from '../../widgets/svg-context.ts';
 import type { Ink } from '../../widgets/ink.ts';
-import { angleOn, cutShare, laneOf, type Point, pointOn, type Scene } from './geometry.ts';
+import { angleOn, cutShare, laneOf, type Point, pointOn, type StageLayout } from './geometry.ts';
 import { isWaiting } from '../../../core/timeline/run/waiting.ts';
 
 /**
@@ -179,11 +179,11 @@ type Flight =
   | undefined;
 
 /** Returns where a message is. It moves linearly, because that is its real latency. */
-export function flightOf(message: MessageView, world: World, scene: Scene, nowUs: number): Flight {
+export function flightOf(message: MessageView, world: World, layout: StageLayout, nowUs: number): Flight {
   const { sentUs, dueUs, delivery } = message;
-  const lane = laneOf(scene, message.from, message.to);
+  const lane = laneOf(layout, message.from, message.to);
   if (lane === undefined || nowUs < sentUs || isWaiting(message)) return undefined;
-  const endUs = endOf(message, scene);
+  const endUs = endOf(message, layout);
   const shareAt = (us: number): number => (us - sentUs) / Math.max(1, dueUs - sentUs);
   const angle = angleOn(lane, Math.min(1, shareAt(nowUs)));
   const placeAt = (us: number): Point => pointOn(lane, shareAt(us));
@@ -200,11 +200,11 @@ export function flightOf(message: MessageView, world: World, scene: Scene, nowUs
 }
 
 /** Returns when a message stops moving. On a cut link that is at the cut; a message to a dead node flies on to it. */
-function endOf({ from, to, sentUs, dueUs, lostUs, delivery }: MessageView, scene: Scene): number {
+function endOf({ from, to, sentUs, dueUs, lostUs, delivery }: MessageView, layout: StageLayout): number {
   if (delivery === 'lost') return lostUs ?? dueUs;
   if (delivery !== 'cut') return dueUs;
   if (lostUs !== undefined && lostUs > sentUs) return lostUs;
-  return sentUs + cutShare(scene, from, to) * (dueUs - sentUs);
+  return sentUs + cutShare(layout, from, to) * (dueUs - sentUs);
 }
 
 /** The most images that are kept. */

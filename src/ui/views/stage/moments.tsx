@@ -5,7 +5,7 @@ import type { View } from '../../../core/timeline/view/view.ts';
 import { usePlaygroundStore } from '../../state/hooks.ts';
 import type { Timeline } from '../../../core/timeline/timeline.ts';
 import { followedWrites } from '../../../play/narration/names/followed-writes.ts';
-import type { Scene } from './geometry.ts';
+import type { StageLayout } from './geometry.ts';
 
 /** A wave that spreads from a node. */
 interface Wave {
@@ -39,7 +39,7 @@ export function findWaves(before: View, after: View, timeline: Timeline): readon
 const MAX_WAVES = 8;
 
 /** Marks the moments that a person must not miss. */
-export function Moments({ scene }: { readonly scene: Scene }) {
+export function Moments({ layout }: { readonly layout: StageLayout }) {
   const store = usePlaygroundStore();
   const [waves, setWaves] = useState<readonly (Wave & { readonly key: string })[]>([]);
   useEffect(
@@ -58,8 +58,8 @@ export function Moments({ scene }: { readonly scene: Scene }) {
     [store],
   );
   return waves.map(({ key, node, kind, color }) => {
-    const place = scene.places.get(node);
-    const style = place && { left: place.x, top: place.y, width: 2 * scene.nodeRadius, '--hue': color };
+    const place = layout.places.get(node);
+    const style = place && { left: place.x, top: place.y, width: 2 * layout.nodeRadius, '--hue': color };
     return (
       style && (
         <div

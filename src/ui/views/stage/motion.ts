@@ -8,7 +8,7 @@ import type { MessageView, NodeView, View } from '../../../core/timeline/view/vi
 import type { DrawingContext } from '../../widgets/svg-context.ts';
 import { usePlaygroundStore, useScheduler } from '../../state/hooks.ts';
 import { isBusy, isFlooded } from '../../../core/timeline/view/busy.ts';
-import { type Box, laneOf, lineOf, type Point, pointOn, type Scene, SMALL_RADIUS } from './geometry.ts';
+import { type Box, laneOf, lineOf, type Point, pointOn, type StageLayout, SMALL_RADIUS } from './geometry.ts';
 import { dotOf, Dots } from './message-dots.ts';
 import { type Chip, chipOf, drawChip, measureChip } from './message-chip.ts';
 import { createStamps, drawBurst, type DrawMark, drawMessage, flightOf, shapeOf } from './message-mark.ts';
@@ -37,7 +37,7 @@ type MarkPlace = Point & { readonly messageId: string };
  * Draws messages and timers on a canvas as they move, and returns a function that gives the places of the messages. With
  * reduced motion they move in steps.
  */
-export function useMotion(scene: Scene | undefined, canvas: RefObject<HTMLCanvasElement | null>, zoom: number) {
+export function useMotion(layout: StageLayout | undefined, canvas: RefObject<HTMLCanvasElement | null>, zoom: number) {
   const emphasis = useEmphasis();
   const store = usePlaygroundStore();
   const scheduler = useScheduler();
@@ -47,12 +47,12 @@ export function useMotion(scene: Scene | undefined, canvas: RefObject<HTMLCanvas
   useEffect(() => scheduler.wake());
   const marks = useRef<readonly MarkPlace[]>([]);
   const draw = useEffectEvent((motion: Motion): void => {
-    if (scene === undefined) return;
+    if (layout === undefined) return;
     const { view, shownUs, selection } = store.getState();
     const firstVoters = countFirstVoters(store.getState());
     const selected = selection?.type === 'message' ? selection.messageId : undefined;
     marks.current =
-      motion.draw({ view, scene, nowUs: shownUs, isStepwise, emphasis, zoom, firstVoters }, selected) ?? marks.current;
+      motion.draw({ view, layout, nowUs: shownUs, isStepwise, emphasis, zoom, firstVoters }, selected) ?? marks.current;
   });
 
   useEffect(() => {
@@ -108,9 +108,9 @@ export function createMotion(canvas: HTMLCanvasElement): Motion {
   let quietDrawings = 0;
   return {
     draw(moment, selected) {
-      const { view, scene, nowUs, emphasis, zoom = 1 } = moment;
+      const { view, layout, nowUs, emphasis, zoom = 1 } = moment;
       const scale = devicePixelRatio * zoom;
-      const isPlaced = drawn?.scene === scene && drawn.scale === scale && drawn.emphasis === emphasis;
+      const isPlaced = drawn?.layout === layout && drawn.scale === scale && drawn.emphasis === emphasis;
       if (isPlaced && drawn?.view === view && drawn.nowUs === nowUs && drawn.selected === selected) return undefined;
       if (context === null) return [];
       if (drawn?.scale !== scale) drawMark = undefined;
@@ -119,7 +119,7 @@ export function createMotion(canvas: HTMLCanvasElement): Motion {
       quietDrawings = selected === undefined && isQuiet(moment) ? quietDrawings + 1 : 0;
       const isSmall = quietDrawings >= QUIET_DRAWINGS;
       if (!isPlaced || isSmall !== wasSmall) {
-        box = isSmall ? extentOf({ ...scene, clients: [] }, QUIET_MARGIN) : extentOf(scene, MARGIN);
+        box = isSmall ? extentOf({ ...layout, clients: [] }, QUIET_MARGIN) : extentOf(layout, MARGIN);
         Object.assign(canvas.style, {
           left: `${box.x}px`,
           top: `${box.y}px`,
@@ -144,9 +144,9 @@ export function createMotion(canvas: HTMLCanvasElement): Motion {
   };
 }
 
-function isQuiet({ view, scene, emphasis = NO_EMPHASIS }: Omit<DrawnMoment, 'ink'>): boolean {
+function isQuiet({ view, layout, emphasis = NO_EMPHASIS }: Omit<DrawnMoment, 'ink'>): boolean {
   // An arc of the map can reach beyond its ends and its middle.
-  if (scene.bendOf !== undefined) return false;
+  if (layout.bendOf !== undefined) return false;
   return (
     emphasis.point.length === 0 &&
     view.messages.find((sent) => !isHeartbeat(sent.message) && !isWaiting(sent)) === undefined
@@ -154,12 +154,12 @@ function isQuiet({ view, scene, emphasis = NO_EMPHASIS }: Omit<DrawnMoment, 'ink
 }
 
 /** Returns the box around all nodes, clients and arcs, in whole pixels. */
-function extentOf(scene: Scene, marginPx: number): Box {
-  const { nodes, clients, nodeRadius, bendOf } = scene;
+function extentOf(layout: StageLayout, marginPx: number): Box {
+  const { nodes, clients, nodeRadius, bendOf } = layout;
   const ends = [...nodes, ...clients];
   const lanes = bendOf
-    ? ends.flatMap((from) => nodes.map((to) => lineOf(scene, { from, to })))
-    : clients.flatMap((from) => nodes.flatMap((to) => laneOf(scene, from.id, to.id) ?? []));
+    ? ends.flatMap((from) => nodes.map((to) => lineOf(layout, { from, to })))
+    : clients.flatMap((from) => nodes.flatMap((to) => laneOf(layout, from.id, to.id) ?? []));
   const middles = lanes.map((lane) => pointOn(lane, 0.5));
   const places = [...ends, ...middles];
   const margin = nodeRadius + marginPx;
@@ -170,12 +170,12 @@ function extentOf(scene: Scene, marginPx: number): Box {
 
 interface DrawnMoment {
   readonly view: View;
-  readonly scene: Scene;
+  readonly layout: StageLayout;
   readonly nowUs: number;
   readonly isStepwise: boolean;
   readonly ink: Ink;
   readonly emphasis?: Emphasis;
-  /** The pixels of the page for one pixel of the scene. */
+  /** The pixels of the page for one pixel of the layout. */
   readonly zoom?: number;
   /** The number of voters with which the cluster started, if that is known. */
   readonly firstVoters?: number | undefined;
@@ -184,7 +184,7 @@ interface DrawnMoment {
 /** Draws the messages in flight, and returns their places. The message with the id `selected` has a circle around it. */
 export function drawMessages(
   context: DrawingContext,
-  { view, scene, nowUs, isStepwise, ink, emphasis = NO_EMPHASIS, firstVoters }: DrawnMoment,
+  { view, layout, nowUs, isStepwise, ink, emphasis = NO_EMPHASIS, firstVoters }: DrawnMoment,
   drawMark: DrawMark,
   selected?: string,
 ): readonly MarkPlace[] {
@@ -195,7 +195,7 @@ export function drawMessages(
   const [dots, faintDots] = [new Dots(3, 0.85), new Dots(2, 0.4)];
   const isCrowded = isBusy(view) || view.messages.size > MAX_CALM_MESSAGES;
   const hasChips =
-    (scene.nodeRadius >= SMALL_RADIUS || scene.isGuided || scene.signs !== undefined) && !isFlooded(view);
+    (layout.nodeRadius >= SMALL_RADIUS || layout.isGuided || layout.signs !== undefined) && !isFlooded(view);
   for (const message of view.messages.values()) {
     if (places.length >= MAX_MARKS) break;
     if (isWaiting(message)) continue;
@@ -203,19 +203,19 @@ export function drawMessages(
       pointed.push(message);
       continue;
     }
-    const flight = flightOf(message, view.world, scene, isStepwise ? middleOfStep(message, nowUs) : nowUs);
+    const flight = flightOf(message, view.world, layout, isStepwise ? middleOfStep(message, nowUs) : nowUs);
     if (flight === undefined) continue;
     const hasChip = hasChips && chips.length < MAX_CHIPS && flight.state !== 'burst';
     const chip = hasChip
       ? chipOf(message.message, labels, nameSoleChange(message.message, view, firstVoters))
       : undefined;
-    const at = chip === undefined ? flight.at : placeChip(flight.at, measureChip(context, chip), message, view, scene);
+    const at = chip === undefined ? flight.at : placeChip(flight.at, measureChip(context, chip), message, view, layout);
     places.push({ messageId: message.messageId, x: at.x, y: at.y });
     if (flight.state === 'burst') {
       drawAt(context, at, () => drawBurst(context, isStepwise ? 0.4 : flight.share, ink));
       continue;
     }
-    if (chip !== undefined && chip.term === undefined) drawClientPath(context, message, scene, ink);
+    if (chip !== undefined && chip.term === undefined) drawClientPath(context, message, layout, ink);
     const isFaded = flight.state === 'flying' && flight.faded;
     const dot = isCrowded && chip === undefined ? dotOf(message.message, isFaded) : undefined;
     if (chip !== undefined) chips.push([chip, at, isFaded ? 0.4 : 1]);
@@ -232,14 +232,14 @@ export function drawMessages(
     });
   }
   if (pointed.length > 0) {
-    places.push(...drawPointedMessages(context, pointed, { scene, ink, hues: view.termHues, labels }));
+    places.push(...drawPointedMessages(context, pointed, { layout, ink, hues: view.termHues, labels }));
   }
   return places;
 }
 
 /** The ring has no links to the clients, so a request shows its own way. The map has them. */
-function drawClientPath(context: DrawingContext, { from, to }: MessageView, scene: Scene, ink: Ink): void {
-  const lane = scene.bendOf === undefined ? laneOf(scene, from, to) : undefined;
+function drawClientPath(context: DrawingContext, { from, to }: MessageView, layout: StageLayout, ink: Ink): void {
+  const lane = layout.bendOf === undefined ? laneOf(layout, from, to) : undefined;
   if (lane === undefined) return;
   context.globalAlpha = 0.55;
   drawArrow(context, lane, true, ink);
@@ -252,11 +252,11 @@ function placeChip(
   size: Pick<Box, 'width' | 'height'>,
   { from, to }: MessageView,
   view: View,
-  scene: Scene,
+  layout: StageLayout,
 ): Point {
   return [from, to].reduce((place, id) => {
-    const [center, node] = [scene.places.get(id), view.nodes[id]];
-    return center && node ? moveOffTermBadge(place, size, center, node.term, scene.nodeRadius) : place;
+    const [center, node] = [layout.places.get(id), view.nodes[id]];
+    return center && node ? moveOffTermBadge(place, size, center, node.term, layout.nodeRadius) : place;
   }, at);
 }
 
@@ -296,7 +296,7 @@ function middleOfStep({ sentUs, dueUs }: MessageView, nowUs: number): number {
 const TIMER_COLOR = 'color-mix(in oklab, var(--ink-soft) 62%, var(--stage))';
 
 /** The distance of an arc from its node, and its thickness, in pixels. */
-const timerOf = ({ nodeRadius }: Scene) =>
+const timerOf = ({ nodeRadius }: StageLayout) =>
   nodeRadius < SMALL_RADIUS ? { gap: 4, thickness: 2 } : { gap: 7, thickness: 4 };
 /** The arc starts and ends beside the badge of the term: this far from the bottom of the node, in radians. */
 const ARC_START = 0.62;
@@ -304,13 +304,13 @@ const ARC_START = 0.62;
 /** Draws an arc around each node: the rest of its election timeout, or of a leader's lease. Returns true if it drew any. */
 export function drawTimers(
   context: DrawingContext,
-  { view, scene, nowUs, isStepwise, ink, emphasis = NO_EMPHASIS }: DrawnMoment,
+  { view, layout, nowUs, isStepwise, ink, emphasis = NO_EMPHASIS }: DrawnMoment,
 ): boolean {
   if (emphasis.hide.includes('timers')) return false;
   let hasDrawn = false;
-  const { gap, thickness } = timerOf(scene);
+  const { gap, thickness } = timerOf(layout);
   context.lineWidth = thickness;
-  for (const { id, x, y } of scene.nodes) {
+  for (const { id, x, y } of layout.nodes) {
     const node = view.nodes[id];
     if (node === undefined || node.halted !== undefined || view.world.machines[id]?.status === 'down') continue;
     const left = timerLeft(view, node, nowUs);
@@ -322,7 +322,7 @@ export function drawTimers(
     const start = Math.PI / 2 + ARC_START;
     context.strokeStyle = ink(color);
     context.beginPath();
-    context.arc(x, y, scene.nodeRadius + gap, start, start + 2 * shown * (Math.PI - ARC_START));
+    context.arc(x, y, layout.nodeRadius + gap, start, start + 2 * shown * (Math.PI - ARC_START));
     context.stroke();
     hasDrawn = true;
   }

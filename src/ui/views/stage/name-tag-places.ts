@@ -9,7 +9,7 @@ import {
   type Lane,
   overlaps,
   type Point,
-  type Scene,
+  type StageLayout,
   squareAround,
 } from './geometry.ts';
 import { titleBox } from './layout.ts';
@@ -37,8 +37,8 @@ interface NameTag extends Named {
  * Places names beside nodes that stand too close for labels. Each takes a near free spot, if possible outside the ring, where
  * no messages travel. A name without a free spot is left out.
  */
-export function placeNameTags(scene: Scene, named: readonly Named[]): readonly NameTag[] {
-  const { nodes, nodeRadius, clients, islands, covered = [] } = scene;
+export function placeNameTags(layout: StageLayout, named: readonly Named[]): readonly NameTag[] {
+  const { nodes, nodeRadius, clients, islands, covered = [] } = layout;
   const taken = [
     ...covered,
     ...nodes.map((node) => squareAround(node, nodeRadius + RIM)),
@@ -46,9 +46,9 @@ export function placeNameTags(scene: Scene, named: readonly Named[]): readonly N
     ...islands.flatMap((island) => titleBox(island) ?? []),
   ];
   const choices = named.map(({ id, name }): readonly NameTag[] => {
-    const place = scene.places.get(id);
+    const place = layout.places.get(id);
     if (place === undefined) return [];
-    const ground = islands.find((island) => island.nodes.includes(id)) ?? scene.box;
+    const ground = islands.find((island) => island.nodes.includes(id)) ?? layout.box;
     return listSpots(place, nodeRadius, estimateWidth(name) * TAG_FONT_PX + 6, ground)
       .filter(
         ({ box, line }) =>

@@ -3,11 +3,11 @@ import { isCrowded, shortenDeviceName } from '../../../play/narration/names/devi
 import { findPendingChange } from '../../../core/timeline/account/configurations.ts';
 import { presentConfiguration } from '../../../core/timeline/view/membership.ts';
 import { usePlayground } from '../../state/hooks.ts';
-import { pathOf, type Scene } from './geometry.ts';
+import { pathOf, type StageLayout } from './geometry.ts';
 import { placeNameTags, TAG_FONT_PX } from './name-tag-places.ts';
 
 /** The names of devices on a ring without labels. In a crowd only the voters have one, and the nodes of a pending change. */
-export function NameTags({ scene }: { readonly scene: Scene }) {
+export function NameTags({ layout }: { readonly layout: StageLayout }) {
   const devices = usePlayground(({ clock }) => clock.real?.hosted?.devices) ?? {};
   const voters = usePlayground(({ view }) => {
     const { voters: present, outgoing } = presentConfiguration(view);
@@ -21,13 +21,13 @@ export function NameTags({ scene }: { readonly scene: Scene }) {
     })
     .join('\n');
   const tags = useMemo(() => {
-    if (scene.signs !== undefined || scene.isGliding === true) return [];
+    if (layout.signs !== undefined || layout.isGliding === true) return [];
     const fields = lines.split('\n').map((line) => line.split('\t'));
     return placeNameTags(
-      scene,
+      layout,
       fields.map(([id = '', name = '']) => ({ id, name })),
     );
-  }, [scene, lines]);
+  }, [layout, lines]);
   // The description of each node names its device already.
   return (
     <g className="name-tags" fontSize={TAG_FONT_PX} aria-hidden="true">

@@ -3,7 +3,7 @@ import { linkKey } from '../../../core/timeline/run/links.ts';
 import { hasLinkFault } from '../../../core/timeline/run/world.ts';
 import { usePlayground } from '../../state/hooks.ts';
 import { lazyPart } from '../../state/lazy-part.tsx';
-import { lineOf, type Link, linksOf, pathOf, type Scene, SMALL_RADIUS } from './geometry.ts';
+import { lineOf, type Link, linksOf, pathOf, type StageLayout, SMALL_RADIUS } from './geometry.ts';
 import { LinkMarks } from './link-marks.tsx';
 import { useEmphasis } from '../../state/emphasis.ts';
 import { PointerMark } from '../pointer-mark.tsx';
@@ -13,21 +13,21 @@ import { isNodePointed } from '../pointing.ts';
 export const IslandMark = lazyPart('The side of a cut', async () => (await import('./island-mark.tsx')).IslandMark);
 
 /** The network: the islands of a partition, the cuts, and the links. */
-export const NetworkLayer = memo(function NetworkLayer({ scene }: { readonly scene: Scene }) {
+export const NetworkLayer = memo(function NetworkLayer({ layout }: { readonly layout: StageLayout }) {
   const { point } = useEmphasis();
   // The tip is outside the timer's arc, between the label beside a node and the badge below it.
-  const reach = scene.nodeRadius + (scene.nodeRadius < SMALL_RADIUS ? 6 : 12);
-  const size = Math.max(15, scene.nodeRadius * 0.52);
+  const reach = layout.nodeRadius + (layout.nodeRadius < SMALL_RADIUS ? 6 : 12);
+  const size = Math.max(15, layout.nodeRadius * 0.52);
   return (
-    <svg className="stage-drawing" data-arcs={scene.bendOf && ''}>
-      {scene.islands.map((island) => (
-        <IslandMark key={island.nodes.join()} island={island} isGuided={scene.isGuided} />
+    <svg className="stage-drawing" data-arcs={layout.bendOf && ''}>
+      {layout.islands.map((island) => (
+        <IslandMark key={island.nodes.join()} island={island} isGuided={layout.isGuided} />
       ))}
-      {scene.borders.map(({ from, to }) => (
+      {layout.borders.map(({ from, to }) => (
         <line key={`${from.x} ${from.y} ${to.x}`} className="cut-line" x1={from.x} y1={from.y} x2={to.x} y2={to.y} />
       ))}
-      <Links scene={scene} />
-      {scene.nodes
+      <Links layout={layout} />
+      {layout.nodes
         .filter(({ id }) => isNodePointed(point, id))
         .map(({ id, x, y }) => (
           <PointerMark
@@ -46,11 +46,11 @@ export const NetworkLayer = memo(function NetworkLayer({ scene }: { readonly sce
 /** With more nodes than this, only the links of leaders are drawn. */
 const MAX_FULLY_LINKED = 7;
 
-const pathOfLinks = (scene: Scene, links: readonly Link[]): string =>
-  links.map((link) => pathOf(lineOf(scene, link))).join('');
+const pathOfLinks = (layout: StageLayout, links: readonly Link[]): string =>
+  links.map((link) => pathOf(lineOf(layout, link))).join('');
 
 /** All links. Those without a fault are two shapes, because a large ring has hundreds. */
-function Links({ scene }: { readonly scene: Scene }) {
+function Links({ layout }: { readonly layout: StageLayout }) {
   const world = usePlayground(({ view }) => view.world);
   const selected = usePlayground(({ selection }) => (selection?.type === 'link' ? selection.link : undefined));
   const leaders = usePlayground(({ view }) =>
@@ -58,13 +58,13 @@ function Links({ scene }: { readonly scene: Scene }) {
   ).split(',');
   // A fault of the whole network would mark every link of a large ring.
   const calm = { ...world, network: { latency: world.network.latency, loss: 0, duplication: 0 } };
-  const links = linksOf(scene).map((link) => {
+  const links = linksOf(layout).map((link) => {
     const ends = [link.from.id, link.to.id] as const;
     const isSelected = selected !== undefined && ends.includes(selected.from) && ends.includes(selected.to);
     const isSpecial =
       linkKey(ends[0], ends[1]) in world.linkQualities || linkKey(ends[1], ends[0]) in world.linkQualities;
     const isLed = ends.some((id) => leaders.includes(id));
-    const isDrawn = isLed || scene.nodes.length <= MAX_FULLY_LINKED;
+    const isDrawn = isLed || layout.nodes.length <= MAX_FULLY_LINKED;
     const showsDistance = isLed && world.regions !== undefined;
     const isMarked = isSelected || showsDistance || isSpecial || hasLinkFault(isDrawn ? world : calm, ...ends);
     return { ...link, isSelected, isLed, isDrawn, isMarked };
@@ -75,18 +75,18 @@ function Links({ scene }: { readonly scene: Scene }) {
       <path
         className="link-line idle"
         d={pathOfLinks(
-          scene,
+          layout,
           plain.filter(({ isLed }) => !isLed),
         )}
       />
       <path
         className="link-line"
         d={pathOfLinks(
-          scene,
+          layout,
           plain.filter(({ isLed }) => isLed),
         )}
       />
-      <LinkMarks scene={scene} links={links.filter(({ isMarked }) => isMarked)} />
+      <LinkMarks layout={layout} links={links.filter(({ isMarked }) => isMarked)} />
     </g>
   );
 }

@@ -3,13 +3,13 @@ import { memo } from 'react';
 import type { NodeId } from '../../../core/raft/types.ts';
 import { usePlayground } from '../../state/hooks.ts';
 import { lazyPart } from '../../state/lazy-part.tsx';
-import { CLIENT_RADIUS, type Point, type Scene } from './geometry.ts';
+import { CLIENT_RADIUS, type Point, type StageLayout } from './geometry.ts';
 import { NodeMark } from './node-mark.tsx';
 
 export const NameTags = lazyPart('The names', async () => (await import('./name-tags.tsx')).NameTags);
 
 interface NodeLayerProps {
-  readonly scene: Scene;
+  readonly layout: StageLayout;
   /** The node that takes the Tab key. */
   readonly tabStop?: NodeId;
   /** The nodes that the cut which a person prepares would take from the others. */
@@ -18,7 +18,7 @@ interface NodeLayerProps {
 }
 
 /** The nodes and the clients. They lie above the messages, which so land in them. */
-export const NodeLayer = memo(function NodeLayer({ scene, tabStop, picked, hasClients = true }: NodeLayerProps) {
+export const NodeLayer = memo(function NodeLayer({ layout, tabStop, picked, hasClients = true }: NodeLayerProps) {
   const hasDevices = usePlayground(({ clock }) => clock.real?.hosted !== undefined);
   return (
     <svg className="stage-drawing">
@@ -29,17 +29,17 @@ export const NodeLayer = memo(function NodeLayer({ scene, tabStop, picked, hasCl
           </pattern>
         ))}
       </defs>
-      {hasDevices && scene.labels === 'none' && <NameTags scene={scene} />}
-      {scene.nodes.map((place) => (
+      {hasDevices && layout.labels === 'none' && <NameTags layout={layout} />}
+      {layout.nodes.map((place) => (
         <NodeMark
           key={place.id}
-          scene={scene}
+          layout={layout}
           place={place}
           isTabStop={place.id === tabStop}
           isPicked={picked?.includes(place.id) === true}
         />
       ))}
-      {hasClients && scene.clients.map((place) => <ClientMark key={place.id} place={place} />)}
+      {hasClients && layout.clients.map((place) => <ClientMark key={place.id} place={place} />)}
     </svg>
   );
 });

@@ -7,7 +7,7 @@ import { usePlayground, useThrottledSelector } from '../../state/hooks.ts';
 import type { Playground } from '../../state/store.ts';
 import { isBusy } from '../../../core/timeline/view/busy.ts';
 import { badgeRoom } from './badge-room.ts';
-import { type NodePlace, type Scene, SMALL_RADIUS } from './geometry.ts';
+import { type NodePlace, type StageLayout, SMALL_RADIUS } from './geometry.ts';
 import { NodeLabel } from './node-label.tsx';
 import { MIN_TERM_RADIUS } from './ring.ts';
 import { TermBadge, VoteBadge } from './node-badges.tsx';
@@ -43,7 +43,7 @@ export const WriteBadge = lazyPart('The write on a node', async () => (await imp
 export const LeaseBadge = lazyPart('The lease', async () => (await import('./lease-badge.tsx')).LeaseBadge);
 
 interface NodeMarkProps {
-  readonly scene: Scene;
+  readonly layout: StageLayout;
   readonly place: NodePlace;
   /** True for the node that takes the Tab key; the arrow keys move on from it. */
   readonly isTabStop: boolean;
@@ -69,7 +69,7 @@ const jointSetNames: Partial<Record<VoterSets, string>> = {
 const BUSY_INTERVAL_MS = 400;
 
 /** A node with its name. Shape and fill are the role, and the hue is the term. The scheduler draws its timer. */
-export const NodeMark = memo(function NodeMark({ scene, place, isTabStop, isPicked }: NodeMarkProps) {
+export const NodeMark = memo(function NodeMark({ layout, place, isTabStop, isPicked }: NodeMarkProps) {
   const { id } = place;
   const hide = useHiddenDetails();
   const isUntold = usePlayground(hasOnlyMessages);
@@ -95,7 +95,7 @@ export const NodeMark = memo(function NodeMark({ scene, place, isTabStop, isPick
   if (node === undefined) return null;
   const status = shownStatusOf(node, machine, hide);
   const role = hide.includes('roles') ? undefined : node.role;
-  const radius = scene.nodeRadius;
+  const radius = layout.nodeRadius;
   const isLarge = radius >= SMALL_RADIUS;
   const isEnded = status === 'down' && membership === 'removed';
   const isCampaigning = status === 'candidate' || status === 'pre-candidate';
@@ -163,7 +163,7 @@ export const NodeMark = memo(function NodeMark({ scene, place, isTabStop, isPick
       <NodeFace
         id={id}
         radius={radius}
-        hasSymbol={radius >= (scene.isGuided || scene.signs !== undefined ? 15 : 18)}
+        hasSymbol={radius >= (layout.isGuided || layout.signs !== undefined ? 15 : 18)}
         symbol={silence === undefined ? symbol : 'unreachable'}
       />
       {radius >= MIN_TERM_RADIUS && !hide.includes('terms') && !isUnheard && (
@@ -172,27 +172,27 @@ export const NodeMark = memo(function NodeMark({ scene, place, isTabStop, isPick
       <RimMarks node={node} machine={machine} isNewDisk={membership === 'new-disk'} radius={radius} />
       <MemberMarks pending={pending} hasOtherMembers={hasOtherMembers} radius={radius} />
       {hasLease && radius >= MIN_TERM_RADIUS && !hide.includes('timers') && (
-        <LeaseBadge id={id} radius={radius} maxWidth={badgeRoom(scene, place)} />
+        <LeaseBadge id={id} radius={radius} maxWidth={badgeRoom(layout, place)} />
       )}
       {isLarge &&
         (isCampaigning
           ? votes.length > 0 && (
-              <VoteBadge votes={votes} unit={unit} radius={radius} maxWidth={badgeRoom(scene, place)} />
+              <VoteBadge votes={votes} unit={unit} radius={radius} maxWidth={badgeRoom(layout, place)} />
             )
           : status !== 'down' && (
-              <WriteBadge id={id} isGuided={scene.isGuided} radius={radius} maxWidth={badgeRoom(scene, place)} />
+              <WriteBadge id={id} isGuided={layout.isGuided} radius={radius} maxWidth={badgeRoom(layout, place)} />
             ))}
-      {scene.labels.includes('device') ? (
+      {layout.labels.includes('device') ? (
         <DeviceLabel
-          scene={scene}
+          layout={layout}
           place={place}
           name={device?.name ?? id}
           kind={device?.kind ?? 'machine'}
-          state={silence !== undefined && scene.labels === 'device' ? `${state}, ${silence}` : state}
+          state={silence !== undefined && layout.labels === 'device' ? `${state}, ${silence}` : state}
         />
       ) : (
         <NodeLabel
-          scene={scene}
+          layout={layout}
           place={place}
           word={state}
           detail={jointSetNames[counted ?? 'none'] ?? ownVoters ?? (silence && `for ${silence}`)}

@@ -11,13 +11,13 @@ import { useReviveAll } from '../actions/use-revive-all.ts';
 import { listNodeButtons } from './click-hints.ts';
 import { listCountedVoters } from './member-facts.ts';
 import { placeToolbar } from './free-spot.ts';
-import type { Point, Scene } from './geometry.ts';
+import type { Point, StageLayout } from './geometry.ts';
 import { useInspection } from '../../state/inspection.ts';
 import { hasStoppedTimers } from '../../../core/timeline/run/world.ts';
 
 interface NodeToolbarProps {
   readonly node: NodeId;
-  readonly scene: Scene;
+  readonly layout: StageLayout;
   /** Opens the menu of the node at that place of the window. */
   readonly onMore: (at: Point) => void;
   /** `isByKey`: the focus should return to the node. */
@@ -37,7 +37,7 @@ const icons = {
 };
 
 /** The most common actions on a node, at the node. It closes after an action, so that Kill does not become Revive under the pointer. */
-export function NodeToolbar({ node, scene, onMore, onClose }: NodeToolbarProps) {
+export function NodeToolbar({ node, layout, onMore, onClose }: NodeToolbarProps) {
   const actions = useActions();
   const bar = useRef<HTMLDivElement>(null);
   const world = usePlayground(({ view }) => view.world);
@@ -65,7 +65,7 @@ export function NodeToolbar({ node, scene, onMore, onClose }: NodeToolbarProps) 
       .map((chip) => chip.getBoundingClientRect())
       .map(({ x, y, width, height }) => ({ x: x - frame.x, y: y - frame.y, width, height }));
     const box = placeToolbar(
-      scene,
+      layout,
       node,
       size,
       { width: stage.clientWidth, height: stage.clientHeight },
@@ -74,7 +74,7 @@ export function NodeToolbar({ node, scene, onMore, onClose }: NodeToolbarProps) 
     if (box === undefined) return;
     element.style.left = `${box.x}px`;
     element.style.top = `${box.y}px`;
-  }, [scene, node, labels, voters]);
+  }, [layout, node, labels, voters]);
   useEffect(() => {
     // The focus follows only a person who uses the keyboard.
     if (!isFocusByPointer() && document.activeElement?.matches('[data-node]') === true) {

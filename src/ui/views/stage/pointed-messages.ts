@@ -18,7 +18,7 @@ import {
   laneOf,
   overlaps,
   type Point,
-  type Scene,
+  type StageLayout,
   sharedArea,
   squareAround,
 } from './geometry.ts';
@@ -57,7 +57,7 @@ const NAME_GAP = 4;
 const POINTER_SIZE = 16;
 
 interface Pen {
-  readonly scene: Scene;
+  readonly layout: StageLayout;
   readonly ink: Ink;
   readonly hues: TermHues;
   readonly labels: Emphasis['labels'];
@@ -70,16 +70,16 @@ interface Pen {
 export function drawPointedMessages(
   context: DrawingContext,
   messages: readonly MessageView[],
-  { scene, ink, hues, labels }: Pen,
+  { layout, ink, hues, labels }: Pen,
 ): readonly (Point & { readonly messageId: string })[] {
   const arrows = messages.flatMap((sent) => {
-    const lane = laneOf(scene, sent.from, sent.to);
+    const lane = laneOf(layout, sent.from, sent.to);
     if (lane === undefined) return [];
-    const reach = sent.delivery === 'cut' ? cutShare(scene, sent.from, sent.to) : 1;
+    const reach = sent.delivery === 'cut' ? cutShare(layout, sent.from, sent.to) : 1;
     return { ...sent, lane: partOf(lane, 0, reach) };
   });
   for (const { lane, delivery } of arrows) drawArrow(context, lane, delivery === 'sent', ink);
-  const discs = scene.nodes.map((node) => squareAround(node, scene.nodeRadius * 0.9));
+  const discs = layout.nodes.map((node) => squareAround(node, layout.nodeRadius * 0.9));
   const taken: Box[] = [];
   const lengthOf = ({ lane }: { readonly lane: Lane }): number => distance(lane.from, lane.to);
   // The longest arrow has the most room, so it always gets its name.

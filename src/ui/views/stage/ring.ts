@@ -7,13 +7,13 @@ import {
   type NodePlace,
   overlaps,
   type Point,
-  type Scene,
+  type StageLayout,
   SMALL_RADIUS,
   squareAround,
 } from './geometry.ts';
 import { measureTermBadge } from './term-badge.ts';
 
-export interface NodeSize extends Pick<Scene, 'nodeRadius' | 'labels'> {
+export interface NodeSize extends Pick<StageLayout, 'nodeRadius' | 'labels'> {
   /** The width that is kept free for the badge on top of a large node. */
   readonly badgeWidth?: number;
   /** True if every label must be below its node. */

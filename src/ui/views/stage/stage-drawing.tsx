@@ -4,7 +4,7 @@ import { useActions, usePlayground, usePlaygroundStore } from '../../state/hooks
 import { lazyPart } from '../../state/lazy-part.tsx';
 import { cutOff } from './cut-off.ts';
 import { CutPreview } from './cut-preview.tsx';
-import { type Scene, splitAlong, targetAt } from './geometry.ts';
+import { type StageLayout, splitAlong, targetAt } from './geometry.ts';
 import type { FindMarks } from './motion-layer.ts';
 import { NetworkLayer } from './network-layer.tsx';
 import { NodeLayer } from './node-layer.tsx';
@@ -39,14 +39,14 @@ interface MapParts {
 
 export interface StageDrawingProps {
   readonly map?: MapParts;
-  readonly scene: Scene;
-  /** The pixels of the page for one pixel of the scene. */
+  readonly layout: StageLayout;
+  /** The pixels of the page for one pixel of the layout. */
   readonly zoom: number;
   readonly mode: 'free' | 'guided' | 'inert';
 }
 
 /** The drawing, and all that a pointer and the keys do in it. */
-export function StageDrawing({ scene, zoom, mode, map }: StageDrawingProps) {
+export function StageDrawing({ layout, zoom, mode, map }: StageDrawingProps) {
   const isGuided = mode === 'guided';
   const { point, hide } = useEmphasis();
   const isPicking = usePlayground(({ pickNode }) => pickNode !== undefined);
@@ -101,11 +101,11 @@ export function StageDrawing({ scene, zoom, mode, map }: StageDrawingProps) {
     onDrop: map?.onDrop,
     zoom,
     isGuided,
-    findTarget: (at, reach) => targetAt(scene, at, marks(), reach),
+    findTarget: (at, reach) => targetAt(layout, at, marks(), reach),
     onSplit: (from, to) => {
       // The nodes of a map stay in their places.
-      const xOf = map && ((id: NodeId): number => scene.places.get(id)?.x ?? 0);
-      const split = cutOff(store.getState().view.world, splitAlong(scene, from, to)?.[0] ?? [], xOf);
+      const xOf = map && ((id: NodeId): number => layout.places.get(id)?.x ?? 0);
+      const split = cutOff(store.getState().view.world, splitAlong(layout, from, to)?.[0] ?? [], xOf);
       if (split === undefined) return;
       store.setState({ cutting: undefined, selection: undefined });
       actions.act(split);
@@ -113,7 +113,7 @@ export function StageDrawing({ scene, zoom, mode, map }: StageDrawingProps) {
     onMenu: setMenu,
     onNode: chooseNode,
   });
-  const sides = drag && splitAlong(scene, drag.from, drag.to);
+  const sides = drag && splitAlong(layout, drag.from, drag.to);
   const smaller = sides && (sides[0].length <= sides[1].length ? sides[0] : sides[1]);
   const hasToolbar = !isGuided && selected !== undefined && menu === undefined && carried === undefined;
 
@@ -138,15 +138,15 @@ export function StageDrawing({ scene, zoom, mode, map }: StageDrawingProps) {
         onKeyDown={keys}
       >
         {map?.ground}
-        <NetworkLayer scene={scene} />
+        <NetworkLayer layout={layout} />
         {map?.routes}
-        <Moments scene={scene} />
+        <Moments layout={layout} />
         <canvas ref={canvas} className="messages" aria-hidden="true" />
-        <MotionLayer scene={scene} canvas={canvas} zoom={zoom} marksRef={marksRef} />
+        <MotionLayer layout={layout} canvas={canvas} zoom={zoom} marksRef={marksRef} />
         <NodeLayer
           hasClients={hasClients && map === undefined}
-          scene={scene}
-          tabStop={scene.places.has(tabStop) ? tabStop : (scene.nodes[0]?.id ?? '')}
+          layout={layout}
+          tabStop={layout.places.has(tabStop) ? tabStop : (layout.nodes[0]?.id ?? '')}
           picked={smaller ?? cutting}
         />
         {map?.renderSigns(carried, setMenu)}
@@ -154,19 +154,19 @@ export function StageDrawing({ scene, zoom, mode, map }: StageDrawingProps) {
         <StageTooltip
           load="later"
           stage={area}
-          scene={scene}
+          layout={layout}
           zoom={zoom}
           isGuided={isGuided}
           pointed={menu === undefined && drag === undefined && !hasToolbar && cutting === undefined ? over : undefined}
         />
       </div>
       {/* Beside the stage, because the stage would otherwise handle their keys and clicks. */}
-      {hasWaiting && <WaitingLayer isNeeded scene={scene} zoom={zoom} mode={mode} onMenu={setMenu} />}
+      {hasWaiting && <WaitingLayer isNeeded layout={layout} zoom={zoom} mode={mode} onMenu={setMenu} />}
       {hasToolbar && (
         <NodeToolbar
           isNeeded
           node={selected}
-          scene={enlarge(scene, zoom)}
+          layout={enlarge(layout, zoom)}
           onClose={closeToolbar}
           onMore={(at) => setMenu({ target: { type: 'node', node: selected }, at })}
         />

@@ -25,7 +25,7 @@ interface StagePointerOptions {
   readonly area: RefObject<HTMLElement | null>;
   /** Called after a drag of a node or a client. Undefined if they cannot be dragged. */
   readonly onDrop: ((carried: Carried) => void) | undefined;
-  /** The pixels of the page for one pixel of the scene. */
+  /** The pixels of the page for one pixel of the layout. */
   readonly zoom: number;
   /** True if the pointer only explains targets and clicks nodes. */
   readonly isGuided: boolean;

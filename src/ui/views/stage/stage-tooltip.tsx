@@ -9,7 +9,7 @@ import { MessageFields } from '../message-fields.tsx';
 import { describeClick, describeKeys } from './click-hints.ts';
 import { placeTooltip } from './free-spot.ts';
 import { enlarge } from './layout.ts';
-import type { Scene, Target } from './geometry.ts';
+import type { StageLayout, Target } from './geometry.ts';
 import { labelLease } from './lease-label.ts';
 import { describePending, findPendingMembership, listCountedVoters } from './member-facts.ts';
 import { linkFacts, summarizeNode } from './node-facts.ts';
@@ -22,7 +22,7 @@ import { hasOnlyMessages } from '../../state/hidden-details.ts';
 
 interface TooltipProps {
   readonly stage: RefObject<HTMLElement | null>;
-  readonly scene: Scene;
+  readonly layout: StageLayout;
   readonly zoom: number;
   readonly isGuided: boolean;
 }
@@ -32,7 +32,7 @@ export function StageTooltip({ pointed, ...props }: TooltipProps & { readonly po
   return pointed && <Tooltip {...pointed} {...props} />;
 }
 
-function Tooltip({ target, at, isByKey = false, stage, scene, zoom, isGuided }: Pointed & TooltipProps) {
+function Tooltip({ target, at, isByKey = false, stage, layout, zoom, isGuided }: Pointed & TooltipProps) {
   const emphasis = useEmphasis();
   const box = useRef<HTMLDivElement>(null);
   const text = usePlayground((playground) =>
@@ -41,15 +41,15 @@ function Tooltip({ target, at, isByKey = false, stage, scene, zoom, isGuided }: 
   // The text of a message stays after its arrival, until the pointer moves on.
   const [last, setLast] = useState(text);
   if (text !== '' && text !== last) setLast(text);
-  const placed = useRef({ target, scene, height: 0 });
+  const placed = useRef({ target, layout, height: 0 });
   useLayoutEffect(() => {
     const element = box.current;
     if (element === null || stage.current === null) return;
     const { width, height } = element.getBoundingClientRect();
     // The numbers in the text change in every frame, and the box must not follow them.
     const before = placed.current;
-    if (before.target === target && before.scene === scene && height <= before.height) return;
-    placed.current = { target, scene, height };
+    if (before.target === target && before.layout === layout && height <= before.height) return;
+    placed.current = { target, layout, height };
     const { left, top } = stage.current.getBoundingClientRect();
     const bounds = { x: -left, y: -top, width: innerWidth, height: innerHeight };
     const texts = [...document.querySelectorAll('.headline > *, .caption > *, .side-logs')]
@@ -57,7 +57,7 @@ function Tooltip({ target, at, isByKey = false, stage, scene, zoom, isGuided }: 
       .map((part) => ({ x: part.x - left, y: part.y - top, width: part.width, height: part.height }));
     const free =
       target.type === 'node'
-        ? placeTooltip(enlarge(scene, zoom), target.node, { width, height }, bounds, texts)
+        ? placeTooltip(enlarge(layout, zoom), target.node, { width, height }, bounds, texts)
         : undefined;
     const below = at.y * zoom + 18;
     const x = free?.x ?? Math.min(at.x * zoom + 18, innerWidth - left - width - 8);

@@ -1,10 +1,10 @@
 import type { NodeId } from '../../../core/raft/types.ts';
-import type { Scene } from './geometry.ts';
+import type { StageLayout } from './geometry.ts';
 import { layOut } from './layout.ts';
 import { roomOf, type StageParts } from './room.ts';
 
 /** The labels of a node, from the one that says least to the one that says most. */
-const labelRanks: Readonly<Record<Scene['labels'], number>> = {
+const labelRanks: Readonly<Record<StageLayout['labels'], number>> = {
   none: 0,
   'small-role': 1,
   role: 2,

@@ -2,12 +2,12 @@ import { type CSSProperties, type ReactNode, useMemo, useRef, useState } from 'r
 import { isToldByCard } from '../../state/demonstration.ts';
 import { usePlayground } from '../../state/hooks.ts';
 import { lazyPart } from '../../state/lazy-part.tsx';
-import type { Scene } from './geometry.ts';
+import type { StageLayout } from './geometry.ts';
 import { FirstPicture } from './first-picture.tsx';
 import { type DiskCondition, listDiskConditions } from './disk-conditions.ts';
 import { findGuidedZoom, guidedRoomOf, isShort, roomOf, type StageShape, stageShapeOf } from './room.ts';
 import { findScale } from './stage-zoom.ts';
-import { useNetwork, useScene } from './use-scene.ts';
+import { useNetwork, useStageLayout } from './use-stage-layout.ts';
 import { useBoxSize } from '../../widgets/use-box-size.ts';
 import { enlarge } from './layout.ts';
 import { type LinkCondition, listLinkConditions } from './link-conditions.ts';
@@ -30,7 +30,7 @@ const ConditionChips = lazyPart(
 
 interface StageProps {
   /** Draws the tools. Without them the stage is only a picture, which leaves a finger free to scroll the page around a frame. */
-  readonly renderTools?: (ring: Scene | undefined, shape: StageShape) => ReactNode;
+  readonly renderTools?: (ring: StageLayout | undefined, shape: StageShape) => ReactNode;
   /** True for the map in place of the ring. Without regions, only a stage with tools shows it, and offers some. */
   readonly prefersMap?: boolean;
   /** True in a story: larger, and without caption, menus and cutting. A click on a node only answers `pickNode`. */
@@ -87,7 +87,7 @@ export function Stage({
     }
     return roomOf(size.width, size.height, { ...parts, typeScale }, zoom);
   }, [size, zoom, typeScale, isGuided, hasHeadline, parts]);
-  const scene = useScene(isMap ? undefined : room, zoom);
+  const layout = useStageLayout(isMap ? undefined : room, zoom);
   const mode = isGuided ? 'guided' : hasTools ? 'free' : 'inert';
   const cutting = usePlayground((playground) => playground.cutting);
   return (
@@ -106,11 +106,11 @@ export function Stage({
           <Headline placeholder={<h2>Starting</h2>} />
         </div>
       )}
-      {scene !== undefined && (
+      {layout !== undefined && (
         <StageDrawing
           showsLoadFailure
-          placeholder={<FirstPicture scene={scene} />}
-          scene={scene}
+          placeholder={<FirstPicture layout={layout} />}
+          layout={layout}
           zoom={zoom}
           mode={mode}
         />
@@ -126,7 +126,7 @@ export function Stage({
         />
       )}
       {mode === 'free' && <CutControls isNeeded={cutting !== undefined} />}
-      {room !== undefined && renderTools?.(scene && enlarge(scene, zoom), shape)}
+      {room !== undefined && renderTools?.(layout && enlarge(layout, zoom), shape)}
       {hasTools && <LegendPopover load="on-request" requests={['legend']} />}
       {hasChips && (
         <ConditionChips

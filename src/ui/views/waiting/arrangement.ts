@@ -4,7 +4,7 @@ import {
   type Box,
   CLIENT_RADIUS,
   type Point,
-  type Scene,
+  type StageLayout,
   sharedArea,
   SMALL_RADIUS,
   squareAround,
@@ -23,7 +23,7 @@ export interface Count {
 
 /** The places of all waiting messages on a stage. */
 export interface Arrangement {
-  readonly scene: Scene;
+  readonly layout: StageLayout;
   readonly waiting: readonly Waiting[];
   readonly stacks: readonly Stack[];
   /** The boxes of all chips by the ids of their messages. */
@@ -43,7 +43,7 @@ const NARROW_WIDTH = 560;
 
 /** Gives every message a chip if all fit, and otherwise every receiver a count. A message that a story points at always has a chip. */
 export function arrange(
-  scene: Scene,
+  layout: StageLayout,
   waiting: readonly Waiting[],
   { before, labels, point = [], hasList = false }: ArrangeOptions = {},
 ): Arrangement {
@@ -51,38 +51,38 @@ export function arrange(
     const face = faceOf(sent, labels, change);
     return { messageId: sent.messageId, to: sent.to, width: measureFace(face), isReply: face.isReply };
   };
-  const drawn = waiting.filter(({ sent }) => scene.places.has(sent.to));
+  const drawn = waiting.filter(({ sent }) => layout.places.has(sent.to));
   const canHaveChips =
-    scene.signs === undefined && scene.isGliding !== true && !(hasList && scene.box.width < NARROW_WIDTH);
-  const kept = before?.scene === scene && before.counts.length === 0 ? before.stacks : [];
+    layout.signs === undefined && layout.isGliding !== true && !(hasList && layout.box.width < NARROW_WIDTH);
+  const kept = before?.layout === layout && before.counts.length === 0 ? before.stacks : [];
   const stacks =
-    (canHaveChips ? placeStacks(scene, drawn.map(requestOf), kept) : undefined) ??
-    forceStacks(scene, drawn.filter(({ sent }) => isMessagePointed(point, sent, 0)).map(requestOf));
+    (canHaveChips ? placeStacks(layout, drawn.map(requestOf), kept) : undefined) ??
+    forceStacks(layout, drawn.filter(({ sent }) => isMessagePointed(point, sent, 0)).map(requestOf));
   const slots = new Map(stacks.flatMap(({ chips }) => [...chips]));
-  const counts = [...scene.places.keys()].flatMap((to) => {
+  const counts = [...layout.places.keys()].flatMap((to) => {
     const all = waiting.filter(({ sent }) => sent.to === to);
-    const at = placeCount(scene, to);
+    const at = placeCount(layout, to);
     return at === undefined || all.every(({ sent }) => slots.has(sent.messageId)) ? [] : { to, at, total: all.length };
   });
-  return { scene, waiting, stacks, slots, counts };
+  return { layout, waiting, stacks, slots, counts };
 }
 
 /** The center of a receiver's count: at its outer side if that is free, below the badge of its votes and above its term. */
-export function placeCount(scene: Scene, to: string): Point | undefined {
-  const center = scene.places.get(to);
-  const node = scene.nodes.find(({ id }) => id === to);
+export function placeCount(layout: StageLayout, to: string): Point | undefined {
+  const center = layout.places.get(to);
+  const node = layout.nodes.find(({ id }) => id === to);
   // A client is at the edge of the stage.
   if (node === undefined) return center && { x: center.x, y: center.y - CLIENT_RADIUS - 6 };
-  const radius = scene.nodeRadius;
-  const ground = groundOf(scene, to);
+  const radius = layout.nodeRadius;
+  const ground = groundOf(layout, to);
   // In a tight ring, the count keeps away from the term of the neighbour above.
   const drop = radius >= SMALL_RADIUS ? 22 - radius : radius * (node.y > ground.y + ground.height / 2 ? 0.2 : -0.6);
-  const outer = outerSideOf(scene, to, node);
+  const outer = outerSideOf(layout, to, node);
   const places = [outer, -outer].map((side) => ({ x: node.x + side * (radius + 9), y: node.y + drop }));
   const parts = [
-    ...(scene.covered ?? []),
-    ...scene.clients.map((client) => squareAround(client, CLIENT_RADIUS)),
-    ...scene.nodes.map((other) => (other === node ? labelBox(node, scene) : squareAround(other, radius))),
+    ...(layout.covered ?? []),
+    ...layout.clients.map((client) => squareAround(client, CLIENT_RADIUS)),
+    ...layout.nodes.map((other) => (other === node ? labelBox(node, layout) : squareAround(other, radius))),
   ];
   const costs = places.map((place) => parts.reduce((sum, part) => sum + sharedArea(part, markAround(place)), 0));
   return places[costs.indexOf(Math.min(...costs))];
@@ -93,8 +93,8 @@ const TARGET_SIZE = 44;
 const TARGET_REACH = 16;
 
 /** Returns the box in which a press chooses a count. It ends half way to a count that it would cover. */
-export function findCountTarget(scene: Scene, { to, at }: Count, counts: readonly Count[]): Box {
-  const side = Math.sign(at.x - (scene.places.get(to) ?? at).x);
+export function findCountTarget(layout: StageLayout, { to, at }: Count, counts: readonly Count[]): Box {
+  const side = Math.sign(at.x - (layout.places.get(to) ?? at).x);
   let left = at.x - (side > 0 ? TARGET_REACH : side < 0 ? TARGET_SIZE - TARGET_REACH : TARGET_SIZE / 2);
   let top = at.y - (side === 0 ? TARGET_SIZE - TARGET_REACH : TARGET_SIZE / 2);
   const whole = { x: left, y: top, width: TARGET_SIZE, height: TARGET_SIZE };

@@ -4,7 +4,7 @@ import {
   contains,
   overlaps,
   type Point,
-  type Scene,
+  type StageLayout,
   sharedArea,
   SMALL_RADIUS,
   squareAround,
@@ -47,21 +47,21 @@ export interface Stack {
   readonly box: Box;
 }
 
-/** Returns a stack for each receiver, or undefined if one has no room. Requests come oldest first, and `before` is for the same scene. */
+/** Returns a stack for each receiver, or undefined if one has no room. Requests come oldest first, and `before` is for the same layout. */
 export function placeStacks(
-  scene: Scene,
+  layout: StageLayout,
   requests: readonly ChipRequest[],
   before: readonly Stack[] = [],
 ): readonly Stack[] | undefined {
   const groups = groupRequests(requests);
   if (groups.some(([, group]) => group.length > MAX_STACK_ROWS)) return undefined;
-  const obstacles = listObstacles(scene);
+  const obstacles = listObstacles(layout);
   const stacks: Stack[] = [];
   const fits = ({ to, box }: Stack): boolean =>
-    contains(groundOf(scene, to), box) &&
+    contains(groundOf(layout, to), box) &&
     !obstacles.some((one) => overlaps(one, box)) &&
     !stacks.some((other) => overlaps(grow(other.box, GAP), box)) &&
-    isAtReceiver(scene, to, box);
+    isAtReceiver(layout, to, box);
   for (const [to, group] of groups) {
     const kept = continueStack(
       before.find((one) => one.to === to),
@@ -71,11 +71,11 @@ export function placeStacks(
   }
   for (const [to, group] of groups) {
     if (stacks.some((one) => one.to === to)) continue;
-    const expected = group.some(({ isReply }) => isReply) ? Math.min(REPLY_ROWS, scene.nodes.length - 1) : 0;
-    const roomy = expected > group.length && isNode(scene, to) ? listPlaces(scene, to, group, expected) : [];
-    const found = roomy.find(fits) ?? listPlaces(scene, to, group).find(fits);
+    const expected = group.some(({ isReply }) => isReply) ? Math.min(REPLY_ROWS, layout.nodes.length - 1) : 0;
+    const roomy = expected > group.length && isNode(layout, to) ? listPlaces(layout, to, group, expected) : [];
+    const found = roomy.find(fits) ?? listPlaces(layout, to, group).find(fits);
     // The stacks that have kept their places can be in the way.
-    if (found === undefined) return before.length === 0 ? undefined : placeStacks(scene, requests);
+    if (found === undefined) return before.length === 0 ? undefined : placeStacks(layout, requests);
     stacks.push(buildStack(to, found.anchor, group));
   }
   return stacks;
@@ -86,18 +86,18 @@ const ESSENTIAL_WEIGHT = 100;
 const FAR_COST = 400;
 
 /** Returns a stack for each receiver, also if there is no room: each goes where it covers the least. */
-export function forceStacks(scene: Scene, requests: readonly ChipRequest[]): readonly Stack[] {
-  const obstacles = listObstacles(scene);
-  const essential = scene.nodes.map((node) => squareAround(node, scene.nodeRadius));
+export function forceStacks(layout: StageLayout, requests: readonly ChipRequest[]): readonly Stack[] {
+  const obstacles = listObstacles(layout);
+  const essential = layout.nodes.map((node) => squareAround(node, layout.nodeRadius));
   const coverOf = (parts: readonly Box[], box: Box): number =>
     parts.reduce((sum, one) => sum + sharedArea(one, box), 0);
   return groupRequests(requests).flatMap(([to, group]) => {
-    const places = listPlaces(scene, to, group).map((place) => moveInto(scene.box, place, group));
+    const places = listPlaces(layout, to, group).map((place) => moveInto(layout.box, place, group));
     const costs = places.map(
       ({ box }) =>
         ESSENTIAL_WEIGHT * coverOf(essential, box) +
         coverOf(obstacles, box) +
-        (isAtReceiver(scene, to, box) ? 0 : FAR_COST),
+        (isAtReceiver(layout, to, box) ? 0 : FAR_COST),
     );
     const best = places[costs.indexOf(Math.min(...costs))];
     if (best !== undefined) essential.push(best.box);
@@ -147,12 +147,17 @@ const SHIFTS = [0, -16, 16, -32, 32, -48, 48, -64, 64];
 const OUTER_BONUS = 40;
 
 /** Lists the places around the receiver for a stack of this many rows, the best one first. */
-function listPlaces(scene: Scene, to: string, group: readonly ChipRequest[], rows = group.length): readonly Stack[] {
-  const center = scene.places.get(to);
+function listPlaces(
+  layout: StageLayout,
+  to: string,
+  group: readonly ChipRequest[],
+  rows = group.length,
+): readonly Stack[] {
+  const center = layout.places.get(to);
   if (center === undefined) return [];
-  const [disc, body] = [discOf(scene, to, center), bodyOf(scene, to, center)];
+  const [disc, body] = [discOf(layout, to, center), bodyOf(layout, to, center)];
   const height = rows * ROW - GAP;
-  const outer = outerSideOf(scene, to, center) < 0 ? 'left' : 'right';
+  const outer = outerSideOf(layout, to, center) < 0 ? 'left' : 'right';
   const anchors: (Anchor & { readonly cost: number })[] = [];
   for (const away of DISTANCES) {
     for (let rise = -disc.height / 4; rise <= height + disc.height / 4; rise += 4) {
@@ -166,7 +171,7 @@ function listPlaces(scene: Scene, to: string, group: readonly ChipRequest[], row
   }
   for (const shift of SHIFTS) {
     const [x, cost] = [center.x + shift, OUTER_BONUS + Math.abs(shift) / 2];
-    const top = Math.min(body.y, badgeOf(scene, to, center)?.y ?? body.y);
+    const top = Math.min(body.y, badgeOf(layout, to, center)?.y ?? body.y);
     anchors.push(
       { side: 'below', x, y: Math.ceil(body.y + body.height + 2 * GAP), cost },
       { side: 'above', x, y: Math.floor(top - 2 * GAP - height), cost },
@@ -178,60 +183,60 @@ function listPlaces(scene: Scene, to: string, group: readonly ChipRequest[], row
     .map((stack) => ({ ...stack, box: { ...stack.box, height } }));
 }
 
-function isNode({ nodes }: Scene, id: string): boolean {
+function isNode({ nodes }: StageLayout, id: string): boolean {
   return nodes.some((node) => node.id === id);
 }
 
 /** A node with its timer, or a client. */
-export function discOf(scene: Scene, id: string, center: Point): Box {
-  const rim = scene.nodeRadius >= SMALL_RADIUS ? 11 : 8;
-  return squareAround(center, isNode(scene, id) ? scene.nodeRadius + rim : CLIENT_RADIUS + 4);
+export function discOf(layout: StageLayout, id: string, center: Point): Box {
+  const rim = layout.nodeRadius >= SMALL_RADIUS ? 11 : 8;
+  return squareAround(center, isNode(layout, id) ? layout.nodeRadius + rim : CLIENT_RADIUS + 4);
 }
 
 /** The label of a node, or the name of a client. */
-function wordsOf(scene: Scene, id: string, center: Point): Box | undefined {
-  const node = scene.nodes.find((one) => one.id === id);
-  if (node === undefined) return { ...discOf(scene, id, center), y: center.y + CLIENT_RADIUS, height: 22 };
-  return scene.labels === 'none' ? undefined : labelBox(node, scene);
+function wordsOf(layout: StageLayout, id: string, center: Point): Box | undefined {
+  const node = layout.nodes.find((one) => one.id === id);
+  if (node === undefined) return { ...discOf(layout, id, center), y: center.y + CLIENT_RADIUS, height: 22 };
+  return layout.labels === 'none' ? undefined : labelBox(node, layout);
 }
 
 /** The widths of the badge with a candidate's votes, and of that with a leader's write. Long stacks are those of such nodes. */
 const BADGE_WIDTH = { votes: 128, write: 152 };
 
 /** The room for the badge on top of a node. */
-function badgeOf(scene: Scene, id: string, center: Point, width = BADGE_WIDTH.votes): Box | undefined {
-  if (!isNode(scene, id) || scene.nodeRadius < SMALL_RADIUS) return undefined;
-  return topBadgeBox(center, scene.nodeRadius, width);
+function badgeOf(layout: StageLayout, id: string, center: Point, width = BADGE_WIDTH.votes): Box | undefined {
+  if (!isNode(layout, id) || layout.nodeRadius < SMALL_RADIUS) return undefined;
+  return topBadgeBox(center, layout.nodeRadius, width);
 }
 
 /** The disc, with the height of the words above or below it. */
-function bodyOf(scene: Scene, id: string, center: Point): Box {
-  const disc = discOf(scene, id, center);
-  const words = wordsOf(scene, id, center) ?? disc;
+function bodyOf(layout: StageLayout, id: string, center: Point): Box {
+  const disc = discOf(layout, id, center);
+  const words = wordsOf(layout, id, center) ?? disc;
   const y = Math.min(disc.y, words.y);
   return { ...disc, y, height: Math.max(disc.y + disc.height, words.y + words.height) - y };
 }
 
 /** Everything that a chip must leave in sight. */
-function listObstacles(scene: Scene): readonly Box[] {
+function listObstacles(layout: StageLayout): readonly Box[] {
   return [
-    ...(scene.covered ?? []),
-    ...(scene.signs ?? []),
-    ...scene.islands.flatMap((island) => titleBox(island) ?? []),
-    ...[...scene.places].flatMap(([id, center]) =>
-      [discOf, wordsOf, badgeOf].flatMap((partOf) => partOf(scene, id, center) ?? []),
+    ...(layout.covered ?? []),
+    ...(layout.signs ?? []),
+    ...layout.islands.flatMap((island) => titleBox(island) ?? []),
+    ...[...layout.places].flatMap(([id, center]) =>
+      [discOf, wordsOf, badgeOf].flatMap((partOf) => partOf(layout, id, center) ?? []),
     ),
   ];
 }
 
 /** Returns true if the box is clear of its receiver's badge, and nearer to that receiver than to any other. */
-function isAtReceiver(scene: Scene, to: string, box: Box): boolean {
-  const gapTo = (id: string, center: Point): number => measureGap(bodyOf(scene, id, center), box);
-  const receiver = scene.places.get(to) ?? box;
-  const badge = badgeOf(scene, to, receiver, BADGE_WIDTH.write);
+function isAtReceiver(layout: StageLayout, to: string, box: Box): boolean {
+  const gapTo = (id: string, center: Point): number => measureGap(bodyOf(layout, id, center), box);
+  const receiver = layout.places.get(to) ?? box;
+  const badge = badgeOf(layout, to, receiver, BADGE_WIDTH.write);
   if (badge !== undefined && overlaps(badge, box)) return false;
   const own = Math.min(gapTo(to, receiver), badge === undefined ? Infinity : measureGap(badge, box));
-  return [...scene.places].every(([id, center]) => id === to || gapTo(id, center) > own);
+  return [...layout.places].every(([id, center]) => id === to || gapTo(id, center) > own);
 }
 
 function measureGap(one: Box, other: Box): number {
@@ -242,12 +247,12 @@ function measureGap(one: Box, other: Box): number {
 }
 
 /** A stack stays on the island of its receiver. */
-export function groundOf({ islands, box }: Scene, to: string): Box {
+export function groundOf({ islands, box }: StageLayout, to: string): Box {
   return islands.find(({ nodes }) => nodes.includes(to)) ?? grow(box, 4);
 }
 
 /** Returns -1 if the receiver is left of the middle of the nodes around it, and otherwise 1. */
-export function outerSideOf({ nodes, islands }: Scene, to: string, { x }: Point): number {
+export function outerSideOf({ nodes, islands }: StageLayout, to: string, { x }: Point): number {
   const island = islands.find((one) => one.nodes.includes(to));
   const xs = nodes.filter(({ id }) => island?.nodes.includes(id) !== false).map((node) => node.x);
   return x < (Math.min(...xs) + Math.max(...xs)) / 2 - 1 ? -1 : 1;

@@ -29,7 +29,7 @@ export function findTrips(
   { timeline, view }: Playground,
 ): readonly Trip[] {
   if (view.eventCount - start > MAX_EVENTS) return [];
-  const { scene } = after;
+  const { layout } = after;
   const trips: Trip[] = [];
   for (let index = start; index < view.eventCount && trips.length < MAX_TRIPS; index += 1) {
     const event = timeline.at(index)?.event;
@@ -37,18 +37,18 @@ export function findTrips(
       const { messageId, to: receiver } = event.action;
       const message = before.waiting.find(({ sent }) => sent.messageId === messageId);
       const box = before.slots.get(messageId);
-      const [from, to] = [box ? centerOf(box) : placeCount(scene, receiver), scene.places.get(receiver)];
+      const [from, to] = [box ? centerOf(box) : placeCount(layout, receiver), layout.places.get(receiver)];
       if (message && from && to) trips.push({ index, message, from, to, kind: box ? 'delivered-chip' : 'delivered' });
-    } else if (event?.type === 'action' && scene.isGuided) {
+    } else if (event?.type === 'action' && layout.isGuided) {
       // The reader of a story has not dropped the message, and would take its end for a delivery.
       for (const message of before.waiting.filter(({ sent }) => isDroppedBy(event.action, sent))) {
         const box = before.slots.get(message.sent.messageId);
-        const at = box ? centerOf(box) : placeCount(scene, message.sent.to);
+        const at = box ? centerOf(box) : placeCount(layout, message.sent.to);
         if (at) trips.push({ index, message, from: at, to: at, kind: 'dropped' });
       }
     } else if (event?.type === 'message-sent' && event.isByHand === true && !after.slots.has(event.messageId)) {
       const message = after.waiting.find(({ sent }) => sent.messageId === event.messageId);
-      const [from, to] = [scene.places.get(message?.sent.from ?? ''), placeCount(scene, event.to)];
+      const [from, to] = [layout.places.get(message?.sent.from ?? ''), placeCount(layout, event.to)];
       if (message && from && to) trips.push({ index, message, from, to, kind: 'sent' });
     }
   }

@@ -7,7 +7,7 @@ import { useActions, usePlayground } from '../../state/hooks.ts';
 import { isFocusByPointer } from '../../widgets/focus-origin.ts';
 import { PointerMark } from '../pointer-mark.tsx';
 import { isMessagePointed } from '../pointing.ts';
-import type { Box, Point, Scene } from '../stage/geometry.ts';
+import type { Box, Point, StageLayout } from '../stage/geometry.ts';
 import type { MenuRequest } from '../stage/stage-menu.tsx';
 import { focusNode, focusRingFrom } from '../stage/use-node-keys.ts';
 import { type Count, findCountTarget } from './arrangement.ts';
@@ -22,7 +22,7 @@ import { useMove, type Waiting } from './use-waiting.ts';
 import { ChipMark, CountMark, moveTo, StackMarks, WayMark } from './waiting-marks.tsx';
 
 interface WaitingLayerProps {
-  readonly scene: Scene;
+  readonly layout: StageLayout;
   readonly zoom: number;
   readonly mode: 'free' | 'guided' | 'inert';
   readonly onMenu: (request: MenuRequest) => void;
@@ -32,9 +32,9 @@ interface WaitingLayerProps {
 const CARD_DELAY_MS = 280;
 
 /** The messages that wait, each beside its receiver, or their counts. */
-export function WaitingLayer({ scene, zoom, mode, onMenu }: WaitingLayerProps): ReactElement {
+export function WaitingLayer({ layout, zoom, mode, onMenu }: WaitingLayerProps): ReactElement {
   const layer = useRef<SVGSVGElement>(null);
-  const { waiting, stacks, slots, counts, trips, added } = useArrangement(scene, mode === 'free');
+  const { waiting, stacks, slots, counts, trips, added } = useArrangement(layout, mode === 'free');
   const { point } = useEmphasis();
   // Also in a frame, whose stage is otherwise only a picture.
   const canAct = usePlayground(({ clock }) => clock.file === undefined) && mode !== 'guided';
@@ -67,9 +67,9 @@ export function WaitingLayer({ scene, zoom, mode, onMenu }: WaitingLayerProps): 
       >
         <g transform={`scale(${zoom})`}>
           {[...new Set([...marked, ...pointed])].map(({ sent }) => (
-            <WayMark key={sent.messageId} scene={scene} sent={sent} />
+            <WayMark key={sent.messageId} layout={layout} sent={sent} />
           ))}
-          <StackMarks scene={scene} stacks={stacks} />
+          <StackMarks layout={layout} stacks={stacks} />
           {waiting.map((message) => {
             const { messageId, from } = message.sent;
             const box = slots.get(messageId);
@@ -79,7 +79,7 @@ export function WaitingLayer({ scene, zoom, mode, onMenu }: WaitingLayerProps): 
                   key={messageId}
                   message={message}
                   box={box}
-                  origin={added.has(messageId) ? scene.places.get(from) : undefined}
+                  origin={added.has(messageId) ? layout.places.get(from) : undefined}
                   isMarked={marked.includes(message)}
                   canAct={canAct}
                   onPoint={setOver}
@@ -96,7 +96,7 @@ export function WaitingLayer({ scene, zoom, mode, onMenu }: WaitingLayerProps): 
             <CountBadge
               key={count.to}
               count={count}
-              target={findCountTarget(scene, count, counts)}
+              target={findCountTarget(layout, count, counts)}
               hasList={mode === 'free'}
             />
           ))}

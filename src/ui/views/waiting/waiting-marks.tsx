@@ -4,7 +4,16 @@ import { termColor } from '../../../core/timeline/view/term-hues.ts';
 import type { MessageView } from '../../../core/timeline/view/view.ts';
 import { useEmphasis } from '../../state/emphasis.ts';
 import { usePlayground } from '../../state/hooks.ts';
-import { angleOn, between, type Box, distance, laneOf, pathOf, type Point, type Scene } from '../stage/geometry.ts';
+import {
+  angleOn,
+  between,
+  type Box,
+  distance,
+  laneOf,
+  pathOf,
+  type Point,
+  type StageLayout,
+} from '../stage/geometry.ts';
 import { shapeOf } from '../stage/message-mark.ts';
 import { faceOf, measureFace, measureTerm } from './chip-face.ts';
 import { centerOf, CHIP_HEIGHT, discOf, type Stack } from './stacks.ts';
@@ -80,7 +89,7 @@ export function CountMark({ total }: { readonly total: number }): ReactElement {
 }
 
 /** The ground of each stack, which is only behind its chips. It has a tail that points at the receiver, as a speech bubble has. */
-export function StackMarks({ scene, stacks }: Pick<Arrangement, 'scene' | 'stacks'>): ReactElement {
+export function StackMarks({ layout, stacks }: Pick<Arrangement, 'layout' | 'stacks'>): ReactElement {
   return (
     <g className="stack-marks">
       {stacks.map((stack) => (
@@ -88,15 +97,15 @@ export function StackMarks({ scene, stacks }: Pick<Arrangement, 'scene' | 'stack
           {[...stack.chips].map(([messageId, box]) => (
             <rect key={messageId} {...box} rx={7} />
           ))}
-          <path d={outlineTail(scene, stack)} />
+          <path d={outlineTail(layout, stack)} />
         </g>
       ))}
     </g>
   );
 }
 
-function outlineTail(scene: Scene, { to, anchor: { side }, box: whole, chips }: Stack): string {
-  const center = scene.places.get(to) ?? whole;
+function outlineTail(layout: StageLayout, { to, anchor: { side }, box: whole, chips }: Stack): string {
+  const center = layout.places.get(to) ?? whole;
   const measure = (chip: Box): number => distance(center, { x: whole.x, y: centerOf(chip).y });
   const [box = whole] = [...chips.values()].sort((one, other) => measure(one) - measure(other));
   const within = (at: number, start: number, length: number): number =>
@@ -107,20 +116,20 @@ function outlineTail(scene: Scene, { to, anchor: { side }, box: whole, chips }: 
     return `M${within(center.x, box.x, box.width) - 6},${y}l6,${length}l6,${-length}z`;
   }
   const base = { x: side === 'left' ? box.x + box.width : box.x, y: within(center.y, box.y, box.height) };
-  const tip = between(center, base, (discOf(scene, to, center).width / 2 - 2) / distance(center, base));
+  const tip = between(center, base, (discOf(layout, to, center).width / 2 - 2) / distance(center, base));
   return `M${base.x},${base.y - 4}L${tip.x},${tip.y}L${base.x},${base.y + 4}z`;
 }
 
 /** The dashed line from the sender of a message to its receiver. */
 export function WayMark({
-  scene,
+  layout,
   sent,
 }: {
-  readonly scene: Scene;
+  readonly layout: StageLayout;
   readonly sent: MessageView;
 }): ReactElement | undefined {
   const color = useHue(sent);
-  const lane = laneOf(scene, sent.from, sent.to);
+  const lane = laneOf(layout, sent.from, sent.to);
   return (
     lane && (
       <g className="waiting-way" style={{ color }}>

@@ -7,13 +7,13 @@ import { emptyRoom, layOut } from '../../../../src/ui/views/stage/layout.ts';
 import { drawScreen, type TestScreen } from '../../screen.tsx';
 import { act } from '../../act.ts';
 
-const scene = layOut(nodeIds(5), [], ['c1'], emptyRoom({ x: 0, y: 0, width: 900, height: 600 }));
+const layout = layOut(nodeIds(5), [], ['c1'], emptyRoom({ x: 0, y: 0, width: 900, height: 600 }));
 let screen: TestScreen;
 beforeEach(() => localStorage.clear());
 afterEach(() => screen.dispose());
 
 async function start(): Promise<void> {
-  screen = await drawScreen(<FirstSteps scene={scene} />);
+  screen = await drawScreen(<FirstSteps layout={layout} />);
   await screen.playTo(1_000);
 }
 const offered = () => screen.text('.first-step button b');

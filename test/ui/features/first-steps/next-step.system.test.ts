@@ -178,11 +178,11 @@ it.each([
 ])('a drag along the line cuts off the two nodes on a stage of %d by %d', (width, height) => {
   for (const count of [5, 6, 7, 8, 9]) {
     const ids = nodeIds(count);
-    const scene = layOut(ids, [], ['c1'], roomOf(width, height, { hasTools: true }));
+    const layout = layOut(ids, [], ['c1'], roomOf(width, height, { hasTools: true }));
     for (const [place, leader] of ids.entries()) {
       const pair = [leader, ids.at(place - 1) ?? ''].sort();
-      const line = findGuideLine(scene, pair);
-      expect(line && splitAlong(scene, line.from, line.to), `${leader} of ${count}`).toContainEqual(pair);
+      const line = findGuideLine(layout, pair);
+      expect(line && splitAlong(layout, line.from, line.to), `${leader} of ${count}`).toContainEqual(pair);
     }
   }
 });

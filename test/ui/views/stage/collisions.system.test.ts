@@ -6,7 +6,7 @@ import {
   contains,
   distanceToBox,
   overlaps,
-  type Scene,
+  type StageLayout,
   SMALL_RADIUS,
 } from '../../../../src/ui/views/stage/geometry.ts';
 import { fitLabel } from '../../../../src/ui/views/stage/label-lines.ts';
@@ -25,28 +25,30 @@ const stages = [
 ];
 
 /** Every text that the nodes can show at once. Each badge is as wide as it may be, and at least as wide as the votes. */
-function listTexts(scene: Scene): readonly { readonly node: string; readonly name: string; readonly box: Box }[] {
-  const { nodeRadius, nodes, labels } = scene;
+function listTexts(
+  layout: StageLayout,
+): readonly { readonly node: string; readonly name: string; readonly box: Box }[] {
+  const { nodeRadius, nodes, labels } = layout;
   const votesWidth = measureMajorityMark([{ count: 1, voters: nodes.length }]).width + 18;
   return nodes.flatMap((place) =>
     Object.entries({
-      ...(labels !== 'none' && { label: labelBox(place, scene) }),
+      ...(labels !== 'none' && { label: labelBox(place, layout) }),
       ...(nodeRadius >= MIN_TERM_RADIUS && { term: termBox(place, nodeRadius) }),
       ...(nodeRadius >= SMALL_RADIUS && {
-        badge: topBadgeBox(place, nodeRadius, Math.max(votesWidth, badgeRoom(scene, place))),
+        badge: topBadgeBox(place, nodeRadius, Math.max(votesWidth, badgeRoom(layout, place))),
       }),
     }).map(([part, box]) => ({ node: place.id, name: `${part} of ${place.id}`, box })),
   );
 }
 
-function listCollisions(scene: Scene, stage: Box): readonly string[] {
-  const texts = listTexts(scene);
-  const fixed = [...(scene.covered ?? []), ...scene.islands.flatMap((island) => titleBox(island) ?? [])];
+function listCollisions(layout: StageLayout, stage: Box): readonly string[] {
+  const texts = listTexts(layout);
+  const fixed = [...(layout.covered ?? []), ...layout.islands.flatMap((island) => titleBox(island) ?? [])];
   return texts.flatMap(({ node, name, box }) =>
     [
       ...texts.filter((other) => other.node !== node && overlaps(other.box, box)).map((other) => other.name),
-      ...scene.nodes
-        .filter((other) => other.id !== node && distanceToBox(other, box) < scene.nodeRadius)
+      ...layout.nodes
+        .filter((other) => other.id !== node && distanceToBox(other, box) < layout.nodeRadius)
         .map(({ id }) => id),
       ...(fixed.some((one) => overlaps(one, box)) ? ['a title or a tool'] : []),
       ...(contains(stage, box) ? [] : ['the edge']),
@@ -63,14 +65,14 @@ describe.each(stages)('In a window of $window', ({ width, heights, needsRoles })
           const sides = [nodes.slice(0, cut), nodes.slice(cut)].filter((side) => side.length > 0);
           const parts = { hasTools: true, isByHand };
           const { zoom } = findScale(nodes, sides, { width, height }, parts);
-          const scene = layOut(nodes, sides, ['c1'], roomOf(width, height, parts, zoom));
+          const layout = layOut(nodes, sides, ['c1'], roomOf(width, height, parts, zoom));
           const name = `${cut} cut off, ${height} px high${isByHand ? ', by hand' : ''}`;
           expect
-            .soft(listCollisions(scene, { x: 0, y: 0, width: width / zoom, height: height / zoom }), name)
+            .soft(listCollisions(layout, { x: 0, y: 0, width: width / zoom, height: height / zoom }), name)
             .toEqual([]);
           // Below an open tab, the stage of a phone is too low for the terms of many nodes.
-          if (height >= 260) expect.soft(scene.nodeRadius, `terms, ${name}`).toBeGreaterThanOrEqual(MIN_TERM_RADIUS);
-          if (needsRoles) expect.soft(scene.labels, `roles, ${name}`).not.toBe('none');
+          if (height >= 260) expect.soft(layout.nodeRadius, `terms, ${name}`).toBeGreaterThanOrEqual(MIN_TERM_RADIUS);
+          if (needsRoles) expect.soft(layout.labels, `roles, ${name}`).not.toBe('none');
         }
       }
     }

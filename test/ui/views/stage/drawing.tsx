@@ -1,5 +1,5 @@
 import type { ReactNode } from 'react';
-import { emptyRoom, sceneOf } from '../../../../src/ui/views/stage/layout.ts';
+import { emptyRoom, stageLayoutOf } from '../../../../src/ui/views/stage/layout.ts';
 import { IslandMark, NetworkLayer } from '../../../../src/ui/views/stage/network-layer.tsx';
 import { DeviceLabel, LeaseBadge, WriteBadge } from '../../../../src/ui/views/stage/node-mark.tsx';
 import { NodeLayer } from '../../../../src/ui/views/stage/node-layer.tsx';
@@ -9,14 +9,14 @@ await Promise.all([IslandMark.load(), WriteBadge.load(), LeaseBadge.load(), Devi
 
 /** The drawing in a room of this size, because happy-dom has no layout. */
 export function Drawing({ isGuided = false }: { readonly isGuided?: boolean }): ReactNode {
-  const scene = sceneOf(
+  const layout = stageLayoutOf(
     usePlayground((playground) => playground.view),
     { ...emptyRoom({ x: 0, y: 0, width: 900, height: 600 }), isGuided },
   );
   return (
     <>
-      <NetworkLayer scene={scene} />
-      <NodeLayer scene={scene} />
+      <NetworkLayer layout={layout} />
+      <NodeLayer layout={layout} />
     </>
   );
 }

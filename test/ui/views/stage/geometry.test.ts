@@ -8,18 +8,19 @@ import {
   laneOf,
   linksOf,
   MIN_SPLIT_LINE,
-  type Scene,
+  type StageLayout,
   splitAlong,
   targetAt,
 } from '../../../../src/ui/views/stage/geometry.ts';
 import { emptyRoom, layOut } from '../../../../src/ui/views/stage/layout.ts';
 
 const wide = { x: 264, y: 0, width: 788, height: 475 };
-const ring = (count: number, sides = [nodeIds(count)]): Scene => layOut(nodeIds(count), sides, ['c1'], emptyRoom(wide));
+const ring = (count: number, sides = [nodeIds(count)]): StageLayout =>
+  layOut(nodeIds(count), sides, ['c1'], emptyRoom(wide));
 const center = { x: wide.x + wide.width / 2, y: wide.height / 2 };
 
-function placeOf(scene: Scene, id: string) {
-  const place = scene.nodes.find((node) => node.id === id);
+function placeOf(layout: StageLayout, id: string) {
+  const place = layout.nodes.find((node) => node.id === id);
   if (place === undefined) throw new Error(`${id} is not on the stage`);
   return place;
 }
@@ -32,40 +33,40 @@ describe('Links', () => {
   });
 
   it('have a separate lane for each direction', () => {
-    const scene = ring(5);
-    const there = laneOf(scene, 'n1', 'n3');
-    const back = laneOf(scene, 'n3', 'n1');
+    const layout = ring(5);
+    const there = laneOf(layout, 'n1', 'n3');
+    const back = laneOf(layout, 'n3', 'n1');
     if (there === undefined || back === undefined) throw new Error('no lane');
     expect(distanceToSegment(there.from, back.from, back.to)).toBeGreaterThan(6);
   });
 
   it('do not lead from one island to another, and their messages stop at the border', () => {
-    const scene = ring(5, [
+    const layout = ring(5, [
       ['n1', 'n3'],
       ['n2', 'n4', 'n5'],
     ]);
-    expect(linksOf(scene).map(({ from, to }) => `${from.id}-${to.id}`)).toEqual(['n1-n3', 'n2-n4', 'n2-n5', 'n4-n5']);
-    const [border] = scene.borders;
-    const lane = laneOf(scene, 'n1', 'n5');
-    expect(lane && between(lane.from, lane.to, cutShare(scene, 'n1', 'n5')).x).toBeCloseTo(border?.from.x ?? NaN);
+    expect(linksOf(layout).map(({ from, to }) => `${from.id}-${to.id}`)).toEqual(['n1-n3', 'n2-n4', 'n2-n5', 'n4-n5']);
+    const [border] = layout.borders;
+    const lane = laneOf(layout, 'n1', 'n5');
+    expect(lane && between(lane.from, lane.to, cutShare(layout, 'n1', 'n5')).x).toBeCloseTo(border?.from.x ?? NaN);
   });
 
   it('through the centre are cut at different points', () => {
-    const scene = ring(6);
-    expect(cutShare(scene, 'n1', 'n4')).not.toBe(0.5);
-    expect(cutShare(scene, 'n1', 'n4') + cutShare(scene, 'n4', 'n1')).toBe(1);
-    expect(cutShare(scene, 'n1', 'n2')).toBe(0.5);
+    const layout = ring(6);
+    expect(cutShare(layout, 'n1', 'n4')).not.toBe(0.5);
+    expect(cutShare(layout, 'n1', 'n4') + cutShare(layout, 'n4', 'n1')).toBe(1);
+    expect(cutShare(layout, 'n1', 'n2')).toBe(0.5);
   });
 });
 
 describe('A line across the ring', () => {
   it('separates n2 and n3 from the others if it passes between n1 and n2 and between n3 and n4', () => {
-    const scene = ring(5);
-    const [n1, n2, n3, n4] = ['n1', 'n2', 'n3', 'n4'].map((id) => placeOf(scene, id));
+    const layout = ring(5);
+    const [n1, n2, n3, n4] = ['n1', 'n2', 'n3', 'n4'].map((id) => placeOf(layout, id));
     if (!n1 || !n2 || !n3 || !n4) throw new Error('nodes are missing');
     const from = { x: (n1.x + n2.x) / 2, y: (n1.y + n2.y) / 2 };
     const to = { x: (n3.x + n4.x) / 2, y: (n3.y + n4.y) / 2 };
-    const sides = splitAlong(scene, from, to);
+    const sides = splitAlong(layout, from, to);
     expect(sides?.map((side) => side.join(' ')).sort()).toEqual(['n1 n4 n5', 'n2 n3']);
   });
 
@@ -88,34 +89,34 @@ describe('A line across the ring', () => {
   });
 
   it('splits nothing if all nodes are on one side, or if it is too short', () => {
-    const scene = ring(5);
-    expect(splitAlong(scene, { x: 300, y: 0 }, { x: 300, y: 470 })).toBeUndefined();
-    expect(splitAlong(scene, center, { x: center.x + MIN_SPLIT_LINE - 1, y: center.y })).toBeUndefined();
-    expect(splitAlong(scene, center, { x: center.x + MIN_SPLIT_LINE, y: center.y })).toBeDefined();
+    const layout = ring(5);
+    expect(splitAlong(layout, { x: 300, y: 0 }, { x: 300, y: 470 })).toBeUndefined();
+    expect(splitAlong(layout, center, { x: center.x + MIN_SPLIT_LINE - 1, y: center.y })).toBeUndefined();
+    expect(splitAlong(layout, center, { x: center.x + MIN_SPLIT_LINE, y: center.y })).toBeDefined();
   });
 });
 
 describe('A pointer', () => {
   it('hits a node a little beside its rim, and farther away with a finger', () => {
-    const scene = ring(5);
-    const { x, y } = placeOf(scene, 'n2');
-    expect(targetAt(scene, { x: x + scene.nodeRadius + 6, y }, [])).toEqual({ type: 'node', node: 'n2' });
-    expect(targetAt(scene, { x: x + scene.nodeRadius + 16, y }, [])).toBeUndefined();
-    expect(targetAt(scene, { x: x + scene.nodeRadius + 16, y }, [], 18)).toEqual({ type: 'node', node: 'n2' });
+    const layout = ring(5);
+    const { x, y } = placeOf(layout, 'n2');
+    expect(targetAt(layout, { x: x + layout.nodeRadius + 6, y }, [])).toEqual({ type: 'node', node: 'n2' });
+    expect(targetAt(layout, { x: x + layout.nodeRadius + 16, y }, [])).toBeUndefined();
+    expect(targetAt(layout, { x: x + layout.nodeRadius + 16, y }, [], 18)).toEqual({ type: 'node', node: 'n2' });
   });
 
   it('hits a message rather than its link', () => {
-    const scene = ring(5);
-    const [n3, n4] = [placeOf(scene, 'n3'), placeOf(scene, 'n4')];
+    const layout = ring(5);
+    const [n3, n4] = [placeOf(layout, 'n3'), placeOf(layout, 'n4')];
     const middle = { x: (n3.x + n4.x) / 2, y: n3.y };
-    expect(targetAt(scene, middle, [])).toEqual({ type: 'link', link: { from: 'n3', to: 'n4' } });
-    expect(targetAt(scene, middle, [{ ...middle, messageId: 'm1' }])).toEqual({ type: 'message', messageId: 'm1' });
+    expect(targetAt(layout, middle, [])).toEqual({ type: 'link', link: { from: 'n3', to: 'n4' } });
+    expect(targetAt(layout, middle, [{ ...middle, messageId: 'm1' }])).toEqual({ type: 'message', messageId: 'm1' });
   });
 
   it('hits the nearest of several links', () => {
-    const scene = ring(5);
-    const [n1, n2] = [placeOf(scene, 'n1'), placeOf(scene, 'n2')];
+    const layout = ring(5);
+    const [n1, n2] = [placeOf(layout, 'n1'), placeOf(layout, 'n2')];
     const near = { x: n1.x * 0.6 + n2.x * 0.4, y: n1.y * 0.6 + n2.y * 0.4 - 4 };
-    expect(targetAt(scene, near, [])).toEqual({ type: 'link', link: { from: 'n1', to: 'n2' } });
+    expect(targetAt(layout, near, [])).toEqual({ type: 'link', link: { from: 'n1', to: 'n2' } });
   });
 });

@@ -7,7 +7,7 @@ import {
   distanceToLane,
   laneOf,
   overlaps,
-  type Scene,
+  type StageLayout,
 } from '../../../../src/ui/views/stage/geometry.ts';
 import { blend, layOut, titleBox } from '../../../../src/ui/views/stage/layout.ts';
 import { placeToolbar, placeTooltip } from '../../../../src/ui/views/stage/free-spot.ts';
@@ -28,28 +28,28 @@ const laptop = [792, 422] as const;
 const phone = [390, 290] as const;
 const turnedPhone = [380, 240] as const;
 
-function sceneWith(
+function layoutWith(
   count: number,
   groups: readonly (readonly number[])[],
   [width, height]: readonly [number, number],
-): Scene {
+): StageLayout {
   const nodes = nodeIds(count);
   const named = groups.map((group) => group.map((number) => `n${number}`));
   const sides = [...named, nodes.filter((id) => !named.flat().includes(id))].filter((side) => side.length > 0);
   return layOut(nodes, sides, ['c1'], roomOf(width, height, { hasTools: true }));
 }
 
-const discsOf = ({ nodes, nodeRadius }: Scene): readonly Box[] =>
+const discsOf = ({ nodes, nodeRadius }: StageLayout): readonly Box[] =>
   nodes.map(({ x, y }) => ({ x: x - nodeRadius, y: y - nodeRadius, width: 2 * nodeRadius, height: 2 * nodeRadius }));
 
-function expectNoOverlap(scene: Scene, [width, height]: readonly [number, number]): void {
-  const name = `${scene.nodes.length} nodes on ${scene.islands.length} islands in ${width} x ${height}`;
-  const labels = scene.labels === 'none' ? [] : scene.nodes.map((place) => labelBox(place, scene));
+function expectNoOverlap(layout: StageLayout, [width, height]: readonly [number, number]): void {
+  const name = `${layout.nodes.length} nodes on ${layout.islands.length} islands in ${width} x ${height}`;
+  const labels = layout.labels === 'none' ? [] : layout.nodes.map((place) => labelBox(place, layout));
   const others = [
     ...roomOf(width, height, { hasTools: true }).covered,
-    ...scene.islands.flatMap((island) => titleBox(island) ?? []),
+    ...layout.islands.flatMap((island) => titleBox(island) ?? []),
   ];
-  for (const box of [...discsOf(scene), ...labels]) {
+  for (const box of [...discsOf(layout), ...labels]) {
     expect(box.x >= 0 && box.y >= 0 && box.x + box.width <= width && box.y + box.height <= height, name).toBe(true);
     expect(
       others.filter((other) => overlaps(other, box)),
@@ -61,18 +61,20 @@ function expectNoOverlap(scene: Scene, [width, height]: readonly [number, number
       labels.filter((other) => overlaps(other, label)),
       name,
     ).toEqual([label]);
-    expect(Math.min(...scene.nodes.map((node) => distanceToBox(node, label))), name).toBeGreaterThan(scene.nodeRadius);
+    expect(Math.min(...layout.nodes.map((node) => distanceToBox(node, label))), name).toBeGreaterThan(
+      layout.nodeRadius,
+    );
   }
-  for (const [place, node] of scene.nodes.entries()) {
-    for (const other of [...scene.nodes.slice(place + 1), ...scene.clients]) {
-      expect(distance(node, other), name).toBeGreaterThan(2 * scene.nodeRadius);
+  for (const [place, node] of layout.nodes.entries()) {
+    for (const other of [...layout.nodes.slice(place + 1), ...layout.clients]) {
+      expect(distance(node, other), name).toBeGreaterThan(2 * layout.nodeRadius);
     }
   }
 }
 
 describe('The ring', () => {
   it('has n1 at the top and the others clockwise', () => {
-    const [n1, n2, n3, n4] = sceneWith(4, [], stages[0]).nodes;
+    const [n1, n2, n3, n4] = layoutWith(4, [], stages[0]).nodes;
     expect(n1?.y).toBeLessThan(n2?.y ?? NaN);
     expect(n2?.x).toBeGreaterThan(n1?.x ?? NaN);
     expect(n3?.y).toBeGreaterThan(n2?.y ?? NaN);
@@ -81,29 +83,29 @@ describe('The ring', () => {
 
   it('keeps nodes and labels apart, and clear of the headline and the tools, from 1 to 25 nodes', () => {
     for (const stage of [...stages, laptop, phone]) {
-      for (let count = 1; count <= 25; count += 1) expectNoOverlap(sceneWith(count, [], stage), stage);
+      for (let count = 1; count <= 25; count += 1) expectNoOverlap(layoutWith(count, [], stage), stage);
     }
   });
 
   it('has room for roles with 5 nodes everywhere and with 9 on a laptop', () => {
-    expect(stages.map((stage) => sceneWith(5, [], stage).labels)).toEqual(['role', 'role', 'role', 'role']);
-    expect(sceneWith(9, [], stages[1]).labels).toBe('role');
+    expect(stages.map((stage) => layoutWith(5, [], stage).labels)).toEqual(['role', 'role', 'role', 'role']);
+    expect(layoutWith(9, [], stages[1]).labels).toBe('role');
   });
 
   it('makes the roles smaller before it takes them', () => {
-    const labels = Array.from({ length: 25 }, (_, place) => sceneWith(place + 1, [], laptop).labels);
+    const labels = Array.from({ length: 25 }, (_, place) => layoutWith(place + 1, [], laptop).labels);
     expect([...new Set(labels)]).toEqual(['role', 'small-role', 'none']);
   });
 
   it('keeps the roles of seven nodes in a partition on a laptop', () => {
-    expect(sceneWith(7, [[5, 6, 7]], laptop).labels).not.toBe('none');
+    expect(layoutWith(7, [[5, 6, 7]], laptop).labels).not.toBe('none');
   });
 
   it('has large nodes on a phone, also when it is turned', () => {
-    expect(sceneWith(5, [], phone).nodeRadius).toBeGreaterThanOrEqual(24);
+    expect(layoutWith(5, [], phone).nodeRadius).toBeGreaterThanOrEqual(24);
     for (const groups of [[], [[1, 2]]]) {
-      expect(sceneWith(5, groups, turnedPhone).nodeRadius).toBeGreaterThanOrEqual(17);
-      expectNoOverlap(sceneWith(5, groups, turnedPhone), turnedPhone);
+      expect(layoutWith(5, groups, turnedPhone).nodeRadius).toBeGreaterThanOrEqual(17);
+      expectNoOverlap(layoutWith(5, groups, turnedPhone), turnedPhone);
     }
   });
 });
@@ -111,11 +113,11 @@ describe('The ring', () => {
 describe('The way of a client', () => {
   it('passes below no other node, in both directions', () => {
     for (const groups of [[], [[5]], [[1]], [[1, 2]]]) {
-      const scene = sceneWith(5, groups, laptop);
-      for (const { id } of scene.nodes) {
-        for (const lane of [laneOf(scene, 'c1', id), laneOf(scene, id, 'c1')]) {
-          const crossed = scene.nodes.filter(
-            (node) => lane === undefined || distanceToLane(node, lane) < scene.nodeRadius,
+      const layout = layoutWith(5, groups, laptop);
+      for (const { id } of layout.nodes) {
+        for (const lane of [laneOf(layout, 'c1', id), laneOf(layout, id, 'c1')]) {
+          const crossed = layout.nodes.filter(
+            (node) => lane === undefined || distanceToLane(node, lane) < layout.nodeRadius,
           );
           expect(crossed, `to ${id}, with ${groups.join()} cut off`).toEqual([]);
         }
@@ -144,10 +146,10 @@ describe('A partition', () => {
   it('puts each side on one island, also if its nodes are not neighbours', () => {
     for (const stage of stages) {
       for (const [count, groups] of partitions) {
-        const scene = sceneWith(count, groups, stage);
-        expectNoOverlap(scene, stage);
-        for (const [place, disc] of discsOf(scene).entries()) {
-          const under = scene.islands.filter((island) => overlaps(island, disc));
+        const layout = layoutWith(count, groups, stage);
+        expectNoOverlap(layout, stage);
+        for (const [place, disc] of discsOf(layout).entries()) {
+          const under = layout.islands.filter((island) => overlaps(island, disc));
           expect(under.map(({ nodes }) => nodes.includes(`n${place + 1}`))).toEqual([true]);
         }
       }
@@ -155,7 +157,7 @@ describe('A partition', () => {
   });
 
   it('keeps the nodes of a side as they lie on the ring', () => {
-    const side = sceneWith(5, [[1, 2]], laptop).nodes.slice(2);
+    const side = layoutWith(5, [[1, 2]], laptop).nodes.slice(2);
     expect([...side].sort((one, other) => one.y - other.y)[0]?.id).toBe('n5');
     expect([...side].sort((one, other) => one.x - other.x).map(({ id }) => id)).toEqual(['n4', 'n5', 'n3']);
   });
@@ -163,18 +165,18 @@ describe('A partition', () => {
   it('leaves the nodes of a story their roles and badges on a phone', () => {
     const nodes = nodeIds(5);
     for (const cut of [1, 2]) {
-      const scene = layOut(nodes, [nodes.slice(0, cut), nodes.slice(cut)], ['c1'], guidedRoomOf(390, 260, false));
-      expect(scene.nodeRadius).toBeGreaterThanOrEqual(24);
-      expect(scene.labels).not.toBe('none');
+      const layout = layOut(nodes, [nodes.slice(0, cut), nodes.slice(cut)], ['c1'], guidedRoomOf(390, 260, false));
+      expect(layout.nodeRadius).toBeGreaterThanOrEqual(24);
+      expect(layout.labels).not.toBe('none');
     }
   });
 
   it('orders the nodes by number if each is alone', () => {
-    expect(sceneWith(5, [[1], [2], [3], [4]], laptop).islands.flatMap(({ nodes }) => nodes)).toEqual(nodeIds(5));
+    expect(layoutWith(5, [[1], [2], [3], [4]], laptop).islands.flatMap(({ nodes }) => nodes)).toEqual(nodeIds(5));
   });
 
   it('moves the nodes from the ring to their islands', () => {
-    const [ring, split] = [sceneWith(5, [], stages[0]), sceneWith(5, [[1, 3]], stages[0])];
+    const [ring, split] = [layoutWith(5, [], stages[0]), layoutWith(5, [[1, 3]], stages[0])];
     expect(blend(ring, split, 0).places).toEqual(ring.places);
     expect(blend(ring, split, 1)).toBe(split);
   });
@@ -187,11 +189,11 @@ describe('A control over the stage', () => {
       [laptop, 9],
       [phone, 5],
     ] as const) {
-      for (const scene of [sceneWith(count, [], stage), sceneWith(count, [[1, 2]], stage)]) {
-        for (const { id } of scene.nodes) {
-          const bar = placeToolbar(scene, id, { width: 300, height: 44 }, { width: stage[0], height: stage[1] });
+      for (const layout of [layoutWith(count, [], stage), layoutWith(count, [[1, 2]], stage)]) {
+        for (const { id } of layout.nodes) {
+          const bar = placeToolbar(layout, id, { width: 300, height: 44 }, { width: stage[0], height: stage[1] });
           expect(
-            discsOf(scene).filter((disc) => bar === undefined || overlaps(disc, bar)),
+            discsOf(layout).filter((disc) => bar === undefined || overlaps(disc, bar)),
             `${id} of ${count}`,
           ).toEqual([]);
         }
@@ -201,12 +203,12 @@ describe('A control over the stage', () => {
 
   it('covers neither a node nor the headline if it is the tooltip of a node', () => {
     const headline = { x: 24, y: 16, width: 326, height: 50 };
-    const scene = sceneWith(5, [], laptop);
-    for (const { id } of scene.nodes) {
-      const box = placeTooltip(scene, id, { width: 320, height: 170 }, { x: 0, y: -52, width: 1366, height: 650 }, [
+    const layout = layoutWith(5, [], laptop);
+    for (const { id } of layout.nodes) {
+      const box = placeTooltip(layout, id, { width: 320, height: 170 }, { x: 0, y: -52, width: 1366, height: 650 }, [
         headline,
       ]);
-      expect([headline, ...discsOf(scene)].filter((disc) => box === undefined || overlaps(disc, box))).toEqual([]);
+      expect([headline, ...discsOf(layout)].filter((disc) => box === undefined || overlaps(disc, box))).toEqual([]);
     }
   });
 });

@@ -77,8 +77,8 @@ describe('The mark of a message', () => {
 });
 
 const world = initialWorld(defaultRunConfig);
-const scene = layOut(nodeIds(5), [], ['c1'], emptyRoom({ x: 0, y: 0, width: 800, height: 480 }));
-const lane = laneOf(scene, 'n1', 'n3');
+const layout = layOut(nodeIds(5), [], ['c1'], emptyRoom({ x: 0, y: 0, width: 800, height: 480 }));
+const lane = laneOf(layout, 'n1', 'n3');
 if (lane === undefined) throw new Error('no lane');
 
 const message: MessageView = {
@@ -95,7 +95,7 @@ const message: MessageView = {
 describe('A message', () => {
   it('moves linearly from its sender to its receiver', () => {
     for (const share of [0, 0.25, 0.5, 0.95]) {
-      const flight = flightOf(message, world, scene, 1_000 + share * 20_000);
+      const flight = flightOf(message, world, layout, 1_000 + share * 20_000);
       expect(flight?.state).toBe('flying');
       expect(flight === undefined ? Infinity : distance(flight.at, between(lane.from, lane.to, share))).toBeLessThan(
         0.01,
@@ -104,43 +104,43 @@ describe('A message', () => {
   });
 
   it('is invisible before it is sent and after it arrives', () => {
-    expect(flightOf(message, world, scene, 999)).toBeUndefined();
-    expect(flightOf(message, world, scene, 21_000)).toBeUndefined();
+    expect(flightOf(message, world, layout, 999)).toBeUndefined();
+    expect(flightOf(message, world, layout, 21_000)).toBeUndefined();
   });
 
   it('waits beside a paused node', () => {
     const paused = changeWorld(world, { type: 'pause', node: 'n3' }, 0);
-    const flight = flightOf(message, paused, scene, 90_000);
+    const flight = flightOf(message, paused, layout, 90_000);
     expect(flight).toMatchObject({ state: 'waiting', at: lane.to });
   });
 
   it('bursts where the network loses it, and then disappears', () => {
     const lost: MessageView = { ...message, delivery: 'lost', lostUs: 11_000 };
-    expect(flightOf(lost, world, scene, 10_999)?.state).toBe('flying');
-    const burst = flightOf(lost, world, scene, 11_000 + BURST_US / 2);
+    expect(flightOf(lost, world, layout, 10_999)?.state).toBe('flying');
+    const burst = flightOf(lost, world, layout, 11_000 + BURST_US / 2);
     expect(burst).toMatchObject({ state: 'burst', share: 0.5 });
     expect(burst === undefined ? Infinity : distance(burst.at, between(lane.from, lane.to, 0.5))).toBeLessThan(0.01);
-    expect(flightOf(lost, world, scene, 11_000 + BURST_US)).toBeUndefined();
+    expect(flightOf(lost, world, layout, 11_000 + BURST_US)).toBeUndefined();
   });
 
   it('moves up to the cut if it is sent into a cut link', () => {
     const cut: MessageView = { ...message, delivery: 'cut', lostUs: 1_000 };
-    const burst = flightOf(cut, world, scene, 12_000);
+    const burst = flightOf(cut, world, layout, 12_000);
     expect(burst?.state).toBe('burst');
-    const at = between(lane.from, lane.to, cutShare(scene, 'n1', 'n3'));
+    const at = between(lane.from, lane.to, cutShare(layout, 'n1', 'n3'));
     expect(burst === undefined ? Infinity : distance(burst.at, at)).toBeLessThan(0.01);
   });
 
   it('bursts where it is when its link is cut', () => {
     const cut: MessageView = { ...message, delivery: 'cut', lostUs: 6_000 };
-    const burst = flightOf(cut, world, scene, 6_001);
+    const burst = flightOf(cut, world, layout, 6_001);
     expect(burst?.state).toBe('burst');
     expect(burst === undefined ? Infinity : distance(burst.at, between(lane.from, lane.to, 0.25))).toBeLessThan(0.01);
   });
 
   it('fades on the way to a dead node, and bursts beside it', () => {
     const dead = changeWorld(world, { type: 'kill', node: 'n3' }, 0);
-    expect(flightOf(message, dead, scene, 5_000)).toMatchObject({ state: 'flying', faded: true });
-    expect(flightOf(message, dead, scene, 21_001)).toMatchObject({ state: 'burst' });
+    expect(flightOf(message, dead, layout, 5_000)).toMatchObject({ state: 'flying', faded: true });
+    expect(flightOf(message, dead, layout, 21_001)).toMatchObject({ state: 'burst' });
   });
 });

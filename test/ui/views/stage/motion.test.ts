@@ -9,7 +9,7 @@ import { createMotion, type Motion, shareLeft } from '../../../../src/ui/views/s
 import { chooseTheme } from '../../../../src/ui/widgets/theme.ts';
 
 const base = initialView(defaultRunConfig);
-const scene = layOut(base.world.nodes, [], ['c1'], emptyRoom({ x: 0, y: 0, width: 800, height: 480 }));
+const layout = layOut(base.world.nodes, [], ['c1'], emptyRoom({ x: 0, y: 0, width: 800, height: 480 }));
 /** Five followers whose timers end after a second. */
 const waiting: View = {
   ...base,
@@ -50,25 +50,25 @@ afterEach(() => {
 });
 
 test('each moment is drawn once', () => {
-  expect(motion.draw({ view: waiting, scene, nowUs: 1_000, isStepwise: false })).toEqual([]);
+  expect(motion.draw({ view: waiting, layout, nowUs: 1_000, isStepwise: false })).toEqual([]);
   expect(arcs).toBe(5);
-  expect(motion.draw({ view: waiting, scene, nowUs: 1_000, isStepwise: false })).toBeUndefined();
+  expect(motion.draw({ view: waiting, layout, nowUs: 1_000, isStepwise: false })).toBeUndefined();
   expect(arcs).toBe(5);
-  expect(motion.draw({ view: waiting, scene, nowUs: 2_000, isStepwise: false })).toEqual([]);
+  expect(motion.draw({ view: waiting, layout, nowUs: 2_000, isStepwise: false })).toEqual([]);
   expect(arcs).toBe(10);
 });
 
 test('a change of theme draws the same moment again', () => {
-  motion.draw({ view: waiting, scene, nowUs: 1_000, isStepwise: false });
+  motion.draw({ view: waiting, layout, nowUs: 1_000, isStepwise: false });
   chooseTheme('dark');
-  expect(motion.draw({ view: waiting, scene, nowUs: 1_000, isStepwise: false })).toEqual([]);
+  expect(motion.draw({ view: waiting, layout, nowUs: 1_000, isStepwise: false })).toEqual([]);
   expect(arcs).toBe(10);
 });
 
 test('a change of the screen density draws the same moment again', () => {
-  motion.draw({ view: waiting, scene, nowUs: 1_000, isStepwise: false });
+  motion.draw({ view: waiting, layout, nowUs: 1_000, isStepwise: false });
   vi.stubGlobal('devicePixelRatio', 2);
-  expect(motion.draw({ view: waiting, scene, nowUs: 1_000, isStepwise: false })).toEqual([]);
+  expect(motion.draw({ view: waiting, layout, nowUs: 1_000, isStepwise: false })).toEqual([]);
   expect(arcs).toBe(10);
 });
 

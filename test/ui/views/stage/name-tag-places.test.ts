@@ -14,10 +14,10 @@ it.each([
   [390, 300],
   [390, 240],
 ])('five voters among 25 nodes keep their names on a stage of %d by %d pixels', (width, height) => {
-  const scene = layOut(nodes, [nodes], ['c1'], roomOf(width, height, { hasTools: true, hasDevices: true }));
-  const boxes = placeNameTags(scene, named.slice(0, 5)).map(({ box }) => box);
-  expect([scene.labels, boxes.length]).toEqual(['none', 5]);
-  const parts = [...boxes, ...scene.nodes.map((node) => squareAround(node, scene.nodeRadius))];
+  const layout = layOut(nodes, [nodes], ['c1'], roomOf(width, height, { hasTools: true, hasDevices: true }));
+  const boxes = placeNameTags(layout, named.slice(0, 5)).map(({ box }) => box);
+  expect([layout.labels, boxes.length]).toEqual(['none', 5]);
+  const parts = [...boxes, ...layout.nodes.map((node) => squareAround(node, layout.nodeRadius))];
   expect(boxes.filter((box) => parts.some((part) => part !== box && overlaps(part, box)))).toEqual([]);
 });
 

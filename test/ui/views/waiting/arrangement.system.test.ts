@@ -10,7 +10,7 @@ import { fold, initialView } from '../../../../src/core/timeline/view/fold.ts';
 import type { View } from '../../../../src/core/timeline/view/view.ts';
 import { isMessagePointed } from '../../../../src/ui/views/pointing.ts';
 import { contains, overlaps, squareAround } from '../../../../src/ui/views/stage/geometry.ts';
-import { sceneOf } from '../../../../src/ui/views/stage/layout.ts';
+import { stageLayoutOf } from '../../../../src/ui/views/stage/layout.ts';
 import { findGuidedZoom, guidedRoomOf, roomOf } from '../../../../src/ui/views/stage/room.ts';
 import { arrange, type Arrangement, findCountTarget } from '../../../../src/ui/views/waiting/arrangement.ts';
 import { sortForList } from '../../../../src/ui/views/waiting/list-slots.ts';
@@ -37,13 +37,13 @@ describe('On a laptop', () => {
     '$nodes nodes keep their chips while n$candidate is elected and commits a write, the $first message first',
     ({ nodes, candidate, first }) => {
       const player = startByHand(nodes);
-      const scene = sceneOf(player.view, laptopRoom);
+      const layout = stageLayoutOf(player.view, laptopRoom);
       const leader = Object.values(player.view.nodes).find((node) => node.role === 'leader')?.id;
       let before: Arrangement | undefined;
       const move = (line: string): void => {
         player.step(line);
         const waiting = waitingIn(player.view);
-        before = arrange(scene, waiting, { before, hasList: true });
+        before = arrange(layout, waiting, { before, hasList: true });
         expect({ line, counts: before.counts, chips: before.slots.size }).toEqual({
           line,
           counts: [],
@@ -71,7 +71,7 @@ describe('On a laptop', () => {
   const crowded = ['x=1', 'partition 4 5', 'timeout 1', 'timeout 2', 'timeout 3', 'y=2 on 5'];
   it('messages that do not all fit have no chip, and each receiver has the count of all of its messages', () => {
     const { view } = startByHand(5, ...crowded);
-    const { slots, counts } = arrange(sceneOf(view, laptopRoom), waitingIn(view), { hasList: true });
+    const { slots, counts } = arrange(stageLayoutOf(view, laptopRoom), waitingIn(view), { hasList: true });
     expect(slots.size).toBe(0);
     expect(counts.map(({ to, total }) => `${to} ${total}`)).toEqual(['n1 3', 'n2 3', 'n3 3', 'n4 2']);
   });
@@ -89,27 +89,27 @@ describe('On a laptop', () => {
 
 it('a phone has counts, also where chips would fit', () => {
   const { view } = startByHand(3, 'x=1');
-  const scene = sceneOf(view, roomOf(390, 370, { hasTools: true, isByHand: true }));
-  expect(arrange(scene, waitingIn(view), { hasList: true }).counts.map(({ total }) => total)).toEqual([1, 1]);
+  const layout = stageLayoutOf(view, roomOf(390, 370, { hasTools: true, isByHand: true }));
+  expect(arrange(layout, waitingIn(view), { hasList: true }).counts.map(({ total }) => total)).toEqual([1, 1]);
 });
 
 it.each([3, 5, 7])('no count of %i nodes is under the tools of a phone', (nodes) => {
   const { view } = startByHand(nodes, 'x=1', 'timeout 1', 'timeout 2');
   const room = roomOf(390, 216, { hasTools: true, isByHand: true });
-  const { counts } = arrange(sceneOf(view, room), waitingIn(view), { hasList: true });
+  const { counts } = arrange(stageLayoutOf(view, room), waitingIn(view), { hasList: true });
   expect(counts).toHaveLength(nodes);
   expect(counts.filter(({ at }) => room.covered.some((part) => overlaps(part, squareAround(at, 8))))).toEqual([]);
 });
 
 it('a tap on a count of a phone hits only that count, also beside another one', () => {
-  const scene = sceneOf(startByHand(5).view, roomOf(390, 216, { hasTools: true, isByHand: true }));
+  const layout = stageLayoutOf(startByHand(5).view, roomOf(390, 216, { hasTools: true, isByHand: true }));
   // Two counts face each other, as across the border of a partition.
   const counts = [
     { to: 'n5', at: { x: 190, y: 120 }, total: 2 },
     { to: 'n2', at: { x: 214, y: 138 }, total: 3 },
   ];
   const hits = counts.map(({ at }) =>
-    counts.filter((one) => overlaps(findCountTarget(scene, one, counts), squareAround(at, 6))).map(({ to }) => to),
+    counts.filter((one) => overlaps(findCountTarget(layout, one, counts), squareAround(at, 6))).map(({ to }) => to),
   );
   expect(hits).toEqual([['n5'], ['n2']]);
 });
@@ -150,9 +150,9 @@ describe('A story', () => {
         const zoom = findGuidedZoom(width, height, 1);
         const stage = { x: 0, y: 0, width: width / zoom, height: height / zoom };
         const room = guidedRoomOf(stage.width, stage.height, show.includes('headline'));
-        const scene = sceneOf(view, { ...room, isByHand: true });
-        const { slots } = arrange(scene, waiting, { labels: story.labels, point });
-        const parts = [...slots.values(), ...scene.nodes.map((node) => squareAround(node, scene.nodeRadius))];
+        const layout = stageLayoutOf(view, { ...room, isByHand: true });
+        const { slots } = arrange(layout, waiting, { labels: story.labels, point });
+        const parts = [...slots.values(), ...layout.nodes.map((node) => squareAround(node, layout.nodeRadius))];
         const hidden = pointed.filter(({ sent }) => {
           const box = slots.get(sent.messageId);
           return box === undefined || !contains(stage, box) || parts.some((one) => one !== box && overlaps(one, box));

@@ -2,7 +2,7 @@ import { useEffect, useMemo, useState } from 'react';
 import { sidesOf } from '../../../core/timeline/run/links.ts';
 import { usePlayground, useScheduler, useThrottledSelector } from '../../state/hooks.ts';
 import type { Playground } from '../../state/store.ts';
-import type { Scene } from './geometry.ts';
+import type { StageLayout } from './geometry.ts';
 import { blend, clientsOf, enlarge, layOut, type Room } from './layout.ts';
 import { useMedia } from '../../widgets/use-media.ts';
 
@@ -37,23 +37,23 @@ export function useNetwork(): Network {
 }
 
 /** Lays the cluster out in a room; undefined until there is one. The nodes glide when the network splits or heals. */
-export function useScene(room: Room | undefined, zoom = 1): Scene | undefined {
+export function useStageLayout(room: Room | undefined, zoom = 1): StageLayout | undefined {
   const { nodes, sides } = useNetwork();
   const clients = useClients();
   const target = useMemo(
-    () => room && { room, zoom, sides, scene: layOut(nodes, sides, clients, room) },
+    () => room && { room, zoom, sides, layout: layOut(nodes, sides, clients, room) },
     [room, zoom, nodes, sides, clients],
   );
 
   const scheduler = useScheduler();
   const isStepwise = useMedia('(prefers-reduced-motion: reduce)');
-  const [move, setMove] = useState({ target, from: target?.scene, share: 1 });
-  const shown = move.target && move.from && blend(move.from, move.target.scene, 1 - (1 - move.share) ** 3);
+  const [move, setMove] = useState({ target, from: target?.layout, share: 1 });
+  const shown = move.target && move.from && blend(move.from, move.target.layout, 1 - (1 - move.share) ** 3);
   if (move.target !== target) {
     const before = move.target;
     // Another network can also get another zoom, and with that another room.
     const glides = !isStepwise && shown && before && target && (before.room === target.room || before.sides !== sides);
-    setMove({ target, from: glides ? enlarge(shown, before.zoom / zoom) : target?.scene, share: glides ? 0 : 1 });
+    setMove({ target, from: glides ? enlarge(shown, before.zoom / zoom) : target?.layout, share: glides ? 0 : 1 });
   }
   const isMoving = move.share < 1;
   useEffect(() => {
