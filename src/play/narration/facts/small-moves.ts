@@ -10,7 +10,7 @@ const smallMoves: ReadonlySet<Action['type']> = new Set([
   'wait',
 ]);
 
-/** Returns true for a move by hand that does what the network and the timers otherwise do. It begins no scene and no episode. */
+/** Returns true for a move by hand that does what the network and the timers otherwise do. It begins no episode, and the caption keeps its recent facts. */
 export function isSmallMove(action: Action, at: { readonly before: Pick<View, 'world'> }): boolean {
   return smallMoves.has(action.type) && at.before.world.byHand === true;
 }

@@ -14,7 +14,7 @@ import { wordingOf } from '../words/fact-words.ts';
 import { cite } from '../words/rules.ts';
 import type { Line, Now } from '../words/wording.ts';
 import { tellLeaderless } from './leaderless-words.ts';
-import { findLatest, findScene, findUnread, isFate, isOfMessage, listNews } from './news.ts';
+import { findLatest, findRecentFacts, findUnread, isFate, isOfMessage, listNews } from './news.ts';
 import { tellOwnTermWait } from './own-term-words.ts';
 import { tellProblem } from './problem-words.ts';
 import { tellStep } from './step-news.ts';
@@ -71,10 +71,10 @@ export function captionOf(narrated: Narrated, unreadIndex = Infinity): CaptionTe
     problem && (tellAbsence(now, problem) ?? tellProblem(now, problem, challenge === undefined, now.name));
   const isStuck = trouble !== undefined && problem?.type !== 'snapshot-loop';
   const withOffer = (caption: CaptionText): CaptionText => {
-    const deposal = narrated.config.preVote === true ? undefined : findDeposal(now.scene, caption.fact);
+    const deposal = narrated.config.preVote === true ? undefined : findDeposal(now.recentFacts, caption.fact);
     return deposal === undefined ? caption : { ...caption, deposal };
   };
-  const all = listNews(isStuck ? { ...now, scene: now.scene.filter(isFate) } : now);
+  const all = listNews(isStuck ? { ...now, recentFacts: now.recentFacts.filter(isFate) } : now);
   const unread = findUnread(all, unreadIndex);
   if (unread !== undefined) return withOffer({ ...unread, unreadIndex: unread.fact.index + 1 });
   const last = all.at(-1);
@@ -94,9 +94,9 @@ export function captionOf(narrated: Narrated, unreadIndex = Infinity): CaptionTe
 const changesOfLeader: readonly Fact['type'][] = ['step-down', 'campaign', 'split-vote', 'election', 'outage'];
 
 /** Finds the step-down with which a returning node began the change of leader that the fact belongs to. */
-function findDeposal(scene: readonly Fact[], fact: Fact | undefined): FactOf<'step-down'> | undefined {
+function findDeposal(recentFacts: readonly Fact[], fact: Fact | undefined): FactOf<'step-down'> | undefined {
   if (fact === undefined || !changesOfLeader.includes(fact.type)) return undefined;
-  const stepDown = listFacts(scene, 'step-down')
+  const stepDown = listFacts(recentFacts, 'step-down')
     .filter(({ index }) => index <= fact.index)
     .at(-1);
   return stepDown?.cause.type === 'return' ? stepDown : undefined;
@@ -108,7 +108,7 @@ function nowOf(narrated: Narrated, unreadIndex: number): Now {
   const leaders = findLeaders(context);
   return {
     ...context,
-    scene: findScene(narrated, unreadIndex),
+    recentFacts: findRecentFacts(narrated, unreadIndex),
     hosted,
     name: namesIn(hosted),
     leaders,

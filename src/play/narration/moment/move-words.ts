@@ -21,7 +21,7 @@ const sourceIn = ({ config, origin }: Now): Source => ({ config, provenance: { o
 /** The caption by hand: the outcome of the last move, or else what the move itself has done. */
 export function tellMove(move: Move, now: Now): Line {
   const { actions, decision, overtaken, index } = move;
-  const facts = now.scene.filter((fact) => fact.index >= index);
+  const facts = now.recentFacts.filter((fact) => fact.index >= index);
   const [first] = actions;
   const crash = actions.find((action) => action.type === 'crash');
   if (crash !== undefined) return { text: `${crash.node} stops with an error.`, why: [crash.reason] };

@@ -12,27 +12,27 @@ export interface News extends Line {
   readonly fact: Fact;
 }
 
-/** The most facts of a scene that the caption considers. */
-const MAX_SCENE_FACTS = 60;
+/** The caption considers at most this many recent facts. */
+const MAX_RECENT_FACTS = 60;
 /** The most facts that wait for the caption. With more, the words would lag too far behind the picture. */
 const MAX_WAITING = 3;
 
 /** The facts from the last action or request up to the moment shown. Before them are the unread results of earlier requests. */
-export function findScene(narrated: Narrated, unreadIndex: number): readonly Fact[] {
+export function findRecentFacts(narrated: Narrated, unreadIndex: number): readonly Fact[] {
   const { view } = narrated;
   const facts = readFacts(narrated);
   const end = firstWhere(facts.length, (place) => (facts[place]?.index ?? 0) >= view.eventCount);
   const recent = facts
-    .slice(Math.max(0, end - MAX_SCENE_FACTS), end)
+    .slice(Math.max(0, end - MAX_RECENT_FACTS), end)
     .filter((fact) => !(isFlooded(view) && isRoutine(fact)));
   const start = recent.map(({ type }) => type === 'action' || type === 'submission').lastIndexOf(true);
   return recent.filter((fact, place) => place >= start || (fact.index >= unreadIndex && isFate(fact)));
 }
 
-/** The facts of the scene that have something to say now, in their order. */
+/** The recent facts that have something to say now, in their order. */
 export function listNews(now: Now): readonly News[] {
   const all: News[] = [];
-  for (const fact of now.scene) {
+  for (const fact of now.recentFacts) {
     const last = all.at(-1)?.fact;
     if (last !== undefined && hides(last, fact)) continue;
     const line = wordingOf(fact).short(fact, now);
@@ -45,7 +45,7 @@ export function listNews(now: Now): readonly News[] {
 
 /**
  * A reader who has seen the events before `unreadIndex` first gets the turns and results that have come since, in their order. So a
- * scene is told to its end, also if it plays faster than one can read.
+ * chain of consequences is told to its end, also if it plays faster than one can read.
  */
 export function findUnread(all: readonly News[], unreadIndex: number): News | undefined {
   const unread = all.filter(({ fact }) => fact.index >= unreadIndex && partOf(fact) !== 'step');
@@ -57,9 +57,9 @@ export function findUnread(all: readonly News[], unreadIndex: number): News | un
 
 /** Without a leader, only the latest round of the election and an answer since then say more than that there is none. */
 export function findLatest(all: readonly News[], now: Now): News | undefined {
-  const { leader, scene, view } = now;
+  const { leader, recentFacts, view } = now;
   if (leader !== undefined) return all.at(-1);
-  const round = scene
+  const round = recentFacts
     .filter((fact) => fact.type === 'election' || (fact.type === 'campaign' && !fact.isInMinority))
     .at(-1);
   const isCurrent = ({ fact }: News): boolean => {

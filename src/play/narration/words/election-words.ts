@@ -134,7 +134,7 @@ function nameCampaign({ cause, isPreVote, followsSplit }: FactOf<'campaign'>): s
 
 /** It is news only as the first consequence of an action, while a leader works on the other side. */
 function tellMinority(fact: FactOf<'campaign'>, now: Now): Line | undefined {
-  const previous = now.scene[now.scene.indexOf(fact) - 1];
+  const previous = now.recentFacts[now.recentFacts.indexOf(fact) - 1];
   if (now.leader === undefined || previous?.type !== 'action' || fact.isPreVote || now.origin === 'program') {
     return undefined;
   }

@@ -62,7 +62,7 @@ export const logWords: Wordings<
       if (now.leader === undefined) return undefined;
       const nodes = inOrder([...others, node]);
       const done = `${nameNodes(nodes.map(now.name))} ${verbFor(nodes, 'has', 'have')} caught up`;
-      const overwrites = listFacts(now.scene, 'overwrite').filter((fact) => fact.index <= index);
+      const overwrites = listFacts(now.recentFacts, 'overwrite').filter((fact) => fact.index <= index);
       if (overwrites.length > 0) {
         return {
           text: `${tellOverwritten(overwrites)}, and ${done} with the leader’s log.`,
@@ -80,7 +80,8 @@ export const logWords: Wordings<
     rank: 1,
     short({ node, upTo, atUs }, now) {
       // A busy cluster takes snapshots all the time.
-      if (isBusy(now.view) && !listFacts(now.scene, 'action').some((fact) => fact.atUs === atUs)) return undefined;
+      if (isBusy(now.view) && !listFacts(now.recentFacts, 'action').some((fact) => fact.atUs === atUs))
+        return undefined;
       return {
         text: `${now.name(node)} took a snapshot of its keys, which stands for ${entryRange(1, upTo)}.`,
         why: cite(now, 'snapshot'),

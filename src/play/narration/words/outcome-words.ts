@@ -34,7 +34,7 @@ export const outcomeWords: Wordings<'outcome' | 'overwrite' | 'late-commit' | 'd
     part: 'result',
     rank: 11,
     short(fact, now) {
-      const earlier = listFacts(now.scene, 'overwrite').filter(
+      const earlier = listFacts(now.recentFacts, 'overwrite').filter(
         (one) => one !== fact && one.leader === fact.leader && one.index <= fact.index,
       );
       const cause = `${fact.leader} was replaced before it could commit ${earlier.length === 0 ? 'it' : 'them'}`;

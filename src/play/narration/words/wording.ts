@@ -25,7 +25,7 @@ export const always = (): boolean => true;
 /** The moment at which a caption tells a fact. It can be later than the fact. */
 export interface Now extends ViewContext {
   /** The facts since the last action or request. */
-  readonly scene: readonly Fact[];
+  readonly recentFacts: readonly Fact[];
   readonly name: NameNode;
   readonly leaders: readonly Leader[];
   /** The one that has a quorum. */
@@ -40,7 +40,7 @@ export type Source = Pick<Excerpt, 'provenance' | 'config'>;
 export interface Wording<Told extends Fact> {
   /**
    * For the caption. A `step` is told only while it is the latest fact. The others wait until the caption before them has been read.
-   * A `result` ends a scene, and stays in place of a `detail` that follows it.
+   * A `result` ends a chain of consequences, and stays in place of a `detail` that follows it.
    */
   readonly part: 'step' | 'turn' | 'result' | 'detail';
   /** If an episode has too many sentences, those of the highest ranks stay. */

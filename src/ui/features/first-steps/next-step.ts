@@ -78,7 +78,7 @@ const passingActions: ReadonlySet<Action['type']> = new Set([
   'power-return',
 ] as const);
 
-/** Returns true if the steps can begin now. Other settings change the scene: with check quorum, the old leader steps down. */
+/** Returns true if the steps can begin now. Other settings change what happens: with check quorum, the old leader steps down. */
 export function canBeginSteps({ config, outline, view: { world } }: RunSoFar): boolean {
   return (
     config.nodes >= MIN_NODES &&

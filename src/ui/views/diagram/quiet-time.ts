@@ -11,7 +11,7 @@ export interface Fold extends Stretch {
   readonly isOpen: boolean;
 }
 
-/** A shorter pause belongs to a scene, such as the wait for an election timeout. */
+/** A shorter pause is part of what happens, such as the wait for an election timeout. */
 const MIN_QUIET_US = 1_500_000;
 /** The time beside a fold that keeps its scale, so that the marks there have room. */
 const MARGIN_US = 150_000;

@@ -3,7 +3,7 @@ import type { EventBody } from '../../../../src/core/timeline/events/event.ts';
 import type { Recording, Step } from './recording.ts';
 
 /** The moment of a fact. */
-export interface Scene {
+export interface FactContext {
   readonly recording: Recording;
   readonly step: Step;
   /** The steps of its evidence, without the last event. */
@@ -21,7 +21,7 @@ export interface Check<Told extends Fact> {
   readonly evidence?: readonly EventBody['type'][];
   /** It has a meaning only while all nodes commit the same entries, and each term has one leader. */
   readonly needsSafety?: true;
-  judge(fact: Told, scene: Scene): Claims;
+  judge(fact: Told, context: FactContext): Claims;
   /** The steps that must have such a fact, once for each fact. */
   listDue?(recording: Recording): readonly Step[];
 }

@@ -2,7 +2,7 @@ import { isDeepStrictEqual as isEqual } from 'node:util';
 import type { Setback } from '../../../../src/core/kv/attempt-result.ts';
 import type { Commit, FactOf, RequestFact } from '../../../../src/play/narration/facts/fact.ts';
 import type { LogPlace } from '../../../../src/core/raft/types.ts';
-import type { Checks, Claims, Scene } from './check.ts';
+import type { Checks, Claims, FactContext } from './check.ts';
 import { listUpTo, type Logged, type Recording, type Step } from './recording.ts';
 import { type Attempt, type Trail, trailsOf } from './request-trails.ts';
 import { listLeaders, termIn } from './state.ts';
@@ -32,9 +32,9 @@ export const requestChecks: Checks<RequestFact['type']> = {
   },
   retry: {
     evidence: ['request-submitted', 'request-attempted'],
-    judge: withTrail((fact, { attempts }, scene) => {
-      const place = attempts.findIndex(({ step }) => step === scene.step);
-      return { to: attempts[place]?.to === fact.to, cause: isSetbackOf(fact, attempts[place - 1], scene) };
+    judge: withTrail((fact, { attempts }, context) => {
+      const place = attempts.findIndex(({ step }) => step === context.step);
+      return { to: attempts[place]?.to === fact.to, cause: isSetbackOf(fact, attempts[place - 1], context) };
     }),
     listDue: inTrails(({ attempts }) =>
       attempts.slice(1).filter((_, place) => attempts[place]?.reply?.outcome.type !== 'not-leader'),
@@ -57,12 +57,12 @@ export const requestChecks: Checks<RequestFact['type']> = {
   overwrite: {
     evidence: ['entries-appended', 'entries-truncated', 'snapshot-installed', 'applied'],
     needsSafety: true,
-    judge: withTrail(({ leader, entry }, trail, scene) => {
-      const [append, deletion = scene.step] = scene.earlier;
+    judge: withTrail(({ leader, entry }, trail, context) => {
+      const [append, deletion = context.step] = context.earlier;
       return {
         entry: trail.appends.some((one) => one.step === append && one.node.id === leader && isAt(one, entry)),
         deleted: deletes(deletion, entry),
-        lost: isLost(trail, scene.step, scene.recording),
+        lost: isLost(trail, context.step, context.recording),
       };
     }),
     // The only entry of a write is deleted after another one was applied at its index.
@@ -112,15 +112,15 @@ export const requestChecks: Checks<RequestFact['type']> = {
   outcome: {
     evidence: ['request-submitted', 'applied', 'request-ended'],
     needsSafety: true,
-    judge: withTrail((fact, trail, scene) => {
+    judge: withTrail((fact, trail, context) => {
       const { outcome, lengthUs, node, lastSetback, doubt, commit, isDuplicate, isOverwritten } = fact;
-      const { recording, step, earlier } = scene;
+      const { recording, step, earlier } = context;
       const { attempts, applied, end } = trail;
-      const isPartial = trail.step.firstIndex < scene.fromIndex;
+      const isPartial = trail.step.firstIndex < context.fromIndex;
       const repeated = attempts.slice(0, -1);
       const hasDuplicate = listUpTo(applied, step).some((one) => one.isDuplicate);
       return {
-        outcome: end?.step === step && isEqual(outcome, end.outcome) && isOutcomeTrue(fact, trail, scene),
+        outcome: end?.step === step && isEqual(outcome, end.outcome) && isOutcomeTrue(fact, trail, context),
         lengthUs: lengthUs === step.atUs - trail.step.atUs,
         node:
           (isPartial && node === undefined) ||
@@ -128,11 +128,11 @@ export const requestChecks: Checks<RequestFact['type']> = {
         lastSetback:
           lastSetback === undefined
             ? outcome.type === 'committed' || node === undefined
-            : isSetbackOf(lastSetback, attempts.at(-1), scene),
+            : isSetbackOf(lastSetback, attempts.at(-1), context),
         doubt:
           doubt === undefined
             ? isPartial || repeated.every(({ reply }) => reply !== undefined)
-            : repeated.some((one) => isSetbackOf(doubt, one, scene)),
+            : repeated.some((one) => isSetbackOf(doubt, one, context)),
         commit: (isPartial && commit === undefined) || isEqual(commit, findCommit(trail, step)),
         isDuplicate: isDuplicate === (commit !== undefined && hasDuplicate),
         isOverwritten: !isOverwritten || isLost(trail, step, recording),
@@ -145,13 +145,13 @@ export const requestChecks: Checks<RequestFact['type']> = {
 };
 
 function withTrail<Told extends RequestFact>(
-  judge: (fact: Told, trail: Trail, scene: Scene) => Claims,
-): (fact: Told, scene: Scene) => Claims {
-  return (fact, scene) => {
-    const trail = trailsOf(scene.recording).get(fact.requestId);
+  judge: (fact: Told, trail: Trail, context: FactContext) => Claims,
+): (fact: Told, context: FactContext) => Claims {
+  return (fact, context) => {
+    const trail = trailsOf(context.recording).get(fact.requestId);
     return trail === undefined
       ? { requestId: false }
-      : { operation: isEqual(fact.operation, trail.operation), ...judge(fact, trail, scene) };
+      : { operation: isEqual(fact.operation, trail.operation), ...judge(fact, trail, context) };
   };
 }
 
@@ -212,7 +212,7 @@ function isLate(trail: Trail, { commits }: Recording): boolean {
   return commit !== undefined && trail.end?.outcome.type === 'unknown' && trail.end.step.number < commit.step.number;
 }
 
-function isSetbackOf({ from, cause }: Setback, attempt: Attempt | undefined, { fromIndex }: Scene): boolean {
+function isSetbackOf({ from, cause }: Setback, attempt: Attempt | undefined, { fromIndex }: FactContext): boolean {
   if (attempt?.to !== from) return false;
   const { outcome, answeredBy = from } = attempt.reply ?? {};
   if (cause === 'unknown') return fromIndex > 0 || answeredBy !== from || outcome?.type === 'applied';
@@ -227,7 +227,7 @@ function isSetbackOf({ from, cause }: Setback, attempt: Attempt | undefined, { f
 function isOutcomeTrue(
   { outcome, operation }: FactOf<'outcome'>,
   trail: Trail,
-  { recording, step: { received } }: Scene,
+  { recording, step: { received } }: FactContext,
 ): boolean {
   const last = trail.attempts.at(-1)?.reply?.outcome;
   if (outcome.type === 'unknown') return last?.type !== 'applied' || last.result.type === 'expired';

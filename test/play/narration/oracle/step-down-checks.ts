@@ -1,22 +1,22 @@
 import type { StepDownCause } from '../../../../src/play/narration/facts/fact.ts';
 import { isVoter, membersOf, type NodeId } from '../../../../src/core/raft/types.ts';
 import { clockReading } from '../../../../src/core/timeline/run/world.ts';
-import type { Checks, Claims, Scene } from './check.ts';
+import type { Checks, Claims, FactContext } from './check.ts';
 import { listUpTo, type Step } from './recording.ts';
 import { areQuorum, hasFollowers, idsOf, listLeaders, listPeers, type NodeState } from './state.ts';
 
 export const stepDownChecks: Checks<'step-down' | 'quiet-return'> = {
   'step-down': {
     evidence: ['action', 'term-advanced', 'became-follower'],
-    judge({ node, term, cause }, scene) {
-      const [was, is] = [scene.step.before.nodes.get(node), scene.step.after.nodes.get(node)];
-      const hasLed = was?.role === 'leader' || scene.recording.wins.some(({ step }) => step === scene.step);
+    judge({ node, term, cause }, context) {
+      const [was, is] = [context.step.before.nodes.get(node), context.step.after.nodes.get(node)];
+      const hasLed = was?.role === 'leader' || context.recording.wins.some(({ step }) => step === context.step);
       if (!hasLed || was === undefined || is === undefined || is.role === 'leader') return { node: false };
       return {
         term: was.term === term,
         ...('by' in cause
-          ? judgeHigherTerm(cause, is, was, scene)
-          : { sameTerm: is.term === term, cause: isOwnReason(cause, is, was, scene) }),
+          ? judgeHigherTerm(cause, is, was, context)
+          : { sameTerm: is.term === term, cause: isOwnReason(cause, is, was, context) }),
       };
     },
     listDue: ({ steps }) =>
@@ -50,7 +50,7 @@ function judgeHigherTerm(
   cause: Extract<StepDownCause, { readonly by: NodeId }>,
   is: NodeState,
   was: NodeState,
-  { recording, step, earlier }: Scene,
+  { recording, step, earlier }: FactContext,
 ): Claims {
   const { by, term } = cause;
   const { rules, steps, wins, campaigns, appends } = recording;
@@ -93,7 +93,7 @@ function isOwnReason(
   cause: Exclude<StepDownCause, { readonly by: NodeId }>,
   is: NodeState,
   was: NodeState,
-  { recording, step }: Scene,
+  { recording, step }: FactContext,
 ): boolean {
   const { rules, steps, run } = recording;
   const { id, configuration } = is;

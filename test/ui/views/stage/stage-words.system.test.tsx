@@ -158,7 +158,7 @@ describe('The headline and the caption', () => {
     expect(screen.root.textContent.includes('Try it with pre-vote')).toBe(canOpenRuns);
   });
 
-  it('offer pre-vote with the change of leader, and not with other news of the scene', async () => {
+  it('offer pre-vote with the change of leader, and not with other recent news', async () => {
     await perform(() => screen.control.isolate(others[0]), 500);
     await perform(async () => void screen.control.set('x', '5', { node: leader }), 500);
     await perform(() => screen.control.heal());
