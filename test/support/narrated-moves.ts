@@ -1,5 +1,5 @@
 import type { Narrated } from '../../src/play/narration/narrated.ts';
-import { pasteLines, startFreshCluster } from './by-hand-scenes.ts';
+import { pasteLines, startFreshCluster } from './by-hand-scenarios.ts';
 import { narrateEvents } from './narrated.ts';
 import { readRecordedEvents } from './recorded-events.ts';
 

@@ -6,7 +6,7 @@ import { captionOf } from '../../src/play/narration/moment/caption.ts';
 import { headlineOf } from '../../src/play/narration/moment/headline.ts';
 import { describeProgress } from '../../src/play/narration/moment/request-words.ts';
 import { type Narrated, contextOf } from '../../src/play/narration/narrated.ts';
-import { listFigure8, pasteLines, scenes, startFreshCluster } from '../support/by-hand-scenes.ts';
+import { listFigure8, pasteLines, scenarios, startFreshCluster } from '../support/by-hand-scenarios.ts';
 import { narrateEvents } from '../support/narrated.ts';
 import { readRecordedEvents } from '../support/recorded-events.ts';
 
@@ -72,11 +72,11 @@ const heartbeats = ['by-hand on', 'heartbeat 5'];
 
 it.each(
   Object.entries({
-    'lone-follower': scenes.loneFollower,
-    'late-vote': scenes.lateVote,
-    'overtaken-reply': scenes.overtakenReply,
-    'reply-after-restart': scenes.replyAfterRestart,
-    'lost-answer': scenes.lostAnswer,
+    'lone-follower': scenarios.loneFollower,
+    'late-vote': scenarios.lateVote,
+    'overtaken-reply': scenarios.overtakenReply,
+    'reply-after-restart': scenarios.replyAfterRestart,
+    'lost-answer': scenarios.lostAnswer,
     'figure-8-d': listFigure8('d'),
     'figure-8-e': listFigure8('e'),
     'deposed-leader': [

@@ -5,7 +5,7 @@ import { LogsPanel } from '../../src/ui/views/logs/logs-panel.tsx';
 import { listCountedVoters } from '../../src/ui/views/stage/member-facts.ts';
 import { nameWaiting } from '../../src/ui/views/waiting/chip-face.ts';
 import { useWaiting } from '../../src/ui/views/waiting/use-waiting.ts';
-import { pasteLines } from '../support/by-hand-scenes.ts';
+import { pasteLines } from '../support/by-hand-scenarios.ts';
 import { drawScreen, type TestScreen } from '../ui/screen.tsx';
 import { Drawing } from '../ui/views/stage/drawing.tsx';
 

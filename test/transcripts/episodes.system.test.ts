@@ -14,8 +14,8 @@ import { printReport, reportOn } from '../support/reported.ts';
 const leases = { leases: { durationMs: 2_000, driftPpm: 0 } };
 const elect = 'elections manual; kill 1; wait 100ms; kill 5; wait 100ms; timeout 3; until leader';
 
-/** In each scene n5 has led for some time. */
-const scenes = {
+/** In each scenario n5 has led for some time. */
+const scenarios = {
   'quorum-lost-before-the-no-op': [`${elect}; kill 2; wait 1500ms; revive all; wait 500ms`],
   'quorum-lost-as-the-no-op-commits': [`${elect}; wait 35ms; kill 2; wait 1500ms; revive 1; wait 500ms`],
   'quorum-lost-and-leader-stays': ['kill 1 2 3; wait 1000ms; elections manual; revive all; wait 500ms'],
@@ -32,7 +32,7 @@ const scenes = {
   'three-other-faults': ['restart 1; wait 200ms; restart 2; wait 200ms; restart 3; wait 200ms'],
 } satisfies Record<string, readonly [steps: string, settings?: Partial<RunConfig>]>;
 
-type Scene = keyof typeof scenes;
+type Scenario = keyof typeof scenarios;
 
 function play(steps: string, settings: Partial<RunConfig> = {}): Run {
   const player = new ScenarioPlayer({ seed: 1, config: { ...defaultRunConfig, ...settings } });
@@ -40,8 +40,8 @@ function play(steps: string, settings: Partial<RunConfig> = {}): Run {
   return player.outcome().run;
 }
 
-function tell(scene: Scene) {
-  const [steps, settings]: readonly [string, Partial<RunConfig>?] = scenes[scene];
+function tell(scenario: Scenario) {
+  const [steps, settings]: readonly [string, Partial<RunConfig>?] = scenarios[scenario];
   const run = play(steps, settings);
   const { report, timeline, excerpt } = reportOn(run);
   const outages = listFacts(report.chronicle.facts, 'outage');
@@ -63,14 +63,14 @@ function tell(scene: Scene) {
   };
 }
 
-function readSummary(scene: Scene, subject: string): string | undefined {
-  return tell(scene).report.facts.find((fact) => fact.subject === subject)?.text;
+function readSummary(scenario: Scenario, subject: string): string | undefined {
+  return tell(scenario).report.facts.find((fact) => fact.subject === subject)?.text;
 }
 
-it.each(Object.keys(scenes) as Scene[])('the scene %s is told as recorded', async (scene) => {
-  const { steps, report, captions } = tell(scene);
+it.each(Object.keys(scenarios) as Scenario[])('the scenario %s is told as recorded', async (scenario) => {
+  const { steps, report, captions } = tell(scenario);
   const lines = [`> ${steps}`, ...captions.map((text) => `Caption after an outage: ${text}`), printReport(report)];
-  await expect(lines.join('\n')).toMatchFileSnapshot(`episodes/${scene}.txt`);
+  await expect(lines.join('\n')).toMatchFileSnapshot(`episodes/${scenario}.txt`);
 });
 
 describe('An outage', () => {
@@ -80,8 +80,8 @@ describe('An outage', () => {
     ['quorum-lost-and-leader-stays', ['no-quorum']],
     ['wait-for-a-lease', ['election', 'lease']],
     ['wait-for-a-lease-without-no-op', ['election', 'lease']],
-  ] as const)('in %s is divided into %j, and is as long as in the diagram', (scene, causes) => {
-    const { outages, view, captions } = tell(scene);
+  ] as const)('in %s is divided into %j, and is as long as in the diagram', (scenario, causes) => {
+    const { outages, view, captions } = tell(scenario);
     const { parts, lengthUs, atUs } = outages[0] ?? expect.unreachable();
     expect(outages).toHaveLength(1);
     expect(parts.map(({ cause }) => cause)).toEqual(causes);
@@ -123,7 +123,7 @@ describe('An episode', () => {
     expect(episodes.at(-1)?.sentences.join(' ')).toContain('won term');
   });
 
-  it.each(['loss 60%; wait 8000ms', scenes['leader-leaves'][0]])(
+  it.each(['loss 60%; wait 8000ms', scenarios['leader-leaves'][0]])(
     'names each election from its first event on, after %s',
     (steps) => {
       const run = play(steps);

@@ -8,7 +8,7 @@ import { printReport, reportOn } from '../support/reported.ts';
 
 // `npm run transcripts` rewrites the files. Read their diff before you accept it.
 
-const scenes = [
+const scenarios = [
   'timeout 5; wait 600ms; x=5; wait 400ms; kill 5; y=9; wait 1000ms; revive 5; wait 500ms',
   'wait 600ms; split 1 2 | 3 4 5; a=1 on 1; wait 800ms; heal; wait 600ms; get a; wait 300ms',
   'wait 600ms; x=1; wait 200ms; kill 1; kill 2; kill 3; wait 100ms; x=2; wait 3000ms',
@@ -21,7 +21,7 @@ const scenes = [
 ];
 
 it('the reports of scripted runs have the words of the transcript', async () => {
-  const reports = scenes.map((steps) => {
+  const reports = scenarios.map((steps) => {
     const player = new ScenarioPlayer({ seed: 1, config: defaultRunConfig });
     for (const line of steps.split('; ')) player.step(line);
     return `> ${steps}\n${printReport(reportOn(player.outcome().run).report)}`;

@@ -7,7 +7,7 @@ import { describeSide } from '../../src/play/narration/moment/side-words.ts';
 import type { Narrated } from '../../src/play/narration/narrated.ts';
 import { sidesOf } from '../../src/core/timeline/run/links.ts';
 import { nodesOf } from '../../src/core/timeline/view/selectors.ts';
-import { pasteLines, startFreshCluster } from '../support/by-hand-scenes.ts';
+import { pasteLines, startFreshCluster } from '../support/by-hand-scenarios.ts';
 import { narrateEvents } from '../support/narrated.ts';
 import { readRecordedEvents } from '../support/recorded-events.ts';
 

@@ -6,7 +6,7 @@ import { findLease, findLeaseWait } from '../../src/core/timeline/account/leases
 import { accountOfRead, type ReadAccount } from '../../src/core/timeline/account/read.ts';
 import { withoutRecord } from '../../src/core/timeline/events/event.ts';
 import { Timeline } from '../../src/core/timeline/timeline.ts';
-import { pasteLines, startFreshCluster } from '../support/by-hand-scenes.ts';
+import { pasteLines, startFreshCluster } from '../support/by-hand-scenarios.ts';
 import { narrateEvents } from '../support/narrated.ts';
 import { readRecordedEvents } from '../support/recorded-events.ts';
 
@@ -28,7 +28,7 @@ async function play(lines: readonly string[], isRecorded = true): Promise<readon
 
 async function endOf(lines: readonly string[], isRecorded = true): Promise<Narrated> {
   const end = (await play(lines, isRecorded)).at(-1);
-  if (end === undefined) throw new Error('The scene has no lines.');
+  if (end === undefined) throw new Error('The scenario has no lines.');
   return end;
 }
 
@@ -55,7 +55,7 @@ const round = ['deliver 5>1', 'deliver 1>5', 'deliver 5>2', 'deliver 2>5'];
 const newLeader = ['timeout 1', 'deliver 1>2', 'deliver 1>3', 'deliver 2>1', 'deliver 3>1'];
 const afterLease = [...withLeases, 'isolate 1', 'timeout 2', 'deliver all'];
 
-const scenes = {
+const scenarios = {
   log: [...written, 'get x via log on 5', ...round, 'deliver all'],
   'read-index': [...written, 'get x via read-index on 5', ...round, 'deliver all'],
   follower: [
@@ -87,7 +87,7 @@ const scenes = {
   'earlier-lease': [...afterLease, 'x=5 on 2', 'deliver all', 'get x via lease on 2', 'by-hand off', '+2500'],
 } as const;
 
-it.each(Object.entries(scenes))('the line of %s is that of its transcript', async (name, lines) => {
+it.each(Object.entries(scenarios))('the line of %s is that of its transcript', async (name, lines) => {
   const rows = (await play(lines)).flatMap((moment, place) => [
     `> ${lines[place]}`,
     ...wordsAt(moment).map((text) => `    ${text}`),
@@ -110,13 +110,13 @@ it('a round has no count without recorded checks', async () => {
 });
 
 it('the replies to an earlier round do not confirm a later read', async () => {
-  const end = await endOf(scenes['two-rounds']);
+  const end = await endOf(scenarios['two-rounds']);
   expect(readAt(end, -2)).toMatchObject({ step: 'answered', confirmations: [{ count: 3 }] });
   expect(readAt(end)).toMatchObject({ step: 'round', confirmations: [{ count: 1 }] });
 });
 
 it('a round in a joint configuration counts both sets', async () => {
-  const end = await endOf(scenes.joint.slice(0, -1));
+  const end = await endOf(scenarios.joint.slice(0, -1));
   expect(readAt(end)).toMatchObject({
     step: 'round',
     confirmations: [
@@ -136,8 +136,8 @@ it('a write waits for the lease that the old leader still holds', async () => {
 });
 
 it('a read by lease names the recorded reason for its round, and none without a record', async () => {
-  expect(readAt(await endOf(scenes['leases-off']))?.fallback).toBe('off');
-  expect(readAt(await endOf(scenes['leases-off'], false))?.fallback).toBe('unknown');
+  expect(readAt(await endOf(scenarios['leases-off']))?.fallback).toBe('off');
+  expect(readAt(await endOf(scenarios['leases-off'], false))?.fallback).toBe('unknown');
 });
 
 it('the copies of a write are called voters if a learner has one too', async () => {

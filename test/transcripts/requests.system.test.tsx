@@ -7,7 +7,7 @@ import { contextOf } from '../../src/play/narration/narrated.ts';
 import { accountOfRequest, type RequestAccount } from '../../src/core/timeline/account/request.ts';
 import { HandState } from '../../src/ui/features/clock/hand-state.tsx';
 import { LogsAndData } from '../../src/ui/views/logs/logs-and-data.tsx';
-import { pasteLines } from '../support/by-hand-scenes.ts';
+import { pasteLines } from '../support/by-hand-scenarios.ts';
 import { narrateEvents } from '../support/narrated.ts';
 import { readRecordedEvents } from '../support/recorded-events.ts';
 import { drawScreen, type TestScreen } from '../ui/screen.tsx';

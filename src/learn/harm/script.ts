@@ -7,7 +7,7 @@ import { newClusterConfig, type Run, RUN_VERSION, type RunConfig } from '../../c
 /** The text says what is done, never what comes of it, because the same step is played with and without the rule. */
 export type ScriptStep = readonly [atMs: number, text: string, ...actions: Action[]];
 
-/** A staged scene in which one broken rule does harm. */
+/** A staged scenario in which one broken rule does harm. */
 export interface HarmScript {
   /** The broken rule in a few words. */
   readonly title: string;

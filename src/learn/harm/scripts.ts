@@ -87,7 +87,7 @@ const electInMinority: readonly ScriptStep[] = [
   [1_200, 'n3 starts an election for term 2. Its side has 2 of the first 3 voters.', timeOut('n3')],
 ];
 
-/** The staged scenes. For the other rules, the fuzzer has searched for runs. */
+/** The staged scenarios. For the other rules, the fuzzer has searched for runs. */
 export const harmScripts: Readonly<Partial<Record<SabotageName, HarmScript>>> = {
   'half-is-majority': {
     title: 'Half of the nodes are a majority',

@@ -3,30 +3,30 @@ import { turnAt } from '../../core/timeline/analysis/turns.ts';
 import { Dice } from './dice.ts';
 import { listOutcomes, readOutcome, wordOutcome } from './outcomes.ts';
 import { type Question, QUESTIONS_PER_SET, type Topic } from './question.ts';
-import { readNode, Scene } from './scene.ts';
+import { readNode, PracticeCluster } from './practice-cluster.ts';
 import { readSheet } from './sheet.ts';
-import { situations } from './situations.ts';
+import { scenarios } from './scenarios.ts';
 
 /**
  * Plays one short run, and asks about its last message. The same arguments always give the same question. `seed` is an unsigned
  * 32-bit integer. `number` counts from 1 and has no end: 1 to 8 are a set, 9 to 16 the next.
  */
 export function drawQuestion(topic: Topic, seed: number, number: number): Question {
-  const order = new Dice(seed, topic, 'set', Math.ceil(number / QUESTIONS_PER_SET)).shuffle(situations[topic]);
-  const situation = order[(number - 1) % QUESTIONS_PER_SET];
-  if (situation === undefined || number < 1) {
+  const order = new Dice(seed, topic, 'set', Math.ceil(number / QUESTIONS_PER_SET)).shuffle(scenarios[topic]);
+  const scenario = order[(number - 1) % QUESTIONS_PER_SET];
+  if (scenario === undefined || number < 1) {
     throw new RangeError(`Questions count from 1, so there is no question ${number}.`);
   }
   const dice = new Dice(seed, topic, 'question', number);
-  const scene = new Scene(dice, situation.drawSettings?.(dice));
-  const asked = scene.hold(situation.play(scene, dice));
-  scene.dropAll();
-  const sheet = readSheet(topic, scene, asked);
+  const cluster = new PracticeCluster(dice, scenario.drawSettings?.(dice));
+  const asked = cluster.hold(scenario.play(cluster, dice));
+  cluster.dropAll();
+  const sheet = readSheet(topic, cluster, asked);
 
-  const { timeline } = scene;
+  const { timeline } = cluster;
   const { view: before, length: start } = timeline;
-  scene.deliver(asked);
-  const { run } = scene;
+  cluster.deliver(asked);
+  const { run } = cluster;
   const events = timeline.slice(start);
   const turn = turnAt(timeline, start + events.findIndex(({ event }) => event.type === 'message-received'));
   if (turn?.node !== asked.to) throw new Error(`${asked.to} has not received the message.`);

@@ -3,7 +3,7 @@ import type { AnyMessage, TimelineEvent } from '../../core/timeline/events/event
 import { fold } from '../../core/timeline/view/fold.ts';
 import type { NodeView, View } from '../../core/timeline/view/view.ts';
 import type { Outcome, Topic } from './question.ts';
-import { readNode } from './scene.ts';
+import { readNode } from './practice-cluster.ts';
 
 const listTerms = (entries: Iterable<Entry>): readonly number[] => Array.from(entries, ({ term }) => term);
 

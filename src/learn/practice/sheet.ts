@@ -1,7 +1,7 @@
 import { listPaperFields, type PaperMessage } from '../../core/timeline/describe/message-fields.ts';
 import type { MessageView } from '../../core/timeline/view/view.ts';
 import type { Sheet, Topic } from './question.ts';
-import { readNode, type Scene } from './scene.ts';
+import { readNode, type PracticeCluster } from './practice-cluster.ts';
 
 const prompts: Readonly<Record<Topic, string>> = {
   votes: 'What do you do?',
@@ -11,10 +11,10 @@ const prompts: Readonly<Record<Topic, string>> = {
 };
 
 /** Describes a waiting message and its receiver. */
-export function readSheet(topic: Topic, scene: Scene, asked: MessageView): Sheet {
-  const { view, config } = scene.timeline;
+export function readSheet(topic: Topic, cluster: PracticeCluster, asked: MessageView): Sheet {
+  const { view, config } = cluster.timeline;
   const { id, role, term, votedFor, commitIndex, log, progress } = readNode(view, asked.to);
-  const answered = asked.message.type === 'append-entries-reply' ? scene.findCause(asked) : undefined;
+  const answered = asked.message.type === 'append-entries-reply' ? cluster.findCause(asked) : undefined;
   return {
     node: id,
     clusterSize: config.nodes,

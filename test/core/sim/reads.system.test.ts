@@ -11,7 +11,7 @@ import type { TimelineEvent } from '../../../src/core/timeline/events/event.ts';
 import { defaultRunConfig, type RunConfig } from '../../../src/core/timeline/run/run.ts';
 
 /** A cluster that a test controls step by step, and its events so far. */
-class Scene {
+class ReadCluster {
   readonly simulator: Simulator;
   readonly events: TimelineEvent[] = [];
   private asked = 0;
@@ -80,34 +80,34 @@ const set = (value: string): Operation => ({ type: 'set', key: 'x', value });
  * Writes 1 to x, isolates the leader with its clients, and writes 2 to x through the new leader. Returns the old
  * leader.
  */
-function replaceIsolatedLeader(scene: Scene): NodeId {
-  scene.ask(set('1'));
-  scene.pass(500);
-  const old = scene.leader;
-  scene.act({ type: 'isolate', node: old });
-  scene.pass(700);
-  scene.ask(set('2'), 'c2');
-  scene.pass(2_000);
+function replaceIsolatedLeader(cluster: ReadCluster): NodeId {
+  cluster.ask(set('1'));
+  cluster.pass(500);
+  const old = cluster.leader;
+  cluster.act({ type: 'isolate', node: old });
+  cluster.pass(700);
+  cluster.ask(set('2'), 'c2');
+  cluster.pass(2_000);
   return old;
 }
 
 describe('A read', () => {
   it.each(['read-index', 'lease', 'follower'] as const)('via %s adds no log entry', (mode) => {
-    const scene = new Scene({ leases: { durationMs: 400, driftPpm: 0 } });
-    scene.ask(set('1'));
-    scene.pass(600);
-    const lastIndex = scene.simulator.nodes.get(scene.leader)?.core.lastIndex;
-    const reads = Array.from({ length: 5 }, () => scene.ask(get(mode)));
-    scene.pass(600);
-    expect(reads.map((read) => scene.valueOf(read))).toEqual(['1', '1', '1', '1', '1']);
+    const cluster = new ReadCluster({ leases: { durationMs: 400, driftPpm: 0 } });
+    cluster.ask(set('1'));
+    cluster.pass(600);
+    const lastIndex = cluster.simulator.nodes.get(cluster.leader)?.core.lastIndex;
+    const reads = Array.from({ length: 5 }, () => cluster.ask(get(mode)));
+    cluster.pass(600);
+    expect(reads.map((read) => cluster.valueOf(read))).toEqual(['1', '1', '1', '1', '1']);
     // Each node gets one of the reads. The leader answers its own as a read-index read.
     const vias: readonly unknown[] = mode === 'follower' ? ['follower', 'read-index'] : [mode];
     for (const read of reads) {
-      const outcome = scene.outcomeOf(read);
+      const outcome = cluster.outcomeOf(read);
       expect(outcome).toMatchObject({ index: lastIndex });
       expect(vias).toContain(outcome?.type === 'committed' ? outcome.via : undefined);
     }
-    expect(scene.simulator.nodes.get(scene.leader)?.core.lastIndex).toBe(lastIndex);
+    expect(cluster.simulator.nodes.get(cluster.leader)?.core.lastIndex).toBe(lastIndex);
   });
 
   it('goes through the log by default, and otherwise as the run is configured', () => {
@@ -115,30 +115,30 @@ describe('A read', () => {
       [{}, undefined],
       [{ reads: 'read-index' }, 'read-index'],
     ] as const) {
-      const scene = new Scene(config);
-      const read = scene.ask({ type: 'get', key: 'x' });
-      scene.pass(600);
-      expect(scene.outcomeOf(read)).toMatchObject({ type: 'committed' });
-      expect((scene.outcomeOf(read) as { via?: string }).via).toBe(via);
+      const cluster = new ReadCluster(config);
+      const read = cluster.ask({ type: 'get', key: 'x' });
+      cluster.pass(600);
+      expect(cluster.outcomeOf(read)).toMatchObject({ type: 'committed' });
+      expect((cluster.outcomeOf(read) as { via?: string }).via).toBe(via);
     }
   });
 
   it('shares one round with all waiting reads', () => {
-    const scene = new Scene();
-    for (let count = 0; count < 20; count += 1) scene.ask(get('read-index'));
-    scene.pass(600);
-    const rounds = scene.events.filter(({ event }) => event.type === 'read-round-started');
+    const cluster = new ReadCluster();
+    for (let count = 0; count < 20; count += 1) cluster.ask(get('read-index'));
+    cluster.pass(600);
+    const rounds = cluster.events.filter(({ event }) => event.type === 'read-round-started');
     expect(rounds.length).toBeLessThanOrEqual(4);
-    expect(scene.events.filter(({ event }) => event.type === 'read-answered')).toHaveLength(20);
+    expect(cluster.events.filter(({ event }) => event.type === 'read-answered')).toHaveLength(20);
   });
 
   it('is answered by the requested node', () => {
-    const scene = new Scene();
+    const cluster = new ReadCluster();
     for (const node of ['n1', 'n2', 'n3', 'n4', 'n5']) {
       for (const mode of ['follower', 'stale'] as const) {
-        const read = scene.ask(get(mode, { node }));
-        scene.pass(600);
-        const answered = scene.events.find(({ event }) => event.type === 'read-answered' && event.requestId === read);
+        const read = cluster.ask(get(mode, { node }));
+        cluster.pass(600);
+        const answered = cluster.events.find(({ event }) => event.type === 'read-answered' && event.requestId === read);
         expect(answered?.actor).toBe(node);
       }
     }
@@ -147,80 +147,80 @@ describe('A read', () => {
 
 describe('A deposed leader that has not noticed', () => {
   it('answers a stale read with an old value, which is not linearizable', () => {
-    const scene = new Scene();
-    const old = replaceIsolatedLeader(scene);
-    const read = scene.ask(get('stale', { node: old }));
-    scene.pass(500);
-    expect(scene.valueOf(read)).toBe('1');
-    expect(scene.verdict).toBe('not-linearizable');
+    const cluster = new ReadCluster();
+    const old = replaceIsolatedLeader(cluster);
+    const read = cluster.ask(get('stale', { node: old }));
+    cluster.pass(500);
+    expect(cluster.valueOf(read)).toBe('1');
+    expect(cluster.verdict).toBe('not-linearizable');
   });
 
   it('answers no read via read index, because no majority confirms it', () => {
-    const scene = new Scene();
-    const old = replaceIsolatedLeader(scene);
-    expect(scene.simulator.nodes.get(old)?.core.role).toBe('leader');
-    const read = scene.ask(get('follower', { node: old }));
-    const other = scene.ask(get('read-index'), 'c2');
-    scene.pass(900);
-    expect(scene.outcomeOf(read)).toBeUndefined();
-    expect(scene.valueOf(other)).toBe('2');
-    scene.act({ type: 'heal', links: undefined });
-    scene.pass(4_500);
-    expect(scene.valueOf(read)).toBe('2');
-    expect(scene.verdict).toBe('linearizable');
+    const cluster = new ReadCluster();
+    const old = replaceIsolatedLeader(cluster);
+    expect(cluster.simulator.nodes.get(old)?.core.role).toBe('leader');
+    const read = cluster.ask(get('follower', { node: old }));
+    const other = cluster.ask(get('read-index'), 'c2');
+    cluster.pass(900);
+    expect(cluster.outcomeOf(read)).toBeUndefined();
+    expect(cluster.valueOf(other)).toBe('2');
+    cluster.act({ type: 'heal', links: undefined });
+    cluster.pass(4_500);
+    expect(cluster.valueOf(read)).toBe('2');
+    expect(cluster.verdict).toBe('linearizable');
   });
 
   it('has stepped down before the next leader commits, if there are leases', () => {
-    const scene = new Scene({ leases: { durationMs: 600, driftPpm: 10_000 } });
-    const old = replaceIsolatedLeader(scene);
-    expect(scene.simulator.nodes.get(old)?.core.role).not.toBe('leader');
-    const waits = scene.events.filter(({ event }) => event.type === 'lease-wait-started');
+    const cluster = new ReadCluster({ leases: { durationMs: 600, driftPpm: 10_000 } });
+    const old = replaceIsolatedLeader(cluster);
+    expect(cluster.simulator.nodes.get(old)?.core.role).not.toBe('leader');
+    const waits = cluster.events.filter(({ event }) => event.type === 'lease-wait-started');
     expect(waits.length).toBeGreaterThan(0);
     expect(
-      scene.events.some(({ actor, event }) => actor === old && 'rule' in event && event.rule === 'lease-lost'),
+      cluster.events.some(({ actor, event }) => actor === old && 'rule' in event && event.rule === 'lease-lost'),
     ).toBe(true);
   });
 });
 
 describe('A read with a lower bound', () => {
   it('waits until the node has caught up', () => {
-    const scene = new Scene();
-    const behind = ['n1', 'n2', 'n3', 'n4', 'n5'].find((node) => node !== scene.leader) ?? 'n1';
-    scene.act({ type: 'isolate', node: behind });
-    scene.ask(set('1'));
-    scene.pass(500);
-    const anyAge = scene.ask(get('stale', { node: behind }));
-    const seen = scene.ask(get('stale', { node: behind, notBefore: 'seen' }));
-    scene.pass(500);
-    expect(scene.valueOf(anyAge)).toBeUndefined();
-    expect(scene.outcomeOf(seen)).toBeUndefined();
-    scene.act({ type: 'heal', links: undefined });
-    scene.pass(1_500);
-    expect(scene.valueOf(seen)).toBe('1');
+    const cluster = new ReadCluster();
+    const behind = ['n1', 'n2', 'n3', 'n4', 'n5'].find((node) => node !== cluster.leader) ?? 'n1';
+    cluster.act({ type: 'isolate', node: behind });
+    cluster.ask(set('1'));
+    cluster.pass(500);
+    const anyAge = cluster.ask(get('stale', { node: behind }));
+    const seen = cluster.ask(get('stale', { node: behind, notBefore: 'seen' }));
+    cluster.pass(500);
+    expect(cluster.valueOf(anyAge)).toBeUndefined();
+    expect(cluster.outcomeOf(seen)).toBeUndefined();
+    cluster.act({ type: 'heal', links: undefined });
+    cluster.pass(1_500);
+    expect(cluster.valueOf(seen)).toBe('1');
   });
 });
 
 /** Isolates a leader with a slow clock and sends it lease reads, while another leader is elected and writes. */
-function slowLeader(seed: number, bound: number, rules: Partial<Rules> = {}): Scene {
+function slowLeader(seed: number, bound: number, rules: Partial<Rules> = {}): ReadCluster {
   const leases = { durationMs: 1_000, driftPpm: bound };
-  const scene = new Scene({ nodes: 3, reads: 'lease', leases }, rules, seed);
-  scene.ask(set('1'));
-  scene.pass(600);
-  const { leader } = scene;
+  const cluster = new ReadCluster({ nodes: 3, reads: 'lease', leases }, rules, seed);
+  cluster.ask(set('1'));
+  cluster.pass(600);
+  const { leader } = cluster;
   const others = ['n1', 'n2', 'n3'].filter((node) => node !== leader);
-  scene.act(
+  cluster.act(
     { type: 'set-clock', nodes: [leader], driftPpm: -300_000 },
     { type: 'set-clock', nodes: others, driftPpm: 300_000 },
   );
-  scene.pass(300);
-  scene.act({ type: 'isolate', node: leader });
+  cluster.pass(300);
+  cluster.act({ type: 'isolate', node: leader });
   for (let step = 0; step < 30; step += 1) {
-    scene.ask(set(`w${step}`), 'c2');
-    scene.ask(get('lease'), 'c1');
-    scene.pass(60);
+    cluster.ask(set(`w${step}`), 'c2');
+    cluster.ask(get('lease'), 'c1');
+    cluster.pass(60);
   }
-  scene.pass(5_000);
-  return scene;
+  cluster.pass(5_000);
+  return cluster;
 }
 
 describe('A lease on drifting clocks', () => {

@@ -1,6 +1,6 @@
 import type { Locator, Page } from 'playwright-core';
 import { afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
-import { scenes } from '../../support/by-hand-scenes.ts';
+import { scenarios } from '../../support/by-hand-scenarios.ts';
 import { type OpenedPage, openPage } from '../support/browser.ts';
 import { getRun, openPausedPlayground, openShare, readLink, runCommand, saveShared } from '../support/playground.ts';
 import { findViolations, settle } from '../support/screen-checks.ts';
@@ -96,17 +96,21 @@ describe('By hand on a laptop', () => {
   it.each([
     [
       'a lone follower commits the write of its dead leader',
-      scenes.loneFollower,
+      scenarios.loneFollower,
       /n1 commits x=1 .* entry of its own term/,
     ],
-    ['a candidate ignores a vote of its last term', scenes.lateVote, /vote is from the old term 2, so n1 ignores it/],
-    ['a leader ignores an overtaken reply', scenes.overtakenReply, /n5 ignores .* already confirmed entry 3/],
+    [
+      'a candidate ignores a vote of its last term',
+      scenarios.lateVote,
+      /vote is from the old term 2, so n1 ignores it/,
+    ],
+    ['a leader ignores an overtaken reply', scenarios.overtakenReply, /n5 ignores .* already confirmed entry 3/],
     [
       'a leader ignores a reply from before its crash',
-      scenes.replyAfterRestart,
+      scenarios.replyAfterRestart,
       /reply is from the old term 1, so n5 ignores it/,
     ],
-    ['an append that is sent again is applied once', scenes.lostAnswer, /only once, because it is the same request/],
+    ['an append that is sent again is applied once', scenarios.lostAnswer, /only once, because it is the same request/],
   ])('%s', async (_title, lines, reason) => {
     expect(lines.length).toBeLessThanOrEqual(20);
     await makeMoves(...lines);

@@ -6,7 +6,7 @@ import { drawHandRun } from '../../../src/core/sim/fuzz/draw-moves.ts';
 import { playRun } from '../../../src/core/sim/simulator.ts';
 import { newClusterConfig, type Run } from '../../../src/core/timeline/run/run.ts';
 import { isSameData } from '../../../src/core/timeline/run/world.ts';
-import { listFigure8, pasteLines, scenes, startFreshCluster } from '../../support/by-hand-scenes.ts';
+import { listFigure8, pasteLines, scenarios, startFreshCluster } from '../../support/by-hand-scenarios.ts';
 
 /** A story with a step for each line. */
 function playSteps(lines: readonly string[]): Run {
@@ -28,7 +28,7 @@ async function expectSameAsStory(run: Run): Promise<readonly string[]> {
 const mixed = ['by-hand on', 'x=1 once', 'duplicate 5>1', 'deliver 2nd 5>1', 'wait 2000ms', 'kill 2 3', 'heartbeat 5'];
 
 describe('A story with moves by hand', () => {
-  it.each(Object.entries({ ...scenes, mixed }))('has the events of the write box in %s', async (_, lines) => {
+  it.each(Object.entries({ ...scenarios, mixed }))('has the events of the write box in %s', async (_, lines) => {
     const control = await startFreshCluster();
     await pasteLines(control, lines);
     const run = playSteps(lines);
@@ -54,7 +54,7 @@ describe('A story with moves by hand', () => {
   });
 
   it('is recorded from a run that has actions in the middle of reactions', async () => {
-    const run = playSteps(scenes.replyAfterRestart);
+    const run = playSteps(scenarios.replyAfterRestart);
     const actions = run.actions.flatMap((timed) => [
       timed,
       { atUs: timed.atUs + 50, action: { type: 'heal', links: undefined } } as const,

@@ -4,7 +4,7 @@ import { exportTimeline } from '../../../src/play/reports/formats.ts';
 import { cannotGoByHand } from '../../../src/ui/state/by-hand.ts';
 import { openFile } from '../../../src/ui/state/runs/files.ts';
 import { type WiredPlayground, wirePlayground } from '../../../src/ui/state/playground.ts';
-import { pasteLines } from '../../support/by-hand-scenes.ts';
+import { pasteLines } from '../../support/by-hand-scenarios.ts';
 import { createSimulatedCluster } from '../../support/simulated-cluster.ts';
 import { createFrameScheduler } from '../../../src/ui/state/frame-scheduler.ts';
 

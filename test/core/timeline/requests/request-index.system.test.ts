@@ -11,11 +11,11 @@ import { isOverwritten, type RequestLife } from '../../../../src/core/timeline/r
 import { isLoadClient } from '../../../../src/core/timeline/run/load.ts';
 import { defaultRunConfig, type Run } from '../../../../src/core/timeline/run/run.ts';
 import { Timeline } from '../../../../src/core/timeline/timeline.ts';
-import { drawScenes } from '../../../play/narration/oracle/draw-scenes.ts';
+import { drawScenarios } from '../../../play/narration/oracle/draw-scenarios.ts';
 import { listSeeds } from '../../../support/scale.ts';
 
 const drawAny = (seed: number): Run =>
-  seed % 3 === 0 ? drawRun(seed) : seed % 3 === 1 ? drawScenes(seed) : drawHandRun(seed);
+  seed % 3 === 0 ? drawRun(seed) : seed % 3 === 1 ? drawScenarios(seed) : drawHandRun(seed);
 
 function hold({ config }: Run, events: readonly TimelineEvent[]): Timeline {
   const timeline = new Timeline(config, { maxEvents: Number.MAX_SAFE_INTEGER });

@@ -6,7 +6,13 @@ import { runCommand } from '../../../../src/play/control/commands/run.ts';
 import { parseBoxLine } from '../../../../src/play/control/commands/typed-line.ts';
 import { errorMessage } from '../../../../src/core/base/errors.ts';
 import { DEFAULT_MAX_IN_FLIGHT } from '../../../../src/core/kv/limits.ts';
-import { figure8Panels, listFigure8, pasteLines, scenes, startFreshCluster } from '../../../support/by-hand-scenes.ts';
+import {
+  figure8Panels,
+  listFigure8,
+  pasteLines,
+  scenarios,
+  startFreshCluster,
+} from '../../../support/by-hand-scenarios.ts';
 
 async function stage(lines: readonly string[]) {
   const control = await startFreshCluster();
@@ -26,14 +32,14 @@ async function stage(lines: readonly string[]) {
 
 describe('By hand', () => {
   it('a sequence takes at most 20 moves, and Figure 8 at most 45', () => {
-    for (const lines of Object.values(scenes)) expect(lines.length).toBeLessThanOrEqual(20);
+    for (const lines of Object.values(scenarios)) expect(lines.length).toBeLessThanOrEqual(20);
     for (const ending of ['d', 'e'] as const) expect(listFigure8(ending).length).toBeLessThanOrEqual(45);
   });
 
   it('the only follower that has a write commits it', async () => {
-    const page = await stage(scenes.loneFollower.slice(0, -1));
+    const page = await stage(scenarios.loneFollower.slice(0, -1));
     expect(page.logs()).toEqual(['11', '1', '1', '1', '11']);
-    await pasteLines(page.control, scenes.loneFollower.slice(-1));
+    await pasteLines(page.control, scenarios.loneFollower.slice(-1));
     expect(page.view().nodes['n1']).toMatchObject({ role: 'leader', commitIndex: 3 });
     expect(page.view().nodes['n1']?.store.get('x')).toBe('1');
   });
@@ -43,16 +49,16 @@ describe('By hand', () => {
     ['overtakenReply', { matchIndex: 2, term: 1 }, { term: 1, progress: { n1: { matchIndex: 3 } } }, 'late-reply'],
     ['replyAfterRestart', { matchIndex: 2, term: 1 }, { role: 'leader', term: 2 }, 'stale-term'],
   ] as const)('the held reply of %s arrives and is ignored', async (name, reply, receiver, rule) => {
-    const page = await stage(scenes[name].slice(0, -1));
+    const page = await stage(scenarios[name].slice(0, -1));
     const held = page.view().messages.find(({ isHeld }) => isHeld === true);
     expect(held?.message).toMatchObject(reply);
     expect(page.view().nodes[held?.to ?? '']).toMatchObject(receiver);
-    await pasteLines(page.control, scenes[name].slice(-1));
+    await pasteLines(page.control, scenarios[name].slice(-1));
     expect(await page.lastEvent()).toMatchObject({ type: 'message-ignored', rule });
   });
 
   it('an append that is sent again is in the log twice, and is applied once', async () => {
-    const page = await stage(scenes.lostAnswer);
+    const page = await stage(scenarios.lostAnswer);
     expect(page.view().requests.last()).toMatchObject({ attempts: 2, outcome: { index: 3, result: { value: '7' } } });
     expect(page.view().nodes['n5']?.store.get('x')).toBe('7');
   });

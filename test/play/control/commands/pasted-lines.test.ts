@@ -12,7 +12,7 @@ import { defaultRunConfig } from '../../../../src/core/timeline/run/run.ts';
 import { initialWorld } from '../../../../src/core/timeline/run/world.ts';
 import { initialView } from '../../../../src/core/timeline/view/fold.ts';
 import { readYaml } from '../../../../src/core/yaml/yaml-file.ts';
-import { startFreshCluster } from '../../../support/by-hand-scenes.ts';
+import { startFreshCluster } from '../../../support/by-hand-scenarios.ts';
 
 const view = initialView(defaultRunConfig);
 const { nodes } = view.world;

@@ -4,7 +4,7 @@ import type { PageMember } from '../../../../src/play/control/remote/remote-memb
 import { RemoteCluster, type RemoteClusterOptions } from '../../../../src/play/control/remote/remote-cluster.ts';
 import { configurationOf, type NodeId } from '../../../../src/core/raft/types.ts';
 import { defaultRunConfig } from '../../../../src/core/timeline/run/run.ts';
-import { pasteLines } from '../../../support/by-hand-scenes.ts';
+import { pasteLines } from '../../../support/by-hand-scenarios.ts';
 import { eventBodies } from '../../../core/timeline/samples.ts';
 import { FakeSocket } from './fake-socket.ts';
 

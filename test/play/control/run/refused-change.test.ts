@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import type { ClusterControl } from '../../../../src/play/control/cluster-control.ts';
 import { captionOf } from '../../../../src/play/narration/moment/caption.ts';
 import { checkRun } from '../../../../src/core/timeline/input/run-file.ts';
-import { pasteLines, startFreshCluster } from '../../../support/by-hand-scenes.ts';
+import { pasteLines, startFreshCluster } from '../../../support/by-hand-scenarios.ts';
 import { narrateEvents } from '../../../support/narrated.ts';
 
 const led = 'reset nodes 3; by-hand on; timeout 1; deliver all';

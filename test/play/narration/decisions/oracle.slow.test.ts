@@ -9,7 +9,7 @@ import type { RecordedInput } from '../../../../src/core/timeline/events/turn-re
 import { listSeeds } from '../../../support/scale.ts';
 import { playScenario, scenarioFiles } from '../../../support/scenario.ts';
 import { checkRun, checkSeed, type Seen } from './check-run.ts';
-import { playCards, scenes } from './scenes.ts';
+import { playCards, scenarios } from './scenarios.ts';
 
 // Without TEST_SCALE these are 500.
 const seeds = listSeeds(5_000);
@@ -160,7 +160,7 @@ it('each turn has its checks in the runs of Show me, the scenarios, and runs by 
   const runs = [
     ...(await Promise.all(sabotageNames.map(loadHarmRun))),
     ...scenarioFiles().map(({ scenario }) => playScenario(scenario).run),
-    ...(await Promise.all([...Object.values(scenes), 'elections manual; elections auto'].map(playCards))).map(
+    ...(await Promise.all([...Object.values(scenarios), 'elections manual; elections auto'].map(playCards))).map(
       ({ run }) => run,
     ),
     ...seeds.slice(0, 30).map((seed) => drawHandRun(seed)),

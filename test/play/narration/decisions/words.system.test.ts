@@ -10,7 +10,7 @@ import { stageHistory } from '../../../../src/learn/typed-logs/history-run.ts';
 import { readLogs } from '../../../../src/learn/typed-logs/read-logs.ts';
 import { checkRun, type Seen } from './check-run.ts';
 import { listTurns, timelineOf } from './list-turns.ts';
-import { playCards, scenes } from './scenes.ts';
+import { playCards, scenarios } from './scenarios.ts';
 import { transcribe } from './transcribe.ts';
 
 it('words the first decision of each kind in the runs of Show me', async () => {
@@ -57,8 +57,8 @@ it('words the repair of the logs (d) and (f) of Figure 7 with the numbers of the
   await expect([...texts].join('')).toMatchFileSnapshot('../../../transcripts/decisions/figure-7.txt');
 });
 
-it.each(Object.entries(scenes))('words the cards of the scene %s', async (name, scene) => {
-  await expect((await playCards(scene)).text).toMatchFileSnapshot(`../../../transcripts/decisions/${name}.txt`);
+it.each(Object.entries(scenarios))('words the cards of the scenario %s', async (name, scenario) => {
+  await expect((await playCards(scenario)).text).toMatchFileSnapshot(`../../../transcripts/decisions/${name}.txt`);
 });
 
 it('names a kept matchIndex at the election, and a correct run links to that harm', async () => {

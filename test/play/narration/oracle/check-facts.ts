@@ -11,7 +11,7 @@ import { narratedOf } from '../../../support/narrated.ts';
 import { drawChurningRun, drawTangledRun } from '../../../core/timeline/account/oracle/draw-tangled-run.ts';
 import { actionChecks } from './action-checks.ts';
 import type { Check, Checks } from './check.ts';
-import { drawScenes } from './draw-scenes.ts';
+import { drawScenarios } from './draw-scenarios.ts';
 import { electionChecks } from './election-checks.ts';
 import { logChecks } from './log-checks.ts';
 import { messageChecks } from './message-checks.ts';
@@ -42,9 +42,9 @@ export interface Reading {
   readonly fromIndex: number;
 }
 
-/** Half of the runs are staged scenes, and a quarter are the fuzzer's. Inputs are not batched, because that hides the state between them. */
+/** Half of the runs are staged scenarios, and a quarter are the fuzzer's. Inputs are not batched, because that hides the state between them. */
 function drawSampledRun(seed: number): Run {
-  if (seed % 2 === 1) return drawScenes(seed);
+  if (seed % 2 === 1) return drawScenarios(seed);
   const run = seed % 4 === 0 ? drawRun(seed) : seed % 8 === 2 ? drawTangledRun(seed) : drawChurningRun(seed);
   return { ...run, config: { ...run.config, batchesInputs: false }, untilUs: Math.min(run.untilUs, MAX_RUN_US) };
 }

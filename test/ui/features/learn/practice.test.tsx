@@ -9,7 +9,7 @@ import { QuestionSheet } from '../../../../src/ui/features/learn/practice/questi
 import { NOT_BEGUN, recallRound } from '../../../../src/ui/features/learn/practice/round-progress.ts';
 import { remember } from '../../../../src/ui/widgets/memory.ts';
 
-describe.each(topics)('in each situation of %s', (topic) => {
+describe.each(topics)('in each scenario of %s', (topic) => {
   const questions = Array.from({ length: 2 * QUESTIONS_PER_SET }, (_, at) => drawQuestion(topic, 1, at + 1));
 
   it('the explanation calls the node "you"', () => {

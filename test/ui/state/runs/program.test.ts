@@ -9,7 +9,7 @@ import { returnToOwnCluster } from '../../../../src/ui/state/runs/own-cluster.ts
 import { SavedRuns } from '../../../../src/ui/state/runs/saved-runs.ts';
 import { captionOf } from '../../../../src/play/narration/moment/caption.ts';
 import { example } from '../../../exam/subjects.ts';
-import { pasteLines } from '../../../support/by-hand-scenes.ts';
+import { pasteLines } from '../../../support/by-hand-scenarios.ts';
 import { memoryRuns } from '../../../support/memory-runs.ts';
 import { exampleTraits, inProcess } from '../../../support/remote-program.ts';
 import { createSimulatedCluster } from '../../../support/simulated-cluster.ts';

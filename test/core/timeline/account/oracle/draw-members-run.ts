@@ -13,10 +13,10 @@ import { fold, initialView } from '../../../../../src/core/timeline/view/fold.ts
 import type { View } from '../../../../../src/core/timeline/view/view.ts';
 import { Author, drawSettings } from './draw-tangled-run.ts';
 
-// Random actions seldom overwrite a change of members, or elect a leader during a lease. These scenes aim at such situations.
-// Their moves vary, so a scene can also go wrong, or run into the next one.
+// Random actions seldom overwrite a change of members, or elect a leader during a lease. These scenarios aim at such situations.
+// Their moves vary, so a scenario can also go wrong, or run into the next one.
 
-/** Plays a scene on the running clock or by hand. */
+/** Plays a scenario on the running clock or by hand. */
 class Player {
   readonly random: Random;
   readonly #author: Author;
@@ -152,7 +152,7 @@ function readSomehow(player: Player, mode = pick(player.random, READ_MODES)): vo
   player.ask({ type: 'get', key: 'x', mode, ...(isAnywhere && { node: player.pickFollower() }) });
 }
 
-const scenes = {
+const scenarios = {
   learner: (player: Player): void => {
     const node = player.startNode();
     player.change({ type: 'add-learner', node });
@@ -250,12 +250,12 @@ const scenes = {
   },
 };
 
-/** Changes of members, reads and leases. Odd seeds are played by hand. Any 16 seeds in a row start with each scene in both ways. */
+/** Changes of members, reads and leases. Odd seeds are played by hand. Any 16 seeds in a row start with each scenario in both ways. */
 export function drawMembersRun(seed: number): Run {
   const random = createRandom(seed, 'members');
-  const all = Object.values(scenes);
-  const first = all[Math.floor(seed / 2) % all.length] ?? scenes.reads;
-  const hasLeases = first === scenes.leaseWait || first === scenes.leaseTransfer || chance(random, 0.25);
+  const all = Object.values(scenarios);
+  const first = all[Math.floor(seed / 2) % all.length] ?? scenarios.reads;
+  const hasLeases = first === scenarios.leaseWait || first === scenarios.leaseTransfer || chance(random, 0.25);
   const config: RunConfig = {
     ...defaultRunConfig,
     ...drawSettings(random),
@@ -268,8 +268,8 @@ export function drawMembersRun(seed: number): Run {
   if (seed % 2 === 1) player.act({ type: 'set-by-hand', isOn: true });
   player.act({ type: 'time-out-now', node: 'n1' });
   player.settle();
-  for (const scene of chance(random, 0.5) ? [first, pick(random, all)] : [first]) {
-    scene(player);
+  for (const scenario of chance(random, 0.5) ? [first, pick(random, all)] : [first]) {
+    scenario(player);
     player.settle();
   }
   return player.finish();

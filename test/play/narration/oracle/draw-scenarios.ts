@@ -26,8 +26,8 @@ const SABOTAGES = [
 /** An action, a request, or a wait of about so many milliseconds. */
 type Move = Action | { readonly ask: Operation } | number;
 
-/** A few scenes as a person stages them. The waits vary, so a scene can also go wrong, or run into the next one. */
-export function drawScenes(seed: number): Run {
+/** A few scenarios as a person stages them. The waits vary, so a scenario can also go wrong, or run into the next one. */
+export function drawScenarios(seed: number): Run {
   const random = createRandom(seed, 'scenes');
   const isBroken = chance(random, 0.3);
   const author = new Author(seed, {
@@ -47,8 +47,8 @@ export function drawScenes(seed: number): Run {
   });
   let requests = 0;
   author.wait(500);
-  for (let scenes = drawInteger(random, 2, 3); scenes > 0; scenes -= 1) {
-    for (const move of [...drawScene(random, author), 450]) {
+  for (let scenarios = drawInteger(random, 2, 3); scenarios > 0; scenarios -= 1) {
+    for (const move of [...drawScenario(random, author), 450]) {
       if (typeof move === 'number') author.wait(drawInteger(random, Math.round(move / 2), Math.round(move * 1.5)));
       else if ('ask' in move) {
         author.simulator.act({
@@ -63,7 +63,7 @@ export function drawScenes(seed: number): Run {
   return author.finish();
 }
 
-function drawScene(random: Random, author: Author): readonly Move[] {
+function drawScenario(random: Random, author: Author): readonly Move[] {
   const { world } = author.simulator;
   const { nodes } = world;
   const leader = author.leader ?? pick(random, nodes);
@@ -88,7 +88,7 @@ function drawScene(random: Random, author: Author): readonly Move[] {
     ids.map((id) => ({ type, node: id }));
   const heal: Move = { type: 'heal', links: undefined };
   const split = [...each('restart', [leader]), ...each('time-out-now', pickSome(random, nodes, 2, nodes.length))];
-  const scenes: Readonly<Record<string, readonly Move[]>> = {
+  const scenarios: Readonly<Record<string, readonly Move[]>> = {
     split,
     splitWithReturn: [{ type: 'pause', node }, ...split, 60, { type: 'resume', node }, 200, ...each('restart', nodes)],
     failover: [write(), 60, { type: 'kill', node: leader }, 500, write(), 150, { type: 'revive', node: leader }],
@@ -142,5 +142,5 @@ function drawScene(random: Random, author: Author): readonly Move[] {
     restart: [write(), 150, ...each('restart', nodes)],
     reload: [write(), 80, { type: 'power-failure', nodes, clients: true }, { type: 'power-return', nodes }],
   };
-  return pick(random, Object.values(scenes));
+  return pick(random, Object.values(scenarios));
 }

@@ -5,7 +5,7 @@ import type { EventBody } from '../../../src/core/timeline/events/event.ts';
 import { newClusterConfig, type RunConfig } from '../../../src/core/timeline/run/run.ts';
 
 /** A cluster of three nodes with stopped timers. */
-function createScene(settings: Partial<RunConfig> = {}): { simulator: Simulator; pass: () => readonly EventBody[] } {
+function createCluster(settings: Partial<RunConfig> = {}): { simulator: Simulator; pass: () => readonly EventBody[] } {
   const simulator = new Simulator({
     seed: 1,
     config: { ...newClusterConfig, nodes: 3, manualElections: true, ...settings },
@@ -31,7 +31,7 @@ const outcomesIn = (events: readonly EventBody[]): readonly string[] =>
 
 describe('With manual elections', () => {
   it('only the node that is timed out campaigns, also after the leader is gone and after a restart', () => {
-    const { simulator, pass } = createScene();
+    const { simulator, pass } = createCluster();
     expect(count(pass(), 'became-candidate')).toBe(0);
     simulator.act({ type: 'time-out-now', node: 'n2' });
     expect(count(pass(), 'became-leader')).toBe(1);
@@ -40,7 +40,7 @@ describe('With manual elections', () => {
   });
 
   it('the timers start again when they are switched on, on a paused node when it resumes', () => {
-    const { simulator, pass } = createScene({ nodes: 1 });
+    const { simulator, pass } = createCluster({ nodes: 1 });
     simulator.act({ type: 'pause', node: 'n1' });
     simulator.act({ type: 'set-elections', isManual: false });
     expect(count(pass(), 'became-leader')).toBe(0);
@@ -49,7 +49,7 @@ describe('With manual elections', () => {
   });
 
   it('running timers stop, also on a node that starts later', () => {
-    const { simulator, pass } = createScene({ manualElections: false });
+    const { simulator, pass } = createCluster({ manualElections: false });
     simulator.act({ type: 'set-elections', isManual: true });
     simulator.act({ type: 'restart', node: 'n1' });
     expect(count(pass(), 'became-candidate')).toBe(0);
@@ -58,7 +58,7 @@ describe('With manual elections', () => {
 
 describe('Without the no-op', () => {
   it('a new leader appends nothing, and a read outside the log waits for the first write', () => {
-    const { simulator, pass } = createScene({ noOp: false });
+    const { simulator, pass } = createCluster({ noOp: false });
     simulator.act({ type: 'time-out-now', node: 'n1' });
     expect(count(pass(), 'entries-appended')).toBe(0);
     request(simulator, { type: 'get', key: 'x', mode: 'read-index' });
@@ -74,7 +74,7 @@ describe('A write that is sent once', () => {
     ['failed', 'n2', false],
     ['unknown', 'n1', true],
   ])('ends as %s after one attempt', (outcome, node, isIsolated) => {
-    const { simulator, pass } = createScene();
+    const { simulator, pass } = createCluster();
     simulator.act({ type: 'time-out-now', node });
     pass();
     if (isIsolated) simulator.act({ type: 'isolate', node });

@@ -6,7 +6,7 @@ import { newClusterConfig } from '../../src/core/timeline/run/run.ts';
 import { createSimulatedCluster } from './simulated-cluster.ts';
 
 /** Sequences that people ask about, as lines of the write box. Each starts on a fresh page, once n5 leads term 1. */
-export const scenes = {
+export const scenarios = {
   /** Only n1 gets a write, the leader dies, and n1 commits it. */
   loneFollower: ['by-hand on', 'x=1', 'deliver 5>1', 'drop all', 'kill 5', 'timeout 1', 'deliver all'],
   /** A vote of term 2 reaches the same candidate in term 3. */

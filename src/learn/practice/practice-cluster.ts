@@ -22,8 +22,8 @@ export function readNode(view: View, id: NodeId): NodeView {
   return node;
 }
 
-/** A cluster that a situation plays by hand. Each timeout and each heartbeat first loses the messages that are not held. */
-export class Scene {
+/** A cluster that a scenario plays by hand. Each timeout and each heartbeat first loses the messages that are not held. */
+export class PracticeCluster {
   /** Three different nodes, drawn at random. */
   readonly a: NodeId;
   readonly b: NodeId;
@@ -41,7 +41,7 @@ export class Scene {
     this.#simulator = new Simulator({ seed: RUN_SEED, config, recordsTurns: true });
     this.#player = new HandPlayer(this.#simulator, config, () => this.timeline.view);
     const [a, b, c] = dice.shuffle(this.#simulator.world.nodes);
-    if (a === undefined || b === undefined || c === undefined) throw new Error('A scene needs three nodes.');
+    if (a === undefined || b === undefined || c === undefined) throw new Error('A practice cluster needs three nodes.');
     this.a = a;
     this.b = b;
     this.c = c;

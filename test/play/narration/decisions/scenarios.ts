@@ -4,14 +4,14 @@ import { decidingTurnAt } from '../../../../src/play/narration/decisions/decidin
 import { tellDecision } from '../../../../src/play/narration/words/reason-words.ts';
 import { recordRun } from '../../../../src/core/sim/simulator.ts';
 import type { Run } from '../../../../src/core/timeline/run/run.ts';
-import { pasteLines, startFreshCluster } from '../../../support/by-hand-scenes.ts';
+import { pasteLines, startFreshCluster } from '../../../support/by-hand-scenarios.ts';
 import { timelineOf } from './list-turns.ts';
 import { simulated, transcribe } from './transcribe.ts';
 
 const elect = (settings = ''): string => `reset nodes 3 ${settings}; by-hand on; timeout 1; deliver all`;
 
 /** Lines of the write box. The cards of those after the bar are transcribed. */
-export const scenes = {
+export const scenarios = {
   'read-index': `${elect()}; x=1; deliver all; heartbeat 1; deliver all | get x via read-index; deliver 1>2; deliver 2>1`,
   'reply-from-before-the-read': `${elect()}; heartbeat 1; deliver 1>2; get x via read-index | deliver 2>1`,
   'late-answer-confirms-read': `${elect('sabotage late-answer-confirms-read')}; x=1; deliver all; get x via read-index; deliver 1>2; hold 2>1; drop all; isolate 1; timeout 3; deliver all; x=2 on 3; deliver all | get x via read-index on 1; heal; deliver held 2>1`,
@@ -27,12 +27,12 @@ export const scenes = {
   'check-quorum': `${elect('check-quorum')} | wait 400ms`,
 } as const;
 
-/** Plays a scene. A bar starts the transcript, and three dots interrupt it. */
-export async function playCards(scene: string): Promise<{ readonly run: Run; readonly text: string }> {
+/** Plays a scenario. A bar starts the transcript, and three dots interrupt it. */
+export async function playCards(scenario: string): Promise<{ readonly run: Run; readonly text: string }> {
   const control = await startFreshCluster();
   const told: { readonly line: string; readonly from: number; readonly to: number }[] = [];
   let isTold = false;
-  for (const line of scene.replaceAll(' | ', '; |; ').split('; ')) {
+  for (const line of scenario.replaceAll(' | ', '; |; ').split('; ')) {
     if (line === '|' || line === '...') isTold = line === '|';
     else {
       const from = (await control.events()).length;

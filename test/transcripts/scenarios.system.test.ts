@@ -7,8 +7,8 @@ import { explainCaption, listEvidence } from '../../src/play/narration/moment/wh
 import { hasCommittedNoOp, PacedPage } from '../support/paced-page.ts';
 import { printReport, reportOn } from '../support/reported.ts';
 
-/** The commands of each scene, and the facts without which it has not happened. `+300` plays 300 virtual ms. n5 leads first. */
-const scenes: Readonly<Record<string, readonly [steps: string, ...Fact['type'][]]>> = {
+/** The commands of each scenario, and the facts without which it has not happened. `+300` plays 300 virtual ms. n5 leads first. */
+const scenarios: Readonly<Record<string, readonly [steps: string, ...Fact['type'][]]>> = {
   election: ['kill 5; +700', 'campaign', 'election', 'outage'],
   'split-vote': ['kill 5; timeout 1; timeout 2; timeout 3; +900', 'split-vote', 'election'],
   'returning-node': ['split 1 2 | 3 4 5; +500; x=6 on 5; +500; heal; +1500', 'step-down', 'election', 'catch-up'],
@@ -73,13 +73,13 @@ async function transcribe(page: PacedPage, steps: string): Promise<string> {
   return `${lines.join('\n')}\n\n${printReport(reportOn(await page.cluster.run()).report)}`;
 }
 
-it.each(Object.entries(scenes))('the scene %s is told as recorded', async (name, [steps, ...types]) => {
+it.each(Object.entries(scenarios))('the scenario %s is told as recorded', async (name, [steps, ...types]) => {
   const page = await PacedPage.open(77);
   page.frameMs = 50;
   await page.playUntil(hasCommittedNoOp);
   await page.play(2_000);
   const before = readFacts(page.shown).length;
-  await expect(await transcribe(page, steps)).toMatchFileSnapshot(`scenes/${name}.txt`);
+  await expect(await transcribe(page, steps)).toMatchFileSnapshot(`scenarios/${name}.txt`);
   expect(
     readFacts(page.shown)
       .slice(before)
