@@ -6,7 +6,7 @@ import { makeFolder, replaceFile } from '../server/system/durable-writes.ts';
 import { readIfPresent } from '../server/system/files.ts';
 import { nodeIds } from '../../core/timeline/run/world.ts';
 import { DEFAULT_PORT } from '../supervisor/local-defaults.ts';
-import { Admission } from './admission.ts';
+import { JoinHandler } from './join-handler.ts';
 import { HostCodes } from './host-codes.ts';
 import {
   createSecret,
@@ -50,7 +50,7 @@ export interface HostOptions extends CommandOptions, Pick<MachineOptions, 'progr
 interface RunningCluster {
   readonly folder: MachineFolder;
   readonly machine: Machine;
-  readonly admission: Admission;
+  readonly joins: JoinHandler;
   readonly seating: Seating;
 }
 
@@ -137,7 +137,7 @@ export class Host {
   async #run(server: MachineServer, folder: MachineFolder, saved: SavedMachine, isContinued = false): Promise<void> {
     const { data, host, release, nowMs, onNote, onStarted } = this.#options;
     const handleAsHost = (request: HostRequest, caller: Caller): Promise<unknown> =>
-      this.#handle({ folder, machine, admission, seating }, request, caller);
+      this.#handle({ folder, machine, joins, seating }, request, caller);
     const machine: Machine = new Machine({
       ...this.#options,
       name: this.#name,
@@ -148,8 +148,8 @@ export class Host {
       getFull: () => seating.full,
     });
     const seating: Seating = new Seating(machine, { nowMs, onNote, onChange: () => server.sendState() });
-    const admission = new Admission(machine, seating, host, release);
-    this.#running = { folder, machine, admission, seating };
+    const joins = new JoinHandler(machine, seating, host, release);
+    this.#running = { folder, machine, joins, seating };
     await folder.write(saved);
     await replaceFile(join(data, CURRENT_FILE), `${nameCluster(saved.secret)}\n`);
     await machine.start();
@@ -159,22 +159,22 @@ export class Host {
   async #stopCluster(): Promise<void> {
     const running = this.#running;
     this.#running = undefined;
-    running?.admission.stop();
+    running?.joins.stop();
     await running?.machine.stop();
     await running?.folder.close();
   }
 
   async #handle(
-    { machine, admission, seating }: RunningCluster,
+    { machine, joins, seating }: RunningCluster,
     request: HostRequest,
     { isHost, signal }: Caller,
   ): Promise<unknown> {
     if (request.type === 'admit-machine') {
-      return admission.admitMachine(request.name, request.publicKey, request.release, signal);
+      return joins.admitMachine(request.name, request.publicKey, request.release, signal);
     }
-    if (request.type === 'admit-tab') return admission.admitTab(request.name, signal);
-    if (request.type === 'enrol') return admission.enrol(request.place, request.release, signal);
-    if (request.type === 'enrol-tab') return admission.enrolTab(request.node, request.key, signal);
+    if (request.type === 'admit-tab') return joins.admitTab(request.name, signal);
+    if (request.type === 'enrol') return joins.enrol(request.place, request.release, signal);
+    if (request.type === 'enrol-tab') return joins.enrolTab(request.node, request.key, signal);
     if (request.type === 'redeem-code') {
       this.codes.redeem(request.code);
       return this.#running?.machine.hostSecret;
@@ -188,7 +188,7 @@ export class Host {
         request.nodes.filter((id) => !tabs.includes(id)),
       );
     }
-    return request.type === 'close-joins' ? admission.setClosed(request.isClosed) : this.#startOver();
+    return request.type === 'close-joins' ? joins.setClosed(request.isClosed) : this.#startOver();
   }
 
   /** Answers first, because the new cluster ends the caller's session. */

@@ -6,7 +6,7 @@ import {
   mergeRosters,
   type Roster,
 } from '../../../src/adapter/protocol/hosted/roster.ts';
-import { Admission } from '../../../src/adapter/hosted/admission.ts';
+import { JoinHandler } from '../../../src/adapter/hosted/join-handler.ts';
 import type { Machine } from '../../../src/adapter/hosted/machine.ts';
 import { MembersClient } from '../../../src/adapter/hosted/members-client.ts';
 import { Seating } from '../../../src/adapter/hosted/seating.ts';
@@ -17,10 +17,10 @@ import { createSavedHost } from './saved-host.ts';
 
 const { signal } = new AbortController();
 const BUSY = { detail: 'Another change is in progress.', isBusy: true, isNoMember: false, isUncertain: false };
-let admission: Admission;
+let joins: JoinHandler;
 
 afterEach(() => {
-  admission.stop();
+  joins.stop();
   vi.restoreAllMocks();
 });
 
@@ -60,7 +60,7 @@ function startFullHost() {
   };
   const host = machine as unknown as Machine;
   const seating = new Seating(host, { nowMs: () => nowMs, onNote: () => undefined, onChange: () => undefined });
-  admission = new Admission(host, seating, '127.0.0.1', '1');
+  joins = new JoinHandler(host, seating, '127.0.0.1', '1');
   const miss = (tabs: string[] | undefined, seconds: number): void => {
     machine.members.missedTabs = tabs;
     poll();
@@ -72,14 +72,14 @@ function startFullHost() {
   return { saved, removed, remove, roles, other, miss, sleep: (seconds: number) => (nowMs += seconds * 1_000) };
 }
 
-const admit = (): Promise<unknown> => admission.admitTab('new', signal);
+const admit = (): Promise<unknown> => joins.admitTab('new', signal);
 
 it('Concurrent newcomers get the seats of the longest absent tabs, and never of a voter or a machine', async () => {
   const { removed, miss } = startFullHost();
   miss(['n2', 'n3', 'n9'], 10);
   miss(['n2', 'n3', 'n5', 'n9'], 1);
   miss(['n2', 'n3', 'n4', 'n5', 'n9'], 299);
-  const answers = await Promise.allSettled([admit(), admission.admitMachine('lab', 'key', '1', signal), admit()]);
+  const answers = await Promise.allSettled([admit(), joins.admitMachine('lab', 'key', '1', signal), admit()]);
   expect(answers.map(({ status }) => status)).toEqual(['fulfilled', 'fulfilled', 'rejected']);
   expect(removed).toEqual(['n9', 'n5']);
   await expect(admit()).rejects.toThrow('within 1 minute,');
@@ -169,9 +169,9 @@ it('A tab that returns after a removal that came to nothing is no longer marked'
 it('No tab loses its seat to a member, to a device that has gone, or while joins are stopped', async () => {
   const { removed, miss } = startFullHost();
   miss(['n5'], 300);
-  await admission.enrolTab('n6', deriveTabKey('peers', 'n6'), signal);
-  await expect(admission.admitTab('gone', AbortSignal.abort())).rejects.toThrow('aborted');
-  await admission.setClosed(true);
+  await joins.enrolTab('n6', deriveTabKey('peers', 'n6'), signal);
+  await expect(joins.admitTab('gone', AbortSignal.abort())).rejects.toThrow('aborted');
+  await joins.setClosed(true);
   await expect(admit()).rejects.toThrow('stopped further joins');
   expect(removed).toEqual([]);
 });

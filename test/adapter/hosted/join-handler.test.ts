@@ -7,7 +7,7 @@ import {
   type Place,
   type Roster,
 } from '../../../src/adapter/protocol/hosted/roster.ts';
-import { Admission } from '../../../src/adapter/hosted/admission.ts';
+import { JoinHandler } from '../../../src/adapter/hosted/join-handler.ts';
 import type { Machine } from '../../../src/adapter/hosted/machine.ts';
 import { MembersClient } from '../../../src/adapter/hosted/members-client.ts';
 import { Seating } from '../../../src/adapter/hosted/seating.ts';
@@ -28,7 +28,7 @@ const placeOf = (part: Partial<Place> = {}, signer = key): Place =>
   signPart({ id: 'n2', name: 'laptop', address: '127.0.0.1:4101', nodes: [nodeOf('n2')], version: 1, ...part }, signer);
 
 interface Host {
-  readonly admission: Admission;
+  readonly joins: JoinHandler;
   readonly machine: { readonly roster: Roster };
   readonly roles: Map<string, string>;
 }
@@ -61,12 +61,12 @@ function startHost(guests: readonly Guest[], { status = 200, hasParent = true } 
     mesh: { connections: [], find: () => (hasParent ? {} : undefined) },
   };
   const seating = new Seating(machine as unknown as Machine, { onNote: () => undefined, onChange: () => undefined });
-  const admission = new Admission(machine as unknown as Machine, seating, '127.0.0.1', RELEASE);
+  const joins = new JoinHandler(machine as unknown as Machine, seating, '127.0.0.1', RELEASE);
   onTestFinished(() => {
-    admission.stop();
+    joins.stop();
     vi.restoreAllMocks();
   });
-  return { admission, machine, roles };
+  return { joins, machine, roles };
 }
 
 describe('The host refuses a tab', () => {
@@ -77,9 +77,9 @@ describe('The host refuses a tab', () => {
     ['that it has not admitted', 'n4', keyOf('n4')],
     ['with the id of a machine', 'n2', keyOf('n2')],
   ])('%s', async (_title, id, tabKey) => {
-    const { admission, machine, roles } = startHost([laptop, tab]);
+    const { joins, machine, roles } = startHost([laptop, tab]);
     const { roster } = machine;
-    await expect(admission.enrolTab(id, tabKey, signal)).rejects.toThrow(`The host does not know this tab as ${id}.`);
+    await expect(joins.enrolTab(id, tabKey, signal)).rejects.toThrow(`The host does not know this tab as ${id}.`);
     expect(machine.roster).toBe(roster);
     expect(roles.size).toBe(1);
   });
@@ -94,17 +94,17 @@ describe('The host refuses a machine', () => {
     ['with the node of another machine', placeOf({ nodes: [nodeOf('n1')] })],
     ['with a second node', placeOf({ nodes: [nodeOf('n2'), nodeOf('n1')] })],
   ])('%s', async (_title, place) => {
-    const { admission, machine, roles } = startHost([laptop, tab]);
+    const { joins, machine, roles } = startHost([laptop, tab]);
     const { roster } = machine;
-    await expect(admission.enrol(place, RELEASE, signal)).rejects.toThrow(`does not know this machine as ${place.id}.`);
+    await expect(joins.enrol(place, RELEASE, signal)).rejects.toThrow(`does not know this machine as ${place.id}.`);
     expect(machine.roster).toBe(roster);
     expect(roles.size).toBe(1);
   });
 
   it('of another release, also when it returns', async () => {
-    const { admission } = startHost([laptop]);
-    await expect(admission.admitMachine('lab', key.publicKey, '2.0.0', signal)).rejects.toThrow('another version');
-    await expect(admission.enrol(placeOf(), '2.0.0', signal)).rejects.toThrow('another version');
+    const { joins } = startHost([laptop]);
+    await expect(joins.admitMachine('lab', key.publicKey, '2.0.0', signal)).rejects.toThrow('another version');
+    await expect(joins.enrol(placeOf(), '2.0.0', signal)).rejects.toThrow('another version');
   });
 
   it.each([
@@ -112,11 +112,11 @@ describe('The host refuses a machine', () => {
     ['whose parent does not answer', { hasParent: false }, placeOf()],
     ['at an address that it may not dial', {}, placeOf({ nodes: [{ id: 'n2', address: 'localhost:4102' }] })],
   ])('%s', async (_title, found, place) => {
-    const { admission, roles } = startHost([laptop], found);
+    const { joins, roles } = startHost([laptop], found);
     // Each wait is over at the first look at the clock.
     let nowMs = 0;
     vi.spyOn(performance, 'now').mockImplementation(() => (nowMs += 5_000));
-    await expect(admission.enrol(place, RELEASE, signal)).rejects.toThrow('The host cannot reach this machine');
+    await expect(joins.enrol(place, RELEASE, signal)).rejects.toThrow('The host cannot reach this machine');
     expect(roles.size).toBe(1);
   });
 });
@@ -127,59 +127,59 @@ it.each([
   ['/health', true, 'a firewall blocks'],
   ['/machine', true, 'a firewall blocks'],
 ])('A machine that is silent at %s (no connection: %s) is told: %s', async (silentPath, wasNeverSent, words) => {
-  const { admission } = startHost([laptop], { hasParent: false });
+  const { joins } = startHost([laptop], { hasParent: false });
   vi.spyOn(HttpClient.prototype, 'send').mockImplementation(async ({ path }) => {
     if (path === silentPath) throw new NoResponseError('timeout', wasNeverSent);
     return { status: 200 } as HttpResponse;
   });
   let nowMs = 0;
   vi.spyOn(performance, 'now').mockImplementation(() => (nowMs += 5_000));
-  await expect(admission.enrol(placeOf(), RELEASE, signal)).rejects.toThrow(words);
+  await expect(joins.enrol(placeOf(), RELEASE, signal)).rejects.toThrow(words);
 });
 
 describe('A host that has stopped further joins', () => {
   it.each(['member', 'left'] as const)(
     'refuses a device that is not in the cluster, and listed as %s',
     async (state) => {
-      const { admission } = startHost([laptop, tab].map((guest) => ({ ...guest, state })));
-      await admission.setClosed(true);
-      await expect(admission.enrol(placeOf(), RELEASE, signal)).rejects.toThrow(CLOSED);
-      await expect(admission.enrolTab('n3', keyOf('n3'), signal)).rejects.toThrow(CLOSED);
+      const { joins } = startHost([laptop, tab].map((guest) => ({ ...guest, state })));
+      await joins.setClosed(true);
+      await expect(joins.enrol(placeOf(), RELEASE, signal)).rejects.toThrow(CLOSED);
+      await expect(joins.enrolTab('n3', keyOf('n3'), signal)).rejects.toThrow(CLOSED);
     },
   );
 
   it('refuses a machine whose join has failed, also if no node tells the members', async () => {
-    const { admission } = startHost([{ ...laptop, state: 'left' }]);
+    const { joins } = startHost([{ ...laptop, state: 'left' }]);
     vi.spyOn(MembersClient.prototype, 'read').mockResolvedValue(undefined);
-    await admission.setClosed(true);
-    await expect(admission.enrol(placeOf(), RELEASE, signal)).rejects.toThrow(CLOSED);
+    await joins.setClosed(true);
+    await expect(joins.enrol(placeOf(), RELEASE, signal)).rejects.toThrow(CLOSED);
   });
 
   it('refuses new devices, completes the joins that have begun, and lets a machine return', async () => {
-    const { admission, roles } = startHost([]);
-    await admission.admitMachine('laptop', key.publicKey, RELEASE, signal);
-    expect(await admission.admitTab('phone', signal)).toEqual({ node: 'n3', key: keyOf('n3') });
-    await admission.setClosed(true);
-    await expect(admission.admitTab('late', signal)).rejects.toThrow(CLOSED);
-    await Promise.all([admission.enrol(placeOf(), RELEASE, signal), admission.enrolTab('n3', keyOf('n3'), signal)]);
-    await admission.enrol(placeOf({ version: 2 }), RELEASE, signal);
+    const { joins, roles } = startHost([]);
+    await joins.admitMachine('laptop', key.publicKey, RELEASE, signal);
+    expect(await joins.admitTab('phone', signal)).toEqual({ node: 'n3', key: keyOf('n3') });
+    await joins.setClosed(true);
+    await expect(joins.admitTab('late', signal)).rejects.toThrow(CLOSED);
+    await Promise.all([joins.enrol(placeOf(), RELEASE, signal), joins.enrolTab('n3', keyOf('n3'), signal)]);
+    await joins.enrol(placeOf({ version: 2 }), RELEASE, signal);
     expect(Object.fromEntries(roles)).toEqual({ n1: 'voter', n2: 'voter', n3: 'learner' });
   });
 });
 
 describe('The host gives up a join', () => {
   it('after 60 s in which the node has not caught up', async () => {
-    const { admission, roles } = startHost([{ ...laptop, state: 'joining' }]);
+    const { joins, roles } = startHost([{ ...laptop, state: 'joining' }]);
     roles.set('n2', 'joining');
     let nowMs = 0;
     vi.spyOn(performance, 'now').mockImplementation(() => (nowMs += 5_000));
-    await expect(admission.enrol(placeOf(), RELEASE, signal)).rejects.toThrow('within 60 s');
+    await expect(joins.enrol(placeOf(), RELEASE, signal)).rejects.toThrow('within 60 s');
   });
 
   it('of a tab that stays idle, also without a leader', async () => {
-    const { admission, machine, roles } = startHost([]);
+    const { joins, machine, roles } = startHost([]);
     vi.spyOn(MembersClient.prototype, 'read').mockResolvedValue({ hasLeader: false, roles });
-    await admission.admitTab('idle', signal);
+    await joins.admitTab('idle', signal);
     const laterMs = performance.now() + 60_000;
     vi.spyOn(performance, 'now').mockReturnValue(laterMs);
     await vi.waitFor(() => expect(machine.roster.list.guests[1]?.state).toBe('left'), 10_000);
@@ -188,23 +188,23 @@ describe('The host gives up a join', () => {
 
 describe('A host that is nearly full', () => {
   it('gives its last place to one of two devices that ask at once', async () => {
-    const { admission, roles } = startHost([]);
+    const { joins, roles } = startHost([]);
     while (roles.size < MAX_HOSTED_NODES - 1) roles.set(`n${100 + roles.size}`, 'voter');
-    const [first, second] = [admission.admitTab('one', signal), admission.admitTab('other', signal)];
+    const [first, second] = [joins.admitTab('one', signal), joins.admitTab('other', signal)];
     await expect(second).rejects.toThrow('The cluster is full');
     expect(await first).toMatchObject({ node: 'n2' });
   });
 
   it('counts a guest that becomes a member while the members are read', async () => {
-    const { admission, roles } = startHost([]);
+    const { joins, roles } = startHost([]);
     while (roles.size < MAX_HOSTED_NODES - 1) roles.set(`n${100 + roles.size}`, 'voter');
-    await admission.admitTab('one', signal);
+    await joins.admitTab('one', signal);
     vi.spyOn(MembersClient.prototype, 'read').mockImplementationOnce(async () => {
       const earlier = new Map(roles);
-      await admission.enrolTab('n2', keyOf('n2'), signal);
+      await joins.enrolTab('n2', keyOf('n2'), signal);
       return { hasLeader: true, roles: earlier };
     });
-    await expect(admission.admitTab('other', signal)).rejects.toThrow('The cluster is full');
+    await expect(joins.admitTab('other', signal)).rejects.toThrow('The cluster is full');
   });
 
   it('admits no more devices than a roster can list', async () => {
@@ -213,8 +213,8 @@ describe('A host that is nearly full', () => {
       id: `n${at + 2}`,
       state: 'left',
     }));
-    const { admission } = startHost(gone);
-    expect(await admission.admitTab('last', signal)).toMatchObject({ node: `n${MAX_GUESTS}` });
-    await expect(admission.admitTab('late', signal)).rejects.toThrow('the host has to start over');
+    const { joins } = startHost(gone);
+    expect(await joins.admitTab('last', signal)).toMatchObject({ node: `n${MAX_GUESTS}` });
+    await expect(joins.admitTab('late', signal)).rejects.toThrow('the host has to start over');
   });
 });

@@ -38,7 +38,7 @@ type Device = Pick<Guest, 'name' | 'publicKey'>;
  * The host's part: it gives each new device an id, makes its node a member, and removes what a failed join has left.
  * Only the host gives out ids, so that no two devices get the same one.
  */
-export class Admission {
+export class JoinHandler {
   readonly #machine: Machine;
   readonly #members: MembersClient;
   readonly #seating: Seating;
