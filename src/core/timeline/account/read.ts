@@ -3,7 +3,7 @@ import type { ClientReadMode } from '../../kv/command.ts';
 import type { NodeId } from '../../raft/types.ts';
 import { requestsOf } from '../analysis/requests-of.ts';
 import type { Fallback, Visit } from '../requests/read-steps.ts';
-import type { ReadTrail } from '../requests/request-life.ts';
+import type { ReadProgress } from '../requests/request-life.ts';
 import { rulesIn, tallyVoters } from '../view/quorum.ts';
 import type { RequestView, View } from '../view/view.ts';
 import type { ViewContext } from './view-context.ts';
@@ -36,9 +36,10 @@ export function accountOfRead(
   const answer = outcome?.type === 'committed' ? outcome : undefined;
   const way = answer === undefined ? mode : (answer.via ?? 'log');
   const life = requestsOf(timeline).find(request);
-  const trail = way === 'log' ? undefined : life?.trails?.filter(({ position }) => position < view.eventCount).at(-1);
-  const node = answer === undefined ? request.node : (life?.end?.source ?? findAnswerer(request, trail, way));
-  const visit = withoutLostState(view, node, trail?.visits[node ?? '']);
+  const progress =
+    way === 'log' ? undefined : life?.readProgress?.filter(({ position }) => position < view.eventCount).at(-1);
+  const node = answer === undefined ? request.node : (life?.end?.source ?? findAnswerer(request, progress, way));
+  const visit = withoutLostState(view, node, progress?.visits[node ?? '']);
   const hasFallenBack = mode === 'lease' && (answer === undefined ? visit?.via : way) === 'read-index';
   return {
     way: answer === undefined ? (visit?.via ?? way) : way,
@@ -46,15 +47,21 @@ export function accountOfRead(
     step: answer === undefined ? (visit?.step ?? 'sent') : 'answered',
     node,
     leader: visit?.leader,
-    confirmations: visit !== undefined && trail?.isRecorded === true ? countConfirmations(view, visit) : [],
+    confirmations: visit !== undefined && progress?.isRecorded === true ? countConfirmations(view, visit) : [],
     index: visit?.index,
   };
 }
 
 /** For events without the clerk's record. The answer to an earlier attempt can arrive first. Undefined if several nodes have answered in that way. */
-function findAnswerer(request: RequestView, trail: ReadTrail | undefined, way: ClientReadMode): NodeId | undefined {
+function findAnswerer(
+  request: RequestView,
+  progress: ReadProgress | undefined,
+  way: ClientReadMode,
+): NodeId | undefined {
   if (request.attempts < 2) return request.node;
-  const answered = Object.entries(trail?.visits ?? {}).filter(([, one]) => one?.step === 'answered' && one.via === way);
+  const answered = Object.entries(progress?.visits ?? {}).filter(
+    ([, one]) => one?.step === 'answered' && one.via === way,
+  );
   return answered.length === 1 ? answered[0]?.[0] : undefined;
 }
 

@@ -2,7 +2,7 @@ import type { NodeId } from '../../raft/types.ts';
 import type { AnyMessage, TimelineEvent } from '../events/event.ts';
 import type { RecordedCheck, TurnRecord } from '../events/turn-record.ts';
 import { beginVisit, continueVisit, type Observation, type Visit } from './read-steps.ts';
-import type { ReadTrail, RequestLife } from './request-life.ts';
+import type { ReadProgress, RequestLife } from './request-life.ts';
 
 /** Each followed read costs time at every event. */
 const MAX_FOLLOWED_READS = 50;
@@ -14,13 +14,13 @@ export class ReadTracker {
 
   /** Call it before `add`, for an event that sends the read. */
   follow(life: RequestLife, position: number): void {
-    if (life.trails !== undefined || life.end !== undefined) return;
-    life.trails = [];
-    this.#followed.set(life, new FollowedRead(life.requestId, life.trails));
+    if (life.readProgress !== undefined || life.end !== undefined) return;
+    life.readProgress = [];
+    this.#followed.set(life, new FollowedRead(life.requestId, life.readProgress));
     const [oldest] = this.#followed.keys();
     if (oldest === undefined || this.#followed.size <= MAX_FOLLOWED_READS) return;
     // Its last step would otherwise stand for ever.
-    oldest.trails?.push({ position, visits: {}, isRecorded: false });
+    oldest.readProgress?.push({ position, visits: {}, isRecorded: false });
     this.forget(oldest);
   }
 
@@ -35,7 +35,7 @@ export class ReadTracker {
 
 class FollowedRead {
   readonly #requestId: string;
-  readonly #trails: ReadTrail[];
+  readonly #readProgress: ReadProgress[];
   /** Of the current event. */
   #position = 0;
   /** The messages with the read, and the requests for a read index, by their ids. */
@@ -47,13 +47,13 @@ class FollowedRead {
   /** The current turn of each node, and how many messages it has received. */
   readonly #turns = new Map<NodeId, { readonly record: TurnRecord; received: number }>();
 
-  constructor(requestId: string, trails: ReadTrail[]) {
+  constructor(requestId: string, readProgress: ReadProgress[]) {
     this.#requestId = requestId;
-    this.#trails = trails;
+    this.#readProgress = readProgress;
   }
 
-  get #visits(): ReadTrail['visits'] {
-    return this.#trails.at(-1)?.visits ?? {};
+  get #visits(): ReadProgress['visits'] {
+    return this.#readProgress.at(-1)?.visits ?? {};
   }
 
   add({ actor, event, turn, cause }: TimelineEvent, position: number): void {
@@ -106,6 +106,6 @@ class FollowedRead {
     const visits = this.#visits;
     if (visits[node] === visit) return;
     const isRecorded = this.#turns.size > 0;
-    this.#trails.push({ position: this.#position, visits: { ...visits, [node]: visit }, isRecorded });
+    this.#readProgress.push({ position: this.#position, visits: { ...visits, [node]: visit }, isRecorded });
   }
 }

@@ -25,7 +25,7 @@ export interface LoggedEntry extends LogPlace {
 }
 
 /** Where a read outside the log is after the event at `position`. */
-export interface ReadTrail {
+export interface ReadProgress {
   readonly position: number;
   /** A client that retries can leave its read on several nodes. */
   readonly visits: Readonly<Record<NodeId, Visit | undefined>>;
@@ -58,7 +58,7 @@ export interface RequestLife extends Pick<RequestView, 'requestId' | 'client' | 
   /** The position at which one of its entries was applied, or can have been out of sight. */
   application?: number;
   /** Of a read outside the log: one for each event that has moved it. */
-  trails?: ReadTrail[];
+  readProgress?: ReadProgress[];
 }
 
 /** Returns true if, before the event at `end`, a log has deleted an entry of the write and none can commit any more. */

@@ -51,7 +51,10 @@ it('the records and the events alone give the same lives in random runs', () => 
     const recalled = readWithoutRecords(timeline);
     for (const [place, life] of lives.entries()) {
       // Only the records tell the confirmations of a read.
-      expect({ ...recalled[place], trails: undefined }, `seed ${seed}`).toEqual({ ...life, trails: undefined });
+      expect({ ...recalled[place], readProgress: undefined }, `seed ${seed}`).toEqual({
+        ...life,
+        readProgress: undefined,
+      });
       for (const { setback } of life.attempts) seen.add(setback?.cause ?? 'result');
       if (isOverwritten(life)) seen.add('overwritten');
       if (life.duplicate !== undefined) seen.add('duplicate');

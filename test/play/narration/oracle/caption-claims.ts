@@ -3,7 +3,7 @@ import type { Entry } from '../../../../src/core/raft/types.ts';
 import type { AnyMessage } from '../../../../src/core/timeline/events/event.ts';
 import { isLinkCut } from '../../../../src/core/timeline/run/links.ts';
 import { listUpTo, type Recording, type Step } from './recording.ts';
-import { trailsOf } from './request-trails.ts';
+import { livesOf } from './request-lives.ts';
 import { entryIn, type NodeState, type State, termIn } from './state.ts';
 
 /** The step of the simulator that a caption tells, with its node before and after it. */
@@ -268,7 +268,7 @@ export const moveClaims: readonly Claim<Played>[] = [
   [
     /The answer reaches you: (.+) (is committed|was applied only once)/,
     ({ recording, steps }, name, fate) =>
-      [...trailsOf(recording).values()].some(({ end, operation, applied }) => {
+      [...livesOf(recording).values()].some(({ end, operation, applied }) => {
         if (end === undefined || !steps.includes(end.step) || chipLabel(operation) !== name) return false;
         const own = listUpTo(applied, end.step);
         return own.length > 0 && own.some(({ isDuplicate }) => isDuplicate) === (fate !== 'is committed');
@@ -280,7 +280,7 @@ export const moveClaims: readonly Claim<Played>[] = [
       steps.some(
         ({ received, number }) =>
           received?.message.type === 'client-reply' &&
-          (trailsOf(recording).get(received.message.requestId)?.end?.step.number ?? Infinity) < number,
+          (livesOf(recording).get(received.message.requestId)?.end?.step.number ?? Infinity) < number,
       ),
   ],
 ];

@@ -11,7 +11,7 @@ import { type Claim, findFalsePhrases } from './caption-claims.ts';
 import type { Reading } from './check-facts.ts';
 import { headlineClaims, islandClaims, isQuorumLost, memberClaims } from './moment-claims.ts';
 import { judgeRead } from './read-checks.ts';
-import { trailsOf } from './request-trails.ts';
+import { livesOf } from './request-lives.ts';
 import { listRunning } from './state.ts';
 import { titleClaims } from './title-claims.ts';
 
@@ -70,7 +70,7 @@ export function findFalseReads(
   const mistakes = new Map<string, string>();
   const { config } = recording.run;
   const timeline = new Timeline(config);
-  const reads = [...trailsOf(recording)].filter(([, { operation }]) => operation.type === 'get');
+  const reads = [...livesOf(recording)].filter(([, { operation }]) => operation.type === 'get');
   for (const step of recording.steps.slice(0, recording.brokenStep)) {
     const next = recording.steps[step.number + 1];
     const open = reads.filter(
@@ -79,14 +79,14 @@ export function findFalseReads(
     if (open.length === 0 || next === undefined || next.atUs === step.atUs) continue;
     timeline.append(recording.events.slice(timeline.length, next.firstIndex));
     const { view } = timeline;
-    for (const [requestId, trail] of open) {
+    for (const [requestId, life] of open) {
       const request = view.requests.findLast((one) => one.requestId === requestId);
       // The client has given up such a read, so no node is said to have it.
       if (request === undefined || (request.outcome?.type ?? 'committed') !== 'committed') continue;
       const read = tell({ timeline, view, config }, request);
       if (read === undefined) continue;
       for (const kind of [`read: ${read.step}`, `read: ${read.way}`]) judged[kind] = (judged[kind] ?? 0) + 1;
-      for (const [name, isTrue] of Object.entries(judgeRead(read, trail, { recording, step }))) {
+      for (const [name, isTrue] of Object.entries(judgeRead(read, life, { recording, step }))) {
         if (isTrue || mistakes.has(name)) continue;
         mistakes.set(name, `at ${step.atUs} µs: read.${name} is false for ${requestId}: ${JSON.stringify(read)}`);
       }

@@ -2,16 +2,16 @@ import type { ReadAccount } from '../../../../src/core/timeline/account/read.ts'
 import type { Claims } from './check.ts';
 import type { Moment } from './moment-claims.ts';
 import { listUpTo } from './recording.ts';
-import type { Trail } from './request-trails.ts';
+import type { ObservedLife } from './request-lives.ts';
 import { termIn } from './state.ts';
 
 /** Compares the account of a read with the nodes, and with the messages that they have exchanged since its submission. */
-export function judgeRead(read: ReadAccount, trail: Trail, { recording, step }: Moment): Claims {
-  const { operation, end } = trail;
+export function judgeRead(read: ReadAccount, life: ObservedLife, { recording, step }: Moment): Claims {
+  const { operation, end } = life;
   const { way, fallback, confirmations, index } = read;
   const mode = (operation.type === 'get' ? operation.mode : undefined) ?? recording.run.config.reads ?? 'log';
   const [node, leader] = [read.node, read.leader].map((id) => step.after.nodes.get(id ?? ''));
-  const since = recording.steps.slice(trail.step.number, step.number + 1);
+  const since = recording.steps.slice(life.step.number, step.number + 1);
   const answer = end !== undefined && end.step.number <= step.number ? end.step.received : undefined;
   const outcome = answer?.message.type === 'client-reply' ? answer.message.outcome : undefined;
   // Only the reply to a message that the leader sent after the submission confirms a read (thesis §6.4).
@@ -56,6 +56,6 @@ export function judgeRead(read: ReadAccount, trail: Trail, { recording, step }: 
         : isConfirmed),
     index:
       index === undefined ||
-      (index >= listUpTo(recording.commits, trail.step).length && index <= listUpTo(recording.commits, step).length),
+      (index >= listUpTo(recording.commits, life.step).length && index <= listUpTo(recording.commits, step).length),
   };
 }

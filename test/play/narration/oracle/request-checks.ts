@@ -4,18 +4,18 @@ import type { Commit, FactOf, RequestFact } from '../../../../src/play/narration
 import type { LogPlace } from '../../../../src/core/raft/types.ts';
 import type { Checks, Claims, FactContext } from './check.ts';
 import { listUpTo, type Logged, type Recording, type Step } from './recording.ts';
-import { type Attempt, type Trail, trailsOf } from './request-trails.ts';
+import { type Attempt, type ObservedLife, livesOf } from './request-lives.ts';
 import { listLeaders, termIn } from './state.ts';
 
 export const requestChecks: Checks<RequestFact['type']> = {
   submission: {
     evidence: ['request-submitted'],
-    judge: withTrail((_fact, trail, { step }) => ({ moment: trail.step === step })),
-    listDue: inTrails((trail) => [trail]),
+    judge: withLife((_fact, life, { step }) => ({ moment: life.step === step })),
+    listDue: inLives((life) => [life]),
   },
   redirect: {
     evidence: ['request-submitted', 'message-sent'],
-    judge: withTrail(({ requestId, node, leader, isFirstAttempt }, { client, attempts }, { step }) => {
+    judge: withLife(({ requestId, node, leader, isFirstAttempt }, { client, attempts }, { step }) => {
       const asked = listUpTo(attempts, step);
       const is = step.after.nodes.get(node);
       return {
@@ -32,17 +32,17 @@ export const requestChecks: Checks<RequestFact['type']> = {
   },
   retry: {
     evidence: ['request-submitted', 'request-attempted'],
-    judge: withTrail((fact, { attempts }, context) => {
+    judge: withLife((fact, { attempts }, context) => {
       const place = attempts.findIndex(({ step }) => step === context.step);
       return { to: attempts[place]?.to === fact.to, cause: isSetbackOf(fact, attempts[place - 1], context) };
     }),
-    listDue: inTrails(({ attempts }) =>
+    listDue: inLives(({ attempts }) =>
       attempts.slice(1).filter((_, place) => attempts[place]?.reply?.outcome.type !== 'not-leader'),
     ),
   },
   append: {
     evidence: ['entries-appended'],
-    judge: withTrail(({ leader, entry, isRetry, rank }, { appends, attempts }, { step }) => {
+    judge: withLife(({ leader, entry, isRetry, rank }, { appends, attempts }, { step }) => {
       const own = listUpTo(appends, step);
       const last = own.at(-1);
       const [rival] = listLeaders(step.after).filter(({ term }) => term !== entry.term);
@@ -52,21 +52,21 @@ export const requestChecks: Checks<RequestFact['type']> = {
         rank: rank === (rival && (rival.term > entry.term ? 'old' : 'new')),
       };
     }),
-    listDue: inTrails(({ appends }) => appends),
+    listDue: inLives(({ appends }) => appends),
   },
   overwrite: {
     evidence: ['entries-appended', 'entries-truncated', 'snapshot-installed', 'applied'],
     needsSafety: true,
-    judge: withTrail(({ leader, entry }, trail, context) => {
+    judge: withLife(({ leader, entry }, life, context) => {
       const [append, deletion = context.step] = context.earlier;
       return {
-        entry: trail.appends.some((one) => one.step === append && one.node.id === leader && isAt(one, entry)),
+        entry: life.appends.some((one) => one.step === append && one.node.id === leader && isAt(one, entry)),
         deleted: deletes(deletion, entry),
-        lost: isLost(trail, context.step, context.recording),
+        lost: isLost(life, context.step, context.recording),
       };
     }),
     // The only entry of a write is deleted after another one was applied at its index.
-    listDue: inTrails(({ appends: [only, second] }, { applied, steps }) => {
+    listDue: inLives(({ appends: [only, second] }, { applied, steps }) => {
       const other = only && applied[only.entry.index - 1];
       if (only === undefined || second !== undefined || other === undefined || isAt(other, only.entry)) return [];
       const step = steps.slice(only.step.number).find((one) => deletes(one, only.entry));
@@ -76,52 +76,52 @@ export const requestChecks: Checks<RequestFact['type']> = {
   'late-commit': {
     evidence: ['entries-appended', 'applied'],
     needsSafety: true,
-    judge: withTrail(({ entry, author, by, isAwaited }, trail, { recording, step, earlier }) => ({
-      commit: findEffect(trail)?.step === step && isEqual({ entry, author, by }, findCommit(trail, step)),
+    judge: withLife(({ entry, author, by, isAwaited }, life, { recording, step, earlier }) => ({
+      commit: findEffect(life)?.step === step && isEqual({ entry, author, by }, findCommit(life, step)),
       late:
         isAwaited === true
           ? step.after.world.byHand === true &&
-            (trail.end?.step.number ?? Infinity) > step.number &&
-            (findEffect(trail)?.node.term ?? 0) > entry.term
-          : isLate(trail, recording),
-      evidence: trail.appends.some((one) => one.step === earlier[0] && isAt(one, entry)),
+            (life.end?.step.number ?? Infinity) > step.number &&
+            (findEffect(life)?.node.term ?? 0) > entry.term
+          : isLate(life, recording),
+      evidence: life.appends.some((one) => one.step === earlier[0] && isAt(one, entry)),
     })),
-    listDue: inTrails((trail, recording) => (isLate(trail, recording) ? [findEffect(trail)] : [])),
+    listDue: inLives((life, recording) => (isLate(life, recording) ? [findEffect(life)] : [])),
   },
   duplicate: {
     evidence: ['entries-appended', 'applied'],
     needsSafety: true,
-    judge: withTrail(({ entryIndex, firstIndex, operation: { key } }, trail, { step }) => {
-      const second = trail.applied.find(({ entry }) => entry.index === entryIndex);
+    judge: withLife(({ entryIndex, firstIndex, operation: { key } }, life, { step }) => {
+      const second = life.applied.find(({ entry }) => entry.index === entryIndex);
       if (second?.step !== step) return { entryIndex: false };
       const was = step.before.nodes.get(second.node.id);
       const isOnlyEntry = was?.lastApplied === second.node.lastApplied - 1;
       return {
-        firstIndex: firstIndex < entryIndex && findEffect(trail)?.entry.index === firstIndex,
+        firstIndex: firstIndex < entryIndex && findEffect(life)?.entry.index === firstIndex,
         unchanged: second.change === undefined && (!isOnlyEntry || was.store.get(key) === second.node.store.get(key)),
-        afterAnswer: (trail.end?.step.number ?? Infinity) < step.number,
+        afterAnswer: (life.end?.step.number ?? Infinity) < step.number,
       };
     }),
-    listDue: inTrails((trail) =>
-      trail.applied
+    listDue: inLives((life) =>
+      life.applied
         .filter(({ isDuplicate }) => isDuplicate)
         .slice(0, 1)
-        .filter(({ step }) => findEffect(trail) !== undefined && step.number > (trail.end?.step.number ?? Infinity)),
+        .filter(({ step }) => findEffect(life) !== undefined && step.number > (life.end?.step.number ?? Infinity)),
     ),
   },
   outcome: {
     evidence: ['request-submitted', 'applied', 'request-ended'],
     needsSafety: true,
-    judge: withTrail((fact, trail, context) => {
+    judge: withLife((fact, life, context) => {
       const { outcome, lengthUs, node, lastSetback, doubt, commit, isDuplicate, isOverwritten } = fact;
       const { recording, step, earlier } = context;
-      const { attempts, applied, end } = trail;
-      const isPartial = trail.step.firstIndex < context.fromIndex;
+      const { attempts, applied, end } = life;
+      const isPartial = life.step.firstIndex < context.fromIndex;
       const repeated = attempts.slice(0, -1);
       const hasDuplicate = listUpTo(applied, step).some((one) => one.isDuplicate);
       return {
-        outcome: end?.step === step && isEqual(outcome, end.outcome) && isOutcomeTrue(fact, trail, context),
-        lengthUs: lengthUs === step.atUs - trail.step.atUs,
+        outcome: end?.step === step && isEqual(outcome, end.outcome) && isOutcomeTrue(fact, life, context),
+        lengthUs: lengthUs === step.atUs - life.step.atUs,
         node:
           (isPartial && node === undefined) ||
           node === (outcome.type === 'committed' ? step.received?.from : attempts.at(-1)?.to),
@@ -133,33 +133,33 @@ export const requestChecks: Checks<RequestFact['type']> = {
           doubt === undefined
             ? isPartial || repeated.every(({ reply }) => reply !== undefined)
             : repeated.some((one) => isSetbackOf(doubt, one, context)),
-        commit: (isPartial && commit === undefined) || isEqual(commit, findCommit(trail, step)),
+        commit: (isPartial && commit === undefined) || isEqual(commit, findCommit(life, step)),
         isDuplicate: isDuplicate === (commit !== undefined && hasDuplicate),
-        isOverwritten: !isOverwritten || isLost(trail, step, recording),
+        isOverwritten: !isOverwritten || isLost(life, step, recording),
         evidence:
-          isPartial || (earlier[0] === trail.step && (commit === undefined || earlier[1] === findEffect(trail)?.step)),
+          isPartial || (earlier[0] === life.step && (commit === undefined || earlier[1] === findEffect(life)?.step)),
       };
     }),
-    listDue: inTrails(({ end }) => [end]),
+    listDue: inLives(({ end }) => [end]),
   },
 };
 
-function withTrail<Told extends RequestFact>(
-  judge: (fact: Told, trail: Trail, context: FactContext) => Claims,
+function withLife<Told extends RequestFact>(
+  judge: (fact: Told, life: ObservedLife, context: FactContext) => Claims,
 ): (fact: Told, context: FactContext) => Claims {
   return (fact, context) => {
-    const trail = trailsOf(context.recording).get(fact.requestId);
-    return trail === undefined
+    const life = livesOf(context.recording).get(fact.requestId);
+    return life === undefined
       ? { requestId: false }
-      : { operation: isEqual(fact.operation, trail.operation), ...judge(fact, trail, context) };
+      : { operation: isEqual(fact.operation, life.operation), ...judge(fact, life, context) };
   };
 }
 
-function inTrails(
-  list: (trail: Trail, recording: Recording) => readonly ({ readonly step: Step } | undefined)[],
+function inLives(
+  list: (life: ObservedLife, recording: Recording) => readonly ({ readonly step: Step } | undefined)[],
 ): (recording: Recording) => readonly Step[] {
   return (recording) =>
-    [...trailsOf(recording).values()].flatMap((trail) => list(trail, recording).flatMap((one) => one?.step ?? []));
+    [...livesOf(recording).values()].flatMap((life) => list(life, recording).flatMap((one) => one?.step ?? []));
 }
 
 function isAt({ entry }: Logged, { index, term }: LogPlace): boolean {
@@ -178,7 +178,7 @@ function deletes({ received, before, after }: Step, { index, term }: LogPlace): 
 }
 
 /** Returns true if the committed log already rules out each entry that the write has so far, and none commits later in the run. */
-function isLost({ appends }: Trail, step: Step, { commits, brokenStep }: Recording): boolean {
+function isLost({ appends }: ObservedLife, step: Step, { commits, brokenStep }: Recording): boolean {
   const last = listUpTo(commits, step).at(-1)?.entry ?? { index: 0, term: 0 };
   const own = listUpTo(appends, step);
   return (
@@ -192,24 +192,24 @@ function isLost({ appends }: Trail, step: Step, { commits, brokenStep }: Recordi
 }
 
 /** The first entry of a write that the store has executed. */
-function findEffect({ applied }: Trail): Logged | undefined {
+function findEffect({ applied }: ObservedLife): Logged | undefined {
   return applied.find(({ result }) => result?.type === 'ok' || result?.type === 'mismatch');
 }
 
-function findCommit(trail: Trail, step: Step): Commit | undefined {
-  const effect = findEffect(trail);
+function findCommit(life: ObservedLife, step: Step): Commit | undefined {
+  const effect = findEffect(life);
   if (effect === undefined || effect.step.number > step.number) return undefined;
   const { index, term } = effect.entry;
   return {
     entry: { index, term },
-    author: trail.appends.find((one) => isAt(one, effect.entry))?.node.id ?? '',
+    author: life.appends.find((one) => isAt(one, effect.entry))?.node.id ?? '',
     by: effect.node.id,
   };
 }
 
-function isLate(trail: Trail, { commits }: Recording): boolean {
-  const commit = commits[(findEffect(trail)?.entry.index ?? 0) - 1];
-  return commit !== undefined && trail.end?.outcome.type === 'unknown' && trail.end.step.number < commit.step.number;
+function isLate(life: ObservedLife, { commits }: Recording): boolean {
+  const commit = commits[(findEffect(life)?.entry.index ?? 0) - 1];
+  return commit !== undefined && life.end?.outcome.type === 'unknown' && life.end.step.number < commit.step.number;
 }
 
 function isSetbackOf({ from, cause }: Setback, attempt: Attempt | undefined, { fromIndex }: FactContext): boolean {
@@ -226,12 +226,12 @@ function isSetbackOf({ from, cause }: Setback, attempt: Attempt | undefined, { f
 
 function isOutcomeTrue(
   { outcome, operation }: FactOf<'outcome'>,
-  trail: Trail,
+  life: ObservedLife,
   { recording, step: { received } }: FactContext,
 ): boolean {
-  const last = trail.attempts.at(-1)?.reply?.outcome;
+  const last = life.attempts.at(-1)?.reply?.outcome;
   if (outcome.type === 'unknown') return last?.type !== 'applied' || last.result.type === 'expired';
-  if (outcome.type === 'failed') return trail.applied.every(({ change }) => change === undefined);
+  if (outcome.type === 'failed') return life.applied.every(({ change }) => change === undefined);
   const { result, index, via } = outcome;
   if (via === undefined) return isEqual(result, recording.applied[index - 1]?.result);
   const [was, is] = [received?.sent.before.nodes.get(received.from), received?.sent.after.nodes.get(received.from)];

@@ -14,7 +14,7 @@ export interface Attempt {
 }
 
 /** All that became of one request, on the network and in the logs. */
-export interface Trail {
+export interface ObservedLife {
   readonly step: Step;
   readonly client: string;
   readonly operation: Operation;
@@ -26,22 +26,22 @@ export interface Trail {
   end?: { readonly step: Step; readonly outcome: RequestOutcome };
 }
 
-const known = new WeakMap<Recording, ReadonlyMap<string, Trail>>();
+const known = new WeakMap<Recording, ReadonlyMap<string, ObservedLife>>();
 
 /** By the id of the request. */
-export function trailsOf(recording: Recording): ReadonlyMap<string, Trail> {
-  const trails = known.get(recording) ?? followRequests(recording);
-  known.set(recording, trails);
-  return trails;
+export function livesOf(recording: Recording): ReadonlyMap<string, ObservedLife> {
+  const lives = known.get(recording) ?? followRequests(recording);
+  known.set(recording, lives);
+  return lives;
 }
 
-function followRequests({ steps, events, stepOf, appends, applied }: Recording): ReadonlyMap<string, Trail> {
-  const trails = new Map<string, Trail>();
-  const writes = new Map<string | undefined, Trail>();
+function followRequests({ steps, events, stepOf, appends, applied }: Recording): ReadonlyMap<string, ObservedLife> {
+  const lives = new Map<string, ObservedLife>();
+  const writes = new Map<string | undefined, ObservedLife>();
   for (const step of steps) {
     const { action, received, sent } = step;
     if (action?.type === 'request') {
-      trails.set(action.requestId, {
+      lives.set(action.requestId, {
         step,
         client: action.client,
         operation: action.operation,
@@ -51,38 +51,38 @@ function followRequests({ steps, events, stepOf, appends, applied }: Recording):
       });
     }
     if (received?.message.type === 'client-reply') {
-      const trail = trails.get(received.message.requestId);
-      const attempt = trail?.attempts.at(-1);
-      if (trail?.client === received.to && trail.end === undefined && attempt?.to === received.from) {
+      const life = lives.get(received.message.requestId);
+      const attempt = life?.attempts.at(-1);
+      if (life?.client === received.to && life.end === undefined && attempt?.to === received.from) {
         attempt.reply ??= received.message;
       }
     }
     for (const { from, to, message, isCopy } of sent) {
-      const trail = 'requestId' in message ? trails.get(message.requestId) : undefined;
-      if (trail?.client !== from || isCopy) continue;
-      const last = trail.attempts.at(-1);
+      const life = 'requestId' in message ? lives.get(message.requestId) : undefined;
+      if (life?.client !== from || isCopy) continue;
+      const last = life.attempts.at(-1);
       if (last !== undefined && action?.type === 'resend') {
         last.resent = steps.slice(last.step.number, step.number).every(({ after }) => after.world.byHand === true)
           ? 'by-hand'
           : 'after-clock';
       }
-      trail.attempts.push({ step, to });
-      if (message.type === 'client-request' && trail.operation.type !== 'get') {
-        writes.set(identify(message.command), trail);
+      life.attempts.push({ step, to });
+      if (message.type === 'client-request' && life.operation.type !== 'get') {
+        writes.set(identify(message.command), life);
       }
     }
     for (let index = step.firstIndex; stepOf[index] === step; index += 1) {
       const event = events[index]?.event;
       if (event?.type !== 'request-ended') continue;
-      const trail = trails.get(event.requestId);
-      if (trail !== undefined) trail.end = { step, outcome: event.outcome };
+      const life = lives.get(event.requestId);
+      if (life !== undefined) life.end = { step, outcome: event.outcome };
     }
   }
-  const findWrite = ({ entry }: Logged): Trail | undefined =>
+  const findWrite = ({ entry }: Logged): ObservedLife | undefined =>
     entry.type === 'command' ? writes.get(identify(entry.command)) : undefined;
   for (const one of appends) findWrite(one)?.appends.push(one);
   for (const one of applied) findWrite(one)?.applied.push(one);
-  return trails;
+  return lives;
 }
 
 function identify(value: unknown): string | undefined {
