@@ -1,13 +1,13 @@
 import { describe, expect, it } from 'vitest';
 import { answerLogs } from '../../src/inspect/advice/answer-logs.ts';
 import { wordsOf } from '../../src/inspect/model/phrase.ts';
-import { readStories } from '../../src/inspect/diagnosis/logs/read-stories.ts';
+import { readLoggedServers } from '../../src/inspect/diagnosis/logs/read-logged-servers.ts';
 import { rules } from '../../src/inspect/diagnosis/logs/rules.ts';
 import type { Trouble } from '../../src/inspect/diagnosis/logs/trouble.ts';
 import { stateIds, stateOf, wholeTextOf } from '../../src/inspect/diagnosis/logs/server-state.ts';
 import { faultIn } from '../../src/inspect/facts/fault.ts';
 import { fatalKindOf } from '../../src/inspect/read/logs/alarms.ts';
-import type { Story } from '../../src/inspect/diagnosis/logs/story.ts';
+import type { LoggedServer } from '../../src/inspect/diagnosis/logs/logged-server.ts';
 import type { LineFacts, LogFile, LogLine } from '../../src/inspect/model/evidence.ts';
 import type { Fact, NetworkReason } from '../../src/inspect/model/fact.ts';
 import type { KnownMessage } from '../../src/inspect/model/known-message.ts';
@@ -27,19 +27,19 @@ const logOf = (texts: readonly string[]): LogFile => ({
   lines: texts.map((text, at) => ({ number: at + 1, text, time: { text: '', clock: `${at}`, ms: at * 1000 } })),
 });
 
-function firstStory(log: LogFile, facts: FactsByLine = new Map()): Story {
+function firstServer(log: LogFile, facts: FactsByLine = new Map()): LoggedServer {
   const unknown = log.lines.filter((line) => facts.get(line)?.message === undefined);
   const fatal = new Set(unknown.filter(({ text }) => fatalKindOf(text) !== undefined));
   const faults = unknown.flatMap((line) => {
     const fault = faultIn(line.text);
     return fault === undefined ? [] : [[line, fault] as const];
   });
-  const [story] = readStories([log], facts, fatal, undefined, new Map(), new Map(faults));
-  if (story === undefined) throw new Error('The log has no facts.');
-  return story;
+  const [server] = readLoggedServers([log], facts, fatal, undefined, new Map(), new Map(faults));
+  if (server === undefined) throw new Error('The log has no facts.');
+  return server;
 }
 
-function storyOf(said: readonly Said[]): Story {
+function serverOf(said: readonly Said[]): LoggedServer {
   const log = logOf(said.map((one) => (typeof one === 'string' ? one : 'a line')));
   const facts = log.lines.map((line, at): readonly [LogLine, LineFacts] => {
     const one = said[at];
@@ -47,10 +47,10 @@ function storyOf(said: readonly Said[]): Story {
     const isFact = one !== undefined && 'type' in one;
     return [line, { facts: isFact ? [one] : [], message: isFact ? undefined : one, isTypical: true }];
   });
-  return firstStory(log, new Map(facts));
+  return firstServer(log, new Map(facts));
 }
 
-const allTroubles = (story: Story): readonly Trouble[] => Object.values(rules).flatMap((rule) => rule(story));
+const allTroubles = (server: LoggedServer): readonly Trouble[] => Object.values(rules).flatMap((rule) => rule(server));
 
 const known = (weight: KnownMessage['weight'], isFatal = false): KnownMessage => ({
   id: 'known',
@@ -186,12 +186,12 @@ describe('the rules', () => {
   });
 
   it('find nothing in the log of a healthy leader', () => {
-    expect(allTroubles(storyOf([{ type: 'starts' }, ...round(1), leads]))).toEqual([]);
+    expect(allTroubles(serverOf([{ type: 'starts' }, ...round(1), leads]))).toEqual([]);
   });
 
   describe.each(Object.entries(ruleCases))('%s', (name, cases) => {
     it.each(cases)('finds %s', (id, text, said) => {
-      const found = rules[name]?.(storyOf(said)) ?? [];
+      const found = rules[name]?.(serverOf(said)) ?? [];
       expect(found).toMatchObject([{ id, isPast: false }]);
       expect(wordsOf(found[0]?.text ?? [])).toContain(text);
     });
@@ -203,13 +203,13 @@ it.each([
   ['follower', follows('c', 1)],
 ])('does not blame an outage on a late vote request that a %s had refused before it', (_, role) => {
   const refusal: Fact = { type: 'refuses-vote', peer: 'b', reason: 'log-behind' };
-  const troubles = allTroubles(storyOf([...round(1), role, refusal, ...round(2), ...round(3)]));
+  const troubles = allTroubles(serverOf([...round(1), role, refusal, ...round(2), ...round(3)]));
   expect(troubles[0]?.id).toBe('no-answer');
 });
 
 it('still tells of a second founding after a restart', () => {
   const again: readonly Fact[] = [{ type: 'self', id: 'a' }, follows('b', 5), { type: 'starts', lastIndex: 0 }, leads];
-  const troubles = allTroubles(storyOf([...again, { type: 'starts', lastIndex: 9 }, follows('c', 2)]));
+  const troubles = allTroubles(serverOf([...again, { type: 'starts', lastIndex: 9 }, follows('c', 2)]));
   expect(troubles.find(({ id }) => id === 'founded-again')?.isPast).toBe(false);
 });
 
@@ -243,7 +243,7 @@ describe('the states of a server', () => {
   });
 
   it.each(stateCases)('include %s', (id, text, said) => {
-    const state = stateOf(storyOf(said));
+    const state = stateOf(serverOf(said));
     expect(state.id).toBe(id);
     expect(wordsOf(wholeTextOf(state))).toContain(text);
   });
@@ -276,7 +276,7 @@ describe('the known messages', () => {
   it.each(rows.filter(({ message }) => message.isHidden !== true))(
     'give the finding $id with its next step',
     ({ id, message, system, log }) => {
-      const found = allTroubles(firstStory(log, facts.get(system)));
+      const found = allTroubles(firstServer(log, facts.get(system)));
       expect(found).toContainEqual(expect.objectContaining({ id, advice: message.steps, isPast: false }));
     },
   );

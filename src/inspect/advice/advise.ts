@@ -5,7 +5,7 @@ import { type Member, nameOf, namesOf } from '../facts/members.ts';
 import { all, type Phrase, say } from '../model/phrase.ts';
 import { lostMajority } from '../diagnosis/logs/proofs.ts';
 import type { Trouble } from '../diagnosis/logs/trouble.ts';
-import type { Story } from '../diagnosis/logs/story.ts';
+import type { LoggedServer } from '../diagnosis/logs/logged-server.ts';
 import { type Evidence, type LogFile, type StoredMember, storedMembers, type SystemReader } from '../model/evidence.ts';
 import type { FactsByLine } from '../facts/read-facts.ts';
 import { copyAbsent, findAbsentSinceFounding } from '../diagnosis/copy-absent.ts';
@@ -27,7 +27,7 @@ export interface Situation {
 interface Diagnosed {
   readonly trouble: Trouble | undefined;
   readonly health: GroupAnswer['health'];
-  readonly stories: readonly Story[];
+  readonly servers: readonly LoggedServer[];
 }
 
 export function situationOf(
@@ -54,7 +54,7 @@ export function situationOf(
 /** Chooses the steps for a Raft group. */
 export function advise(situation: Situation, diagnosed: Diagnosed): Plan {
   const { disks, rivals, guide } = situation;
-  const absent = findAbsentSinceFounding(diagnosed.stories, guide.firstTerm);
+  const absent = findAbsentSinceFounding(diagnosed.servers, guide.firstTerm);
   // Of two clusters, the one with the longer log need not have the wanted data.
   const newest = rivals.length > 0 || absent.length > 0 || hasUnreadLog(disks) ? [] : mostUpToDate(disks);
   const hint =
@@ -62,7 +62,7 @@ export function advise(situation: Situation, diagnosed: Diagnosed): Plan {
   const setting = { ...situation.setting, hasIntactData: newest.length > 0 };
   // In other troubles, a list of one can be that of a member that has founded its own cluster.
   const isAlone =
-    diagnosed.trouble?.wayOut === 'changedAddress' && diagnosed.stories.every(({ list }) => list?.entries.length === 1);
+    diagnosed.trouble?.wayOut === 'changedAddress' && diagnosed.servers.every(({ list }) => list?.entries.length === 1);
   const isPossible = (step: Step<Phrase>): boolean =>
     !(isAlone && step.risk === 'destroys' && step.requires.fact === 'others-have-majority');
   const steps = chooseSteps({ ...situation, setting }, diagnosed)
@@ -71,7 +71,7 @@ export function advise(situation: Situation, diagnosed: Diagnosed): Plan {
       if (step.risk !== 'destroys' || step.requires.fact !== 'member-has-newest-data') return step;
       return { ...step, requires: { ...step.requires, text: say`${step.requires.text}${hint}` } };
     });
-  const place = findUnsealPlace(steps, diagnosed.trouble, diagnosed.stories);
+  const place = findUnsealPlace(steps, diagnosed.trouble, diagnosed.servers);
   // The warning about unfit data files stays the first step.
   if (place !== undefined) {
     steps.splice(Math.max(place, unfitOf(disks).length > 0 ? 1 : 0), 0, ...asPhrases(stepsOf(guide.unseal, setting)));
@@ -79,7 +79,7 @@ export function advise(situation: Situation, diagnosed: Diagnosed): Plan {
   const hasSides = steps.some((step) => step.risk === 'destroys' && step.requires.fact === 'other-side-has-data');
   const reason = say`The logs show that the cluster was founded, and no sign that ${namesOf(absent)} took part.`;
   const copies = absent.length > 0 && steps.length > 0 ? [copyAbsent(absent.map(nameOf), reason)] : [];
-  return planOf([...copies, ...(hasSides ? keepLongestLog(situation, diagnosed.stories) : []), ...steps]);
+  return planOf([...copies, ...(hasSides ? keepLongestLog(situation, diagnosed.servers) : []), ...steps]);
 }
 
 const labelsOf = (disks: readonly StoredMember[]): Phrase =>
@@ -121,13 +121,13 @@ function chooseSteps({ guide, setting, disks }: Situation, diagnosed: Diagnosed)
   ];
 }
 
-function waysOutOf(guide: Guide, { trouble, health, stories }: Diagnosed): readonly (Advice | undefined)[] {
+function waysOutOf(guide: Guide, { trouble, health, servers }: Diagnosed): readonly (Advice | undefined)[] {
   if (trouble?.wayOut === undefined) return [];
   if (trouble.wayOut === 'askMembers') return [guide.askMembers ?? ASK_MEMBERS];
-  const hasLeader = health !== 'down' && stories.some(({ leadership }) => leadership !== undefined);
+  const hasLeader = health !== 'down' && servers.some(({ leadership }) => leadership !== undefined);
   if (trouble.wayOut !== 'lostPeer' || hasLeader) return [guide[trouble.wayOut]];
   // To remove a member takes a majority.
-  return stories.some((story) => lostMajority(story) !== undefined)
+  return servers.some((server) => lostMajority(server) !== undefined)
     ? [guide.lostMajority]
     : [guide.lostPeer, guide.lostMajority];
 }
@@ -136,10 +136,10 @@ function waysOutOf(guide: Guide, { trouble, health, stories }: Diagnosed): reado
 const FOUNDING_ENTRIES = 20;
 
 /** Of two clusters, names the member with the longest log that the input shows. */
-function keepLongestLog({ disks, rivals }: Situation, stories: readonly Story[]): readonly Step<Phrase>[] {
+function keepLongestLog({ disks, rivals }: Situation, servers: readonly LoggedServer[]): readonly Step<Phrase>[] {
   const [longest] = [
     ...[...disks, ...rivals].map((member) => ({ name: labelsOf([member]), entries: member.disk.lastIndex })),
-    ...stories.map(({ self, lastIndex }) => ({ name: nameOf(self), entries: lastIndex?.value ?? 0 })),
+    ...servers.map(({ self, lastIndex }) => ({ name: nameOf(self), entries: lastIndex?.value ?? 0 })),
   ].sort((one, other) => other.entries - one.entries);
   if (longest === undefined || longest.entries <= FOUNDING_ENTRIES) return [];
   return [

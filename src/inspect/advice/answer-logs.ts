@@ -1,6 +1,6 @@
 import { ranks } from '../diagnosis/logs/cluster-state.ts';
 import { diagnose, type Diagnosis, type GroupDiagnosis } from '../diagnosis/logs/diagnose.ts';
-import { readStories } from '../diagnosis/logs/read-stories.ts';
+import { readLoggedServers } from '../diagnosis/logs/read-logged-servers.ts';
 import { quoteLine } from '../model/quote-line.ts';
 import { type Fault, faultIn } from '../facts/fault.ts';
 import type { FactsByLine } from '../facts/read-facts.ts';
@@ -50,12 +50,12 @@ export function answerLogs(
   const groups = logsByGroup(system, logs, facts, histories)
     .flatMap(([group, own]): GroupDiagnosis[] => {
       const history = histories.find((one) => one.group === group);
-      const stories = readStories(own, facts, fatal, history, failures, faults);
+      const servers = readLoggedServers(own, facts, fatal, history, failures, faults);
       const situation = situationIn(group);
-      const diagnosed = diagnose(system, group, situation.disks, stories, hasWarning);
+      const diagnosed = diagnose(system, group, situation.disks, servers, hasWarning);
       if (diagnosed === undefined) return [];
       const { trouble, ...findings } = diagnosed;
-      return [{ ...findings, ...advise(situation, { trouble, health: findings.health, stories }) }];
+      return [{ ...findings, ...advise(situation, { trouble, health: findings.health, servers }) }];
     })
     .sort((one, other) => rankOf(one) - rankOf(other))
     // Groups about which nothing is known would all get the same sentence.

@@ -1,4 +1,4 @@
-import type { Story } from '../diagnosis/logs/story.ts';
+import type { LoggedServer } from '../diagnosis/logs/logged-server.ts';
 import type { Trouble } from '../diagnosis/logs/trouble.ts';
 import type { Phrase } from '../model/phrase.ts';
 import type { Step } from '../model/step.ts';
@@ -10,11 +10,11 @@ import type { Step } from '../model/step.ts';
 export function findUnsealPlace(
   steps: readonly Step<Phrase>[],
   trouble: Trouble | undefined,
-  stories: readonly Story[],
+  servers: readonly LoggedServer[],
 ): number | undefined {
   if (['sealed', 'maybe-sealed', 'unreachable-refused'].includes(trouble?.id ?? '')) return 0;
   const isSuspected =
-    trouble?.wayOut === 'lostPeer' || stories.some(({ seal, outage }) => (seal.sealed ?? outage) !== undefined);
+    trouble?.wayOut === 'lostPeer' || servers.some(({ seal, outage }) => (seal.sealed ?? outage) !== undefined);
   const recovery = steps.findIndex(
     (step) => step.risk === 'destroys' && (isSuspected || step.requires.fact !== 'others-have-majority'),
   );

@@ -2,16 +2,19 @@ import type { Member } from '../facts/members.ts';
 import { all, type Phrase, say } from '../model/phrase.ts';
 import { findFoundings } from './logs/foundings.ts';
 import { findSecondFounding } from './logs/second-founding.ts';
-import type { Story } from './logs/story.ts';
+import type { LoggedServer } from './logs/logged-server.ts';
 import { change, type Step } from '../model/step.ts';
 
 /**
  * Returns the members of which no line shows that they took part since the cluster was founded. Members that have lost their data found
  * a cluster just as new ones do. Then the absent member has the only data, and the new leader can overwrite it.
  */
-export function findAbsentSinceFounding(stories: readonly Story[], firstTerm: number | undefined): readonly Member[] {
-  const foundings = findFoundings(stories, firstTerm);
-  const leftBehind = findSecondFounding(stories, firstTerm)?.leftBehind ?? [];
+export function findAbsentSinceFounding(
+  servers: readonly LoggedServer[],
+  firstTerm: number | undefined,
+): readonly Member[] {
+  const foundings = findFoundings(servers, firstTerm);
+  const leftBehind = findSecondFounding(servers, firstTerm)?.leftBehind ?? [];
   return [...new Set([...leftBehind.map(({ self }) => self), ...foundings.flatMap(({ absent }) => absent)])];
 }
 

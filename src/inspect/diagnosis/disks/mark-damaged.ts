@@ -1,4 +1,4 @@
-import { readStories } from '../logs/read-stories.ts';
+import { readLoggedServers } from '../logs/read-logged-servers.ts';
 import type { Evidence, LogFile, MemberDisk } from '../../model/evidence.ts';
 import type { FactsByLine } from '../../facts/read-facts.ts';
 
@@ -16,10 +16,10 @@ export function markDamaged<Group extends Evidence>(
   // If a server has several databases, the line does not tell which one is damaged.
   const isOfOneDisk = (name: string | undefined): boolean => labels.filter((label) => label === name).length === 1;
   return groups.map((group) => {
-    const damaged = readStories(logs, facts, new Set(), group).flatMap((story) =>
-      [...story.messages].flatMap(([{ isDataDamaged, isOnlyLogDamaged = false }, { last }]) => {
-        if (isDataDamaged !== true || story.hasLeaderAfter(last)) return [];
-        const { historyLabel, name, label, id } = story.self;
+    const damaged = readLoggedServers(logs, facts, new Set(), group).flatMap((server) =>
+      [...server.messages].flatMap(([{ isDataDamaged, isOnlyLogDamaged = false }, { last }]) => {
+        if (isDataDamaged !== true || server.hasLeaderAfter(last)) return [];
+        const { historyLabel, name, label, id } = server.self;
         const log = logs.find(({ lines }) => lines.includes(last.line));
         return [{ label: [historyLabel, name, label, id, log?.label].find(isOfOneDisk), isOnlyLogDamaged }];
       }),

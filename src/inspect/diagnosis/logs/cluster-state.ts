@@ -2,17 +2,17 @@ import { canBeSame, nameOf, namesOf } from '../../facts/members.ts';
 import { say } from '../../model/phrase.ts';
 import { inTerm, type State, stateOf, wholeTextOf } from './server-state.ts';
 import { quote, when } from './spots.ts';
-import type { Leadership, Story } from './story.ts';
+import type { Leadership, LoggedServer } from './logged-server.ts';
 
 interface ServerState {
-  readonly story: Story;
+  readonly server: LoggedServer;
   readonly state: State;
 }
 
 export interface ClusterState {
   readonly state: State;
   /** The servers whose logs tell of the end, the one that matters most first. */
-  readonly current: readonly Story[];
+  readonly current: readonly LoggedServer[];
 }
 
 const worstFirst = (one: Pick<State, 'health'>, other: Pick<State, 'health'>): number =>
@@ -36,54 +36,54 @@ const MAX_TOLD = 3;
 const MAX_COMPARED = 10;
 
 /** Puts the ends of several logs together. They need not end at the same time. */
-export function clusterStateOf(stories: readonly Story[]): ClusterState | undefined {
-  const servers = stories
-    .map((story) => ({ story, state: stateOf(story) }))
-    .sort((one, other) => worstFirst(one.state, other.state) || other.story.end.ms - one.story.end.ms);
-  const [worst] = servers;
-  if (worst === undefined || servers.length === 1) return worst && { state: worst.state, current: stories };
-  const history = historyOf(stories);
+export function clusterStateOf(servers: readonly LoggedServer[]): ClusterState | undefined {
+  const states = servers
+    .map((server) => ({ server, state: stateOf(server) }))
+    .sort((one, other) => worstFirst(one.state, other.state) || other.server.end.ms - one.server.end.ms);
+  const [worst] = states;
+  if (worst === undefined || states.length === 1) return worst && { state: worst.state, current: servers };
+  const history = historyOf(servers);
   const [newest] = history;
   // A log can end before the last election, even that of the winner.
-  const informed = servers.filter(({ story }) => !history.some((other) => isBefore(story.leadership, other)));
+  const informed = states.filter(({ server }) => !history.some((other) => isBefore(server.leadership, other)));
   const leader =
-    informed.find(({ story }) => story.self === newest?.leader) ??
-    servers.find(({ story }) => newest !== undefined && story.leadership === newest);
+    informed.find(({ server }) => server.self === newest?.leader) ??
+    states.find(({ server }) => newest !== undefined && server.leadership === newest);
   const electedMs = newest?.spot.ms ?? Number.NaN;
-  const troubled = servers.filter(({ story, state }) => {
+  const troubled = states.filter(({ server, state }) => {
     if (state.id === 'fatal' || state.id === 'turned-off' || state.id === 'sealed') return true;
-    if (state.id === 'restart-loop') return story !== leader?.story || state.leadership === undefined;
-    const hasTrouble = story.leadership === undefined && (state.health === 'down' || state.health === 'degraded');
-    return hasTrouble && !((story.outage?.lines.last ?? story.end).ms <= electedMs);
+    if (state.id === 'restart-loop') return server !== leader?.server || state.leadership === undefined;
+    const hasTrouble = server.leadership === undefined && (state.health === 'down' || state.health === 'degraded');
+    return hasTrouble && !((server.outage?.lines.last ?? server.end).ms <= electedMs);
   });
-  const stopped = servers.filter(({ state }) => state.id === 'stopped').map(({ story }) => story);
+  const stopped = states.filter(({ state }) => state.id === 'stopped').map(({ server }) => server);
   const stops =
     stopped.length > 0 &&
     say`${namesOf(stopped.map(({ self }) => self))} ${[stopped.length === 1 ? 'was' : 'were']} told to stop.`;
-  const silence = leader && findSilence(leader, servers);
+  const silence = leader && findSilence(leader, states);
   if (leader !== undefined && silence === undefined && stillLeads(leader, troubled)) {
     const before = history.find((other) => other.leader !== newest?.leader);
     const earlier = before?.leader && say` Before that, ${nameOf(before.leader)} led${inTerm(before)}.`;
     const often = informed.find(
-      ({ state, story }) => state.id === 'leader-changes' && story.leadership?.leader === newest?.leader,
+      ({ state, server }) => state.id === 'leader-changes' && server.leadership?.leader === newest?.leader,
     );
-    const gone = stories.filter(
+    const gone = servers.filter(
       ({ self, leadership, end }) =>
         leadership?.leader === self &&
         end.ms < electedMs &&
         self !== newest?.leader &&
-        !stopped.some((story) => story.self === self),
+        !stopped.some((server) => server.self === self),
     );
     const ended =
       gone.length > 0 &&
       say` The log of ${namesOf(gone.map(({ self }) => self))} ends before the last election, and does not tell whether it still runs.`;
     const state = join(often ?? leader, troubled, say`${earlier}${ended}`, stops);
-    const others = stories.filter(
-      (story) => !(story.end.ms < electedMs) && !stopped.includes(story) && story.outage === undefined,
+    const others = servers.filter(
+      (server) => !(server.end.ms < electedMs) && !stopped.includes(server) && server.outage === undefined,
     );
     const isUnsure = gone.length > 0 && state.health === 'healthy';
     const health = troubled.length > 0 ? 'degraded' : isUnsure ? 'unknown' : state.health;
-    const current = [...new Set([...troubled.map(({ story }) => story), leader.story, ...others])];
+    const current = [...new Set([...troubled.map(({ server }) => server), leader.server, ...others])];
     return { state: { ...state, health }, current };
   }
   const last =
@@ -91,10 +91,13 @@ export function clusterStateOf(stories: readonly Story[]): ClusterState | undefi
     say` The last leader was ${nameOf(newest.leader)}${inTerm(newest)}${when(', from', newest.spot)}.`;
   const [first, ...rest] = troubled;
   if (first === undefined && silence !== undefined) {
-    return { state: join(silence, [], undefined, stops), current: stories.filter((story) => !stopped.includes(story)) };
+    return {
+      state: join(silence, [], undefined, stops),
+      current: servers.filter((server) => !stopped.includes(server)),
+    };
   }
   if (first === undefined && stops !== false) {
-    const lines = quote(...stopped.map((story) => story.stopped));
+    const lines = quote(...stopped.map((server) => server.stopped));
     // Servers that stop in turn lose each other, which is no trouble.
     const current = stopped.length === 1 ? stopped : [];
     return {
@@ -104,13 +107,13 @@ export function clusterStateOf(stories: readonly Story[]): ClusterState | undefi
   }
   return {
     state: join(first ?? leader ?? informed[0] ?? worst, rest, last, stops),
-    current: (first === undefined ? servers : troubled).map(({ story }) => story),
+    current: (first === undefined ? states : troubled).map(({ server }) => server),
   };
 }
 
 /** The newest first. What a leader says itself counts more than what others say, who can know it under another name. */
-function historyOf(stories: readonly Story[]): readonly Leadership[] {
-  const recent = stories.flatMap(({ self, leaderships }) =>
+function historyOf(servers: readonly LoggedServer[]): readonly Leadership[] {
+  const recent = servers.flatMap(({ self, leaderships }) =>
     leaderships.slice(-MAX_COMPARED).map((leadership) => ({ self, leadership })),
   );
   const own = recent.filter(({ self, leadership }) => leadership.leader === self).map(({ leadership }) => leadership);
@@ -129,10 +132,10 @@ function historyOf(stories: readonly Story[]): readonly Leadership[] {
 const COLLECTED_MS = 60_000;
 
 /** Returns the state of a leader whose log ends while others go on, unless one of these still follows it. */
-function findSilence({ story, state }: ServerState, servers: readonly ServerState[]): ServerState | undefined {
-  const { self, end } = story;
+function findSilence({ server, state }: ServerState, states: readonly ServerState[]): ServerState | undefined {
+  const { self, end } = server;
   if (state.id !== 'has-leader' || state.leadership?.leader !== self) return undefined;
-  const later = servers.map((server) => server.story).filter((other) => other !== story && other.end.ms >= end.ms);
+  const later = states.map((one) => one.server).filter((other) => other !== server && other.end.ms >= end.ms);
   const cutOff = later.filter((other) =>
     other.brokenLinks().some(({ peer, last }) => peer === self && last.ms >= end.ms),
   );
@@ -149,22 +152,22 @@ function findSilence({ story, state }: ServerState, servers: readonly ServerStat
     cutOff.length > 0
       ? say` Its log ends where ${namesOf(cutOff.map((other) => other.self))} lost the connection to it, so it may have stopped.`
       : say` The lines of ${namesOf(goingOn.map((other) => other.self))} go on, and do not tell whether it still runs.`;
-  return { story, state: { id: 'unknown', health: 'unknown', basis: 'seen', text, more, lines: state.lines } };
+  return { server, state: { id: 'unknown', health: 'unknown', basis: 'seen', text, more, lines: state.lines } };
 }
 
 /** A leader that is killed logs nothing. So its log must go on after another server has lost it. */
-function stillLeads({ story, state }: ServerState, troubled: readonly ServerState[]): boolean {
+function stillLeads({ server, state }: ServerState, troubled: readonly ServerState[]): boolean {
   if (state.leadership === undefined) return false;
-  return troubled.every(({ story: { outage, self, leaderships } }) => {
+  return troubled.every(({ server: { outage, self, leaderships } }) => {
     if (outage === undefined) return true;
     const fromMs = outage.lines.first.ms;
-    if (Number.isNaN(fromMs - story.end.ms)) {
+    if (Number.isNaN(fromMs - server.end.ms)) {
       const term = outage.campaign?.term ?? leaderships.at(-1)?.term ?? Infinity;
-      if (term < (story.leadership?.term ?? 0)) return true;
+      if (term < (server.leadership?.term ?? 0)) return true;
     }
     return (
-      story.end.ms > Math.min(fromMs + LEASE_MS, outage.lines.last.ms) ||
-      (story.refusals.get(self)?.last.ms ?? 0) >= fromMs
+      server.end.ms > Math.min(fromMs + LEASE_MS, outage.lines.last.ms) ||
+      (server.refusals.get(self)?.last.ms ?? 0) >= fromMs
     );
   });
 }
@@ -176,7 +179,7 @@ function join(
   stops: State['text'] | false,
 ): State {
   const told = others.slice(0, MAX_TOLD - 1).map((other) => other.state);
-  const untold = others.slice(MAX_TOLD - 1).map(({ story }) => story.self);
+  const untold = others.slice(MAX_TOLD - 1).map(({ server }) => server.self);
   return {
     ...state,
     more: say`${state.more}${history}${told.flatMap((other) => say` ${wholeTextOf(other)}`)}${untold.length > 0 && say` There is trouble on ${namesOf(untold)}, too.`}${stops && say` ${stops}`}`,

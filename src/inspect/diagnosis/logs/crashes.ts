@@ -6,7 +6,7 @@ import { type FatalKind, fatalKindOf } from '../../read/logs/alarms.ts';
 import { explainFault } from './faults.ts';
 import { findKiller, isCrashOver } from './restarts.ts';
 import { quote } from './spots.ts';
-import type { Story } from './story.ts';
+import type { LoggedServer } from './logged-server.ts';
 import type { Trouble } from './trouble.ts';
 
 const findBug = [look(say`Keep a copy of its data folder, and look for this line in the bug reports of your version.`)];
@@ -35,27 +35,29 @@ const ends: Readonly<Record<FatalKind, readonly [how: Phrase, steps: readonly St
 };
 
 /** Returns a rule for the processes that have ended in one of these ways. */
-export function endedBy(...kinds: readonly FatalKind[]): (story: Story) => readonly Trouble[] {
-  return (story) => {
-    if (story.crash?.isSure !== true) return [];
-    const { spot } = story.crash;
+export function endedBy(...kinds: readonly FatalKind[]): (server: LoggedServer) => readonly Trouble[] {
+  return (server) => {
+    if (server.crash?.isSure !== true) return [];
+    const { spot } = server.crash;
     const kind = fatalKindOf(spot.line.text) ?? 'fatal';
-    const isKnown = [...story.messages].some(([{ isFatal }, { last }]) => isFatal === true && last.order >= spot.order);
+    const isKnown = [...server.messages].some(
+      ([{ isFatal }, { last }]) => isFatal === true && last.order >= spot.order,
+    );
     if (isKnown || !kinds.includes(kind)) return [];
     const [how, steps] = ends[kind];
     const fault = faultIn(spot.line.text);
     const reason = fault && explainFault(fault);
-    const wasStopping = kind === 'killed' && (story.stopped?.order ?? Infinity) < spot.order;
+    const wasStopping = kind === 'killed' && (server.stopped?.order ?? Infinity) < spot.order;
     const more = wasStopping ? say`It had been told to stop, and may have taken too long.` : reason?.text;
     return [
       {
         id: 'crash',
         basis: 'seen',
-        text: say`The ${[story.groupCrash === spot ? 'member on' : 'process of']} ${nameOf(story.self)} ${how}${more && say` ${more}`}`,
-        lines: quote(kind === 'exit-code' ? story.crash.lastError : undefined, spot),
+        text: say`The ${[server.groupCrash === spot ? 'member on' : 'process of']} ${nameOf(server.self)} ${how}${more && say` ${more}`}`,
+        lines: quote(kind === 'exit-code' ? server.crash.lastError : undefined, spot),
         steps: reason === undefined ? steps : [reason.step],
         last: spot,
-        isPast: isCrashOver(story, spot),
+        isPast: isCrashOver(server, spot),
       },
     ];
   };

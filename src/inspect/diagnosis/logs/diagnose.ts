@@ -10,7 +10,7 @@ import { explainSecondFounding, findSecondFounding } from './second-founding.ts'
 import type { Trouble } from './trouble.ts';
 import { type State, wholeTextOf } from './server-state.ts';
 import { when } from './spots.ts';
-import type { Story } from './story.ts';
+import type { LoggedServer } from './logged-server.ts';
 
 export interface GroupDiagnosis extends GroupAnswer<Phrase> {
   /** The leader at the end, if the state has one. `label` is its name in the history. A redacted report lacks it. */
@@ -30,27 +30,27 @@ interface Findings extends Omit<GroupDiagnosis, 'steps' | 'nextStep'> {
   readonly trouble: Trouble | undefined;
 }
 
-/** Applies the rules to the stories of one Raft group. */
+/** Applies the rules to the servers of one Raft group. */
 export function diagnose(
   { scope, guide }: SystemReader,
   group: string | undefined,
   disks: readonly StoredMember[],
-  stories: readonly Story[],
+  servers: readonly LoggedServer[],
   hasUnexplainedWarning = false,
 ): Findings | undefined {
-  const again = findSecondFounding(stories, guide?.firstTerm);
+  const again = findSecondFounding(servers, guide?.firstTerm);
   // The terms of the earlier cluster can be higher, but its leaders are past.
   const ended = again?.leftBehind.filter(({ end }) => end.ms < again.founding.election.ms) ?? [];
-  const cluster = clusterStateOf(stories.filter((story) => !ended.includes(story)));
+  const cluster = clusterStateOf(servers.filter((server) => !ended.includes(server)));
   if (cluster === undefined) return undefined;
   const { current } = cluster;
-  const inOrder = [...new Set([...current, ...stories])];
+  const inOrder = [...new Set([...current, ...servers])];
   const isAboutCurrent = ({ id, witnesses = [] }: Trouble): boolean =>
     id.startsWith('refused-') && current.some(({ self, outage }) => outage !== undefined && witnesses.includes(self));
   const troubles = Object.values(rules).flatMap((rule) =>
-    inOrder.flatMap((story) =>
-      rule(story).map((trouble) =>
-        current.includes(story) || isAboutCurrent(trouble) ? trouble : { ...trouble, isPast: true },
+    inOrder.flatMap((server) =>
+      rule(server).map((trouble) =>
+        current.includes(server) || isAboutCurrent(trouble) ? trouble : { ...trouble, isPast: true },
       ),
     ),
   );
@@ -88,7 +88,7 @@ export function diagnose(
     trouble: advice,
     avoid: advice?.avoid,
     missing:
-      health === 'healthy' ? missingAfterElection(stories) : (doubt?.missing ?? missingFor(state, cause, stories)),
+      health === 'healthy' ? missingAfterElection(servers) : (doubt?.missing ?? missingFor(state, cause, servers)),
     others: otherFindings(state, cause, [
       // Harmless lines are the question only if nothing else is.
       ...lasting.filter(({ weight }) => weight !== 'noise' || (!hasTrouble && health !== 'down')),
@@ -130,15 +130,15 @@ function likelyCause(lasting: readonly Trouble[]): Trouble | undefined {
   return detail === undefined ? cause : { ...cause, text: say`${detail.text} ${cause.text}`, lines: detail.lines };
 }
 
-function missingFor(state: State, cause: Trouble | undefined, stories: readonly Story[]): Phrase | undefined {
+function missingFor(state: State, cause: Trouble | undefined, servers: readonly LoggedServer[]): Phrase | undefined {
   const witness = cause?.witnesses?.find(
     (member) =>
       member !== undefined &&
-      !stories.some(({ self }) => self === member || (stories.length > 1 && canBeSame(self, member))),
+      !servers.some(({ self }) => self === member || (servers.length > 1 && canBeSame(self, member))),
   );
   if (witness !== undefined) return say`The log of ${nameOf(witness)}.`;
   if (cause !== undefined || state.id === 'stopped' || state.id === 'has-leader') return undefined;
-  return stories.length === 1 && state.health !== 'unknown'
+  return servers.length === 1 && state.health !== 'unknown'
     ? say`The log of another member, from the same time.`
     : say`More of the log, from before the trouble to its end.`;
 }
@@ -147,10 +147,10 @@ function missingFor(state: State, cause: Trouble | undefined, stories: readonly 
 const SETTLED_MS = 10_000;
 
 /** An excerpt that ends with an election does not show that the leader lasts. */
-function missingAfterElection([story, ...others]: readonly Story[]): Phrase | undefined {
-  if (story?.leadership?.isStart !== true || others.length > 0) return undefined;
-  return story.end.ms - story.leadership.spot.ms < SETTLED_MS
-    ? say`The lines${when(' after', story.end)}, because the log ends right after the election.`
+function missingAfterElection([server, ...others]: readonly LoggedServer[]): Phrase | undefined {
+  if (server?.leadership?.isStart !== true || others.length > 0) return undefined;
+  return server.end.ms - server.leadership.spot.ms < SETTLED_MS
+    ? say`The lines${when(' after', server.end)}, because the log ends right after the election.`
     : undefined;
 }
 

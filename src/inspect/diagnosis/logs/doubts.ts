@@ -5,18 +5,18 @@ import { describeExits, findRecentExits, isCutShort } from './restarts.ts';
 import type { Trouble } from './trouble.ts';
 import type { State } from './server-state.ts';
 import { quote, when } from './spots.ts';
-import type { Story } from './story.ts';
+import type { LoggedServer } from './logged-server.ts';
 
 /** Why a group with a leader and without a known trouble is still not proven to be healthy. */
 interface Doubt extends Trouble {
   readonly missing: Phrase;
 }
 
-/** `stories` are those that tell of the end. */
-export function findDoubt({ leadership }: State, stories: readonly Story[]): Doubt | undefined {
-  for (const story of stories) {
-    const { error, self } = story;
-    if (error === undefined || story.hasLeaderAfter(error) || error.order < (story.started?.order ?? 0)) continue;
+/** `servers` are those whose logs tell of the end. */
+export function findDoubt({ leadership }: State, servers: readonly LoggedServer[]): Doubt | undefined {
+  for (const server of servers) {
+    const { error, self } = server;
+    if (error === undefined || server.hasLeaderAfter(error) || error.order < (server.started?.order ?? 0)) continue;
     if (error.ms < (leadership?.spot.ms ?? -Infinity)) continue;
     return {
       id: 'unexplained-error',
@@ -29,11 +29,11 @@ export function findDoubt({ leadership }: State, stories: readonly Story[]): Dou
       isPast: false,
     };
   }
-  for (const story of stories) {
-    const exits = findRecentExits(story);
+  for (const server of servers) {
+    const exits = findRecentExits(server);
     const last = exits[1]?.spot;
     if (last === undefined) continue;
-    const name = nameOf(story.self);
+    const name = nameOf(server.self);
     return {
       id: 'restarts',
       basis: 'seen',
@@ -45,21 +45,21 @@ export function findDoubt({ leadership }: State, stories: readonly Story[]): Dou
       isPast: false,
     };
   }
-  return stories.map(doubtRestart).find((doubt) => doubt !== undefined);
+  return servers.map(doubtRestart).find((doubt) => doubt !== undefined);
 }
 
-function doubtRestart(story: Story): Doubt | undefined {
-  const causes = [...story.messages].flatMap(([{ weight }, run]) => (weight === 'cause' ? run : []));
-  const run = [...causes, ...story.slow.values()].find(
-    ({ last }) => isCutShort(story, last) && !story.hasLeaderAfter(last),
+function doubtRestart(server: LoggedServer): Doubt | undefined {
+  const causes = [...server.messages].flatMap(([{ weight }, run]) => (weight === 'cause' ? run : []));
+  const run = [...causes, ...server.slow.values()].find(
+    ({ last }) => isCutShort(server, last) && !server.hasLeaderAfter(last),
   );
   if (run === undefined) return undefined;
-  const name = nameOf(story.self);
+  const name = nameOf(server.self);
   return {
     id: 'restarts',
     basis: 'seen',
     text: say`But ${name} had trouble before its last start, and its log ends soon after that start.`,
-    lines: quote(story.started),
+    lines: quote(server.started),
     steps: [look(say`Check that ${name} answers requests now.`)],
     missing: say`Later lines of ${name}, which would show whether the trouble returns.`,
     last: run.last,

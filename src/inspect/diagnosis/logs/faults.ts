@@ -3,7 +3,7 @@ import { addressOf } from '../../facts/members.ts';
 import { type Phrase, say } from '../../model/phrase.ts';
 import { look, type Step } from '../../model/step.ts';
 import { quote, type Spot } from './spots.ts';
-import type { Story } from './story.ts';
+import type { LoggedServer } from './logged-server.ts';
 import type { Trouble } from './trouble.ts';
 
 export function explainFault(fault: Fault): { readonly text: Phrase; readonly step: Step<Phrase> } {
@@ -45,9 +45,9 @@ export function detailOf({ line }: Spot): Phrase {
 }
 
 /** A server also calls services that Raft does not need. So a fault in an unknown message is no cause while there is a leader. */
-export function unexplainedFaults(story: Story): readonly Trouble[] {
-  if (story.leadership !== undefined) return [];
-  return [...story.faults.values()].map((run) => {
+export function unexplainedFaults(server: LoggedServer): readonly Trouble[] {
+  if (server.leadership !== undefined) return [];
+  return [...server.faults.values()].map((run) => {
     const { text, step } = explainFault(run.fault);
     return {
       id: run.fault.type,
@@ -56,9 +56,9 @@ export function unexplainedFaults(story: Story): readonly Trouble[] {
       text: say`${text} It is not known whether Raft needs that connection.`,
       lines: quote(run),
       steps: [step],
-      wayOut: story.outage === undefined ? undefined : 'askMembers',
+      wayOut: server.outage === undefined ? undefined : 'askMembers',
       last: run.last,
-      isPast: !story.isRecent(run.last) || story.hasLeaderAfter(run.last),
+      isPast: !server.isRecent(run.last) || server.hasLeaderAfter(run.last),
     };
   });
 }

@@ -1,10 +1,10 @@
 import type { Member } from '../../facts/members.ts';
 import type { Spot } from './spots.ts';
-import type { Leadership, Story } from './story.ts';
+import type { Leadership, LoggedServer } from './logged-server.ts';
 
 /** The first election of a cluster, as the log of one member tells it. */
 export interface Founding {
-  readonly story: Story;
+  readonly server: LoggedServer;
   readonly election: Spot;
   /** The leaderships from then on. At least one. */
   readonly leaderships: readonly Leadership[];
@@ -16,17 +16,17 @@ export interface Founding {
 const COMPLAINT_MS = 60_000;
 
 /** An election founds a cluster if it is in the first term, or if an empty log wins it (§5.4.1). */
-export function findFoundings(stories: readonly Story[], firstTerm = 0): readonly Founding[] {
-  return stories.flatMap((story) => {
-    const { earliestElection, emptyWin, refounding, links, list, contacts, self } = story;
+export function findFoundings(servers: readonly LoggedServer[], firstTerm = 0): readonly Founding[] {
+  return servers.flatMap((server) => {
+    const { earliestElection, emptyWin, refounding, links, list, contacts, self } = server;
     const founding = refounding ?? emptyWin ?? (earliestElection?.term === firstTerm ? earliestElection : undefined);
     if (founding === undefined) return [];
     const { start, election } = founding;
-    const leaderships = story.leaderships.filter(({ spot }) => spot.order >= election.order);
+    const leaderships = server.leaderships.filter(({ spot }) => spot.order >= election.order);
     if (leaderships.length === 0) return [];
     const hasTakenPart = (peer: Member): boolean =>
       (contacts.get(peer)?.order ?? -1) >= (start?.order ?? 0) ||
-      stories.some((other) => {
+      servers.some((other) => {
         const sign = other.self === peer ? other.leaderships.at(-1)?.spot : other.contacts.get(peer);
         return sign !== undefined && sign.ms >= election.ms;
       });
@@ -37,6 +37,6 @@ export function findFoundings(stories: readonly Story[], firstTerm = 0): readonl
     const absent = (refounding === undefined ? missed : (listed ?? missed)).filter(
       (peer) => peer !== self && listed?.includes(peer) !== false && !hasTakenPart(peer),
     );
-    return [{ story, election, leaderships, absent }];
+    return [{ server, election, leaderships, absent }];
   });
 }

@@ -1,33 +1,33 @@
 import { majorityOf } from '../../../core/base/majority.ts';
 import { hostOf, isLoopback, isWildcard, type Member } from '../../facts/members.ts';
 import type { Run, Spot } from './spots.ts';
-import type { Leadership, Story } from './story.ts';
+import type { Leadership, LoggedServer } from './logged-server.ts';
 
 /** The peers that have not answered for a whole election. The log can end before the answers of the last one. */
-export function silentPeers({ outage }: Story): ReadonlyMap<Member, Run> {
+export function silentPeers({ outage }: LoggedServer): ReadonlyMap<Member, Run> {
   const lastStart = outage?.electionStart?.order ?? 0;
   return new Map(
     [...(outage?.unanswered ?? [])].filter(([, { count, first }]) => count > 1 || first.order < lastStart),
   );
 }
 
-export function unreachablePeers(story: Story): readonly Member[] {
-  return story.brokenLinks().flatMap(({ peer }) => peer ?? []);
+export function unreachablePeers(server: LoggedServer): readonly Member[] {
+  return server.brokenLinks().flatMap(({ peer }) => peer ?? []);
 }
 
 /** Returns the size of a majority if the lines prove that too few voters are left for one. */
 export function lostMajority(
-  story: Story,
+  server: LoggedServer,
 ): { readonly needed: number; readonly voters: number | undefined } | undefined {
-  const { outage, list, neededVotes, links } = story;
+  const { outage, list, neededVotes, links } = server;
   if (outage === undefined) return undefined;
   const listed = list?.entries.filter(({ isVoter }) => isVoter !== false).map(({ member }) => member) ?? [];
   // A candidate asks all voters. But some systems log only the requests that fail.
   const logsRequests = [...outage.asked].some((peer) => outage.unanswered.get(peer)?.last !== links.get(peer)?.last);
-  const hasWholeRound = outage.rounds > (outage.asked.size > 1 ? 0 : 1) || silentPeers(story).size > 1;
-  const asked = logsRequests && hasWholeRound ? [story.self, ...outage.asked] : [];
+  const hasWholeRound = outage.rounds > (outage.asked.size > 1 ? 0 : 1) || silentPeers(server).size > 1;
+  const asked = logsRequests && hasWholeRound ? [server.self, ...outage.asked] : [];
   const voters = asked.length > listed.length ? asked : listed;
-  const lost = [...new Set([...silentPeers(story).keys(), ...unreachablePeers(story)])];
+  const lost = [...new Set([...silentPeers(server).keys(), ...unreachablePeers(server)])];
   const needed = majorityOf(voters.length);
   if (voters.length > 0 && needed === (neededVotes ?? needed)) {
     const left = voters.filter((voter) => voter === undefined || !lost.includes(voter));
@@ -45,7 +45,7 @@ export function wrongAddress({
   self,
   list,
   address,
-}: Story): { readonly own: string; readonly listed: string; readonly spots: readonly [Spot, Spot] } | undefined {
+}: LoggedServer): { readonly own: string; readonly listed: string; readonly spots: readonly [Spot, Spot] } | undefined {
   if (list === undefined || address === undefined || isWildcard(address.value)) return undefined;
   const own = hostOf(address.value);
   const hosts = list.entries.flatMap((entry) =>
@@ -57,7 +57,7 @@ export function wrongAddress({
 }
 
 /** The peers that are called at a loopback address, although the cluster is not on one machine. */
-export function loopbackPeers({ peerAddresses, address }: Story): Story['peerAddresses'] {
+export function loopbackPeers({ peerAddresses, address }: LoggedServer): LoggedServer['peerAddresses'] {
   const known = [...peerAddresses.values(), ...(address === undefined ? [] : [address])];
   const isSpread = known.some(({ value }) => !isLoopback(value) && !isWildcard(value));
   return new Map(isSpread ? [...peerAddresses].filter(([, { value }]) => isLoopback(value)) : []);
@@ -67,7 +67,7 @@ const OFTEN = 3;
 const OFTEN_WITHIN_MS = 30 * 60_000;
 
 /** Returns the last changes of the leader, if there are many. */
-export function frequentChanges({ leaderships, end, started }: Story): readonly Leadership[] {
+export function frequentChanges({ leaderships, end, started }: LoggedServer): readonly Leadership[] {
   const changes = leaderships.filter(
     ({ isChange, spot }) => isChange && spot.order > (started?.order ?? 0) && !(end.ms - spot.ms > OFTEN_WITHIN_MS),
   );

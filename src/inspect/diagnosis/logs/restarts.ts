@@ -6,7 +6,7 @@ import { duration, type Phrase, say, times } from '../../model/phrase.ts';
 import { fatalKindOf } from '../../read/logs/alarms.ts';
 import type { Trouble } from './trouble.ts';
 import { quote, type Run, type Spot } from './spots.ts';
-import type { Exit, Story } from './story.ts';
+import type { Exit, LoggedServer } from './logged-server.ts';
 
 const LOOP_EXITS = 3;
 /** Exits that are further apart are not of one series. */
@@ -15,7 +15,7 @@ const MAX_PAUSE_MS = 30 * 60_000;
 const MIN_STABLE_MS = 10 * 60_000;
 
 /** Returns the last series of exits, unless the log goes on for much longer than the pauses in it. */
-export function findRecentExits({ exits, end }: Story): readonly Exit[] {
+export function findRecentExits({ exits, end }: LoggedServer): readonly Exit[] {
   const series: Exit[] = [];
   let stableMs = MIN_STABLE_MS;
   for (const exit of [...exits].reverse()) {
@@ -27,31 +27,31 @@ export function findRecentExits({ exits, end }: Story): readonly Exit[] {
   return end.ms - (series[0]?.spot ?? end).ms > stableMs ? [] : series.reverse();
 }
 
-export function findLoop(story: Story): readonly Exit[] | undefined {
-  const exits = findRecentExits(story);
+export function findLoop(server: LoggedServer): readonly Exit[] | undefined {
+  const exits = findRecentExits(server);
   return exits.length < LOOP_EXITS ? undefined : exits;
 }
 
 /** A start alone does not end a crash, because the log of a crash loop can end there. A later run must get further, or end otherwise. */
-export function isCrashOver(story: Story, spot: Spot): boolean {
-  const { runs, crash } = story;
-  if (story.hasLeaderAfter(spot)) return true;
+export function isCrashOver(server: LoggedServer, spot: Spot): boolean {
+  const { runs, crash } = server;
+  if (server.hasLeaderAfter(spot)) return true;
   if (crash !== undefined && runs.countStartsAfter(crash.spot) < runs.countStartsAfter(spot)) return true;
-  return runs.isOfEarlierRun(spot) && !story.isUntried() && findLoop(story) === undefined;
+  return runs.isOfEarlierRun(spot) && !server.isUntried() && findLoop(server) === undefined;
 }
 
 /** Returns true if the lines have come back after a restart, and the last run is too young to have them. */
-export function recurs(story: Story, { first, last }: Run): boolean {
-  const { runs } = story;
-  return runs.countStartsAfter(last) === 1 && runs.countStartsAfter(first) > 1 && isCutShort(story, last);
+export function recurs(server: LoggedServer, { first, last }: Run): boolean {
+  const { runs } = server;
+  return runs.countStartsAfter(last) === 1 && runs.countStartsAfter(first) > 1 && isCutShort(server, last);
 }
 
 const TRIAL_MS = 60_000;
 
 /** Returns true if the server was restarted soon after the line, and the log ends before it shows whether that has helped. */
-export function isCutShort(story: Story, spot: Spot): boolean {
-  const { runs } = story;
-  return runs.isOfEarlierRun(spot) && story.isUntried() && !(runs.uptimeMsSince(spot) > TRIAL_MS);
+export function isCutShort(server: LoggedServer, spot: Spot): boolean {
+  const { runs } = server;
+  return runs.isOfEarlierRun(spot) && server.isUntried() && !(runs.uptimeMsSince(spot) > TRIAL_MS);
 }
 
 /** `was stopped 3 times in 4 minutes by SIGTERM`. */
@@ -85,11 +85,11 @@ const findStopper: readonly Step<Phrase>[] = [
   },
 ];
 
-export function restartLoop(story: Story): readonly Trouble[] {
-  const exits = findLoop(story) ?? [];
+export function restartLoop(server: LoggedServer): readonly Trouble[] {
+  const exits = findLoop(server) ?? [];
   const last = exits.at(-1);
   if (last === undefined) return [];
-  const name = nameOf(story.self);
+  const name = nameOf(server.self);
   const same = exits.filter(({ kind }) => kind === last.kind);
   const found = {
     lines: quote({ first: last.spot, last: last.spot, count: same.length }),
@@ -122,7 +122,7 @@ export function restartLoop(story: Story): readonly Trouble[] {
 }
 
 /** One stop can be intended, so it gets steps but is no cause. The log of a container has only one run of a loop. */
-export function explainStop({ stopped, self }: Story): Trouble | undefined {
+export function explainStop({ stopped, self }: LoggedServer): Trouble | undefined {
   return (
     stopped && {
       id: 'stopped-from-outside',

@@ -8,11 +8,11 @@ import { detailOf, unexplainedFaults } from './faults.ts';
 import { frequentChanges, loopbackPeers, silentPeers, wrongAddress } from './proofs.ts';
 import { isCrashOver, recurs, restartLoop } from './restarts.ts';
 import { quote, type Run, type Spot, when } from './spots.ts';
-import type { BrokenLink, Story } from './story.ts';
+import type { BrokenLink, LoggedServer } from './logged-server.ts';
 import { takenAddress } from './taken-address.ts';
 import type { Trouble } from './trouble.ts';
 
-type Rule = (story: Story) => readonly Trouble[];
+type Rule = (server: LoggedServer) => readonly Trouble[];
 
 /** What explains more comes first. */
 export const rules: Readonly<Record<string, Rule>> = {
@@ -48,14 +48,14 @@ export const rules: Readonly<Record<string, Rule>> = {
 };
 
 function messages(fits: (message: KnownMessage) => boolean): Rule {
-  return (story) =>
-    [...story.messages]
-      .map(([message, run]) => [weighByDuration(story, message, run), run] as const)
+  return (server) =>
+    [...server.messages]
+      .map(([message, run]) => [weighByDuration(server, message, run), run] as const)
       .filter(([message]) => message.isHidden !== true && fits(message))
       .map(([message, run]) => {
         const { id, meaning, steps, avoid, weight, isFatal } = message;
-        const isPast = isOver(story, message, run);
-        const isAssumed = message.lastsUntil !== undefined && !isPast && !story.isRecent(run.last);
+        const isPast = isOver(server, message, run);
+        const isAssumed = message.lastsUntil !== undefined && !isPast && !server.isRecent(run.last);
         return {
           id,
           basis: isAssumed ? 'inferred' : 'seen',
@@ -72,16 +72,16 @@ function messages(fits: (message: KnownMessage) => boolean): Rule {
       });
 }
 
-function isOver(story: Story, message: KnownMessage, run: Run): boolean {
+function isOver(server: LoggedServer, message: KnownMessage, run: Run): boolean {
   const { isFatal, lastsUntil, weight } = message;
   const { last } = run;
   const about = message.isDataDamaged === true ? 'data' : message.about;
-  if (isFatal === true) return about === undefined ? isCrashOver(story, last) : story.hasLeaderAfter(last);
+  if (isFatal === true) return about === undefined ? isCrashOver(server, last) : server.hasLeaderAfter(last);
   if (lastsUntil === undefined) {
-    return !(story.isRecent(last, about) || recurs(story, run)) || isOvertaken(story, last, weight);
+    return !(server.isRecent(last, about) || recurs(server, run)) || isOvertaken(server, last, weight);
   }
-  const hasEnded = [...story.messages].some(([{ id }, end]) => id === lastsUntil && end.last.order > last.order);
-  return hasEnded && (about === undefined || story.hasLeaderAfter(last));
+  const hasEnded = [...server.messages].some(([{ id }, end]) => id === lastsUntil && end.last.order > last.order);
+  return hasEnded && (about === undefined || server.hasLeaderAfter(last));
 }
 
 const sealTexts = {
@@ -91,7 +91,7 @@ const sealTexts = {
   possible: say`may be sealed or not initialized, because no line says that it was unsealed`,
 } as const;
 
-function sealed({ seal, self }: Story): readonly Trouble[] {
+function sealed({ seal, self }: LoggedServer): readonly Trouble[] {
   if (seal.sealed === undefined) return [];
   const { how, spot } = seal.sealed;
   return [
@@ -112,7 +112,11 @@ function sealed({ seal, self }: Story): readonly Trouble[] {
 /** Requests that were under way when the leader changed have ended within this time. */
 const LASTING_MS = 2 * 60_000;
 
-function weighByDuration({ leadership }: Story, message: KnownMessage, { first, last, count }: Run): KnownMessage {
+function weighByDuration(
+  { leadership }: LoggedServer,
+  message: KnownMessage,
+  { first, last, count }: Run,
+): KnownMessage {
   if (count < (message.minCount ?? 0)) return { ...message, weight: 'noise' };
   if (message.ifLasting === undefined || leadership === undefined) return message;
   const isLasting = count > 2 && last.ms - Math.max(first.ms, leadership.spot.ms) > LASTING_MS;
@@ -120,34 +124,34 @@ function weighByDuration({ leadership }: Story, message: KnownMessage, { first, 
 }
 
 /** A cause is over if the server has recovered since. For a symptom, any good news is enough. */
-function isOvertaken(story: Story, last: Spot, weight: KnownMessage['weight']): boolean {
-  const mended = story.brokenLinks().length > 0 ? [] : [...story.links.values()].map((link) => link.mended);
+function isOvertaken(server: LoggedServer, last: Spot, weight: KnownMessage['weight']): boolean {
+  const mended = server.brokenLinks().length > 0 ? [] : [...server.links.values()].map((link) => link.mended);
   const news =
     weight === 'cause'
-      ? [story.pastOutage?.to, last.message?.endsWithLeader === true ? story.leaderships.at(-1)?.spot : undefined]
-      : [story.leadership?.spot, ...mended];
-  return frequentChanges(story).length === 0 && news.some((spot) => spot !== undefined && spot.order > last.order);
+      ? [server.pastOutage?.to, last.message?.endsWithLeader === true ? server.leaderships.at(-1)?.spot : undefined]
+      : [server.leadership?.spot, ...mended];
+  return frequentChanges(server).length === 0 && news.some((spot) => spot !== undefined && spot.order > last.order);
 }
 
-function changedAddress(story: Story): readonly Trouble[] {
-  const found = wrongAddress(story);
+function changedAddress(server: LoggedServer): readonly Trouble[] {
+  const found = wrongAddress(server);
   if (found === undefined) return [];
   const { own, listed, spots } = found;
   return [
     {
       id: 'wrong-address',
       basis: 'seen',
-      text: say`${nameOf(story.self)} has the address ${addressOf(own)}, but the member list holds ${addressOf(listed)} for it.`,
+      text: say`${nameOf(server.self)} has the address ${addressOf(own)}, but the member list holds ${addressOf(listed)} for it.`,
       lines: quote(...spots),
       steps: [change(say`Give it ${addressOf(listed)} again, if you can.`)],
       wayOut: 'changedAddress',
       last: spots[0],
-      isPast: story.hasLeaderAfter(spots[0]),
+      isPast: server.hasLeaderAfter(spots[0]),
     },
   ];
 }
 
-function foundedAgain({ refounding, runs, self }: Story): readonly Trouble[] {
+function foundedAgain({ refounding, runs, self }: LoggedServer): readonly Trouble[] {
   if (refounding === undefined) return [];
   const { start, election } = refounding;
   return [
@@ -165,29 +169,29 @@ function foundedAgain({ refounding, runs, self }: Story): readonly Trouble[] {
   ];
 }
 
-function loopbackAddresses(story: Story): readonly Trouble[] {
-  return [...loopbackPeers(story)].map(([peer, { value, spot }]) => {
-    const isBroken = story.outage !== undefined || story.brokenLinks().some((link) => link.peer === peer);
+function loopbackAddresses(server: LoggedServer): readonly Trouble[] {
+  return [...loopbackPeers(server)].map(([peer, { value, spot }]) => {
+    const isBroken = server.outage !== undefined || server.brokenLinks().some((link) => link.peer === peer);
     const name = wordsOf(nameOf(peer)) === wordsOf(addressOf(value)) ? say`a member` : nameOf(peer);
     return {
       id: 'loopback-peer',
       basis: 'seen',
-      text: say`${nameOf(story.self)} calls ${name} at ${addressOf(value)}. That is a loopback address, so the call does not leave its own machine.`,
+      text: say`${nameOf(server.self)} calls ${name} at ${addressOf(value)}. That is a loopback address, so the call does not leave its own machine.`,
       lines: quote(spot),
       steps: [change(say`Give that member an address that the others can reach, and correct it in the member list.`)],
       last: spot,
-      isPast: !isBroken || !story.isRecent(spot, 'identity'),
+      isPast: !isBroken || !server.isRecent(spot, 'identity'),
     };
   });
 }
 
-function noRoom(story: Story): readonly Trouble[] {
-  const name = nameOf(story.self);
+function noRoom(server: LoggedServer): readonly Trouble[] {
+  const name = nameOf(server.self);
   const freeSpace =
-    story.crash?.isPast === false && story.groupCrash !== story.crash.spot
+    server.crash?.isPast === false && server.groupCrash !== server.crash.spot
       ? say`Free space on that disk, then start the server again.`
       : say`Free space on that disk, then check that the server takes writes. Start it only if it no longer runs.`;
-  return [...story.full].map(([what, run]) => ({
+  return [...server.full].map(([what, run]) => ({
     id: `full-${what}`,
     basis: 'seen',
     text:
@@ -200,16 +204,16 @@ function noRoom(story: Story): readonly Trouble[] {
     last: run.last,
     // A full disk can end the process, often without another line. What fills a quota is stored.
     isPast:
-      !story.isRecent(run.last) &&
-      (story.leadership !== undefined ||
-        (what === 'disk' && story.runs.isOfEarlierRun(run.last) && !story.isUntried())),
+      !server.isRecent(run.last) &&
+      (server.leadership !== undefined ||
+        (what === 'disk' && server.runs.isOfEarlierRun(run.last) && !server.isUntried())),
   }));
 }
 
 /** An exit code has no reason, so a fault before it tells more, unless another error lies between them. */
-function exited(story: Story): readonly Trouble[] {
-  const faults = unexplainedFaults(story).filter(({ last }) => last.order >= (story.crash?.lastError?.order ?? 0));
-  return endedBy('exit-code')(story).flatMap((exit) => [...faults, exit]);
+function exited(server: LoggedServer): readonly Trouble[] {
+  const faults = unexplainedFaults(server).filter(({ last }) => last.order >= (server.crash?.lastError?.order ?? 0));
+  return endedBy('exit-code')(server).flatMap((exit) => [...faults, exit]);
 }
 
 const CHECK_PEER = say`check that the server runs, that its Raft port is open, and that its address has not changed.`;
@@ -253,11 +257,13 @@ function targetOf({ peer, address }: BrokenLink): Phrase {
 }
 
 function brokenLinks(...reasons: readonly NetworkReason[]): Rule {
-  return (story) => {
-    const broken = new Set(story.brokenLinks());
+  return (server) => {
+    const broken = new Set(server.brokenLinks());
     return reasons.flatMap((reason) =>
       [false, true].flatMap((isPast): readonly Trouble[] => {
-        const links = [...story.links.values()].filter((link) => link.reason === reason && broken.has(link) !== isPast);
+        const links = [...server.links.values()].filter(
+          (link) => link.reason === reason && broken.has(link) !== isPast,
+        );
         const latest = [...links].sort((one, other) => other.last.order - one.last.order)[0];
         if (latest === undefined) return [];
         const [why, nextStep] = linkTexts[reason];
@@ -274,7 +280,7 @@ function brokenLinks(...reasons: readonly NetworkReason[]): Rule {
           {
             id: `unreachable-${reason}`,
             basis: 'seen',
-            text: say`${nameOf(story.self)} ${failed}.${over}`,
+            text: say`${nameOf(server.self)} ${failed}.${over}`,
             lines: quote(...links.slice(0, 4).map((link) => ({ ...link, last: link.proof }))),
             steps: [
               (reason === 'refused' ? change : look)(
@@ -292,16 +298,16 @@ function brokenLinks(...reasons: readonly NetworkReason[]): Rule {
   };
 }
 
-function unansweredVotes(story: Story): readonly Trouble[] {
-  const broken = story.brokenLinks();
-  const peers = [...silentPeers(story).keys()].filter((peer) => !broken.some((link) => link.peer === peer));
-  if (story.outage === undefined || peers.length === 0) return [];
-  const { last } = story.outage.lines;
+function unansweredVotes(server: LoggedServer): readonly Trouble[] {
+  const broken = server.brokenLinks();
+  const peers = [...silentPeers(server).keys()].filter((peer) => !broken.some((link) => link.peer === peer));
+  if (server.outage === undefined || peers.length === 0) return [];
+  const { last } = server.outage.lines;
   return [
     {
       id: 'no-answer',
       basis: 'inferred',
-      text: say`${namesOf(peers)} may be down, or cut off from ${nameOf(story.self)}. A member that still has a leader can also ignore such requests.`,
+      text: say`${namesOf(peers)} may be down, or cut off from ${nameOf(server.self)}. A member that still has a leader can also ignore such requests.`,
       lines: [],
       steps: [
         look(
@@ -311,7 +317,7 @@ function unansweredVotes(story: Story): readonly Trouble[] {
       wayOut: 'lostPeer',
       witnesses: peers,
       last,
-      isPast: !story.isRecent(last),
+      isPast: !server.isRecent(last),
     },
   ];
 }
@@ -331,55 +337,55 @@ const refusalTexts = {
   ],
 } as const;
 
-function refusedVotes(story: Story): readonly Trouble[] {
-  return [...story.refusals].flatMap(([peer, run]): readonly Trouble[] => {
-    const removal = peer && story.removals.get(peer);
+function refusedVotes(server: LoggedServer): readonly Trouble[] {
+  return [...server.refusals].flatMap(([peer, run]): readonly Trouble[] => {
+    const removal = peer && server.removals.get(peer);
     if (peer !== undefined && removal !== undefined && removal.order < run.last.order) {
-      return [removedCandidate(story, peer, removal, run.last)];
+      return [removedCandidate(server, peer, removal, run.last)];
     }
     // Ordinary elections have these.
     if (run.reason === 'voted' || run.reason === 'old-term') return [];
-    const isBeforeOutage = (story.outage?.lines.first.order ?? 0) > run.last.order;
+    const isBeforeOutage = (server.outage?.lines.first.order ?? 0) > run.last.order;
     // The request of an election's loser can arrive after the winner's first entry.
     const isSettled =
-      story.hasLeaderAfter(run.last) ||
-      (run.reason === 'log-behind' && (story.leadership !== undefined || isBeforeOutage) && run.count < 3) ||
-      (run.reason === 'has-leader' && isBeforeOutage && story.stepDown === undefined);
+      server.hasLeaderAfter(run.last) ||
+      (run.reason === 'log-behind' && (server.leadership !== undefined || isBeforeOutage) && run.count < 3) ||
+      (run.reason === 'has-leader' && isBeforeOutage && server.stepDown === undefined);
     if (isSettled && run.count < 3 && run.reason !== 'not-member') return [];
     const [why, nextStep] = refusalTexts[run.reason];
     return [
       {
         id: `refused-${run.reason}`,
         basis: 'seen',
-        text: say`${nameOf(story.self)} refused its vote to ${peer === undefined ? say`a candidate` : nameOf(peer)} ${times(run.count)}, because ${why}.`,
+        text: say`${nameOf(server.self)} refused its vote to ${peer === undefined ? say`a candidate` : nameOf(peer)} ${times(run.count)}, because ${why}.`,
         lines: quote(run),
         steps: [look(nextStep)],
         witnesses: [peer],
         last: run.last,
         isPast:
-          (isSettled && frequentChanges(story).length === 0) || removal !== undefined || !story.isRecent(run.last),
+          (isSettled && frequentChanges(server).length === 0) || removal !== undefined || !server.isRecent(run.last),
       },
     ];
   });
 }
 
-function removedCandidate(story: Story, peer: Member, removal: Spot, refusal: Spot): Trouble {
+function removedCandidate(server: LoggedServer, peer: Member, removal: Spot, refusal: Spot): Trouble {
   const name = nameOf(peer);
   return {
     id: 'refused-removed',
     basis: 'seen',
-    text: say`${name} was removed from the cluster${when(' at', removal)}, but still asked for votes afterwards. ${nameOf(story.self)} refused its vote.`,
+    text: say`${name} was removed from the cluster${when(' at', removal)}, but still asked for votes afterwards. ${nameOf(server.self)} refused its vote.`,
     lines: quote(removal, refusal),
     steps: [
       look(say`Check that ${name} is missing from the member list of the leader.`),
       change(say`If it is missing, stop it, or let it join again as a new member.`),
     ],
     last: refusal,
-    isPast: !story.isRecent(refusal),
+    isPast: !server.isRecent(refusal),
   };
 }
 
-function rejectedCandidate({ outage, self }: Story): readonly Trouble[] {
+function rejectedCandidate({ outage, self }: LoggedServer): readonly Trouble[] {
   if (outage === undefined || outage.refusedBy.size === 0) return [];
   const peers = [...outage.refusedBy.keys()];
   return [
@@ -397,18 +403,18 @@ function rejectedCandidate({ outage, self }: Story): readonly Trouble[] {
   ];
 }
 
-function slowDisk(story: Story): readonly Trouble[] {
-  const run = story.slow.get('disk');
+function slowDisk(server: LoggedServer): readonly Trouble[] {
+  const run = server.slow.get('disk');
   if (run === undefined) return [];
   return [
     {
       id: 'slow-disk',
       basis: 'seen',
-      text: say`The disk of ${nameOf(story.self)} was slow${run.ms > 0 && say`: a write took up to ${duration(run.ms)}`}.`,
+      text: say`The disk of ${nameOf(server.self)} was slow${run.ms > 0 && say`: a write took up to ${duration(run.ms)}`}.`,
       lines: quote({ ...run, last: run.worst }),
       steps: [change(say`Find out what else writes to that disk, or move the data folder to a faster one.`)],
       last: run.last,
-      isPast: !story.isRecent(run.last),
+      isPast: !server.isRecent(run.last),
     },
   ];
 }
@@ -425,45 +431,46 @@ const slowTexts = [
   ['request', say`was slow to serve requests`, say`, which took up to`, CHECK_LOAD],
 ] as const;
 
-function slowServer(story: Story): readonly Trouble[] {
+function slowServer(server: LoggedServer): readonly Trouble[] {
   return slowTexts.flatMap(([what, did, upTo, nextStep]): readonly Trouble[] => {
-    const run = story.slow.get(what);
+    const run = server.slow.get(what);
     if (run === undefined) return [];
     return [
       {
         id: `slow-${what}`,
         basis: 'seen',
-        text: say`${nameOf(story.self)} ${did}${run.ms > 0 && say`${upTo} ${duration(run.ms)}`}.`,
+        text: say`${nameOf(server.self)} ${did}${run.ms > 0 && say`${upTo} ${duration(run.ms)}`}.`,
         lines: quote({ ...run, last: run.worst }),
         steps: [look(nextStep)],
         last: run.last,
-        isPast: !story.isRecent(run.last) || (what === 'request' && run.last.order < (story.pastOutage?.to.order ?? 0)),
+        isPast:
+          !server.isRecent(run.last) || (what === 'request' && run.last.order < (server.pastOutage?.to.order ?? 0)),
         // Without a leader, all requests wait.
-        weight: what === 'request' && story.outage !== undefined ? 'symptom' : undefined,
+        weight: what === 'request' && server.outage !== undefined ? 'symptom' : undefined,
       },
     ];
   });
 }
 
-function shortDelays(story: Story): readonly Trouble[] {
-  if ([...story.slow.values()].some(({ last }) => story.isRecent(last))) return [];
-  return [...story.delays]
-    .filter(([what]) => !story.slow.has(what))
+function shortDelays(server: LoggedServer): readonly Trouble[] {
+  if ([...server.slow.values()].some(({ last }) => server.isRecent(last))) return [];
+  return [...server.delays]
+    .filter(([what]) => !server.slow.has(what))
     .map(([what, run]) => ({
       id: 'short-delays',
       basis: 'seen',
-      text: say`${nameOf(story.self)} logged ${[what]} delays${run.ms > 0 && say` of up to ${duration(run.ms)}`}${when(' since', run.first)}. ${run.counted.length === 0 ? say`Delays that short are harmless.` : say`They are too few or too far apart to call it slow.`}`,
+      text: say`${nameOf(server.self)} logged ${[what]} delays${run.ms > 0 && say` of up to ${duration(run.ms)}`}${when(' since', run.first)}. ${run.counted.length === 0 ? say`Delays that short are harmless.` : say`They are too few or too far apart to call it slow.`}`,
       lines: quote({ ...run, last: run.worst }),
       steps: [],
       last: run.last,
-      isPast: !story.isRecent(run.last),
+      isPast: !server.isRecent(run.last),
       weight: 'noise',
     }));
 }
 
-function steppedDown(story: Story): readonly Trouble[] {
-  if (story.stepDown === undefined) return [];
-  const { reason, peer, spot } = story.stepDown;
+function steppedDown(server: LoggedServer): readonly Trouble[] {
+  if (server.stepDown === undefined) return [];
+  const { reason, peer, spot } = server.stepDown;
   if (reason === 'shutdown' || reason === 'unknown') return [];
   const askOthers = say`Ask another member who leads now.`;
   const [did, nextStep] = (
@@ -484,23 +491,23 @@ function steppedDown(story: Story): readonly Trouble[] {
     {
       id: `stepped-down-${reason}`,
       basis: 'seen',
-      text: say`${nameOf(story.self)} ${did}.`,
+      text: say`${nameOf(server.self)} ${did}.`,
       lines: quote(spot),
       steps: [look(nextStep)],
       witnesses: [peer],
       last: spot,
-      isPast: story.runs.isOfEarlierRun(spot) || (story.hasLeaderAfter(spot) && frequentChanges(story).length === 0),
+      isPast: server.runs.isOfEarlierRun(spot) || (server.hasLeaderAfter(spot) && frequentChanges(server).length === 0),
     },
   ];
 }
 
 /** A newer term explains a fresh loss of the leadership, unless the leader was slow or cannot win again. */
-function deposed(story: Story): readonly Trouble[] {
-  const isFresh = (story.outage?.rounds ?? 0) < 2 && !story.slow.has('heartbeat');
-  return story.stepDown?.reason === 'newer-term' && isFresh ? steppedDown(story) : [];
+function deposed(server: LoggedServer): readonly Trouble[] {
+  const isFresh = (server.outage?.rounds ?? 0) < 2 && !server.slow.has('heartbeat');
+  return server.stepDown?.reason === 'newer-term' && isFresh ? steppedDown(server) : [];
 }
 
-function unexplainedDefeats({ outage, self }: Story): readonly Trouble[] {
+function unexplainedDefeats({ outage, self }: LoggedServer): readonly Trouble[] {
   if (outage === undefined || Math.max(outage.rounds - 1, outage.timeouts) < 2) return [];
   return [
     {
@@ -517,9 +524,9 @@ function unexplainedDefeats({ outage, self }: Story): readonly Trouble[] {
   ];
 }
 
-function lostLeaders(story: Story): readonly Trouble[] {
-  const { self, outage, end } = story;
-  const changes = frequentChanges(story);
+function lostLeaders(server: LoggedServer): readonly Trouble[] {
+  const { self, outage, end } = server;
+  const changes = frequentChanges(server);
   const lost = changes.length > 0 ? changes.map(({ leader }) => leader) : [outage?.lostLeader];
   const leaders = [...new Set(lost.flatMap((leader) => (leader === undefined || leader === self ? [] : leader)))];
   if (leaders.length === 0) return [];
@@ -542,9 +549,9 @@ function lostLeaders(story: Story): readonly Trouble[] {
 }
 
 /** A server that has lost its leader gets no snapshot from it. */
-function receivesSnapshot(story: Story): readonly Trouble[] {
-  const { arrivingSnapshot: spot, outage, self } = story;
-  if (spot === undefined || outage !== undefined || !story.isRecent(spot)) return [];
+function receivesSnapshot(server: LoggedServer): readonly Trouble[] {
+  const { arrivingSnapshot: spot, outage, self } = server;
+  if (spot === undefined || outage !== undefined || !server.isRecent(spot)) return [];
   return [
     {
       id: 'receiving-snapshot',
@@ -561,20 +568,20 @@ function receivesSnapshot(story: Story): readonly Trouble[] {
   ];
 }
 
-function catchingUp(story: Story): readonly Trouble[] {
-  const run = story.catchingUp;
+function catchingUp(server: LoggedServer): readonly Trouble[] {
+  const run = server.catchingUp;
   if (run === undefined) return [];
   return [
     {
       id: 'catching-up',
       basis: 'seen',
-      text: say`${nameOf(run.peer ?? story.self)} was behind the leader.`,
+      text: say`${nameOf(run.peer ?? server.self)} was behind the leader.`,
       lines: quote(run),
       steps: [
         look(say`Wait until it has caught up. If it starts over again and again, check its disk and the network.`),
       ],
       last: run.last,
-      isPast: !story.isRecent(run.last),
+      isPast: !server.isRecent(run.last),
       weight: 'noise',
     },
   ];

@@ -6,7 +6,7 @@ import { fatalKindOf } from '../../read/logs/alarms.ts';
 import { frequentChanges, lostMajority, silentPeers, unreachablePeers, wrongAddress } from './proofs.ts';
 import { describeExits, findLoop } from './restarts.ts';
 import { quote, since, when } from './spots.ts';
-import type { Leadership, Outage, Story } from './story.ts';
+import type { Leadership, Outage, LoggedServer } from './logged-server.ts';
 
 export const stateIds = [
   'fatal',
@@ -44,27 +44,27 @@ export interface State extends Finding<Phrase> {
 export const wholeTextOf = ({ text, more }: State): Phrase => say`${text}${more}`;
 
 /** Says how a server is at the end of its log. */
-export function stateOf(story: Story): State {
-  const { outage, leadership } = story;
+export function stateOf(server: LoggedServer): State {
+  const { outage, leadership } = server;
   const state =
-    sealedState(story) ??
-    processState(story) ??
-    turnedOffState(story) ??
-    (outage && leaderlessState(story, outage)) ??
-    (leadership && ledState(story, leadership)) ??
-    unknownState(story);
-  return withOwnData(story, withLoop(story, state));
+    sealedState(server) ??
+    processState(server) ??
+    turnedOffState(server) ??
+    (outage && leaderlessState(server, outage)) ??
+    (leadership && ledState(server, leadership)) ??
+    unknownState(server);
+  return withOwnData(server, withLoop(server, state));
 }
 
-function withLoop(story: Story, state: State): State {
-  const exits = findLoop(story);
+function withLoop(server: LoggedServer, state: State): State {
+  const exits = findLoop(server);
   if (exits === undefined) return state;
   if (state.health === 'down') return { ...state, more: say`${state.more} It ${describeExits(exits)}.` };
   return {
     ...state,
     id: 'restart-loop',
     health: 'degraded',
-    text: say`${nameOf(story.self)} keeps restarting: it ${describeExits(exits)}.`,
+    text: say`${nameOf(server.self)} keeps restarting: it ${describeExits(exits)}.`,
     more: say`${state.id !== 'unknown' && say` At the end of the log,`} ${wholeTextOf(state)}`,
   };
 }
@@ -73,14 +73,14 @@ function withLoop(story: Story, state: State): State {
 const MAX_SETUP_ENTRIES = 100;
 
 /** If two clusters call each other, the question is which one has the data. */
-function withOwnData(story: Story, state: State): State {
-  const { lastIndex } = story;
+function withOwnData(server: LoggedServer, state: State): State {
+  const { lastIndex } = server;
   const strangers = new Set([
-    ...[...story.strangers].flatMap(([peer, spot]) => (story.isRecent(spot, 'identity') ? peer : [])),
-    ...story.brokenLinks().flatMap(({ peer, reason }) => (reason === 'other-cluster' ? (peer ?? []) : [])),
+    ...[...server.strangers].flatMap(([peer, spot]) => (server.isRecent(spot, 'identity') ? peer : [])),
+    ...server.brokenLinks().flatMap(({ peer, reason }) => (reason === 'other-cluster' ? (peer ?? []) : [])),
   ]);
   if (strangers.size === 0 || lastIndex === undefined) return state;
-  const name = nameOf(story.self);
+  const name = nameOf(server.self);
   const entries = say`${[countOf(lastIndex.value)]} entries at its last start`;
   const data =
     lastIndex.value > MAX_SETUP_ENTRIES
@@ -95,7 +95,7 @@ function withOwnData(story: Story, state: State): State {
 
 export const inTerm = ({ term }: Leadership): Phrase => (term === undefined ? [] : say` in term ${term}`);
 
-function sealedState({ seal: { proof }, crash, self }: Story): State | undefined {
+function sealedState({ seal: { proof }, crash, self }: LoggedServer): State | undefined {
   if (proof === undefined || crash?.isPast === false) return undefined;
   const text = say`${nameOf(self)} is sealed, so it takes no part in Raft.`;
   return {
@@ -107,14 +107,14 @@ function sealedState({ seal: { proof }, crash, self }: Story): State | undefined
   };
 }
 
-function processState(story: Story): State | undefined {
-  const { crash, stopped, started, joining, leadership, outage } = story;
-  const name = nameOf(story.self);
+function processState(server: LoggedServer): State | undefined {
+  const { crash, stopped, started, joining, leadership, outage } = server;
+  const name = nameOf(server.self);
   if (crash !== undefined) {
     const led = crash.led && say` while it led${inTerm(crash.led)}`;
     const wasKilled = fatalKindOf(crash.spot.line.text) === 'killed';
     const found = { health: 'down', basis: 'seen', lines: quote(crash.spot) } as const;
-    if (!crash.isPast && story.groupCrash === crash.spot) {
+    if (!crash.isPast && server.groupCrash === crash.spot) {
       const text = say`The group's member on ${name} has crashed${when(' at', crash.spot)}${led}.`;
       const leader = crash.led === undefined ? leadership?.leader : undefined;
       const more = say`${leader && say` It no longer follows the leader ${nameOf(leader)}.`} No later line shows that it runs again.`;
@@ -124,17 +124,17 @@ function processState(story: Story): State | undefined {
       const ended = wasKilled ? say`was killed` : say`has stopped with a fatal error`;
       const text = crash.isSure
         ? say`${name} ${ended}${when(' at', crash.spot)}${led}.`
-        : say`${name} cannot start or keep running${since(', at least since', crash.spot, story.end)}.`;
+        : say`${name} cannot start or keep running${since(', at least since', crash.spot, server.end)}.`;
       return { ...found, id: 'fatal', text };
     }
-    if (started !== undefined && !story.hasLeaderAfter(crash.spot) && outage === undefined) {
+    if (started !== undefined && !server.hasLeaderAfter(crash.spot) && outage === undefined) {
       const text = say`${name} was started again${when(' at', started)}, and no line names a leader since.`;
       const more = say` It had ${[wasKilled ? 'been killed' : 'crashed']}${when(' at', crash.spot)}${led}.`;
       return { ...found, id: 'restarted', health: 'degraded', text, more, lines: quote(started) };
     }
   }
   if (stopped !== undefined && outage !== undefined && outage.rounds > 1 && outage.lines.first.order < stopped.order) {
-    const before = leaderlessState(story, outage);
+    const before = leaderlessState(server, outage);
     return { ...before, text: say`${name} was told to stop${when(' at', stopped)}, in this state: ${before.text}` };
   }
   if (stopped !== undefined) {
@@ -146,7 +146,7 @@ function processState(story: Story): State | undefined {
       lines: quote(stopped),
     };
   }
-  if (leadership === undefined && outage === undefined && wrongAddress(story) !== undefined) {
+  if (leadership === undefined && outage === undefined && wrongAddress(server) !== undefined) {
     return {
       id: 'shut-out',
       health: 'down',
@@ -155,56 +155,56 @@ function processState(story: Story): State | undefined {
       lines: [],
     };
   }
-  if (joining === undefined || (outage?.rounds ?? 0) > 1 || !story.isRecent(joining, 'identity')) return undefined;
+  if (joining === undefined || (outage?.rounds ?? 0) > 1 || !server.isRecent(joining, 'identity')) return undefined;
   const text = say`${name} is still joining its cluster, and knows no leader yet.`;
-  return { id: 'joining', health: 'degraded', basis: 'seen', text, more: cannotReach(story), lines: quote(joining) };
+  return { id: 'joining', health: 'degraded', basis: 'seen', text, more: cannotReach(server), lines: quote(joining) };
 }
 
-function turnedOffState(story: Story): State | undefined {
-  const { turnedOff, self } = story;
-  if (turnedOff === undefined || story.hasLeaderAfter(turnedOff.spot)) return undefined;
+function turnedOffState(server: LoggedServer): State | undefined {
+  const { turnedOff, self } = server;
+  if (turnedOff === undefined || server.hasLeaderAfter(turnedOff.spot)) return undefined;
   const { spot, part } = turnedOff;
   const did = part === undefined ? say`stopped taking part in Raft` : say`turned ${[part]} off`;
   const text = say`${nameOf(self)} has ${did}${when(' at', spot)}.`;
   return { id: 'turned-off', health: 'down', basis: 'seen', text, lines: quote(spot) };
 }
 
-function cannotReach(story: Story): Phrase {
-  const peers = unreachablePeers(story);
+function cannotReach(server: LoggedServer): Phrase {
+  const peers = unreachablePeers(server);
   return peers.length === 0 ? [] : say` It cannot reach ${namesOf(peers)}.`;
 }
 
 /** Without the member list, unreachable peers prove no lost majority. */
-function doubtMajority(story: Story): Phrase {
-  const { length } = unreachablePeers(story);
-  const isSizeKnown = story.list !== undefined || story.neededVotes !== undefined;
+function doubtMajority(server: LoggedServer): Phrase {
+  const { length } = unreachablePeers(server);
+  const isSizeKnown = server.list !== undefined || server.neededVotes !== undefined;
   return length < 2 || isSizeKnown
     ? []
     : say` If the cluster has ${2 * length - 1} voters, it has no majority without them.`;
 }
 
-function leaderlessState(story: Story, outage: Outage): State {
-  const name = nameOf(story.self);
+function leaderlessState(server: LoggedServer, outage: Outage): State {
+  const name = nameOf(server.self);
   const { first, last } = outage.lines;
   const stepDown =
-    story.stepDown !== undefined && story.stepDown.spot.order >= first.order ? story.stepDown : undefined;
-  const isLasting = story.isRecent(last) || story.brokenLinks().some((link) => story.isRecent(link.last));
+    server.stepDown !== undefined && server.stepDown.spot.order >= first.order ? server.stepDown : undefined;
+  const isLasting = server.isRecent(last) || server.brokenLinks().some((link) => server.isRecent(link.last));
   if (!isLasting || (outage.hasYielded && outage.refusedBy.size === 0)) {
     const text = say`${name} had no leader${when(' at', last)}.`;
     const more = say` The later lines do not tell whether it has one now.`;
     return { id: 'unknown', health: 'unknown', basis: 'seen', text, more, lines: quote(last) };
   }
-  const from = since(', at least since', first, story.end);
-  const majority = lostMajority(story);
-  const silent = silentPeers(story);
+  const from = since(', at least since', first, server.end);
+  const majority = lostMajority(server);
+  const silent = silentPeers(server);
   const hasResigned = stepDown?.reason === 'no-majority';
   const isAnswered =
-    [...story.links.values()].some(({ mended }) => (mended?.order ?? 0) > first.order) || outage.refusedBy.size > 0;
+    [...server.links.values()].some(({ mended }) => (mended?.order ?? 0) > first.order) || outage.refusedBy.size > 0;
   if (majority !== undefined || (hasResigned && !isAnswered)) {
     const count = Math.min(...[...silent.values()].map((run) => run.count));
     const asked =
       silent.size === 0
-        ? cannotReach(story)
+        ? cannotReach(server)
         : say` It asked ${times(count)}, and ${namesOf(silent.keys())} never answered.`;
     const needs =
       majority &&
@@ -226,13 +226,13 @@ function leaderlessState(story: Story, outage: Outage): State {
         ? say` It was a candidate ${times(outage.rounds, false)}, and no line says that it won.`
         : (outage.rounds === 1 || outage.asked.size > 0) && say` It is a candidate.`;
   const text = say`${name} has no leader${from}.`;
-  const more = say`${elections}${cannotReach(story)}${doubtMajority(story)}`;
+  const more = say`${elections}${cannotReach(server)}${doubtMajority(server)}`;
   const health = outage.rounds === 1 && lostRounds === 0 ? 'degraded' : 'down';
   return { id: lostRounds > 0 ? 'never-wins' : 'no-leader', health, basis: 'seen', text, more, lines: quote(last) };
 }
 
-function ledState(story: Story, leadership: Leadership): State {
-  const { self, pastOutage, end } = story;
+function ledState(server: LoggedServer, leadership: Leadership): State {
+  const { self, pastOutage, end } = server;
   const { leader, spot, isStart } = leadership;
   const role =
     leader === self
@@ -243,7 +243,7 @@ function ledState(story: Story, leadership: Leadership): State {
           ? say`knows ${nameOf(leader)} as the leader`
           : say`follows the leader ${nameOf(leader)}`;
   const now = say`${nameOf(self)} ${role}${inTerm(leadership)}`;
-  const changes = frequentChanges(story);
+  const changes = frequentChanges(server);
   const [first] = changes;
   if (first !== undefined) {
     const spanMs = spot.ms - first.spot.ms;
@@ -260,10 +260,10 @@ function ledState(story: Story, leadership: Leadership): State {
       lines: quote(...changes.slice(-4).map((change) => change.spot)),
     };
   }
-  const peers = unreachablePeers(story);
+  const peers = unreachablePeers(server);
   const limits = [
-    isFull(story) && say`has no room for writes`,
-    isSlow(story) && say`is slow`,
+    isFull(server) && say`has no room for writes`,
+    isSlow(server) && say`is slow`,
     peers.length > 0 && say`cannot reach ${namesOf(peers)}`,
   ].filter((limit) => limit !== false);
   const recovered =
@@ -274,23 +274,23 @@ function ledState(story: Story, leadership: Leadership): State {
   return { id: 'has-leader', leadership, health: 'healthy', basis, text, more: say`${recovered}`, lines: quote(spot) };
 }
 
-const isFull = (story: Story): boolean => [...story.full.values()].some(({ last }) => story.isRecent(last));
-const isSlow = (story: Story): boolean => [...story.slow.values()].some(({ last }) => story.isRecent(last));
+const isFull = (server: LoggedServer): boolean => [...server.full.values()].some(({ last }) => server.isRecent(last));
+const isSlow = (server: LoggedServer): boolean => [...server.slow.values()].some(({ last }) => server.isRecent(last));
 
-function unknownState(story: Story): State {
-  const { started, catchingUp, runs } = story;
-  const name = nameOf(story.self);
-  const peers = unreachablePeers(story);
-  const refusals = [...story.refusals.values()].filter(({ last }) => !runs.isOfEarlierRun(last));
+function unknownState(server: LoggedServer): State {
+  const { started, catchingUp, runs } = server;
+  const name = nameOf(server.self);
+  const peers = unreachablePeers(server);
+  const refusals = [...server.refusals.values()].filter(({ last }) => !runs.isOfEarlierRun(last));
   const led = refusals.find(({ reason }) => reason === 'has-leader');
   const states: readonly (readonly [id: State['id'], holds: boolean, text: Phrase])[] = [
-    ['full', isFull(story), say`has no room for writes`],
+    ['full', isFull(server), say`has no room for writes`],
     [
       'unreachable',
-      story.brokenLinks().length > 0,
+      server.brokenLinks().length > 0,
       say`cannot talk to ${peers.length === 0 ? say`a peer` : namesOf(peers)}`,
     ],
-    ['slow', isSlow(story), say`runs, but is slow`],
+    ['slow', isSlow(server), say`runs, but is slow`],
     [
       'catching-up',
       catchingUp !== undefined && catchingUp.peer === undefined && !runs.isOfEarlierRun(catchingUp.last),
@@ -306,6 +306,6 @@ function unknownState(story: Story): State {
   ];
   const [id = 'unknown', , does] = states.find(([, holds]) => holds) ?? [];
   const text = does === undefined ? say`The lines do not tell whether ${name} has a leader.` : say`${name} ${does}.`;
-  const more = does === undefined ? [] : say`${doubtMajority(story)} The lines do not tell who leads.`;
+  const more = does === undefined ? [] : say`${doubtMajority(server)} The lines do not tell who leads.`;
   return { id, health: 'unknown', basis: 'seen', text, more, lines: [] };
 }

@@ -4,7 +4,7 @@ import type { KnownMessage } from '../../model/known-message.ts';
 import type { Quote } from '../../model/answer.ts';
 import { type Phrase, say } from '../../model/phrase.ts';
 
-/** A line in the story of a server. */
+/** A line in the log of a server. */
 export interface Spot {
   readonly path: string;
   readonly line: LogLine;

@@ -3,17 +3,17 @@ import { addressOf, bareAddress, isLoopback, isWildcard, type Member, nameOf } f
 import { say } from '../../model/phrase.ts';
 import type { Trouble } from './trouble.ts';
 import { quote, type Spot } from './spots.ts';
-import type { Story } from './story.ts';
+import type { LoggedServer } from './logged-server.ts';
 
 /** A machine that is installed again keeps its address, but is a new member. The old one stays in the member list. */
-export function takenAddress(story: Story): readonly Trouble[] {
-  const address = story.address?.value;
+export function takenAddress(server: LoggedServer): readonly Trouble[] {
+  const address = server.address?.value;
   if (address === undefined || isLoopback(address) || isWildcard(address)) return [];
-  const holder = findHolder(story, bareAddress(address));
+  const holder = findHolder(server, bareAddress(address));
   if (holder === undefined) return [];
   const { member, spot } = holder;
   // The address would not tell the two apart.
-  const [old, own] = [nameOf({ ...member, address: undefined }), nameOf({ ...story.self, address: undefined })];
+  const [old, own] = [nameOf({ ...member, address: undefined }), nameOf({ ...server.self, address: undefined })];
   return [
     {
       id: 'address-taken',
@@ -24,13 +24,13 @@ export function takenAddress(story: Story): readonly Trouble[] {
       wayOut: 'takenAddress',
       target: old,
       last: spot,
-      isPast: story.hasLeaderAfter(spot),
+      isPast: server.hasLeaderAfter(spot),
     },
   ];
 }
 
 function findHolder(
-  { self, joinList, list }: Story,
+  { self, joinList, list }: LoggedServer,
   address: string,
 ): { readonly member: Member; readonly spot: Spot } | undefined {
   // Unless the server joins, another name can be its own earlier one. An entry without a name is that of the joining server.

@@ -5,7 +5,7 @@ import type { Member } from '../../facts/members.ts';
 import type { Phrase } from '../../model/phrase.ts';
 import type { Spot } from './spots.ts';
 
-/** Something that a rule has found in the story of a server. */
+/** Something that a rule has found in the log of a server. */
 export interface Trouble extends Finding<Phrase> {
   readonly steps: readonly Step<Phrase>[];
   /** Steps of the system, which follow those of the rule. */

@@ -5,17 +5,17 @@ import type { Fault } from '../../facts/fault.ts';
 import type { FactsByLine } from '../../facts/read-facts.ts';
 import { NO_NAME, type ServerLog } from '../../read/logs/split-log.ts';
 import { isLoopback, isWildcard, type Member, Members } from '../../facts/members.ts';
-import { Story } from './story.ts';
+import { LoggedServer } from './logged-server.ts';
 
 /** Follows each server through the logs of one Raft group. `history` is what the reader of the system has found about the group. */
-export function readStories(
+export function readLoggedServers(
   logs: readonly ServerLog[],
   facts: FactsByLine,
   fatal: ReadonlySet<LogLine>,
   history: Evidence | undefined,
   failures: Failures = new Map(),
   faults: ReadonlyMap<LogLine, Fault> = new Map(),
-): readonly Story[] {
+): readonly LoggedServer[] {
   const members = new Members();
   const told = tellByLine(history);
   const withFacts = logs.filter(({ path, lines }) =>
@@ -35,7 +35,7 @@ export function readStories(
       fromMs: log.lines.find(({ time }) => time !== undefined)?.time?.ms ?? 0,
     }))
     .sort((one, other) => one.fromMs - other.fromMs);
-  const stories = new Map<Member, Story>();
+  const servers = new Map<Member, LoggedServer>();
   let order = 0;
   for (const { log, names } of sources) {
     const { path, lines } = log;
@@ -57,19 +57,19 @@ export function readStories(
       order += 1;
       const read = facts.get(line);
       const spot = { path, line, order, ms, message: read?.message };
-      const story = stories.get(self) ?? new Story(self, members, spot);
-      stories.set(self, story);
+      const server = servers.get(self) ?? new LoggedServer(self, members, spot);
+      servers.set(self, server);
       const extra: Fact | undefined = fatal.has(line) ? { type: 'fatal' } : own?.get(line.number)?.fact;
       const found = read?.facts ?? [];
-      story.add(spot, extra === undefined ? found : [...found, extra], failures.get(line), faults.get(line));
+      server.add(spot, extra === undefined ? found : [...found, extra], failures.get(line), faults.get(line));
     }
   }
-  for (const story of stories.values()) {
-    story.outdateLinks(
-      ({ peer, last }) => peer !== undefined && (stories.get(peer)?.started?.ms ?? -Infinity) > last.ms,
+  for (const server of servers.values()) {
+    server.outdateLinks(
+      ({ peer, last }) => peer !== undefined && (servers.get(peer)?.started?.ms ?? -Infinity) > last.ms,
     );
   }
-  return [...stories.values()];
+  return [...servers.values()];
 }
 
 interface Told {

@@ -78,8 +78,8 @@ const LONG_OUTAGE_MS = 10_000;
 const STOPPING_MS = 30_000;
 const vagueReasons = new Set<NetworkReason>(['unknown', 'closed', 'silent']);
 
-/** What one server knows at the end of its log. It can begin with any fact. */
-export class Story {
+/** A server as its log shows it: what it knows after the last line. The log can begin with any fact. */
+export class LoggedServer {
   readonly self: Member;
   readonly runs = new ServerRuns();
   readonly seal = new Seal();
@@ -125,7 +125,7 @@ export class Story {
   readonly strangers = new Map<Member, Spot>();
   joining: Spot | undefined;
   /** The members of the cluster that it asks to join. */
-  joinList: Story['list'];
+  joinList: LoggedServer['list'];
   catchingUp: (Run & { readonly peer: Member | undefined }) | undefined;
   /** The last line about a snapshot whose transfer has not ended. */
   arrivingSnapshot: Spot | undefined;
