@@ -27,12 +27,12 @@ const idles = (second: number): string => etcd(second, 'finished scheduled compa
 const journal = (line: string): string => `Jan 02 03:00:00 oak k3s[7]: ${line}`;
 
 describe('a server that restarts', () => {
-  const runs = (count: number, ends: (second: number) => string, periodS = 90): Log =>
-    Array.from({ length: count + 1 }, (_, run) => [
-      etcd(run * periodS, 'starting an etcd server'),
-      starts(run * periodS + 1),
-      leads(run * periodS + 2, run + 2),
-      ends(run * periodS + 60),
+  const lifetimes = (count: number, ends: (second: number) => string, periodS = 90): Log =>
+    Array.from({ length: count + 1 }, (_, at) => [
+      etcd(at * periodS, 'starting an etcd server'),
+      starts(at * periodS + 1),
+      leads(at * periodS + 2, at + 2),
+      ends(at * periodS + 60),
     ])
       .flat()
       .slice(0, -1);
@@ -42,23 +42,26 @@ describe('a server that restarts', () => {
     ['crash-loop', 'crashed 3 times', () => 'panic: runtime error: index out of range'],
     ['killed', 'went down 3 times', idles],
   ])('is in a loop with the cause %s, although it leads at the end', (id, text, ends) => {
-    const found = answer(runs(3, ends));
+    const found = answer(lifetimes(3, ends));
     expect(found).toMatchObject({ health: 'degraded', state: { id: 'restart-loop' }, cause: { id } });
     expect(found?.headline).toContain(text);
-    expect(redacted(runs(3, ends))).not.toContain('aaaa');
+    expect(redacted(lifetimes(3, ends))).not.toContain('aaaa');
   });
 
   it.each([
     ['stopped-from-outside', 115, stops],
     ['stopped-from-outside', 60, stops],
     ['crash', 60, (second: number) => etcd(second, 'the widget is stuck', { level: 'fatal' })],
-  ])('is in a loop with the cause %s after runs of %i s, although the excerpt lacks its starts', (id, runS, ends) => {
-    const serves = (second: number): string => etcd(second, 'ready to serve client requests');
-    const log = [0, 120, 240].flatMap((second) => [serves(second), ends(second + runS)]);
-    const found = answer([leads(0), ...log, serves(360)]);
-    expect(found?.state.text).toMatch(/keeps restarting.* 3 times in 4 minutes/);
-    expect(found?.cause?.id).toBe(id);
-  });
+  ])(
+    'is in a loop with the cause %s after lifetimes of %i s, although the excerpt lacks its starts',
+    (id, lifetimeS, ends) => {
+      const serves = (second: number): string => etcd(second, 'ready to serve client requests');
+      const log = [0, 120, 240].flatMap((second) => [serves(second), ends(second + lifetimeS)]);
+      const found = answer([leads(0), ...log, serves(360)]);
+      expect(found?.state.text).toMatch(/keeps restarting.* 3 times in 4 minutes/);
+      expect(found?.cause?.id).toBe(id);
+    },
+  );
 
   it('counts a stop once, although Raft runs between its lines', () => {
     const stop = (second: number): Log => [
@@ -70,16 +73,16 @@ describe('a server that restarts', () => {
   });
 
   it('is healthy after one restart, and in doubt after two', () => {
-    expect([1, 2].map((count) => answer(runs(count, stops))?.health)).toEqual(['healthy', 'unknown']);
+    expect([1, 2].map((count) => answer(lifetimes(count, stops))?.health)).toEqual(['healthy', 'unknown']);
   });
 
   it('is healthy if the restarts are days apart, or long ago', () => {
-    expect(answer(runs(3, stops, 86_400))?.health).toBe('healthy');
-    expect(answer([...runs(3, stops), idles(3600)])?.health).toBe('healthy');
+    expect(answer(lifetimes(3, stops, 86_400))?.health).toBe('healthy');
+    expect(answer([...lifetimes(3, stops), idles(3600)])?.health).toBe('healthy');
   });
 
-  it('gets the steps for a stop from outside, also from the log of one run', () => {
-    for (const log of [runs(3, stops), [leads(0), stops(5)]]) {
+  it('gets the steps for a stop from outside, also from the log of one lifetime', () => {
+    for (const log of [lifetimes(3, stops), [leads(0), stops(5)]]) {
       expect(answer(log)?.nextStep).toMatch(/kubelet[^]*probe[^]*cgroup driver/);
     }
   });

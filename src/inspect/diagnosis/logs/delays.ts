@@ -1,10 +1,10 @@
 import type { Fact } from '../../model/fact.ts';
-import { extend, type Run, type Spot } from './spots.ts';
+import { extend, type Series, type Spot } from './spots.ts';
 
 type Slow = Extract<Fact, { readonly type: 'slow' }>;
 
 /** A series of delays of one kind. */
-export interface Delays extends Run {
+export interface Delays extends Series {
   /** The longest one, or 0 if no line has a duration. */
   readonly ms: number;
   readonly worst: Spot;

@@ -49,11 +49,11 @@ export function findDoubt({ leadership }: State, servers: readonly LoggedServer[
 }
 
 function doubtRestart(server: LoggedServer): Doubt | undefined {
-  const causes = [...server.messages].flatMap(([{ weight }, run]) => (weight === 'cause' ? run : []));
-  const run = [...causes, ...server.slow.values()].find(
+  const causes = [...server.messages].flatMap(([{ weight }, series]) => (weight === 'cause' ? series : []));
+  const series = [...causes, ...server.slow.values()].find(
     ({ last }) => isCutShort(server, last) && !server.hasLeaderAfter(last),
   );
-  if (run === undefined) return undefined;
+  if (series === undefined) return undefined;
   const name = nameOf(server.self);
   return {
     id: 'restarts',
@@ -62,7 +62,7 @@ function doubtRestart(server: LoggedServer): Doubt | undefined {
     lines: quote(server.started),
     steps: [look(say`Check that ${name} answers requests now.`)],
     missing: say`Later lines of ${name}, which would show whether the trouble returns.`,
-    last: run.last,
+    last: series.last,
     isPast: false,
   };
 }

@@ -47,18 +47,18 @@ export function detailOf({ line }: Spot): Phrase {
 /** A server also calls services that Raft does not need. So a fault in an unknown message is no cause while there is a leader. */
 export function unexplainedFaults(server: LoggedServer): readonly Trouble[] {
   if (server.leadership !== undefined) return [];
-  return [...server.faults.values()].map((run) => {
-    const { text, step } = explainFault(run.fault);
+  return [...server.faults.values()].map((series) => {
+    const { text, step } = explainFault(series.fault);
     return {
-      id: run.fault.type,
+      id: series.fault.type,
       basis: 'inferred',
       mayBeUnrelated: true,
       text: say`${text} It is not known whether Raft needs that connection.`,
-      lines: quote(run),
+      lines: quote(series),
       steps: [step],
       wayOut: server.outage === undefined ? undefined : 'askMembers',
-      last: run.last,
-      isPast: !server.isRecent(run.last) || server.hasLeaderAfter(run.last),
+      last: series.last,
+      isPast: !server.isRecent(series.last) || server.hasLeaderAfter(series.last),
     };
   });
 }

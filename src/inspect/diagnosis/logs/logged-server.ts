@@ -6,8 +6,8 @@ import type { Fault } from '../../facts/fault.ts';
 import { fatalKindOf } from '../../read/logs/alarms.ts';
 import { addDelay, type Delays } from './delays.ts';
 import { Seal } from './seal.ts';
-import { ServerRuns } from './server-runs.ts';
-import { extend, type Run, type Spot } from './spots.ts';
+import { ServerLifetimes } from './server-lifetimes.ts';
+import { extend, type Series, type Spot } from './spots.ts';
 
 export type FactOf<Type extends Fact['type']> = Extract<Fact, { readonly type: Type }>;
 
@@ -23,22 +23,22 @@ export interface Leadership {
 
 /** A time in which the server knows no leader. */
 export interface Outage {
-  lines: Run;
+  lines: Series;
   rounds: number;
   timeouts: number;
   /** The start of the last election, with its pre-vote. */
   electionStart?: Spot;
   campaign?: FactOf<'campaigns'> & { readonly spot: Spot; hasAsked: boolean };
   /** The requests since the last answer of each peer, or since the last gap in the log. */
-  readonly unanswered: Map<Member, Run>;
+  readonly unanswered: Map<Member, Series>;
   readonly asked: Set<Member>;
-  readonly refusedBy: Map<Member | undefined, Run>;
+  readonly refusedBy: Map<Member | undefined, Series>;
   lostLeader: Member | undefined;
   /** It has become a follower again. Some systems do not log of whom. */
   hasYielded: boolean;
 }
 
-export interface BrokenLink extends Run {
+export interface BrokenLink extends Series {
   readonly peer: Member | undefined;
   readonly address: string | undefined;
   readonly reason: NetworkReason;
@@ -81,7 +81,7 @@ const vagueReasons = new Set<NetworkReason>(['unknown', 'closed', 'silent']);
 /** A server as its log shows it: what it knows after the last line. The log can begin with any fact. */
 export class LoggedServer {
   readonly self: Member;
-  readonly runs = new ServerRuns();
+  readonly lifetimes = new ServerLifetimes();
   readonly seal = new Seal();
   end: Spot;
   leadership: Leadership | undefined;
@@ -126,7 +126,7 @@ export class LoggedServer {
   joining: Spot | undefined;
   /** The members of the cluster that it asks to join. */
   joinList: LoggedServer['list'];
-  catchingUp: (Run & { readonly peer: Member | undefined }) | undefined;
+  catchingUp: (Series & { readonly peer: Member | undefined }) | undefined;
   /** The last line about a snapshot whose transfer has not ended. */
   arrivingSnapshot: Spot | undefined;
   /** The removed members. Only a leader may log that one is added again, so they count only under one leader. */
@@ -142,14 +142,14 @@ export class LoggedServer {
   /** The last address at which it has called each peer. */
   readonly peerAddresses = new Map<Member, { readonly value: string; readonly spot: Spot }>();
   readonly links = new Map<Member | undefined, BrokenLink>();
-  readonly refusals = new Map<Member | undefined, Run & { readonly reason: FactOf<'refuses-vote'>['reason'] }>();
+  readonly refusals = new Map<Member | undefined, Series & { readonly reason: FactOf<'refuses-vote'>['reason'] }>();
   readonly delays = new Map<FactOf<'slow'>['what'], Delays>();
   /** The delays up to the last one that has shown a slow server. */
   readonly slow = new Map<FactOf<'slow'>['what'], Delays>();
   /** Only those in lines that no table explains. */
-  readonly faults = new Map<Fault['type'], Run & { readonly fault: Fault }>();
-  readonly full = new Map<FactOf<'full'>['what'], Run>();
-  readonly messages = new Map<KnownMessage, Run>();
+  readonly faults = new Map<Fault['type'], Series & { readonly fault: Fault }>();
+  readonly full = new Map<FactOf<'full'>['what'], Series>();
+  readonly messages = new Map<KnownMessage, Series>();
   readonly #members: Members;
   #ownVote: Spot | undefined;
   #id: string | undefined;
@@ -175,7 +175,7 @@ export class LoggedServer {
       this.#noteElection(fact, spot);
       this.#apply(fact, spot);
     }
-    this.runs.pass(spot);
+    this.lifetimes.pass(spot);
     this.seal.add(spot, facts);
     if (fault !== undefined) this.faults.set(fault.type, { ...extend(this.faults.get(fault.type), spot), fault });
     if (failure === 'error') this.error = spot;
@@ -191,17 +191,17 @@ export class LoggedServer {
 
   /**
    * Returns false if the log goes on for long after the line, or if the server has been restarted since. A line `about` something
-   * stored survives a restart. A leader in a later run shows that the identity is accepted, but not that the data is whole.
+   * stored survives a restart. A leader in a later lifetime shows that the identity is accepted, but not that the data is whole.
    */
   isRecent(spot: Spot, about?: Stored): boolean {
     const hasRejoined = this.leadership !== undefined && spot.order < (this.started?.order ?? 0);
     if (about === undefined) {
-      return !hasRejoined && !this.runs.isOfEarlierRun(spot) && !(this.end.ms - spot.ms > RECENT_MS);
+      return !hasRejoined && !this.lifetimes.isBeforeRestart(spot) && !(this.end.ms - spot.ms > RECENT_MS);
     }
-    return !(about === 'identity' && hasRejoined) && !(this.runs.uptimeMsSince(spot) > RECENT_MS);
+    return !(about === 'identity' && hasRejoined) && !(this.lifetimes.uptimeMsSince(spot) > RECENT_MS);
   }
 
-  /** Returns true if the last run has shown nothing yet, so that it can still end as the one before. */
+  /** Returns true if the last lifetime has shown nothing yet, so that it can still end as the one before. */
   isUntried(): boolean {
     return (this.leadership ?? this.outage?.campaign ?? this.seal.proof) === undefined && this.crash?.isPast !== false;
   }
@@ -385,11 +385,11 @@ export class LoggedServer {
 
   /** Only the first line about the end of a process counts. An excerpt can lack the start between two ends. */
   #exit(kind: Exit['kind'], spot: Spot, signal?: Exit['signal']): void {
-    this.runs.noteRun();
+    this.lifetimes.noteHasRun();
     this.arrivingSnapshot = undefined;
     const last = this.exits.at(-1);
-    const isOfLaterRun = this.#hasRunSinceExit && last?.kind === kind && spot.ms - last.spot.ms > STOPPING_MS;
-    if (this.#hasExited && !isOfLaterRun) return;
+    const isOfLaterLifetime = this.#hasRunSinceExit && last?.kind === kind && spot.ms - last.spot.ms > STOPPING_MS;
+    if (this.#hasExited && !isOfLaterLifetime) return;
     this.exits.push({ kind, spot, signal, wasLeaderless: (this.outage?.rounds ?? 0) > 1 });
     this.#hasExited = true;
     this.#hasRunSinceExit = false;
@@ -400,11 +400,11 @@ export class LoggedServer {
     this.outdateLinks(() => true);
     // One start can have several lines, so Raft must have run between two.
     if ((this.leadership ?? this.outage?.campaign) !== undefined) this.#exit('silent', spot);
-    this.runs.start(spot, fact.isBeforeRaft === true);
+    this.lifetimes.start(spot, fact.isBeforeRaft === true);
     // The first start after a request to join can be a part of joining.
     if (
       this.started !== undefined &&
-      this.runs.isOfEarlierRun(this.started) &&
+      this.lifetimes.isBeforeRestart(this.started) &&
       this.started.order > (this.joining?.order ?? 0)
     ) {
       this.joining = undefined;
@@ -427,7 +427,7 @@ export class LoggedServer {
   }
 
   #crash(spot: Spot, isSure: boolean): void {
-    this.runs.noteRun();
+    this.lifetimes.noteHasRun();
     if (isSure) this.#exit('crash', spot);
     const kind = fatalKindOf(spot.line.text);
     // An exit code adds nothing to a known end. Consul also has one after it was told to stop.
@@ -487,7 +487,7 @@ export class LoggedServer {
 
   #loseLeader(spot: Spot): Outage {
     this.removals.clear();
-    this.runs.noteRun();
+    this.lifetimes.noteHasRun();
     this.outage ??= {
       lines: extend(undefined, spot),
       rounds: 0,
@@ -576,7 +576,7 @@ export class LoggedServer {
     const before = this.links.get(peer);
     if (fact.ageMs !== undefined && spot.ms - (before?.mended?.ms ?? -Infinity) < fact.ageMs) return;
     const known =
-      before !== undefined && before.mended === undefined && !this.runs.isOfEarlierRun(before.last)
+      before !== undefined && before.mended === undefined && !this.lifetimes.isBeforeRestart(before.last)
         ? before
         : undefined;
     const { reason, proof } =

@@ -1,10 +1,10 @@
 import { majorityOf } from '../../../core/base/majority.ts';
 import { hostOf, isLoopback, isWildcard, type Member } from '../../facts/members.ts';
-import type { Run, Spot } from './spots.ts';
+import type { Series, Spot } from './spots.ts';
 import type { Leadership, LoggedServer } from './logged-server.ts';
 
 /** The peers that have not answered for a whole election. The log can end before the answers of the last one. */
-export function silentPeers({ outage }: LoggedServer): ReadonlyMap<Member, Run> {
+export function silentPeers({ outage }: LoggedServer): ReadonlyMap<Member, Series> {
   const lastStart = outage?.electionStart?.order ?? 0;
   return new Map(
     [...(outage?.unanswered ?? [])].filter(([, { count, first }]) => count > 1 || first.order < lastStart),

@@ -5,7 +5,7 @@ import { nameOf } from '../../facts/members.ts';
 import { duration, type Phrase, say, times } from '../../model/phrase.ts';
 import { fatalKindOf } from '../../read/logs/alarms.ts';
 import type { Trouble } from './trouble.ts';
-import { quote, type Run, type Spot } from './spots.ts';
+import { quote, type Series, type Spot } from './spots.ts';
 import type { Exit, LoggedServer } from './logged-server.ts';
 
 const LOOP_EXITS = 3;
@@ -32,26 +32,26 @@ export function findLoop(server: LoggedServer): readonly Exit[] | undefined {
   return exits.length < LOOP_EXITS ? undefined : exits;
 }
 
-/** A start alone does not end a crash, because the log of a crash loop can end there. A later run must get further, or end otherwise. */
+/** A start alone does not end a crash, because the log of a crash loop can end there. A later lifetime must get further, or end otherwise. */
 export function isCrashOver(server: LoggedServer, spot: Spot): boolean {
-  const { runs, crash } = server;
+  const { lifetimes, crash } = server;
   if (server.hasLeaderAfter(spot)) return true;
-  if (crash !== undefined && runs.countStartsAfter(crash.spot) < runs.countStartsAfter(spot)) return true;
-  return runs.isOfEarlierRun(spot) && !server.isUntried() && findLoop(server) === undefined;
+  if (crash !== undefined && lifetimes.countStartsAfter(crash.spot) < lifetimes.countStartsAfter(spot)) return true;
+  return lifetimes.isBeforeRestart(spot) && !server.isUntried() && findLoop(server) === undefined;
 }
 
-/** Returns true if the lines have come back after a restart, and the last run is too young to have them. */
-export function recurs(server: LoggedServer, { first, last }: Run): boolean {
-  const { runs } = server;
-  return runs.countStartsAfter(last) === 1 && runs.countStartsAfter(first) > 1 && isCutShort(server, last);
+/** Returns true if the lines have come back after a restart, and the last lifetime is too young to have them. */
+export function recurs(server: LoggedServer, { first, last }: Series): boolean {
+  const { lifetimes } = server;
+  return lifetimes.countStartsAfter(last) === 1 && lifetimes.countStartsAfter(first) > 1 && isCutShort(server, last);
 }
 
 const TRIAL_MS = 60_000;
 
 /** Returns true if the server was restarted soon after the line, and the log ends before it shows whether that has helped. */
 export function isCutShort(server: LoggedServer, spot: Spot): boolean {
-  const { runs } = server;
-  return runs.isOfEarlierRun(spot) && server.isUntried() && !(runs.uptimeMsSince(spot) > TRIAL_MS);
+  const { lifetimes } = server;
+  return lifetimes.isBeforeRestart(spot) && server.isUntried() && !(lifetimes.uptimeMsSince(spot) > TRIAL_MS);
 }
 
 /** `was stopped 3 times in 4 minutes by SIGTERM`. */
@@ -121,7 +121,7 @@ export function restartLoop(server: LoggedServer): readonly Trouble[] {
   return [{ ...found, id: 'killed', basis: 'inferred', text, steps: [findKiller, ...findStopper] }];
 }
 
-/** One stop can be intended, so it gets steps but is no cause. The log of a container has only one run of a loop. */
+/** One stop can be intended, so it gets steps but is no cause. The log of a container has only one lifetime of a loop. */
 export function explainStop({ stopped, self }: LoggedServer): Trouble | undefined {
   return (
     stopped && {

@@ -7,7 +7,7 @@ import { endedBy } from './crashes.ts';
 import { detailOf, unexplainedFaults } from './faults.ts';
 import { frequentChanges, loopbackPeers, silentPeers, wrongAddress } from './proofs.ts';
 import { isCrashOver, recurs, restartLoop } from './restarts.ts';
-import { quote, type Run, type Spot, when } from './spots.ts';
+import { quote, type Series, type Spot, when } from './spots.ts';
 import type { BrokenLink, LoggedServer } from './logged-server.ts';
 import { takenAddress } from './taken-address.ts';
 import type { Trouble } from './trouble.ts';
@@ -50,35 +50,35 @@ export const rules: Readonly<Record<string, Rule>> = {
 function messages(fits: (message: KnownMessage) => boolean): Rule {
   return (server) =>
     [...server.messages]
-      .map(([message, run]) => [weighByDuration(server, message, run), run] as const)
+      .map(([message, series]) => [weighByDuration(server, message, series), series] as const)
       .filter(([message]) => message.isHidden !== true && fits(message))
-      .map(([message, run]) => {
+      .map(([message, series]) => {
         const { id, meaning, steps, avoid, weight, isFatal } = message;
-        const isPast = isOver(server, message, run);
-        const isAssumed = message.lastsUntil !== undefined && !isPast && !server.isRecent(run.last);
+        const isPast = isOver(server, message, series);
+        const isAssumed = message.lastsUntil !== undefined && !isPast && !server.isRecent(series.last);
         return {
           id,
           basis: isAssumed ? 'inferred' : 'seen',
-          text: say`${[meaning]}${detailOf(run.last)}${isAssumed && say` No later line says that this has ended.`}`,
+          text: say`${[meaning]}${detailOf(series.last)}${isAssumed && say` No later line says that this has ended.`}`,
           // The first line of a crash often has the details.
-          lines: isFatal === true ? quote(run.first, run.last) : quote(run),
+          lines: isFatal === true ? quote(series.first, series.last) : quote(series),
           steps: [],
           advice: steps,
           avoid: avoid === undefined ? undefined : [avoid],
-          last: run.last,
+          last: series.last,
           isPast,
           weight: weight === 'cause' ? undefined : weight,
         };
       });
 }
 
-function isOver(server: LoggedServer, message: KnownMessage, run: Run): boolean {
+function isOver(server: LoggedServer, message: KnownMessage, series: Series): boolean {
   const { isFatal, lastsUntil, weight } = message;
-  const { last } = run;
+  const { last } = series;
   const about = message.isDataDamaged === true ? 'data' : message.about;
   if (isFatal === true) return about === undefined ? isCrashOver(server, last) : server.hasLeaderAfter(last);
   if (lastsUntil === undefined) {
-    return !(server.isRecent(last, about) || recurs(server, run)) || isOvertaken(server, last, weight);
+    return !(server.isRecent(last, about) || recurs(server, series)) || isOvertaken(server, last, weight);
   }
   const hasEnded = [...server.messages].some(([{ id }, end]) => id === lastsUntil && end.last.order > last.order);
   return hasEnded && (about === undefined || server.hasLeaderAfter(last));
@@ -115,7 +115,7 @@ const LASTING_MS = 2 * 60_000;
 function weighByDuration(
   { leadership }: LoggedServer,
   message: KnownMessage,
-  { first, last, count }: Run,
+  { first, last, count }: Series,
 ): KnownMessage {
   if (count < (message.minCount ?? 0)) return { ...message, weight: 'noise' };
   if (message.ifLasting === undefined || leadership === undefined) return message;
@@ -151,14 +151,14 @@ function changedAddress(server: LoggedServer): readonly Trouble[] {
   ];
 }
 
-function foundedAgain({ refounding, runs, self }: LoggedServer): readonly Trouble[] {
+function foundedAgain({ refounding, lifetimes, self }: LoggedServer): readonly Trouble[] {
   if (refounding === undefined) return [];
   const { start, election } = refounding;
   return [
     {
       id: 'founded-again',
       basis: 'inferred',
-      text: say`${nameOf(self)} started with an empty log under its old ID${when(' at', start)}, and members without the old data then elected a leader. So the cluster was founded again, and lacks its earlier writes.${runs.isOfEarlierRun(election) && say` Its later start does not change that, unless you have restored the data.`}`,
+      text: say`${nameOf(self)} started with an empty log under its old ID${when(' at', start)}, and members without the old data then elected a leader. So the cluster was founded again, and lacks its earlier writes.${lifetimes.isBeforeRestart(election) && say` Its later start does not change that, unless you have restored the data.`}`,
       lines: quote(start, election),
       steps: [change(say`Unless that was intended, stop the clients, and each member that still has its old data.`)],
       wayOut: 'foundedAgain',
@@ -191,22 +191,22 @@ function noRoom(server: LoggedServer): readonly Trouble[] {
     server.crash?.isPast === false && server.groupCrash !== server.crash.spot
       ? say`Free space on that disk, then start the server again.`
       : say`Free space on that disk, then check that the server takes writes. Start it only if it no longer runs.`;
-  return [...server.full].map(([what, run]) => ({
+  return [...server.full].map(([what, series]) => ({
     id: `full-${what}`,
     basis: 'seen',
     text:
       what === 'disk'
         ? say`A write of ${name} failed because the disk was full.`
         : say`The data of ${name} has reached its quota.`,
-    lines: quote(run),
+    lines: quote(series),
     steps: [change(what === 'disk' ? freeSpace : say`Raise the quota, or find out what fills it.`)],
     avoid: say`Do not delete files of the Raft log to make room.`,
-    last: run.last,
+    last: series.last,
     // A full disk can end the process, often without another line. What fills a quota is stored.
     isPast:
-      !server.isRecent(run.last) &&
+      !server.isRecent(series.last) &&
       (server.leadership !== undefined ||
-        (what === 'disk' && server.runs.isOfEarlierRun(run.last) && !server.isUntried())),
+        (what === 'disk' && server.lifetimes.isBeforeRestart(series.last) && !server.isUntried())),
   }));
 }
 
@@ -338,32 +338,32 @@ const refusalTexts = {
 } as const;
 
 function refusedVotes(server: LoggedServer): readonly Trouble[] {
-  return [...server.refusals].flatMap(([peer, run]): readonly Trouble[] => {
+  return [...server.refusals].flatMap(([peer, series]): readonly Trouble[] => {
     const removal = peer && server.removals.get(peer);
-    if (peer !== undefined && removal !== undefined && removal.order < run.last.order) {
-      return [removedCandidate(server, peer, removal, run.last)];
+    if (peer !== undefined && removal !== undefined && removal.order < series.last.order) {
+      return [removedCandidate(server, peer, removal, series.last)];
     }
     // Ordinary elections have these.
-    if (run.reason === 'voted' || run.reason === 'old-term') return [];
-    const isBeforeOutage = (server.outage?.lines.first.order ?? 0) > run.last.order;
+    if (series.reason === 'voted' || series.reason === 'old-term') return [];
+    const isBeforeOutage = (server.outage?.lines.first.order ?? 0) > series.last.order;
     // The request of an election's loser can arrive after the winner's first entry.
     const isSettled =
-      server.hasLeaderAfter(run.last) ||
-      (run.reason === 'log-behind' && (server.leadership !== undefined || isBeforeOutage) && run.count < 3) ||
-      (run.reason === 'has-leader' && isBeforeOutage && server.stepDown === undefined);
-    if (isSettled && run.count < 3 && run.reason !== 'not-member') return [];
-    const [why, nextStep] = refusalTexts[run.reason];
+      server.hasLeaderAfter(series.last) ||
+      (series.reason === 'log-behind' && (server.leadership !== undefined || isBeforeOutage) && series.count < 3) ||
+      (series.reason === 'has-leader' && isBeforeOutage && server.stepDown === undefined);
+    if (isSettled && series.count < 3 && series.reason !== 'not-member') return [];
+    const [why, nextStep] = refusalTexts[series.reason];
     return [
       {
-        id: `refused-${run.reason}`,
+        id: `refused-${series.reason}`,
         basis: 'seen',
-        text: say`${nameOf(server.self)} refused its vote to ${peer === undefined ? say`a candidate` : nameOf(peer)} ${times(run.count)}, because ${why}.`,
-        lines: quote(run),
+        text: say`${nameOf(server.self)} refused its vote to ${peer === undefined ? say`a candidate` : nameOf(peer)} ${times(series.count)}, because ${why}.`,
+        lines: quote(series),
         steps: [look(nextStep)],
         witnesses: [peer],
-        last: run.last,
+        last: series.last,
         isPast:
-          (isSettled && frequentChanges(server).length === 0) || removal !== undefined || !server.isRecent(run.last),
+          (isSettled && frequentChanges(server).length === 0) || removal !== undefined || !server.isRecent(series.last),
       },
     ];
   });
@@ -404,17 +404,17 @@ function rejectedCandidate({ outage, self }: LoggedServer): readonly Trouble[] {
 }
 
 function slowDisk(server: LoggedServer): readonly Trouble[] {
-  const run = server.slow.get('disk');
-  if (run === undefined) return [];
+  const series = server.slow.get('disk');
+  if (series === undefined) return [];
   return [
     {
       id: 'slow-disk',
       basis: 'seen',
-      text: say`The disk of ${nameOf(server.self)} was slow${run.ms > 0 && say`: a write took up to ${duration(run.ms)}`}.`,
-      lines: quote({ ...run, last: run.worst }),
+      text: say`The disk of ${nameOf(server.self)} was slow${series.ms > 0 && say`: a write took up to ${duration(series.ms)}`}.`,
+      lines: quote({ ...series, last: series.worst }),
       steps: [change(say`Find out what else writes to that disk, or move the data folder to a faster one.`)],
-      last: run.last,
-      isPast: !server.isRecent(run.last),
+      last: series.last,
+      isPast: !server.isRecent(series.last),
     },
   ];
 }
@@ -433,18 +433,19 @@ const slowTexts = [
 
 function slowServer(server: LoggedServer): readonly Trouble[] {
   return slowTexts.flatMap(([what, did, upTo, nextStep]): readonly Trouble[] => {
-    const run = server.slow.get(what);
-    if (run === undefined) return [];
+    const series = server.slow.get(what);
+    if (series === undefined) return [];
     return [
       {
         id: `slow-${what}`,
         basis: 'seen',
-        text: say`${nameOf(server.self)} ${did}${run.ms > 0 && say`${upTo} ${duration(run.ms)}`}.`,
-        lines: quote({ ...run, last: run.worst }),
+        text: say`${nameOf(server.self)} ${did}${series.ms > 0 && say`${upTo} ${duration(series.ms)}`}.`,
+        lines: quote({ ...series, last: series.worst }),
         steps: [look(nextStep)],
-        last: run.last,
+        last: series.last,
         isPast:
-          !server.isRecent(run.last) || (what === 'request' && run.last.order < (server.pastOutage?.to.order ?? 0)),
+          !server.isRecent(series.last) ||
+          (what === 'request' && series.last.order < (server.pastOutage?.to.order ?? 0)),
         // Without a leader, all requests wait.
         weight: what === 'request' && server.outage !== undefined ? 'symptom' : undefined,
       },
@@ -456,14 +457,14 @@ function shortDelays(server: LoggedServer): readonly Trouble[] {
   if ([...server.slow.values()].some(({ last }) => server.isRecent(last))) return [];
   return [...server.delays]
     .filter(([what]) => !server.slow.has(what))
-    .map(([what, run]) => ({
+    .map(([what, series]) => ({
       id: 'short-delays',
       basis: 'seen',
-      text: say`${nameOf(server.self)} logged ${[what]} delays${run.ms > 0 && say` of up to ${duration(run.ms)}`}${when(' since', run.first)}. ${run.counted.length === 0 ? say`Delays that short are harmless.` : say`They are too few or too far apart to call it slow.`}`,
-      lines: quote({ ...run, last: run.worst }),
+      text: say`${nameOf(server.self)} logged ${[what]} delays${series.ms > 0 && say` of up to ${duration(series.ms)}`}${when(' since', series.first)}. ${series.counted.length === 0 ? say`Delays that short are harmless.` : say`They are too few or too far apart to call it slow.`}`,
+      lines: quote({ ...series, last: series.worst }),
       steps: [],
-      last: run.last,
-      isPast: !server.isRecent(run.last),
+      last: series.last,
+      isPast: !server.isRecent(series.last),
       weight: 'noise',
     }));
 }
@@ -496,7 +497,8 @@ function steppedDown(server: LoggedServer): readonly Trouble[] {
       steps: [look(nextStep)],
       witnesses: [peer],
       last: spot,
-      isPast: server.runs.isOfEarlierRun(spot) || (server.hasLeaderAfter(spot) && frequentChanges(server).length === 0),
+      isPast:
+        server.lifetimes.isBeforeRestart(spot) || (server.hasLeaderAfter(spot) && frequentChanges(server).length === 0),
     },
   ];
 }
@@ -569,19 +571,19 @@ function receivesSnapshot(server: LoggedServer): readonly Trouble[] {
 }
 
 function catchingUp(server: LoggedServer): readonly Trouble[] {
-  const run = server.catchingUp;
-  if (run === undefined) return [];
+  const series = server.catchingUp;
+  if (series === undefined) return [];
   return [
     {
       id: 'catching-up',
       basis: 'seen',
-      text: say`${nameOf(run.peer ?? server.self)} was behind the leader.`,
-      lines: quote(run),
+      text: say`${nameOf(series.peer ?? server.self)} was behind the leader.`,
+      lines: quote(series),
       steps: [
         look(say`Wait until it has caught up. If it starts over again and again, check its disk and the network.`),
       ],
-      last: run.last,
-      isPast: !server.isRecent(run.last),
+      last: series.last,
+      isPast: !server.isRecent(series.last),
       weight: 'noise',
     },
   ];

@@ -11,7 +11,7 @@ const ofRunningRaft = new Set<Fact['type']>(['campaigns', 'leads', 'learns-leade
 
 /**
  * Follows the seal of a server of Vault. It starts sealed, and no line says so. So the proof has three parts: it has started, it logs
- * at a level that would show an unsealing, and an earlier run shows that it was initialized.
+ * at a level that would show an unsealing, and an earlier lifetime shows that it was initialized.
  */
 export class Seal {
   sealed: Sealed | undefined;

@@ -201,7 +201,7 @@ function leaderlessState(server: LoggedServer, outage: Outage): State {
   const isAnswered =
     [...server.links.values()].some(({ mended }) => (mended?.order ?? 0) > first.order) || outage.refusedBy.size > 0;
   if (majority !== undefined || (hasResigned && !isAnswered)) {
-    const count = Math.min(...[...silent.values()].map((run) => run.count));
+    const count = Math.min(...[...silent.values()].map((series) => series.count));
     const asked =
       silent.size === 0
         ? cannotReach(server)
@@ -278,10 +278,10 @@ const isFull = (server: LoggedServer): boolean => [...server.full.values()].some
 const isSlow = (server: LoggedServer): boolean => [...server.slow.values()].some(({ last }) => server.isRecent(last));
 
 function unknownState(server: LoggedServer): State {
-  const { started, catchingUp, runs } = server;
+  const { started, catchingUp, lifetimes } = server;
   const name = nameOf(server.self);
   const peers = unreachablePeers(server);
-  const refusals = [...server.refusals.values()].filter(({ last }) => !runs.isOfEarlierRun(last));
+  const refusals = [...server.refusals.values()].filter(({ last }) => !lifetimes.isBeforeRestart(last));
   const led = refusals.find(({ reason }) => reason === 'has-leader');
   const states: readonly (readonly [id: State['id'], holds: boolean, text: Phrase])[] = [
     ['full', isFull(server), say`has no room for writes`],
@@ -293,7 +293,7 @@ function unknownState(server: LoggedServer): State {
     ['slow', isSlow(server), say`runs, but is slow`],
     [
       'catching-up',
-      catchingUp !== undefined && catchingUp.peer === undefined && !runs.isOfEarlierRun(catchingUp.last),
+      catchingUp !== undefined && catchingUp.peer === undefined && !lifetimes.isBeforeRestart(catchingUp.last),
       say`was behind the leader${catchingUp && when(' at', catchingUp.last)}`,
     ],
     [

@@ -16,23 +16,23 @@ export interface Spot {
 }
 
 /** Lines that say the same. */
-export interface Run {
+export interface Series {
   readonly first: Spot;
   readonly last: Spot;
   readonly count: number;
 }
 
-export function extend(run: Run | undefined, spot: Spot): Run {
-  return { first: run?.first ?? spot, last: spot, count: (run?.count ?? 0) + (run?.last === spot ? 0 : 1) };
+export function extend(series: Series | undefined, spot: Spot): Series {
+  return { first: series?.first ?? spot, last: spot, count: (series?.count ?? 0) + (series?.last === spot ? 0 : 1) };
 }
 
 const MAX_QUOTES = 4;
 
-export function quote(...sources: readonly (Spot | Run | undefined)[]): readonly Quote[] {
-  const runs = sources.flatMap((source) =>
+export function quote(...sources: readonly (Spot | Series | undefined)[]): readonly Quote[] {
+  const series = sources.flatMap((source) =>
     source === undefined ? [] : 'last' in source ? source : extend(undefined, source),
   );
-  return [...new Map(runs.map((run) => [run.last.line, run])).values()]
+  return [...new Map(series.map((one) => [one.last.line, one])).values()]
     .slice(0, MAX_QUOTES)
     .map(({ last, count }) => quoteLine(last.path, last.line, count));
 }

@@ -77,7 +77,7 @@ export interface Observation extends Row {
   readonly quote: Quote;
 }
 
-/** What one run of a command has printed. */
+/** What one call of a command has printed. */
 export interface Output {
   readonly command: Command;
   readonly rows: Observation[];

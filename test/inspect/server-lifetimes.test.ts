@@ -31,8 +31,8 @@ describe('a restart', () => {
     ['keeps a cause that returns', [raft, alone, banner, raft, alone], 'no-known-peers'],
     ['keeps the cause of a loop', [raft, alone, banner, raft, alone, banner], 'no-known-peers'],
     ['alone does not end a crash', [noAddress, banner], 'not-advertisable'],
-    ['ends a crash if the next run gets further', [noAddress, banner, raft, campaigns], undefined],
-    ['ends a crash if the next run fails otherwise', [noAddress, banner, fails], 'crash'],
+    ['ends a crash if the next lifetime gets further', [noAddress, banner, raft, campaigns], undefined],
+    ['ends a crash if the next lifetime fails otherwise', [noAddress, banner, fails], 'crash'],
     ['keeps damage', [raft, 'panic: log not found', banner, fails], 'log-has-gap'],
     ['keeps a wrong identity', [raft, '[ERROR] nomad: a has conflicting node ID', banner, raft], 'node-id-conflict'],
     [
@@ -54,7 +54,10 @@ describe('a restart', () => {
 describe('a server of Vault', () => {
   const banner = ['   Storage: raft (HA available)', '==> Vault server started! Log data will stream in below:'];
   const start = [...banner, '[INFO]  core: Initializing version history cache for core'];
-  const run = ['[INFO]  storage.raft: initial configuration: index=0 servers=[]', '[INFO]  core: vault is unsealed'];
+  const unseals = [
+    '[INFO]  storage.raft: initial configuration: index=0 servers=[]',
+    '[INFO]  core: vault is unsealed',
+  ];
   const seals = ['[INFO]  core: marked as sealed', '[INFO]  core: vault is sealed'];
   const leads = '[INFO]  storage.raft: entering leader state: leader="Node at 192.0.2.1:8201 [Leader]"';
   const stop = ['==> Vault shutdown triggered', ...seals];
@@ -64,11 +67,11 @@ describe('a server of Vault', () => {
 
   it.each([
     ['a restart', [...stop, ...start]],
-    ['a kill', [...run, ...start]],
-    ['a kill, in a log file that has no banners', [...run, leads, ...start.slice(banner.length)]],
-    ['a start with retry_join', [...run, ...start, '[INFO]  core: raft retry join initiated']],
-    ['a start whose banner comes last', [...run, ...start.slice(banner.length), ...banner]],
-    ['the command', [...run, ...seals]],
+    ['a kill', [...unseals, ...start]],
+    ['a kill, in a log file that has no banners', [...unseals, leads, ...start.slice(banner.length)]],
+    ['a start with retry_join', [...unseals, ...start, '[INFO]  core: raft retry join initiated']],
+    ['a start whose banner comes last', [...unseals, ...start.slice(banner.length), ...banner]],
+    ['the command', [...unseals, ...seals]],
     ['a failed auto-unseal', [...start, fetches, failed('fetching stored unseal keys failed: denied'), fetches]],
   ])('is sealed after %s', (_, lines) => {
     const answer = inspect(lines);
@@ -77,18 +80,18 @@ describe('a server of Vault', () => {
   });
 
   it.each([
-    ['is unsealed', [...stop, ...start, ...run], 'started'],
+    ['is unsealed', [...stop, ...start, ...unseals], 'started'],
     [
-      'has joined in an earlier run',
-      [...start, '[INFO]  core: attempting to join possible raft leader node', ...run, ...start, ...run],
+      'has joined in an earlier lifetime',
+      [...start, '[INFO]  core: attempting to join possible raft leader node', ...unseals, ...start, ...unseals],
       'started',
     ],
-    ['has stopped', [...run, ...stop], 'stopped'],
-    ['is unsealed in a log file without banners', [...run, ...start.slice(banner.length), ...run], 'started'],
+    ['has stopped', [...unseals, ...stop], 'stopped'],
+    ['is unsealed in a log file without banners', [...unseals, ...start.slice(banner.length), ...unseals], 'started'],
     ['can be new', start, 'started'],
-    ['logs only warnings', [...run, ...banner], 'started'],
-    ['is unsealing itself', [...run, ...start, fetches], 'started'],
-    ['was emptied', [...run, ...start, '[INFO]  core: security barrier not initialized'], 'started'],
+    ['logs only warnings', [...unseals, ...banner], 'started'],
+    ['is unsealing itself', [...unseals, ...start, fetches], 'started'],
+    ['was emptied', [...unseals, ...start, '[INFO]  core: security barrier not initialized'], 'started'],
     ['has no stored keys', [...start, failed('stored unseal keys are supported, but none were found')], 'started'],
   ])('is not called sealed if it %s', (_, lines, state) => {
     expect(inspect(lines)).toMatchObject({ state: { id: state }, cause: undefined });

@@ -4,22 +4,22 @@ interface Restart {
   readonly spot: Spot;
   /** The time of the last line before it. */
   readonly downMs: number;
-  /** The first time that the new run has logged. A banner has none. */
+  /** The first time that the new lifetime has logged. A banner has none. */
   upMs: number | undefined;
 }
 
 /**
- * Divides the log of a server into runs. A start can have two lines: that of the process, and later that of Raft. What is logged
- * between them is of the new run. The line of Raft alone begins a new run only if the log shows an earlier one, because an excerpt
- * can begin between the two.
+ * Divides the log of a server into lifetimes, each from one start to the next. A start can have two lines: that of the process, and
+ * later that of Raft. What is logged between them is of the new lifetime. The line of Raft alone begins a new lifetime only if the log
+ * shows an earlier one, because an excerpt can begin between the two.
  */
-export class ServerRuns {
+export class ServerLifetimes {
   readonly #restarts: Restart[] = [];
   #hasRun = false;
   #lastMs = Number.NaN;
 
   /** Notes that Raft has run, or that the process has ended. */
-  noteRun(): void {
+  noteHasRun(): void {
     this.#hasRun = true;
   }
 
@@ -35,7 +35,7 @@ export class ServerRuns {
     this.#lastMs = ms;
   }
 
-  isOfEarlierRun({ order }: Spot): boolean {
+  isBeforeRestart({ order }: Spot): boolean {
     return order < (this.#restarts.at(-1)?.spot.order ?? 0);
   }
 
@@ -43,7 +43,7 @@ export class ServerRuns {
     return this.#after(spot).length;
   }
 
-  /** The time since the line, without the times between runs. */
+  /** The time since the line, without the times between lifetimes. */
   uptimeMsSince(spot: Spot): number {
     const pausesMs = this.#after(spot).reduce((sum, { downMs, upMs = downMs }) => sum + (upMs - downMs), 0);
     return this.#lastMs - spot.ms - pausesMs;
