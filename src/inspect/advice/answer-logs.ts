@@ -45,14 +45,14 @@ export function answerLogs(
   }
   const fatal = new Set(alarms.flatMap((found) => found.fatal.map(({ line }) => line)));
   const failures = new Map(alarms.flatMap((found) => [...found.failures]));
-  const hasWarning = alarms.some((found) => found.warnings.length > 0);
+  const hasUnexplainedWarning = alarms.some((found) => found.warnings.length > 0);
   const situationIn = situationOf(system, logs, facts, histories);
   const groups = logsByGroup(system, logs, facts, histories)
     .flatMap(([group, own]): GroupDiagnosis[] => {
       const history = histories.find((one) => one.group === group);
       const servers = readLoggedServers(own, facts, fatal, history, failures, faults);
       const situation = situationIn(group);
-      const diagnosed = diagnose(system, group, situation.disks, servers, hasWarning);
+      const diagnosed = diagnose({ system, group, servers, disks: situation.disks, hasUnexplainedWarning });
       if (diagnosed === undefined) return [];
       const { trouble, ...findings } = diagnosed;
       return [{ ...findings, ...advise(situation, { trouble, health: findings.health, servers }) }];

@@ -8,7 +8,7 @@ import { quote, when } from './spots.ts';
 import type { LoggedServer } from './logged-server.ts';
 
 /** Why a group with a leader and without a known trouble is still not proven to be healthy. */
-interface Doubt extends Trouble {
+export interface Doubt extends Trouble {
   readonly missing: Phrase;
 }
 

@@ -14,7 +14,11 @@ import type { Trouble } from './trouble.ts';
 
 type Rule = (server: LoggedServer) => readonly Trouble[];
 
-/** What explains more comes first. */
+/**
+ * The rules in their order of precedence: the first that finds a lasting cause gives the likely cause. A rule that explains more comes
+ * first. For example, a full disk can explain a crash, and a crash explains why peers cannot connect. So `noRoom` comes before `crashed`,
+ * and that before `failedLinks`. `test/inspect/rules.test.ts` repeats the order, and needs a case for each rule.
+ */
 export const rules: Readonly<Record<string, Rule>> = {
   changedAddress,
   takenAddress,
@@ -361,6 +365,7 @@ function refusedVotes(server: LoggedServer): readonly Trouble[] {
         lines: quote(series),
         steps: [look(nextStep)],
         witnesses: [peer],
+        candidate: peer,
         last: series.last,
         isPast:
           (isSettled && frequentChanges(server).length === 0) || removal !== undefined || !server.isRecent(series.last),

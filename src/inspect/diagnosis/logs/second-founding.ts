@@ -7,7 +7,7 @@ import type { Leadership, LoggedServer } from './logged-server.ts';
 import type { Trouble } from './trouble.ts';
 
 /** A founding that comes after a cluster which other logs tell of. */
-interface SecondFounding {
+export interface SecondFounding {
   readonly founding: Founding;
   /** The members whose logs know only the earlier cluster. At least one. */
   readonly leftBehind: readonly LoggedServer[];

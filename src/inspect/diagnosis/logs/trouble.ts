@@ -17,11 +17,17 @@ export interface Trouble extends Finding<Phrase> {
   readonly avoid?: Phrase | undefined;
   /** The servers whose logs would tell more. */
   readonly witnesses?: readonly (Member | undefined)[];
+  /** The server to which a vote was refused. */
+  readonly candidate?: Member | undefined;
   readonly last: Spot;
   /** Nothing says that it lasts until the end of the log. */
   readonly isPast: boolean;
   /** Raft may not be affected, so it tells nothing about the health. */
   readonly mayBeUnrelated?: true;
-  /** Neither is ever given as a cause. */
+  /** A `symptom` follows from something else, and `noise` is harmless. A trouble without a weight can be the likely cause. */
   readonly weight?: 'symptom' | 'noise' | undefined;
 }
+
+export const isCause = ({ weight }: Trouble): boolean => weight === undefined;
+export const isSymptom = ({ weight }: Trouble): boolean => weight === 'symptom';
+export const isNoise = ({ weight }: Trouble): boolean => weight === 'noise';
