@@ -1,24 +1,19 @@
 import { describe, expect, it } from 'vitest';
 import { answerLogs } from '../../src/inspect/advice/answer-logs.ts';
 import { wordsOf } from '../../src/inspect/model/phrase.ts';
-import { readLoggedServers } from '../../src/inspect/diagnosis/logs/read-logged-servers.ts';
 import { rules } from '../../src/inspect/diagnosis/logs/rules.ts';
 import type { Trouble } from '../../src/inspect/diagnosis/logs/trouble.ts';
 import { stateIds, stateOf, wholeTextOf } from '../../src/inspect/diagnosis/logs/server-state.ts';
-import { faultIn } from '../../src/inspect/facts/fault.ts';
-import { fatalKindOf } from '../../src/inspect/read/logs/alarms.ts';
 import type { LoggedServer } from '../../src/inspect/diagnosis/logs/logged-server.ts';
-import type { LineFacts, LogFile, LogLine } from '../../src/inspect/model/evidence.ts';
+import type { LogFile } from '../../src/inspect/model/evidence.ts';
 import type { Fact, NetworkReason } from '../../src/inspect/model/fact.ts';
 import type { KnownMessage } from '../../src/inspect/model/known-message.ts';
-import { type FactsByLine, readFacts } from '../../src/inspect/facts/read-facts.ts';
+import { readFacts } from '../../src/inspect/facts/read-facts.ts';
 import { plain } from '../../src/inspect/systems/plain.ts';
 import { etcd } from '../../src/inspect/systems/etcd/etcd.ts';
 import { systems } from '../../src/inspect/systems/systems.ts';
 import { etcdLines, hashicorpLines, otherLines } from './message-lines.ts';
-
-/** The meaning of one line of a log, or the text of one that no table knows. */
-type Said = Fact | KnownMessage | string;
+import { follows, leads, round, type Said, serversIn, serversOf } from './said-lines.ts';
 
 /** The lines are a second apart. */
 const logOf = (texts: readonly string[]): LogFile => ({
@@ -27,28 +22,12 @@ const logOf = (texts: readonly string[]): LogFile => ({
   lines: texts.map((text, at) => ({ number: at + 1, text, time: { text: '', clock: `${at}`, ms: at * 1000 } })),
 });
 
-function firstServer(log: LogFile, facts: FactsByLine = new Map()): LoggedServer {
-  const unknown = log.lines.filter((line) => facts.get(line)?.message === undefined);
-  const fatal = new Set(unknown.filter(({ text }) => fatalKindOf(text) !== undefined));
-  const faults = unknown.flatMap((line) => {
-    const fault = faultIn(line.text);
-    return fault === undefined ? [] : [[line, fault] as const];
-  });
-  const [server] = readLoggedServers([log], facts, fatal, undefined, new Map(), new Map(faults));
+function firstOf([server]: readonly LoggedServer[]): LoggedServer {
   if (server === undefined) throw new Error('The log has no facts.');
   return server;
 }
 
-function serverOf(said: readonly Said[]): LoggedServer {
-  const log = logOf(said.map((one) => (typeof one === 'string' ? one : 'a line')));
-  const facts = log.lines.map((line, at): readonly [LogLine, LineFacts] => {
-    const one = said[at];
-    if (typeof one === 'string') return [line, { facts: [], message: undefined, isTypical: false }];
-    const isFact = one !== undefined && 'type' in one;
-    return [line, { facts: isFact ? [one] : [], message: isFact ? undefined : one, isTypical: true }];
-  });
-  return firstServer(log, new Map(facts));
-}
+const serverOf = (said: readonly Said[]): LoggedServer => firstOf(serversOf({ a: said }));
 
 const allTroubles = (server: LoggedServer): readonly Trouble[] => Object.values(rules).flatMap((rule) => rule(server));
 
@@ -60,13 +39,6 @@ const known = (weight: KnownMessage['weight'], isFatal = false): KnownMessage =>
   weight,
   isFatal,
 });
-const leads: Fact = { type: 'leads', term: 1 };
-const follows = (leader: string, term: number): Fact => ({ type: 'learns-leader', leader, term });
-const round = (term: number): readonly Fact[] => [
-  { type: 'campaigns', term },
-  { type: 'asks-vote', peer: 'b' },
-  { type: 'asks-vote', peer: 'c' },
-];
 const timesOut: Fact = { type: 'election-times-out' };
 const restarts = [1, 2, 3].flatMap((): Fact[] => [{ type: 'stops' }, { type: 'starts' }]);
 const moved: readonly Fact[] = [
@@ -276,7 +248,7 @@ describe('the known messages', () => {
   it.each(rows.filter(({ message }) => message.isHidden !== true))(
     'give the finding $id with its next step',
     ({ id, message, system, log }) => {
-      const found = allTroubles(firstServer(log, facts.get(system)));
+      const found = allTroubles(firstOf(serversIn([log], facts.get(system))));
       expect(found).toContainEqual(expect.objectContaining({ id, advice: message.steps, isPast: false }));
     },
   );
