@@ -254,6 +254,11 @@ describe('the headline', () => {
       { text: UNTOLD },
       { hasUnexplainedWarning: true },
     ],
+    [
+      'is inferred if its symptom is',
+      { a: [{ type: 'seal', state: 'sealed' }, '...'] },
+      { text: expect.stringContaining('may be sealed') as string, basis: 'inferred' },
+    ],
     ['is not other noise', { a: [noise] }, { text: UNTOLD }],
     ['is not a fault that may be unrelated', { a: [LOOK_UP] }, { text: UNTOLD }],
     ['stays a known state without lines', { a: [{ type: 'starts' }, symptom] }, { headline: 'a was started at 0.' }],

@@ -9,7 +9,7 @@ import type { Fact } from '../../src/inspect/model/fact.ts';
 import type { KnownMessage } from '../../src/inspect/model/known-message.ts';
 import { fatalKindOf } from '../../src/inspect/read/logs/alarms.ts';
 
-/** The meaning of one line of a log, or the text of one that no table knows. A number is the second of the next line. */
+/** The meaning of one line of a log, or the text of one that no table knows. `...` marks a gap. A number is the second of the next line. */
 export type Said = Fact | KnownMessage | readonly [Fact, KnownMessage] | string | number;
 
 /** The text of a line that counts as an unexplained error. */
@@ -38,7 +38,8 @@ export function serversOf(saidByName: Readonly<Record<string, readonly Said[]>>)
         continue;
       }
       const time = { text: '', clock: `${second}`, ms: second * 1000 };
-      const line = { number: lines.length + 1, text: typeof one === 'string' ? one : 'a line', time };
+      const text = typeof one === 'string' ? one : 'a line';
+      const line = { number: lines.length + 1, text, time, isAfterGap: text === '...' };
       const parts = typeof one === 'string' ? [] : [one].flat();
       facts.set(line, {
         facts: parts.filter((part) => 'type' in part),

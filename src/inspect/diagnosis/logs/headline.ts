@@ -30,7 +30,7 @@ export function withNews(state: State, news: Trouble | undefined): State {
     case 'noise':
       return { ...state, text: news.text, more, lines: news.lines };
     case 'symptom':
-      return { ...state, text: news.text, more: [], lines: news.lines };
+      return { ...state, text: news.text, more: [], basis: news.basis, lines: news.lines };
     case undefined:
       return { ...state, text: say`The log ends with a known trouble.`, more };
   }
