@@ -159,7 +159,7 @@ const placesOfRequests: Readonly<Partial<Record<ScreenRequest, PlaceId>>> = {
   learn: 'learn',
   lab: 'lab',
   attach: 'inspect',
-  'post-mortem': 'inspect',
+  inspect: 'inspect',
 };
 
 /** Shows the place that answers a request. Most requests are about the cluster, which is in Play. */

@@ -278,7 +278,7 @@ export type ScreenRequest =
   | 'share-page'
   | 'edit-logs'
   | 'story-errors'
-  | 'post-mortem'
+  | 'inspect'
   | 'invariants'
   | 'changes'
   | 'diagram'

@@ -22,7 +22,7 @@ export function FileCard() {
       icon={FileText}
       title={file.name}
       aria-label="Opened file"
-      tools={isReported && <Button onClick={() => show('post-mortem')}>What happened?</Button>}
+      tools={isReported && <Button onClick={() => show('inspect')}>What happened?</Button>}
     >
       {(!isReported || file.remark !== undefined) && (
         <p className="note">

@@ -14,7 +14,7 @@ import './inspect.css';
 
 /** The ways to look at a cluster that this page does not simulate: its logs, its files, or its running nodes. */
 export function InspectPage() {
-  useShown('post-mortem', () => scrollTo(0, 0));
+  useShown('inspect', () => scrollTo(0, 0));
   const isAnswered = useStore(reportStore, ({ explained, share }) => (explained ?? share) !== undefined);
   return (
     <Page

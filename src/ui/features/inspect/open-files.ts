@@ -63,7 +63,7 @@ export async function followReports(store: PlaygroundStore, actions: PlaygroundA
     // A person who looks at an earlier moment, or at another cluster, stays there.
     const isAtEnd = clock.file !== undefined && cursor === undefined;
     if (isFirst || isAtEnd) await drawGroup(store, actions, newer.report.groups);
-    if (isFirst) actions.show('post-mortem');
+    if (isFirst) actions.show('inspect');
   }
 }
 
@@ -97,7 +97,7 @@ export async function openDropped(
   const showProgress = (share: number): void => {
     const isFirst = reportStore.getState().share === undefined;
     reportStore.setState({ share });
-    if (isFirst) actions.show('post-mortem');
+    if (isFirst) actions.show('inspect');
   };
   try {
     explained = await explainFiles(files, showProgress, signal);
@@ -111,7 +111,7 @@ export async function openDropped(
     const isFirst = drops.length === 0 && pastes.every((paste) => isBlank(paste) || isExample(paste));
     if (isFirst) reportStore.setState({ explained, group: 0, drops: addDrop([], files), ...noPastes });
     else setDrops(addDrop(drops, files));
-    actions.show('post-mortem');
+    actions.show('inspect');
     return;
   }
   if (story === 'maybe') return openStory(first.file);
