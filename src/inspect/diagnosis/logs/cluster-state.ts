@@ -35,7 +35,19 @@ const MAX_TOLD = 3;
 /** Only the last leaderships of each log matter for its end. */
 const MAX_COMPARED = 10;
 
-/** Puts the ends of several logs together. They need not end at the same time. */
+/**
+ * Puts the ends of several logs together. They need not end at the same time, so the worst end can be out of date. A server without a
+ * leader counts as troubled only if it still had none after the last election. The first that fits decides:
+ *
+ * 1. The last leader still leads: its state, which is degraded if a server is troubled.
+ * 2. A server is troubled: the worst such state.
+ * 3. The log of the leader ends while others go on: unknown.
+ * 4. A server was told to stop: stopped.
+ * 5. The state of the best informed server.
+ *
+ * Example: `a` has no leader at 10:00, where its log ends. If `b` wins an election at 10:01, the state is that `b` leads. If `b` won at
+ * 9:00 and its log ends there, it may have been killed since, and the state is that `a` has no leader.
+ */
 export function clusterStateOf(servers: readonly LoggedServer[]): ClusterState | undefined {
   const states = servers
     .map((server) => ({ server, state: stateOf(server) }))
