@@ -57,7 +57,7 @@ it.each([
   [`${head('1 | 1')}config: { nodes: 2 }\n`, /^A file with logs has no config/],
 ])('logs that no run can start from are an error of the file: %#', (yaml, message) => {
   expect(readStory(`${yaml}steps:\n  - say: Look.\n`)).toEqual({
-    faults: [{ line: 4, message: expect.stringMatching(message) as unknown }],
+    errors: [{ line: 4, message: expect.stringMatching(message) as unknown }],
   });
 });
 

@@ -161,7 +161,7 @@ describe('A story', () => {
     ]);
   });
 
-  it('gets the faults of its pictures, labels and actions listed', () => {
+  it('gets the errors of its pictures, labels and actions listed', () => {
     const steps = `  - say: A
     show: [stage, log]
     hide: timer

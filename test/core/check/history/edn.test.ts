@@ -56,8 +56,8 @@ describe('EDN', () => {
     ['#{'.repeat(MAX_EDN_DEPTH + 1), 1, `more than ${MAX_EDN_DEPTH} nested forms`],
     ['#a '.repeat(MAX_EDN_DEPTH + 1), 1, `more than ${MAX_EDN_DEPTH} nested forms`],
     ['#_'.repeat(MAX_EDN_DEPTH + 1), 1, `more than ${MAX_EDN_DEPTH} nested forms`],
-  ])('with a fault is rejected with its line: %s', (text, line, fault) => {
-    expect(new EdnReader(text, new Literals()).next()).toEqual({ line, fault });
+  ])('with an error is rejected with its line: %s', (text, line, error) => {
+    expect(new EdnReader(text, new Literals()).next()).toEqual({ line, error });
   });
 
   it('can be nested up to the limit', () => {

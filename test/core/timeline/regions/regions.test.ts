@@ -165,9 +165,9 @@ describe('The config of a story', () => {
   it.each([
     ['[london, paris]', 'for n2, not "paris"'],
     ['wrld', 'zones, continent, world or five'],
-  ])('gets one fault with its line for %s', (given, message) => {
+  ])('gets one error with its line for %s', (given, message) => {
     expect(readStory(story(`regions: ${given}`))).toEqual({
-      faults: [{ line: 4, message: expect.stringContaining(message) as unknown }],
+      errors: [{ line: 4, message: expect.stringContaining(message) as unknown }],
     });
   });
 });
