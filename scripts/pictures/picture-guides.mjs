@@ -111,6 +111,8 @@ const scenes = {
 
   async map(page, siteUrl) {
     await openCluster(page, siteUrl);
+    // The table of latencies needs the height for its last row.
+    await page.setViewportSize({ ...size, height: 760 });
     await page.getByRole('banner').getByRole('button', { name: 'More' }).click();
     await page.getByRole('menuitem', { name: 'Map of regions' }).click();
     await click(page, /^Three continents/);
