@@ -51,6 +51,7 @@ export function StageTools() {
       className="stage-tools floating"
       role="group"
       aria-label="Tools"
+      data-hosted={isHosted ? '' : undefined}
       style={isFile ? { visibility: 'hidden' } : undefined}
     >
       <Tool
