@@ -2,7 +2,7 @@ import type { Page } from 'playwright-core';
 import { beforeAll } from 'vitest';
 import { type ClusterControl, ClusterError } from '../../../src/play/control/cluster-control.ts';
 import { describeClusterControl, type ReceivedUpdate } from '../../play/control/acceptance.ts';
-import { openWorkers } from '../workers/open-workers.ts';
+import { openUndrawnWorkers } from '../workers/open-workers.ts';
 
 /** The result of a call in the page. */
 type CallResult =
@@ -38,7 +38,7 @@ function controlPage(page: Page): ClusterControl {
 
 let page: Page;
 beforeAll(async () => {
-  ({ page } = await openWorkers());
+  ({ page } = await openUndrawnWorkers());
 });
 
 describeClusterControl({

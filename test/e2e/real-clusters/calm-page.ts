@@ -30,14 +30,6 @@ export function waitForStatus(
   return vi.waitFor(look, { timeout: WAIT_MS, interval: FRAME_MS });
 }
 
-function calm({ initScript = '', ...options }: OpenPageOptions): OpenPageOptions {
-  return { reducedMotion: 'reduce', ...options, initScript: `(${String(slowFrames)})(${FRAME_MS});\n${initScript}` };
-}
-
-/** Runs in the page. A later script may replace the clock that the frames report. */
-function slowFrames(frameMs: number): void {
-  const readMonotonic = performance.now.bind(performance);
-  window.requestAnimationFrame = (draw) =>
-    window.setTimeout(() => draw(performance.now()), Math.ceil(frameMs - (readMonotonic() % frameMs)));
-  window.cancelAnimationFrame = (frame) => window.clearTimeout(frame);
+function calm(options: OpenPageOptions): OpenPageOptions {
+  return { reducedMotion: 'reduce', frameMs: FRAME_MS, ...options };
 }

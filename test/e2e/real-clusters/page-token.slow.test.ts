@@ -23,7 +23,7 @@ async function waitUntilAttached(page: Page): Promise<void> {
 describe('The token in the address of a page', () => {
   it('disappears at once, keeps working in that tab, and is in nothing that the page shows, sends or saves', async () => {
     const { token, urls, pages } = cluster;
-    const { page, context, pageErrors } = await openCalmPage();
+    const { page, context, pageErrors } = await openCalmPage({ path: 'about:blank' });
     const requests: string[] = [];
     page.on('request', (request) => requests.push(request.url(), JSON.stringify(request.headers())));
     page.on('websocket', (socket) => {
@@ -93,8 +93,9 @@ describe('The token in the address of a page', () => {
   });
 
   it('also works if the browser does not trust the address, as that of another machine without TLS', async () => {
-    const { page, pageErrors } = await openCalmPage();
-    await page.goto((cluster.pages[0] ?? '').replace('127.0.0.1', 'node.example'));
+    const { page, pageErrors } = await openCalmPage({
+      path: (cluster.pages[0] ?? '').replace('127.0.0.1', 'node.example'),
+    });
     expect(await page.evaluate(() => isSecureContext)).toBe(false);
     await waitForStatus(page, 'a node leads', ({ leader }) => leader !== undefined);
     expect(pageErrors).toEqual([]);

@@ -15,12 +15,17 @@ const args = [
   '--host-resolver-rules=MAP node.example 127.0.0.1',
 ];
 
+/** A `frameMs` at which the clock keeps its speed, as on a page that rests. */
+export const FEW_FRAMES_MS = 80;
+
 export interface OpenPageOptions {
   /** CSS pixels; 1280 x 800 if not given. */
   readonly viewport?: { readonly width: number; readonly height: number };
   readonly hasTouch?: boolean;
   readonly colorScheme?: 'light' | 'dark';
   readonly reducedMotion?: 'reduce' | 'no-preference';
+  /** The time between two animation frames. A page with a running clock needs far less processor time if it draws less often. */
+  readonly frameMs?: number;
   /** Relative to the site, without a slash at its start: '#run=...' or 'index.html?x=1'. */
   readonly path?: string;
   /** Runs in the page before its own scripts, also after a reload. */
@@ -71,6 +76,14 @@ function readStorage(json = '{"origins":[]}'): StorageState {
   return { cookies: [], origins: (JSON.parse(json) as StorageState).origins.map((stored) => ({ ...stored, origin })) };
 }
 
+/** Runs in the page. A later script may replace the clock that the frames report. */
+function slowFrames(frameMs: number): void {
+  const readMonotonic = performance.now.bind(performance);
+  window.requestAnimationFrame = (draw) =>
+    window.setTimeout(() => draw(performance.now()), Math.ceil(frameMs - (readMonotonic() % frameMs)));
+  window.cancelAnimationFrame = (frame) => window.clearTimeout(frame);
+}
+
 /** Opens the built site, in a fresh profile if no context is given. */
 export async function openPage(options: OpenPageOptions = {}): Promise<OpenedPage> {
   const { viewport = { width: 1280, height: 800 }, colorScheme = 'light', reducedMotion = 'no-preference' } = options;
@@ -98,6 +111,7 @@ export async function openPage(options: OpenPageOptions = {}): Promise<OpenedPag
   page.on('pageerror', (error) => {
     pageErrors.push(error.stack ?? error.message);
   });
+  if (options.frameMs !== undefined) await page.addInitScript(slowFrames, options.frameMs);
   if (options.initScript !== undefined) await page.addInitScript(options.initScript);
   await page.goto(new URL(options.path ?? '', inject('siteUrl')).href);
   return { page, context, consoleErrors, pageErrors };

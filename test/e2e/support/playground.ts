@@ -14,10 +14,19 @@ declare global {
   var whitewater: ClusterControl;
 }
 
+/** Waits until the page has its scripting API. It polls with a timer, because some pages get few frames or none. */
+export async function waitForScripting(page: Page): Promise<void> {
+  await page.waitForFunction(
+    () => (globalThis as { readonly whitewater?: ClusterControl }).whitewater !== undefined,
+    undefined,
+    { polling: 20 },
+  );
+}
+
 /** Opens the playground and waits until its cluster answers. */
 export async function openPlayground(options: OpenPageOptions = {}): Promise<OpenedPage> {
   const opened = await openPage(options);
-  await opened.page.waitForFunction(() => 'whitewater' in globalThis);
+  await waitForScripting(opened.page);
   await opened.page.evaluate(async () => {
     await whitewater.status();
   });
@@ -25,9 +34,9 @@ export async function openPlayground(options: OpenPageOptions = {}): Promise<Ope
 }
 
 /** Opens the playground with less motion, and with a clock that has not run. A new cluster then does the same on every machine. */
-export async function openPausedPlayground(options: Omit<OpenPageOptions, 'initScript'> = {}): Promise<OpenedPage> {
+export async function openPausedPlayground(options: OpenPageOptions = {}): Promise<OpenedPage> {
   // A paused page stores this for its reload.
-  const initScript = `if (self === top) sessionStorage['whitewater.playing'] ??= 'false'`;
+  const initScript = `if (self === top) sessionStorage['whitewater.playing'] ??= 'false';\n${options.initScript ?? ''}`;
   const opened = await openPlayground({ reducedMotion: 'reduce', ...options, initScript });
   // After a call of a script, Auto does not slow down.
   await stopClock(opened.page);
@@ -121,7 +130,7 @@ export async function reloadPage(page: Page): Promise<void> {
   });
   await page.evaluate(() => sessionStorage.setItem('pauses', ''));
   await page.reload();
-  await page.waitForFunction(() => (globalThis as { readonly whitewater?: ClusterControl }).whitewater !== undefined);
+  await waitForScripting(page);
   await page.evaluate(() => whitewater.pause());
 }
 

@@ -2,9 +2,17 @@ import type { Page } from 'playwright-core';
 import { describe, expect, it } from 'vitest';
 import { playRun } from '../../../src/core/sim/simulator.ts';
 import { openPage } from '../support/browser.ts';
-import { getEvents, getRun, getStatus, playUntil, stopClock, toPlainData } from '../support/playground.ts';
+import {
+  getEvents,
+  getRun,
+  getStatus,
+  playUntil,
+  stopClock,
+  toPlainData,
+  waitForScripting,
+} from '../support/playground.ts';
 import { errorMessage } from '../../../src/core/base/errors.ts';
-import { openWorkers } from './open-workers.ts';
+import { DRAW_NOTHING, openUndrawnWorkers, openWorkers } from './open-workers.ts';
 
 /** Returns the name of the node's database in IndexedDB. */
 async function findDatabase(page: Page, node: string): Promise<string> {
@@ -91,21 +99,21 @@ function failAtThirdWrite(event: 'complete' | 'abort'): string {
 
 /** Opens the playground with code that runs first in each worker. After `undo`, new workers start without it. */
 async function openWithPrelude(prelude: string): Promise<{ page: Page; undo: () => Promise<void> }> {
-  const { page, context } = await openPage({ path: 'favicon.svg', reducedMotion: 'reduce' });
+  const { page, context } = await openPage({ path: 'favicon.svg', initScript: DRAW_NOTHING });
   const scripts = '**/node-worker*.js';
   await context.route(scripts, async (route) => {
     const response = await route.fetch();
     await route.fulfill({ response, body: prelude + (await response.text()) });
   });
   await page.goto(new URL(page.url()).origin);
-  await page.waitForFunction(() => 'whitewater' in globalThis);
+  await waitForScripting(page);
   await stopClock(page);
   return { page, undo: () => context.unroute(scripts) };
 }
 
 /** Opens a cluster whose nodes all store x=5. */
-async function openWithKey(): Promise<Page> {
-  const { page } = await openWorkers();
+async function openWithKey(open = openUndrawnWorkers): Promise<Page> {
+  const { page } = await open();
   await playUntil(page, (now) => now.leader !== undefined, 'a node leads');
   const result = page.evaluate(() => whitewater.set('x', '5'));
   await playUntil(page, ({ nodes }) => nodes.every((node) => node.store['x'] === '5'), 'all nodes store x');
@@ -156,7 +164,7 @@ describe("A node's database in the browser", () => {
     for (const name of names) await deleting(name);
     expect(await errorOf(page.evaluate(() => whitewater.revive('n2')))).toMatch(/n2's disk.*empty/);
     await page.reload();
-    await page.waitForFunction(() => 'whitewater' in globalThis);
+    await waitForScripting(page);
     const { nodes } = await getStatus(page);
     expect(nodes.map(({ status: running }) => running)).toEqual(['up', 'down', 'down', 'up', 'up']);
     expect(nodes.find(({ id }) => id === 'n3')?.failure).toMatch(/n3's disk.*empty/);
@@ -203,7 +211,7 @@ describe("A node's database in the browser", () => {
   );
 
   it('is waited for if it opens slowly, and the page says so', async () => {
-    const page = await openWithKey();
+    const page = await openWithKey(openWorkers);
     const { leader } = await getStatus(page);
     const target = leader === 'n2' ? 'n3' : 'n2';
     await page.evaluate((node) => whitewater.kill(node), target);
@@ -238,12 +246,12 @@ describe("A node's database in the browser", () => {
 
   it('stops its node when the disk is full, and has all committed entries when there is space again', async () => {
     // The browser caches the quota, so the limit is set before anything is stored.
-    const { page: limited, context } = await openPage({ path: 'favicon.svg', reducedMotion: 'reduce' });
+    const { page: limited, context } = await openPage({ path: 'favicon.svg', initScript: DRAW_NOTHING });
     const session = await context.newCDPSession(limited);
     const { origin } = new URL(limited.url());
     await session.send('Storage.overrideQuotaForOrigin', { origin, quotaSize: 6_000_000 });
     await limited.goto(origin);
-    await limited.waitForFunction(() => 'whitewater' in globalThis);
+    await waitForScripting(limited);
     await stopClock(limited);
     const first = limited.evaluate(() => whitewater.set('x', '5'));
     await playUntil(limited, ({ nodes }) => nodes.every((node) => node.store['x'] === '5'), 'all nodes store x');

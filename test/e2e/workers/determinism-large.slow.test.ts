@@ -7,7 +7,7 @@ import { backlogRun } from '../../support/backlog-run.ts';
 import { anyRun } from '../../support/random-run.ts';
 import { scaled, seedOr } from '../../support/scale.ts';
 import { getEvents, playInWorkers, toPlainData } from '../support/playground.ts';
-import { openWorkers } from './open-workers.ts';
+import { openUndrawnWorkers } from './open-workers.ts';
 
 /** The number of random runs. Each takes about a second in the browser. */
 const RUNS = scaled(12);
@@ -18,7 +18,7 @@ const BROKEN_RUNS = scaled(6);
 describe('Web workers and the simulator produce the same events', () => {
   let page: Page;
   beforeAll(async () => {
-    ({ page } = await openWorkers());
+    ({ page } = await openUndrawnWorkers());
   });
 
   it('in a run that overflows the backlog of a paused node', async () => {

@@ -15,7 +15,7 @@ import {
   reloadPage,
   toPlainData,
 } from '../support/playground.ts';
-import { openWorkers } from './open-workers.ts';
+import { openUndrawnWorkers } from './open-workers.ts';
 
 /** The runs that test/play/control/workers/worker-engine.system.test.ts plays in Node.js. */
 const small = smallRuns().slice(0, scaled(200));
@@ -23,7 +23,7 @@ const small = smallRuns().slice(0, scaled(200));
 describe('Web workers and the simulator produce the same events', () => {
   let page: Page;
   beforeAll(async () => {
-    ({ page } = await openWorkers());
+    ({ page } = await openUndrawnWorkers());
   });
 
   it('in a run that a person controls', async () => {
@@ -107,7 +107,7 @@ describe('Web workers and the simulator produce the same events', () => {
 });
 
 it('Web workers record the same turns as the simulator', async () => {
-  const { page } = await openWorkers();
+  const { page } = await openUndrawnWorkers();
   // Scripts get no records, so the test listens to the reports of the workers.
   const reported = await page.evaluateHandle(() => {
     const events: TimelineEvent[] = [];

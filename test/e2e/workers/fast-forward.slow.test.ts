@@ -3,8 +3,16 @@ import { describe, expect, it } from 'vitest';
 import { playRun } from '../../../src/core/sim/simulator.ts';
 import type { TimedAction } from '../../../src/core/timeline/run/action.ts';
 import { defaultRunConfig, type Run, RUN_VERSION } from '../../../src/core/timeline/run/run.ts';
-import { getEvents, getRun, getStatus, playUntil, stopClock, toPlainData } from '../support/playground.ts';
-import { openWorkers } from './open-workers.ts';
+import {
+  getEvents,
+  getRun,
+  getStatus,
+  playUntil,
+  stopClock,
+  toPlainData,
+  waitForScripting,
+} from '../support/playground.ts';
+import { openUndrawnWorkers } from './open-workers.ts';
 
 /** Late enough that the page uses the simulator to get there. */
 const END_US = 80_000_000;
@@ -42,7 +50,7 @@ async function expectReproducible(page: Page): Promise<void> {
 
 describe('A jump to the end of a long run', () => {
   it('uses the simulator, and the nodes continue from there and survive a reload', async () => {
-    const { page, pageErrors } = await openWorkers();
+    const { page, pageErrors } = await openUndrawnWorkers();
     const progress = await page.evaluate(async (run) => {
       const phrases = new Set<string>();
       await whitewater.load(run);
@@ -74,7 +82,7 @@ describe('A jump to the end of a long run', () => {
     );
 
     await page.reload();
-    await page.waitForFunction(() => 'whitewater' in globalThis);
+    await waitForScripting(page);
     await stopClock(page);
     expect((await getStatus(page)).clock.nowUs).toBeGreaterThanOrEqual(END_US);
     expect((await getRun(page)).actions.slice(0, createLongRun().actions.length)).toEqual(

@@ -2,14 +2,14 @@ import type { Page } from 'playwright-core';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { playRun } from '../../../src/core/sim/simulator.ts';
 import { getEvents, getRun, getStatus, playUntil, toPlainData } from '../support/playground.ts';
-import { openWorkers } from './open-workers.ts';
+import { openUndrawnWorkers } from './open-workers.ts';
 
 const NODES = 25;
 
 describe(`${NODES} nodes in the browser`, () => {
   let page: Page;
   beforeAll(async () => {
-    ({ page } = await openWorkers());
+    ({ page } = await openUndrawnWorkers());
     await page.evaluate((nodes) => whitewater.reset({ nodes, seed: 2 }), NODES);
   });
 

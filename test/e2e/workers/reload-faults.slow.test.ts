@@ -14,14 +14,14 @@ import {
   waitForStatus,
   writeKey,
 } from '../support/playground.ts';
-import { openWorkers } from './open-workers.ts';
+import { DRAW_NOTHING, openUndrawnWorkers, openWorkers } from './open-workers.ts';
 
 /** How often a test reloads at a moment that chance decides. */
 const ROUNDS = Math.max(2, scaled(4));
 
 describe('A cluster after a reload of the page', () => {
   it('still has the backups of disks, and can restore an old one', async () => {
-    const { page } = await openWorkers();
+    const { page } = await openUndrawnWorkers();
     await page.evaluate(() => whitewater.reset({ nodes: 3, seed: 77 }));
     await playUntil(page, (now) => now.leader !== undefined, 'a node leads');
     const { leader } = await getStatus(page);
@@ -146,7 +146,7 @@ describe('A cluster after a reload of the page', () => {
   });
 
   it('plays the remaining actions of an interrupted replay', async () => {
-    const { page } = await openWorkers();
+    const { page } = await openUndrawnWorkers();
     await page.evaluate(async () => {
       await whitewater.reset({ nodes: 3, seed: 4 });
       await whitewater.advanceTo(300);
@@ -171,7 +171,7 @@ describe('A cluster after a reload of the page', () => {
     ['not a number', 'soon', undefined],
     ['far too late', '9007199254740991', 'The saved clock was'],
   ])('has its keys although the saved clock is %s', async (_, saved, notice) => {
-    const { page } = await openWorkers();
+    const { page } = await (notice === undefined ? openUndrawnWorkers() : openWorkers());
     await playUntil(page, (now) => now.leader !== undefined, 'a node leads');
     await writeKey(page, 'x', '5');
     // The next page changes the saved clock before its cluster reads it, because this page saves its own clock when it closes.
@@ -216,12 +216,12 @@ describe('The page', () => {
   }
 
   it('deletes databases that no journal references, except those of open pages', async () => {
-    const { page, context } = await openWorkers();
+    const { page, context } = await openUndrawnWorkers();
     await page.evaluate(() => whitewater.advanceTo(500));
     const [own = ''] = await findClusters(page);
     // Now no journal references the databases, as if the page had been closed while it created another cluster.
     await clearJournal(page);
-    const second = await openPlayground({ context });
+    const second = await openPlayground({ context, initScript: DRAW_NOTHING });
     await stopClock(second.page);
     const [other = ''] = (await findClusters(second.page)).filter((name) => name !== own);
     // Databases like those of a page that was closed while it deleted its cluster.
@@ -247,7 +247,7 @@ describe('The page', () => {
     });
     expect(await findClusters(page)).toEqual([own, other, orphan].sort());
     await second.page.evaluate(() => (globalThis as unknown as { readonly release: () => void }).release());
-    const third = await openPlayground({ context });
+    const third = await openPlayground({ context, initScript: DRAW_NOTHING });
     await expect.poll(() => findClusters(page)).not.toContain(orphan);
     expect(await findClusters(page)).toEqual(expect.arrayContaining([own, other]));
     // No pending deletion removes a database when its node restarts.

@@ -10,11 +10,11 @@ import {
   toPlainData,
   writeKey,
 } from '../support/playground.ts';
-import { openWorkers } from './open-workers.ts';
+import { openUndrawnWorkers, openWorkers } from './open-workers.ts';
 
 describe('A reload of the page', () => {
   it('is a power failure, after which the cluster has its keys, terms and timeline, and the simulator replays it', async () => {
-    const { page } = await openWorkers();
+    const { page } = await openUndrawnWorkers();
     await playUntil(page, (now) => now.leader !== undefined, 'a node leads');
     // The decoder of records must keep a byte order mark.
     const value = '\ufeff'.padEnd(100, '5');
@@ -52,7 +52,7 @@ describe('A reload of the page', () => {
   });
 
   it('returns to the moment of an Undo whose workers have not taken over yet', async () => {
-    const { page } = await openWorkers();
+    const { page } = await openUndrawnWorkers();
     await page.evaluate(() => whitewater.advanceTo(6_000));
     await writeKey(page, 'x', '5');
     await page.evaluate(() => whitewater.advanceTo(7_000));
@@ -85,7 +85,7 @@ describe('A reload of the page', () => {
   });
 
   it('restores the cluster of this tab, because a second tab has its own', { tags: 'slow' }, async () => {
-    const { page, context } = await openWorkers();
+    const { page, context } = await openUndrawnWorkers();
     await playUntil(page, (now) => now.leader !== undefined, 'a node leads');
     await writeKey(page, 'mine', '1');
     const second = await openPlayground({ context });

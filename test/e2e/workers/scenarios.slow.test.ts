@@ -4,7 +4,7 @@ import { beforeAll, describe, expect, it } from 'vitest';
 import { scaled } from '../../support/scale.ts';
 import { playScenario, transcriptOf, scenarioFiles } from '../../support/scenario.ts';
 import { getEvents, playInWorkers } from '../support/playground.ts';
-import { openWorkers } from './open-workers.ts';
+import { openUndrawnWorkers } from './open-workers.ts';
 
 /** Always played, because each asks something else of a worker: changed messages, restarts, clocks, new nodes and snapshots. */
 const kinds = new Set([
@@ -22,7 +22,7 @@ const chosen = [...files]
 describe('Web workers produce the transcript of the scenario', () => {
   let page: Page;
   beforeAll(async () => {
-    ({ page } = await openWorkers());
+    ({ page } = await openUndrawnWorkers());
   });
 
   it.each(chosen.map((file) => [file.name, file] as const))('%s', async (_, { scenario, transcriptPath }) => {
