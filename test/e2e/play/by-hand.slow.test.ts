@@ -1,7 +1,7 @@
 import type { Locator, Page } from 'playwright-core';
 import { afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { scenarios } from '../../support/by-hand-scenarios.ts';
-import { type OpenedPage, openPage } from '../support/browser.ts';
+import { FEW_FRAMES_MS, type OpenedPage, openPage } from '../support/browser.ts';
 import { getRun, openPausedPlayground, openShare, readLink, runCommand, saveShared } from '../support/playground.ts';
 import { findViolations, settle } from '../support/screen-checks.ts';
 
@@ -93,22 +93,12 @@ describe('By hand on a laptop', () => {
   });
   beforeEach(startFresh);
 
+  // test/transcripts/by-hand.system.test.ts has the words of all scenarios.
   it.each([
     [
       'a lone follower commits the write of its dead leader',
       scenarios.loneFollower,
       /n1 commits x=1 .* entry of its own term/,
-    ],
-    [
-      'a candidate ignores a vote of its last term',
-      scenarios.lateVote,
-      /vote is from the old term 2, so n1 ignores it/,
-    ],
-    ['a leader ignores an overtaken reply', scenarios.overtakenReply, /n5 ignores .* already confirmed entry 3/],
-    [
-      'a leader ignores a reply from before its crash',
-      scenarios.replyAfterRestart,
-      /reply is from the old term 1, so n5 ignores it/,
     ],
     ['an append that is sent again is applied once', scenarios.lostAnswer, /only once, because it is the same request/],
   ])('%s', async (_title, lines, reason) => {
@@ -183,7 +173,12 @@ describe('By hand on a laptop', () => {
   it('the list of 1,000 messages draws only the rows in sight', async () => {
     await makeMoves('by-hand on');
     await page.evaluate(async () => {
+      // The frames wait, because the page would draw each of these moves.
+      const [request, held] = [requestAnimationFrame, new Array<FrameRequestCallback>()];
+      window.requestAnimationFrame = (draw) => -held.push(draw);
       for (let round = 0; round < 250; round += 1) await whitewater.act({ type: 'heartbeat', node: 'n5' });
+      window.requestAnimationFrame = request;
+      for (const draw of held) request(draw);
     });
     await page.getByRole('tab', { name: /^1,?000 messages/ }).click();
     await list().getByRole('button').first().press('End');
@@ -191,19 +186,24 @@ describe('By hand on a laptop', () => {
     expect(await list().getByRole('listitem').count()).toBeLessThan(30);
   });
 
-  it('a saved picture and a frame show the chips, with a value as text', async () => {
+  it('a saved picture shows the chips, with a value as text', async () => {
     await makeMoves('by-hand on', 'x=<i>');
     const dialog = await openShare(page, 'Picture');
     for (const name of ['Stage', 'SVG']) await dialog.getByRole('radio', { name }).click();
     expect((await saveShared(dialog)).toString().match(/Append x=&lt;i&gt;/g)).toHaveLength(4);
-    const frame = await openPage({ path: `?embed=ring${new URL(await readLink(page)).hash}` });
-    await frame.page.getByRole('button', { name: 'Deliver n5 to n2: Append x=<i>, term 1' }).waitFor();
   });
 
   it.each(['', '?embed=ring'])('Play in a link%s shows the moves, until the visitor makes one', async (query) => {
-    await makeMoves('by-hand on', 'x=1', 'deliver 5>1');
+    await makeMoves('by-hand on', 'x=<i>', 'deliver 5>1');
     const { actions } = await getRun(page);
-    const { page: visitor } = await openPage({ path: query + new URL(await readLink(page)).hash });
+    const { page: visitor } = await openPage({
+      path: query + new URL(await readLink(page)).hash,
+      frameMs: FEW_FRAMES_MS,
+    });
+    await visitor
+      .locator('.waiting-layer')
+      .getByRole('button', { name: 'Deliver n5 to n2: Append x=<i>, term 1' })
+      .waitFor();
     await visitor.getByTitle('Show the recorded moves').click();
     await visitor.getByText('Move 1', { exact: true }).waitFor();
     await visitor.getByTitle('Show the recorded moves').waitFor();

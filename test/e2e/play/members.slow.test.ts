@@ -1,7 +1,7 @@
 import type { Page } from 'playwright-core';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import type { OpenedPage } from '../support/browser.ts';
-import { findCenter, openPausedPlayground, playUntil, runCommand } from '../support/playground.ts';
+import { findCenter, openPausedPlayground } from '../support/playground.ts';
 import { findViolations, settle } from '../support/screen-checks.ts';
 
 let opened: OpenedPage;
@@ -36,22 +36,12 @@ function nodesWith(selector: string): Promise<readonly (string | null)[]> {
     .evaluateAll((nodes) => nodes.map((node) => node.getAttribute('data-node')));
 }
 
-test('a removal is drawn as pending, and a click on the message that names it leads to its commit', async () => {
+// test/transcripts/drawn-members.system.test.tsx has the other marks of members.
+test('a chip names its change, and a click on a node shows both sets of its joint configuration, also to a screen reader', async () => {
   await play(`${START}; remove 3`);
-  const chip = page.locator('.waiting-layer').getByRole('button', { name: 'Deliver n1 to n2: remove n3' });
-  await chip.waitFor();
+  await page.locator('.waiting-layer').getByRole('button', { name: 'Deliver n1 to n2: remove n3' }).waitFor();
   expect(await page.locator('.waiting-layer .chip-mark').last().textContent()).toContain('remove n3');
-  expect(await nodesWith('.member-mark.pending')).toEqual(['n3']);
-  expect(await page.locator('.log-node s').count()).toBe(0);
-  await chip.click();
-  await expect.poll(() => nodesWith('.dissent')).toEqual(['n3']);
-  await runCommand(page, 'deliver all');
-  await page.locator('.log-row[data-node=n3] s').waitFor();
-  expect(await nodesWith('.member-mark')).toEqual([]);
-  expect(await page.locator('.log-row[data-node=n3] .role-mark').count()).toBe(0);
-});
 
-test('a click on a node shows both sets of its joint configuration, also to a screen reader', async () => {
   await play(`${START}; add 4 learner; deliver all; members 1 2 4 joint`);
   await expect.poll(() => nodesWith('.joint-half'), { timeout: 20_000 }).toEqual(['n1']);
   const { x, y } = await findCenter(page, 'n1');
@@ -62,12 +52,4 @@ test('a click on a node shows both sets of its joint configuration, also to a sc
   expect(await page.locator('.stage [data-node=n4] desc').textContent()).toContain('a new voter for n1');
   await settle(page);
   expect(await findViolations(page)).toEqual([]);
-});
-
-test('an old leader shows its lease while the new one shows its wait', async () => {
-  await play('reset lease 2000; timeout 1; wait 400ms; isolate 1');
-  await page.locator('.island').first().waitFor();
-  await playUntil(page, ({ nodes }) => nodes.filter(({ role }) => role === 'leader').length === 2, 'two nodes lead');
-  await page.locator('.lease-badge[data-state=waiting]').waitFor();
-  expect(await page.locator('[data-node=n1] .lease-badge').textContent()).toMatch(/^lease until \d\.\d\d s$/);
 });
