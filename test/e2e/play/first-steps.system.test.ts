@@ -1,6 +1,6 @@
 import type { Page } from 'playwright-core';
 import { expect, it } from 'vitest';
-import { openPage } from '../support/browser.ts';
+import { FEW_FRAMES_MS, openPage } from '../support/browser.ts';
 import { getStatus } from '../support/playground.ts';
 
 /** Returns the places of the scissors, and of the other end of their line. */
@@ -15,7 +15,7 @@ function findLineEnds(page: Page) {
 }
 
 it('a drag and the keyboard play the four steps on the running clock, and the lost write is struck out', async () => {
-  const { page, pageErrors } = await openPage({ viewport: { width: 1366, height: 650 } });
+  const { page, pageErrors } = await openPage({ viewport: { width: 1366, height: 650 }, frameMs: FEW_FRAMES_MS });
   const hint = page.getByRole('group', { name: 'First steps' });
   const awaitStep = (name: RegExp) => hint.getByRole('button', { name, disabled: false }).waitFor();
   await awaitStep(/^1 of 4 Write x=5/);
@@ -54,7 +54,11 @@ it('a drag and the keyboard play the four steps on the running clock, and the lo
 });
 
 it('on a phone a finger cuts along the line, and each step is whole beside the headline', async () => {
-  const { page, context } = await openPage({ viewport: { width: 390, height: 664 }, hasTouch: true });
+  const { page, context } = await openPage({
+    viewport: { width: 390, height: 664 },
+    hasTouch: true,
+    frameMs: FEW_FRAMES_MS,
+  });
   const hint = page.getByRole('group', { name: 'First steps' });
   const awaitStep = async (name: RegExp) => {
     const button = hint.getByRole('button', { name, disabled: false });

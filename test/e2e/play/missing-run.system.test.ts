@@ -5,7 +5,7 @@ import { encodeLink } from '../../../src/play/control/run/run-link.ts';
 import { defaultRunConfig, type Run } from '../../../src/core/timeline/run/run.ts';
 import { openPage } from '../support/browser.ts';
 import { holdScript } from '../support/hold-script.ts';
-import { getRun, getStatus, openPausedPlayground } from '../support/playground.ts';
+import { getRun, getStatus, openPausedPlayground, playUntil, saveShared, writeKey } from '../support/playground.ts';
 
 const run: Run = {
   format: 'whitewater-run',
@@ -66,6 +66,28 @@ describe('A page whose run is not there yet', () => {
     restore.release();
     expect(await readResults()).toEqual(afterArrival);
     expect(await page.getByRole('dialog').getByRole('combobox').inputValue()).toBe('kill');
+  });
+
+  it('gives a true report on a slow processor, if the export is asked for while it restores', async () => {
+    const { page, context, pageErrors } = await openPausedPlayground();
+    const { leader = '' } = await playUntil(page, (now) => now.leader !== undefined, 'a node leads');
+    await writeKey(page, 'x', '7');
+    await page.evaluate((node) => whitewater.kill(node), leader);
+    await playUntil(page, (now) => now.leaderChanges[1]?.committedUs !== undefined, 'another node leads');
+    await (await context.newCDPSession(page)).send('Emulation.setCPUThrottlingRate', { rate: 4 });
+    const restore = await holdScript(page, 'restore');
+    await page.reload();
+    await restore.requested;
+    await page.getByRole('button', { name: 'Share and export' }).click();
+    await page.getByRole('heading', { name: 'Restoring…', includeHidden: true }).waitFor();
+    restore.release();
+    const dialog = page.getByRole('dialog', { name: 'Share and export' });
+    await dialog.getByRole('tab', { name: /^Event timeline/ }).click();
+    await dialog.getByRole('radio', { name: 'Report Markdown' }).click();
+    const report = (await saveShared(dialog)).toString();
+    expect(report).toMatch(/x=7.*n\d is killed/s);
+    expect(report).not.toMatch(/No node stopped|No client sent a write/);
+    expect(pageErrors).toEqual([]);
   });
 
   it('keeps the chosen speed if it is reloaded again', async () => {

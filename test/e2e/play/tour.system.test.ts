@@ -3,8 +3,7 @@ import { join } from 'node:path';
 import type { Locator, Page } from 'playwright-core';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { noteAnnouncements, readAnnouncements } from '../support/announcements.ts';
-import { openPage } from '../support/browser.ts';
-import { holdScript } from '../support/hold-script.ts';
+import { FEW_FRAMES_MS, openPage } from '../support/browser.ts';
 import { saveShared } from '../support/playground.ts';
 import { noteCaptions, steps, type Visitor } from '../support/tour-steps.ts';
 
@@ -48,6 +47,7 @@ describe('The first tour in the README', () => {
       const { page, pageErrors } = await openPage({
         viewport,
         hasTouch,
+        frameMs: FEW_FRAMES_MS,
         initScript: `${noteCaptions};${noteAnnouncements}`,
       });
       saveStrip(page, name);
@@ -81,25 +81,4 @@ describe('The first tour in the README', () => {
       expect(pageErrors).toEqual([]);
     },
   );
-
-  it('ends with a true report on a slow processor, if the export is asked for while the page restores', async () => {
-    const { page, context, pageErrors } = await openPage({ initScript: noteCaptions });
-    const reload = async (): Promise<void> => {
-      await (await context.newCDPSession(page)).send('Emulation.setCPUThrottlingRate', { rate: 4 });
-      const restore = await holdScript(page, 'restore');
-      await page.reload();
-      await restore.requested;
-      await page.getByRole('button', { name: 'Share and export' }).click();
-      await page.getByRole('heading', { name: 'Restoring…', includeHidden: true }).waitFor();
-      restore.release();
-      const dialog = page.getByRole('dialog', { name: 'Share and export' });
-      await dialog.getByRole('tab', { name: /^Event timeline/ }).click();
-      await dialog.getByRole('radio', { name: 'Report Markdown' }).click();
-      const report = (await saveShared(dialog)).toString();
-      expect(report).toMatch(/x=7.*n\d is killed/s);
-      expect(report).not.toMatch(/No node stopped|No client sent a write/);
-    };
-    for (const step of Object.values(steps)) await step({ ...createVisitor(page, false), reload });
-    expect(pageErrors).toEqual([]);
-  });
 });
