@@ -72,27 +72,3 @@ it('a person kills the leader, finds that in the events, branches before it, com
   expect(toPlainData((await getEvents(page)).slice(0, parent.length))).toEqual(toPlainData(parent));
   expect([...pageErrors, ...visitor.pageErrors]).toEqual([]);
 });
-
-it('an action on the ring at a past moment begins a branch there', async () => {
-  const { page, pageErrors } = await openPausedPlayground();
-  const { leader = '' } = await playUntil(page, (now) => now.leader !== undefined, 'a node leads');
-  await playUntil(page, ({ nodes }) => nodes.every((node) => node.leader === leader), 'all nodes follow it');
-  const parent = await getEvents(page);
-  const elected = parent.find(({ event }) => event.type === 'became-leader');
-  await page.getByRole('button', { name: 'Time tools' }).click();
-  await page.getByRole('button', { name: 'Jump to' }).click();
-  await page.getByRole('button', { name: 'Previous election' }).click();
-  await page.getByRole('button', { name: 'Back to live' }).waitFor();
-  await page.keyboard.press('Escape');
-  await chooseForNode(page, leader, 'Kill');
-  await waitForStatus(page, 'the node is down in the branch', ({ nodes }) =>
-    nodes.some(({ id, status }) => id === leader && status === 'down'),
-  );
-  await stopClock(page);
-  const branch = await getEvents(page);
-  const killed = branch.findIndex(({ event }) => event.type === 'action');
-  // All events of the moment shown have happened by then.
-  expect(branch[killed]?.atUs).toBe((elected?.atUs ?? 0) + 1);
-  expect(toPlainData(branch.slice(0, killed))).toEqual(toPlainData(parent.slice(0, killed)));
-  expect(pageErrors).toEqual([]);
-});

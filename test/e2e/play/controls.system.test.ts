@@ -1,17 +1,13 @@
 import type { Page } from 'playwright-core';
 import { expect, it } from 'vitest';
-import {
-  findCenter,
-  getRun,
-  getStatus,
-  openPausedPlayground,
-  playUntil,
-  waitForStatus,
-} from '../support/playground.ts';
+import { findCenter, getRun, getStatus, playUntil, waitForStatus } from '../support/playground.ts';
 import { measureScreen } from '../support/screen-checks.ts';
+import { sharePlayground } from '../support/shared-playground.ts';
+
+const startOver = sharePlayground({ width: 1366, height: 650 });
 
 async function openPaused(): Promise<Page> {
-  const { page } = await openPausedPlayground({ viewport: { width: 1366, height: 650 } });
+  const { page } = await startOver();
   await playUntil(page, ({ leader }) => leader !== undefined, 'a node leads');
   await findBox(page).waitFor();
   await findButton(page, 'Play').waitFor();
@@ -34,6 +30,23 @@ async function playAndPauseBySpace(page: Page): Promise<void> {
   }
 }
 
+// This test comes first, because the others leave their traces on the screen.
+it('the first screen has at most 32 controls beside its five nodes, and the first action brings Undo and Export', async () => {
+  const page = await openPaused();
+  await playUntil(page, ({ nodes }) => nodes.every(({ commitIndex }) => commitIndex > 0), 'all nodes follow');
+  // Parts that load late must be counted too.
+  for (const name of [/Write x=5/, /^Why\?$/, /^By hand$/, /^Time tools$/, /wins the first election/]) {
+    await page.getByRole('button', { name }).waitFor();
+  }
+  await page.getByRole('slider', { name: 'Moment shown' }).waitFor();
+  await page.getByRole('grid', { name: /^Logs/ }).waitFor();
+  const { controls } = await measureScreen(page);
+  expect(controls.length, controls.join(', ')).toBeLessThanOrEqual(32);
+  expect(await page.locator('.stage [data-node]').count()).toBe(5);
+  await page.evaluate(() => whitewater.kill('n2'));
+  for (const name of ['Undo kill n2', 'Export the timeline', 'All events']) await findButton(page, name).waitFor();
+});
+
 it('a double click acts once, and the space bar then belongs to the clock', async () => {
   const page = await openPaused();
   await findButton(page, 'Partition').dblclick();
@@ -52,22 +65,6 @@ it('a double click acts once, and the space bar then belongs to the clock', asyn
   await page.keyboard.press('Escape');
   await playAndPauseBySpace(page);
   expect(await listActions(page)).toEqual(['kill']);
-});
-
-it('the first screen has at most 32 controls beside its five nodes, and the first action brings Undo and Export', async () => {
-  const page = await openPaused();
-  await playUntil(page, ({ nodes }) => nodes.every(({ commitIndex }) => commitIndex > 0), 'all nodes follow');
-  // Parts that load late must be counted too.
-  for (const name of [/Write x=5/, /^Why\?$/, /^By hand$/, /^Time tools$/, /wins the first election/]) {
-    await page.getByRole('button', { name }).waitFor();
-  }
-  await page.getByRole('slider', { name: 'Moment shown' }).waitFor();
-  await page.getByRole('grid', { name: /^Logs/ }).waitFor();
-  const { controls } = await measureScreen(page);
-  expect(controls.length, controls.join(', ')).toBeLessThanOrEqual(32);
-  expect(await page.locator('.stage [data-node]').count()).toBe(5);
-  await page.evaluate(() => whitewater.kill('n2'));
-  for (const name of ['Undo kill n2', 'Export the timeline', 'All events']) await findButton(page, name).waitFor();
 });
 
 it('Search opens the time tools, which lead to the runs', async () => {

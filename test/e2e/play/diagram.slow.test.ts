@@ -1,12 +1,15 @@
 import type { Page } from 'playwright-core';
 import { expect, it } from 'vitest';
 import { measureDiagram } from '../support/diagram-places.ts';
-import { getEvents, getRun, openPausedPlayground, playUntil, waitForStatus } from '../support/playground.ts';
+import { getEvents, getRun, playUntil, waitForStatus } from '../support/playground.ts';
 import { settle } from '../support/screen-checks.ts';
+import { sharePlayground } from '../support/shared-playground.ts';
+
+const startOver = sharePlayground({ width: 1440, height: 900 });
 
 /** A paused cluster whose first leader was killed and replaced. */
-async function openFailover(viewport = { width: 1440, height: 900 }) {
-  const opened = await openPausedPlayground({ viewport });
+async function openFailover(viewport?: { width: number; height: number }) {
+  const opened = await startOver(viewport);
   const { page } = opened;
   const killed = await page.evaluate(async () => {
     await whitewater.advanceTo(600);
@@ -104,32 +107,6 @@ it('a click on a vote offers to lose it', async () => {
   expect(pageErrors).toEqual([]);
 });
 
-it('the diagram shows every message when it is dragged larger', async () => {
-  // A narrower diagram leaves out heartbeats, whose lines would be almost vertical.
-  const { page, pageErrors } = await openFailover({ width: 2160, height: 900 });
-  const lanes = page.locator('.diagram-lanes');
-  const { x, laneY } = await measureDiagram(page);
-  /** Moves the pointer along a line between two lanes, and returns whether it meets a mark. */
-  const meetsMark = async (y: number): Promise<boolean> => {
-    for (let atUs = 1_300_000; atUs < 1_360_000; atUs += 5_000) {
-      await page.mouse.move(x(atUs), y);
-      if ((await lanes.locator('[data-on-mark]').count()) > 0) return true;
-    }
-    return false;
-  };
-  expect(await meetsMark((laneY('n2') + laneY('n3')) / 2)).toBe(false);
-
-  await page.getByRole('separator', { name: 'Height of the diagram' }).hover();
-  await page.mouse.down();
-  await page.mouse.move(720, 400, { steps: 4 });
-  await page.mouse.up();
-  await page.locator('.diagram-lanes[data-detailed]').waitFor();
-  const box = await lanes.boundingBox();
-  expect(box?.height).toBeGreaterThan(400);
-  expect(await meetsMark((box?.y ?? 0) + 0.45 * (box?.height ?? 0))).toBe(true);
-  expect(pageErrors).toEqual([]);
-});
-
 it('a search marks events in the diagram, and leads from one to the next', async () => {
   const { page, pageErrors } = await openFailover();
   await page.getByRole('button', { name: 'Time tools' }).click();
@@ -173,4 +150,33 @@ it('the controls of the clock stay apart in narrow windows', async () => {
     });
     expect(faults, `at ${width} px`).toEqual([]);
   }
+  // Breakpoints outlast a new cluster.
+  await page.evaluate(() => whitewater.setBreakpoints([]));
+});
+
+// This test comes last, because the diagram stays large.
+it('the diagram shows every message when it is dragged larger', async () => {
+  // A narrower diagram leaves out heartbeats, whose lines would be almost vertical.
+  const { page, pageErrors } = await openFailover({ width: 2160, height: 900 });
+  const lanes = page.locator('.diagram-lanes');
+  const { x, laneY } = await measureDiagram(page);
+  /** Moves the pointer along a line between two lanes, and returns whether it meets a mark. */
+  const meetsMark = async (y: number): Promise<boolean> => {
+    for (let atUs = 1_300_000; atUs < 1_360_000; atUs += 5_000) {
+      await page.mouse.move(x(atUs), y);
+      if ((await lanes.locator('[data-on-mark]').count()) > 0) return true;
+    }
+    return false;
+  };
+  expect(await meetsMark((laneY('n2') + laneY('n3')) / 2)).toBe(false);
+
+  await page.getByRole('separator', { name: 'Height of the diagram' }).hover();
+  await page.mouse.down();
+  await page.mouse.move(720, 400, { steps: 4 });
+  await page.mouse.up();
+  await page.locator('.diagram-lanes[data-detailed]').waitFor();
+  const box = await lanes.boundingBox();
+  expect(box?.height).toBeGreaterThan(400);
+  expect(await meetsMark((box?.y ?? 0) + 0.45 * (box?.height ?? 0))).toBe(true);
+  expect(pageErrors).toEqual([]);
 });

@@ -141,25 +141,21 @@ describe('The editor of logs', () => {
     expect((await getStatus(page)).clock.playing).toBe(true);
   });
 
-  it('refuses a tenth node with the limit, and keeps the logs', async () => {
-    const { page } = await openPlayground({ viewport: LAPTOP, path: linkTo('1|1|1|1|1|1|1|1|1') });
-    await click(page, 'Add a node');
-    expect(await page.locator('.editor-hint').textContent()).toContain('the limit is 9');
-    expect(await page.getByRole('row').count()).toBe(9);
-  });
-
-  it.each([LAPTOP, PHONE])(
-    'shows all of Figure 7 at a width of $width pixels, also to screen readers',
-    async (viewport) => {
-      const { page } = await openPlayground({ viewport, path: linkTo(FIGURE_7) });
-      expect((await readVerdicts(page))[1]).toBe('a, c or d');
+  it('shows all of Figure 7 on a phone and a laptop, also to screen readers, and refuses a tenth node', async () => {
+    const { page } = await openPlayground({ viewport: PHONE, path: linkTo(FIGURE_7) });
+    expect((await readVerdicts(page))[1]).toBe('a, c or d');
+    for (const viewport of [PHONE, LAPTOP]) {
+      await page.setViewportSize(viewport);
+      expect((await measureScreen(page)).collisions).toEqual([]);
       expect(
         await page
           .locator('.typed-box')
           .evaluate((box) => [box.scrollWidth - box.clientWidth, box.scrollHeight - box.clientHeight]),
       ).toEqual([0, 0]);
-      expect((await measureScreen(page)).collisions).toEqual([]);
       expect(await findViolations(page)).toEqual([]);
-    },
-  );
+    }
+    for (let node = 8; node <= 10; node += 1) await click(page, 'Add a node');
+    expect(await page.locator('.editor-hint').textContent()).toContain('the limit is 9');
+    expect(await page.getByRole('row').count()).toBe(9);
+  });
 });

@@ -3,7 +3,10 @@ import { encodeLink } from '../../../src/play/control/run/run-link.ts';
 import { playSeeds } from '../../../src/core/sim/fuzz/play-seeds.ts';
 import { shrink } from '../../../src/core/sim/fuzz/shrink.ts';
 import type { OpenedPage } from '../support/browser.ts';
-import { getEvents, getRun, getStatus, openPausedPlayground, runCommand } from '../support/playground.ts';
+import { getEvents, getRun, getStatus, runCommand } from '../support/playground.ts';
+import { sharePlayground } from '../support/shared-playground.ts';
+
+const startOver = sharePlayground({ width: 1440, height: 900 });
 
 let opened: OpenedPage;
 afterEach(() => {
@@ -12,8 +15,19 @@ afterEach(() => {
 });
 
 describe('The fuzzer in the page', () => {
+  it('can be stopped, and reports how many seeds it played', async () => {
+    opened = await startOver();
+    const { page } = opened;
+    await runCommand(page, 'hunt');
+    const dialog = page.getByRole('dialog', { name: 'Fuzz for bugs' });
+    await dialog.getByRole('button', { name: 'Start', exact: true }).click();
+    await dialog.getByText(/[1-9]\d* seeds played, \d+ per second/).waitFor();
+    await dialog.getByRole('button', { name: 'Stop' }).click();
+    await dialog.getByText('Stopped before it found a bug.').waitFor();
+  });
+
   it('finds a broken rule, reduces the run, replays it and pauses just after the event that shows the failure', async () => {
-    opened = await openPausedPlayground({ viewport: { width: 1440, height: 900 } });
+    opened = await startOver();
     const { page } = opened;
     await page.getByRole('tab', { name: 'Checks' }).click();
     await page.getByRole('button', { name: 'Fuzz for bugs…' }).click();
@@ -42,22 +56,11 @@ describe('The fuzzer in the page', () => {
     const events = await getEvents(page);
     expect(events[failure.events - 1]?.atUs).toBe(failure.atUs);
   });
-
-  it('can be stopped, and reports how many seeds it played', async () => {
-    opened = await openPausedPlayground({ viewport: { width: 1440, height: 900 } });
-    const { page } = opened;
-    await runCommand(page, 'hunt');
-    const dialog = page.getByRole('dialog', { name: 'Fuzz for bugs' });
-    await dialog.getByRole('button', { name: 'Start', exact: true }).click();
-    await dialog.getByText(/[1-9]\d* seeds played, \d+ per second/).waitFor();
-    await dialog.getByRole('button', { name: 'Stop' }).click();
-    await dialog.getByText('Stopped before it found a bug.').waitFor();
-  });
 });
 
 describe('A link with a run', () => {
   it('replays the run, and is refused with a message if it is damaged', async () => {
-    opened = await openPausedPlayground({ viewport: { width: 1440, height: 900 } });
+    opened = await startOver();
     const { page } = opened;
     const { found } = playSeeds(1, 500, { sabotages: ['half-is-majority'] });
     const link = found && (await encodeLink(found.run));

@@ -3,9 +3,10 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { invariantNames } from '../../../src/core/check/invariants/invariant-catalog.ts';
 import { type OpenedPage, openPage } from '../support/browser.ts';
 import { encodeLink } from '../../../src/play/control/run/run-link.ts';
-import { getRun, getStatus, openPausedPlayground, playUntil } from '../support/playground.ts';
+import { getRun, getStatus, playUntil } from '../support/playground.ts';
+import { sharePlayground } from '../support/shared-playground.ts';
 
-const wide = { width: 1440, height: 900 };
+const startOver = sharePlayground({ width: 1440, height: 900 });
 
 async function brokenCluster(page: Page): Promise<void> {
   await page.evaluate(() => whitewater.reset({ nodes: 3, seed: 5, config: { sabotages: ['vote-before-disk'] } }));
@@ -20,7 +21,7 @@ describe('The invariant checker', () => {
   let opened: OpenedPage;
   let page: Page;
   beforeEach(async () => {
-    opened = await openPausedPlayground({ viewport: wide });
+    opened = await startOver();
     ({ page } = opened);
   });
   afterEach(() => {
@@ -104,14 +105,6 @@ describe('The invariant checker', () => {
     expect((await getStatus(page)).seed).toBe(seed);
   });
 
-  it('opens the run of a rule from the address, and drops its outcome when a person changes the run', async () => {
-    await page.evaluate(() => location.assign('#rule=figure-8'));
-    const card = page.getByRole('region', { name: 'Broken rule' });
-    await card.getByText('A committed write is lost').waitFor();
-    await page.getByRole('button', { name: 'Continue from here' }).click();
-    await card.waitFor({ state: 'detached' });
-  });
-
   it('finds the same violation after a reload, and when the run is loaded again', async () => {
     await brokenCluster(page);
     await violationShown(page);
@@ -152,5 +145,14 @@ describe('The invariant checker', () => {
     const stopped = await getStatus(late);
     expect(stopped.seed).toBe(5);
     expect(stopped.clock.nowUs).toBeLessThan(clock.nowUs + 50_000);
+    await late.close();
+  });
+
+  it('opens the run of a rule from the address, and drops its outcome when a person changes the run', async () => {
+    await page.evaluate(() => location.assign('#rule=figure-8'));
+    const card = page.getByRole('region', { name: 'Broken rule' });
+    await card.getByText('A committed write is lost').waitFor();
+    await page.getByRole('button', { name: 'Continue from here' }).click();
+    await card.waitFor({ state: 'detached' });
   });
 });

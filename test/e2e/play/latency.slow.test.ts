@@ -1,9 +1,12 @@
 import { expect, it } from 'vitest';
 import { configForRegions } from '../../../src/core/timeline/run/region-presets.ts';
-import { openMap, openPausedPlayground, playUntil, stopClock, waitForStatus } from '../support/playground.ts';
+import { openMap, playUntil, stopClock, waitForStatus } from '../support/playground.ts';
+import { sharePlayground } from '../support/shared-playground.ts';
+
+const startOver = sharePlayground({ width: 1440, height: 900 });
 
 it('recommends a leader for a cluster with regions, moves it there, and follows the clients', async () => {
-  const { page, consoleErrors, pageErrors } = await openPausedPlayground({ viewport: { width: 1440, height: 900 } });
+  const { page, consoleErrors, pageErrors } = await startOver();
   const tab = page.getByRole('tab', { name: 'Latency' });
   await page.getByRole('tab', { name: 'Timeline' }).waitFor();
   expect(await tab.count()).toBe(0);
@@ -27,7 +30,7 @@ it('recommends a leader for a cluster with regions, moves it there, and follows 
 });
 
 it('opens with a preset of the map, and says when a fault makes its figures untrue', async () => {
-  const { page } = await openPausedPlayground({ viewport: { width: 1440, height: 900 } });
+  const { page } = await startOver();
   await openMap(page);
   await page.getByRole('button', { name: 'your own round trips' }).click();
   await page.getByRole('dialog', { name: 'New cluster' }).getByRole('button', { name: 'Cancel' }).click();
@@ -44,7 +47,7 @@ it('opens with a preset of the map, and says when a fault makes its figures untr
 });
 
 it('asks for the region of a new node, and offers no region that has failed', async () => {
-  const { page } = await openPausedPlayground({ viewport: { width: 1366, height: 650 } });
+  const { page } = await startOver({ width: 1366, height: 650 });
   const europe = configForRegions({ nodes: { n1: 'Frankfurt', n2: 'London', n3: 'Madrid' }, clients: 'London' });
   await page.evaluate((config) => whitewater.reset({ seed: 1, config }), europe);
   await stopClock(page);

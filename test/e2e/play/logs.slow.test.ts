@@ -1,10 +1,13 @@
 import type { Page } from 'playwright-core';
 import { describe, expect, it } from 'vitest';
-import { openPausedPlayground, playUntil, runCommand, writeKey } from '../support/playground.ts';
+import { playUntil, runCommand, writeKey } from '../support/playground.ts';
 import { findViolations } from '../support/screen-checks.ts';
+import { sharePlayground } from '../support/shared-playground.ts';
+
+const startOver = sharePlayground({ width: 1366, height: 650 });
 
 async function openWithLeader(width: number, height: number): Promise<Page> {
-  const { page } = await openPausedPlayground({ viewport: { width, height } });
+  const { page } = await startOver({ width, height });
   await playUntil(page, (now) => now.leader !== undefined, 'a node leads');
   return page;
 }
@@ -50,6 +53,16 @@ describe('The table', () => {
 });
 
 describe('The write box and the logs', () => {
+  it('take a write from a suggestion on a phone, and say when it is safe', async () => {
+    const page = await openWithLeader(390, 844);
+    await page.getByRole('combobox', { name: /^Command line/ }).click();
+    await page.getByRole('option', { name: /Write a value/ }).click();
+    await page.getByRole('button', { name: 'Write', exact: true }).click();
+    await playUntil(page, ({ nodes }) => nodes.every(({ store }) => store['x'] === '5'), 'all nodes store x');
+    await page.getByTitle('x=5 is safe: 5 of 5 nodes have it on disk.').waitFor();
+    expect(await page.evaluate(() => document.documentElement.scrollWidth)).toBe(390);
+  });
+
   it('show five logs and two keys whole at 1440 x 800, and axe finds no violation', async () => {
     const page = await openWithLeader(1440, 800);
     await writeKey(page, 'grade', 'A');
@@ -66,6 +79,8 @@ describe('The write box and the logs', () => {
     await page.getByRole('button', { name: 'All requests' }).click();
     await page.getByRole('combobox', { name: /^Command line/ }).click();
     expect(await findViolations(page)).toEqual([]);
+    await page.keyboard.press('Escape');
+    await page.getByRole('button', { name: 'All requests', expanded: true }).click();
   });
 
   it('keep their height and show the newest key after many writes, and a double click opens one fold', async () => {
@@ -92,15 +107,5 @@ describe('The write box and the logs', () => {
     await page.locator('.requests').waitFor();
     const [tabs, time] = [await page.locator('.side-tabs').boundingBox(), await page.locator('.time').boundingBox()];
     expect(Math.floor((tabs?.y ?? Infinity) + (tabs?.height ?? 0))).toBeLessThanOrEqual(time?.y ?? 0);
-  });
-
-  it('take a write from a suggestion on a phone, and say when it is safe', async () => {
-    const page = await openWithLeader(390, 844);
-    await page.getByRole('combobox', { name: /^Command line/ }).click();
-    await page.getByRole('option', { name: /Write a value/ }).click();
-    await page.getByRole('button', { name: 'Write', exact: true }).click();
-    await playUntil(page, ({ nodes }) => nodes.every(({ store }) => store['x'] === '5'), 'all nodes store x');
-    await page.getByTitle('x=5 is safe: 5 of 5 nodes have it on disk.').waitFor();
-    expect(await page.evaluate(() => document.documentElement.scrollWidth)).toBe(390);
   });
 });

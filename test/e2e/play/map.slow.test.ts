@@ -5,7 +5,6 @@ import { openPage } from '../support/browser.ts';
 import {
   getStatus,
   openMap,
-  openPausedPlayground,
   openPlayground,
   openShare,
   reloadPage,
@@ -13,6 +12,9 @@ import {
   stopClock,
 } from '../support/playground.ts';
 import { findViolations } from '../support/screen-checks.ts';
+import { sharePlayground } from '../support/shared-playground.ts';
+
+const startOver = sharePlayground({ width: 1280, height: 800 });
 
 const mapOf = (page: Page): Locator => page.getByRole('group', { name: 'Map of nodes' });
 const signOf = (page: Page, name: string): Locator => mapOf(page).getByRole('button', { name, exact: true });
@@ -32,7 +34,7 @@ async function startPreset(page: Page, name: RegExp): Promise<void> {
 }
 
 it('a person starts a preset on the map, moves a node and the clients, and fails and cuts off a city', async () => {
-  const { page, pageErrors, consoleErrors } = await openPausedPlayground();
+  const { page, pageErrors, consoleErrors } = await startOver();
   await startPreset(page, /^Three cities/);
   const trips = await page.locator('.map-trip:not([data-kind=clients]) text').allTextContents();
   expect(trips.sort()).toEqual(['13 ms', '27 ms', '29 ms']);
@@ -70,24 +72,8 @@ it('a person starts a preset on the map, moves a node and the clients, and fails
   expect([...pageErrors, ...consoleErrors]).toEqual([]);
 });
 
-it('a finger drags a node up the map without scrolling the page', async () => {
-  const { page } = await openPausedPlayground({ viewport: { width: 390, height: 844 } });
-  await startPreset(page, /^Three cities/);
-  const session = await page.context().newCDPSession(page);
-  await session.send('Emulation.setTouchEmulationEnabled', { enabled: true });
-  const touch = (type: 'touchStart' | 'touchMove' | 'touchEnd', ...touchPoints: Point[]): Promise<unknown> =>
-    session.send('Input.dispatchTouchEvent', { type, touchPoints });
-  const from = await findMiddle(mapOf(page).locator('[data-node=n3] .node-hull'));
-  // Together, because a finger that rests opens the menu.
-  await Promise.all([touch('touchStart', from), touch('touchMove', { x: from.x, y: from.y - 40 })]);
-  await touch('touchMove', await findMiddle(page.locator('.map-drops').getByText('Toronto')));
-  await touch('touchEnd');
-  await signOf(page, 'Toronto').waitFor();
-  expect(await page.evaluate(() => scrollY)).toBe(0);
-});
-
 it('a picture, a link and a reload keep the view of the stage', async () => {
-  const { page } = await openPausedPlayground();
+  const { page } = await startOver();
   await startPreset(page, /^Three cities/);
   const picture = await openShare(page, 'Picture');
   await picture.getByRole('radio', { name: 'SVG' }).click();
@@ -112,7 +98,7 @@ it('a frame with the map and without a run shows three continents', async () => 
 });
 
 it('the clients have a way to an old leader, too', async () => {
-  const { page } = await openPausedPlayground();
+  const { page } = await startOver();
   await startPreset(page, /^Three continents/);
   await page.evaluate(async () => {
     const { leader } = await whitewater.status();
@@ -121,4 +107,20 @@ it('the clients have a way to an old leader, too', async () => {
     await whitewater.play();
   });
   await expect.poll(() => page.locator('.map-route[data-kind=clients]').count()).toBe(2);
+});
+
+it('a finger drags a node up the map without scrolling the page', async () => {
+  const { page } = await startOver({ width: 390, height: 844 });
+  await startPreset(page, /^Three cities/);
+  const session = await page.context().newCDPSession(page);
+  await session.send('Emulation.setTouchEmulationEnabled', { enabled: true });
+  const touch = (type: 'touchStart' | 'touchMove' | 'touchEnd', ...touchPoints: Point[]): Promise<unknown> =>
+    session.send('Input.dispatchTouchEvent', { type, touchPoints });
+  const from = await findMiddle(mapOf(page).locator('[data-node=n3] .node-hull'));
+  // Together, because a finger that rests opens the menu.
+  await Promise.all([touch('touchStart', from), touch('touchMove', { x: from.x, y: from.y - 40 })]);
+  await touch('touchMove', await findMiddle(page.locator('.map-drops').getByText('Toronto')));
+  await touch('touchEnd');
+  await signOf(page, 'Toronto').waitFor();
+  expect(await page.evaluate(() => scrollY)).toBe(0);
 });

@@ -1,13 +1,17 @@
 import { expect, it } from 'vitest';
 import { chooseForNode, getRun, openPausedPlayground, stopClock } from '../support/playground.ts';
 import { findViolations } from '../support/screen-checks.ts';
+import { sharePlayground } from '../support/shared-playground.ts';
+
+const startOver = sharePlayground({ width: 1366, height: 650 });
 
 it.each([
   { name: 'the page’s own run', viewport: { width: 1366, height: 650 }, logs: undefined },
   { name: 'typed logs on a phone', viewport: { width: 390, height: 664 }, logs: '1 1|1 1|1' },
 ])('a refused vote leads to the harm of its rule, and one click returns to $name', async ({ viewport, logs }) => {
-  const path = logs === undefined ? '' : `#logs=${encodeURIComponent(logs)}`;
-  const { page } = await openPausedPlayground({ viewport, path });
+  const { page } = await (logs === undefined
+    ? startOver(viewport)
+    : openPausedPlayground({ viewport, path: `#logs=${encodeURIComponent(logs)}` }));
   if (logs === undefined) {
     await page.evaluate(async () => {
       await whitewater.reset({ nodes: 3, seed: 1, config: { manualElections: true } });
@@ -47,7 +51,7 @@ it.each([
 ])(
   'a long card shows its deciding check, and offers Figure 2 at $width x $height',
   async ({ showsLine, ...viewport }) => {
-    const { page } = await openPausedPlayground({ viewport });
+    const { page } = await startOver(viewport);
     await page.evaluate(async () => {
       await whitewater.reset({ nodes: 5, seed: 1 });
       await whitewater.byHand();

@@ -1,10 +1,23 @@
 import { expect, it } from 'vitest';
+import { FEW_FRAMES_MS } from '../support/browser.ts';
 import { findKnob, measureDiagram } from '../support/diagram-places.ts';
-import { getStatus, openPausedPlayground, openPlayground, playUntil, waitForStatus } from '../support/playground.ts';
+import {
+  chooseForNode,
+  getEvents,
+  getStatus,
+  openPlayground,
+  playUntil,
+  stopClock,
+  toPlainData,
+  waitForStatus,
+} from '../support/playground.ts';
 import { settle } from '../support/screen-checks.ts';
+import { sharePlayground } from '../support/shared-playground.ts';
+
+const startOver = sharePlayground({ width: 1366, height: 768 });
 
 it('watches a change of leader again slowly, and comes back to a clock that runs as before', async () => {
-  const { page, pageErrors } = await openPlayground({ reducedMotion: 'reduce' });
+  const { page, pageErrors } = await openPlayground({ reducedMotion: 'reduce', frameMs: FEW_FRAMES_MS });
   const { leader = '' } = await waitForStatus(page, 'a node leads', (now) => now.leader !== undefined);
   await page.evaluate((node) => whitewater.kill(node), leader);
   const hasCommitted = ({ leaderChanges: [, next] }: Awaited<ReturnType<typeof getStatus>>): boolean =>
@@ -33,11 +46,35 @@ it('watches a change of leader again slowly, and comes back to a clock that runs
   expect(pageErrors).toEqual([]);
 });
 
+it('an action on the ring at a past moment begins a branch there', async () => {
+  const { page, pageErrors } = await startOver();
+  const { leader = '' } = await playUntil(page, (now) => now.leader !== undefined, 'a node leads');
+  await playUntil(page, ({ nodes }) => nodes.every((node) => node.leader === leader), 'all nodes follow it');
+  const parent = await getEvents(page);
+  const elected = parent.find(({ event }) => event.type === 'became-leader');
+  await page.getByRole('button', { name: 'Time tools' }).click();
+  await page.getByRole('button', { name: 'Jump to' }).click();
+  await page.getByRole('button', { name: 'Previous election' }).click();
+  await page.getByRole('button', { name: 'Back to live' }).waitFor();
+  await page.keyboard.press('Escape');
+  await chooseForNode(page, leader, 'Kill');
+  await waitForStatus(page, 'the node is down in the branch', ({ nodes }) =>
+    nodes.some(({ id, status }) => id === leader && status === 'down'),
+  );
+  await stopClock(page);
+  const branch = await getEvents(page);
+  const killed = branch.findIndex(({ event }) => event.type === 'action');
+  // All events of the moment shown have happened by then.
+  expect(branch[killed]?.atUs).toBe((elected?.atUs ?? 0) + 1);
+  expect(toPlainData(branch.slice(0, killed))).toEqual(toPlainData(parent.slice(0, killed)));
+  expect(pageErrors).toEqual([]);
+});
+
 it.each([
   { pointer: 'mouse', viewport: { width: 1366, height: 768 } },
   { pointer: 'finger', viewport: { width: 390, height: 844 } },
 ])('dragging the playhead with a $pointer shows the past on the whole screen', async ({ pointer, viewport }) => {
-  const { page, context, pageErrors } = await openPausedPlayground({ viewport });
+  const { page, context, pageErrors } = await startOver(viewport);
   const { leader = '' } = await playUntil(page, (now) => now.leader !== undefined, 'a node leads');
   await page.evaluate(async (node) => {
     await whitewater.advanceTo(1_000);

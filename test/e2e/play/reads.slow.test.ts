@@ -1,6 +1,9 @@
 import type { Page } from 'playwright-core';
 import { describe, expect, it } from 'vitest';
-import { getRun, openPausedPlayground, runCommand } from '../support/playground.ts';
+import { getRun, runCommand } from '../support/playground.ts';
+import { sharePlayground } from '../support/shared-playground.ts';
+
+const startOver = sharePlayground({ width: 1366, height: 650 });
 
 const patience = { timeout: 20_000 };
 
@@ -18,12 +21,8 @@ describe.each([
   ['a phone', { width: 390, height: 664 }, false],
 ])('on %s', (_, viewport, hasBadges) => {
   it('a read at a follower shows its round, and then its way', async () => {
-    const { page, consoleErrors, pageErrors } = await openPausedPlayground({ viewport });
-    await page.evaluate(async () => {
-      await whitewater.reset({ nodes: 5, seed: 77 });
-      await whitewater.pause();
-      await whitewater.advanceTo(1_000);
-    });
+    const { page, consoleErrors, pageErrors } = await startOver(viewport);
+    await page.evaluate(() => whitewater.advanceTo(1_000));
     await run(page, 'by-hand on', 'get x via follower on 3', 'deliver 3>5', 'deliver 5>1', 'deliver 1>5');
     const line = page.locator('.latest-lines .request');
     const readText = (): Promise<string | null> => line.textContent();

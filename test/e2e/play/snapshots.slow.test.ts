@@ -6,11 +6,13 @@ import {
   getRun,
   getStatus,
   openPausedPlayground,
-  openPlayground,
   playUntil,
   stopClock,
   toPlainData,
 } from '../support/playground.ts';
+import { sharePlayground } from '../support/shared-playground.ts';
+
+const startOver = sharePlayground({ width: 1440, height: 900 });
 
 /** Writes `count` keys. The cluster must be paused. */
 async function writeKeys(page: Page, from: number, count: number): Promise<void> {
@@ -52,7 +54,7 @@ async function restartLaggingFollower(page: Page): Promise<string> {
 
 describe('Snapshots in the browser', () => {
   it('replace compacted entries for a lagging follower, and the screen shows the progress', async () => {
-    const { page, pageErrors } = await openPausedPlayground({ viewport: { width: 1440, height: 900 } });
+    const { page, pageErrors } = await startOver();
     const node = await restartLaggingFollower(page);
     const row = page.locator(`.log-row[data-node="${node}"]`);
     const receiving = row.locator('.log-receiving');
@@ -79,33 +81,8 @@ describe('Snapshots in the browser', () => {
     expect(pageErrors).toEqual([]);
   });
 
-  it('survive the page: every node restores its snapshot and its log, and the simulator gives the same events', async () => {
-    const first = await openPausedPlayground();
-    await restartLaggingFollower(first.page);
-    await playUntil(
-      first.page,
-      (now) => now.nodes.every(({ store }) => store['k25'] !== undefined),
-      'all nodes store the last key',
-    );
-    const before = await getStatus(first.page);
-    expect(before.nodes.every(({ logBaseIndex }) => logBaseIndex > 10)).toBe(true);
-    await first.page.close();
-    const { page } = await openPlayground({ context: first.context });
-    await stopClock(page);
-    await playUntil(
-      page,
-      (now) => now.nodes.every(({ store }) => store['k25'] !== undefined),
-      'all nodes store the last key again',
-    );
-    expect(await page.getByText(/does not hold what the run says|does not replay/).count()).toBe(0);
-    const events = await getEvents(page);
-    const run = await getRun(page);
-    expect(events).toEqual(toPlainData(playRun(run)));
-    expect(events.filter(({ event }) => event.type === 'store-restored').length).toBeGreaterThanOrEqual(3);
-  });
-
   it('can be taken in the menu of a node, where the command is then disabled until there are new entries', async () => {
-    const { page } = await openPausedPlayground();
+    const { page } = await startOver();
     await playUntil(
       page,
       (now) => now.nodes.every(({ lastApplied }) => lastApplied > 0),
@@ -125,5 +102,30 @@ describe('Snapshots in the browser', () => {
     await expect
       .poll(() => page.getByRole('menuitem', { name: /^Snapshot/ }).getAttribute('aria-disabled'))
       .toBe('true');
+  });
+
+  // This test comes last, because it closes the page.
+  it('survive the page: every node restores its snapshot and its log, and the simulator gives the same events', async () => {
+    const first = await startOver();
+    await restartLaggingFollower(first.page);
+    await playUntil(
+      first.page,
+      (now) => now.nodes.every(({ store }) => store['k25'] !== undefined),
+      'all nodes store the last key',
+    );
+    const before = await getStatus(first.page);
+    expect(before.nodes.every(({ logBaseIndex }) => logBaseIndex > 10)).toBe(true);
+    await first.page.close();
+    const { page } = await openPausedPlayground({ context: first.context });
+    await playUntil(
+      page,
+      (now) => now.nodes.every(({ store }) => store['k25'] !== undefined),
+      'all nodes store the last key again',
+    );
+    expect(await page.getByText(/does not hold what the run says|does not replay/).count()).toBe(0);
+    const events = await getEvents(page);
+    const run = await getRun(page);
+    expect(events).toEqual(toPlainData(playRun(run)));
+    expect(events.filter(({ event }) => event.type === 'store-restored').length).toBeGreaterThanOrEqual(3);
   });
 });
