@@ -2,16 +2,20 @@ import { join } from 'node:path';
 import type { Page } from 'playwright-core';
 import { expect, it } from 'vitest';
 import { WAIT_MS } from '../../support/eventually.ts';
+import { scaled } from '../../support/scale.ts';
 import { getStatus, openPausedPlayground, runCommand } from '../support/playground.ts';
 import { measureScreen, settle } from '../support/screen-checks.ts';
 
 // SCREENSHOTS=dir saves a picture of each scene in both themes.
 const SCREENSHOTS = process.env['SCREENSHOTS'];
 
+/** The usual size and the largest come first. Only a soak run reaches the others. */
+const clusterSizes = [5, 9, 6, 3, 7];
+
 const windows = [
-  { width: 390, height: 664, leastEntryPx: 16 },
-  { width: 1366, height: 650, leastEntryPx: 28 },
-  { width: 1920, height: 1080, leastEntryPx: 44 },
+  { width: 390, height: 664, leastEntryPx: 16, sizes: clusterSizes.slice(0, scaled(20)) },
+  { width: 1366, height: 650, leastEntryPx: 28, sizes: clusterSizes.slice(0, scaled(20)) },
+  { width: 1920, height: 1080, leastEntryPx: 44, sizes: clusterSizes.slice(0, scaled(10)) },
 ] as const;
 
 /** Starts a cluster, and commits a write on all its nodes. */
@@ -94,12 +98,12 @@ async function checkScene(page: Page, name: string, parts: readonly string[]): P
 }
 
 it.each(windows)(
-  'nothing overlaps, is cut off or jumps with 3 to 9 nodes at $width x $height',
-  async ({ leastEntryPx, ...viewport }) => {
+  'nothing overlaps, is cut off or jumps with $sizes nodes at $width x $height',
+  async ({ leastEntryPx, sizes, ...viewport }) => {
     const { page } = await openPausedPlayground({ viewport });
     const isPhone = viewport.width < 820;
     const table = ['.side-logs .log-row', '.command-line'];
-    for (const nodes of [3, 5, 6, 7, 9]) {
+    for (const nodes of sizes) {
       await startCluster(page, nodes);
       await checkScene(page, `${nodes}-nodes`, table);
       const entry = await page.locator('.side-logs .log-cell').first().boundingBox();
@@ -131,7 +135,7 @@ it.each(windows)(
       await page.getByRole('tab', { name: 'Timeline' }).focus();
     }
   },
-  // Twenty scenes, and twice as many pictures.
+  // Up to twenty scenes, and twice as many pictures.
   10 * WAIT_MS,
 );
 

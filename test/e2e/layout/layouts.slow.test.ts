@@ -93,17 +93,21 @@ it('the logs of nine nodes are visible without scrolling on laptops and on a tab
   }
 });
 
-it.each([1440, 390])('no field of the timeouts moves for a warning at %i px', async (width) => {
-  const { page } = await openPausedPlayground({ viewport: { width, height: 800 } });
+it('no field of the timeouts moves for a warning, on a laptop and on a phone', async () => {
+  const { page } = await openPausedPlayground();
   const places = () =>
     page.locator('.popover :is(input, button)').evaluateAll((all) => all.map((one) => one.getBoundingClientRect().y));
-  await page.getByRole('button', { name: 'Faults' }).click();
-  await page.getByRole('menuitem', { name: 'Timeouts…' }).click();
-  await page.getByLabel('Election timeout, from').fill('200');
-  const fields = await places();
-  await page.getByLabel('Election timeout, from').fill('299');
-  expect(await page.locator('.popover .warning').evaluate((box) => box.scrollHeight - box.clientHeight)).toBe(0);
-  expect(await places()).toEqual(fields);
-  await page.keyboard.press('Escape');
-  await page.locator('.stage-tools :focus').waitFor();
+  for (const width of [1440, 390]) {
+    await page.setViewportSize({ width, height: 800 });
+    await settle(page);
+    await page.getByRole('button', { name: 'Faults' }).click();
+    await page.getByRole('menuitem', { name: 'Timeouts…' }).click();
+    await page.getByLabel('Election timeout, from').fill('200');
+    const fields = await places();
+    await page.getByLabel('Election timeout, from').fill('299');
+    expect(await page.locator('.popover .warning').evaluate((box) => box.scrollHeight - box.clientHeight)).toBe(0);
+    expect(await places()).toEqual(fields);
+    await page.keyboard.press('Escape');
+    await page.locator('.stage-tools :focus').waitFor();
+  }
 });

@@ -1,5 +1,5 @@
 import type { Locator, Page } from 'playwright-core';
-import { expect, it } from 'vitest';
+import { beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { openPage } from '../support/browser.ts';
 import { openPausedPlayground } from '../support/playground.ts';
 import { findViolations, measureScreen, settle } from '../support/screen-checks.ts';
@@ -46,65 +46,71 @@ async function isInWindow(part: Locator): Promise<boolean> {
   );
 }
 
-it('a phone shows the stage, the caption, the write box and the paused clock together, and rewinds', async () => {
-  const { page, killed } = await openFailover();
-  await page.locator('.clock-bar').getByText('Paused').waitFor();
-  for (const part of ['.stage', '.caption', '.command-line', '.clock-play', '.scrubber']) {
-    await expect.poll(() => isInWindow(page.locator(part)), { message: part }).toBe(true);
-  }
-  expect(await page.evaluate(() => document.documentElement.scrollHeight)).toBe(viewport.height);
-  const scrubber = page.getByRole('slider', { name: 'Moment shown' });
-  await swipe(scrubber, { x: -10, y: 0 });
-  await expect.poll(() => killed.getAttribute('data-status')).toBe('leader');
-  expect((await measureScreen(page)).collisions).toEqual([]);
-  await scrubber.press('End');
-  await expect.poll(() => killed.getAttribute('data-status')).toBe('down');
-  await scrubber.press('PageDown');
-  await expect.poll(() => page.locator('.clock-time').innerText()).toBe('1.800 s');
-  await page.getByRole('button', { name: 'Back to live' }).click();
-  await expect.poll(() => scrubber.getAttribute('aria-valuetext')).toBe('live');
-});
+describe('After a failover', () => {
+  let page: Page;
+  let killed: Locator;
+  beforeAll(async () => {
+    ({ page, killed } = await openFailover());
+  });
+  beforeEach(() => page.setViewportSize(viewport));
 
-it('a phone shows the nodes, the caption, all logs and the write box together, also when it is turned', async () => {
-  const { page } = await openFailover();
-  for (const size of [
-    viewport,
-    { width: 664, height: 390 },
-    { width: 750, height: 342 },
-    { width: 844, height: 390 },
-    // 1920 x 1000 and 1366 x 650 at a zoom of 200 %.
-    { width: 960, height: 500 },
-    { width: 683, height: 325 },
-  ]) {
-    await page.setViewportSize(size);
-    for (const part of ['.stage', '.caption', '.log-row[data-node=n5]', '.command-line', '.clock-play']) {
-      await expect.poll(() => isInWindow(page.locator(part)), { message: `${part} at ${size.width}` }).toBe(true);
+  it('a phone shows the stage, the caption, the write box and the paused clock together, and rewinds', async () => {
+    await page.locator('.clock-bar').getByText('Paused').waitFor();
+    for (const part of ['.stage', '.caption', '.command-line', '.clock-play', '.scrubber']) {
+      await expect.poll(() => isInWindow(page.locator(part)), { message: part }).toBe(true);
     }
+    expect(await page.evaluate(() => document.documentElement.scrollHeight)).toBe(viewport.height);
+    const scrubber = page.getByRole('slider', { name: 'Moment shown' });
+    await swipe(scrubber, { x: -10, y: 0 });
+    await expect.poll(() => killed.getAttribute('data-status')).toBe('leader');
     expect((await measureScreen(page)).collisions).toEqual([]);
-    expect(await page.evaluate(() => document.documentElement.scrollHeight)).toBe(size.height);
-  }
-});
+    await scrubber.press('End');
+    await expect.poll(() => killed.getAttribute('data-status')).toBe('down');
+    await scrubber.press('PageDown');
+    await expect.poll(() => page.locator('.clock-time').innerText()).toBe('1.800 s');
+    await page.getByRole('button', { name: 'Back to live' }).click();
+    await expect.poll(() => scrubber.getAttribute('aria-valuetext')).toBe('live');
+  });
 
-it('the sheet of a phone opens and closes by finger and by keyboard, and leaves the clock in sight', async () => {
-  const { page } = await openFailover();
-  const episode = page.locator('.episode').last();
-  const showsPanel = () => expect.poll(async () => (await episode.count()) > 0 && isInWindow(episode));
-  await showsPanel().toBe(false);
-  await swipe(page.locator('.tab-row'), { x: 0, y: -120 });
-  await showsPanel().toBe(true);
-  expect(await isInWindow(page.locator('.clock-play'))).toBe(true);
-  expect((await measureScreen(page)).collisions).toEqual([]);
-  expect(await findViolations(page)).toEqual([]);
-  await swipe(page.locator('.tab-row'), { x: 0, y: 120 });
-  await showsPanel().toBe(false);
-  await page.getByRole('tab', { name: 'Timeline' }).press('Enter');
-  await showsPanel().toBe(true);
-  await page.keyboard.press('Escape');
-  await showsPanel().toBe(false);
-  await page.locator('[aria-label="Show the panel"]:focus').waitFor();
-  await page.getByRole('button', { name: 'Time tools' }).click();
-  await page.getByRole('button', { name: 'Changes', exact: true }).click();
-  await page.getByRole('region', { name: 'What changed' }).waitFor();
+  it('a phone shows the nodes, the caption, all logs and the write box together, also when it is turned', async () => {
+    for (const size of [
+      viewport,
+      { width: 664, height: 390 },
+      { width: 750, height: 342 },
+      { width: 844, height: 390 },
+      // 1920 x 1000 and 1366 x 650 at a zoom of 200 %.
+      { width: 960, height: 500 },
+      { width: 683, height: 325 },
+    ]) {
+      await page.setViewportSize(size);
+      for (const part of ['.stage', '.caption', '.log-row[data-node=n5]', '.command-line', '.clock-play']) {
+        await expect.poll(() => isInWindow(page.locator(part)), { message: `${part} at ${size.width}` }).toBe(true);
+      }
+      expect((await measureScreen(page)).collisions).toEqual([]);
+      expect(await page.evaluate(() => document.documentElement.scrollHeight)).toBe(size.height);
+    }
+  });
+
+  it('the sheet of a phone opens and closes by finger and by keyboard, and leaves the clock in sight', async () => {
+    const episode = page.locator('.episode').last();
+    const showsPanel = () => expect.poll(async () => (await episode.count()) > 0 && isInWindow(episode));
+    await showsPanel().toBe(false);
+    await swipe(page.locator('.tab-row'), { x: 0, y: -120 });
+    await showsPanel().toBe(true);
+    expect(await isInWindow(page.locator('.clock-play'))).toBe(true);
+    expect((await measureScreen(page)).collisions).toEqual([]);
+    expect(await findViolations(page)).toEqual([]);
+    await swipe(page.locator('.tab-row'), { x: 0, y: 120 });
+    await showsPanel().toBe(false);
+    await page.getByRole('tab', { name: 'Timeline' }).press('Enter');
+    await showsPanel().toBe(true);
+    await page.keyboard.press('Escape');
+    await showsPanel().toBe(false);
+    await page.locator('[aria-label="Show the panel"]:focus').waitFor();
+    await page.getByRole('button', { name: 'Time tools' }).click();
+    await page.getByRole('button', { name: 'Changes', exact: true }).click();
+    await page.getByRole('region', { name: 'What changed' }).waitFor();
+  });
 });
 
 it('the leader keeps its crown among 25 nodes on a phone, where no node has a label', async () => {
@@ -120,7 +126,7 @@ it('the leader keeps its crown among 25 nodes on a phone, where no node has a la
   expect(await page.locator('.stage :is(.node-role, .node-detail)').count()).toBe(0);
 });
 
-it('a phone shows all nodes of the first challenge between its card and the clock', async () => {
+it('the first challenge has all nodes above the clock on a phone, and its card and the logs on an upright tablet', async () => {
   const { page } = await openPage({ path: '#/learn', viewport, reducedMotion: 'reduce' });
   await page.locator('.ladder').getByText('No leader', { exact: true }).click();
   await page.locator('.challenge').getByText('Now: n1 leads').waitFor();
@@ -129,4 +135,12 @@ it('a phone shows all nodes of the first challenge between its card and the cloc
     .locator('.stage [data-node]')
     .evaluateAll((nodes) => Math.max(...nodes.map((node) => node.getBoundingClientRect().bottom)));
   expect((await page.locator('.time').boundingBox())?.y).toBeGreaterThan(lowestPx);
+
+  await page.setViewportSize({ width: 820, height: 1100 });
+  await settle(page);
+  const clockTop = (await page.locator('.time').boundingBox())?.y ?? NaN;
+  for (const part of [page.getByRole('region', { name: /^Challenge: / }), page.locator('.log-row').nth(4)]) {
+    const { y = NaN, height = 0 } = (await part.boundingBox()) ?? {};
+    expect(y + height).toBeLessThanOrEqual(clockTop);
+  }
 });

@@ -113,7 +113,7 @@ describe('The places', () => {
 });
 
 describe('The header', () => {
-  it('says what the page is in every window', async () => {
+  it('says what the page is in every window, and has a menu of places on a phone that a choice, Escape and a click close', async () => {
     const { page } = await openPausedPlayground();
     await page.getByRole('banner').waitFor();
     for (const size of windows) {
@@ -121,10 +121,8 @@ describe('The header', () => {
       expect(await page.getByText('A live Raft cluster. Try to break it.').isVisible()).toBe(true);
       expect(await findOverlaps(page, HEADER_PARTS, HEADER_PARTS), String(size.width)).toEqual([]);
     }
-  });
 
-  it('has the places in one menu on a phone, which a choice, Escape and a click elsewhere close', async () => {
-    const { page } = await openPausedPlayground({ viewport: { width: 390, height: 664 } });
+    await page.setViewportSize({ width: 390, height: 664 });
     const menu = page.getByRole('button', { name: /^Place:/ });
     const link = linkTo(page, 'Inspect');
     for (const close of [() => link.press('Escape'), () => page.locator('.header h1').click(), () => link.click()]) {

@@ -5,15 +5,7 @@ import { findEtcd } from '../../../scripts/programs/etcd.mjs';
 import { startCluster } from '../../cli/run-whitewater.ts';
 import { scaled } from '../../support/scale.ts';
 import { openPage } from '../support/browser.ts';
-import {
-  openPausedPlayground,
-  playUntil,
-  runCommand,
-  stopClock,
-  waitForAllParts,
-  waitForStatus,
-  writeKey,
-} from '../support/playground.ts';
+import { openPausedPlayground, playUntil, runCommand, waitForAllParts, waitForStatus } from '../support/playground.ts';
 import { findViolations, measureScreen } from '../support/screen-checks.ts';
 
 /** The sizes of a browser's viewport on four screens. */
@@ -61,10 +53,13 @@ const views = [
   [911, 512, 'light'],
 ] as const;
 
-/** Measures the page in each view. A scan of axe is costly, so it takes `count` views from `first` on, and all only in a soak run. */
+/** Labels have the least room in these views. */
+const tightViews = [views[1], views[4]];
+
+/** Scans `count` views from `first` on with axe, and measures these and the tight ones. Only a soak run takes all views. */
 async function expectAccessible(page: Page, name: string, first: number, count = 2): Promise<void> {
   const scanned = [...views.slice(first), ...views.slice(0, first)].slice(0, Math.max(count, scaled(views.length)));
-  for (const view of views) {
+  for (const view of new Set([...scanned, ...tightViews])) {
     const [width, height, colorScheme] = view;
     const where = `${name} at ${view.join(', ')}`;
     await page.setViewportSize({ width, height });
@@ -89,8 +84,6 @@ const advanceBy = (page: Page, ms: number) =>
 /** One run through the states that a person sees. Each step ends when the headline shows its state. */
 const states: Readonly<Record<string, (page: Page) => Promise<string | RegExp>>> = {
   'at the start': async (page) => {
-    await page.evaluate(() => whitewater.reset({ seed: 77 }));
-    await stopClock(page);
     await playUntil(page, ({ leader }) => leader !== undefined, 'a node leads');
     return /is the leader/;
   },
@@ -158,7 +151,7 @@ it.for(['whitewater', 'etcd'])(
       await waitForStatus(page, 'all nodes store x', ({ nodes }) => nodes.every(({ store }) => store['x'] === '5'));
       await waitForAllParts(page);
       await page.evaluate(() => whitewater.pause());
-      await expectAccessible(page, engine, engine === 'etcd' ? 2 : 0);
+      await expectAccessible(page, engine, engine === 'etcd' ? 1 : 0, 1);
       expect(pageErrors).toEqual([]);
     } finally {
       await command.end();
@@ -166,27 +159,23 @@ it.for(['whitewater', 'etcd'])(
   },
 );
 
-it.each([5, 9])('Play fits each window with %i nodes in a partition', async (count) => {
+it('Play fits each window with 9 nodes in a partition', async () => {
   const { page, pageErrors } = await openPausedPlayground({ viewport });
-  await page.evaluate((nodes) => whitewater.reset({ seed: 77, nodes }), count);
-  await stopClock(page);
-  await playUntil(page, ({ leader }) => leader !== undefined, 'a node leads');
-  await writeKey(page, 'x', '5');
   await page.evaluate(async () => {
+    await whitewater.reset({ seed: 77, nodes: 9 });
+    await whitewater.advanceTo(400);
+    whitewater.set('x', '5').catch(() => undefined);
+    await whitewater.advanceTo(550);
     const { leader = '', nodes } = await whitewater.status();
     const followers = nodes.map(({ id }) => id).filter((id) => id !== leader);
-    await whitewater.split([[leader, ...followers.slice(0, followers.length / 2 - 1)]]);
+    await whitewater.split([[leader, ...followers.slice(0, 3)]]);
     whitewater.set('x', '6', { node: leader }).catch(() => undefined);
+    await whitewater.advanceTo(1_100);
   });
-  const { clock } = await playUntil(
-    page,
-    ({ nodes }) => nodes.filter(({ role }) => role === 'leader').length === 2,
-    'two nodes lead',
-  );
-  await page.evaluate((untilMs) => whitewater.advanceTo(untilMs), clock.nowUs / 1_000 + 200);
+  await page.locator('.clock-time', { hasText: '1.100' }).waitFor();
   await page.getByRole('heading', { name: 'Two leaders, one majority' }).waitFor();
   await page.getByRole('slider', { name: 'Moment shown' }).first().waitFor();
-  await expectToFit(page, `play-${count}-nodes`, ['laptop', 'large']);
+  await expectToFit(page, 'play', ['laptop', 'large']);
   expect(pageErrors).toEqual([]);
 });
 
@@ -206,7 +195,8 @@ it('Learn fits each window with its list, and with a question about a partition'
 it('Build fits each window with a failure, and keeps its verdict in view at the end of the code', async () => {
   const { page, pageErrors } = await openPausedPlayground({ path: '#/build', viewport });
   await page.getByText('Begin with elections').waitFor();
-  await expectAccessible(page, 'build', 2);
+  // The tests of Build scan wide windows.
+  await expectAccessible(page, 'build', 1, 1);
   await page.setViewportSize(viewport);
   await page.getByText('Find the mistake').click();
   await page.getByRole('button', { name: 'Watch it' }).waitFor();

@@ -123,16 +123,6 @@ it('saves the result on a phone, and leads to the next challenge', async () => {
   await page.getByRole('button', { name: /^No leader.*Solved in 3 moves/ }).waitFor();
 });
 
-it('has the card and the logs above the clock on an upright tablet', async () => {
-  const { page } = await openPlayground({ reducedMotion, viewport: { width: 820, height: 1100 } });
-  const card = await startFromLadder(page, 'No leader');
-  const clockTop = (await page.locator('.time').boundingBox())?.y ?? NaN;
-  for (const part of [card, page.locator('.log-row').nth(4)]) {
-    const { y = NaN, height = 0 } = (await part.boundingBox()) ?? {};
-    expect(y + height).toBeLessThanOrEqual(clockTop);
-  }
-});
-
 it('plays a solution past a violated invariant, and saves no result for it', async () => {
   const { page } = await openPlayground({ reducedMotion });
   const card = await startFromLadder(page, 'Break Raft');

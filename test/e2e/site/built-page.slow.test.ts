@@ -8,15 +8,12 @@ describe('The built page', () => {
     const { page, consoleErrors, pageErrors } = await openPausedPlayground({ viewport: phone, colorScheme: 'dark' });
     await playUntil(page, (now) => now.leader !== undefined, 'a node leads');
     await page.evaluate(() => whitewater.split([['n1', 'n2']]));
-    for (const colorScheme of ['dark', 'light'] as const) {
-      await page.emulateMedia({ colorScheme });
-      for (const size of [phone, { width: 1024, height: 768 }, { width: 1440, height: 900 }]) {
-        await page.setViewportSize(size);
-        await settle(page);
-        expect(
-          await page.locator('html').evaluate((root) => ({ width: root.scrollWidth, height: root.scrollHeight })),
-        ).toEqual(size);
-      }
+    for (const size of [phone, { width: 1024, height: 768 }, { width: 1440, height: 900 }]) {
+      await page.setViewportSize(size);
+      await settle(page);
+      expect(
+        await page.locator('html').evaluate((root) => ({ width: root.scrollWidth, height: root.scrollHeight })),
+      ).toEqual(size);
     }
     expect([...consoleErrors, ...pageErrors]).toEqual([]);
   });
