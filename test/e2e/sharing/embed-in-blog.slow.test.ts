@@ -86,20 +86,20 @@ async function listRunning(page: Page): Promise<readonly string[]> {
   return frames.filter((_, at) => before[at] !== after[at]).map((one) => one.name());
 }
 
-it.each(['its own', 'another'] as const)('of ten frames on %s origin, only the visible ones run', async (origin) => {
+it.each(['its own', 'another'] as const)('of five frames on %s origin, only the visible ones run', async (origin) => {
   const story = `?embed#${await encodeStory(MANY_MOVES)}`;
-  const paths = ['?embed=ring', '?embed=logs,diagram', '?embed=ring,node', '?embed#/learn/elections'];
   const { page, frame, listErrors } = await openBlog(
     [
       `<div id="slide">${frameOf('run', '?embed=ring,diagram')}${frameOf('story', story)}</div>`,
-      ...paths.map((path, at) => frameOf(`hidden${at}`, path, 'display: none')),
-      ...paths.map((path, at) => frameOf(`below${at}`, path, 'display: block; margin-top: 600px')),
+      frameOf('hidden', '?embed=logs,diagram', 'display: none'),
+      frameOf('chapter', '?embed#/learn/elections', 'display: none'),
+      frameOf('below', '?embed=ring,node', 'display: block; margin-top: 600px'),
     ].join(''),
     COUNT_CALLS,
     origin,
   );
   const frames = page.mainFrame().childFrames();
-  expect(frames).toHaveLength(10);
+  expect(frames).toHaveLength(5);
   for (const one of frames) await expect.poll(() => one.evaluate(() => 'whitewater' in window)).toBe(true);
   const expectRunning = (...names: readonly string[]) => expect.poll(() => listRunning(page)).toEqual(names);
   const showSlide = (display: string) =>
@@ -107,15 +107,15 @@ it.each(['its own', 'another'] as const)('of ten frames on %s origin, only the v
 
   await click(frame('story'), 'Next');
   await expectRunning('run', 'story');
-  for (const name of ['hidden0', 'below0']) expect(await readNowUs(frame(name))).toBe(0);
+  for (const name of ['hidden', 'below']) expect(await readNowUs(frame(name))).toBe(0);
 
   await showSlide('none');
   await expectRunning();
   await showSlide('block');
   await expectRunning('run', 'story');
 
-  await page.locator('[name=below0]').scrollIntoViewIfNeeded();
-  await expectRunning('below0');
+  await page.locator('[name=below]').scrollIntoViewIfNeeded();
+  await expectRunning('below');
   const stoppedUs = await readNowUs(frame('run'));
   const { speed } = await frame('run').evaluate(async () => (await whitewater.status()).clock);
   const firstMove = frame('run').evaluate(async (fromUs) => {

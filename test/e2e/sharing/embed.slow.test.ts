@@ -71,12 +71,15 @@ const waitForMoment = (page: Page): Promise<void> => page.locator('.clock-time',
 describe('A frame', () => {
   const parts = ['ring', 'client', 'state', 'logs', 'node', 'timeline', 'diagram', 'changes', 'invariants'];
 
-  it.each(parts)('shows the run of its link in the part %s, and no other part', async (id) => {
-    const { page } = await open({ path: `?embed=${id}${oldLinks['logs']}`, viewport: { width: 800, height: 500 } });
-    await waitForMoment(page);
-    await expectContent(id, page.getByRole('main'));
-    expect(await page.locator('main :is(.stage-area, .embed-part)').count()).toBe(1);
-    expect(await page.evaluate(() => document.documentElement.scrollHeight)).toBe(500);
+  it('shows the run of its link in the chosen part, and no other part', async () => {
+    const { page } = await open({ path: 'about:blank', viewport: { width: 800, height: 500 } });
+    for (const id of parts) {
+      await page.goto(`${inject('siteUrl')}?embed=${id}${oldLinks['logs']}`);
+      await waitForMoment(page);
+      await expectContent(id, page.getByRole('main'));
+      expect(await page.locator('main :is(.stage-area, .embed-part)').count(), id).toBe(1);
+      expect(await page.evaluate(() => document.documentElement.scrollHeight), id).toBe(500);
+    }
   });
 
   it('from the dialog has the chosen parts and the run', async () => {
@@ -138,18 +141,26 @@ describe('A frame', () => {
 });
 
 describe('A link of an earlier version', () => {
-  it.each(Object.entries(oldLinks))('opens with its maximised panel %s, which can be restored', async (id, path) => {
-    const { page } = await open({ path });
-    await waitForMoment(page);
-    if (id === 'timeline') await page.getByRole('button', { name: 'All events' }).click();
-    await expectContent(id, page.locator('[data-maximized]'));
-    expect((await getRun(page)).actions.map(({ action }) => action.type)).toEqual(['request', 'kill']);
-    expect(await page.locator('.stage').isVisible()).toBe(false);
-    await page
-      .getByRole('button', { name: /^Restore the/ })
-      .first()
-      .click();
-    await page.locator('.stage [data-node=n5][data-status=down]').waitFor();
+  it('opens with its maximised panel, which can be restored', async () => {
+    // The first link loads the page. The others replace its run.
+    const { page } = await open({ path: 'about:blank' });
+    for (const [id, path] of Object.entries(oldLinks)) {
+      await page.goto(new URL(path, inject('siteUrl')).href);
+      await page.locator('.stage').waitFor({ state: 'hidden' });
+      await waitForMoment(page);
+      if (id === 'timeline') await page.getByRole('button', { name: 'All events' }).click();
+      await expectContent(id, page.locator('[data-maximized]'));
+      expect(
+        (await getRun(page)).actions.map(({ action }) => action.type),
+        id,
+      ).toEqual(['request', 'kill']);
+      expect(await page.locator('.stage').isVisible(), id).toBe(false);
+      await page
+        .getByRole('button', { name: /^Restore the/ })
+        .first()
+        .click();
+      await page.locator('.stage [data-node=n5][data-status=down]').waitFor();
+    }
   });
 });
 

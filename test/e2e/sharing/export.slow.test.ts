@@ -1,11 +1,13 @@
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { formatNames } from '../../../src/play/reports/formats.ts';
+import { readFile } from 'node:fs/promises';
+import { afterEach, beforeAll, describe, expect, it } from 'vitest';
+import { formatNames, formatOf } from '../../../src/play/reports/formats.ts';
 import { parseRun } from '../../../src/core/timeline/input/run-file.ts';
 import type { OpenedPage } from '../support/browser.ts';
 import { getEvents, getRun, openPausedPlayground, openShare, saveExport, saveShared } from '../support/playground.ts';
 
 let opened: OpenedPage;
-beforeEach(async () => {
+// The tests share the page. None changes its run.
+beforeAll(async () => {
   opened = await openPausedPlayground({ viewport: { width: 1366, height: 768 } });
   await opened.page.evaluate(async () => {
     await whitewater.reset({ nodes: 9, seed: 3 });
@@ -24,9 +26,21 @@ describe('The dialog to share and export', () => {
   it('saves the timeline in every format, and the run', async () => {
     const { page } = opened;
     const files = new Set<string>();
-    for (const format of formatNames) files.add(await saveExport(page, format));
+    const dialog = await openShare(page, 'Event timeline');
+    await dialog.getByRole('button', { name: /^More/ }).click();
+    for (const isOfNode of [false, true]) {
+      if (isOfNode) await dialog.getByRole('button', { name: 'Files of one node' }).click();
+      for (const { subject, encoding = 'Text', hasOneNode = false } of formatNames.map(formatOf)) {
+        if (hasOneNode !== isOfNode) continue;
+        await dialog.getByRole('radio', { name: `${subject} ${encoding}` }).click();
+        const download = page.waitForEvent('download');
+        await dialog.getByRole('button', { name: /^Save/ }).click();
+        files.add(await readFile(await (await download).path(), 'utf8'));
+      }
+    }
     expect(files.size).toBe(formatNames.length);
-    const run = await saveShared(await openShare(page, 'Run file'));
+    await dialog.getByRole('tab', { name: /^Run file/ }).click();
+    const run = await saveShared(dialog);
     expect(parseRun(run.toString())).toEqual({ run: await getRun(page) });
   });
 
@@ -70,6 +84,7 @@ describe('The dialog to share and export', () => {
       expect(right).toBeLessThanOrEqual(width);
       expect(await table.evaluate(() => document.documentElement.scrollWidth)).toBeLessThanOrEqual(width);
     }
+    await table.close();
   });
 
   it('saves a report whose link opens the run again', async () => {
@@ -80,5 +95,6 @@ describe('The dialog to share and export', () => {
     await report.goto((await report.getByRole('link', { name: 'Open in the playground' }).getAttribute('href')) ?? '');
     await report.locator('.clock-time', { hasText: '0.700' }).waitFor();
     expect(await getRun(report)).toEqual(await getRun(page));
+    await report.close();
   });
 });

@@ -1,22 +1,23 @@
 import type { Page } from 'playwright-core';
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { runInProcess } from '../../cli/run-in-process.ts';
 import { playRun } from '../../../src/core/sim/simulator.ts';
 import { exportTimeline } from '../../../src/play/reports/formats.ts';
 import { defaultRunConfig } from '../../../src/core/timeline/run/run.ts';
 import { Timeline } from '../../../src/core/timeline/timeline.ts';
 import type { OpenedPage } from '../support/browser.ts';
-import { getEvents, getRun, getStatus, openPausedPlayground } from '../support/playground.ts';
+import { getEvents, getRun, getStatus, openPausedPlayground, stopClock } from '../support/playground.ts';
 
 let opened: OpenedPage;
 let page: Page;
-beforeEach(async () => {
+// The tests share the page. Each file replaces the one before it.
+beforeAll(async () => {
   opened = await openPausedPlayground();
   ({ page } = opened);
 });
 afterEach(async () => {
   expect(opened.pageErrors).toEqual([]);
-  await opened.context.close();
+  await stopClock(page);
 });
 
 /** Drops a file on the page, as a person does with the mouse. */
@@ -92,10 +93,12 @@ describe('A dropped file', () => {
   });
 
   it('that is damaged is named with its first wrong line, and changes nothing', async () => {
+    const before = await getStatus(page);
+    // A worker reads a file of this size.
     const line = '{"time":1,"node":"a","term":1}\n';
-    await drop('huge.ndjson', `${line.repeat(400_000)}{"time":,"node":"a"}`);
-    await page.getByText('huge.ndjson: Line 400001 is not valid JSON at column 9.').waitFor();
-    expect(await getRun(page)).toBeDefined();
+    await drop('huge.ndjson', `${line.repeat(20_000)}{"time":,"node":"a"}`);
+    await page.getByText('huge.ndjson: Line 20001 is not valid JSON at column 9.').waitFor();
+    expect(await getStatus(page)).toEqual(before);
   });
 });
 

@@ -1,17 +1,26 @@
 import { decode, decodeFrame } from 'modern-gif';
 import type { Page } from 'playwright-core';
 import UPNG from 'upng-js';
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import type { OpenedPage } from '../support/browser.ts';
 import { getStatus, openPausedPlayground, openShare, playUntil, saveShared, writeKey } from '../support/playground.ts';
 
 let opened: OpenedPage;
 let page: Page;
-beforeEach(async () => {
+// The tests share the page, and each gets a new cluster that has committed x=5.
+beforeAll(async () => {
   opened = await openPausedPlayground({ viewport: { width: 1024, height: 768 }, reducedMotion: 'no-preference' });
   ({ page } = opened);
-  await playUntil(page, ({ leader }) => leader !== undefined, 'there is a leader');
-  await writeKey(page, 'x', '5');
+});
+beforeEach(async () => {
+  await page.evaluate(async () => {
+    await whitewater.reset({ seed: 77 });
+    await whitewater.advanceTo(300);
+    void whitewater.set('x', '5');
+    await whitewater.advanceTo(450);
+  });
+  await page.locator('.clock-time', { hasText: '0.450' }).waitFor();
+  await page.locator('.headline h2', { hasText: 'is the leader' }).waitFor();
 });
 afterEach(() => {
   expect([...opened.consoleErrors, ...opened.pageErrors]).toEqual([]);
@@ -67,6 +76,8 @@ describe('A saved picture', () => {
       await whitewater.kill((await whitewater.status()).leader ?? '');
       await whitewater.advanceTo(31_000);
     });
+    // The dialog takes the moment that the screen shows when it opens.
+    await page.locator('.clock-time', { hasText: '31.000' }).waitFor();
     await page
       .getByRole('tabpanel')
       .getByText(/takes over/)
@@ -130,5 +141,6 @@ describe('A saved picture', () => {
     await dialog.getByRole('radio', { name: '1/100 speed' }).click();
     await dialog.getByRole('button', { name: 'Save GIF' }).click();
     await dialog.getByText('Choose less time or a higher speed.').waitFor();
+    await dialog.getByRole('button', { name: 'Close' }).click();
   });
 });
