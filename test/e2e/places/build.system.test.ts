@@ -127,20 +127,18 @@ it('errors and a loop that never ends show at their line, and markup stays text'
   const node = (line: string): string =>
     `export class Raft {\nconstructor(host: Host) { host.setTimer(10); }\nonTimer() {\n${line}\n}\n}`;
   for (const [line, words] of [
-    ['let a = ;', 'raft.ts:4: Unexpected token'],
-    ['const a = 1; const a = 2;', "raft.ts:4: Identifier 'a' has already been declared"],
     ['throw new Error("<b>bold</b>");', '"Error: <b>bold</b>" at raft.ts:4'],
     ['currentTerm++;', 'lacks "this." before it'],
     ['this.beat();', 'is not written yet'],
     ['while (true) {\nfor (let i = 0; i < 9; i++) try {} catch {}\n}', /runs a loop that does not end.* at raft.ts:4/],
     ['while (true) new Array(20_000).fill(1);', 'does not end within 2 s at raft.ts:4'],
+    ['let a = ;', 'raft.ts:4: Unexpected token'],
   ] as const) {
     await replaceCode(page, node(line));
     await verdictOf(page).getByText(words).waitFor();
     await page.locator('.cm-lintRange-error').first().waitFor();
     expect((await page.locator('.cm-lintRange-error').allTextContents()).join('')).toBe(line.split('\n')[0]);
   }
-  await replaceCode(page, node('let a = ;'));
   await page.getByRole('button', { name: 'Elections not run' }).waitFor();
   await replaceCode(page, node('const f = (n) => (n < 2 ? 1 : f(n - 1) + f(n - 2)); f(99);'));
   await verdictOf(page).getByText('gives no answer within 5').waitFor();

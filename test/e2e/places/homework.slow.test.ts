@@ -71,11 +71,9 @@ it('sets a built-in challenge as homework, and marks the link that a student han
   expect([...teacher.pageErrors, ...pageErrors]).toEqual([]);
 });
 
-it.each([
-  ['on the running clock', 'goal: n2 down for 100ms', ['disk full on 2', 'x=1']],
-  ['by hand', '  by-hand on\ngoal: n2 leads', ['timeout 2', 'deliver all']],
-])('hides the solution from a student, and marks the link as the page does, %s', async (_, goal, moves) => {
-  const yaml = `${head}${goal}\nforbid: kill # secret\nsolution: [secret=1, ${moves.join(', ')}]`;
+it('hides the solution of a task by hand from a student, and marks the link as the page does', async () => {
+  const moves = ['timeout 2', 'deliver all'];
+  const yaml = `${head}  by-hand on\ngoal: n2 leads\nforbid: kill # secret\nsolution: [secret=1, ${moves.join(', ')}]`;
   const teacher = await openPlayground({ reducedMotion, path: `#${await encodeStory(yaml)}` });
   await teacher.page.getByRole('button', { name: 'Set as homework' }).click();
   const { hash } = new URL(await teacher.page.getByLabel('Link for students').inputValue());

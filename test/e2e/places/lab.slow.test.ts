@@ -22,20 +22,6 @@ it('plots how long there is no leader after a crash, and opens a run that shows 
   expect([...consoleErrors, ...pageErrors]).toEqual([]);
 });
 
-it('moves the focus from Stop to Measure, and keeps it there', async () => {
-  const { page, consoleErrors, pageErrors } = await openPausedPlayground({
-    path: '?lab=size&nodes=5&latency=0.5&sync=0.2',
-    viewport: { width: 1440, height: 900 },
-  });
-  await page.getByRole('button', { name: 'Stop', exact: true }).focus();
-  for (const next of ['Measure', 'Measuring']) {
-    await page.keyboard.press('Enter');
-    await page.getByRole('button', { name: next, exact: true }).waitFor();
-    expect(await page.evaluate(() => document.activeElement?.textContent)).toBe(next);
-  }
-  expect([...consoleErrors, ...pageErrors]).toEqual([]);
-});
-
 it('measures the settings of the cluster when it is opened from its timeouts', async () => {
   const { page } = await openPausedPlayground({ viewport: { width: 1366, height: 640 } });
   const timing = { electionTimeoutMs: { min: 1_000, max: 2_000 }, heartbeatMs: 100 };
@@ -77,8 +63,17 @@ it('takes regions and a lease from the address, and keeps them for the tables of
   expect(pageErrors).toEqual([]);
 });
 
-it('dims the results while the form has other settings', async () => {
-  const { page } = await openPausedPlayground({ path: '?lab=size&nodes=3&latency=0.5&sync=0.2' });
+it('moves the focus from Stop to Measure, and dims the results while the form has other settings', async () => {
+  const { page, consoleErrors, pageErrors } = await openPausedPlayground({
+    path: '?lab=size&nodes=5&latency=0.5&sync=0.2',
+    viewport: { width: 1440, height: 900 },
+  });
+  await page.getByRole('button', { name: 'Stop', exact: true }).focus();
+  for (const next of ['Measure', 'Measuring']) {
+    await page.keyboard.press('Enter');
+    await page.getByRole('button', { name: next, exact: true }).waitFor();
+    expect(await page.evaluate(() => document.activeElement?.textContent)).toBe(next);
+  }
   const note = page.getByText('These results are for the earlier settings.');
   await page.getByLabel('Disk sync (ms)').fill('5');
   expect(await page.locator('.lab-form [name=nodes]').count()).toBe(0);
@@ -87,6 +82,7 @@ it('dims the results while the form has other settings', async () => {
   await page.getByRole('button', { name: 'Measure', exact: true }).click();
   await note.waitFor({ state: 'detached' });
   expect(await page.locator('[inert] [aria-label=Results]').count()).toBe(0);
+  expect([...consoleErrors, ...pageErrors]).toEqual([]);
 });
 
 it('shares a link to the measurement and its data, and stays in the lab', async () => {

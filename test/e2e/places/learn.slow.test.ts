@@ -1,5 +1,5 @@
 import type { Page } from 'playwright-core';
-import { afterEach, describe, expect, it } from 'vitest';
+import { afterEach, describe, expect, inject, it } from 'vitest';
 import { decodeStory, encodeStory } from '../../../src/play/control/run/run-link.ts';
 import { course, ladder } from '../../../src/learn/library.ts';
 import { scaled } from '../../support/scale.ts';
@@ -256,12 +256,17 @@ describe('a story', () => {
     expect(await dialog.count()).toBe(0);
   });
 
-  it.each([
-    ['it was cut off', link.slice(0, 40)],
-    ['The course has no chapter', '#/learn/election'],
-  ])('says "%s" on the page and in a frame', async (text, hash) => {
-    expect(await (await open(hash)).getByRole('dialog').innerText()).toContain(text);
-    expect(await (await open(`?embed${hash}`)).getByRole('alert').innerText()).toContain(text);
+  it('says what is wrong with its address, on the page and in a frame', async () => {
+    const page = await open('about:blank');
+    for (const [text, hash] of [
+      ['it was cut off', link.slice(0, 40)],
+      ['The course has no chapter', '#/learn/election'],
+    ]) {
+      await page.goto(`${inject('siteUrl')}${hash}`);
+      expect(await page.getByRole('dialog').innerText()).toContain(text);
+      await page.goto(`${inject('siteUrl')}?embed${hash}`);
+      expect(await page.getByRole('alert').innerText()).toContain(text);
+    }
   });
 });
 

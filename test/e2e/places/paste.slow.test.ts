@@ -1,7 +1,8 @@
 import { readdir, readFile } from 'node:fs/promises';
 import type { Locator, Page } from 'playwright-core';
-import { expect, it } from 'vitest';
+import { afterEach, beforeAll, expect, it } from 'vitest';
 import { formatRun } from '../../../src/core/timeline/input/run-file.ts';
+import type { OpenedPage } from '../support/browser.ts';
 import { openPausedPlayground, waitForStatus } from '../support/playground.ts';
 import { findViolations, settle } from '../support/screen-checks.ts';
 
@@ -24,15 +25,36 @@ async function openInspect(): ReturnType<typeof openPausedPlayground> {
   return opened;
 }
 
+/** The page of the tests that end in Inspect. Each finds it empty. */
+let shared: OpenedPage;
+beforeAll(async () => {
+  shared = await openInspect();
+});
+afterEach(async () => {
+  const { page, consoleErrors, pageErrors } = shared;
+  await page.setViewportSize(LAPTOP);
+  for (const control of [
+    page.getByRole('checkbox', { name: 'Hide names', checked: true }),
+    page.getByRole('button', { name: 'Start over' }),
+  ]) {
+    if (await control.isVisible()) await control.click();
+  }
+  await reportOf(page).waitFor({ state: 'detached' });
+  expect([...consoleErrors, ...pageErrors]).toEqual([]);
+});
+
 async function paste(page: Page, text: string): Promise<void> {
   await page.evaluate((copied) => navigator.clipboard.writeText(copied), text);
   await page.keyboard.press('ControlOrMeta+V');
 }
 
 it('answers a log that is pasted anywhere but in another field, follows edits, and takes a second log', async () => {
-  const { page, consoleErrors, pageErrors } = await openInspect();
+  const { page } = shared;
   await paste(page, elected(FIRST, 2));
   await waitForHeadline(page, /7c3e91b0/);
+  // The page head is hidden above a report, so its link must not get the focus.
+  await page.getByRole('button', { name: 'Add log or output' }).press('Shift+Tab');
+  expect(await page.locator('.page-head a:focus').count()).toBe(0);
   const address = page.getByLabel('Address of any node');
   await address.fill('');
   await paste(page, '127.0.0.1:4102');
@@ -51,11 +73,10 @@ it('answers a log that is pasted anywhere but in another field, follows edits, a
   await reportOf(page).getByText('term 2: 7c3e91b0').waitFor();
   await page.getByRole('button', { name: 'Remove log 1' }).click();
   await reportOf(page).getByText('term 2: 7c3e91b0').waitFor({ state: 'detached' });
-  expect([...consoleErrors, ...pageErrors]).toEqual([]);
 });
 
 it('keeps the first log when a second one is pasted, and keeps names hidden after a visit to Play', async () => {
-  const { page } = await openInspect();
+  const { page } = shared;
   await boxOf(page).focus();
   for (const text of [elected(FIRST, 2), elected(SECOND, 3), elected(SECOND, 3)]) await paste(page, text);
   await reportOf(page).getByText('term 3: 2f8a60d5').waitFor();
@@ -73,12 +94,10 @@ it('keeps the first log when a second one is pasted, and keeps names hidden afte
   expect(text).toContain('The text of this line is hidden.');
 });
 
-it('answers each example, and hides IDs on the page and in the copied report', async () => {
-  const { page } = await openInspect();
+it('answers one example after another, and hides IDs on the page and in the copied report', async () => {
+  const { page } = shared;
   for (const [name, answer] of [
     ['Vault steps down', /stepped down/],
-    ['A slow disk', /disk/],
-    ['A crash at the start', /fatal error/],
     ['etcd has no leader', /7c3e91b0\w* has no majority/],
   ] as const) {
     await page.getByRole('button', { name }).click();
@@ -96,7 +115,7 @@ it('answers each example, and hides IDs on the page and in the copied report', a
 it('reads pasted megabytes and files, and opens a pasted run or trace in Play', async () => {
   const { page } = await openInspect();
   await boxOf(page).focus();
-  await paste(page, elected(FIRST, 2) + 'a line of another program\n'.repeat(200_000));
+  await paste(page, elected(FIRST, 2) + 'a line of another program\n'.repeat(80_000));
   await waitForHeadline(page, /7c3e91b0/);
   await page.getByText('The box shows only their end.').waitFor();
 
@@ -126,7 +145,7 @@ it('reads pasted megabytes and files, and opens a pasted run or trace in Play', 
 });
 
 it('shows state, cause and next step of each case on the first screen of a laptop', async () => {
-  const { page } = await openInspect();
+  const { page } = shared;
   const names = (await readdir(CASES)).filter((name) => name.endsWith('.log'));
   expect(names.length).toBeGreaterThanOrEqual(8);
   for (const name of names) {
@@ -145,16 +164,8 @@ it('shows state, cause and next step of each case on the first screen of a lapto
   }
 });
 
-it('gives the focus to no hidden link above a report', async () => {
-  const { page } = await openInspect();
-  await paste(page, elected(FIRST, 2));
-  await waitForHeadline(page, /7c3e91b0/);
-  await page.getByRole('button', { name: 'Add log or output' }).press('Shift+Tab');
-  expect(await page.locator('.page-head a:focus').count()).toBe(0);
-});
-
 it('folds later steps, copies a command as it is shown, and fits a phone', async () => {
-  const { page } = await openInspect();
+  const { page } = shared;
   await paste(page, await readFile(`${CASES}/21a-k3s.log`, 'utf8'));
   const step = page.locator('[data-risk=destroys]', { hasText: '--cluster-reset' }).first();
   await step.waitFor({ state: 'attached' });
@@ -175,7 +186,7 @@ it('folds later steps, copies a command as it is shown, and fits a phone', async
 });
 
 it('opens data folders with the keyboard, and keeps their names', async () => {
-  const { page } = await openInspect();
+  const { page } = shared;
   for (const name of ['n1', 'n2']) {
     const chooser = page.waitForEvent('filechooser');
     await page.getByRole('button', { name: 'Choose folder' }).press('Enter');

@@ -4,7 +4,7 @@ import { drawQuestion } from '../../../src/learn/practice/draw-question.ts';
 import { QUESTIONS_PER_SET } from '../../../src/learn/practice/question.ts';
 import { explainAnswer } from '../../../src/ui/features/learn/practice/explain-answer.ts';
 import { openPage } from '../support/browser.ts';
-import { getRun } from '../support/playground.ts';
+import { getRun, openPausedPlayground } from '../support/playground.ts';
 import { findViolations } from '../support/screen-checks.ts';
 
 const path = '#/learn/practice-commits-7';
@@ -24,22 +24,32 @@ async function goToFigure8(page: Page): Promise<string> {
   throw new Error('No question is about Figure 8.');
 }
 
-it.each([
-  { viewport: { width: 1366, height: 650 }, colorScheme: 'dark' },
-  { viewport: { width: 390, height: 664 }, colorScheme: 'light' },
-] as const)('a link gives its eight questions, which the keyboard answers at $viewport.width px', async (options) => {
-  const { page } = await openPage({ ...options, path });
+/** Scans a light phone and a dark laptop. */
+async function expectAccessible(page: Page): Promise<void> {
+  for (const [width, height, colorScheme] of [
+    [390, 664, 'light'],
+    [1366, 650, 'dark'],
+  ] as const) {
+    await page.setViewportSize({ width, height });
+    await page.emulateMedia({ colorScheme });
+    await page.locator(`html[data-theme=${colorScheme}]`).waitFor();
+    expect(await findViolations(page), colorScheme).toEqual([]);
+  }
+}
+
+it('a link gives its eight questions, which the keyboard answers', async () => {
+  const { page } = await openPausedPlayground({ viewport: { width: 390, height: 664 }, path });
   for (const [at, { sheet, choices, answer }] of questions.entries()) {
     await page.locator('h2:focus', { hasText: `You are ${sheet.node}` }).waitFor();
     const buttons = page.getByRole('group', { name: sheet.prompt }).getByRole('button');
     expect(await buttons.allInnerTexts()).toEqual(choices.map(({ words }) => words));
     await buttons.nth(at === 0 ? (answer + 1) % choices.length : answer).press('Enter');
     await page.locator('.practice-next:focus').waitFor();
-    if (at === 0) expect(await findViolations(page)).toEqual([]);
+    if (at === 0) await expectAccessible(page);
     await page.keyboard.press('Enter');
   }
   await page.getByRole('heading', { name: '7 of 8 right' }).waitFor();
-  expect(await findViolations(page)).toEqual([]);
+  await expectAccessible(page);
   await click(page, 'Eight more');
   await page.getByText('Commits · 1 of 8').waitFor();
   expect(page.url()).toMatch(/practice-commits-8$/);

@@ -85,7 +85,7 @@ async function countStorageNotices(page: Page): Promise<number> {
 }
 
 describe('Over plain http under a LAN name and a sub-path', () => {
-  it('each node has a worker, and a reload restores the cluster', async () => {
+  it('each node has a worker, a reload restores the cluster, and the page reloads if another tab takes the cluster', async () => {
     const { page, consoleErrors, pageErrors } = await openElected(classroom);
     expect(await page.evaluate(() => isSecureContext)).toBe(false);
     expect(await page.title()).toBe('Whitewater: a live Raft cluster in your browser');
@@ -95,6 +95,13 @@ describe('Over plain http under a LAN name and a sub-path', () => {
     await waitForKey(page);
     expect(await countStorageNotices(page)).toBe(0);
     expect([...consoleErrors, ...pageErrors]).toEqual([]);
+
+    const reloaded = page.waitForEvent('load');
+    await page.evaluate(() => {
+      localStorage.setItem('whitewater/lease/whitewater/slot-1', `another-tab ${Date.now()}`);
+      document.dispatchEvent(new Event('resume'));
+    });
+    await reloaded;
   });
 
   it('a duplicated tab gets a cluster of its own, and a later tab continues that of a closed one', async () => {
@@ -106,6 +113,7 @@ describe('Over plain http under a LAN name and a sub-path', () => {
       path: classroom,
       initScript: `Object.assign(sessionStorage, ${copied})`,
     });
+    await stopClock(duplicate.page);
     expect((await getRun(duplicate.page)).actions).toEqual([]);
     await page.goto('about:blank');
     await expect
@@ -114,16 +122,6 @@ describe('Over plain http under a LAN name and a sub-path', () => {
     const later = await openPlayground({ context, path: classroom });
     await stopClock(later.page);
     await waitForKey(later.page);
-  });
-
-  it('a page that has lost its cluster to another tab reloads', async () => {
-    const { page } = await openElected(classroom);
-    const reloaded = page.waitForEvent('load');
-    await page.evaluate(() => {
-      localStorage.setItem('whitewater/lease/whitewater/slot-1', `another-tab ${Date.now()}`);
-      document.dispatchEvent(new Event('resume'));
-    });
-    await reloaded;
   });
 
   it('lazy parts, fonts and samples load, and so does the simulator in the workers', async () => {
