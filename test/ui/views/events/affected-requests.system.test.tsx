@@ -1,5 +1,6 @@
 // @vitest-environment happy-dom
 import { afterEach, expect, test, vi } from 'vitest';
+import { Timeline } from '../../../../src/core/timeline/timeline.ts';
 import { EventsPanel } from '../../../../src/ui/views/events/events-panel.tsx';
 import { LeaderChangeList } from '../../../../src/ui/views/events/leader-change-list.tsx';
 import { drawScreen, type TestScreen } from '../../screen.tsx';
@@ -84,6 +85,30 @@ test('the list plays the run again if the timeline has dropped the requests', as
   await drawn.click(document.querySelector('.popover.affected p button'));
   await drawn.until(() => document.querySelector('.popover.affected li'));
   expect(document.querySelector('.popover.affected')?.textContent).toContain('set x to 5answered after');
+});
+
+test('the list shows the start of an outage that the timeline has dropped, and the events explain its cause', async () => {
+  drawn = await drawScreen(
+    <>
+      <LeaderChangeList />
+      <EventsPanel />
+    </>,
+  );
+  await drawn.playTo(1_357);
+  await drawn.control.kill((await drawn.control.status()).leader ?? '');
+  await drawn.playTo(3_000);
+  const { store } = drawn.playground;
+  const liveTimeline = new Timeline(store.getState().config, { maxEvents: 100 });
+  liveTimeline.append(store.getState().timeline.slice());
+  expect(liveTimeline.at(liveTimeline.first)?.atUs).toBeGreaterThan(2_000_000);
+  await act(async () => store.setState({ liveTimeline, timeline: liveTimeline }));
+  await drawn.frame();
+  await drawn.click(
+    [...drawn.root.querySelectorAll('button')].find(({ textContent }) => textContent === '1.357 s') ?? null,
+  );
+  await drawn.until(() => store.getState().timeline !== liveTimeline || undefined);
+  await drawn.frame();
+  expect(drawn.text('.explained')).toContain('You kill');
 });
 
 /** Kills the leader at 1.5 s under the default load of 200 requests a second, and plays to 5.5 s. */
