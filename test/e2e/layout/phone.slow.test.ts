@@ -57,7 +57,8 @@ describe('After a failover', () => {
   it('a phone shows the stage, the caption, the write box and the paused clock together, and rewinds', async () => {
     await page.locator('.clock-bar').getByText('Paused').waitFor();
     for (const part of ['.stage', '.caption', '.command-line', '.clock-play', '.scrubber']) {
-      await expect.poll(() => isInWindow(page.locator(part)), { message: part }).toBe(true);
+      const element = page.locator(part);
+      await expect.poll(() => isInWindow(element), { message: part }).toBe(true);
     }
     expect(await page.evaluate(() => document.documentElement.scrollHeight)).toBe(viewport.height);
     const scrubber = page.getByRole('slider', { name: 'Moment shown' });
@@ -84,7 +85,8 @@ describe('After a failover', () => {
     ]) {
       await page.setViewportSize(size);
       for (const part of ['.stage', '.caption', '.log-row[data-node=n5]', '.command-line', '.clock-play']) {
-        await expect.poll(() => isInWindow(page.locator(part)), { message: `${part} at ${size.width}` }).toBe(true);
+        const element = page.locator(part);
+        await expect.poll(() => isInWindow(element), { message: `${part} at ${size.width}` }).toBe(true);
       }
       expect((await measureScreen(page)).collisions).toEqual([]);
       expect(await page.evaluate(() => document.documentElement.scrollHeight)).toBe(size.height);
