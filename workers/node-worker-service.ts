@@ -136,20 +136,11 @@ export class NodeWorkerService implements NodeWorkerControl {
     this.#simulator = new Simulator({ ...options, recordsTurns: true });
   }
 
-  async simulate({ actions, untilUs }: Stretch): Promise<void> {
+  async simulate(stretch: Stretch): Promise<void> {
     const simulator = this.#simulator;
     if (simulator === undefined) throw new Error('No simulation has been started.');
-    const advance = (toUs: number): void => {
-      do {
-        simulator.advance(Math.min(toUs, simulator.nowUs + SLICE_US));
-        simulator.takeEvents();
-      } while (simulator.nowUs < toUs);
-    };
-    for (const { atUs, action } of actions) {
-      advance(atUs);
-      simulator.act(action);
-    }
-    advance(untilUs);
+    for (const _ of simulator.replay(stretch, SLICE_US)) simulator.takeEvents();
+    simulator.takeEvents();
     simulator.takePerformed();
   }
 

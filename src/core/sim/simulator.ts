@@ -1,17 +1,24 @@
 import { ClientHost } from '../driver/simulated/client-host.ts';
 import { NodeHost, type NodeHostOptions } from '../driver/simulated/node-host.ts';
 import { type Envelope, StorageError } from '../driver/ports.ts';
-import type { NodeId } from '../raft/types.ts';
+import { assertUnreachable, type NodeId } from '../raft/types.ts';
 import type { Rules } from '../raft/rules.ts';
 import { MemoryDisk } from '../storage/memory-storage.ts';
 import type { Action, TimedAction } from '../timeline/run/action.ts';
 import type { ActorId, TimelineEvent } from '../timeline/events/event.ts';
-import { loadClients } from '../timeline/run/load.ts';
 import type { Run, RunConfig } from '../timeline/run/run.ts';
-import { changeWorld, initialWorld, withKnownNodes, type World } from '../timeline/run/world.ts';
-import { type Actor, actorRank } from '../driver/simulated/actor.ts';
-import { WaitingMessages } from '../driver/simulated/waiting-messages.ts';
-import { isWaiting } from '../timeline/run/waiting.ts';
+import type { World } from '../timeline/run/world.ts';
+import type { Actor } from '../driver/simulated/actor.ts';
+import {
+  type ActionPlan,
+  type Crash,
+  type DiskChange,
+  diskOwnerOf,
+  planAction,
+  replaceFailedStart,
+} from './engine/action-plan.ts';
+import { EngineState, type NodeSteps, type SavedEngineState } from './engine/engine-state.ts';
+import { compareActors } from './engine/event-order.ts';
 
 /** A node that the simulator can run. */
 export interface SimulatedNode extends Omit<Actor, 'advance'> {
@@ -43,19 +50,18 @@ export interface SimulatorOptions {
 
 /**
  * Runs all nodes and clients in one thread, with the same hosts as in the workers, a virtual network and disks in memory. It handles
- * events in order of time and actor, so it gives the same timeline as the workers.
+ * events one by one in the order that {@link EngineState} defines, so it gives the same timeline as the workers.
  */
 export class Simulator {
   readonly #options: SimulatorOptions;
+  readonly #state: EngineState;
   /** The running nodes. A caller that stops using the simulator can take them over. */
   readonly nodes = new Map<NodeId, NodeHost>();
   /** The running nodes of another program. */
   readonly #foreignNodes = new Map<NodeId, SimulatedNode>();
-  readonly clients = new Map<ActorId, ClientHost>();
   readonly disks = new Map<NodeId, MemoryDisk>();
   /** By owner of the disk. */
   readonly backups = new Map<NodeId, MemoryDisk>();
-  readonly waiting = new WaitingMessages();
   /** The crashes on a healthy disk, which rejects only invalid writes. Each shows a bug or a broken rule. */
   readonly defects = new WeakSet<Action>();
   /** Nodes, then clients, each in order of number. */
@@ -63,21 +69,18 @@ export class Simulator {
   /** The time of the next event of each actor. Updated when the actor handles or receives something, and after each action. */
   #dues = new Float64Array();
   readonly #positions = new Map<ActorId, number>();
-  /** False after an actor was started or stopped. */
+  /** False after a node was started or stopped. */
   #isOrdered = false;
-  #events: TimelineEvent[] = [];
-  /** The position in `#events` of the first event of the present moment that no action caused. */
-  #momentStart = 0;
-  #performed: TimedAction[] = [];
-  #world: World;
+  /** The clients that are in `#actors`. */
+  #orderedClients: readonly ClientHost[] = [];
   #nowUs = 0;
-  clientIncarnation = 1;
 
   constructor(options: SimulatorOptions) {
     this.#options = options;
-    this.#world = initialWorld(options.config);
-    for (const node of this.#world.nodes) this.#startNode(node);
-    this.#startClient('c1');
+    const { seed, config, recordsTurns, startNode } = options;
+    const hasClients = startNode === undefined;
+    this.#state = new EngineState({ seed, config, recordsTurns, hasClients, deliver: this.#deliver });
+    this.#nodeSteps.start(this.world.nodes);
     this.#updateActors();
     this.#options.afterStep?.(this);
   }
@@ -88,22 +91,22 @@ export class Simulator {
   }
 
   get world(): World {
-    return this.#world;
+    return this.#state.world;
+  }
+
+  /** The state outside the nodes. A caller that stops using the simulator can continue from it. */
+  saveState(): Required<SavedEngineState> {
+    return this.#state.save(this.#nowUs);
   }
 
   /** Returns the events since the last call, in timeline order. */
   takeEvents(): TimelineEvent[] {
-    const events = this.#events;
-    this.#events = [];
-    this.#momentStart = 0;
-    return events;
+    return this.#state.takeEvents();
   }
 
   /** Returns the actions since the last call. They include crashes that disk failures caused. */
   takePerformed(): TimedAction[] {
-    const performed = this.#performed;
-    this.#performed = [];
-    return performed;
+    return this.#state.takePerformed();
   }
 
   nextDueUs(): number {
@@ -112,7 +115,7 @@ export class Simulator {
 
   /** Handles all events before `untilUs`, and sets the clock to it. */
   advance(untilUs: number): void {
-    this.#momentStart = this.#events.length;
+    this.#state.beginBatch();
     for (let place = this.#goToNext(untilUs); place !== -1; place = this.#goToNext(untilUs)) {
       const waiting = this.#actors[place]?.advanceOne(this.#nowUs);
       if (waiting !== undefined) throw new Error('The simulator needs synchronous disks.');
@@ -122,7 +125,7 @@ export class Simulator {
 
   /** Like {@link advance}, for nodes whose steps take real time. It waits for each step, so the events are the same. */
   async advanceAsync(untilUs: number): Promise<void> {
-    this.#momentStart = this.#events.length;
+    this.#state.beginBatch();
     for (let place = this.#goToNext(untilUs); place !== -1; place = this.#goToNext(untilUs)) {
       await this.#actors[place]?.advanceOne(this.#nowUs);
       this.#endStep(place);
@@ -136,6 +139,25 @@ export class Simulator {
     this.#updateActors();
   }
 
+  /**
+   * Performs each action at its time, and lets time pass until `untilUs`. Yields after at most `sliceUs` of virtual time, so that
+   * the caller can take the events. Those of the last actions may come after the last yield.
+   */
+  *replay({ actions, untilUs }: Pick<Run, 'actions' | 'untilUs'>, sliceUs: number): Generator<void, void, void> {
+    for (const { atUs, action } of actions) {
+      yield* this.#advanceInSlices(atUs, sliceUs);
+      this.act(action);
+    }
+    yield* this.#advanceInSlices(untilUs, sliceUs);
+  }
+
+  *#advanceInSlices(untilUs: number, sliceUs: number): Generator<void, void, void> {
+    while (this.#nowUs < untilUs) {
+      this.advance(Math.min(untilUs, this.#nowUs + sliceUs));
+      yield;
+    }
+  }
+
   /** Sets the clock to the next event before `untilUs`, and returns the position of its actor. Otherwise to `untilUs`, and returns -1. */
   #goToNext(untilUs: number): number {
     let nextUs = untilUs;
@@ -146,7 +168,6 @@ export class Simulator {
       nextUs = due;
       place = candidate;
     }
-    if (place !== -1 && nextUs > this.#nowUs) this.#momentStart = this.#events.length;
     this.#nowUs = place === -1 ? Math.max(this.#nowUs, untilUs) : nextUs;
     return place;
   }
@@ -162,92 +183,52 @@ export class Simulator {
 
   /** Performs an action now. A node that rejects its disk crashes instead of starting. */
   act(action: Action): void {
-    const rejections = this.#rejectedBy(action);
-    for (const { node, reason } of rejections) this.#perform({ type: 'crash', node, reason });
-    if (rejections.length === 0) this.#perform(action);
-    else if (action.type === 'power-return') {
-      const rejecting = new Set(rejections.map(({ node }) => node));
-      this.#perform({ type: 'power-return', nodes: action.nodes.filter((node) => !rejecting.has(node)) });
+    const plan = planAction(this.world, action, this.#nowUs);
+    const rejections = plan.starts.flatMap((node) => this.#findRejection(node));
+    if (rejections.length === 0) return this.#perform(plan);
+    for (const one of replaceFailedStart(plan, new Map(rejections))) {
+      this.#perform(planAction(this.world, one, this.#nowUs));
     }
   }
 
-  /** The nodes that the action would start but that reject their disks. */
-  #rejectedBy(action: Action): readonly { readonly node: NodeId; readonly reason: string }[] {
-    if (action.type !== 'revive' && action.type !== 'power-return') return [];
-    const next = changeWorld(this.#world, action, this.#nowUs).machines;
-    return this.#world.nodes.flatMap((node) => {
-      if (next[node]?.incarnation === this.#world.machines[node]?.incarnation) return [];
-      try {
-        this.#diskOf(node).load(node);
-        return [];
-      } catch (error) {
-        if (error instanceof StorageError) return [{ node, reason: error.message }];
-        throw error;
-      }
-    });
+  /** The reason why a node cannot start from its disk, if there is one. Only the disk of a node that is down can be damaged. */
+  #findRejection(node: NodeId): readonly (readonly [NodeId, string])[] {
+    if (this.world.machines[node]?.status !== 'down') return [];
+    try {
+      this.#diskOf(node).load(node);
+      return [];
+    } catch (error) {
+      if (error instanceof StorageError) return [[node, error.message]];
+      throw error;
+    }
   }
 
-  #perform(action: Action): void {
-    const before = this.#world;
-    this.#world = changeWorld(before, action, this.#nowUs);
-    this.#performed.push({ atUs: this.#nowUs, action });
-    this.#emit({ atUs: this.#nowUs, actor: 'cluster', event: { type: 'action', action } });
-    const hasChanged = this.#world !== before;
-    if (hasChanged) this.#changeDisk(action);
-    const start = this.#events.length;
-    if (hasChanged) this.#stopEndedNodes(before);
-    if (action.type === 'request') this.#startClient(action.client);
-    if (action.type === 'set-load') for (const client of loadClients(action.load)) this.#startClient(client);
-    const known = withKnownNodes(action, this.#world);
-    this.#orderActors();
-    const released = this.waiting.act(this.#nowUs, action, this.#world);
-    for (const actor of this.#actors) actor.act(this.#nowUs, known, this.#world);
-    for (const envelope of released) this.#deliver(envelope);
-    if (hasChanged) this.#startMissingNodes();
-    if (action.type === 'power-failure' && action.clients) this.clientIncarnation += 1;
+  #perform(plan: ActionPlan): void {
+    if (plan.disk !== undefined) this.#changeDisk(plan.disk);
+    this.#state.perform(plan, this.#nodeSteps);
     this.#updateActors();
-    this.#orderEffects(start);
     this.#options.afterStep?.(this);
   }
 
-  #stopEndedNodes(before: World): void {
-    for (const node of this.#world.nodes) {
-      const machine = this.#world.machines[node];
-      const hasEnded = machine?.status === 'down' || machine?.incarnation !== before.machines[node]?.incarnation;
-      if (hasEnded && this.#isRunning(node)) this.#stopNode(node);
-    }
-  }
+  readonly #nodeSteps: NodeSteps = {
+    stop: (node) => this.#stopNode(node),
+    react: ({ atUs, forActors, world, reachesNodes }) => {
+      this.#orderActors();
+      // The nodes of another program take requests themselves.
+      if (!reachesNodes && this.#foreignNodes.size === 0) return;
+      for (const actor of this.#actors) if (!(actor instanceof ClientHost)) actor.act(atUs, forActors, world);
+    },
+    start: (nodes) => {
+      for (const node of nodes) this.#startNode(node);
+    },
+  };
 
-  #startMissingNodes(): void {
-    for (const node of this.#world.nodes) {
-      if (this.#world.machines[node]?.status !== 'down' && !this.#isRunning(node)) this.#startNode(node);
-    }
-  }
-
-  /** The immediate effects of an action follow it from `start` on, in order of actors. */
-  #orderEffects(start: number): void {
-    const effects = this.#events.slice(start);
-    if (effects.every(({ actor }) => actor === effects[0]?.actor)) return;
-    effects.sort((one, other) => actorRank(one.actor) - actorRank(other.actor));
-    for (const [place, event] of effects.entries()) this.#events[start + place] = event;
-  }
-
-  /** Crashes a node that has failed. Like every action, the crash comes before all other events of its moment. */
   #crash(node: NodeId, error: Error): void {
-    const action: Action = { type: 'crash', node, reason: error.message };
-    if (this.#world.machines[node]?.writes === 'kept' && this.nodes.has(node)) this.defects.add(action);
-    const atUs = this.#nowUs;
-    this.#world = changeWorld(this.#world, action, atUs);
-    this.#performed.push({ atUs, action });
-    this.#events.splice(this.#momentStart, 0, { atUs, actor: 'cluster', event: { type: 'action', action } });
-    this.#momentStart += 1;
-    this.waiting.act(atUs, action, this.#world);
+    const action: Crash = { type: 'crash', node, reason: error.message };
+    if (this.world.machines[node]?.writes === 'kept' && this.nodes.has(node)) this.defects.add(action);
+    this.#state.crash(this.#nowUs, action);
     this.#stopNode(node);
     this.#updateActors();
-  }
-
-  #isRunning(node: NodeId): boolean {
-    return this.nodes.has(node) || this.#foreignNodes.has(node);
   }
 
   #startNode(id: NodeId): void {
@@ -256,10 +237,10 @@ export class Simulator {
       id,
       config,
       seed,
-      world: this.#world,
+      world: this.world,
       nowUs: this.#nowUs,
       deliver: this.#deliver,
-      emit: this.#emit,
+      emit: this.#state.emit,
     };
     if (startNode === undefined) {
       const disk = this.#diskOf(id);
@@ -271,37 +252,33 @@ export class Simulator {
     this.#isOrdered = false;
   }
 
-  #diskOwnerOf(node: NodeId): NodeId {
-    return this.#world.machines[node]?.drive ?? node;
-  }
-
   #diskOf(node: NodeId): MemoryDisk {
-    const owner = this.#diskOwnerOf(node);
+    const owner = diskOwnerOf(this.world, node);
     const disk = this.disks.get(owner) ?? new MemoryDisk(owner);
     this.disks.set(owner, disk);
     return disk;
   }
 
-  #changeDisk(action: Action): void {
+  #changeDisk({ action, owner }: DiskChange): void {
+    const disk = this.#diskOf(action.node);
     switch (action.type) {
       case 'damage-disk':
-        this.#diskOf(action.node).damage(action.damage);
-        return;
+        return disk.damage(action.damage);
       case 'empty-disk':
-        this.#diskOf(action.node).copyFrom(new MemoryDisk(action.node));
-        return;
+        return disk.copyFrom(new MemoryDisk(owner));
       case 'copy-disk': {
         const backup = new MemoryDisk();
-        backup.copyFrom(this.#diskOf(action.node));
-        this.backups.set(this.#diskOwnerOf(action.node), backup);
+        backup.copyFrom(disk);
+        this.backups.set(owner, backup);
         return;
       }
       case 'restore-copy': {
-        const backup = this.backups.get(this.#diskOwnerOf(action.node));
-        if (backup !== undefined) this.#diskOf(action.node).copyFrom(backup);
+        const backup = this.backups.get(owner);
+        if (backup !== undefined) disk.copyFrom(backup);
         return;
       }
       default:
+        return assertUnreachable(action);
     }
   }
 
@@ -312,19 +289,13 @@ export class Simulator {
     this.#isOrdered = false;
   }
 
-  #startClient(id: ActorId): void {
-    if (this.clients.has(id) || this.#options.startNode !== undefined) return;
-    const { config, seed, recordsTurns } = this.#options;
-    const options = { id, config, seed, world: this.#world, nowUs: this.#nowUs, incarnation: this.clientIncarnation };
-    this.clients.set(id, new ClientHost({ ...options, recordsTurns, deliver: this.#deliver, emit: this.#emit }));
-    this.#isOrdered = false;
-  }
-
   #orderActors(): void {
-    if (this.#isOrdered) return;
+    const { clients } = this.#state;
+    if (this.#isOrdered && clients === this.#orderedClients) return;
     this.#isOrdered = true;
-    this.#actors = [...this.nodes.values(), ...this.#foreignNodes.values(), ...this.clients.values()].sort(
-      (one, other) => actorRank(one.id) - actorRank(other.id),
+    this.#orderedClients = clients;
+    this.#actors = [...this.nodes.values(), ...this.#foreignNodes.values(), ...clients].sort((one, other) =>
+      compareActors(one.id, other.id),
     );
     this.#dues = new Float64Array(this.#actors.length);
     this.#positions.clear();
@@ -338,13 +309,9 @@ export class Simulator {
     }
   }
 
-  readonly #emit = (event: TimelineEvent): void => {
-    this.#events.push(event);
-  };
-
   /** A message to a stopped node is lost. One in flight is lost with the inbox of its receiver. */
   readonly #deliver = (envelope: Envelope): void => {
-    if (isWaiting(envelope)) return this.waiting.add(envelope, this.#world);
+    if (this.#state.keepIfWaiting(envelope)) return;
     const place = this.#positions.get(envelope.to);
     if (place === undefined) return;
     const receiver = this.#actors[place];
@@ -369,20 +336,10 @@ const PART_US = 1_000_000;
 
 /** Plays a run and yields its events in parts, so that a long run needs little memory. */
 export function* playInParts(
-  { seed, config, actions, untilUs }: Run,
+  run: Run,
   options: Pick<SimulatorOptions, 'afterStep' | 'recordsTurns'> = {},
 ): Generator<readonly TimelineEvent[], void, void> {
-  const simulator = new Simulator({ seed, config, ...options });
-  const advance = function* (toUs: number): Generator<readonly TimelineEvent[], void, void> {
-    while (simulator.nowUs < toUs) {
-      simulator.advance(Math.min(toUs, simulator.nowUs + PART_US));
-      yield simulator.takeEvents();
-    }
-  };
-  for (const { atUs, action } of actions) {
-    yield* advance(atUs);
-    simulator.act(action);
-  }
-  yield* advance(untilUs);
+  const simulator = new Simulator({ seed: run.seed, config: run.config, ...options });
+  for (const _ of simulator.replay(run, PART_US)) yield simulator.takeEvents();
   yield simulator.takeEvents();
 }

@@ -75,8 +75,8 @@ export type MessageChange =
  * To add a kind of fault:
  *
  * 1. Add it here. The compiler then asks for its effect on the `World`, its inverse, the reasons why it is impossible, its
- *    description, its row in action-traits.ts, and a sample in test/core/timeline/samples.ts. With the sample,
- *    event-schema.test.ts fails until run-schema.ts accepts the action.
+ *    description, its row in action-traits.ts, what the engines do for it (src/core/sim/engine/action-plan.ts), and a sample in
+ *    test/core/timeline/samples.ts. With the sample, event-schema.test.ts fails until run-schema.ts accepts the action.
  * 2. Let it act where the node reads the `World`, in src/core/driver/simulated: outbox.ts for links, and node-host.ts for disks,
  *    clocks and slow nodes.
  * 3. Add its command in src/play/control/commands/records, a menu item in src/ui/views/actions/action-list.ts, and a fault for

@@ -99,13 +99,13 @@ export async function restoreCluster(
   const running = simulator.world.nodes.filter((node) => simulator.world.machines[node]?.status !== 'down');
   const failures = powerFailures(run, simulator.world, running, lastWrites);
   await replay(failures, failures.at(-1)?.atUs ?? run.untilUs);
-  const { world, nowUs, clientIncarnation } = simulator;
+  const { world, nowUs, clientIncarnation, waiting } = simulator.saveState();
   const begun = new Set([...simulator.disks].filter(([, disk]) => disk.lastWriteUs >= 0).map(([node]) => node));
   const withoutPower = nodesWithoutPower(run);
   const nodes = world.nodes.filter((node) => running.includes(node) || withoutPower.has(node));
   const powerReturn = nodes.length === 0 ? undefined : ({ type: 'power-return', nodes } as const);
   return {
-    engine: createEngine({ world, nowUs, clientIncarnation, begun, waiting: simulator.waiting.envelopes }),
+    engine: createEngine({ world, nowUs, clientIncarnation, begun, waiting }),
     // With the crashes that simulated disks caused after the last saved action.
     actions: simulator.takePerformed(),
     timeline,

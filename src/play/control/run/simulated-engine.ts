@@ -1,5 +1,5 @@
 import { Simulator } from '../../../core/sim/simulator.ts';
-import type { Action, TimedAction } from '../../../core/timeline/run/action.ts';
+import type { Action } from '../../../core/timeline/run/action.ts';
 import type { TimelineEvent } from '../../../core/timeline/events/event.ts';
 import type { World } from '../../../core/timeline/run/world.ts';
 import { type Engine, type Progress, yieldToEventLoop } from './engine.ts';
@@ -61,26 +61,18 @@ const SLICE_WALL_MS = 20;
 /** Replays actions without blocking the page. `onProgress` gets the share that is done, and can throw to stop. */
 export async function replayInSlices(
   simulator: Simulator,
-  { actions, untilUs }: { readonly actions: readonly TimedAction[]; readonly untilUs: number },
+  run: Pick<Run, 'actions' | 'untilUs'>,
   onEvents: (events: readonly TimelineEvent[]) => void,
   onProgress: (share: number) => void,
 ): Promise<void> {
   let yieldedMs = performance.now();
-  const advance = async (toUs: number): Promise<void> => {
-    while (simulator.nowUs < toUs) {
-      simulator.advance(Math.min(toUs, simulator.nowUs + SLICE_US));
-      onEvents(simulator.takeEvents());
-      if (performance.now() - yieldedMs < SLICE_WALL_MS) continue;
-      onProgress(simulator.nowUs / untilUs);
-      await yieldToEventLoop();
-      yieldedMs = performance.now();
-    }
-  };
-  for (const { atUs, action } of actions) {
-    await advance(atUs);
-    simulator.act(action);
+  for (const _ of simulator.replay(run, SLICE_US)) {
+    onEvents(simulator.takeEvents());
+    if (performance.now() - yieldedMs < SLICE_WALL_MS) continue;
+    onProgress(simulator.nowUs / run.untilUs);
+    await yieldToEventLoop();
+    yieldedMs = performance.now();
   }
-  await advance(untilUs);
   onEvents(simulator.takeEvents());
 }
 

@@ -1,8 +1,8 @@
 import type { OpenResult } from '../../../../workers/protocol.ts';
 import { STORAGE_LIMIT_MS } from '../../../../workers/slow-storage.ts';
 import type { Recovered } from '../../../core/driver/ports.ts';
-import type { NodeId } from '../../../core/raft/types.ts';
-import type { Action } from '../../../core/timeline/run/action.ts';
+import { assertUnreachable, type NodeId } from '../../../core/raft/types.ts';
+import type { DiskChange } from '../../../core/sim/engine/action-plan.ts';
 import { copyName, databaseName } from './node-database.ts';
 import { NodeWorkerHandle } from './node-worker-handle.ts';
 import { errorMessage } from '../../../core/base/errors.ts';
@@ -69,23 +69,12 @@ async function inspectDatabase<Value>(
   }
 }
 
-export type DiskAction = Extract<
-  Action,
-  { readonly type: 'damage-disk' | 'copy-disk' | 'restore-copy' | 'empty-disk' }
->;
-
-export function isDiskAction(action: Action): action is DiskAction {
-  const { type } = action;
-  return type === 'damage-disk' || type === 'copy-disk' || type === 'restore-copy' || type === 'empty-disk';
-}
-
 /**
  * Does a disk action on the real database of a node that is down. Resolves to the reason if that is impossible, because
  * the database cannot be opened or there is nothing to copy.
  */
 export async function performOnDatabase(
-  action: DiskAction,
-  owner: NodeId,
+  { action, owner }: DiskChange,
   cluster: string,
   createWorker: (id: NodeId) => Worker,
 ): Promise<string | undefined> {
@@ -99,9 +88,16 @@ export async function performOnDatabase(
     }
     await handle.ask((control) => {
       const options = { id: owner, cluster };
-      if (action.type === 'copy-disk') return control.copy({ ...options, from: disk, to: copy });
-      if (action.type === 'restore-copy') return control.copy({ ...options, from: copy, to: disk });
-      return control.damage({ ...options, databaseName: disk, hasBegun: true, damage: action.damage });
+      switch (action.type) {
+        case 'copy-disk':
+          return control.copy({ ...options, from: disk, to: copy });
+        case 'restore-copy':
+          return control.copy({ ...options, from: copy, to: disk });
+        case 'damage-disk':
+          return control.damage({ ...options, databaseName: disk, hasBegun: true, damage: action.damage });
+        default:
+          return assertUnreachable(action);
+      }
     }, DATABASE_TIMEOUT_S);
     return undefined;
   } catch (error) {

@@ -1,5 +1,6 @@
 import type { OpenResult, SimulationOptions, StoreOptions } from '../../../../workers/protocol.ts';
 import type { NodeId } from '../../../core/raft/types.ts';
+import { diskOwnerOf } from '../../../core/sim/engine/action-plan.ts';
 import { Simulator } from '../../../core/sim/simulator.ts';
 import type { TimedAction } from '../../../core/timeline/run/action.ts';
 import type { Engine, FastForward } from '../run/engine.ts';
@@ -87,11 +88,11 @@ export class WorkerFastForward implements FastForward {
 
   async startNodes(cluster: string): Promise<Engine> {
     this.#options.claimCluster(cluster);
-    const { world, nowUs, clients, clientIncarnation, disks, nodes } = this.#simulator;
+    const { world, disks, nodes } = this.#simulator;
     const stored = new Map<NodeId, NodeWorkerHandle | Error>();
     await Promise.all(
       world.nodes.map(async (id) => {
-        const owner = world.machines[id]?.drive ?? id;
+        const owner = diskOwnerOf(world, id);
         const names = { databaseName: databaseName(cluster, owner), copyName: copyName(cluster, owner) };
         try {
           const handle = await this.#workerOf(id).store({ id, owner, cluster, ...names });
@@ -109,9 +110,8 @@ export class WorkerFastForward implements FastForward {
       if (result instanceof NodeWorkerHandle) return result;
       throw result ?? new Error(`${id} was not simulated.`);
     };
-    const waiting = this.#simulator.waiting.envelopes;
     const begun = new Set(disks.keys());
-    return this.#options.createEngine(cluster, { world, nowUs, clientIncarnation, begun, clients, open, waiting });
+    return this.#options.createEngine(cluster, { ...this.#simulator.saveState(), begun, open });
   }
 
   dispose(): void {

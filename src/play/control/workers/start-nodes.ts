@@ -3,7 +3,9 @@ import type { NodeId } from '../../../core/raft/types.ts';
 import { openDatabase } from './database-access.ts';
 import { NodeWorkerHandle } from './node-worker-handle.ts';
 import { errorMessage } from '../../../core/base/errors.ts';
-import { actorRank } from '../../../core/driver/simulated/actor.ts';
+import { diskOwnerOf } from '../../../core/sim/engine/action-plan.ts';
+import { compareActors } from '../../../core/sim/engine/event-order.ts';
+import type { TimelineEvent } from '../../../core/timeline/events/event.ts';
 
 /** A node that has started but does not take part yet. */
 export interface StartedNode {
@@ -42,13 +44,29 @@ export async function startNodes(
   return started;
 }
 
+/** The events of new nodes that have no working database. In the run they start like all others, and then crash. */
+export async function simulateStarts(nodes: readonly NodeId[], start: StartOptions): Promise<readonly TimelineEvent[]> {
+  const events: TimelineEvent[] = [];
+  if (nodes.length === 0) return events;
+  const [{ NodeHost }, { MemoryDisk }] = await Promise.all([
+    import('../../../core/driver/simulated/node-host.ts'),
+    import('../../../core/storage/memory-storage.ts'),
+  ]);
+  for (const id of nodes) {
+    const storage = new MemoryDisk();
+    const ports = { storage, deliver: () => undefined, emit: (event: TimelineEvent) => events.push(event) };
+    void new NodeHost({ ...start, id, recovered: storage.load(), recordsTurns: true, ...ports });
+  }
+  return events;
+}
+
 async function open(
   id: NodeId,
   { cluster, createWorker, hasBegun, start }: StartNodesOptions,
 ): Promise<NodeWorkerHandle> {
   const handle = new NodeWorkerHandle(id, createWorker(id));
   try {
-    const owner = start.world.machines[id]?.drive ?? id;
+    const owner = diskOwnerOf(start.world, id);
     const result = await openDatabase(handle, cluster, owner, hasBegun(owner));
     if (result.type === 'failed') throw new Error(result.message);
     return handle;
@@ -98,7 +116,7 @@ async function forEach<Value>(
       return [];
     }
   });
-  return new Map(results.flat().sort(([one], [other]) => actorRank(one) - actorRank(other)));
+  return new Map(results.flat().sort(([one], [other]) => compareActors(one, other)));
 }
 
 /**

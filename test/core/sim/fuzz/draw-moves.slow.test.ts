@@ -62,9 +62,9 @@ describe('Random moves by hand', () => {
       for (const { atUs, action } of run.actions) {
         simulator.advance(atUs);
         view = fold(view, simulator.takeEvents());
-        expect(nameAll(listWaiting(view)), `seed ${seed} at ${atUs}`).toBe(nameAll(simulator.waiting.envelopes));
+        expect(nameAll(listWaiting(view)), `seed ${seed} at ${atUs}`).toBe(nameAll(simulator.saveState().waiting));
         expect(view.world.byHand === true && simulator.nextDueUs() < Infinity).toBe(false);
-        compared += simulator.waiting.envelopes.length;
+        compared += simulator.saveState().waiting.length;
         simulator.act(action);
       }
     }

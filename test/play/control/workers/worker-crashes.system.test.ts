@@ -265,6 +265,36 @@ describe('A replay gives the same events', () => {
     expect(played.replayInSimulator()).toEqual(played.events);
   });
 
+  it.each([
+    ['one of the first nodes', 'n2', ['crash', 'start-node']],
+    ['a new node', 'n4', ['start-node', 'crash']],
+  ])('if only the worker of %s cannot be started', async (_, victim, recorded) => {
+    const beforeStart = ({ id }: ThreadWorker): void => {
+      if (id === victim) throw new Error(`${id} will not.`);
+    };
+    const played = await RecordedCluster.start({ config: { nodes: 3 }, faults: { beforeStart } });
+    await played.advance(100);
+    await played.act({ type: 'start-node', node: 'n4' });
+    await played.advance(300);
+    expect(played.actions.map(({ action }) => action.type)).toEqual(recorded);
+    expect(played.replayInSimulator()).toEqual(played.events);
+  });
+
+  it('if several disks fail in one window, a higher node before a lower one', async () => {
+    const played = await RecordedCluster.start({ config: { nodes: 3, disk: { meanMs: 3, spreadMs: 0 } } });
+    await played.advance(10);
+    await played.act({ type: 'set-disk', nodes: undefined, writes: 'full' });
+    await played.act({ type: 'time-out-now', node: 'n3' });
+    await played.advance(11);
+    await played.act({ type: 'time-out-now', node: 'n1' });
+    await played.advance(20);
+    expect(played.crashes).toMatchObject([
+      { atUs: 13_000, node: 'n3' },
+      { atUs: 14_000, node: 'n1' },
+    ]);
+    expect(played.replayInSimulator()).toEqual(played.events);
+  });
+
   it('if sent messages are lost with a worker, and the run loses them, too', async () => {
     vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
     const played = await RecordedCluster.start();

@@ -6,6 +6,7 @@ import { sabotageNames } from '../../../../src/core/raft/rules.ts';
 import { drawHandRun } from '../../../../src/core/sim/fuzz/draw-moves.ts';
 import { drawRun } from '../../../../src/core/sim/fuzz/draw-run.ts';
 import { recordRun } from '../../../../src/core/sim/simulator.ts';
+import type { Action } from '../../../../src/core/timeline/run/action.ts';
 import type { Run } from '../../../../src/core/timeline/run/run.ts';
 import { backlogRun } from '../../../support/backlog-run.ts';
 import { RecordedCluster } from '../../../support/recorded-cluster.ts';
@@ -100,6 +101,19 @@ describe('The worker engine gives the same events as the simulator', () => {
       }
     }
     expect([...done]).toEqual(expect.arrayContaining(['hold', 'kill by hand', 'snapshot by hand', 'resend by hand']));
+  });
+
+  it('when a region is revived and one of its nodes rejects its disk', async () => {
+    const played = await RecordedCluster.start({ config: { nodes: 3 } });
+    const asked: readonly Action[] = [
+      { type: 'power-failure', nodes: ['n1', 'n2'], clients: false, region: 'north' },
+      { type: 'damage-disk', node: 'n1', damage: { type: 'flip-byte', record: 'state' } },
+      { type: 'power-return', nodes: ['n1', 'n2'], region: 'north' },
+    ];
+    const run = { ...played.run(), actions: asked.map((action) => ({ atUs: 500_000, action })), untilUs: 600_000 };
+    await played.play(run);
+    expect(played.crashes).toMatchObject([{ node: 'n1' }]);
+    expect(played.events).toEqual(recordRun(run));
   });
 
   it('when more messages wait for a paused node than its inbox can hold', async () => {
