@@ -33,6 +33,23 @@ export function listSeeds(fullCount: number, first = 1): readonly number[] {
   return Array.from({ length: scaled(fullCount) }, (_, place) => seedOr(first) + place);
 }
 
+/**
+ * Returns the seeds of a test that must meet rare situations. New seeds need the number of {@link listSeeds} for that.
+ * Without SEED and TEST_SCALE a few are enough: the first `count`, and the `rare` ones that have what these lack.
+ * If a situation is then missing, run the test with TEST_SCALE=0.1, and add a seed that has it.
+ */
+export function listCoveringSeeds(fullCount: number, count: number, rare: readonly number[] = []): readonly number[] {
+  const seeds = listSeeds(fullCount);
+  return 'SEED' in process.env || 'TEST_SCALE' in process.env ? seeds : [...seeds.slice(0, count), ...rare];
+}
+
+/** Divides the seeds among tests, so that each ends in time. Returns the first seed and all seeds of each test. */
+export function inBatches(seeds: readonly number[], size = 50): readonly (readonly [number, readonly number[]])[] {
+  return seeds.flatMap((first, place) =>
+    place % size === 0 ? [[first, seeds.slice(place, place + size)] as const] : [],
+  );
+}
+
 /** Returns {@link scaled} many of the cases, evenly spread. Rows of a cross product pass their number, so that they get different ones. */
 export function shareOf<Case>(cases: readonly Case[], row = 0): readonly Case[] {
   const stride = Math.ceil(cases.length / scaled(cases.length));

@@ -1,20 +1,17 @@
 import { describe, expect, it } from 'vitest';
-import { listSeeds } from '../../../support/scale.ts';
+import { inBatches, listCoveringSeeds } from '../../../support/scale.ts';
 import { checkRun, Findings } from './oracle/check-claims.ts';
 import { Coverage } from './oracle/coverage.ts';
 import { drawMembersRun } from './oracle/draw-members-run.ts';
 import { reportSeeds } from './oracle/report-seeds.ts';
 import { claimant } from './oracle/sample.ts';
 
-// Without TEST_SCALE these are 100.
-const seeds = listSeeds(1_000);
-const BATCH = 50;
+const seeds = listCoveringSeeds(1_000, 32);
 const findings = new Findings();
 
-it.each(seeds.filter((_, place) => place % BATCH === 0))(
-  `the account makes no false claim about members, reads and leases in the ${BATCH} runs from seed %i`,
-  (first) => {
-    const batch = seeds.filter((seed) => seed >= first && seed < first + BATCH);
+it.each(inBatches(seeds))(
+  'the account makes no false claim about members, reads and leases in the runs from seed %i',
+  (_, batch) => {
     expect(reportSeeds(batch, (seed) => checkRun(drawMembersRun(seed), findings))).toBe('');
   },
 );

@@ -10,7 +10,7 @@ import { findDirectCauses } from '../../../../src/core/timeline/analysis/direct-
 import { type TimelineEvent, withoutRecord } from '../../../../src/core/timeline/events/event.ts';
 import { defaultRunConfig, type RunConfig } from '../../../../src/core/timeline/run/run.ts';
 import { Timeline } from '../../../../src/core/timeline/timeline.ts';
-import { listSeeds } from '../../../support/scale.ts';
+import { listCoveringSeeds } from '../../../support/scale.ts';
 
 /** Watches the inputs and effects of the nodes. It reads no record of a turn, and knows messages and events by their identity. */
 class Spy {
@@ -110,7 +110,7 @@ const wordsOfRules: Readonly<Record<string, RegExp>> = {
 test('each cause is in the turn that made the message, and each refusal has its voter’s reason', () => {
   const seen = { held: 0, inBatch: 0, pairedInBatch: 0, refusals: 0, refusalsWithoutRecords: 0 };
   const wrong: string[] = [];
-  for (const seed of listSeeds(5_000)) {
+  for (const seed of listCoveringSeeds(5_000, 84)) {
     const { spy, config } = play(seed);
     const { events, steps } = spy;
     const [recorded, plain] = [new Timeline(config), new Timeline(config)];

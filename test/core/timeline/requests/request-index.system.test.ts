@@ -12,7 +12,7 @@ import { isLoadClient } from '../../../../src/core/timeline/run/load.ts';
 import { defaultRunConfig, type Run } from '../../../../src/core/timeline/run/run.ts';
 import { Timeline } from '../../../../src/core/timeline/timeline.ts';
 import { drawScenarios } from '../../../play/narration/oracle/draw-scenarios.ts';
-import { listSeeds } from '../../../support/scale.ts';
+import { listCoveringSeeds } from '../../../support/scale.ts';
 
 const drawAny = (seed: number): Run =>
   seed % 3 === 0 ? drawRun(seed) : seed % 3 === 1 ? drawScenarios(seed) : drawHandRun(seed);
@@ -43,7 +43,7 @@ function readWithoutRecords(timeline: Timeline): readonly RequestLife[] {
 
 it('the records and the events alone give the same lives in random runs', () => {
   const seen = new Set<string>();
-  for (const seed of listSeeds(1_500)) {
+  for (const seed of listCoveringSeeds(1_500, 24)) {
     const run = drawAny(seed);
     const timeline = hold(run, recordRun(run));
     const lives = listLives(timeline);
@@ -76,7 +76,7 @@ it('the records and the events alone give the same lives in random runs', () => 
 
 it('the index agrees with the logs of the nodes, and with the answers that the clients got', () => {
   const counts = { entries: 0, answers: 0, overwrites: 0 };
-  for (const seed of listSeeds(600)) {
+  for (const seed of listCoveringSeeds(600, 18)) {
     const run = drawAny(seed);
     if ((run.config.sabotages ?? []).length > 0) continue;
     const simulator = new Simulator({ ...run, recordsTurns: true });

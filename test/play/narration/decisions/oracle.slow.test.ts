@@ -6,14 +6,12 @@ import type { CheckKind } from '../../../../src/core/raft/check.ts';
 import { sabotageNames } from '../../../../src/core/raft/rules.ts';
 import { drawHandRun } from '../../../../src/core/sim/fuzz/draw-moves.ts';
 import type { RecordedInput } from '../../../../src/core/timeline/events/turn-record.ts';
-import { listSeeds } from '../../../support/scale.ts';
+import { inBatches, listCoveringSeeds } from '../../../support/scale.ts';
 import { playScenario, scenarioFiles } from '../../../support/scenario.ts';
 import { checkRun, checkSeed, type Seen } from './check-run.ts';
 import { playCards, scenarios } from './scenarios.ts';
 
-// Without TEST_SCALE these are 500.
-const seeds = listSeeds(5_000);
-const BATCH = 50;
+const seeds = listCoveringSeeds(5_000, 90);
 
 /** Only real nodes get parts of a message, and create a cluster. */
 const inputs: Readonly<Record<Exclude<RecordedInput, 'partial-message' | 'create-cluster'>, true>> = {
@@ -147,14 +145,9 @@ const kinds: Readonly<Record<CheckKind, true>> = {
 
 const seen: Seen = new Map();
 
-it.each(seeds.filter((_, place) => place % BATCH === 0))(
-  `each turn has its checks and the node’s state in the ${BATCH} seeds from %i`,
-  (first) => {
-    expect(
-      seeds.filter((seed) => seed >= first && seed < first + BATCH).flatMap((seed) => checkSeed(seed, seen)),
-    ).toEqual([]);
-  },
-);
+it.each(inBatches(seeds))('each turn has its checks and the node’s state in the seeds from %i', (_, batch) => {
+  expect(batch.flatMap((seed) => checkSeed(seed, seen))).toEqual([]);
+});
 
 it('each turn has its checks in the runs of Show me, the scenarios, and runs by hand', async () => {
   const runs = [

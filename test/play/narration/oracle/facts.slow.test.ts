@@ -1,12 +1,10 @@
 import { expect, it } from 'vitest';
 import { factTypes } from '../../../../src/play/narration/words/fact-words.ts';
-import { listSeeds } from '../../../support/scale.ts';
+import { inBatches, listCoveringSeeds } from '../../../support/scale.ts';
 import { reportSeeds } from '../../../core/timeline/account/oracle/report-seeds.ts';
 import { checkSeed } from './check-facts.ts';
 
-// Without TEST_SCALE these are 500.
-const seeds = listSeeds(5_000);
-const BATCH = 50;
+const seeds = listCoveringSeeds(5_000, 100, [148]);
 
 const causes = {
   'step-down': [
@@ -28,13 +26,9 @@ const causes = {
 
 const judged: Record<string, number> = {};
 
-it.each(seeds.filter((_, place) => place % BATCH === 0))(
-  `no fact is false or missing in the ${BATCH} runs from seed %i`,
-  (first) => {
-    const batch = seeds.filter((seed) => seed >= first && seed < first + BATCH);
-    expect(reportSeeds(batch, (seed) => checkSeed(seed, judged))).toBe('');
-  },
-);
+it.each(inBatches(seeds))('no fact is false or missing in the runs from seed %i', (_, batch) => {
+  expect(reportSeeds(batch, (seed) => checkSeed(seed, judged))).toBe('');
+});
 
 it('those runs have each kind of fact, and each cause', async ({ annotate }) => {
   await annotate(`Judged: ${JSON.stringify(judged)}`);

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { READ_MODES } from '../../../../src/core/kv/command.ts';
 import { accountOfRead, type ReadAccount } from '../../../../src/core/timeline/account/read.ts';
-import { listSeeds } from '../../../support/scale.ts';
+import { inBatches, listCoveringSeeds } from '../../../support/scale.ts';
 import { Coverage } from '../../../core/timeline/account/oracle/coverage.ts';
 import { drawMembersRun } from '../../../core/timeline/account/oracle/draw-members-run.ts';
 import { reportSeeds } from '../../../core/timeline/account/oracle/report-seeds.ts';
@@ -10,9 +10,7 @@ import { findFalseMoments, findFalseReads, findFalseTitles } from './check-momen
 import { findFalseCaptions } from './check-moves.ts';
 import { headlineClaims, islandClaims, memberClaims } from './moment-claims.ts';
 
-// Without TEST_SCALE these are 100.
-const seeds = listSeeds(1_000);
-const BATCH = 50;
+const seeds = listCoveringSeeds(1_000, 32);
 const coverage = new Coverage();
 const judged: Record<string, number> = {};
 
@@ -25,13 +23,9 @@ function checkSeed(seed: number): readonly string[] {
   return [...checkReading(reading, judged), ...mistakes.map((one) => `seed ${seed}: ${one}`)];
 }
 
-it.each(seeds.filter((_, place) => place % BATCH === 0))(
-  `the words about members, reads and leases are true in the ${BATCH} runs from seed %i`,
-  (first) => {
-    const batch = seeds.filter((seed) => seed >= first && seed < first + BATCH);
-    expect(reportSeeds(batch, checkSeed)).toBe('');
-  },
-);
+it.each(inBatches(seeds))('the words about members, reads and leases are true in the runs from seed %i', (_, batch) => {
+  expect(reportSeeds(batch, checkSeed)).toBe('');
+});
 
 it('those runs have each situation, on the running clock and by hand', () => {
   expect(coverage.listMissing()).toEqual([]);

@@ -1,15 +1,13 @@
 import { expect, it } from 'vitest';
 import { drawHandRun } from '../../../../src/core/sim/fuzz/draw-moves.ts';
-import { listSeeds } from '../../../support/scale.ts';
+import { inBatches, listCoveringSeeds } from '../../../support/scale.ts';
 import { reportSeeds } from '../../../core/timeline/account/oracle/report-seeds.ts';
 import { checkRun } from '../decisions/check-run.ts';
 import { decisionClaims, moveClaims, stateClaims } from './caption-claims.ts';
 import { checkReading, findFalseFacts, findMissingFacts, readRun } from './check-facts.ts';
 import { findFalseCaptions } from './check-moves.ts';
 
-// Without TEST_SCALE these are 200.
-const seeds = listSeeds(2_000);
-const BATCH = 50;
+const seeds = listCoveringSeeds(2_000, 50, [85]);
 const judged: Record<string, number> = {};
 
 function checkSeed(seed: number): readonly string[] {
@@ -30,13 +28,9 @@ function checkSeed(seed: number): readonly string[] {
   ];
 }
 
-it.each(seeds.filter((_, place) => place % BATCH === 0))(
-  `facts, decisions and captions are true in the ${BATCH} runs by hand from seed %i`,
-  (first) => {
-    const batch = seeds.filter((seed) => seed >= first && seed < first + BATCH);
-    expect(reportSeeds(batch, checkSeed)).toBe('');
-  },
-);
+it.each(inBatches(seeds))('facts, decisions and captions are true in the runs by hand from seed %i', (_, batch) => {
+  expect(reportSeeds(batch, checkSeed)).toBe('');
+});
 
 it('the cause of a campaign may be unknown if the reading starts after its move', () => {
   expect([1_662_617_776, 1_662_617_904, 1_662_618_104].flatMap(checkSeed)).toEqual([]);
@@ -65,7 +59,8 @@ it.each([
   ['has caught up', 'has stepped down and caught up'],
 ])('the oracle notices if a caption turns “%s” into “%s”', (right, wrong) => {
   const distort = (text: string): string => text.replace(right, wrong);
-  expect(
-    seeds.some((seed) => findFalseCaptions(readRun(drawHandRun(seed)), {}, distort).some((one) => one.includes(wrong))),
-  ).toBe(true);
+  const isNoticed = (seed: number): boolean =>
+    findFalseCaptions(readRun(drawHandRun(seed)), {}, distort).some((one) => one.includes(wrong));
+  // The rare seeds are the last.
+  expect([...seeds].reverse().some(isNoticed)).toBe(true);
 });
