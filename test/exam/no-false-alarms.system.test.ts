@@ -1,9 +1,19 @@
 import { describe, expect, it } from 'vitest';
 import { fullOr, scaled, seedOr, shareOf } from '../support/scale.ts';
-import { aimed, edited, example, listOf, outcomesOf, programOf, withoutState } from './subjects.ts';
+import { aimed, edited, type Edits, example, listOf, outcomesOf, programOf, withoutState } from './subjects.ts';
 import { departures, lateReplies, noOp, variations } from './variations.ts';
 
 const checks = [...aimed, 'random-faults'];
+
+/**
+ * The exam must infer the most about a node that reports no state, so such a node gets all checks. Another one gets the
+ * `wanted` scenarios, random faults, and a share of the rest that differs with its row and with SEED.
+ */
+function chooseChecks(edits: Edits, row: number, wanted: readonly string[] = []): readonly string[] {
+  if (withoutState.every((edit) => edits.includes(edit))) return checks;
+  const chosen = new Set([...wanted, 'random-faults', ...shareOf(aimed, seedOr(0) + row)]);
+  return checks.filter((id) => chosen.has(id));
+}
 
 it('the example reaches and passes every scenario, and random faults', () => {
   expect(listOf(outcomesOf(programOf(example), { checks, randomRuns: scaled(100) }), 'passed')).toEqual(checks);
@@ -18,7 +28,8 @@ it.each(shareOf(variations))('random faults of another seed fail nothing: $name'
 describe('A legal variation of the example fails nothing, and reaches all scenarios but the listed ones', () => {
   for (const [place, { name, edits, mapping = {}, notReached = [] }] of variations.entries()) {
     it(name, { tags: place < 4 ? [] : ['slow'] }, () => {
-      const outcomes = outcomesOf(programOf(edited(edits)), { checks, mapping, randomRuns: scaled(20) });
+      const options = { checks: chooseChecks(edits, place, notReached), mapping, randomRuns: scaled(20) };
+      const outcomes = outcomesOf(programOf(edited(edits)), options);
       expect(listOf(outcomes, 'failed')).toEqual([]);
       expect(listOf(outcomes, 'warned')).toEqual([]);
       expect(listOf(outcomes, 'not-begun')).toEqual([]);
@@ -61,8 +72,9 @@ describe.each([
     ['without it', withoutState],
   ] as const) {
     it(name, { tags: ['slow'] }, () => {
-      const program = programOf(edited([...lateReplies(hasIds), ...state]));
-      const outcomes = outcomesOf(program, { checks, randomRuns: scaled(12) });
+      const edits = [...lateReplies(hasIds), ...state];
+      const options = { checks: chooseChecks(edits, Number(hasIds)), randomRuns: scaled(12) };
+      const outcomes = outcomesOf(programOf(edited(edits)), options);
       expect([...listOf(outcomes, 'failed'), ...listOf(outcomes, 'warned')]).toEqual([]);
       expect(listOf(outcomes, 'passed')).toContain('random-faults');
     });

@@ -54,7 +54,8 @@ describe('Random moves by hand', () => {
 
   it('leave the same messages waiting in the view and in the engine, and nothing due after a move', () => {
     let compared = 0;
-    for (let seed = 1; seed <= 200; seed += 1) {
+    const played = listSeeds(500);
+    for (const seed of played) {
       const run = drawHandRun(seed);
       expect(checkRun(run)).not.toHaveProperty('error');
       const simulator = new Simulator(run);
@@ -68,6 +69,6 @@ describe('Random moves by hand', () => {
         simulator.act(action);
       }
     }
-    expect(compared).toBeGreaterThan(10_000);
+    expect(compared).toBeGreaterThan(50 * played.length);
   });
 });

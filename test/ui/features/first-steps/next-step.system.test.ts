@@ -16,6 +16,7 @@ import { splitAlong } from '../../../../src/ui/views/stage/geometry.ts';
 import { layOut } from '../../../../src/ui/views/stage/layout.ts';
 import { roomOf } from '../../../../src/ui/views/stage/room.ts';
 import { PacedPage } from '../../../support/paced-page.ts';
+import { scaled } from '../../../support/scale.ts';
 
 await loadPacingRules();
 
@@ -56,7 +57,8 @@ const cases = Array.from({ length: 40 }, (_, seed) => ({
   settings: seed % 3 === 2 ? paper : {},
   // Some visitors click at once, and some read first.
   readMs: seed % 2 === 0 ? 0 : 1_000 * (seed % 7),
-}));
+  // A short run has the last ten, which have each size.
+})).slice(-scaled(100));
 
 it.each(cases)('each hint is true with seed $seed and $nodes nodes', async ({ seed, nodes, settings, readMs }) => {
   const { page, awaitStep, take } = await visit(seed, { ...settings, nodes });
