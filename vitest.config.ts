@@ -48,6 +48,18 @@ const sharedModules = {
 /** No test mocks these folders. They leave out src/play/control, whose `import()` in Node.js can take longer than a frame of a test. */
 const coreModules = loadInNode('core/(?:base|raft|kv|timeline|check)/');
 
+/**
+ * A simulated run makes many objects that live as long as the run. In a larger young generation most of them die before a
+ * collection copies them. The other cores run tests too, so threads that help to collect only add work.
+ */
+const fewerCollections = ['--min-semi-space-size=64', '--max-semi-space-size=64', '--single-threaded-gc'];
+
+/** By part. Each Go lab is a new WebAssembly module that runs for seconds, and to optimise it takes as long again. */
+const nodeFlags: Readonly<Record<string, string[]>> = {
+  simulations: fewerCollections,
+  exam: [...fewerCollections, '--liftoff-only'],
+};
+
 const setupFiles = ['test/setup.ts'];
 const domSetupFiles = [...setupFiles, 'test/ui/fail-on-warnings.ts'];
 
@@ -57,6 +69,7 @@ export default defineConfig({
     env: { ...makeTestHome(), CHROMIUM: findChromium() ?? '', TEST_WAIT_MS: String(waitMs) },
     // Many tests wait for sockets, disks and timers.
     maxWorkers: part === 'processes' ? 2 * availableParallelism() : availableParallelism() + 1,
+    execArgv: nodeFlags[part ?? ''] ?? [],
     testTimeout,
     hookTimeout: testTimeout,
     sequence: { setupFiles: 'list' },
