@@ -68,7 +68,7 @@ export default defineConfig({
     // The browser may be installed in the real home folder, which the tests do not see.
     env: { ...makeTestHome(), CHROMIUM: findChromium() ?? '', TEST_WAIT_MS: String(waitMs) },
     // Many tests wait for sockets, disks and timers.
-    maxWorkers: part === 'processes' ? 2 * availableParallelism() : availableParallelism() + 1,
+    maxWorkers: part === 'processes' ? 3 * availableParallelism() : availableParallelism() + 1,
     execArgv: nodeFlags[part ?? ''] ?? [],
     testTimeout,
     hookTimeout: testTimeout,
