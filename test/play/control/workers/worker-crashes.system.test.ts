@@ -280,6 +280,18 @@ describe('A replay gives the same events', () => {
     expect(played.replayInSimulator()).toEqual(played.events);
   });
 
+  it('if the worker of a new node and a running worker both break when they are connected', async () => {
+    const beforeConnect = ({ id }: ThreadWorker, peer: NodeId): void => {
+      if ([id, peer].sort().join() === 'n1,n4') throw new Error(`${id} will not.`);
+    };
+    const played = await RecordedCluster.start({ config: { nodes: 3 }, faults: { beforeConnect } });
+    await played.advance(100);
+    await played.act({ type: 'start-node', node: 'n4' });
+    await played.advance(300);
+    expect(played.crashes).toMatchObject([{ node: 'n1' }, { node: 'n4' }]);
+    expect(played.replayInSimulator()).toEqual(played.events);
+  });
+
   it('if several disks fail in one window, a higher node before a lower one', async () => {
     const played = await RecordedCluster.start({ config: { nodes: 3, disk: { meanMs: 3, spreadMs: 0 } } });
     await played.advance(10);
