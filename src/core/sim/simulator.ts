@@ -186,7 +186,7 @@ export class Simulator {
     const plan = planAction(this.world, action, this.#nowUs);
     const rejections = plan.starts.flatMap((node) => this.#findRejection(node));
     if (rejections.length === 0) return this.#perform(plan);
-    for (const one of replaceFailedStart(plan, new Map(rejections))) {
+    for (const one of replaceFailedStart(action, new Map(rejections))) {
       this.#perform(planAction(this.world, one, this.#nowUs));
     }
   }

@@ -144,16 +144,24 @@ export function crashesOf(failures: ReadonlyMap<NodeId, string>): readonly Crash
  *     revive n2             n2         crash n2
  *     revive n2             n5         crash n5, revive n2
  *     power-return n1 n2    n2         crash n2, power-return n1
+ *     power-return n1 n5    n5         crash n5, power-return n1    (also if n5 was running)
  *     start-node n6         n6         start-node n6, crash n6
  */
-export function replaceFailedStart(
-  { action, starts }: ActionPlan,
-  failures: ReadonlyMap<NodeId, string>,
-): readonly Action[] {
+export function replaceFailedStart(action: Action, failures: ReadonlyMap<NodeId, string>): readonly Action[] {
   const crashes = crashesOf(failures);
-  if (!starts.some((node) => failures.has(node))) return [...crashes, action];
   // A machine must exist before it can crash.
-  if (action.type === 'start-node') return [action, ...crashes];
-  if (action.type !== 'power-return') return crashes;
-  return [...crashes, { ...action, nodes: action.nodes.filter((node) => !failures.has(node)) }];
+  if (action.type === 'start-node' && failures.has(action.node)) return [action, ...crashes];
+  const rest = withoutStartOf(action, [...failures.keys()]);
+  return rest === undefined ? crashes : [...crashes, rest];
+}
+
+/**
+ * The action, changed so that it does not start these nodes again. Undefined if nothing of it is left. An action can name a node
+ * that runs, and then does nothing to it. But if that node crashes first, the same action would start it.
+ */
+export function withoutStartOf(action: Action, crashed: readonly NodeId[]): Action | undefined {
+  if (action.type === 'revive' || action.type === 'restart') return crashed.includes(action.node) ? undefined : action;
+  if (action.type !== 'power-return') return action;
+  const nodes = action.nodes.filter((node) => !crashed.includes(node));
+  return nodes.length === action.nodes.length ? action : { ...action, nodes };
 }

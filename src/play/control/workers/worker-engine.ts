@@ -8,6 +8,7 @@ import {
   crashesOf,
   planAction,
   replaceFailedStart,
+  withoutStartOf,
 } from '../../../core/sim/engine/action-plan.ts';
 import { EngineState, type SavedEngineState } from '../../../core/sim/engine/engine-state.ts';
 import { compareEvents } from '../../../core/sim/engine/event-order.ts';
@@ -183,7 +184,7 @@ export class WorkerEngine implements Engine {
     }
     const { started, failures } = await this.#startWorkers(plan.starts, this.#plan(plan.action).world);
     const failedNew = plan.starts.filter((node) => failures.has(node) && this.world.machines[node] === undefined);
-    for (const action of replaceFailedStart(plan, failures)) {
+    for (const action of replaceFailedStart(plan.action, failures)) {
       if (action.type !== 'crash') {
         await this.#terminateCrashed();
         await this.#perform(action, started);
@@ -206,12 +207,18 @@ export class WorkerEngine implements Engine {
     const answers = reachesNodes ? await this.#workers.act(atUs, forActors) : [];
     const reports = answers.filter(({ id }) => !stops.includes(id));
     for (const { crash } of crashesIn(reports)) this.#crash(crash);
-    // A new plan, because a crash changes the world.
-    this.#state.perform(this.#plan(action), {
-      stop: (node) => this.#workers.stop(node),
-      react: () => this.#takeReports(reports),
-      start: () => this.#addNodes(started),
-    });
+    // The action can name a node that ran when the workers were started, and has crashed since. That node has no new worker.
+    const crashedSince = this.#plan(action).starts.filter((node) => !started.has(node));
+    const rest = withoutStartOf(action, crashedSince);
+    if (rest === undefined) this.#takeReports(reports);
+    else {
+      // A new plan, because a crash changes the world.
+      this.#state.perform(this.#plan(rest), {
+        stop: (node) => this.#workers.stop(node),
+        react: () => this.#takeReports(reports),
+        start: () => this.#addNodes(started),
+      });
+    }
     this.#lookaheadUs = smallestLatencyUs(this.world);
     await this.#terminateCrashed();
   }

@@ -63,6 +63,8 @@ describe('If nodes fail during a start, the run records', () => {
   it.each<[string, Action, readonly string[], readonly Action[]]>([
     ['a crash in place of the revival', revive, ['n3'], [crash('n3')]],
     ['the crash of a running node before the revival', revive, ['n1'], [crash('n1'), revive]],
+    ['a crash in place of the restart', { type: 'restart', node: 'n1' }, ['n1'], [crash('n1')]],
+    ['the crash of a running node before a new node', startNode, ['n1'], [crash('n1'), startNode]],
     ['a new node, and then the crashes by number', startNode, ['n10', 'n2'], [startNode, crash('n2'), crash('n10')]],
     [
       'the revival of a region without the failed node',
@@ -72,6 +74,6 @@ describe('If nodes fail during a start, the run records', () => {
     ],
   ])('%s', (_, action, failed, expected) => {
     const failures = new Map(failed.map((node) => [node, 'Broken.']));
-    expect(replaceFailedStart(planAction(world, action, 100), failures)).toEqual(expected);
+    expect(replaceFailedStart(action, failures)).toEqual(expected);
   });
 });

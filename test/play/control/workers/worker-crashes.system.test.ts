@@ -251,6 +251,35 @@ describe('A replay gives the same events', () => {
     expect(played.replayInSimulator()).toEqual(played.events);
   });
 
+  it.each<['connect' | 'act', Action, readonly Action[]]>([
+    ['connect', { type: 'power-return', nodes: ['n2', 'n5'] }, [{ type: 'power-return', nodes: ['n2'] }]],
+    ['act', { type: 'power-return', nodes: ['n2', 'n5'] }, [{ type: 'power-return', nodes: ['n2'] }]],
+    ['act', { type: 'revive', node: 'n5' }, []],
+  ])('if a running node fails to %s during %j, and stays down', async (step, asked, recorded) => {
+    let failing: typeof step | undefined;
+    const beforeConnect = ({ id }: ThreadWorker): void => {
+      if (id === 'n5' && failing === 'connect') throw new Error('boom');
+    };
+    const act = Reflect.get(NodeHost.prototype, 'act');
+    vi.spyOn(NodeHost.prototype, 'act').mockImplementation(function (this: NodeHost, ...all) {
+      if (this.id === 'n5' && failing === 'act') throw new Error('boom');
+      act.apply(this, all);
+    });
+    const played = await RecordedCluster.start({ faults: { beforeConnect } });
+    await played.advance(400);
+    await played.act({ type: 'kill', node: 'n2' });
+    failing = step;
+    await played.act(asked);
+    failing = undefined;
+    expect(played.engine.world.machines['n5']?.status).toBe('down');
+    expect(played.actions.slice(1).map(({ action }) => action)).toMatchObject([
+      { type: 'crash', node: 'n5' },
+      ...recorded,
+    ]);
+    await continueRun(played, 'n5');
+    expect(played.replayInSimulator()).toEqual(played.events);
+  });
+
   it('if no worker can be started at the beginning', async () => {
     const beforeStart = ({ id }: ThreadWorker): void => {
       throw new Error(`${id} will not.`);
