@@ -53,6 +53,17 @@ describe('The plan of an action', () => {
   ])('%s', (_, action, expected) => {
     expect(planAction(world, action, 100)).toMatchObject({ ...nothing, ...expected });
   });
+
+  it('tells the leader what is known of the nodes that a change of members names', () => {
+    const action: Action = {
+      type: 'change-membership',
+      from: 'n1',
+      change: { type: 'set-voters', voters: ['n1', 'n2', 'n3'], autoLeave: true },
+    };
+    const plan = planAction(world, action, 100);
+    expect(plan.action).toBe(action);
+    expect(plan.forActors).toMatchObject({ change: { reachable: ['n1', 'n2'] } });
+  });
 });
 
 describe('If nodes fail during a start, the run records', () => {

@@ -6,7 +6,7 @@ import type { Action } from '../../../../src/core/timeline/run/action.ts';
 import { defaultRunConfig } from '../../../../src/core/timeline/run/run.ts';
 
 /** An engine without nodes, which notes its steps. */
-function createEngine(saved?: SavedEngineState) {
+function createEngine(saved?: SavedEngineState, hasClients = true) {
   const steps: string[] = [];
   const sent: Envelope[] = [];
   const deliver = (envelope: Envelope): void => {
@@ -14,7 +14,7 @@ function createEngine(saved?: SavedEngineState) {
     sent.push(envelope);
     steps.push(`deliver to ${envelope.to}`);
   };
-  const options = { seed: 1, config: defaultRunConfig, recordsTurns: false, hasClients: true };
+  const options = { seed: 1, config: defaultRunConfig, recordsTurns: false, hasClients };
   const state: EngineState = new EngineState({ ...options, deliver, saved });
   const emit = (atUs: number, actor: string, text = 'due'): void =>
     state.emit({ atUs, actor, event: { type: 'note', text } });
@@ -104,6 +104,15 @@ describe('The order of events', () => {
     expect(state.takePerformed().map(({ atUs }) => atUs)).toEqual([100, 100, 106, 106]);
     expect(state.world.machines['n3']).toMatchObject({ status: 'down', failure: 'Full.' });
   });
+
+  it('has a crash before the events that are due, also after earlier events were taken', () => {
+    const { emit, perform, crash, takeTimeline } = createEngine();
+    perform(100, { type: 'time-out-now', node: 'n2' }, ['n2']);
+    takeTimeline();
+    emit(106, 'n1');
+    crash(106, 'n4');
+    expect(takeTimeline()).toEqual(['106 crash n4', '106 n1 due']);
+  });
 });
 
 describe('An action', () => {
@@ -119,6 +128,12 @@ describe('An action', () => {
     perform(100, read('c2'));
     expect(state.clients.map(({ id }) => id)).toEqual(['c1', 'c2', 'c10']);
     expect(sent.map(({ from }) => from)).toEqual(['c10', 'c2']);
+  });
+
+  it('starts no client for the nodes of another program', () => {
+    const { state, perform } = createEngine(undefined, false);
+    perform(100, read('c2'));
+    expect(state.clients).toEqual([]);
   });
 
   it('releases waiting messages after the nodes have reacted, except those sent to a node since its crash', () => {
@@ -138,10 +153,34 @@ describe('An action', () => {
   });
 });
 
-it('an engine that continues a run starts its clients with a new name after their power failure', () => {
-  const first = createEngine();
-  first.perform(100, { type: 'power-failure', nodes: [], clients: true });
-  const { sent, perform } = createEngine({ ...first.state.save(100), clients: [] });
-  perform(100, read('c1'));
-  expect(JSON.stringify(sent[0]?.message)).toContain('"c1.2"');
+describe('An engine that continues a run', () => {
+  it('starts its clients with a new name after their power failure', () => {
+    const first = createEngine();
+    first.perform(100, { type: 'power-failure', nodes: [], clients: true });
+    const { sent, perform } = createEngine({ ...first.state.save(100), clients: [] });
+    perform(100, read('c1'));
+    expect(JSON.stringify(sent[0]?.message)).toContain('"c1.2"');
+  });
+
+  it('starts the clients of the load', () => {
+    const first = createEngine();
+    first.perform(100, { type: 'set-load', load: { clients: 2, intervalMs: 50, readShare: 0 } });
+    const { state } = createEngine({ ...first.state.save(100), clients: [] });
+    expect(state.clients.map(({ id }) => id)).toEqual(['c1', 'c101', 'c102']);
+  });
+
+  it('gets the messages of the clients that it takes over', () => {
+    const first = createEngine();
+    const second = createEngine(first.state.save(100));
+    second.perform(100, read('c1'));
+    expect([first.sent.length, second.sent.length]).toEqual([0, 1]);
+  });
+
+  it('has the messages that wait', () => {
+    const first = createEngine();
+    first.perform(100, read('c1'));
+    const waiting = first.sent.map((envelope) => ({ ...envelope, dueUs: Infinity }));
+    const { state } = createEngine({ ...first.state.save(100), waiting });
+    expect(state.save(100).waiting).toMatchObject([{ from: 'c1' }]);
+  });
 });
