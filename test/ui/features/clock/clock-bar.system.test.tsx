@@ -146,6 +146,14 @@ describe('The clock bar', () => {
     expect((await screen.control.status()).clock.speed).toBe(0.2);
   });
 
+  it('returns from a fixed speed to Auto', async () => {
+    await screen.frame();
+    await screen.press(screen.root.querySelector('.clock-speed'), 'Enter');
+    await choose('Auto Slow down when something happens');
+    expect(screen.text('.clock-speed')).toBe('Auto');
+    expect((await screen.control.status()).clock.isAuto).toBe(true);
+  });
+
   it('enables Undo only while there is an action, and names it', async () => {
     await screen.playTo(500);
     expect(screen.root.querySelector('.undo[aria-disabled="false"]')).toBeNull();
