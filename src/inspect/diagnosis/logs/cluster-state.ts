@@ -37,7 +37,8 @@ const MAX_COMPARED = 10;
 
 /**
  * Puts the ends of several logs together. They need not end at the same time, so the worst end can be out of date. A server without a
- * leader counts as troubled only if it still had none after the last election. The first that fits decides:
+ * leader counts as troubled only if it still had none after the last election. One that has crashed, has turned Raft off, is sealed
+ * or keeps restarting can count from any time. The first that fits decides:
  *
  * 1. The last leader still leads: its state, which is degraded if a server is troubled.
  * 2. A server is troubled: the worst such state.

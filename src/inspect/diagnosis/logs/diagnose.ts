@@ -45,7 +45,7 @@ interface Findings extends Omit<GroupDiagnosis, 'steps' | 'nextStep'> {
  *
  * Two questions are answered apart: how the group is at the end of the logs (its state), and what the rules find in the logs (its
  * troubles). Neither is enough alone. A leader with a full disk has a good state, and a group without a leader can have no known
- * trouble. Each step reads only the results of earlier steps, and its comment gives its own order of precedence.
+ * trouble. A step reads the input and the results of earlier steps. Its comment gives its own order of precedence.
  *
  * Example: the log of `a` shows that it wins term 1, cannot reach `b`, and then needs 2 s for a write to its disk.
  *

@@ -18,7 +18,7 @@ export interface RankedTroubles {
  * 3. For one rule, the order of `current`, and then the other servers.
  *
  * The rule counts more than the server, because the cause is often not in the log of the server that suffers most. Example: `a` cannot
- * reach `b`, and `b` has a full disk. The full disk comes first, even if `a` is in the worse state.
+ * reach `b`, and `b` has a full disk. If both are current, the full disk comes first, even if `a` is in the worse state.
  */
 export function rankTroubles(
   servers: readonly LoggedServer[],
