@@ -5,6 +5,9 @@ import { mistakes } from './mistakes.ts';
 import { edited, outcomesOf, programOf } from './subjects.ts';
 import { variations } from './variations.ts';
 
+// Combines known Raft bugs with valid styles of implementation, and fails if the exam misses the bug. It skips a pair, and says
+// why, if the two edits conflict or the style hides the bug.
+
 const exemptions: readonly Exemption[] = [
   [/leader clears when it gives up/, /no-op/, 'The no-op makes the leader refuse the rivals of its term.'],
   [/^(?:a term|an own vote) that is not saved/, /no-op/, 'The no-op is saved before the node acknowledges or leads.'],

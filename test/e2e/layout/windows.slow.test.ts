@@ -8,6 +8,9 @@ import { openPage } from '../support/browser.ts';
 import { openPausedPlayground, playUntil, runCommand, waitForAllParts, waitForStatus } from '../support/playground.ts';
 import { findViolations, measureScreen } from '../support/screen-checks.ts';
 
+// Visits the five places in windows from a phone to a large screen. It fails on a sideways scroll, on overlapping labels and on
+// the findings of axe. It cannot measure labels on a canvas, so look at the pictures that SCREENSHOTS saves.
+
 /** The sizes of a browser's viewport on four screens. */
 const windows = {
   laptop: { width: 1366, height: 650 },

@@ -8,6 +8,10 @@ import { installPackage } from '../../support/installed-package.ts';
 import { playLesson } from './random-lessons/play-lesson.ts';
 import { listSeeds, scaled } from '../../support/scale.ts';
 
+// Plays lessons with `host`, `join` and `leave` in network namespaces. Machines stop, sleep and change their address, and clocks
+// jump, while a client writes. After each step a page must agree with the nodes, and every acknowledged write must be there.
+// A seed fixes the steps, but not their timing or who leads.
+
 /** The first steps of this seed restart a node with a later clock, and hide a voter from the page that the majority needs. */
 const seeds = listSeeds(2, 65);
 const STEPS = Math.min(20, scaled(70));

@@ -8,6 +8,9 @@ import { mistakes } from './mistakes.ts';
 import { patientLabs } from './slow-service.ts';
 import { styles } from './styles.ts';
 
+// Combines known Raft bugs with valid styles of implementation, and fails if the exam misses the bug. It skips a pair, and says
+// why, if the two edits conflict or the style hides the bug.
+
 beforeEach(({ skip }) => skip(!hasGo(), NO_GO));
 
 const campaignsAtStart: Edits = [['rf.resetTimer()\n\tgo rf.ticker()', 'go rf.ticker()']];

@@ -80,8 +80,9 @@ export const logWords: Wordings<
     rank: 1,
     short({ node, upTo, atUs }, now) {
       // A busy cluster takes snapshots all the time.
-      if (isBusy(now.view) && !listFacts(now.recentFacts, 'action').some((fact) => fact.atUs === atUs))
+      if (isBusy(now.view) && !listFacts(now.recentFacts, 'action').some((fact) => fact.atUs === atUs)) {
         return undefined;
+      }
       return {
         text: `${now.name(node)} took a snapshot of its keys, which stands for ${entryRange(1, upTo)}.`,
         why: cite(now, 'snapshot'),
