@@ -75,7 +75,7 @@ export function PictureView({ opened: { picture, playground }, blame, isTextOnly
           >
             {!isTextOnly && (
               <div className="slot-body">
-                <LogsPanel />
+                <LogsPanel emptyHint="No entries" />
               </div>
             )}
             <Prints hasVerdict={'rule' in picture} isFailure={isFailure} />

@@ -17,10 +17,17 @@ interface LogsPanelProps {
   readonly isGuided?: boolean;
   /** True on a phone. The menu is then in the corner, and no line is below the table. */
   readonly isCompact?: boolean;
+  /** The hint in a table without entries. */
+  readonly emptyHint?: string;
 }
 
 /** The table of terms, logs and commit indexes. It fills its box. */
-export function LogsPanel({ canEdit = false, isGuided = false, isCompact = false }: LogsPanelProps) {
+export function LogsPanel({
+  canEdit = false,
+  isGuided = false,
+  isCompact = false,
+  emptyHint = 'Entries appear here when a leader appends them.',
+}: LogsPanelProps) {
   const [opening, open] = useState<Opening>();
   const goTo = useCallback((index: number) => open({ index, step: 1 }), []);
   const untold = usePlayground(({ clock }) => clock.real?.unsupported.others?.['log']);
@@ -43,9 +50,7 @@ export function LogsPanel({ canEdit = false, isGuided = false, isCompact = false
         <>
           <LogGrid isGuided={isGuided} opening={opening} open={open} />
           {isEmpty && !isGuided && (
-            <p className="log-empty">
-              {areLogsUnknown ? 'This file does not tell the logs.' : 'Entries appear here when a leader appends them.'}
-            </p>
+            <p className="log-empty">{areLogsUnknown ? 'This file does not tell the logs.' : emptyHint}</p>
           )}
           {isCompact && options}
           {!isCompact && !isGuided && (
