@@ -90,7 +90,8 @@ describe.for([
       paths.filter((path) => performance.getEntriesByName(new URL(path, location).href).length === 0))`;
     await poll(visitor, missingParts).toEqual([]);
     await room.stop('lectern');
-    await visitor.pressButton('Diagram');
+    await visitor.pressButton('More panels');
+    await visitor.press('[role=menuitem]', /^Diagram/);
     await poll(visitor, `document.querySelector('.diagram, .load-failure') !== null`).toBe(true);
     expect(await visitor.evaluate('document.body.innerText')).not.toContain('could not be loaded');
   });
