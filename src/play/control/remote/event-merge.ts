@@ -42,9 +42,11 @@ export class EventMerge {
     const stream = this.#streams.get(machine) ?? { events: [], taken: 0 };
     this.#streams.set(machine, stream);
     for (const timed of events) {
-      stream.events.push(timed);
+      // A receipt that waits in this stream may have been moved, and the events after it move too.
+      const atUs = Math.max(timed.atUs, stream.events.at(-1)?.atUs ?? timed.atUs);
+      stream.events.push(atUs === timed.atUs ? timed : { ...timed, atUs });
       this.#size += 1;
-      this.#noteTime(timed.event, timed.atUs);
+      this.#noteTime(timed.event, atUs);
     }
   }
 

@@ -99,6 +99,21 @@ describe('EventMerge', () => {
     expect(merge.size).toBe(MAX_WAITING_EVENTS);
   });
 
+  it('moves an event behind a delayed receipt of its machine, also if it is added later', () => {
+    const merge = new EventMerge();
+    merge.add('n3', [sent('n3', 'n2', 'a', 100)]);
+    merge.add('n2', [received('n2', 'n3', 'a', 0)]);
+    expect(merge.take(1)).toEqual([]);
+    merge.add('n2', [sent('n2', 'n1', 'b', 10)]);
+    merge.add('n1', [received('n1', 'n2', 'b', 20)]);
+    expect(merge.take(Infinity).map(({ actor, atUs, event }) => [atUs, actor, event.type])).toEqual([
+      [100, 'n3', 'message-sent'],
+      [101, 'n2', 'message-received'],
+      [101, 'n2', 'message-sent'],
+      [102, 'n1', 'message-received'],
+    ]);
+  });
+
   it('returns random events in order, with each receipt after its sending, however late they arrive', () => {
     const streams = ['n1', 'n2', 'n3'];
     const step = fc.record({
