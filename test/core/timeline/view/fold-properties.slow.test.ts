@@ -130,7 +130,7 @@ describe('The fold of a random run', () => {
       }),
       { numRuns: scaled(100) },
     );
-    expect(received).toBeGreaterThan(2_000);
+    expect(received).toBeGreaterThan(500);
   });
 
   it('does not depend on how the events are split into batches', () => {

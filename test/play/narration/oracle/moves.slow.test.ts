@@ -7,7 +7,8 @@ import { decisionClaims, moveClaims, stateClaims } from './caption-claims.ts';
 import { checkReading, findFalseFacts, findMissingFacts, readRun } from './check-facts.ts';
 import { findFalseCaptions } from './check-moves.ts';
 
-const seeds = listCoveringSeeds(2_000, 50, [85]);
+const RARE_SEED = 85;
+const seeds = listCoveringSeeds(2_000, 50, [RARE_SEED]);
 const judged: Record<string, number> = {};
 
 function checkSeed(seed: number): readonly string[] {
@@ -61,6 +62,7 @@ it.each([
   const distort = (text: string): string => text.replace(right, wrong);
   const isNoticed = (seed: number): boolean =>
     findFalseCaptions(readRun(drawHandRun(seed)), {}, distort).some((one) => one.includes(wrong));
-  // The rare seeds are the last.
-  expect([...seeds].reverse().some(isNoticed)).toBe(true);
+  // New seeds may lack the phrase, so this test has fixed ones.
+  const fixedSeeds = [RARE_SEED, ...Array.from({ length: 50 }, (_, place) => place + 1)];
+  expect(fixedSeeds.some(isNoticed)).toBe(true);
 });
