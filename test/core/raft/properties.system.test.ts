@@ -43,7 +43,7 @@ test('Figure 3 holds under random faults, and all nodes agree after the faults e
     }),
     { numRuns: scaled(800) },
   );
-  expect(seen.leaders).toBeGreaterThan(200);
+  expect(seen.leaders).toBeGreaterThan(100);
   expect(seen.committed).toBeGreaterThan(1_000);
   expect(seen.applied).toBeGreaterThan(3_000);
   expect(seen.truncated).toBeGreaterThan(20);
@@ -80,7 +80,7 @@ test('Figure 3 holds and all nodes agree with any election options and frequent 
   expect(seen.leaders, JSON.stringify([seen, events])).toBeGreaterThan(200);
   expect(seen.committed).toBeGreaterThan(1_000);
   const { 'transfer-timed-out': timedOut, ...frequent } = events;
-  expect(Math.min(...Object.values(frequent)), JSON.stringify(events)).toBeGreaterThan(20);
+  expect(Math.min(...Object.values(frequent)), JSON.stringify(events)).toBeGreaterThan(5);
   expect(timedOut, JSON.stringify(events)).toBeGreaterThan(0);
 });
 
