@@ -17,7 +17,7 @@ export interface DiskChange {
   readonly owner: NodeId;
 }
 
-/** What an engine must do for an action. The engines read this, and not the type of the action. */
+/** The work of an engine for one action. The engines read this, and not the type of the action. */
 export interface ActionPlan {
   readonly atUs: number;
   readonly action: Action;
@@ -61,7 +61,7 @@ export function planAction(before: World, action: Action, atUs: number): ActionP
   };
 }
 
-/** What an action needs from an engine that does not follow from the world. */
+/** The parts of a plan that depend on the type of the action, because the world does not show them. */
 interface Needs extends Partial<Pick<ActionPlan, 'reachesNodes' | 'clients' | 'restartsClients'>> {
   readonly disk?: DiskAction;
 }

@@ -25,7 +25,7 @@ export interface Diagnosis extends Answer<Phrase> {
   readonly groups: readonly GroupDiagnosis[];
 }
 
-/** What the input shows about one Raft group. */
+/** The logs and disks of one Raft group. */
 interface GroupInput {
   readonly system: Pick<SystemReader, 'scope' | 'guide'>;
   /** Undefined if the lines name no group. */

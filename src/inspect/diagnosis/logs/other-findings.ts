@@ -7,7 +7,7 @@ import { isCause, isNoise, type Trouble } from './trouble.ts';
 
 const MAX_OTHERS = 5;
 
-/** What the report says above the other findings. */
+/** The main statements of the report, which come before the other findings. */
 interface Told {
   readonly health: GroupAnswer['health'];
   readonly state: State;

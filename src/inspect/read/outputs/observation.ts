@@ -77,7 +77,7 @@ export interface Observation extends Row {
   readonly quote: Quote;
 }
 
-/** What one call of a command has printed. */
+/** The output of one call of a command. */
 export interface Output {
   readonly command: Command;
   readonly rows: Observation[];

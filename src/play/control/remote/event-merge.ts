@@ -42,7 +42,7 @@ export class EventMerge {
     const stream = this.#streams.get(machine) ?? { events: [], taken: 0 };
     this.#streams.set(machine, stream);
     for (const timed of events) {
-      // A receipt that waits in this stream may have been moved, and the events after it move too.
+      // A stream stays in order of time, so new events go behind a delayed receipt.
       const atUs = Math.max(timed.atUs, stream.events.at(-1)?.atUs ?? timed.atUs);
       stream.events.push(atUs === timed.atUs ? timed : { ...timed, atUs });
       this.#size += 1;
