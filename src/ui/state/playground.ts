@@ -269,7 +269,9 @@ function collectUpdates(store: PlaygroundStore, queue: InputQueue, board: Notice
         return false;
       }
       const { clock } = store.getState();
-      const { busy, task, progress, missingRun } = next.clock ?? clock;
+      const { missingRun } = next.clock ?? clock;
+      // The page stays busy until the result is drawn. Otherwise the preview of Undo would count as the past for some frames.
+      const { busy, task, progress } = next.clock?.busy === undefined ? clock : next.clock;
       if (busy !== clock.busy || progress !== clock.progress || missingRun !== clock.missingRun) {
         store.setState({ clock: { ...clock, busy, task, progress, missingRun } });
       }

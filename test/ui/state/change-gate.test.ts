@@ -208,6 +208,16 @@ describe('While a run is rebuilt', () => {
     expect([...moments]).toEqual([600_000]);
   });
 
+  it('the page stays busy until it shows the result', async () => {
+    const { actions, control, store, frame } = await open();
+    await actions.outOfSight(async () => {
+      await control.takeBack();
+      frame();
+      expect(store.getState()).toMatchObject({ cursor: expect.any(Number), clock: { task: 'going-to-moment' } });
+    });
+    expect(store.getState()).toMatchObject({ cursor: undefined, clock: { busy: undefined, task: undefined } });
+  });
+
   it('input waits for the end of a shared run, whose reader does not get the tab Runs', async () => {
     const page = await open();
     const run = await page.control.run();
