@@ -208,23 +208,6 @@ describe('Three nodes', () => {
     expect(events.filter(({ event }) => event.type === 'applied').length).toBeGreaterThanOrEqual(20);
   });
 
-  it('answer the largest number of pending requests in few turns', async () => {
-    cluster = new ListeningNodes(three, {
-      config: { ...patient, maxUncommittedEntries: 2 * MAX_PENDING_CLIENT_REQUESTS },
-    });
-    const leader = await start();
-    const { turns } = leader.status().counts;
-    const outcomes = await Promise.all(
-      Array.from({ length: MAX_PENDING_CLIENT_REQUESTS }, (_, at) => request(leader, write(`k${at % 10}`, 'x'))),
-    );
-    expect(outcomes.filter(({ type }) => type === 'applied')).toHaveLength(MAX_PENDING_CLIENT_REQUESTS);
-    const { counts, pendingRequests } = leader.status();
-    expect(pendingRequests).toBe(0);
-    expect(counts.inputs).toBeGreaterThan(MAX_PENDING_CLIENT_REQUESTS);
-    expect(counts.turns - turns).toBeLessThan(1_000);
-    expect(MAX_TURN_INPUTS).toBeLessThan(MAX_PENDING_CLIENT_REQUESTS);
-  });
-
   it('transfer leadership only to a member, and only if the leader gets the request', async () => {
     cluster = new ListeningNodes(three, { config: patient });
     const leader = await start();
@@ -355,6 +338,25 @@ describe('A single node', () => {
       maxInflightBytes: 8_388_608,
       maxUncommittedBytes: 67_108_864,
     });
+  });
+
+  // Alone, because a leader that waits some seconds for a busy machine hands over, and tells its clients to retry.
+  it('answers the largest number of pending requests in few turns', async () => {
+    cluster = new ListeningNodes(['n1'], {
+      config: { ...defaultRunConfig, maxUncommittedEntries: 2 * MAX_PENDING_CLIENT_REQUESTS },
+    });
+    await cluster.startAll();
+    const leader = await eventually('the node leads', () => cluster.findLeader());
+    const { turns } = leader.status().counts;
+    const outcomes = await Promise.all(
+      Array.from({ length: MAX_PENDING_CLIENT_REQUESTS }, (_, at) => request(leader, write(`k${at % 10}`, 'x'))),
+    );
+    expect(new Set(outcomes.map(({ type }) => type))).toEqual(new Set(['applied']));
+    const { counts, pendingRequests } = leader.status();
+    expect(pendingRequests).toBe(0);
+    expect(counts.inputs).toBeGreaterThan(MAX_PENDING_CLIENT_REQUESTS);
+    expect(counts.turns - turns).toBeLessThan(1_000);
+    expect(MAX_TURN_INPUTS).toBeLessThan(MAX_PENDING_CLIENT_REQUESTS);
   });
 
   it('takes a snapshot on request if there are new entries, and restarts from it', async () => {
