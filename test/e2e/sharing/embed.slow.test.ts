@@ -86,6 +86,8 @@ describe('A frame', () => {
     const { page } = await open({}, openPlayground);
     await stopClock(page);
     await page.evaluate(() => whitewater.kill('n3'));
+    // The dialog shares what the page has drawn.
+    await page.locator('.stage [data-node=n3][data-status=down]').waitFor();
     const dialog = await openShare(page, 'Embed');
     await dialog.getByRole('checkbox', { name: 'Logs' }).click();
     await dialog.getByRole('checkbox', { name: 'Node' }).click();
