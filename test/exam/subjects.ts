@@ -42,11 +42,15 @@ export const holdingService = checks.filter(({ scenario }) => scenario?.holdsSer
 /** The scenarios that apply to any program. */
 export const aimed = aimedAtLabs.filter((id) => !holdingService.includes(id));
 
-/** The outcomes by the ids of the checks. The clock stands still, so no time limit ends anything. */
-export function outcomesOf(program: Program, options: Partial<ExamOptions> = {}): Record<string, Outcome> {
+/** The outcomes by the ids of the checks. By default the clock stands still, so no time limit ends anything. */
+export function outcomesOf(
+  program: Program,
+  options: Partial<ExamOptions> = {},
+  nowMs = (): number => 0,
+): Record<string, Outcome> {
   const all = { seed: 1, mapping: {}, checks: aimed, randomRuns: 1, budgetMs: 1, explained: [], ...options };
   const outcomes: Record<string, Outcome> = {};
-  for (const event of examine(program, all, () => 0)) {
+  for (const event of examine(program, all, nowMs)) {
     if (event.type === 'refused') throw new Error(event.message);
     if (event.type === 'result') outcomes[event.id] = event.outcome;
   }

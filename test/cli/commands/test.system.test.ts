@@ -106,11 +106,11 @@ describe('whitewater test', () => {
     expect(result).toMatchObject({ code: 0, note: '' });
   });
 
-  it('explains a broken rule, saves a run that opens without the program, and exits with 1', async () => {
-    const { code, out } = await exam(write('raft.ts', votesTwice), '--only', 'elections');
-    expect(out).toMatch(
-      /FAILED[^]*The rule \([^]*The usual cause: [^]*The shortest run[^]* 1\. [^]*--only \S+ --seed 1/,
-    );
+  it('explains a broken rule and how to repeat it, saves a run that opens without the program, and exits with 1', async () => {
+    const mapping = write('names.json', '{}');
+    const { code, out } = await exam(write('raft.ts', votesTwice), '--only', 'votes-once', '--mapping', mapping);
+    expect(out).toMatch(/FAILED[^]*The rule \([^]*The usual cause: [^]*The shortest run[^]* 1\. /);
+    expect(out).toContain(`--only votes-once --seed 1 --mapping ${quoteWord(mapping)}`);
     expect(code).toBe(1);
     const [, file = ''] = /drop (.+) on the playground/.exec(out) ?? [];
     expect(readFile(readFileSync(file))).toMatchObject({ type: 'trace' });
@@ -142,8 +142,11 @@ describe('whitewater test', () => {
       linesOf(await exam(path, '--json', '--seed', seed, '--only', only)).find((line) => 'steps' in line);
     const failure = await failureWith('7', 'elections');
     expect(failure).toMatchObject({ outcome: 'failed', rule: 'votes-twice', seed: 7 });
-    expect(await failureWith('7', String(failure?.['id']))).toEqual(failure);
-    expect((await failureWith('8', 'elections'))?.['steps']).not.toEqual(failure?.['steps']);
+    const id = String(failure?.['id']);
+    expect(await failureWith('7', id)).toEqual(failure);
+    const other = await failureWith('8', id);
+    expect(other).toMatchObject({ outcome: 'failed', seed: 8 });
+    expect(other?.['steps']).not.toEqual(failure?.['steps']);
   });
 
   it('says which field it has inferred, and also passes with a mapping', slow, async () => {
@@ -153,12 +156,6 @@ describe('whitewater test', () => {
     expect(without.code).toBe(0);
     const mapping = write('names.json', '{"fields":{"term":"epoch"}}');
     expect(await examFirst(path, '--mapping', mapping)).toMatchObject({ code: 0 });
-  });
-
-  it('names the mapping among the options that repeat a failure', slow, async () => {
-    const mapping = write('names.json', '{}');
-    const { out } = await exam(write('raft.ts', votesTwice), '--only', 'votes-once', '--mapping', mapping);
-    expect(out).toContain(`--only votes-once --seed 1 --mapping ${quoteWord(mapping)}`);
   });
 
   it('passes the example as a process that speaks JSON lines', slow, async () => {
@@ -304,9 +301,6 @@ describe('a bad process', slow, () => {
     await expectNoneLeft(program);
   });
 
-  it('is refused if its answers differ from process to process', () =>
-    expectRefusal(processWith('answer({ do: [{ save: process.pid }] });').args, 3, /is not deterministic/));
-
   it('is told that an answer is one line', () =>
     expectRefusal(processOf('console.log(JSON.stringify({ do: [] }, null, 2));').args, 2, /an answer is one line/));
 
@@ -319,8 +313,8 @@ describe('a bad process', slow, () => {
     ['a folder', folder, /is not a lab of MIT 6.5840.*whitewater test -- COMMAND/],
   ])('is told how to name %s', (_, path, words) => expectRefusal([path], 2, words));
 
-  it('is refused if it is not deterministic', async () => {
-    const program = processWith('answer({ do: [{ save: Math.random() }] });');
+  it('is refused if its answers differ from process to process', async () => {
+    const program = processWith('answer({ do: [{ save: process.pid }] });');
     await expectRefusal(program.args, 3, /^n\d is not deterministic: in step \d+/);
     await expectNoneLeft(program);
   });

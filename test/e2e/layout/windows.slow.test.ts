@@ -4,8 +4,8 @@ import { expect, it } from 'vitest';
 import { findEtcd } from '../../../scripts/programs/etcd.mjs';
 import { startCluster } from '../../cli/run-whitewater.ts';
 import { scaled } from '../../support/scale.ts';
-import { openPage } from '../support/browser.ts';
-import { openPausedPlayground, playUntil, runCommand, waitForAllParts, waitForStatus } from '../support/playground.ts';
+import { openCalmPage, waitForStatus } from '../real-clusters/calm-page.ts';
+import { openPausedPlayground, playUntil, runCommand, waitForAllParts } from '../support/playground.ts';
 import { findViolations, measureScreen } from '../support/screen-checks.ts';
 
 // Visits the five places in windows from a phone to a large screen. It fails on a sideways scroll, on overlapping labels and on
@@ -148,7 +148,7 @@ it.for(['whitewater', 'etcd'])(
     if (engine === 'etcd' && etcd === undefined) return skip('There is no etcd.');
     const { command, pages } = await startCluster(3, engine === 'etcd' ? ['--engine=etcd', `--etcd=${etcd}`] : []);
     try {
-      const { page, pageErrors } = await openPage({ path: pages[0] ?? '', reducedMotion: 'reduce' });
+      const { page, pageErrors } = await openCalmPage({ path: pages[0] ?? '' });
       await page.getByText('Real cluster at 127.0.0.1').waitFor();
       await runCommand(page, 'x=5');
       await waitForStatus(page, 'all nodes store x', ({ nodes }) => nodes.every(({ store }) => store['x'] === '5'));

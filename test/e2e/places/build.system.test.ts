@@ -5,7 +5,7 @@ import { expect, it } from 'vitest';
 import { encodeLink } from '../../../src/play/control/run/run-link.ts';
 import { example } from '../../exam/subjects.ts';
 import { createSimulatedCluster } from '../../support/simulated-cluster.ts';
-import { pickCause, replaceCode, retype, verdictOf } from '../support/build-editor.ts';
+import { pickCause, replaceCode, retype, verdictOf, waitForFirstPass } from '../support/build-editor.ts';
 import { getStatus, openPausedPlayground, openPlayground, playUntil, waitForStatus } from '../support/playground.ts';
 import { findViolations, settle } from '../support/screen-checks.ts';
 
@@ -146,10 +146,7 @@ it('errors and a loop that never ends show at their line, and markup stays text'
   await verdictOf(page).getByText('gives no answer within 5').waitFor({ state: 'hidden' });
   await verdictOf(page).getByText('gives no answer within 5').waitFor();
   await replaceCode(page, example);
-  await page
-    .getByRole('button', { name: 'Passed: Elects a leader' })
-    .and(page.locator(':not([data-earlier]) > *'))
-    .waitFor();
+  await waitForFirstPass(page);
   expect(pageErrors).toEqual([]);
 });
 
@@ -231,8 +228,8 @@ it('Play with my nodes runs each node in its own worker, and a failure continues
   expect((await getStatus(page)).nodes.map(({ role }) => role)).toContain('candidate');
 
   await page.getByRole('link', { name: 'Build', exact: true }).click();
-  await retype(page, 'isCurrent && isUpToDate', 'isCurrent && isFree && isUpToDate');
-  await verdictOf(page).getByRole('button', { name: 'Next mistake' }).waitFor();
+  await page.getByRole('radio', { name: 'A correct Raft' }).click();
+  await waitForFirstPass(page);
   await page.getByRole('button', { name: 'Play with my nodes' }).click();
   await waitForStatus(page, 'five nodes run', ({ nodes }) => nodes.length === 5);
   await page.evaluate(() => whitewater.pause());

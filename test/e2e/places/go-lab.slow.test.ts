@@ -3,6 +3,7 @@ import { expect, it, onTestFinished } from 'vitest';
 import { RunningCommand } from '../../cli/run-whitewater.ts';
 import { hasGo, NO_GO, subjectWith, writeFolder } from '../../exam/go-lab/labs.ts';
 import { secondVote } from '../../exam/go-lab/mistakes.ts';
+import { FEW_FRAMES_MS } from '../support/browser.ts';
 import { verdictOf } from '../support/build-editor.ts';
 import { getEvents, openPlayground, waitForStatus } from '../support/playground.ts';
 
@@ -16,7 +17,8 @@ it('a failure of a Go lab continues in the workers of the page, with the events 
   const saved = readFileSync(String(file), 'utf8').trimEnd().split('\n').slice(1, -1);
   const { atUs } = JSON.parse(saved.at(-1) ?? '') as { atUs: number };
 
-  const { page, pageErrors } = await openPlayground({ path: String((await command.waitForFact('listening'))['page']) });
+  const path = String((await command.waitForFact('listening'))['page']);
+  const { page, pageErrors } = await openPlayground({ path, reducedMotion: 'reduce', frameMs: FEW_FRAMES_MS });
   await verdictOf(page)
     .getByRole('heading', { name: /votes for/ })
     .waitFor();

@@ -26,3 +26,11 @@ export async function pickCause(page: Page, name: string): Promise<void> {
   await cause.click();
   await page.locator('.build-picture:not([data-earlier])').waitFor();
 }
+
+/** Waits until the present code, and no earlier one, has passed the first scenario. */
+export async function waitForFirstPass(page: Page): Promise<void> {
+  await page
+    .getByRole('button', { name: 'Passed: Elects a leader' })
+    .and(page.locator(':not([data-earlier]) > *'))
+    .waitFor();
+}

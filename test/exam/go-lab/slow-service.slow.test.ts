@@ -22,7 +22,9 @@ it.each(Object.entries(patientLabs))('accuses no lab that %s', async (_, edits) 
 
 it('tells the hold in the steps of a shrunk failure', async () => {
   const { edits, scenario } = staleSnapshotCall;
-  const outcome = outcomesOf(await load(edits), { checks: [scenario] })[scenario];
+  // The clock counts its readings, so the shrinker gets the same number of tries on any machine.
+  let readings = 0;
+  const outcome = outcomesOf(await load(edits), { checks: [scenario], budgetMs: 100 }, () => (readings += 1))[scenario];
   const steps = outcome?.type === 'failed' ? outcome.failure?.steps : undefined;
   expect(steps?.map(({ text }) => text).join(' ')).toMatch(
     /n3 stores? entr.* The service of n3 is held after entry 1\..* n3 installs a snapshot/,

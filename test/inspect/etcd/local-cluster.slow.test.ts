@@ -159,7 +159,7 @@ describe('A cluster of etcd on this machine', () => {
     await allHave({ x: 'newer', filler: '1' });
   });
 
-  it('can be exported in every format', async () => {
+  it('can be exported in every format, and gives its exports after a failover the verdict of the live page', async () => {
     const timelines: Timeline[] = [];
     const stop = page.subscribe((update) => {
       if ('timeline' in update) timelines.push(update.timeline);
@@ -179,9 +179,6 @@ describe('A cluster of etcd on this machine', () => {
         .join('');
       expect(text, format).toContain(format === 'jepsen' ? 'exported' : format === 'knossos' ? ':f :write' : 'n1');
     }
-  });
-
-  it('gives its exports after a failover the verdict of the live page', async () => {
     await expectSameVerdictAfterFailover(page, async (key, value) =>
       clientsOf(cluster)[0]?.call('kv/put', { key: encode(key), value: encode(value) }),
     );
