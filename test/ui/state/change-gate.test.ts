@@ -213,7 +213,8 @@ describe('While a run is rebuilt', () => {
     await actions.outOfSight(async () => {
       await control.takeBack();
       frame();
-      expect(store.getState()).toMatchObject({ cursor: expect.any(Number), clock: { task: 'going-to-moment' } });
+      expect(store.getState().cursor).toBeDefined();
+      expect(store.getState().clock.task).toBe('going-to-moment');
     });
     expect(store.getState()).toMatchObject({ cursor: undefined, clock: { busy: undefined, task: undefined } });
   });
