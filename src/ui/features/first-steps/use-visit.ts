@@ -21,9 +21,10 @@ const MEMORY = 'tried';
 const recallDone = (): readonly string[] => (recall(MEMORY) ?? '').split(' ').filter((step) => step !== '');
 
 /** Only a person's own cluster gets hints, and only at its live end. */
-export function findOwnRun({ clock, opened, cursor, config, view, liveTimeline }: Playground): RunSoFar | undefined {
+export function findOwnRun({ clock, opened, cursor, config, liveTimeline }: Playground): RunSoFar | undefined {
   const isOwn = hasRun(clock) && (clock.busy ?? clock.replay ?? opened ?? cursor) === undefined;
-  return isOwn ? { config, outline: liveTimeline.outline, view } : undefined;
+  // The view of the store can be a frame older than the outline, and the two together would fit no step.
+  return isOwn ? { config, outline: liveTimeline.outline, view: liveTimeline.view } : undefined;
 }
 
 /**

@@ -87,6 +87,16 @@ test('the button stays and waits while the run is rebuilt, and a hidden hint sta
   expect(offered()).toBeUndefined();
 });
 
+test('the button stays if it is drawn between an action and the next frame', async () => {
+  await start();
+  for (let count = 0; count < 3; count += 1) await accept();
+  const button = findButton();
+  await act(() => screen.control.heal());
+  await act(async () => screen.playground.actions.notify('info', 'This draws the panels.'));
+  expect(offered()).toBe('Watch x=6 in the logs');
+  expect(findButton()).toBe(button);
+});
+
 test('Undo and Redo name both writes of the third step', async () => {
   await start();
   for (let count = 0; count < 3; count += 1) await accept();
