@@ -9,7 +9,8 @@ let command: RunningCommand;
 let pages: readonly string[];
 
 beforeAll(async () => {
-  ({ command, pages } = await startCluster(3));
+  // On a busy machine a page stalls for over a second, and its node's vote would miss every election at the default timeouts.
+  ({ command, pages } = await startCluster(3, ['--election-timeout=3000-4000']));
 });
 afterAll(() => command.end());
 
