@@ -42,6 +42,12 @@ export const holdingService = checks.filter(({ scenario }) => scenario?.holdsSer
 /** The scenarios that apply to any program. */
 export const aimed = aimedAtLabs.filter((id) => !holdingService.includes(id));
 
+/** A clock that counts its readings, so the shrinker gets the same number of tries on any machine. */
+export function countingClock(): () => number {
+  let readings = 0;
+  return () => (readings += 1);
+}
+
 /** The outcomes by the ids of the checks. By default the clock stands still, so no time limit ends anything. */
 export function outcomesOf(
   program: Program,

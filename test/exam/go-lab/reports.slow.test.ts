@@ -2,7 +2,7 @@ import { basename } from 'node:path';
 import { beforeEach, expect, it } from 'vitest';
 import { examine, type Outcome } from '../../../src/exam/core/exam.ts';
 import type { ExamRuleId } from '../../../src/exam/core/rules/exam-rules.ts';
-import type { Edits } from '../subjects.ts';
+import { countingClock, type Edits, outcomesOf } from '../subjects.ts';
 import { failureOf, storyOf, untrueSteps } from '../untrue-steps.ts';
 import { type Files, hasGo, NO_GO, placeOf, subjectWith } from './labs.ts';
 import { loadLab } from './load-lab.ts';
@@ -10,12 +10,8 @@ import { asIn2021 } from './slow-service.ts';
 
 beforeEach(({ skip }) => skip(!hasGo(), NO_GO));
 
-/** The clock counts its readings, so the shrinker gets the same number of tries on any machine. */
 async function outcomeOf(files: Files, check: string, budgetMs = 200): Promise<Outcome | undefined> {
-  const program = await loadLab(files);
-  const options = { seed: 1, mapping: {}, checks: [check], randomRuns: 1, budgetMs, explained: [] };
-  let readings = 0;
-  return [...examine(program, options, () => (readings += 1))].find((event) => event.type === 'result')?.outcome;
+  return outcomesOf(await loadLab(files), { checks: [check], budgetMs }, countingClock())[check];
 }
 
 interface Report {

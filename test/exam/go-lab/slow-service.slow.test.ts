@@ -1,6 +1,6 @@
 import { beforeEach, expect, it } from 'vitest';
 import type { Program } from '../../../src/exam/core/program/protocol.ts';
-import { type Edits, example, holdingService, listOf, outcomesOf, programOf } from '../subjects.ts';
+import { countingClock, type Edits, example, holdingService, listOf, outcomesOf, programOf } from '../subjects.ts';
 import { scaled } from '../../support/scale.ts';
 import { hasGo, NO_GO, subjectWith } from './labs.ts';
 import { loadLab } from './load-lab.ts';
@@ -22,9 +22,7 @@ it.each(Object.entries(patientLabs))('accuses no lab that %s', async (_, edits) 
 
 it('tells the hold in the steps of a shrunk failure', async () => {
   const { edits, scenario } = staleSnapshotCall;
-  // The clock counts its readings, so the shrinker gets the same number of tries on any machine.
-  let readings = 0;
-  const outcome = outcomesOf(await load(edits), { checks: [scenario], budgetMs: 100 }, () => (readings += 1))[scenario];
+  const outcome = outcomesOf(await load(edits), { checks: [scenario], budgetMs: 100 }, countingClock())[scenario];
   const steps = outcome?.type === 'failed' ? outcome.failure?.steps : undefined;
   expect(steps?.map(({ text }) => text).join(' ')).toMatch(
     /n3 stores? entr.* The service of n3 is held after entry 1\..* n3 installs a snapshot/,
