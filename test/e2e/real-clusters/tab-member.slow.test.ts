@@ -9,7 +9,7 @@ let command: RunningCommand;
 let pages: readonly string[];
 
 beforeAll(async () => {
-  // On a busy machine a page stalls for over a second, and its node's vote would miss every election at the default timeouts.
+  // On a busy machine a page can stall for over a second. At the default timeouts, its node's vote would come too late.
   ({ command, pages } = await startCluster(3, ['--election-timeout=3000-4000']));
 });
 afterAll(() => command.end());
