@@ -1,11 +1,11 @@
-import { createServer, type Server } from 'node:http';
+import type { Server } from 'node:http';
 import { ATTACH_PATH } from '../../adapter/protocol/attach-protocol.ts';
 import type { AttachableNode } from '../../adapter/server/api/attachable-cluster-node.ts';
 import type { AttachOptions } from '../../adapter/server/api/attached-page.ts';
 import { createPageHandler, markServedPage } from '../../adapter/server/api/page.ts';
 import { builtPageFolder } from '../../adapter/server/system/installation.ts';
 import { AttachServer } from '../../adapter/server/api/attach-server.ts';
-import { closeServer, listenLocally } from '../../adapter/server/api/file-server.ts';
+import { closeServer, createFileServer, listenLocally } from '../../adapter/server/api/file-server.ts';
 
 /** Serves the playground for one member of etcd, and lets pages attach to it while it runs. Pages need the token. */
 export class PageServer {
@@ -17,15 +17,9 @@ export class PageServer {
   private constructor(node: AttachableNode, options: Omit<AttachOptions, 'node'>) {
     this.node = node;
     this.#options = options;
-    const handlePage = createPageHandler(builtPageFolder, markServedPage);
-    this.#server = createServer((request, response) => {
-      const isRead = request.method === 'GET' || request.method === 'HEAD';
-      if (isRead && handlePage?.(request, response) === true) return;
-      // The header lets commands such as `whitewater shell` say why the HTTP API is missing.
-      response
-        .writeHead(404, { 'content-type': 'text/plain', 'whitewater-engine': 'etcd' })
-        .end('There is no such page.\n');
-    });
+    this.#server = createFileServer(createPageHandler(builtPageFolder, markServedPage));
+    // The header lets commands such as `whitewater shell` say why the HTTP API is missing.
+    this.#server.prependListener('request', (_request, response) => response.setHeader('whitewater-engine', 'etcd'));
     this.#server.on('upgrade', (request, socket, head) => {
       const isAttaching = request.url?.split('?')[0] === ATTACH_PATH;
       if (isAttaching && this.#attachServer !== undefined) this.#attachServer.handleUpgrade(request, socket, head);
