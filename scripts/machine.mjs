@@ -33,6 +33,8 @@ if (installer.exitCode !== 0) process.exit(installer.exitCode ?? 2);
 
 // npm runs a script in the root of the clone, but a relative --data starts where the command was typed.
 process.chdir(process.env['INIT_CWD'] ?? '.');
+// For the command's hints. A node would refuse an unknown variable that starts with WHITEWATER_.
+process.env['SPELL_WHITEWATER_AS'] = 'npm run';
 // The command starts its nodes from this path.
 process.argv[1] = join(root, 'bin/whitewater.mjs');
 await import(pathToFileURL(process.argv[1]).href);

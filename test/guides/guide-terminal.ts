@@ -98,8 +98,8 @@ export class GuideTerminal {
       PATH: join(this.#home, '../bin') + delimiter + process.env['PATH'],
       XDG_STATE_HOME: join(this.#home, guest, '.local/state'),
       WHITEWATER_URL: [0, 1, 2].map((at) => `http://127.0.0.1:${this.#firstPort + at}`).join(','),
-      // The command reads this variable of npm to spell its hints.
-      npm_lifecycle_script: command.includes('npm run ') ? `node scripts/machine.mjs ${verbOf(command)}` : undefined,
+      // As scripts/machine.mjs sets it.
+      SPELL_WHITEWATER_AS: command.includes('npm run ') ? 'npm run' : undefined,
       FORCE_COLOR: undefined,
       LC_ALL: 'C',
       TZ: 'UTC',

@@ -1,8 +1,8 @@
 import { relative, sep } from 'node:path';
 
-/** Whether a script of the clone has started this process. The machine may then have no command `whitewater`. */
+/** Whether scripts/machine.mjs has started this process. The machine may then have no command `whitewater`. */
 export function isNpmRun(): boolean {
-  return process.env['npm_lifecycle_script']?.startsWith('node scripts/machine.mjs ') === true;
+  return process.env['SPELL_WHITEWATER_AS'] === 'npm run';
 }
 
 /** Spells a command for a hint, so that it runs in the terminal that started this process. `args` are quoted already. */

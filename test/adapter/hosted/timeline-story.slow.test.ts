@@ -84,7 +84,7 @@ it.each([
 it('a removal has a title, and add and undo say what is possible after it', async () => {
   await expectEpisode(() => eventually('the leader accepts', () => type('remove 3')), 'bob (n3) is removed');
   await eventuallyStatus(page, 'bob has left', ({ nodes }) => nodes.length === 2);
-  await expect(type('add bob')).rejects.toThrow('restart whitewater join');
+  await expect(type('add bob')).rejects.toThrow('restart the join command');
   await expect(type('undo')).rejects.toThrow('cannot undo “remove n3”');
 });
 

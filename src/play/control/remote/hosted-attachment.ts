@@ -98,7 +98,7 @@ export class HostedAttachment {
     if (name === undefined || !hasLeft(roster, node)) return undefined;
     const isMachine = roster.places.some(({ id }) => id === node);
     const step = isMachine
-      ? 'restart whitewater join on that machine'
+      ? 'restart the join command on that machine'
       : 'let that device join again with the invitation';
     return `${name} (${node}) is no longer a member. To bring it back, ${step}.`;
   }
