@@ -14,7 +14,10 @@ export const movedPages: Readonly<Record<string, MovedPage>> = {
   'docs/learn/presenting.md': { to: 'docs/learn/learn.md#presenting' },
   'docs/play/branches.md': { to: 'docs/play/timeline.md#undo' },
   'docs/play/diagram.md': { to: 'docs/play/timeline.md#the-diagram' },
-  'docs/play/log-table.md': { to: 'docs/play/controls.md#the-table-of-logs' },
+  'docs/play/log-table.md': {
+    to: 'docs/play/controls.md#the-table-of-logs',
+    sections: { colours: 'docs/play/controls.md#the-table-of-logs', keys: 'docs/play/controls.md#the-table-of-logs' },
+  },
   'docs/play/places.md': {
     to: 'docs/play/controls.md#places',
     sections: { 'while-a-run-opens': 'docs/play/controls.md#places' },
