@@ -23,8 +23,11 @@ export class EndlessLoop extends ProgramError {
   readonly line: number;
 
   constructor(line: number, limitMs?: number) {
-    const within = limitMs === undefined ? '' : ` within ${limitMs / 1_000} s`;
-    super('program-hangs', `runs a loop that does not end${within}`, [], false, { slip: 'endless-loop' });
+    const message =
+      limitMs === undefined
+        ? `loops more than ${MAX_ROUNDS.toLocaleString('en-US')} times`
+        : `runs a loop that does not end within ${limitMs / 1_000} s`;
+    super('program-hangs', message, [], false, { slip: 'endless-loop' });
     this.line = line;
   }
 }

@@ -130,7 +130,7 @@ it('errors and a loop that never ends show at their line, and markup stays text'
     ['throw new Error("<b>bold</b>");', '"Error: <b>bold</b>" at raft.ts:4'],
     ['currentTerm++;', 'lacks "this." before it'],
     ['this.beat();', 'is not written yet'],
-    ['while (true) {\nfor (let i = 0; i < 9; i++) try {} catch {}\n}', /runs a loop that does not end.* at raft.ts:4/],
+    ['while (true) {\nfor (let i = 0; i < 9; i++) try {} catch {}\n}', /(?:2,000,000 times|within 2 s) at raft.ts:4/],
     ['while (true) new Array(20_000).fill(1);', 'does not end within 2 s at raft.ts:4'],
     ['let a = ;', 'raft.ts:4: Unexpected token'],
   ] as const) {

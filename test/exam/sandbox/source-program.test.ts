@@ -15,8 +15,9 @@ it.each([
   ['while (true) {\ntry { while (true) {} } catch {}\n}', 3],
   ['const all = [1];\nfor (const x of all) all.push(x);', 3],
   ['while (true) // why\nhost.now()', 2],
-])('a loop that does not end names its line: %s', (lines, line) => {
-  expect(() => start(lines)).toThrow(`runs a loop that does not end at raft.ts:${line}`);
+  ['for (let i = 0; i < 2_100_000; i++);', 2],
+])('a loop with too many iterations names its line: %s', (lines, line) => {
+  expect(() => start(lines)).toThrow(`loops more than 2,000,000 times at raft.ts:${line}`);
 });
 
 it.each([
