@@ -6,6 +6,7 @@ import type { TurnWatcher } from '../../driver/node-driver.ts';
 import type { EventBody, TimelineEvent } from '../../timeline/events/event.ts';
 import type { Run } from '../../timeline/run/run.ts';
 import { Simulator } from '../simulator.ts';
+import { endsWithBlockedElection } from './blocked-election.ts';
 import { goalOf, ProgressChecker } from './progress.ts';
 import { canBeDisrupted, findWork, hasWorkingMajority, mustFinishWork } from './unfinished-work.ts';
 import type { Action } from '../../timeline/run/action.ts';
@@ -15,6 +16,9 @@ const STEP_US = 200_000;
 
 /** A healed cluster that elects this many leaders is being disrupted. */
 const MANY_LEADERS = 5;
+
+/** Both checks of progress count this exception. */
+const BLOCKED_ELECTION = 'ends with a learner that blocks elections';
 
 /** A fraction of a second per key, because a history with many unknown outcomes could take the time of many runs. */
 export const SEARCH_LIMITS: SearchLimits = { maxConfigurations: 30_000, maxCacheWords: 1 << 20, maxStates: 30_000 };
@@ -95,7 +99,7 @@ export class CheckedPlay {
     if (mustFinishWork(run, simulator.world)) this.#awaitWork(run);
     else this.advanceTo(run.untilUs);
     this.#guard(() => this.#check());
-    this.#failure ??= this.#linearizabilityFailure() ?? this.#progressFailure(run.untilUs);
+    this.#failure ??= this.#linearizabilityFailure() ?? this.#progressFailure(run);
     for (const [name, count] of Object.entries(this.#reasons.counts)) {
       if (count > 0) add(this.#faults, `checks of ${name}`, count);
     }
@@ -120,6 +124,7 @@ export class CheckedPlay {
     if (elected >= MANY_LEADERS && canBeDisrupted(simulator, config)) {
       return add(this.#faults, 'ends with a removed node that deposes leaders', 1);
     }
+    if (endsWithBlockedElection(simulator, config)) return add(this.#faults, BLOCKED_ELECTION, 1);
     const description = `${boundMs} ms after the cluster has healed, ${clause}.`;
     this.#failure = { kind: 'progress', name: 'unfinished-work', description, atUs: untilUs, events: this.#events };
   }
@@ -191,8 +196,12 @@ export class CheckedPlay {
     };
   }
 
-  #progressFailure(untilUs: number): Failure | undefined {
+  #progressFailure({ config, untilUs }: Run): Failure | undefined {
     if (this.#progress === undefined || this.#progress.isDone) return undefined;
+    if (endsWithBlockedElection(this.simulator, config)) {
+      add(this.#faults, BLOCKED_ELECTION, 1);
+      return undefined;
+    }
     const description = this.#progress.describeFailure(untilUs);
     return { kind: 'progress', name: 'progress', description, atUs: untilUs, events: this.#events };
   }

@@ -103,6 +103,8 @@ export function goalOf({
  * Returns true if a correct cluster reaches the goal of the run. That takes a majority with intact disks, a leader that can renew its
  * lease, room for a write, and a second node for a transfer. If the membership changes, it takes all nodes and leader stickiness, because a removed node
  * can depose leaders for ever (thesis 4.2.3).
+ *
+ * The actions do not show whether a replaced node blocks elections as a learner. `endsWithBlockedElection` decides that from the logs.
  */
 export function isGoalReachable(run: Run): boolean {
   const found = goalOf(run);
