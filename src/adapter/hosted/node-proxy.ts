@@ -54,7 +54,8 @@ export async function proxyRequest(
   response.on('close', () => onward.destroy());
   const { method, url: path } = request;
   // The answer repeats this header, which then decides whether the client's connection stays open.
-  const headers = { ...request.headers, connection: response.shouldKeepAlive ? 'keep-alive' : 'close' };
+  const shouldStayOpen = response.shouldKeepAlive && response.getHeader('connection') !== 'close';
+  const headers = { ...request.headers, connection: shouldStayOpen ? 'keep-alive' : 'close' };
   const sent = sendRequest({ method, path, headers, createConnection: () => onward }, (answer) => {
     response.writeHead(answer.statusCode ?? 502, answer.headers).flushHeaders();
     // With the many listeners of `pipeline`, Node.js would warn of a leak.

@@ -8,7 +8,7 @@ import { socketSettings } from '../net/listeners.ts';
 import { refuseMalformedRequests } from '../net/malformed-requests.ts';
 import { OpenResponses } from '../net/open-responses.ts';
 import { refuseUpgrade, respondWithProblem } from '../net/problem.ts';
-import { declineUpgrade, offersOtherProtocol } from '../net/upgrade-offers.ts';
+import { DeclinedOffers, declineUpgrade, offersOtherProtocol } from '../net/upgrade-offers.ts';
 import {
   type CallerRules,
   checkCaller,
@@ -37,6 +37,7 @@ interface LimitedServerOptions {
 /** Creates the HTTP server of a node or of a parent process, with the limits on connections and requests that both have. */
 export function createLimitedServer(options: LimitedServerOptions): Server {
   const { tls, requestMs, limiter, onWebSocket, onFailure } = options;
+  const offers = new DeclinedOffers();
   const settings = {
     headersTimeout: requestMs,
     requestTimeout: requestMs,
@@ -44,10 +45,11 @@ export function createLimitedServer(options: LimitedServerOptions): Server {
     connectionsCheckingInterval: 1_000,
     // `resolveTarget` checks it, so that the limits count those requests too.
     requireHostHeader: false,
+    shouldUpgradeCallback: offers.shouldUpgrade,
     ...socketSettings,
   };
   const responses = new OpenResponses();
-  const onRequest = screenRequests(options, responses);
+  const onRequest = screenRequests(options, responses, offers);
   const server =
     tls === undefined
       ? createServer(settings, onRequest)
@@ -81,7 +83,11 @@ export function createLimitedServer(options: LimitedServerOptions): Server {
 }
 
 /** Refuses what must not reach the router, and passes on the requests of a connection one at a time. */
-function screenRequests({ getRules, onRequest }: LimitedServerOptions, responses: OpenResponses): RequestListener {
+function screenRequests(
+  { getRules, onRequest }: LimitedServerOptions,
+  responses: OpenResponses,
+  offers: DeclinedOffers,
+): RequestListener {
   return (request, response) => {
     const { socket } = request;
     // Node.js parses the rest of a read even if the connection has ended.
@@ -93,6 +99,10 @@ function screenRequests({ getRules, onRequest }: LimitedServerOptions, responses
       (!isChunked(request) && checkCaller(request, rules) === undefined) || responses.allowBriefWait(socket);
     if (responses.count(socket) >= MAX_PIPELINED_REQUESTS || (isWaiting && !canWait())) return void socket.destroy();
     const previous = responses.add(socket, response);
+    const position = offers.positionOf(request);
+    // The connection ends with the response to the offer.
+    if (position === 'after-offer') return void request.resume();
+    if (position === 'offer') response.setHeader('connection', 'close');
     const answer = (): void => {
       const invalid = checkHeaderCount(request) ?? resolveTarget(request) ?? checkTargetLength(request);
       if (invalid !== undefined) {

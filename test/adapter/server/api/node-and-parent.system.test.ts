@@ -1,4 +1,5 @@
 import { once } from 'node:events';
+import { setImmediate as nextTurn } from 'node:timers/promises';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { WebSocket } from 'ws';
 import { MachineServer } from '../../../../src/adapter/hosted/machine-server.ts';
@@ -96,6 +97,34 @@ describe.each([
     await once(socket, 'close');
     expect(received()).toMatch(/100 Continue.*HTTP\/1.1 204/s);
     expect(read('k')).toBe('ab');
+  });
+
+  it('stores the body of a request that offers an upgrade, and ends the connection without executing later requests', async () => {
+    const { port, read } = await start();
+    const { socket, received } = sendText(port, formatPut('/kv/k', 'hello', H2C) + formatPut('/kv/second', 'v'));
+    socket.once('data', () => socket.write(formatPut('/kv/third', 'v', CLOSE)));
+    await new Promise((resolve) => socket.on('close', resolve));
+    expect(read('k')).toBe('hello');
+    // A further 204 would count as the answer to the second request.
+    expect(received().match(/HTTP\/1.1 \d+/g)).toEqual(['HTTP/1.1 204']);
+    expect(received()).toMatch(/connection: close/i);
+    await send(port, formatPut('/kv/last', 'v', CLOSE));
+    expect([read('second'), read('third')]).toEqual([undefined, undefined]);
+  });
+
+  it('does not take the value of a later write for a request, after an offer of an upgrade', async () => {
+    const { port, read } = await start();
+    const value = formatPut('/kv/inner', 'v', CLOSE);
+    const head = formatHead('PUT /kv/outer', `Content-Length: ${value.length}`);
+    const offer = formatHead('PUT /kv/k', H2C, 'Expect: 100-continue', 'Content-Length: 2');
+    const { socket } = sendText(port, offer);
+    await once(socket, 'data');
+    await new Promise((resolve) => socket.write(`ab${head}`, resolve));
+    await nextTurn();
+    socket.write(value);
+    await new Promise((resolve) => socket.on('close', resolve));
+    await send(port, formatPut('/kv/last', 'v', CLOSE));
+    expect([read('k'), read('inner')]).toEqual(['ab', undefined]);
   });
 
   it('opens a WebSocket only for a GET request', async () => {
