@@ -8,14 +8,28 @@ import { errorMessage } from '../../core/base/errors.ts';
 import { FaultLayer, isLinkAction } from '../../core/driver/fault-layer.ts';
 import { raftTimingOf } from '../../core/driver/node-config.ts';
 import type { Action } from '../../core/timeline/run/action.ts';
+import type { RunConfig } from '../../core/timeline/run/run.ts';
 import type { Refusal } from '../../core/driver/node-driver.ts';
 import type { FromRuntime, MemberAnswer, MemberRun } from './member-protocol.ts';
 import { PauseGate } from './pause-gate.ts';
 
-/** The most bytes of entries in one append. It keeps messages below the limit of a frame to a node. */
-const MAX_APPEND_BYTES = 131_072;
+/**
+ * The most bytes of entries or of a snapshot in one message. It keeps messages below `MAX_PAGE_FRAME_BYTES`, the limit of a frame to a
+ * node. JSON needs up to six bytes for a byte of a value, and four for a byte of a snapshot.
+ */
+const MAX_PAYLOAD_BYTES = 65_536;
 /** The most characters of values and commands in a state report, approximately, for the same reason. */
 const MAX_STATE_REPORT_CHARACTERS = 100_000;
+
+function withFrameLimits(config: RunConfig): RunConfig {
+  const { snapshot } = config;
+  const chunkBytes = Math.min(snapshot?.chunkBytes ?? Infinity, MAX_PAYLOAD_BYTES);
+  return {
+    ...config,
+    maxBytesPerAppend: MAX_PAYLOAD_BYTES,
+    ...(snapshot && { snapshot: { ...snapshot, chunkBytes } }),
+  };
+}
 
 export function nowUs(): number {
   return Math.floor((performance.timeOrigin + performance.now()) * 1_000);
@@ -57,7 +71,7 @@ export class MemberRuntime {
       id: node,
       // Its log or a leader tells it the members.
       members: [],
-      config: { ...config, maxBytesPerAppend: MAX_APPEND_BYTES },
+      config: withFrameLimits(config),
       seed: drawSeed(),
       recovered,
       storage,
