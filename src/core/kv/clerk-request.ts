@@ -2,10 +2,11 @@ import { plainMilliseconds, unreachableClause } from './attempt-reasons.ts';
 import type { Setback } from './attempt-result.ts';
 import { listed } from '../base/text.ts';
 import type { NodeId } from '../raft/types.ts';
-import type { ClientRead, ClientRequest, RequestOutcome, ReadVia } from './client-message.ts';
+import type { ClientReply, ClientRead, ClientRequest, RequestOutcome, ReadVia } from './client-message.ts';
 import type { ClientReadMode, Operation, OperationResult } from './command.ts';
 import type { PacedRequest } from './pacer.ts';
 import type { ProposalLimit } from '../raft/inputs-and-effects.ts';
+import { SESSION_RETENTION_US } from './sessions.ts';
 
 /**
  * A sequence number that the caller chose, in a session of its own. If the caller submits the command again with the same
@@ -216,20 +217,24 @@ export function outcomeOfOnlyAttempt(request: PendingRequest, why: string): Requ
   return decideRefusal(request, { type: 'failed', reason }, () => `${reason} It may still be applied.`);
 }
 
-export function adviseOnQuota(isFixed = false): string {
-  return isFixed ? 'Delete keys' : 'Delete keys, or raise quotaBytes and the heap';
+export function adviseOnQuota(isFixed = false, isMostlySessions = false): string {
+  const minutes = SESSION_RETENTION_US / 60_000_000;
+  const advice = isMostlySessions
+    ? `Most of that is sessions of recent clients, which count for ${minutes} minutes after their last command. Wait and use fewer clients`
+    : 'Delete keys';
+  return isFixed ? advice : `${advice}, or raise quotaBytes and the heap`;
 }
 
 /** The outcome of a command for which the cluster has no space. Without a limit, disks are nearly full. */
 export function outcomeOfFull(
   request: PendingRequest,
-  { quotaBytes, maxKeys }: { readonly quotaBytes?: number; readonly maxKeys?: number },
+  { quotaBytes, maxKeys, isMostlySessions }: Omit<Extract<ClientReply['outcome'], { readonly type: 'full' }>, 'type'>,
   isQuotaFixed = false,
 ): RequestOutcome {
   let why = 'Disks of the cluster are nearly full, so it accepts no writes. Free space on them';
   if (maxKeys !== undefined) why = `The store has reached its limit of ${maxKeys} keys. Delete keys`;
   if (quotaBytes !== undefined) {
-    why = `The store has reached its quota of ${quotaBytes} bytes. ${adviseOnQuota(isQuotaFixed)}`;
+    why = `The store has reached its quota of ${quotaBytes} bytes. ${adviseOnQuota(isQuotaFixed, isMostlySessions)}`;
   }
   return decideRefusal(
     request,

@@ -59,7 +59,13 @@ export interface ClientReply {
     /** The node did not accept the command, because it reached `limit`. */
     | { readonly type: 'busy'; readonly limit?: ProposalLimit }
     /** The leader did not accept the command, because it needs space. Without a limit, disks are nearly full. */
-    | { readonly type: 'full'; readonly quotaBytes?: number; readonly maxKeys?: number }
+    | {
+        readonly type: 'full';
+        readonly quotaBytes?: number;
+        readonly maxKeys?: number;
+        /** Client sessions take nearly all of the quota. */
+        readonly isMostlySessions?: boolean;
+      }
     /** The node did not accept the command during a leadership transfer. */
     | { readonly type: 'transferring' }
     /** The node accepted the command but no longer leads. A new leader may still commit it. */
@@ -163,7 +169,10 @@ export function isReplyOutcome(value: unknown): value is ClientReply['outcome'] 
     case 'busy':
       return value['limit'] === undefined || isLimit(value['limit']);
     case 'full':
-      return [value['quotaBytes'], value['maxKeys']].every((limit) => limit === undefined || isCount(limit));
+      return (
+        [value['quotaBytes'], value['maxKeys']].every((limit) => limit === undefined || isCount(limit)) &&
+        (value['isMostlySessions'] === undefined || typeof value['isMostlySessions'] === 'boolean')
+      );
     default:
       return value['type'] === 'transferring';
   }

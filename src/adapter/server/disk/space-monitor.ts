@@ -1,6 +1,7 @@
 import { statfs } from 'node:fs/promises';
 import { join } from 'node:path';
 import { byteCount } from '../../../core/base/text.ts';
+import { isMostlySessions } from '../../../core/driver/admission/quota.ts';
 import { adviseOnQuota } from '../../../core/kv/clerk-request.ts';
 import { DATABASE } from './node-folder.ts';
 import type { NodeLogger } from '../system/logger.ts';
@@ -31,6 +32,8 @@ interface SpaceMonitorOptions {
   readonly storeBytes: () => number;
   /** The part of the store that counts towards the quota. Default: all of it. */
   readonly usedBytes?: () => number;
+  /** The part of the store that keys and values take. Default: all of it. */
+  readonly keyBytes?: () => number;
   /** The size of the node's log and snapshot. Left out: 0. */
   readonly logAndSnapshotBytes?: () => number;
   /** The number of nodes with the same host as this one, including it. Left out: 1. */
@@ -101,6 +104,7 @@ export class SpaceMonitor {
       quotaBytes,
       storeBytes,
       usedBytes = storeBytes,
+      keyBytes = storeBytes,
       logger,
       onChecked,
       readSpace = readDiskSpace,
@@ -109,7 +113,8 @@ export class SpaceMonitor {
     const isLarge = usedBytes() >= quotaBytes * QUOTA_WARNING_SHARE;
     if (isLarge && !this.#isStoreLarge) {
       const used = `The store uses ${byteCount(usedBytes())} of its quota of ${byteCount(quotaBytes)}`;
-      logger.warn({}, `${used}. Beyond it the leader refuses writes. ${adviseOnQuota(this.#options.isQuotaFixed)}.`);
+      const advice = adviseOnQuota(this.#options.isQuotaFixed, isMostlySessions(keyBytes(), quotaBytes));
+      logger.warn({}, `${used}. Beyond it the leader refuses writes. ${advice}.`);
     }
     this.#isStoreLarge = isLarge;
     // Some file systems do not tell.

@@ -298,6 +298,7 @@ export class ClusterNode {
       isQuotaFixed: this.isQuotaFixed,
       storeBytes: () => this.store.bytes,
       usedBytes: () => this.#eventLoop.driver.usedBytes,
+      keyBytes: () => this.store.bytes - this.store.sessionBytes,
       logAndSnapshotBytes: () => this.#eventLoop.driver.logAndSnapshotBytes,
       countLocalNodes: () => countLocalMembers(this.#ownAddresses, this.peers(), this.core.configuration),
       logger: this.#logger,

@@ -21,6 +21,14 @@ const MAX_BYTES_ON_FULL_DISKS = 1_048_576;
 /** No client over HTTP can have this name, because it has a space. */
 const clockRead = { client: 'node clock', operation: { type: 'get', key: ' ' } } as const;
 
+/** If keys and values take less than this share of the quota, deleting them frees too little to be good advice. */
+const MIN_DELETABLE_SHARE = 0.1;
+
+/** For a store that is full or nearly full. `keyBytes` is the memory of its keys and values. */
+export function isMostlySessions(keyBytes: number, quotaBytes: number): boolean {
+  return keyBytes < quotaBytes * MIN_DELETABLE_SHARE;
+}
+
 interface QuotaOwner {
   readonly core: Pick<RaftNode, 'log' | 'lastApplied' | 'lastIndex' | 'term'>;
   readonly store: KvStateMachine;
@@ -100,7 +108,8 @@ export class QuotaEnforcer {
     const isOver = store.bytes - idleBytes >= quotaBytes;
     if (!isOver && !isDiskFull) return undefined;
     const isRepeat = store.hasResultOf(command);
-    const full = { type: 'full', ...(isOver && { quotaBytes }) } as const;
+    const cause = isMostlySessions(store.bytes - store.sessionBytes, quotaBytes) && { isMostlySessions: true };
+    const full = { type: 'full', ...(isOver && { quotaBytes, ...cause }) } as const;
     if (isRepeat || !this.#enlargesStore(command, idleBytes)) {
       if (!isDiskFull || (!isRepeat && this.#freesKey(command))) return undefined;
       this.#bytesOnFullDisks += commandBytes(command);

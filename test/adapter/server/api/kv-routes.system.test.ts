@@ -1,4 +1,4 @@
-import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { eventually } from '../../../support/eventually.ts';
 import { type RunningServer, startServer } from './running-server.ts';
 
@@ -237,4 +237,18 @@ describe('A request that cannot be committed', () => {
       await alone.close();
     }
   });
+});
+
+it('a store without keys that sessions have filled advises to wait, and not to delete keys', async () => {
+  const full = await startServer('quotaBytes: 20000');
+  onTestFinished(() => full.close());
+  const write = (client: number, method: string): Promise<Response> =>
+    fetch(`${full.url}/kv/k`, { method, headers: { 'whitewater-client': `job${client}`, 'whitewater-sequence': '1' } });
+  let client = 0;
+  while ((await write(client, 'PUT')).status === 204) client += 1;
+  expect((await write(client + 1, 'DELETE')).status).toBe(204);
+  const { detail } = (await (await write(client + 2, 'PUT')).json()) as { readonly detail: string };
+  expect(detail).toContain(
+    'The store has reached its quota of 20000 bytes. Most of that is sessions of recent clients, which count for 5 minutes after their last command. Wait and use fewer clients, or raise quotaBytes and the heap.',
+  );
 });

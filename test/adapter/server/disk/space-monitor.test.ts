@@ -40,6 +40,22 @@ it('a node warns once when its disk is nearly full or its store near the quota, 
   expect(logged).toHaveLength(3);
 });
 
+it('a node whose store is mostly sessions does not advise to delete keys', async () => {
+  const warn = vi.fn<(fields: object, message: string) => void>();
+  monitor = new SpaceMonitor({
+    folder: '/data/n1',
+    quotaBytes: 1_000,
+    isQuotaFixed: true,
+    storeBytes: () => 900,
+    keyBytes: () => 50,
+    logger: { ...silentLogger, warn },
+    onChecked: () => undefined,
+    readSpace: () => Promise.resolve({ freeBytes: GIGABYTE, totalBytes: 100 * GIGABYTE }),
+  });
+  await monitor.check();
+  expect(warn.mock.calls[0]?.[1]).toMatch(/5 minutes after their last command\. Wait and use fewer clients\.$/);
+});
+
 it('a disk without room for snapshots of the store is nearly full', async () => {
   const [freeBytes, totalBytes] = [10 * GIGABYTE, 100 * GIGABYTE];
   const isLowWith = async (storeBytes: number, localNodes = 1): Promise<boolean> => {
