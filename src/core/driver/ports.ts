@@ -9,6 +9,8 @@ export type { DiskDamage } from '../timeline/run/action.ts';
 export interface Recovered {
   readonly term: number;
   readonly votedFor: NodeId | undefined;
+  /** The disk with which that candidate asked; left out for its first disk. */
+  readonly votedForDisk?: DiskId;
   readonly entries: readonly Entry[];
   /** `atUs` of the last write; -1 if there was none. */
   readonly atUs: number;

@@ -53,7 +53,14 @@ export interface ElectionChecks {
   /** The node was woken for its timer. The result says whether the timer has expired. */
   timer: { isLeader: boolean; result: boolean };
   'may-campaign': { standing: 'voter' | 'leader' | 'learner' | 'removed' | 'outsider'; result: boolean };
-  vote: { term: number; votedFor: NodeId | undefined; candidate: NodeId; result: ResultOf<'checkVote'> };
+  /** `isOtherDisk`: the vote is for the candidate's name, but for another disk. */
+  vote: {
+    term: number;
+    votedFor: NodeId | undefined;
+    candidate: NodeId;
+    isOtherDisk?: true;
+    result: ResultOf<'checkVote'>;
+  };
   'up-to-date': { candidate: NodeId; candidateEnd: LogPlace; ownEnd: LogPlace; result: boolean };
   'no-recent-leader': { timeoutUs: number; isLeader: boolean; isPreVote: boolean; result: boolean };
   /** `term` is the term of its election, and `replyTerm` the term for which the voter has answered. */
@@ -165,6 +172,8 @@ export interface MembershipChecks {
   member: { from: NodeId; result: false };
   /** The sender has another disk than its member. The result says whether it counts. */
   'member-disk': { from: NodeId; result: boolean };
+  /** The message is for another disk of this node. The result says whether it counts. */
+  'own-disk': { from: NodeId; result: boolean };
 }
 
 export interface TransferChecks {

@@ -5,14 +5,16 @@ import { Durability } from './durability.ts';
 import type { Effect } from './inputs-and-effects.ts';
 import type { RaftEvent } from './event.ts';
 import { ConfigurationHistory, emptyLogPlace, findLogError, Log, sizeOfEntry } from './log.ts';
-import type { Message } from './message.ts';
+import type { Sent } from './message.ts';
 import { between, createRandom, nextUint32, type Random } from './random.ts';
 import type { RuleId } from './rule-catalog.ts';
 import type { Rules } from './rules.ts';
 import { type LeaseState, Peer, type ReadState, type ReceivedSnapshot, type Transfer } from './state.ts';
 import {
   type Configuration,
+  type DiskId,
   type Entry,
+  FIRST_DISK,
   isJoint,
   isVoter,
   type LogPlace,
@@ -45,6 +47,8 @@ export class RaftCore {
   started = false;
   term: number;
   votedFor: NodeId | undefined;
+  /** The disk with which that candidate asked. Undefined for its first disk, and for this node's vote for itself. */
+  votedForDisk: DiskId | undefined;
   role: Role = 'follower';
   leader: NodeId | undefined = undefined;
   readonly log: Log;
@@ -88,6 +92,8 @@ export class RaftCore {
 
   // The current turn
   nowUs = 0;
+  /** The disk of the node whose message is being handled. */
+  senderDisk: DiskId | undefined = undefined;
   /** At the end of the turn the leader sends an append to every peer, even an empty one. */
   heartbeatDue = false;
   private effects: Effect[] = [];
@@ -108,6 +114,7 @@ export class RaftCore {
     this.maxInflightBytes = config.maxInflightBytes ?? Infinity;
     this.term = persisted.term;
     this.votedFor = persisted.votedFor;
+    this.votedForDisk = persisted.votedForDisk;
     const { sizeOf } = config;
     const measure = sizeOf && ((entry: Entry): number => sizeOfEntry(sizeOf, entry));
     this.log = new Log(persisted.entries.slice(), persisted.base ?? emptyLogPlace, measure);
@@ -182,6 +189,7 @@ export class RaftCore {
       write.term = this.rules.termToPersist(this.term, log.lastTerm);
       this.tracer?.noteDuty('save-term', write.term === this.term);
       write.votedFor = this.rules.voteToPersist(this.votedFor);
+      write.votedForDisk = write.votedFor === undefined ? undefined : this.votedForDisk;
       this.tracer?.noteDuty('save-vote', write.votedFor === this.votedFor);
       if (this.changedFrom > 0) {
         if (this.changedFrom <= this.lastIndexBefore) write.truncateFrom = this.changedFrom;
@@ -241,13 +249,18 @@ export class RaftCore {
     if (this.observe) this.emit({ type: 'message-ignored', from, messageType, rule });
   }
 
+  /** The addressee of a reply to the message that is being handled. */
+  get forDisk(): DiskId {
+    return this.senderDisk ?? FIRST_DISK;
+  }
+
   /** Sends a message that depends on no write, or after the write `afterSequence`. */
-  send(to: NodeId, message: Message, afterSequence = 0): void {
+  send(to: NodeId, message: Sent, afterSequence = 0): void {
     this.effects.push({ type: 'send', to, message, afterSequence });
   }
 
   /** Sends a message once the current term and vote are durable. */
-  sendAfterVote(to: NodeId, message: Message): void {
+  sendAfterVote(to: NodeId, message: Sent): void {
     this.send(to, message, this.findPendingVoteWrite());
   }
 
@@ -260,7 +273,7 @@ export class RaftCore {
   }
 
   /** Acknowledges the log up to `index` once it is durable. */
-  acknowledge(to: NodeId, message: Message, index: number): void {
+  acknowledge(to: NodeId, message: Sent, index: number): void {
     const sequence = this.durability.sequenceHolding(index);
     const { durableSequence } = this.durability;
     const awaited = this.rules.acknowledgeAfterWrite(sequence, durableSequence);
@@ -277,10 +290,12 @@ export class RaftCore {
     this.emit({ type: 'halted', reason });
   }
 
-  setTermAndVote(term: number, votedFor: NodeId | undefined): void {
-    if (term === this.term && votedFor === this.votedFor) return;
+  setTermAndVote(term: number, votedFor: NodeId | undefined, candidateDisk?: DiskId): void {
+    const disk = votedFor === undefined ? undefined : candidateDisk;
+    if (term === this.term && votedFor === this.votedFor && disk === this.votedForDisk) return;
     this.term = term;
     this.votedFor = votedFor;
+    this.votedForDisk = disk;
     this.openWrite();
     this.durability.onVoteChanged();
   }
@@ -413,8 +428,8 @@ export class RaftCore {
 
   private openWrite(): NonNullable<typeof this.write> {
     if (this.write !== undefined) return this.write;
-    const { term, votedFor } = this;
-    this.write = { type: 'persist', sequence: 0, term, votedFor, truncateFrom: undefined, entries: [] };
+    const { term, votedFor, votedForDisk } = this;
+    this.write = { type: 'persist', sequence: 0, term, votedFor, votedForDisk, truncateFrom: undefined, entries: [] };
     this.effects.push(this.write);
     return this.write;
   }

@@ -1,7 +1,7 @@
 import type { Comparison } from './check.ts';
 import type { RaftCore } from './core.ts';
 import { extendLeaseWait, remainingLeaseUs, startLeaseWait } from './lease.ts';
-import type { PreVote, PreVoteReply, RequestVote, RequestVoteReply, TimeoutNow } from './message.ts';
+import type { PreVote, PreVoteReply, RequestVote, RequestVoteReply, Sent, TimeoutNow } from './message.ts';
 import { isVoteCounted } from './old-requests.ts';
 import { countVotes, describeCount, quorumIndex } from './quorum.ts';
 import { becomeLeader } from './leader.ts';
@@ -13,18 +13,23 @@ import type { NodeId } from './types.ts';
 /** The election timer expired: the node starts an election (§5.2), or first a pre-vote (thesis 9.6). */
 export function handleElectionTimeout(core: RaftCore): void {
   refuseWaitingReads(core, 'leadership-lost');
-  if (!canCampaign(core)) core.resetElectionTimer();
+  if (!decideToCampaign(core)) core.resetElectionTimer();
   else if (core.config.preVote === true) startPreVote(core);
   else startElection(core, 'election-timeout');
 }
 
 /** Returns true for voters, and for a removed voter until its removal is committed (thesis 4.2.2). */
-function canCampaign(core: RaftCore): boolean {
+export function canCampaign(core: RaftCore): boolean {
   const { configuration, previousConfiguration, configurationIndex, commitIndex } = core;
   const wasVoter = core.isVoterIn(previousConfiguration);
-  const result =
+  return (
     core.removedAt === undefined &&
-    core.rules.canCampaign(core.isVoterIn(configuration), wasVoter, configurationIndex, commitIndex);
+    core.rules.canCampaign(core.isVoterIn(configuration), wasVoter, configurationIndex, commitIndex)
+  );
+}
+
+function decideToCampaign(core: RaftCore): boolean {
+  const result = canCampaign(core);
   core.tracer?.note('may-campaign', { standing: standingOf(core), result });
   return result;
 }
@@ -69,9 +74,14 @@ function committedWithout(core: RaftCore, isMember: boolean): { readonly removed
   return isKnown ? { removedAt: configurationIndex } : {};
 }
 
+/** A node whose own configuration is later knows better. */
+export function isNewsOfRemoval({ configurationIndex }: RaftCore, removedAt: number | undefined): removedAt is number {
+  return removedAt !== undefined && removedAt >= configurationIndex;
+}
+
 /** Returns true if a reply says that this candidate was removed. It then starts no more elections (thesis 4.2.3). */
 function learnRemoval(core: RaftCore, from: NodeId, removedAt: number | undefined): boolean {
-  if (removedAt === undefined || removedAt < core.configurationIndex) return false;
+  if (!isNewsOfRemoval(core, removedAt)) return false;
   core.tracer?.note('removal', { from, index: removedAt, result: false });
   if (core.removedAt === undefined && core.observe) {
     core.emit({ type: 'removed', from, index: removedAt, rule: 'removed-node' });
@@ -96,7 +106,8 @@ export function handleRequestVote(core: RaftCore, from: NodeId, message: Request
     if (ignores) {
       core.ignore(from, message.type, 'leader-heard');
       if (removal.removedAt !== undefined) {
-        core.sendAfterVote(from, { type: 'request-vote-reply', term: core.term, granted: false, ...removal });
+        const { term, forDisk } = core;
+        core.sendAfterVote(from, { type: 'request-vote-reply', term, granted: false, forDisk, ...removal });
       }
       return;
     }
@@ -108,9 +119,11 @@ export function handleRequestVote(core: RaftCore, from: NodeId, message: Request
   else replyToVoteRequest(core, from, message, true, rule, removal);
 }
 
-function checkVote({ rules, term, votedFor, tracer }: RaftCore, candidate: NodeId): Comparison<'vote'>['result'] {
-  const result = rules.checkVote(votedFor, candidate);
-  tracer?.note('vote', { term, votedFor, candidate, result });
+function checkVote(core: RaftCore, candidate: NodeId): Comparison<'vote'>['result'] {
+  const { rules, term, votedFor, votedForDisk, tracer } = core;
+  const isOtherDisk = votedFor === candidate && !rules.isDiskOfMember(votedForDisk, core.senderDisk);
+  const result = rules.checkVote(votedFor, candidate, isOtherDisk);
+  tracer?.note('vote', { term, votedFor, candidate, ...(isOtherDisk && { isOtherDisk }), result });
   return result;
 }
 
@@ -135,14 +148,14 @@ function replyToVoteRequest(
   rule: RuleId,
   removal: ReturnType<typeof committedWithout>,
 ): void {
-  if (granted) core.setTermAndVote(core.term, candidate);
-  const { term, votedFor } = core;
+  if (granted) core.setTermAndVote(core.term, candidate, core.senderDisk);
+  const { term, votedFor, forDisk } = core;
   if (core.observe) {
     core.emit({ type: 'vote-cast', candidate, term, granted, rule, votedFor, ...comparedLogs(core, request) });
   }
   if (granted) core.resetElectionTimer();
   const leaseRemainingUs = granted ? remainingLeaseUs(core, request.transfer === true) : undefined;
-  const reply: RequestVoteReply = { type: 'request-vote-reply', term, granted, ...removal };
+  const reply: Sent<RequestVoteReply> = { type: 'request-vote-reply', term, granted, forDisk, ...removal };
   core.sendAfterVote(candidate, leaseRemainingUs === undefined ? reply : { ...reply, leaseRemainingUs });
 }
 
@@ -250,12 +263,12 @@ function replyToPreVote(
   rule: RuleId,
   removal: ReturnType<typeof committedWithout>,
 ): void {
-  const { term } = core;
+  const { term, forDisk } = core;
   const { term: forTerm } = request;
   if (core.observe) {
     core.emit({ type: 'pre-vote-cast', candidate, term, forTerm, granted, rule, ...comparedLogs(core, request) });
   }
-  core.sendAfterVote(candidate, { type: 'pre-vote-reply', term, forTerm, granted, ...removal });
+  core.sendAfterVote(candidate, { type: 'pre-vote-reply', term, forTerm, granted, forDisk, ...removal });
 }
 
 export function handlePreVoteReply(core: RaftCore, from: NodeId, message: PreVoteReply): void {
@@ -303,6 +316,6 @@ export function handleTimeoutNow(core: RaftCore, from: NodeId, message: TimeoutN
   core.tracer?.note('take-over', { from, result: true });
   const skipsPreVote = core.rules.skipsPreVote();
   core.tracer?.noteDuty('skip-pre-vote', skipsPreVote || core.config.preVote !== true);
-  if (skipsPreVote && canCampaign(core)) startElection(core, 'timeout-now');
+  if (skipsPreVote && decideToCampaign(core)) startElection(core, 'timeout-now');
   else handleElectionTimeout(core);
 }

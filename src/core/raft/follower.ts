@@ -1,6 +1,6 @@
 import type { Comparison } from './check.ts';
 import type { RaftCore } from './core.ts';
-import type { AppendEntries, AppendEntriesReply, InstallSnapshot } from './message.ts';
+import type { AppendEntries, AppendEntriesReply, InstallSnapshot, Sent } from './message.ts';
 import { echoRound, onLeaderContact } from './reads.ts';
 import { advanceTerm, becomeFollower } from './step-down.ts';
 import type { Entry, NodeId } from './types.ts';
@@ -67,7 +67,7 @@ function accept(core: RaftCore, from: NodeId, message: AppendEntries): void {
   if (core.halted !== undefined) return;
   if (known < entries.length) core.append(known === 0 ? entries : entries.slice(known), from);
   followCommitIndex(core, message.leaderCommit, matchIndex);
-  const reply: AppendEntriesReply = {
+  const reply: Sent<AppendEntriesReply> = {
     type: 'append-entries-reply',
     term: core.term,
     success: true,
@@ -75,6 +75,7 @@ function accept(core: RaftCore, from: NodeId, message: AppendEntries): void {
     prevLogIndex,
     conflictIndex: 0,
     conflictTerm: undefined,
+    forDisk: core.forDisk,
   };
   core.acknowledge(from, echoRound(message, reply), matchIndex);
 }
@@ -143,7 +144,7 @@ function refuse(
     const conflict = { prevLogIndex, prevLogTerm, conflictIndex, conflictTerm };
     core.emit({ type: 'append-refused', from, term: message.term, ...conflict, rule });
   }
-  const reply: AppendEntriesReply = {
+  const reply: Sent<AppendEntriesReply> = {
     type: 'append-entries-reply',
     term: core.term,
     success: false,
@@ -151,6 +152,7 @@ function refuse(
     prevLogIndex,
     conflictIndex,
     conflictTerm,
+    forDisk: core.forDisk,
   };
   core.sendAfterVote(from, echoRound(message, reply));
 }

@@ -78,6 +78,8 @@ export type Effect =
       readonly sequence: number;
       readonly term: number;
       readonly votedFor: NodeId | undefined;
+      /** The disk with which that candidate asked. Absent for its first disk. */
+      readonly votedForDisk?: DiskId | undefined;
       readonly truncateFrom: number | undefined;
       readonly entries: readonly Entry[];
       readonly snapshot?: Snapshot;

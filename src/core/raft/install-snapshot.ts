@@ -1,7 +1,7 @@
 import { MAX_SNAPSHOT_BYTES } from './config.ts';
 import type { RaftCore } from './core.ts';
 import type { SnapshotRefusal } from './event.ts';
-import type { InstallSnapshot, InstallSnapshotReply } from './message.ts';
+import type { InstallSnapshot, InstallSnapshotReply, Sent } from './message.ts';
 import { echoRound } from './reads.ts';
 import type { ReceivedSnapshot } from './state.ts';
 import type { NodeId, Snapshot } from './types.ts';
@@ -101,7 +101,8 @@ function reply(core: RaftCore, from: NodeId, request: InstallSnapshot, nextOffse
   const place = { lastIndex, lastTerm, offset, nextOffset, matchIndex };
   // A node that has lost its chunks answers with the same numbers as one that refuses an earlier term.
   const origin = nextOffset === 0 && matchIndex === 0 && { requestTerm: request.term };
-  const message: InstallSnapshotReply = { type: 'install-snapshot-reply', term: core.term, ...place, ...origin };
+  const { term, forDisk } = core;
+  const message: Sent<InstallSnapshotReply> = { type: 'install-snapshot-reply', term, forDisk, ...place, ...origin };
   if (matchIndex === 0) core.sendAfterVote(from, echoRound(request, message));
   else core.acknowledge(from, echoRound(request, message), matchIndex);
 }

@@ -1,4 +1,18 @@
-import { type Configuration, type Entry, isConfiguration, isObject } from './types.ts';
+import {
+  type Configuration,
+  type DiskId,
+  type Entry,
+  FIRST_DISK,
+  isConfiguration,
+  isDiskId,
+  isObject,
+} from './types.ts';
+
+/** A reply or a notice is for one disk of its receiver (`other-disk.ts`). */
+interface Addressed {
+  /** The name of that disk, or {@link FIRST_DISK}. Nodes up to version 0.8.0 leave it out. */
+  readonly forDisk?: DiskId;
+}
 
 /** A candidate requests a vote (Figure 2, RequestVote RPC). The sender is the candidate. */
 export interface RequestVote {
@@ -11,7 +25,7 @@ export interface RequestVote {
 }
 
 /** The reply to {@link RequestVote}. It is sent only after the vote is durable (Figure 2). */
-export interface RequestVoteReply {
+export interface RequestVoteReply extends Addressed {
   readonly type: 'request-vote-reply';
   readonly term: number;
   readonly granted: boolean;
@@ -36,7 +50,7 @@ export interface AppendEntries {
 }
 
 /** The reply to {@link AppendEntries}. A success is sent only after the entries are durable. */
-export interface AppendEntriesReply {
+export interface AppendEntriesReply extends Addressed {
   readonly type: 'append-entries-reply';
   readonly term: number;
   readonly success: boolean;
@@ -60,7 +74,7 @@ export interface PreVote {
   readonly lastLogTerm: number;
 }
 
-export interface PreVoteReply {
+export interface PreVoteReply extends Addressed {
   readonly type: 'pre-vote-reply';
   /** The term of the node that replies. */
   readonly term: number;
@@ -72,7 +86,7 @@ export interface PreVoteReply {
 }
 
 /** The leader transfers its leadership: the receiver starts an election at once (thesis 3.10). */
-export interface TimeoutNow {
+export interface TimeoutNow extends Addressed {
   readonly type: 'timeout-now';
   readonly term: number;
 }
@@ -99,7 +113,7 @@ export interface InstallSnapshot {
 }
 
 /** The reply to {@link InstallSnapshot}. `lastIndex`, `lastTerm` and `offset` repeat the request. */
-export interface InstallSnapshotReply {
+export interface InstallSnapshotReply extends Addressed {
   readonly type: 'install-snapshot-reply';
   readonly term: number;
   readonly lastIndex: number;
@@ -123,7 +137,7 @@ export interface ReadIndex {
 }
 
 /** The reply to {@link ReadIndex}, after a majority has confirmed the leader. */
-export interface ReadIndexReply {
+export interface ReadIndexReply extends Addressed {
   readonly type: 'read-index-reply';
   readonly term: number;
   readonly token: number;
@@ -132,18 +146,16 @@ export interface ReadIndexReply {
 }
 
 /** A message between nodes. Its envelope names the sender. */
-export type Message =
-  | RequestVote
-  | RequestVoteReply
-  | AppendEntries
-  | AppendEntriesReply
-  | PreVote
-  | PreVoteReply
-  | TimeoutNow
-  | InstallSnapshot
-  | InstallSnapshotReply
-  | ReadIndex
-  | ReadIndexReply;
+export type Message = Request | AddressedMessage;
+
+type Request = RequestVote | AppendEntries | PreVote | InstallSnapshot | ReadIndex;
+
+/** The replies, and the notice TimeoutNow. */
+export type AddressedMessage =
+  RequestVoteReply | AppendEntriesReply | PreVoteReply | TimeoutNow | InstallSnapshotReply | ReadIndexReply;
+
+/** A message as a node of this version sends it, so that the compiler finds a reply without `forDisk`. */
+export type Sent<Kind extends Message = Message> = Kind extends Request ? Kind : Kind & Required<Addressed>;
 
 /**
  * Returns true if a correct node could have sent the value as a message. It checks every field, so the value can come
@@ -153,6 +165,7 @@ export function isWellFormed(message: Message): boolean {
   if (!isObject(message)) return false;
   // Only a node that has seen no election yet replies with term 0.
   if (!isCount(message.term) || (message.term === 0 && message.type !== 'pre-vote-reply')) return false;
+  if ('forDisk' in message && message.forDisk !== FIRST_DISK && !isDiskId(message.forDisk)) return false;
   switch (message.type) {
     case 'request-vote':
     case 'pre-vote':

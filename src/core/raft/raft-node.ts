@@ -23,6 +23,7 @@ import {
 import type { ReadonlyLog } from './log.ts';
 import { handleChangeMembership, isRemovalCommitted, leaveJointIfCommitted, promoteIfCaughtUp } from './membership.ts';
 import { isTooFarAhead, isWellFormed, type Message, typeOfMalformed } from './message.ts';
+import { isForOtherDisk } from './other-disk.ts';
 import { handleProposal } from './proposal.ts';
 import {
   confirmRounds,
@@ -340,6 +341,11 @@ function handleMessage(core: RaftCore, from: NodeId, disk: DiskId | undefined, m
       return;
     }
   }
+  if ('forDisk' in message && isForOtherDisk(core, from, message)) {
+    core.ignore(from, message.type, 'own-disk');
+    return;
+  }
+  core.senderDisk = disk;
   switch (message.type) {
     case 'request-vote':
       handleRequestVote(core, from, message, isMember);

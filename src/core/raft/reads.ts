@@ -9,7 +9,7 @@ import type {
   ReadIndexReply,
 } from './message.ts';
 import { describeCount, quorumIndex } from './quorum.ts';
-import type { Peer, WaitingRead } from './state.ts';
+import type { Peer, Reader, WaitingRead } from './state.ts';
 import { advanceTerm, refuseRead, refuseWaitingReads } from './step-down.ts';
 import type { NodeId, ReadMode, ReadRefusal } from './types.ts';
 
@@ -49,12 +49,13 @@ function knowsLeader({ leader, role, tracer }: RaftCore): boolean {
 export function handleReadIndex(core: RaftCore, from: NodeId, message: ReadIndex): void {
   const comparison = core.compareTerm(message.term);
   if (comparison === 'higher') advanceTerm(core, message.term, from);
+  const reader: Reader = { id: from, forDisk: core.forDisk };
   if (comparison === 'stale' || !core.leads()) {
-    refuseRead(core, message.token, from, 'not-leader');
+    refuseRead(core, message.token, reader, 'not-leader');
     return;
   }
   const { waiting } = core.reads;
-  const earlier = waiting.findIndex((read) => read.from === from);
+  const earlier = waiting.findIndex((read) => read.from?.id === from);
   if (waiting[earlier]?.readId === message.token) {
     core.tracer?.note('admission', { result: 'repeat' });
     core.ignore(from, message.type, 'late-reply');
@@ -62,17 +63,17 @@ export function handleReadIndex(core: RaftCore, from: NodeId, message: ReadIndex
   }
   // A follower waits for one answer at a time, so one request is kept. If that is a late copy, the follower asks again.
   if (earlier >= 0) waiting.splice(earlier, 1);
-  queueRead(core, message.token, from);
+  queueRead(core, message.token, reader);
 }
 
-function refuseNewRead(core: RaftCore, readId: number, from: NodeId | undefined, reason: ReadRefusal): void {
+function refuseNewRead(core: RaftCore, readId: number, from: Reader | undefined, reason: ReadRefusal): void {
   refuseRead(core, readId, from, reason);
   if (!core.observe) return;
   const rule = reason === 'too-many-pending' ? 'read-bound' : 'read-leader';
   core.emit({ type: 'reads-refused', reads: 1, reason, waiting: core.reads.waiting.length, rule });
 }
 
-function queueRead(core: RaftCore, readId: number, from: NodeId | undefined): void {
+function queueRead(core: RaftCore, readId: number, from: Reader | undefined): void {
   const { waiting } = core.reads;
   // A follower has at most one request here, for all of its reads. The leader's own reads must not keep it out.
   if (from === undefined && waiting.length >= MAX_PENDING_READS) {
@@ -83,7 +84,7 @@ function queueRead(core: RaftCore, readId: number, from: NodeId | undefined): vo
   waiting.push({ readId, from, round: 0, index: core.commitIndex });
   if (!core.observe) return;
   const rule = core.role !== 'leader' ? 'read-forwarded' : knowsCommitIndex(core) ? 'read-index' : 'read-own-term';
-  core.emit({ type: 'read-queued', from, waiting: waiting.length, rule });
+  core.emit({ type: 'read-queued', from: from?.id, waiting: waiting.length, rule });
 }
 
 /** Returns false until the leader has committed an entry of its own term. */
@@ -205,7 +206,7 @@ function answerConfirmedReads(core: RaftCore): void {
   if (ready.length === 0) return;
   for (const { readId, from, index } of ready) {
     if (from === undefined) core.addEffect({ type: 'read-ready', readId, index, via: 'read-index' });
-    else core.send(from, { type: 'read-index-reply', term, token: readId, index });
+    else core.send(from.id, { type: 'read-index-reply', term, token: readId, index, forDisk: from.forDisk });
   }
   if (!core.observe) return;
   const index = Math.max(...ready.map((read) => read.index));

@@ -246,6 +246,11 @@ export const ruleCatalog = {
     text: 'A node that lost its disk has forgotten its votes and its log, so it does not count until it has been re-admitted.',
     brokenBy: ['empty-disk-counted'],
   },
+  'own-disk': {
+    section: 'our own rule',
+    text: 'A node with another disk is another node, so a reply or a notice for one disk does not count for the other.',
+    brokenBy: ['empty-disk-counted'],
+  },
   'removed-node': {
     section: 'our own rule',
     text: 'A removed node starts no more elections once a member has told it that its removal is committed.',

@@ -19,10 +19,14 @@ export const defaultRules = {
   /** §5.1, §5.2: the vote that remains when a node steps down. Only a new term clears it. */
   voteAfterStepDown: (votedFor: NodeId | undefined, currentTerm: number, nextTerm: number): NodeId | undefined =>
     nextTerm > currentTerm ? undefined : votedFor,
-  /** §5.2: a node votes once per term, first come, first served. It may repeat its vote for the same candidate. */
-  checkVote: (votedFor: NodeId | undefined, candidate: NodeId): 'vote-free' | 'vote-repeat' | 'vote-taken' => {
+  /** §5.2: a node votes once per term, first come, first served. It may repeat its vote for the same candidate with the same disk. */
+  checkVote: (
+    votedFor: NodeId | undefined,
+    candidate: NodeId,
+    isOtherDisk = false,
+  ): 'vote-free' | 'vote-repeat' | 'vote-taken' => {
     if (votedFor === undefined) return 'vote-free';
-    return votedFor === candidate ? 'vote-repeat' : 'vote-taken';
+    return votedFor === candidate && !isOtherDisk ? 'vote-repeat' : 'vote-taken';
   },
   /** §5.4.1: the log with the later last term is more up to date, and with equal last terms the longer log. */
   isUpToDate: (candidateTerm: number, candidateIndex: number, lastTerm: number, lastIndex: number): boolean =>

@@ -148,12 +148,19 @@ export interface Transfer {
   readonly untilUs: number;
 }
 
+/** A follower that asked for the read index. */
+export interface Reader {
+  readonly id: NodeId;
+  /** The addressee of the reply. */
+  readonly forDisk: DiskId;
+}
+
 /** A read that waits for its confirmation. */
 export interface WaitingRead {
   /** The caller's id for the read. For a read of a follower: that follower's token. */
   readonly readId: number;
-  /** The follower that asked for the read index. Undefined for this node's own reads. */
-  readonly from: NodeId | undefined;
+  /** Undefined for this node's own reads. */
+  readonly from: Reader | undefined;
   /** The round (on a leader) or the token (on a follower) that will confirm the read. 0 until it is sent. */
   round: number;
   /** On a leader: the read index, the commit index that must be applied before the read is answered. */

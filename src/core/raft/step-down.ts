@@ -1,12 +1,12 @@
 import type { RaftCore } from './core.ts';
 import { quorumIndex } from './quorum.ts';
 import type { RuleId } from './rule-catalog.ts';
-import type { Peer } from './state.ts';
+import type { Peer, Reader } from './state.ts';
 import type { DiskId, NodeId, ReadRefusal } from './types.ts';
 
 /** Adopts the higher term of a message (§5.1). The node becomes a follower without a vote or a leader in that term. */
 export function advanceTerm(core: RaftCore, term: number, from: NodeId): void {
-  core.setTermAndVote(term, core.rules.voteAfterStepDown(core.votedFor, core.term, term));
+  core.setTermAndVote(term, core.rules.voteAfterStepDown(core.votedFor, core.term, term), core.votedForDisk);
   core.leader = undefined;
   core.leaderContactUs = undefined;
   // Only the leader of the old term would have continued the snapshot transfer.
@@ -19,7 +19,7 @@ export function advanceTerm(core: RaftCore, term: number, from: NodeId): void {
 /** A candidate or a leader becomes a follower in its current term. */
 export function becomeFollower(core: RaftCore, leader: NodeId | undefined, rule: RuleId): void {
   const { lease, role, rules, term, votedFor, tracer } = core;
-  core.setTermAndVote(term, rules.voteAfterStepDown(votedFor, term, term));
+  core.setTermAndVote(term, rules.voteAfterStepDown(votedFor, term, term), core.votedForDisk);
   tracer?.noteDuty('keep-vote', core.votedFor === votedFor);
   core.role = 'follower';
   core.leader = leader;
@@ -89,7 +89,8 @@ export function refuseWaitingReads(core: RaftCore, reason: ReadRefusal): void {
 }
 
 /** Answers the host, or the follower `from`, that the read is refused. */
-export function refuseRead(core: RaftCore, readId: number, from: NodeId | undefined, reason: ReadRefusal): void {
-  if (from === undefined) core.addEffect({ type: 'read-refused', readId, reason, leader: core.leader });
-  else core.sendAfterVote(from, { type: 'read-index-reply', term: core.term, token: readId, index: undefined });
+export function refuseRead(core: RaftCore, readId: number, from: Reader | undefined, reason: ReadRefusal): void {
+  if (from === undefined) return core.addEffect({ type: 'read-refused', readId, reason, leader: core.leader });
+  const { id, forDisk } = from;
+  core.sendAfterVote(id, { type: 'read-index-reply', term: core.term, token: readId, index: undefined, forDisk });
 }

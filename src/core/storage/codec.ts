@@ -20,6 +20,8 @@ const IDENTITY_VERSION = 2;
 const SNAPSHOT_VERSION = 2;
 /** The version of an entry that is a list; see {@link flattenEntry}. */
 const FLAT_ENTRY_VERSION = 3;
+/** The version of a hard state whose vote names the candidate's disk. */
+const VOTED_DISK_VERSION = 3;
 
 /** The owner of a disk. No other node reads it, nor does a node of another cluster. */
 export interface Identity {
@@ -52,6 +54,8 @@ export interface SnapshotPart {
 export interface HardState {
   readonly term: number;
   readonly votedFor: NodeId | undefined;
+  /** The disk with which that candidate asked. Left out for its first disk, and by versions up to 0.8.0. */
+  readonly votedForDisk?: DiskId | undefined;
   readonly atUs: number;
   /** The index of the last entry, or 0, so that recovery notices a lost end of the log. */
   readonly lastIndex: number;
@@ -89,6 +93,7 @@ const place = { index: position, term: position };
 const hardStateSchema = v.strictObject({
   term: count,
   votedFor: v.union([name, v.undefined()]),
+  votedForDisk: v.exactOptional(name),
   atUs: v.pipe(v.number(), v.safeInteger(), v.minValue(-1)),
   lastIndex: count,
   base: v.exactOptional(v.strictObject(place)),
@@ -127,13 +132,14 @@ export function decodeIdentity(record: Uint8Array): Decoded<Identity> {
 }
 
 export function encodeHardState(state: HardState): Uint8Array {
-  const { term, votedFor, atUs, lastIndex, base, snapshot } = state;
+  const { term, votedFor, votedForDisk, atUs, lastIndex, base, snapshot } = state;
   const fields = { term, votedFor, atUs, lastIndex, ...(base && { base }), ...(snapshot && { snapshot }) };
+  if (votedForDisk !== undefined) return encodeRecord({ votedForDisk, ...fields }, VOTED_DISK_VERSION);
   return encodeRecord(fields, (base ?? snapshot) === undefined ? RECORD_VERSION : SNAPSHOT_VERSION);
 }
 
 export function decodeHardState(record: Uint8Array): Decoded<HardState> {
-  return decodeRecord(record, hardStateSchema, [RECORD_VERSION, SNAPSHOT_VERSION]);
+  return decodeRecord(record, hardStateSchema, [RECORD_VERSION, SNAPSHOT_VERSION, VOTED_DISK_VERSION]);
 }
 
 /**

@@ -87,7 +87,7 @@ function tearWrite(records: Records): RecordOperation[] {
 
 /** Encodes the state of a node as the records of its disk. */
 export function recordsOf(identity: Identity, state: Recovered): Records {
-  const { term, votedFor, atUs, base, entries } = state;
+  const { term, votedFor, votedForDisk, atUs, base, entries } = state;
   const { snapshot } = state;
   const parts =
     snapshot === undefined
@@ -100,7 +100,15 @@ export function recordsOf(identity: Identity, state: Recovered): Records {
     ...parts.map(({ key, value }) => [key, value] as const),
     [
       HARD_STATE_KEY,
-      encodeHardState({ term, votedFor, atUs, lastIndex, base, snapshot: snapshot && snapshotRecord(snapshot) }),
+      encodeHardState({
+        term,
+        votedFor,
+        votedForDisk,
+        atUs,
+        lastIndex,
+        base,
+        snapshot: snapshot && snapshotRecord(snapshot),
+      }),
     ],
   ]);
 }

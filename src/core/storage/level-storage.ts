@@ -348,14 +348,14 @@ function deleteEntries(from: number, to: number): RecordOperation[] {
 }
 
 function logOperations(
-  { term, votedFor, atUs, entries }: StorageWrite,
+  { term, votedFor, votedForDisk, atUs, entries }: StorageWrite,
   before: LogExtent,
   after: DiskState,
 ): RecordOperation[] {
   const { base, lastIndex, snapshot } = after;
   const operations = deleteEntries(lastIndex + 1, before.lastIndex);
   for (const entry of entries) operations.push({ type: 'put', key: entryKey(entry.index), value: encodeEntry(entry) });
-  const state = { term, votedFor, atUs, lastIndex, base: base.index > 0 ? base : undefined, snapshot };
+  const state = { term, votedFor, votedForDisk, atUs, lastIndex, base: base.index > 0 ? base : undefined, snapshot };
   operations.push({ type: 'put', key: HARD_STATE_KEY, value: encodeHardState(state) });
   return operations;
 }

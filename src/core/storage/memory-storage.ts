@@ -1,6 +1,6 @@
 import { MemoryLevel } from 'memory-level';
 import { type DiskDamage, type NodeStorage, type Recovered, StorageError, type StorageWrite } from '../driver/ports.ts';
-import type { Entry, LogPlace, NodeId, Snapshot } from '../raft/types.ts';
+import type { DiskId, Entry, LogPlace, NodeId, Snapshot } from '../raft/types.ts';
 import { decodeIdentity, encodeIdentity, type Identity, IDENTITY_KEY } from './codec.ts';
 import { damageOperations, recordsOf } from './damage.ts';
 import { checkWrite, LevelStorage, type RecordDatabase } from './level-storage.ts';
@@ -23,6 +23,7 @@ export class MemoryDisk implements NodeStorage {
   readonly #owner: NodeId;
   #term = 0;
   #votedFor: NodeId | undefined = undefined;
+  #votedForDisk: DiskId | undefined = undefined;
   #atUs = -1;
   #base: LogPlace = { index: 0, term: 0 };
   #snapshot: Snapshot | undefined = undefined;
@@ -66,6 +67,7 @@ export class MemoryDisk implements NodeStorage {
   copyFrom(other: MemoryDisk): void {
     this.#term = other.#term;
     this.#votedFor = other.#votedFor;
+    this.#votedForDisk = other.#votedForDisk;
     this.#atUs = other.#atUs;
     this.#base = other.#base;
     this.#snapshot = other.#snapshot;
@@ -87,6 +89,7 @@ export class MemoryDisk implements NodeStorage {
     return {
       term: this.#term,
       votedFor: this.#votedFor,
+      ...(this.#votedForDisk !== undefined && { votedForDisk: this.#votedForDisk }),
       entries: this.#entries.slice(),
       atUs: this.#atUs,
       ...(this.#base.index > 0 && { base: this.#base }),
@@ -106,6 +109,7 @@ export class MemoryDisk implements NodeStorage {
     this.#damaged = undefined;
     this.#term = write.term;
     this.#votedFor = write.votedFor;
+    this.#votedForDisk = write.votedForDisk;
     this.#atUs = write.atUs;
     if (write.snapshot !== undefined) this.#snapshot = write.snapshot;
     this.#entries.length = Math.min(lastIndex, (write.truncateFrom ?? Infinity) - 1) - base.index;

@@ -108,10 +108,18 @@ export class Recovery {
     if (this.#damaged !== undefined && !isTorn) throw this.#damaged.error;
     if (this.#identity === undefined) throw this.#corrupt('the record of its identity is missing');
     if (this.#state === undefined) throw this.#corrupt('the record of its term and vote is missing');
-    const { term, votedFor, atUs, base } = this.#state;
+    const { term, votedFor, votedForDisk, atUs, base } = this.#state;
     this.#checkLog(this.#state);
     const snapshot = this.#joinSnapshot(this.#state.snapshot);
-    const recovered = { term, votedFor, entries, atUs, ...(base && { base }), ...(snapshot && { snapshot }) };
+    const recovered = {
+      term,
+      votedFor,
+      ...(votedForDisk !== undefined && { votedForDisk }),
+      entries,
+      atUs,
+      ...(base && { base }),
+      ...(snapshot && { snapshot }),
+    };
     return this.#damaged === undefined ? recovered : { ...recovered, torn: this.#damaged.index };
   }
 

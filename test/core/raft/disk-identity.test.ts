@@ -4,10 +4,12 @@ import type { Message } from '../../../src/core/raft/message.ts';
 import {
   appendEntries,
   configurationEntry,
+  installSnapshot,
   logOf,
   OneNode,
   type OneNodeOptions,
   preVoteReply,
+  requestVote,
   success,
 } from './one-node.ts';
 
@@ -50,6 +52,70 @@ describe('a node that comes back with an empty disk has forgotten what it promis
     one.receive('n2', appendEntries(1, [0, 0], [configurationEntry(1, 1, { voters })], 1)).flush();
     expect(one.node.configuration.voters).toEqual(voters);
     expect(one.turn({ type: 'time-out-now' }).node.role).toBe('follower');
+  });
+});
+
+describe('the two disks of a node are two nodes:', () => {
+  const disks = { n1: 'new' };
+  const withNewDisk = (config: OneNodeOptions['config'] = {}): OneNode =>
+    new OneNode({ config: { disk: 'new', disks, ...config } });
+  const vote = { type: 'request-vote-reply', term: 1, granted: true } as const;
+
+  test.each<[string, Message]>([
+    ['request-vote-reply', requestVote(1, 0, 0)],
+    ['pre-vote-reply', { type: 'pre-vote', term: 1, lastLogIndex: 0, lastLogTerm: 0 }],
+    ['append-entries-reply', appendEntries(1, [0, 0])],
+    ['append-entries-reply', appendEntries(1, [1, 1])],
+    ['install-snapshot-reply', installSnapshot(1, [5, 1])],
+  ])('a %s names the disk that asked', (type, request) => {
+    expect(receiveFromDisk(new OneNode(), 'new', request).sent['n3']).toMatchObject({ type, forDisk: 'new' });
+    expect(receiveFromDisk(new OneNode(), undefined, request).sent['n3']).toMatchObject({ type, forDisk: '' });
+  });
+
+  test('a read index and a TimeoutNow name the disk of the member', () => {
+    const one = leader({ config: { disks: { n3: 'new' } } });
+    receiveFromDisk(one, 'new', { type: 'read-index', term: 1, token: 7 });
+    receiveFromDisk(one, 'new', { ...success(1, 1), round: 1 });
+    expect(one.sent['n3']).toMatchObject({ type: 'read-index-reply', forDisk: 'new' });
+    one.turn({ type: 'transfer-leadership', to: 'n3' });
+    expect(one.sent['n3']).toEqual({ type: 'timeout-now', term: 1, forDisk: 'new' });
+  });
+
+  test('a vote counts only for the disk that it names', () => {
+    const one = withNewDisk().turn({ type: 'time-out-now' }).flush();
+    for (const forDisk of ['', 'old']) {
+      expect(one.receive('n2', { ...vote, forDisk }).event('message-ignored').rule).toBe('own-disk');
+    }
+    expect(one.receive('n2', { ...vote, forDisk: 'new' }).node.role).toBe('leader');
+  });
+
+  test('a vote of version 0.8.0, which names no disk, counts', () => {
+    expect(withNewDisk().turn({ type: 'time-out-now' }).flush().receive('n2', vote).node.role).toBe('leader');
+  });
+
+  test('a pre-vote, a removal and a TimeoutNow for the other disk change nothing', () => {
+    const one = withNewDisk({ preVote: true }).turn({ type: 'time-out-now' });
+    const removal = { ...preVoteReply(0, 5, false), removedAt: 2 };
+    for (const message of [preVoteReply(0, 1), removal, { type: 'timeout-now', term: 1, forDisk: '' } as const]) {
+      expect(one.receive('n2', message).events).toMatchObject([{ type: 'message-ignored', rule: 'own-disk' }]);
+    }
+    expect([one.node.role, one.node.term, one.node.removedAt]).toEqual(['pre-candidate', 0, undefined]);
+  });
+
+  test('an acknowledgement for the other disk commits nothing', () => {
+    const one = withNewDisk().lead().flush();
+    expect(one.receive('n2', { ...success(1, 1), forDisk: '' }).node.commitIndex).toBe(0);
+    expect(one.receive('n2', { ...success(1, 1), forDisk: 'new' }).node.commitIndex).toBe(1);
+  });
+
+  test('a voter repeats its vote only for the same disk, also after a restart', () => {
+    const voter = receiveFromDisk(new OneNode(), 'new', requestVote(1, 0, 0));
+    const { term, votedForDisk } = voter.only('persist');
+    const restarted = new OneNode({ term, votedFor: 'n3', persisted: { votedForDisk } });
+    for (const one of [voter, restarted]) {
+      expect(receiveFromDisk(one, undefined, requestVote(1, 0, 0)).event('vote-cast').rule).toBe('vote-taken');
+      expect(receiveFromDisk(one, 'new', requestVote(1, 0, 0)).event('vote-cast').rule).toBe('vote-repeat');
+    }
   });
 });
 

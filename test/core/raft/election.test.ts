@@ -123,7 +123,7 @@ test('a single node elects itself and commits alone, once its writes are durable
 
 test('§5.1 a node refuses a request of an older term and reports its current term', () => {
   const one = new OneNode({ term: 3 }).receive('n2', requestVote(2, 9, 1));
-  expect(one.sent).toEqual({ n2: { type: 'request-vote-reply', term: 3, granted: false } });
+  expect(one.sent).toEqual({ n2: { type: 'request-vote-reply', term: 3, granted: false, forDisk: '' } });
   expect(one.event('vote-cast')).toMatchObject({ granted: false, rule: 'stale-term', votedFor: undefined });
   expect(one.node.term).toBe(3);
 });
@@ -132,7 +132,7 @@ test('§5.1 a node adopts a higher term even if it refuses the vote, and replies
   const one = new OneNode({ term: 1, votedFor: 'n3', log: logOf(1, 1) }).receive('n2', requestVote(5, 1, 1));
   expect(one.event('term-advanced')).toMatchObject({ term: 5, from: 'n2' });
   expect(one.only('persist')).toMatchObject({ term: 5, votedFor: undefined });
-  expect(one.only('send').message).toEqual({ type: 'request-vote-reply', term: 5, granted: false });
+  expect(one.only('send').message).toEqual({ type: 'request-vote-reply', term: 5, granted: false, forDisk: '' });
   expect(one.only('send').afterSequence).toBe(one.only('persist').sequence);
 });
 

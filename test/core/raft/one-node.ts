@@ -49,7 +49,7 @@ export function preVote(term: number, lastLogIndex: number, lastLogTerm: number)
 }
 
 export function preVoteReply(term: number, forTerm: number, granted = true): PreVoteReply {
-  return { type: 'pre-vote-reply', term, forTerm, granted };
+  return { type: 'pre-vote-reply', term, forTerm, granted, forDisk: '' };
 }
 
 export function appendEntries(
@@ -120,7 +120,7 @@ export function installSnapshotReply(
   answer: Partial<Pick<InstallSnapshotReply, 'offset' | 'nextOffset' | 'matchIndex'>> = {},
 ): InstallSnapshotReply {
   const rest = { offset: 0, nextOffset: 0, matchIndex: 0, ...answer };
-  return { type: 'install-snapshot-reply', term, lastIndex, lastTerm, ...rest };
+  return { type: 'install-snapshot-reply', term, lastIndex, lastTerm, forDisk: '', ...rest };
 }
 
 /** The state behind the public interface of a node. */
@@ -128,7 +128,15 @@ export function coreOf(node: RaftNode): RaftCore {
   return node['core'];
 }
 
-const notState: ReadonlySet<string> = new Set(['config', 'rules', 'nowUs', 'effects', 'write', 'lastIndexBefore']);
+const notState: ReadonlySet<string> = new Set([
+  'config',
+  'rules',
+  'nowUs',
+  'senderDisk',
+  'effects',
+  'write',
+  'lastIndexBefore',
+]);
 
 /** The complete state of a node between two turns, as text to compare. */
 export function stateOf(node: RaftNode): string {
@@ -144,7 +152,7 @@ export interface OneNodeOptions {
   readonly votedFor?: NodeId;
   readonly log?: readonly Entry[];
   /** The start of its log and its snapshot on disk. */
-  readonly persisted?: Pick<Persisted, 'base' | 'snapshot'>;
+  readonly persisted?: Pick<Persisted, 'base' | 'snapshot' | 'votedForDisk'>;
   readonly seed?: number;
   readonly config?: Partial<RaftConfig>;
   readonly rules?: Partial<Rules>;

@@ -215,7 +215,7 @@ test('a leader without reads adds no round to its messages', () => {
 });
 
 const answer = (token: number, index: number | undefined, term = 1) =>
-  ({ type: 'read-index-reply', term, token, index }) as const;
+  ({ type: 'read-index-reply', term, token, index, forDisk: '' }) as const;
 
 describe('thesis 6.4: a leader that gets a request for its read index', () => {
   const question = { type: 'read-index', term: 1, token: 77 } as const;

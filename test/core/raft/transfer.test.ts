@@ -3,7 +3,7 @@ import type { TimeoutNow } from '../../../src/core/raft/message.ts';
 import { appendEntries, entry, OneNode, refusal, stateOf, success } from './one-node.ts';
 import type { NodeId } from '../../../src/core/raft/types.ts';
 
-const timeoutNow = (term: number): TimeoutNow => ({ type: 'timeout-now', term });
+const timeoutNow = (term: number): TimeoutNow => ({ type: 'timeout-now', term, forDisk: '' });
 const follower = (): OneNode =>
   new OneNode({ term: 3, config: { preVote: true, leaderStickiness: true } }).receive('n2', appendEntries(3, [0, 0]));
 

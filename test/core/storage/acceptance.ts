@@ -80,6 +80,10 @@ const storageCases: readonly StorageCase[] = [
       same(await load(), { term: 2, votedFor: undefined, entries: [], atUs: 0 });
       await write({ term: 2, votedFor: 'n1' });
       same((await load()).votedFor, 'n1');
+      await write({ term: 3, votedFor: 'n2', votedForDisk: 'n2.2' });
+      same((await load()).votedForDisk, 'n2.2');
+      await write({ term: 4, votedFor: 'n2' });
+      same((await load()).votedForDisk, undefined);
     },
   },
   {

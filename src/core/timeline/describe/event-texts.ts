@@ -236,6 +236,7 @@ const message = {
     const name = { 'request-vote': 'vote request', 'install-snapshot': 'snapshot chunk' }[messageType] ?? type;
     const reasons: Partial<Record<typeof rule, string>> = {
       'other-disk': `: the cluster does not know ${from}'s disk`,
+      'own-disk': `: it is for another disk of ${node}`,
       'stale-term': ': it is from an earlier term',
       'late-reply': ': it is out of date',
       'not-counted': ': the election is over, or that voter is counted',
@@ -311,6 +312,7 @@ function describeVoteRefusal(event: EventByType['vote-cast'], node: ActorId): st
   if (event.rule === 'stale-term') return `its term is older than ${node}'s term ${term}`;
   if (event.rule === 'log-behind') return describeOlderLog(event, node);
   if (votedFor === undefined) return `${node} has no vote to give in term ${term}`;
+  if (votedFor === event.candidate) return `${node} voted for another disk of ${votedFor} in term ${term}`;
   return `${node} voted for ${votedFor === node ? 'itself' : votedFor} in term ${term}`;
 }
 

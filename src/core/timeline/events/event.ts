@@ -182,10 +182,20 @@ export function withoutRecord(timed: TimelineEvent): TimelineEvent {
   };
 }
 
-/** Removes what the format of timelines does not have: the data of a snapshot chunk, and `requestTerm` of its reply. */
+/** Removes what the format of timelines does not have: the data of a snapshot chunk, `requestTerm` of its reply, and `forDisk`. */
 export function summarizeMessage(message: LinkMessage): AnyMessage {
+  if (message.type === 'append-entries-reply') {
+    // This is the most frequent reply, and a rest pattern is slow.
+    const { type, term, success, matchIndex, prevLogIndex, conflictIndex, conflictTerm, round } = message;
+    if (round === undefined) return { type, term, success, matchIndex, prevLogIndex, conflictIndex, conflictTerm };
+    return { type, term, success, matchIndex, prevLogIndex, conflictIndex, conflictTerm, round };
+  }
   if (message.type === 'install-snapshot-reply') {
-    const { requestTerm: _, ...reply } = message;
+    const { requestTerm: _, forDisk: __, ...reply } = message;
+    return reply;
+  }
+  if ('forDisk' in message) {
+    const { forDisk: _, ...reply } = message;
     return reply;
   }
   if (message.type !== 'install-snapshot') return message;

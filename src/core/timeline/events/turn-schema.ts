@@ -43,7 +43,7 @@ const comparisons: { readonly [Kind in Exclude<CheckKind, 'duty'>]: Schema<Compa
   timer: compare({ isLeader: yesOrNo }, yesOrNo),
   'may-campaign': compare({ standing: v.picklist(['voter', 'leader', 'learner', 'removed', 'outsider']) }, yesOrNo),
   vote: compare(
-    { term: whole, votedFor: maybe(nodeName), candidate: nodeName },
+    { term: whole, votedFor: maybe(nodeName), candidate: nodeName, isOtherDisk: v.exactOptional(v.literal(true)) },
     v.picklist(['vote-free', 'vote-repeat', 'vote-taken']),
   ),
   'up-to-date': compare({ candidate: nodeName, candidateEnd: place, ownEnd: place }, yesOrNo),
@@ -107,6 +107,7 @@ const comparisons: { readonly [Kind in Exclude<CheckKind, 'duty'>]: Schema<Compa
   removal: compare({ from: nodeName, index: whole }, no),
   member: compare({ from: nodeName }, no),
   'member-disk': compare({ from: nodeName }, yesOrNo),
+  'own-disk': compare({ from: nodeName }, yesOrNo),
   'transfer-target': compare({ to: nodeName }, v.union([transferRefusalSchema, yes])),
   'target-caught-up': compare({ to: nodeName, matchIndex: whole, lastIndex: whole }, yesOrNo),
   'take-over': compare({ from: nodeName }, yes),

@@ -18,7 +18,7 @@ function reachesQuorum({ configuration, voters, learners }: Count, rules: Rules,
 /** For each kind of check whose rule a run can break: that rule, called with the noted values. */
 const judges: { readonly [Kind in CheckKind]?: Judge<Kind> } = {
   term: ({ messageTerm, currentTerm }, rules) => rules.compareTerms(messageTerm, currentTerm),
-  vote: ({ votedFor, candidate }, rules) => rules.checkVote(votedFor, candidate),
+  vote: ({ votedFor, candidate, isOtherDisk }, rules) => rules.checkVote(votedFor, candidate, isOtherDisk),
   'up-to-date': ({ candidateEnd, ownEnd }, rules) =>
     rules.isUpToDate(candidateEnd.term, candidateEnd.index, ownEnd.term, ownEnd.index),
   'counts-vote': ({ role, term, replyTerm, isCounted, isPreVote, result }, rules) =>
@@ -56,6 +56,7 @@ const judges: { readonly [Kind in CheckKind]?: Judge<Kind> } = {
   'term-committed': ({ commitTerm, term }, rules) => rules.hasCommittedInTerm(commitTerm, term),
   'removal-committed': ({ index, commitIndex }, rules) => rules.stepsDownWhenRemoved(index, commitIndex),
   'member-disk': (_, rules) => rules.isDiskOfMember('the member’s', 'another'),
+  'own-disk': (_, rules) => rules.isDiskOfMember('the addressee’s', 'another'),
   // A node notes a duty only if it leaves it out.
   duty: () => true,
 };

@@ -215,6 +215,7 @@ function nameRefusal(cast: VoteCast, voter: NodeId): string | undefined {
     case 'vote-taken': {
       const choice = cast.type === 'vote-cast' ? cast.votedFor : undefined;
       if (choice === undefined) return `it had no vote left in term ${term} (§5.2)`;
+      if (choice === candidate) return `it has voted for another disk of ${choice} in term ${term} (§5.2)`;
       return `it has voted for ${choice === voter ? 'itself' : choice} in term ${term} (§5.2)`;
     }
     case 'log-behind':

@@ -199,7 +199,7 @@ function tellElection({ title, node, from, theirs, verdict }: Told, { kind, valu
         ? `${theirs} is ${values.isPreVote ? 'for' : 'from'} the old term ${values.messageTerm}, so ${reacts}`
         : undefined;
     case 'vote':
-      return `${node} refuses, because it has voted for ${values.votedFor === node ? 'itself' : values.votedFor} in term ${values.term}`;
+      return `${node} refuses, because it has voted for ${values.isOtherDisk ? 'another disk of ' : ''}${values.votedFor === node ? 'itself' : values.votedFor} in term ${values.term}`;
     case 'up-to-date':
       return `${node} refuses, because its own log is newer than ${from}’s`;
     case 'no-recent-leader':
@@ -302,6 +302,8 @@ function tellLimit({ title, node, from, verdict }: Told, { kind, values }: Check
       return `${title}, because it does not know ${from} as a member`;
     case 'member-disk':
       return `${title}, because it does not know ${from}’s disk`;
+    case 'own-disk':
+      return values.result ? undefined : `${title}, because it is for another disk of ${node}`;
     case 'quorum-contact':
       return values.result ? undefined : `${title}, because no majority has answered it in time`;
     case 'lease-renewed':

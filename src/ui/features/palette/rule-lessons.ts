@@ -43,7 +43,13 @@ export const lessonsOfRules: Readonly<Record<string, readonly RuleId[]>> = {
   ],
   'stale-reads': ['read-own-term', 'read-index', 'read-confirmed', 'read-forwarded', 'read-leader'],
   leases: ['lease', 'lease-promised', 'lease-restart', 'lease-wait', 'lease-lost', 'lease-members', 'lease-transfer'],
-  'play/membership-and-snapshots': ['configuration-undone', 'commit-before-change', 'removed-leader', 'other-disk'],
+  'play/membership-and-snapshots': [
+    'configuration-undone',
+    'commit-before-change',
+    'removed-leader',
+    'other-disk',
+    'own-disk',
+  ],
   'play/commands': ['transfer', 'transfer-timeout', 'timeout-now'],
 };
 

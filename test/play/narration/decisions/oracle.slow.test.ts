@@ -137,6 +137,7 @@ const kinds: Readonly<Record<CheckKind, true>> = {
   removal: true,
   member: true,
   'member-disk': true,
+  'own-disk': true,
   'transfer-target': true,
   'target-caught-up': true,
   'take-over': true,

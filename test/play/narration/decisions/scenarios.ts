@@ -29,6 +29,7 @@ export const scenarios = {
   'old-request': `${elect()}; heartbeat 1; hold 1>2; drop all; restart 1; timeout 1; deliver all | deliver held 1>2; deliver 2>1`,
   'vote-after-refusal': `reset nodes 3; by-hand on; timeout 1; hold 1>2; drop all; timeout 1; deliver 1>2; hold 2>1; deliver held 1>2 | deliver 2>1; deliver held 2>1`,
   'read-confirmed-by-change': `reset nodes 2; by-hand on; timeout 1; deliver all; get x via read-index | remove 2`,
+  'vote-for-other-disk': `${elect()}; kill 3; copy 3; wipe 3; revive 3; replace 3; deliver all; timeout 3; deliver RequestVote 3>2; hold 2>3; drop all; kill 3; restore 3; revive 3; timeout 3 | deliver held 2>3; deliver RequestVote 3>2`,
 } as const;
 
 /** Plays a scenario. A bar starts the transcript, and three dots interrupt it. */

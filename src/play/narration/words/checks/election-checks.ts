@@ -37,10 +37,10 @@ export const electionChecks: CheckWordings<keyof ElectionChecks> = {
   },
   vote: {
     section: '§5.2',
-    fact: ({ term, votedFor }, { It, has }) =>
+    fact: ({ term, votedFor, isOtherDisk }, { It, has }) =>
       votedFor === undefined
         ? `${It} ${has} not voted in term ${term}`
-        : `${It} ${has} voted for ${votedFor} in term ${term}`,
+        : `${It} ${has} voted for ${isOtherDisk ? 'another disk of ' : ''}${votedFor} in term ${term}`,
     so: ({ result }) => (result === 'vote-repeat' ? ', and may repeat that vote' : undefined),
     mark: ({ result }) => failedIf(result === 'vote-taken'),
     act: (result) => (result === 'vote-taken' ? 'refuse' : 'treat its vote as free'),

@@ -81,6 +81,11 @@ export const membershipChecks: CheckWordings<keyof MembershipChecks> = {
     fact: ({ from }) => `${from} does not have the disk that the configuration names`,
     act: (result, { from }) => (result ? `trust ${from} as if it still had its old disk` : 'ignore the message'),
   },
+  'own-disk': {
+    section: OURS,
+    fact: ({ from }) => `${from} sent the message to another disk of this node`,
+    act: (result) => (result ? 'take the message as its own' : 'ignore the message'),
+  },
 };
 
 const section = 'thesis §3.10';
