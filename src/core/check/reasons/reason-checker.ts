@@ -1,9 +1,11 @@
 import type { Effect, Input } from '../../raft/inputs-and-effects.ts';
 import type { Message, ReadIndexReply } from '../../raft/message.ts';
 import type { RaftNode } from '../../raft/raft-node.ts';
-import { type Configuration, isVoter, membersOf, type NodeId, type Role } from '../../raft/types.ts';
+import { type Configuration, type DiskId, isVoter, membersOf, type NodeId, type Role } from '../../raft/types.ts';
+import { Addressees, type Received } from './addressees.ts';
 import { LeasePromises } from './lease-promises.ts';
 import { Leadership, type Origin } from './leadership.ts';
+import { LoggedConfigurations } from './logged-configurations.ts';
 
 export type ReasonName =
   /** A read without the log has a quorum of replies that were made after it arrived, and an index that covers all earlier commits. Or it has a lease. */
@@ -18,6 +20,10 @@ export type ReasonName =
   | 'read-answered'
   /** A candidate counts each vote that it receives for its election. */
   | 'vote-counted'
+  /** A node counts no reply or notice that was made for another of its disks, and a voter gives its vote of a term to one disk. */
+  | 'own-disk'
+  /** A node uses the latest configuration of its log, and a new snapshot has the configuration of its index. */
+  | 'logged-configuration'
   /** No node calls the message of a correct node impossible. */
   | 'possible-message';
 
@@ -38,6 +44,10 @@ interface Observations {
   /** The tokens of all requests for a read index, each with its node. */
   readonly tokens: Set<string>;
   readonly origins: WeakMap<Message, Origin>;
+  readonly addressees: Addressees;
+  /** The disk of the candidate that got a vote, by voter, its disk, term and candidate. */
+  readonly votedDisks: Map<string, DiskId | undefined>;
+  readonly configurations: LoggedConfigurations;
   /** For each read index: the latest turn in which a quorum is known to have followed its sender. */
   readonly confirmedTurns: WeakMap<ReadIndexReply, number>;
   /** The first finding of each check. */
@@ -66,6 +76,8 @@ export class ReasonChecker {
       'lease-kept': 0,
       'read-answered': 0,
       'vote-counted': 0,
+      'own-disk': 0,
+      'logged-configuration': 0,
       'possible-message': 0,
     };
     this.#seen = {
@@ -75,6 +87,9 @@ export class ReasonChecker {
       promises: new Map(),
       tokens: new Set(),
       origins: new WeakMap(),
+      addressees: new Addressees(),
+      votedDisks: new Map(),
+      configurations: new LoggedConfigurations(),
       confirmedTurns: new WeakMap(),
       findings: [],
       counts,
@@ -95,14 +110,13 @@ export class ReasonChecker {
   see(node: RaftNode, nowUs: number, inputs: readonly Input[], effects: readonly Effect[]): void {
     if (node.halted !== undefined) return;
     this.#seen.turn += 1;
+    this.#seen.configurations.addTurn(node, effects);
     const life = this.#lives.get(node);
     if (life === undefined) this.#lives.set(node, new NodeLife(node, this.#seen));
     else life.see(nowUs, inputs, effects);
     this.#seen.commitIndex = Math.max(this.#seen.commitIndex, node.commitIndex);
   }
 }
-
-type Received = Extract<Input, { readonly type: 'message' }>;
 
 interface OpenRead {
   readonly arrivalTurn: number;
@@ -121,6 +135,9 @@ class NodeLife {
   #term: number;
   #configuration: Configuration;
   #previousConfiguration: Configuration;
+  #removedAt: number | undefined;
+  /** The nodes whose vote or pre-vote for its disk has arrived, each with the type of the reply and the term of the election. */
+  readonly #ownVotes = new Set<string>();
   #leadership: Leadership | undefined;
   /** Its own reads by their ids, and on a leader the latest request of each follower by its name. */
   readonly #reads = new Map<number | NodeId, OpenRead>();
@@ -143,6 +160,7 @@ class NodeLife {
     this.#term = node.term;
     this.#configuration = node.configuration;
     this.#previousConfiguration = node.configuration;
+    this.#checkConfiguration();
   }
 
   see(nowUs: number, inputs: readonly Input[], effects: readonly Effect[]): void {
@@ -156,10 +174,14 @@ class NodeLife {
     for (const input of inputs) {
       if (input.type === 'read') this.#reads.set(input.readId, { arrivalTurn: turn, commitIndex });
     }
-    for (const input of received) if (this.#isFromMember(input)) this.#receive(nowUs, input, input === inputs[0]);
+    const own = received.filter((input) => !this.#isForOtherDisk(input));
+    for (const input of own) if (this.#isFromMember(input)) this.#receive(nowUs, input, input === inputs[0]);
+    this.#seen.addressees.addTurn(this.#node, received, effects);
+    this.#checkVotes(own);
     const unanswered = [...received];
     for (const effect of effects) {
       if (effect.type === 'send') this.#send(nowUs, effect.to, effect.message, unanswered);
+      else if (effect.type === 'persist') this.#checkWrite(effect);
       else if (effect.type === 'read-ready') this.#checkRead(nowUs, effect);
       else if (effect.type === 'read-refused') this.#reads.delete(effect.readId);
       else if (effect.type === 'event' && effect.event.type === 'message-ignored') {
@@ -169,6 +191,7 @@ class NodeLife {
     // Another input of the same turn can undo the effect of a reply.
     if (inputs.length === 1 && received[0] !== undefined) this.#checkOnlyMessage(received[0]);
     if (configuration !== this.#configuration) {
+      this.#checkConfiguration();
       this.#previousConfiguration = this.#configuration;
       this.#configuration = configuration;
       this.#leadership?.forgetOthers(configuration);
@@ -176,6 +199,7 @@ class NodeLife {
     }
     this.#role = role;
     this.#term = term;
+    this.#removedAt = this.#node.removedAt;
     if (role !== 'leader') this.#leadership = undefined;
     if (this.#leadership !== undefined) this.#checkLeader(nowUs, this.#leadership);
   }
@@ -190,6 +214,53 @@ class NodeLife {
   #isFromMember({ from, disk }: Received, configuration = this.#configuration): boolean {
     const isNamed = isVoter(configuration, from) || configuration.learners.includes(from);
     return isNamed && configuration.disks?.[from] === disk;
+  }
+
+  #isForOtherDisk({ message }: Received): boolean {
+    const disks = this.#seen.addressees.disksOf(message);
+    return disks.length > 0 && !disks.includes(this.#node.disk);
+  }
+
+  /** Each vote or pre-vote that the node counts must answer a request of its own disk. */
+  #checkVotes(own: readonly Received[]): void {
+    for (const { from, message } of own) {
+      if (message.type === 'request-vote-reply' && message.granted) this.#ownVotes.add(`${from} vote ${message.term}`);
+      if (message.type === 'pre-vote-reply' && message.granted) this.#ownVotes.add(`${from} pre ${message.forTerm}`);
+    }
+    const { id, role, term, votes } = this.#node;
+    // A leader keeps the votes that elected it.
+    if (role === 'follower' || (role === this.#role && role === 'leader' && term === this.#term)) return;
+    const election = role === 'pre-candidate' ? `pre ${term + 1}` : `vote ${term}`;
+    for (const [voter, isGranted] of votes) {
+      if (voter === id || !isGranted) continue;
+      const isOwn = this.#ownVotes.has(`${voter} ${election}`);
+      this.#expect('own-disk', isOwn, () => `counts a vote of ${voter} that its disk did not ask for`);
+    }
+  }
+
+  #checkVotedDisk(candidate: NodeId, vote: Message): void {
+    const { addressees, votedDisks } = this.#seen;
+    const disks = addressees.disksOf(vote);
+    if (disks.length !== 1) return;
+    const key = `${this.#node.id} ${this.#node.disk} ${vote.term} ${candidate}`;
+    const isSame = !votedDisks.has(key) || votedDisks.get(key) === disks[0];
+    votedDisks.set(key, disks[0]);
+    this.#expect('own-disk', isSame, () => `votes for two disks of ${candidate}`);
+  }
+
+  /** A write that only adds commands changes no configuration. */
+  #checkWrite({ truncateFrom, snapshot, entries }: Extract<Effect, { readonly type: 'persist' }>): void {
+    if (snapshot !== undefined) {
+      const describe = (): string => `saves a snapshot without the configuration at its index ${snapshot.index}`;
+      this.#expect('logged-configuration', this.#seen.configurations.isRightIn(snapshot), describe);
+    }
+    const hasConfiguration = entries.some(({ type }) => type === 'configuration');
+    if (hasConfiguration || snapshot !== undefined || truncateFrom !== undefined) this.#checkConfiguration();
+  }
+
+  #checkConfiguration(): void {
+    const isLogged = this.#seen.configurations.usesLatest(this.#node);
+    this.#expect('logged-configuration', isLogged, () => 'does not use the latest configuration of its log');
   }
 
   #receive(nowUs: number, { from, disk, message }: Received, isFirstInput: boolean): void {
@@ -214,6 +285,7 @@ class NodeLife {
 
   #send(nowUs: number, to: NodeId, message: Message, unanswered: Received[]): void {
     const { turn, origins, confirmedTurns, tokens } = this.#seen;
+    if (message.type === 'request-vote-reply' && message.granted) this.#checkVotedDisk(to, message);
     if (message.type === 'append-entries' || message.type === 'install-snapshot') {
       this.#leadership?.addRequest(message, turn, nowUs);
     } else if (message.type === 'append-entries-reply' || message.type === 'install-snapshot-reply') {
@@ -289,7 +361,13 @@ class NodeLife {
     if (message.term < this.#term && message.type !== 'pre-vote-reply') {
       this.#expect('reply-origin', term === this.#term, () => `obeys a ${message.type} of an earlier term`);
     }
-    if (role !== this.#role || term !== this.#term || !this.#isFromMember(input)) return;
+    if (this.#isForOtherDisk(input)) {
+      const isPromoted = role !== 'follower' && (role !== this.#role || term !== this.#term);
+      const isObeyed = isPromoted || this.#node.removedAt !== this.#removedAt;
+      this.#expect('own-disk', !isObeyed, () => `obeys a ${message.type} for another of its disks`);
+    }
+    const isOwn = this.#seen.addressees.disksOf(message).every((disk) => disk === this.#node.disk);
+    if (role !== this.#role || term !== this.#term || !isOwn || !this.#isFromMember(input)) return;
     const isVote = message.type === 'request-vote-reply' && role === 'candidate' && message.term === term;
     const isPreVote = message.type === 'pre-vote-reply' && role === 'pre-candidate' && message.forTerm === term + 1;
     if ((isVote || isPreVote) && message.granted) {

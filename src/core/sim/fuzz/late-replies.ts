@@ -291,6 +291,32 @@ const changeDisk: Step = (cluster, random) => {
   if (chance(random, 0.7)) cluster.changeMembers({ type: 'replace', node });
 };
 
+/**
+ * Replaces a node's disk, and brings the node back on the unchanged disk that it had before, as after a failed mount. Both disks campaign,
+ * so that they can reach the same term while the messages of the new one wait.
+ */
+const returnToOldDisk: Step = (cluster, random) => {
+  const node = cluster.pickNode();
+  const campaign = (): void => {
+    for (let left = pick(random, [0, 1, 1, 1, 2]); left > 0; left -= 1) {
+      cluster.move({ type: 'time-out-now', node });
+      cluster.exchange();
+    }
+  };
+  for (const type of ['kill', 'copy-disk', 'empty-disk', 'revive'] as const) cluster.move({ type, node });
+  cluster.changeMembers({ type: 'replace', node });
+  cluster.exchange();
+  const { isBlocked } = cluster;
+  cluster.isBlocked = (message) => message.to === node || isBlocked(message);
+  const leader = cluster.pickLeader();
+  if (leader !== node && chance(random, 0.3)) cluster.move({ type: 'transfer', from: leader, to: node });
+  campaign();
+  for (const type of ['kill', 'restore-copy', 'revive'] as const) cluster.move({ type, node });
+  campaign();
+  cluster.isBlocked = isBlocked;
+  for (let left = drawInteger(random, 0, 3); left > 0; left -= 1) cluster.release(true);
+};
+
 const addLoad: Step = (cluster, random) => {
   const reads = pick(random, ['log', 'read-index', 'lease', 'follower'] as const);
   cluster.runWithLoad({ clients: 2, intervalMs: 20, readShare: 0.8, reads, maxPending: drawInteger(random, 1, 3) }, 80);
@@ -323,4 +349,5 @@ const stepKinds: readonly { readonly weights: readonly number[]; readonly take: 
   { weights: RARELY, take: addLoad },
   { weights: RARELY, take: changeClock },
   { weights: RARELY, take: changeDisk },
+  { weights: RARELY, take: returnToOldDisk },
 ];

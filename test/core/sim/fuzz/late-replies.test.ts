@@ -32,7 +32,7 @@ it('Runs with late replies reach each check, and their files give the same resul
     expect('run' in parsed ? playChecked(parsed.run) : parsed, `seed ${seed}`).toEqual(played);
     addCounts(counts, played.faults);
   }
-  expect(Object.keys(counts).filter((name) => name.startsWith('checks of'))).toHaveLength(7);
+  expect(Object.keys(counts).filter((name) => name.startsWith('checks of'))).toHaveLength(9);
   expect(counts['ends with all work finished']).toBeGreaterThan(listSeeds(200).length / 2);
 });
 
