@@ -6,7 +6,7 @@ import type { NodeId } from '../../core/raft/types.ts';
 import { mayDial } from '../protocol/hosted/address-scope.ts';
 import { parseHostPort } from '../server/config/addresses.ts';
 import { HttpClient, type HttpRequest, type HttpResponse } from '../server/net/http-client.ts';
-import { problemUri } from '../server/net/problem.ts';
+import { leavesOutcomeUnknown, problemUri } from '../server/net/problem.ts';
 import type { SavedMachine } from './machine-folder.ts';
 
 const TIMEOUT_MS = 4_000;
@@ -79,7 +79,7 @@ export class MembersClient {
       detail,
       isBusy: reason === 'change-pending',
       isNoMember: type === problemUri('no-such-member'),
-      isUncertain: type === undefined || type === problemUri('outcome-unknown'),
+      isUncertain: response === undefined || type === undefined || leavesOutcomeUnknown(response),
     };
   }
 

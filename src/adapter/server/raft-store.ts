@@ -5,7 +5,8 @@ import type { RequestOutcome } from '../../core/kv/client-message.ts';
 import type { Operation } from '../../core/kv/command.ts';
 import type { MembershipRefusal } from '../../core/raft/membership-change.ts';
 import { type AsyncClient, localClient } from './node/async-client.ts';
-import { HttpClient, type HttpRequest, NoResponseError } from './net/http-client.ts';
+import { HttpClient, type HttpRequest, type HttpResponse, NoResponseError } from './net/http-client.ts';
+import { leavesOutcomeUnknown } from './net/problem.ts';
 import type { ClusterConfig } from './config/cluster-config.ts';
 import { buildConfig, checkExposure } from './config/read-config.ts';
 import { KeyLister, LISTER_BUSY_MESSAGE } from './node/key-lister.ts';
@@ -378,11 +379,13 @@ export class RaftStore extends StoreMethods {
   async #askPeers(request: HttpRequest, acceptedReason?: MembershipRefusal): Promise<(field: string) => unknown> {
     const deadlineMs = performance.now() + this.#config.run.client.deadlineMs;
     for (;;) {
-      const { status, answer } = await this.#sendToPeers(request, deadlineMs);
+      const { response, answer } = await this.#sendToPeers(request, deadlineMs);
+      const { status } = response;
       const [reason, detail] = [answer('reason'), answer('detail')];
       if (status < 300 || (acceptedReason !== undefined && reason === acceptedReason)) return answer;
       const message = typeof detail === 'string' ? detail : `Status ${status}.`;
-      if (status === 504) throw new RaftStoreError('WHITEWATER_TIMEOUT', message);
+      const isUnknown = request.method === 'GET' ? status === 504 : leavesOutcomeUnknown(response);
+      if (isUnknown) throw new RaftStoreError('WHITEWATER_TIMEOUT', message);
       if (status !== 503 && !temporaryRefusals.has(reason)) throw new RaftStoreError('WHITEWATER_REFUSED', message);
       if (performance.now() >= deadlineMs) throw new RaftStoreError('WHITEWATER_UNAVAILABLE', message);
       await delay(RETRY_MS);
@@ -393,7 +396,7 @@ export class RaftStore extends StoreMethods {
   async #sendToPeers(
     request: HttpRequest,
     deadlineMs: number,
-  ): Promise<{ readonly status: number; readonly answer: (field: string) => unknown }> {
+  ): Promise<{ readonly response: HttpResponse; readonly answer: (field: string) => unknown }> {
     this.requireOpen();
     const scheme = this.#tls === undefined ? 'http' : 'https';
     const urls = (await this.#findPeers(deadlineMs)).map((address) => `${scheme}://${address}`);
@@ -403,7 +406,7 @@ export class RaftStore extends StoreMethods {
       if (!(error instanceof NoResponseError)) throw error;
       throw new RaftStoreError(error.wasNeverSent ? 'WHITEWATER_UNAVAILABLE' : 'WHITEWATER_TIMEOUT', error.message);
     });
-    return { status: response.status, answer: (field) => client.fieldOf(response, field) };
+    return { response, answer: (field) => client.fieldOf(response, field) };
   }
 
   /**

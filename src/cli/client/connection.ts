@@ -10,6 +10,7 @@ import {
   type HttpResponse,
   NoResponseError,
 } from '../../adapter/server/net/http-client.ts';
+import { leavesOutcomeUnknown, problemTypeOf } from '../../adapter/server/net/problem.ts';
 import type { ConfiguredAccess } from './configured-access.ts';
 import { findHostedMachines, findLocalNodes, findLocalToken } from './local-tokens.ts';
 import { EXIT, reportError, type Terminal } from '../terminal/terminal.ts';
@@ -45,7 +46,7 @@ Exit codes:
   0  done
   1  the answer is no: the key is absent, or the change was refused
   2  invalid option or input
-  3  no answer in time; the request may have been executed
+  3  no definite answer; the request may have been executed
   5  no node accepted the request; it was not executed`;
 
 /** Adds the connection options and their help to a command. `json` describes its output with `--json`. */
@@ -319,11 +320,14 @@ export function responseError(client: HttpClient, response: HttpResponse, { meth
     const message = `${problem} is in cluster.yml. Name that file with --config, set WHITEWATER_TOKEN or use --token-file${certificate}.`;
     return new UnauthorizedError(message);
   }
-  if (typeof detail === 'string') return new CommandError(detail, exitCodeOf(status));
-  const message = `The server that answered with status ${status} is not a Whitewater node of this version.`;
-  // A gateway (502 and above) may have forwarded the request.
-  if (status < 502 || method === 'GET') return new CommandError(message, EXIT.unavailable);
-  return new CommandError(`${message} The request may have been executed.`, EXIT.unknown);
+  const notNode = `The server that answered with status ${status} is not a Whitewater node of this version.`;
+  const message = typeof detail === 'string' ? detail : notNode;
+  if (method !== 'GET' && leavesOutcomeUnknown(response)) {
+    // That problem explains the doubt itself.
+    const doubt = problemTypeOf(response) === 'outcome-unknown' ? '' : ' The request may have been executed.';
+    return new CommandError(message + doubt, EXIT.unknown);
+  }
+  return new CommandError(message, typeof detail === 'string' ? exitCodeOf(status) : EXIT.unavailable);
 }
 
 function exitCodeOf(status: number): number {

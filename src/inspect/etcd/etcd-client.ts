@@ -20,14 +20,17 @@ const MAX_APPEND_TRIES = 100;
 /** How long a member that has rejected a new token causes no further login, milliseconds. */
 const LOGIN_PAUSE_MS = 60_000;
 
-/** A refusal of etcd. `message` is its own text, and advice if there is any. It has no final period. */
+/** An error of etcd. `message` is its own text, and advice if there is any. It has no final period. */
 export class EtcdError extends Error {
   /** The gRPC code. */
   readonly code: number;
+  /** The HTTP status is 500 or above, so a write may have been executed, whether etcd or a proxy has answered. */
+  readonly isServerError: boolean;
 
-  constructor(message: string, code: number) {
+  constructor(message: string, code: number, isServerError = false) {
     super(message);
     this.code = code;
+    this.isServerError = isServerError;
   }
 }
 
@@ -304,13 +307,14 @@ function encode(content: string | Buffer): string {
 }
 
 function errorIn({ body, status }: HttpResponse, login: EtcdLogin | undefined): EtcdError {
+  const isServerError = status >= 500;
   try {
     const { message, code } = v.parse(errorSchema, JSON.parse(body));
     const advice = login && findAdvice(message, login);
-    return new EtcdError(advice === undefined ? message : `${message}. ${advice}`, code);
+    return new EtcdError(advice === undefined ? message : `${message}. ${advice}`, code, isServerError);
   } catch {
     if (body.startsWith('CommonName of client')) return new EtcdError(NAMED_CERTIFICATE, 2);
-    return new EtcdError(status === 404 ? NO_GATEWAY : `etcd answered with status ${status}`, 2);
+    return new EtcdError(status === 404 ? NO_GATEWAY : `etcd answered with status ${status}`, 2, isServerError);
   }
 }
 
@@ -344,9 +348,9 @@ export function isTemporary(error: unknown): boolean {
 /** Why a command may have been executed after all, or why not. */
 export function outcomeOfError(error: unknown): ClientReply['outcome'] | undefined {
   if (!(error instanceof EtcdError)) return undefined;
-  const { code, message } = error;
+  const { code, message, isServerError } = error;
   // etcd has given up, and does not know either.
-  if (code === UNAVAILABLE || code === DEADLINE_EXCEEDED || code === 2) return undefined;
+  if (isServerError || code === UNAVAILABLE || code === DEADLINE_EXCEEDED || code === 2) return undefined;
   if (message.includes('too many requests')) return { type: 'busy' };
   return { type: 'applied', index: 0, result: { type: 'refused', message: `etcd refused it: ${message}.` } };
 }

@@ -129,8 +129,9 @@ export class EtcdNode implements AttachableNode {
     try {
       await this.#cluster.execute(action, this);
     } catch (error) {
-      if (error instanceof EtcdError) throw new CommandRefusedError(`etcd refused it: ${error.message}.`);
-      throw new CommandRefusedError(errorMessage(error));
+      if (!(error instanceof EtcdError)) throw new CommandRefusedError(errorMessage(error));
+      const verdict = error.isServerError ? 'did not confirm' : 'refused';
+      throw new CommandRefusedError(`etcd ${verdict} it: ${error.message}.`);
     }
   }
 

@@ -18,6 +18,7 @@ import { eventually } from '../../support/eventually.ts';
 import { installPackage } from '../../support/installed-package.ts';
 import { reservePorts } from '../../support/free-ports.ts';
 import { isPosix } from '../../support/platform.ts';
+import { uncertainErrors } from '../../support/server-errors.ts';
 
 const run = promisify(execFile);
 const root = fileURLToPath(new URL('../../../', import.meta.url));
@@ -471,6 +472,20 @@ describe('RaftStore', () => {
     close.mockRestore();
     await (disk as NodeDisk).close();
     await (await RaftStore.start(options)).close();
+  });
+
+  it('reports an unknown outcome of leave, and does not repeat it, after a server error that proves no refusal', async () => {
+    await using store = (await startAlone('proxied')).store;
+    const send = vi.spyOn(HttpClient.prototype, 'send');
+    onTestFinished(() => send.mockRestore());
+    for (const answer of uncertainErrors) {
+      send.mockClear().mockResolvedValue({ ...answer, headers: {} });
+      await expect(store.leave(), answer.body).rejects.toMatchObject({
+        code: 'WHITEWATER_TIMEOUT',
+        outcome: 'unknown',
+      });
+      expect(send).toHaveBeenCalledOnce();
+    }
   });
 
   it('rejects operations after it is closed', async () => {

@@ -2,7 +2,7 @@ import type { FastifyReply, FastifyRequest } from 'fastify';
 import type { NodeId } from '../../../core/raft/types.ts';
 import { FORWARD_TIMEOUT_MS, MAX_FORWARDED_RESPONSE_BYTES } from '../config/limits.ts';
 import { HttpClient, NoResponseError } from '../net/http-client.ts';
-import { Problem } from '../net/problem.ts';
+import { leavesOutcomeUnknown, Problem, problemTypeOf } from '../net/problem.ts';
 import type { ServedNode } from '../node/served-node.ts';
 import type { TlsCredentials } from '../config/tls-files.ts';
 
@@ -60,6 +60,11 @@ export async function forwardToLeader(
       throw new Problem('unauthorized', `The leader ${id} ${problem}, so nothing was changed. ${advice}`, {
         leader: id,
       });
+    }
+    // Clients take a 503 of this node for a refusal, so it must not pass on that of a proxy.
+    if (leavesOutcomeUnknown(response) && problemTypeOf(response) === undefined) {
+      const answer = `${client.url} answered for the leader ${id} with status ${response.status}`;
+      throw new Problem('outcome-unknown', `${answer}. The request may have been executed.`);
     }
     const type = response.headers['content-type'] ?? 'application/json';
     return await reply.code(response.status).type(type).send(response.body);

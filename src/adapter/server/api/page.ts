@@ -34,6 +34,8 @@ export function createPageHandler(
     if (path === undefined) return false;
     const content = path === '/index.html' ? html : readContent(folder + path);
     if (content === undefined) return false;
+    // A node has set the policy of its API.
+    response.removeHeader('content-security-policy');
     const own = /\.(?:js|css)$/.test(path) ? partHeaders : headers;
     // The page shows its sandbox in a frame. That file does nothing anywhere else.
     sendFile(request, response, { path, content, headers: path === '/sandbox.html' ? {} : own });

@@ -2,7 +2,7 @@
 export type RaftStoreOutcome =
   /** It was not executed. */
   | 'not-executed'
-  /** There was no answer in time. It may have been executed. */
+  /** There was no definite answer. It may have been executed. */
   | 'unknown'
   /** The store or the leader refused it. Nothing was changed. */
   | 'refused';
@@ -25,7 +25,7 @@ export type RaftStoreErrorCode =
   | 'WHITEWATER_NO_SPACE'
   /** No node accepted the operation before its deadline, or too many operations wait. */
   | 'WHITEWATER_UNAVAILABLE'
-  /** There was no answer before the deadline. */
+  /** There was no definite answer before the deadline. */
   | 'WHITEWATER_TIMEOUT'
   /** The store or the leader refused the operation. */
   | 'WHITEWATER_REFUSED';

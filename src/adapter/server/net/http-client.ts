@@ -3,7 +3,7 @@ import { Agent as HttpsAgent, request as httpsRequest } from 'node:https';
 import { isIP } from 'node:net';
 import type { PeerCertificate } from 'node:tls';
 import { tokenFor, type TokenSource } from '../../protocol/token-source.ts';
-import { problemUri } from './problem.ts';
+import { problemTypeOf } from './problem.ts';
 import { classifyFailure, describeFailure, type FailureKind } from './connection-failures.ts';
 import { lookupHost } from './host-resolver.ts';
 import type { TlsCredentials } from '../config/tls-files.ts';
@@ -39,10 +39,6 @@ export interface HttpClientOptions {
   /** Called when a connection ends, for example because the process of the node has ended. */
   readonly onDisconnected?: () => void;
 }
-
-/** The type of the problem of a node that is no member of the cluster. */
-const NO_MEMBER = problemUri('no-member');
-const NOT_EXECUTED = problemUri('not-executed');
 
 /** Time limit for a connection and for `/ready`, milliseconds. After that the next URL is tried. */
 const CONNECT_TIMEOUT_MS = 2_000;
@@ -130,8 +126,9 @@ export class HttpClient {
       try {
         const response = await this.#sendTo(urls[at] ?? '', request);
         this.#current = at;
-        if (prefersReadyNode && isRefusal(response, NOT_EXECUTED)) needsReadyNode = true;
-        else if (!isRefusal(response, NO_MEMBER)) return response;
+        const problem = problemTypeOf(response);
+        if (prefersReadyNode && problem === 'not-executed') needsReadyNode = true;
+        else if (problem !== 'no-member') return response;
         refusal = response;
       } catch (error) {
         if (!(error instanceof NoResponseError)) throw error;
@@ -330,10 +327,6 @@ export class HttpClient {
       sent.end(body);
     });
   }
-}
-
-function isRefusal({ status, body }: HttpResponse, type: string): boolean {
-  return status === 503 && body.includes(`"type":"${type}"`);
 }
 
 /**

@@ -1,6 +1,7 @@
 import type { FastifyReply } from 'fastify';
 import type { Duplex } from 'node:stream';
 import { type ServerResponse, STATUS_CODES } from 'node:http';
+import * as v from 'valibot';
 import { CLOSE_TIMEOUT_MS } from '../config/limits.ts';
 
 /** All errors of the API, by the last part of their `type` (RFC 9457). Clients depend on these names. */
@@ -81,6 +82,37 @@ export function problemUri(type: ProblemType): string {
   return `urn:whitewater:problem:${type}`;
 }
 
+interface ReceivedResponse {
+  readonly status: number;
+  readonly body: string;
+}
+
+const typedProblemSchema = v.pipe(v.string(), v.parseJson(), v.object({ type: v.string() }));
+
+/** The type of a problem that a node has sent. Undefined for other responses, such as the errors of a proxy. */
+export function problemTypeOf({ status, body }: ReceivedResponse): ProblemType | undefined {
+  if (status < 400) return undefined;
+  const parsed = v.safeParse(typedProblemSchema, body);
+  if (!parsed.success) return undefined;
+  return Object.keys(problemTypes)
+    .filter(isProblemType)
+    .find((type) => problemUri(type) === parsed.output.type && problemTypes[type].status === status);
+}
+
+function isProblemType(name: string): name is ProblemType {
+  return Object.hasOwn(problemTypes, name);
+}
+
+/**
+ * Returns true for a server error that does not prove the refusal of a write. A proxy can answer with any such status after it has
+ * passed the write on, and a node can fail after it has proposed it.
+ */
+export function leavesOutcomeUnknown(response: ReceivedResponse): boolean {
+  if (response.status < 500) return false;
+  const type = problemTypeOf(response);
+  return type === undefined || type === 'internal' || type === 'outcome-unknown';
+}
+
 const CONTENT_TYPE = 'application/problem+json';
 /** The content type of problems in responses that no framework completes. */
 const PROBLEM_TYPE = `${CONTENT_TYPE}; charset=utf-8`;
@@ -101,12 +133,13 @@ export function refuseUpgrade(socket: Duplex, problem: Problem): void {
 }
 
 /**
- * The headers of every response. Without them, another website could read JSON through a script element, or a browser could keep
- * values on the disk. The files of the playground have their own `cache-control`.
+ * The headers of every response. Without them, another website could read JSON through a script element, or learn from a frame whether
+ * a key exists. A browser could keep values on the disk. The files of the playground have their own `cache-control` and policy for frames.
  */
 export const defaultHeaders = {
   'x-content-type-options': 'nosniff',
   'cross-origin-resource-policy': 'same-origin',
+  'content-security-policy': "frame-ancestors 'none'",
   'cache-control': 'no-store',
 } as const;
 

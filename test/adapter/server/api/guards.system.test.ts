@@ -229,6 +229,7 @@ describe('Every response', () => {
   const expected = {
     'x-content-type-options': 'nosniff',
     'cross-origin-resource-policy': 'same-origin',
+    'content-security-policy': "frame-ancestors 'none'",
     'cache-control': 'no-store',
   };
 

@@ -2,6 +2,7 @@ import type { FastifyReply, FastifyRequest } from 'fastify';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { ServedNode } from '../../../../src/adapter/server/node/served-node.ts';
 import { eventually } from '../../../support/eventually.ts';
+import { proxyErrors, serveError } from '../../../support/server-errors.ts';
 import { patient, type RunningServer, startServers } from './running-server.ts';
 import { findRemoteLeader, forwardToLeader } from '../../../../src/adapter/server/api/leader-proxy.ts';
 
@@ -123,6 +124,16 @@ describe('findRemoteLeader', () => {
 });
 
 describe('forwardToLeader', () => {
+  it.each(proxyErrors)('reports an unknown outcome if a proxy of the leader answers $status $body', async (error) => {
+    const answer = forwardToLeader(
+      { method: 'POST', url: '/members', headers: {} } as unknown as FastifyRequest,
+      undefined as unknown as FastifyReply,
+      { id: 'n2', addresses: [(await serveError(error)).address] },
+      undefined,
+    );
+    await expect(answer).rejects.toMatchObject({ type: 'outcome-unknown' });
+  });
+
   it('reports a request as not taken if it cannot connect to the leader', async () => {
     const request = { method: 'POST', url: '/members', headers: {}, body: undefined };
     const answer = forwardToLeader(

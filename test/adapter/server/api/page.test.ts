@@ -10,6 +10,7 @@ import { createGunzip } from 'node:zlib';
 import { afterAll, expect, it, vi } from 'vitest';
 import { createPageHandler, PIECES_PER_TURN } from '../../../../src/adapter/server/api/page.ts';
 import { MAX_DOWNLOADS } from '../../../../src/adapter/server/config/limits.ts';
+import { defaultHeaders } from '../../../../src/adapter/server/net/problem.ts';
 
 const folder = await mkdtemp(join(tmpdir(), 'whitewater-page-'));
 const site = join(folder, 'site');
@@ -18,6 +19,8 @@ await writeFile(join(site, 'index.html'), 'page');
 await writeFile(join(folder, 'outside.txt'), 'outside');
 const handlePage = createPageHandler(site, (html) => html);
 const server = createServer((request, response) => {
+  // As a node does.
+  for (const [name, value] of Object.entries(defaultHeaders)) response.setHeader(name, value);
   if (handlePage?.(request, response) !== true) response.writeHead(404).end();
 }).listen(0, '127.0.0.1');
 await once(server, 'listening');
@@ -30,6 +33,13 @@ function request(path: string, headers: Record<string, string> = {}): Promise<In
   const { port } = server.address() as AddressInfo;
   return new Promise((resolve) => void get({ host: '127.0.0.1', port, path, headers }, resolve));
 }
+
+it('the sandbox can be framed, unlike the page', async () => {
+  await writeFile(join(site, 'sandbox.html'), 'sandbox');
+  const policyOf = async (path: string): Promise<unknown> =>
+    (await request(path)).resume().headers['content-security-policy'];
+  expect([await policyOf('/sandbox.html'), await policyOf('/')]).toEqual([undefined, "frame-ancestors 'none'"]);
+});
 
 it('a response does not need its file any more once it has begun, and the next one has the new content', async () => {
   const file = join(site, 'assets/large.js');
