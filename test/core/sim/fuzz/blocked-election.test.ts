@@ -61,7 +61,7 @@ describe('The exception for a learner that blocks elections', () => {
         ? { type: 'no-op', index: at + 1, term: one }
         : { type: 'configuration', index: at + 1, term: 1, configuration: one },
     );
-    const last = entries.findLast((entry) => entry.type === 'configuration');
+    const last = entries.filter((entry) => entry.type === 'configuration').at(-1);
     const active = { configuration: last?.configuration ?? first, configurationIndex: last?.index ?? 0 };
     return {
       id,
