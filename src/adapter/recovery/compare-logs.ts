@@ -42,6 +42,8 @@ export interface Comparison {
   readonly missingVoters: readonly NodeId[] | undefined;
   /** A majority of the voters' disks is here, so the best log holds every committed entry (§5.4.3). */
   readonly isComplete: boolean;
+  /** The nodes of the intact disks can elect a leader. Even a majority cannot if a learner with the best log has missed its promotion. */
+  readonly canElectLeader: boolean;
   /** Two disks with different entries that were both committed. Raft prevents that unless a disk was emptied or replaced by a copy. */
   readonly conflict: readonly [SurvivingDisk, SurvivingDisk] | undefined;
   /** A node that has run with an older copy of its disk. That breaks leader completeness (§5.4.3), so every entry may have been committed. */
@@ -90,7 +92,14 @@ export function compareLogs(disks: readonly SurvivingDisk[]): Comparison {
       last === undefined || (membersOf(last).includes(disk.node) && last.disks?.[disk.node] === disk.disk);
     return { disk, log, committedIndex, usableIndex, isReplaced: !isMember };
   };
-  return { disks: survivors.map(compare), best: compare(best), ...found, conflict: findConflict(survivors), forkedBy };
+  return {
+    disks: survivors.map(compare),
+    best: compare(best),
+    ...found,
+    canElectLeader: voters.canElectLeader(),
+    conflict: findConflict(survivors),
+    forkedBy,
+  };
 }
 
 function findConflict(survivors: readonly Survivor[]): Comparison['conflict'] {
@@ -225,6 +234,22 @@ class SurvivingVoters {
       ),
     );
     return electable.length === 0 ? 0 : Math.min(...electable.map((candidate) => sureMatchIndex(log, candidate.log)));
+  }
+
+  /** Returns true if some node would start an election, and a quorum of its configuration would vote for it (§5.4.1). */
+  canElectLeader(): boolean {
+    return this.#survivors.some((candidate) => {
+      const { activeConfigurations, disk } = candidate;
+      const last = activeConfigurations.at(-1);
+      // The disk does not name the members, so nothing speaks against it.
+      if (last === undefined) return true;
+      // After a restart, a removed voter does not know whether its removal is committed (thesis 4.2.2).
+      const canCampaign = activeConfigurations.some(
+        (configuration) => isVoter(configuration, disk.node) && this.#find(configuration, disk.node) === candidate,
+      );
+      const voteOf = (node: NodeId): number => (this.#find(last, node)?.isNewerThan(candidate) === false ? 1 : 0);
+      return canCampaign && quorumValue(last, voteOf) === 1;
+    });
   }
 
   /** The last entry of a log that a majority holds, or may have held if disks are missing. */

@@ -86,7 +86,8 @@ function describeBranch({ compared }: Choice, best: ComparedDisk): readonly stri
   return lines;
 }
 
-function describeCompleteness({ disks, missingVoters, isComplete, conflict, forkedBy }: Comparison): string {
+function describeCompleteness(comparison: Comparison): string {
+  const { disks, missingVoters, isComplete, canElectLeader, conflict, forkedBy } = comparison;
   if (forkedBy !== undefined) {
     const problem = `But ${forkedBy} has run with an older copy of its disk, so each folder may hold acknowledged writes that the others lack.`;
     return `${problem} Do not start the nodes again. Choose one folder with --from.`;
@@ -101,6 +102,9 @@ function describeCompleteness({ disks, missingVoters, isComplete, conflict, fork
   if (isComplete) {
     const all = 'It has every acknowledged write.';
     if (disks.some(({ disk }) => disk.state.term > MAX_TERM_STEP)) return all;
+    if (!canElectLeader) {
+      return `${all} But these nodes cannot elect a leader, because a membership change is unfinished. Start the missing voters with their disks, or create a new cluster.`;
+    }
     return `${all} These disks are a majority, so you can also start their nodes again and need no new cluster.`;
   }
   const holders = `The disks of ${listed(missingVoters)} are missing or damaged`;

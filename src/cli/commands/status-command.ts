@@ -30,6 +30,9 @@ export const addStatusCommand: AddCommand = (program, terminal, exit) => {
 
 const MAJORITY_LOST =
   'The voters that still count are too few to elect a leader, and only a leader can re-admit nodes. Run whitewater recover instead.';
+/** An unfinished membership change can block elections, and only the logs show that. */
+const LEADER_NEEDED =
+  'Only a leader can re-admit nodes. If none is elected, stop all nodes and run whitewater recover, which says whether they can elect one.';
 
 export async function printStatus(client: HttpClient, flags: ConnectionFlags, terminal: Terminal): Promise<void> {
   const [warning] = await Promise.all([findDifferentClusters(flags), printMemberStates(client, flags, terminal)]);
@@ -85,6 +88,8 @@ async function printMemberStates(client: HttpClient, flags: ConnectionFlags, ter
   const silent = members
     .filter(({ role }, at) => role === 'voter' && answers[at]?.role === 'unreachable')
     .map(({ node }) => node);
+  const isLeaderNeeded =
+    leader === null && !isMajorityLost && silent.length === 0 && voters.some(({ node }) => problems.has(node));
   const refusal = client.hasToken ? 'refuses the token. Check the token in its cluster.yml' : 'requires a token';
   const refusals = members
     .filter((_member, at) => answers[at]?.role === 'unauthorized')
@@ -98,6 +103,7 @@ async function printMemberStates(client: HttpClient, flags: ConnectionFlags, ter
     ...timings,
     ...duplicates,
     ...problems.values(),
+    ...(isLeaderNeeded ? [LEADER_NEEDED] : []),
     ...(isMajorityLost ? [MAJORITY_LOST] : describeSilentMajority(voters.length, silent)),
   ];
   const text = [formatTable([header, ...rows]), ...sentences.map((sentence) => `${sentence}\n`)].join('');

@@ -187,3 +187,23 @@ describe('A comparison of surviving logs', () => {
     });
   });
 });
+
+describe('The nodes of a majority of disks', () => {
+  const added: Configuration = { ...three, learners: ['n4'], joining: ['n4'] };
+  const n1 = diskOf('n1', [1, [1, added], [1, configurationOf(['n1', 'n2', 'n3', 'n4'])]]);
+  const n3 = diskOf('n3', [1, [1, added]]);
+  const withNoOp = (node: NodeId): SurvivingDisk => diskOf(node, [1, [1, added], 2]);
+
+  it.each([
+    [
+      'cannot elect a leader if only a learner that missed its promotion has the best log',
+      [n1, n3, withNoOp('n4')],
+      false,
+    ],
+    ['can elect a leader with the missing voter', [n1, withNoOp('n2'), n3, withNoOp('n4')], true],
+    ['can elect a leader if a voter has the best log too', [n1, withNoOp('n3'), withNoOp('n4')], true],
+    ['can elect a leader that needs no vote of the learner', [diskOf('n1', [1, [1, added]]), n3, withNoOp('n4')], true],
+  ])('%s', (_, disks, canElectLeader) => {
+    expect(compareLogs(disks)).toMatchObject({ isComplete: true, canElectLeader });
+  });
+});

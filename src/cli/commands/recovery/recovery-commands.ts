@@ -9,7 +9,8 @@ import { expandNodeNumber } from '../../option-parsers.ts';
 
 const recoverHelp = `
 Use this if half of the voters or more have lost their disks for good, or if the term is so large that no leader can be elected. If
-fewer disks are lost, use whitewater member replace instead, which loses nothing.
+fewer disks are lost, use whitewater member replace instead, which loses nothing. That needs a leader, and an unfinished
+membership change can prevent its election. The report then says so.
 
 Stop all nodes first. Give the data folders that are left: of single nodes (data/n1), or a folder with several of them (data).
 
