@@ -9,7 +9,7 @@ export type { DiskDamage } from '../timeline/run/action.ts';
 export interface Recovered {
   readonly term: number;
   readonly votedFor: NodeId | undefined;
-  /** The disk with which that candidate asked; left out for its first disk. */
+  /** The disk with which that candidate asked; left out for a disk without a name. */
   readonly votedForDisk?: DiskId;
   readonly entries: readonly Entry[];
   /** `atUs` of the last write; -1 if there was none. */

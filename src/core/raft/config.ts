@@ -137,7 +137,7 @@ export function isPipelining(
 export interface Persisted {
   readonly term: number;
   readonly votedFor: NodeId | undefined;
-  /** The disk with which that candidate asked. Absent for its first disk. */
+  /** The disk with which that candidate asked. Absent for a disk without a name. */
   readonly votedForDisk?: DiskId | undefined;
   readonly entries: readonly Entry[];
   /** The last entry that compaction removed. Absent if the log is complete. */

@@ -14,7 +14,7 @@ import {
   type Configuration,
   type DiskId,
   type Entry,
-  FIRST_DISK,
+  UNNAMED_DISK,
   isJoint,
   isVoter,
   type LogPlace,
@@ -47,7 +47,7 @@ export class RaftCore {
   started = false;
   term: number;
   votedFor: NodeId | undefined;
-  /** The disk with which that candidate asked. Undefined for its first disk, and for this node's vote for itself. */
+  /** The disk with which that candidate asked. Undefined for a disk without a name, and for this node's vote for itself. */
   votedForDisk: DiskId | undefined;
   role: Role = 'follower';
   leader: NodeId | undefined = undefined;
@@ -251,7 +251,7 @@ export class RaftCore {
 
   /** The addressee of a reply to the message that is being handled. */
   get forDisk(): DiskId {
-    return this.senderDisk ?? FIRST_DISK;
+    return this.senderDisk ?? UNNAMED_DISK;
   }
 
   /** Sends a message that depends on no write, or after the write `afterSequence`. */

@@ -78,7 +78,7 @@ export type Effect =
       readonly sequence: number;
       readonly term: number;
       readonly votedFor: NodeId | undefined;
-      /** The disk with which that candidate asked. Absent for its first disk. */
+      /** The disk with which that candidate asked. Absent for a disk without a name. */
       readonly votedForDisk?: DiskId | undefined;
       readonly truncateFrom: number | undefined;
       readonly entries: readonly Entry[];

@@ -2,7 +2,7 @@ import {
   type Configuration,
   type DiskId,
   type Entry,
-  FIRST_DISK,
+  UNNAMED_DISK,
   isConfiguration,
   isDiskId,
   isObject,
@@ -10,7 +10,7 @@ import {
 
 /** A reply or a notice is for one disk of its receiver (`other-disk.ts`). */
 interface Addressed {
-  /** The name of that disk, or {@link FIRST_DISK}. Nodes up to version 0.8.0 leave it out. */
+  /** The name of that disk, or {@link UNNAMED_DISK}. Nodes up to version 0.8.0 leave it out. */
   readonly forDisk?: DiskId;
 }
 
@@ -165,7 +165,7 @@ export function isWellFormed(message: Message): boolean {
   if (!isObject(message)) return false;
   // Only a node that has seen no election yet replies with term 0.
   if (!isCount(message.term) || (message.term === 0 && message.type !== 'pre-vote-reply')) return false;
-  if ('forDisk' in message && message.forDisk !== FIRST_DISK && !isDiskId(message.forDisk)) return false;
+  if ('forDisk' in message && message.forDisk !== UNNAMED_DISK && !isDiskId(message.forDisk)) return false;
   switch (message.type) {
     case 'request-vote':
     case 'pre-vote':

@@ -1,7 +1,7 @@
 import type { RaftCore } from './core.ts';
 import { canCampaign, isNewsOfRemoval } from './election.ts';
 import type { AddressedMessage } from './message.ts';
-import { FIRST_DISK, type NodeId } from './types.ts';
+import { UNNAMED_DISK, type NodeId } from './types.ts';
 
 /**
  * Returns true if the node must ignore a reply or a notice, because it is for another disk of this node.
@@ -23,13 +23,16 @@ import { FIRST_DISK, type NodeId } from './types.ts';
 export function isForOtherDisk(core: RaftCore, from: NodeId, message: AddressedMessage): boolean {
   const { forDisk } = message;
   const { disk } = core.config;
-  if (forDisk === undefined || forDisk === (disk ?? FIRST_DISK) || !wouldCount(core, message)) return false;
-  const result = core.rules.isDiskOfMember(forDisk === FIRST_DISK ? undefined : forDisk, disk);
+  if (forDisk === undefined || forDisk === (disk ?? UNNAMED_DISK) || !wouldCount(core, message)) return false;
+  const result = core.rules.isDiskOfMember(forDisk === UNNAMED_DISK ? undefined : forDisk, disk);
   core.tracer?.note('own-disk', { from, result });
   return !result;
 }
 
-/** The other messages tell only their sender's term, which holds for every disk. Their handlers ignore the rest for their own reasons. */
+/**
+ * The other messages go to their handlers, so that saved runs keep their events. There they count for nothing and start no election. A
+ * node can learn its sender's term from one, and a TimeoutNow restarts its timer. The fuzzer's check `own-disk` holds the handlers to that.
+ */
 function wouldCount(core: RaftCore, message: AddressedMessage): boolean {
   const { role, term } = core;
   switch (message.type) {

@@ -1,7 +1,7 @@
 import type { RaftCore } from './core.ts';
 import type { TransferRefusal } from './event.ts';
 import { giveUpLease, isWaitingForLease } from './lease.ts';
-import { FIRST_DISK, type NodeId } from './types.ts';
+import { UNNAMED_DISK, type NodeId } from './types.ts';
 
 /** Starts a leadership transfer (thesis 3.10). The leader then refuses proposals, so that `to` can catch up. */
 export function handleTransferLeadership(core: RaftCore, to: NodeId): void {
@@ -43,7 +43,7 @@ export function checkTransfer(core: RaftCore): void {
 export function completeTransferIfCaughtUp(core: RaftCore): void {
   const { log, term, transfer } = core;
   if (transfer === undefined) return;
-  const { matchIndex, disk = FIRST_DISK } = core.findPeer(transfer.to) ?? {};
+  const { matchIndex, disk = UNNAMED_DISK } = core.findPeer(transfer.to) ?? {};
   const result = matchIndex === log.lastIndex;
   core.tracer?.note('target-caught-up', {
     to: transfer.to,
@@ -64,5 +64,5 @@ export function transferAfterRemoval(core: RaftCore): void {
   const [best] = voters.sort((one, other) => other.matchIndex - one.matchIndex);
   if (best === undefined || isWaitingForLease(core)) return;
   giveUpLease(core, best.id);
-  core.send(best.id, { type: 'timeout-now', term: core.term, forDisk: best.disk ?? FIRST_DISK });
+  core.send(best.id, { type: 'timeout-now', term: core.term, forDisk: best.disk ?? UNNAMED_DISK });
 }

@@ -4,8 +4,8 @@ export type NodeId = string;
 /** The random name of a node's disk. A node that lost its disk has forgotten what it promised, and its new disk tells. */
 export type DiskId = string;
 
-/** Stands for a first disk, which has no name, in a field whose absence means something else. */
-export const FIRST_DISK = '';
+/** Stands for a disk without a name, such as the first one of a simulated node, in a field whose absence means something else. */
+export const UNNAMED_DISK = '';
 
 /** A `pre-candidate` asks whether it would win an election (thesis 9.6). Otherwise it behaves like a follower without a leader. */
 export type Role = 'follower' | 'pre-candidate' | 'candidate' | 'leader';

@@ -54,7 +54,7 @@ export interface SnapshotPart {
 export interface HardState {
   readonly term: number;
   readonly votedFor: NodeId | undefined;
-  /** The disk with which that candidate asked. Left out for its first disk, and by versions up to 0.8.0. */
+  /** The disk with which that candidate asked. Left out for a disk without a name, and by versions up to 0.8.0. */
   readonly votedForDisk?: DiskId | undefined;
   readonly atUs: number;
   /** The index of the last entry, or 0, so that recovery notices a lost end of the log. */

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { configurationOf, type DiskId } from '../../../src/core/raft/types.ts';
-import type { Message } from '../../../src/core/raft/message.ts';
+import type { Message, ReadIndex } from '../../../src/core/raft/message.ts';
 import {
   appendEntries,
   configurationEntry,
@@ -106,6 +106,17 @@ describe('the two disks of a node are two nodes:', () => {
     const one = withNewDisk().lead().flush();
     expect(one.receive('n2', { ...success(1, 1), forDisk: '' }).node.commitIndex).toBe(0);
     expect(one.receive('n2', { ...success(1, 1), forDisk: 'new' }).node.commitIndex).toBe(1);
+  });
+
+  test('a read index for the other disk answers no read', () => {
+    const one = withNewDisk()
+      .receive('n2', appendEntries(1, [0, 0]))
+      .flush()
+      .read('follower', 1);
+    const { token } = one.sent['n2'] as ReadIndex;
+    const reply = { type: 'read-index-reply', term: 1, token, index: 0 } as const;
+    expect(one.receive('n2', { ...reply, forDisk: '' }).all('read-ready')).toEqual([]);
+    expect(one.receive('n2', { ...reply, forDisk: 'new' }).all('read-ready')).toHaveLength(1);
   });
 
   test('a voter repeats its vote only for the same disk, also after a restart', () => {
