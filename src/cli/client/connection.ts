@@ -324,8 +324,9 @@ export function responseError(client: HttpClient, response: HttpResponse, { meth
   const message = typeof detail === 'string' ? detail : notNode;
   if (method !== 'GET' && leavesOutcomeUnknown(response)) {
     // That problem explains the doubt itself.
-    const doubt = problemTypeOf(response) === 'outcome-unknown' ? '' : ' The request may have been executed.';
-    return new CommandError(message + doubt, EXIT.unknown);
+    if (problemTypeOf(response) === 'outcome-unknown') return new CommandError(message, EXIT.unknown);
+    // The text of a proxy need not be a sentence.
+    return new CommandError(`${message.replace(/\.?$/, '.')} The request may have been executed.`, EXIT.unknown);
   }
   return new CommandError(message, typeof detail === 'string' ? exitCodeOf(status) : EXIT.unavailable);
 }
