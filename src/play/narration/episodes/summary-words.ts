@@ -31,7 +31,7 @@ import {
   stopsWrites,
   timesOf,
 } from '../names/report-names.ts';
-import { resolveUnanswered, type WriteFates } from './write-fates.ts';
+import { listPending, resolveUnanswered, type WriteFates } from './write-fates.ts';
 import { listFacts } from '../facts/fact.ts';
 import { markEstimate } from '../../../core/timeline/describe/words.ts';
 import { ESTIMATE_MEANING } from '../words/outage-words.ts';
@@ -108,17 +108,14 @@ function hasLostMajority({ cuts, after }: Chronicle): boolean {
   return [...cuts.map(({ before }) => before), after].some(({ leadership }) => leadership.state === 'no-quorum');
 }
 
-function nameResult(
-  { kept, lost, unproven, unanswered }: WriteFates,
-  excerpt: Excerpt,
-  isBroken: boolean,
-): string | undefined {
+function nameResult(fates: WriteFates, excerpt: Excerpt, isBroken: boolean): string | undefined {
+  const { kept, lost, unproven, unanswered } = fates;
   if (lost.length > 1) return `${countOf(lost.length)} acknowledged writes were lost`;
   if (lost.length === 1) return 'an acknowledged write was lost';
   if (isBroken) return 'safety was violated';
   if (unproven.length > 0 || kept.length === 0) return undefined;
   const isWhole = hasAllRequests(excerpt.provenance) && excerpt.firstIndex === 0;
-  return `no ${unanswered.length > 0 ? 'acknowledged ' : ''}write ${isWhole ? '' : 'in this report '}was lost`;
+  return `no ${unanswered.length + listPending(fates).length > 0 ? 'acknowledged ' : ''}write ${isWhole ? '' : 'in this report '}was lost`;
 }
 
 /** A fault from outside has no action, so the title names the elections that the actions on leaders do not explain. */
@@ -331,11 +328,8 @@ function tellOutages(chronicle: Chronicle, excerpt: Excerpt): string {
   return `${subject} ${once}${tellStretches(later, toUs, estimates.length > 0)}.${longest}${open}${meaning}`;
 }
 
-function tellWrites(
-  { kept, lost, unproven, refused, unanswered }: WriteFates,
-  chronicle: Chronicle,
-  excerpt: Excerpt,
-): string {
+function tellWrites(fates: WriteFates, chronicle: Chronicle, excerpt: Excerpt): string {
+  const { kept, lost, unproven, refused, unanswered, pendingCommitted, pendingOverwritten, pending } = fates;
   const { provenance } = excerpt;
   const { committed, overwritten } = resolveUnanswered(unanswered, chronicle);
   const logged = provenance.origin === 'real' ? countAppliedWrites(chronicle) : 0;
@@ -355,8 +349,13 @@ function tellWrites(
       `${name(unanswered)} ${was(unanswered)} not acknowledged, so the client cannot know the outcome.`,
     committed.length > 0 && `In fact ${name(committed)} ${was(committed)} committed.`,
     overwritten.length > 0 && `In fact ${name(overwritten)} ${was(overwritten)} overwritten.`,
+    pendingCommitted.length > 0 &&
+      `${name(pendingCommitted)} ${was(pendingCommitted)} committed, and the client still waited for the answer.`,
+    pendingOverwritten.length > 0 &&
+      `${name(pendingOverwritten)} ${was(pendingOverwritten)} overwritten in the log, and the client still waited for an answer.`,
+    pending.length > 0 && `${name(pending)} ${was(pending)} still under way at the end.`,
     refused.length > 0 && `${name(refused)} changed nothing, and the client was told so.`,
-    acknowledged + unanswered.length + refused.length + logged === 0 &&
+    acknowledged + unanswered.length + listPending(fates).length + refused.length + logged === 0 &&
       (hasAllRequests(provenance) ? 'No client sent a write.' : 'The events show no write of a client.'),
     logged > 0 &&
       `The page saw the nodes apply ${pluralize(logged, 'committed write')}, counting all clients and their retries.`,

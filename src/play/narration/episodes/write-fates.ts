@@ -4,27 +4,67 @@ import { nodesOf, operationOf } from '../../../core/timeline/view/selectors.ts';
 import { lastIndexOf, type NodeView, termAt, type View } from '../../../core/timeline/view/view.ts';
 import type { Excerpt } from '../../../core/timeline/export/excerpt.ts';
 import type { Chronicle, NotedRequest } from './chronicle.ts';
+import { listFacts } from '../facts/fact.ts';
 import { findDataLoss } from '../../../core/timeline/run/action-traits.ts';
 
 /**
  * The state of a write at the end of an excerpt. The first three were acknowledged to their client. `unproven`: the events
- * do not show whether the cluster still has it. `refused`: it was never applied. `unanswered`: the client cannot know.
+ * do not show whether the cluster still has it. `refused`: it was never applied. `unanswered`: the client has given up.
+ * The client of the last three still waits: for a write that is committed, for one whose entry is overwritten, or for any other.
  */
-export type Fate = 'kept' | 'lost' | 'unproven' | 'refused' | 'unanswered';
+export type Fate = 'kept' | 'lost' | 'unproven' | 'refused' | 'unanswered' | PendingFate;
+
+type PendingFate = 'pendingCommitted' | 'pendingOverwritten' | 'pending';
 
 export type WriteFates = Readonly<Record<Fate, readonly NotedRequest[]>>;
 
 export function findWriteFates(chronicle: Chronicle, excerpt: Excerpt): WriteFates {
-  const fates: Record<Fate, NotedRequest[]> = { kept: [], lost: [], unproven: [], refused: [], unanswered: [] };
+  const fates: Record<Fate, NotedRequest[]> = {
+    kept: [],
+    lost: [],
+    unproven: [],
+    refused: [],
+    unanswered: [],
+    pendingCommitted: [],
+    pendingOverwritten: [],
+    pending: [],
+  };
   const judge = createJudge(chronicle, excerpt);
+  const judgePending = createPendingJudge(chronicle, excerpt);
   for (const request of chronicle.requests) {
     const { operation, outcome } = request;
     if (operation.type === 'get') continue;
-    if (outcome === undefined || outcome.type === 'unknown') fates.unanswered.push(request);
+    if (outcome === undefined) fates[judgePending(request)].push(request);
+    else if (outcome.type === 'unknown') fates.unanswered.push(request);
     else if (outcome.type === 'failed' || outcome.result.type !== 'ok') fates.refused.push(request);
     else fates[judge(outcome.index, operation)].push(request);
   }
   return fates;
+}
+
+/** No fact tells the commit of a write before its answer, so this looks for its entries among those that the store has executed. */
+function createPendingJudge(chronicle: Chronicle, { events }: Excerpt): (request: NotedRequest) => PendingFate {
+  const pending = chronicle.requests.filter(({ outcome }) => outcome === undefined);
+  const starts = new Map(pending.map(({ requestId, start }) => [requestId, start.index]));
+  const owners = new Map<string, string>();
+  for (const { requestId, index, entry } of listFacts(chronicle.facts, 'append')) {
+    if (index > (starts.get(requestId) ?? Infinity)) owners.set(`${entry.index}/${entry.term}`, requestId);
+  }
+  const committed = new Set<string | undefined>();
+  for (const { event } of owners.size === 0 ? [] : events) {
+    if (event.type !== 'applied' || event.result?.type === 'refused' || event.result?.type === 'expired') continue;
+    committed.add(owners.get(`${event.entry.index}/${event.entry.term}`));
+  }
+  const overwritten = new Set(resolveUnanswered(pending, chronicle).overwritten);
+  return (request) => {
+    if (committed.has(request.requestId)) return 'pendingCommitted';
+    return overwritten.has(request) ? 'pendingOverwritten' : 'pending';
+  };
+}
+
+/** The writes whose clients still wait at the end. */
+export function listPending({ pendingCommitted, pendingOverwritten, pending }: WriteFates): readonly NotedRequest[] {
+  return [...pendingCommitted, ...pendingOverwritten, ...pending];
 }
 
 /** The writes without an acknowledgement whose fate the logs show. */
