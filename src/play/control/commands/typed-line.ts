@@ -13,6 +13,7 @@ import {
 import { findCommand, findCommandOfLine, listVerbs } from './catalog.ts';
 import { describeCommentAfterValue, removeComment } from './line-text.ts';
 import { parseLineInView, type ParsedLine } from './parse.ts';
+import { printCommand } from './print.ts';
 import type { Command } from './command.ts';
 
 interface Prompt {
@@ -84,6 +85,16 @@ export function describeOptionInText(line: string): string | undefined {
     key &&
     `The value is “${word}”, because “${option}” means without retries. For both words, type ${key}="${word} ${option}".`
   );
+}
+
+/** The screen shows `append y 1` as `y+=1`, but that line writes the key `y+`. Undefined for any other line. */
+export function offerAppend(line: string, command: Command): string | undefined {
+  if (!/^\s*[^\s"'=]+\+\s*=/.test(line) || command.type !== 'operation') return undefined;
+  const { operation } = command;
+  if (operation.type !== 'set') return undefined;
+  const key = operation.key.slice(0, -1);
+  const meant = printCommand({ type: 'operation', operation: { ...operation, type: 'append', key } })?.line;
+  return meant && `The key is “${truncate(operation.key)}”. To append to ${truncate(key)}, type ${truncate(meant)}.`;
 }
 
 /** Returns an assignment with its value in quotes, or undefined for any other line. */

@@ -2,9 +2,15 @@ import { useCallback, useEffect, useRef, useState } from 'react';
 import type { Command } from '../../../play/control/commands/command.ts';
 import { nameOf } from '../../../play/control/commands/print.ts';
 import { runLines } from '../../../play/control/commands/run-lines.ts';
-import { describeDeviceInText, describeOptionInText, parseBoxLine } from '../../../play/control/commands/typed-line.ts';
+import {
+  describeDeviceInText,
+  describeOptionInText,
+  offerAppend,
+  parseBoxLine,
+} from '../../../play/control/commands/typed-line.ts';
 import { isSameData } from '../../../core/timeline/run/world.ts';
 import { useActions, useControl, usePlayground, usePlaygroundStore } from '../../state/hooks.ts';
+import { pastingStores } from '../../state/runs/pasting.ts';
 import { recallTypedNames } from '../../state/runs/typed-run-memory.ts';
 import { chosenSpeedOf } from '../../state/playback.ts';
 import { runOnPage } from '../../state/run-on-page.ts';
@@ -114,9 +120,12 @@ export function useCommands(onRun: (command: Command) => void, hasCaption: boole
         (error: unknown) => say('problem', errorMessage(error)),
       )
       .finally(() => {
-        if (pasting.current === done) pasting.current = undefined;
+        if (pasting.current !== done) return;
+        pasting.current = undefined;
+        pastingStores.delete(store);
       });
     pasting.current = done;
+    pastingStores.add(store);
   };
 
   const runLine = (line: string): boolean => {
@@ -132,7 +141,10 @@ export function useCommands(onRun: (command: Command) => void, hasCaption: boole
     const pendingId = findPendingId(view);
     setAnswer('error' in parsed ? { tone: 'problem', text: parsed.error, pendingId } : undefined);
     if ('error' in parsed) return false;
-    const note = describeOptionInText(line) ?? describeDeviceInText(line, parsed.command, devices);
+    const note =
+      offerAppend(line, parsed.command) ??
+      describeOptionInText(line) ??
+      describeDeviceInText(line, parsed.command, devices);
     if (note !== undefined) actions.notify('info', note);
     onRun(parsed.command);
     run(parsed.command, (next) => {

@@ -1,3 +1,4 @@
+import { quoteIfPlus } from '../../../core/timeline/describe/name-operation.ts';
 import { nodesOf, operationOf } from '../../../core/timeline/view/selectors.ts';
 import { entryAt, lastIndexOf, type NodeView, type View } from '../../../core/timeline/view/view.ts';
 import { entryBrief } from '../../views/logs/log-details.tsx';
@@ -72,7 +73,7 @@ function entryText(node: NodeView, index: number, firstVoters: number | undefine
   if (operation?.type !== 'set' && operation?.type !== 'append') {
     return oneLine(entryBrief(entry, { ...node, firstVoters }));
   }
-  return `${shorten(operation.key)}${operation.type === 'set' ? '=' : '+'}${shorten(operation.value)}`;
+  return `${quoteIfPlus(shorten(operation.key))}${operation.type === 'set' ? '=' : '+'}${shorten(operation.value)}`;
 }
 
 function shorten(text: string): string {

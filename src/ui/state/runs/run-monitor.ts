@@ -20,6 +20,8 @@ interface RunMonitorOptions {
   readonly wallMs: () => number;
   /** True while a violation must not interrupt the run, because a challenge asks for damage, or the run is there to show it. */
   readonly isQuiet?: () => boolean;
+  /** True while the interruption must wait, because pasted lines still run at the live end. */
+  readonly isHeld?: () => boolean;
 }
 
 /**
@@ -115,7 +117,7 @@ export class RunMonitor {
     }
     this.#reportViolation();
     if (isDue) this.#publish();
-    return this.#hasNews || this.#toShow !== undefined;
+    return this.#hasNews || this.#toShow !== undefined || (this.#hasFoundViolation && !this.#hasReported);
   }
 
   #publish(): void {
@@ -134,6 +136,7 @@ export class RunMonitor {
   #reportViolation(): void {
     const control = this.#control;
     if (control === undefined || this.#hasReported || !this.#hasFoundViolation) return;
+    if (this.#options.isHeld?.() === true) return;
     this.#hasReported = true;
     const { violation, culprit } = this.#run?.report ?? {};
     const isKnown = isSameData(violation ?? culprit, this.#reported) && this.#reported !== undefined;

@@ -1,5 +1,6 @@
 import { useEffect, useState, useSyncExternalStore } from 'react';
 import { useActions, useControl, usePlaygroundStore, useScheduler } from '../hooks.ts';
+import { pastingStores } from './pasting.ts';
 import { RunMonitor } from './run-monitor.ts';
 import type { PlaygroundStore } from '../store.ts';
 import { inspectionOf } from '../inspection.ts';
@@ -20,7 +21,15 @@ export function useRunMonitor({ interrupts = true } = {}): RunMonitor {
       return (challenge ?? harm) !== undefined || liveTimeline.view === inspectionOf(store).getState().revisited;
     };
     const known =
-      monitors.get(store) ?? new RunMonitor({ control, actions, scheduler, isQuiet, wallMs: () => performance.now() });
+      monitors.get(store) ??
+      new RunMonitor({
+        control,
+        actions,
+        scheduler,
+        isQuiet,
+        isHeld: () => pastingStores.has(store),
+        wallMs: () => performance.now(),
+      });
     monitors.set(store, known);
     return known;
   });

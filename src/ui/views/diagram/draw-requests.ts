@@ -1,3 +1,4 @@
+import { nameOperation } from '../../../core/timeline/describe/name-operation.ts';
 import { describeOperation } from '../../../core/timeline/describe/describe-message.ts';
 import { outcomes } from './event-tables.ts';
 import { type Pen, writeWithin } from './pen.ts';
@@ -46,7 +47,7 @@ export function drawRequests(pen: Pen): void {
     context.fillStyle = palette.ink;
     const { operation } = event;
     const text = describeOperation(operation);
-    const short = operation.type === 'set' ? `${operation.key}=${operation.value}` : operation.key;
+    const short = operation.type === 'set' ? nameOperation(operation, (part) => part) : operation.key;
     const timed = `${text}, ${durationOf(endedUs - (columns.submittedUs[row] ?? 0))}`;
     writeWithin(
       pen,

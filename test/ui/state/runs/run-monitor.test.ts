@@ -6,7 +6,7 @@ import { RunMonitor } from '../../../../src/ui/state/runs/run-monitor.ts';
 import { createFrameScheduler } from '../../../../src/ui/state/frame-scheduler.ts';
 
 /** A monitor of a simulated cluster, with frames on demand and a record of its actions. */
-function open(config: Partial<RunConfig> = {}) {
+function open(config: Partial<RunConfig> = {}, isHeld: () => boolean = () => false) {
   const control = createSimulatedCluster({ seed: 3 });
   const asked: FrameRequestCallback[] = [];
   const calls: string[] = [];
@@ -15,6 +15,7 @@ function open(config: Partial<RunConfig> = {}) {
     await control.reset({ nodes: 3, seed: 3, config });
     return new RunMonitor({
       control,
+      isHeld,
       scheduler: createFrameScheduler((callback) => asked.push(callback)),
       wallMs: () => nowMs,
       actions: {
@@ -70,6 +71,19 @@ describe('The monitor of the run on the screen', () => {
     const violation = monitor.run?.report.violation;
     expect(violation?.invariant).toBe('on-disk-first');
     expect(calls).toEqual(['attempt', 'show invariants', `rewind to ${violation?.events.at(-1)?.index}`]);
+  });
+
+  it('goes back to a violation only after pasted lines have run', async () => {
+    let isPasting = true;
+    const { control, begin, calls, frame } = open({ sabotages: ['vote-before-disk'] }, () => isPasting);
+    await begin();
+    await control.advanceTo(2_000);
+    for (let count = 0; count < 5; count += 1) frame();
+    expect(calls).toEqual([]);
+    isPasting = false;
+    frame();
+    frame();
+    expect(calls).toEqual(['attempt', 'show invariants', expect.stringMatching(/^rewind to \d/)]);
   });
 
   it('checks only the cluster that it watches now', async () => {

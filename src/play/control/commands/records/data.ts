@@ -22,6 +22,7 @@ import {
 import type { Command } from '../command.ts';
 import { type CommandRecord, everywhere } from '../command-record.ts';
 import { type Choice, type Completion, modeChoices, offerNodes, offerWords, type Typing, without } from '../offers.ts';
+import { quoteIfPlus } from '../../../../core/timeline/describe/name-operation.ts';
 import { type PrintStyle, printOption, printType, type Words } from '../printed-words.ts';
 
 const ofWrites = { group: 'data', places: everywhere, move: 'write' } as const;
@@ -50,7 +51,7 @@ export const dataCommands: readonly CommandRecord[] = [
     },
     print: printType('operation', ({ operation }, style) => {
       if (operation.type !== 'set') return undefined;
-      const [key, value] = [printText(operation.key, style), printText(operation.value, style)];
+      const [key, value] = [quoteIfPlus(printText(operation.key, style)), printText(operation.value, style)];
       const target = printTarget(operation, style);
       // The parser would misread `set=5` and `x=on on 3`.
       const isAmbiguous = /^set$/i.test(key) || (/^on$/i.test(value) && target.length > 0);
