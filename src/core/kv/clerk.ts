@@ -24,6 +24,7 @@ import {
 } from './clerk-request.ts';
 import { type ClientReadMode, isSentOnce, type Operation } from './command.ts';
 import { checkOperation, DEFAULT_MAX_IN_FLIGHT, MAX_CLIENT_BYTES, SESSION_WINDOW } from './limits.ts';
+import { nameOpening } from './opening-id.ts';
 import type { Pacer } from './pacer.ts';
 import { fits } from '../base/utf8.ts';
 import { TransientMap } from '../base/transient-map.ts';
@@ -362,7 +363,7 @@ export class Clerk {
     if (this.#opening !== undefined) return;
     this.#openings += 1;
     const { client } = this.#config;
-    const requestId = `${client} session ${this.#openings}`;
+    const requestId = nameOpening(client, this.#openings);
     const opening = newRequest(requestId, this.#nextSequence, undefined, Infinity, 'log');
     opening.message = { type: 'client-request', requestId, command: { type: 'open-session', client } };
     this.#opening = opening;

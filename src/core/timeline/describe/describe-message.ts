@@ -6,6 +6,7 @@ import {
   type Operation,
   type OperationResult,
 } from '../../kv/command.ts';
+import { isOpeningId } from '../../kv/opening-id.ts';
 import { assertUnreachable } from '../../raft/types.ts';
 import type { ActorId, AnyMessage } from '../events/event.ts';
 import { isHeartbeat } from '../view/step.ts';
@@ -202,10 +203,10 @@ const messages: {
   'client-reply': {
     article: 'a',
     name: 'client reply',
-    describe: ({ outcome, forwardedFor, answeredBy }, from, to, reader) => {
+    describe: ({ requestId, outcome, forwardedFor, answeredBy }, from, to, reader) => {
       const recipient = forwardedFor === undefined ? nameOf(to, reader) : `${to} for ${nameOf(forwardedFor, reader)}`;
       const source = answeredBy === undefined ? '' : ` with ${answeredBy}'s reply`;
-      return `${from} answers ${recipient}${source}: ${describeReply(outcome)}`;
+      return `${from} answers ${recipient}${source}: ${describeReply(outcome, isOpeningId(requestId))}`;
     },
   },
 };
@@ -272,10 +273,10 @@ function describeCommand(command: LogCommand, reader: Reader): string {
     : `open a session for ${nameOf(command.client, reader)}`;
 }
 
-function describeReply(outcome: ClientReply['outcome']): string {
+function describeReply(outcome: ClientReply['outcome'], isOpening: boolean): string {
   switch (outcome.type) {
     case 'applied':
-      return `applied${atIndex(outcome.index)}; ${describeResult(outcome.result)}`;
+      return `applied${atIndex(outcome.index)}; ${isOpening && outcome.result.type === 'ok' ? 'the session is open' : describeResult(outcome.result)}`;
     case 'read':
       return `read${atIndex(outcome.index)}, ${readModes[outcome.via]}; ${describeResult(outcome.result)}`;
     case 'behind':

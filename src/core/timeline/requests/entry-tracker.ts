@@ -136,6 +136,7 @@ export class EntryTracker {
     if (life !== undefined) life.application ??= position;
     this.#findOverwrites(position);
     const own = life && findOwn(life, entry);
+    if (life !== undefined && result?.type === 'expired') life.expiry ??= position;
     // The store does not execute a command whose client has gone on to later ones, or has lost its session.
     if (life === undefined || own === undefined || result?.type === 'refused' || result?.type === 'expired') return;
     if (life.commit === undefined && !isDuplicate) {

@@ -55,6 +55,8 @@ export interface RequestLife extends Pick<RequestView, 'requestId' | 'client' | 
   commit?: { readonly entry: LoggedEntry; readonly by: NodeId; readonly position: number };
   /** The first further entry that was applied, without an effect (§8). */
   duplicate?: { readonly entry: LoggedEntry; readonly position: number };
+  /** The position at which the store refused one of its entries, because its session had expired. */
+  expiry?: number;
   /** The position at which one of its entries was applied, or can have been out of sight. */
   application?: number;
   /** Of a read outside the log: one for each event that has moved it. */

@@ -206,6 +206,12 @@ export type RequestFact = { readonly requestId: string; readonly operation: Oper
   | ({ readonly type: 'late-commit'; readonly isAwaited?: true } & Commit)
   /** After the answer, a second entry of the write was applied without an effect (§8). */
   | { readonly type: 'duplicate'; readonly entryIndex: number; readonly firstIndex: number }
+  /** The write has ended, and took effect after `by`, which was sent later. So its `value` is now that of their key. */
+  | {
+      readonly type: 'overtaking';
+      readonly by: { readonly requestId: string; readonly operation: Operation };
+      readonly value: string | undefined;
+    }
   | {
       readonly type: 'outcome';
       readonly outcome: RequestOutcome;
@@ -223,6 +229,8 @@ export type RequestFact = { readonly requestId: string; readonly operation: Oper
       /** A second entry was applied before the answer, and changed nothing. */
       readonly isDuplicate: boolean;
       readonly isOverwritten: boolean;
+      /** It failed, because its session had expired when its entry was applied. */
+      readonly isExpired?: true;
     }
 );
 
@@ -239,5 +247,5 @@ export function listFacts<Type extends Fact['type']>(facts: readonly Fact[], typ
 
 /** Returns true for the steps that any request takes. Among many requests they are not worth telling. */
 export function isRoutine(fact: Fact): boolean {
-  return 'requestId' in fact && fact.type !== 'overwrite' && fact.type !== 'late-commit';
+  return 'requestId' in fact && fact.type !== 'overwrite' && fact.type !== 'late-commit' && fact.type !== 'overtaking';
 }

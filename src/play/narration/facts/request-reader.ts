@@ -11,6 +11,7 @@ import { isOverwritten, type RequestEnd, type RequestLife } from '../../../core/
 import { isLoadClient } from '../../../core/timeline/run/load.ts';
 import type { View } from '../../../core/timeline/view/view.ts';
 import type { Commit, FactOf, NoteFact } from './fact.ts';
+import { OvertakingReader } from './overtaking-reader.ts';
 import { isSilentLeader } from '../../../core/timeline/view/outside-faults.ts';
 
 /** Notes the steps of requests as facts. A reading can begin anywhere and outlives dropped events, so it fills an index of its own. */
@@ -18,6 +19,7 @@ export class RequestReader {
   readonly #note: NoteFact;
   readonly #index = new RequestIndex((...step) => void this.#steps.push(step));
   readonly #watcher: ReplyWatcher;
+  readonly #overtakings: OvertakingReader;
   /** The steps in the logs that the index has found in the present event. */
   readonly #steps: Parameters<EntryListener>[] = [];
   /** The highest commit index at the outcome of each request. */
@@ -33,6 +35,7 @@ export class RequestReader {
   constructor(note: NoteFact, origin: Origin, before: View) {
     this.#note = note;
     this.#watcher = new ReplyWatcher(this.#index, origin);
+    this.#overtakings = new OvertakingReader(note);
     this.#runningSinceUs = before.world.byHand === true ? Infinity : -Infinity;
     for (const request of before.requests) if (request.outcome === undefined) this.#index.adopt(request);
   }
@@ -42,6 +45,7 @@ export class RequestReader {
     if (isLoadClient(actor)) return;
     const findBefore = (): View => row.before;
     const life = this.#index.add(this.#watcher.complete(row.event, findBefore), row.index, findBefore);
+    if (event.type === 'applied') this.#overtakings.seeApplied(event);
     if (this.#steps.length > 0) for (const step of this.#steps.splice(0)) this.#noteStep(row, ...step);
     if (life?.end !== undefined) this.#noteOutcome(life, life.end);
     else if (life !== undefined) this.#noteSending(life);
@@ -101,9 +105,11 @@ export class RequestReader {
         commit: commit && toCommit(commit),
         isDuplicate: duplicate !== undefined,
         isOverwritten: isWrite(life) && isOverwritten(life),
+        ...(outcome.type === 'failed' && life.expiry !== undefined && { isExpired: true }),
       },
       [position, commit?.position, duplicate?.position],
     );
+    this.#overtakings.noteIfOvertaken(life);
   }
 
   #noteStep(row: Row, ...[step, life, own]: Parameters<EntryListener>): void {
@@ -127,6 +133,10 @@ export class RequestReader {
     } else if (end === undefined && term < this.#wonTerm && isInheritedByHand(row, term)) {
       this.#note({ type: 'late-commit', isAwaited: true, ...subject, ...toCommit(commit) }, [position]);
     }
+    const { event } = row.event;
+    if (step !== 'commit' || event.type !== 'applied') return;
+    this.#overtakings.seeCommit(life, event);
+    this.#overtakings.noteIfOvertaken(life);
   }
 
   #rankLeader(row: Row, term: number): FactOf<'append'>['rank'] {

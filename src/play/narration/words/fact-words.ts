@@ -6,6 +6,7 @@ import { membershipWords } from './membership-words.ts';
 import { messageWords } from './message-words.ts';
 import { outageWords } from './outage-words.ts';
 import { outcomeWords } from './outcome-words.ts';
+import { overtakingWords } from './overtaking-words.ts';
 import { requestWords } from './request-words.ts';
 import { stepDownWords } from './step-down-words.ts';
 import type { Wording, Wordings } from './wording.ts';
@@ -20,6 +21,7 @@ const wordings: Wordings<Fact['type']> = {
   ...messageWords,
   ...requestWords,
   ...outcomeWords,
+  ...overtakingWords,
 };
 
 export const factTypes: readonly string[] = Object.keys(wordings);

@@ -114,7 +114,9 @@ function tellOutcome(fact: Outcome, now: Now): Line | undefined {
   const label = chipLabel(operation);
   if (outcome.type === 'failed') {
     return {
-      text: `${label} failed, and changed nothing.`,
+      text: fact.isExpired
+        ? `${label} changed nothing, because your session had expired.`
+        : `${label} failed, and changed nothing.`,
       why: [capitalize(wordFailure(operation, outcome.reason)).replace(/\.?$/, '.')],
     };
   }
@@ -193,6 +195,7 @@ function reportOutcome(fact: Outcome, source: Source): string {
   const [name, time] = [nameRequest(operation), tellLength(fact)];
   if (outcome.type === 'committed') return reportSuccess(fact, outcome, source);
   const cause = lastSetback?.cause;
+  if (fact.isExpired) return `${name} failed${time}. Its entry changed nothing, because its session had expired.`;
   if (outcome.type === 'failed') {
     const reason =
       lastSetback && (cause === 'redirect' || cause === 'no-leader') ? `: ${nameSetback(lastSetback)}` : '';

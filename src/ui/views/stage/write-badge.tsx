@@ -78,7 +78,7 @@ function findReadOn(id: NodeId, playground: Playground, { hide }: Emphasis): Req
   };
 }
 
-/** Finds the newest followed write that a node has. */
+/** Finds the followed write that is last in the log of a node. It can have been sent before the others. */
 function findWriteOn(
   id: NodeId,
   playground: Playground,
@@ -88,7 +88,10 @@ function findWriteOn(
   const { view, shownUs, playback, clock } = playground;
   const node = view.nodes[id];
   if (node === undefined) return undefined;
-  for (const { request, entry } of followedWrites(playground)) {
+  const writes = [...followedWrites(playground)].sort(
+    (one, other) => (other.entry?.index ?? 0) - (one.entry?.index ?? 0),
+  );
+  for (const { request, entry } of writes) {
     if (entry === undefined || termAt(node, entry.index) !== entry.term) continue;
     const isLocked = node.commitIndex >= entry.index;
     // The logs show who knows of a commit. A story can be without them.

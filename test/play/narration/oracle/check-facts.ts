@@ -16,6 +16,7 @@ import { electionChecks } from './election-checks.ts';
 import { logChecks } from './log-checks.ts';
 import { messageChecks } from './message-checks.ts';
 import { outageChecks } from './outage-checks.ts';
+import { overtakingChecks } from './overtaking-checks.ts';
 import { Recording } from './recording.ts';
 import { requestChecks } from './request-checks.ts';
 import { stepDownChecks } from './step-down-checks.ts';
@@ -28,6 +29,7 @@ export const checks: Checks<Fact['type']> = {
   ...logChecks,
   ...messageChecks,
   ...requestChecks,
+  ...overtakingChecks,
 };
 
 const provenance = { origin: 'simulator' } as const;

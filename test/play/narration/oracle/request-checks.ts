@@ -7,7 +7,7 @@ import { listUpTo, type Logged, type Recording, type Step } from './recording.ts
 import { type Attempt, type ObservedLife, livesOf } from './request-lives.ts';
 import { listLeaders, termIn } from './state.ts';
 
-export const requestChecks: Checks<RequestFact['type']> = {
+export const requestChecks: Checks<Exclude<RequestFact['type'], 'overtaking'>> = {
   submission: {
     evidence: ['request-submitted'],
     judge: withLife((_fact, life, { step }) => ({ moment: life.step === step })),
@@ -135,6 +135,11 @@ export const requestChecks: Checks<RequestFact['type']> = {
             : repeated.some((one) => isSetbackOf(doubt, one, context)),
         commit: (isPartial && commit === undefined) || isEqual(commit, findCommit(life, step)),
         isDuplicate: isDuplicate === (commit !== undefined && hasDuplicate),
+        isExpired:
+          fact.isExpired !== true ||
+          (step.received?.message.type === 'client-reply' &&
+            'result' in step.received.message.outcome &&
+            step.received.message.outcome.result.type === 'expired'),
         isOverwritten: !isOverwritten || isLost(life, step, recording),
         evidence:
           isPartial || (earlier[0] === life.step && (commit === undefined || earlier[1] === findEffect(life)?.step)),

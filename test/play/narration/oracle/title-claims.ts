@@ -41,6 +41,15 @@ function isNameOf(text: string, lives: readonly ObservedLife[]): boolean {
   return text === count || text === listed(lives.map(({ operation }) => nameRequest(operation)));
 }
 
+/** The writes change places, so that they are in the order in which the store executed them. */
+function sortByEffect(lives: readonly ObservedLife[]): readonly ObservedLife[] {
+  const indexOf = ({ applied }: ObservedLife): number => applied[0]?.entry.index ?? 0;
+  const writes = lives
+    .filter(({ operation }) => operation.type !== 'get')
+    .sort((one, other) => indexOf(one) - indexOf(other));
+  return lives.map((life) => (life.operation.type === 'get' ? life : (writes.shift() ?? life)));
+}
+
 const listWinners = (stretch: Stretch): string =>
   listWins(stretch)
     .map(({ node }) => node.id)
@@ -95,7 +104,7 @@ export const titleClaims: readonly Claim<Stretch>[] = [
   [
     DONE,
     (stretch, names, verb) =>
-      isNameOf(names, listDone(stretch)) &&
+      isNameOf(names, sortByEffect(listDone(stretch))) &&
       (verb === 'answered' ||
         listDone(stretch).every(({ applied, end }) =>
           applied.some(({ step }) => step.number <= (end?.step.number ?? -1)),
