@@ -45,7 +45,9 @@ function tell(scenario: Scenario) {
   const run = play(steps, settings);
   const { report, timeline, excerpt } = reportOn(run);
   const outages = listFacts(report.chronicle.facts, 'outage');
-  const captions = outages.map(({ index, atUs }) => {
+  const stays = listFacts(report.chronicle.facts, 'leader-stay');
+  const captions = outages.map((outage) => {
+    const { index, atUs } = stays.find(({ evidence }) => evidence[0] === outage.index) ?? outage;
     const view = timeline.viewAfter(index);
     return captionOf({ ...narratedOf(timeline, run.config, atUs), view }).text;
   });

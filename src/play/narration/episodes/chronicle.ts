@@ -12,10 +12,11 @@ import { createNoiseTest, type Excerpt, type Row, rowsOf } from '../../../core/t
 import { isInitialState } from './contact.ts';
 import { type Cut, EpisodeCutter, type Start } from './episode-cuts.ts';
 import { divideOutage, followPhase, noCause, type OutagePhase } from './outage-parts.ts';
+import { RepairWatch } from './outage-repair.ts';
 import { findLeaseWait } from '../../account/leases.ts';
 import { isOutOfSight } from '../../../core/timeline/view/contact.ts';
 import { FactReader } from '../facts/fact-reader.ts';
-import { type Fact, isRoutine, type Noted } from '../facts/fact.ts';
+import { type Fact, isRoutine, listFacts, type Noted } from '../facts/fact.ts';
 import { CommandParts } from '../facts/command-parts.ts';
 import type { CommandTag } from '../../../core/timeline/events/command-tag.ts';
 import { listLostLinks } from '../../../core/timeline/view/outside-faults.ts';
@@ -112,6 +113,7 @@ export class ChronicleWriter {
   readonly #cutter: EpisodeCutter;
   readonly #facts: FactReader;
   readonly #parts = new CommandParts();
+  readonly #repair = new RepairWatch();
   readonly #start: Noted;
   readonly #openRequests = new Map<string, NotedRequest>();
   readonly #openStops = new Map<NodeId, Stop>();
@@ -166,7 +168,7 @@ export class ChronicleWriter {
 
   /** Returns true for an event that must be seen, even if it is only a heartbeat. */
   awaits(event: Row['event']): boolean {
-    return this.#facts.awaits(event);
+    return this.#facts.awaits(event) || this.#repair.awaits(event);
   }
 
   see(row: Row, isQuiet: boolean): void {
@@ -174,6 +176,7 @@ export class ChronicleWriter {
     const { atUs, event } = row.event;
     const noted = { index: row.index, atUs };
     const hadOutage = isOpen(outages);
+    const [count, wasInDoubt] = [outages.length, this.#repair.isInDoubt];
     if (isInitialState(event)) this.#followWorld(row.after, noted, true);
     else if (!isQuiet) this.#note(row, noted);
     if (canChangeOutage(event, hadOutage)) {
@@ -182,7 +185,12 @@ export class ChronicleWriter {
       this.#followPhase(row.after, { ...noted, atUs: Math.max(lastUs, timeOf(row.event)) });
       follow(blindSpots, row.after.leadership.state === 'unknown', noted);
     }
-    this.#cutter.see(row, { isQuiet, hadOutage, hasOutage: isOpen(outages), hasLoad: this.#hasLoad });
+    this.#followRepair(row, noted);
+    const hasOutage = isOpen(outages);
+    // A new outage after a repair has a cause of its own.
+    const isInDoubt = wasInDoubt && outages.length === count;
+    const isWithdrawn = outages.length < count;
+    this.#cutter.see(row, { isQuiet, hadOutage, hasOutage, isInDoubt, isWithdrawn, hasLoad: this.#hasLoad });
   }
 
   /** Removes all that was over before that event, except the facts. */
@@ -218,6 +226,19 @@ export class ChronicleWriter {
     const last = outages.at(-1);
     if (hasOutage === isOpen(outages)) return;
     const atUs = Math.max(timeOf(row.event), (last?.end ?? last?.start)?.atUs ?? 0);
+    const { isInDoubt } = this.#repair;
+    this.#repair.stop();
+    if (hasOutage && isInDoubt && last?.end !== undefined && last.end.atUs < atUs && isDeposal(row)) {
+      last.phases?.push({ start: last.end, state: 'not-ready' });
+      last.end = undefined;
+      return;
+    }
+    // The state counts after all actions of one moment.
+    const isOfAction = event.type === 'action' || event.type === 'started';
+    if (!hasOutage && isOfAction && last?.start.atUs === atUs && last.isFirstWait !== true) {
+      outages.pop();
+      return;
+    }
     if (hasOutage && last?.end?.atUs !== atUs && this.#openEstimatedOutage(row)) return;
     if (!hasOutage) this.#committer = event.type === 'commit-advanced' ? actor : undefined;
     else if ((this.#committer ?? actor) !== actor) {
@@ -228,7 +249,7 @@ export class ChronicleWriter {
     // An election ends an outage for no time, before its leader appends the no-op.
     if (hasOutage && last?.end?.atUs === atUs) {
       const recent = facts.splice(firstWhere(facts.length, (place) => (facts[place]?.atUs ?? 0) >= atUs));
-      facts.push(...recent.filter(({ type }) => type !== 'outage'));
+      facts.push(...recent.filter(({ type }) => type !== 'outage' && type !== 'leader-stay'));
     }
     follow(outages, hasOutage, { index: row.index, atUs });
     if (hasOutage || last === undefined || last.isFirstWait === true || last.start.atUs === atUs) return;
@@ -244,6 +265,8 @@ export class ChronicleWriter {
       : isEarly || isCut || last.start === this.#start || after.world.nodes.some((id) => isOutOfSight(after, id));
     const causes = this.#hasOutage(after) ? noCause : divideOutage(last.phases ?? [], after, atUs);
     const isByHand = after.world.byHand === true || this.#movedIndex >= last.start.index;
+    const awaitsLeader =
+      after.interruptions !== row.before.interruptions && !this.#hasOutage(after) && this.#repair.start(after);
     this.#facts.note(
       {
         type: 'outage',
@@ -252,9 +275,19 @@ export class ChronicleWriter {
         ...causes,
         ...(isEstimate && { isEstimate }),
         ...(isByHand && { isByHand }),
+        ...(awaitsLeader && { awaitsLeader }),
       },
       [last.start.index],
     );
+  }
+
+  #followRepair(row: Row, noted: Noted): void {
+    const stay = this.#repair.see(row);
+    if (stay === undefined) return;
+    const { facts } = this.chronicle;
+    const outage = listFacts(facts, 'outage').at(-1);
+    if (outage === undefined) return;
+    facts.push({ type: 'leader-stay', ...stay, outage, ...noted, evidence: [...new Set([outage.index, noted.index])] });
   }
 
   /** Returns false unless the view has estimated the start of the outage that this row reveals. */
@@ -416,6 +449,12 @@ export class ChronicleWriter {
 function lastInheritedIndex(leader: NodeView): number {
   const own = leader.log.find(({ term }) => term === leader.term);
   return own === undefined ? lastIndexOf(leader) : own.index - 1;
+}
+
+/** Returns true if the nodes themselves end the leadership. An action or a halt would be a new fault. */
+function isDeposal({ event: { event }, after }: Row): boolean {
+  const { state } = after.leadership;
+  return event.type !== 'action' && event.type !== 'halted' && (state !== 'leader' || event.type === 'became-leader');
 }
 
 /** An outage depends on the leadership, and on the no-op of a new leader and its wait for a lease. */

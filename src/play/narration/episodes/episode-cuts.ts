@@ -33,6 +33,10 @@ interface Seen {
   readonly hasLoad: boolean;
   readonly hadOutage: boolean;
   readonly hasOutage: boolean;
+  /** An outage was repaired, but its leader has not heard a majority since. An election now belongs to that outage. */
+  readonly isInDoubt: boolean;
+  /** An action has ended the last outage at the moment of its start, so it does not count. */
+  readonly isWithdrawn: boolean;
 }
 
 /** Actions that follow each other this closely are one episode, because no message arrives between them. */
@@ -123,7 +127,8 @@ export class EpisodeCutter {
       this.#steps !== undefined && body.type === 'entries-appended' && body.entries[0]?.type === 'configuration';
     if (progressEvents.has(body.type) && !isOfNext) current.settledUs = Math.max(current.settledUs, timeOf(event));
     if (row.isExported) current.events += 1;
-    if (seen.hasOutage && !seen.hadOutage) current.outages += 1;
+    if (seen.hasOutage && !seen.hadOutage && !(seen.isInDoubt && current.outages > 0)) current.outages += 1;
+    if (seen.isWithdrawn) current.outages = Math.max(0, current.outages - 1);
   }
 
   /** The nodes replace a silent leader before the page gives it up. Both are one failure. */
@@ -138,7 +143,7 @@ export class EpisodeCutter {
     return gap !== undefined && (atUs - gap.lastUs <= CONTACT_BURST_US || (!isLoss && gap.lost.has(node)));
   }
 
-  #findCause(row: Row, { hadOutage, hasOutage, hasLoad }: Seen): Cut['cause'] | undefined {
+  #findCause(row: Row, { hadOutage, hasOutage, isInDoubt, hasLoad }: Seen): Cut['cause'] | undefined {
     const { atUs, actor, event } = row.event;
     const { cause, fromUs, outages } = this.#current;
     const sinceUs = atUs - fromUs;
@@ -154,6 +159,7 @@ export class EpisodeCutter {
       const isBusy = hasLoad || row.before.traffic.pending > 0;
       return isBusy || (cause === 'request' && sinceUs === 0) ? undefined : 'request';
     }
+    if (isInDoubt) return undefined;
     if (!hasOutage && !(event.type === 'became-candidate' && reachesLeader(row.before, actor))) return undefined;
     const canCause = cause === 'election' || ((cause === 'action' || cause === 'members') && this.#canUnseat);
     // Slow motion lengthens the timeouts of a real cluster.

@@ -68,7 +68,7 @@ function selectFacts({ facts, cause }: Episode): readonly Fact[] {
   const wonTerm = listFacts(facts, 'election').at(-1)?.term ?? 0;
   const has = new Set(facts.map(({ type }) => type));
   const isElecting = facts.some((fact) => fact.type === 'campaign' && !fact.isInMinority);
-  return facts.filter((fact) => {
+  return judgeByLater(facts).filter((fact) => {
     if (fact.type === 'campaign') {
       return fact.isInMinority
         ? cause !== 'request' && !isElecting
@@ -77,6 +77,21 @@ function selectFacts({ facts, cause }: Episode): readonly Fact[] {
     if (fact.type === 'outage') return fact.isByHand !== true;
     if (fact.type === 'configuration') return fact.isCommitted || !committed.has(fact.entryIndex);
     return !(fact.type === 'action' && has.has('restart-of-all'));
+  });
+}
+
+/** An outage can go on after its repair, or leave its leader in place. The last action of a moment has the harm of all. */
+function judgeByLater(facts: readonly Fact[]): readonly Fact[] {
+  const stayed = new Set(listFacts(facts, 'leader-stay').map(({ outage }) => outage.index));
+  const wholeOutages = new Map(listFacts(facts, 'outage').map((one) => [one.evidence[0], one]));
+  const lastActions = new Map(listFacts(facts, 'action').map((one) => [one.atUs, one]));
+  return facts.flatMap((fact): Fact | readonly Fact[] => {
+    if (fact.type === 'outage') {
+      if (wholeOutages.get(fact.evidence[0]) !== fact) return [];
+      return stayed.has(fact.index) ? { ...fact, hasStayed: true } : fact;
+    }
+    const isPassing = fact.type === 'action' && fact.harm?.reach !== 'stopped' && lastActions.get(fact.atUs) !== fact;
+    return isPassing ? { ...fact, harm: undefined } : fact;
   });
 }
 

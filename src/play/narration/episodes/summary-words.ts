@@ -201,7 +201,7 @@ function isLostContact({ state }: Stop): boolean {
   return state === 'unreachable';
 }
 
-function hasLasted({ start, end }: Stop): boolean {
+function hasLasted({ start, end }: Stretch): boolean {
   return end?.atUs !== start.atUs;
 }
 
@@ -259,14 +259,16 @@ function tellFaults({ stops: all, partitions, disconnections, actions }: Chronic
   const stops = all.filter((stop) => !isLostContact(stop));
   // A stop that took no time is told by its action, for all nodes alike.
   const sentences = tellStops(stops.filter(hasLasted), 'stopped', excerpt);
-  if (partitions.length > 0) sentences.push(`Links were cut ${tellStretches(partitions, toUs)}.`);
+  const lasting = partitions.filter(hasLasted);
+  if (lasting.length > 0) sentences.push(`Links were cut ${tellStretches(lasting, toUs)}.`);
   const losses = disconnections.filter((one) => lengthOf(one, toUs) >= MIN_DISCONNECTION_US);
   if (losses.length > 0) sentences.push(`Nodes reported lost connections ${tellStretches(losses, toUs)}.`);
   const others = actions.filter(
     (one) =>
       one.action.type === 'restart' ||
       (wordsOf(one).fault !== undefined && !toldAbove.has(one.action.type)) ||
-      isInstant(one.index, stops),
+      isInstant(one.index, stops) ||
+      isInstant(one.index, partitions),
   );
   if (others.length > 0) {
     const { few, rest } = splitFew(others, 2);
@@ -289,9 +291,9 @@ function tellLoss({ provenance, config: { network } }: Excerpt): string {
 /** The faults whose effect is a stopped node or a cut link. */
 const toldAbove: ReadonlySet<string> = new Set(['kill', 'pause', 'crash', 'power-failure', 'isolate', 'cut', 'split']);
 
-/** Returns true if the action at that index stopped nodes for no time, as a reload of the page does. */
-function isInstant(index: number, stops: readonly Stop[]): boolean {
-  return stops.some((stop) => stop.start.index === index && !hasLasted(stop));
+/** Returns true if the action at that index stopped nodes or cut links for no time, as a reload of the page does. */
+function isInstant(index: number, stretches: readonly Stretch[]): boolean {
+  return stretches.some((one) => one.start.index === index && !hasLasted(one));
 }
 
 function tellOutages(chronicle: Chronicle, excerpt: Excerpt): string {

@@ -17,6 +17,8 @@ export class ActionReader {
   readonly #note: NoteFact;
   readonly #parts = new CommandParts();
   #last: (TimedAction & { readonly index: number }) | undefined;
+  /** The view before the first action at the moment of the last one. */
+  #momentStart: View | undefined;
   /** The nodes that actions have started at the moment of the last one. */
   readonly #started = new Set<NodeId>();
   readonly #askedForSnapshot = new Set<NodeId>();
@@ -74,7 +76,8 @@ export class ActionReader {
     const sent = 'messageId' in action ? before.messages.get(action.messageId) : undefined;
     const message = sent?.delivery === 'sent' && sent.dueUs >= atUs ? sent.message : undefined;
     if (action.type === 'snapshot') this.#askedForSnapshot.add(action.node);
-    this.#note({ type: 'action', action, isContact, message, harm: findHarm(before, after) });
+    if (this.#momentStart === undefined || this.#last?.atUs !== atUs) this.#momentStart = before;
+    this.#note({ type: 'action', action, isContact, message, harm: findHarm(this.#momentStart, before, after) });
     const last = this.#last;
     this.#last = { atUs, action, index };
     if (last?.atUs !== atUs) this.#started.clear();
@@ -97,7 +100,7 @@ function hasStarted(before: View, after: View, id: NodeId): boolean {
   return was !== undefined && is?.status === 'up' && (was.status === 'down' || was.incarnation !== is.incarnation);
 }
 
-function findHarm(before: View, after: View): Harm | undefined {
+function findHarm(momentStart: View, before: View, after: View): Harm | undefined {
   const led = workingLeader(before);
   if (led === undefined || isOutOfSight(after, led.id)) return undefined;
   const { id: leader, term, configuration } = led;
@@ -107,8 +110,8 @@ function findHarm(before: View, after: View): Harm | undefined {
   if (after.world.nodes.some((id) => isOutOfSight(after, id))) return undefined;
   const countIn = (view: View): Tallies => {
     const reached = listReached(view, leader);
-    return tally({ view }, configuration, (id) => reached.includes(id));
+    return tally({ view }, configuration, (id) => reached.includes(id) && (view.nodes[id]?.term ?? 0) <= term);
   };
-  const [had, reach] = [countIn(before), countIn(after)];
+  const [had, reach] = [countIn(workingLeader(momentStart)?.id === leader ? momentStart : before), countIn(after)];
   return reach.some(({ count }, row) => count < (had[row]?.count ?? 0)) ? { leader, term, reach } : undefined;
 }

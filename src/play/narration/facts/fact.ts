@@ -53,7 +53,7 @@ export type ActionFact =
     }
   | { readonly type: 'halt'; readonly node: NodeId; readonly reason: string };
 
-/** An action stopped the leader, or left it fewer voters that run and are connected to it. */
+/** An action stopped the leader, or the actions of one moment left it fewer voters that run, are connected to it and accept its term. */
 export interface Harm {
   readonly leader: NodeId;
   readonly term: number;
@@ -105,21 +105,37 @@ export type ElectionFact =
   | { readonly type: 'step-down'; readonly node: NodeId; readonly term: number; readonly cause: StepDownCause }
   /** Nodes that asked for pre-votes are in reach again, and still in the term of the leader. */
   | { readonly type: 'quiet-return'; readonly nodes: readonly NodeId[]; readonly leader: NodeId; readonly term: number }
-  /** A time without a leader that was ready for writes has ended. The wait for the first leader is not one. */
+  /** Since the repair of an outage, its leader has heard a majority in its term. */
   | {
-      readonly type: 'outage';
-      readonly lengthUs: number;
-      /** The start or the end was out of sight. */
-      readonly isLowerBound: boolean;
-      /** It counts from the old leader's last contact with a majority. */
-      readonly isEstimate?: true;
-      /** Time stood still in a part of it, so its length says nothing about Raft. */
-      readonly isByHand?: true;
-      /** The cause of the whole outage. `unknown` if it has no single one. */
-      readonly cause: 'new-leader' | 'same-leader' | 'no-quorum' | 'leader-stayed' | 'failed-transfer' | 'unknown';
-      /** They add up to `lengthUs`. Empty if the cause of any time in it is not known. */
-      readonly parts: readonly OutagePart[];
-    };
+      readonly type: 'leader-stay';
+      readonly leader: NodeId;
+      readonly term: number;
+      readonly outage: Noted & OutageBody;
+    }
+  | OutageBody;
+
+/**
+ * A time without a leader that was ready for writes has ended. The wait for the first leader is not one.
+ * If the leader is deposed before it has heard a majority, a later fact with the same first evidence includes this one.
+ */
+interface OutageBody {
+  readonly type: 'outage';
+  readonly lengthUs: number;
+  /** The start or the end was out of sight. */
+  readonly isLowerBound: boolean;
+  /** It counts from the old leader's last contact with a majority. */
+  readonly isEstimate?: true;
+  /** Time stood still in a part of it, so its length says nothing about Raft. */
+  readonly isByHand?: true;
+  /** A repair has ended it, and later events will show whether the leader stays. */
+  readonly awaitsLeader?: true;
+  /** Set by an episode that also has the `leader-stay` of this outage. */
+  readonly hasStayed?: true;
+  /** The cause of the whole outage. `unknown` if it has no single one. `leader-stayed`: it ended without an election. */
+  readonly cause: 'new-leader' | 'same-leader' | 'no-quorum' | 'leader-stayed' | 'failed-transfer' | 'unknown';
+  /** They add up to `lengthUs`. Empty if the cause of any time in it is not known. */
+  readonly parts: readonly OutagePart[];
+}
 
 /** All the time of an outage that has one cause. An `election` lasts from the loss of a leader to the first commit of the next. */
 export interface OutagePart {

@@ -1,11 +1,11 @@
 import { durationOf, listed, pluralize } from '../../../core/base/text.ts';
 import type { RuleId } from '../../../core/raft/rule-catalog.ts';
 import { hasBrokenRules, type ViewContext } from '../../account/view-context.ts';
-import type { FactOf, OutagePart } from '../facts/fact.ts';
+import type { Fact, FactOf, OutagePart } from '../facts/fact.ts';
 import { nameLeaderless, stopsWrites } from '../names/report-names.ts';
 import { campaignRules, findCauseOfWin, findOldLeader } from './election-words.ts';
 import { cite } from './rules.ts';
-import type { Source, Wordings } from './wording.ts';
+import type { Line, Now, Source, Wordings } from './wording.ts';
 import { markEstimate } from '../../../core/timeline/describe/words.ts';
 
 type Outage = FactOf<'outage'>;
@@ -31,43 +31,63 @@ const partWords: Readonly<Record<KnownPart['cause'], { readonly name: string; re
   transfer: { name: 'for a transfer', rule: 'transfer' },
 };
 
-export const outageWords: Wordings<'outage'> = {
+export const outageWords: Wordings<'outage' | 'leader-stay'> = {
+  'leader-stay': {
+    part: 'detail',
+    rank: 6,
+    short({ outage, leader, term, evidence }, now) {
+      // A later action or request is the greater news.
+      const isLater = ({ type, atUs }: Fact): boolean =>
+        (type === 'action' || type === 'submission') && atUs > outage.atUs;
+      if (now.recentFacts.some(isLater)) return undefined;
+      const leads = ({ view }: ViewContext): boolean =>
+        view.nodes[leader]?.role === 'leader' && view.nodes[leader].term === term;
+      const line = leads(now) ? tellOutage({ ...outage, evidence, hasStayed: true }, now) : undefined;
+      return line && { ...line, holds: (later) => leads(later) && line.holds?.(later) === true };
+    },
+    long: () => undefined,
+  },
   outage: {
     part: 'detail',
     rank: 6,
-    short(fact, now) {
-      const { cause, parts } = fact;
-      // The leader of a program need not commit anything before it gets a write. With a broken rule, a minority may commit.
-      if (now.origin === 'program' || hasBrokenRules(now)) return undefined;
-      if (fact.isByHand === true || now.leader === undefined) return undefined;
-      const holds = (later: ViewContext): boolean => !isSuperseded(fact, later);
-      if (!holds(now)) return undefined;
-      const change = now.view.leaderChanges.filter(({ electedUs }) => electedUs <= fact.atUs).at(-1);
-      const hasElection = parts.some((part) => part.cause === 'election');
-      // Two leaders are the greater news.
-      if (hasElection && findOldLeader(now) !== undefined) return undefined;
-      const estimate = fact.isEstimate === true ? [ESTIMATE_MEANING] : [];
-      if (cause === 'unknown') {
-        if (parts.length < 2) return undefined;
-        const why = cite(now, ...parts.filter(isKnown).map((part) => partWords[part.cause].rule));
-        const text = `Writes stopped for ${sumUp([fact])}${listParts(fact)}.`;
-        return { text, why: [...estimate, ...why], change: hasElection ? change : undefined, holds };
-      }
-      const text = `${causes[cause]} stopped all writes for ${sumUp([fact])}`;
-      if (hasElection) {
-        const start = change === undefined ? [] : campaignRules[findCauseOfWin(now.recentFacts, change)];
-        return { text: `${text}.`, why: [...estimate, ...cite(now, ...start, 'majority')], change, holds };
-      }
-      const why =
-        cause === 'failed-transfer' ? cite(now, 'transfer', 'transfer-timeout') : cite(now, 'commit-majority');
-      return { text: `${text}, but the leader stayed.`, why: [...estimate, ...why], holds };
-    },
+    short: (fact, now) => (fact.awaitsLeader === true ? undefined : tellOutage(fact, now)),
     long: (fact, source) =>
       `${tellFailedTransfers([fact])}${nameEffect(source)} for ${sumUp([fact])}${listParts(fact)}.`,
     together: (facts, _last, source) =>
       `${tellFailedTransfers(facts)}${nameEffect(source)} during ${pluralize(facts.length, 'outage')}, of ${sumUp(facts)} in total.`,
   },
 };
+
+function tellOutage(fact: Outage, now: Now): Line | undefined {
+  const { cause, parts } = fact;
+  // The leader of a program need not commit anything before it gets a write. With a broken rule, a minority may commit.
+  if (now.origin === 'program' || hasBrokenRules(now)) return undefined;
+  if (fact.isByHand === true || now.leader === undefined) return undefined;
+  const holds = (later: ViewContext): boolean => !isSuperseded(fact, later);
+  if (!holds(now)) return undefined;
+  const change = now.view.leaderChanges.filter(({ electedUs }) => electedUs <= fact.atUs).at(-1);
+  const hasElection = parts.some((part) => part.cause === 'election');
+  // Two leaders are the greater news.
+  if (hasElection && findOldLeader(now) !== undefined) return undefined;
+  const estimate = fact.isEstimate === true ? [ESTIMATE_MEANING] : [];
+  if (cause === 'unknown') {
+    if (parts.length < 2) return undefined;
+    const why = cite(now, ...parts.filter(isKnown).map((part) => partWords[part.cause].rule));
+    const text = `Writes stopped for ${sumUp([fact])}${listParts(fact)}.`;
+    return { text, why: [...estimate, ...why], change: hasElection ? change : undefined, holds };
+  }
+  const text = `${causes[cause]} stopped all writes for ${sumUp([fact])}`;
+  if (hasElection) {
+    const start = change === undefined ? [] : campaignRules[findCauseOfWin(now.recentFacts, change)];
+    return { text: `${text}.`, why: [...estimate, ...cite(now, ...start, 'majority')], change, holds };
+  }
+  const why = cause === 'failed-transfer' ? cite(now, 'transfer', 'transfer-timeout') : cite(now, 'commit-majority');
+  return {
+    text: `${text}${fact.hasStayed === true ? ', but the leader stayed' : ''}.`,
+    why: [...estimate, ...why],
+    holds,
+  };
+}
 
 /** No action announces a fault from outside, so a reader would take the length of an earlier outage for that of the new one. */
 function isSuperseded({ atUs }: Outage, { origin, view }: ViewContext): boolean {
@@ -78,7 +98,7 @@ function tellFailedTransfers(outages: readonly Outage[]): string {
   const { length } = outages.filter(({ cause }) => cause === 'failed-transfer');
   if (length === 0) return '';
   return outages.length === 1
-    ? 'The transfer timed out, and the leader stayed. '
+    ? `The transfer timed out${outages[0]?.hasStayed === true ? ', and the leader stayed' : ''}. `
     : `${pluralize(length, 'transfer')} timed out. `;
 }
 

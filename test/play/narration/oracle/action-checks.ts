@@ -1,20 +1,21 @@
 import { isDeepStrictEqual as isEqual } from 'node:util';
+import type { Tallies } from '../../../../src/core/base/tally.ts';
 import type { ActionFact, Harm } from '../../../../src/play/narration/facts/fact.ts';
 import { isSmallMove } from '../../../../src/play/narration/facts/small-moves.ts';
 import type { Checks } from './check.ts';
 import type { Recording, Step } from './recording.ts';
-import { countVoters, listLeaders, listPeers, listRunning } from './state.ts';
+import { countVoters, listLeaders, listPeers, listRunning, type NodeState, type State } from './state.ts';
 
 export const actionChecks: Checks<ActionFact['type']> = {
   action: {
     evidence: ['action'],
-    judge({ action, isContact, message, harm }, { recording, step }) {
+    judge({ action, isContact, message, harm }, { recording, step, fromIndex }) {
       const packet = 'messageId' in action ? recording.findPacket(action.messageId) : undefined;
       return {
         action: isEqual(action, step.action),
         isContact: !isContact,
         message: message === undefined || (packet?.isLost === false && isEqual(message, packet.message)),
-        harm: isEqual(harm, measureHarm(recording, step)),
+        harm: isEqual(harm, measureHarm(recording, step, fromIndex)),
       };
     },
     listDue: ({ steps }) =>
@@ -85,12 +86,34 @@ export const actionChecks: Checks<ActionFact['type']> = {
   },
 };
 
-function measureHarm({ rules }: Recording, { before, after }: Step): Harm | undefined {
+/** The voters are counted before the first action of the moment, and after this one. */
+function measureHarm({ rules, steps }: Recording, step: Step, fromIndex: number): Harm | undefined {
+  const { before, after } = step;
   const [led] = listLeaders(before);
   if (led === undefined) return undefined;
   const { id: leader, term, configuration } = led;
   if (!listRunning(after).some(({ host }) => host === led.host)) return { leader, term, reach: 'stopped' };
-  const had = countVoters(rules, configuration, listPeers(before, leader));
-  const reach = countVoters(rules, configuration, listPeers(after, leader));
-  return had.some(({ count }, row) => count > (reach[row]?.count ?? 0)) ? { leader, term, reach } : undefined;
+  const first = steps.find(
+    ({ atUs, action, firstIndex, before: state }) =>
+      atUs === step.atUs &&
+      firstIndex >= fromIndex &&
+      action !== undefined &&
+      action.type !== 'request' &&
+      !isSmallMove(action, { before: state }),
+  );
+  // The event of an action comes before the election that it starts.
+  const termOf = (peer: NodeState): number =>
+    (step.action?.type === 'time-out-now' && peer === after.nodes.get(peer.id)
+      ? (before.nodes.get(peer.id) ?? peer)
+      : peer
+    ).term;
+  const count = (state: State): Tallies =>
+    countVoters(
+      rules,
+      configuration,
+      listPeers(state, leader).filter((peer) => termOf(peer) <= term),
+    );
+  const had = count(first !== undefined && listLeaders(first.before)[0]?.id === leader ? first.before : before);
+  const reach = count(after);
+  return had.some((one, row) => one.count > (reach[row]?.count ?? 0)) ? { leader, term, reach } : undefined;
 }

@@ -1,13 +1,24 @@
-import type { OutagePart } from '../../../../src/play/narration/facts/fact.ts';
+import { listFacts, type OutagePart } from '../../../../src/play/narration/facts/fact.ts';
 import { isVoter } from '../../../../src/core/raft/types.ts';
 import type { Checks, Claims } from './check.ts';
 import { listUpTo, type Recording, type Step } from './recording.ts';
 import { areQuorum, hasFollowers, listLeaders, listPeers, listRunning, type NodeState, type State } from './state.ts';
 
-export const outageChecks: Checks<'outage'> = {
+export const outageChecks: Checks<'outage' | 'leader-stay'> = {
+  'leader-stay': {
+    needsSafety: true,
+    judge({ leader, term, evidence }, { recording, step, earlier: [repair = step], facts }) {
+      const node = step.after.nodes.get(leader);
+      return {
+        outage: listFacts(facts, 'outage').some(({ index }) => index === evidence[0]),
+        leads: node?.role === 'leader' && node.term === term && repair.after.nodes.get(leader)?.term === term,
+        heard: node !== undefined && hasHeardMajority(recording, node, repair, step),
+      };
+    },
+  },
   outage: {
     needsSafety: true,
-    judge({ lengthUs, isLowerBound, cause, parts }, { recording, step, earlier, fromIndex }) {
+    judge({ lengthUs, isLowerBound, cause, parts, evidence }, { recording, step, earlier, facts, fromIndex }) {
       const { steps, appends, applied, wins } = recording;
       const fromUs = step.atUs - lengthUs;
       const [start = step] = earlier;
@@ -37,18 +48,22 @@ export const outageChecks: Checks<'outage'> = {
       };
       // A write that commits during an outage divides it.
       const continues = applied.some((one) => one.step === start);
+      const repairs = listFacts(facts, 'outage')
+        .filter((one) => one.evidence[0] === evidence[0])
+        .flatMap(({ index }) => recording.stepOf[index] ?? []);
+      // After a repair, a leader that is deposed before it hears a majority was never ready.
+      const isServing = (one: Step): boolean => {
+        const ready = findReadyLeader(recording, one.after);
+        const repair = repairs.filter(({ number }) => number <= one.number).at(-1);
+        return ready !== undefined && (repair === undefined || hasHeardMajority(recording, ready, repair, one));
+      };
       return {
         start: isLowerBound
           ? fromIndex > 0 && start === recording.stepOf[fromIndex]
           : start.atUs === fromUs && (continues || findReadyLeader(recording, start.before) !== undefined),
         noLeader:
           lengthUs > 0 &&
-          during.every(
-            (one) =>
-              !isInside(one) ||
-              steps[one.number + 1]?.atUs === one.atUs ||
-              findReadyLeader(recording, one.after) === undefined,
-          ),
+          during.every((one) => !isInside(one) || steps[one.number + 1]?.atUs === one.atUs || !isServing(one)),
         noWrite: !served.some(({ append, first }) => isInside(append.step) && isInside(first.step)),
         cause: causes[cause],
         ...judgeParts(parts, lengthUs, during, recording),
@@ -71,6 +86,17 @@ export const outageChecks: Checks<'outage'> = {
         .map(({ step }) => step),
   },
 };
+
+/** Returns true if answers that were sent in the leader's term since the step `from` have reached it from a quorum by the step `to`. */
+export function hasHeardMajority({ rules, steps }: Recording, leader: NodeState, from: Step, to: Step): boolean {
+  const heard = steps.slice(from.number, to.number + 1).flatMap(({ received }) => {
+    if (received?.to !== leader.id || received.sent.number < from.number) return [];
+    const { message } = received;
+    const isAnswer = message.type === 'append-entries-reply' || message.type === 'install-snapshot-reply';
+    return isAnswer && message.term === leader.term ? (received.sent.after.nodes.get(received.from) ?? []) : [];
+  });
+  return areQuorum(rules, leader.configuration, [leader, ...heard]);
+}
 
 /** No cause gets more time than it has lasted. An election gets none of the time that surely has another cause. */
 function judgeParts(
@@ -111,7 +137,7 @@ function waitsForLease(rules: Recording['rules'], { leaseWaitUntilUs }: NodeStat
 }
 
 /** The newest leader, if a quorum follows it, its no-op is committed, it takes writes, and it waits for no lease. */
-function findReadyLeader({ rules }: Recording, state: State): NodeState | undefined {
+export function findReadyLeader({ rules }: Recording, state: State): NodeState | undefined {
   const [leader] = listLeaders(state);
   if (leader === undefined || leader.transfer !== undefined || !hasFollowers(rules, state, leader)) return undefined;
   // The wait lasts until the leader notices its end.
