@@ -122,19 +122,13 @@ export function linkActions(view: View, { from, to }: DirectedLink): ActionGroup
   const both = bothWays(from, to);
   const [there, back] = both;
   const one = (label: string, action: Action): ActionItem => actionItem(view, label, action);
+  const isCut = (link: DirectedLink): boolean => view.world.cuts.has(linkKey(link.from, link.to));
+  const toggle = (name: string, links: readonly DirectedLink[]): ActionItem =>
+    links.every(isCut) ? one(`Heal ${name}`, { type: 'heal', links }) : one(`Cut ${name}`, { type: 'cut', links });
   const { latency } = view.world.network;
   const latencies = [1, 100, 400].map((meanMs) => ({ meanMs, spreadMs: Math.floor(meanMs / 4) }));
   return [
-    [
-      one('Cut both ways', { type: 'cut', links: both }),
-      one(`Cut ${from} → ${to}`, { type: 'cut', links: [there] }),
-      one(`Cut ${to} → ${from}`, { type: 'cut', links: [back] }),
-    ],
-    [
-      one('Heal both ways', { type: 'heal', links: both }),
-      one(`Heal ${from} → ${to}`, { type: 'heal', links: [there] }),
-      one(`Heal ${to} → ${from}`, { type: 'heal', links: [back] }),
-    ],
+    [toggle('both ways', both), toggle(`${from} → ${to}`, [there]), toggle(`${to} → ${from}`, [back])],
     [
       qualitySubmenu(view, view.world.regions === undefined ? 'Latency' : 'Added latency', both, [
         [`Normal (${shownDelay(latency)})`, { latency }],

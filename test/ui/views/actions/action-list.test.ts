@@ -158,3 +158,17 @@ describe('The menus of faults', () => {
     ]);
   });
 });
+
+describe('The menu of a link', () => {
+  const there = { from: 'n1', to: 'n2' };
+  const back = { from: 'n2', to: 'n1' };
+  it.each([
+    { links: [], labels: ['Cut both ways', 'Cut n1 → n2', 'Cut n2 → n1'] },
+    { links: [there], labels: ['Cut both ways', 'Heal n1 → n2', 'Cut n2 → n1'] },
+    { links: [there, back], labels: ['Heal both ways', 'Heal n1 → n2', 'Heal n2 → n1'] },
+  ])('offers only the cuts and repairs that change something: $labels', ({ links, labels }) => {
+    const view = { ...led, world: changeWorld(led.world, { type: 'cut', links }, 0) };
+    expect(linkActions(view, there)[0]).toMatchObject(labels.map((label) => ({ label, reason: undefined })));
+    expect(linkActions(view, there)[1]?.[0]?.label).toBe('Latency');
+  });
+});
