@@ -1,6 +1,6 @@
 import { X } from 'lucide-react';
 import { Dialog } from 'radix-ui';
-import type { ReactNode } from 'react';
+import { type ReactNode, useRef } from 'react';
 import { IconButton } from './button.tsx';
 import { useCloseOnBack } from './use-close-on-back.ts';
 
@@ -15,11 +15,23 @@ interface ModalDialogProps {
 
 export function ModalDialog({ isOpen, setOpen, title, lead, children }: ModalDialogProps) {
   useCloseOnBack(isOpen, () => setOpen(false));
+  const opener = useRef<Element | null>(null);
   return (
     <Dialog.Root open={isOpen} onOpenChange={setOpen}>
       <Dialog.Portal>
         <Dialog.Overlay className="scrim" />
-        <Dialog.Content className="dialog">
+        <Dialog.Content
+          className="dialog"
+          onOpenAutoFocus={() => {
+            opener.current = document.activeElement;
+          }}
+          // Radix returns the focus only to its own trigger, and these dialogs have none.
+          onCloseAutoFocus={() => {
+            if (document.activeElement === document.body && opener.current instanceof HTMLElement) {
+              opener.current.focus({ preventScroll: true });
+            }
+          }}
+        >
           <Dialog.Title>{title}</Dialog.Title>
           <Dialog.Description className="lead">{lead}</Dialog.Description>
           {children}
