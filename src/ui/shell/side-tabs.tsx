@@ -47,7 +47,6 @@ export function SideTabs({ sheet }: { readonly sheet: Sheet | undefined }) {
   const shown = usePlayground((playground) => findChosenPanel(playground, ids)) ?? sideTabs[0].id;
   const arrived = useArrivalOrder(ids);
   const tabs = (sheet === undefined ? arrived : tabIds).flatMap((id) => sideTabs.filter((tab) => tab.id === id));
-  const node = useInspectedNode();
   useEffect(() => attachNodeTab(store), [store]);
   const dragHandlers = useSheetDrag(sheet);
   const list = useRef<HTMLDivElement>(null);
@@ -78,7 +77,7 @@ export function SideTabs({ sheet }: { readonly sheet: Sheet | undefined }) {
               {id === nodePanel.id && (
                 <>
                   {' '}
-                  <span className="tab-node">{node}</span>
+                  <InspectedNode />
                 </>
               )}
               {Mark && <Mark />}
@@ -127,6 +126,11 @@ export function SideTabs({ sheet }: { readonly sheet: Sheet | undefined }) {
       {!hasSecondRun && !isReal && sheet === undefined && <SecondRunWatcher load="later" onFound={setHasSecondRun} />}
     </Tabs.Root>
   );
+}
+
+/** A component of its own, so that a selection does not redraw all tabs. */
+function InspectedNode() {
+  return <span className="tab-node">{useInspectedNode()}</span>;
 }
 
 function MessageCount() {

@@ -60,6 +60,10 @@ function outlookOf(id: NodeId): (playground: Playground) => string {
   };
 }
 
+function findSelectedNode({ selection }: Playground): NodeId | undefined {
+  return selection?.type === 'node' ? selection.node : undefined;
+}
+
 const jointSetNames: Partial<Record<VoterSets, string>> = {
   old: 'in old set',
   new: 'in new set',
@@ -84,10 +88,13 @@ export const NodeMark = memo(function NodeMark({ layout, place, isTabStop, isPic
   const pending = usePlayground(({ view }) => findPendingMembership(view, id));
   const hasOtherMembers = usePlayground(({ view }) => isDissenting(view, id));
   const ownVoters = usePlayground(({ view }) => countOwnVoters(view, id));
-  const selected = usePlayground(({ selection }) => (selection?.type === 'node' ? selection.node : undefined));
-  const counted = usePlayground(({ view }) =>
-    selected === undefined ? undefined : findVoterSets(findMarkedConfiguration(view, selected), id),
-  );
+  // Each is selected by itself, so that a selection redraws only the nodes that it changes.
+  const isSelected = usePlayground((playground) => findSelectedNode(playground) === id);
+  const counted = usePlayground((playground) => {
+    const other = findSelectedNode(playground);
+    return other === undefined ? undefined : findVoterSets(findMarkedConfiguration(playground.view, other), id);
+  });
+  const selected = usePlayground((playground) => (counted === undefined ? undefined : findSelectedNode(playground)));
   const isUnheard = usePlayground((playground) => wasNeverHeard(playground, id));
   const hue = usePlayground(({ view }) => termColor(node?.term ?? 0, view.termHues));
   const config = usePlayground((playground) => playground.config);
@@ -126,7 +133,7 @@ export const NodeMark = memo(function NodeMark({ layout, place, isTabStop, isPic
       style={{ '--hue': hue } as CSSProperties}
       data-node={id}
       data-picked={isPicked ? '' : undefined}
-      data-selected={selected === id ? '' : undefined}
+      data-selected={isSelected ? '' : undefined}
       data-pending={pending}
       data-counted={counted}
       tabIndex={isTabStop ? 0 : -1}
