@@ -48,7 +48,7 @@ it('a new user kills and revives a node, cuts the network, writes a key and expo
   await page.locator(`.stage [data-node=${leader}][data-status=follower]`).waitFor();
 
   await page.getByRole('button', { name: 'Partition', exact: true }).click();
-  await page.getByText('Drag a line between the nodes').waitFor();
+  await page.getByText('Draw a line or a loop').waitFor();
   const [n1, n2, n5] = [await findCenter(page, 'n1'), await findCenter(page, 'n2'), await findCenter(page, 'n5')];
   await page.mouse.move(n5.x, (n1.y + n5.y) / 2 - 20);
   await page.mouse.down();

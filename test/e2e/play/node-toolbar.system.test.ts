@@ -34,8 +34,12 @@ function findFaults(node: string): readonly string[] {
     const { x, y, width, height } = name.getBoundingClientRect();
     return toolbar.contains(document.elementFromPoint(x + width / 2, y + height / 2));
   });
+  const tools = [...document.querySelectorAll('.stage-tools button, .repair-buttons button')].filter((tool) => {
+    const box = tool.getBoundingClientRect();
+    return box.left < right && box.right > left && box.top < bottom && box.bottom > top;
+  });
   return [
-    ...covered.map(({ textContent }) => `it covers ${textContent}`),
+    ...[...covered, ...tools].map(({ textContent }) => `it covers ${textContent}`),
     ...(gap < 0 || gap > 24 ? [`it is ${gap} px away`] : []),
     ...(aside > 2 ? [`it points ${aside} px aside`] : []),
     ...hidden.map(({ title }) => `${title} is hidden`),
@@ -47,7 +51,7 @@ async function expectToolbarAt(page: Page, node: string, message = node): Promis
 }
 
 it.each([LAPTOP, { width: 1920, height: 1080 }, { width: 390, height: 664 }])(
-  'the toolbar opens within 24 px of each node of 3, 5 and 7, whole and partitioned, at $width x $height',
+  'the toolbar opens within 24 px of each node of 3, 5 and 7, whole and partitioned, and covers no tool, at $width x $height',
   async (viewport) => {
     const { page, pageErrors } = await open(viewport);
     for (const count of [3, 5, 7]) {
@@ -97,6 +101,32 @@ it('by hand, a second click closes the toolbar, and its menu leads to the waitin
     .getByRole('tabpanel')
     .getByRole('button', { name: /^Deliver n1 to n2/ })
     .waitFor();
+});
+
+it.each([LAPTOP, { width: 390, height: 664 }])(
+  'Revive all stands beside Heal while stopped nodes leave no quorum, at $width x $height',
+  async (viewport) => {
+    const { page } = await open(viewport);
+    await page.evaluate(async () => {
+      await whitewater.split([['n1', 'n2']]);
+      for (const node of ['n3', 'n4', 'n5']) await whitewater.kill(node);
+    });
+    const revive = page.getByRole('button', { name: 'Revive all' });
+    await page.getByRole('button', { name: 'Heal', exact: true }).click({ trial: true });
+    await revive.click();
+    await revive.waitFor({ state: 'detached' });
+    await expect.poll(() => page.locator('.stage [data-status=down]').count()).toBe(0);
+  },
+);
+
+it('the focus returns to New after a new cluster is started by keyboard', async () => {
+  const { page } = await open();
+  await page.getByRole('button', { name: 'New cluster' }).press('Enter');
+  await page
+    .getByRole('dialog')
+    .getByRole('button', { name: /^Start/ })
+    .press('Enter');
+  await page.locator('.stage-tools [aria-label="New cluster"]:focus').waitFor();
 });
 
 it('a frame kills and revives a node', async () => {

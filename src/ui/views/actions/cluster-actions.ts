@@ -76,9 +76,14 @@ export function reviveItem(view: View, limits: Limits): ActionItem | undefined {
   return limited.find(({ reason }) => reason === undefined) ?? limited[0];
 }
 
-export function canReviveSeveral({ world }: View, limits: Limits): boolean {
+/** Lists the nodes that are down, and that this page can start. */
+export function listRevivable({ world }: View, limits: Limits): readonly NodeId[] {
   const down = world.nodes.filter((id) => world.machines[id]?.status === 'down');
-  return down.filter((node) => limitOf({ type: 'revive', node }, limits) === undefined).length > 1;
+  return down.filter((node) => limitOf({ type: 'revive', node }, limits) === undefined);
+}
+
+export function canReviveSeveral(view: View, limits: Limits): boolean {
+  return listRevivable(view, limits).length > 1;
 }
 
 /** A cluster that the page shows in place of its own. It supports only some actions, or none. */

@@ -1,12 +1,21 @@
 import { reviveAll } from '../../../play/control/commands/several-nodes.ts';
 import { useActions, usePlayground, usePlaygroundStore } from '../../state/hooks.ts';
 import { runOnPage } from '../../state/run-on-page.ts';
-import { canReviveSeveral } from './cluster-actions.ts';
+import type { Playground } from '../../state/store.ts';
+import { canReviveSeveral, listRevivable } from './cluster-actions.ts';
 
-/** Returns the action "Revive all", or undefined unless it would revive several nodes. */
-export function useReviveAll(): (() => void) | undefined {
+/** Returns the action "Revive all" while it is offered. By default, that is while it would revive several nodes. */
+export function useReviveAll(
+  isOffered: (playground: Playground) => boolean = ({ view, clock }) => canReviveSeveral(view, clock),
+): (() => void) | undefined {
   const actions = useActions();
   const store = usePlaygroundStore();
-  const isOffered = usePlayground(({ view, clock }) => canReviveSeveral(view, clock));
-  return isOffered ? () => actions.attempt(() => runOnPage(store.getState(), actions, reviveAll)) : undefined;
+  const revive = (): Promise<string> => {
+    const playground = store.getState();
+    const { view, clock } = playground;
+    // A real node that this page cannot start must not keep the others down.
+    const nodes = clock.real === undefined ? 'all' : listRevivable(view, clock);
+    return runOnPage(playground, actions, { ...reviveAll, nodes });
+  };
+  return usePlayground(isOffered) ? () => actions.attempt(revive) : undefined;
 }

@@ -1,14 +1,13 @@
-import { Bandage, X } from 'lucide-react';
+import { X } from 'lucide-react';
 import { useEffect, useRef } from 'react';
 import type { NodeId } from '../../../core/raft/types.ts';
-import { linkKey, linksAmong, sidesOf } from '../../../core/timeline/run/links.ts';
 import { useActions, usePlayground, usePlaygroundStore } from '../../state/hooks.ts';
 import { Button, IconButton } from '../../widgets/button.tsx';
 import { halves } from '../actions/cluster-actions.ts';
-import type { World } from '../../../core/timeline/run/world.ts';
 import { isFocusByPointer } from '../../widgets/focus-origin.ts';
 import { focusRingFrom } from './use-node-keys.ts';
 import { cutOff } from './cut-off.ts';
+import { RepairButtons } from './repair-buttons.tsx';
 import { listed } from '../../../core/base/text.ts';
 
 interface CutBarProps {
@@ -39,7 +38,7 @@ function CutBar({ picked, onCut }: CutBarProps) {
   const action = split ?? cutOff(world, readyMade.split(','));
   return (
     <div ref={bar} className="cut-bar floating" role="group" aria-label="Partition the network">
-      <p>Drag a line between the nodes, or pick some.</p>
+      <p>Draw a line or a loop, drag a node, or pick some.</p>
       <Button
         disabled={action === undefined}
         onClick={() => {
@@ -57,18 +56,16 @@ function CutBar({ picked, onCut }: CutBarProps) {
   );
 }
 
-/** The bar of the tool Partition, and Heal. They follow the nodes in the order of the Tab key. */
+/** The bar of the tool Partition, and the buttons that repair. They follow the nodes in the order of the Tab key. */
 export function CutControls() {
-  const actions = useActions();
   const picked = usePlayground(({ cutting }) => cutting);
-  const world = usePlayground(({ view }) => view.world);
-  const isFile = usePlayground(({ clock }) => clock.file !== undefined);
+  const cuts = usePlayground(({ view }) => view.world.cuts);
   const heal = useRef<HTMLButtonElement>(null);
   const isCutByKey = useRef(false);
   useEffect(() => {
     if (isCutByKey.current) heal.current?.focus();
     isCutByKey.current = false;
-  }, [world.cuts]);
+  }, [cuts]);
   return (
     <>
       {picked !== undefined && (
@@ -79,29 +76,7 @@ export function CutControls() {
           }}
         />
       )}
-      {world.cuts.size > 0 && !isFile && (
-        <Button
-          ref={heal}
-          className="heal"
-          icon={Bandage}
-          title="Heal all cuts"
-          onClick={() => {
-            focusRingFrom(heal.current);
-            actions.act({ type: 'heal', links: undefined });
-          }}
-        >
-          {countCuts(world) > 1 ? 'Heal all' : 'Heal'}
-        </Button>
-      )}
+      <RepairButtons healRef={heal} />
     </>
   );
-}
-
-/** Counts the cuts as they are drawn: the borders between sides, and the cut links within a side. */
-function countCuts(world: World): number {
-  const sides = sidesOf(world);
-  const within = sides
-    .flatMap((side) => linksAmong(side))
-    .filter(({ from, to }) => from < to && (world.cuts.has(linkKey(from, to)) || world.cuts.has(linkKey(to, from))));
-  return sides.length - 1 + within.length;
 }

@@ -1,0 +1,60 @@
+import { Bandage, Power } from 'lucide-react';
+import { type ReactNode, type Ref, useRef } from 'react';
+import { linkKey, linksAmong, sidesOf } from '../../../core/timeline/run/links.ts';
+import type { World } from '../../../core/timeline/run/world.ts';
+import { useActions, usePlayground } from '../../state/hooks.ts';
+import { Button } from '../../widgets/button.tsx';
+import { useReviveAll } from '../actions/use-revive-all.ts';
+import { needsRevival } from './needs-revival.ts';
+import { focusRingFrom } from './use-node-keys.ts';
+
+/** Revive all while stopped nodes leave no quorum, and Heal while links are cut. */
+export function RepairButtons({ healRef }: { readonly healRef: Ref<HTMLButtonElement> }): ReactNode {
+  const actions = useActions();
+  const world = usePlayground(({ view }) => view.world);
+  const isFile = usePlayground(({ clock }) => clock.file !== undefined);
+  const reviveAll = useReviveAll(needsRevival);
+  const row = useRef<HTMLDivElement>(null);
+  const canHeal = world.cuts.size > 0 && !isFile;
+  if (!canHeal && reviveAll === undefined) return null;
+  return (
+    <div ref={row} className="repair-buttons">
+      {reviveAll && (
+        <Button
+          className="revive-all"
+          icon={Power}
+          title="Start all nodes that are down"
+          onClick={() => {
+            focusRingFrom(row.current);
+            reviveAll();
+          }}
+        >
+          Revive all
+        </Button>
+      )}
+      {canHeal && (
+        <Button
+          ref={healRef}
+          className="heal"
+          icon={Bandage}
+          title="Heal all cuts"
+          onClick={() => {
+            focusRingFrom(row.current);
+            actions.act({ type: 'heal', links: undefined });
+          }}
+        >
+          {countCuts(world) > 1 ? 'Heal all' : 'Heal'}
+        </Button>
+      )}
+    </div>
+  );
+}
+
+/** Counts the cuts as they are drawn: the borders between sides, and the cut links within a side. */
+function countCuts(world: World): number {
+  const sides = sidesOf(world);
+  const within = sides
+    .flatMap((side) => linksAmong(side))
+    .filter(({ from, to }) => from < to && (world.cuts.has(linkKey(from, to)) || world.cuts.has(linkKey(to, from))));
+  return sides.length - 1 + within.length;
+}

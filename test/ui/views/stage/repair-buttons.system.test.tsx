@@ -1,0 +1,25 @@
+// @vitest-environment happy-dom
+import { afterEach, expect, test } from 'vitest';
+import { CutControls } from '../../../../src/ui/views/stage/cut-controls.tsx';
+import { act } from '../../act.ts';
+import { drawScreen, type TestScreen } from '../../screen.tsx';
+
+let screen: TestScreen;
+afterEach(() => screen.dispose());
+
+test.each([
+  { killed: ['n1', 'n2'], apart: [], buttons: [] },
+  { killed: ['n1', 'n2', 'n3'], apart: [], buttons: ['Revive all'] },
+  { killed: ['n1', 'n2', 'n3', 'n4', 'n5'], apart: [], buttons: ['Revive all'] },
+  { killed: ['n1'], apart: [['n1', 'n2']], buttons: ['Heal'] },
+  { killed: ['n3'], apart: [['n1', 'n2']], buttons: ['Revive all', 'Heal'] },
+  { killed: ['n3'], apart: [['n1', 'n2'], ['n3']], buttons: ['Heal all'] },
+  { killed: ['n1', 'n3', 'n4'], apart: [['n1', 'n2'], ['n3']], buttons: ['Revive all', 'Heal all'] },
+])('with $killed down and $apart cut off, the stage offers $buttons', async ({ killed, apart, buttons }) => {
+  screen = await drawScreen(<CutControls />);
+  await screen.playTo(1_000);
+  if (apart.length > 0) await act(() => screen.control.split(apart));
+  for (const node of killed) await act(() => screen.control.kill(node));
+  await screen.frame();
+  expect([...screen.root.querySelectorAll('button')].map(({ textContent }) => textContent)).toEqual(buttons);
+});
