@@ -4,7 +4,7 @@ import { usePlayground } from '../../state/hooks.ts';
 import { type Box, CLIENT_RADIUS, contains, pathOf, squareAround, type Target } from '../stage/geometry.ts';
 import { hasRegionFailed, isRegionCutOff } from '../../../core/timeline/run/region-actions.ts';
 import type { MenuRequest } from '../stage/stage-menu.tsx';
-import type { Carried } from '../stage/stage-pointer.ts';
+import type { Carry } from '../stage/gestures/read-pointer.ts';
 import { findDropRegion, type MapLayout, placeDropSpots, shorten } from './map-layout.ts';
 import { centerOf } from './spread.ts';
 
@@ -96,7 +96,7 @@ export function DropSigns({
   carried: { actor, at },
 }: {
   readonly mapLayout: MapLayout;
-  readonly carried: Carried;
+  readonly carried: Carry;
 }) {
   const spots = useMemo(() => placeDropSpots(mapLayout), [mapLayout]);
   const chosen = findDropRegion(spots, at);

@@ -2,7 +2,7 @@ import { useMemo } from 'react';
 import { regionOf, type Regions } from '../../../core/timeline/regions/regions.ts';
 import { useActions, usePlayground } from '../../state/hooks.ts';
 import { StageDrawing, type StageDrawingProps } from '../stage/stage-drawing.tsx';
-import type { Carried } from '../stage/stage-pointer.ts';
+import type { Carry } from '../stage/gestures/read-pointer.ts';
 import { useClients } from '../stage/use-stage-layout.ts';
 import { useLand } from './land.ts';
 import { MapGround } from './map-ground.tsx';
@@ -34,7 +34,7 @@ function ClusterMap({ regions, room, width, height, zoom, mode }: MapViewProps &
   );
   const layout = useMemo(() => stageLayoutOfMap(mapLayout, clients, room), [mapLayout, clients, room]);
   const land = useLand(mapLayout.projection);
-  const drop = ({ actor, at }: Carried): void => {
+  const drop = ({ actor, at }: Carry): void => {
     const region = findDropRegion(placeDropSpots(mapLayout), at);
     if (region === undefined) actions.notify('info', 'Nothing moved. Drop it on the name of a region.');
     else if (region !== regionOf(regions, actor)) actions.act({ type: 'move', actor, region });

@@ -155,6 +155,17 @@ export function blend(from: StageLayout, to: StageLayout, share: number): StageL
   return { ...to, nodeRadius, isGliding: true, nodes, places: placesOf(nodes, to.clients) };
 }
 
+/** Returns the layout with one node at another place, as far as it stays in the box with its timer. */
+export function moveNode(layout: StageLayout, id: NodeId, { x, y }: Point): StageLayout {
+  const { box, nodeRadius, clients } = layout;
+  const at = {
+    x: Math.max(box.x + nodeRadius + 10, Math.min(x, box.x + box.width - nodeRadius - 10)),
+    y: Math.max(box.y + nodeRadius, Math.min(y, box.y + box.height - nodeRadius)),
+  };
+  const nodes = layout.nodes.map((node) => (node.id === id ? { ...node, ...at } : node));
+  return { ...layout, isGliding: true, nodes, places: placesOf(nodes, clients) };
+}
+
 /** Returns the layout of an enlarged drawing in the pixels of the page, for the controls that lie over it. */
 export function enlarge(layout: StageLayout, zoom: number): StageLayout {
   if (zoom === 1) return layout;

@@ -8,7 +8,7 @@ import type { MessageView, NodeView, View } from '../../../core/timeline/view/vi
 import type { DrawingContext } from '../../widgets/svg-context.ts';
 import { usePlaygroundStore, useScheduler } from '../../state/hooks.ts';
 import { isBusy, isFlooded } from '../../../core/timeline/view/busy.ts';
-import { type Box, laneOf, lineOf, type Point, pointOn, type StageLayout, SMALL_RADIUS } from './geometry.ts';
+import { type Box, contains, laneOf, lineOf, type Point, pointOn, type StageLayout, SMALL_RADIUS } from './geometry.ts';
 import { listBadgeBoxes, opacityOfChip } from './chip-fade.ts';
 import { dotOf, Dots } from './message-dots.ts';
 import { type Chip, chipOf, drawChip, measureChip } from './message-chip.ts';
@@ -114,13 +114,21 @@ export function createMotion(canvas: HTMLCanvasElement): Motion {
       const isPlaced = drawn?.layout === layout && drawn.scale === scale && drawn.emphasis === emphasis;
       if (isPlaced && drawn?.view === view && drawn.nowUs === nowUs && drawn.selected === selected) return undefined;
       if (context === null) return [];
-      if (drawn?.scale !== scale) drawMark = undefined;
+      const isScaled = drawn?.scale === scale;
+      if (!isScaled) drawMark = undefined;
       drawn = { ...moment, scale, selected };
       const wasSmall = quietDrawings >= QUIET_DRAWINGS;
       quietDrawings = selected === undefined && isQuiet(moment) ? quietDrawings + 1 : 0;
       const isSmall = quietDrawings >= QUIET_DRAWINGS;
-      if (!isPlaced || isSmall !== wasSmall) {
-        box = isSmall ? extentOf({ ...layout, clients: [] }, QUIET_MARGIN) : extentOf(layout, MARGIN);
+      const extent =
+        isPlaced && isSmall === wasSmall
+          ? undefined
+          : isSmall
+            ? extentOf({ ...layout, clients: [] }, QUIET_MARGIN)
+            : extentOf(layout, MARGIN);
+      // A node that moves would otherwise get a new canvas in each frame.
+      if (extent !== undefined && !(layout.isGliding === true && isScaled && contains(box, extent))) {
+        box = extent;
         Object.assign(canvas.style, {
           left: `${box.x}px`,
           top: `${box.y}px`,

@@ -2,16 +2,18 @@ import { type ReactNode, type RefObject, useCallback, useEffect, useMemo, useRef
 import type { NodeId } from '../../../core/raft/types.ts';
 import { useActions, usePlayground, usePlaygroundStore } from '../../state/hooks.ts';
 import { lazyPart } from '../../state/lazy-part.tsx';
-import { cutOff } from './cut-off.ts';
-import { CutPreview } from './cut-preview.tsx';
-import { type StageLayout, splitAlong, targetAt } from './geometry.ts';
+import { type StageLayout, targetAt } from './geometry.ts';
+import { ChangedLinks, GesturePreview } from './gestures/gesture-preview.tsx';
+import type { Plan } from './gestures/plan-drag.ts';
+import type { Carry } from './gestures/read-pointer.ts';
+import { useDragPlan } from './gestures/use-drag-plan.ts';
 import type { FindMarks } from './motion-layer.ts';
 import { NetworkLayer } from './network-layer.tsx';
 import { NodeLayer } from './node-layer.tsx';
 import type { MenuRequest } from './stage-menu.tsx';
-import { type Carried, type StageMode, useStagePointer } from './stage-pointer.ts';
+import { type StageMode, useStagePointer } from './stage-pointer.ts';
 import { focusNode, useNodeKeys } from './use-node-keys.ts';
-import { enlarge } from './layout.ts';
+import { enlarge, moveNode } from './layout.ts';
 import { useEmphasis } from '../../state/emphasis.ts';
 import { showMessagesTo, showsWaiting } from '../../state/waiting.ts';
 import type { View } from '../../../core/timeline/view/view.ts';
@@ -33,8 +35,8 @@ interface MapParts {
   /** Lies between the links and the messages. */
   readonly routes: ReactNode;
   /** Draws what lies above the nodes. */
-  readonly renderSigns: (carried: Carried | undefined, onMenu: (request: MenuRequest) => void) => ReactNode;
-  readonly onDrop: (carried: Carried) => void;
+  readonly renderSigns: (carried: Carry | undefined, onMenu: (request: MenuRequest) => void) => ReactNode;
+  readonly onDrop: (carried: Carry) => void;
 }
 
 export interface StageDrawingProps {
@@ -89,29 +91,25 @@ export function StageDrawing({ layout, zoom, mode, map }: StageDrawingProps) {
     // The highlight marks the target of the menu.
     actions.select(undefined);
   };
-  const { over, drag, carried, handlers } = useStagePointer({
+  const { over, drag, handlers } = useStagePointer({
     area,
-    onDrop: map?.onDrop,
+    surface: { layout, kind: mode !== 'free' ? 'fixed' : map ? 'map' : 'ring', isCutting: cutting !== undefined },
     zoom,
     mode,
     findTarget: (at, reach) => targetAt(layout, at, marks(), reach),
-    onSplit: (from, to) => {
-      // The nodes of a map stay in their places.
-      const xOf = map && ((id: NodeId): number => layout.places.get(id)?.x ?? 0);
-      const split = cutOff(store.getState().view.world, splitAlong(layout, from, to)?.[0] ?? [], xOf);
-      if (split === undefined) return;
-      store.setState({ cutting: undefined, selection: undefined });
-      actions.act(split);
-    },
+    onRelease: (ended) => (map !== undefined && ended.type === 'carry' ? map.onDrop(ended) : release(ended)),
     onMenu: setMenu,
     // A second click closes the toolbar, which uncovers what lies below it.
     onNode: (node) =>
       node === selected && !isPicking && cutting === undefined ? closeToolbar(false) : chooseNode(node),
   });
-  const sides = drag && splitAlong(layout, drag.from, drag.to);
-  const smaller = sides && (sides[0].length <= sides[1].length ? sides[0] : sides[1]);
+  const carried = drag?.type === 'carry' ? drag : undefined;
+  const previewed = drag?.type === 'needs-tool' || (map && carried) ? undefined : drag;
+  const { plan, release } = useDragPlan(previewed, layout);
+  const moved = previewed?.type === 'carry' ? moveNode(layout, previewed.actor, previewed.at) : layout;
+  const picked = usePicked(previewed?.type === 'carry' ? previewed.actor : undefined, plan);
   const enlarged = useMemo(() => enlarge(layout, zoom), [layout, zoom]);
-  const hasToolbar = !isGuided && selected !== undefined && menu === undefined && carried === undefined;
+  const hasToolbar = !isGuided && selected !== undefined && menu === undefined && drag === undefined;
 
   return (
     <>
@@ -125,6 +123,7 @@ export function StageDrawing({ layout, zoom, mode, map }: StageDrawingProps) {
         data-mode={mode}
         data-map={map && ''}
         data-carrying={carried && ''}
+        data-joining={plan?.type === 'join' ? '' : undefined}
         inert={mode === 'inert'}
         data-hide={hide.join(' ')}
         data-pointing={point.map(({ type }) => type).join(' ')}
@@ -135,19 +134,20 @@ export function StageDrawing({ layout, zoom, mode, map }: StageDrawingProps) {
         onKeyDown={keys}
       >
         {map?.ground}
-        <NetworkLayer layout={layout} />
+        <NetworkLayer layout={moved} />
         {map?.routes}
+        {plan !== undefined && plan.type !== 'nothing' && <ChangedLinks change={plan} layout={moved} />}
         <Moments layout={layout} />
         <canvas ref={canvas} className="messages" aria-hidden="true" />
-        <MotionLayer layout={layout} canvas={canvas} zoom={zoom} marksRef={marksRef} />
+        <MotionLayer layout={moved} canvas={canvas} zoom={zoom} marksRef={marksRef} />
         <NodeLayer
           hasClients={hasClients && map === undefined}
           layout={layout}
           tabStop={layout.places.has(tabStop) ? tabStop : (layout.nodes[0]?.id ?? '')}
-          picked={smaller ?? cutting}
+          picked={picked ?? cutting}
         />
         {map?.renderSigns(carried, setMenu)}
-        {drag !== undefined && <CutPreview drag={drag} isSplitting={sides !== undefined} />}
+        {previewed && plan && <GesturePreview drag={previewed} plan={plan} layout={layout} moved={moved} />}
         {mode !== 'embedded' && (
           <StageTooltip
             load="later"
@@ -191,6 +191,12 @@ export function StageDrawing({ layout, zoom, mode, map }: StageDrawingProps) {
       />
     </>
   );
+}
+
+/** The nodes that a drag would take from the others, as the same array while they stay the same. */
+function usePicked(carried: NodeId | undefined, plan: Plan | undefined): readonly NodeId[] | undefined {
+  const names = carried ?? (plan !== undefined && 'nodes' in plan ? plan.nodes.join() : undefined);
+  return useMemo(() => names?.split(','), [names]);
 }
 
 /** The node with the toolbar. A toolbar that a key closes returns the focus to it. */

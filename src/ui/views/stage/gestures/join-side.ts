@@ -1,0 +1,40 @@
+import type { NodeId } from '../../../../core/raft/types.ts';
+import type { Action, DirectedLink } from '../../../../core/timeline/run/action.ts';
+import { sidesOf } from '../../../../core/timeline/run/links.ts';
+import { changeWorld, type World } from '../../../../core/timeline/run/world.ts';
+import { orderSides } from '../../side-order.ts';
+
+/**
+ * Returns the actions that take a node from its side of a partition to that of `others`. They change only the node's own links.
+ *
+ * One `split`, or a `heal` of everything, is easiest to read in a timeline. But a split also heals the cuts within a side, and a heal also
+ * ends clogs and flapping. So each is used only if it gives the same world as the exact actions.
+ */
+export function joinSide(world: World, node: NodeId, others: readonly NodeId[]): readonly Action[] {
+  const sides = sidesOf(world);
+  const left = sides.find((side) => side.includes(node))?.filter((id) => id !== node) ?? [];
+  const heal: Action = { type: 'heal', links: linksBetween(node, others) };
+  if (left.length === 0) {
+    const { cuts, clogs, flaps } = changeWorld(world, heal, 0);
+    const isAll = cuts.size + Object.keys(clogs).length + Object.keys(flaps).length === 0;
+    return [isAll ? { type: 'heal', links: undefined } : heal];
+  }
+  const cut: Action = { type: 'cut', links: linksBetween(node, left) };
+  const groups = sides.map((side) =>
+    side.some((id) => others.includes(id)) ? [...side, node] : side.filter((id) => id !== node),
+  );
+  const split: Action = { type: 'split', groups: orderSides(world.nodes, groups) };
+  const [exact, simple] = [worldAfter(world, [heal, cut]).cuts, worldAfter(world, [split]).cuts];
+  return exact.size === simple.size && [...exact].every((key) => simple.has(key)) ? [split] : [heal, cut];
+}
+
+export function worldAfter(world: World, actions: readonly Action[]): World {
+  return actions.reduce((before, action) => changeWorld(before, action, 0), world);
+}
+
+function linksBetween(node: NodeId, others: readonly NodeId[]): readonly DirectedLink[] {
+  return others.flatMap((other) => [
+    { from: node, to: other },
+    { from: other, to: node },
+  ]);
+}

@@ -1,0 +1,224 @@
+import type { Page } from 'playwright-core';
+import { beforeAll, describe, expect, it } from 'vitest';
+import { linkKey } from '../../../src/core/timeline/run/links.ts';
+import { changeWorld, initialWorld } from '../../../src/core/timeline/run/world.ts';
+import type { Point } from '../../../src/ui/views/stage/geometry.ts';
+import { findCenter, getRun, openPausedPlayground, playUntil } from '../support/playground.ts';
+import { settle } from '../support/screen-checks.ts';
+
+interface Hand {
+  /** Presses, and makes the first move. */
+  start(from: Point, to: Point): Promise<unknown>;
+  move(at: Point): Promise<unknown>;
+  up(): Promise<unknown>;
+}
+
+function mouseOf({ mouse }: Page): Hand {
+  return {
+    async start(from, to) {
+      await mouse.move(from.x, from.y);
+      await mouse.down();
+      await mouse.move(to.x, to.y);
+    },
+    move: ({ x, y }) => mouse.move(x, y),
+    up: () => mouse.up(),
+  };
+}
+
+async function fingerOf(page: Page): Promise<Hand> {
+  const session = await page.context().newCDPSession(page);
+  const touch = (type: 'touchStart' | 'touchMove' | 'touchEnd', ...touchPoints: Point[]) =>
+    session.send('Input.dispatchTouchEvent', { type, touchPoints });
+  return {
+    // Together, because a finger that rests opens the menu.
+    start: (from, to) => Promise.all([touch('touchStart', from), touch('touchMove', to)]),
+    move: (at) => touch('touchMove', at),
+    up: () => touch('touchEnd'),
+  };
+}
+
+async function trace(hand: Hand, [first, second, ...rest]: readonly Point[]): Promise<void> {
+  if (first === undefined || second === undefined) throw new Error('A path has two ends.');
+  await hand.start(first, second);
+  for (const point of rest) await hand.move(point);
+}
+
+async function listCuts(page: Page): Promise<readonly string[]> {
+  const { config, actions } = await getRun(page);
+  return [
+    ...actions.reduce((world, { action, atUs }) => changeWorld(world, action, atUs), initialWorld(config)).cuts,
+  ].sort();
+}
+
+async function listPreviewed(page: Page, kind: 'will-cut' | 'will-heal'): Promise<readonly string[]> {
+  const links = await page
+    .locator(`.gesture .${kind}`)
+    .evaluateAll((paths) => paths.map((path) => path.getAttribute('data-link') ?? ''));
+  return links
+    .map((link) => link.split(' '))
+    .flatMap(([one = '', other = '']) => [linkKey(one, other), linkKey(other, one)]);
+}
+
+async function boxOf(page: Page, selector: string) {
+  const box = await page.locator(selector).first().boundingBox();
+  if (box === null) throw new Error(`${selector} is not on the page.`);
+  return box;
+}
+
+async function startOver(page: Page, nodes: number): Promise<void> {
+  await page.evaluate(async (count) => {
+    await whitewater.reset({ nodes: count, seed: 77 });
+    await whitewater.pause();
+  }, nodes);
+  await playUntil(page, ({ leader }) => leader !== undefined, 'a leader');
+  await expect.poll(() => page.locator('.stage [data-node]').count()).toBe(nodes);
+  await settle(page);
+}
+
+describe.each([
+  { by: 'mouse', viewport: { width: 1366, height: 650 }, hasTouch: false },
+  { by: 'touch', viewport: { width: 390, height: 664 }, hasTouch: true },
+])('By $by', ({ viewport, hasTouch }) => {
+  let page: Page;
+  let hand: Hand;
+  let pageErrors: readonly unknown[];
+  beforeAll(async () => {
+    ({ page, pageErrors } = await openPausedPlayground({ viewport, hasTouch }));
+    hand = hasTouch ? await fingerOf(page) : mouseOf(page);
+  });
+
+  async function draw(path: readonly Point[], label: string | RegExp): Promise<void> {
+    if (hasTouch) {
+      await page.getByRole('button', { name: 'Partition', exact: true }).click();
+      await page.locator('.stage[data-cutting]').waitFor();
+      await settle(page);
+    }
+    await trace(hand, path);
+    await page.locator('.gesture-label', { hasText: label }).first().waitFor();
+  }
+
+  /** Nothing changes until the release, and then exactly what the preview has shown. Returns the cuts. */
+  async function perform(path: readonly Point[], label: string | RegExp): Promise<readonly string[]> {
+    const before = await listCuts(page);
+    await draw(path, label);
+    const [cut, healed] = [await listPreviewed(page, 'will-cut'), await listPreviewed(page, 'will-heal')];
+    expect(cut.length + healed.length).toBeGreaterThan(0);
+    expect(await listCuts(page)).toEqual(before);
+    await hand.up();
+    const shown = [...new Set([...before, ...cut])].filter((link) => !healed.includes(link)).sort();
+    await expect.poll(() => listCuts(page)).toEqual(shown);
+    await settle(page);
+    return shown;
+  }
+
+  async function undo(expected: readonly string[]): Promise<void> {
+    await page.keyboard.press('Control+z');
+    await expect.poll(() => listCuts(page)).toEqual(expected);
+    await settle(page);
+  }
+
+  async function findFreeSpot(): Promise<Point> {
+    const { x, y, width, height } = await boxOf(page, '.stage');
+    return { x: x + width - 22, y: y + height * 0.68 };
+  }
+
+  async function circleAround(node: string): Promise<readonly Point[]> {
+    const { x, y } = await findCenter(page, node);
+    const radius = (await boxOf(page, `.stage [data-node=${node}] .node-hull`)).width * 0.5 + 10;
+    return Array.from({ length: 10 }, (_, step) => ({
+      x: x + radius * Math.cos(step * 0.6),
+      y: y + radius * Math.sin(step * 0.6),
+    }));
+  }
+
+  it.each([3, 5, 7])('a drop, a loop and a line change the links of %i nodes as their previews show', async (nodes) => {
+    await startOver(page, nodes);
+    const isolated = await perform([await findCenter(page, 'n3'), await findFreeSpot()], 'Isolate n3');
+    expect(isolated).toHaveLength(2 * (nodes - 1));
+
+    const joined = await perform(
+      [await findCenter(page, 'n1'), await findCenter(page, 'n3')],
+      `With n1: 2 of ${nodes}`,
+    );
+    expect(joined).toHaveLength(4 * (nodes - 2));
+    await undo(isolated);
+    expect(
+      await perform([await findCenter(page, 'n3'), await findCenter(page, 'n2')], `With n3: ${nodes} of ${nodes}`),
+    ).toEqual([]);
+
+    expect(await perform(await circleAround('n2'), 'Cut off n2')).toHaveLength(2 * (nodes - 1));
+    await undo([]);
+
+    const [n1, n2] = [await findCenter(page, 'n1'), await findCenter(page, 'n2')];
+    const y = (n1.y + n2.y) / 2;
+    const line = [(await findFreeSpot()).x, n1.x, n1.x - 60].map((x) => ({ x, y }));
+    expect(await perform(line, 'Cut off n1')).toHaveLength(2 * (nodes - 1));
+    expect(pageErrors).toEqual([]);
+  });
+
+  it('a drop on another side keeps the cut links of other nodes, and is one step of Undo', async () => {
+    await startOver(page, 5);
+    await page.evaluate(async () => {
+      await whitewater.act({
+        type: 'split',
+        groups: [
+          ['n1', 'n5'],
+          ['n2', 'n3', 'n4'],
+        ],
+      });
+      await whitewater.act({ type: 'cut', links: [{ from: 'n2', to: 'n3' }] });
+    });
+    await page.locator('.island').first().waitFor();
+    await settle(page);
+    const before = await listCuts(page);
+    const after = await perform([await findCenter(page, 'n4'), await findCenter(page, 'n5')], 'With n4: 3 of 5');
+    expect(after).toEqual(expect.arrayContaining(['n2>n3', 'n4>n2']));
+    await undo(before);
+  });
+
+  it('Escape cancels a drop, and a drop inside the ring says what to try', async () => {
+    await startOver(page, 5);
+    await draw([await findCenter(page, 'n2'), await findFreeSpot()], 'Isolate n2');
+    await page.keyboard.press('Escape');
+    await page.locator('.gesture-label').waitFor({ state: 'detached' });
+    await hand.up();
+    await trace(hand, [await findCenter(page, 'n2'), await findCenter(page, 'n4')]);
+    await hand.up();
+    await page.getByText('Nothing was cut. Drop n2 outside the ring, away from the others.').first().waitFor();
+    expect(await listCuts(page)).toEqual([]);
+    await page.keyboard.press('Escape');
+  });
+
+  it('a shaky click selects its node, and cuts nothing', async () => {
+    await startOver(page, 5);
+    const { x, y } = await findCenter(page, 'n2');
+    await trace(hand, [
+      { x, y },
+      { x: x + 18, y: y + 3 },
+      { x: x - 9, y: y - 4 },
+    ]);
+    await hand.up();
+    await page.getByRole('toolbar', { name: 'Actions on n2' }).waitFor();
+    expect(await listCuts(page)).toEqual([]);
+  });
+
+  it.runIf(hasTouch)('a vertical swipe scrolls the page, also from a node, and cuts nothing', async () => {
+    await startOver(page, 5);
+    // The page of a phone fits its window, but can be part of a longer one.
+    await page.addStyleTag({
+      content: 'html, body { height: auto; overflow: visible } body { padding-bottom: 600px }',
+    });
+    for (const dx of [0, -45]) {
+      await page.evaluate(() => scrollTo(0, 0));
+      await settle(page);
+      const { x, y } = await findCenter(page, 'n3');
+      await trace(
+        hand,
+        [0, 30, 70, 120].map((dy) => ({ x: x + dx, y: y - dy })),
+      );
+      await expect.poll(() => page.evaluate(() => scrollY)).toBeGreaterThan(40);
+      await hand.up();
+    }
+    expect(await listCuts(page)).toEqual([]);
+  });
+});

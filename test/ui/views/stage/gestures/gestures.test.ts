@@ -1,0 +1,281 @@
+import { describe, expect, it } from 'vitest';
+import type { Action } from '../../../../../src/core/timeline/run/action.ts';
+import { linkKey, linksAmong, sidesOf } from '../../../../../src/core/timeline/run/links.ts';
+import { defaultRunConfig } from '../../../../../src/core/timeline/run/run.ts';
+import { initialWorld } from '../../../../../src/core/timeline/run/world.ts';
+import { between, contains, type Point, squareAround } from '../../../../../src/ui/views/stage/geometry.ts';
+import { worldAfter } from '../../../../../src/ui/views/stage/gestures/join-side.ts';
+import { type Plan, planDrag, planRelease } from '../../../../../src/ui/views/stage/gestures/plan-drag.ts';
+import {
+  type Intent,
+  type PointerInput,
+  type Reading,
+  readPointer,
+  type Surface,
+} from '../../../../../src/ui/views/stage/gestures/read-pointer.ts';
+import { encloses, extendStroke, MAX_STROKE_POINTS } from '../../../../../src/ui/views/stage/gestures/stroke.ts';
+import { layOut } from '../../../../../src/ui/views/stage/layout.ts';
+import { roomOf } from '../../../../../src/ui/views/stage/room.ts';
+
+const LAPTOP = { width: 800, height: 430 };
+const PHONE = { width: 390, height: 300 };
+
+function stageOf(actions: readonly Action[] = [], nodes = 5, { width, height } = LAPTOP) {
+  const world = worldAfter(initialWorld({ ...defaultRunConfig, nodes }), actions);
+  const layout = layOut(world.nodes, sidesOf(world), ['c1'], roomOf(width, height, { hasTools: true }));
+  const placeOf = (id: string): Point => layout.places.get(id) ?? { x: NaN, y: NaN };
+  const read = (
+    path: readonly Point[],
+    options: Partial<Surface> & { isFinger?: boolean; before?: PointerInput } = {},
+  ): Intent | undefined => {
+    const { isFinger = false, before, ...surface } = options;
+    const [first = { x: 0, y: 0 }, ...rest] = path;
+    const inputs: PointerInput[] = [
+      { type: 'down', at: first, isFinger },
+      ...rest.map((at) => ({ type: 'move', at }) as const),
+      ...(before ? [before] : []),
+      { type: 'up', at: rest.at(-1) ?? first },
+    ];
+    const whole: Surface = { layout, kind: 'ring', isCutting: false, ...surface };
+    return inputs.reduce<Reading>(({ press }, input) => readPointer(press, input, whole), { press: undefined }).intent;
+  };
+  const plan = (path: readonly Point[]): Plan => {
+    const intent = read(path);
+    if (intent === undefined || intent.type === 'select') throw new Error('This is a click.');
+    return planDrag(intent, layout, world);
+  };
+  const islandOf = (id: string): Point => {
+    const island = layout.islands.find((one) => one.nodes.includes(id));
+    if (island === undefined) throw new Error('The network is not split.');
+    return { x: island.x + island.width / 2, y: island.y + 20 };
+  };
+  return { world, layout, placeOf, islandOf, read, plan, radius: layout.nodeRadius };
+}
+
+const shift = ({ x, y }: Point, dx: number, dy = 0): Point => ({ x: x + dx, y: y + dy });
+
+/** `share` of a circle. */
+function arcAround(center: Point, radius: number, share = 1): readonly Point[] {
+  return Array.from({ length: 25 }, (_, step) => {
+    const angle = (2 * Math.PI * share * step) / 24;
+    return shift(center, radius * Math.cos(angle), radius * Math.sin(angle));
+  });
+}
+
+describe('A press', () => {
+  const { placeOf, read, radius } = stageOf();
+  const n2 = placeOf('n2');
+
+  it('stays a click if it hardly moves', () => {
+    expect(read([n2, shift(n2, 3, 2)])).toBeUndefined();
+    expect(read([shift(n2, radius + 4), shift(n2, radius + 12, 6)])).toBeUndefined();
+  });
+
+  it('selects a node that is released within its width of its place, also after a long way', () => {
+    expect(read([n2, shift(n2, 2 * radius)])).toEqual({ type: 'select', node: 'n2' });
+    expect(read([n2, shift(n2, 300), shift(n2, 10)])).toEqual({ type: 'select', node: 'n2' });
+    expect(read([n2, shift(n2, 2 * radius + 1)])).toMatchObject({ type: 'carry', actor: 'n2' });
+  });
+
+  it('carries a node only from its circle, and keeps its grip', () => {
+    expect(read([shift(n2, radius - 1), shift(n2, 200)])).toEqual({
+      type: 'carry',
+      actor: 'n2',
+      at: shift(n2, 200 - (radius - 1)),
+    });
+    expect(read([shift(n2, radius + 1), shift(n2, 200)])?.type).toBe('line');
+  });
+
+  it('does nothing after Escape, or after the browser has taken it for scrolling', () => {
+    expect(read([n2, shift(n2, 200)], { before: { type: 'cancel' } })).toBeUndefined();
+  });
+
+  it('is never a drag in a story or in a frame without tools', () => {
+    expect(read([n2, shift(n2, 200)], { kind: 'fixed' })).toBeUndefined();
+    expect(read(arcAround(n2, 70), { kind: 'fixed' })).toBeUndefined();
+  });
+
+  it('on the map carries a node over any distance, also by finger', () => {
+    expect(read([n2, shift(n2, 10)], { kind: 'map', isFinger: true })).toEqual({
+      type: 'carry',
+      actor: 'n2',
+      at: shift(n2, 10),
+    });
+  });
+
+  it('of a finger needs Partition for a loop and for a node, but not for a line or a slip', () => {
+    const paths = [arcAround(n2, 70), [n2, shift(n2, 200)], [shift(n2, 70), shift(n2, -200)], [n2, shift(n2, 20)]];
+    const list = (isCutting: boolean) => paths.map((path) => read(path, { isFinger: true, isCutting })?.type);
+    expect(list(false)).toEqual(['needs-tool', 'needs-tool', 'line', 'select']);
+    expect(list(true)).toEqual(['loop', 'carry', 'line', 'select']);
+  });
+});
+
+describe('A stroke', () => {
+  const { placeOf, read, plan, layout } = stageOf();
+  const n2 = placeOf('n2');
+
+  it('is a loop if its ends are closer than half its length', () => {
+    // The chord of an arc is half its length at 0.603 of the circle.
+    expect(read(arcAround(n2, 70, 0.59))?.type).toBe('line');
+    expect(read(arcAround(n2, 70, 0.62))?.type).toBe('loop');
+  });
+
+  it('stays a line under a trembling hand', () => {
+    const path = Array.from({ length: 400 }, (_, step) => ({ x: 150 + step / 2, y: 60 + 2 * (step % 2) }));
+    expect(read(path)?.type).toBe('line');
+  });
+
+  it('keeps a limited number of points, with both ends', () => {
+    const path = Array.from({ length: 3 * MAX_STROKE_POINTS }, (_, step) => ({ x: 10 * step, y: 0 }));
+    const points = path.reduce(extendStroke, []);
+    expect(points.length).toBeLessThanOrEqual(MAX_STROKE_POINTS);
+    expect([points[0], points.at(-1)]).toEqual([path[0], path.at(-1)]);
+  });
+
+  it.each([0.7, 1, 2, -1])('cuts off the node that %s of a circle holds', (share) => {
+    expect(plan(arcAround(n2, 70, share))).toMatchObject({ type: 'loop', nodes: ['n2'], actions: [{ type: 'split' }] });
+  });
+
+  it('cuts off two nodes in one loop, and leaves the others connected', () => {
+    const { world } = stageOf();
+    const loop = plan(arcAround(shift(between(n2, placeOf('n3'), 0.5), 30), 125));
+    expect(loop.type === 'loop' && sidesOf(worldAfter(world, loop.actions))).toEqual([
+      ['n1', 'n4', 'n5'],
+      ['n2', 'n3'],
+    ]);
+  });
+
+  it('says what to try if it separates no nodes', () => {
+    const all = arcAround({ x: 400, y: 200 }, 390);
+    expect(layout.nodes.every((node) => encloses(all, node))).toBe(true);
+    for (const path of [all, arcAround({ x: 40, y: 40 }, 30)]) {
+      expect(plan(path)).toEqual({
+        type: 'nothing',
+        advice: 'Nothing was cut. Draw the loop around some of the nodes, but not all.',
+      });
+    }
+    expect(
+      plan([
+        { x: 20, y: 0 },
+        { x: 20, y: 300 },
+      ]),
+    ).toMatchObject({ advice: expect.stringContaining('between the nodes') });
+  });
+});
+
+describe('A dropped node', () => {
+  const split: Action = {
+    type: 'split',
+    groups: [
+      ['n1', 'n5'],
+      ['n2', 'n3', 'n4'],
+    ],
+  };
+  const oneWay: Action = { type: 'cut', links: [{ from: 'n1', to: 'n5' }] };
+
+  it('is isolated outside the ring, but not inside it or on another node', () => {
+    const { placeOf, plan } = stageOf();
+    const n2 = placeOf('n2');
+    expect(plan([n2, shift(n2, 150)])).toEqual({
+      type: 'isolate',
+      node: 'n2',
+      actions: [{ type: 'isolate', node: 'n2' }],
+    });
+    for (const to of [
+      between(placeOf('n1'), between(placeOf('n3'), placeOf('n4'), 0.5), 0.55),
+      shift(placeOf('n5'), -45),
+    ]) {
+      expect(plan([n2, to])).toEqual({
+        type: 'nothing',
+        advice: 'Nothing was cut. Drop n2 outside the ring, away from the others.',
+      });
+    }
+  });
+
+  it.each<[string, readonly Action[], readonly string[]]>([
+    ['one split', [split], ['split']],
+    ['a heal and a cut, if a side has a cut link', [split, oneWay], ['heal', 'cut']],
+    ['one heal, if it was alone', [{ type: 'isolate', node: 'n4' }], ['heal']],
+    ['one heal, if it was alone and a link is cut', [{ type: 'isolate', node: 'n4' }, oneWay], ['heal']],
+    [
+      'one heal, if it was one of two isolated nodes',
+      [
+        { type: 'isolate', node: 'n4' },
+        { type: 'isolate', node: 'n3' },
+      ],
+      ['heal'],
+    ],
+  ])('joins another side with %s, and changes only its own links', (_, before, types) => {
+    const { world, placeOf, islandOf, plan } = stageOf(before);
+    const join = plan([placeOf('n4'), islandOf('n1')]);
+    if (join.type !== 'join') throw new Error(`The plan is ${join.type}.`);
+    expect(join.actions.map(({ type }) => type)).toEqual(types);
+    const { cuts } = worldAfter(world, join.actions);
+    const side = sidesOf(world).find((nodes) => nodes.includes('n1')) ?? [];
+    for (const { from, to } of linksAmong(world.nodes)) {
+      const isOwn = from === 'n4' || to === 'n4';
+      const isCut = isOwn ? !side.includes(from) && !side.includes(to) : world.cuts.has(linkKey(from, to));
+      expect(cuts.has(linkKey(from, to)), `${from} to ${to}`).toBe(isCut);
+    }
+  });
+
+  it('leaves the flapping of other links when it returns', () => {
+    const flap: Action = { type: 'flap', links: [{ from: 'n1', to: 'n2' }], downMs: 100, upMs: 100 };
+    const { world, placeOf, islandOf, plan } = stageOf([flap, { type: 'isolate', node: 'n4' }]);
+    const join = plan([placeOf('n4'), islandOf('n1')]);
+    const { cuts, flaps } = worldAfter(world, join.type === 'join' ? join.actions : []);
+    expect([cuts.size, Object.keys(flaps)]).toEqual([0, ['n1>n2']]);
+  });
+
+  it('in a partition is isolated outside all sides, and stays on its own side and on the border', () => {
+    const { layout, placeOf, islandOf, plan } = stageOf([split]);
+    const n4 = placeOf('n4');
+    expect(plan([n4, { x: 790, y: 200 }]).type).toBe('isolate');
+    expect(plan([n4, islandOf('n4')]).type).toBe('nothing');
+    expect(plan([placeOf('n2'), shift(layout.borders[0]?.from ?? n4, 1, 50)]).type).toBe('nothing');
+  });
+
+  it.each([3, 5, 7, 9])('has room for a finger on a phone, with %i nodes', (count) => {
+    for (const before of [[], [{ type: 'isolate', node: 'n1' }]] satisfies Action[][]) {
+      const { layout, world } = stageOf(before, count, PHONE);
+      const spots = Array.from({ length: 39 * 30 }, (_, at) => ({ x: 10 * (at % 39), y: 10 * Math.floor(at / 39) }));
+      for (const { id: actor } of layout.nodes.slice(before.length)) {
+        const isolates = (at: Point) => planDrag({ type: 'carry', actor, at }, layout, world).type === 'isolate';
+        const fits = (at: Point) => [-20, 0, 20].every((dx) => [-20, 0, 20].every((dy) => isolates(shift(at, dx, dy))));
+        expect(
+          spots.some((at) => contains(layout.box, squareAround(at, 20)) && fits(at)),
+          actor,
+        ).toBe(true);
+      }
+    }
+  });
+});
+
+describe('A release', () => {
+  const { placeOf, plan } = stageOf();
+  const [n2, n5] = [placeOf('n2'), placeOf('n5')];
+  const [loop, otherLoop] = [plan(arcAround(n2, 70)), plan(arcAround(n5, 70))];
+  const drop = plan([n2, shift(n2, 150)]);
+  const line = plan([shift(n2, -60, -200), shift(n2, -60, 200)]);
+
+  it('acts if the preview has shown the same', () => {
+    for (const shown of [loop, drop, line]) expect(planRelease(shown, shown).type).toBe(shown.type);
+    expect([loop, drop, line].map(({ type }) => type)).toEqual(['loop', 'isolate', 'line']);
+  });
+
+  it('does nothing if the preview has shown nothing, or something else', () => {
+    const pairs = [
+      [loop, undefined],
+      [drop, undefined],
+      [loop, otherLoop],
+      [loop, line],
+      [line, loop],
+    ] as const;
+    for (const [released, shown] of pairs) expect(planRelease(released, shown).type).toBe('nothing');
+  });
+
+  it('cuts along a quick swipe', () => {
+    expect(planRelease(line, undefined)).toBe(line);
+  });
+});
