@@ -244,6 +244,11 @@ interface ScreenControl {
     plan: (view: View) => readonly Action[],
     continues?: (last: Action) => boolean,
   ): Promise<readonly (string | undefined)[]>;
+  /**
+   * `actAsOne` waits for the end of a jump ahead. With this, a simulation also asks `plan` during its jumps, until `plan` has returned
+   * actions or the returned function is called.
+   */
+  actDuringJumps?(plan: (view: View) => readonly Action[], continues: (last: Action) => boolean): () => void;
   /** Plans a command in its turn, and performs the planned actions. Rejects if it is refused. */
   carryOut(command: Exclude<ClusterCommand, { readonly type: 'deliver-all' }>): Promise<CarriedOut>;
 }

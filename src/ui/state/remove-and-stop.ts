@@ -10,7 +10,7 @@ import type { PlaygroundActions } from './store.ts';
  * Removes a follower, and stops it once that is committed. It gets no more heartbeats, so its election would depose the leader
  * (thesis §4.2.3). It must run until the commit, because a later leader can overwrite the removal and need its vote.
  *
- * The stop is an ordinary kill, so the run replays without this function.
+ * The stop is a kill with a reason, so the run replays without this function.
  */
 export async function removeAndStop(
   control: ClusterControl,
@@ -21,23 +21,29 @@ export async function removeAndStop(
   let timeline: Timeline | undefined;
   let isReplaced = false;
   let entryIndex = Infinity;
+  let isStopping = false;
   const planStop = (view: View): readonly Action[] => {
     // Another entry may have been committed at that index.
-    const isRemoved = !isReplaced && membershipIn(presentConfiguration(view), node) === 'outsider';
-    return isRemoved && view.world.machines[node]?.status !== 'down' ? [{ type: 'kill', node }] : [];
+    const isRemoved = isStopping && !isReplaced && membershipIn(presentConfiguration(view), node) === 'outsider';
+    return isRemoved && view.world.machines[node]?.status !== 'down' ? [{ type: 'kill', node, reason: 'removed' }] : [];
+  };
+  const continues = (last: Action): boolean => last.type === 'deliver' || findRemovedFollower(last) === node;
+  const cancelInJumps = control.actDuringJumps?.(planStop, continues);
+  const end = (): void => {
+    unsubscribe();
+    cancelInJumps?.();
   };
   const stop = async (): Promise<void> => {
-    const refusals = await control
-      .actAsOne(planStop, (last) => last.type === 'deliver' || findRemovedFollower(last) === node)
-      .finally(unsubscribe);
-    if (refusals.includes(undefined)) notify('info', `${node} is removed, so the page has stopped it.`);
+    await control.actAsOne(planStop, continues).finally(end);
+    if (!isReplaced && timeline?.view.world.machines[node]?.isShutDown === true) {
+      notify('info', `${node} is removed, so the page has shut it down.`);
+    }
   };
-  let isStopping = false;
   const unsubscribe = control.subscribe((update) => {
     if (update.type === 'started') {
       timeline ??= update.timeline;
       isReplaced = update.timeline !== timeline;
-      if (isReplaced) unsubscribe();
+      if (isReplaced) end();
     }
     if (update.type !== 'events' || isStopping) return;
     for (const { event } of update.events) {
@@ -50,7 +56,7 @@ export async function removeAndStop(
   try {
     await control.act(removal);
   } catch (error) {
-    unsubscribe();
+    end();
     throw error;
   }
 }

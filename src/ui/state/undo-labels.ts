@@ -1,5 +1,5 @@
 import { capitalize } from '../../core/base/text.ts';
-import { nameAction, nameStep } from '../../core/timeline/describe/name-action.ts';
+import { nameInverse, nameStep } from '../../core/timeline/describe/name-action.ts';
 import { isDemonstration } from './demonstration.ts';
 import type { Playground } from './store.ts';
 
@@ -9,7 +9,7 @@ export function describeUndo(playground: Playground): string | undefined {
   if (isDemonstration(playground)) return undefined;
   if (challenge !== undefined) return challenge.lastMove && 'Undo move';
   if (clock.real !== undefined) {
-    return clock.inverse && capitalize(clock.inverse.map((action) => nameAction(action)).join(', '));
+    return clock.inverse && capitalize(nameInverse(clock.inverse));
   }
   return clock.lastAction && `Undo ${nameStep(clock.lastAction, clock.lastGroup, view)}`;
 }

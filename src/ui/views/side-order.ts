@@ -4,7 +4,7 @@ type Sides = readonly (readonly NodeId[])[];
 
 /**
  * Sorts the sides of a partition from left to right, by the places of their nodes on the ring or by `xOf`. The islands and the
- * groups of a split share this order, so that the mark "Split 3 | 2" matches the picture. If each node is alone, they go by number.
+ * groups of a split share this order, so that the text "split n4 n5 | n1 n2 n3" matches the picture. If each node is alone, they go by number.
  */
 export function orderSides(
   nodes: readonly NodeId[],

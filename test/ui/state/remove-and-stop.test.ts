@@ -1,5 +1,6 @@
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { playRun } from '../../../src/core/sim/simulator.ts';
+import { describeUndo } from '../../../src/ui/state/undo-labels.ts';
 import { PacedPage } from '../../support/paced-page.ts';
 
 /** n5 leads term 1. */
@@ -27,6 +28,19 @@ describe('A node that the menu removes', () => {
     expect(await page.cluster.events()).toEqual(playRun(await page.cluster.run()));
     await page.cluster.takeBack();
     expect(await listActions()).toEqual([]);
+  });
+
+  it('stops during a jump ahead, before it can depose the leader', async () => {
+    const { page, removeByMenu } = await open();
+    removeByMenu('n2');
+    await page.type('wait 3000ms');
+    await page.play(100);
+    const run = await page.cluster.run();
+    expect(run.actions.slice(1)).toMatchObject([{ action: { type: 'kill', node: 'n2', reason: 'removed' } }]);
+    expect(run.untilUs).toBeGreaterThanOrEqual(3_600_000);
+    expect(await page.cluster.status()).toMatchObject({ leader: 'n5', term: 1 });
+    expect(await page.cluster.events()).toEqual(playRun(run));
+    expect(describeUndo(page.playground.store.getState())).toBe('Undo remove n2');
   });
 
   it('stops by hand in the move that commits its removal', async () => {

@@ -1,6 +1,6 @@
 import { listed } from '../../base/text.ts';
 import type { NodeId } from '../../raft/types.ts';
-import type { TimedAction } from '../run/action.ts';
+import { isShutdown, type TimedAction } from '../run/action.ts';
 import { numberOf } from '../run/world.ts';
 
 /** A reload of the page stops the nodes and the clients, and the power returns at the same moment. */
@@ -44,13 +44,16 @@ export function nameAsOne(actions: readonly TimedAction[]): string | undefined {
     ['kill', 'Kill'],
     ['revive', 'Revive'],
   ] as const) {
-    const nodes = new Set(actions.flatMap(({ action }) => (action.type === type ? [action.node] : [])));
+    const nodes = new Set(
+      actions.flatMap(({ action }) => (action.type === type && !isShutdown(action) ? [action.node] : [])),
+    );
     if (nodes.size > 0 && nodes.size === actions.length) return `${verb} ${nameNodes([...nodes])}`;
   }
   return undefined;
 }
 
-function nameNodes(nodes: readonly NodeId[]): string {
+/** `n1 and n4`, `n6 to n9`, `3 nodes`. */
+export function nameNodes(nodes: readonly NodeId[]): string {
   const sorted = [...new Set(nodes)].sort((one, other) => numberOf(one) - numberOf(other));
   if (sorted.length <= 2) return listed(sorted);
   const [first = '', last = ''] = [sorted[0], sorted.at(-1)];

@@ -17,7 +17,7 @@ type ActionByType = { readonly [One in Action as One['type']]: One };
 const commands: {
   readonly [Type in Action['type']]: (action: ActionByType[Type], before: View | undefined) => string;
 } = {
-  kill: describeOnNode,
+  kill: ({ node, reason }) => `${reason === 'removed' ? 'shut down' : 'kill'} ${node}`,
   revive: describeOnNode,
   restart: describeOnNode,
   pause: describeOnNode,
@@ -108,8 +108,10 @@ function describeTyped<Type extends Action['type']>(
 
 /** The effect of each type of action on the cluster, in one sentence. */
 const effects: { readonly [Type in Action['type']]: (action: ActionByType[Type]) => string } = {
-  kill: () =>
-    'Its process ends. State that is not on its disk is lost. So are messages to it, unless they wait for you.',
+  kill: ({ reason }) =>
+    reason === 'removed'
+      ? 'A removed node gets no heartbeats. If it ran on, its elections could depose the leader (thesis §4.2.3).'
+      : 'Its process ends. State that is not on its disk is lost. So are messages to it, unless they wait for you.',
   revive: () => 'It starts as a follower with the term, vote and log on its disk.',
   restart: () => 'Its process ends and starts again from its disk at the same moment.',
   pause: () => 'Its process stops handling messages and timers; arriving messages wait.',

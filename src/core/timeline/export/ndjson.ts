@@ -95,9 +95,9 @@ function openingEvents({ world, nodes, messages }: View, config: RunConfig, atUs
     if (isHeld === true) act({ type: 'change-message', messageId, from, to, change: { type: 'hold' } });
   }
   for (const node of world.nodes) {
-    const { status, isUnreachable, failure: reason = '' } = world.machines[node] ?? {};
+    const { status, isUnreachable, isShutDown, failure: reason = '' } = world.machines[node] ?? {};
     if (isUnreachable === true) act({ type: 'crash', node, reason, isUnreachable });
-    else if (status === 'down') act({ type: 'kill', node });
+    else if (status === 'down') act({ type: 'kill', node, ...(isShutDown && { reason: 'removed' }) });
     if (status === 'paused') act({ type: 'pause', node });
   }
   if (!isSameData(world.regions, config.regions)) act({ type: 'set-regions', regions: world.regions });

@@ -52,7 +52,7 @@ const none = (): undefined => undefined;
 
 /** The diagram, the exports, the account and the typed logs all judge an action by this table. */
 export const actionTraits: { readonly [Type in Action['type']]: Traits<ActionByType[Type]> } = {
-  kill: { fault: () => 'kill', dataLoss: none, isModelled: true },
+  kill: { fault: ({ reason }) => (reason === 'removed' ? undefined : 'kill'), dataLoss: none, isModelled: true },
   restart: { fault: () => 'restart', dataLoss: none, isModelled: true },
   pause: { fault: () => 'pause', dataLoss: none, isModelled: true },
   crash: { fault: () => 'crash', dataLoss: none, isModelled: true },

@@ -88,7 +88,8 @@ export type MessageChange =
  *    the fuzzer in src/core/sim/fuzz/faults.ts.
  */
 export type Action =
-  | { readonly type: 'kill'; readonly node: NodeId }
+  /** With `reason`, the page shuts down a node whose removal is committed. The effect is the same, but it is not a fault. */
+  | { readonly type: 'kill'; readonly node: NodeId; readonly reason?: 'removed' }
   | { readonly type: 'revive'; readonly node: NodeId }
   /** Kills and revives the node at the same moment. */
   | { readonly type: 'restart'; readonly node: NodeId }
@@ -233,6 +234,11 @@ export function isProcessAction(
   action: Action,
 ): action is Extract<Action, { readonly type: (typeof processVerbs)[number] }> {
   return processVerbs.some((verb) => verb === action.type);
+}
+
+/** Returns true for the stop of a node that was removed from the cluster. */
+export function isShutdown(action: Action): boolean {
+  return action.type === 'kill' && action.reason === 'removed';
 }
 
 /** Returns true for a failure of the real machine or a reload of the page, which no person has asked for. */

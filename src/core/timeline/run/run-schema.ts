@@ -297,7 +297,8 @@ const groups = v.pipe(v.array(nodes, list), v.maxLength(MAX_NODES, mustHave(`at 
 export const actionSchema: v.GenericSchema<unknown, Action> = v.variant(
   'type',
   [
-    v.strictObject({ type: v.picklist(['kill', 'revive', 'restart', 'pause', 'resume']), node }, object),
+    strictOf('kill', { node, reason: v.exactOptional(v.literal('removed', 'must be "removed"')) }),
+    v.strictObject({ type: v.picklist(['revive', 'restart', 'pause', 'resume']), node }, object),
     v.strictObject(
       { type: v.picklist(['time-out-now', 'heartbeat', 'isolate', 'snapshot', 'start-node']), node },
       object,

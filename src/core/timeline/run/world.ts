@@ -83,6 +83,8 @@ export interface Machine {
   readonly failure: string | undefined;
   /** Set if it is `down` only for the page, which has lost contact with it. */
   readonly isUnreachable?: true;
+  /** Set if it is `down` because it was removed from the cluster. */
+  readonly isShutDown?: true;
 }
 
 export const noDelay: Delay = { meanMs: 0, spreadMs: 0 };
@@ -234,7 +236,7 @@ export function smallestLatencyUs(world: World): number {
 export function changeWorld(world: World, action: Action, atUs: number): World {
   switch (action.type) {
     case 'kill':
-      return withMachine(world, action.node, stopped);
+      return withMachine(world, action.node, action.reason === 'removed' ? shutDown : stopped);
     case 'crash':
       return withMachine(world, action.node, (machine) =>
         machine.status === 'down' && machine.failure === action.reason ? machine : crashed(machine, action),
@@ -490,6 +492,10 @@ function stopped(machine: Machine): Machine {
   return machine.status === 'down' && !isUnreachable ? machine : { ...rest, status: 'down', failure: undefined };
 }
 
+function shutDown(machine: Machine): Machine {
+  return machine.status === 'down' ? machine : { ...stopped(machine), isShutDown: true };
+}
+
 /** An injected write failure (`fail-next`) happens only once. */
 function crashed(before: Machine, { reason, isUnreachable }: Extract<Action, { readonly type: 'crash' }>): Machine {
   const { isUnreachable: _, failingSave: _save, ...machine } = before;
@@ -502,7 +508,7 @@ function revived(machine: Machine, atUs: number): Machine {
 }
 
 function started(before: Machine, atUs: number): Machine {
-  const { isUnreachable: _, ...machine } = before;
+  const { isUnreachable: _, isShutDown: _shutDown, ...machine } = before;
   const { copied } = machine;
   return {
     ...machine,

@@ -8,6 +8,7 @@ import { changeWorld, initialWorld, type Machine, regainsContact, withoutMachine
 import { actionTraits, findDataLoss, findFault } from '../run/action-traits.ts';
 import { continuesMove, waitOfMove } from '../run/waiting.ts';
 import { type CommandTag, RecentCommands } from '../events/command-tag.ts';
+import { canBeginWhole } from '../describe/joined-actions.ts';
 
 /** The role of a node from `fromUs` to `toUs`, which is Infinity for the present role. A node that is down is a follower. */
 export interface NodeSpan {
@@ -63,6 +64,8 @@ export interface ActionMark extends OutlineMark {
   readonly isLaterPart?: true;
   /** The size of the cluster at that moment. */
   readonly nodes: number;
+  /** The world before an action that can be the first of several; see `joinActions`. */
+  readonly before?: World;
 }
 
 /** A moment at which a person acted by hand. The deliveries of one _Deliver all_ share their number. */
@@ -289,6 +292,7 @@ export class Outline {
       ...(isContact && { isContact }),
       ...(this.#world.byHand && { isByHand: true }),
       ...(isInitial && { isInitial }),
+      ...(canBeginWhole(action) && { before: this.#world }),
       ...(command && { command }),
       ...(command && this.#commands.get(command) && { isLaterPart: true }),
     });

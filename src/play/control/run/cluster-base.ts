@@ -96,10 +96,16 @@ export abstract class ClusterBase {
     plan: (view: View) => readonly Action[],
     continues?: (last: Action) => boolean,
   ): Promise<readonly (string | undefined)[]> {
-    return this.exclusive(() => {
-      const { lastAction } = this.clockStatus;
-      return this.#performAsOne(plan(this.catchUp()), lastAction !== undefined && continues?.(lastAction) === true);
-    });
+    return this.exclusive(() => this.performPlan(plan, continues));
+  }
+
+  /** {@link actAsOne} for a caller that has its turn. */
+  protected performPlan(
+    plan: (view: View) => readonly Action[],
+    continues?: (last: Action) => boolean,
+  ): Promise<readonly (string | undefined)[]> {
+    const { lastAction } = this.clockStatus;
+    return this.#performAsOne(plan(this.catchUp()), lastAction !== undefined && continues?.(lastAction) === true);
   }
 
   async #performAsOne(actions: readonly Action[], isJoined = false): Promise<readonly (string | undefined)[]> {

@@ -59,6 +59,8 @@ export class EngineCluster extends ClusterBase implements ClusterControl {
   #pendingCalls = 0;
   /** The number of callers that want another run, so that it is not worth restoring the saved one. */
   #pendingReplacements = 0;
+  /** Each performs its actions if they are due. */
+  readonly #duringJumps = new Set<() => Promise<void>>();
   /** Why the saved run cannot be restored before a reload. */
   #restoreFailure: ChunkLoadError | undefined;
 
@@ -210,9 +212,18 @@ export class EngineCluster extends ClusterBase implements ClusterControl {
     const untilUs = requireMomentUs(virtualMs);
     await this.exclusive(async () => {
       const { awaitsMove, engine } = this.#session;
-      if (!awaitsMove) await this.#jumps.jumpTo(untilUs, 'fast-forwarding');
+      if (!awaitsMove) await this.#jumps.jumpTo(untilUs, 'fast-forwarding', this.#duringJumps);
       else if (untilUs > engine.nowUs) await this.perform({ type: 'wait', forMs: (untilUs - engine.nowUs) / 1_000 });
     });
+  }
+
+  actDuringJumps(plan: (view: View) => readonly Action[], continues: (last: Action) => boolean): () => void {
+    const cancel = (): void => void this.#duringJumps.delete(act);
+    const act = async (): Promise<void> => {
+      if ((await this.performPlan(plan, continues)).length > 0) cancel();
+    };
+    this.#duringJumps.add(act);
+    return cancel;
   }
 
   async reset(options: { nodes?: number; seed?: number; config?: Partial<RunConfig> } = {}): Promise<void> {

@@ -14,6 +14,12 @@ import { Replay, RunSession } from './run-session.ts';
 const JUMP_WALL_MS = 100;
 /** The same for a simulator while the picture stands still. */
 const HIDDEN_WALL_MS = 40;
+/** The shortest stretch between two calls of the watchers of a jump, in virtual microseconds. It is far below an election timeout. */
+const WATCHED_STRETCH_US = 10_000;
+/** Watchers are called only in the first part of a jump, because the rest can then use the faster simulators. */
+const MAX_WATCHED_US = 10_000_000;
+
+type Watchers = ReadonlySet<() => Promise<void>>;
 
 /** Takes a {@link RunLoop} to another moment as fast as possible: ahead in its run, or into another run. Calls must not overlap. */
 export class RunJumps {
@@ -36,9 +42,9 @@ export class RunJumps {
     if (this.#canPause) this.stop();
   }
 
-  /** Plays until that moment or a breakpoint: in simulators if they are faster, otherwise on the nodes. */
-  async jumpTo(untilUs: number, task: ClockTask): Promise<void> {
-    await this.#jump(untilUs, task);
+  /** Plays until that moment or a breakpoint: in simulators if they are faster, otherwise on the nodes. `watchers` can act on the way. */
+  async jumpTo(untilUs: number, task: ClockTask, watchers?: Watchers): Promise<void> {
+    await this.#jump(untilUs, task, watchers);
     this.#loop.setBusy(undefined);
   }
 
@@ -141,18 +147,34 @@ export class RunJumps {
     loop.setBusy(undefined);
   }
 
-  async #jump(untilUs: number, task: ClockTask): Promise<void> {
+  async #jump(untilUs: number, task: ClockTask, watchers?: Watchers): Promise<void> {
     const loop = this.#loop;
     this.#isStopped = false;
     if (this.#standIn !== undefined) await this.startNodes();
     const { session } = loop;
     session.show();
+    if (watchers !== undefined && (await this.#playWatched(untilUs, task, watchers))) return;
     const fastForward = await loop.options.fastForward?.(session, untilUs, (share) => {
       if (this.#mustEnd) throw new ClusterError('The jump was stopped.');
       loop.setBusy(task, { share, canStop: this.#canPause }, `${taskPhrases[task]}: replaying the run so far`);
     });
     if (fastForward === undefined) await this.#playUntil(session, untilUs, task, JUMP_WALL_MS);
     else await this.#fastForward(fastForward, untilUs, task);
+  }
+
+  /** Plays in short stretches for as long as there are watchers, and calls them after each. Resolves to true if the jump has ended. */
+  async #playWatched(untilUs: number, task: ClockTask, watchers: Watchers): Promise<boolean> {
+    const { session } = this.#loop;
+    const { engine } = session;
+    const fromUs = engine.nowUs;
+    while (watchers.size > 0 && engine.nowUs - fromUs < MAX_WATCHED_US) {
+      const stretchUs = Math.max(WATCHED_STRETCH_US, Math.round((engine.nowUs - fromUs) / 20));
+      if (await this.#playUntil(session, Math.min(untilUs, engine.nowUs + stretchUs), task, JUMP_WALL_MS)) return true;
+      if (session.awaitsMove || this.#mustEnd) return true;
+      for (const watch of watchers) await watch();
+      if (engine.nowUs >= untilUs) return true;
+    }
+    return false;
   }
 
   /** Plays the run in simulators while its nodes are paused, then starts new nodes from the result. */
@@ -188,14 +210,14 @@ export class RunJumps {
     await loop.session.begin();
   }
 
-  /** Plays in stretches of `wallMs` real milliseconds, and calls `afterStretch` after each. */
+  /** Plays in stretches of `wallMs` real milliseconds, and calls `afterStretch` after each. Resolves to true at a breakpoint. */
   async #playUntil(
     session: RunSession,
     untilUs: number,
     task: ClockTask,
     wallMs: number,
     afterStretch?: () => Promise<void>,
-  ): Promise<void> {
+  ): Promise<boolean> {
     const loop = this.#loop;
     const fromUs = session.engine.nowUs;
     do {
@@ -206,9 +228,10 @@ export class RunJumps {
       await afterStretch?.();
       if (isAtBreakpoint) {
         loop.frames.clock.pause();
-        return;
+        return true;
       }
     } while (session.engine.nowUs < untilUs && !session.awaitsMove && !this.#mustEnd);
+    return false;
   }
 
   #deleteDatabases({ parts: { cluster, engine } }: RunSession): void {

@@ -1,14 +1,23 @@
 import { capitalize, countOf, listed } from '../../../core/base/text.ts';
 import type { NodeId } from '../../../core/raft/types.ts';
 import { describeAction } from '../../../core/timeline/describe/describe-action.ts';
+import { describeWhole, joinActions, labelWhole, type Whole } from '../../../core/timeline/describe/joined-actions.ts';
 import { sidesOf } from '../../../core/timeline/run/links.ts';
 import { isWaiting } from '../../../core/timeline/run/waiting.ts';
 import { changeWorld, regainsContact } from '../../../core/timeline/run/world.ts';
 import { workingLeader } from '../../../core/timeline/view/membership.ts';
 import type { NotedAction } from './chronicle.ts';
+import { countPairs, tellCutLinks } from './link-names.ts';
 import { findContactChange } from './contact.ts';
 import { type Fault, findFault } from '../../../core/timeline/run/action-traits.ts';
 import { describeChange } from '../../../core/timeline/describe/describe-membership.ts';
+
+/** An action, or the first of several that are told as one. */
+export type ToldAction = NotedAction & { readonly whole?: Whole };
+
+export function joinNoted(actions: readonly NotedAction[]): readonly ToldAction[] {
+  return joinActions(actions, ({ before }) => before.world);
+}
 
 /** The words of a report for one action. */
 export interface ActionWords {
@@ -20,7 +29,8 @@ export interface ActionWords {
   readonly victim?: { readonly node: NodeId; readonly isLeader: boolean; readonly faultOfMany: string };
 }
 
-export function commandOf({ action, before, command }: NotedAction): string {
+export function commandOf({ action, before, command, whole }: ToldAction): string {
+  if (whole !== undefined) return describeWhole(whole);
   if (command?.slowMotion !== undefined) return `turn Slow motion ${command.slowMotion}`;
   const contact = findContactChange(action, before);
   if (contact !== undefined) return `${contact.isLoss ? 'lost' : 'regained'} contact with ${contact.node}`;
@@ -28,8 +38,10 @@ export function commandOf({ action, before, command }: NotedAction): string {
 }
 
 /** The shortest name, for the diagram. */
-export function labelOf(noted: NotedAction): string {
-  const { action, command } = noted;
+export function labelOf(noted: ToldAction): string {
+  const { action, command, whole } = noted;
+  if (whole !== undefined) return labelWhole(whole);
+  if (action.type === 'cut' && countPairs(action.links) === 1) return capitalize(commandOf(noted));
   if (command?.slowMotion !== undefined) return 'Slow motion';
   if (action.type === 'crash') return `${action.node} ${action.isUnreachable === true ? 'unreachable' : 'crashes'}`;
   if (action.type === 'revive' && noted.before.world.machines[action.node]?.isUnreachable === true) {
@@ -56,6 +68,8 @@ const shortLabels: Partial<Record<NotedAction['action']['type'], string>> = {
   'power-failure': 'Power failure',
   'power-return': 'Power returns',
 };
+
+const SPLIT_FAULT = 'the network was split';
 
 const faultNames: Readonly<Record<Fault, string>> = {
   kill: 'was killed',
@@ -110,6 +124,14 @@ export function countTargets(actions: readonly NotedAction[]): string | undefine
   return name !== undefined && count > 1 ? `${countOf(count)} ${name}` : undefined;
 }
 
+/** `the link from n1 to n2 was cut`. Undefined unless all these actions have cut the same few links. */
+export function nameSameCut(actions: readonly NotedAction[]): string | undefined {
+  const names = new Set(
+    actions.map(({ action }) => (action.type === 'cut' ? tellCutLinks(action.links, 'past') : undefined)),
+  );
+  return names.size === 1 ? [...names][0] : undefined;
+}
+
 /** The messages, nodes or regions that a fault has hit. */
 function listTargets({ action, before: { world, messages } }: NotedAction): readonly string[] {
   switch (action.type) {
@@ -130,11 +152,18 @@ function listTargets({ action, before: { world, messages } }: NotedAction): read
 }
 
 export function wordsOf(
-  { action, before, atUs, command }: NotedAction,
+  { action, before, atUs, command, whole }: ToldAction,
   name = (id: NodeId): string => id,
 ): ActionWords {
   if (command?.slowMotion !== undefined) {
     return { clause: `Slow motion ${command.slowMotion === 'on' ? 'begins' : 'ends'}`, fault: undefined };
+  }
+  if (whole?.type === 'reload') return { clause: 'The page reloads', fault: 'the page was reloaded' };
+  if (whole !== undefined) {
+    return {
+      clause: `${name(whole.node)} moves to the side of ${listed(whole.side.map(name))}`,
+      fault: whole.parts.every((part) => part.action.type === 'heal') ? undefined : SPLIT_FAULT,
+    };
   }
   const kind = findFault(action, before.world);
   const fault = kind && faultNames[kind];
@@ -146,6 +175,7 @@ export function wordsOf(
   });
   switch (action.type) {
     case 'kill':
+      if (action.reason === 'removed') return say(`${name(action.node)} is shut down after its removal`);
       return onNode(action.node, 'is killed', 'were killed');
     case 'restart':
       return onNode(action.node, 'restarts', 'were restarted');
@@ -184,12 +214,15 @@ export function wordsOf(
       const sides = [...sidesOf(world)].sort((one, other) => one.length - other.length);
       const [smallest = []] = sides;
       const apart = `${listed(smallest.map(name))} ${smallest.length === 1 ? 'is' : 'are'} split off`;
-      return sides.length > 1
+      // A cut within one side splits nothing off.
+      const isSplit = sides.length > (action.type === 'cut' ? sidesOf(before.world).length : 1);
+      const links = action.type === 'cut' ? tellCutLinks(action.links, 'present', name) : undefined;
+      return isSplit
         ? {
             clause: sides.length === 2 ? apart : `The network splits into ${sides.length} parts`,
-            fault: 'the network was split',
+            fault: SPLIT_FAULT,
           }
-        : say('Links are cut');
+        : say(capitalize(links ?? 'links are cut'));
     }
     case 'damage-disk':
       return say(`The disk of ${action.node} is damaged`);

@@ -2,7 +2,8 @@ import { firstWhere, type ViolationMark } from '../../../core/timeline/view/outl
 import type { View } from '../../../core/timeline/view/view.ts';
 import type { Excerpt } from '../../../core/timeline/export/excerpt.ts';
 import { isAside, isSmallMove } from '../facts/small-moves.ts';
-import type { Chronicle, NotedAction, NotedRequest, Outage } from './chronicle.ts';
+import { joinNoted, type ToldAction } from './action-titles.ts';
+import type { Chronicle, NotedRequest, Outage } from './chronicle.ts';
 import type { Cut } from './episode-cuts.ts';
 import { addCounts, countRequests, MAX_NAMED_REQUESTS, noRequests, type RequestCounts } from './request-counts.ts';
 import { type Fact, isRoutine, type Noted } from '../facts/fact.ts';
@@ -26,7 +27,7 @@ export interface Episode {
   readonly events: number;
   readonly before: View;
   readonly after: View;
-  readonly actions: readonly NotedAction[];
+  readonly actions: readonly ToldAction[];
   /** Without the routine facts of requests that are only counted. */
   readonly facts: readonly Fact[];
   readonly violations: readonly ViolationMark[];
@@ -89,7 +90,9 @@ export function episodeOf(
     events,
     before: first.before,
     after: next.before,
-    actions: inside(chronicle.actions).filter((one) => !isSmallMove(one.action, one) && !isAside(one.action, one)),
+    actions: joinNoted(inside(chronicle.actions)).filter(
+      (one) => !isSmallMove(one.action, one) && !isAside(one.action, one),
+    ),
     facts: dropCounted(inside(chronicle.facts), counts),
     violations: violations.filter(isInside),
     requests: requests.slice(0, MAX_NAMED_REQUESTS),

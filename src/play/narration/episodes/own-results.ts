@@ -39,7 +39,7 @@ export function ownsStepDown(episode: Episode, { node, cause }: FactOf<'step-dow
 
 /** Returns true if the actions can have decided the fate of an earlier write. */
 export function isReunion({ actions }: Episode): boolean {
-  return actions.some(({ action }) => reunions.has(action.type));
+  return actions.some(({ action, whole }) => whole !== undefined || reunions.has(action.type));
 }
 
 /** Returns false if the cluster has lost its leader, or its leader is about to leave. */

@@ -2,8 +2,9 @@ import { capitalize, countOf, pluralize, splitFew } from '../../../core/base/tex
 import { canCampaign } from '../../account/elections.ts';
 import { nameAsOne } from '../../../core/timeline/describe/action-groups.ts';
 import { describeAction, explainAction } from '../../../core/timeline/describe/describe-action.ts';
+import { describeSideChange, readSideChange } from '../../../core/timeline/describe/joined-actions.ts';
 import { findNextDelivery, listWaiting } from '../../../core/timeline/input/moves.ts';
-import type { Action } from '../../../core/timeline/run/action.ts';
+import { type Action, isShutdown } from '../../../core/timeline/run/action.ts';
 import { isWaiting } from '../../../core/timeline/run/waiting.ts';
 import type { MessageView } from '../../../core/timeline/view/view.ts';
 import { type Fact, listFacts } from '../facts/fact.ts';
@@ -146,6 +147,8 @@ function tellAction(action: Action, move: Move, now: Now): string {
       return `You let ${countOf(action.forMs)} ms pass, but no timer runs by hand`;
     default: {
       const effect = actions.length === 1 ? tellFault(action, now) : tellFaults(actions, now);
+      const sideChange = readSideChange(actions);
+      if (sideChange !== undefined) return `Your last move: ${describeSideChange(sideChange)}`;
       const group = nameAsOne(actions.map((one) => ({ atUs: 0, action: one })));
       const { few, rest } = splitFew(actions, 1);
       const named = few.map((one) => describeAction(one, before)).join(', and ');
@@ -198,7 +201,7 @@ function tellRequest(
 function tellFaults(actions: readonly Action[], { view }: Now): string | undefined {
   const nameAll = (type: 'kill' | 'revive', status: 'down' | 'up'): string | undefined => {
     const nodes = actions.flatMap((one) =>
-      one.type === type && view.world.machines[one.node]?.status === status ? one.node : [],
+      one.type === type && !isShutdown(one) && view.world.machines[one.node]?.status === status ? one.node : [],
     );
     return nodes.length === actions.length ? capitalize(nameNodes(nodes)) : undefined;
   };
@@ -213,6 +216,7 @@ function tellFault(action: Action, now: Now): string | undefined {
   const isUp = node !== undefined && view.world.machines[node.id]?.status === 'up';
   switch (action.type) {
     case 'kill': {
+      if (isShutdown(action)) return `${action.node} is shut down after its removal`;
       const hasMessages = listWaiting(view).some(({ from, to }) => from === action.node || to === action.node);
       return `${action.node} is down, but its disk ${hasMessages ? 'and its waiting messages stay' : 'stays'}`;
     }

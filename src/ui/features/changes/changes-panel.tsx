@@ -2,6 +2,7 @@ import { ArrowRight, Pin } from 'lucide-react';
 import { useMemo } from 'react';
 import { compareViews, type NodeChanges } from '../../../core/timeline/describe/changes.ts';
 import { describeActionOnScreen } from '../../../play/narration/names/event-words.ts';
+import { describeWhole } from '../../../core/timeline/describe/joined-actions.ts';
 import { describeBriefly } from '../../../core/timeline/describe/name-action.ts';
 import { initialView } from '../../../core/timeline/view/fold.ts';
 import { termColor, type TermHues } from '../../../core/timeline/view/term-hues.ts';
@@ -108,7 +109,9 @@ function Done({ before, after }: { readonly before: View; readonly after: View }
   const observed = done.filter(({ action, isContact }) => action.type === 'crash' || isContact === true);
   const own = done.filter(({ action, isContact }) => action.type !== 'crash' && isContact !== true);
   const more = own.length - MAX_LISTED;
-  const names = own.slice(-MAX_LISTED).map(({ action }) => describeBriefly(action));
+  const names = own
+    .slice(-MAX_LISTED)
+    .map(({ action, whole }) => (whole === undefined ? describeBriefly(action) : describeWhole(whole)));
   return (
     <>
       {own.length > 0 && <p>{`You: ${more > 0 ? `${countOf(more)} actions, then ` : ''}${names.join(', then ')}.`}</p>}

@@ -197,7 +197,7 @@ function findLaterStep(
   done: readonly string[],
   hasLesson = false,
 ): Step | undefined {
-  if (actions.some(({ action }) => action.type === 'kill')) return { type: 'learn' };
+  if (actions.some(({ action, isFault }) => action.type === 'kill' && isFault)) return { type: 'learn' };
   const leader = findWorkingLeader(view);
   if (leader === undefined) return undefined;
   const canKill = view.world.nodes.length > 2 && !done.includes('kill');
@@ -209,7 +209,9 @@ function offerRevival(view: View, actions: readonly ActionMark[]): Step | undefi
   const { nodes, cuts, machines } = view.world;
   const [node = '', ...others] = listStopped(view);
   const isKilled =
-    machines[node]?.status === 'down' && actions.some(({ action }) => action.type === 'kill' && action.node === node);
+    machines[node]?.status === 'down' &&
+    machines[node].isShutDown !== true &&
+    actions.some(({ action }) => action.type === 'kill' && action.node === node);
   if (!isKilled || others.length > 0 || cuts.size > 0 || nodes.length <= 2) return undefined;
   return { type: 'revive', isReady: findWorkingLeader(view) !== undefined, node };
 }

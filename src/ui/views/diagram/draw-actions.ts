@@ -57,15 +57,20 @@ export function drawLabels(pen: Pen, labels: readonly Label[]): void {
   const { context, lanes, palette, targets, x } = pen;
   const y = heightOfLine(pen, 0);
   for (const { marks, subject, text, textWidth, remark, fromX, width, endX } of labels) {
-    const firstX = x(marks[0]?.atUs ?? 0);
+    const [firstX, subjectX] = [x(marks[0]?.atUs ?? 0), x(subject.atUs)];
     context.font = fontOf(pen, subject);
     context.fillStyle = marks.some(isBroken) ? palette.broken : palette.ink;
     context.fillText(text, fromX, y);
     context.globalAlpha = 0.3;
-    const isBeside = firstX < fromX || firstX > fromX + width;
-    if (isBeside) context.fillRect(Math.round(firstX), y - 6, 1, lanes.top - SHORT_LINE_PX - y + 6);
-    // A bracket leads to the last mark, if the words do not reach it.
-    const bracketX = Math.max(firstX, fromX + width + SPACE_PX);
+    const isBeside = subjectX < fromX || subjectX > fromX + width;
+    if (isBeside) context.fillRect(Math.round(subjectX), y - 6, 1, lanes.top - SHORT_LINE_PX - y + 6);
+    // Brackets lead to the first and the last mark, if the words do not reach them.
+    const leftX = Math.min(subjectX, fromX - SPACE_PX);
+    if (firstX < leftX - 1) {
+      context.fillRect(Math.round(firstX), Math.round(y), leftX - Math.round(firstX), 1);
+      context.fillRect(Math.round(firstX), Math.round(y), 1, lanes.top - SHORT_LINE_PX - y);
+    }
+    const bracketX = Math.max(subjectX, fromX + width + SPACE_PX);
     if (endX > bracketX + 1) {
       context.fillRect(bracketX, Math.round(y), Math.round(endX) - bracketX, 1);
       context.fillRect(Math.round(endX), Math.round(y), 1, lanes.top - SHORT_LINE_PX - y);

@@ -89,22 +89,23 @@ function roomAt({ lanes }: Pen, labels: readonly Label[], position: number): Roo
   return { fromX: freeAfter(labels[position - 1]), toX: after === undefined ? lanes.width : after.startX - GAP_PX };
 }
 
-/** A label is right of its first mark, or else left of it. If neither has room, a single name is cut, and a count stands above its marks. */
+/** A label is right of the mark that it names, or else left of it. If neither has room, a single name is cut, and a count stands above its marks. */
 function place(pen: Pen, marks: readonly Mark[], room: Room): Label | undefined {
   const [firstX, lastX] = [pen.x(marks[0]?.atUs ?? 0), pen.x(marks.at(-1)?.atUs ?? 0)];
-  const [rightPx, leftPx] = [room.toX - firstX - INDENT_PX, firstX - INDENT_PX - room.fromX];
+  const names = nameLabel(marks);
+  const subjectX = pen.x(names[0]?.first.atUs ?? 0);
+  const [rightPx, leftPx] = [room.toX - subjectX - INDENT_PX, subjectX - INDENT_PX - room.fromX];
   const roomPx = Math.max(rightPx, leftPx);
-  const wording = wordMarks(pen, marks, marks.length === 1 && roomPx >= MIN_NAME_PX ? roomPx : MAX_NAME_PX);
+  const wording = wordMarks(pen, names, marks.length === 1 && roomPx >= MIN_NAME_PX ? roomPx : MAX_NAME_PX);
   if (wording === undefined) return undefined;
-  const besideX = wording.width <= rightPx ? firstX + INDENT_PX : firstX - INDENT_PX - wording.width;
+  const besideX = wording.width <= rightPx ? subjectX + INDENT_PX : subjectX - INDENT_PX - wording.width;
   const fromX = wording.width <= roomPx ? besideX : room.toX - INDENT_PX - wording.width;
   if (wording.width > roomPx && (marks.length === 1 || fromX < room.fromX)) return undefined;
   return { marks, fromX, startX: Math.min(fromX, firstX), endX: Math.max(fromX + wording.width, lastX), ...wording };
 }
 
-function wordMarks(pen: Pen, marks: readonly Mark[], namePx: number): Wording | undefined {
+function wordMarks(pen: Pen, [main, ...others]: ReturnType<typeof nameLabel>, namePx: number): Wording | undefined {
   const { context, palette } = pen;
-  const [main, ...others] = nameLabel(marks);
   if (main === undefined) return undefined;
   const font = fontOf(pen, main.first);
   const text = shorten(pen, main.name, Math.min(namePx, others.length === 0 ? MAX_NAME_PX : MAX_NAME_PX / 2), font);
@@ -131,20 +132,21 @@ function shorten({ context, palette }: Pen, whole: string, widthPx: number, font
 }
 
 /** Says for how long no write could commit, as the red rule and the caption do, if one leader was lost at the label. */
-function withOutage({ context, palette, tables }: Pen, label: Label, room: Room): Label {
+function withOutage({ context, palette, tables, x }: Pen, label: Label, room: Room): Label {
   const { marks } = label;
-  const [firstUs = 0, lastUs = 0] = [marks[0]?.atUs, marks.at(-1)?.atUs];
+  const [firstUs = 0, lastUs = 0] = [marks[0]?.atUs, listMoments(marks.at(-1)).at(-1)];
   const changes = tables.whole.view.leaderChanges.filter(
     ({ leaderlessUs }) => leaderlessUs >= firstUs && leaderlessUs <= lastUs,
   );
   const [change] = changes;
   if (changes.length > 1 || change?.committedUs === undefined || change.lostUs === 0) return label;
-  if (!marks.some((mark) => mark.atUs === change.leaderlessUs && kindOfMark(mark) !== 'write')) return label;
+  if (!marks.some((mark) => kindOfMark(mark) !== 'write' && listMoments(mark).includes(change.leaderlessUs)))
+    return label;
   // Replies in flight can commit the no-op after the quorum was lost.
   const endUs = findOutageEndUs(tables.whole.view, change.committedUs);
   if (endUs === Infinity || findMoveNumber(tables.whole.outline, endUs) !== undefined) return label;
   const lasted = durationOf(endUs - change.lostUs);
-  const isLeft = label.fromX === label.startX;
+  const isLeft = label.fromX <= x(label.subject.atUs);
   // After the name of a write, a bare time would read as the latency of that write.
   for (const outage of [`· ${lasted} without writes`, ...(label.remark === '' ? [`· ${lasted}`] : [])]) {
     const remark = `${label.remark} ${outage}`.trimStart();
@@ -155,6 +157,12 @@ function withOutage({ context, palette, tables }: Pen, label: Label, room: Room)
     return { ...label, remark, width, fromX, startX, endX };
   }
   return label;
+}
+
+/** The nodes of one reload can stop at several moments. */
+function listMoments(mark: Mark | undefined): readonly number[] {
+  if (mark === undefined) return [];
+  return 'action' in mark && mark.whole !== undefined ? mark.whole.parts.map(({ atUs }) => atUs) : [mark.atUs];
 }
 
 /** For a second line of labels: the names behind each count. A picture has no pointer that could ask for them. */

@@ -1,4 +1,6 @@
-import { nameAsOne } from '../../../core/timeline/describe/action-groups.ts';
+import type { NodeId } from '../../../core/raft/types.ts';
+import { nameAsOne, nameNodes } from '../../../core/timeline/describe/action-groups.ts';
+import { describeWhole, joinActions, labelWhole, type Whole } from '../../../core/timeline/describe/joined-actions.ts';
 import { describeBriefly } from '../../../core/timeline/describe/name-action.ts';
 import {
   type ActionMark,
@@ -10,8 +12,11 @@ import type { EventTables, WriteMark } from './event-tables.ts';
 import type { TimeWindow } from './time-window.ts';
 import { capitalize, countOf, durationOf, pluralize } from '../../../core/base/text.ts';
 
+/** An action, or the first of several that are told as one. */
+type JoinedMark = ActionMark & { readonly whole?: Whole };
+
 /** Something that has a label above the lanes. */
-export type Mark = ViolationMark | ActionMark | WriteMark;
+export type Mark = ViolationMark | JoinedMark | WriteMark;
 
 /** In the order in which a label names them. */
 const kinds = ['violation', 'action', 'crash', 'lost contact', 'reconnection', 'write'] as const;
@@ -24,7 +29,8 @@ export function kindOfMark(mark: Mark): (typeof kinds)[number] {
 
 /** True for a fault and for a violation. */
 export function isBroken(mark: Mark): boolean {
-  return 'action' in mark ? mark.isFault : 'description' in mark;
+  if (!('action' in mark)) return 'description' in mark;
+  return mark.isFault || mark.whole?.parts.some(({ action }) => action.type === 'cut') === true;
 }
 
 /** False for a move that the arrows or the axis show, for the state that a page found, and for all but one part of a command. */
@@ -44,8 +50,11 @@ export function marksIn(tables: EventTables, window: TimeWindow): readonly Mark[
 }
 
 /** One mark for each action that a person asked for, and none for the state in which a page found a real cluster. */
-export function joinParts(marks: readonly ActionMark[]): readonly ActionMark[] {
-  return marks.filter(isFirstPart).map((mark) => (mark.command ? { ...mark, action: mark.command.action } : mark));
+export function joinParts(marks: readonly ActionMark[]): readonly JoinedMark[] {
+  const asked = marks
+    .filter(isFirstPart)
+    .map((mark) => (mark.command ? { ...mark, action: mark.command.action } : mark));
+  return joinActions(asked, ({ before }) => before);
 }
 
 function isFirstPart({ isInitial, isLaterPart }: ActionMark): boolean {
@@ -91,14 +100,9 @@ function nameActions(marks: readonly Mark[]): string | undefined {
 /** The short name on a label. */
 export function nameMark(mark: Mark): string {
   if (!('action' in mark)) return 'text' in mark ? mark.text : 'Violation';
-  const { action } = mark;
-  if (action.type === 'split' && action.groups.flat().length > 0) {
-    const sizes = action.groups.map(({ length }) => length);
-    if (sizes.length === 1) return `Split off ${sizes[0]}`;
-    // The nodes in no group form one more.
-    const rest = mark.nodes - action.groups.flat().length;
-    return `Split ${[...sizes, rest].filter((size) => size > 0).join(' | ')}`;
-  }
+  const { action, whole } = mark;
+  if (whole !== undefined) return labelWhole(whole);
+  if (action.type === 'split' && action.groups.flat().length > 0) return nameSplit(action.groups, mark.nodes);
   if (action.type === 'heartbeat') return `Heartbeat ${action.node}`;
   if (action.type === 'wait') return `Wait ${durationOf(action.forMs * 1_000)}`;
   if (action.type === 'resend') return 'Send again';
@@ -109,12 +113,27 @@ export function nameMark(mark: Mark): string {
   return nameActions([mark]) ?? describeMarkedAction(mark);
 }
 
+/** It shows no bare sizes, because `Split 2 | 3` would read as the command that names n2 and n3. */
+function nameSplit(groups: readonly (readonly NodeId[])[], nodes: number): string {
+  const named = new Set(groups.flat()).size;
+  const [smallest = [], ...others] = groups
+    .filter(({ length }) => length > 0)
+    .sort((one, other) => one.length - other.length);
+  // The nodes in no group form one more.
+  const count = 1 + others.length + (named < nodes ? 1 : 0);
+  if (count === 1) return 'Heal';
+  const hasOverlap = named < groups.flat().length;
+  return count === 2 && !hasOverlap ? `Split off ${nameNodes(smallest)}` : `Split into ${count} groups`;
+}
+
 /** The words for a crash also hold for a real node, which may only be out of the page's reach. */
 export function describeMarkedAction({
   action,
   isContact,
   command,
-}: Pick<ActionMark, 'action' | 'isContact' | 'command'>): string {
+  whole,
+}: Pick<JoinedMark, 'action' | 'isContact' | 'command' | 'whole'>): string {
+  if (whole !== undefined) return capitalize(describeWhole(whole));
   if (command?.slowMotion !== undefined) return `Slow motion ${command.slowMotion}`;
   if (action.type === 'revive' && isContact === true) return `${action.node} answers again`;
   // The election timers may have been stopped, and then none runs out.

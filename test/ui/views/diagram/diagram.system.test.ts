@@ -236,7 +236,7 @@ describe('The summary', () => {
   it('names writes and actions, and the time without writes', () => {
     const { labels } = draw(playFaults(), 2_500_000, { width: 1_400, isSummary: true });
     expect(labels.map(({ text }) => text)).toEqual(
-      expect.arrayContaining(['x=5', 'Kill n5', '· 264 ms without writes', 'Revive n5', 'Split 2 | 3']),
+      expect.arrayContaining(['x=5', 'Kill n5', '· 264 ms without writes', 'Revive n5', 'Split off n1 and n2']),
     );
   });
 
@@ -318,6 +318,16 @@ describe('Marks that are close together', () => {
     expect(textsOf(after(0))).toEqual(['Kill n1', '+ x=5']);
     expect(textsOf(after(50))).toEqual(['Kill n1', 'x=5']);
     expect(textsOf(after(50), { height: 120 })).toEqual(['Kill n1', 'x=5']);
+  });
+
+  it('have their label at the action that it names', () => {
+    const events = play([
+      [980, write('x')],
+      [1_000, write('y')],
+      [1_020, { type: 'kill', node: 'n1' }],
+    ]);
+    const { placed, x } = draw(events, 2_000_000, { width: 600, isSummary: true });
+    expect(placed).toMatchObject([{ text: 'Kill n1', remark: '+ 2 writes', fromX: x(1_020_000) + 6 }]);
   });
 
   it('do not hide a later setting behind the long name of an earlier one', () => {

@@ -9,10 +9,17 @@ it('counts crashes apart from the actions of a person', () => {
 });
 
 it.each([
-  [[['n1'], ['n2']], 'Split 1 | 1 | 1'],
-  [[['n1'], ['n2', 'n3']], 'Split 1 | 2'],
-  [[['n1']], 'Split off 1'],
-])('counts all sides of a split of three nodes into %j', (groups, name) => {
+  [[['n1'], ['n2']], 'Split into 3 groups'],
+  [[['n1'], ['n2', 'n3']], 'Split off n1'],
+  [[['n1']], 'Split off n1'],
+  [
+    [
+      ['n1', 'n2'],
+      ['n2', 'n3'],
+    ],
+    'Split into 2 groups',
+  ],
+])('names the nodes or counts the groups of a split of three nodes into %j', (groups, name) => {
   const timeline = new Timeline({ ...defaultRunConfig, nodes: 3 });
   timeline.append([{ atUs: 0, actor: 'world', event: { type: 'action', action: { type: 'split', groups } } }]);
   expect(timeline.outline.actions.map(nameMark)).toEqual([name]);
