@@ -208,6 +208,7 @@ describe.each([
     await page.addStyleTag({
       content: 'html, body { height: auto; overflow: visible } body { padding-bottom: 600px }',
     });
+    const readScroll = () => page.evaluate(() => scrollY);
     for (const dx of [0, -45]) {
       await page.evaluate(() => scrollTo(0, 0));
       await settle(page);
@@ -216,7 +217,7 @@ describe.each([
         hand,
         [0, 30, 70, 120].map((dy) => ({ x: x + dx, y: y - dy })),
       );
-      await expect.poll(() => page.evaluate(() => scrollY)).toBeGreaterThan(40);
+      await expect.poll(readScroll).toBeGreaterThan(40);
       await hand.up();
     }
     expect(await listCuts(page)).toEqual([]);

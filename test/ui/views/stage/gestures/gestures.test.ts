@@ -160,7 +160,7 @@ describe('A stroke', () => {
         { x: 20, y: 0 },
         { x: 20, y: 300 },
       ]),
-    ).toMatchObject({ advice: expect.stringContaining('between the nodes') });
+    ).toMatchObject({ advice: 'Nothing was cut. Draw the line between the nodes, or a loop around some.' });
   });
 });
 
