@@ -5,6 +5,7 @@ import { leadershipEvents } from '../view/fold.ts';
 import type { RequestView, View } from '../view/view.ts';
 import { type EntryListener, EntryTracker } from './entry-tracker.ts';
 import { ReadTracker } from './read-tracker.ts';
+import { RefusalTracker } from './refusal-tracker.ts';
 import type { RequestLife } from './request-life.ts';
 
 /** The most troubled requests that are kept. */
@@ -20,6 +21,7 @@ const MAX_TROUBLED = 50_000;
 export class RequestIndex {
   readonly #entries: EntryTracker;
   readonly #reads = new ReadTracker();
+  readonly #refusals = new RefusalTracker();
   /** In traces of other programs two clients can use the same id, so the keys have both. */
   readonly #open = new Map<string, RequestLife>();
   /** In the order of their ends. */
@@ -59,6 +61,14 @@ export class RequestIndex {
         if (read !== undefined) this.#reads.follow(read, position);
       }
       this.#reads.add(timed, position);
+      if (
+        event.type === 'message-sent' &&
+        event.message.type === 'client-reply' &&
+        !('result' in event.message.outcome)
+      ) {
+        const life = isLoadClient(event.to) ? undefined : this.findOpen(event.to, event.message.requestId);
+        if (life !== undefined) this.#refusals.follow(event.messageId, life);
+      } else if (event.type === 'message-received') this.#refusals.receive(event, position, atUs);
       return undefined;
     }
     const { requestId } = event;
@@ -95,6 +105,7 @@ export class RequestIndex {
     life.end = { outcome: event.outcome, position, atUs, source: isAnswered ? lastAttempt?.from : undefined };
     this.#open.delete(key);
     this.#reads.forget(life);
+    this.#refusals.forget(life);
     if (!isAnswered || attempts.length > 1 || (life.position ?? -1) < this.#lastUpset) this.#troubled.push(life);
     return life;
   }

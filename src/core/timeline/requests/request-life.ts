@@ -12,6 +12,8 @@ export interface Attempt {
   readonly atUs: number;
   /** Set once the client has gone on without a result. */
   setback: Setback | undefined;
+  /** When the first reply of that node without a result arrived. Only for the clients on the stage. */
+  refusal?: { readonly position: number; readonly atUs: number };
 }
 
 /** An entry of a request. `leader` appended it, and the event at `position` showed it first. */

@@ -7,6 +7,7 @@ import { CLIENT_RADIUS, type Point, type StageLayout } from './geometry.ts';
 import { NodeMark } from './node-mark.tsx';
 
 export const NameTags = lazyPart('The names', async () => (await import('./name-tags.tsx')).NameTags);
+const OpenRequests = lazyPart('The open requests', async () => (await import('./open-requests.tsx')).OpenRequests);
 
 interface NodeLayerProps {
   readonly layout: StageLayout;
@@ -20,6 +21,7 @@ interface NodeLayerProps {
 /** The nodes and the clients. They lie above the messages, which so land in them. */
 export const NodeLayer = memo(function NodeLayer({ layout, tabStop, picked, hasClients = true }: NodeLayerProps) {
   const hasDevices = usePlayground(({ clock }) => clock.real?.hosted !== undefined);
+  const person = layout.clients.find(({ id }) => id === 'c1');
   return (
     <svg className="stage-drawing">
       <defs>
@@ -40,6 +42,9 @@ export const NodeLayer = memo(function NodeLayer({ layout, tabStop, picked, hasC
         />
       ))}
       {hasClients && layout.clients.map((place) => <ClientMark key={place.id} place={place} />)}
+      {hasClients && !layout.isGuided && person !== undefined && (
+        <OpenRequests load="later" layout={layout} client={person} />
+      )}
     </svg>
   );
 });
