@@ -8,8 +8,8 @@ import { spacingOf, toSpaced } from '../../../core/timeline/view/spacing.ts';
 import { findHandStartUs, listColumns, toVirtualStretch } from '../../../core/timeline/view/move-columns.ts';
 import { MAX_FRAMES } from './frames.ts';
 
-export function findWholeStretch({ clock, liveTimeline }: Playground): Stretch {
-  return { fromUs: 0, toUs: Math.max(clock.nowUs, liveTimeline.view.atUs) };
+export function findWholeStretch({ clock }: Playground): Stretch {
+  return { fromUs: 0, toUs: clock.nowUs };
 }
 
 /** The part of the run that the diagram shows. On a phone the diagram can be closed: then what it would show. */
@@ -50,6 +50,9 @@ export function findAnimatedStretch(playground: Playground, maxUs: number): Stre
   }
   const stretch = episode && stretchOfEpisode(episode, episodes[openPlace + 1], playground);
   const { fromUs, toUs } =
-    stretch !== undefined && stretch.toUs > heldUs ? stretch : { fromUs: shownUs - FALLBACK_US, toUs: shownUs };
-  return { fromUs: Math.max(heldUs, fromUs, toUs - maxUs), toUs };
+    stretch !== undefined && stretch.toUs > heldUs && stretch.fromUs < playground.clock.nowUs
+      ? stretch
+      : { fromUs: shownUs - FALLBACK_US, toUs: shownUs };
+  const endUs = Math.min(toUs, playground.clock.nowUs);
+  return { fromUs: Math.max(heldUs, fromUs, endUs - maxUs), toUs: endUs };
 }

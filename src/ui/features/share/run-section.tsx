@@ -3,18 +3,18 @@ import { useEffect, useState } from 'react';
 import { hasRun } from '../../../play/control/clock-status.ts';
 import { formatRun } from '../../../core/timeline/input/run-file.ts';
 import { saveRun } from '../../state/runs/files.ts';
+import { readRunAtOpening } from './opening-moment.ts';
 import { describeNoRun, SectionForm, type SectionProps } from './section.tsx';
 import { PREVIEW_LENGTH, TextPreview } from './text-preview.tsx';
 import { byteCount, pluralize } from '../../../core/base/text.ts';
 import { errorMessage } from '../../../core/base/errors.ts';
 
 export function RunSection({ playground }: SectionProps) {
-  const { control } = playground;
   const canSave = hasRun(playground.clock);
   const [{ start, remark }, setPreview] = useState({ start: '', remark: '' });
   useEffect(() => {
     if (!canSave) return;
-    control.run().then(
+    readRunAtOpening(playground).then(
       (run) => {
         const text = formatRun(run);
         const size = `${pluralize(run.actions.length, 'action')}, ${byteCount(new Blob([text]).size)}`;
@@ -22,8 +22,8 @@ export function RunSection({ playground }: SectionProps) {
       },
       (error: unknown) => setPreview({ start: '', remark: errorMessage(error) }),
     );
-  }, [control, canSave]);
-  const save = async (): Promise<string> => `Saved as ${await saveRun(control)}.`;
+  }, [playground, canSave]);
+  const save = async (): Promise<string> => `Saved as ${await saveRun({ run: () => readRunAtOpening(playground) })}.`;
   return (
     <SectionForm action="Save run" icon={Download} perform={canSave ? save : undefined} subject={start} remark={remark}>
       {canSave ? (

@@ -8,6 +8,7 @@ import { AnimationSection } from './animation-section.tsx';
 import { EmbedSection } from './embed-section.tsx';
 import { EventsSection } from './events-section.tsx';
 import { LinkSection } from './link-section.tsx';
+import { captureOpening } from './opening-moment.ts';
 import { PictureSection } from './picture-section.tsx';
 import { RunSection } from './run-section.tsx';
 import type { SectionProps } from './section.tsx';
@@ -57,8 +58,7 @@ export function ShareDialog() {
 
 function Sections({ first }: { readonly first: SectionId }) {
   const store = usePlaygroundStore();
-  // The cluster can run on behind the dialog.
-  const [playground] = useState(() => store.getState());
+  const [playground] = useState(() => captureOpening(store.getState()));
   const isNarrow = useMedia('(--narrow)');
   return (
     <Tabs.Root className="share" defaultValue={first} orientation={isNarrow ? 'horizontal' : 'vertical'}>

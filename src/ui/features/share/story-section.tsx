@@ -2,10 +2,11 @@ import { Download } from 'lucide-react';
 import { useEffect, useState } from 'react';
 import { errorMessage } from '../../../core/base/errors.ts';
 import { byteCount, pluralize } from '../../../core/base/text.ts';
-import type { RunControl } from '../../../play/control/run-control.ts';
 import { hasRun } from '../../../play/control/clock-status.ts';
 import { loadChunk } from '../../../play/control/load-chunk.ts';
+import type { Playground } from '../../state/store.ts';
 import { download } from '../../widgets/download.ts';
+import { readRunAtOpening } from './opening-moment.ts';
 import { describeNoRun, SectionForm, type SectionProps } from './section.tsx';
 import { PREVIEW_LENGTH, TextPreview } from './text-preview.tsx';
 
@@ -15,8 +16,8 @@ interface Recording {
   readonly size: string;
 }
 
-async function record(control: RunControl): Promise<Recording> {
-  const run = await control.run();
+async function record(playground: Playground): Promise<Recording> {
+  const run = await readRunAtOpening(playground);
   const { recordStory } = await loadChunk(import('../../../learn/stories/record-story.ts'));
   const { yaml, steps } = await recordStory(run);
   const size = `${pluralize(steps, 'step')}, ${byteCount(new Blob([yaml]).size)}`;
@@ -29,13 +30,12 @@ function save({ name, yaml }: Recording): Promise<string> {
 }
 
 export function StorySection({ playground }: SectionProps) {
-  const { control } = playground;
   const canRecord = hasRun(playground.clock);
   const [recording, setRecording] = useState<Recording>();
   const [refusal, setRefusal] = useState(canRecord ? undefined : describeNoRun(playground));
   useEffect(() => {
-    if (canRecord) record(control).then(setRecording, (error: unknown) => setRefusal(errorMessage(error)));
-  }, [control, canRecord]);
+    if (canRecord) record(playground).then(setRecording, (error: unknown) => setRefusal(errorMessage(error)));
+  }, [playground, canRecord]);
   return (
     <SectionForm
       action="Save story"

@@ -7,6 +7,7 @@ import { type FormatName, formatOf, prepareExport } from '../../../play/reports/
 import { addressOfLink } from '../../state/runs/copy-link.ts';
 import type { Playground } from '../../state/store.ts';
 import { createPause } from '../../state/time-slices.ts';
+import { readRunAtOpening } from './opening-moment.ts';
 import { PREVIEW_LENGTH } from './text-preview.tsx';
 import type { Linked } from './use-link.ts';
 import { errorMessage } from '../../../core/base/errors.ts';
@@ -66,7 +67,7 @@ export function useExport(
       const checks = isReport ? checkTimeline(timeline, status) : undefined;
       let step = checks?.next();
       for (; step?.done === false; step = checks?.next()) if (!(await pause())) return;
-      const run = isReport && hasRun(status) ? await control.run() : undefined;
+      const run = isReport && hasRun(status) ? await readRunAtOpening({ control, clock: status }) : undefined;
       if (!isWanted) return;
       const context = {
         seed,
@@ -76,7 +77,8 @@ export function useExport(
         link,
         run,
       };
-      const prepared = prepareExport(timeline, { ...options, ...context });
+      const filter = { ...options.filter, toUs: Math.min(options.filter.toUs ?? Infinity, status.nowUs) };
+      const prepared = prepareExport(timeline, { ...options, filter, ...context });
       unpacked.length = 0;
       if ('error' in prepared) {
         publish({ ...nothing, problem: prepared.error });

@@ -3,6 +3,7 @@ import { hasRun } from '../../../play/control/clock-status.ts';
 import { useActions, usePlaygroundStore } from '../../state/hooks.ts';
 import { createLink, nameOfRun, TOO_LONG } from '../../state/runs/copy-link.ts';
 import type { Playground } from '../../state/store.ts';
+import { readRunAtOpening } from './opening-moment.ts';
 import { describeNoRun } from './section.tsx';
 import { errorMessage } from '../../../core/base/errors.ts';
 
@@ -22,7 +23,7 @@ export function useLink(playground: Playground): Linked {
   useEffect(() => {
     if (!hasRun(playground.clock)) return;
     nameOfRun(store, actions)
-      .then((name) => createLink(playground, name))
+      .then(async (name) => createLink(playground, name, await readRunAtOpening(playground)))
       .then(
         (link) => setLinked(link === undefined ? { problem: TOO_LONG } : { link }),
         (error: unknown) => setLinked({ problem: errorMessage(error) }),

@@ -1,4 +1,5 @@
 import { encodeLink, MAX_LINK_LENGTH, type Shown } from '../../../play/control/run/run-link.ts';
+import type { Run } from '../../../core/timeline/run/run.ts';
 import { htmlOfFrame, parseFrameParts } from '../embed-parts.ts';
 import { chapterInAddress, logsInAddress, placeInAddress } from '../places.ts';
 import type { Playground, PlaygroundActions, PlaygroundStore, ShownChallenge } from '../store.ts';
@@ -87,9 +88,9 @@ export async function nameOfRun(store: PlaygroundStore, actions: PlaygroundActio
 }
 
 /** The part after the `#` of a link to what the screen shows. Resolves to undefined if it is too long. */
-export async function createLink(playground: Playground, name?: string): Promise<string | undefined> {
+export async function createLink(playground: Playground, name?: string, given?: Run): Promise<string | undefined> {
   const { control, panels, maximized, challenge } = playground;
-  const run = await control.run();
+  const run = given ?? (await control.run());
   return encodeLink(run, {
     name,
     challenge: challenge?.yaml,

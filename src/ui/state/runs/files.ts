@@ -50,7 +50,7 @@ export async function openSample(store: PlaygroundStore, path: string, actions: 
 }
 
 /** Saves the run as a file that {@link openFile} replays. Resolves to the name of the file. */
-export async function saveRun(control: RunControl): Promise<string> {
+export async function saveRun(control: Pick<RunControl, 'run'>): Promise<string> {
   const run = await control.run();
   const name = `whitewater-${run.seed}.run.json`;
   download(name, 'application/json', [formatRun(run)]);
