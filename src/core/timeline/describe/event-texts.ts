@@ -11,7 +11,7 @@ import {
   nameMessageType,
 } from './describe-message.ts';
 import type { ActorId, EventBody } from '../events/event.ts';
-import type { View } from '../view/view.ts';
+import { lastIndexOf, type View } from '../view/view.ts';
 import { isByMachine } from '../run/action.ts';
 import { hasStoppedTimers, regainsContact } from '../run/world.ts';
 import { nameOf, possessiveOf, type Reader, subjectDoes } from './point-of-view.ts';
@@ -256,9 +256,12 @@ const disk = {
   'disk-write-started': ({ dueUs }, node, atUs) =>
     // The duration of a write to a real disk is unknown beforehand.
     `${node} starts a disk write${dueUs > atUs ? ` of ${milliseconds(dueUs - atUs)}` : ''}`,
-  durable: ({ term, votedFor, durableIndex }, node) => {
+  durable: ({ sequence, term, votedFor, durableIndex }, node, _atUs, before) => {
+    // `durableIndex` does not count entries that were deleted during the write, but they are on the disk.
+    const write = before?.nodes[node]?.diskWrite;
+    const lastIndex = Math.max(durableIndex, write?.sequence === sequence ? lastIndexOf(write) : 0);
     const vote = votedFor === undefined ? 'no vote' : `vote for ${votedFor}`;
-    return `${node} has on disk: term ${term}, ${vote}, log up to index ${durableIndex}`;
+    return `${node} has on disk: term ${term}, ${vote}, log up to index ${lastIndex}`;
   },
   'torn-write-dropped': ({ index }, node) => `${node} drops the torn write of entry ${index} at the end of its log`,
 } satisfies Partial<EventTexts>;

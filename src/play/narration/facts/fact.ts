@@ -177,7 +177,7 @@ export type LogFact =
       readonly entries: readonly Entry[];
       readonly wasCommitted: boolean;
     }
-  /** A node has committed the `missed` entries up to `upTo` that it lacked at its return. `others` did so since the same action. */
+  /** A node has the `missed` entries that it lacked at its return, and has committed up to `upTo`, as the cluster had then. `others` did so since the same action. */
   | {
       readonly type: 'catch-up';
       readonly node: NodeId;

@@ -5,7 +5,7 @@ import { ignoresDiskOf } from '../../account/unknown-disk.ts';
 import type { Row } from '../../../core/timeline/export/excerpt.ts';
 import { isOutOfSight } from '../../../core/timeline/view/contact.ts';
 import { workingLeader } from '../../../core/timeline/view/membership.ts';
-import { lastIndexOf, tellsLog } from '../../../core/timeline/view/view.ts';
+import { entryAt, lastIndexOf, tellsLog, termAt, type View } from '../../../core/timeline/view/view.ts';
 import type { NoteFact } from './fact.ts';
 
 /** The committed entries that a node lacked at the action `index`. */
@@ -13,6 +13,8 @@ interface Gap {
   readonly index: number;
   readonly missed: number;
   readonly upTo: number;
+  /** The view after that action. */
+  readonly view: View;
   /** The index of its first refusal since then. */
   refusal?: number;
 }
@@ -76,12 +78,12 @@ export class RepairReader {
       case 'snapshot-installed':
         if (event.keepsLog) return;
         this.#note({ type: 'snapshot-install', node, leader: event.from, upTo: event.index });
-        this.#seeCommit(node, event.index);
+        this.#seeCommit(row, event.index);
         return;
       case 'commit-advanced':
         // A leader receives no entries. It lacks committed ones only if a rule is broken or a disk has lied.
         if (event.rule === 'commit-majority') this.#gaps.delete(node);
-        else this.#seeCommit(node, event.commitIndex);
+        else this.#seeCommit(row, event.commitIndex);
         return;
       default:
     }
@@ -98,17 +100,34 @@ export class RepairReader {
       if (present.includes(id)) continue;
       const missed = upTo - findCommittedEnd(after, node);
       const isKnown = before.nodes[id] !== undefined && !isOutOfSight(before, id) && tellsLog(node);
-      if (isKnown && missed > 0) this.#gaps.set(id, { index, missed, upTo });
+      if (isKnown && missed > 0) this.#gaps.set(id, { index, missed, upTo, view: after });
       else this.#gaps.delete(id);
     }
   }
 
-  #seeCommit(node: NodeId, commitIndex: number): void {
+  #seeCommit(row: Row, commitIndex: number): void {
+    const node = row.event.actor;
     const gap = this.#gaps.get(node);
     if (gap === undefined || commitIndex < gap.upTo) return;
-    const { missed, upTo, index, refusal } = gap;
+    const { upTo, index, refusal } = gap;
+    const missed = gap.missed + countUncommitted(gap, node, row.after);
     this.#gaps.delete(node);
     this.#note({ type: 'catch-up', node, missed, upTo, others: this.#caughtUp }, [index, refusal]);
     this.#caughtUp = [...this.#caughtUp, node];
   }
+}
+
+/** Counts the entries that the node lacked at its return and has now, but that were not committed then. */
+function countUncommitted({ view, upTo }: Gap, id: NodeId, now: View): number {
+  const [was, is] = [view.nodes[id], now.nodes[id]];
+  if (was === undefined || is === undefined) return 0;
+  const others = runningAmong(view, view.world.nodes);
+  let count = 0;
+  for (let index = upTo + 1; index <= lastIndexOf(is); index += 1) {
+    // A snapshot holds only committed entries.
+    const term = termAt(is, index) ?? now.committed.find(({ from, to }) => from <= index && index <= to)?.term;
+    if (term === undefined || !others.some((other) => entryAt(other, index)?.term === term)) break;
+    if (termAt(was, index) !== term) count += 1;
+  }
+  return count;
 }

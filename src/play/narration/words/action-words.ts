@@ -16,7 +16,7 @@ import { shownDelay } from '../../../core/timeline/describe/words.ts';
 import type { Action } from '../../../core/timeline/run/action.ts';
 import { linksAmong } from '../../../core/timeline/run/links.ts';
 import { hasStoppedTimers } from '../../../core/timeline/run/world.ts';
-import { membershipIn, presentConfiguration } from '../../../core/timeline/view/membership.ts';
+import { addedBy, membershipIn, presentConfiguration } from '../../../core/timeline/view/membership.ts';
 import { isQuorum, tally } from '../../../core/timeline/view/quorum.ts';
 import type { ActionFact, FactOf, Harm } from '../facts/fact.ts';
 import type { NameNode } from '../names/devices.ts';
@@ -158,6 +158,10 @@ function tellEffect(now: Now, action: Action, leader: NodeId): Line | undefined 
         text: `${name(leader)} takes no writes while it hands its leadership to ${name(action.to)}.`,
         why: cite(now, 'transfer'),
       };
+    case 'start-node':
+      return tellNewcomer(now, action.node);
+    case 'change-membership':
+      return tellNewcomer(now, addedBy(action.change)[0]);
     case 'cut':
     case 'split':
     case 'isolate':
@@ -166,6 +170,13 @@ function tellEffect(now: Now, action: Action, leader: NodeId): Line | undefined 
     default:
       return undefined;
   }
+}
+
+/** A new node starts before the leader is asked to add it. */
+function tellNewcomer(now: Now, id: NodeId | undefined): Line | undefined {
+  if (id === undefined || now.view.world.machines[id]?.status !== 'up') return undefined;
+  if (membersOf(configurationOfLeader(now)).includes(id)) return undefined;
+  return { text: `${now.name(id)} is running, but is not a member yet.`, why: cite(now, 'membership') };
 }
 
 function tellLinks(now: Now, type: Action['type'], leader: NodeId): Line | undefined {

@@ -3,7 +3,7 @@ import { type FactOf, listFacts, type LogFact } from '../../../../src/play/narra
 import { type Entry, membersOf } from '../../../../src/core/raft/types.ts';
 import type { Checks } from './check.ts';
 import { listUpTo, type Recording, type Step } from './recording.ts';
-import { countVoters, type NodeState, termIn } from './state.ts';
+import { listRunning, countVoters, type NodeState, termIn } from './state.ts';
 
 export const logChecks: Checks<LogFact['type']> = {
   'log-mismatch': {
@@ -52,7 +52,9 @@ export const logChecks: Checks<LogFact['type']> = {
           .at(-1)?.index ?? 0;
       return {
         upTo: upTo === listUpTo(recording.commits, arrival).length,
-        missed: missed > 0 && missed === countMissed(recording, arrival, returned),
+        missed:
+          missed > 0 &&
+          missed === countMissed(recording, arrival, returned) + countUncommitted(recording, arrival, step, returned),
         committed: hasReached(step, node, upTo),
         others: isEqual(
           others,
@@ -156,6 +158,18 @@ function countMissed({ commits }: Recording, step: Step, node: NodeState): numbe
   return listUpTo(commits, step).filter(
     ({ entry }) => entry.index > node.base.index && termIn(node, entry.index) !== entry.term,
   ).length;
+}
+
+/** The entries that running nodes held uncommitted at the arrival, and that the node has got since. */
+function countUncommitted({ commits }: Recording, arrival: Step, step: Step, returned: NodeState): number {
+  const upTo = listUpTo(commits, arrival).length;
+  const is = step.after.nodes.get(returned.id);
+  const holds = ({ index, term }: Entry): boolean =>
+    (index < (is?.base.index ?? 0) ? commits[index - 1]?.entry.term : termIn(is, index)) === term;
+  const got = listRunning(arrival.after)
+    .flatMap(({ log }) => log)
+    .filter((entry) => entry.index > upTo && termIn(returned, entry.index) !== entry.term && holds(entry));
+  return new Set(got.map(({ index }) => index)).size;
 }
 
 /** The end of a log from its first conflict with an append, if the log no longer has it. */
