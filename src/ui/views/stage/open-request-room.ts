@@ -1,23 +1,25 @@
-import { type Box, CLIENT_RADIUS, contains, overlaps, type Point, squareAround, type StageLayout } from './geometry.ts';
+import { type Box, CLIENT_RADIUS, overlaps, type Point, squareAround, type StageLayout } from './geometry.ts';
 import { labelBox, termBox, topBadgeBox } from './ring.ts';
 
 /** More open requests are only counted. */
-export const MAX_ROWS = 3;
-export const ROW_HEIGHT = 26;
-export const LIST_WIDTH = 176;
+const MAX_ROWS = 3;
+/** A narrow row has its node below its request. It fits between the sides of a partition and the edge of the stage. */
+export const rowSizes = { wide: { width: 156, height: 26 }, narrow: { width: 62, height: 50 } };
+const COUNT_HEIGHT = 20;
 /** A stage that is narrower is that of a phone. */
 const MIN_STAGE_WIDTH = 560;
 /** Room for the election timer around a node, and for a write on top of it. */
 const TIMER_MARGIN = 10;
 const BADGE_WIDTH = 110;
 
-/** The box of the list, and how many requests it names. If there are more, its top line counts them. */
+/** The box of the list, and how many requests it can name. A line above them counts the others. */
 export interface ListPlace extends Box {
   readonly rows: number;
+  readonly shape: keyof typeof rowSizes;
 }
 
-/** Finds room for the list above the client or else left of it, with as many rows as fit. Undefined if only a count fits. */
-export function placeList(layout: StageLayout, client: Point, count: number): ListPlace | undefined {
+/** Finds room for the list above the client, with as many rows as fit. Undefined if only a count fits. */
+export function placeList(layout: StageLayout, client: Point): ListPlace | undefined {
   const { box, nodes, nodeRadius, clients, covered = [] } = layout;
   if (box.width < MIN_STAGE_WIDTH) return undefined;
   const taken = [
@@ -30,13 +32,14 @@ export function placeList(layout: StageLayout, client: Point, count: number): Li
       labelBox(place, layout),
     ]),
   ].filter(({ width }) => width > 0);
-  for (let rows = Math.min(count, MAX_ROWS); rows > 0; rows -= 1) {
-    const size = { rows, width: LIST_WIDTH, height: (count > rows ? rows + 1 : rows) * ROW_HEIGHT };
-    const found = [
-      { ...size, x: box.x + box.width - LIST_WIDTH, y: client.y - CLIENT_RADIUS - 6 - size.height },
-      { ...size, x: client.x - CLIENT_RADIUS - 6 - LIST_WIDTH, y: client.y + CLIENT_RADIUS - size.height },
-    ].find((place) => contains(box, place) && !taken.some((one) => overlaps(one, place)));
-    if (found !== undefined) return found;
+  const bottom = client.y - CLIENT_RADIUS - 6;
+  for (let rows = MAX_ROWS; rows > 0; rows -= 1) {
+    for (const shape of ['wide', 'narrow'] as const) {
+      const { width, height: rowHeight } = rowSizes[shape];
+      const height = rows * rowHeight + COUNT_HEIGHT;
+      const place = { x: client.x + rowSizes.narrow.width / 2 - width, y: bottom - height, width, height };
+      if (place.y >= box.y && !taken.some((one) => overlaps(one, place))) return { ...place, rows, shape };
+    }
   }
   return undefined;
 }

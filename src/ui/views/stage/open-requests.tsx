@@ -7,10 +7,10 @@ import { contextOf } from '../../../play/narration/narrated.ts';
 import { usePlayground } from '../../state/hooks.ts';
 import type { Playground } from '../../state/store.ts';
 import { CLIENT_RADIUS, type Point, type StageLayout } from './geometry.ts';
-import { placeList, ROW_HEIGHT } from './open-request-room.ts';
+import { type ListPlace, placeList, rowSizes } from './open-request-room.ts';
 import { labelRequest } from './request-label.ts';
 
-const CHIP_WIDTH = 76;
+const chipWidths = { wide: 76, narrow: rowSizes.narrow.width };
 const TIMER_RADIUS = 6;
 /** The timer moves in this many steps, so that React does not draw it in each frame. */
 const TIMER_STEPS = 20;
@@ -30,28 +30,31 @@ export function OpenRequests({ layout, client }: OpenRequestsProps) {
   // Messages that wait for a person take the room beside the nodes and the client.
   const isCrowded = usePlayground(({ view }) => hasWaitingMessages(view));
   const count = open.length;
-  const place = useMemo(
-    () => (isCrowded ? undefined : placeList(layout, client, count)),
-    [isCrowded, layout, client, count],
-  );
+  const place = useMemo(() => (isCrowded ? undefined : placeList(layout, client)), [isCrowded, layout, client]);
   if (count === 0) return null;
   if (place === undefined) {
     return (
-      <g className="open-count" transform={`translate(${client.x + 10} ${client.y - CLIENT_RADIUS})`}>
+      <g className="open-count" transform={`translate(${client.x - 12} ${client.y - CLIENT_RADIUS})`}>
         <title>{pluralize(count, 'open request')}</title>
         <circle r={10} />
         <text y={4}>{count > 99 ? '99+' : count}</text>
       </g>
     );
   }
-  const { x, y, height, rows } = place;
+  const { x, y, height, shape } = place;
+  const shown = open.slice(-place.rows);
+  const topOf = (row: number): number => (row - shown.length) * rowSizes[shape].height;
   return (
-    <g className="open-requests" transform={`translate(${x} ${y})`}>
-      {count > rows && (
-        <text className="open-more" x={CHIP_WIDTH / 2} y={ROW_HEIGHT - 8}>{`${countOf(count - rows)} more`}</text>
+    <g className="open-requests" data-rows={shape} transform={`translate(${x} ${y + height})`}>
+      {count > shown.length && (
+        <text
+          className="open-more"
+          x={chipWidths[shape] / 2}
+          y={topOf(0) - 5}
+        >{`${countOf(count - shown.length)} more`}</text>
       )}
-      {open.slice(-rows).map((request, row) => (
-        <OpenRequest key={request.requestId} request={request} y={height - (rows - row - 0.5) * ROW_HEIGHT} />
+      {shown.map((request, row) => (
+        <OpenRequest key={request.requestId} request={request} shape={shape} top={topOf(row)} />
       ))}
     </g>
   );
@@ -61,7 +64,13 @@ function hasWaitingMessages({ messages }: View): boolean {
   return messages.some(isWaiting);
 }
 
-function OpenRequest({ request, y }: { readonly request: RequestView; readonly y: number }) {
+interface OpenRequestProps {
+  readonly request: RequestView;
+  readonly shape: ListPlace['shape'];
+  readonly top: number;
+}
+
+function OpenRequest({ request, shape, top }: OpenRequestProps) {
   const waitIn = (playground: Playground): Wait => findWait(contextOf(playground), request);
   const words = usePlayground((playground) => nameWait(waitIn(playground)));
   const stepsLeft = usePlayground((playground) => {
@@ -70,20 +79,22 @@ function OpenRequest({ request, y }: { readonly request: RequestView; readonly y
       retry && Math.ceil(TIMER_STEPS * Math.min(1, (retry.atUs - playground.shownUs) / (retry.atUs - retry.fromUs)))
     );
   });
+  const chipWidth = chipWidths[shape];
+  const note = shape === 'wide' ? { x: chipWidth + 6, y: 13 } : { x: 0, y: 34 };
   return (
-    <g className="open-request" transform={`translate(0 ${y})`}>
-      <rect y={-11} width={CHIP_WIDTH} height={22} rx={6} />
-      <text className="open-label" x={CHIP_WIDTH / 2} y={5}>
-        {labelRequest(request.operation, {}, CHIP_WIDTH - 8)}
+    <g className="open-request" transform={`translate(0 ${top})`}>
+      <rect y={2} width={chipWidth} height={22} rx={6} />
+      <text className="open-label" x={chipWidth / 2} y={18}>
+        {labelRequest(request.operation, {}, chipWidth - 8)}
       </text>
       {stepsLeft !== undefined && (
-        <g className="retry-timer" transform={`translate(${CHIP_WIDTH + 13} 0) rotate(-90)`}>
+        <g className="retry-timer" transform={`translate(${note.x + 7} ${note.y}) rotate(-90)`}>
           <title>Time until the retry</title>
           <circle r={TIMER_RADIUS} />
           <circle r={TIMER_RADIUS} pathLength={TIMER_STEPS} strokeDasharray={`${stepsLeft} ${TIMER_STEPS}`} />
         </g>
       )}
-      <text x={CHIP_WIDTH + (stepsLeft === undefined ? 8 : 26)} y={5}>
+      <text className="open-note" x={note.x + (stepsLeft === undefined ? 2 : 18)} y={note.y + 4}>
         {words}
       </text>
     </g>
@@ -91,5 +102,5 @@ function OpenRequest({ request, y }: { readonly request: RequestView; readonly y
 }
 
 function nameWait({ state, node }: Wait): string {
-  return { queued: 'queued', sent: `to ${node}`, logged: `at ${node}`, refused: `${node} refused` }[state];
+  return { queued: 'queued', sent: `to ${node}`, logged: `at ${node}`, refused: 'refused' }[state];
 }

@@ -9,11 +9,11 @@ function place(width: number, height: number, count: number, apart = 0): [StageL
   const sides = apart === 0 ? [nodes] : [nodes.slice(0, apart), nodes.slice(apart)];
   const room = roomOf(width, height, { hasTools: true });
   const layout = layOut(nodes, sides, ['c1'], room);
-  return [layout, placeList(layout, room.client, 5)];
+  return [layout, placeList(layout, room.client)];
 }
 
-it('a laptop lists three of five open requests', () => {
-  expect(place(900, 420, 5)[1]?.rows).toBe(3);
+it.each([0, 1, 2])('a laptop lists three open requests, with %i nodes split off', (apart) => {
+  expect(place(792, 406, 5, apart)[1]?.rows).toBe(3);
 });
 
 it('a phone only counts them', () => {
