@@ -192,7 +192,9 @@ function drawGantt({ chronicle, episodes }: Report, excerpt: Excerpt): string {
           .map((span) => ({ ...span, name: `leads term ${span.term}`, tag: 'active, ' })),
         ...chronicle.stops
           .filter((stop) => stop.node === node)
-          .map((stop) => barOf(stop.state, stop.state === 'unreachable' ? 'done, ' : 'crit, done, ', stop)),
+          .map((stop) =>
+            barOf(stop.state, ['unreachable', 'shut down'].includes(stop.state) ? 'done, ' : 'crit, done, ', stop),
+          ),
       ]),
     ),
     ...section(

@@ -7,6 +7,7 @@ import { checkRun } from '../../../src/core/timeline/input/run-file.ts';
 import type { Action, DirectedLink } from '../../../src/core/timeline/run/action.ts';
 import { defaultRunConfig, type Run, RUN_VERSION } from '../../../src/core/timeline/run/run.ts';
 import { ActionLog } from '../../../src/play/control/run/action-log.ts';
+import { captionOf } from '../../../src/play/narration/moment/caption.ts';
 import { describeOnScreen } from '../../../src/play/narration/names/event-words.ts';
 import { createReport } from '../../../src/play/reports/report.ts';
 import { describeMark, joinParts, nameMark } from '../../../src/ui/views/diagram/marks.ts';
@@ -54,7 +55,23 @@ describe('A removal from the menu', () => {
     const mark = timeline.outline.actions.at(-1);
     expect(mark?.isFault).toBe(false);
     const event = timeline.at(mark?.index ?? 0);
-    expect(event && describeOnScreen(event, { isFile: true }).text).toBe('Shut down n2');
+    expect(event && describeOnScreen(event, { isFile: false }).text).toBe('n2 is shut down after its removal');
+  });
+
+  it('is not a fault in the report', () => {
+    expect(play(...steps)).toMatchObject({
+      title: 'A node was removed and shut down',
+      faults: 'No node failed, and no link was cut.',
+    });
+    expect(play(...steps, [500, { type: 'kill', node: 'n3' }])).toMatchObject({
+      title: 'A node was killed',
+      faults: 'n3 was down for the last 500 ms.',
+    });
+  });
+
+  it('has a caption that names the removal', () => {
+    const narrated = narrateEvents(recordRun({ ...runOf(steps), untilUs: 401_000 }), config, 401_000);
+    expect(captionOf(narrated).text).toBe('n2 is shut down after its removal.');
   });
 
   it('keeps its reason in a run file', () => {
@@ -78,6 +95,14 @@ describe('A reload whose nodes stop at several moments', () => {
     expect(play(...reload(300, 0.5))).toMatchObject({ labels: ['Reload'], episodes: ['Reload: The page reloads'] });
   });
 
+  it.each([0, 0.5, 7])('is one fault and one episode if they are %d ms apart', (gapMs) => {
+    expect(play(...reload(300, gapMs))).toMatchObject({
+      title: 'The page was reloaded',
+      faults: 'Actions: reload the page at 0.30 s.',
+      episodes: ['Reload: The page reloads'],
+    });
+  });
+
   it('does not include a power failure long before it', () => {
     expect(play(...reload(300, 400)).labels).toEqual(['Power failure of n2', 'Reload']);
   });
@@ -94,7 +119,7 @@ const split = (...groups: readonly string[]): Action => ({
 });
 
 describe('A cut link', () => {
-  const oneWay: Action = { type: 'cut', links: [{ from: 'n1', to: 'n2' }] };
+  const oneWay = { type: 'cut', links: [{ from: 'n1', to: 'n2' }] } as const;
 
   it.each<[Action, string]>([
     [oneWay, 'Cut n1→n2: The link from n1 to n2 is cut'],
@@ -102,6 +127,24 @@ describe('A cut link', () => {
     [{ type: 'cut', links: between('n1', 'n2', 'n3') }, 'Cut: The links n1–n2 and n1–n3 are cut'],
   ])('is named with its direction: %j', (action, episode) => {
     expect(play([300, action]).episodes).toEqual([episode]);
+  });
+
+  it('is named in the title and the faults of the report', () => {
+    expect(play([300, oneWay])).toMatchObject({
+      title: 'The link from n1 to n2 was cut',
+      faults: 'The link from n1 to n2 was cut for the last 700 ms.',
+    });
+  });
+
+  it('is listed among the faults beside another one', () => {
+    expect(play([300, oneWay], [500, { type: 'cut', links: between('n3', 'n4') }]).faults).toBe(
+      'Links were cut for the last 700 ms. Actions: cut n1→n2 at 0.30 s; cut n3–n4 at 0.50 s.',
+    );
+  });
+
+  it('is not said to last while only one of its directions does', () => {
+    const { faults } = play([300, { type: 'cut', links: between('n1', 'n2') }], [500, { ...oneWay, type: 'heal' }]);
+    expect(faults).toBe('Links were cut for the last 700 ms. Actions: cut n1–n2 at 0.30 s.');
   });
 
   it('is named within a side of a partition', () => {

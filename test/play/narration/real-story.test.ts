@@ -37,7 +37,7 @@ it('tells the parts of one command as one episode and one fault', () => {
 
 it('does not tell a command as done if a running node has not done its part', () => {
   expect(listTitles('cut 1 2; wait 50ms', asIsolation)).toEqual([
-    'Links were cut',
+    'The link between n1 and n2 was cut',
     'The link between lectern (n1) and ada (n2) is cut',
   ]);
 });

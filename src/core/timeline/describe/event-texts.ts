@@ -194,6 +194,7 @@ const fault = {
     }
     const text = describeAction(action, before);
     if (isInitial === true && action.type === 'crash') return `${action.node} is unreachable when the page attaches`;
+    if (action.type === 'kill' && action.reason === 'removed') return `${action.node} is shut down after its removal`;
     if (isInitial === true) return `Before the page attached: ${text}`;
     return reader === undefined || isByMachine(action) ? capitalize(text) : `You ${text}`;
   },

@@ -69,6 +69,7 @@ const shortLabels: Partial<Record<NotedAction['action']['type'], string>> = {
   'power-return': 'Power returns',
 };
 
+export const CUT_FAULT = 'links were cut';
 const SPLIT_FAULT = 'the network was split';
 
 const faultNames: Readonly<Record<Fault, string>> = {
@@ -78,7 +79,7 @@ const faultNames: Readonly<Record<Fault, string>> = {
   crash: 'crashed',
   isolation: 'was cut off',
   'power-failure': 'the power failed',
-  cut: 'links were cut',
+  cut: CUT_FAULT,
   clog: 'links were clogged',
   flap: 'links went down and up',
   'lossy-link': 'links lost messages',
@@ -130,6 +131,16 @@ export function nameSameCut(actions: readonly NotedAction[]): string | undefined
     actions.map(({ action }) => (action.type === 'cut' ? tellCutLinks(action.links, 'past') : undefined)),
   );
   return names.size === 1 ? [...names][0] : undefined;
+}
+
+/** Like {@link nameSameCut} for all actions of a run. Undefined if any other links, or only some of these, were cut at any time. */
+export function nameOnlyCut(actions: readonly NotedAction[]): string | undefined {
+  return nameSameCut(
+    actions.filter(({ action, before: { world }, atUs }) => {
+      const { cuts } = changeWorld(world, action, atUs);
+      return cuts !== world.cuts && cuts.size > 0;
+    }),
+  );
 }
 
 /** The messages, nodes or regions that a fault has hit. */

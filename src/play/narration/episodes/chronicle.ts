@@ -58,7 +58,7 @@ export interface BlindSpot extends Stretch {
 /** A time in which a node did not run, or the page did not reach it. */
 export interface Stop extends Stretch {
   readonly node: NodeId;
-  readonly state: 'down' | 'unreachable' | 'paused' | 'halted';
+  readonly state: 'down' | 'shut down' | 'unreachable' | 'paused' | 'halted';
   /** The page found the node so when it attached. */
   readonly isInitial: boolean;
 }
@@ -423,6 +423,7 @@ export class ChronicleWriter {
 
   #stateOf({ world, nodes }: View, node: NodeId): Stop['state'] | undefined {
     const status = world.machines[node]?.status;
+    if (world.machines[node]?.isShutDown === true) return 'shut down';
     if (status === 'down') return world.machines[node]?.isUnreachable === true ? 'unreachable' : 'down';
     if (status === 'paused') return status;
     return nodes[node]?.halted === undefined ? undefined : 'halted';

@@ -1,6 +1,8 @@
 import { canTalk } from '../../account/network.ts';
 import { type EventBody, timeOf } from '../../../core/timeline/events/event.ts';
-import type { Action } from '../../../core/timeline/run/action.ts';
+import { isReload } from '../../../core/timeline/describe/action-groups.ts';
+import { continuesPowerFailure } from '../../../core/timeline/describe/joined-actions.ts';
+import type { Action, TimedAction } from '../../../core/timeline/run/action.ts';
 import { workingLeader } from '../../../core/timeline/view/membership.ts';
 import type { View } from '../../../core/timeline/view/view.ts';
 import type { Excerpt, Row } from '../../../core/timeline/export/excerpt.ts';
@@ -78,6 +80,7 @@ export class EpisodeCutter {
   readonly #steps: RealSteps | undefined;
   /** The current episode has an action that can lead to an election. */
   #canUnseat = false;
+  #lastAction: TimedAction | undefined;
   /** Set if a change of contact began the current episode: the nodes lost in it, and the time of the last change. */
   #gap: { readonly lost: Set<string>; lastUs: number } | undefined;
 
@@ -100,6 +103,7 @@ export class EpisodeCutter {
     const step = this.#steps?.place(row);
     const continues = isInitialState(body) || (contact !== undefined && this.#continuesGap(contact, event.atUs));
     const cause = seen.isQuiet || continues || step === 'same' ? undefined : (step ?? this.#findCause(row, seen));
+    if (isAction) this.#lastAction = { atUs: event.atUs, action: body.action };
     this.#steps?.note(row, cause !== undefined);
     if (cause !== undefined) {
       this.#gap = contact && { lost: new Set(), lastUs: event.atUs };
@@ -143,12 +147,19 @@ export class EpisodeCutter {
     return gap !== undefined && (atUs - gap.lastUs <= CONTACT_BURST_US || (!isLoss && gap.lost.has(node)));
   }
 
+  #continuesReload(next: TimedAction, row: Row): boolean {
+    const last = this.#lastAction;
+    if (last?.action.type !== 'power-failure') return false;
+    return isReload([last, next]) || continuesPowerFailure(last, next, row.before.world);
+  }
+
   #findCause(row: Row, { hadOutage, hasOutage, isInDoubt, hasLoad }: Seen): Cut['cause'] | undefined {
     const { atUs, actor, event } = row.event;
     const { cause, fromUs, outages } = this.#current;
     const sinceUs = atUs - fromUs;
     if (event.type === 'action' && event.action.type !== 'request') {
       if (isSmallMove(event.action, row) || isAside(event.action, row)) return undefined;
+      if (this.#continuesReload({ atUs, action: event.action }, row)) return undefined;
       // Moves follow each other within microseconds.
       if (row.before.world.byHand === true && sinceUs > 0) return 'action';
       const isSetUp = cause === 'start' && hadOutage && sinceUs <= BURST_US;

@@ -11,8 +11,19 @@ import {
 import { describeRecordedFailure } from '../../../core/timeline/describe/recorded-failure.ts';
 import type { Excerpt } from '../../../core/timeline/export/excerpt.ts';
 import { hasAllRequests } from '../../../core/timeline/export/provenance.ts';
+import { isShutdown } from '../../../core/timeline/run/action.ts';
 import { operationOf } from '../../../core/timeline/view/selectors.ts';
-import { type ActionWords, commandOf, countTargets, wordsOf } from './action-titles.ts';
+import {
+  type ActionWords,
+  commandOf,
+  CUT_FAULT,
+  countTargets,
+  joinNoted,
+  nameOnlyCut,
+  nameSameCut,
+  type ToldAction,
+  wordsOf,
+} from './action-titles.ts';
 import {
   type Chronicle,
   lengthOf,
@@ -130,7 +141,7 @@ function nameElections({ actions, facts, outages }: Chronicle): readonly string[
 /** At most two clauses. */
 function nameFaults({ actions }: Chronicle): readonly string[] {
   const byFault = new Map<string, (NotedAction & ActionWords)[]>();
-  for (const words of actions.map((action) => ({ ...action, ...wordsOf(action) }))) {
+  for (const words of joinNoted(actions).map((action) => ({ ...action, ...wordsOf(action) }))) {
     if (words.fault === undefined) continue;
     const same = byFault.get(words.fault) ?? [];
     same.push(words);
@@ -142,7 +153,8 @@ function nameFaults({ actions }: Chronicle): readonly string[] {
   return [...byFault].map(([fault, same], place) => {
     const times = same.length === 1 ? '' : ` ${timesOf(same.length)}`;
     const victims = same.flatMap(({ victim }) => victim ?? []);
-    if (victims.length === 0) return countTargets(same) ?? fault + times;
+    if (victims.length === 0)
+      return countTargets(same) ?? ((fault === CUT_FAULT ? nameSameCut(same) : undefined) ?? fault) + times;
     const leaders = victims.filter(({ isLeader }) => isLeader).length;
     if (leaders === victims.length) {
       const isOther =
@@ -158,13 +170,15 @@ function nameFaults({ actions }: Chronicle): readonly string[] {
 
 /** Returns the first clause of the title for a run without an injected fault. */
 function nameCalm(chronicle: Chronicle, { knowsRoles, provenance }: Excerpt): string {
-  const { stops, partitions, facts } = chronicle;
+  const { actions, stops, partitions, facts } = chronicle;
   const elections = listFacts(facts, 'election');
-  const known = stops.filter((stop) => !isLostContact(stop));
+  const known = stops.filter(isFailure);
   if (known.length > 0) return nameStops(known);
-  const losses = stops.filter(({ isInitial }) => !isInitial);
+  const losses = stops.filter((stop) => isLostContact(stop) && !stop.isInitial);
   if (losses.length > 0) return `the page lost contact with ${countNodes(losses)}`;
   if (partitions.length > 0) return 'links were cut';
+  const removed = actions.filter(({ action }) => isShutdown(action)).length;
+  if (removed > 0) return `${removed === 1 ? 'a node was' : `${removed} nodes were`} removed and shut down`;
   if (!knowsRoles) return 'nodes exchanged messages';
   if (elections.length > 1) return `${countOf(elections.length)} leaders were elected`;
   if (provenance.origin === 'real') {
@@ -199,6 +213,10 @@ const MAX_COMMAND_LENGTH = 60;
 
 function isLostContact({ state }: Stop): boolean {
   return state === 'unreachable';
+}
+
+function isFailure({ state }: Stop): boolean {
+  return state !== 'unreachable' && state !== 'shut down';
 }
 
 function hasLasted({ start, end }: Stretch): boolean {
@@ -256,17 +274,22 @@ const MIN_DISCONNECTION_US = 2_000_000;
 
 function tellFaults({ stops: all, partitions, disconnections, actions }: Chronicle, excerpt: Excerpt): string {
   const { toUs, provenance } = excerpt;
-  const stops = all.filter((stop) => !isLostContact(stop));
+  const told = joinNoted(actions);
+  const reloads = told.filter(({ whole }) => whole?.type === 'reload');
+  const stops = all.filter((stop) => isFailure(stop) && !reloads.some((reload) => isPartOf(reload, stop)));
   // A stop that took no time is told by its action, for all nodes alike.
   const sentences = tellStops(stops.filter(hasLasted), 'stopped', excerpt);
   const lasting = partitions.filter(hasLasted);
-  if (lasting.length > 0) sentences.push(`Links were cut ${tellStretches(lasting, toUs)}.`);
+  const sameCut = excerpt.before.world.cuts.size === 0 ? nameOnlyCut(actions) : undefined;
+  if (lasting.length > 0) sentences.push(`${capitalize(sameCut ?? CUT_FAULT)} ${tellStretches(lasting, toUs)}.`);
   const losses = disconnections.filter((one) => lengthOf(one, toUs) >= MIN_DISCONNECTION_US);
   if (losses.length > 0) sentences.push(`Nodes reported lost connections ${tellStretches(losses, toUs)}.`);
-  const others = actions.filter(
+  const others = told.filter(
     (one) =>
+      reloads.includes(one) ||
+      (sameCut === undefined && wordsOf(one).fault === CUT_FAULT && nameSameCut([one]) !== undefined) ||
       one.action.type === 'restart' ||
-      (wordsOf(one).fault !== undefined && !toldAbove.has(one.action.type)) ||
+      (one.whole === undefined && wordsOf(one).fault !== undefined && !toldAbove.has(one.action.type)) ||
       isInstant(one.index, stops) ||
       isInstant(one.index, partitions),
   );
@@ -274,9 +297,11 @@ function tellFaults({ stops: all, partitions, disconnections, actions }: Chronic
     const { few, rest } = splitFew(others, 2);
     const named = few.map((one) => `${oneLine(commandOf(one), MAX_COMMAND_LENGTH)} at ${reportMoment(one.atUs)}`);
     const more = rest > 0 ? `; and ${countOf(rest)} more` : '';
-    sentences.push(`${sentences.length > 0 ? 'Other actions' : 'Actions'}: ${named.join('; ')}${more}.`);
+    const isOther = sentences.length > 0 && few.every(({ action }) => action.type !== 'cut');
+    sentences.push(`${isOther ? 'Other actions' : 'Actions'}: ${named.join('; ')}${more}.`);
   }
   if (sentences.length > 0) return sentences.join(' ');
+  if (all.some(({ state }) => state === 'shut down')) return 'No node failed, and no link was cut.';
   return provenance.origin === 'simulator'
     ? 'No node stopped, and no link was cut.'
     : 'The events show no node that stopped, and no cut link.';
@@ -291,7 +316,12 @@ function tellLoss({ provenance, config: { network } }: Excerpt): string {
 /** The faults whose effect is a stopped node or a cut link. */
 const toldAbove: ReadonlySet<string> = new Set(['kill', 'pause', 'crash', 'power-failure', 'isolate', 'cut', 'split']);
 
-/** Returns true if the action at that index stopped nodes or cut links for no time, as a reload of the page does. */
+/** Returns true if the stop began and ended within those actions. */
+function isPartOf({ index, whole }: ToldAction, { start, end }: Stop): boolean {
+  return start.index >= index && end !== undefined && end.atUs === whole?.parts.at(-1)?.atUs;
+}
+
+/** Returns true if the action at that index stopped nodes or cut links for no time. */
 function isInstant(index: number, stretches: readonly Stretch[]): boolean {
   return stretches.some((one) => one.start.index === index && !hasLasted(one));
 }

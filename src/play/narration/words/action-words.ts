@@ -13,7 +13,7 @@ import { isRecent } from '../../account/unseen.ts';
 import { CONTACT_MEANING, explainAction } from '../../../core/timeline/describe/describe-action.ts';
 import { describe } from '../../../core/timeline/describe/describe.ts';
 import { shownDelay } from '../../../core/timeline/describe/words.ts';
-import type { Action } from '../../../core/timeline/run/action.ts';
+import { type Action, isShutdown } from '../../../core/timeline/run/action.ts';
 import { linksAmong } from '../../../core/timeline/run/links.ts';
 import { hasStoppedTimers } from '../../../core/timeline/run/world.ts';
 import { addedBy, membershipIn, presentConfiguration } from '../../../core/timeline/view/membership.ts';
@@ -127,6 +127,9 @@ function tellEffect(now: Now, action: Action, leader: NodeId): Line | undefined 
   switch (action.type) {
     case 'kill':
     case 'pause': {
+      if (isShutdown(action) && world.machines[action.node]?.isShutDown === true) {
+        return { text: `${name(action.node)} is shut down after its removal.`, why: [explainAction(action)] };
+      }
       const text = `${name(action.node)} is ${world.machines[action.node]?.status}, but ${explainHarmless(now, action.node)}.`;
       return world.machines[action.node]?.status === 'up' ? undefined : { text, why: cite(now, 'commit-majority') };
     }
