@@ -37,7 +37,13 @@ function CutBar({ picked, onCut }: CutBarProps) {
   const readyMade = usePlayground(({ view }) => halves(view)[0]?.join() ?? '');
   const action = split ?? cutOff(world, readyMade.split(','));
   return (
-    <div ref={bar} className="cut-bar floating" role="group" aria-label="Partition the network">
+    <div
+      ref={bar}
+      className="cut-bar floating"
+      data-has-picks={split === undefined ? undefined : ''}
+      role="group"
+      aria-label="Partition the network"
+    >
       <p>Draw a line or a loop, drag a node, or pick some.</p>
       <Button
         disabled={action === undefined}

@@ -18,8 +18,9 @@ test.each([
 ])('with $killed down and $apart cut off, the stage offers $buttons', async ({ killed, apart, buttons }) => {
   screen = await drawScreen(<CutControls />);
   await screen.playTo(1_000);
-  if (apart.length > 0) await act(() => screen.control.split(apart));
-  for (const node of killed) await act(() => screen.control.kill(node));
+  const { control } = screen;
+  if (apart.length > 0) await act(() => control.split(apart));
+  for (const node of killed) await act(() => control.kill(node));
   await screen.frame();
   expect([...screen.root.querySelectorAll('button')].map(({ textContent }) => textContent)).toEqual(buttons);
 });
