@@ -1,4 +1,6 @@
 import { afterAll, beforeAll, expect, it } from 'vitest';
+import { nameInverse } from '../../../src/core/timeline/describe/name-action.ts';
+import type { Action, DirectedLink } from '../../../src/core/timeline/run/action.ts';
 import type { Timeline } from '../../../src/core/timeline/timeline.ts';
 import { hueOf } from '../../../src/core/timeline/view/term-hues.ts';
 import { readPresent } from '../../../src/play/control/commands/read-present.ts';
@@ -80,6 +82,22 @@ it.each([
   ['kill ada bob', 'ada (n2) and bob (n3) are killed'],
   ['revive all', 'ada (n2) and bob (n3) return'],
 ])('“%s” is one episode on both pages', (line, title) => expectEpisode(() => type(line), title));
+
+it('a node that changes sides is one episode, and one undo moves it back', async () => {
+  const between = (from: string, to: string): readonly DirectedLink[] => [
+    { from, to },
+    { from: to, to: from },
+  ];
+  const move: readonly Action[] = [
+    { type: 'heal', links: between('n2', 'n3') },
+    { type: 'cut', links: between('n2', 'n1') },
+  ];
+  await expectEpisode(() => type('split 1 2 | 3'), 'bob (n3) is split off');
+  await expectEpisode(() => page.actAsOne(() => move), 'ada (n2) moves to the side of bob (n3)');
+  expect(nameInverse(readPresent(page).clock.inverse ?? [])).toBe('move n2 to the side of n1');
+  await expectEpisode(() => type('undo'), 'ada (n2) moves to the side of lectern (n1)');
+  await expectEpisode(() => type('undo'), 'The network is repaired');
+});
 
 it('a removal has a title, and add and undo say what is possible after it', async () => {
   await expectEpisode(() => eventually('the leader accepts', () => type('remove 3')), 'bob (n3) is removed');

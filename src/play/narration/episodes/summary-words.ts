@@ -153,8 +153,8 @@ function nameFaults({ actions }: Chronicle): readonly string[] {
   return [...byFault].map(([fault, same], place) => {
     const times = same.length === 1 ? '' : ` ${timesOf(same.length)}`;
     const victims = same.flatMap(({ victim }) => victim ?? []);
-    if (victims.length === 0)
-      return countTargets(same) ?? ((fault === CUT_FAULT ? nameSameCut(same) : undefined) ?? fault) + times;
+    const cut = fault === CUT_FAULT ? nameSameCut(same) : undefined;
+    if (victims.length === 0) return countTargets(same) ?? (cut ?? fault) + times;
     const leaders = victims.filter(({ isLeader }) => isLeader).length;
     if (leaders === victims.length) {
       const isOther =

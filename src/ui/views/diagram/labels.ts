@@ -140,8 +140,8 @@ function withOutage({ context, palette, tables, x }: Pen, label: Label, room: Ro
   );
   const [change] = changes;
   if (changes.length > 1 || change?.committedUs === undefined || change.lostUs === 0) return label;
-  if (!marks.some((mark) => kindOfMark(mark) !== 'write' && listMoments(mark).includes(change.leaderlessUs)))
-    return label;
+  const causes = marks.filter((mark) => kindOfMark(mark) !== 'write');
+  if (!causes.flatMap(listMoments).includes(change.leaderlessUs)) return label;
   // Replies in flight can commit the no-op after the quorum was lost.
   const endUs = findOutageEndUs(tables.whole.view, change.committedUs);
   if (endUs === Infinity || findMoveNumber(tables.whole.outline, endUs) !== undefined) return label;
