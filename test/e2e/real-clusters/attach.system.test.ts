@@ -1,7 +1,8 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { type RunningCommand, startCluster } from '../../cli/run-whitewater.ts';
 import type { ClusterStatus } from '../../../src/play/control/status-types.ts';
-import { runCommand, waitForAllParts, writeUntilCommitted } from '../support/playground.ts';
+import { findCenter, runCommand, waitForAllParts, writeUntilCommitted } from '../support/playground.ts';
+import { settle } from '../support/screen-checks.ts';
 import { openCalmPage, openCalmPlayground, waitForStatus } from './calm-page.ts';
 
 let command: RunningCommand;
@@ -62,6 +63,33 @@ describe('A cluster of processes', () => {
     expect(pageErrors).toEqual([]);
     // The browser logs each connection that it cannot open while a process is down.
     expect(consoleErrors.filter((text) => !text.includes('WebSocket connection to'))).toEqual([]);
+  });
+
+  it('moves a dropped node to the other side, which is one step of Undo', { tags: 'slow' }, async () => {
+    const { page, pageErrors } = await openCalmPage({ path: pages[0] ?? '', reducedMotion: 'reduce' });
+    await waitForStatus(page, 'all nodes follow one leader', agreesOnLeader);
+    const awaitCuts = (...links: readonly string[]) =>
+      waitForStatus(page, `the cuts are ${links.join()}`, ({ cuts }) => [...cuts].sort().join() === links.join());
+    const drop = async (node: string, to: { x: number; y: number }, label: string): Promise<void> => {
+      const from = await findCenter(page, node);
+      await page.mouse.move(from.x, from.y);
+      await page.mouse.down();
+      await page.mouse.move(to.x, to.y, { steps: 2 });
+      await page.locator('.gesture-label', { hasText: label }).waitFor();
+      await page.mouse.up();
+    };
+    const n2 = await findCenter(page, 'n2');
+    await drop('n2', { x: n2.x + 160, y: n2.y }, 'Isolate n2');
+    await awaitCuts('n1>n2', 'n2>n1', 'n2>n3', 'n3>n2');
+    await page.locator('.island').first().waitFor();
+    await settle(page);
+    await drop('n3', await findCenter(page, 'n2'), 'With n3: 2 of 3');
+    await awaitCuts('n1>n2', 'n1>n3', 'n2>n1', 'n3>n1');
+    await page.keyboard.press('Control+z');
+    await awaitCuts('n1>n2', 'n2>n1', 'n2>n3', 'n3>n2');
+    await page.getByRole('button', { name: 'Heal' }).click();
+    await awaitCuts();
+    expect(pageErrors).toEqual([]);
   });
 
   it(
