@@ -103,8 +103,9 @@ function hides(before: Fact, fact: Fact): boolean {
 
 /** Returns true if a fact says all that the one before it does. */
 function replaces(fact: Fact, before: Fact): boolean {
-  if (fact.type === 'overtaking')
+  if (fact.type === 'overtaking') {
     return before.index === fact.index && 'requestId' in before && before.requestId === fact.requestId;
+  }
   if (fact.type === 'overwrite') {
     return before.type === 'truncation' || (before.type === 'overwrite' && before.leader === fact.leader);
   }
