@@ -87,7 +87,7 @@ describe('A cluster of processes', () => {
     await awaitCuts('n1>n2', 'n1>n3', 'n2>n1', 'n3>n1');
     await page.keyboard.press('Control+z');
     await awaitCuts('n1>n2', 'n2>n1', 'n2>n3', 'n3>n2');
-    await page.getByRole('button', { name: 'Heal' }).click();
+    await page.getByRole('button', { name: 'Heal', exact: true }).click();
     await awaitCuts();
     expect(pageErrors).toEqual([]);
   });
