@@ -5,6 +5,7 @@ import { measureBranch } from './page-branch.ts';
 import { measureBusyClusters } from './page-busy.ts';
 import { measureByHand } from './page-by-hand.ts';
 import { measureDecision } from './page-decision.ts';
+import { measureGestures } from './page-gestures.ts';
 import { measureIdle } from './page-idle.ts';
 import { measurePace } from './page-pace.ts';
 import { measurePractice } from './page-practice.ts';
@@ -34,6 +35,7 @@ export function run(report: Report): Promise<void> {
     undo: measureUndo,
     hand: measureByHand,
     practice: measurePractice,
+    gestures: measureGestures,
   };
   const wanted = readChosenCases('PAGE_CASES', Object.keys(measurements));
   return withBuiltSite(async (browser, url) => {
