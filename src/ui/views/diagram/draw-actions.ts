@@ -56,11 +56,11 @@ export function drawViolations({ context, lanes, palette, tables, targets, windo
 export function drawLabels(pen: Pen, labels: readonly Label[]): void {
   const { context, lanes, palette, targets, x } = pen;
   const y = heightOfLine(pen, 0);
-  for (const { marks, subject, text, textWidth, remark, fromX, width, endX } of labels) {
+  for (const { marks, subject, text, textWidth, prefix, prefixWidth, remark, fromX, width, endX } of labels) {
     const [firstX, subjectX] = [x(marks[0]?.atUs ?? 0), x(subject.atUs)];
     context.font = fontOf(pen, subject);
     context.fillStyle = marks.some(isBroken) ? palette.broken : palette.ink;
-    context.fillText(text, fromX, y);
+    context.fillText(text, fromX + prefixWidth, y);
     context.globalAlpha = 0.3;
     const isBeside = subjectX < fromX || subjectX > fromX + width;
     if (isBeside) context.fillRect(Math.round(subjectX), y - 6, 1, lanes.top - SHORT_LINE_PX - y + 6);
@@ -78,7 +78,8 @@ export function drawLabels(pen: Pen, labels: readonly Label[]): void {
     context.globalAlpha = 1;
     context.font = palette.font;
     context.fillStyle = palette.inkSoft;
-    if (remark !== '') context.fillText(remark, fromX + textWidth + SPACE_PX, y);
+    if (prefix !== '') context.fillText(prefix, fromX, y);
+    if (remark !== '') context.fillText(remark, fromX + prefixWidth + textWidth + SPACE_PX, y);
     targets.add(subject.index, fromX, y, endX, y);
   }
   if (lanes.labelLines < 2) return;

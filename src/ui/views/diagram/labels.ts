@@ -13,6 +13,9 @@ interface Wording {
   readonly text: string;
   readonly textWidth: number;
   readonly remark: string;
+  /** Quiet words before `text`, and their width with the space. */
+  readonly prefix: string;
+  readonly prefixWidth: number;
   readonly width: number;
 }
 
@@ -96,7 +99,11 @@ function place(pen: Pen, marks: readonly Mark[], room: Room): Label | undefined 
   const subjectX = pen.x(names[0]?.first.atUs ?? 0);
   const [rightPx, leftPx] = [room.toX - subjectX - INDENT_PX, subjectX - INDENT_PX - room.fromX];
   const roomPx = Math.max(rightPx, leftPx);
-  const wording = wordMarks(pen, names, marks.length === 1 && roomPx >= MIN_NAME_PX ? roomPx : MAX_NAME_PX);
+  const namePx = marks.length === 1 && roomPx >= MIN_NAME_PX ? roomPx : MAX_NAME_PX;
+  const usual = wordMarks(pen, names, namePx, false);
+  // Left of its action, a label ends with the name. Otherwise the name would stand at the earlier marks.
+  const isNameLast = usual !== undefined && usual.width > rightPx && firstX < subjectX;
+  const wording = isNameLast ? wordMarks(pen, names, namePx, true) : usual;
   if (wording === undefined) return undefined;
   const besideX = wording.width <= rightPx ? subjectX + INDENT_PX : subjectX - INDENT_PX - wording.width;
   const fromX = wording.width <= roomPx ? besideX : room.toX - INDENT_PX - wording.width;
@@ -104,15 +111,26 @@ function place(pen: Pen, marks: readonly Mark[], room: Room): Label | undefined 
   return { marks, fromX, startX: Math.min(fromX, firstX), endX: Math.max(fromX + wording.width, lastX), ...wording };
 }
 
-function wordMarks(pen: Pen, [main, ...others]: ReturnType<typeof nameLabel>, namePx: number): Wording | undefined {
+function wordMarks(
+  pen: Pen,
+  [main, ...others]: ReturnType<typeof nameLabel>,
+  namePx: number,
+  isNameLast: boolean,
+): Wording | undefined {
   const { context, palette } = pen;
   if (main === undefined) return undefined;
   const font = fontOf(pen, main.first);
   const text = shorten(pen, main.name, Math.min(namePx, others.length === 0 ? MAX_NAME_PX : MAX_NAME_PX / 2), font);
   const textWidth = widthOf(context, text, font);
-  const remark = others.map(({ name }) => `+ ${shorten(pen, name, MAX_REMARK_PX)}`).join(' ');
-  const width = textWidth + (remark === '' ? 0 : SPACE_PX + widthOf(context, remark, palette.font));
-  return { subject: main.first, text, textWidth, remark, width };
+  const rest = others
+    .map(({ name }) => shorten(pen, name, MAX_REMARK_PX))
+    .map((name) => (isNameLast ? `${name} +` : `+ ${name}`))
+    .join(' ');
+  const restWidth = rest === '' ? 0 : SPACE_PX + widthOf(context, rest, palette.font);
+  const name = { subject: main.first, text, textWidth, width: textWidth + restWidth };
+  return isNameLast
+    ? { ...name, prefix: rest, prefixWidth: restWidth, remark: '' }
+    : { ...name, prefix: '', prefixWidth: 0, remark: rest };
 }
 
 export function fontOf({ palette }: Pen, subject: Mark): string {
@@ -150,7 +168,7 @@ function withOutage({ context, palette, tables, x }: Pen, label: Label, room: Ro
   // After the name of a write, a bare time would read as the latency of that write.
   for (const outage of [`· ${lasted} without writes`, ...(label.remark === '' ? [`· ${lasted}`] : [])]) {
     const remark = `${label.remark} ${outage}`.trimStart();
-    const width = label.textWidth + SPACE_PX + widthOf(context, remark, palette.font);
+    const width = label.prefixWidth + label.textWidth + SPACE_PX + widthOf(context, remark, palette.font);
     const fromX = isLeft ? label.fromX + label.width - width : label.fromX;
     if (isLeft ? fromX < room.fromX : fromX + width > room.toX) continue;
     const [startX, endX] = [Math.min(fromX, label.startX), Math.max(fromX + width, label.endX)];

@@ -330,6 +330,19 @@ describe('Marks that are close together', () => {
     expect(placed).toMatchObject([{ text: 'Kill n1', remark: '+ 2 writes', fromX: x(1_020_000) + 6 }]);
   });
 
+  it('end with the name if their label is left of that action', () => {
+    const events = play([
+      [1_960, write('x')],
+      [1_980, write('y')],
+      [2_000, { type: 'kill', node: 'n1' }],
+    ]);
+    const { labels, x } = draw(events, 2_000_000, { width: 600, isSummary: true });
+    expect(labels).toMatchObject([
+      { text: 'Kill n1', fromX: x(2_000_000) - 6 - 7 * LETTER_PX },
+      { text: '2 writes +' },
+    ]);
+  });
+
   it('do not hide a later setting behind the long name of an earlier one', () => {
     const events = play([
       [100, latency(18)],
