@@ -2,7 +2,7 @@ import type { Page } from 'playwright-core';
 import { expect, it } from 'vitest';
 import { nodeIds } from '../../../src/core/timeline/run/world.ts';
 import { FEW_FRAMES_MS, openPage } from '../support/browser.ts';
-import { findCenter, runCommand } from '../support/playground.ts';
+import { findCenter, openPausedPlayground, runCommand } from '../support/playground.ts';
 import { settle } from '../support/screen-checks.ts';
 import { sharePlayground } from '../support/shared-playground.ts';
 
@@ -71,6 +71,15 @@ it.each([LAPTOP, { width: 1920, height: 1080 }, { width: 390, height: 664 }])(
     expect(pageErrors).toEqual([]);
   },
 );
+
+it('the toolbar of the first leader of a new page covers no tool', async () => {
+  const { page } = await openPausedPlayground({ viewport: LAPTOP });
+  await page.evaluate(() => whitewater.advanceTo(600));
+  await page.locator('.stage [data-node=n5][data-status=leader]').waitFor();
+  await settle(page);
+  await clickNode(page, 'n5');
+  await expectToolbarAt(page, 'n5');
+});
 
 it('the toolbar follows a node that moves, and Tab leaves it', async () => {
   const { page } = await open();
