@@ -97,7 +97,7 @@ function judgeOutages({ recording, steps, report, meet }: Export): Claims {
     ),
     endsAtRepair:
       last === undefined || !findReadyLeader(recording, last.after) || outages.every(({ end }) => end !== undefined),
-    hasLength: !/for 0 ms/.test(printReport(report)),
+    hasLength: !printReport(report).includes('for 0 ms'),
   };
 }
 
@@ -109,7 +109,7 @@ function judgeSides({ recording, report, meet }: Export): Claims {
     meet('told a majority on its side');
     return stepOf.slice(firstIndex, endIndex).some(({ action, atUs, number, after }) => {
       const leader = after.nodes.get(id);
-      const isLast = steps[number + 1]?.action === undefined || steps[number + 1]?.atUs !== atUs;
+      const isLast = (steps[number + 1]?.action?.type ?? 'request') === 'request' || steps[number + 1]?.atUs !== atUs;
       return action !== undefined && isLast && leader !== undefined && hasFollowers(rules, after, leader);
     });
   });
