@@ -58,7 +58,7 @@ export function StageTools() {
         icon={Scissors}
         className="partition-tool"
         label="Partition"
-        title="Partition the network: draw a line or a loop, or drag a node away"
+        title="Partition the network: draw a line or a loop"
         aria-pressed={isCutting}
         onClick={toggleCut}
       />

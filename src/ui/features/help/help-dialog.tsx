@@ -13,7 +13,7 @@ import './help.css';
 const gestures: readonly (readonly [gesture: string, effect: string])[] = [
   ['Click', 'Kill, revive, isolate or pause a node'],
   ['Right click', 'Show all actions on a node or a link'],
-  ['Drag', 'Partition the network: draw a line or a loop, or drag a node away'],
+  ['Drag', 'Partition the network: draw a line or a loop, or drag a node off the ring'],
 ];
 
 const pageKeys: readonly (readonly [key: string, effect: string])[] = [

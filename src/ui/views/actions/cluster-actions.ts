@@ -76,9 +76,9 @@ export function reviveItem(view: View, limits: Limits): ActionItem | undefined {
   return limited.find(({ reason }) => reason === undefined) ?? limited[0];
 }
 
-/** Lists the nodes that are down, and that this page can start. */
-export function listRevivable({ world }: View, limits: Limits): readonly NodeId[] {
-  const down = world.nodes.filter((id) => world.machines[id]?.status === 'down');
+/** Lists the nodes that are down, and that this page can start. A node that was shut down after its removal would depose the leader. */
+export function listRevivable({ world: { nodes, machines } }: View, limits: Limits): readonly NodeId[] {
+  const down = nodes.filter((id) => machines[id]?.status === 'down' && machines[id].isShutDown !== true);
   return down.filter((node) => limitOf({ type: 'revive', node }, limits) === undefined);
 }
 

@@ -12,9 +12,7 @@ export function useReviveAll(
   const store = usePlaygroundStore();
   const revive = (): Promise<string> => {
     const playground = store.getState();
-    const { view, clock } = playground;
-    // A real node that this page cannot start must not keep the others down.
-    const nodes = clock.real === undefined ? 'all' : listRevivable(view, clock);
+    const nodes = listRevivable(playground.view, playground.clock);
     return runOnPage(playground, actions, { ...reviveAll, nodes });
   };
   return usePlayground(isOffered) ? () => actions.attempt(revive) : undefined;

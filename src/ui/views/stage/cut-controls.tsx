@@ -2,6 +2,7 @@ import { X } from 'lucide-react';
 import { useEffect, useRef } from 'react';
 import type { NodeId } from '../../../core/raft/types.ts';
 import { useActions, usePlayground, usePlaygroundStore } from '../../state/hooks.ts';
+import { stageViewOf } from '../../state/stage-view.ts';
 import { Button, IconButton } from '../../widgets/button.tsx';
 import { halves } from '../actions/cluster-actions.ts';
 import { isFocusByPointer } from '../../widgets/focus-origin.ts';
@@ -20,6 +21,8 @@ function CutBar({ picked, onCut }: CutBarProps) {
   const actions = useActions();
   const store = usePlaygroundStore();
   const world = usePlayground(({ view }) => view.world);
+  // There a dragged node changes its region.
+  const isMap = usePlayground((playground) => stageViewOf(playground) === 'map');
   const bar = useRef<HTMLDivElement>(null);
   useEffect(() => focusRingFrom(bar.current), []);
   const close = (): void => {
@@ -44,7 +47,7 @@ function CutBar({ picked, onCut }: CutBarProps) {
       role="group"
       aria-label="Partition the network"
     >
-      <p>Draw a line or a loop, drag a node, or pick some.</p>
+      <p>{isMap ? 'Draw a line or a loop, or pick nodes.' : 'Draw a line or a loop, drag a node, or pick some.'}</p>
       <Button
         disabled={action === undefined}
         onClick={() => {

@@ -23,7 +23,7 @@ export function RepairButtons({ healRef }: { readonly healRef: Ref<HTMLButtonEle
         <Button
           className="revive-all"
           icon={Power}
-          title="Start all nodes that are down"
+          title="Start the stopped nodes again"
           onClick={() => {
             focusRingFrom(row.current);
             reviveAll();

@@ -24,3 +24,16 @@ test.each([
   await screen.frame();
   expect([...screen.root.querySelectorAll('button')].map(({ textContent }) => textContent)).toEqual(buttons);
 });
+
+test('Revive all leaves a node down that was shut down after its removal', async () => {
+  screen = await drawScreen(<CutControls />);
+  await screen.playTo(1_000);
+  const { control } = screen;
+  await act(() => control.act({ type: 'kill', node: 'n2', reason: 'removed' }));
+  for (const node of ['n3', 'n4']) await act(() => control.kill(node));
+  await screen.frame();
+  await act(async () => screen.root.querySelector('button')?.click());
+  const listDown = async () =>
+    (await control.status()).nodes.filter(({ status }) => status === 'down').map(({ id }) => id);
+  await expect.poll(listDown).toEqual(['n2']);
+});
