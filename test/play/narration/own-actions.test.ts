@@ -178,6 +178,11 @@ describe('A node that changes sides', () => {
     expect(episodes[1]).toBe('n4 changes sides: n4 moves to the side of n1, n2 and n3');
   });
 
+  it('is not named if two lone nodes meet, because either could have moved', () => {
+    const { labels } = play([200, split('n1 n2 n3', 'n4', 'n5')], [300, { type: 'heal', links: between('n5', 'n4') }]);
+    expect(labels[1]).toBe('Heal n5–n4');
+  });
+
   it('is one action in a real cluster, where each sender does its part', () => {
     const parts = [heal, cut].flatMap((action) =>
       [...new Set(action.links.map(({ from }) => from))].map((sender) => ({

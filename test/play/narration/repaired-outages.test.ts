@@ -38,6 +38,12 @@ describe('A leader that is voted out after a repair', () => {
     expect(narrated.view.interruptions).toHaveLength(1);
   });
 
+  it('has one outage in the episodes, also with a write between the repair and the election', () => {
+    const report = tellReport(play('isolate 5; wait 1s; isolate 1; wait 100ms; heal; wait 1ms; x=1; wait 1s', 5));
+    expect(report).toContain('Writes stopped once');
+    expect(report.match(/No new write could commit for/g)).toHaveLength(1);
+  });
+
   it('does not count voters of the next term on its side', () => {
     const report = tellReport(play('timeout 2; wait 10ms; kill 5', 5));
     expect(report).not.toContain('4 of 5');

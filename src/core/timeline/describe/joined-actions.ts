@@ -111,9 +111,11 @@ export function labelWhole(whole: Whole): string {
   return whole.type === 'reload' ? 'Reload' : `${whole.node} changes sides`;
 }
 
+/** Undefined for the links of a single pair, because either node could have moved. */
 function findCommonEnd(links: readonly DirectedLink[]): NodeId | undefined {
-  const [first] = links;
-  return first && [first.from, first.to].find((id) => links.every(({ from, to }) => from === id || to === id));
+  const ends = links[0] === undefined ? [] : [links[0].from, links[0].to];
+  const [only, other] = ends.filter((id) => links.every(({ from, to }) => from === id || to === id));
+  return other === undefined ? only : undefined;
 }
 
 function toTimed({ atUs, action }: TimedAction): TimedAction {

@@ -165,12 +165,11 @@ export class EpisodeCutter {
       const isSetUp = cause === 'start' && hadOutage && sinceUs <= BURST_US;
       return isSetUp || (cause === 'action' && sinceUs <= BURST_US) ? undefined : 'action';
     }
-    if (hadOutage) return undefined;
+    if (hadOutage || isInDoubt) return undefined;
     if (event.type === 'action' || event.type === 'request-submitted') {
       const isBusy = hasLoad || row.before.traffic.pending > 0;
       return isBusy || (cause === 'request' && sinceUs === 0) ? undefined : 'request';
     }
-    if (isInDoubt) return undefined;
     if (!hasOutage && !(event.type === 'became-candidate' && reachesLeader(row.before, actor))) return undefined;
     const canCause = cause === 'election' || ((cause === 'action' || cause === 'members') && this.#canUnseat);
     // Slow motion lengthens the timeouts of a real cluster.
