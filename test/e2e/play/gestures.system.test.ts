@@ -202,6 +202,18 @@ describe.each([
     expect(await listCuts(page)).toEqual([]);
   });
 
+  it.runIf(hasTouch)('a vertical swipe on a page that fits its window points to Partition', async () => {
+    await startOver(page, 5);
+    const { x, y } = await findCenter(page, 'n3');
+    await trace(
+      hand,
+      [0, 30, 70, 120].map((dy) => ({ x: x - 45, y: y - dy })),
+    );
+    await hand.up();
+    await page.getByText('To partition the network with a finger, choose Partition first.').first().waitFor();
+    expect(await listCuts(page)).toEqual([]);
+  });
+
   it.runIf(hasTouch)('a vertical swipe scrolls the page, also from a node, and cuts nothing', async () => {
     await startOver(page, 5);
     // The page of a phone fits its window, but can be part of a longer one.

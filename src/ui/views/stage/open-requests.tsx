@@ -102,5 +102,6 @@ function OpenRequest({ request, shape, top }: OpenRequestProps) {
 }
 
 function nameWait({ state, node }: Wait): string {
-  return { queued: 'queued', sent: `to ${node}`, logged: `at ${node}`, refused: 'refused' }[state];
+  // A refusal ends only the attempt, and the word would read as the result.
+  return { queued: 'queued', sent: `to ${node}`, logged: `at ${node}`, refused: 'waiting' }[state];
 }

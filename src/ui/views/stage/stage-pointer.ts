@@ -135,7 +135,7 @@ export function useStagePointer({
     onMouseDown(event: MouseEvent<HTMLDivElement>): void {
       if (mode === 'guided') event.preventDefault();
     },
-    onPointerCancel: cancel,
+    onPointerCancel: (): void => take({ type: canScrollPage() ? 'cancel' : 'lost' }),
     /** Selects the target. A link or a message gets the same menu as with a right click. */
     onClick(event: MouseEvent<HTMLDivElement>): void {
       if (isHandled.current || event.detail === 0) return;
@@ -207,6 +207,12 @@ function useHeldPage(area: RefObject<HTMLElement | null>, press: RefObject<Press
     element.addEventListener('touchmove', holdPage, { passive: false });
     return () => element.removeEventListener('touchmove', holdPage);
   }, [area, press, isMap]);
+}
+
+/** A frame cannot tell whether the page around it scrolls. */
+function canScrollPage(): boolean {
+  const { scrollHeight, clientHeight } = document.documentElement;
+  return self !== top || scrollHeight > clientHeight || (visualViewport?.scale ?? 1) > 1;
 }
 
 function pointOf(event: MouseEvent, zoom: number): Point {

@@ -32,7 +32,7 @@ const nothing = (advice: string): Plan => ({ type: 'nothing', advice });
 /** Plans a stroke, or a carry on the ring. */
 export function planDrag(drag: Drag, layout: StageLayout, world: World): Plan {
   if (drag.type === 'needs-tool') {
-    return nothing('To drag a node or draw a loop with a finger, choose Partition first.');
+    return nothing('To partition the network with a finger, choose Partition first.');
   }
   if (world.nodes.length === 1) return nothing('One node has no links to cut. Add a node first.');
   return drag.type === 'carry' ? planCarry(drag, layout, world) : planStroke(drag, layout, world);

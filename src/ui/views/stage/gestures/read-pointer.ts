@@ -6,8 +6,10 @@ import { extendStroke, isLoop } from './stroke.ts';
 export type PointerInput =
   | { readonly type: 'down'; readonly at: Point; readonly isFinger: boolean }
   | { readonly type: 'move' | 'up'; readonly at: Point }
-  /** Escape, a second finger, a menu, or the browser takes the touch for scrolling. */
-  | { readonly type: 'cancel' };
+  /** Escape, a second finger, a menu, or the browser takes the touch to scroll the page. */
+  | { readonly type: 'cancel' }
+  /** The browser takes the touch, although the page has nothing to scroll. */
+  | { readonly type: 'lost' };
 
 export interface Surface {
   readonly layout: StageLayout;
@@ -30,7 +32,7 @@ export interface Stroke {
   readonly points: readonly Point[];
 }
 
-/** `needs-tool`: a finger draws a loop or pulls a node without Partition. */
+/** `needs-tool`: a finger draws a loop, pulls a node or swipes up or down without Partition. */
 export type Drag = Carry | Stroke | { readonly type: 'needs-tool' };
 
 /** A pointer that is down. */
@@ -60,6 +62,7 @@ export function readPointer(press: Press | undefined, input: PointerInput, surfa
   if (input.type === 'cancel' || surface.kind === 'fixed') return { press: undefined };
   if (input.type === 'down') return { press: startPress(input.at, input.isFinger, surface) };
   if (press === undefined) return { press };
+  if (input.type === 'lost') return { press: undefined, ...(press.needsTool && { intent: { type: 'needs-tool' } }) };
   const moved = movePress(press, input.at, surface);
   if (input.type === 'move') return { press: moved };
   const { drag } = moved;

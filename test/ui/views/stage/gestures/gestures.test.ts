@@ -37,7 +37,11 @@ function stageOf(actions: readonly Action[] = [], nodes = 5, { width, height } =
       { type: 'up', at: rest.at(-1) ?? first },
     ];
     const whole: Surface = { layout, kind: 'ring', isCutting: false, ...surface };
-    return inputs.reduce<Reading>(({ press }, input) => readPointer(press, input, whole), { press: undefined }).intent;
+    const readNext = (last: Reading, input: PointerInput): Reading => ({
+      ...last,
+      ...readPointer(last.press, input, whole),
+    });
+    return inputs.reduce(readNext, { press: undefined }).intent;
   };
   const plan = (path: readonly Point[]): Plan => {
     const intent = read(path);
@@ -88,6 +92,11 @@ describe('A press', () => {
 
   it('does nothing after Escape, or after the browser has taken it for scrolling', () => {
     expect(read([n2, shift(n2, 200)], { before: { type: 'cancel' } })).toBeUndefined();
+  });
+
+  it('of a finger asks for Partition if the browser takes it, and nothing scrolls', () => {
+    expect(read([n2], { isFinger: true, before: { type: 'lost' } })).toEqual({ type: 'needs-tool' });
+    expect(read([n2], { isFinger: true, isCutting: true, before: { type: 'lost' } })).toBeUndefined();
   });
 
   it('is never a drag in a story or in a frame without tools', () => {
