@@ -147,6 +147,13 @@ describe('A cut link', () => {
     expect(faults).toBe('Links were cut for the last 700 ms. Actions: cut n1–n2 at 0.30 s.');
   });
 
+  it('is not miscounted if one period has several cuts', () => {
+    const isolate = (node: string): Action => ({ type: 'isolate', node });
+    const heal: Action = { type: 'heal', links: undefined };
+    const { faults } = play([200, isolate('n5')], [300, heal], [400, isolate('n4')], [500, isolate('n5')], [600, heal]);
+    expect(faults).toBe('Links were cut in 2 periods, for 300 ms in total.');
+  });
+
   it('is named within a side of a partition', () => {
     expect(play([200, split('n1 n2 n3', 'n4 n5')], [300, oneWay]).episodes[1]).toContain('The link from n1 to n2');
   });

@@ -199,12 +199,13 @@ function nameStops(stops: readonly Stop[]): string {
   return `${nodes} ${were} stopped`;
 }
 
-function tellStretches(stretches: readonly Stretch[], endUs: number, isEstimate = false): string {
+/** `nameCount` words the number of several stretches. */
+function tellStretches(stretches: readonly Stretch[], endUs: number, isEstimate = false, nameCount = timesOf): string {
   const total = markEstimate(durationOf(stretches.reduce((sum, one) => sum + lengthOf(one, endUs), 0)), isEstimate);
   const isOpen = stretches.some(({ end }) => end === undefined);
   if (stretches.every(({ start }) => start.atUs >= endUs)) return 'at the end';
   if (stretches.length === 1) return isOpen && !isEstimate ? `for the last ${total}` : `for ${total}`;
-  return `${timesOf(stretches.length)}, for ${total} in total`;
+  return `${nameCount(stretches.length)}, for ${total} in total`;
 }
 
 /** The most sentences about stopped nodes. Beyond it the stops are counted. */
@@ -281,7 +282,11 @@ function tellFaults({ stops: all, partitions, disconnections, actions }: Chronic
   const sentences = tellStops(stops.filter(hasLasted), 'stopped', excerpt);
   const lasting = partitions.filter(hasLasted);
   const sameCut = excerpt.before.world.cuts.size === 0 ? nameOnlyCut(actions) : undefined;
-  if (lasting.length > 0) sentences.push(`${capitalize(sameCut ?? CUT_FAULT)} ${tellStretches(lasting, toUs)}.`);
+  if (lasting.length > 0) {
+    // A stretch can have several cuts, so "twice" would miscount them.
+    const when = tellStretches(lasting, toUs, false, (count) => `in ${countOf(count)} periods`);
+    sentences.push(`${capitalize(sameCut ?? CUT_FAULT)} ${when}.`);
+  }
   const losses = disconnections.filter((one) => lengthOf(one, toUs) >= MIN_DISCONNECTION_US);
   if (losses.length > 0) sentences.push(`Nodes reported lost connections ${tellStretches(losses, toUs)}.`);
   const others = told.filter(

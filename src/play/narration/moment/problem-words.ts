@@ -26,7 +26,7 @@ export function nameProblem(problem: Problem, name: NameNode): readonly [title: 
       return ['No node can win', `Only ${nameNodes(candidates)} ${rest} behind.`];
     }
     case 'blocking-leader':
-      return ['No quorum', `The leader ${problem.leader} reaches no majority, but prevents an election.`];
+      return ['No quorum', `No majority answers ${problem.leader}, but it prevents an election.`];
     case 'short-lease':
     case 'short-timeout':
       return ['No stable leader', `${capitalize(problem.cause)}.`];
