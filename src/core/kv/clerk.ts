@@ -1,7 +1,14 @@
 import { noAnswerClause, RESENT_CLAUSE, unreachableClause } from './attempt-reasons.ts';
 import { type AttemptResult, classifyReply, type Setback } from './attempt-result.ts';
 import { assertUnreachable, type NodeId } from '../raft/types.ts';
-import type { ClientEvent, ClientRead, ClientReply, ClientRequest, RequestOutcome } from './client-message.ts';
+import {
+  type ClientEvent,
+  type ClientRead,
+  type ClientReply,
+  type ClientRequest,
+  type RequestOutcome,
+  nameOpening,
+} from './client-message.ts';
 import {
   busyClause,
   lastSetbackOf,
@@ -24,7 +31,6 @@ import {
 } from './clerk-request.ts';
 import { type ClientReadMode, isSentOnce, type Operation } from './command.ts';
 import { checkOperation, DEFAULT_MAX_IN_FLIGHT, MAX_CLIENT_BYTES, SESSION_WINDOW } from './limits.ts';
-import { nameOpening } from './opening-id.ts';
 import type { Pacer } from './pacer.ts';
 import { fits } from '../base/utf8.ts';
 import { TransientMap } from '../base/transient-map.ts';

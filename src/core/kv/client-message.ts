@@ -207,3 +207,12 @@ function isRequestId(value: unknown): boolean {
 function isOptionalName(value: unknown): boolean {
   return value === undefined || (isText(value) && value !== '' && fits(value, MAX_CLIENT_BYTES));
 }
+
+/** The id of the request with which a clerk opens a session. Its reply has no other sign of what it answers. */
+export function nameOpening(client: string, count: number): string {
+  return `${client} session ${count}`;
+}
+
+export function isOpeningId(requestId: string): boolean {
+  return / session \d+$/.test(requestId);
+}

@@ -1,4 +1,4 @@
-import type { ClientReply, RequestOutcome } from '../../kv/client-message.ts';
+import { type ClientReply, type RequestOutcome, isOpeningId } from '../../kv/client-message.ts';
 import {
   type ClientReadMode,
   isSentOnce,
@@ -6,7 +6,6 @@ import {
   type Operation,
   type OperationResult,
 } from '../../kv/command.ts';
-import { isOpeningId } from '../../kv/opening-id.ts';
 import { assertUnreachable } from '../../raft/types.ts';
 import type { ActorId, AnyMessage } from '../events/event.ts';
 import { isHeartbeat } from '../view/step.ts';

@@ -38,11 +38,6 @@ export function joinActions<One extends Part>(
   });
 }
 
-/** Returns true if {@link joinActions} needs the world before that action. */
-export function canBeginWhole({ type }: Action): boolean {
-  return type === 'power-failure' || type === 'heal' || type === 'split';
-}
-
 /** The nodes of a closed page stop one after the other, within the latency of one link. The clients stop with the last of them. */
 export function continuesPowerFailure(earlier: TimedAction, { atUs, action }: TimedAction, world: World): boolean {
   if (earlier.action.type !== 'power-failure' || earlier.action.clients || !isByMachine(earlier.action)) return false;

@@ -164,3 +164,8 @@ function judgeDisk(action: ActionByType['set-disk'], before: World | undefined):
 function isLonger(delay: Delay | undefined, earlier: Delay): boolean {
   return delay !== undefined && delay.meanMs + delay.spreadMs > earlier.meanMs + earlier.spreadMs;
 }
+
+/** Returns true if the action can begin a reload or a change of sides. `joinActions` needs the world before it. */
+export function canBeginWhole({ type }: Action): boolean {
+  return type === 'power-failure' || type === 'heal' || type === 'split';
+}

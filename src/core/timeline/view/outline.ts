@@ -5,10 +5,9 @@ import type { RunConfig } from '../run/run.ts';
 import { findSilence } from './outside-faults.ts';
 import type { Mutable } from './view.ts';
 import { changeWorld, initialWorld, type Machine, regainsContact, withoutMachine, type World } from '../run/world.ts';
-import { actionTraits, findDataLoss, findFault } from '../run/action-traits.ts';
+import { actionTraits, canBeginWhole, findDataLoss, findFault } from '../run/action-traits.ts';
 import { continuesMove, waitOfMove } from '../run/waiting.ts';
 import { type CommandTag, RecentCommands } from '../events/command-tag.ts';
-import { canBeginWhole } from '../describe/joined-actions.ts';
 
 /** The role of a node from `fromUs` to `toUs`, which is Infinity for the present role. A node that is down is a follower. */
 export interface NodeSpan {
