@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { explainRefusals } from '../../../../src/play/narration/words/election-words.ts';
+import { Outbox } from '../../../../src/core/driver/simulated/outbox.ts';
 import type { RaftEvent } from '../../../../src/core/raft/event.ts';
 import type { Effect, Input } from '../../../../src/core/raft/inputs-and-effects.ts';
 import { RaftNode } from '../../../../src/core/raft/raft-node.ts';
@@ -23,6 +24,11 @@ class Spy {
   readonly decisions = new Map<object, RaftEvent>();
   /** The reply behind each event `vote-counted`. */
   readonly counted = new Map<object, object | undefined>();
+  /** The messages that the outboxes have taken, and whose events are not read yet. */
+  readonly sent: { readonly type: string }[] = [];
+  /** The message behind each summary in an event. */
+  readonly originals = new Map<object, object>();
+  #lastSent: { readonly type: string } | undefined;
   #step = 0;
 
   seeTurn(termBefore: number, inputs: readonly Input[], effects: readonly Effect[]): void {
@@ -52,6 +58,13 @@ class Spy {
 
   endStep(simulator: Simulator): void {
     for (const event of simulator.takeEvents()) {
+      if (event.event.type === 'message-sent') {
+        const { message, isDuplicate } = event.event;
+        if (!isDuplicate) this.#lastSent = this.sent.shift();
+        if (this.#lastSent?.type !== message.type)
+          throw new Error('The events are not in the order of their messages.');
+        this.originals.set(message, this.#lastSent);
+      }
       this.events.push(event);
       this.steps.push(this.#step);
     }
@@ -76,6 +89,11 @@ function play(seed: number): { readonly spy: Spy; readonly config: RunConfig } {
     spy.seeTurn(term, inputs, effects);
     return effects;
   };
+  const send = Reflect.get(Outbox.prototype, 'send');
+  Outbox.prototype.send = function (this: Outbox, nowUs, to, message, world) {
+    spy.sent.push(message);
+    send.call(this, nowUs, to, message, world);
+  };
   try {
     const simulator = new Simulator({ seed, config, recordsTurns: true, afterStep: (played) => spy.endStep(played) });
     simulator.act({ type: 'set-disk', nodes: undefined, latency: { meanMs: 5 + (seed % 7) * 5, spreadMs: 4 } });
@@ -96,6 +114,7 @@ function play(seed: number): { readonly spy: Spy; readonly config: RunConfig } {
     simulator.advance(750_000);
   } finally {
     RaftNode.prototype.step = step;
+    Outbox.prototype.send = send;
   }
   return { spy, config };
 }
@@ -124,8 +143,9 @@ test('each cause is in the turn that made the message, and each refusal has its 
       if (event.type === 'message-received') arrivals.set(steps[index], (arrivals.get(steps[index]) ?? 0) + 1);
       if (event.type === 'message-sent' && actor.startsWith('n')) {
         const { message } = event;
+        const original = spy.originals.get(message) ?? message;
         // The driver makes the replies to clients, and sends them at once.
-        const madeIn = spy.madeIn.get(message) ?? steps[index];
+        const madeIn = spy.madeIn.get(original) ?? steps[index];
         const isInBatch = (arrivals.get(madeIn) ?? 0) > 1;
         const isInTurn = (one: number): boolean => steps[one] === madeIn && events[one]?.actor === actor;
         const { cause, others = [] } = findDirectCauses(recorded, index, 0);
@@ -135,7 +155,7 @@ test('each cause is in the turn that made the message, and each refusal has its 
         else if (arrivals.has(madeIn) || madeIn !== steps[index]) check(others.some(isInTurn), 'it has a cause');
         const proved = causeOf(plain, index);
         check(proved === undefined || proved === cause, 'it has no other cause without records');
-        const decision = spy.decisions.get(message);
+        const decision = spy.decisions.get(original);
         if (decision !== undefined) check(events[cause ?? -1]?.event === decision, 'its cause is its decision');
         const request = events[causeOf(recorded, causeOf(recorded, cause ?? -1) ?? -1) ?? -1]?.event;
         if (message.type === 'append-entries-reply' && request?.type === 'message-sent') {
