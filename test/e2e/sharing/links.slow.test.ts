@@ -53,7 +53,8 @@ describe('A copied link', () => {
     const { page: shared } = await open(openPage({ context: visitor.context, path: link }));
     await shared.getByRole('button', { name: 'Back to live' }).waitFor();
     await expect.poll(() => shared.locator('.clock-time').textContent()).toBe(moment);
-    expect(await shared.locator('.stage-drawing:has([data-node])').textContent()).toBe(ring);
+    // The open request beside You is a part that loads on demand.
+    await expect.poll(() => shared.locator('.stage-drawing:has([data-node])').textContent()).toBe(ring);
     expect(await shared.getByRole('tab', { name: 'Checks' }).getAttribute('aria-selected')).toBe('true');
     expect((await getRun(shared)).actions).toEqual((await getRun(page)).actions);
 
