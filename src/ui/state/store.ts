@@ -128,7 +128,7 @@ const RING_SHARE = 24;
 
 /**
  * Returns a store for the panels. It follows the playground a few times a second while time passes, because the panels take much
- * longer to draw than the ring. Another cluster, moment or selection shows at once.
+ * longer to draw than the ring. Another cluster, moment or selection shows at once, and so does a person's request.
  */
 export function createPanelStore(store: PlaygroundStore): { readonly panelStore: PlaygroundStore; dispose(): void } {
   const panelStore = createStore<Playground>()(() => store.getState());
@@ -148,7 +148,8 @@ export function createPanelStore(store: PlaygroundStore): { readonly panelStore:
     });
   };
   const unsubscribe = store.subscribe((next) => {
-    if (!isOnlyLater(next, panelStore.getState())) publish();
+    const shown = panelStore.getState();
+    if (!isOnlyLater(next, shown) || hasNewRequest(next, shown)) publish();
     else if (!pageGate.isResting) {
       // In a task of its own, because a large ring takes long to draw, too.
       timer ??= setTimeout(publish, Math.max(0, publishedMs + intervalMs - performance.now()));
@@ -164,6 +165,12 @@ export function createPanelStore(store: PlaygroundStore): { readonly panelStore:
       unsubscribe();
     },
   };
+}
+
+/** The requests of a busy cluster wait for the next interval. */
+function hasNewRequest({ view }: Playground, shown: Playground): boolean {
+  if (view.requests === shown.view.requests || isBusy(view)) return false;
+  return view.requests.last()?.requestId !== shown.view.requests.last()?.requestId;
 }
 
 /** Returns true if the two differ only because time has passed, for the cluster or in its past. */
