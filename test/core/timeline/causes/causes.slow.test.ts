@@ -61,8 +61,9 @@ class Spy {
       if (event.event.type === 'message-sent') {
         const { message, isDuplicate } = event.event;
         if (!isDuplicate) this.#lastSent = this.sent.shift();
-        if (this.#lastSent?.type !== message.type)
+        if (this.#lastSent?.type !== message.type) {
           throw new Error('The events are not in the order of their messages.');
+        }
         this.originals.set(message, this.#lastSent);
       }
       this.events.push(event);
