@@ -6,7 +6,7 @@ import { type RequestView, termAt } from '../../core/timeline/view/view.ts';
 import { listAttempts, listEntries } from './request-entry.ts';
 import type { ViewContext } from './view-context.ts';
 
-/** What a client waits for, while its request has no outcome. */
+/** The state of a client's request that has no outcome yet. */
 export interface Wait {
   /** `queued`: it was not sent yet. `sent`: to `node`. `logged`: the log of `node` has it. `refused`: `node` has answered without a result. */
   readonly state: 'queued' | 'sent' | 'logged' | 'refused';

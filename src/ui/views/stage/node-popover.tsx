@@ -13,7 +13,7 @@ interface NodePopoverProps {
   readonly children: ReactNode;
 }
 
-/** What the box should leave in sight. Controls come first, because a tap that is meant for one would press a button of the box. */
+/** The areas that the box should not cover. Controls come first, because a tap that is meant for one would press a button of the box. */
 const OBSTACLES = [
   '.stage-tools, .stage-switch, .hosted-tools, .repair-buttons',
   '.node-name',

@@ -16,7 +16,7 @@ import { joinSide } from './join-side.ts';
 import { type Carry, type Drag, isNearItsPlace, type Stroke } from './read-pointer.ts';
 import { encloses } from './stroke.ts';
 
-/** What a drag does to the network if it ends now. The preview draws this, and the release performs it. */
+/** The effect of a drag on the network if it ends now. The preview draws this, and the release performs it. */
 export type Plan = Change | { readonly type: 'nothing'; readonly advice: string };
 
 export type Change = { readonly actions: readonly Action[] } &

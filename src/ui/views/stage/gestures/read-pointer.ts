@@ -2,7 +2,7 @@ import type { NodeId } from '../../../../core/raft/types.ts';
 import { distance, type Point, REACH, type StageLayout, targetAt } from '../geometry.ts';
 import { extendStroke, isLoop } from './stroke.ts';
 
-/** What a pointer does on the stage. Places are in the pixels of the layout. */
+/** An input of a pointer on the stage. Places are in the pixels of the layout. */
 export type PointerInput =
   | { readonly type: 'down'; readonly at: Point; readonly isFinger: boolean }
   | { readonly type: 'move' | 'up'; readonly at: Point }
@@ -38,7 +38,7 @@ export type Drag = Carry | Stroke | { readonly type: 'needs-tool' };
 /** A pointer that is down. */
 export interface Press {
   readonly from: Point;
-  /** What a drag would carry, and its place as seen from the pointer. Undefined if a drag would draw. */
+  /** The actor that a drag would carry, and its place as seen from the pointer. Undefined if a drag would draw. */
   readonly held: { readonly actor: string; readonly offset: Point } | undefined;
   readonly needsTool: boolean;
   readonly points: readonly Point[];
