@@ -6,6 +6,7 @@ import { membershipIn, presentConfiguration } from '../../core/timeline/view/mem
 import type { RunConfig } from '../../core/timeline/run/run.ts';
 import { leaderOf } from '../../core/timeline/view/selectors.ts';
 import { lastIndexOf } from '../../core/timeline/view/view.ts';
+import { hasAllKeys } from '../../core/timeline/view/known-keys.ts';
 import type { ClockStatus } from './clock-status.ts';
 import type { ClusterStatus, NodeStatus } from './status-types.ts';
 import { measuredRoundTrips } from './measured-round-trips.ts';
@@ -34,6 +35,7 @@ export function statusOf(timeline: Timeline, clock: ClockStatus, seed: number, c
         logBaseIndex: Math.min(node.base.index, node.snapshot?.index ?? 0),
         snapshotIndex: node.snapshot?.index ?? 0,
         store: node.store.toObject(),
+        hasAllKeys: hasAllKeys(node),
         failure: machine.failure ?? node.halted,
       },
     ];

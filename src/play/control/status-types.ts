@@ -23,6 +23,8 @@ export interface NodeStatus {
   /** The last index in its snapshot, or 0. */
   readonly snapshotIndex: number;
   readonly store: Readonly<Record<string, string>>;
+  /** False if a real node may have further keys, which the page has not loaded. */
+  readonly hasAllKeys: boolean;
   /** Why it is down, if its machine or the node itself failed. */
   readonly failure: string | undefined;
 }

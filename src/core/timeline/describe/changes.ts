@@ -1,5 +1,6 @@
 import type { NodeId } from '../../raft/types.ts';
 import { lastIndexOf, type NodeView, termAt, type View } from '../view/view.ts';
+import { isKeyKnown } from '../view/known-keys.ts';
 import { entryRange } from './words.ts';
 import { isDiskBad, isSlow, type Machine } from '../run/world.ts';
 import { pluralize, shown } from '../../base/text.ts';
@@ -74,7 +75,7 @@ function compareStores(was: NodeView, is: NodeView): readonly Change[] {
   if (was.store === is.store) return [];
   const value = (text: string | undefined): string => (text === undefined ? 'none' : shown(text));
   const keys = [...new Set([...was.store.keys(), ...is.store.keys()])].filter(
-    (key) => was.store.get(key) !== is.store.get(key),
+    (key) => was.store.get(key) !== is.store.get(key) && isKeyKnown(was, key) && isKeyKnown(is, key),
   );
   const named = keys.slice(0, keys.length > MAX_KEYS ? MAX_KEYS - 1 : MAX_KEYS);
   const changes = named.map((key) => ({

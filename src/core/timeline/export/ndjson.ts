@@ -141,6 +141,6 @@ function reportOf(node: NodeView): NodeStateReport {
     },
     store: [...node.store.entries()],
     halted: node.halted,
-    omitted: { entries: 0, keys: 0 },
+    omitted: { entries: 0, keys: node.omittedKeys },
   };
 }

@@ -60,6 +60,7 @@ const volatileState = {
   waitingReads: 0,
   lease: noLeases,
   store: ImmutableMap<string, string>(),
+  omittedKeys: 0,
   diskWrite: undefined,
   unsynced: [],
 } satisfies Partial<NodeView>;
@@ -315,8 +316,9 @@ const nodeFolds: { readonly [Type in NodeEvent['type']]: NodeFold<NodeEventByTyp
     }
     node.store = store;
   },
-  'store-restored': (node, { entries }) => {
+  'store-restored': (node, { entries, omitted = 0 }) => {
     node.store = storeOf(entries);
+    node.omittedKeys = omitted;
   },
   'read-answered': undefined,
 
@@ -466,10 +468,11 @@ function foldDurable(node: NodeDraft, event: NodeEventByType['durable'], draft: 
 
 /** Replaces everything but the overwritten entries, which no report holds. */
 function foldStateReport(node: NodeDraft, report: NodeStateReport, atUs: number): void {
-  const { entries, store, lease, disk, omitted: _, ...fields } = report;
+  const { entries, store, lease, disk, omitted, ...fields } = report;
   Object.assign(node, { diskId: undefined, isRemoved: false }, fields satisfies Partial<NodeView>);
   node.log = List(entries);
   node.store = storeOf(store);
+  node.omittedKeys = omitted.keys;
   node.lease = { ...noLeases, ...lease, extendedUs: lease.heldUntilUs === undefined ? 0 : atUs };
   node.timerSetUs = atUs;
   node.diskWrite = undefined;

@@ -215,6 +215,8 @@ export interface NodeView {
   readonly lease: LeaseView;
   /** The keys and values of its state machine. */
   readonly store: ImmutableMap<string, string>;
+  /** The most keys that `store` lacks, because the last report or snapshot of a real node left them out. See `hasAllKeys`. */
+  readonly omittedKeys: number;
   /** The last {@link MAX_OVERWRITTEN} entries deleted because of a conflict with the leader's log, newest last. */
   readonly overwritten: List<{ readonly entry: Entry; readonly atUs: number }>;
   /** The disk write in progress, and the log that it makes durable. */

@@ -1,4 +1,5 @@
 import { nodesOf } from '../../../core/timeline/view/selectors.ts';
+import { isKeyKnown } from '../../../core/timeline/view/known-keys.ts';
 import type { FactOf } from '../facts/fact.ts';
 import { chipLabel } from '../names/followed-writes.ts';
 import { nameRequest, nameText } from '../names/report-names.ts';
@@ -38,5 +39,5 @@ export const overtakingWords: Wordings<'overtaking'> = {
 /** Returns true if the node that has applied the most entries still has that value. */
 function isCurrent({ operation, value }: FactOf<'overtaking'>, { view }: Now): boolean {
   const [ahead] = [...nodesOf(view)].sort((one, other) => other.lastApplied - one.lastApplied);
-  return ahead !== undefined && ahead.store.get(operation.key) === value;
+  return ahead !== undefined && isKeyKnown(ahead, operation.key) && ahead.store.get(operation.key) === value;
 }

@@ -1,6 +1,7 @@
 import type { NodeId } from '../../../core/raft/types.ts';
 import { nodesOf } from '../../../core/timeline/view/selectors.ts';
 import type { NodeView, View } from '../../../core/timeline/view/view.ts';
+import { isKeyKnown } from '../../../core/timeline/view/known-keys.ts';
 import { shortenMiddle } from '../../../play/narration/names/shorten.ts';
 import { measureWidth } from '../../widgets/text-width.ts';
 import { makeVisible } from './state-grid.tsx';
@@ -72,8 +73,9 @@ interface Group {
   readonly absence: 'missing' | 'not applied';
 }
 
-/** The values of a key, the newest first. */
-function groupByValue(nodes: readonly NodeView[], key: string): readonly Group[] {
+/** The known values of a key, the newest first. */
+function groupByValue(compared: readonly NodeView[], key: string): readonly Group[] {
+  const nodes = compared.filter((node) => isKeyKnown(node, key));
   const rank = ({ lastApplied, role }: NodeView): number => lastApplied + (role === 'leader' ? 0.5 : 0);
   const newestFirst = [...nodes].sort((one, other) => rank(other) - rank(one));
   const [newest] = newestFirst;

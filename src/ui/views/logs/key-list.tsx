@@ -8,6 +8,7 @@ import { useTypeScale } from '../type-scale.ts';
 import { fillLines, type KeyChip, nameHolders } from './key-chips.ts';
 import { noteRestarts } from './restart-note.ts';
 import { makeVisible } from './state-grid.tsx';
+import type { StoreRows } from './store-comparison.ts';
 import { useStores } from './use-stores.ts';
 import './key-list.css';
 
@@ -19,11 +20,8 @@ const MAX_LINES = 3;
 
 /** As many keys as fit, and the count of all. Where nodes differ in a key, each value names its nodes. */
 export function KeyList({ showAll }: { readonly showAll: () => void }) {
-  const {
-    view,
-    rows: { keys },
-    summary,
-  } = useStores('list');
+  const { view, rows, summary } = useStores('list');
+  const { keys } = rows;
   const box = useRef<HTMLElement>(null);
   const { width, height } = useBoxSize(box);
   const scale = useTypeScale();
@@ -32,7 +30,7 @@ export function KeyList({ showAll }: { readonly showAll: () => void }) {
   // The note has the last line, unless the keys have no other.
   const shortNote = lineCount === 1 && keys.length > 0 ? noteRestarts(view, 'short') : undefined;
   const hasNoteLine = restarts !== undefined && shortNote === undefined;
-  const count = keys.length === 2 ? 'Both keys' : keys.length > 2 ? `All ${pluralize(keys.length, 'key')}` : undefined;
+  const count = countKeys(rows);
   const footPx = measureFoot(count, COUNT_SPACE_PX) + measureFoot(shortNote, NOTE_SPACE_PX);
   const widths = Array.from({ length: lineCount - 1 }, () => width / scale);
   const lines = fillLines(view, keys, hasNoteLine ? widths : [...widths, width / scale - footPx]);
@@ -64,7 +62,11 @@ export function KeyList({ showAll }: { readonly showAll: () => void }) {
           </p>
         )}
         {count !== undefined && (
-          <Button look="link" title="Show all keys on each node" onClick={showAll}>
+          <Button
+            look="link"
+            title={`Show ${rows.isPartial ? 'the loaded' : 'all'} keys on each node`}
+            onClick={showAll}
+          >
             {count}
           </Button>
         )}
@@ -77,6 +79,11 @@ export function KeyList({ showAll }: { readonly showAll: () => void }) {
       </div>
     </section>
   );
+}
+
+function countKeys({ keys, isPartial }: StoreRows): string | undefined {
+  if (isPartial && keys.length > 0) return pluralize(keys.length, 'loaded key');
+  return keys.length === 2 ? 'Both keys' : keys.length > 2 ? `All ${pluralize(keys.length, 'key')}` : undefined;
 }
 
 function measureFoot(text: string | undefined, spacePx: number): number {

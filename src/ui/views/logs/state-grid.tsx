@@ -2,6 +2,7 @@ import { useVirtualizer } from '@tanstack/react-virtual';
 import { type CSSProperties, memo, useMemo, useRef } from 'react';
 import type { NodeId } from '../../../core/raft/types.ts';
 import type { View } from '../../../core/timeline/view/view.ts';
+import { isKeyKnown } from '../../../core/timeline/view/known-keys.ts';
 import { Tip } from '../../widgets/explained-text.tsx';
 import { cutAfter } from '../../../core/base/text.ts';
 import { shortenMiddle } from '../../../play/narration/names/shorten.ts';
@@ -62,11 +63,12 @@ export function StateGrid({ view, rows, scale, prefix, setPrefix }: StateGridPro
   const visible = virtual.getVirtualItems().map(({ index, start }) => {
     const key = rows.keys[index] ?? '';
     const cells = stores.map((node): Cell => {
-      if (node === undefined) return { value: undefined, state: 'unknown' };
+      if (node === undefined || !isKeyKnown(node, key)) return { value: undefined, state: 'unknown' };
       const value = node.store.get(key);
-      if (value === reference?.store.get(key)) return { value, state: 'same' };
+      const isComparable = reference !== undefined && isKeyKnown(reference, key);
+      if (!isComparable || value === reference.store.get(key)) return { value, state: 'same' };
       if (value === undefined && hasUnappliedWrite(node, reference, key)) return { value, state: 'unapplied' };
-      return { value, state: node.lastApplied < (reference?.lastApplied ?? 0) ? 'old' : 'wrong' };
+      return { value, state: node.lastApplied < reference.lastApplied ? 'old' : 'wrong' };
     });
     return { key, index, start, cells };
   });
@@ -148,7 +150,7 @@ export function StateGrid({ view, rows, scale, prefix, setPrefix }: StateGridPro
 
 /**
  * A key on one node. `old`: the node has applied fewer entries than the reference. `wrong`: as many, but another value.
- * `unapplied`: it lacks the key, but its log has the entry.
+ * `unapplied`: it lacks the key, but its log has the entry. `same`: no difference is known.
  */
 interface Cell {
   readonly value: string | undefined;

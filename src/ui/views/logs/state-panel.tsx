@@ -18,7 +18,7 @@ export function StatePanel() {
   const hasKeys = all.keys.length > 0;
   const summary =
     hasKeys && prefix !== ''
-      ? `${rows.keys.length} of ${pluralize(all.keys.length, 'key')} start with “${prefix}”.`
+      ? `${rows.keys.length} of ${pluralize(all.keys.length, all.isPartial ? 'loaded key' : 'key')} start with “${prefix}”.`
       : agreement;
   return (
     <section className="panel state" aria-label="Data">

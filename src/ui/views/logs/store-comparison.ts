@@ -1,6 +1,7 @@
 import type { Map as ImmutableMap } from 'immutable';
 import type { NodeId } from '../../../core/raft/types.ts';
 import { type NodeView, tellsLog, type View } from '../../../core/timeline/view/view.ts';
+import { hasAllKeys, isKeyKnown } from '../../../core/timeline/view/known-keys.ts';
 import { isRemoved } from '../../../play/narration/moment/node-status.ts';
 
 /** Why the keys of a node are not compared with the others. */
@@ -17,8 +18,10 @@ export function isSilent(view: View, id: NodeId): boolean {
 }
 
 export interface StoreRows {
-  /** All keys on running nodes, sorted. */
+  /** The known keys on running nodes, sorted. */
   readonly keys: readonly string[];
+  /** Set if a compared node may have further keys. The stores can then differ in more keys than those that are counted. */
+  readonly isPartial?: true;
   /** The running node that has applied the most entries. The others are compared with it. */
   readonly reference: NodeId | undefined;
   /** Running nodes that differ from the reference, with the number of differing keys. */
@@ -39,14 +42,20 @@ export function storeRows(view: View, previous?: StoreRows): StoreRows {
   const reference = findReference(running);
   if (reference === undefined) return { keys: [], reference: undefined, differing: [], differingKeys: new Set() };
   const distinct = [...new Set(running.map(({ store }) => store))];
-  const mine = reference.store;
-  const differences = new Map(distinct.map((store) => [store, listDifferences(mine, store)]));
+  const unequal = new Map(distinct.map((store) => [store, listDifferences(reference.store, store)]));
+  const differences = new Map(
+    running.map((node) => [
+      node.id,
+      unequal.get(node.store)?.filter((key) => isKeyKnown(node, key) && isKeyKnown(reference, key)) ?? [],
+    ]),
+  );
   return {
     keys: keysOf(distinct, previous?.keys ?? []),
+    ...(!running.every(hasAllKeys) && { isPartial: true }),
     reference: reference.id,
     differingKeys: new Set([...differences.values()].flat()),
-    differing: running.flatMap(({ id, store }) => {
-      const keys = differences.get(store)?.length ?? 0;
+    differing: running.flatMap(({ id }) => {
+      const keys = differences.get(id)?.length ?? 0;
       return keys === 0 ? [] : [{ node: id, keys }];
     }),
   };
@@ -106,7 +115,7 @@ export class StoreComparison {
   /** `isPlaying`: another view follows soon, so that a comparison that is left out now is made then. */
   of(view: View, isPlaying: boolean): StoreRows {
     const nodes = findCompared(view);
-    const parts = [findReference(nodes)?.id, ...nodes.flatMap(({ id, store }) => [id, store])];
+    const parts = [findReference(nodes)?.id, ...nodes.flatMap((node) => [node.id, node.store, hasAllKeys(node)])];
     const same = parts.length === this.#compared.length && parts.every((part, place) => part === this.#compared[place]);
     if (this.#rows !== undefined && same) return this.#rows;
     const values = nodes.reduce((sum, { store }) => sum + store.size, 0);

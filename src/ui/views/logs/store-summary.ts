@@ -7,7 +7,7 @@ import { listed, pluralize } from '../../../core/base/text.ts';
 
 /** Says in one line whether the nodes agree on their keys. */
 export function summarizeStores(
-  { keys, reference, differing }: StoreRows,
+  { keys, isPartial, reference, differing }: StoreRows,
   view: View,
   unreachable: readonly NodeId[] = [],
 ): string {
@@ -35,6 +35,7 @@ export function summarizeStores(
       : `No keys are known.${also}`;
   }
   if (differing.length === 0) {
+    if (isPartial) return `This page has loaded ${pluralize(keys.length, 'key')}. The nodes may have more.${also}`;
     if (keys.length === 0) return `${describeEmptiness(view)}${also}`;
     // A paused node still has its keys, but it does not run.
     const nodes =
@@ -47,7 +48,7 @@ export function summarizeStores(
   const clauses = counts.map((count, place) => {
     const nodes = differing.filter((one) => one.keys === count).map(({ node }) => node);
     const verb = place > 0 ? '' : ` ${nodes.length === 1 ? 'differs' : 'differ'} from ${reference}`;
-    return `${nameNodes(nodes)}${verb} in ${pluralize(count, 'key')}`;
+    return `${nameNodes(nodes)}${verb} in ${isPartial ? 'at least ' : ''}${pluralize(count, 'key')}`;
   });
   return `${clauses.join('; ')}.${also}`;
 }

@@ -1,4 +1,5 @@
 import { type KeyboardEvent, type PointerEvent, useCallback, useMemo, useState } from 'react';
+import { isKeyKnown } from '../../../core/timeline/view/known-keys.ts';
 import { usePlaygroundStore } from '../../state/hooks.ts';
 import type { TipContent } from '../../widgets/explained-text.tsx';
 import { absenceOf, isSilent, type StoreRows } from './store-comparison.ts';
@@ -28,15 +29,19 @@ export function useStatePointing(
       const id = view.world.nodes[place.column - 1];
       if (key === undefined) return;
       const value = id === undefined ? undefined : view.nodes[id]?.store.get(key);
-      const isUnknown = id !== undefined && isSilent(view, id);
-      const absence = id === undefined ? undefined : absenceOf(view, id);
-      const why = absence === undefined ? 'does not report its keys' : `is ${absence}`;
-      const { reference = '' } = rows;
       const node = view.nodes[id ?? ''];
-      const isUnapplied = node !== undefined && hasUnappliedWrite(node, view.nodes[reference], key);
+      const isUnloaded = node !== undefined && !isKeyKnown(node, key);
+      const isUnknown = id !== undefined && (isUnloaded || isSilent(view, id));
+      const absence = id === undefined ? undefined : absenceOf(view, id);
+      const gap = isUnloaded ? 'may have this key, but the page has not loaded it' : 'does not report its keys';
+      const why = absence === undefined ? gap : `is ${absence}`;
+      const { reference = '' } = rows;
+      const ahead = view.nodes[reference];
+      const isUnapplied = node !== undefined && hasUnappliedWrite(node, ahead, key);
       const lack = isUnapplied ? 'has an entry for this key, and has not applied it' : 'does not have this key';
       const says = isUnknown ? `${id} ${why}` : value === undefined ? `${id} ${lack}` : `on ${id}`;
-      const differs = id !== undefined && !isUnknown && value !== view.nodes[reference]?.store.get(key);
+      const isComparable = id !== undefined && !isUnknown && ahead !== undefined && isKeyKnown(ahead, key);
+      const differs = isComparable && value !== ahead.store.get(key);
       const content = (
         <>
           <strong className="tip-key">{key.slice(0, MAX_TIP_TEXT)}</strong>
