@@ -41,6 +41,11 @@ export const browserMembers: MemberFactory = {
       throw new ClusterError(NO_STORAGE);
     });
     if (release === undefined) throw new NameTakenError(`${node} runs in another tab already.`);
+    if (release === 'unanswered') {
+      throw new ClusterError(
+        `${node} cannot start, because the browser's storage does not answer. Close other tabs of this page, and try again.`,
+      );
+    }
     return release;
   },
 
