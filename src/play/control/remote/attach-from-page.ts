@@ -32,7 +32,7 @@ export async function attachFromPage(text: string, token?: string): Promise<Atta
     // Browsers offer `crypto.randomUUID` only to pages of this machine and to those with TLS.
     clientName: `page-${createNonce()}`,
   }).catch(async (error: unknown) => {
-    const message = error instanceof UnopenedError ? await describeMissingAccess(address) : undefined;
+    const message = error instanceof UnopenedError ? await describeMissingAccess(address, error.message) : undefined;
     throw message === undefined ? error : new ClusterError(message, { cause: error });
   });
   if (knownToken !== undefined && access === undefined) savePageToken(address, knownToken);

@@ -8,9 +8,9 @@ interface NetworkPermissions {
 /**
  * From Chrome 147 on, a public site needs a permission for a WebSocket to a local address. A blocked socket fails like a refused one, so
  * only the permission hints at the cause. It proves nothing, because a page cannot tell which addresses the browser takes for local.
- * Returns undefined if the permission is granted or does not exist.
+ * So the hint follows the sentence `failure`. Returns undefined if the permission is granted or does not exist.
  */
-export async function describeMissingAccess(address: string): Promise<string | undefined> {
+export async function describeMissingAccess(address: string, failure: string): Promise<string | undefined> {
   const { host, hostname } = new URL(address);
   if (host === location.host) return undefined;
   const isLoopback = LOOPBACK_HOST.test(hostname);
@@ -18,14 +18,14 @@ export async function describeMissingAccess(address: string): Promise<string | u
   const ownPage = `the node's own page at ${address.replace(/^ws/, 'http')}`;
   // The question is unanswered, or this site needs no permission.
   if (state === 'prompt') {
-    return `No node of a cluster can be reached at ${address}: the connection did not open. If the browser asks for permission, allow it and attach again, or open ${ownPage}.`;
+    return `${failure} If a cluster runs there and the browser asks for permission, allow it and attach again, or open ${ownPage}.`;
   }
   if (state !== 'denied') return undefined;
   const place = isLoopback ? 'programs on this machine' : 'the local network';
   // Only a secure site can get the permission.
   const advice = isSecureContext ? "Allow that in the site's settings, or open" : 'Open';
   return (
-    `This page cannot connect to ${address}. The browser denies this site access to ${place}, which can be the cause. ` +
+    `${failure} The browser denies this site access to ${place}, which can be the cause if a cluster runs there. ` +
     `${advice} ${ownPage}.`
   );
 }
