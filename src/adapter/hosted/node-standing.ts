@@ -1,5 +1,6 @@
 import { isMember } from '../protocol/hosted/roster.ts';
 import type { NodeId } from '../../core/raft/types.ts';
+import type { SupervisedNode } from '../server/node/supervised-process.ts';
 import { joinsOnly, type SavedMachine } from './machine-folder.ts';
 import type { MembersWatch } from './members-watch.ts';
 
@@ -31,10 +32,21 @@ export function findStanding({ members, saved }: Machine, node: NodeId): Standin
 }
 
 /** Call it when the nodes have joined. They count as members until the first change. */
-export function watchStandings(machine: Machine, onChange: (change: StandingChange) => void): void {
+export function watchStandings(
+  machine: Machine & { listProcesses(): readonly SupervisedNode[] },
+  onChange: (change: StandingChange) => void,
+): void {
+  const findPid = (node: NodeId): number | undefined => machine.listProcesses().find((one) => one.node === node)?.pid;
+  const pids = new Map(machine.saved.nodes.map((node) => [node, findPid(node)]));
   const known = new Map<NodeId, Standing>(machine.saved.nodes.map((node) => [node, 'member']));
   machine.members.subscribe(() => {
     for (const [node, before] of known) {
+      if (pids.get(node) !== findPid(node)) {
+        // Leadership ends with its process, and that end has its own message. The last answer may be from the old process.
+        pids.set(node, findPid(node));
+        if (before === 'leader') known.set(node, 'member');
+        continue;
+      }
       const standing = findStanding(machine, node) ?? before;
       known.set(node, standing);
       if (standing !== before) onChange({ node, standing, before });
