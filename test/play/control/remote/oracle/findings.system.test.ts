@@ -1,0 +1,87 @@
+// STORY=1 prints what happened in each test, beside what the page said.
+import { expect, it } from 'vitest';
+import { readClaims } from './claims.ts';
+import { judge } from './judge.ts';
+import type { Situation, Trouble } from './situation.ts';
+import { tellStory } from './story.ts';
+import { TrueRun } from './true-run.ts';
+import { watch, type Watched } from './watch.ts';
+
+async function expectTruth(situation: Situation): Promise<Watched> {
+  const watched = await watch(situation);
+  if ('STORY' in process.env) process.stdout.write(`${tellStory(situation, watched)}\n`);
+  expect(judge(situation, watched).join('\n')).toBe('');
+  return watched;
+}
+
+it('a page on the machine that loses its network does not take its own silence for an outage', async () => {
+  const run = new TrueRun(1, { nodes: 3, hasClient: true });
+  const { leader, followers, nowMs: fromMs } = run;
+  run.act({ type: 'isolate', node: leader });
+  run.wait(10_000);
+  run.act({ type: 'heal', links: undefined });
+  const troubles = followers.map((node): Trouble => ({ type: 'silent', node, fromMs, toMs: run.nowMs }));
+  run.wait(3_000);
+  await expectTruth({ run, faults: 'machines', troubles });
+});
+
+it.each(['processes', 'machines'] as const)(
+  'a short outage is not the longest after all %s were off for 30 s',
+  async (faults) => {
+    const run = new TrueRun(1, { nodes: 3, hasClient: true });
+    const { nodes } = run;
+    for (const waitMs of [1_500, 2_000]) {
+      const { leader } = run;
+      run.act({ type: 'kill', node: leader });
+      run.wait(waitMs);
+      run.act({ type: 'revive', node: leader });
+      run.wait(waitMs);
+    }
+    for (const node of nodes) run.act({ type: 'kill', node });
+    run.wait(30_000);
+    for (const node of nodes) run.act({ type: 'revive', node });
+    run.wait(4_000);
+    await expectTruth({ run, faults, troubles: [] });
+  },
+);
+
+it.each([
+  { nodes: 3, preVote: false },
+  { nodes: 3, preVote: true },
+  { nodes: 5, preVote: true },
+])('the page and its export give the same outage if the events of the winner are late: %o', async (settings) => {
+  const run = new TrueRun(1, settings);
+  const fromMs = run.nowMs;
+  run.act({ type: 'kill', node: run.leader });
+  run.wait(4_000);
+  const troubles = [{ type: 'silent', node: run.leader, fromMs, toMs: fromMs + 2_500 }] as const;
+  const { page, reopened } = await expectTruth({ run, faults: 'processes', troubles });
+  for (const { outages, episodes } of [page, reopened]) {
+    expect(outages).toHaveLength(1);
+    expect(readClaims(episodes)).toMatchObject([{ isLowerBound: false }]);
+  }
+});
+
+it('after a transfer to a node whose stream is 3 s late, the headline says that there is no news from it', async () => {
+  const run = new TrueRun(1, { nodes: 3, hasClient: true });
+  const [node = ''] = run.followers;
+  const fromMs = run.nowMs;
+  run.wait(4_000);
+  run.act({ type: 'transfer', from: run.leader, to: node });
+  run.wait(5_000);
+  const troubles = [{ type: 'late', node, byMs: 3_000, fromMs, toMs: run.nowMs }] as const;
+  run.wait(4_000);
+  const { headlines } = await expectTruth({ run, faults: 'processes', troubles });
+  expect(headlines.map(({ text }) => text.split('.')[0])).toContain(`No news from ${node}`);
+});
+
+it('the first events of a connection keep their times if the page reads them 2.5 s late', async () => {
+  const run = new TrueRun(1, { nodes: 3, hasClient: true });
+  const fromMs = run.nowMs;
+  run.wait(9_000);
+  const troubles = run.followers.flatMap((node): readonly Trouble[] => [
+    { type: 'closed', node, fromMs, toMs: fromMs + 100 },
+    { type: 'late', node, byMs: 2_500, fromMs: fromMs + 100, toMs: fromMs + 3_000 },
+  ]);
+  await expectTruth({ run, faults: 'processes', troubles });
+});
