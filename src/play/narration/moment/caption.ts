@@ -110,7 +110,7 @@ function nowOf(narrated: Narrated, unreadIndex: number): Now {
     ...context,
     recentFacts: findRecentFacts(narrated, unreadIndex),
     hosted,
-    name: namesIn(hosted, narrated.clock.real?.deviceNames),
+    name: namesIn(hosted, (narrated.clock.real ?? narrated.clock.file)?.deviceNames),
     leaders,
     leader: leaders.find(({ state }) => state === 'working'),
   };

@@ -60,7 +60,7 @@ function describeState(narrated: Narrated): HeadlineText {
     return say(hasLostMembers(view) ? 'No members' : 'Starting');
   }
   if (isReconnecting(narrated, problem)) return say('Reconnecting', 'This page tries each node again.');
-  const name = namesIn(clock.real?.hosted, clock.real?.deviceNames);
+  const name = namesIn(clock.real?.hosted, (clock.real ?? clock.file)?.deviceNames);
   const unheard = findUnheardLeader(narrated);
   if (unheard !== undefined) return say(`No news from ${name(unheard)}`, 'It led when this page last heard it.');
   const named = problem && nameProblem(problem, name);

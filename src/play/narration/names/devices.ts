@@ -29,11 +29,23 @@ export function findDeviceName({ real, file }: Pick<ClockStatus, 'real' | 'file'
   return typeof name === 'string' && name !== id ? name : undefined;
 }
 
-export function isCrowded(devices: HostedStatus['devices']): boolean {
+/** Returns true for a hosted cluster, and for a file of one. */
+export function hasDeviceNames({ real, file }: Pick<ClockStatus, 'real' | 'file'>): boolean {
+  return real?.hosted !== undefined || file?.deviceNames !== undefined;
+}
+
+/** A file has only the names of the devices. */
+type NamedDevices = Readonly<Record<NodeId, Pick<Device, 'name'>>>;
+
+export function toDevices(names: Readonly<Record<NodeId, string>> = {}): NamedDevices {
+  return Object.fromEntries(Object.entries(names).map(([id, name]) => [id, { name }]));
+}
+
+export function isCrowded(devices: NamedDevices): boolean {
   return Object.keys(devices).length > MAX_LABELLED_NODES;
 }
 
-export function shortenDeviceName(name: string, devices: HostedStatus['devices']): string {
+export function shortenDeviceName(name: string, devices: NamedDevices): string {
   return shortenMiddle(name, isCrowded(devices) ? MAX_CROWDED_LETTERS : MAX_NAME_LETTERS);
 }
 
@@ -42,7 +54,7 @@ export function namesIn(
   hosted: Pick<HostedStatus, 'devices'> | undefined,
   formerNames: Readonly<Record<NodeId, string>> = {},
 ): NameNode {
-  const devices = hosted?.devices ?? {};
+  const devices = hosted?.devices ?? toDevices(formerNames);
   return (id) => {
     const name = devices[id]?.name ?? formerNames[id];
     const isShared = Object.entries(devices).some(([other, device]) => other !== id && device.name === name);

@@ -1,4 +1,5 @@
 import type { ReactNode } from 'react';
+import { hasDeviceNames } from '../../../play/narration/names/devices.ts';
 import { flushSync } from 'react-dom';
 import { createRoot } from 'react-dom/client';
 import { drawDiagram } from '../../views/diagram/draw.ts';
@@ -85,7 +86,7 @@ export async function createDrawer(context: PlaygroundContextValue, theme: Theme
     flushSync(() => store.setState({ ...playground, selection: undefined, cutting: undefined }, true));
     const room = {
       ...roomOf(WIDTH, HEIGHT, { hasTools: false, isByHand: view.world.byHand === true }),
-      hasDevices: playground.clock.real?.hosted !== undefined,
+      hasDevices: hasDeviceNames(playground.clock),
     };
     const map = drawMap?.(view, { room, width: WIDTH, height: HEIGHT });
     const layout = map?.layout ?? stageLayoutOf(view, room);

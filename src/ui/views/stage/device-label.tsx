@@ -6,7 +6,9 @@ import type { NodePlace, StageLayout } from './geometry.ts';
 import { labelBox } from './ring.ts';
 import { estimateWidth } from './text-width.ts';
 
-interface DeviceLabelProps extends Pick<Device, 'name' | 'kind'> {
+interface DeviceLabelProps extends Pick<Device, 'name'> {
+  /** A file does not record it. */
+  readonly kind: Device['kind'] | undefined;
   readonly layout: StageLayout;
   readonly place: NodePlace;
   /** The role of the node, or why it has none. */
@@ -18,7 +20,7 @@ export const DeviceLabel = memo(function DeviceLabel({ layout, place, name, kind
   const box = labelBox({ ...place, x: 0, y: 0 }, layout);
   const { labelAt } = place;
   const size = layout.labels === 'device' ? 14 : 12;
-  const iconRoom = size + 6;
+  const iconRoom = kind === undefined ? 0 : size + 6;
   let shown = name;
   for (let letters = name.length - 1; letters > 2 && estimateWidth(shown) * size > box.width - iconRoom; letters -= 1) {
     shown = shortenMiddle(name, letters);
@@ -29,7 +31,7 @@ export const DeviceLabel = memo(function DeviceLabel({ layout, place, name, kind
   const Icon = kind === 'tab' ? Smartphone : Laptop;
   return (
     <g className="device-label" fontSize={size}>
-      <Icon x={labelAt === 'left' ? x - size - 1 : start} y={box.y + 1} size={size + 1} />
+      {kind !== undefined && <Icon x={labelAt === 'left' ? x - size - 1 : start} y={box.y + 1} size={size + 1} />}
       <text
         className="device-name"
         textAnchor={labelAt === 'left' ? 'end' : 'start'}

@@ -1,5 +1,5 @@
 import { useMemo } from 'react';
-import { isCrowded, shortenDeviceName } from '../../../play/narration/names/devices.ts';
+import { isCrowded, shortenDeviceName, toDevices } from '../../../play/narration/names/devices.ts';
 import { findPendingChange } from '../../../play/account/configurations.ts';
 import { presentConfiguration } from '../../../core/timeline/view/membership.ts';
 import { usePlayground } from '../../state/hooks.ts';
@@ -8,7 +8,8 @@ import { placeNameTags, TAG_FONT_PX } from './name-tag-places.ts';
 
 /** The names of devices on a ring without labels. In a crowd only the voters have one, and the nodes of a pending change. */
 export function NameTags({ layout }: { readonly layout: StageLayout }) {
-  const devices = usePlayground(({ clock }) => clock.real?.hosted?.devices) ?? {};
+  const fileNames = usePlayground(({ clock }) => clock.file?.deviceNames);
+  const devices = usePlayground(({ clock }) => clock.real?.hosted?.devices) ?? toDevices(fileNames);
   const voters = usePlayground(({ view }) => {
     const { voters: present, outgoing } = presentConfiguration(view);
     return [...present, ...outgoing, ...(findPendingChange(view)?.changed ?? [])].join();

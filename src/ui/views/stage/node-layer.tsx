@@ -1,4 +1,5 @@
 import { User } from 'lucide-react';
+import { hasDeviceNames } from '../../../play/narration/names/devices.ts';
 import { memo } from 'react';
 import type { NodeId } from '../../../core/raft/types.ts';
 import { usePlayground } from '../../state/hooks.ts';
@@ -20,7 +21,7 @@ interface NodeLayerProps {
 
 /** The nodes and the clients. They lie above the messages, which so land in them. */
 export const NodeLayer = memo(function NodeLayer({ layout, tabStop, picked, hasClients = true }: NodeLayerProps) {
-  const hasDevices = usePlayground(({ clock }) => clock.real?.hosted !== undefined);
+  const hasDevices = usePlayground(({ clock }) => hasDeviceNames(clock));
   const person = layout.clients.find(({ id }) => id === 'c1');
   return (
     <svg className="stage-drawing">

@@ -35,7 +35,7 @@ import {
 import { CountedRing, JointHalves, MemberMarks } from './member-marks.tsx';
 import { capitalize } from '../../../core/base/text.ts';
 import { hasOnlyMessages, useHiddenDetails, wasNeverHeard } from '../../state/hidden-details.ts';
-import { describeSilence, findDevice } from '../../../play/narration/names/devices.ts';
+import { describeSilence, findDevice, findDeviceName } from '../../../play/narration/names/devices.ts';
 import { rulesIn } from '../../../core/timeline/view/quorum.ts';
 import { lazyPart } from '../../state/lazy-part.tsx';
 
@@ -100,6 +100,7 @@ export const NodeMark = memo(function NodeMark({ layout, place, isTabStop, isPic
   const config = usePlayground((playground) => playground.config);
   const silence = usePlayground((playground) => describeSilence(playground, id));
   const device = usePlayground(({ clock }) => findDevice(clock, id));
+  const deviceName = usePlayground(({ clock }) => findDeviceName(clock, id)) ?? device?.name;
   if (node === undefined) return null;
   // A silent leader looks like any unreachable node, because it may have stepped down.
   const status = silence === undefined || node.halted !== undefined ? shownStatusOf(node, machine, hide) : 'down';
@@ -145,7 +146,7 @@ export const NodeMark = memo(function NodeMark({ layout, place, isTabStop, isPic
           : silence === undefined
             ? nodeLabel(node, machine, membership, hide)
             : `${id}, unreachable for ${silence}`) +
-          (device === undefined ? '' : `, on ${device.name}`) +
+          (deviceName === undefined ? '' : `, on ${deviceName}`) +
           (votes.length === 0 ? '' : `, ${describeTallies(votes, unit)}`) +
           (trouble === undefined || hide.includes('commits') ? '' : ', cannot commit new writes') +
           (pending === undefined ? '' : `, ${describePending(pending)}`) +
@@ -195,8 +196,8 @@ export const NodeMark = memo(function NodeMark({ layout, place, isTabStop, isPic
         <DeviceLabel
           layout={layout}
           place={place}
-          name={device?.name ?? id}
-          kind={device?.kind ?? 'machine'}
+          name={deviceName ?? id}
+          kind={device?.kind}
           state={silence !== undefined && layout.labels === 'device' ? `${state}, ${silence}` : state}
         />
       ) : (

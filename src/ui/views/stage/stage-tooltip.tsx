@@ -13,7 +13,7 @@ import { describePending, findPendingMembership, listCountedVoters } from './mem
 import { linkFacts, summarizeNode } from './node-facts.ts';
 import type { Pointed } from './stage-pointer.ts';
 import { membershipNow, nodeLabel } from '../../../play/narration/moment/node-status.ts';
-import { describeSilence, findDevice, isUnreachable } from '../../../play/narration/names/devices.ts';
+import { describeSilence, findDeviceName, isUnreachable } from '../../../play/narration/names/devices.ts';
 import { nameMessage } from './pointed-messages.ts';
 import { type Emphasis, useEmphasis } from '../../state/emphasis.ts';
 import { hasOnlyMessages } from '../../state/hidden-details.ts';
@@ -132,8 +132,8 @@ function explain(target: NonNullable<Target>, playground: Playground): readonly 
       const node = view.nodes[target.node];
       if (node === undefined) return [];
       const machine = view.world.machines[node.id];
-      const device = findDevice(playground.clock, node.id);
-      const title = device === undefined ? node.id : `${node.id} on ${device.name}`;
+      const device = findDeviceName(playground.clock, node.id);
+      const title = device === undefined ? node.id : `${node.id} on ${device}`;
       const silence = describeSilence(playground, node.id);
       if (silence !== undefined) {
         return [title, `Unreachable for ${silence}.`, machine?.failure ?? '', 'This page cannot tell whether it runs.'];

@@ -1,4 +1,5 @@
 import { type CSSProperties, type ReactNode, useMemo, useRef, useState } from 'react';
+import { hasDeviceNames } from '../../../play/narration/names/devices.ts';
 import { isToldByCard } from '../../state/demonstration.ts';
 import { usePlayground } from '../../state/hooks.ts';
 import { lazyPart } from '../../state/lazy-part.tsx';
@@ -63,7 +64,7 @@ export function Stage({
   const isTold = usePlayground(isToldByCard);
   const hasManualElections = usePlayground(({ view }) => view.world.manualElections === true) && !isTold && !isByHand;
   const hasChips = !isGuided && (conditions.length > 0 || disks.length > 0 || hasManualElections);
-  const hasDevices = usePlayground(({ clock }) => clock.real?.hosted !== undefined);
+  const hasDevices = usePlayground(({ clock }) => hasDeviceNames(clock));
   const isMap = usePlayground(({ view }) => prefersMap && (hasTools || view.world.regions !== undefined));
   const hasSwitch = usePlayground(({ view }) => view.world.regions !== undefined);
   const parts = useMemo(
