@@ -1,3 +1,4 @@
+import { randomUUID } from 'node:crypto';
 import { WebSocket } from 'ws';
 import { MachineMesh } from '../protocol/hosted/machine-mesh.ts';
 import {
@@ -310,12 +311,18 @@ export class Machine implements HostedMachine {
     const restarts = this.#supervisor.states().map(async ({ node, status }) => {
       if (status === 'paused') this.#leftBehind.add(node);
       if (status !== 'up' || this.#isStopped) return;
-      await this.#supervisor.restart(node).catch((error: unknown) => {
+      await this.#restartAtNewAddress(node).catch((error: unknown) => {
         if (!this.#isStopped) onNote(`${node} did not start at ${host}. ${errorMessage(error)} Revive it on the page.`);
       });
     });
     await Promise.all(restarts);
     if (!this.#isStopped) await onMoved?.(this, folder.path);
+  }
+
+  /** The tag tells the pages why the process ends. */
+  #restartAtNewAddress(node: NodeId): Promise<void> {
+    this.#supervisor.expectCommand(node, { id: randomUUID(), action: { type: 'restart', node }, isNewAddress: true });
+    return this.#supervisor.restart(node);
   }
 
   /** Finds free ports for the next start of these nodes, and signs the new place of the machine. */
@@ -375,7 +382,7 @@ export class Machine implements HostedMachine {
       await this.#placeNodes([node]);
     }
     const isLeftBehind = verb !== 'pause' && (verb !== 'revive' || isDown) && this.#leftBehind.delete(node);
-    await this.#supervisor[isLeftBehind && verb === 'resume' ? 'restart' : verb](node);
+    await (isLeftBehind && verb === 'resume' ? this.#restartAtNewAddress(node) : this.#supervisor[verb](node));
   }
 
   /**

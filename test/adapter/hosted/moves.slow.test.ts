@@ -1,5 +1,10 @@
-import { execFileSync } from 'node:child_process';
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { execFileSync, spawn } from 'node:child_process';
+import { mkdtemp, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { createInterface } from 'node:readline';
+import { build } from 'vite';
+import { afterEach, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
 import { builtProgram } from '../../cli/run-whitewater.ts';
 import { NetworkNamespaces, whyNoNamespaces } from '../server/process/network-namespaces.ts';
 import { eventually } from '../../support/eventually.ts';
@@ -42,6 +47,24 @@ const waitForStatus = (machine: string, node: string, host: string): Promise<unk
     return new RegExp(`^${node} +(leader|follower) .* ${host}:4201`, 'm').exec(out) ?? undefined;
   });
 
+/** Node.js 20 does not run TypeScript. */
+async function buildPageScript(): Promise<string> {
+  const outDir = await mkdtemp(join(tmpdir(), 'whitewater-page-'));
+  onTestFinished(() => rm(outDir, { recursive: true, force: true }));
+  await build({
+    configFile: false,
+    publicDir: false,
+    logLevel: 'error',
+    ssr: { noExternal: true },
+    build: {
+      ssr: join(import.meta.dirname, 'print-episodes.ts'),
+      outDir,
+      rolldownOptions: { output: { entryFileNames: 'page.mjs' } },
+    },
+  });
+  return join(outDir, 'page.mjs');
+}
+
 describe.skipIf(whyNoNamespaces() !== undefined)('In network namespaces,', () => {
   beforeEach(async () => {
     network = new NetworkNamespaces(Object.values(spaces));
@@ -63,6 +86,22 @@ describe.skipIf(whyNoNamespaces() !== undefined)('In network namespaces,', () =>
     await room.runUntilDone('lectern', 'put', 'b', '2');
     await room.join('right');
     expect(await room.runUntilDone('right', 'get', 'a')).toBe('1\n');
+  });
+
+  it('a page tells a change of address, and no kill', async () => {
+    await room.join('left');
+    const [first, ...rest] = network.prefixOf('n1');
+    const script = await buildPageScript();
+    const page = spawn(first, [...rest, process.execPath, script, room.invitation], {
+      stdio: ['ignore', 'pipe', 'inherit'],
+    });
+    onTestFinished(() => void page.kill());
+    let titles = '';
+    createInterface(page.stdout).on('line', (line) => (titles = line));
+    await expect.poll(() => titles, { timeout: 30_000 }).not.toBe('');
+    await move('left', '10.77.0.52');
+    await expect.poll(() => titles, { timeout: 20_000 }).toContain('restarts at a new address');
+    expect(titles).not.toContain('killed');
   });
 
   it('a killed or paused node stays so during a move, and then returns at the new address', async () => {

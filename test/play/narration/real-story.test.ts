@@ -1,7 +1,11 @@
 import { expect, it } from 'vitest';
+import { invariantNames } from '../../../src/core/check/invariants/invariant-catalog.ts';
 import type { TimelineEvent } from '../../../src/core/timeline/events/event.ts';
 import type { Action } from '../../../src/core/timeline/run/action.ts';
 import { parseBoxLine } from '../../../src/play/control/commands/typed-line.ts';
+import { captionOf } from '../../../src/play/narration/moment/caption.ts';
+import { headlineOf } from '../../../src/play/narration/moment/headline.ts';
+import type { Narrated } from '../../../src/play/narration/narrated.ts';
 import { exportTimeline } from '../../../src/play/reports/formats.ts';
 import { narrateEvents, narrateSteps } from '../../support/narrated.ts';
 
@@ -63,6 +67,35 @@ it('titles a pulled cable during Slow motion by its new leader', () => {
     'Slow motion begins',
     expect.stringMatching(/takes over; lectern \(n1\) becomes unreachable$/),
   ]);
+});
+
+it('tells a change of address as one restart, and not as a kill', () => {
+  const command = { id: 'm', action: { type: 'restart', node: 'n2' }, isNewAddress: true } as const;
+  const titles = listTitles('kill 2; wait 50ms; revive 2; wait 50ms', (action) => ({
+    type: 'action',
+    action,
+    command,
+  }));
+  expect(titles.slice(1)).toEqual(['ada (n2) restarts at a new address']);
+  expect(titles[0]).not.toContain('killed');
+});
+
+it('calls the nodes of a reopened report by their names, unless they share one', () => {
+  const run = play('pause 2; wait 50ms');
+  const reopen = (names: Readonly<Record<string, string>>): Narrated => {
+    const file = {
+      name: 'a',
+      format: 'a report',
+      origin: 'real',
+      names: {},
+      invariants: invariantNames,
+      isPartial: false,
+    } as const;
+    return { ...run, clock: { ...run.clock, file: { ...file, deviceNames: names } } };
+  };
+  expect(JSON.stringify(headlineOf(reopen(deviceNames)))).toContain('lectern');
+  expect(captionOf(reopen(deviceNames)).text).toMatch(/^ada is paused/);
+  expect(captionOf(reopen({ n1: 'lab', n2: 'lab' })).text).toMatch(/^n2 is paused/);
 });
 
 const { view } = play('wait 1ms');

@@ -6,4 +6,5 @@ export const commandTagSchema = v.object({
   id: shortName,
   action: actionSchema,
   slowMotion: v.exactOptional(v.picklist(['on', 'off'])),
+  isNewAddress: v.exactOptional(v.literal(true)),
 });

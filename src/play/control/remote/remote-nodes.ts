@@ -155,8 +155,8 @@ export class RemoteNodes {
       if (connection.address === `ws://${address}`) continue;
       this.#connections.remove(id);
       this.#commands.endAllOf(id);
-      // Its machine has started it at another address.
-      this.#known.record({ type: 'kill', node: id });
+      if (address === undefined) this.#known.record({ type: 'kill', node: id });
+      else this.#known.recordNewAddress(id);
     }
     this.#addAddresses(places.map(({ id, address }) => ({ id, addresses: [address] })));
     this.#otherTabs.removeFormerTabs();

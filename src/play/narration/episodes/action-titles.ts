@@ -32,6 +32,7 @@ export interface ActionWords {
 export function commandOf({ action, before, command, whole }: ToldAction): string {
   if (whole !== undefined) return describeWhole(whole);
   if (command?.slowMotion !== undefined) return `turn Slow motion ${command.slowMotion}`;
+  if (command?.isNewAddress && 'node' in action) return `new address for ${action.node}`;
   const contact = findContactChange(action, before);
   if (contact !== undefined) return `${contact.isLoss ? 'lost' : 'regained'} contact with ${contact.node}`;
   return action.type === 'change-membership' ? describeChange(action.change) : describeAction(action, before);
@@ -184,6 +185,10 @@ export function wordsOf(
     fault,
     victim: { node, isLeader: node === workingLeader(before)?.id, faultOfMany },
   });
+  if (command?.isNewAddress && (action.type === 'kill' || action.type === 'restart')) {
+    const present = action.type === 'kill' ? 'stops for a change of address' : 'restarts at a new address';
+    return { ...onNode(action.node, present, 'changed their addresses'), fault: 'changed its address' };
+  }
   switch (action.type) {
     case 'kill':
       if (action.reason === 'removed') return say(`${name(action.node)} is shut down after its removal`);

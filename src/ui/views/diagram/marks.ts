@@ -135,6 +135,7 @@ export function describeMarkedAction({
 }: Pick<JoinedMark, 'action' | 'isContact' | 'command' | 'whole'>): string {
   if (whole !== undefined) return capitalize(describeWhole(whole));
   if (command?.slowMotion !== undefined) return `Slow motion ${command.slowMotion}`;
+  if (command?.isNewAddress && 'node' in action) return `New address for ${action.node}`;
   if (action.type === 'revive' && isContact === true) return `${action.node} answers again`;
   // The election timers may have been stopped, and then none runs out.
   if (action.type === 'time-out-now') return `Start election on ${action.node}`;

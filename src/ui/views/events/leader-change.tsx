@@ -32,11 +32,11 @@ export function describeCause(
   const former = outline.leaders.filter(({ fromUs }) => fromUs < lostUs).at(-1)?.node;
   if (former === undefined) return undefined;
   if (leaderlessUs > lostUs) return `${former} started a transfer`;
-  const actions = outline.actions.flatMap((mark) =>
-    timeOf(mark) === lostUs && mark.isContact !== true ? [mark.action] : [],
-  );
-  if (actions.some(({ type }) => type === 'power-failure')) return 'Power failure';
-  const last = actions.filter((action) => 'node' in action && action.node === former).at(-1)?.type;
+  const marks = outline.actions.filter((mark) => timeOf(mark) === lostUs && mark.isContact !== true);
+  if (marks.some(({ action }) => action.type === 'power-failure')) return 'Power failure';
+  const own = marks.filter(({ action }) => 'node' in action && action.node === former).at(-1);
+  if (own?.command?.isNewAddress) return `${former} changed its address`;
+  const last = own?.action.type;
   if (last === 'kill') return `${former} was killed`;
   if (last === 'restart' || last === 'revive') return `${former} was restarted`;
   const span = spanAt(outline.nodes.get(former) ?? [], lostUs);

@@ -22,6 +22,8 @@ export class KnownWorld {
   readonly startedUs: number;
   #world: World | undefined;
   readonly #initialState = new InitialState();
+  /** The tag of each node's change of address, until the node returns. */
+  readonly #moves = new Map<NodeId, CommandTag>();
   readonly #options: RemoteNodesOptions;
 
   constructor(options: RemoteNodesOptions) {
@@ -47,9 +49,30 @@ export class KnownWorld {
   /** Applies an action of the world to the timeline, unless it would change nothing. */
   record(action: Action, atUs: number = this.nowUs(), command?: CommandTag): void {
     if (this.#world === undefined || !validateAction(this.#world, action).possible) return;
-    const event = this.toEvent(action, undefined, command);
+    const event = this.toEvent(
+      action,
+      undefined,
+      action.type === 'revive' ? this.#endMove(action.node, command) : command,
+    );
     this.#world = changeWorld(this.#world, action, atUs);
     this.#options.onEvents('cluster', [{ atUs, actor: 'cluster', event }]);
+  }
+
+  /** A machine announces the new address of its node, and then restarts the node there. A paused node restarts when it is resumed. */
+  recordNewAddress(node: NodeId): void {
+    const machine = this.#world?.machines[node];
+    if (machine?.status !== 'up' && machine?.isUnreachable !== true) return;
+    const atUs = this.nowUs();
+    const command: CommandTag = { id: `address-${atUs}`, action: { type: 'restart', node }, isNewAddress: true };
+    this.record({ type: 'kill', node }, atUs, command);
+    this.#moves.set(node, command);
+  }
+
+  /** The return gets the tag of the stop, so that both are told as one restart, unless a person has asked for it. */
+  #endMove(node: NodeId, command: CommandTag | undefined): CommandTag | undefined {
+    const move = this.#moves.get(node);
+    this.#moves.delete(node);
+    return command === undefined || command.isNewAddress ? (move ?? command) : command;
   }
 
   /** Applies an action whose event a node has sent. Returns false if the action is ruled out. */
