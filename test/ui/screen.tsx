@@ -50,7 +50,8 @@ class InitialResizeObserver {
   disconnect(): void {}
 }
 
-export async function drawScreen(part: ReactNode, seed = 7): Promise<TestScreen> {
+/** `cluster` is the seed of a simulated cluster, or another cluster. */
+export async function drawScreen(part: ReactNode, cluster: number | ClusterControl = 7): Promise<TestScreen> {
   Object.assign(globalThis, { ResizeObserver: InitialResizeObserver });
   for (const [name, value] of Object.entries({
     offsetWidth: WIDTH,
@@ -63,7 +64,7 @@ export async function drawScreen(part: ReactNode, seed = 7): Promise<TestScreen>
   let nowMs = 0;
   const clock = vi.spyOn(performance, 'now').mockImplementation(() => nowMs);
   const waiting: FrameRequestCallback[] = [];
-  const control = createSimulatedCluster({ seed });
+  const control = typeof cluster === 'number' ? createSimulatedCluster({ seed: cluster }) : cluster;
   const playground = wirePlayground(
     control,
     createFrameScheduler((callback) => waiting.push(callback)),

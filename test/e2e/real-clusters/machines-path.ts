@@ -96,6 +96,8 @@ export async function walkThroughLesson(room: Room, loseHost: () => unknown, fin
     .filter({ visible: true })
     .first()
     .waitFor();
+  // The stage calls a silent leader unreachable before the page gives it up.
+  await waitUntil(page, 'n1', 'down');
   await write('hostless');
   expect(await saveExport(page, 'ndjson')).toMatch(/"isUnreachable":true.*hostless/s);
   await findHost();

@@ -1,26 +1,65 @@
+import { useEffect, useState } from 'react';
 import type { Run } from '../../../core/timeline/run/run.ts';
+import type { ClockStatus } from '../../../play/control/clock-status.ts';
+import { usePlaygroundStore } from '../../state/hooks.ts';
 import type { Playground } from '../../state/store.ts';
 
 // The cluster runs on behind the dialog, and its timeline grows in place. So every format is cut off at the clock of the opening.
 
+/** The longest additional wait for the error of a node's clock. */
+const MAX_DOUBT_US = 250_000;
+
 /**
- * Returns the playground as the dialog shows it. Its clock is at least at the last event, which a real cluster can report ahead of it.
- * The live picture of a real cluster is a little behind. Its export ends at the present, so that it has each write that was acknowledged.
+ * Returns the playground as the dialog shows it. The live picture of a real cluster is behind the present, and would lack a write that
+ * was just acknowledged. So the result is undefined until that picture has passed the moment of the opening.
  */
-export function captureOpening(playground: Playground): Playground {
+export function useOpening(): Playground | undefined {
+  const store = usePlaygroundStore();
+  const [opening, setOpening] = useState(() => {
+    const playground = store.getState();
+    return playground.clock.real === undefined ? capture(playground) : undefined;
+  });
+  useEffect(() => {
+    if (opening !== undefined) return undefined;
+    const { control, clock: first, liveTimeline } = store.getState();
+    const presentUs = findPresentUs(readClock(control) ?? first);
+    const check = (playground: Playground): void => {
+      const { clock } = playground;
+      const hasStopped = playground.liveTimeline !== liveTimeline || (clock !== first && !isLive(clock));
+      if (presentUs === undefined || clock.nowUs > presentUs || hasStopped) setOpening(capture(playground));
+    };
+    check(store.getState());
+    return store.subscribe(check);
+  }, [store, opening]);
+  return opening;
+}
+
+/** The clock is at least at the last event, because the timeline grows between two frames. */
+function capture(playground: Playground): Playground {
   const { clock, liveTimeline } = playground;
-  const presentUs = clock.nowUs + (followsRealTime(clock) ? Math.round(clock.real?.behindUs ?? 0) : 0);
-  return { ...playground, clock: { ...clock, nowUs: Math.max(presentUs, liveTimeline.view.atUs) } };
+  return { ...playground, clock: { ...clock, nowUs: Math.max(clock.nowUs, liveTimeline.view.atUs) } };
 }
 
-/** Resolves when the timeline has the events up to the clock of that playground. */
-export async function awaitOpening({ control, clock }: Pick<Playground, 'control' | 'clock'>): Promise<void> {
-  // The status of a real cluster waits until its view has reached the present.
-  if (followsRealTime(clock)) await control.status();
+/** The store has the clock of the last frame, which is old on a busy page. A new listener gets the current one at once. */
+function readClock(control: Playground['control']): ClockStatus | undefined {
+  let clock: ClockStatus | undefined;
+  const unsubscribe = control.subscribe((update) => {
+    if (update.type === 'started') ({ clock } = update);
+  });
+  unsubscribe();
+  return clock;
 }
 
-function followsRealTime({ real, playing, speed, breakpoints = [] }: Playground['clock']): boolean {
-  return real !== undefined && playing && speed === 1 && breakpoints.length === 0;
+/** Returns the latest time that an event of the past can have on the timeline. Undefined unless the picture is live. */
+function findPresentUs(clock: ClockStatus): number | undefined {
+  const { nowUs, real } = clock;
+  if (real === undefined || !isLive(clock)) return undefined;
+  const doubtUs = Math.max(0, ...real.nodes.map(({ clockDoubtUs = 0 }) => clockDoubtUs));
+  return nowUs + real.behindUs + Math.min(MAX_DOUBT_US, doubtUs);
+}
+
+function isLive({ real, playing, speed }: ClockStatus): boolean {
+  return real !== undefined && playing && speed >= 1;
 }
 
 /** Returns the run up to the clock of that playground. */

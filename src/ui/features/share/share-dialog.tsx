@@ -8,7 +8,7 @@ import { AnimationSection } from './animation-section.tsx';
 import { EmbedSection } from './embed-section.tsx';
 import { EventsSection } from './events-section.tsx';
 import { LinkSection } from './link-section.tsx';
-import { captureOpening } from './opening-moment.ts';
+import { useOpening } from './opening-moment.ts';
 import { PictureSection } from './picture-section.tsx';
 import { RunSection } from './run-section.tsx';
 import type { SectionProps } from './section.tsx';
@@ -57,8 +57,7 @@ export function ShareDialog() {
 }
 
 function Sections({ first }: { readonly first: SectionId }) {
-  const store = usePlaygroundStore();
-  const [playground] = useState(() => captureOpening(store.getState()));
+  const playground = useOpening();
   const isNarrow = useMedia('(--narrow)');
   return (
     <Tabs.Root className="share" defaultValue={first} orientation={isNarrow ? 'horizontal' : 'vertical'}>
@@ -72,7 +71,11 @@ function Sections({ first }: { readonly first: SectionId }) {
       </Tabs.List>
       {sections.map(({ id, Content }) => (
         <Tabs.Content key={id} className="share-content" value={id} tabIndex={-1}>
-          <Content playground={playground} />
+          {playground === undefined ? (
+            <p className="note">Waiting for the latest events…</p>
+          ) : (
+            <Content playground={playground} />
+          )}
         </Tabs.Content>
       ))}
     </Tabs.Root>

@@ -7,7 +7,7 @@ import { type FormatName, formatOf, prepareExport } from '../../../play/reports/
 import { addressOfLink } from '../../state/runs/copy-link.ts';
 import type { Playground } from '../../state/store.ts';
 import { createPause } from '../../state/time-slices.ts';
-import { awaitOpening, readRunAtOpening } from './opening-moment.ts';
+import { readRunAtOpening } from './opening-moment.ts';
 import { PREVIEW_LENGTH } from './text-preview.tsx';
 import type { Linked } from './use-link.ts';
 import { errorMessage } from '../../../core/base/errors.ts';
@@ -58,13 +58,12 @@ export function useExport(
         await pauseIfDue();
         return isWanted;
       };
-      const status = readClock();
-      await awaitOpening({ control, clock: status });
       const unpacked = [];
       for (const part of timeline.unpack()) {
         unpacked.push(part);
         if (!(await pause())) return;
       }
+      const status = readClock();
       const checks = isReport ? checkTimeline(timeline, status) : undefined;
       let step = checks?.next();
       for (; step?.done === false; step = checks?.next()) if (!(await pause())) return;
