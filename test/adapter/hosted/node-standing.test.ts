@@ -14,7 +14,6 @@ function listChanges(...polls: readonly (readonly [pid: number | undefined, role
       subscribe: (listener: () => void) => (notify = listener),
     },
   };
-  // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- The watch reads only these fields.
   watchStandings(machine as never, ({ before, standing }) => changes.push(`${before} to ${standing}`));
   for (poll of polls) notify();
   return changes;

@@ -68,9 +68,9 @@ function open(name: string, version: number | undefined): Promise<Opened | 'unan
     });
     request.addEventListener('error', () => {
       blocked.delete(name);
-      if (request.error?.name === 'VersionError') return settle(undefined);
       stopWaiting();
-      reject(request.error ?? new Error(`The database ${name} did not open.`));
+      if (request.error?.name === 'VersionError') resolve(undefined);
+      else reject(request.error ?? new Error(`The database ${name} did not open.`));
     });
     request.addEventListener('success', () => {
       if (isSettled) request.result.close();

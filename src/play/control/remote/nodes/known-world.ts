@@ -72,7 +72,8 @@ export class KnownWorld {
   #endMove(node: NodeId, command: CommandTag | undefined): CommandTag | undefined {
     const move = this.#moves.get(node);
     this.#moves.delete(node);
-    return command === undefined || command.isNewAddress ? (move ?? command) : command;
+    const isAsked = command !== undefined && command.isNewAddress !== true;
+    return isAsked ? command : (move ?? command);
   }
 
   /** Applies an action whose event a node has sent. Returns false if the action is ruled out. */
