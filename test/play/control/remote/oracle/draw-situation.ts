@@ -7,6 +7,8 @@ import { type Span, TrueRun } from './true-run.ts';
 
 /** After the last trouble, the page has this long to dial again and to read what is late. */
 const RECOVERY_MS = 1_800;
+/** With the time in which the last leader has worked, the page has this long to hear the nodes that have returned. */
+const LAST_WAIT_MS = 1_000;
 
 /** A fault, from its start to its repair. */
 interface Fault extends Span {
@@ -29,8 +31,8 @@ export function drawSituation(seed: number): Situation {
   const canMissHeal =
     run.actions.some(({ action }) => action.type === 'heal') && troubles.some(({ type }) => type !== 'late');
   const faults = pick(random, [...(canMissHeal ? [] : (['commands'] as const)), 'processes', 'machines'] as const);
-  const calmMs = Math.max(run.nowMs, ...troubles.map((one) => one.toMs + (one.type === 'late' ? one.byMs : 0)));
-  run.wait(calmMs + RECOVERY_MS - run.nowMs);
+  const calmMs = troubles.map((one) => one.toMs + (one.type === 'late' ? one.byMs : 0) + RECOVERY_MS);
+  run.wait(Math.max(run.nowMs + LAST_WAIT_MS, ...calmMs) - run.nowMs);
   // Only a quick round trip tells a clock. The nodes of a supervisor share theirs.
   const sharedMs = drawInteger(random, -5_000, 5_000);
   const drawAheadMs = (): number => (faults === 'commands' ? sharedMs : drawInteger(random, -5_000, 5_000));

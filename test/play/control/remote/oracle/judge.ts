@@ -61,8 +61,9 @@ function isInSight({ run, faults, troubles }: Situation, span: Span): boolean {
   const troubled = troubles.filter((one) => one.type !== 'busy' && overlaps(one, recent)).map(({ node }) => node);
   const states = run.listStates(recent);
   // After a command, each node that runs tells of the others.
-  if (faults === 'commands' && troubled.length === 0)
+  if (faults === 'commands' && troubled.length === 0) {
     return states.every(({ stopped }) => stopped.length < run.nodes.length);
+  }
   return new Set([...troubled, ...states.flatMap(({ stopped }) => stopped)]).size < run.nodes.length / 2;
 }
 
@@ -133,7 +134,7 @@ function judgeCompleteness(situation: Situation, { outages, episodes }: Telling,
     if (!isMarked || !isInSight(situation, truth)) return [];
     meet(`outage on time, by ${faults}`);
     const covers = (told: Span): boolean => told.fromMs <= truth.fromMs + errorMs && told.toMs >= truth.toMs - errorMs;
-    if (!outages.some(covers)) return `missing outage: status() lacks ${nameSpan(truth)}`;
+    if (truth.hasElection && !outages.some(covers)) return `missing outage: status() lacks ${nameSpan(truth)}`;
     const isTold = claims.some((one) => overlaps(one, truth, errorMs) && one.lengthMs >= lengthOf(truth) - errorMs);
     return isTold ? [] : `missing duration: no episode gives that of ${nameSpan(truth)}`;
   });
@@ -150,13 +151,17 @@ const denials: readonly (readonly [kind: string, words: RegExp, isFalseIn: (stat
   ['invented leader', /^\w+ leaders/, ({ crowns }) => crowns < 2],
 ];
 
-/** Returns the first mistake of each kind. */
+/** Frames in a row with the same kind of mistake share a line. */
 function judgeHeadlines(situation: Situation, headlines: readonly Headline[], meet: Meet): readonly string[] {
   const tellable = listTellable(situation);
-  const mistakes = new Map<string, Headline[]>();
-  for (const headline of headlines) {
+  const mistakes: { readonly kind: string; readonly first: Headline; lastPlace: number }[] = [];
+  for (const [place, headline] of headlines.entries()) {
     const { atMs, text } = headline;
-    const note = (kind: string): void => void mistakes.set(kind, [...(mistakes.get(kind) ?? []), headline]);
+    const note = (kind: string): void => {
+      const last = mistakes.at(-1);
+      if (last?.kind === kind && last.lastPlace === place - 1) last.lastPlace = place;
+      else mistakes.push({ kind, first: headline, lastPlace: place });
+    };
     const errorMs = findMomentErrorMs(situation, { fromMs: atMs, toMs: atMs });
     const around = { fromMs: atMs - errorMs, toMs: atMs + CLOCK_ERROR_MS };
     const said = denials.filter(([, words]) => words.test(text));
@@ -175,9 +180,9 @@ function judgeHeadlines(situation: Situation, headlines: readonly Headline[], me
     if (kind !== undefined) note(kind);
     else if (wait !== undefined && !tellable.some(isTrueWait)) note('false wait');
   }
-  return [...mistakes].map(([kind, all]) => {
-    const span = { fromMs: all[0]?.atMs ?? 0, toMs: all.at(-1)?.atMs ?? 0 };
-    return `${kind}: “${all[0]?.text}” in ${all.length} frames of ${nameSpan(span)}`;
+  return mistakes.map(({ kind, first, lastPlace }) => {
+    const span = { fromMs: first.atMs, toMs: headlines[lastPlace]?.atMs ?? 0 };
+    return `${kind}: “${first.text}” is shown for ${nameSpan(span)}`;
   });
 }
 

@@ -64,7 +64,7 @@ export class TrueRun {
     };
     this.#simulator = new Simulator({ seed, config: this.config, afterStep: (played) => this.#note(played) });
     this.settle(100);
-    if (hasClient) this.act({ type: 'set-load', load: { clients: 1, intervalMs: 150, readShare: 0, maxPending: 1 } });
+    if (hasClient) this.act({ type: 'set-load', load: { clients: 1, intervalMs: 250, readShare: 0, maxPending: 1 } });
     this.wait(10);
     this.attachMs = this.nowMs;
     this.wait(600);
@@ -144,6 +144,8 @@ export class TrueRun {
       crowns: [...nodes.values()].filter(({ core }) => core.role === 'leader').length,
       stopped: world.nodes.filter((id) => world.machines[id]?.status !== 'up'),
     };
+    // The state counts after all actions of one moment.
+    if (this.states.at(-1)?.atMs === nowUs / 1_000) this.states.pop();
     const last = this.states.at(-1);
     const isSame =
       last?.stopped.length === state.stopped.length &&

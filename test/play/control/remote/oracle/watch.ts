@@ -23,7 +23,7 @@ import type { Situation } from './situation.ts';
 import type { Span } from './true-run.ts';
 
 /** A slow screen, because each frame costs time. */
-const FRAME_MS = 50;
+const FRAME_MS = 100;
 const MAX_ANSWER_MS = 10_000;
 
 export interface Headline {
