@@ -151,9 +151,16 @@ const denials: readonly (readonly [kind: string, words: RegExp, isFalseIn: (stat
   ['invented leader', /^\w+ leaders/, ({ crowns }) => crowns < 2],
 ];
 
+/** The wait for a leader begins again after one that is deposed before its first commit, although the outage goes on. */
+function listWaits({ run }: Situation, outage: Span): readonly Span[] {
+  const states = run.listStates(outage);
+  const win = states.findIndex(({ crowns }, place) => crowns > (states[place - 1]?.crowns ?? crowns));
+  return [outage, ...(win === -1 ? [] : states.slice(win + 1)).map(({ atMs }) => ({ ...outage, fromMs: atMs }))];
+}
+
 /** Frames in a row with the same kind of mistake share a line. */
 function judgeHeadlines(situation: Situation, headlines: readonly Headline[], meet: Meet): readonly string[] {
-  const tellable = listTellable(situation);
+  const waits = listTellable(situation).flatMap((outage) => listWaits(situation, outage));
   const mistakes: { readonly kind: string; readonly first: Headline; lastPlace: number }[] = [];
   for (const [place, headline] of headlines.entries()) {
     const { atMs, text } = headline;
@@ -178,7 +185,7 @@ function judgeHeadlines(situation: Situation, headlines: readonly Headline[], me
       );
     };
     if (kind !== undefined) note(kind);
-    else if (wait !== undefined && !tellable.some(isTrueWait)) note('false wait');
+    else if (wait !== undefined && !waits.some(isTrueWait)) note('false wait');
   }
   return mistakes.map(({ kind, first, lastPlace }) => {
     const span = { fromMs: first.atMs, toMs: headlines[lastPlace]?.atMs ?? 0 };
