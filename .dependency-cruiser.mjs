@@ -247,6 +247,7 @@ const layers = {
     'run/', // Configuration, actions, and the `World` that they change
     'events/', // The types of events, and their schema
     'view/', // The fold, and what can be read from a view
+    'outages/', // Gives the fold of outages the events of a real cluster in the order in which they happened
     'requests/', // The index of requests: what became of each
     'timeline.ts', // Stores the events, and finds the view of any moment
     'describe/', // Events and actions in words

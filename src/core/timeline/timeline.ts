@@ -1,4 +1,5 @@
 import type { TimelineEvent } from './events/event.ts';
+import { isOverdueNote } from './view/contact.ts';
 import { isIdle } from './events/idle.ts';
 import { fold, initialView } from './view/fold.ts';
 import { firstWhere, Outline } from './view/outline.ts';
@@ -154,7 +155,7 @@ export class Timeline {
     return fork;
   }
 
-  /** True if an event of a real cluster came too late to be placed at its own time. */
+  /** True if an event of a real cluster came too late to be placed at its own time, or still can. */
   get hasMovedEvents(): boolean {
     return this.#hasMovedEvents;
   }
@@ -182,7 +183,7 @@ export class Timeline {
       const part = position === 0 && events.length <= room ? events : events.slice(position, position + room);
       for (const [offset, event] of part.entries()) {
         held.push(event);
-        if (event.happenedUs !== undefined) this.#hasMovedEvents = true;
+        if (event.happenedUs !== undefined || isOverdueNote(event)) this.#hasMovedEvents = true;
         this.outline.add(event, this.#length + offset);
       }
       this.#view = fold(this.#view, part);

@@ -29,10 +29,10 @@ export function findLeaders(context: LeaderContext): readonly Leader[] {
     .sort((one, other) => other.term - one.term);
 }
 
-/** Undefined if that node does not lead, or has lost its majority and is silent. It may have stepped down then. */
+/** Undefined if that node does not lead. Also if it may have stepped down: it is out of sight, or has lost its majority and is silent. */
 export function findLeader(context: LeaderContext, id: NodeId): Leader | undefined {
   const node = context.view.nodes[id];
-  if (node?.role !== 'leader' || node.halted !== undefined) return undefined;
+  if (node?.role !== 'leader' || node.halted !== undefined || isOutOfSight(context.view, id)) return undefined;
   const state = judgeLeader(context, node);
   return state !== 'working' && isSilentLeader(context.view, id) ? undefined : { id, term: node.term, state };
 }

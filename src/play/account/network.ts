@@ -16,8 +16,9 @@ export function canTalk(world: World, one: NodeId, other: NodeId): boolean {
   return canPass(world, one, other) && canPass(world, other, one);
 }
 
-export function isRunning({ world }: Pick<View, 'world'>, { id, halted }: NodeView): boolean {
-  return world.machines[id]?.status === 'up' && halted === undefined;
+/** A real node whose events the page lacks does not count, because its state is old. */
+export function isRunning({ world }: Pick<View, 'world'>, { id, halted, silence }: NodeView): boolean {
+  return world.machines[id]?.status === 'up' && halted === undefined && silence === undefined;
 }
 
 export function runningAmong(view: View, ids: readonly NodeId[]): readonly NodeView[] {

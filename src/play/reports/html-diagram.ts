@@ -3,14 +3,14 @@ import { durationOf } from '../../core/base/text.ts';
 import { type NodeSpan, spanAt } from '../../core/timeline/view/outline.ts';
 import { hueOf } from '../../core/timeline/view/term-hues.ts';
 import type { Excerpt } from '../../core/timeline/export/excerpt.ts';
-import { lengthOf, type Stretch } from '../narration/episodes/chronicle.ts';
+import { lengthOf, type Stretch } from '../narration/episodes/stretches.ts';
 import type { Report } from './report.ts';
 import { laterOutages } from '../narration/episodes/summary-words.ts';
 import { toSpaced } from '../../core/timeline/view/spacing.ts';
 import { findMoveNumber, listMoves, toSpacedStretch } from '../../core/timeline/view/move-columns.ts';
 import { nameHandMessage } from './move-list.ts';
 import { DELIVERY_US } from '../../core/timeline/run/waiting.ts';
-import { markEstimate } from '../../core/timeline/describe/words.ts';
+import { markDoubts } from '../../core/timeline/describe/words.ts';
 
 const LANE_HEIGHT = 24;
 const AXIS_HEIGHT = 24;
@@ -45,7 +45,7 @@ export function drawDiagram(report: Report, excerpt: Excerpt): string {
   const outages = excerpt.knowsRoles ? laterOutages(report.chronicle) : [];
   const shapes = [
     ...drawStretches(outages, scale, (box, one) => {
-      const title = `<title>Outage: ${markEstimate(durationOf(lengthOf(one, toUs)), one.isEstimate)}</title>`;
+      const title = `<title>Outage: ${markDoubts(durationOf(lengthOf(one, toUs)), one)}</title>`;
       return `<rect class="outage" ${box} height="${height}">${title}</rect>`;
     }),
     ...(hasArrows ? drawArrows(excerpt, scale, (node) => middleOf(names.indexOf(node))) : []),

@@ -1,7 +1,7 @@
 import { pluralize, withoutBreaks } from '../../core/base/text.ts';
 import { writeRunComment } from '../../core/timeline/input/report-run.ts';
 import { describeRow, type Excerpt, type Row } from '../../core/timeline/export/excerpt.ts';
-import type { Stretch } from '../narration/episodes/chronicle.ts';
+import type { Stretch } from '../narration/episodes/stretches.ts';
 import { findFinalLogs, type LogRow } from './final-logs.ts';
 import { createReport, type Report, type ToldEpisode } from './report.ts';
 import { laterOutages } from '../narration/episodes/summary-words.ts';

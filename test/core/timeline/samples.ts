@@ -681,6 +681,11 @@ export const eventBodies: Each<EventBody> = {
     messageType,
   })) as unknown as Each<EventBody>['message-received'],
   'inbox-overflow': [{ type: 'inbox-overflow', count: 3 }],
+  'stream-changed': [
+    { type: 'stream-changed', state: 'late' },
+    { type: 'stream-changed', state: 'live' },
+    { type: 'stream-changed', state: 'lost' },
+  ],
   'connections-changed': [
     { type: 'connections-changed', lost: ['n2', 'n3'] },
     { type: 'connections-changed', lost: [] },

@@ -4,7 +4,7 @@ import type { TimelineEvent } from '../../../src/core/timeline/events/event.ts';
 import type { RunConfig } from '../../../src/core/timeline/run/run.ts';
 import { isConnectionLost } from '../../../src/core/timeline/view/outside-faults.ts';
 import type { HostedStatus } from '../../../src/play/control/hosted-cluster.ts';
-import { ContactTracker } from '../../../src/play/control/remote/contact-tracker.ts';
+import { LiveOutages } from '../../../src/core/timeline/outages/live-outages.ts';
 import { captionOf, isStillTrue } from '../../../src/play/narration/moment/caption.ts';
 import { headlineOf } from '../../../src/play/narration/moment/headline.ts';
 import type { Narrated } from '../../../src/play/narration/narrated.ts';
@@ -36,7 +36,7 @@ function play(fault: string, settings: Partial<RunConfig> = {}): Narrated {
 }
 
 function show(events: readonly TimelineEvent[], { config }: Narrated): Narrated {
-  const seen = narrateEvents(new ContactTracker().annotate(events), config, events.at(-1)?.atUs ?? 0);
+  const seen = narrateEvents(new LiveOutages(config).annotate(events), config, events.at(-1)?.atUs ?? 0);
   return { ...seen, clock: { ...seen.clock, real } };
 }
 

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { secondsOf } from '../../../src/core/base/text.ts';
 import type { TimelineEvent } from '../../../src/core/timeline/events/event.ts';
 import type { Timeline } from '../../../src/core/timeline/timeline.ts';
-import { ContactTracker } from '../../../src/play/control/remote/contact-tracker.ts';
+import { LiveOutages } from '../../../src/core/timeline/outages/live-outages.ts';
 import { findDecidingTurn } from '../../../src/play/narration/decisions/deciding-turns.ts';
 import { LiveEpisodes } from '../../../src/play/narration/episodes/live-episodes.ts';
 import { reportMoment } from '../../../src/play/narration/names/report-names.ts';
@@ -12,13 +12,15 @@ import { narrateEvents, narrateSteps } from '../../support/narrated.ts';
 
 const PLACE_US = 2_500_000;
 const run = narrateSteps('timeout 1; wait 1000ms; kill 1; wait 2000ms', { nodes: 3 });
-const events = run.timeline.slice();
+const events = run.timeline
+  .slice()
+  .map((one) => (one.event.type === 'action' ? { ...one, event: { ...one.event, command: { id: `${one.atUs}`, action: one.event.action } } } : one));
 const late = events.map((one): TimelineEvent =>
   one.atUs >= 1_000_000 && one.atUs < PLACE_US ? { ...one, atUs: PLACE_US, happenedUs: one.atUs, isLate: true } : one,
 );
 
 function show(shown: readonly TimelineEvent[]): Timeline {
-  return narrateEvents(shown, run.config, run.shownUs).timeline;
+  return narrateEvents(new LiveOutages(run.config).annotate(shown), run.config, run.shownUs).timeline;
 }
 
 function listTimes(timeline: Timeline): readonly string[] {
@@ -32,7 +34,7 @@ it('an episode has the same time if its events reach the page late', () => {
 });
 
 it('the time of an episode includes its estimated outage', () => {
-  const timeline = show(new ContactTracker().annotate(events.filter(({ actor }) => actor !== 'cluster')));
+  const timeline = show(events.filter(({ actor }) => actor !== 'cluster'));
   const { lostUs = 0, isEstimate } = timeline.view.leaderChanges.at(-1) ?? {};
   expect(isEstimate).toBe(true);
   expect(listTimes(timeline).at(-1)).toContain(`${reportMoment(lostUs).slice(0, -2)} to `);

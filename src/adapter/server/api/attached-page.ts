@@ -367,7 +367,7 @@ export class AttachedPage {
     const own = events.filter(({ actor, event }) =>
       event.type === 'action'
         ? actor === 'cluster' && isOwnAction(event.action)
-        : actor === member.id && event.type !== 'node-left',
+        : actor === member.id && event.type !== 'node-left' && event.type !== 'stream-changed',
     );
     for (const page of this.#otherPages()) {
       page.sendEvents(own);

@@ -7,7 +7,7 @@ import type { Reader } from './point-of-view.ts';
 import { isNoise } from '../view/step.ts';
 import type { LeaderChange, View } from '../view/view.ts';
 import { countOf, pluralize } from '../../base/text.ts';
-import { markEstimate } from './words.ts';
+import { markDoubts } from './words.ts';
 
 /** The subject of an event, for filters. Every event has one kind. */
 export type EventKind = keyof typeof textsByKind;
@@ -69,7 +69,7 @@ export function markIfLate(text: string, { isLate }: TimelineEvent): string {
 export function describeLeaderChange(change: Omit<LeaderChange, 'term' | 'leader'>): string {
   const { lostUs, leaderlessUs, electedUs, committedUs, waiting, retried, failed } = change;
   const between = (fromUs: number, toUs: number): string =>
-    markEstimate(`${countOf(Math.round((toUs - fromUs) / 1_000))} ms`, change.isEstimate);
+    markDoubts(`${countOf(Math.round((toUs - fromUs) / 1_000))} ms`, change);
   // During a transfer the leader still commits the writes that it accepted before.
   const missing = leaderlessUs > lostUs ? 'new writes' : 'commits';
   const commits = committedUs === undefined ? 'No commit yet' : `No ${missing} for ${between(lostUs, committedUs)}`;
@@ -123,6 +123,7 @@ const eventReasons: Readonly<
   'state-report': 'A real node reports its whole state when the page connects, and again after lost events.',
   note: 'Another program wrote this text into its trace. It changes nothing here.',
   'connections-changed': 'A real node reports its connections each second, and keeps dialling those that it has lost.',
+  'stream-changed': 'This is about the page’s own connection. The node may run on.',
   'node-left': 'The process of a removed node has ended.',
   'inbox-overflow': 'Raft works with lost messages, so a full queue drops the oldest.',
   'outbox-overflow': 'Raft works with lost messages, so a full queue drops the oldest.',

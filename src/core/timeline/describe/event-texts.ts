@@ -207,6 +207,12 @@ const fault = {
   halted: ({ reason }, node) => `${node} halts: ${reason}`,
   'connections-changed': ({ lost }, node) =>
     lost.length === 0 ? `${node} is connected to all members` : `${node} has no connection to ${listed(lost)}`,
+  'stream-changed': ({ state }, node) =>
+    ({
+      late: `The events of ${node} are overdue`,
+      live: `The events of ${node} arrive on time again`,
+      lost: `The page lacks the events of ${node} from here on`,
+    })[state],
   'node-left': (_, node) => `${node} has left the cluster`,
   'state-report': ({ report: { role, term, base, entries, commitIndex } }, node) => {
     const lastIndex = base.index + entries.length;

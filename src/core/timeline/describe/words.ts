@@ -50,6 +50,6 @@ export function byteRange(offset: number, bytes: number): string {
 }
 
 /** `an estimated 2.31 s`, for an outage whose start no event marks. */
-export function markEstimate(duration: string, isEstimate: boolean | undefined): string {
-  return isEstimate === true ? `an estimated ${duration}` : duration;
+export function markDoubts(duration: string, { isEstimate, isLowerBound }: { readonly isEstimate?: boolean | undefined; readonly isLowerBound?: boolean | undefined }): string {
+  return `${isLowerBound === true ? 'at least ' : ''}${isEstimate === true ? 'an estimated ' : ''}${duration}`;
 }

@@ -1,4 +1,4 @@
-import type { EventBody, TimelineEvent } from './event.ts';
+import { type EventBody, type TimelineEvent, timeOf } from './event.ts';
 import { actorRank } from './actor-rank.ts';
 
 /** The most events that wait. Beyond it, the oldest are taken early. */
@@ -158,7 +158,7 @@ export class EventMerge {
     const last = this.#last;
     const atUs = Math.max(timed.atUs, last.atUs + (rank < last.rank ? 1 : 0));
     this.#last = { atUs, rank };
-    const late = atUs - timed.atUs > ON_TIME_US && ({ isLate: true, happenedUs: timed.atUs } as const);
+    const late = atUs - timed.atUs > ON_TIME_US && ({ isLate: true, happenedUs: timeOf(timed) } as const);
     if (event.type === 'message-sent') {
       const dueUs = this.#estimateDueUs(`${actor}>${event.to}`, event.messageId, atUs);
       return { ...timed, atUs, ...late, event: { ...event, dueUs } };

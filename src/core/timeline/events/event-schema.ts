@@ -234,6 +234,7 @@ const host = {
   'inbox-overflow': of('inbox-overflow', { count: whole }),
   note: of('note', { text: anyText }),
   'connections-changed': of('connections-changed', { lost: v.array(nodeName) }),
+  'stream-changed': of('stream-changed', { state: v.picklist(['late', 'live', 'lost']) }),
   'node-left': of('node-left', {}),
   'torn-write-dropped': of('torn-write-dropped', { index: whole }),
   'request-forwarded': of('request-forwarded', { requestId: shortName, client: actorName, to: nodeName, rule }),
@@ -306,5 +307,5 @@ export const eventSchema: v.GenericSchema<unknown, TimelineEvent> = v.object({
   actor: actorName,
   event: bodySchema,
   isLate: v.exactOptional(v.literal(true)),
-  leaderContact: v.exactOptional(v.object({ leader: nodeName, majorityUs: anyMoment, heardUs: anyMoment })),
+  leaderContact: v.exactOptional(v.object({ leader: nodeName, majorityUs: anyMoment, provenUs: v.exactOptional(anyMoment), heardUs: anyMoment })),
 });

@@ -9,6 +9,7 @@ import type { Action } from '../run/action.ts';
 import type { Progress } from '../../raft/state.ts';
 import type { AcceptedRequest, TurnCause, TurnRecord } from './turn-record.ts';
 import type { CommandTag } from './command-tag.ts';
+import type { OutageCorrection } from './outage-types.ts';
 
 /** A node (`n1`), a client (`c1`), or `cluster` for actions from outside. */
 export type ActorId = NodeId;
@@ -98,6 +99,11 @@ export type HostEvent =
   | { readonly type: 'node-left' }
   /** A real node has lost or regained a connection. `lost` lists all members to which it has none. */
   | { readonly type: 'connections-changed'; readonly lost: readonly NodeId[] }
+  /**
+   * The page notes how far it has the events of a real node. `late`: it goes on without the next ones, which can still come. `live`: they
+   * have all come. `lost`: they are missing until the node's next state report.
+   */
+  | { readonly type: 'stream-changed'; readonly state: 'late' | 'live' | 'lost' }
   /** The complete state of a node whose earlier events are unknown. */
   | { readonly type: 'state-report'; readonly report: NodeStateReport }
   /** At its start the node dropped an incomplete write of entry `index` at the end of its log. */
@@ -144,6 +150,8 @@ export interface TimelineEvent {
   readonly happenedUs?: number;
   /** On an event of a real cluster that can start an outage. */
   readonly leaderContact?: LeaderContact;
+  /** On a late event of a live timeline: the outages after it. */
+  readonly correction?: OutageCorrection;
   /** On the first event of a turn, if the node records its turns. */
   readonly turn?: TurnRecord;
   /** With recorded turns: the turn that made a message that has waited for the disk, or the latest one that asked for a disk write. */
@@ -159,18 +167,20 @@ export interface LeaderContact {
   readonly leader: NodeId;
   /** When it last exchanged messages with a majority. */
   readonly majorityUs: number;
+  /** Set if the page lacked events. `majorityUs` is then the latest possible time, and this is the latest that events prove. */
+  readonly provenUs?: number;
   /** The time of its last event. */
   readonly heardUs: number;
 }
 
-/** Returns when the event happened. Use it for each time and duration that a person reads. */
+/** Returns when the event happened. Use it for each time that a person reads. The outages of a view have such times already. */
 export function timeOf({ atUs, happenedUs }: Pick<TimelineEvent, 'atUs' | 'happenedUs'>): number {
   return happenedUs ?? atUs;
 }
 
 /** Returns the event as files and scripts get it. */
 export function withoutRecord(timed: TimelineEvent): TimelineEvent {
-  if ((timed.turn ?? timed.cause ?? timed.accepted ?? timed.lastAttempt) === undefined) return timed;
+  if ((timed.turn ?? timed.cause ?? timed.accepted ?? timed.lastAttempt ?? timed.correction) === undefined) return timed;
   const { atUs, actor, event, isLate, happenedUs, leaderContact } = timed;
   return {
     atUs,

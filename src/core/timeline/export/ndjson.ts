@@ -73,7 +73,7 @@ export function* writeNdjson(excerpt: Excerpt, pieces: Iterable<readonly Row[]>)
  * Events that bring the first view of a run with this configuration to the state of `view`: machines, regions, cut links, waiting messages,
  * and what each node knows. They leave out messages in flight, and the settings of links, disks and clocks.
  */
-function openingEvents({ world, nodes, messages }: View, config: RunConfig, atUs: number): readonly TimelineEvent[] {
+function openingEvents({ world, nodes, messages, hasHearing }: View, config: RunConfig, atUs: number): readonly TimelineEvent[] {
   const opening: TimelineEvent[] = [];
   const act = (action: Action): void => {
     opening.push({ atUs, actor: 'cluster', event: { type: 'action', action } });
@@ -106,7 +106,10 @@ function openingEvents({ world, nodes, messages }: View, config: RunConfig, atUs
   const losses = Object.values(nodes).flatMap(({ id: actor, lostPeers: lost = [] }): TimelineEvent[] =>
     lost.length === 0 ? [] : [{ atUs, actor, event: { type: 'connections-changed', lost } }],
   );
-  return [...opening, ...reports, ...losses];
+  const silences = Object.values(nodes).flatMap(({ id: actor, silence }): TimelineEvent[] =>
+    hasHearing === true && silence !== undefined ? [{ atUs, actor, event: { type: 'stream-changed', state: 'lost' } }] : [],
+  );
+  return [...opening, ...reports, ...losses, ...silences];
 }
 
 function reportOf(node: NodeView): NodeStateReport {

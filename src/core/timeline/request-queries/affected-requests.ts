@@ -1,3 +1,4 @@
+import { doubtsOf } from '../events/outage-types.ts';
 import { requestsOf } from './requests-of.ts';
 import type { RequestLife } from '../requests/request-life.ts';
 import type { Timeline } from '../timeline.ts';
@@ -10,11 +11,11 @@ const costs = new WeakMap<Interruption, OutageCost>();
 
 /** Returns the same object for the same interruption, because results are cached by it. */
 export function costOf(outage: Interruption): OutageCost {
-  const { fromUs, toUs, waiting, failed, noQuorumUs, isEstimate } = outage;
+  const { fromUs, toUs, waiting, failed, noQuorumUs } = outage;
   const times = { lostUs: fromUs, leaderlessUs: fromUs, electedUs: toUs, committedUs: toUs };
   const cost = costs.get(outage) ?? {
     ...times,
-    ...(isEstimate && { isEstimate }),
+    ...doubtsOf(outage),
     waiting,
     retried: 0,
     failed,

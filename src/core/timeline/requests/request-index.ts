@@ -1,7 +1,7 @@
 import type { Setback } from '../../kv/attempt-result.ts';
 import type { TimelineEvent } from '../events/event.ts';
 import { isLoadClient } from '../run/load.ts';
-import { leadershipEvents } from '../view/fold.ts';
+import { leadershipEvents } from '../view/fold-outages.ts';
 import type { RequestView, View } from '../view/view.ts';
 import { type EntryListener, EntryTracker } from './entry-tracker.ts';
 import { ReadTracker } from './read-tracker.ts';

@@ -2,6 +2,16 @@ import type { NodeId } from '../../raft/types.ts';
 import type { TimelineEvent } from '../events/event.ts';
 import { type Draft, nodeDraft, type View } from './view.ts';
 
+// The record of what a page has heard is part of its timeline, so views and exports have it too. A node is heard from its state report
+// on, until an event `stream-changed` says that its events are late or lost. A kill ends the silence, because it explains it.
+// Each claim that something did not happen must hold whatever the nodes out of sight did.
+// etcd and the files of 0.8.0 have no such events. There a silence begins only when the page gives up the node.
+
+/** Returns true for the event with which the page stops waiting for a node. */
+export function isOverdueNote({ event }: TimelineEvent): boolean {
+  return event.type === 'stream-changed' && event.state === 'late';
+}
+
 /** Returns true for a real node whose state the page does not know: from the loss of contact until its next report. It may be running. */
 export function isOutOfSight({ nodes, world }: Pick<View, 'nodes' | 'world'>, id: NodeId): boolean {
   const machine = world.machines[id];
@@ -15,17 +25,20 @@ export function foldContact(draft: Draft, { actor, event }: TimelineEvent): void
     case 'action': {
       const { action } = event;
       if (action.type === 'kill') endSilence(draft, action.node);
-      const node = action.type === 'crash' && action.isUnreachable === true ? nodeDraft(draft, action.node) : undefined;
-      if (node !== undefined) node.silence = { sinceUs: node.silentSinceUs ?? atUs };
+      if (action.type === 'crash' && action.isUnreachable === true) startSilence(draft, action.node, false);
       // A commit says nothing about the time after the next fault.
       if (action.type !== 'request' && leadership.proof !== undefined) {
         draft.leadership = { ...leadership, proof: undefined };
       }
       return;
     }
+    case 'stream-changed':
+      draft.hasHearing = true;
+      return event.state === 'live' ? endSilence(draft, actor) : startSilence(draft, actor, event.state === 'late');
     case 'started':
     case 'state-report':
-      endSilence(draft, actor);
+      // A late report says nothing about the present.
+      if (nodes[actor]?.silence?.isLate !== true) endSilence(draft, actor);
       return;
     case 'message-received': {
       const silence = nodes[event.from]?.silence;
@@ -41,6 +54,14 @@ export function foldContact(draft: Draft, { actor, event }: TimelineEvent): void
       return;
     default:
   }
+}
+
+function startSilence(draft: Draft, id: NodeId, isLate: boolean): void {
+  const machine = draft.world.machines[id];
+  const node = machine?.status === 'down' && machine.isUnreachable !== true ? undefined : nodeDraft(draft, id);
+  if (node === undefined) return;
+  const known = draft.hasHearing && node.silence;
+  node.silence = { ...known, sinceUs: known?.sinceUs ?? node.silentSinceUs ?? draft.atUs, isLate };
 }
 
 function endSilence(draft: Draft, id: NodeId): void {

@@ -2,18 +2,8 @@ import { List } from 'immutable';
 import { rulesOf } from '../../raft/rules.ts';
 import type { NodeId } from '../../raft/types.ts';
 import type { Action } from '../run/action.ts';
-import {
-  closeDraft,
-  type Draft,
-  type LeaderChange,
-  MAX_LEADER_CHANGES,
-  MAX_MISDIRECTED,
-  MISDIRECTED_WINDOW_US,
-  nodeDraft,
-  openDraft,
-  type View,
-} from './view.ts';
-import { type TimelineEvent, timeOf } from '../events/event.ts';
+import { closeDraft, type Draft, nodeDraft, openDraft, type View } from './view.ts';
+import type { TimelineEvent } from '../events/event.ts';
 import {
   changeRequest,
   cutMessagesOn,
@@ -30,11 +20,10 @@ import { completeSilentWrite, foldNodeEvent, initialNode, losePower } from './fo
 import type { RunConfig } from '../run/run.ts';
 import { noTermHues } from './term-hues.ts';
 import { changeWorld, initialWorld, withoutMachine, type World } from '../run/world.ts';
-import { workingLeader } from './membership.ts';
-import { findLeadership } from './leadership.ts';
+import { foldOutages } from './fold-outages.ts';
 import { foldContact } from './contact.ts';
 import { continuesMove } from '../run/waiting.ts';
-import { estimateOutageStartUs, foldOutsideFaults } from './outside-faults.ts';
+import { foldOutsideFaults } from './outside-faults.ts';
 
 /**
  * Finished messages are removed after that many events. Events count, not calls, so that batches make no difference.
@@ -76,7 +65,7 @@ export function fold(view: View, events: readonly TimelineEvent[]): View {
     foldEvent(draft, event);
     foldContact(draft, event);
     foldOutsideFaults(draft, event);
-    foldLeadership(draft, event, world);
+    foldOutages(draft, event, world);
     if (draft.eventCount % SWEEP_EVERY === 0) sweepMessages(draft);
   }
   return closeDraft(draft);
@@ -105,6 +94,7 @@ function foldEvent(draft: Draft, { actor, event }: TimelineEvent): void {
     case 'torn-write-dropped':
     case 'note':
     case 'connections-changed':
+    case 'stream-changed':
     case 'outbox-overflow':
     case 'session-requested':
     case 'session-opened':
@@ -201,168 +191,4 @@ function loseStopped(draft: Draft, before: World, after: World): void {
 
 function hasStopped(was: World['machines'][string], is: World['machines'][string]): boolean {
   return is.status === 'down' || is.incarnation !== was.incarnation;
-}
-
-/** The events after which a node may have won or lost its majority, campaign, or refuse writes. So may a change of the world. */
-export const leadershipEvents: ReadonlySet<TimelineEvent['event']['type']> = new Set([
-  'started',
-  'halted',
-  'state-report',
-  'became-leader',
-  'became-follower',
-  'leader-known',
-  'became-pre-candidate',
-  'became-candidate',
-  'transfer-started',
-  'transfer-timed-out',
-  'term-advanced',
-  'configuration-changed',
-]);
-
-/** Updates what the view says about leaders, after the event was folded in. `before` is the world before it. */
-function foldLeadership(draft: Draft, timed: TimelineEvent, before: World): void {
-  const { actor, event } = timed;
-  const { traffic } = draft;
-  if (event.type === 'request-submitted') draft.traffic = { ...traffic, pending: traffic.pending + 1 };
-  else if (event.type === 'request-ended') {
-    const failures = event.outcome.type === 'committed' ? 0 : 1;
-    draft.traffic = { ...traffic, pending: traffic.pending - 1, failed: traffic.failed + failures };
-  } else if (event.type === 'request-attempted') countRetry(draft, event);
-  else if (event.type === 'commit-advanced') endChange(draft, timed);
-  else if (event.type === 'lease-wait-started') startLeaseWait(draft, actor, event.untilUs);
-  else if (event.type === 'lease-wait-ended' && draft.lacksNoOp === true) endChange(draft, timed);
-  else if (draft.world !== before || leadershipEvents.has(event.type)) {
-    if (event.type === 'became-leader') addChange(draft, timed, event.term);
-    if (event.type === 'became-follower' && event.rule === 'lease-lost') markLostLease(draft, event.term);
-    updateState(draft, timed);
-  }
-}
-
-/** Returns the start of the open outage, or else of one that the view notices at this event. */
-function findOutageStart(
-  draft: Draft,
-  timed: TimelineEvent,
-): Pick<LeaderChange, 'lostUs' | 'leaderlessUs' | 'isEstimate'> {
-  const { lostUs, leaderlessUs = draft.atUs, isEstimate } = draft.leadership;
-  if (lostUs !== undefined) return { lostUs, leaderlessUs, ...(isEstimate && { isEstimate }) };
-  const estimatedUs = estimateOutageStartUs(draft, timed);
-  if (estimatedUs === undefined) return { lostUs: timeOf(timed), leaderlessUs: timeOf(timed) };
-  return { lostUs: estimatedUs, leaderlessUs: estimatedUs, isEstimate: true };
-}
-
-function updateState(draft: Draft, timed: TimelineEvent): void {
-  const { event } = timed;
-  const { leadership, traffic, atUs } = draft;
-  const state = findLeadership(draft);
-  const isWritable = state === 'unknown' || (state === 'leader' && workingLeader(draft)?.transferTo === undefined);
-  const wasWritable = leadership.lostUs === undefined;
-  if (state === leadership.state && isWritable === wasWritable) return;
-  if (wasWritable && hasCommitted(draft)) draft.traffic = { ...traffic, failed: 0 };
-  const { lostUs: fromUs, leaderlessUs, isEstimate } = findOutageStart(draft, timed);
-  const endedUs = leadership.state === 'no-quorum' ? atUs - leadership.sinceUs : 0;
-  const noQuorumUs = (leadership.noQuorumUs ?? 0) + endedUs;
-  const elected = draft.leaderChanges.at(-1);
-  if (!wasWritable && isWritable && state === 'leader' && elected !== undefined && elected.electedUs < fromUs) {
-    const { pending: waiting, failed } = traffic;
-    const outage = {
-      fromUs,
-      toUs: Math.max(fromUs, timeOf(timed)),
-      ...(isEstimate && { isEstimate }),
-      waiting,
-      failed,
-      ...(noQuorumUs > 0 && { noQuorumUs }),
-      ...(event.type === 'transfer-timed-out' && { transferTo: event.to }),
-    };
-    draft.interruptions = [...draft.interruptions, outage].slice(-MAX_LEADER_CHANGES);
-  }
-  draft.leadership = {
-    ...(!isWritable && noQuorumUs > 0 && { noQuorumUs }),
-    ...(!isWritable && isEstimate && { isEstimate }),
-    state,
-    sinceUs: state === leadership.state ? leadership.sinceUs : atUs,
-    lostUs: isWritable ? undefined : fromUs,
-    leaderlessUs: state === 'leader' || state === 'unknown' ? undefined : leaderlessUs,
-  };
-}
-
-function markLostLease(draft: Draft, term: number): void {
-  const last = draft.leaderChanges.at(-1);
-  if (last?.term !== term || draft.leadership.state !== 'leader') return;
-  draft.leaderChanges = [...draft.leaderChanges.slice(0, -1), { ...last, hasLostLease: true }];
-}
-
-/** Without a no-op the election has ended the change, but the leader cannot commit yet. */
-function startLeaseWait(draft: Draft, node: string, untilUs: number): void {
-  const last = draft.leaderChanges.at(-1);
-  if (last?.leader !== node || last.committedUs !== draft.atUs) return;
-  if (rulesOf(draft.sabotages).isEarlierLeaseOver(draft.atUs, untilUs)) return;
-  draft.leaderChanges = [...draft.leaderChanges.slice(0, -1), { ...last, committedUs: undefined }];
-}
-
-function addChange(draft: Draft, timed: TimelineEvent, term: number): void {
-  const { leaderChanges, leadership } = draft;
-  // A node can win after the next leader, if its last vote arrives late.
-  if ((leaderChanges.at(-1)?.term ?? 0) > term) return;
-  const { pending: waiting, failed } = draft.traffic;
-  const unfinished = hasCommitted(draft) ? undefined : leaderChanges.at(-1);
-  const { lostUs, leaderlessUs, isEstimate } = unfinished ?? findOutageStart(draft, timed);
-  const electedUs = Math.max(leaderlessUs, leadership.lostUs ?? 0, timeOf(timed));
-  // If the earlier leader never accepted writes, the state has counted on.
-  const earlierUs = leadership.lostUs === lostUs ? 0 : (unfinished?.noQuorumUs ?? 0);
-  const noQuorumUs = earlierUs + (leadership.noQuorumUs ?? 0);
-  const change = {
-    ...(noQuorumUs > 0 && { noQuorumUs }),
-    ...(isEstimate && { isEstimate }),
-    term,
-    leader: timed.actor,
-    lostUs,
-    leaderlessUs,
-    electedUs,
-    committedUs: draft.lacksNoOp === true ? electedUs : undefined,
-    waiting,
-    retried: 0,
-    failed,
-  };
-  draft.traffic = { ...draft.traffic, misdirected: [] };
-  draft.leaderChanges = [...leaderChanges, change].slice(-MAX_LEADER_CHANGES);
-}
-
-/** Clients learn of an election only when the former leader refuses a request or does not answer. */
-function countRetry(
-  draft: Draft,
-  event: Extract<TimelineEvent['event'], { readonly type: 'request-attempted' }>,
-): void {
-  const { leaderChanges, traffic, atUs } = draft;
-  const last = leaderChanges.at(-1);
-  // A later outage has its own requests.
-  const hasLaterOutage =
-    draft.leadership.lostUs !== undefined || (draft.interruptions.at(-1)?.toUs ?? 0) > (last?.electedUs ?? 0);
-  if (last === undefined || hasLaterOutage) return;
-  const isMisdirected = event.node !== last.leader && event.node === leaderChanges.at(-2)?.leader;
-  if (event.attempt === 1 && isMisdirected && atUs < last.electedUs + MISDIRECTED_WINDOW_US) {
-    draft.traffic = { ...traffic, misdirected: [...traffic.misdirected, event.requestId].slice(-MAX_MISDIRECTED) };
-  } else if (event.attempt === 2 && traffic.misdirected.includes(event.requestId)) {
-    draft.leaderChanges = [
-      ...leaderChanges.slice(0, -1),
-      { ...last, waiting: last.waiting + 1, retried: last.retried + 1 },
-    ];
-  }
-}
-
-/** Returns false if the last elected leader has committed nothing. */
-function hasCommitted({ leaderChanges }: Draft): boolean {
-  const last = leaderChanges.at(-1);
-  return last === undefined || last.committedUs !== undefined;
-}
-
-/** A leader commits only entries of its own term (§5.4.2), so its first commit is the first since its election. */
-function endChange(draft: Draft, timed: TimelineEvent): void {
-  const last = draft.leaderChanges.at(-1);
-  if (last === undefined || last.committedUs !== undefined || last.leader !== timed.actor) return;
-  const ended: LeaderChange = {
-    ...last,
-    committedUs: Math.max(last.electedUs, timeOf(timed)),
-    failed: draft.traffic.failed,
-  };
-  draft.leaderChanges = [...draft.leaderChanges.slice(0, -1), ended];
 }

@@ -24,7 +24,8 @@ import { type Leadership, tellsLog, type View } from './view.ts';
 export function findLeadership(view: Pick<View, 'nodes' | 'world' | 'sabotages' | 'committed'>): Leadership['state'] {
   const present = findConfiguration(view);
   if (present.voters.length === 0) return areAllVotersDown(view) ? 'no-quorum' : 'waiting';
-  const leader = workingLeader(view);
+  const newest = workingLeader(view);
+  const leader = newest !== undefined && isOutOfSight(view, newest.id) ? undefined : newest;
   const configurationFor = (id: NodeId): Configuration => {
     const node = view.nodes[id];
     if (node === undefined || node.configuration === present || node.configuration.voters.length === 0) return present;
@@ -54,7 +55,12 @@ export function findLeadership(view: Pick<View, 'nodes' | 'world' | 'sabotages' 
   if (electable.length === 0) return 'no-quorum';
   const mayLead = (one: NodeId): boolean => reachesQuorum(one, (id) => isHidden(id) || view.nodes[id]?.leader === one);
   if (electable.some((id) => isHidden(id) && mayLead(id))) return 'unknown';
-  return electable.some((id) => view.nodes[id]?.role.endsWith('candidate')) ? 'electing' : 'waiting';
+  return electable.some((id) => !isHidden(id) && view.nodes[id]?.role.endsWith('candidate')) ? 'electing' : 'waiting';
+}
+
+/** Returns true if the nodes out of sight are a majority by themselves. They may then elect a leader of which no event tells. */
+export function isMajorityOutOfSight(view: Pick<View, 'nodes' | 'world' | 'sabotages' | 'committed'>): boolean {
+  return isQuorum(tallyVoters(rulesIn(view), findConfiguration(view), (id) => isOutOfSight(view, id)));
 }
 
 /** The running nodes may all be new, and know no members. The nodes that are down still do. */

@@ -3,6 +3,7 @@ import type { MembershipChange } from '../../raft/membership-change.ts';
 import { type Configuration, configurationOf, type NodeId } from '../../raft/types.ts';
 import { linkKey } from '../run/links.ts';
 import { losesAll } from '../run/world.ts';
+import { isOutOfSight } from './contact.ts';
 import { nodesOf } from './selectors.ts';
 import { type NodeView, termAt, type View } from './view.ts';
 
@@ -97,7 +98,7 @@ export function obstacleOf(
   const isCut = view.world.cuts.has(linkKey(asker, id)) || view.world.cuts.has(linkKey(id, asker));
   if (isCut) return 'cut-off';
   if (losesAll(view.world, asker, id) || losesAll(view.world, id, asker)) return 'total-loss';
-  return isUnreachable ? 'unreachable' : undefined;
+  return isOutOfSight(view, id) ? 'unreachable' : undefined;
 }
 
 /** How many of the silent voters a majority needs. */

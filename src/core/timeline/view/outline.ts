@@ -20,6 +20,9 @@ export interface NodeSpan {
   readonly isUnreachable?: true | undefined;
 }
 
+/** The page makes these events in the name of a node, so they are no sign of life. */
+const pageEvents: ReadonlySet<string> = new Set(['node-left', 'stream-changed']);
+
 export function nameStatus({ status, isUnreachable }: NodeSpan): string {
   return isUnreachable === true ? 'unreachable' : status;
 }
@@ -196,7 +199,7 @@ export class Outline {
 
   /** Takes the next event of the timeline and its index. */
   add(timed: TimelineEvent, index: number): void {
-    if (this.#silentLeaders.size > 0 && timed.event.type !== 'node-left') this.#resumeLeader(timed.actor);
+    if (this.#silentLeaders.size > 0 && !pageEvents.has(timed.event.type)) this.#resumeLeader(timed.actor);
     if (timed.leaderContact !== undefined) this.#endSilentLeader(timed);
     const countBefore = this.#spanCount;
     this.#read(timed, index);

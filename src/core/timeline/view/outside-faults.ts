@@ -1,5 +1,6 @@
 import type { NodeId } from '../../raft/types.ts';
 import { type LeaderContact, type TimelineEvent, timeOf } from '../events/event.ts';
+import type { Doubts } from '../events/outage-types.ts';
 import { type Draft, nodeDraft, type View } from './view.ts';
 import { linkKey } from '../run/links.ts';
 
@@ -8,9 +9,10 @@ import { linkKey } from '../run/links.ts';
 
 type Nodes = Pick<View, 'nodes' | 'world'>;
 
-/** Returns true for a leader that had fallen silent when others campaigned, until its next event. Its role is unknown. */
+/** Returns true for a leader whose events are overdue, or that had fallen silent when others campaigned. Its role is unknown. */
 export function isSilentLeader({ nodes, world }: Nodes, id: NodeId): boolean {
-  return nodes[id]?.silentSinceUs !== undefined && world.machines[id]?.status === 'up';
+  const { role, silence, silentSinceUs } = nodes[id] ?? {};
+  return (silentSinceUs !== undefined || (silence !== undefined && role === 'leader')) && world.machines[id]?.status === 'up';
 }
 
 /** Returns the ends of a link that report its connection as lost. Empty if a known stop of either end explains that. */
@@ -36,7 +38,7 @@ export function listLostLinks(view: Nodes): readonly string[] {
 export function foldOutsideFaults(draft: Draft, timed: TimelineEvent): void {
   const { actor, event } = timed;
   const node = draft.nodes[actor];
-  if (node === undefined) return;
+  if (node === undefined || event.type === 'stream-changed') return;
   if (node.silentSinceUs !== undefined) changeNode(draft, actor, { silentSinceUs: undefined });
   if (event.type === 'connections-changed') changeNode(draft, actor, { lostPeers: event.lost });
   // A message proves the connection up to a second before the next report.
@@ -71,24 +73,27 @@ function changeNode(draft: Draft, id: NodeId, change: Partial<View['nodes'][stri
 }
 
 /**
- * Estimates the start of an outage that the view notices at this event: the leader's last contact with a majority. Undefined if
- * the event itself is the start, such as a command to a leader that was in contact until then.
+ * Finds the start of an outage that the view notices at this event. That is the event itself, such as a command to a leader that was in
+ * contact until then, or else the leader's last contact with a majority. It is a lower bound if no event proves a contact near that time.
  */
-export function estimateOutageStartUs(draft: Draft, timed: TimelineEvent): number | undefined {
-  const { event, leaderContact } = timed;
-  if (leaderContact === undefined) return undefined;
-  const { leader, majorityUs } = leaderContact;
-  const { leadership, leaderChanges, interruptions } = draft;
-  // A majority out of sight may have worked until this action.
-  if (event.type === 'action' && leadership.state === 'unknown') return undefined;
+export function findNewOutageStart(draft: Draft, timed: TimelineEvent): Doubts & { readonly atUs: number } {
+  const { atUs, event, leaderContact } = timed;
+  const { world, leadership, leaderChanges, interruptions, otherOutages } = draft;
+  const wasUnknown = leadership.state === 'unknown';
+  if (leaderContact === undefined) return { atUs, ...(wasUnknown && draft.hasHearing && { isLowerBound: true }) };
+  const { leader, majorityUs, provenUs } = leaderContact;
   const isOutsideKill = event.type === 'action' && event.action.type === 'kill' && event.command === undefined;
-  if (!isOutsideKill && !isOverdue(draft.world, leader, timeOf(timed) - majorityUs)) return undefined;
-  const readyUs = Math.max(leaderChanges.at(-1)?.committedUs ?? 0, interruptions.at(-1)?.toUs ?? 0);
-  return Math.min(timeOf(timed), Math.max(majorityUs, readyUs));
+  // A majority out of sight may have worked until an action.
+  const isEstimate =
+    !(event.type === 'action' && wasUnknown) && (isOutsideKill || isOverdue(world, leader, atUs - majorityUs));
+  const endsUs = [leaderChanges.at(-1)?.committedUs, interruptions.at(-1)?.toUs, otherOutages?.at(-1)?.toUs];
+  const startUs = isEstimate ? Math.min(atUs, Math.max(majorityUs, ...endsUs.map((endUs) => endUs ?? 0))) : atUs;
+  const isLowerBound = provenUs !== undefined && isOverdue(world, leader, startUs - provenUs);
+  return { atUs: startUs, ...(isEstimate && { isEstimate }), ...(isLowerBound && { isLowerBound }) };
 }
 
 /** Returns true if the time between two heartbeats does not explain the gap. The limit is below any election timeout. */
-function isOverdue(world: View['world'], leader: NodeId, gapUs: number): boolean {
+export function isOverdue(world: View['world'], leader: NodeId, gapUs: number): boolean {
   const { heartbeatMs, electionTimeoutMs } = world.machines[leader]?.timing ?? world.newTiming;
   return gapUs > 1_000 * Math.min(3 * heartbeatMs, (heartbeatMs + electionTimeoutMs.min) / 2);
 }

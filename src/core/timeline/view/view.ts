@@ -3,10 +3,13 @@ import type { RequestOutcome } from '../../kv/client-message.ts';
 import type { Operation } from '../../kv/command.ts';
 import type { Configuration, DiskId, Entry, LogPlace, NodeId, Role } from '../../raft/types.ts';
 import type { ActorId, AnyMessage, PeerView, SnapshotProgress, SnapshotView, TimelineEvent } from '../events/event.ts';
+import { doubtsOf, type Interruption, type LeaderChange, type Leadership, type Outage, type Sighting } from '../events/outage-types.ts';
 import type { AppliedEntries } from './fold-applied.ts';
 import type { TermHues } from './term-hues.ts';
 import type { World } from '../run/world.ts';
 import type { SabotageName } from '../../raft/rules.ts';
+
+export type { Interruption, LeaderChange, Leadership, Outage, Sighting };
 
 /**
  * The state of a cluster at one moment: the fold of the timeline up to it. Immutable. Unchanged parts keep their identity, so
@@ -44,6 +47,10 @@ export interface View {
   readonly leaderChanges: readonly LeaderChange[];
   /** The last {@link MAX_LEADER_CHANGES} outages after which the leader stayed: it had no majority, or its transfer timed out. */
   readonly interruptions: readonly Interruption[];
+  /** The last outages of a real cluster that are neither: their end was out of sight, or the page has seen no election yet. */
+  readonly otherOutages?: readonly Outage[] | undefined;
+  /** Set once the events tell when the page lacked those of a node. See `contact.ts`. */
+  readonly hasHearing?: true | undefined;
   /**
    * The requests of all clients: how many have no outcome, and how many failed or ended with an unknown outcome since the
    * last outage began. `misdirected` names the last {@link MAX_MISDIRECTED} that went to the former leader first.
@@ -60,100 +67,26 @@ export interface CommittedSpan {
 
 export const MAX_COMMITTED_SPANS = 400;
 
-/**
- * Whether a leader can commit, the election timers run (`waiting`), a candidate can win, or no node reaches a majority; and since
- * when. `unknown`: that depends on real nodes that are out of sight. It is no outage, so the moments below treat it as `leader`.
- */
-export interface Leadership {
-  readonly state: 'leader' | 'waiting' | 'electing' | 'no-quorum' | 'unknown';
-  /** In the state `unknown`: the last commit of a leader. It proves a majority at that moment. */
-  readonly proof?: Sighting | undefined;
-  readonly sinceUs: number;
-  /** When a leader last accepted writes, or 0. Undefined while one does. A leader refuses them during a transfer (thesis 3.10). */
-  readonly lostUs: number | undefined;
-  /** Set if `lostUs` is the old leader's last contact with a majority, because a fault from outside has no event. */
-  readonly isEstimate?: true;
-  /** When the state was last `leader`, or 0. Undefined while it is. */
-  readonly leaderlessUs: number | undefined;
-  /** How long the state was `no-quorum` since `lostUs`, before `sinceUs`. Absent if it never was. */
-  readonly noQuorumUs?: number;
-}
-
-/** A moment at which a leader in sight had news of nodes that are out of sight. */
-export interface Sighting {
-  readonly leader: NodeId;
-  readonly atUs: number;
-}
-
-/**
- * An election, and how long no new write could be committed. Moments are virtual microseconds.
- *
- * The cluster loses its leader when that node stops, is paused, halts, steps down, or loses its majority: the voters that it
- * reaches over links that are not cut, and that are not in a higher term. In a joint configuration it needs both majorities. A
- * leader that is cut off may not know it. If it has its majority again before another is elected, there is no change.
- */
-export interface LeaderChange {
-  readonly term: number;
-  readonly leader: NodeId;
-  /**
-   * When the cluster lost its leader, or when that leader started a transfer; 0 for the first election. If a leader was replaced
-   * before it committed anything, the next change counts from the same moment.
-   */
-  readonly lostUs: number;
-  /** Set if `lostUs` is the old leader's last contact with a majority, because a fault from outside has no event. */
-  readonly isEstimate?: true;
-  /** When the cluster lost its leader. Later than `lostUs` only after a transfer, in which the leader refused new writes. */
-  readonly leaderlessUs: number;
-  /** For how much of the outage no node reached a majority. Absent if one always did. */
-  readonly noQuorumUs?: number;
-  readonly electedUs: number;
-  /** Set if this leader later stepped down because its lease ended, although it was connected to a majority. */
-  readonly hasLostLease?: true;
-  /** When the new leader first committed an entry. Undefined before. Without a no-op it is `electedUs`, or the end of the wait for a lease, because the leader then waits for a client. */
-  readonly committedUs: number | undefined;
-  /** The requests that had no outcome when the leader was elected, and those in `retried`. */
-  readonly waiting: number;
-  /** The requests that still went to the former leader, up to {@link MISDIRECTED_WINDOW_US} after the election, and were sent again before the next outage. */
-  readonly retried: number;
-  /** The requests that failed, or ended with an unknown outcome, from `lostUs` to `committedUs`. */
-  readonly failed: number;
-}
-
 export const MAX_LEADER_CHANGES = 400;
 /** How long after an election a request to the former leader counts as delayed by the change. */
 export const MISDIRECTED_WINDOW_US = 5_000_000;
 /** As many as the largest load can have open. */
 export const MAX_MISDIRECTED = 400;
 
-/** A time in which no new write could be committed. */
-export interface Outage {
-  readonly fromUs: number;
-  readonly toUs: number;
-}
-
-/** An outage after which the leader stayed. */
-export interface Interruption extends Outage, Pick<LeaderChange, 'noQuorumUs' | 'isEstimate'> {
-  /** The requests that had no outcome at its end. */
-  readonly waiting: number;
-  /** The requests that failed during it, or ended with an unknown outcome. */
-  readonly failed: number;
-  /** The target of the transfer, if the outage ended because that transfer timed out. */
-  readonly transferTo?: NodeId;
-}
-
 /** Returns all outages, not in order. One may continue until `nowUs`. */
 export function outagesIn(
-  { leaderChanges, leadership, interruptions }: Pick<View, 'leaderChanges' | 'leadership' | 'interruptions'>,
+  view: Pick<View, 'leaderChanges' | 'leadership' | 'interruptions' | 'otherOutages'>,
   nowUs: number,
 ): readonly Outage[] {
+  const { leaderChanges, leadership, interruptions, otherOutages = [] } = view;
   const last = leaderChanges.at(-1);
-  const sinceUs = last !== undefined && last.committedUs === undefined ? last.lostUs : leadership.lostUs;
+  const open = last !== undefined && last.committedUs === undefined ? last : leadership;
   // A leader that was replaced before it committed anything is part of the next outage.
-  const over = leaderChanges.flatMap(({ lostUs: fromUs, committedUs: toUs }) =>
-    toUs === undefined ? [] : [{ fromUs, toUs }],
+  const over = leaderChanges.flatMap((change) =>
+    change.committedUs === undefined ? [] : [{ fromUs: change.lostUs, toUs: change.committedUs, ...doubtsOf(change) }],
   );
-  const all = [...over, ...interruptions];
-  return sinceUs === undefined ? all : [...all, { fromUs: sinceUs, toUs: nowUs }];
+  const all = [...over, ...interruptions, ...otherOutages];
+  return open.lostUs === undefined ? all : [...all, { fromUs: open.lostUs, toUs: nowUs, ...doubtsOf(open) }];
 }
 
 /** Returns when writes could commit again after that moment, across outages that overlap. Infinity if they still cannot. */
@@ -231,8 +164,8 @@ export interface NodeView {
       }
     | undefined;
   readonly halted: string | undefined;
-  /** Since when the page lacks the events of this real node, and its last answer to a leader since then. */
-  readonly silence?: { readonly sinceUs: number; readonly answer?: Sighting } | undefined;
+  /** Since when the page lacks the events of this real node, and its last answer to a leader since then. `isLate`: they can still come. */
+  readonly silence?: { readonly sinceUs: number; readonly answer?: Sighting; readonly isLate: boolean } | undefined;
   /** The last event of a real leader that has fallen silent, before the page gives up its connection. See `isSilentLeader`. */
   readonly silentSinceUs?: number | undefined;
   /** The members to which this real node reports no connection. */
@@ -365,6 +298,8 @@ export function openDraft(view: View): Draft {
     termHues: view.termHues,
     leaderChanges: view.leaderChanges,
     interruptions: view.interruptions,
+    otherOutages: view.otherOutages,
+    hasHearing: view.hasHearing,
     traffic: view.traffic,
     applied: view.applied,
     move: view.move,
@@ -398,6 +333,8 @@ export function closeDraft(draft: Draft): View {
     termHues,
     leaderChanges,
     interruptions,
+    ...(draft.otherOutages && { otherOutages: draft.otherOutages }),
+    ...(draft.hasHearing && { hasHearing: true }),
     traffic,
     ...(draft.applied && { applied: draft.applied }),
     ...(draft.move && { move: draft.move }),

@@ -334,6 +334,7 @@ export class RemoteNodes {
     this.#hasProof ||= frame.proof !== undefined;
     this.#otherTabs.hasTabs = frame.hasTabs ?? unsupported.others?.['join'] === undefined;
     this.#connections.set(node, connection);
+    if (connection.lostUs !== Infinity) this.#known.recordLostEvents(node);
     if (frame.reportsProgress === true) this.#intake.progress.note(node, connection.attachedUs - this.startedUs);
     const config = { ...frame.config, nodes: countInitialNodes(nodes.filter(({ isRemoved }) => isRemoved !== true)) };
     this.#known.start(config);

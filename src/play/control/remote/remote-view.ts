@@ -8,7 +8,7 @@ import { Playhead } from '../run/run-session.ts';
 import type { EventMerge } from '../../../core/timeline/events/event-merge.ts';
 import { fold } from '../../../core/timeline/view/fold.ts';
 import type { View } from '../../../core/timeline/view/view.ts';
-import { ContactTracker } from './contact-tracker.ts';
+import { LiveOutages } from '../../../core/timeline/outages/live-outages.ts';
 
 /** The screen is at least this far behind the cluster, so that it moves evenly although events come in batches. */
 const DELAY_US = 100_000;
@@ -42,7 +42,7 @@ export class RemoteView {
   breakpoints: readonly Breakpoint[] = [];
   readonly #options: RemoteViewOptions;
   readonly #playhead: Playhead;
-  readonly #contacts = new ContactTracker();
+  readonly #outages: LiveOutages;
   #shownUs = 0;
   /** The time of the last {@link catchUp}, until it is shown. */
   #wantedUs: number | undefined;
@@ -52,6 +52,7 @@ export class RemoteView {
   constructor(options: RemoteViewOptions) {
     this.#options = options;
     this.merge = options.merge;
+    this.#outages = new LiveOutages(options.timeline.config);
     this.#playhead = new Playhead(options.timeline);
     this.#lastFrameUs = options.nowUs();
   }
@@ -167,7 +168,7 @@ export class RemoteView {
   }
 
   #take(untilUs: number): void {
-    this.#playhead.take(this.#contacts.annotate(this.merge.take(untilUs)));
+    this.#playhead.take(this.#outages.annotate(this.merge.take(untilUs)));
   }
 
   async #wait(milliseconds: number): Promise<void> {

@@ -17,6 +17,7 @@ function isBetweenTurns(timeline: Timeline, { record, from, to }: Turn): boolean
   const isForPage = ({ event }: TimelineEvent): boolean =>
     event.type === 'state-report' ||
     event.type === 'connections-changed' ||
+    event.type === 'stream-changed' ||
     (event.type === 'message-received' && event.from === 'c1') ||
     (event.type === 'message-sent' && event.to === 'c1');
   return record === undefined && timeline.slice(from, to).every(isForPage);

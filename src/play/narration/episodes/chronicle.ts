@@ -1,14 +1,17 @@
 import type { RequestOutcome } from '../../../core/kv/client-message.ts';
 import type { Operation } from '../../../core/kv/command.ts';
 import type { Entry, NodeId } from '../../../core/raft/types.ts';
-import { type EventBody, timeOf } from '../../../core/timeline/events/event.ts';
+import type { EventBody } from '../../../core/timeline/events/event.ts';
 import type { Origin } from '../../../core/timeline/events/origin.ts';
 import type { Action } from '../../../core/timeline/run/action.ts';
 import { isLoadClient } from '../../../core/timeline/run/load.ts';
-import { leadershipEvents } from '../../../core/timeline/view/fold.ts';
+import { leadershipEvents } from '../../../core/timeline/view/fold-outages.ts';
 import { firstWhere } from '../../../core/timeline/view/outline.ts';
-import { entryAt, lastIndexOf, type NodeView, type View } from '../../../core/timeline/view/view.ts';
+import { entryAt, lastIndexOf, type NodeView, outagesIn, termAt, type View } from '../../../core/timeline/view/view.ts';
 import { createNoiseTest, type Excerpt, type Row, rowsOf } from '../../../core/timeline/export/excerpt.ts';
+import { doubtsOf } from '../../../core/timeline/events/outage-types.ts';
+import { type BlindSpot, followBlindSpots } from './blind-spots.ts';
+import { follow, isOpen, type Stretch } from './stretches.ts';
 import { isInitialState } from './contact.ts';
 import { type Cut, EpisodeCutter, type Start } from './episode-cuts.ts';
 import { divideOutage, followPhase, noCause, type OutagePhase } from './outage-parts.ts';
@@ -16,22 +19,18 @@ import { RepairWatch } from './outage-repair.ts';
 import { findLeaseWait } from '../../account/leases.ts';
 import { isOutOfSight } from '../../../core/timeline/view/contact.ts';
 import { FactReader } from '../facts/fact-reader.ts';
-import { type Fact, isRoutine, listFacts, type Noted } from '../facts/fact.ts';
+import { type Fact, type FactOf, isRoutine, listFacts, type Noted } from '../facts/fact.ts';
 import { CommandParts } from '../facts/command-parts.ts';
 import type { CommandTag } from '../../../core/timeline/events/command-tag.ts';
 import { listLostLinks } from '../../../core/timeline/view/outside-faults.ts';
-
-/** A stretch of time. `end` is undefined if it lasts beyond the last event. */
-export interface Stretch {
-  readonly start: Noted;
-  end: Noted | undefined;
-}
 
 export interface Outage extends Stretch {
   /** Set for the wait for the first leader of the run. */
   readonly isFirstWait?: true;
   /** The time of its start is the old leader's last contact with a majority, which is before the event of that index. */
   readonly isEstimate?: true;
+  /** The page lacked events at its start or at its end. */
+  isLowerBound?: true;
   phases?: OutagePhase[];
 }
 
@@ -47,12 +46,6 @@ export interface NotedRequest extends Stretch {
   /** A steady load has sent it. */
   readonly isLoad: boolean;
   outcome: RequestOutcome | undefined;
-}
-
-/** A time in which the page saw too few nodes to tell whether a leader had a majority. */
-export interface BlindSpot extends Stretch {
-  /** The entries that a leader in sight committed meanwhile. */
-  commits?: number;
 }
 
 /** A time in which a node did not run, or the page did not reach it. */
@@ -85,6 +78,9 @@ export interface Chronicle {
   /** The number of events that the filter leaves out only because they are heartbeats. */
   heartbeats: number;
 }
+
+/** As many of the last outages stay known as a late event can correct. */
+const KEPT_OUTAGES = 64;
 
 /** Reads the events of an excerpt once. It yields after each piece, so that the page can draw. */
 export function* readChronicle(excerpt: Excerpt): Generator<string, Chronicle, void> {
@@ -119,6 +115,10 @@ export class ChronicleWriter {
   readonly #openStops = new Map<NodeId, Stop>();
   /** The commands that a leader appended during each outage. */
   readonly #appendedDuring = new WeakMap<Outage, Set<string>>();
+  /** The fact that has told the end of each outage. */
+  readonly #outageFacts = new WeakMap<Outage, Fact>();
+  /** The facts that late events have outdated, each with the one that replaces it, if any. */
+  readonly corrected = new WeakMap<Fact, Fact | undefined>();
   /** The last index of the newest leader's log when it was elected. */
   #electedAfter: number;
   #hasLoad = false;
@@ -168,22 +168,24 @@ export class ChronicleWriter {
 
   /** Returns true for an event that must be seen, even if it is only a heartbeat. */
   awaits(event: Row['event']): boolean {
-    return this.#facts.awaits(event) || this.#repair.awaits(event);
+    return event.correction !== undefined || this.#facts.awaits(event) || this.#repair.awaits(event);
   }
 
   see(row: Row, isQuiet: boolean): void {
     const { outages, blindSpots } = this.chronicle;
-    const { atUs, event } = row.event;
+    const { atUs, event, correction, happenedUs } = row.event;
     const noted = { index: row.index, atUs };
     const hadOutage = isOpen(outages);
     const [count, wasInDoubt] = [outages.length, this.#repair.isInDoubt];
     if (isInitialState(event)) this.#followWorld(row.after, noted, true);
     else if (!isQuiet) this.#note(row, noted);
-    if (canChangeOutage(event, hadOutage)) {
+    if (correction !== undefined) this.#correctOutages(row, correction.fromUs);
+    else if (happenedUs === undefined && canChangeOutage(event, hadOutage)) {
       this.#followOutage(row, this.#hasOutage(row.after));
-      const lastUs = outages.at(-1)?.phases?.at(-1)?.start.atUs ?? 0;
-      this.#followPhase(row.after, { ...noted, atUs: Math.max(lastUs, timeOf(row.event)) });
-      follow(blindSpots, row.after.leadership.state === 'unknown', noted);
+      this.#followPhase(row.after, noted);
+      const open = isOpen(outages) ? outages.at(-1) : undefined;
+      if (open !== undefined && isLowerBoundAt(row.after, Infinity)) open.isLowerBound = true;
+      followBlindSpots(blindSpots, row.after, noted, open?.start.atUs);
     }
     this.#followRepair(row, noted);
     const hasOutage = isOpen(outages);
@@ -201,8 +203,7 @@ export class ChronicleWriter {
     }
     const isOver = ({ end }: Stretch): boolean => end !== undefined && end.index < index;
     for (const list of [requests, stops, partitions, blindSpots, disconnections]) takeWhere<Stretch>(list, isOver);
-    // The last outage goes on if another one begins at the moment of its end.
-    outages.splice(0, outages.length - 2);
+    outages.splice(0, outages.length - KEPT_OUTAGES);
   }
 
   /** Removes and returns the requests that have ended, but the first few. Also forgets the entries that were applied. */
@@ -222,10 +223,9 @@ export class ChronicleWriter {
 
   #followOutage(row: Row, hasOutage: boolean): void {
     const { outages, facts } = this.chronicle;
-    const { actor, event } = row.event;
+    const { atUs, actor, event } = row.event;
     const last = outages.at(-1);
     if (hasOutage === isOpen(outages)) return;
-    const atUs = Math.max(timeOf(row.event), (last?.end ?? last?.start)?.atUs ?? 0);
     const { isInDoubt } = this.#repair;
     this.#repair.stop();
     if (hasOutage && isInDoubt && last?.end !== undefined && last.end.atUs < atUs && isDeposal(row)) {
@@ -252,23 +252,89 @@ export class ChronicleWriter {
       facts.push(...recent.filter(({ type }) => type !== 'outage' && type !== 'leader-stay'));
     }
     follow(outages, hasOutage, { index: row.index, atUs });
-    if (hasOutage || last === undefined || last.isFirstWait === true || last.start.atUs === atUs) return;
-    const { after } = row;
+    if (hasOutage || last === undefined) return;
+    if (isLowerBoundAt(row.after, atUs)) last.isLowerBound = true;
     // A member of etcd reports its no-op only after its election.
-    const isEarly = this.#origin === 'real' && row.event.event.type === 'became-leader';
+    const body = this.#describeOutage(row, last, this.#origin === 'real' && event.type === 'became-leader');
+    if (body !== undefined) this.#noteOutage(last, body);
+  }
+
+  /** Takes over the outages of the view, as far as a late event has changed them. A fact keeps its place, so it is not told again. */
+  #correctOutages(row: Row, fromUs: number): void {
+    const { outages, facts } = this.chronicle;
+    const { index, after } = row;
+    const isRecent = ({ end, isFirstWait }: Outage): boolean => isFirstWait !== true && (end?.atUs ?? Infinity) >= fromUs;
+    const former = [...takeWhere(outages, isRecent)];
+    const all = [...outagesIn(after, Infinity)].sort((one, other) => one.fromUs - other.fromUs);
+    const first = outages.at(-1);
+    if (first?.isFirstWait === true && first.end === undefined) {
+      if (all.some((one) => one.fromUs === 0 && one.toUs === Infinity)) return;
+      first.end = { index, atUs: row.event.atUs };
+    }
+    const replace = (outage: Outage | undefined, body?: OutageBody, endUs = 0): Fact | undefined => {
+      const told = outage && this.#outageFacts.get(outage);
+      const place = told === undefined ? -1 : facts.lastIndexOf(told);
+      if (told === undefined || place < 0) return undefined;
+      const fact = body && { ...body, index: told.index, atUs: told.atUs, happenedUs: endUs, evidence: told.evidence };
+      facts.splice(place, 1, ...(fact === undefined ? [] : [fact]));
+      this.corrected.set(told, fact);
+      return fact;
+    };
+    for (const one of all.filter(({ toUs }) => toUs >= Math.max(fromUs, this.#start.atUs))) {
+      if (one.fromUs === 0) continue;
+      const startUs = Math.max(one.fromUs, outages.at(-1)?.end?.atUs ?? 0, this.#start.atUs);
+      const [old, ...parts] = takeWhere(former, ({ start, end }) => start.atUs <= one.toUs && (end?.atUs ?? Infinity) > startUs);
+      for (const part of parts) replace(part);
+      const isSame = old?.start.atUs === startUs && (old.end?.atUs ?? Infinity) === one.toUs && old.isLowerBound === one.isLowerBound;
+      if (isSame) {
+        outages.push(old);
+        continue;
+      }
+      const start = { index: old?.start.index ?? index, atUs: startUs };
+      const end = one.toUs === Infinity ? undefined : { index: old?.end?.index ?? index, atUs: one.toUs };
+      // The phases are those that the page has followed, so they hold only for an outage that it has followed from its start.
+      const phases = old?.start.atUs === startUs && old.end === undefined ? old.phases : undefined;
+      const outage: Outage = { start, end, ...doubtsOf(one), ...(phases && { phases }) };
+      outages.push(outage);
+      if (end === undefined && phases === undefined) this.#followPhase(after, start);
+      this.#repair.stop();
+      const body = this.#describeOutage(row, outage, false);
+      const fact = replace(old, body, one.toUs);
+      if (fact !== undefined) this.#outageFacts.set(outage, fact);
+      else if (body !== undefined) this.#noteOutage(outage, body, { index, atUs: row.event.atUs, happenedUs: one.toUs });
+    }
+    for (const old of former) replace(old);
+    const { phases = [] } = outages.at(-1) ?? {};
+    this.#followPhase(after, { index, atUs: Math.max(phases.at(-1)?.start.atUs ?? 0, after.leadership.sinceUs) });
+  }
+
+  /** `noted` is needed for a row that the readers of facts may have skipped. */
+  #noteOutage(outage: Outage, body: OutageBody, noted?: Noted): void {
+    const { facts } = this.chronicle;
+    if (noted === undefined) this.#facts.note(body, [outage.start.index]);
+    else facts.push({ ...body, ...noted, evidence: [...new Set([outage.start.index, noted.index])] });
+    const fact = facts.at(-1);
+    if (fact !== undefined) this.#outageFacts.set(outage, fact);
+  }
+
+  /** Undefined for an outage that is not told. `isEarly`: it may go on after its last event. */
+  #describeOutage(row: Row, last: Outage, isEarly: boolean): OutageBody | undefined {
+    const { atUs } = last.end ?? last.start;
+    if (last.isFirstWait === true || last.start.atUs === atUs) return undefined;
+    const { after } = row;
     // The reading can begin between an election and its no-op.
     const { atUs: firstUs } = this.#start;
     const isCut = last.start.atUs === firstUs && after.leaderChanges.some(({ electedUs }) => electedUs === firstUs);
     const { isEstimate } = last;
-    const isLowerBound = isEstimate
-      ? last.start.atUs === firstUs
-      : isEarly || isCut || last.start === this.#start || after.world.nodes.some((id) => isOutOfSight(after, id));
+    const mayLackEvents = after.hasHearing !== true && after.world.nodes.some((id) => isOutOfSight(after, id));
+    const isLowerBound =
+      last.isLowerBound ??
+      (isEstimate ? last.start.atUs === firstUs : isEarly || isCut || last.start === this.#start || mayLackEvents);
     const causes = this.#hasOutage(after) ? noCause : divideOutage(last.phases ?? [], after, atUs);
     const isByHand = after.world.byHand === true || this.#movedIndex >= last.start.index;
     const awaitsLeader =
       after.interruptions !== row.before.interruptions && !this.#hasOutage(after) && this.#repair.start(after);
-    this.#facts.note(
-      {
+    return {
         type: 'outage',
         lengthUs: atUs - last.start.atUs,
         isLowerBound,
@@ -276,9 +342,7 @@ export class ChronicleWriter {
         ...(isEstimate && { isEstimate }),
         ...(isByHand && { isByHand }),
         ...(awaitsLeader && { awaitsLeader }),
-      },
-      [last.start.index],
-    );
+      };
   }
 
   #followRepair(row: Row, noted: Noted): void {
@@ -317,9 +381,10 @@ export class ChronicleWriter {
       }
       case 'started':
       case 'halted':
-      case 'state-report':
       case 'node-left':
       case 'connections-changed':
+      case 'stream-changed':
+      case 'state-report':
         this.#followWorld(row.after, noted);
         return;
       case 'became-leader':
@@ -328,7 +393,10 @@ export class ChronicleWriter {
       case 'commit-advanced': {
         const spot = chronicle.blindSpots.at(-1);
         if (spot === undefined || spot.end !== undefined || event.rule !== 'commit-majority') return;
-        spot.commits = (spot.commits ?? 0) + event.commitIndex - event.from;
+        // A leader that has restarted commits its old log again.
+        const leader = row.after.nodes[actor];
+        const from = leader === undefined || termAt(leader, event.from + 1) === leader.term ? event.from : lastInheritedIndex(leader);
+        spot.commits = (spot.commits ?? 0) + Math.max(0, event.commitIndex - Math.max(event.from, from));
         return;
       }
       case 'entries-appended': {
@@ -343,7 +411,7 @@ export class ChronicleWriter {
       case 'applied': {
         const { index, term } = event.entry;
         const outage = chronicle.outages.at(-1);
-        if (outage !== undefined && this.#appendedDuring.get(outage)?.has(`${index}/${term}`) === true) {
+        if (outage !== undefined && row.event.happenedUs === undefined && this.#appendedDuring.get(outage)?.has(`${index}/${term}`) === true) {
           this.#interruptOutage(row, noted);
         }
         const known = chronicle.applied.get(index) ?? [];
@@ -421,7 +489,9 @@ export class ChronicleWriter {
     }
   }
 
-  #stateOf({ world, nodes }: View, node: NodeId): Stop['state'] | undefined {
+  #stateOf(view: View, node: NodeId): Stop['state'] | undefined {
+    const { world, nodes } = view;
+    if (view.hasHearing === true && isOutOfSight(view, node)) return 'unreachable';
     const status = world.machines[node]?.status;
     if (world.machines[node]?.isShutDown === true) return 'shut down';
     if (status === 'down') return world.machines[node]?.isUnreachable === true ? 'unreachable' : 'down';
@@ -444,6 +514,13 @@ export class ChronicleWriter {
     const first = entryAt(leader, this.#electedAfter + 1);
     return first?.type === 'no-op' && leader.commitIndex < first.index;
   }
+}
+
+type OutageBody = Omit<FactOf<'outage'>, keyof Noted | 'evidence'>;
+
+/** Tells of the view's outage that ends at that time. */
+function isLowerBoundAt(view: View, toUs: number): boolean {
+  return view.hasHearing === true && outagesIn(view, Infinity).some((one) => one.toUs === toUs && one.isLowerBound === true);
 }
 
 /** A leader has no entry of its own term between its election and its no-op. */
@@ -472,23 +549,4 @@ function takeWhere<Item>(list: Item[], isTaken: (item: Item) => boolean): readon
   const taken: Item[] = [];
   for (const item of list.splice(0)) (isTaken(item) ? taken : list).push(item);
   return taken;
-}
-
-function isOpen(stretches: readonly Stretch[]): boolean {
-  const last = stretches.at(-1);
-  return last !== undefined && last.end === undefined;
-}
-
-/** Opens or closes the last stretch. One that begins at the moment when the last one ended continues it. */
-function follow(stretches: Stretch[], holds: boolean, noted: Noted): void {
-  const last = stretches.at(-1);
-  if (holds === isOpen(stretches)) return;
-  if (last !== undefined && !holds) last.end = noted;
-  else if (last !== undefined && last.end?.atUs === noted.atUs) last.end = undefined;
-  else stretches.push({ start: noted, end: undefined });
-}
-
-/** The length of a stretch in microseconds. An open one lasts until `endUs`. */
-export function lengthOf({ start, end }: Stretch, endUs: number): number {
-  return (end?.atUs ?? endUs) - start.atUs;
 }

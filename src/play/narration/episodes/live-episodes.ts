@@ -92,7 +92,7 @@ export class LiveEpisodes {
     if (this.#reading.index === this.#timeline.length) this.#views.findBefore(this.#reading.index);
   }
 
-  /** The episodes that have been read. A finished one stays the same object. */
+  /** The episodes that have been read. A finished one stays the same object, unless a late event corrects it. */
   list(): readonly Episode[] {
     const { finished, writer, index } = this.#reading;
     const cut = writer.chronicle.cuts.at(-1);
@@ -147,10 +147,22 @@ export class LiveEpisodes {
     if (canShowFact(event) || writer.awaits(event)) {
       writer.see(new LazyRow(this.#views, index, event), false);
       this.#revision += 1;
+      if (event.correction !== undefined) this.#correctFinished();
       const [cut, next] = writer.chronicle.cuts;
       if (cut !== undefined && next !== undefined) this.#finish(cut, next);
     }
     this.#reading.index += 1;
+  }
+
+  /** A late event can correct the outage of an episode that has ended. */
+  #correctFinished(): void {
+    const { finished, writer } = this.#reading;
+    const { corrected } = writer;
+    for (const [place, episode] of finished.entries()) {
+      if (episode.outages.length === 0 || !episode.facts.some((fact) => corrected.has(fact))) continue;
+      const facts = episode.facts.flatMap((fact) => (corrected.has(fact) ? (corrected.get(fact) ?? []) : fact));
+      finished[place] = { ...episode, facts };
+    }
   }
 
   #episodeOf(cut: Cut, end: EpisodeEnd): Episode {

@@ -1,4 +1,5 @@
-import { lengthOf, type NotedRequest } from './chronicle.ts';
+import type { NotedRequest } from './chronicle.ts';
+import { lengthOf } from './stretches.ts';
 
 /** More requests of an episode are only counted. */
 export const MAX_NAMED_REQUESTS = 3;

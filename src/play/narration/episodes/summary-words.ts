@@ -26,11 +26,9 @@ import {
 } from './action-titles.ts';
 import {
   type Chronicle,
-  lengthOf,
   type NotedAction,
   type NotedRequest,
   type Stop,
-  type Stretch,
   type Outage,
 } from './chronicle.ts';
 import {
@@ -42,9 +40,11 @@ import {
   stopsWrites,
   timesOf,
 } from '../names/report-names.ts';
+import { lengthOf, type Stretch } from './stretches.ts';
+import type { Doubts } from '../../../core/timeline/events/outage-types.ts';
 import { listPending, resolveUnanswered, type WriteFates } from './write-fates.ts';
 import { listFacts } from '../facts/fact.ts';
-import { markEstimate } from '../../../core/timeline/describe/words.ts';
+import { markDoubts } from '../../../core/timeline/describe/words.ts';
 import { ESTIMATE_MEANING } from '../words/outage-words.ts';
 
 /** The first screen of a report: what failed, for how long, and whether a write was lost. */
@@ -130,11 +130,12 @@ function nameResult(fates: WriteFates, excerpt: Excerpt, isBroken: boolean): str
 }
 
 /** A fault from outside has no action, so the title names the elections that the actions on leaders do not explain. */
-function nameElections({ actions, facts, outages }: Chronicle): readonly string[] {
+function nameElections({ actions, facts, outages, blindSpots, after }: Chronicle): readonly string[] {
   const { length } = listFacts(facts, 'election');
   // The first leader has replaced no other.
   if (length === 1 && outages.length === 1 && outages[0]?.isFirstWait === true) return [];
   if (length <= actions.filter((action) => wordsOf(action).victim?.isLeader === true).length) return [];
+  if (after.hasHearing === true && blindSpots.length > 0) return [`the page saw ${pluralize(length, 'election')}`];
   return [length === 1 ? 'a leader was elected' : `${countOf(length)} leaders were elected`];
 }
 
@@ -200,11 +201,11 @@ function nameStops(stops: readonly Stop[]): string {
 }
 
 /** `nameCount` words the number of several stretches. */
-function tellStretches(stretches: readonly Stretch[], endUs: number, isEstimate = false, nameCount = timesOf): string {
-  const total = markEstimate(durationOf(stretches.reduce((sum, one) => sum + lengthOf(one, endUs), 0)), isEstimate);
+function tellStretches(stretches: readonly Stretch[], endUs: number, doubts: Doubts = {}, nameCount = timesOf): string {
+  const total = markDoubts(durationOf(stretches.reduce((sum, one) => sum + lengthOf(one, endUs), 0)), doubts);
   const isOpen = stretches.some(({ end }) => end === undefined);
   if (stretches.every(({ start }) => start.atUs >= endUs)) return 'at the end';
-  if (stretches.length === 1) return isOpen && !isEstimate ? `for the last ${total}` : `for ${total}`;
+  if (stretches.length === 1) return isOpen && (doubts.isEstimate ?? doubts.isLowerBound) === undefined ? `for the last ${total}` : `for ${total}`;
   return `${nameCount(stretches.length)}, for ${total} in total`;
 }
 
@@ -253,7 +254,7 @@ function tellStops(stops: readonly Stop[], verb: string, excerpt: Excerpt): stri
 }
 
 /** Undefined if the page reached all running nodes all the time. */
-function tellContact({ stops, blindSpots }: Chronicle, excerpt: Excerpt): string | undefined {
+function tellContact({ stops, blindSpots, after }: Chronicle, excerpt: Excerpt): string | undefined {
   const losses = stops.filter(isLostContact);
   if (losses.length === 0) return undefined;
   const commits = blindSpots.reduce((sum, spot) => sum + (spot.commits ?? 0), 0);
@@ -262,7 +263,7 @@ function tellContact({ stops, blindSpots }: Chronicle, excerpt: Excerpt): string
   const sentences = [
     absent.length > 0 && `The page did not reach ${listNodes(excerpt, absent, MAX_NAMED)} when it attached.`,
     ...tellStops(later.filter(hasLasted), 'became unreachable', excerpt),
-    later.some(hasLasted) && 'The page can take several seconds to notice a silence, so it may have begun earlier.',
+    later.some(hasLasted) && after.hasHearing !== true && 'The page can take several seconds to notice a silence, so it may have begun earlier.',
     'An unreachable node may have kept running, and the page itself may have been offline.',
     blindSpots.length > 0 && `The leader or its majority was out of sight ${tellStretches(blindSpots, excerpt.toUs)}.`,
     commits > 0 && `Meanwhile a leader committed ${pluralize(commits, 'entry', 'entries')}, so it had a majority then.`,
@@ -284,7 +285,7 @@ function tellFaults({ stops: all, partitions, disconnections, actions }: Chronic
   const sameCut = excerpt.before.world.cuts.size === 0 ? nameOnlyCut(actions) : undefined;
   if (lasting.length > 0) {
     // A stretch can have several cuts, so "twice" would miscount them.
-    const when = tellStretches(lasting, toUs, false, (count) => `in ${countOf(count)} periods`);
+    const when = tellStretches(lasting, toUs, {}, (count) => `in ${countOf(count)} periods`);
     sentences.push(`${capitalize(sameCut ?? CUT_FAULT)} ${when}.`);
   }
   const losses = disconnections.filter((one) => lengthOf(one, toUs) >= MIN_DISCONNECTION_US);
@@ -356,13 +357,21 @@ function tellOutages(chronicle: Chronicle, excerpt: Excerpt): string {
   const longestUs = later.reduce((most, one) => Math.max(most, lengthOf(one, toUs)), 0);
   const isOpen = later.at(-1)?.end === undefined;
   const once = later.length === 1 && !isOpen && isPlain ? 'once, ' : '';
-  const estimates = later.filter(({ isEstimate }) => isEstimate);
-  const isLongestEstimate = estimates.some((one) => lengthOf(one, toUs) === longestUs);
-  const meaning = estimates.length > 0 ? ` ${ESTIMATE_MEANING}` : '';
-  const longest =
-    later.length > 1 ? ` The longest outage took ${markEstimate(durationOf(longestUs), isLongestEstimate)}.` : '';
+  const hasBlindSpot = chronicle.after.hasHearing === true && chronicle.blindSpots.length > 0;
+  const doubts: Doubts = {
+    ...(later.some(({ isEstimate }) => isEstimate) && { isEstimate: true }),
+    ...(later.some(({ isLowerBound }) => isLowerBound) && { isLowerBound: true }),
+  };
+  const meaning = doubts.isEstimate === true ? ` ${ESTIMATE_MEANING}` : '';
+  // An outage of which the page saw only a part can be longer than the longest.
+  const length = markDoubts(durationOf(longestUs), {
+    isEstimate: later.some((one) => one.isEstimate === true && lengthOf(one, toUs) === longestUs),
+    isLowerBound: doubts.isLowerBound,
+  });
+  const longest = later.length > 1 ? ` The longest outage${hasBlindSpot ? ' that the page saw' : ''} took ${length}.` : '';
+  const missed = hasBlindSpot ? ' The page can have missed one while it had lost contact.' : '';
   const open = isOpen ? ` ${later.length > 1 ? 'The last one' : 'The outage'} was not over at the end.` : '';
-  return `${subject} ${once}${tellStretches(later, toUs, estimates.length > 0)}.${longest}${open}${meaning}`;
+  return `${subject} ${once}${tellStretches(later, toUs, doubts)}.${longest}${open}${missed}${meaning}`;
 }
 
 function tellWrites(fates: WriteFates, chronicle: Chronicle, excerpt: Excerpt): string {

@@ -21,7 +21,7 @@ import { findUnheardLeader } from './unheard-leader.ts';
 import { nameViolation } from './violation-words.ts';
 import { countWord } from '../names/node-names.ts';
 import { isConnectionLost, isSilentLeader } from '../../../core/timeline/view/outside-faults.ts';
-import { markEstimate } from '../../../core/timeline/describe/words.ts';
+import { markDoubts } from '../../../core/timeline/describe/words.ts';
 
 /** The state of the cluster, as a title and one line below it. */
 export interface HeadlineText {
@@ -146,8 +146,8 @@ function describeLeaseWait(context: ViewContext, id: string, name: NameNode): st
 
 function describeLeaderless(context: ViewContext, { leaders, problem }: Account, name: NameNode): HeadlineText {
   const { view, nowUs } = context;
-  const { sinceUs, leaderlessUs = sinceUs, isEstimate } = view.leadership;
-  const wait = markEstimate(`${(Math.max(0, nowUs - leaderlessUs) / 1_000_000).toFixed(1)} s`, isEstimate);
+  const { sinceUs, leaderlessUs = sinceUs } = view.leadership;
+  const wait = markDoubts(`${(Math.max(0, nowUs - leaderlessUs) / 1_000_000).toFixed(1)} s`, view.leadership);
   const candidates = findCandidates(context);
   const isElecting = candidates.length > 0;
   // By hand, the time that has passed means nothing.

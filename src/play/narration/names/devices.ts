@@ -7,6 +7,7 @@ import type { Problem } from '../../account/account.ts';
 import type { QuorumLoss } from '../../account/quorum-loss.ts';
 import type { Narrated } from '../narrated.ts';
 import { shortenMiddle } from './shorten.ts';
+import { isOutOfSight } from '../../../core/timeline/view/contact.ts';
 import { isSilentLeader } from '../../../core/timeline/view/outside-faults.ts';
 
 /** Gives the name by which a sentence calls a node. */
@@ -74,7 +75,7 @@ export function countDevices({ devices }: Pick<HostedStatus, 'devices'>, nodes: 
 
 /** Returns true for a real node with which the page has lost contact. It may well be running. */
 export function isUnreachable({ view }: Pick<Narrated, 'view'>, id: NodeId): boolean {
-  return view.world.machines[id]?.isUnreachable === true || isSilentLeader(view, id);
+  return isOutOfSight(view, id) || isSilentLeader(view, id);
 }
 
 /** Returns true if the problem may be only that the page has not tried each node again. That is known only of the present. */

@@ -6,7 +6,7 @@ import { nameLeaderless, stopsWrites } from '../names/report-names.ts';
 import { campaignRules, findCauseOfWin, findOldLeader } from './election-words.ts';
 import { cite } from './rules.ts';
 import type { Line, Now, Source, Wordings } from './wording.ts';
-import { markEstimate } from '../../../core/timeline/describe/words.ts';
+import { markDoubts } from '../../../core/timeline/describe/words.ts';
 
 type Outage = FactOf<'outage'>;
 
@@ -121,7 +121,7 @@ function listParts({ parts }: Outage): string {
 }
 
 function sumUp(outages: readonly Outage[]): string {
-  const bound = outages.some(({ isLowerBound }) => isLowerBound) ? 'at least ' : '';
+  const isLowerBound = outages.some((one) => one.isLowerBound);
   const isEstimate = outages.some((one) => one.isEstimate);
-  return bound + markEstimate(durationOf(outages.reduce((sum, { lengthUs }) => sum + lengthUs, 0)), isEstimate);
+  return markDoubts(durationOf(outages.reduce((sum, { lengthUs }) => sum + lengthUs, 0)), { isEstimate, isLowerBound });
 }

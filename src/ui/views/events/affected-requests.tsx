@@ -20,7 +20,7 @@ import { OVERWRITTEN } from '../../../play/narration/moment/request-status-words
 import { countOf, durationOf, pluralize, secondsOf, splitFew } from '../../../core/base/text.ts';
 import { keepMovedFocus } from '../../widgets/keep-moved-focus.ts';
 import { wordFailure } from '../../../core/kv/clerk-request.ts';
-import { markEstimate } from '../../../core/timeline/describe/words.ts';
+import { markDoubts } from '../../../core/timeline/describe/words.ts';
 import './affected-requests.css';
 
 const MAX_ROWS = 500;
@@ -78,7 +78,7 @@ function CostSummary({ change }: AffectedRequestsProps) {
     <>
       <p className="lead">
         {change.term === undefined
-          ? `No new writes for ${markEstimate(durationOf(change.electedUs - change.lostUs), change.isEstimate)}. `
+          ? `No new writes for ${markDoubts(durationOf(change.electedUs - change.lostUs), change)}. `
           : `${describeLeaderChange(change)}. `}
         <strong>{describeUnsent(timeline, change)}</strong>
       </p>

@@ -7,7 +7,7 @@ import { Button } from '../../widgets/button.tsx';
 import { AffectedRequests } from './affected-requests.tsx';
 import { describeCause, describeInterruption, describeLostLease } from './leader-change.tsx';
 import { countOf, durationOf, secondsOf } from '../../../core/base/text.ts';
-import { markEstimate } from '../../../core/timeline/describe/words.ts';
+import { markDoubts } from '../../../core/timeline/describe/words.ts';
 
 /** Lists all changes of leader with their costs. */
 export function LeaderChangeList() {
@@ -63,7 +63,7 @@ function OutageRow({ outage }: { readonly outage: LeaderChange | Interruption })
   const cost = isChange ? outage : costOf(outage);
   const { lostUs, electedUs, committedUs } = cost;
   const endUs = isProgram ? electedUs : committedUs;
-  const duration = endUs === undefined ? '' : ` for ${markEstimate(durationOf(endUs - lostUs), cost.isEstimate)}`;
+  const duration = endUs === undefined ? '' : ` for ${markDoubts(durationOf(endUs - lostUs), cost)}`;
   return (
     <li>
       <Button look="link" title="Show the start of the outage" onClick={() => playback.goTo(lostUs)}>

@@ -11,6 +11,8 @@ import type { RemoteNodesOptions } from './options.ts';
 
 /** A worker that has started after a sleep has another clock than its page. A smaller difference is taken for a delay. */
 const MAX_WORKER_LAG_US = 1_000_000;
+/** The first events of a connection are always older than it, by its latency. They count as late only beyond this. */
+const MAX_FIRST_WAIT_US = 50_000;
 
 /** Moves the nodes' events to the page's clock, and passes on what they reveal about processes, tabs and links. */
 export class EventIntake {
@@ -20,6 +22,8 @@ export class EventIntake {
   readonly #liveness: NodeLiveness;
   readonly #otherTabs: OtherTabs;
   readonly #cuts: LinkCuts;
+  /** The node whose events have last come from this page's worker, and not through a connection. */
+  #workerNode: NodeId | undefined;
 
   constructor(
     options: RemoteNodesOptions,
@@ -33,10 +37,14 @@ export class EventIntake {
     this.#liveness = liveness;
     this.#otherTabs = otherTabs;
     this.#cuts = cuts;
-    this.progress = new StreamProgress(
-      () => known.nowUs(),
-      (node) => known.world?.machines[node]?.status === 'up',
-    );
+    this.progress = new StreamProgress({
+      nowUs: () => known.nowUs(),
+      isRunning: (node) => known.world?.machines[node]?.status === 'up',
+      onChange: (node, state) => {
+        // The marks of this page's own node come through other nodes, but its events do not.
+        if (node !== this.#workerNode) known.hearing.change(node, state, known.nowUs());
+      },
+    });
   }
 
   /** Takes events with the times of this page's worker. They have waited for the page's thread for `waitedUs`. */
@@ -44,18 +52,21 @@ export class EventIntake {
     const lagUs = this.#options.nowUs() - waitedUs - (reported.at(-1)?.atUs ?? 0);
     const isSameClock = Math.abs(lagUs) < MAX_WORKER_LAG_US;
     const events = isSameClock ? reported : reported.map((timed) => mapTimes(timed, (momentUs) => momentUs + lagUs));
+    this.#workerNode = node;
     this.add(node, events);
   }
 
   /**
-   * Converts the events' times and sorts them by node. A node may report its own events and those of nodes in tabs. No event is earlier
-   * than the connection: if this page notices a crash while a state report is on its way, the report is the newer of the two.
+   * Converts the events' times and sorts them by node. A node may report its own events and those of nodes in tabs. No event is placed
+   * before the connection: if this page notices a crash while a state report is on its way, the report is the newer of the two.
    * No event is later than its arrival, because after a step of a clock it would hold up all others.
    */
   add(node: NodeId, events: readonly TimelineEvent[], connection?: NodeConnection): void {
     const { attachedUs = 0, clock: { aheadUs = 0 } = {} } = connection ?? {};
-    const toPageTime = (momentUs: number): number =>
-      Math.max(0, Math.round(Math.max(momentUs - aheadUs, attachedUs) - this.#known.startedUs));
+    const toOwnTime = (momentUs: number): number => Math.max(0, Math.round(momentUs - aheadUs - this.#known.startedUs));
+    const firstUs = Math.round(attachedUs - this.#known.startedUs);
+    const toPageTime = (momentUs: number): number => Math.max(toOwnTime(momentUs), firstUs);
+    const isReturn = connection !== undefined && connection.lostUs !== Infinity;
     const arrivedUs = this.#options.nowUs();
     const streams = new Map<string, TimelineEvent[]>();
     for (const timed of events) {
@@ -68,11 +79,15 @@ export class EventIntake {
       const stream = isRelayed ? actor : node;
       const converted = streams.get(stream) ?? [];
       if (isRelayed && converted.length === 0) this.#otherTabs.addActiveTab(actor, node);
+      if (isRelayed && actor === this.#workerNode) this.#workerNode = undefined;
       const excessUs = Math.max(0, atUs - aheadUs - arrivedUs);
       if (event.type === 'message-received') this.#liveness.noteLifeSign(event.from, toPageTime(atUs - excessUs));
       if (event.type === 'configuration-changed') this.#otherTabs.updateConfiguration(actor, event.configuration);
       if (event.type === 'state-report') this.#otherTabs.updateConfiguration(actor, event.report.configuration);
-      converted.push(mapTimes({ ...timed, event }, (momentUs) => toPageTime(momentUs - excessUs)));
+      const placed = mapTimes({ ...timed, event }, (momentUs) => toPageTime(momentUs - excessUs));
+      const happenedUs = toOwnTime(atUs - excessUs);
+      const isLate = isReturn && placed.atUs - happenedUs > MAX_FIRST_WAIT_US;
+      converted.push(isLate ? { ...placed, isLate, happenedUs } : placed);
       streams.set(stream, converted);
       this.#liveness.noteEvent(stream, toPageTime(atUs));
     }
@@ -91,6 +106,7 @@ export class EventIntake {
     for (const [stream, momentUs] of Object.entries(complete)) {
       if (stream !== node && stream !== ownTab && !this.#otherTabs.isActive(stream)) continue;
       const pageUs = Math.max(momentUs - (clock.aheadUs ?? 0), attachedUs);
+      this.#known.hearing.noteComplete(stream, Math.min(this.#known.nowUs(), pageUs - this.#known.startedUs));
       this.progress.note(stream, pageUs - this.#known.startedUs, clock.doubtUs);
     }
   }

@@ -11,6 +11,7 @@ import {
   withoutMachine,
   type World,
 } from '../../../../core/timeline/run/world.ts';
+import { Hearing } from './hearing.ts';
 import { InitialState } from './initial-state.ts';
 import type { NodeConnection } from '../../../../adapter/protocol/node-connection.ts';
 import type { RemoteNodesOptions } from './options.ts';
@@ -20,6 +21,7 @@ import type { CommandTag } from '../../../../core/timeline/events/command-tag.ts
 export class KnownWorld {
   /** When the page attached, microseconds since 1970. */
   readonly startedUs: number;
+  readonly hearing: Hearing;
   #world: World | undefined;
   readonly #initialState = new InitialState();
   /** The tag of each node's change of address, until the node returns. */
@@ -29,6 +31,7 @@ export class KnownWorld {
   constructor(options: RemoteNodesOptions) {
     this.#options = options;
     this.startedUs = options.nowUs();
+    this.hearing = new Hearing(options.onEvents);
   }
 
   /** Undefined until a node is connected. */
@@ -54,6 +57,7 @@ export class KnownWorld {
       undefined,
       action.type === 'revive' ? this.#endMove(action.node, command) : command,
     );
+    this.#followHearing(action);
     this.#world = changeWorld(this.#world, action, atUs);
     this.#options.onEvents('cluster', [{ atUs, actor: 'cluster', event }]);
   }
@@ -81,17 +85,36 @@ export class KnownWorld {
     if (this.#world === undefined) return false;
     // This page has recorded its own commands already.
     if (isProcessAction(action) && !validateAction(this.#world, action).possible) return false;
+    this.#followHearing(action);
     this.#world = changeWorld(this.#world, action, this.nowUs());
     return true;
+  }
+
+  /** Call when events of a node are missing for good, because they came through a connection that has ended. */
+  recordLostEvents(node: NodeId): void {
+    const status = this.#world?.machines[node]?.status;
+    if (status === 'up' || this.hearing.isLate(node)) this.hearing.change(node, 'lost', this.nowUs());
+  }
+
+  #followHearing(action: Action): void {
+    if (action.type === 'crash' && action.isUnreachable === true) this.hearing.change(action.node, 'lost', this.nowUs());
+    else if (action.type === 'kill' || action.type === 'crash') this.#endHearing(action.node);
+  }
+
+  #endHearing(node: NodeId): void {
+    if (this.hearing.isLate(node)) this.recordLostEvents(node);
+    this.hearing.forget(node);
   }
 
   addEvents(stream: string, events: readonly TimelineEvent[]): void {
     this.#initialState.noteReport(stream, this.#world?.nodes ?? []);
     this.#options.onEvents(stream, events);
+    this.hearing.noteEvents(stream, events);
   }
 
   remove(node: NodeId): void {
     if (this.#world?.machines[node] === undefined) return;
+    this.#endHearing(node);
     this.#world = withoutMachine(this.#world, node);
     this.#options.onEvents('cluster', [{ atUs: this.nowUs(), actor: node, event: { type: 'node-left' } }]);
   }

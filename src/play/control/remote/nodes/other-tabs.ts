@@ -93,8 +93,11 @@ export class OtherTabs {
   }
 
   addActiveTab(node: NodeId, relay: NodeId): void {
+    // Another relay does not have the events that are overdue.
+    const hasLostEvents = this.#relays.get(node) !== relay && this.#known.hearing.isLate(node);
+    if (hasLostEvents) this.#known.recordLostEvents(node);
     this.#relays.set(node, relay);
-    if (this.#activeTabs.has(node)) return;
+    if (this.#activeTabs.has(node) && !hasLostEvents) return;
     this.#activeTabs.add(node);
     this.addNodes([node]);
     this.#known.record({ type: 'revive', node });

@@ -17,6 +17,13 @@ interface Progress {
   overdueUs: number | undefined;
 }
 
+export interface ProgressPorts {
+  readonly nowUs: () => number;
+  readonly isRunning: (node: NodeId) => boolean;
+  /** The page goes on without a running node's events, or has them all again. It can be called again with the same state. */
+  readonly onChange: (node: NodeId, state: 'late' | 'live') => void;
+}
+
 /**
  * Finds the time before which the page has the events of all nodes. Times are those of the timeline.
  *
@@ -28,29 +35,37 @@ interface Progress {
  */
 export class StreamProgress {
   readonly #streams = new Map<NodeId, Progress>();
-  readonly #nowUs: () => number;
-  readonly #isRunning: (node: NodeId) => boolean;
+  /** For each late stream, the last time at which the view did not wait for it. The view can be that far. */
+  readonly #passedUs = new Map<NodeId, number>();
+  readonly #ports: ProgressPorts;
 
-  constructor(nowUs: () => number, isRunning: (node: NodeId) => boolean) {
-    this.#nowUs = nowUs;
-    this.#isRunning = isRunning;
+  constructor(ports: ProgressPorts) {
+    this.#ports = ports;
   }
 
   /** All events of the node before `completeUs` have arrived. `doubtUs` is the possible error of its clock. */
   note(node: NodeId, completeUs: number, doubtUs = 0): void {
-    const heardUs = this.#nowUs();
+    const heardUs = this.#ports.nowUs();
     const overdueUs = isOverdue(completeUs, heardUs) ? this.#streams.get(node)?.overdueUs : undefined;
     this.#streams.set(node, { completeUs: Math.min(completeUs, heardUs), doubtUs, heardUs, overdueUs });
+    if (completeUs < (this.#passedUs.get(node) ?? Infinity)) return;
+    this.#passedUs.delete(node);
+    this.#ports.onChange(node, 'live');
   }
 
   /** Returns Infinity if the page waits for no stream. */
   findCompleteUs(): number {
-    const nowUs = this.#nowUs();
+    const nowUs = this.#ports.nowUs();
     const awaited: Progress[] = [];
     for (const [node, stream] of this.#streams) {
       if (isOverdue(stream.completeUs, nowUs)) stream.overdueUs ??= nowUs;
-      if (!this.#isRunning(node) && nowUs - stream.heardUs >= END_SILENCE_US) this.#streams.delete(node);
+      const isRunning = this.#ports.isRunning(node);
+      if (!isRunning && nowUs - stream.heardUs >= END_SILENCE_US) this.#streams.delete(node);
       else if (nowUs - (stream.overdueUs ?? nowUs) < LAST_WAIT_US) awaited.push(stream);
+      else if (isRunning) {
+        this.#passedUs.set(node, nowUs);
+        this.#ports.onChange(node, 'late');
+      }
     }
     const [largestUs = 0, secondUs = 0] = awaited.map(({ doubtUs }) => doubtUs).sort((one, other) => other - one);
     const lowestUs = Math.min(...awaited.map(({ completeUs }) => completeUs));

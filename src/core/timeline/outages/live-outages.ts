@@ -1,0 +1,128 @@
+import { type TimelineEvent, timeOf } from '../events/event.ts';
+import type { Outage } from '../events/outage-types.ts';
+import type { RunConfig } from '../run/run.ts';
+import { isOverdueNote } from '../view/contact.ts';
+import { fold, initialView } from '../view/fold.ts';
+import type { View } from '../view/view.ts';
+import { canStartOutage, ContactTracker } from './contact-tracker.ts';
+import { orderByOwnTimes } from './own-order.ts';
+
+/** Events are kept for this long, because a parent process can report a start or a stop that late. */
+const MIN_KEPT_US = 5_000_000;
+/** Those after the last event of a late stream are kept up to this long. An older one counts as if it had happened then. */
+const MAX_KEPT_US = 60_000_000;
+/** Of the routine events of one kind, only the last in each such span is kept. */
+const SPAN_US = 20_000;
+/** How often old events are folded into the base. */
+const SETTLE_EVERY_US = 1_000_000;
+
+/**
+ * Keeps the outages of a live timeline right, although that timeline grows only at its end.
+ *
+ * It holds the recent events that can change an outage, and the view before them. At a late event it does what an export does with all
+ * events: it orders them by their own times, notes the leader's contact, and folds them. The result goes onto the late event, from which
+ * the fold of the live timeline takes it. The cost depends only on how late the event is, and not on the load or on the timeline's length.
+ */
+export class LiveOutages {
+  /** The state before `fromUs`. Its logs and stores are out of date, because outages do not depend on them. */
+  #base: { readonly fromUs: number; readonly view: View; readonly contacts: ContactTracker };
+  /** In the order of their arrival. */
+  readonly #recent = new Map<string | TimelineEvent, TimelineEvent>();
+  /** The events that the fold needs. The others only show contact. */
+  readonly #decisive = new WeakSet<TimelineEvent['event']>();
+  /** The note of each stream that is late. */
+  readonly #lateStreams = new Map<string, TimelineEvent>();
+  readonly #heardUs = new Map<string, number>();
+  /** The nodes that have not committed since their last election. */
+  readonly #elected = new Set<string>();
+  #contacts = new ContactTracker();
+  #settledUs = 0;
+
+  constructor(config: RunConfig) {
+    this.#base = { fromUs: 0, view: initialView(config), contacts: new ContactTracker() };
+  }
+
+  /** Takes the next events of the merged timeline, and returns them with their notes. */
+  annotate(events: readonly TimelineEvent[]): readonly TimelineEvent[] {
+    const annotated = events.map((timed, place) => {
+      if (!isOfCluster(timed)) return timed;
+      const isDecisive = this.#keep(timed);
+      const isLate = timed.happenedUs !== undefined;
+      if (!isLate && timed.event.type !== 'stream-changed') return this.#contacts.annotate([timed])[0] ?? timed;
+      // Each late event shortens the silence of its node. A busy node sends many, and several reports, so one correction serves for them.
+      const next = events[place + 1];
+      const isFollowed = next?.happenedUs !== undefined && isOfCluster(next);
+      return isFollowed && (!isDecisive || timed.event.type === 'state-report') ? timed : this.#correct(timed);
+    });
+    const nowUs = events.at(-1)?.atUs ?? 0;
+    if (nowUs - this.#settledUs >= SETTLE_EVERY_US) this.#settle(nowUs);
+    return annotated;
+  }
+
+  /** Returns true if the fold needs the event. */
+  #keep(timed: TimelineEvent): boolean {
+    const { actor, event } = timed;
+    if (event.type === 'stream-changed') {
+      if (isOverdueNote(timed)) return Boolean(this.#lateStreams.set(actor, timed));
+      if (this.#lateStreams.delete(actor) && event.state === 'live') return true;
+    } else this.#heardUs.set(actor, timeOf(timed));
+    if (event.type === 'became-leader') this.#elected.add(actor);
+    const isFirstCommit = event.type === 'commit-advanced' && this.#elected.delete(actor);
+    if (isFirstCommit || canStartOutage(timed) || event.type === 'node-left' || event.type.startsWith('lease-wait')) {
+      const kept = event.type === 'state-report' ? { ...event, report: { ...event.report, store: [] } } : event;
+      this.#decisive.add(kept);
+      this.#recent.set(timed, { ...timed, event: kept });
+      return true;
+    }
+    const isReply = event.type === 'message-received' && event.messageType === 'append-entries-reply';
+    const kind = isReply || event.type === 'append-accepted' ? `${event.type} ${event.from}` : '';
+    const key = `${actor} ${kind} ${Math.floor(timeOf(timed) / SPAN_US)}`;
+    this.#recent.delete(key);
+    this.#recent.set(key, timed);
+    return false;
+  }
+
+  #correct(timed: TimelineEvent): TimelineEvent {
+    const { fromUs } = this.#base;
+    this.#contacts = this.#base.contacts.copy();
+    const ordered = this.#replay([...this.#recent.values(), ...this.#lateStreams.values()], this.#contacts);
+    const { leadership, leaderChanges, interruptions, otherOutages = [] } = fold(this.#base.view, ordered);
+    const isRecent = ({ toUs }: Outage): boolean => toUs >= fromUs;
+    // The last change before them can still get its commit.
+    const firstChange = Math.max(0, leaderChanges.filter(({ electedUs }) => electedUs < fromUs).length - 1);
+    const correction = {
+      fromUs,
+      leadership,
+      leaderChanges: leaderChanges.slice(firstChange),
+      interruptions: interruptions.filter(isRecent),
+      otherOutages: otherOutages.filter(isRecent),
+    };
+    const { event } = this.#recent.get(timed) ?? timed;
+    const leaderContact = ordered.find((one) => one.event === event)?.leaderContact;
+    return { ...timed, ...(leaderContact && { leaderContact }), correction };
+  }
+
+  /** Returns the events that the fold needs, in order and with their notes. */
+  #replay(events: readonly TimelineEvent[], contacts: ContactTracker): readonly TimelineEvent[] {
+    const ordered = contacts.annotate(orderByOwnTimes(events, this.#base.fromUs));
+    return ordered.filter(({ event }) => event.type === 'stream-changed' || this.#decisive.has(event));
+  }
+
+  #settle(nowUs: number): void {
+    this.#settledUs = nowUs;
+    const awaitedUs = Math.min(...[...this.#lateStreams.keys()].map((node) => this.#heardUs.get(node) ?? 0));
+    const fromUs = Math.max(nowUs - MAX_KEPT_US, Math.min(nowUs - MIN_KEPT_US, awaitedUs));
+    if (fromUs <= this.#base.fromUs) return;
+    const old = [...this.#recent].filter(([, timed]) => timeOf(timed) < fromUs);
+    for (const [key] of old) this.#recent.delete(key);
+    const givenUp = [...this.#lateStreams.values()].filter(({ actor }) => (this.#heardUs.get(actor) ?? 0) < fromUs);
+    for (const { actor } of givenUp) this.#lateStreams.delete(actor);
+    const { view, contacts } = this.#base;
+    const events = this.#replay([...old.map(([, timed]) => timed), ...givenUp], contacts);
+    this.#base = { fromUs, view: fold(view, events), contacts };
+  }
+}
+
+function isOfCluster({ actor }: TimelineEvent): boolean {
+  return !/^c\d/.test(actor);
+}

@@ -1,0 +1,49 @@
+import { targetOf } from '../events/event-merge.ts';
+import { type TimelineEvent, timeOf } from '../events/event.ts';
+import { isOverdueNote } from '../view/contact.ts';
+
+/**
+ * Returns the events of a live timeline as the page would have them if none had been late: each at its own time, not before `startUs`,
+ * and without the notes that follow from their order. They stay marked as late.
+ */
+export function orderByOwnTimes(events: readonly TimelineEvent[], startUs: number): readonly TimelineEvent[] {
+  const lastUs = new Map<string, number>();
+  const ordered = dateReturns(settleStreams(events)).map((timed): TimelineEvent => {
+    const { happenedUs: _, leaderContact: _contact, correction: _correction, ...rest } = timed;
+    // The events of a node keep their order, even if the estimate of its clock has changed. So do the actions on it.
+    const source = timed.actor === 'cluster' ? `cluster ${targetOf(timed)}` : timed.actor;
+    const atUs = Math.max(timeOf(timed), lastUs.get(source) ?? startUs);
+    if (targetOf(timed) !== 'cluster') lastUs.set(source, atUs);
+    return { ...rest, atUs };
+  });
+  return ordered.sort((one, other) => one.atUs - other.atUs);
+}
+
+/** A stream that has caught up was never silent. One that is still late lacks the events after its last one. */
+function settleStreams(events: readonly TimelineEvent[]): readonly TimelineEvent[] {
+  const late = new Map<string, TimelineEvent>();
+  const settled = events.filter((timed) => {
+    const { actor, event } = timed;
+    if (event.type !== 'stream-changed') return true;
+    if (isOverdueNote(timed)) late.set(actor, timed);
+    const hasCaughtUp = event.state !== 'late' && late.delete(actor) && event.state === 'live';
+    return event.state !== 'late' && !hasCaughtUp;
+  });
+  const ends = [...late.values()].map((timed): TimelineEvent => ({ ...timed, event: { type: 'stream-changed', state: 'lost' } }));
+  return [...settled, ...ends];
+}
+
+/** A busy page reads the first report of a connection late. The node was back by the time of that report, and the page's loss of it is older. */
+function dateReturns(events: readonly TimelineEvent[]): readonly TimelineEvent[] {
+  const reportsUs = new Map<string, number>();
+  const date = (timed: TimelineEvent): TimelineEvent => {
+    const { actor, event } = timed;
+    if (event.type === 'state-report') reportsUs.set(actor, timeOf(timed));
+    if (event.type !== 'action') return timed;
+    const { action } = event;
+    if (action.type !== 'revive' && !(action.type === 'crash' && action.isUnreachable === true)) return timed;
+    const reportUs = reportsUs.get(action.node) ?? Infinity;
+    return reportUs < timeOf(timed) ? { ...timed, happenedUs: reportUs } : timed;
+  };
+  return [...events].reverse().map(date).reverse();
+}

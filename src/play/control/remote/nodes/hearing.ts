@@ -1,0 +1,52 @@
+import type { NodeId } from '../../../../core/raft/types.ts';
+import type { EventBody, TimelineEvent } from '../../../../core/timeline/events/event.ts';
+
+type StreamState = Extract<EventBody, { readonly type: 'stream-changed' }>['state'];
+
+/** Writes the record of what the page has heard into the timeline, as events `stream-changed`. `view/contact.ts` reads it. */
+export class Hearing {
+  /** The page has the events of each node up to this time. */
+  readonly #untilUs = new Map<NodeId, number>();
+  readonly #states = new Map<NodeId, StreamState>();
+  /** etcd has no record, because a stream that is on time does not prove that its member's log is. Only our own nodes report timers. */
+  #isKept = false;
+  readonly #onEvents: (stream: string, events: readonly TimelineEvent[]) => void;
+
+  constructor(onEvents: (stream: string, events: readonly TimelineEvent[]) => void) {
+    this.#onEvents = onEvents;
+  }
+
+  isLate(node: NodeId): boolean {
+    return this.#states.get(node) === 'late';
+  }
+
+  noteEvents(node: NodeId, events: readonly TimelineEvent[]): void {
+    for (const { event } of events) {
+      this.#isKept ||= event.type === 'timer-set';
+      if (event.type === 'state-report' && this.#states.get(node) === 'lost') this.#states.delete(node);
+    }
+    this.noteComplete(node, events.at(-1)?.atUs ?? 0);
+  }
+
+  noteComplete(node: NodeId, untilUs: number): void {
+    // The marks of a new connection can come before its report.
+    if (this.#states.get(node) === 'lost') return;
+    this.#untilUs.set(node, Math.max(Math.round(untilUs), this.#untilUs.get(node) ?? 0));
+  }
+
+  /** The note has the time up to which the page has the node's events. `nowUs` is for a node that it has never heard. */
+  change(node: NodeId, state: StreamState, nowUs: number): void {
+    const known = this.#states.get(node) ?? 'live';
+    // Only a state report ends a loss.
+    if (!this.#isKept || known === state || known === 'lost') return;
+    this.#states.set(node, state);
+    const atUs = this.#untilUs.get(node) ?? nowUs;
+    this.#onEvents(node, [{ atUs, actor: node, event: { type: 'stream-changed', state } }]);
+  }
+
+  /** The node is known to have stopped, so nothing of it is missing. */
+  forget(node: NodeId): void {
+    this.#untilUs.delete(node);
+    this.#states.delete(node);
+  }
+}
