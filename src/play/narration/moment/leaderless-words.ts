@@ -41,8 +41,9 @@ export function tellLeaderless(context: Now): Line {
       why: [...losers.flatMap((node) => explainRefusals(context, node)), ...why],
     };
   }
-  const former = view.leaderChanges.at(-1)?.leader;
-  // The page can attach to a real cluster after its election.
+  // The page can attach to a real cluster after its election, and a file can begin after one.
+  const named = nodesOf(view).find((one) => one.term === term && isUnseen(context, one.leader ?? ''))?.leader;
+  const former = view.leaderChanges.at(-1)?.leader ?? leaders[0]?.id ?? named;
   if (former === undefined && nodesOf(view).some((node) => node.term > 0)) {
     return { text: `No node leads, ${next}.`, why };
   }
