@@ -62,10 +62,10 @@ export const outcomeWords: Wordings<'outcome' | 'overwrite' | 'late-commit' | 'd
             text: `${chipLabel(operation)} is committed after all, although you had given up and were never told.`,
             why: [UNKNOWN, ...cite(now, 'commit-majority')],
           },
-    long: ({ operation, entry, by, isAwaited }) =>
+    long: ({ operation, entry, isAwaited }) =>
       isAwaited === true
         ? `${nameRequest(operation)} from term ${entry.term} was committed as entry ${entry.index}, while its client still waited.`
-        : `${nameRequest(operation)} was committed as entry ${entry.index} after its client had given up, because ${by} still had it.`,
+        : `${nameRequest(operation)} was committed as entry ${entry.index} after its client had given up.`,
     together: (facts) =>
       `${listWrites(facts)} were committed ${facts.some(({ isAwaited }) => isAwaited === true) ? 'before their clients knew it' : 'after their clients had given up'}.`,
   },
