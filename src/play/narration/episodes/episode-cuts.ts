@@ -1,4 +1,5 @@
 import { canTalk } from '../../account/network.ts';
+import { isVoter } from '../../../core/raft/types.ts';
 import { type EventBody, timeOf } from '../../../core/timeline/events/event.ts';
 import { isReload } from '../../../core/timeline/describe/action-groups.ts';
 import { continuesPowerFailure } from '../../../core/timeline/describe/joined-actions.ts';
@@ -8,12 +9,16 @@ import type { View } from '../../../core/timeline/view/view.ts';
 import type { Excerpt, Row } from '../../../core/timeline/export/excerpt.ts';
 import { isAside, isSmallMove } from '../facts/small-moves.ts';
 import { type ContactChange, findContactChange, isInitialState } from './contact.ts';
+import { type ConnectionChange, LostConnections } from './lost-connections.ts';
 import { RealSteps } from './real-steps.ts';
 
 /** The start of an episode. Every event belongs to the last episode that has started. */
 export interface Cut {
-  /** `election`: the cluster elects a leader, or loses one, without an action as the cause. `members`: those of a real cluster change. */
-  readonly cause: 'start' | 'action' | 'request' | 'election' | 'members';
+  /**
+   * `election`: the cluster elects a leader, or loses one, without an action as the cause. Only real clusters have the last two:
+   * their members change, or their nodes report that connections are lost or back.
+   */
+  readonly cause: 'start' | 'action' | 'request' | 'election' | 'members' | 'connections';
   readonly index: number;
   readonly fromUs: number;
   /** When its first event happened. That is before `fromUs` if the event was late. */
@@ -25,6 +30,8 @@ export interface Cut {
   events: number;
   /** The number of outages that began in it, or that it inherited. */
   outages: number;
+  /** Undefined if there are none. */
+  connections?: ConnectionChange[];
 }
 
 /** Where the reading of events begins. */
@@ -45,6 +52,8 @@ interface Seen {
 const BURST_US = 5_000;
 /** A page notices within this time that its other connections have ended too, or work again. */
 const CONTACT_BURST_US = 7_000_000;
+/** The most changes of connections in one episode, because a bad link can fail and return without end. */
+const MAX_CONNECTION_CHANGES = 1_000;
 /** An election this many timeouts after an action is no longer told as its consequence. */
 const CONSEQUENCE_TIMEOUTS = 4;
 
@@ -71,17 +80,18 @@ const quietActions: ReadonlySet<Action['type']> = new Set([
   'isolate',
 ]);
 
-/** Decides at which events episodes start: at an action, at a request to a calm cluster, and at an election without a cause. */
+/** Decides at which events episodes start: at an action, at a request to a calm cluster, and at an election or a lost connection without a cause. */
 export class EpisodeCutter {
   readonly cuts: Cut[];
   #current: Cut;
   readonly #timeoutMs: number;
   /** Undefined unless the cluster is real. */
   readonly #steps: RealSteps | undefined;
+  readonly #connections: LostConnections | undefined;
   /** The current episode has an action that can lead to an election. */
   #canUnseat = false;
   #lastAction: TimedAction | undefined;
-  /** Set if a change of contact began the current episode: the nodes lost in it, and the time of the last change. */
+  /** Set if the current episode is about changes of contact or connections: the nodes that the page lost in it, and the time of the last change. */
   #gap: { readonly lost: Set<string>; lastUs: number } | undefined;
 
   constructor({ before, firstIndex: index, fromUs, config, provenance }: Start) {
@@ -90,6 +100,7 @@ export class EpisodeCutter {
     this.cuts = [this.#current];
     this.#timeoutMs = config.electionTimeoutMs.max;
     this.#steps = provenance.origin === 'real' ? new RealSteps() : undefined;
+    this.#connections = provenance.origin === 'real' ? new LostConnections(fromUs) : undefined;
   }
 
   see(row: Row, seen: Seen): void {
@@ -101,8 +112,10 @@ export class EpisodeCutter {
       this.#gap = { lost: this.#gap?.lost ?? new Set(), lastUs: event.atUs };
     }
     const step = this.#steps?.place(row);
+    const changes = this.#connections?.see(row) ?? [];
     const continues = isInitialState(body) || (contact !== undefined && this.#continuesGap(contact, event.atUs));
-    const cause = seen.isQuiet || continues || step === 'same' ? undefined : (step ?? this.#findCause(row, seen));
+    const begun = step ?? (this.#isNewFault(changes, event.atUs, seen) ? 'connections' : undefined);
+    const cause = seen.isQuiet || continues || begun === 'same' ? undefined : (begun ?? this.#findCause(row, seen));
     if (isAction) this.#lastAction = { atUs: event.atUs, action: body.action };
     this.#steps?.note(row, cause !== undefined);
     if (cause !== undefined) {
@@ -126,6 +139,7 @@ export class EpisodeCutter {
       if (contact.isLoss) this.#gap.lost.add(contact.node);
     }
     const current = this.#current;
+    if (changes.length > 0) this.#noteConnections(changes, event.atUs);
     // A leader appends a configuration just before the event that begins its episode.
     const isOfNext =
       this.#steps !== undefined && body.type === 'entries-appended' && body.entries[0]?.type === 'configuration';
@@ -133,6 +147,29 @@ export class EpisodeCutter {
     if (row.isExported) current.events += 1;
     if (seen.hasOutage && !seen.hadOutage && !(seen.isInDoubt && current.outages > 0)) current.outages += 1;
     if (seen.isWithdrawn) current.outages = Math.max(0, current.outages - 1);
+  }
+
+  /** A report of connections can come seconds after the election or the loss of contact that the same fault has caused. */
+  #isNewFault(changes: readonly ConnectionChange[], atUs: number, { hadOutage, isInDoubt }: Seen): boolean {
+    if (changes.length === 0 || hadOutage || isInDoubt) return false;
+    const { cause, fromUs, connections = [] } = this.#current;
+    const lastUs = this.#gap?.lastUs ?? (cause === 'election' ? fromUs : -Infinity);
+    const isOwnReturn = ({ ends, isLoss }: ConnectionChange): boolean =>
+      !isLoss && connections.some((one) => one.ends.join() === ends.join());
+    return atUs - lastUs > CONTACT_BURST_US && !changes.every(isOwnReturn);
+  }
+
+  #noteConnections(changes: readonly ConnectionChange[], atUs: number): void {
+    const current = this.#current;
+    const connections = (current.connections ??= []);
+    connections.push(...changes);
+    // The first losses and the last changes are told.
+    connections.splice(MAX_CONNECTION_CHANGES / 2, Math.max(0, connections.length - MAX_CONNECTION_CHANGES));
+    current.settledUs = Math.max(current.settledUs, ...changes.map((change) => change.atUs));
+    // The page can lose or regain the same nodes.
+    if (current.cause === 'election' || current.cause === 'connections')
+      this.#gap ??= { lost: new Set(), lastUs: atUs };
+    if (this.#gap !== undefined) this.#gap.lastUs = atUs;
   }
 
   /** The nodes replace a silent leader before the page gives it up. Both are one failure. */
@@ -170,8 +207,12 @@ export class EpisodeCutter {
       const isBusy = hasLoad || row.before.traffic.pending > 0;
       return isBusy || (cause === 'request' && sinceUs === 0) ? undefined : 'request';
     }
-    if (!hasOutage && !(event.type === 'became-candidate' && reachesLeader(row.before, actor))) return undefined;
-    const canCause = cause === 'election' || ((cause === 'action' || cause === 'members') && this.#canUnseat);
+    const isCampaign =
+      event.type === 'became-candidate' ||
+      (event.type === 'became-pre-candidate' && this.#steps !== undefined && losesLeader(row.before, actor));
+    if (!hasOutage && !(isCampaign && reachesLeader(row.before, actor))) return undefined;
+    const isFromOutside = cause === 'election' || cause === 'connections';
+    const canCause = isFromOutside || ((cause === 'action' || cause === 'members') && this.#canUnseat);
     // Slow motion lengthens the timeouts of a real cluster.
     const timeoutMs = this.#steps === undefined ? this.#timeoutMs : row.before.world.newTiming.electionTimeoutMs.max;
     const isExpected = canCause && outages === 0 && sinceUs < CONSEQUENCE_TIMEOUTS * timeoutMs * 1_000;
@@ -186,4 +227,10 @@ export class EpisodeCutter {
 function reachesLeader(view: View, node: string): boolean {
   const leader = workingLeader(view);
   return leader !== undefined && canTalk(view.world, node, leader.id);
+}
+
+/** The first pre-vote of a voter can be the first sign of a fault from outside. A removed node gets no heartbeats anyway. */
+function losesLeader(view: View, node: string): boolean {
+  const leader = workingLeader(view);
+  return leader !== undefined && view.nodes[node]?.leader !== undefined && isVoter(leader.configuration, node);
 }

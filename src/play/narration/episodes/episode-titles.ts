@@ -13,6 +13,7 @@ import { isByMachine, isShutdown } from '../../../core/timeline/run/action.ts';
 import { type FactOf, listFacts } from '../facts/fact.ts';
 import { isReunion, ownsElection, ownsLostQuorum, ownsStepDown } from './own-results.ts';
 import { type ContactChange, findContactChange } from './contact.ts';
+import { nameConnectionChanges } from './connection-words.ts';
 import { nameMemberChange } from './member-titles.ts';
 
 /** The events around an episode. */
@@ -38,7 +39,10 @@ const REPEATED_TERMS = 3;
 export function titleOf(episode: Episode, context: EpisodeContext): string {
   const change = (context.provenance.origin === 'real' ? nameRealChange : nameChange)(episode, context);
   const requests = (change === undefined ? nameRivalWrites(episode) : undefined) ?? nameRequests(episode);
-  const title = [change, requests].filter((clause) => clause !== undefined).join('; ');
+  // An action already names a fault.
+  const lost = episode.actions.length === 0 ? nameConnectionChanges(episode.connections) : undefined;
+  const connections = change === undefined && lost !== undefined ? capitalize(lost) : lost;
+  const title = [change, connections, requests].filter((clause) => clause !== undefined).join('; ');
   if (episode.violations.length > 0) return title === '' ? 'Safety is violated' : `${title}; safety is violated`;
   return title === '' ? nameStart(episode, context) : title;
 }
@@ -138,7 +142,9 @@ function nameUnrest({ facts, outages }: Episode, context: EpisodeContext): strin
   if (stepDown !== undefined) return `${nameNode(context, stepDown.node)} steps down`;
   const campaign = listFacts(facts, 'campaign').find(({ isPreVote }) => !isPreVote);
   if (campaign !== undefined) return `${nameNode(context, campaign.node)} starts an election`;
-  return outages.length > 0 ? 'No leader is ready' : undefined;
+  if (outages.length > 0) return 'No leader is ready';
+  const [preVote] = context.provenance.origin === 'real' ? listFacts(facts, 'campaign') : [];
+  return preVote && `${nameNode(context, preVote.node)} starts a pre-vote`;
 }
 
 /** Other nodes than those of the simulator can have run long before their first event. */
@@ -247,6 +253,7 @@ function chooseLabel(episode: Episode): string {
   if (facts.some(({ type }) => type === 'election' || (type === 'campaign' && request === undefined))) {
     return 'Election';
   }
+  if (episode.cause === 'connections') return 'Connections';
   const hasOutage = outages.some(({ isFirstWait }) => isFirstWait !== true);
   if (request === undefined) return hasOutage && firstIndex > 0 ? 'Outage' : 'Start';
   if (requests.length > 1) return nameCount(episode.counts);

@@ -1,6 +1,8 @@
 import { countOf, durationOf, listed } from '../../../core/base/text.ts';
 import { workingLeader } from '../../../core/timeline/view/membership.ts';
 import type { View } from '../../../core/timeline/view/view.ts';
+import { timeOf } from '../../../core/timeline/events/event.ts';
+import { tellConnectionChanges } from './connection-words.ts';
 import { describeTime } from './episode-time.ts';
 import type { Episode } from './episodes.ts';
 import { MAX_NAMED_REQUESTS } from './request-counts.ts';
@@ -40,6 +42,11 @@ export function tellEpisode(episode: Episode, context: EpisodeContext): EpisodeW
     { text: tellInitialLeader(episode, context), rank: 8, order: -1 },
     ...tellFacts(facts, context),
     ...tellLeaseWaits(episode, facts, context),
+    ...tellConnectionChanges(episode.connections, context).map(({ text, atUs }) => ({
+      text,
+      rank: 9,
+      order: facts.filter((fact) => timeOf(fact) <= atUs).length - 0.5,
+    })),
     atEnd(9, tellRequests(episode, context)),
     atEnd(8, context.knowsRoles ? tellOpenOutage(episode, context) : 'The file does not say which nodes led.'),
     atEnd(8, tellBlindSpot(episode, context)),

@@ -5,6 +5,7 @@ import { isAside, isSmallMove } from '../facts/small-moves.ts';
 import { joinNoted, type ToldAction } from './action-titles.ts';
 import type { Chronicle, NotedRequest, Outage } from './chronicle.ts';
 import type { Cut } from './episode-cuts.ts';
+import type { ConnectionChange } from './lost-connections.ts';
 import { addCounts, countRequests, MAX_NAMED_REQUESTS, noRequests, type RequestCounts } from './request-counts.ts';
 import { type Fact, isRoutine, type Noted } from '../facts/fact.ts';
 
@@ -28,6 +29,7 @@ export interface Episode {
   readonly before: View;
   readonly after: View;
   readonly actions: readonly ToldAction[];
+  readonly connections: readonly ConnectionChange[];
   /** Without the routine facts of requests that are only counted. */
   readonly facts: readonly Fact[];
   readonly violations: readonly ViolationMark[];
@@ -93,6 +95,9 @@ export function episodeOf(
     actions: joinNoted(inside(chronicle.actions)).filter(
       (one) => !isSmallMove(one.action, one) && !isAside(one.action, one),
     ),
+    connections: chronicle.cuts
+      .filter(({ index }) => index >= firstIndex && index < endIndex)
+      .flatMap(({ connections = [] }) => connections),
     facts: dropCounted(inside(chronicle.facts), counts),
     violations: violations.filter(isInside),
     requests: requests.slice(0, MAX_NAMED_REQUESTS),
@@ -146,8 +151,8 @@ function groupCuts(cuts: readonly Cut[], most: number): readonly Group[] {
 }
 
 /** Requests to a calm cluster weigh nothing, and an outage weighs most. */
-function weigh({ cause, outages }: Cut): number {
-  return (cause === 'request' ? 0 : 1) + 2 * outages;
+function weigh({ cause, outages, connections }: Cut): number {
+  return (cause === 'request' && connections === undefined ? 0 : 1) + 2 * outages;
 }
 
 function mergeWhere(groups: readonly Group[], merges: (one: Group, next: Group) => boolean): readonly Group[] {

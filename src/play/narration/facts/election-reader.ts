@@ -81,7 +81,9 @@ export class ElectionReader {
     const isPreVote = candidate.role === 'pre-candidate';
     const isInMinority = lacksMajority(view, candidate);
     const key = `${node} ${candidate.role}`;
-    if (!this.#repeating.has(key) || !(isPreVote || isInMinority)) {
+    // No action marks the end of a fault from outside, but the node has known a leader since.
+    const isNewFault = this.#run.origin === 'real' && row.before.nodes[node]?.leader !== undefined;
+    if (isNewFault || !this.#repeating.has(key) || !(isPreVote || isInMinority)) {
       const followsSplit = this.#splitTerm === (isPreVote ? term : term - 1);
       this.#note({
         type: 'campaign',

@@ -141,7 +141,7 @@ export function findPlace(episodes: readonly Episode[], index = Infinity): numbe
 /** It changes when the person acts or goes to another episode. An election alone does not take away what the person reads. */
 function findAnchor(episodes: readonly Episode[], { cursor }: Playground): number | undefined {
   let place = findPlace(episodes, cursor);
-  if (cursor === undefined) while (episodes[place]?.cause === 'election') place -= 1;
+  if (cursor === undefined) while (['election', 'connections'].includes(episodes[place]?.cause ?? '')) place -= 1;
   return episodes[place]?.firstIndex;
 }
 
