@@ -54,7 +54,7 @@ describe('The pre-vote of a fault from outside', () => {
   it('has one episode for each fault, however often it is repeated', () => {
     const [before, ...others] = tell(play('isolate 3; wait 6000ms; heal; wait 1000ms; isolate 3; wait 2000ms'));
     expect(before).not.toContain('pre-vote');
-    expect(others).toEqual([0, 1].map(() => expect.stringMatching(/^n3 starts a pre-vote\./)));
+    expect(others.map((text) => text.split('.')[0])).toEqual(['n3 starts a pre-vote', 'n3 starts a pre-vote']);
   });
 
   it('does not begin an episode if a command explains it', () => {

@@ -161,14 +161,16 @@ export class EpisodeCutter {
 
   #noteConnections(changes: readonly ConnectionChange[], atUs: number): void {
     const current = this.#current;
-    const connections = (current.connections ??= []);
+    current.connections ??= [];
+    const { connections } = current;
     connections.push(...changes);
     // The first losses and the last changes are told.
     connections.splice(MAX_CONNECTION_CHANGES / 2, Math.max(0, connections.length - MAX_CONNECTION_CHANGES));
     current.settledUs = Math.max(current.settledUs, ...changes.map((change) => change.atUs));
     // The page can lose or regain the same nodes.
-    if (current.cause === 'election' || current.cause === 'connections')
+    if (current.cause === 'election' || current.cause === 'connections') {
       this.#gap ??= { lost: new Set(), lastUs: atUs };
+    }
     if (this.#gap !== undefined) this.#gap.lastUs = atUs;
   }
 
