@@ -25,7 +25,9 @@ export interface Offline {
 export function isUnseen({ view, origin }: Pick<ViewContext, 'view' | 'origin'>, id: NodeId): boolean {
   const machine = view.world.machines[id];
   if (origin !== 'real' || machine === undefined) return false;
-  return isOutOfSight(view, id) || (machine.status !== 'down' && isUnreported(view, presentConfiguration(view), id));
+  const { term = 0, diskId, configuration } = view.nodes[id] ?? {};
+  const isBlank = term === 0 && diskId === undefined && configuration?.voters.length === 0;
+  return isOutOfSight(view, id) || (machine.status !== 'down' && (isBlank || isUnreported(view, presentConfiguration(view), id)));
 }
 
 export function isOffline({ view: { world }, origin, page }: ViewContext): boolean {

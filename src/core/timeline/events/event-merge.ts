@@ -73,7 +73,8 @@ export class EventMerge {
       // A stream stays in order of time, so new events go behind a delayed receipt.
       const atUs = Math.max(timed.atUs, stream.events.at(-1)?.atUs ?? timed.atUs);
       stream.events.push(atUs === timed.atUs ? timed : { ...timed, atUs });
-      this.#noteTime(timed.event, atUs);
+      // No receipt waits for a sending that is not at its own time.
+      if (timed.happenedUs === undefined) this.#noteTime(timed.event, atUs);
     }
   }
 

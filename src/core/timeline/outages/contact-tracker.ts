@@ -145,10 +145,13 @@ function endSilence(node: TrackedNode | undefined, atUs: number): void {
 }
 
 function findPossibleContactUs(leader: TrackedNode, follower: TrackedNode): number {
-  const acceptedUs = Math.max(follower.acceptedUs, follower.reportedUs, follower.silentUntilUs);
-  const repliedUs = Math.max(follower.repliedUs, leader.reportedUs, leader.silentUntilUs);
-  if (acceptedUs !== Infinity && leader.heardUs < acceptedUs) return acceptedUs;
-  return repliedUs !== Infinity && follower.heardUs < repliedUs ? repliedUs : Math.min(acceptedUs, repliedUs);
+  const acceptedUs = Math.max(follower.acceptedUs, follower.reportedUs);
+  const repliedUs = Math.max(follower.repliedUs, leader.reportedUs);
+  return Math.max(
+    Math.min(Math.max(acceptedUs, follower.silentUntilUs), Math.max(repliedUs, leader.silentUntilUs)),
+    leader.heardUs < acceptedUs ? acceptedUs : 0,
+    follower.heardUs < repliedUs ? repliedUs : 0,
+  );
 }
 
 function findProvenContactUs(leader: TrackedNode, follower: TrackedNode): number {

@@ -11,7 +11,7 @@ import { entryAt, lastIndexOf, type NodeView, outagesIn, termAt, type View } fro
 import { createNoiseTest, type Excerpt, type Row, rowsOf } from '../../../core/timeline/export/excerpt.ts';
 import { doubtsOf } from '../../../core/timeline/events/outage-types.ts';
 import { type BlindSpot, followBlindSpots } from './blind-spots.ts';
-import { follow, isOpen, type Stretch } from './stretches.ts';
+import { follow, isOpen, lengthOf, type Stretch } from './stretches.ts';
 import { isInitialState } from './contact.ts';
 import { type Cut, EpisodeCutter, type Start } from './episode-cuts.ts';
 import { divideOutage, followPhase, noCause, type OutagePhase } from './outage-parts.ts';
@@ -320,8 +320,8 @@ export class ChronicleWriter {
   /** Undefined for an outage that is not told. `isEarly`: it may go on after its last event. */
   #describeOutage(row: Row, last: Outage, isEarly: boolean): OutageBody | undefined {
     const { atUs } = last.end ?? last.start;
-    if (last.isFirstWait === true || last.start.atUs === atUs) return undefined;
     const { after } = row;
+    if (last.isFirstWait === true || last.start.atUs === atUs || saysNothing(last, after)) return undefined;
     // The reading can begin between an election and its no-op.
     const { atUs: firstUs } = this.#start;
     const isCut = last.start.atUs === firstUs && after.leaderChanges.some(({ electedUs }) => electedUs === firstUs);
@@ -517,6 +517,11 @@ export class ChronicleWriter {
 }
 
 type OutageBody = Omit<FactOf<'outage'>, keyof Noted | 'evidence'>;
+
+/** Returns true for a lower bound that is less than the error of an outage's start. */
+export function saysNothing(outage: Outage, { world }: View): boolean {
+  return outage.isLowerBound === true && lengthOf(outage, Infinity) < world.newTiming.heartbeatMs * 1_000;
+}
 
 /** Tells of the view's outage that ends at that time. */
 function isLowerBoundAt(view: View, toUs: number): boolean {

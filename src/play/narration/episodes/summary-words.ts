@@ -28,6 +28,7 @@ import {
   type Chronicle,
   type NotedAction,
   type NotedRequest,
+  saysNothing,
   type Stop,
   type Outage,
 } from './chronicle.ts';
@@ -85,8 +86,8 @@ export function summarize(chronicle: Chronicle, fates: WriteFates, excerpt: Exce
 }
 
 /** The outages after the wait for the first leader. */
-export function laterOutages({ outages }: Chronicle): readonly Outage[] {
-  return outages.filter(({ isFirstWait }) => isFirstWait !== true);
+export function laterOutages({ outages, after }: Chronicle): readonly Outage[] {
+  return outages.filter((one) => one.isFirstWait !== true && !saysNothing(one, after));
 }
 
 function titlesOf(
@@ -348,6 +349,8 @@ function tellOutages(chronicle: Chronicle, excerpt: Excerpt): string {
     first?.end && origin === 'simulator' ? `The first leader was ready at ${reportMoment(first.end.atUs)}. ` : '';
   const view = origin === 'real' ? 'As far as the events show, ' : '';
   if (later.length === 0) {
+    const hasPart = chronicle.outages.some(({ isLowerBound }) => isLowerBound);
+    if (hasPart) return 'The page saw only a moment of one, because it had lost contact.';
     if (chronicle.blindSpots.length > 0) return 'The page saw none. It can have missed one while it had lost contact.';
     const quorum = nameQuorum(excerpt);
     const kept = start === '' ? `a leader kept its ${quorum} once there was one.` : `it kept its ${quorum}.`;
@@ -357,7 +360,9 @@ function tellOutages(chronicle: Chronicle, excerpt: Excerpt): string {
   const longestUs = later.reduce((most, one) => Math.max(most, lengthOf(one, toUs)), 0);
   const isOpen = later.at(-1)?.end === undefined;
   const once = later.length === 1 && !isOpen && isPlain ? 'once, ' : '';
-  const hasBlindSpot = chronicle.after.hasHearing === true && chronicle.blindSpots.length > 0;
+  const hasBlindSpot =
+    chronicle.after.hasHearing === true &&
+    (chronicle.blindSpots.length > 0 || chronicle.outages.some(({ isLowerBound }) => isLowerBound));
   const doubts: Doubts = {
     ...(later.some(({ isEstimate }) => isEstimate) && { isEstimate: true }),
     ...(later.some(({ isLowerBound }) => isLowerBound) && { isLowerBound: true }),

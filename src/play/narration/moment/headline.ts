@@ -163,7 +163,7 @@ function describeLeaderless(context: ViewContext, { leaders, problem }: Account,
   if (isByHand) return describeCandidates(context, candidates);
   if (problem?.type === 'old-messages') return say('No leader', `Old messages delay the election, for ${wait} now.`);
   if (isElecting) return say('Electing a leader', `No leader for ${wait}.`);
-  const since = wait === '0.0 s' ? '' : `For ${wait} now. `;
+  const since = /\b0\.0 s$/.test(wait) ? '' : `For ${wait} now. `;
   if (view.world.manualElections === true) return say('No leader', `${since}The election timers are stopped.`);
   return say('No leader', `${since}The election timers run.`);
 }

@@ -34,13 +34,13 @@ export class Hearing {
     this.#untilUs.set(node, Math.max(Math.round(untilUs), this.#untilUs.get(node) ?? 0));
   }
 
-  /** The note has the time up to which the page has the node's events. `nowUs` is for a node that it has never heard. */
-  change(node: NodeId, state: StreamState, nowUs: number): void {
+  /** The note has the time up to which the page has the node's events. `sinceUs` is for a node that it has not heard since its start. */
+  change(node: NodeId, state: StreamState, sinceUs: number): void {
     const known = this.#states.get(node) ?? 'live';
     // Only a state report ends a loss.
     if (!this.#isKept || known === state || known === 'lost') return;
     this.#states.set(node, state);
-    const atUs = this.#untilUs.get(node) ?? nowUs;
+    const atUs = this.#untilUs.get(node) ?? sinceUs;
     this.#onEvents(node, [{ atUs, actor: node, event: { type: 'stream-changed', state } }]);
   }
 

@@ -60,6 +60,9 @@ export class KnownWorld {
     this.#followHearing(action);
     this.#world = changeWorld(this.#world, action, atUs);
     this.#options.onEvents('cluster', [{ atUs, actor: 'cluster', event }]);
+    // The page misses the events of a started node until it connects. That matters once the node can have won an election.
+    const timeoutUs = this.#world.newTiming.electionTimeoutMs.min * 1_000;
+    if (action.type === 'revive' && this.nowUs() - atUs >= timeoutUs) this.hearing.change(action.node, 'lost', atUs);
   }
 
   /** A machine announces the new address of its node, and then restarts the node there. A paused node restarts when it is resumed. */

@@ -67,7 +67,7 @@ function isInSight({ run, faults, troubles }: Situation, span: Span): boolean {
   return new Set([...troubled, ...states.flatMap(({ stopped }) => stopped)]).size < run.nodes.length / 2;
 }
 
-/** `status()` does not say "at least". So an outage that was partly out of sight only has to lie within a true one. */
+/** A lower bound only has to lie within a true outage. */
 function judgeStatus(situation: Situation, { outages }: Telling): readonly string[] {
   const tellable = listTellable(situation);
   return outages.flatMap((told) => {
@@ -75,7 +75,7 @@ function judgeStatus(situation: Situation, { outages }: Telling): readonly strin
     const isTrue = (truth: Span): boolean =>
       told.fromMs >= truth.fromMs - errorMs &&
       told.toMs <= truth.toMs + errorMs &&
-      (!isInSight(situation, truth) || lengthOf(told) >= lengthOf(truth) - findLengthErrorMs(situation, truth));
+      (told.isLowerBound || lengthOf(told) >= lengthOf(truth) - findLengthErrorMs(situation, truth));
     return tellable.some(isTrue) ? [] : `false outage: status() has ${nameSpan(told)}`;
   });
 }
@@ -209,18 +209,29 @@ function compareTellings(page: Telling, reopened: Telling): readonly string[] {
   return [
     ...compare(
       ({ outages }) => outages,
-      (one, other) => one.term === other.term && isNear(one.fromMs, other.fromMs) && isNear(one.toMs, other.toMs),
+      (one, other) => one.term === other.term && one.isLowerBound === other.isLowerBound && isNear(one.fromMs, other.fromMs) && isNear(one.toMs, other.toMs),
       nameSpan,
     ),
-    ...(['summary', 'episodes'] as const).flatMap((part) =>
-      compare(
-        (telling) => readClaims(telling[part]),
-        (one, other) =>
-          one.isLowerBound === other.isLowerBound && Math.abs(one.lengthMs - other.lengthMs) <= SENTENCE_ROUNDING_MS,
-        ({ sentence }) => sentence,
-      ),
-    ),
+    ...compare(({ summary }) => readClaims(summary), isSameClaim, nameClaim),
+    // On the screen, a late outage is in the episode of its arrival. So the episodes can group them otherwise.
+    ...compare(({ episodes }) => addUp(readClaims(episodes)), isSameClaim, nameClaim),
   ];
+}
+
+type Total = Pick<Claim, 'sentence' | 'lengthMs' | 'isLowerBound' | 'count'>;
+
+const nameClaim = ({ sentence }: Total): string => sentence;
+
+function isSameClaim(one: Total, other: Total): boolean {
+  const errorMs = SENTENCE_ROUNDING_MS * one.count;
+  return one.isLowerBound === other.isLowerBound && Math.abs(one.lengthMs - other.lengthMs) <= errorMs;
+}
+
+function addUp(claims: readonly Claim[]): readonly Total[] {
+  if (claims.length === 0) return [];
+  const sum = (key: 'lengthMs' | 'count'): number => claims.reduce((total, one) => total + one[key], 0);
+  const isLowerBound = claims.some((one) => one.isLowerBound);
+  return [{ sentence: claims.map(nameClaim).join(' '), lengthMs: sum('lengthMs'), count: sum('count'), isLowerBound }];
 }
 
 /** An export has each append and each commit at its own time. Returns the first mistake. */

@@ -36,6 +36,7 @@ export interface Headline {
 export interface ToldOutage extends Span {
   /** Of the new leader. Undefined if the leader stayed. */
   readonly term: number | undefined;
+  readonly isLowerBound: boolean;
 }
 
 /** Words about that span of the run. */
@@ -162,10 +163,10 @@ function readTelling(narrated: Narrated, { leaderChanges, interruptions }: Clust
     toMs: attachMs + toUs / 1_000,
   });
   const outages = [
-    ...leaderChanges.flatMap(({ lostUs, committedUs, term }) =>
-      committedUs === undefined ? [] : { ...toSpan(lostUs, committedUs), term },
+    ...leaderChanges.flatMap(({ lostUs, committedUs, term, isLowerBound = false }) =>
+      committedUs === undefined ? [] : { ...toSpan(lostUs, committedUs), term, isLowerBound },
     ),
-    ...interruptions.map(({ fromUs, toUs }) => ({ ...toSpan(fromUs, toUs), term: undefined })),
+    ...interruptions.map(({ fromUs, toUs, isLowerBound = false }) => ({ ...toSpan(fromUs, toUs), term: undefined, isLowerBound })),
   ].sort((one, other) => one.toMs - other.toMs);
   const live = shareEpisodes(narrated);
   live.advance(() => true);
