@@ -5,7 +5,7 @@ import { isOverdueNote } from '../view/contact.ts';
 import { fold, initialView } from '../view/fold.ts';
 import type { View } from '../view/view.ts';
 import { canStartOutage, ContactTracker } from './contact-tracker.ts';
-import { orderByOwnTimes } from './own-order.ts';
+import { dateReturns, orderByOwnTimes } from './own-order.ts';
 
 /** Events are kept for this long, because a parent process can report a start or a stop that late. */
 const MIN_KEPT_US = 5_000_000;
@@ -113,12 +113,15 @@ export class LiveOutages {
     const awaitedUs = Math.min(...[...this.#lateStreams.keys()].map((node) => this.#heardUs.get(node) ?? 0));
     const fromUs = Math.max(nowUs - MAX_KEPT_US, Math.min(nowUs - MIN_KEPT_US, awaitedUs));
     if (fromUs <= this.#base.fromUs) return;
-    const old = [...this.#recent].filter(([, timed]) => timeOf(timed) < fromUs);
-    for (const [key] of old) this.#recent.delete(key);
+    const dated = dateReturns([...this.#recent.values()]);
+    const old = dated.filter((timed) => timeOf(timed) < fromUs);
+    for (const [place, key] of [...this.#recent.keys()].entries()) {
+      if (timeOf(dated[place] ?? { atUs: fromUs }) < fromUs) this.#recent.delete(key);
+    }
     const givenUp = [...this.#lateStreams.values()].filter(({ actor }) => (this.#heardUs.get(actor) ?? 0) < fromUs);
     for (const { actor } of givenUp) this.#lateStreams.delete(actor);
     const { view, contacts } = this.#base;
-    const events = this.#replay([...old.map(([, timed]) => timed), ...givenUp], contacts);
+    const events = this.#replay([...old, ...givenUp], contacts);
     this.#base = { fromUs, view: fold(view, events), contacts };
   }
 }

@@ -34,7 +34,7 @@ function settleStreams(events: readonly TimelineEvent[]): readonly TimelineEvent
 }
 
 /** A busy page reads the first report of a connection late. The node was back by the time of that report, and the page's loss of it is older. */
-function dateReturns(events: readonly TimelineEvent[]): readonly TimelineEvent[] {
+export function dateReturns(events: readonly TimelineEvent[]): readonly TimelineEvent[] {
   const reportsUs = new Map<string, number>();
   const date = (timed: TimelineEvent): TimelineEvent => {
     const { actor, event } = timed;

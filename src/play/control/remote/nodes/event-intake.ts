@@ -40,6 +40,7 @@ export class EventIntake {
     this.progress = new StreamProgress({
       nowUs: () => known.nowUs(),
       isRunning: (node) => known.world?.machines[node]?.status === 'up',
+      lacksLastEvents: (node) => known.hearing.lacksLastEvents(node),
       onChange: (node, state) => {
         // The marks of this page's own node come through other nodes, but its events do not.
         if (node !== this.#workerNode) known.hearing.change(node, state, known.nowUs());

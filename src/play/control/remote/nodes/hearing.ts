@@ -3,10 +3,14 @@ import type { EventBody, TimelineEvent } from '../../../../core/timeline/events/
 
 type StreamState = Extract<EventBody, { readonly type: 'stream-changed' }>['state'];
 
+/** A running node marks its progress every 50 ms, and a stop can be dated a little after it. */
+const MAX_LAST_GAP_US = 250_000;
+
 /** Writes the record of what the page has heard into the timeline, as events `stream-changed`. `view/contact.ts` reads it. */
 export class Hearing {
   /** The page has the events of each node up to this time. */
   readonly #untilUs = new Map<NodeId, number>();
+  readonly #stoppedUs = new Map<NodeId, number>();
   readonly #states = new Map<NodeId, StreamState>();
   /** etcd has no record, because a stream that is on time does not prove that its member's log is. Only our own nodes report timers. */
   #isKept = false;
@@ -44,9 +48,19 @@ export class Hearing {
     this.#onEvents(node, [{ atUs, actor: node, event: { type: 'stream-changed', state } }]);
   }
 
-  /** The node is known to have stopped, so nothing of it is missing. */
-  forget(node: NodeId): void {
-    this.#untilUs.delete(node);
-    this.#states.delete(node);
+  /** The node is known to be killed or paused since then. */
+  noteStop(node: NodeId, atUs: number): void {
+    this.#stoppedUs.set(node, atUs);
+  }
+
+  /** Returns true if the stream of a stopped node has ended well before the stop. */
+  lacksLastEvents(node: NodeId): boolean {
+    return (this.#stoppedUs.get(node) ?? 0) - (this.#untilUs.get(node) ?? Infinity) > MAX_LAST_GAP_US;
+  }
+
+  /** The node's process is gone for good, and so is its stream. */
+  endStream(node: NodeId): void {
+    if (this.isLate(node)) this.change(node, 'lost', 0);
+    for (const known of [this.#untilUs, this.#stoppedUs, this.#states]) known.delete(node);
   }
 }

@@ -39,6 +39,11 @@ export class KnownWorld {
     return this.#world;
   }
 
+  /** How long after its start a node can campaign. */
+  get firstElectionUs(): number {
+    return (this.#world?.newTiming.electionTimeoutMs.min ?? 0) * 1_000;
+  }
+
   /** Only the first call counts. */
   start(config: RunConfig): void {
     this.#world ??= initialWorld(config);
@@ -57,12 +62,9 @@ export class KnownWorld {
       undefined,
       action.type === 'revive' ? this.#endMove(action.node, command) : command,
     );
-    this.#followHearing(action);
+    this.#followHearing(action, atUs);
     this.#world = changeWorld(this.#world, action, atUs);
     this.#options.onEvents('cluster', [{ atUs, actor: 'cluster', event }]);
-    // The page misses the events of a started node until it connects. That matters once the node can have won an election.
-    const timeoutUs = this.#world.newTiming.electionTimeoutMs.min * 1_000;
-    if (action.type === 'revive' && this.nowUs() - atUs >= timeoutUs) this.hearing.change(action.node, 'lost', atUs);
   }
 
   /** A machine announces the new address of its node, and then restarts the node there. A paused node restarts when it is resumed. */
@@ -88,7 +90,7 @@ export class KnownWorld {
     if (this.#world === undefined) return false;
     // This page has recorded its own commands already.
     if (isProcessAction(action) && !validateAction(this.#world, action).possible) return false;
-    this.#followHearing(action);
+    this.#followHearing(action, this.nowUs());
     this.#world = changeWorld(this.#world, action, this.nowUs());
     return true;
   }
@@ -99,14 +101,15 @@ export class KnownWorld {
     if (status === 'up' || this.hearing.isLate(node)) this.hearing.change(node, 'lost', this.nowUs());
   }
 
-  #followHearing(action: Action): void {
-    if (action.type === 'crash' && action.isUnreachable === true) this.hearing.change(action.node, 'lost', this.nowUs());
-    else if (action.type === 'kill' || action.type === 'crash') this.#endHearing(action.node);
-  }
-
-  #endHearing(node: NodeId): void {
-    if (this.hearing.isLate(node)) this.recordLostEvents(node);
-    this.hearing.forget(node);
+  /** Call it before the action changes the world. */
+  #followHearing(action: Action, atUs: number): void {
+    const { hearing } = this;
+    if (action.type === 'crash' && action.isUnreachable === true) return hearing.change(action.node, 'lost', atUs);
+    if (action.type === 'kill' || action.type === 'crash' || action.type === 'pause') hearing.noteStop(action.node, atUs);
+    if (action.type !== 'revive' || regainsContact(action, this.#world)) return;
+    hearing.endStream(action.node);
+    // The page misses the events of a started node until it connects. That matters once the node can have won an election.
+    if (this.nowUs() - atUs >= this.firstElectionUs) hearing.change(action.node, 'lost', atUs + 1);
   }
 
   addEvents(stream: string, events: readonly TimelineEvent[]): void {
@@ -117,7 +120,7 @@ export class KnownWorld {
 
   remove(node: NodeId): void {
     if (this.#world?.machines[node] === undefined) return;
-    this.#endHearing(node);
+    this.hearing.endStream(node);
     this.#world = withoutMachine(this.#world, node);
     this.#options.onEvents('cluster', [{ atUs: this.nowUs(), actor: node, event: { type: 'node-left' } }]);
   }

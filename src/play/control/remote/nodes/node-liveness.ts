@@ -12,6 +12,8 @@ import type { CommandTag } from '../../../../core/timeline/events/command-tag.ts
 export const DISCONNECT_GRACE_MS = 400;
 /** So much longer if its parent process can still tell whether it has ended. */
 const PARENT_WAIT_US = 4_000_000;
+/** A stream that passes on a supervisor's reports can be this far behind another. */
+const MAX_STREAM_LAG_US = 10_000_000;
 /** The most changes of one process that are remembered, to recognize them in a late stream. */
 const MAX_KNOWN_CHANGES = 32;
 
@@ -101,7 +103,10 @@ export class NodeLiveness {
   /** Every node passes on the reports of the supervisor. Returns false for one that a faster stream has outdated. */
   #admitChange(node: NodeId, sinceUs: number): boolean {
     const knownUs = this.#changesUs.get(node) ?? [];
-    if (knownUs.includes(sinceUs)) return knownUs[0] === sinceUs;
+    const [newestUs = -Infinity] = knownUs;
+    if (knownUs.includes(sinceUs)) return newestUs === sinceUs;
+    // A much older time is that of a clock which was set back.
+    if (sinceUs < newestUs && newestUs - sinceUs < MAX_STREAM_LAG_US) return false;
     this.#changesUs.set(node, [sinceUs, ...knownUs].slice(0, MAX_KNOWN_CHANGES));
     return true;
   }
@@ -110,7 +115,16 @@ export class NodeLiveness {
   #noteStart(node: NodeId, sinceUs: number | undefined, command: CommandTag | undefined): void {
     const isUnreachable = this.#known.world?.machines[node]?.isUnreachable === true;
     const atUs = isUnreachable ? undefined : this.#findChangeUs(node, sinceUs, true);
-    this.#starts.set(node, { atUs: atUs ?? this.#starts.get(node)?.atUs, command });
+    const start = { atUs: atUs ?? this.#starts.get(node)?.atUs, command };
+    this.#starts.set(node, start);
+    if (start.atUs === undefined) return;
+    // From then on it can lead, so it must not count as down, even if the page has not reached it.
+    const waitUs = start.atUs + this.#known.firstElectionUs - this.#known.nowUs();
+    setTimeout(() => {
+      if (this.#connections.isClosed || this.#starts.get(node) !== start) return;
+      this.recordReturn(node);
+      this.#awaitConnection(node);
+    }, Math.ceil(waitUs / 1_000) + 1);
   }
 
   /** Converts a time of the node's supervisor, which runs on the same machine. Undefined if that time or the clock is unknown. */

@@ -20,7 +20,9 @@ interface Progress {
 export interface ProgressPorts {
   readonly nowUs: () => number;
   readonly isRunning: (node: NodeId) => boolean;
-  /** The page goes on without a running node's events, or has them all again. It can be called again with the same state. */
+  /** Asked of a node that does not run. */
+  readonly lacksLastEvents: (node: NodeId) => boolean;
+  /** The page goes on without a node's events, or has them all again. It can be called again with the same state. */
   readonly onChange: (node: NodeId, state: 'late' | 'live') => void;
 }
 
@@ -60,9 +62,11 @@ export class StreamProgress {
     for (const [node, stream] of this.#streams) {
       if (isOverdue(stream.completeUs, nowUs)) stream.overdueUs ??= nowUs;
       const isRunning = this.#ports.isRunning(node);
-      if (!isRunning && nowUs - stream.heardUs >= END_SILENCE_US) this.#streams.delete(node);
-      else if (nowUs - (stream.overdueUs ?? nowUs) < LAST_WAIT_US) awaited.push(stream);
-      else if (isRunning) {
+      const hasEnded = !isRunning && nowUs - stream.heardUs >= END_SILENCE_US;
+      // If the node runs again, the page waits for its stream from then on.
+      if (hasEnded) this.#streams.set(node, { ...stream, completeUs: nowUs, overdueUs: undefined });
+      if (!hasEnded && nowUs - (stream.overdueUs ?? nowUs) < LAST_WAIT_US) awaited.push(stream);
+      else if (isRunning || this.#ports.lacksLastEvents(node)) {
         this.#passedUs.set(node, nowUs);
         this.#ports.onChange(node, 'late');
       }

@@ -17,8 +17,8 @@ export const DROP_ERROR_MS = 250;
 /** A leader that works for a shorter time may not have exchanged a heartbeat. The outages around it can be told as one. */
 export const UNPROVEN_MS = 2 * defaultRun.heartbeatMs;
 
-/** The page and its export have the same events. The order of a timeline can move one by a millisecond. */
-export const EXPORT_ERROR_MS = 2;
+/** The page and its export have the same events. An export moves a late receipt behind its sending, by the error of a clock. */
+export const EXPORT_ERROR_MS = CLOCK_ERROR_MS;
 
 /** The allowed error of one moment in that span. */
 export function findMomentErrorMs({ troubles }: Situation, span: Span): number {

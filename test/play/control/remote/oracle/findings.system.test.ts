@@ -56,6 +56,8 @@ it.each([
   run.wait(4_000);
   const troubles = [{ type: 'silent', node: run.leader, fromMs, toMs: fromMs + 2_500 }] as const;
   const { page, reopened } = await expectTruth({ run, faults: 'processes', troubles });
+  expect(page.outages[0]?.fromMs).toBeCloseTo(reopened.outages[0]?.fromMs ?? 0, 0);
+  expect(page.outages[0]?.toMs).toBeCloseTo(reopened.outages[0]?.toMs ?? 0, 0);
   for (const { outages, episodes } of [page, reopened]) {
     expect(outages).toHaveLength(1);
     expect(readClaims(episodes)).toMatchObject([{ isLowerBound: false }]);

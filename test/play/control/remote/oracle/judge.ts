@@ -175,7 +175,10 @@ function judgeHeadlines(situation: Situation, headlines: readonly Headline[], me
     if (said.length === 0) continue;
     meet(`headline ${text.split('.')[0]?.replaceAll(/n\d/g, 'n1')}`);
     const states = situation.run.listStates(around);
-    const [kind] = said.find(([, , isFalseIn]) => states.every(isFalseIn)) ?? [];
+    // A busy leader can drop the event of its step-down. Its next report ends that error.
+    const hasDrops = situation.troubles.some((one) => one.type === 'busy' && overlaps(one, around));
+    const mayLackStepDown = hasDrops && new Set(states.map(({ term }) => term)).size > 1;
+    const [kind] = said.find(([name, , isFalseIn]) => states.every(isFalseIn) && !(name === 'invented leader' && mayLackStepDown)) ?? [];
     const wait = readDuration(text);
     const isTrueWait = (truth: Span): boolean => {
       const excessMs = (wait?.lengthMs ?? 0) - (atMs - truth.fromMs);
@@ -223,7 +226,7 @@ type Total = Pick<Claim, 'sentence' | 'lengthMs' | 'isLowerBound' | 'count'>;
 const nameClaim = ({ sentence }: Total): string => sentence;
 
 function isSameClaim(one: Total, other: Total): boolean {
-  const errorMs = SENTENCE_ROUNDING_MS * one.count;
+  const errorMs = (SENTENCE_ROUNDING_MS + EXPORT_ERROR_MS) * one.count;
   return one.isLowerBound === other.isLowerBound && Math.abs(one.lengthMs - other.lengthMs) <= errorMs;
 }
 
