@@ -27,7 +27,10 @@ export function isUnseen({ view, origin }: Pick<ViewContext, 'view' | 'origin'>,
   if (origin !== 'real' || machine === undefined) return false;
   const { term = 0, diskId, configuration } = view.nodes[id] ?? {};
   const isBlank = term === 0 && diskId === undefined && configuration?.voters.length === 0;
-  return isOutOfSight(view, id) || (machine.status !== 'down' && (isBlank || isUnreported(view, presentConfiguration(view), id)));
+  return (
+    isOutOfSight(view, id) ||
+    (machine.status !== 'down' && (isBlank || isUnreported(view, presentConfiguration(view), id)))
+  );
 }
 
 export function isOffline({ view: { world }, origin, page }: ViewContext): boolean {

@@ -14,7 +14,11 @@ const PLACE_US = 2_500_000;
 const run = narrateSteps('timeout 1; wait 1000ms; kill 1; wait 2000ms', { nodes: 3 });
 const events = run.timeline
   .slice()
-  .map((one) => (one.event.type === 'action' ? { ...one, event: { ...one.event, command: { id: `${one.atUs}`, action: one.event.action } } } : one));
+  .map((one) =>
+    one.event.type === 'action'
+      ? { ...one, event: { ...one.event, command: { id: `${one.atUs}`, action: one.event.action } } }
+      : one,
+  );
 const late = events.map((one): TimelineEvent =>
   one.atUs >= 1_000_000 && one.atUs < PLACE_US ? { ...one, atUs: PLACE_US, happenedUs: one.atUs, isLate: true } : one,
 );

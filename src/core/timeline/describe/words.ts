@@ -50,6 +50,12 @@ export function byteRange(offset: number, bytes: number): string {
 }
 
 /** `an estimated 2.31 s`, for an outage whose start no event marks. */
-export function markDoubts(duration: string, { isEstimate, isLowerBound }: { readonly isEstimate?: boolean | undefined; readonly isLowerBound?: boolean | undefined }): string {
+export function markDoubts(
+  duration: string,
+  {
+    isEstimate,
+    isLowerBound,
+  }: { readonly isEstimate?: boolean | undefined; readonly isLowerBound?: boolean | undefined },
+): string {
   return `${isLowerBound === true ? 'at least ' : ''}${isEstimate === true ? 'an estimated ' : ''}${duration}`;
 }

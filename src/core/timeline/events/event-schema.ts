@@ -307,5 +307,7 @@ export const eventSchema: v.GenericSchema<unknown, TimelineEvent> = v.object({
   actor: actorName,
   event: bodySchema,
   isLate: v.exactOptional(v.literal(true)),
-  leaderContact: v.exactOptional(v.object({ leader: nodeName, majorityUs: anyMoment, provenUs: v.exactOptional(anyMoment), heardUs: anyMoment })),
+  leaderContact: v.exactOptional(
+    v.object({ leader: nodeName, majorityUs: anyMoment, provenUs: v.exactOptional(anyMoment), heardUs: anyMoment }),
+  ),
 });

@@ -73,7 +73,11 @@ export function* writeNdjson(excerpt: Excerpt, pieces: Iterable<readonly Row[]>)
  * Events that bring the first view of a run with this configuration to the state of `view`: machines, regions, cut links, waiting messages,
  * and what each node knows. They leave out messages in flight, and the settings of links, disks and clocks.
  */
-function openingEvents({ world, nodes, messages, hasHearing }: View, config: RunConfig, atUs: number): readonly TimelineEvent[] {
+function openingEvents(
+  { world, nodes, messages, hasHearing }: View,
+  config: RunConfig,
+  atUs: number,
+): readonly TimelineEvent[] {
   const opening: TimelineEvent[] = [];
   const act = (action: Action): void => {
     opening.push({ atUs, actor: 'cluster', event: { type: 'action', action } });
@@ -107,7 +111,9 @@ function openingEvents({ world, nodes, messages, hasHearing }: View, config: Run
     lost.length === 0 ? [] : [{ atUs, actor, event: { type: 'connections-changed', lost } }],
   );
   const silences = Object.values(nodes).flatMap(({ id: actor, silence }): TimelineEvent[] =>
-    hasHearing === true && silence !== undefined ? [{ atUs, actor, event: { type: 'stream-changed', state: 'lost' } }] : [],
+    hasHearing === true && silence !== undefined
+      ? [{ atUs, actor, event: { type: 'stream-changed', state: 'lost' } }]
+      : [],
   );
   return [...opening, ...reports, ...losses, ...silences];
 }

@@ -85,7 +85,8 @@ export class ContactTracker {
       else node.silentUntilUs = Infinity;
       return;
     }
-    const node = event.type === 'state-report' || event.type === 'started' ? this.#track(actor) : this.#nodes.get(actor);
+    const node =
+      event.type === 'state-report' || event.type === 'started' ? this.#track(actor) : this.#nodes.get(actor);
     if (node === undefined) return;
     node.heardUs = atUs;
     if (event.type === 'state-report' || event.type === 'started') {
@@ -133,7 +134,11 @@ export class ContactTracker {
     const isAlone = isQuorum(tallyVoters(rulesOf(), configuration, (voter) => voter === id));
     const ownUs = isAlone ? heardUs : nowUs;
     const contactUs = findMajorityUs((node) => (node === leader ? ownUs : findPossibleContactUs(leader, node)));
-    const majorityUs = Math.max(sinceUs, contactUs, findMajorityUs(({ silentUntilUs }) => silentUntilUs));
+    const majorityUs = Math.max(
+      sinceUs,
+      contactUs,
+      findMajorityUs(({ silentUntilUs }) => silentUntilUs),
+    );
     const provenUs = findMajorityUs((node) => (node === leader ? ownUs : findProvenContactUs(leader, node)));
     const hadSilence = [...this.#nodes.values()].some(({ silentUntilUs }) => silentUntilUs > provenUs);
     return { leader: id, majorityUs, ...(hadSilence && { provenUs }), heardUs };

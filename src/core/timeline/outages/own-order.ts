@@ -29,7 +29,10 @@ function settleStreams(events: readonly TimelineEvent[]): readonly TimelineEvent
     const hasCaughtUp = event.state !== 'late' && late.delete(actor) && event.state === 'live';
     return event.state !== 'late' && !hasCaughtUp;
   });
-  const ends = [...late.values()].map((timed): TimelineEvent => ({ ...timed, event: { type: 'stream-changed', state: 'lost' } }));
+  const ends = [...late.values()].map((timed): TimelineEvent => ({
+    ...timed,
+    event: { type: 'stream-changed', state: 'lost' },
+  }));
   return [...settled, ...ends];
 }
 

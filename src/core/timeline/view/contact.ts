@@ -19,8 +19,12 @@ export function isOutOfSight({ nodes, world }: Pick<View, 'nodes' | 'world'>, id
 }
 
 /** Notes when the page loses a node, and what the other nodes prove about it. */
-export function foldContact(draft: Draft, { actor, event }: TimelineEvent): void {
-  const { atUs, nodes, leadership } = draft;
+export function foldContact(draft: Draft, { actor, event, happenedUs }: TimelineEvent): void {
+  const { atUs, nodes, leadership, world } = draft;
+  // The page can know of a node's end before it has the events from before that. They give it no role.
+  const isPosthumous = happenedUs !== undefined && world.machines[actor]?.status === 'down';
+  const stopped = isPosthumous ? nodeDraft(draft, actor) : undefined;
+  if (stopped !== undefined) Object.assign(stopped, { role: 'follower', leader: undefined });
   switch (event.type) {
     case 'action': {
       const { action } = event;

@@ -58,13 +58,21 @@ export function foldOutages(draft: Draft, timed: TimelineEvent, before: World): 
 }
 
 /** A correction knows nothing of requests and of most commits, so those parts stay. */
-function correct(draft: Draft, { fromUs, leadership, leaderChanges, interruptions, otherOutages }: OutageCorrection): void {
+function correct(
+  draft: Draft,
+  { fromUs, leadership, leaderChanges, interruptions, otherOutages }: OutageCorrection,
+): void {
   const { pending, failed } = draft.traffic;
   const isKept = ({ toUs }: Outage): boolean => toUs < fromUs;
   const firstTerm = leaderChanges[0]?.term ?? Infinity;
   const changes = leaderChanges.map((change) => {
     const known = draft.leaderChanges.find(({ term }) => term === change.term);
-    return { ...change, waiting: known?.waiting ?? pending, retried: known?.retried ?? 0, failed: known?.failed ?? failed };
+    return {
+      ...change,
+      waiting: known?.waiting ?? pending,
+      retried: known?.retried ?? 0,
+      failed: known?.failed ?? failed,
+    };
   });
   const stays = interruptions.map((outage) => {
     const known = draft.interruptions.find(({ toUs }) => toUs === outage.toUs);
@@ -86,15 +94,13 @@ function correct(draft: Draft, { fromUs, leadership, leaderChanges, interruption
 function endUnseenChange(draft: Draft): void {
   const last = draft.leaderChanges.at(-1);
   if (last === undefined || last.committedUs !== undefined) return;
-  if (!isOutOfSight(draft, last.leader) && workingLeader(draft)?.id === last.leader && !isMajorityOutOfSight(draft)) return;
+  if (!isOutOfSight(draft, last.leader) && workingLeader(draft)?.id === last.leader && !isMajorityOutOfSight(draft))
+    return;
   draft.leaderChanges = [...draft.leaderChanges.slice(0, -1), { ...last, committedUs: draft.atUs, isLowerBound: true }];
 }
 
 /** Returns the start of the open outage, or else of one that the view notices at this event. */
-function findOutageStart(
-  draft: Draft,
-  timed: TimelineEvent,
-): Pick<LeaderChange, 'lostUs' | 'leaderlessUs'> & Doubts {
+function findOutageStart(draft: Draft, timed: TimelineEvent): Pick<LeaderChange, 'lostUs' | 'leaderlessUs'> & Doubts {
   const { lostUs, leaderlessUs = draft.atUs } = draft.leadership;
   if (lostUs !== undefined) return { lostUs, leaderlessUs, ...doubtsOf(draft.leadership) };
   const { atUs, ...doubts } = findNewOutageStart(draft, timed);

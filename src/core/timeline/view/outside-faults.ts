@@ -1,7 +1,7 @@
 import type { NodeId } from '../../raft/types.ts';
 import { type LeaderContact, type TimelineEvent, timeOf } from '../events/event.ts';
 import type { Doubts } from '../events/outage-types.ts';
-import { type Draft, nodeDraft, type View } from './view.ts';
+import { type Draft, nodeDraft, type Outage, outagesIn, type View } from './view.ts';
 import { linkKey } from '../run/links.ts';
 
 // No action announces a pulled cable or a closed laptop. The view learns of such a fault from `leaderContact` and from
@@ -12,7 +12,9 @@ type Nodes = Pick<View, 'nodes' | 'world'>;
 /** Returns true for a leader whose events are overdue, or that had fallen silent when others campaigned. Its role is unknown. */
 export function isSilentLeader({ nodes, world }: Nodes, id: NodeId): boolean {
   const { role, silence, silentSinceUs } = nodes[id] ?? {};
-  return (silentSinceUs !== undefined || (silence !== undefined && role === 'leader')) && world.machines[id]?.status === 'up';
+  return (
+    (silentSinceUs !== undefined || (silence !== undefined && role === 'leader')) && world.machines[id]?.status === 'up'
+  );
 }
 
 /** Returns the ends of a link that report its connection as lost. Empty if a known stop of either end explains that. */
@@ -88,7 +90,11 @@ export function findNewOutageStart(draft: Draft, timed: TimelineEvent): Doubts &
     !(event.type === 'action' && wasUnknown) && (isOutsideKill || isOverdue(world, leader, atUs - majorityUs));
   const endsUs = [leaderChanges.at(-1)?.committedUs, interruptions.at(-1)?.toUs, otherOutages?.at(-1)?.toUs];
   const startUs = isEstimate ? Math.min(atUs, Math.max(majorityUs, ...endsUs.map((endUs) => endUs ?? 0))) : atUs;
-  const isLowerBound = provenUs !== undefined && isOverdue(world, leader, startUs - provenUs);
+  // An outage whose end was out of sight may never have ended.
+  const mayContinue = (one: Outage): boolean => one.isLowerBound === true && one.toUs >= (provenUs ?? Infinity);
+  const isLowerBound =
+    provenUs !== undefined &&
+    (isOverdue(world, leader, startUs - provenUs) || outagesIn(draft, atUs).some(mayContinue));
   return { atUs: startUs, ...(isEstimate && { isEstimate }), ...(isLowerBound && { isLowerBound }) };
 }
 

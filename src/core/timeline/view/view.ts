@@ -3,7 +3,14 @@ import type { RequestOutcome } from '../../kv/client-message.ts';
 import type { Operation } from '../../kv/command.ts';
 import type { Configuration, DiskId, Entry, LogPlace, NodeId, Role } from '../../raft/types.ts';
 import type { ActorId, AnyMessage, PeerView, SnapshotProgress, SnapshotView, TimelineEvent } from '../events/event.ts';
-import { doubtsOf, type Interruption, type LeaderChange, type Leadership, type Outage, type Sighting } from '../events/outage-types.ts';
+import {
+  doubtsOf,
+  type Interruption,
+  type LeaderChange,
+  type Leadership,
+  type Outage,
+  type Sighting,
+} from '../events/outage-types.ts';
 import type { AppliedEntries } from './fold-applied.ts';
 import type { TermHues } from './term-hues.ts';
 import type { World } from '../run/world.ts';

@@ -263,7 +263,8 @@ export class ChronicleWriter {
   #correctOutages(row: Row, fromUs: number): void {
     const { outages, facts } = this.chronicle;
     const { index, after } = row;
-    const isRecent = ({ end, isFirstWait }: Outage): boolean => isFirstWait !== true && (end?.atUs ?? Infinity) >= fromUs;
+    const isRecent = ({ end, isFirstWait }: Outage): boolean =>
+      isFirstWait !== true && (end?.atUs ?? Infinity) >= fromUs;
     const former = [...takeWhere(outages, isRecent)];
     const all = [...outagesIn(after, Infinity)].sort((one, other) => one.fromUs - other.fromUs);
     const first = outages.at(-1);
@@ -283,9 +284,15 @@ export class ChronicleWriter {
     for (const one of all.filter(({ toUs }) => toUs >= Math.max(fromUs, this.#start.atUs))) {
       if (one.fromUs === 0) continue;
       const startUs = Math.max(one.fromUs, outages.at(-1)?.end?.atUs ?? 0, this.#start.atUs);
-      const [old, ...parts] = takeWhere(former, ({ start, end }) => start.atUs <= one.toUs && (end?.atUs ?? Infinity) > startUs);
+      const [old, ...parts] = takeWhere(
+        former,
+        ({ start, end }) => start.atUs <= one.toUs && (end?.atUs ?? Infinity) > startUs,
+      );
       for (const part of parts) replace(part);
-      const isSame = old?.start.atUs === startUs && (old.end?.atUs ?? Infinity) === one.toUs && old.isLowerBound === one.isLowerBound;
+      const isSame =
+        old?.start.atUs === startUs &&
+        (old.end?.atUs ?? Infinity) === one.toUs &&
+        old.isLowerBound === one.isLowerBound;
       if (isSame) {
         outages.push(old);
         continue;
@@ -301,7 +308,8 @@ export class ChronicleWriter {
       const body = this.#describeOutage(row, outage, false);
       const fact = replace(old, body, one.toUs);
       if (fact !== undefined) this.#outageFacts.set(outage, fact);
-      else if (body !== undefined) this.#noteOutage(outage, body, { index, atUs: row.event.atUs, happenedUs: one.toUs });
+      else if (body !== undefined)
+        this.#noteOutage(outage, body, { index, atUs: row.event.atUs, happenedUs: one.toUs });
     }
     for (const old of former) replace(old);
     const { phases = [] } = outages.at(-1) ?? {};
@@ -332,17 +340,17 @@ export class ChronicleWriter {
       (isEstimate ? last.start.atUs === firstUs : isEarly || isCut || last.start === this.#start || mayLackEvents);
     const causes = this.#hasOutage(after) ? noCause : divideOutage(last.phases ?? [], after, atUs);
     const isByHand = after.world.byHand === true || this.#movedIndex >= last.start.index;
-    const awaitsLeader =
-      after.interruptions !== row.before.interruptions && !this.#hasOutage(after) && this.#repair.start(after);
+    const isRepaired = after.interruptions !== row.before.interruptions && after.interruptions.at(-1)?.toUs === atUs;
+    const awaitsLeader = isRepaired && !this.#hasOutage(after) && this.#repair.start(after);
     return {
-        type: 'outage',
-        lengthUs: atUs - last.start.atUs,
-        isLowerBound,
-        ...causes,
-        ...(isEstimate && { isEstimate }),
-        ...(isByHand && { isByHand }),
-        ...(awaitsLeader && { awaitsLeader }),
-      };
+      type: 'outage',
+      lengthUs: atUs - last.start.atUs,
+      isLowerBound,
+      ...causes,
+      ...(isEstimate && { isEstimate }),
+      ...(isByHand && { isByHand }),
+      ...(awaitsLeader && { awaitsLeader }),
+    };
   }
 
   #followRepair(row: Row, noted: Noted): void {
@@ -395,7 +403,10 @@ export class ChronicleWriter {
         if (spot === undefined || spot.end !== undefined || event.rule !== 'commit-majority') return;
         // A leader that has restarted commits its old log again.
         const leader = row.after.nodes[actor];
-        const from = leader === undefined || termAt(leader, event.from + 1) === leader.term ? event.from : lastInheritedIndex(leader);
+        const from =
+          leader === undefined || termAt(leader, event.from + 1) === leader.term
+            ? event.from
+            : lastInheritedIndex(leader);
         spot.commits = (spot.commits ?? 0) + Math.max(0, event.commitIndex - Math.max(event.from, from));
         return;
       }
@@ -411,7 +422,11 @@ export class ChronicleWriter {
       case 'applied': {
         const { index, term } = event.entry;
         const outage = chronicle.outages.at(-1);
-        if (outage !== undefined && row.event.happenedUs === undefined && this.#appendedDuring.get(outage)?.has(`${index}/${term}`) === true) {
+        if (
+          outage !== undefined &&
+          row.event.happenedUs === undefined &&
+          this.#appendedDuring.get(outage)?.has(`${index}/${term}`) === true
+        ) {
           this.#interruptOutage(row, noted);
         }
         const known = chronicle.applied.get(index) ?? [];
@@ -525,7 +540,9 @@ export function saysNothing(outage: Outage, { world }: View): boolean {
 
 /** Tells of the view's outage that ends at that time. */
 function isLowerBoundAt(view: View, toUs: number): boolean {
-  return view.hasHearing === true && outagesIn(view, Infinity).some((one) => one.toUs === toUs && one.isLowerBound === true);
+  return (
+    view.hasHearing === true && outagesIn(view, Infinity).some((one) => one.toUs === toUs && one.isLowerBound === true)
+  );
 }
 
 /** A leader has no entry of its own term between its election and its no-op. */

@@ -206,7 +206,10 @@ function tellStretches(stretches: readonly Stretch[], endUs: number, doubts: Dou
   const total = markDoubts(durationOf(stretches.reduce((sum, one) => sum + lengthOf(one, endUs), 0)), doubts);
   const isOpen = stretches.some(({ end }) => end === undefined);
   if (stretches.every(({ start }) => start.atUs >= endUs)) return 'at the end';
-  if (stretches.length === 1) return isOpen && (doubts.isEstimate ?? doubts.isLowerBound) === undefined ? `for the last ${total}` : `for ${total}`;
+  if (stretches.length === 1)
+    return isOpen && (doubts.isEstimate ?? doubts.isLowerBound) === undefined
+      ? `for the last ${total}`
+      : `for ${total}`;
   return `${nameCount(stretches.length)}, for ${total} in total`;
 }
 
@@ -264,7 +267,9 @@ function tellContact({ stops, blindSpots, after }: Chronicle, excerpt: Excerpt):
   const sentences = [
     absent.length > 0 && `The page did not reach ${listNodes(excerpt, absent, MAX_NAMED)} when it attached.`,
     ...tellStops(later.filter(hasLasted), 'became unreachable', excerpt),
-    later.some(hasLasted) && after.hasHearing !== true && 'The page can take several seconds to notice a silence, so it may have begun earlier.',
+    later.some(hasLasted) &&
+      after.hasHearing !== true &&
+      'The page can take several seconds to notice a silence, so it may have begun earlier.',
     'An unreachable node may have kept running, and the page itself may have been offline.',
     blindSpots.length > 0 && `The leader or its majority was out of sight ${tellStretches(blindSpots, excerpt.toUs)}.`,
     commits > 0 && `Meanwhile a leader committed ${pluralize(commits, 'entry', 'entries')}, so it had a majority then.`,
@@ -373,7 +378,8 @@ function tellOutages(chronicle: Chronicle, excerpt: Excerpt): string {
     isEstimate: later.some((one) => one.isEstimate === true && lengthOf(one, toUs) === longestUs),
     isLowerBound: doubts.isLowerBound,
   });
-  const longest = later.length > 1 ? ` The longest outage${hasBlindSpot ? ' that the page saw' : ''} took ${length}.` : '';
+  const longest =
+    later.length > 1 ? ` The longest outage${hasBlindSpot ? ' that the page saw' : ''} took ${length}.` : '';
   const missed = hasBlindSpot ? ' The page can have missed one while it had lost contact.' : '';
   const open = isOpen ? ` ${later.length > 1 ? 'The last one' : 'The outage'} was not over at the end.` : '';
   return `${subject} ${once}${tellStretches(later, toUs, doubts)}.${longest}${open}${missed}${meaning}`;

@@ -105,7 +105,8 @@ export class KnownWorld {
   #followHearing(action: Action, atUs: number): void {
     const { hearing } = this;
     if (action.type === 'crash' && action.isUnreachable === true) return hearing.change(action.node, 'lost', atUs);
-    if (action.type === 'kill' || action.type === 'crash' || action.type === 'pause') hearing.noteStop(action.node, atUs);
+    if (action.type === 'kill' || action.type === 'crash' || action.type === 'pause')
+      hearing.noteStop(action.node, atUs);
     if (action.type !== 'revive' || regainsContact(action, this.#world)) return;
     hearing.endStream(action.node);
     // The page misses the events of a started node until it connects. That matters once the node can have won an election.

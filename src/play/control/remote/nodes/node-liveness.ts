@@ -120,11 +120,14 @@ export class NodeLiveness {
     if (start.atUs === undefined) return;
     // From then on it can lead, so it must not count as down, even if the page has not reached it.
     const waitUs = start.atUs + this.#known.firstElectionUs - this.#known.nowUs();
-    setTimeout(() => {
-      if (this.#connections.isClosed || this.#starts.get(node) !== start) return;
-      this.recordReturn(node);
-      this.#awaitConnection(node);
-    }, Math.ceil(waitUs / 1_000) + 1);
+    setTimeout(
+      () => {
+        if (this.#connections.isClosed || this.#starts.get(node) !== start) return;
+        this.recordReturn(node);
+        this.#awaitConnection(node);
+      },
+      Math.ceil(waitUs / 1_000) + 1,
+    );
   }
 
   /** Converts a time of the node's supervisor, which runs on the same machine. Undefined if that time or the clock is unknown. */

@@ -178,7 +178,9 @@ function judgeHeadlines(situation: Situation, headlines: readonly Headline[], me
     // A busy leader can drop the event of its step-down. Its next report ends that error.
     const hasDrops = situation.troubles.some((one) => one.type === 'busy' && overlaps(one, around));
     const mayLackStepDown = hasDrops && new Set(states.map(({ term }) => term)).size > 1;
-    const [kind] = said.find(([name, , isFalseIn]) => states.every(isFalseIn) && !(name === 'invented leader' && mayLackStepDown)) ?? [];
+    const [kind] =
+      said.find(([name, , isFalseIn]) => states.every(isFalseIn) && !(name === 'invented leader' && mayLackStepDown)) ??
+      [];
     const wait = readDuration(text);
     const isTrueWait = (truth: Span): boolean => {
       const excessMs = (wait?.lengthMs ?? 0) - (atMs - truth.fromMs);
@@ -212,7 +214,11 @@ function compareTellings(page: Telling, reopened: Telling): readonly string[] {
   return [
     ...compare(
       ({ outages }) => outages,
-      (one, other) => one.term === other.term && one.isLowerBound === other.isLowerBound && isNear(one.fromMs, other.fromMs) && isNear(one.toMs, other.toMs),
+      (one, other) =>
+        one.term === other.term &&
+        one.isLowerBound === other.isLowerBound &&
+        isNear(one.fromMs, other.fromMs) &&
+        isNear(one.toMs, other.toMs),
       nameSpan,
     ),
     ...compare(({ summary }) => readClaims(summary), isSameClaim, nameClaim),

@@ -166,7 +166,11 @@ function readTelling(narrated: Narrated, { leaderChanges, interruptions }: Clust
     ...leaderChanges.flatMap(({ lostUs, committedUs, term, isLowerBound = false }) =>
       committedUs === undefined ? [] : { ...toSpan(lostUs, committedUs), term, isLowerBound },
     ),
-    ...interruptions.map(({ fromUs, toUs, isLowerBound = false }) => ({ ...toSpan(fromUs, toUs), term: undefined, isLowerBound })),
+    ...interruptions.map(({ fromUs, toUs, isLowerBound = false }) => ({
+      ...toSpan(fromUs, toUs),
+      term: undefined,
+      isLowerBound,
+    })),
   ].sort((one, other) => one.toMs - other.toMs);
   const live = shareEpisodes(narrated);
   live.advance(() => true);
