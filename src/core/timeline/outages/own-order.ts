@@ -12,8 +12,11 @@ export function orderByOwnTimes(events: readonly TimelineEvent[], startUs: numbe
     const { happenedUs: _, leaderContact: _contact, correction: _correction, ...rest } = timed;
     // The events of a node keep their order, even if the estimate of its clock has changed. So do the actions on it.
     const source = timed.actor === 'cluster' ? `cluster ${targetOf(timed)}` : timed.actor;
-    const atUs = Math.max(timeOf(timed), lastUs.get(source) ?? startUs);
-    if (targetOf(timed) !== 'cluster') lastUs.set(source, atUs);
+    // A report stays behind the loss that it ends. Other events can be of a connection from before that loss.
+    const notes = `notes ${timed.actor}`;
+    const noteUs = timed.event.type === 'state-report' ? (lastUs.get(notes) ?? 0) : 0;
+    const atUs = Math.max(timeOf(timed), lastUs.get(source) ?? startUs, noteUs);
+    if (targetOf(timed) !== 'cluster') lastUs.set(timed.event.type === 'stream-changed' ? notes : source, atUs);
     return { ...rest, atUs };
   });
   return ordered.sort((one, other) => one.atUs - other.atUs);

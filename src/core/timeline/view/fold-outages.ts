@@ -1,4 +1,5 @@
 import { rulesOf } from '../../raft/rules.ts';
+import type { NodeId } from '../../raft/types.ts';
 import type { TimelineEvent } from '../events/event.ts';
 import { doubtsOf, type Doubts, type OutageCorrection } from '../events/outage-types.ts';
 import type { World } from '../run/world.ts';
@@ -13,6 +14,7 @@ import {
   MAX_MISDIRECTED,
   MISDIRECTED_WINDOW_US,
   type Outage,
+  termAt,
 } from './view.ts';
 
 // This is the only place that computes outages. It takes events in the order in which they happened, each at its own time.
@@ -53,6 +55,7 @@ export function foldOutages(draft: Draft, timed: TimelineEvent, before: World): 
     if (event.type === 'became-leader') addChange(draft, timed, event.term);
     if (event.type === 'became-follower' && event.rule === 'lease-lost') markLostLease(draft, event.term);
     updateState(draft, timed);
+    if (event.type === 'state-report' && showsFirstCommit(draft, actor)) endChange(draft, timed);
     if (draft.hasHearing === true && draft.leadership.state === 'unknown') endUnseenChange(draft);
   }
 }
@@ -120,7 +123,9 @@ function updateState(draft: Draft, timed: TimelineEvent): void {
   const noQuorumUs = (leadership.noQuorumUs ?? 0) + endedUs;
   const elected = draft.leaderChanges.at(-1);
   const endsWithoutElection = !wasWritable && isWritable && (elected?.electedUs ?? 0) < fromUs;
-  if (endsWithoutElection && state === 'leader' && elected !== undefined) {
+  // A busy node can drop the event of its election.
+  const hasNewLeader = event.type === 'state-report' && event.report.term > (elected?.term ?? 0);
+  if (endsWithoutElection && state === 'leader' && elected !== undefined && !hasNewLeader) {
     const { pending: waiting, failed } = traffic;
     const outage = {
       fromUs,
@@ -209,6 +214,12 @@ function countRetry(
       { ...last, waiting: last.waiting + 1, retried: last.retried + 1 },
     ];
   }
+}
+
+/** A busy leader can drop the event of its first commit. Its next report shows that commit. */
+function showsFirstCommit({ nodes, leaderChanges }: Draft, id: NodeId): boolean {
+  const node = nodes[id];
+  return node !== undefined && (termAt(node, node.commitIndex) ?? 0) >= (leaderChanges.at(-1)?.term ?? Infinity);
 }
 
 /** Returns false if the last elected leader has committed nothing. */

@@ -48,6 +48,13 @@ export class Hearing {
     this.#onEvents(node, [{ atUs, actor: node, event: { type: 'stream-changed', state } }]);
   }
 
+  /** The node has started at that time, and the page has not reached it since. Events from before its end can still come. */
+  noteUnheardStart(node: NodeId, atUs: number): void {
+    if (!this.#isKept) return;
+    this.#states.set(node, 'lost');
+    this.#onEvents('cluster', [{ atUs, actor: node, event: { type: 'stream-changed', state: 'lost' } }]);
+  }
+
   /** The node is known to be killed or paused since then. */
   noteStop(node: NodeId, atUs: number): void {
     this.#stoppedUs.set(node, atUs);

@@ -65,6 +65,9 @@ export class KnownWorld {
     this.#followHearing(action, atUs);
     this.#world = changeWorld(this.#world, action, atUs);
     this.#options.onEvents('cluster', [{ atUs, actor: 'cluster', event }]);
+    // The page misses the events of a started node until it connects. That matters once the node can have won an election.
+    const isUnheard = action.type === 'revive' && this.nowUs() - atUs >= this.firstElectionUs;
+    if (isUnheard) this.hearing.noteUnheardStart(action.node, atUs);
   }
 
   /** A machine announces the new address of its node, and then restarts the node there. A paused node restarts when it is resumed. */
@@ -107,10 +110,7 @@ export class KnownWorld {
     if (action.type === 'crash' && action.isUnreachable === true) return hearing.change(action.node, 'lost', atUs);
     if (action.type === 'kill' || action.type === 'crash' || action.type === 'pause')
       hearing.noteStop(action.node, atUs);
-    if (action.type !== 'revive' || regainsContact(action, this.#world)) return;
-    hearing.endStream(action.node);
-    // The page misses the events of a started node until it connects. That matters once the node can have won an election.
-    if (this.nowUs() - atUs >= this.firstElectionUs) hearing.change(action.node, 'lost', atUs + 1);
+    if (action.type === 'revive' && !regainsContact(action, this.#world)) hearing.endStream(action.node);
   }
 
   addEvents(stream: string, events: readonly TimelineEvent[]): void {

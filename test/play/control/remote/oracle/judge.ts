@@ -210,6 +210,8 @@ function compareTellings(page: Telling, reopened: Telling): readonly string[] {
     const [onPage, inExport] = [nameOwn(ours, theirs), nameOwn(theirs, ours)];
     return onPage + inExport === '' ? [] : [`export differs: [${onPage}] on the page, [${inExport}] in the export`];
   };
+  // An episode has at most five sentences, and leaves out the rest.
+  const isAnyFull = [...page.episodes, ...reopened.episodes].some(({ text }) => text.split(/(?<=\.) /).length >= 5);
   const isNear = (oneMs: number, otherMs: number): boolean => Math.abs(oneMs - otherMs) <= EXPORT_ERROR_MS;
   return [
     ...compare(
@@ -223,7 +225,7 @@ function compareTellings(page: Telling, reopened: Telling): readonly string[] {
     ),
     ...compare(({ summary }) => readClaims(summary), isSameClaim, nameClaim),
     // On the screen, a late outage is in the episode of its arrival. So the episodes can group them otherwise.
-    ...compare(({ episodes }) => addUp(readClaims(episodes)), isSameClaim, nameClaim),
+    ...compare(({ episodes }) => (isAnyFull ? [] : addUp(readClaims(episodes))), isSameClaim, nameClaim),
   ];
 }
 
