@@ -180,8 +180,9 @@ export function timeOf({ atUs, happenedUs }: Pick<TimelineEvent, 'atUs' | 'happe
 
 /** Returns the event as files and scripts get it. */
 export function withoutRecord(timed: TimelineEvent): TimelineEvent {
-  if ((timed.turn ?? timed.cause ?? timed.accepted ?? timed.lastAttempt ?? timed.correction) === undefined)
+  if ((timed.turn ?? timed.cause ?? timed.accepted ?? timed.lastAttempt ?? timed.correction) === undefined) {
     return timed;
+  }
   const { atUs, actor, event, isLate, happenedUs, leaderContact } = timed;
   return {
     atUs,

@@ -97,8 +97,9 @@ function correct(
 function endUnseenChange(draft: Draft): void {
   const last = draft.leaderChanges.at(-1);
   if (last === undefined || last.committedUs !== undefined) return;
-  if (!isOutOfSight(draft, last.leader) && workingLeader(draft)?.id === last.leader && !isMajorityOutOfSight(draft))
+  if (!isOutOfSight(draft, last.leader) && workingLeader(draft)?.id === last.leader && !isMajorityOutOfSight(draft)) {
     return;
+  }
   draft.leaderChanges = [...draft.leaderChanges.slice(0, -1), { ...last, committedUs: draft.atUs, isLowerBound: true }];
 }
 

@@ -1,7 +1,7 @@
 import type { Operation } from '../../kv/command.ts';
 import { parseCommand } from '../../kv/parse-command.ts';
 import type { Entry, NodeId } from '../../raft/types.ts';
-import type { NodeView, View } from './view.ts';
+import { lastIndexOf, type NodeView, type View } from './view.ts';
 
 /** The nodes that exist now, in the order of the world. */
 export function nodesOf({ world, nodes }: Pick<View, 'nodes' | 'world'>): readonly NodeView[] {
@@ -21,4 +21,10 @@ export function leaderOf(view: View): NodeId | undefined {
 /** The read or write in an entry. Undefined for any other entry, and for a command of another program. */
 export function operationOf(entry: Entry): Operation | undefined {
   return entry.type === 'command' ? parseCommand(entry.command)?.operation : undefined;
+}
+
+/** A leader has no entry of its own term between its election and its no-op. */
+export function lastInheritedIndex(leader: NodeView): number {
+  const own = leader.log.find(({ term }) => term === leader.term);
+  return own === undefined ? lastIndexOf(leader) : own.index - 1;
 }

@@ -1,5 +1,7 @@
+import type { Row } from '../../../core/timeline/export/excerpt.ts';
+import { lastInheritedIndex } from '../../../core/timeline/view/selectors.ts';
 import { isOverdue } from '../../../core/timeline/view/outside-faults.ts';
-import type { View } from '../../../core/timeline/view/view.ts';
+import { termAt, type View } from '../../../core/timeline/view/view.ts';
 import type { Noted } from '../facts/fact.ts';
 import { follow, isOpen, type Stretch } from './stretches.ts';
 
@@ -20,4 +22,17 @@ export function followBlindSpots(spots: BlindSpot[], view: View, noted: Noted, o
   if (view.hasHearing !== true || !wasOpen || last?.end === undefined) return;
   last.end = { ...noted, atUs: Math.min(noted.atUs, outageUs) };
   if (!isOverdue(view.world, '', last.end.atUs - last.start.atUs)) spots.pop();
+}
+
+/** Counts a leader's commit during a blind spot. One that has restarted commits its old log again, which does not count. */
+export function countCommits(
+  spots: readonly BlindSpot[],
+  row: Row,
+  { from, commitIndex }: { readonly from: number; readonly commitIndex: number },
+): void {
+  const spot = isOpen(spots) ? spots.at(-1) : undefined;
+  const leader = spot && row.after.nodes[row.event.actor];
+  if (spot === undefined || leader === undefined) return;
+  const oldIndex = termAt(leader, from + 1) === leader.term ? from : Math.max(from, lastInheritedIndex(leader));
+  spot.commits = (spot.commits ?? 0) + Math.max(0, commitIndex - oldIndex);
 }

@@ -10,6 +10,7 @@ import type { Excerpt, Row } from '../../../core/timeline/export/excerpt.ts';
 import { isAside, isSmallMove } from '../facts/small-moves.ts';
 import { type ContactChange, findContactChange, isInitialState } from './contact.ts';
 import { type ConnectionChange, LostConnections } from './lost-connections.ts';
+import type { OutageChange } from './outage-writer.ts';
 import { RealSteps } from './real-steps.ts';
 
 /** The start of an episode. Every event belongs to the last episode that has started. */
@@ -37,15 +38,9 @@ export interface Cut {
 /** Where the reading of events begins. */
 export type Start = Pick<Excerpt, 'before' | 'firstIndex' | 'fromUs' | 'config' | 'provenance'>;
 
-interface Seen {
+interface Seen extends OutageChange {
   readonly isQuiet: boolean;
   readonly hasLoad: boolean;
-  readonly hadOutage: boolean;
-  readonly hasOutage: boolean;
-  /** An outage was repaired, but its leader has not heard a majority since. An election now belongs to that outage. */
-  readonly isInDoubt: boolean;
-  /** An action has ended the last outage at the moment of its start, so it does not count. */
-  readonly isWithdrawn: boolean;
 }
 
 /** Actions that follow each other this closely are one episode, because no message arrives between them. */

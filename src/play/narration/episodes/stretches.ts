@@ -24,3 +24,10 @@ export function follow(stretches: Stretch[], holds: boolean, noted: Noted): void
 export function lengthOf({ start, end }: Stretch, endUs: number): number {
   return (end?.atUs ?? endUs) - start.atUs;
 }
+
+/** Removes items from the list, and returns them. */
+export function takeWhere<Item>(list: Item[], isTaken: (item: Item) => boolean): readonly Item[] {
+  const taken: Item[] = [];
+  for (const item of list.splice(0)) (isTaken(item) ? taken : list).push(item);
+  return taken;
+}

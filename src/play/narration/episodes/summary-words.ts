@@ -24,14 +24,7 @@ import {
   type ToldAction,
   wordsOf,
 } from './action-titles.ts';
-import {
-  type Chronicle,
-  type NotedAction,
-  type NotedRequest,
-  saysNothing,
-  type Stop,
-  type Outage,
-} from './chronicle.ts';
+import type { Chronicle, NotedAction, NotedRequest, Stop } from './chronicle.ts';
 import {
   listNodes,
   reportMoment,
@@ -41,6 +34,7 @@ import {
   stopsWrites,
   timesOf,
 } from '../names/report-names.ts';
+import { type Outage, saysNothing } from './outage-writer.ts';
 import { lengthOf, type Stretch } from './stretches.ts';
 import type { Doubts } from '../../../core/timeline/events/outage-types.ts';
 import { listPending, resolveUnanswered, type WriteFates } from './write-fates.ts';
@@ -206,10 +200,11 @@ function tellStretches(stretches: readonly Stretch[], endUs: number, doubts: Dou
   const total = markDoubts(durationOf(stretches.reduce((sum, one) => sum + lengthOf(one, endUs), 0)), doubts);
   const isOpen = stretches.some(({ end }) => end === undefined);
   if (stretches.every(({ start }) => start.atUs >= endUs)) return 'at the end';
-  if (stretches.length === 1)
+  if (stretches.length === 1) {
     return isOpen && (doubts.isEstimate ?? doubts.isLowerBound) === undefined
       ? `for the last ${total}`
       : `for ${total}`;
+  }
   return `${nameCount(stretches.length)}, for ${total} in total`;
 }
 

@@ -108,8 +108,9 @@ export class KnownWorld {
   #followHearing(action: Action, atUs: number): void {
     const { hearing } = this;
     if (action.type === 'crash' && action.isUnreachable === true) return hearing.change(action.node, 'lost', atUs);
-    if (action.type === 'kill' || action.type === 'crash' || action.type === 'pause')
+    if (action.type === 'kill' || action.type === 'crash' || action.type === 'pause') {
       hearing.noteStop(action.node, atUs);
+    }
     if (action.type === 'revive' && !regainsContact(action, this.#world)) hearing.endStream(action.node);
   }
 
