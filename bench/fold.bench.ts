@@ -3,15 +3,17 @@ import { playRun } from '../src/core/sim/simulator.ts';
 import type { TimedAction } from '../src/core/timeline/run/action.ts';
 import { defaultRunConfig, type Run, RUN_VERSION } from '../src/core/timeline/run/run.ts';
 import { Timeline } from '../src/core/timeline/timeline.ts';
+import { measureLateEvents } from './fold-late.ts';
 import { median, type Report } from './report.ts';
 
-/** Measures how the time of a run by hand grows with its waiting messages. */
+/** Measures how the time of a run by hand grows with its waiting messages, and the time of a late event. */
 export function run(report: Report): void {
   // The first turn warms up the code.
   const turns = [0, 1, 2, 3, 4, 5].map(() => [measureExport(450), measureExport(900)] as const).slice(1);
   const [fewMs, manyMs] = [median(turns.map(([ms]) => ms)), median(turns.map(([, ms]) => ms))];
   report('playing and exporting 900 waiting messages', manyMs, 'ms');
   report('900 waiting messages, of the time of 450', manyMs / fewMs, 'ratio');
+  measureLateEvents(report);
 }
 
 /** Plays a run by hand with that many copies of one vote request, and exports it. Returns the processor time in milliseconds. */
