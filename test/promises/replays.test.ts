@@ -74,6 +74,7 @@ describe('the saved runs', () => {
       'note',
       'outbox-overflow',
       'state-report',
+      'stream-changed',
     ]);
   });
 

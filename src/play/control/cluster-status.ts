@@ -64,6 +64,7 @@ export function statusOf(timeline: Timeline, clock: ClockStatus, seed: number, c
     ...status,
     timingWarning,
     waiting,
+    ...(view.otherOutages && { otherOutages: view.otherOutages }),
     ...(view.move && { move: view.move.number }),
     ...(world.regions && { regions: world.regions }),
   });

@@ -40,6 +40,8 @@ export interface ClusterStatus {
   readonly leaderChanges: readonly (LeaderChange & { readonly requests: readonly AffectedRequest[] })[];
   /** The last outages after which the leader stayed: it had no majority, or its transfer timed out. */
   readonly interruptions: View['interruptions'];
+  /** The last outages of a real cluster whose end the page did not see, or that came before the first election that it saw. */
+  readonly otherOutages?: NonNullable<View['otherOutages']>;
   readonly nodes: readonly NodeStatus[];
   /** The leader's configuration. Without a leader, that of the node with the most up-to-date log. */
   readonly configuration: Configuration;

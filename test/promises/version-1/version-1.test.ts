@@ -68,6 +68,7 @@ it('a timeline has events of all types, and each keeps all of its fields', () =>
   expect(Object.keys(eventBodies).filter((type) => !types.has(type as EventBody['type']))).toEqual([
     'removed',
     'lease-shortened',
+    'stream-changed',
     'connections-changed',
     'note',
   ]);

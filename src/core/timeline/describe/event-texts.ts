@@ -209,9 +209,9 @@ const fault = {
     lost.length === 0 ? `${node} is connected to all members` : `${node} has no connection to ${listed(lost)}`,
   'stream-changed': ({ state }, node) =>
     ({
-      late: `The events of ${node} are overdue`,
-      live: `The events of ${node} arrive on time again`,
-      lost: `The page lacks the events of ${node} from here on`,
+      late: `${node} is out of sight: its events are overdue`,
+      live: `${node} is in sight again: its events arrive on time`,
+      lost: `${node} is out of sight: the page lacks its next events`,
     })[state],
   'node-left': (_, node) => `${node} has left the cluster`,
   'state-report': ({ report: { role, term, base, entries, commitIndex } }, node) => {

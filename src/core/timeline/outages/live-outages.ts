@@ -10,7 +10,11 @@ import { dateReturns, orderByOwnTimes } from './own-order.ts';
 /** Events are kept for this long, because a parent process can report a start or a stop that late. */
 const MIN_KEPT_US = 5_000_000;
 /** Those after the last event of a late stream are kept up to this long. An older one counts as if it had happened then. */
-const MAX_KEPT_US = 60_000_000;
+const MAX_KEPT_US = 20_000_000;
+/** A late stream that has brought nothing for this long is of a stopped node, because the page gives up a silent connection sooner. */
+const MAX_IDLE_US = 6_000_000;
+/** Late events that only show contact cause a correction at most this often. */
+const ROUTINE_EVERY_US = 100_000;
 /** Of the routine events of one kind, only the last in each such span is kept. */
 const SPAN_US = 20_000;
 /** How often old events are folded into the base. */
@@ -21,10 +25,10 @@ const SETTLE_EVERY_US = 1_000_000;
  *
  * It holds the recent events that can change an outage, and the view before them. At a late event it does what an export does with all
  * events: it orders them by their own times, notes the leader's contact, and folds them. The result goes onto the late event, from which
- * the fold of the live timeline takes it. The cost depends only on how late the event is, and not on the load or on the timeline's length.
+ * the fold of the live timeline takes it. The cost does not depend on the timeline's length, because only the last seconds are held.
  */
 export class LiveOutages {
-  /** The state before `fromUs`. Its logs and stores are out of date, because outages do not depend on them. */
+  /** The state before `fromUs`. Its logs are those of the last reports. They matter only while nodes disagree about the members. */
   #base: { readonly fromUs: number; readonly view: View; readonly contacts: ContactTracker };
   /** In the order of their arrival. */
   readonly #recent = new Map<string | TimelineEvent, TimelineEvent>();
@@ -32,11 +36,15 @@ export class LiveOutages {
   readonly #decisive = new WeakSet<TimelineEvent['event']>();
   /** The note of each stream that is late. */
   readonly #lateStreams = new Map<string, TimelineEvent>();
-  readonly #heardUs = new Map<string, number>();
+  /** The last event of each node. */
+  readonly #heard = new Map<string, TimelineEvent>();
   /** The nodes that have not committed since their last election. */
   readonly #elected = new Set<string>();
   #contacts = new ContactTracker();
   #settledUs = 0;
+  #correctedUs = -Infinity;
+  /** A late report waits for the correction at the end of its batch. */
+  #isOutdated = false;
 
   constructor(config: RunConfig) {
     this.#base = { fromUs: 0, view: initialView(config), contacts: new ContactTracker() };
@@ -52,7 +60,12 @@ export class LiveOutages {
       // Each late event shortens the silence of its node. A busy node sends many, and several reports, so one correction serves for them.
       const next = events[place + 1];
       const isFollowed = next?.happenedUs !== undefined && isOfCluster(next);
-      return isFollowed && (!isDecisive || timed.event.type === 'state-report') ? timed : this.#correct(timed);
+      const isDue =
+        !isFollowed && (isDecisive || this.#isOutdated || timed.atUs - this.#correctedUs >= ROUTINE_EVERY_US);
+      if (isDue || (isDecisive && timed.event.type !== 'state-report')) return this.#correct(timed);
+      this.#isOutdated ||= isDecisive;
+      this.#contacts.annotate([{ ...timed, atUs: timeOf(timed) }]);
+      return timed;
     });
     const nowUs = events.at(-1)?.atUs ?? 0;
     if (nowUs - this.#settledUs >= SETTLE_EVERY_US) this.#settle(nowUs);
@@ -65,7 +78,7 @@ export class LiveOutages {
     if (event.type === 'stream-changed') {
       if (isOverdueNote(timed)) return Boolean(this.#lateStreams.set(actor, timed));
       if (this.#lateStreams.delete(actor) && event.state === 'live') return true;
-    } else this.#heardUs.set(actor, timeOf(timed));
+    } else this.#heard.set(actor, timed);
     if (event.type === 'became-leader') this.#elected.add(actor);
     const isFirstCommit = event.type === 'commit-advanced' && this.#elected.delete(actor);
     if (isFirstCommit || canStartOutage(timed) || event.type === 'node-left' || event.type.startsWith('lease-wait')) {
@@ -84,6 +97,8 @@ export class LiveOutages {
 
   #correct(timed: TimelineEvent): TimelineEvent {
     const { fromUs } = this.#base;
+    this.#correctedUs = timed.atUs;
+    this.#isOutdated = false;
     this.#contacts = this.#base.contacts.copy();
     const ordered = this.#replay([...this.#recent.values(), ...this.#lateStreams.values()], this.#contacts);
     const { leadership, leaderChanges, interruptions, otherOutages = [] } = fold(this.#base.view, ordered);
@@ -110,7 +125,9 @@ export class LiveOutages {
 
   #settle(nowUs: number): void {
     this.#settledUs = nowUs;
-    const awaitedUs = Math.min(...[...this.#lateStreams.keys()].map((node) => this.#heardUs.get(node) ?? 0));
+    const late = [...this.#lateStreams.values()].map((note) => ({ note, last: this.#heard.get(note.actor) ?? note }));
+    const awaited = late.filter(({ note, last }) => nowUs - Math.max(note.atUs, last.atUs) < MAX_IDLE_US);
+    const awaitedUs = Math.min(...awaited.map(({ last }) => timeOf(last)));
     const fromUs = Math.max(nowUs - MAX_KEPT_US, Math.min(nowUs - MIN_KEPT_US, awaitedUs));
     if (fromUs <= this.#base.fromUs) return;
     const dated = dateReturns([...this.#recent.values()]);
@@ -118,7 +135,7 @@ export class LiveOutages {
     for (const [place, key] of [...this.#recent.keys()].entries()) {
       if (timeOf(dated[place] ?? { atUs: fromUs }) < fromUs) this.#recent.delete(key);
     }
-    const givenUp = [...this.#lateStreams.values()].filter(({ actor }) => (this.#heardUs.get(actor) ?? 0) < fromUs);
+    const givenUp = late.filter(({ last }) => timeOf(last) < fromUs).map(({ note }) => note);
     for (const { actor } of givenUp) this.#lateStreams.delete(actor);
     const { view, contacts } = this.#base;
     const events = this.#replay([...old, ...givenUp], contacts);

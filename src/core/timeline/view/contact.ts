@@ -22,7 +22,8 @@ export function isOutOfSight({ nodes, world }: Pick<View, 'nodes' | 'world'>, id
 export function foldContact(draft: Draft, { actor, event, happenedUs }: TimelineEvent): void {
   const { atUs, nodes, leadership, world } = draft;
   // The page can know of a node's end before it has the events from before that. They give it no role.
-  const isPosthumous = happenedUs !== undefined && world.machines[actor]?.status === 'down';
+  const isPosthumous =
+    happenedUs !== undefined && world.machines[actor]?.status === 'down' && !isOutOfSight(draft, actor);
   const stopped = isPosthumous ? nodeDraft(draft, actor) : undefined;
   if (stopped !== undefined) Object.assign(stopped, { role: 'follower', leader: undefined });
   switch (event.type) {
@@ -46,13 +47,18 @@ export function foldContact(draft: Draft, { actor, event, happenedUs }: Timeline
       return;
     case 'message-received': {
       const silence = nodes[event.from]?.silence;
-      if (silence === undefined || event.messageType !== 'append-entries-reply') return;
+      if (silence === undefined || happenedUs !== undefined || event.messageType !== 'append-entries-reply') return;
       const node = nodeDraft(draft, event.from);
       if (node !== undefined) node.silence = { ...silence, answer: { leader: actor, atUs } };
       return;
     }
     case 'commit-advanced':
-      if (leadership.state === 'unknown' && nodes[actor]?.role === 'leader') {
+      if (
+        leadership.state === 'unknown' &&
+        nodes[actor]?.role === 'leader' &&
+        happenedUs === undefined &&
+        !isOutOfSight(draft, actor)
+      ) {
         draft.leadership = { ...leadership, proof: { leader: actor, atUs } };
       }
       return;

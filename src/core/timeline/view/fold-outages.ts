@@ -125,7 +125,8 @@ function updateState(draft: Draft, timed: TimelineEvent): void {
   const elected = draft.leaderChanges.at(-1);
   const endsWithoutElection = !wasWritable && isWritable && (elected?.electedUs ?? 0) < fromUs;
   // A busy node can drop the event of its election.
-  const hasNewLeader = event.type === 'state-report' && event.report.term > (elected?.term ?? 0);
+  const hasNewLeader =
+    draft.hasHearing === true && event.type === 'state-report' && event.report.term > (elected?.term ?? 0);
   if (endsWithoutElection && state === 'leader' && elected !== undefined && !hasNewLeader) {
     const { pending: waiting, failed } = traffic;
     const outage = {

@@ -273,6 +273,10 @@ export class Outline {
         this.#commit(atUs, event.commitIndex - Math.max(this.#committed, event.from));
         this.#committed = Math.max(this.#committed, event.commitIndex);
         return;
+      case 'stream-changed':
+        if (event.state !== 'lost' || this.#world.machines[actor]?.status !== 'up') return;
+        this.#change(actor, atUs, { status: 'down', role: 'follower', isUnreachable: true });
+        return;
       case 'node-left':
         this.#end(actor, atUs);
         this.#changeWorld(withoutMachine(this.#world, actor), atUs);

@@ -335,11 +335,13 @@ export class RemoteNodes {
     this.#otherTabs.hasTabs = frame.hasTabs ?? unsupported.others?.['join'] === undefined;
     this.#connections.set(node, connection);
     if (connection.lostUs !== Infinity) this.#known.recordLostEvents(node);
-    if (frame.reportsProgress === true) this.#intake.progress.note(node, connection.attachedUs - this.startedUs);
+    const attachedUs = Math.max(0, Math.round(connection.attachedUs - this.startedUs));
+    if (frame.reportsProgress === true) this.#intake.progress.note(node, attachedUs);
+    else this.#intake.progress.forget(node);
     const config = { ...frame.config, nodes: countInitialNodes(nodes.filter(({ isRemoved }) => isRemoved !== true)) };
     this.#known.start(config);
     if (this.#options.hosted === undefined) this.#addAddresses(nodes);
-    if (this.world?.machines[node]?.status === 'down') this.#liveness.recordReturn(node);
+    if (this.world?.machines[node]?.status === 'down') this.#liveness.recordReturn(node, attachedUs);
     this.#resolveIntroduction({ cluster, config, unsupported });
     this.#cuts.restore(node, connection);
   }

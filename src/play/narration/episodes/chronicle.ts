@@ -143,7 +143,7 @@ export class ChronicleWriter {
     if (isInitialState(event)) this.#followWorld(row.after, noted, true);
     else if (isNoted) this.#note(row, noted);
     const change = this.#outages.see(row, isNoted);
-    if (change.hasFollowed) {
+    if (change.hasFollowed || row.event.correction !== undefined) {
       followBlindSpots(blindSpots, row.after, noted, change.hasOutage ? outages.at(-1)?.start.atUs : atUs);
     }
     this.#cutter.see(row, { isQuiet, ...change, hasLoad: this.#hasLoad });

@@ -109,12 +109,15 @@ export class EpisodeCutter {
     const step = this.#steps?.place(row);
     const changes = this.#connections?.see(row) ?? [];
     const continues = isInitialState(body) || (contact !== undefined && this.#continuesGap(contact, event.atUs));
-    const begun = step ?? (this.#isNewFault(changes, event.atUs, seen) ? 'connections' : undefined);
+    const begun =
+      step ??
+      (this.#isNewFault(changes, event.atUs, seen) || this.#isNewSilence(row, seen) ? 'connections' : undefined);
     const cause = seen.isQuiet || continues || begun === 'same' ? undefined : (begun ?? this.#findCause(row, seen));
     if (isAction) this.#lastAction = { atUs: event.atUs, action: body.action };
     this.#steps?.note(row, cause !== undefined);
     if (cause !== undefined) {
-      this.#gap = contact && { lost: new Set(), lastUs: event.atUs };
+      const isOfContact = contact !== undefined || body.type === 'stream-changed';
+      this.#gap = isOfContact ? { lost: new Set(), lastUs: event.atUs } : undefined;
       this.#canUnseat = false;
       const outages = seen.hadOutage ? 1 : 0;
       // An excerpt can begin with an action, and then has no episode before it.
@@ -152,6 +155,15 @@ export class EpisodeCutter {
     const isOwnReturn = ({ ends, isLoss }: ConnectionChange): boolean =>
       !isLoss && connections.some((one) => one.ends.join() === ends.join());
     return atUs - lastUs > CONTACT_BURST_US && !changes.every(isOwnReturn);
+  }
+
+  /** A fault from outside begins where the events of its node end. The page gives up that node only seconds later. */
+  #isNewSilence(row: Row, { hadOutage, isInDoubt }: Seen): boolean {
+    const { atUs, actor, event } = row.event;
+    if (event.type !== 'stream-changed' || event.state !== 'lost' || hadOutage || isInDoubt) return false;
+    const { cause, fromUs } = this.#current;
+    const lastUs = this.#gap?.lastUs ?? (cause === 'start' || cause === 'request' ? -Infinity : fromUs);
+    return atUs - lastUs > CONTACT_BURST_US && (row.before.nodes[actor]?.term ?? 0) > 0;
   }
 
   #noteConnections(changes: readonly ConnectionChange[], atUs: number): void {

@@ -150,6 +150,7 @@ function nameUnrest({ facts, outages }: Episode, context: EpisodeContext): strin
 /** Other nodes than those of the simulator can have run long before their first event. */
 function nameStart(episode: Episode, context: EpisodeContext): string {
   const { origin, isPartial } = context.provenance;
+  if (episode.cause === 'connections') return 'The page lacks events of a node';
   if (episode.firstIndex > 0) return nameUnrest(episode, context) ?? 'The cluster runs';
   return origin === 'simulator' && isPartial !== true ? 'The nodes start' : 'The recording begins';
 }

@@ -49,7 +49,7 @@ export function tellEpisode(episode: Episode, context: EpisodeContext): EpisodeW
     })),
     atEnd(9, tellRequests(episode, context)),
     atEnd(8, context.knowsRoles ? tellOpenOutage(episode, context) : 'The file does not say which nodes led.'),
-    atEnd(8, tellBlindSpot(episode, context)),
+    atEnd(episode.after.hasHearing === true ? 10 : 8, tellBlindSpot(episode, context)),
     atEnd(12, tellViolation(episode, context)),
   ];
   const sentences = all
@@ -155,9 +155,13 @@ function tellOpenOutage({ outages, endIndex, after }: Episode, context: EpisodeC
   return isPlain ? 'At the end, the leader was not yet able to commit new writes.' : undefined;
 }
 
-function tellBlindSpot({ after: { leadership }, fromUs }: Episode, context: EpisodeContext): string | undefined {
-  const { state, proof } = leadership;
-  if (state !== 'unknown') return undefined;
+function tellBlindSpot({ after, fromUs, hasBlindSpot }: Episode, context: EpisodeContext): string | undefined {
+  const { state, proof } = after.leadership;
+  const hasRecord = after.hasHearing === true;
+  if (hasRecord && !hasBlindSpot) return undefined;
+  if (state !== 'unknown') {
+    return hasRecord ? 'For a time, the page heard too few nodes to tell whether writes could commit.' : undefined;
+  }
   if (proof !== undefined && proof.atUs >= fromUs) {
     return `${nameNode(context, proof.leader)} still committed, with voters that the page did not reach.`;
   }

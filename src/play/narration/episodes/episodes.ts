@@ -4,6 +4,7 @@ import type { Excerpt } from '../../../core/timeline/export/excerpt.ts';
 import { isAside, isSmallMove } from '../facts/small-moves.ts';
 import { joinNoted, type ToldAction } from './action-titles.ts';
 import type { Chronicle, NotedRequest } from './chronicle.ts';
+import type { Stretch } from './stretches.ts';
 import type { Outage } from './outage-writer.ts';
 import type { Cut } from './episode-cuts.ts';
 import type { ConnectionChange } from './lost-connections.ts';
@@ -39,6 +40,7 @@ export interface Episode {
   readonly counts: RequestCounts;
   /** Those that overlap the episode. */
   readonly outages: readonly Outage[];
+  readonly hasBlindSpot: boolean;
 }
 
 /** The most episodes of a report. Beyond it, neighbours are told together. */
@@ -79,6 +81,8 @@ export function episodeOf(
     const placeOf = (index: number): number => firstWhere(all.length, (at) => (all[at]?.index ?? 0) >= index);
     return all.slice(placeOf(firstIndex), placeOf(endIndex));
   };
+  const overlaps = ({ start, end }: Stretch): boolean =>
+    start.index < endIndex && (end === undefined || end.index >= firstIndex);
   const requests = chronicle.requests.filter(({ start, end }) => isInside(start) || isInside(end));
   const counts = addCounts(countRequests(requests, firstIndex, endIndex), forgotten);
   return {
@@ -103,9 +107,8 @@ export function episodeOf(
     violations: violations.filter(isInside),
     requests: requests.slice(0, MAX_NAMED_REQUESTS),
     counts,
-    outages: chronicle.outages.filter(
-      ({ start, end }) => start.index < endIndex && (end === undefined || end.index >= firstIndex),
-    ),
+    outages: chronicle.outages.filter(overlaps),
+    hasBlindSpot: chronicle.blindSpots.some(overlaps),
   };
 }
 

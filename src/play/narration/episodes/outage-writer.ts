@@ -118,7 +118,9 @@ export class OutageWriter {
       this.#appendedDuring.set(outage, appended);
     } else if (event.type === 'applied' && isOnTime && outage !== undefined) {
       const { index, term } = event.entry;
-      if (this.#appendedDuring.get(outage)?.has(`${index}/${term}`) === true) this.#interruptOutage(row, noted);
+      if (this.#appendedDuring.get(outage)?.has(`${index}/${term}`) !== true) return;
+      // By the error of its clock, a real follower can seem to apply an entry before the commit that ends the outage.
+      if (this.#origin !== 'real' || row.after.nodes[actor]?.role === 'leader') this.#interruptOutage(row, noted);
     }
   }
 

@@ -267,7 +267,8 @@ function tellContact({ stops, blindSpots, after }: Chronicle, excerpt: Excerpt):
       'The page can take several seconds to notice a silence, so it may have begun earlier.',
     'An unreachable node may have kept running, and the page itself may have been offline.',
     blindSpots.length > 0 && `The leader or its majority was out of sight ${tellStretches(blindSpots, excerpt.toUs)}.`,
-    commits > 0 && `Meanwhile a leader committed ${pluralize(commits, 'entry', 'entries')}, so it had a majority then.`,
+    commits > 0 &&
+      `Meanwhile a leader committed ${pluralize(commits, 'entry', 'entries')}, so it had a majority ${after.hasHearing === true ? 'for a part of that time at least' : 'then'}.`,
   ];
   return sentences.filter((sentence) => sentence !== false).join(' ');
 }

@@ -45,7 +45,17 @@ export const actionWords: Wordings<ActionFact['type']> = {
     },
     together(facts, last, source) {
       const harm = facts.find((fact) => fact.harm?.reach === 'stopped')?.harm ?? last.harm;
-      return harm && tellHarm(harm, source);
+      if (harm !== undefined) return tellHarm(harm, source);
+      const silent = facts.flatMap(({ action }) =>
+        action.type === 'crash' && action.isUnreachable === true ? action.node : [],
+      );
+      if (
+        new Set(silent).size < 2 ||
+        facts.some(({ action }) => action.type === 'crash' && action.isUnreachable !== true)
+      ) {
+        return undefined;
+      }
+      return `${listNodes(source, [...new Set(silent)], 5)} did not answer. They may have been down, or only cut off from this page.`;
     },
   },
   'restart-of-all': {

@@ -47,7 +47,7 @@ export function explainNoJoins({ hasEnded, isHostReachable, isClosed, full }: Ho
 
 export const remedyWords: Readonly<Record<Absence['remedy'], string>> = {
   'open-tab': 'Its tab is closed or asleep. Open the same address again, in the same browser.',
-  'reach-machine': 'It is unreachable. Check its network, or run its whitewater command again.',
+  'reach-machine': 'It is unreachable. Check its network and yours, or run its whitewater command again.',
   'start-machine': 'Its node is down. Run its whitewater command again.',
   revive: 'Its node is down. Revive it.',
   resume: 'Its node is paused. Resume it.',

@@ -43,7 +43,7 @@ export class EventIntake {
       lacksLastEvents: (node) => known.hearing.lacksLastEvents(node),
       onChange: (node, state) => {
         // The marks of this page's own node come through other nodes, but its events do not.
-        if (node !== this.#workerNode) known.hearing.change(node, state, known.nowUs());
+        if (state === 'live' || node !== this.#workerNode) known.hearing.change(node, state, known.nowUs());
       },
     });
   }
@@ -53,6 +53,7 @@ export class EventIntake {
     const lagUs = this.#options.nowUs() - waitedUs - (reported.at(-1)?.atUs ?? 0);
     const isSameClock = Math.abs(lagUs) < MAX_WORKER_LAG_US;
     const events = isSameClock ? reported : reported.map((timed) => mapTimes(timed, (momentUs) => momentUs + lagUs));
+    if (this.#workerNode !== node) this.#restartStream(node);
     this.#workerNode = node;
     this.add(node, events);
   }
@@ -79,7 +80,7 @@ export class EventIntake {
       if (actor === 'cluster' && !this.#applyReportedAction(event)) continue;
       const stream = isRelayed ? actor : node;
       const converted = streams.get(stream) ?? [];
-      if (isRelayed && converted.length === 0) this.#otherTabs.addActiveTab(actor, node);
+      if (isRelayed && converted.length === 0 && this.#otherTabs.addActiveTab(actor, node)) this.progress.forget(actor);
       if (isRelayed && actor === this.#workerNode) this.#workerNode = undefined;
       const excessUs = Math.max(0, atUs - aheadUs - arrivedUs);
       if (event.type === 'message-received') this.#liveness.noteLifeSign(event.from, toPageTime(atUs - excessUs));
@@ -110,6 +111,12 @@ export class EventIntake {
       this.#known.hearing.noteComplete(stream, Math.min(this.#known.nowUs(), pageUs - this.#known.startedUs));
       this.progress.note(stream, pageUs - this.#known.startedUs, clock.doubtUs);
     }
+  }
+
+  /** An earlier node of that name may have had a stream. */
+  #restartStream(node: NodeId): void {
+    this.progress.forget(node);
+    this.#known.hearing.endStream(node);
   }
 
   /** Returns false if the action changes nothing. */

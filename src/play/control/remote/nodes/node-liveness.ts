@@ -138,8 +138,9 @@ export class NodeLiveness {
     return Math.min(this.#known.nowUs(), Math.max(earliestUs, Math.round(sinceUs - aheadUs - this.#known.startedUs)));
   }
 
-  recordReturn(node: NodeId): void {
-    const { atUs, command } = this.#starts.get(node) ?? {};
+  /** `attachedUs` is the time of its new connection, if it has one. The return precedes the report of that connection. */
+  recordReturn(node: NodeId, attachedUs?: number): void {
+    const { atUs = attachedUs, command } = this.#starts.get(node) ?? {};
     this.#known.record({ type: 'revive', node }, atUs, command);
     this.#starts.delete(node);
   }

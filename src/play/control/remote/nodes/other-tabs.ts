@@ -92,12 +92,14 @@ export class OtherTabs {
     }
   }
 
-  addActiveTab(node: NodeId, relay: NodeId): void {
+  /** Returns true if its events come through another node than before. */
+  addActiveTab(node: NodeId, relay: NodeId): boolean {
+    const isNewRelay = this.#relays.get(node) !== relay;
     // Another relay does not have the events that are overdue.
-    const hasLostEvents = this.#relays.get(node) !== relay && this.#known.hearing.isLate(node);
+    const hasLostEvents = isNewRelay && this.#known.hearing.isLate(node);
     if (hasLostEvents) this.#known.recordLostEvents(node);
     this.#relays.set(node, relay);
-    if (this.#activeTabs.has(node) && !hasLostEvents) return;
+    if (this.#activeTabs.has(node) && !hasLostEvents) return isNewRelay;
     this.#activeTabs.add(node);
     this.addNodes([node]);
     this.#known.record({ type: 'revive', node });
@@ -109,6 +111,7 @@ export class OtherTabs {
     const askForReport = (): void => void this.#connections.send(relay, { type: 'report-state' });
     if (restored === undefined) askForReport();
     else void restored.then(askForReport);
+    return isNewRelay;
   }
 
   /** The page will not be told if a tab behind a lost node closes. A tab that still runs soon reports again. */

@@ -2,6 +2,8 @@ import type { NodeId } from '../../../../core/raft/types.ts';
 
 /** The page waits for a stream until it is this far behind. */
 const MAX_STREAM_WAIT_US = 1_000_000;
+/** The page can be this much further behind on all streams. */
+const MAX_PAGE_LAG_US = 4_000_000;
 /** The last part of that wait starts when the page notices it, so that a page that was blocked reads its sockets first. */
 const LAST_WAIT_US = 200_000;
 /** The stream of a killed or paused node has ended once it is silent for this long. */
@@ -48,19 +50,26 @@ export class StreamProgress {
   /** All events of the node before `completeUs` have arrived. `doubtUs` is the possible error of its clock. */
   note(node: NodeId, completeUs: number, doubtUs = 0): void {
     const heardUs = this.#ports.nowUs();
-    const overdueUs = isOverdue(completeUs, heardUs) ? this.#streams.get(node)?.overdueUs : undefined;
+    const overdueUs = this.#streams.get(node)?.overdueUs;
     this.#streams.set(node, { completeUs: Math.min(completeUs, heardUs), doubtUs, heardUs, overdueUs });
     if (completeUs < (this.#passedUs.get(node) ?? Infinity)) return;
     this.#passedUs.delete(node);
     this.#ports.onChange(node, 'live');
   }
 
+  /** The node's next events come without marks, or through another connection. */
+  forget(node: NodeId): void {
+    this.#streams.delete(node);
+    this.#passedUs.delete(node);
+  }
+
   /** Returns Infinity if the page waits for no stream. */
   findCompleteUs(): number {
     const nowUs = this.#ports.nowUs();
+    const frontUs = this.#findFrontUs(nowUs);
     const awaited: Progress[] = [];
     for (const [node, stream] of this.#streams) {
-      if (isOverdue(stream.completeUs, nowUs)) stream.overdueUs ??= nowUs;
+      stream.overdueUs = isOverdue(stream.completeUs, frontUs) ? (stream.overdueUs ?? nowUs) : undefined;
       const isRunning = this.#ports.isRunning(node);
       const hasEnded = !isRunning && nowUs - stream.heardUs >= END_SILENCE_US;
       // If the node runs again, the page waits for its stream from then on.
@@ -74,6 +83,15 @@ export class StreamProgress {
     const [largestUs = 0, secondUs = 0] = awaited.map(({ doubtUs }) => doubtUs).sort((one, other) => other - one);
     const lowestUs = Math.min(...awaited.map(({ completeUs }) => completeUs));
     return Math.floor(lowestUs - Math.min(MAX_DOUBT_US, largestUs + secondUs));
+  }
+
+  /** Returns the time behind which a stream is late. A page that is behind on all streams has been busy itself, and catches up on them. */
+  #findFrontUs(nowUs: number): number {
+    const flowing = [...this.#streams].filter(
+      ([node, { heardUs }]) => this.#ports.isRunning(node) && !isOverdue(heardUs, nowUs),
+    );
+    if (flowing.length === 0) return nowUs;
+    return Math.max(nowUs - MAX_PAGE_LAG_US, ...flowing.map(([, { completeUs }]) => completeUs));
   }
 }
 

@@ -77,6 +77,16 @@ it('after a transfer to a node whose stream is 3 s late, the headline says that 
   expect(headlines.map(({ text }) => text.split('.')[0])).toContain(`No news from ${node}`);
 });
 
+it('the page does not speak of unreached voters if only the stream of the leader is late', async () => {
+  const run = new TrueRun(1, { nodes: 3, hasClient: true });
+  const fromMs = run.nowMs;
+  run.wait(6_000);
+  const troubles = [{ type: 'late', node: run.leader, byMs: 2_500, fromMs, toMs: run.nowMs }] as const;
+  const { page, headlines } = await expectTruth({ run, faults: 'processes', troubles });
+  expect(headlines.at(-1)?.text).toContain(`No news from ${run.leader}`);
+  expect(page.episodes.map(({ text }) => text).join(' ')).not.toContain('still committed');
+});
+
 it('the first events of a connection keep their times if the page reads them 2.5 s late', async () => {
   const run = new TrueRun(1, { nodes: 3, hasClient: true });
   const fromMs = run.nowMs;
