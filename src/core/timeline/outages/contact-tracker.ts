@@ -18,6 +18,9 @@ interface TrackedNode {
   configuration?: Configuration;
 }
 
+/** A busy node drops events for at most this long before it sends some again. */
+const DROP_US = 250_000;
+
 const unheard: TrackedNode = { heardUs: 0, reportedUs: 0, silentUntilUs: 0, acceptedUs: 0, repliedUs: 0 };
 
 /** Returns true for an event that can start an outage. */
@@ -35,7 +38,7 @@ export function canStartOutage({ event }: TimelineEvent): boolean {
  * But a missing event proves something only while the page gets that node's events. If the page has not heard one side since the
  * other side's event, that event alone counts. For the same reason, a side's evidence is never older than its last state report, or
  * than the end of its last silence. While a majority is silent, it may have another leader. So the result is the latest possible
- * contact. After a silence, the note also has the latest contact that the events prove.
+ * contact. After a silence or a report, the note also has the latest contact that the events prove.
  */
 export class ContactTracker {
   readonly #nodes = new Map<NodeId, TrackedNode>();
@@ -140,8 +143,8 @@ export class ContactTracker {
       findMajorityUs(({ silentUntilUs }) => silentUntilUs),
     );
     const provenUs = findMajorityUs((node) => (node === leader ? ownUs : findProvenContactUs(leader, node)));
-    const hadSilence = [...this.#nodes.values()].some(({ silentUntilUs }) => silentUntilUs > provenUs);
-    return { leader: id, majorityUs, ...(hadSilence && { provenUs }), heardUs };
+    const lacksEvents = [...this.#nodes.values()].some((one) => Math.max(one.silentUntilUs, one.reportedUs) > provenUs);
+    return { leader: id, majorityUs, ...(lacksEvents && { provenUs }), heardUs };
   }
 }
 
@@ -160,5 +163,7 @@ function findPossibleContactUs(leader: TrackedNode, follower: TrackedNode): numb
 }
 
 function findProvenContactUs(leader: TrackedNode, follower: TrackedNode): number {
-  return Math.min(Math.max(follower.acceptedUs, follower.reportedUs), Math.max(follower.repliedUs, leader.reportedUs));
+  const extend = (atUs: number, { reportedUs }: TrackedNode): number =>
+    Math.max(atUs, Math.min(reportedUs, atUs + DROP_US));
+  return Math.min(extend(follower.acceptedUs, follower), extend(follower.repliedUs, leader));
 }

@@ -95,8 +95,10 @@ export function obstacleOf(
   if ((status === 'down' && !isUnreachable) || status === 'paused') return status;
   if (view.nodes[id]?.halted !== undefined) return 'halted';
   if (hasOtherDisk(view, configuration, id)) return 'lost-disk';
-  const isCut = view.world.cuts.has(linkKey(asker, id)) || view.world.cuts.has(linkKey(id, asker));
-  if (isCut) return 'cut-off';
+  // A real node holds the cuts of its own links, and tells of a heal in its events.
+  const isCut = (from: NodeId, to: NodeId): boolean =>
+    view.world.cuts.has(linkKey(from, to)) && !(view.world.machines[from]?.status === 'up' && isOutOfSight(view, from));
+  if (isCut(asker, id) || isCut(id, asker)) return 'cut-off';
   if (losesAll(view.world, asker, id) || losesAll(view.world, id, asker)) return 'total-loss';
   return isOutOfSight(view, id) ? 'unreachable' : undefined;
 }

@@ -353,6 +353,11 @@ function tellOutages(chronicle: Chronicle, excerpt: Excerpt): string {
     const hasPart = chronicle.outages.some(({ isLowerBound }) => isLowerBound);
     if (hasPart) return 'The page saw only a moment of one, because it had lost contact.';
     if (chronicle.blindSpots.length > 0) return 'The page saw none. It can have missed one while it had lost contact.';
+    const terms = new Set(
+      [...excerpt.spans.values()].flat().flatMap(({ role, term }) => (role === 'leader' ? term : [])),
+    );
+    // A busy node can drop the events of its election.
+    if (origin === 'real' && terms.size > 1) return 'The page saw none, but it saw leaders of several terms.';
     const quorum = nameQuorum(excerpt);
     const kept = start === '' ? `a leader kept its ${quorum} once there was one.` : `it kept its ${quorum}.`;
     return start + capitalize(view + (first === undefined ? `a leader had a ${quorum} all the time.` : kept));

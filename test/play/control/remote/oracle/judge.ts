@@ -70,12 +70,17 @@ function isInSight({ run, faults, troubles }: Situation, span: Span): boolean {
 /** A lower bound only has to lie within a true outage. */
 function judgeStatus(situation: Situation, { outages }: Telling): readonly string[] {
   const tellable = listTellable(situation);
+  // `status()` ends an outage at its repair, also if an election follows at once.
+  const withParts = (told: Span): Span => ({
+    fromMs: outages.find((one) => one !== told && Math.abs(one.toMs - told.fromMs) <= 1)?.fromMs ?? told.fromMs,
+    toMs: told.toMs,
+  });
   return outages.flatMap((told) => {
     const errorMs = findMomentErrorMs(situation, told);
     const isTrue = (truth: Span): boolean =>
       told.fromMs >= truth.fromMs - errorMs &&
       told.toMs <= truth.toMs + errorMs &&
-      (told.isLowerBound || lengthOf(told) >= lengthOf(truth) - findLengthErrorMs(situation, truth));
+      (told.isLowerBound || lengthOf(withParts(told)) >= lengthOf(truth) - findLengthErrorMs(situation, truth));
     return tellable.some(isTrue) ? [] : `false outage: status() has ${nameSpan(told)}`;
   });
 }
@@ -132,6 +137,10 @@ function judgeCompleteness(situation: Situation, { outages, episodes }: Telling,
     const errorMs = findLengthErrorMs(situation, truth);
     const isMarked = truth.hasElection || (faults === 'commands' && lengthOf(truth) > errorMs);
     if (!isMarked || !isInSight(situation, truth)) return [];
+    // A winner that has just started may have no stream yet.
+    const winner = run.listStates({ fromMs: truth.toMs, toMs: truth.toMs })[0]?.leader ?? '';
+    const recent = run.listStates({ fromMs: truth.fromMs - RECONNECT_MS, toMs: truth.toMs });
+    if (faults !== 'commands' && recent.some(({ stopped }) => stopped.includes(winner))) return [];
     meet(`outage on time, by ${faults}`);
     const covers = (told: Span): boolean => told.fromMs <= truth.fromMs + errorMs && told.toMs >= truth.toMs - errorMs;
     if (truth.hasElection && !outages.some(covers)) return `missing outage: status() lacks ${nameSpan(truth)}`;
