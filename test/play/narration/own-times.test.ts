@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
 import { secondsOf } from '../../../src/core/base/text.ts';
+import type { Entry } from '../../../src/core/raft/types.ts';
 import type { TimelineEvent } from '../../../src/core/timeline/events/event.ts';
 import type { Timeline } from '../../../src/core/timeline/timeline.ts';
 import { LiveOutages } from '../../../src/core/timeline/outages/live-outages.ts';
@@ -8,6 +9,7 @@ import { LiveEpisodes } from '../../../src/play/narration/episodes/live-episodes
 import { reportMoment } from '../../../src/play/narration/names/report-names.ts';
 import { summarizeWindow } from '../../../src/ui/views/diagram/describe-window.ts';
 import { describeCause } from '../../../src/ui/views/events/leader-change.tsx';
+import { eventBodies } from '../../core/timeline/samples.ts';
 import { narrateEvents, narrateSteps } from '../../support/narrated.ts';
 
 const PLACE_US = 2_500_000;
@@ -62,4 +64,19 @@ it('a leader whose kill reaches the page late was still killed', () => {
     'First election',
     'n1 was killed',
   ]);
+});
+
+it('an outage stays whole if a follower seems to apply a write just before its commit', () => {
+  const played = narrateSteps('timeout 1; wait 1000ms; kill 1; wait 2000ms', { nodes: 3 });
+  const all = played.timeline.slice();
+  const { leader, term, committedUs = 0 } = played.view.leaderChanges.at(-1) ?? {};
+  const appended = all.findIndex(({ event }) => event.type === 'entries-appended' && event.entries[0]?.term === term);
+  const entry = { ...eventBodies.applied[0].entry, type: 'command', index: 3, term, command: 'x' } as Entry;
+  const write = { ...all[appended], event: { ...all[appended]?.event, entries: [entry] } } as TimelineEvent;
+  const follower = leader === 'n2' ? 'n3' : 'n2';
+  const early: TimelineEvent = { atUs: committedUs - 1, actor: follower, event: { ...eventBodies.applied[0], entry } };
+  const seen = [...all.slice(0, appended + 1), write, ...all.slice(appended + 1), early];
+  const reader = new LiveEpisodes(show(seen.sort((one, other) => one.atUs - other.atUs)), { origin: 'real' });
+  reader.advance(() => true);
+  expect(reader.facts.filter(({ type }) => type === 'outage')).toHaveLength(1);
 });

@@ -195,3 +195,13 @@ it('shows a pause once, although a late stream repeats it after its end', async 
   await pass(1_500);
   expect(listActions()).toEqual(['pause 3000000', 'resume 3100000']);
 });
+
+it('ignores a change of a process that a late stream reports after a newer one', async () => {
+  await attach();
+  const downUs = nowUs();
+  await pass(100);
+  n1.send({ type: 'processes', processes: [{ node: 'n1', status: 'up', sinceUs: nowUs() }] });
+  n2.send({ type: 'processes', processes: [{ node: 'n1', status: 'down', sinceUs: downUs }] });
+  await pass(1_500);
+  expect(listActions()).toEqual([]);
+});
