@@ -1,5 +1,4 @@
 import { writeFileSync } from 'node:fs';
-import { cpus } from 'node:os';
 import { resolve } from 'node:path';
 import { sabotageCatalog } from '../src/core/raft/sabotage.ts';
 import { type SabotageName, sabotageNames } from '../src/core/raft/rules.ts';
@@ -55,7 +54,7 @@ function findFirstFailure(name: SabotageName): FailingSeed | undefined {
 }
 
 function formatPage(caught: readonly CaughtSabotage[]): string {
-  const rows = caught.map(({ name, seed, by, cpuSeconds }) => {
+  const rows = caught.map(({ name, seed, by }) => {
     const { description, section, commonBug } = sabotageCatalog[name];
     return [
       `\`${name}\``,
@@ -64,10 +63,9 @@ function formatPage(caught: readonly CaughtSabotage[]): string {
       description,
       by,
       seed === undefined ? `none of ${MAX_SEEDS}` : String(seed),
-      cpuSeconds.toFixed(1),
     ];
   });
-  return `${intro}\n${formatTable(['name', 'common bug', 'section', 'what is wrong', 'caught by', 'seed', 'seconds'], rows)}\n`;
+  return `${intro}\n${formatTable(['name', 'common bug', 'section', 'what is wrong', 'caught by', 'seed'], rows)}\n`;
 }
 
 /** Pads the cells like the formatter does. */
@@ -87,7 +85,6 @@ A sabotage is a rule that a run breaks on purpose. This page lists them, and wha
 - **caught by**: the invariant that was violated. _linearizability_ means that no order of the requests explains what the clients saw.
   _progress_ means that the cluster did not recover in time after the faults ended. _error_ means that the code threw, or made an invalid write.
 - **seed**: the first seed that fails. Seeds count from 1, so this is also the number of runs that were needed.
-- **seconds**: the processor time of one thread (${cpus()[0]?.model ?? 'unknown processor'}, Node.js ${process.versions.node}).
 
 The fuzzer knows only which faults a sabotage needs (\`needs\` in \`src/core/raft/sabotage.ts\`), not which actions reveal it.
 \`npm run bench -- sabotage\` writes this page.
