@@ -43,7 +43,7 @@ function readSection(path: string, title: string): string {
 
 /** After each step, the stage, the caption, the logs and the write box are in sight, and only captions were announced. */
 async function followTour(viewport: ViewportSize, hasTouch: boolean): Promise<OpenedPage> {
-  const headings = [...readSection('README.md', 'First tour').matchAll(/^\d+\. \*\*(.*?)\*\*/gm)].map(
+  const headings = [...readSection('README.md', 'First tour').matchAll(/^(?:\d+\. |- )?\*\*(.*?)\*\*/gm)].map(
     ([, heading]) => heading,
   );
   expect(headings).toEqual(Object.keys(steps));
