@@ -32,9 +32,18 @@ export function describeEvidence(report: Report): string {
 }
 
 /** A person who brings data files wants to know how to recover. */
-function lacksRecovery({ groups, diagnosis }: Report): boolean {
-  if (groups.some(({ isContradictory }) => isContradictory === true)) return false;
-  return groups.some(hasDisk) && !diagnosis.groups.some(({ steps }) => steps.some(({ risk }) => risk === 'destroys'));
+function lacksRecovery(report: Report): boolean {
+  if (report.groups.some(({ isContradictory }) => isContradictory === true)) return false;
+  return report.groups.some(hasDisk) && !hasDestructiveStep(report);
+}
+
+function hasDestructiveStep({ diagnosis }: Report): boolean {
+  return diagnosis.groups.some(({ steps }) => steps.some(({ risk }) => risk === 'destroys'));
+}
+
+/** Data files can name a member to recover from, and each command for a recovery is in a destructive step. */
+function needsCaution(report: Report): boolean {
+  return hasDestructiveStep(report) || report.groups.some((group) => hasDisk(group) && group.isContradictory !== true);
 }
 
 export function recoveriesOf(report: Report): readonly Recovery[] {
@@ -81,7 +90,7 @@ export function answersOf(report: Report, recoveryLines: readonly string[] = [])
         ),
       ),
     ],
-    lacksRecovery(report) ? [...(system.caution ?? []), ...recoveryLines] : [],
+    needsCaution(report) ? [...(system.caution ?? []), ...recoveryLines] : [],
     leftOut.length === 0 ? [] : ['Left out:', ...describeLeftOut(leftOut).map((line) => `  ${line}`)],
     // Without words to look for, the logs of the system tell nothing.
     diagnosis.groups.length > 0 || system.words.length === 0 || groups.some(({ elections }) => elections.length > 0)
