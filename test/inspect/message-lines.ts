@@ -216,6 +216,7 @@ export const hashicorpLines = [
   ['seal-unhealthy', '[WARN]  core.autoseal: seal wrapper health check failed: seal_name=transit'],
   ['no-cluster-address', 'Cluster address must be set when using raft storage'],
   ['store-locked', 'Error initializing storage of type raft: failed to create fsm: failed to open bolt file: timeout'],
+  ['store-not-mapped', 'Error initializing storage of type raft: failed to open bolt file: invalid argument'],
   [
     'store-inaccessible',
     'Error initializing storage of type raft: failed to create fsm: failed to open bolt file: open /srv/v/vault.db: permission denied',

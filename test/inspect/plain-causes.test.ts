@@ -212,3 +212,35 @@ describe('a server that leaves', () => {
     }
   });
 });
+
+describe('a candidate that needs one vote', () => {
+  const asks = (needed: number): readonly string[] => [
+    nomad('.raft: entering candidate state: node="Node at 192.0.2.7:4647 [Candidate]" term=5'),
+    nomad(`.raft: votes: needed=${needed}`),
+  ];
+  const timeout = nomad('.raft: Election timeout reached, restarting election');
+
+  it('is not the only voter if it loses', () => {
+    const text = explain(timeout, ...asks(1), timeout, ...asks(1));
+    expect(text).toMatch(/^Likely cause.*had one voter, and that was not this server/m);
+    expect(text).toContain('Compare the address');
+    expect(text).not.toContain('may be down');
+  });
+
+  it.each([
+    ['has won', [timeout, ...asks(1), leads]],
+    ['has not lost that election yet', [...asks(2), timeout, ...asks(2), timeout, ...asks(1)]],
+    ['needs more votes now', [...asks(1), timeout, ...asks(2)]],
+    ['needed one before it led', [...asks(1), leads, timeout, timeout]],
+  ])('can be a voter if it %s', (_, lines) => {
+    expect(explain(...lines)).not.toContain('had one voter');
+  });
+});
+
+it.each([
+  'Error initializing storage of type raft: failed to create fsm: failed to open bolt file: invalid argument',
+  'Error initializing storage of type raft: failed to create fsm: failed to open bolt file: no such device',
+  '==> Error starting agent: Failed to start Consul server: Failed to start Raft: invalid argument',
+])('names a file system without mmap as a known cause of: %s', (line) => {
+  expect(causeIn(line)).toContain('file system without mmap');
+});

@@ -97,6 +97,7 @@ const ruleCases: Readonly<Record<string, readonly [Case, ...Case[]]>> = {
   crashed: [['crash', 'was ended by a fatal error', [{ type: 'fatal' }]]],
   exited: [['crash', 'ended with an error code', ['etcd-1 exited with code 2']]],
   slowDisk: [['slow-disk', 'a write took up to 2 s', [{ type: 'slow', what: 'disk', ms: 2000 }]]],
+  otherSoleVoter: [['other-sole-voter', 'had one voter', [timesOut, { type: 'needs-votes', count: 1 }, timesOut]]],
   deposed: [
     ['stepped-down-newer-term', 'newer term of b', [leads, { type: 'steps-down', reason: 'newer-term', peer: 'b' }]],
   ],

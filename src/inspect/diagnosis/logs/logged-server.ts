@@ -36,6 +36,10 @@ export interface Outage {
   lostLeader: Member | undefined;
   /** It has become a follower again. Some systems do not log of whom. */
   hasYielded: boolean;
+  /** The last line that says that one vote is enough, unless a later line needs more. */
+  needsOneVote?: Spot | undefined;
+  /** Such a line of an election that then timed out. */
+  lostWithOneVote?: Spot | undefined;
 }
 
 export interface BrokenLink extends Series {
@@ -281,11 +285,9 @@ export class LoggedServer {
       case 'refuses-vote':
         return this.#refuseVote(fact, spot);
       case 'needs-votes':
-        this.neededVotes = fact.count;
-        break;
+        return this.#needVotes(fact, spot);
       case 'election-times-out':
-        this.#loseLeader(spot).timeouts += 1;
-        break;
+        return this.#timeOut(spot);
       case 'no-leader':
         return this.#missLeader(fact, spot);
       case 'members':
@@ -404,6 +406,17 @@ export class LoggedServer {
     }
     this.#emptyStart = undefined;
     this.#ledId = this.#id;
+  }
+
+  #needVotes({ count }: FactOf<'needs-votes'>, spot: Spot): void {
+    this.neededVotes = count;
+    if (this.outage !== undefined) this.outage.needsOneVote = count === 1 ? spot : undefined;
+  }
+
+  #timeOut(spot: Spot): void {
+    const outage = this.#loseLeader(spot);
+    outage.timeouts += 1;
+    outage.lostWithOneVote = outage.needsOneVote;
   }
 
   #setList({ list }: FactOf<'members'>, spot: Spot): void {

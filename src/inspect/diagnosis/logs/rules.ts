@@ -33,6 +33,7 @@ export const rules: Readonly<Record<string, Rule>> = {
   crashed: endedBy('panic', 'assertion', 'signal', 'exception', 'fatal'),
   exited,
   slowDisk,
+  otherSoleVoter,
   deposed,
   refusedVotes,
   restartLoop,
@@ -525,7 +526,26 @@ function deposed(server: LoggedServer): readonly Trouble[] {
   return server.stepDown?.reason === 'newer-term' && isFresh ? steppedDown(server) : [];
 }
 
-function unexplainedDefeats({ outage, self }: LoggedServer): readonly Trouble[] {
+/** A voter votes for itself, so the only voter cannot lose. */
+function otherSoleVoter({ outage, self }: LoggedServer): readonly Trouble[] {
+  if (outage?.lostWithOneVote === undefined || outage.needsOneVote === undefined) return [];
+  return [
+    {
+      id: 'other-sole-voter',
+      basis: 'inferred',
+      text: say`${nameOf(self)} needed only one vote, and did not get it. So its member list had one voter, and that was not this server. Its address or ID may have changed.`,
+      lines: quote(outage.lostWithOneVote),
+      steps: [look(say`Compare the address and ID of ${nameOf(self)} with those of the voter in its member list.`)],
+      wayOut: 'askMembers',
+      last: outage.lines.last,
+      isPast: outage.hasYielded,
+    },
+  ];
+}
+
+function unexplainedDefeats(server: LoggedServer): readonly Trouble[] {
+  const { outage, self } = server;
+  if (otherSoleVoter(server).length > 0) return [];
   if (outage === undefined || Math.max(outage.rounds - 1, outage.timeouts) < 2) return [];
   return [
     {

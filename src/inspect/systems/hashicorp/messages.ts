@@ -645,6 +645,22 @@ export const messages: readonly KnownMessage[] = [
     weight: 'cause',
   },
   {
+    id: 'store-not-mapped',
+    words: ['open bolt file', 'ailed to start Raft'],
+    pattern: /(?:failed to open bolt file|ailed to start Raft): (?:invalid argument|no such device)(?! or address)/,
+    meaning:
+      'The server does not start, because it cannot open its Raft database. A known cause is a file system without mmap, such as a folder that is shared with a virtual machine.',
+    steps: [
+      look('Check which file system holds the data folder.'),
+      change(
+        'If it is a shared or a network folder, copy the data folder to a local disk, and start the server there.',
+      ),
+    ],
+    avoid: 'Do not delete the database. This error does not say that it is damaged.',
+    isFatal: true,
+    weight: 'cause',
+  },
+  {
     id: 'store-inaccessible',
     words: ['open bolt file'],
     pattern: /failed to open bolt file: .*vault\.db.*(?:permission denied|no such file|read-only)/,
