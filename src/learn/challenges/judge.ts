@@ -5,6 +5,7 @@ import type { Action } from '../../core/timeline/run/action.ts';
 import { isSameData } from '../../core/timeline/run/world.ts';
 import { leaderOf } from '../../core/timeline/view/selectors.ts';
 import type { View } from '../../core/timeline/view/view.ts';
+import type { View } from '../../core/timeline/view/view.ts';
 import { describeCondition } from '../conditions/describe-condition.ts';
 import { evaluate } from '../conditions/evaluate.ts';
 import type { Finding } from '../conditions/evidence.ts';
@@ -103,10 +104,11 @@ export class Judge {
       this.#eventCount += 1;
       this.#advance(event.atUs);
       if (this.#end !== undefined) continue;
+      const before = this.#history.view;
       this.#history.add(event);
       if (!this.#hasStarted) continue;
       if (event.event.type === 'action') this.#countMove(event.event.action);
-      this.#testParts(event);
+      this.#testParts(event, before);
       this.#advance(event.atUs);
     }
     this.#advance(nowUs);
@@ -164,11 +166,17 @@ export class Judge {
   #watch(part: GoalPart): WatchedPart {
     const { view, leaders } = this.#history;
     const start = { since: view.eventCount, formerLeader: leaderOf(view) ?? leaders.at(-1)?.node };
-    const finding = evaluate(part.condition, { view, events: [], readHistory: () => this.#history, ...start });
+    const finding = evaluate(part.condition, {
+      view,
+      events: [],
+      viewBefore: view,
+      readHistory: () => this.#history,
+      ...start,
+    });
     return { part, ...start, finding, dueUs: finding.isMet ? this.#nowUs + part.forUs : Infinity };
   }
 
-  #update(watched: WatchedPart, event: TimelineEvent): void {
+  #update(watched: WatchedPart, event: TimelineEvent, viewBefore: View): void {
     const { condition, forUs } = watched.part;
     // The judge keeps no events, so it keeps the finding.
     if (condition.type === 'event' && watched.finding.isMet) return;
@@ -178,6 +186,7 @@ export class Judge {
     watched.finding = evaluate(condition, {
       view,
       events: [event],
+      viewBefore,
       readHistory: () => this.#history,
       since,
       formerLeader,
@@ -194,15 +203,15 @@ export class Judge {
     }
   }
 
-  #testParts(event: TimelineEvent): void {
+  #testParts(event: TimelineEvent, before: View): void {
     for (const kept of this.#kept) {
-      this.#update(kept, event);
+      this.#update(kept, event, before);
       const { isMet, found } = kept.finding;
       if (isMet) continue;
       this.#end ??= { broken: `This challenge requires that ${describeCondition(kept.part.condition)}, but ${found}.` };
     }
     for (const watched of this.#stage) {
-      this.#update(watched, event);
+      this.#update(watched, event, before);
       if (!watched.finding.isMet) this.#isTrueSinceStart = false;
     }
   }

@@ -3,6 +3,7 @@ import type { NodeId } from '../../core/raft/types.ts';
 import { describeRequestOutcome } from '../../core/timeline/describe/describe-message.ts';
 import { describe } from '../../core/timeline/describe/describe.ts';
 import type { TimelineEvent } from '../../core/timeline/events/event.ts';
+import { fold } from '../../core/timeline/view/fold.ts';
 import { leaderOf } from '../../core/timeline/view/selectors.ts';
 import { type NodeView, termAt, type View } from '../../core/timeline/view/view.ts';
 import type { Condition, IncidentType, Pair } from './condition.ts';
@@ -17,6 +18,8 @@ export interface Moment {
   readonly view: View;
   /** The events in which `event "…"` looks for its words. */
   readonly events: Iterable<TimelineEvent>;
+  /** The view before the first of `events`. */
+  readonly viewBefore: View;
   /** The leader that `another leader` must differ from. */
   readonly formerLeader: NodeId | undefined;
   /** The history up to this moment. It is slow to compute, and few conditions need it. */
@@ -82,7 +85,7 @@ export function evaluate(condition: Condition, moment: Moment): Finding {
     case 'incident':
       return findIncident(moment, condition.incident);
     case 'event':
-      return findEvent(moment.events, condition.words);
+      return findEvent(moment, condition.words);
   }
 }
 
@@ -190,11 +193,15 @@ function findIncident({ readHistory, since }: Moment, type: IncidentType): Findi
   return { isMet: true, found: incident.found, targets: incident.targets };
 }
 
-function findEvent(events: Iterable<TimelineEvent>, words: string): Finding {
+/** The timeline describes an event with the view before it. Saved stories can also have the words of the event alone. */
+function findEvent({ events, viewBefore }: Moment, words: string): Finding {
   const wanted = plainQuotes(words);
+  let before = viewBefore;
   for (const event of events) {
-    if (!plainQuotes(describe(event).text).includes(wanted)) continue;
-    return confirm({ type: 'event', words }, words.match(/\bn\d+\b/g) ?? []);
+    if ([describe(event), describe(event, before)].some(({ text }) => plainQuotes(text).includes(wanted))) {
+      return confirm({ type: 'event', words }, words.match(/\bn\d+\b/g) ?? []);
+    }
+    before = fold(before, [event]);
   }
   return deny('no event has these words');
 }

@@ -200,7 +200,11 @@ export class ScenarioPlayer {
 
   /** Returns undefined if a condition is true now, and otherwise what is true instead. */
   findContradiction(text: string): string | undefined {
-    const { isMet, found } = this.#evaluate(requireCondition(text), this.eventsFrom(0));
+    const { isMet, found } = this.#evaluate(
+      requireCondition(text),
+      initialView(this.#start.config),
+      this.eventsFrom(0),
+    );
     return isMet ? undefined : found;
   }
 
@@ -241,10 +245,11 @@ export class ScenarioPlayer {
     return { run: this.run, events: [...this.eventsFrom(0)], steps: this.#steps };
   }
 
-  #evaluate(condition: Condition, events: Iterable<TimelineEvent>): Finding {
+  #evaluate(condition: Condition, viewBefore: View, events: Iterable<TimelineEvent>): Finding {
     return evaluate(condition, {
       view: this.#view,
       events,
+      viewBefore,
       formerLeader: this.#leaderBefore,
       readHistory: () => this.#readHistory(),
       since: this.#startEvents ?? 0,
@@ -266,7 +271,7 @@ export class ScenarioPlayer {
 
   #until(condition: Condition): void {
     const endUs = this.#simulator.nowUs + TIMEOUT_US;
-    let finding = this.#evaluate(condition, []);
+    let finding = this.#evaluate(condition, this.#view, []);
     while (!finding.isMet) {
       const nextUs = this.#simulator.nextDueUs();
       if (nextUs > endUs && this.#isByHand) {
@@ -275,7 +280,8 @@ export class ScenarioPlayer {
       if (nextUs > endUs) throw new Error(`After a minute of virtual time, ${finding.found}.`);
       // Past the present moment, because a later action must come after its events.
       this.#simulator.advance(nextUs + 1);
-      finding = this.#evaluate(condition, this.#updateView());
+      const before = this.#view;
+      finding = this.#evaluate(condition, before, this.#updateView());
     }
     this.#leaderBefore = leaderOf(this.#view) ?? this.#leaderBefore;
   }

@@ -30,6 +30,7 @@ describe('The judge', () => {
     ['one node down, write committed', 'kill 3, x=7', 'n3 is down. n1 committed the write “Ann pays 7” as entry 3.'],
     ['n3 down, then all nodes up', 'kill 3, revive 3', 'All nodes run.'],
     ['event "becomes a candidate", n2 leads', 'timeout 2', 'An event says "becomes a candidate". n2 leads term 2.'],
+    ['event "from leader to follower"', 'timeout 2', 'An event says "from leader to follower".'],
     ['leader', 'kill 1, timeout 2', 'n2 leads term 2.'],
     ['two leaders, then n1 follows', 'isolate 1, until two leaders, heal', 'n1 follows.'],
   ])('finds “%s” after “%s”', (goal, solution, damage) => {
