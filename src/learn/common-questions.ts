@@ -30,6 +30,20 @@ export const commonQuestions: readonly CommonQuestion[] = [
     chapter: 'joining',
   },
   {
+    question: 'What if one of two nodes fails?',
+    answer:
+      'A majority of two is both, so the cluster commits no new write until the node is back (§2). A follower that loses its leader starts elections, but cannot win with only its own vote (§5.2). Three nodes survive one failure.',
+    keywords: ['two-node cluster', 'follower loses its leader with two nodes'],
+    chapter: 'the-problem',
+  },
+  {
+    question: 'How does a node find the other nodes?',
+    answer:
+      'Raft has no discovery. The operator gives the first list of members, the configuration. Each change is an entry in the log, so a new leader already has the list (§6). Addresses come from that list or from the node’s settings.',
+    keywords: ['leader finds the other servers', 'peer discovery', 'addresses'],
+    chapter: 'joining',
+  },
+  {
     question: 'Why is a majority enough?',
     answer:
       'Any two majorities share a node. So a term has at most one leader (§5.2). And a candidate that lacks a committed entry needs the vote of a node that has it, which refuses (§5.4.1).',
@@ -98,6 +112,13 @@ export const commonQuestions: readonly CommonQuestion[] = [
     answer:
       'Only when the node’s term rises. Within a term a node never changes its vote, even after it steps down or restarts (§5.2). Figure 2 only implies the reset: votedFor is the vote of the current term.',
     keywords: ['vote twice'],
+    chapter: 'elections',
+  },
+  {
+    question: 'Does a duplicated vote count twice?',
+    answer:
+      'No. A candidate needs the votes of a majority of the nodes, so it counts each voter once in a term (§5.2). A node can grant a repeated request again, because its vote goes to the same candidate (Figure 2).',
+    keywords: ['duplicate votes', 'duplicate RequestVote'],
     chapter: 'elections',
   },
   {

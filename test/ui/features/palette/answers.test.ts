@@ -40,6 +40,12 @@ describe('The search for answers', () => {
     ['does Whitewater support multi-raft', 'Multi-Raft'],
     ['what does a snapshot contain', 'What is in a snapshot?'],
     ['can a learner vote', 'Can a learner vote?'],
+    ['follower loses its leader with two nodes', 'What if one of two nodes fails?'],
+    ['two node cluster', 'What if one of two nodes fails?'],
+    ['how does a leader find the other servers', 'How does a node find the other nodes?'],
+    ['peer discovery', 'How does a node find the other nodes?'],
+    ['how does a client find the leader', 'How does a client find the leader?'],
+    ['duplicate votes', 'Does a duplicated vote count twice?'],
   ])('answers “%s” first with “%s”', (question, label) => {
     expect(findAnswers(question)[0]?.label).toBe(label);
   });
