@@ -18,11 +18,14 @@ const [A, B] = [`https://play.example/#${a}`, `https://play.example/#${b}`];
 const wrap = (text: string, width = 76, end = '\n'): string =>
   text.match(new RegExp(`.{1,${width}}`, 'g'))?.join(end) ?? '';
 
-/** Each row as its line, name and link, and a `?` if it has a note. */
+/** Each row as its line, name and link, and a `?` if it has another note than the line of its name. */
 async function read(text: string): Promise<readonly string[]> {
   const { links } = await readLinkList(text);
   const letter = (hash: string | undefined): string => ({ [a]: 'A', [b]: 'B' })[hash ?? ''] ?? (hash ? 'cut' : '-');
-  return links.map(({ line, name, hash, note }) => `${line}|${name}|${letter(hash)}${note === undefined ? '' : '?'}`);
+  return links.map(
+    ({ line, name, hash, note }) =>
+      `${line}|${name}|${letter(hash)}${/^(?:The name is from line \d+\.)?$/.test(note ?? '') ? '' : '?'}`,
+  );
 }
 const readNames = async (text: string): Promise<readonly string[]> =>
   (await read(text)).map((row) => row.replace(/^\d+\|/, ''));
@@ -96,16 +99,34 @@ describe('A name on a line of its own', () => {
     [`Ann\n${A}\n\nCem\n\nBob\n${B}\n\nDan`, ['2|Ann|A', '4|Cem|-', '7|Bob|B', '9|Dan|-']],
     [`${A}\nAnn\n\n${B}\nBob`, ['1|Ann|A', '4|Bob|B']],
     [`Ann ${A}\n\nBob\n${B}`, ['1|Ann|A', '4|Bob|B']],
-  ])('belongs to its link in list %#', async (text, rows) => {
+    [`Ann\n\n${A}\nBob\n\n${B}`, ['3|Ann|A', '6|Bob|B']],
+    [`${A}\n\nAnn\n${B}\n\nBob`, ['1|Ann|A', '4|Bob|B']],
+    [`Ann\n${A}\n\nCem\n\nBob\n${B}`, ['2|Ann|A', '4|Cem|-', '7|Bob|B']],
+    [`From Ann:\n\t${A}\nFrom Bob:\n\t${B}`, ['2|From Ann|A', '4|From Bob|B']],
+    [`Name: Ann\nLink: ${A}\nName: Bob\nLink: ${B}`, ['2|Name: Ann|A', '4|Name: Bob|B']],
+    [`Ann\n- ${A}\nBob\n- ${B}`, ['2|Ann|A', '4|Bob|B']],
+    [`Links\nAnn\n${A}\nBob\n${B}`, ['3|Ann|A', '5|Bob|B']],
+    [`Week 3\nAnn\n${A}\nBob\n${B}`, ['1|Week 3|-?', '3|Ann|A', '5|Bob|B']],
+  ])('belongs to its link in list %#, and one note says why', async (text, rows) => {
     expect(await read(text)).toEqual(rows);
+    expect((await readLinkList(text)).note).toMatch(/its name\. That is wrong if .*Save the list/);
+  });
+
+  it('can be a sentence, so the row shows the line and the note names that doubt', async () => {
+    const { links, note } = await readLinkList(`From: Bob\n\nI worked with Ann\n${B}`);
+    expect(links.at(-1)).toMatchObject({ line: 4, note: 'The name is from line 3.' });
+    expect(note).toContain('a sentence');
   });
 
   it.each([
     ['one name too many', `Ann\n${A}\nBob\n${B}\nCem`],
     ['one name too few', `${A}\nBob\n${B}`],
     ['a title and signatures', `Week 3\n\n${A}\n\nAnn\n\n${B}\n\nBob`],
-    ['a title and no last signature', `Week 3\n\n${A}\n\nAnn\n\n${B}`],
-    ['a title apart and no last signature', `Raft\n\n${A}\nAnn\n${B}`],
+    ['a title that the blocks take for a name', `Week 3\n${A}\n\nAnn\n${B}\n\nBob`],
+    ['a title of two lines', `Raft\nWeek 3\n${A}\n\nAnn\n${B}\n\nBob`],
+    ['a title, and empty lines within the pairs', `Week 3\n\nAnn\n\n${A}\nBob\n\n${B}`],
+    ['titles in the first column', `Name:\tAnn\nLink:\t${A}\nName:\tBob\nLink:\t${B}`],
+    ['empty cells between tabs', `Bob\t\n\t${A}`],
     ['empty cells', `Bob,\n,${A}`],
     ['a short row of cells', `Bob,not submitted\n${A}`],
     ['mails', `From: Ann\nHere is my link:\n${A}\n\nFrom: Bob\nMy solution:\n${B}`],
@@ -116,7 +137,7 @@ describe('A name on a line of its own', () => {
     const { links, note } = await readLinkList(text);
     expect(links.filter(({ hash, name }) => hash !== undefined && name !== '')).toEqual([]);
     expect(links).toHaveLength(text.split(/\n+/).length);
-    expect(note).toMatch(/line number.*one line/);
+    expect(note).toMatch(/line number.*in each line/);
   });
 
   it('does not pass over the piece of another link', async () => {
@@ -162,6 +183,45 @@ describe('The lines above the first link', () => {
   });
 });
 
+describe('A table', () => {
+  it.each([
+    `Email,How?,Link,Name\nb@uni.example,"As Ann, but later",${B},Bob`,
+    `How?;Link;Your name:\nAs Ann, but later;${B};Bob`,
+    `How?\tWhat is your name?\tLink\nAs Ann; later, though\tBob\t${B}\t`,
+    `Name,Link 1,Remark 1,Link 2,Remark 2\nBob,,As Ann,${B},`,
+    `Name,Student ID,How?,Link\n,Bob,As Ann,${B}`,
+    `Timestamp,Name,Link\nBob,${B}`,
+  ])('shows the column of names in list %#', async (text) => {
+    expect(await read(text)).toEqual(['2|Bob|B']);
+    expect((await readLinkList(text)).note).toBeUndefined();
+  });
+
+  it.each(['Name;Link;;Name;Link', 'Name;Work;;Name 2;Work 2;', 'Group A;Link;;Group B;Link'])(
+    'gives no name to a link under %s',
+    async (heading) => {
+      const text = `${heading}\nCem;;;Ann;${A}`;
+      expect(await read(text)).toEqual(['2||A']);
+      expect((await readLinkList(text)).note).toContain('several students');
+    },
+  );
+
+  it.each([`Cem;;;Ann;${A}`, `Bob;${B};Ann;${A}`, `Ann;${A};;Cem;`])(
+    'has a note if row %# can have several students, and no heading says so',
+    async (text) => {
+      expect((await readLinkList(text)).note).toContain('several students');
+    },
+  );
+
+  it.each(['Student ID,Link', 'ID,Work', 'Matrikelnummer,URL'])('has the heading %s', async (heading) => {
+    expect(await read(`${heading}\n104233,${A}`)).toEqual(['2|104233|A']);
+  });
+});
+
+it.each(['a', 'a,', 'a '])('A line of 16 MB of “%s” is refused', async (part) => {
+  const { error } = await readLinkList(`Ann,${A}\n${part.repeat(16_000_000 / part.length)}`);
+  expect(error).toMatch(/^Line 2 has more than the limit of 500,000 characters/);
+});
+
 it('The entities of HTML are characters', async () => {
   const text = `Ann &amp; Al,${A.replace('#', '?a&amp;x=1#')}\nZo&euml; O&#39;Neil;${B}&amp;utm_source=lms`;
   expect(await read(text)).toEqual(['1|Ann & Al|A', "2|Zoë O'Neil|B"]);
@@ -199,55 +259,75 @@ describe('A random class list', () => {
     (name, link) => [`| ${name} | ${link} |`],
     (name, link) => [link ? `${name},2026-10-01 10:00,${link}` : `${name},not submitted,none`],
   ];
-  const inLines: readonly Layout[] = [
+  const inTwoLines: readonly Layout[] = [
     (name, link) => [name, link],
     (name, link) => [name && `${name}:`, link],
+    (name, link) => [name, link && `Link: ${link}`],
     (name, link) => [link, name],
-    (name, link) => [name, '10:41 AM', link],
-    (name, link) => (name ? [name, 'Here is my link:', link] : [link]),
   ];
+  const withSentences: readonly Layout[] = [
+    (name, link) => [name, '10:41 AM', link],
+    (name, link) => [name, 'Here is my link:', link],
+    (name, link) => [name, link && `I worked with Eve: ${link}`],
+    (name, link) => [link, 'Thanks, and see you', name],
+  ];
+  const layouts = fc.oneof(
+    ...[inOneRow, inTwoLines, inTwoLines, withSentences].map((group) => fc.constantFrom(...group)),
+  );
+  const student = fc.record({
+    ownLayout: layouts,
+    missing: fc.constantFrom('nothing', 'nothing', 'name', 'link'),
+    indent: fc.constantFrom('', '', '  ', '\t'),
+    gaps: fc.array(fc.constantFrom('\n', '\n', '\n\n', '\n\n', '\n \n\n'), { minLength: 3, maxLength: 3 }),
+  });
   const lists = fc.record({
-    layout: fc.constantFrom(...inOneRow, ...inLines),
-    title: fc.constantFrom('', 'Week 3', 'Homework 3', 'Distributed systems'),
-    gaps: fc.constantFrom(['\n', '\n'], ['\n', '\n\n'], ['\n\n', '\n\n']),
-    missing: fc.array(fc.constantFrom('nothing', 'nothing', 'name', 'link'), { minLength: 1, maxLength: names.length }),
+    /** Without one, each student has their own. */
+    layout: fc.option(layouts, { nil: undefined, freq: 3 }),
+    title: fc.constantFrom('', '', '', 'Week 3', 'Homework 3', 'Distributed systems', 'Raft\nWeek 3'),
+    hasOmissions: fc.boolean(),
+    drawn: fc.array(student, { minLength: 1, maxLength: names.length }),
   });
 
-  it('has no link beside a wrong name, and loses no student', async () => {
-    const property = fc.asyncProperty(lists, async ({ layout, title, gaps: [within, between], missing }) => {
-      const students = missing.map((what, at) => ({
-        name: what === 'name' ? '' : (names[at] ?? ''),
-        hash: what === 'link' ? '' : `run=link${at}.2`,
-      }));
-      const entries = students.map(({ name, hash }) =>
-        layout(name, hash && `https://play.example/#${hash}`)
+  it('has a link beside a wrong name only with a note on that doubt, and never if it has only names and links', async () => {
+    const property = fc.asyncProperty(lists, async ({ layout, title, hasOmissions, drawn }) => {
+      const students = drawn.map(({ ownLayout, missing, indent, gaps }, at) => {
+        const name = hasOmissions && missing === 'name' ? '' : (names[at] ?? '');
+        const hash = hasOmissions && missing === 'link' ? '' : `run=link${at}.2`;
+        const form = layout ?? ownLayout;
+        const written = form(name, hash && `https://play.example/#${hash}`)
           .filter(Boolean)
-          .join(within),
-      );
-      const text = [title, ...entries].filter(Boolean).join(between);
-      const { links, note } = await readLinkList(text);
+          .map((line, index) => `${gaps[index]}${line.includes('https') ? indent : ''}${line}`);
+        return { name, hash, form, written: written.join('') };
+      });
+      const text = title + students.map(({ written }) => written).join('');
+      const isComplete =
+        title === '' && students.every(({ name, hash, form }) => name && hash && !withSentences.includes(form));
+      const { links, note = '' } = await readLinkList(text);
 
-      // A link without a name and a line without a link can give the very text of a complete list. No reader can tell the two apart.
-      const lines = text.split(/\n+/).filter((line) => line !== 'Homework 3');
-      const shape = lines.map((line) => (/^ ?https\S+$/.test(line) ? 'L' : /https|[,;\t|]|AM/.test(line) ? '?' : 'N'));
-      const looksComplete = missing.includes('name') && /^(?:(?:NL)+|(?:LN)+)$/.test(shape.join(''));
-      const isClear = inOneRow.includes(layout) || (within !== between && layout('name', 'link').length === 2);
-
-      for (const { name, hash } of students) {
+      for (const { name, hash, form } of students) {
         expect(
           links.some((row) => row.name.includes(name)),
           text,
         ).toBe(true);
         if (hash === '') continue;
-        const given = links.filter((row) => row.hash === hash).map((row) => row.name);
-        expect(given, text).toHaveLength(1);
-        if (given[0] === name) continue;
-        // Two lines are a block of their own.
-        if (looksComplete && lines.length === 2) continue;
-        expect(note, text).toBeDefined();
-        if (!looksComplete) expect([given[0], isClear], text).toEqual(['', false]);
+        const [row, ...others] = links.filter((each) => each.hash === hash);
+        if (row === undefined || others.length > 0) throw new Error(`${hash} needs one row in:\n${text}`);
+        const lines = text.split('\n');
+        if (!lines[row.line - 1]?.includes(row.name)) {
+          const from = Number(/^The name is from line (\d+)\.$/.exec(row.note ?? '')?.[1]);
+          expect(lines[from - 1], text).toContain(row.name);
+          expect(note, text).toMatch(/its name\. That is wrong if such a line is a title, a sentence, or the name of/);
+        }
+        if (row.name === name) continue;
+        if (row.name === '') {
+          expect(inOneRow.includes(form) || (isComplete && layout !== undefined), text).toBe(false);
+          expect(note, text).toContain('marked by its line number');
+        } else {
+          expect(isComplete, text).toBe(false);
+          expect(note, text).toContain(row.note === undefined ? 'wrong if it is a sentence' : 'wrong if such a line');
+        }
       }
     });
-    await fc.assert(property, { seed: 1, numRuns: 500 });
+    await fc.assert(property, { seed: 1, numRuns: 3_000 });
   });
 });

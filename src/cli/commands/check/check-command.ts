@@ -44,7 +44,7 @@ import { writeOutput } from '../../files/output-files.ts';
 import { helpText } from '../../help/help-text.ts';
 import { parsePositiveInteger } from '../../option-parsers.ts';
 import { describeOtherShells, quoteWord } from '../../terminal/shell-words.ts';
-import { looksLikeLink } from './link-list.ts';
+import { looksLikeLink } from './list-cells.ts';
 import { explainRefusal } from '../../files/right-command.ts';
 
 interface CheckFlags extends ReadOptions {

@@ -9,7 +9,8 @@ import { readTask, type Task } from '../../../learn/challenges/play-challenge.ts
 import { expandPatterns } from '../../files/file-patterns.ts';
 import { readInputBytes } from '../../files/recording.ts';
 import { EXIT, type OutputOptions, printResult, reportError, type Terminal } from '../../terminal/terminal.ts';
-import { type ListedLink, looksLikeLink, readLinkList, type SkippedLine } from './link-list.ts';
+import { type ListedLink, readLinkList, type SkippedLine } from './link-list.ts';
+import { looksLikeLink } from './list-cells.ts';
 
 /** The most characters of a name in the table, and of any other text from a student. */
 const MAX_SHOWN_NAME = 60;

@@ -1,6 +1,7 @@
 import { decodeHTMLStrict } from 'entities/decode';
 import { countOf } from '../../../core/base/text.ts';
-import { type ListRow, readLayout } from './list-layout.ts';
+import { type ListRow, looksLikeLink, readName, splitCells } from './list-cells.ts';
+import { readLayout } from './list-layout.ts';
 import { findHashes, isLikePiece, joinWrappedLinks, REMOVED_LINE } from './wrapped-links.ts';
 
 /** A link that was handed in, or a line that lacks one. */
@@ -33,11 +34,9 @@ export interface LinkList {
 const MAX_ROWS = 10_000;
 /** A row can take two lines. The rest is room for headings and pieces. */
 const MAX_RECORDS = 3 * MAX_ROWS;
-const TOO_LONG: LinkList = {
-  links: [],
-  skipped: [],
-  error: `The list has more than the limit of ${countOf(MAX_ROWS)} rows.`,
-};
+/** Room for several of the longest links. */
+const MAX_LINE_LENGTH = 500_000;
+const TOO_LONG = refuse(`The list has more than the limit of ${countOf(MAX_ROWS)} rows.`);
 /** A shorter word without a link before it can be a user name. */
 const MIN_LONE_PIECE = 40;
 const QUOTE_OR_FENCE = /^(?:> ?)+|^ *(?:`{3,}|~{3,})\w* *$/gm;
@@ -45,16 +44,17 @@ const MARKDOWN_ROW = /^(?: *\||.* \| ).*/gm;
 /** A comma before a space and a word can be a part of a name, as in `Lee, Ann`. */
 const CELL_BORDER = /[;\t]|^ *,|,(?! +\S)/;
 const CLOCK = /^\W*\d\d?:\d\d(?::\d\d)?(?:\s?[AP]M)?\W*$/i;
-const ADDRESS = /[<(["']?(?:https?|file):\/\//i;
-const TIME = /^\d{1,4}[-/.]\d\d?[-/.]\d{1,4}[ T]\d\d?:\d\d[\d:.]*(?:\s?[AP]M)?(?:Z| GMT\S*| [A-Z]{2,4}T| UTC)?$/;
-
-/** Returns true if an argument is meant as a link, even as one that is cut off. */
-export function looksLikeLink(text: string): boolean {
-  return ADDRESS.test(text) || findHashes(text).length > 0;
-}
+/** Text that only introduces a link, as in `Link: …` and `- …`. */
+const LABEL = /^[\p{P} ]*(?:(?:my |your )?(?:link|url)\p{P}*)?$/iu;
 
 /** Finds the links in plain lines or CSV. Each line with text is a part of an entry, or is skipped. */
 export async function readLinkList(written: string): Promise<LinkList> {
+  const longLine = findLongLine(written);
+  if (longLine !== undefined) {
+    return refuse(
+      `Line ${longLine} has more than the limit of ${countOf(MAX_LINE_LENGTH)} characters. Save the list with one student in each line.`,
+    );
+  }
   // A page of a course can leave `&amp;` in its export. Its semicolon separates no cells.
   const decoded = written.replaceAll(/&#?\w+;/g, (entity) => decodeHTMLStrict(entity).replace(/\s/, ' '));
   if (hasTooManyLinks(decoded)) return TOO_LONG;
@@ -92,6 +92,20 @@ export async function readLinkList(written: string): Promise<LinkList> {
   return { links, skipped, note: layout.note };
 }
 
+function refuse(error: string): LinkList {
+  return { links: [], skipped: [], error };
+}
+
+/** Returns the number of the first line above the limit. */
+function findLongLine(text: string): number | undefined {
+  for (let line = 1, start = 0; text.length - start > MAX_LINE_LENGTH; line++) {
+    const end = text.indexOf('\n', start);
+    if (end < 0 || end - start > MAX_LINE_LENGTH) return line;
+    start = end + 1;
+  }
+  return undefined;
+}
+
 /** Joining a wrapped link unpacks it, which is slow. So the links are counted first. */
 function hasTooManyLinks(text: string): boolean {
   let count = 0;
@@ -103,53 +117,40 @@ function hasTooManyLinks(text: string): boolean {
 }
 
 function* readRows(text: string): Generator<ListRow, void, void> {
-  for (const { line, cells, startsBlock, isInTable } of readRecords(text)) {
-    const words = cells.map((cell) => cell.split(/\s+/));
-    const name = words
-      .map((cell) =>
-        cell
-          .map(removeLink)
-          .filter(Boolean)
-          .join(' ')
-          .replace(/:$| -$/, ''),
-      )
-      .filter((cell) => cell !== '' && !TIME.test(cell))
-      .join(', ');
-    const hashes = [...new Set(words.flat().flatMap(findHashes))];
-    const isLink = !isInTable && hashes.length > 0 && name === '' && cells.length === 1;
-    const isText = !isInTable && /[\p{L}\d]/u.test(name) && !CLOCK.test(name) && !words.flat().some(looksLikeLink);
-    yield { line, cells, name, hashes, kind: isLink ? 'link' : isText ? 'text' : 'other', startsBlock };
+  for (const record of readRecords(text)) {
+    const words = record.cells.flatMap((cell) => cell.split(/\s+/));
+    const hashes = [...new Set(words.flatMap(findHashes))];
+    const beside = readName(record.cells);
+    const isLabel = LABEL.test(beside);
+    const name = isLabel && hashes.length > 0 ? '' : beside;
+    // A tab at the start of a line is an indent, as in the saved chat of a video call.
+    const isInTable = CELL_BORDER.test(record.written.trimStart());
+    const isLink = hashes.length > 0 && name === '' && record.cells.length === 1;
+    const isText = !isLabel && /[\p{L}\d]/u.test(name) && !CLOCK.test(name) && !words.some(looksLikeLink);
+    const kind = isLink ? 'link' : isText ? 'text' : hashes.length > 0 ? 'both' : 'other';
+    yield { ...record, name, hashes, kind: isInTable ? 'other' : kind };
   }
 }
 
-function removeLink(word: string): string {
-  return looksLikeLink(word) ? word.slice(0, Math.max(0, word.search(ADDRESS))) : word;
-}
-
-/**
- * Splits at commas, semicolons and tabs alike, because no column has a meaning. A quote counts only around a whole cell: in a CSV
- * parser, a stray quote in a typed list would swallow the students after it.
- */
+/** Splits at commas, semicolons and tabs alike, because only a heading can show which one the list uses. */
 function* readRecords(
   text: string,
-): Generator<Pick<ListRow, 'line' | 'cells' | 'startsBlock'> & { readonly isInTable: boolean }, void, void> {
+): Generator<Pick<ListRow, 'line' | 'written' | 'cells' | 'startsBlock'>, void, void> {
+  const lines = `${text}\n`;
   let cells: string[] = [];
-  let written = '';
+  let start = 0;
+  let end = 0;
   let line = 1;
-  let nextLine = 1;
   let startsBlock = true;
-  for (const [whole, quoted, plain = '', end] of `${text}\n`.matchAll(
-    /(?:"([^"]*(?:""[^"]*)*)"|([^,;\t\n]*))([,;\t\n])/g,
-  )) {
-    const cell = (quoted?.replaceAll('""', '"') ?? plain).trim();
-    if (cell !== '') cells.push(cell);
-    written += whole;
-    nextLine += whole.split('\n').length - 1;
-    if (end !== '\n') continue;
-    if (cells.length > 0) yield { line, cells, startsBlock, isInTable: CELL_BORDER.test(written) };
-    if (cells.length > 0 || !whole.startsWith(REMOVED_LINE)) startsBlock = cells.length === 0;
+  for (const cell of splitCells(lines)) {
+    if (cell.text !== '') cells.push(cell.text);
+    end += cell.written.length;
+    if (!cell.written.endsWith('\n')) continue;
+    const written = lines.slice(start, end);
+    if (cells.length > 0) yield { line, written, cells, startsBlock };
+    if (cells.length > 0 || !written.startsWith(REMOVED_LINE)) startsBlock = cells.length === 0;
     cells = [];
-    written = '';
-    line = nextLine;
+    start = end;
+    line += written.split('\n').length - 1;
   }
 }

@@ -1,0 +1,68 @@
+import { findHashes } from './wrapped-links.ts';
+
+/** A line of a list, or a row of a CSV file. */
+export interface ListRow {
+  readonly line: number;
+  /** The row with its separators and quotes. */
+  readonly written: string;
+  /** The cells that are not empty. */
+  readonly cells: readonly string[];
+  /** The text beside the links, without times. */
+  readonly name: string;
+  readonly hashes: readonly string[];
+  /** Only a `text` can be the name of a `link`. Each is alone in its line, and a line with `both` needs no other. The rows of a table are `other`. */
+  readonly kind: 'text' | 'link' | 'both' | 'piece' | 'other';
+  /** True if it is the first row, or follows an empty line. */
+  readonly startsBlock: boolean;
+  /** Says what is ambiguous about the row. */
+  readonly note?: string;
+}
+
+interface Cell {
+  readonly text: string;
+  /** The cell with its quotes, and the separator or line break after it. */
+  readonly written: string;
+}
+
+const ADDRESS = /[<(["']?(?:https?|file):\/\//i;
+const TIME = /^\d{1,4}[-/.]\d\d?[-/.]\d{1,4}[ T]\d\d?:\d\d[\d:.]*(?:\s?[AP]M)?(?:Z| GMT\S*| [A-Z]{2,4}T| UTC)?$/;
+
+/** Returns true if an argument is meant as a link, even as one that is cut off. */
+export function looksLikeLink(text: string): boolean {
+  return ADDRESS.test(text) || findHashes(text).length > 0;
+}
+
+/** Returns true if a row has the link of a run or a story. */
+export function hasLink(row: ListRow): boolean {
+  return row.hashes.length > 0;
+}
+
+/**
+ * Splits lines that end with a line break. A quote counts only around a whole cell: in a CSV parser, a stray quote in a typed list
+ * would swallow the students after it.
+ */
+export function* splitCells(lines: string, separators = ',;\t'): Generator<Cell, void, void> {
+  const cell = new RegExp(`(?:"([^"]*(?:""[^"]*)*)"|([^${separators}\n]*))[${separators}\n]`, 'g');
+  for (const [written, quoted, plain = ''] of lines.matchAll(cell)) {
+    yield { text: (quoted?.replaceAll('""', '"') ?? plain).trim(), written };
+  }
+}
+
+/** Joins the text of cells, without links and times. */
+export function readName(cells: readonly string[]): string {
+  return cells
+    .map((cell) =>
+      cell
+        .split(/\s+/)
+        .map(removeLink)
+        .filter(Boolean)
+        .join(' ')
+        .replace(/:$| -$/, ''),
+    )
+    .filter((cell) => cell !== '' && !TIME.test(cell))
+    .join(', ');
+}
+
+function removeLink(word: string): string {
+  return looksLikeLink(word) ? word.slice(0, Math.max(0, word.search(ADDRESS))) : word;
+}

@@ -1,0 +1,99 @@
+import { hasLink, type ListRow, looksLikeLink, readName, splitCells } from './list-cells.ts';
+
+/** The rows of a list with their names, and what the list leaves open about these. */
+export interface NamedRows {
+  readonly rows: readonly ListRow[];
+  readonly doubt?: string | undefined;
+}
+
+const NAME =
+  /^(?:(?:what is )?(?:your )?(?:full|first|given|middle|last|family|student|user|vor|nach|familien|sur)?[ _-]?name|(?:pré)?nom|nom de famille|nombre|apellidos?|(?:cog|sobre)?nome|(?:voor|achter)?naam)$/i;
+const TIME = /^(?:timestamp|zeitstempel|horodateur|marca temporal)$/i;
+/** These identify a student who left the name empty. */
+const IDENTITY = /^(?:student|(?:student|user)?[ _-]?id|student number|e-?mail(?:[ -]ad+resse?)?)$/i;
+const LINK = /^(?:your )?(?:links?|url)$/i;
+
+/** Returns true if a row names the columns of the table in which `first` is the first row with a link. */
+export function isColumnHeading({ cells }: ListRow, first: ListRow | undefined): boolean {
+  // The titles are at the start of each row, as in `Name: Ann` above `Link: …`.
+  if (LINK.test(readTitle(first?.cells[0] ?? ''))) return false;
+  const words = cells.map((cell) => (first?.cells.includes(cell) === true ? '' : readTitle(cell)));
+  // These words can also follow a student's name, as in `Bob,email`.
+  const isWeak = (word: string): boolean => IDENTITY.test(word) || LINK.test(word);
+  return (
+    words.some(
+      (word, at) => NAME.test(word) || TIME.test(word) || (LINK.test(word) && looksLikeLink(first?.cells[at] ?? '')),
+    ) ||
+    isWeak(words[0] ?? '') ||
+    words.filter(isWeak).length > 1
+  );
+}
+
+/**
+ * Takes the names from their columns, because another answer can mention another student. A row that does not fit the heading keeps
+ * all its text. If groups are side by side, a row has several students, so its links get no name.
+ */
+export function readColumns(heading: ListRow, rows: readonly ListRow[]): NamedRows {
+  const separator = findSeparator(heading);
+  const split = ({ written }: ListRow): readonly string[] =>
+    Array.from(splitCells(written, separator), ({ text }) => text);
+  // The columns of a second group can have a number or a letter, as in `Name 2` and `Group B`.
+  const titles = split(heading).map((cell) =>
+    readTitle(cell)
+      .replace(/(?:[ ._]?\d\d?| [A-Z])$/, '')
+      .toLowerCase(),
+  );
+  const linkTitles = new Set(titles.filter((title) => LINK.test(title)));
+  const hasNames = titles.some((title) => NAME.test(title));
+  const named = rows.map((row) => {
+    const cells = split(row);
+    for (const [at, cell] of cells.entries()) if (looksLikeLink(cell)) linkTitles.add(titles[at] ?? '');
+    if (!hasNames || cells.slice(titles.length).some(Boolean)) return row;
+    const read = (column: RegExp): string => readName(cells.filter((_, at) => column.test(titles[at] ?? '')));
+    const isNameless = hasLink(row) && cells.length >= titles.length;
+    return { ...row, name: read(NAME) || read(IDENTITY) || (isNameless ? '' : row.name) };
+  });
+  if (!hasGroups(titles, linkTitles)) return { rows: named };
+  return {
+    rows: rows.map((row) => (hasLink(row) ? { ...row, name: '' } : row)),
+    doubt: `Line ${heading.line} repeats its columns, so a row can have several students. Each link is marked by its line number, and a student without a link can lack a row.`,
+  };
+}
+
+/** Without a heading, only the cells of a row can show groups side by side: text between two links, or after two empty cells. */
+export function describeGroups(rows: readonly ListRow[]): string | undefined {
+  const shapeOf = ({ written }: ListRow): string =>
+    Array.from(splitCells(written), ({ text }) => (text === '' ? '_' : looksLikeLink(text) ? 'L' : 'T')).join('');
+  const row = rows.find(
+    (each) => each.kind === 'other' && hasLink(each) && /L_*T+L|T__+T+L|TL_+T+_$/.test(shapeOf(each)),
+  );
+  return row && `Line ${row.line} can have several students. Each link has all the text of its row as its name.`;
+}
+
+/** Returns true if a column of students returns after a column of links. Where no title says which one that is, any column counts. */
+function hasGroups(titles: readonly string[], linkTitles: ReadonlySet<string>): boolean {
+  const isStudent = (title: string): boolean => NAME.test(title) || IDENTITY.test(title);
+  const hasStudents = titles.some(isStudent);
+  const firstColumns = new Map<string, number>();
+  let lastLink = -1;
+  for (const [at, title] of titles.entries()) {
+    if (linkTitles.has(title) && !isStudent(title)) lastLink = at;
+    else if (title !== '' && (isStudent(title) || !hasStudents)) {
+      const first = firstColumns.get(title) ?? at;
+      if (first < lastLink) return true;
+      firstColumns.set(title, first);
+    }
+  }
+  return false;
+}
+
+/** A cell can have the other separators as text, as in `Lee, Ann;LINK`. */
+function findSeparator({ written }: ListRow): string {
+  const ends = new Set(Array.from(splitCells(written), (cell) => cell.written.at(-1)));
+  return ['\t', ';'].find((separator) => ends.has(separator)) ?? ',';
+}
+
+/** Removes what forms and Markdown add to the title of a column, as in `**Name** (first and last):`. */
+function readTitle(cell: string): string {
+  return cell.replace(/\(.*/s, '').replaceAll(/[*:?]/g, '').trim();
+}
