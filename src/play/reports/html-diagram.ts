@@ -4,6 +4,7 @@ import { type NodeSpan, spanAt } from '../../core/timeline/view/outline.ts';
 import { hueOf } from '../../core/timeline/view/term-hues.ts';
 import type { Excerpt } from '../../core/timeline/export/excerpt.ts';
 import { lengthOf, type Stretch } from '../narration/episodes/stretches.ts';
+import { estimateWidth } from '../../core/base/estimate-width.ts';
 import type { Report } from './report.ts';
 import { laterOutages } from '../narration/episodes/summary-words.ts';
 import { toSpaced } from '../../core/timeline/view/spacing.ts';
@@ -22,7 +23,7 @@ const STEPS = 1_000;
 /** The row of numbers is laid out for three widths, in pixels. The style sheet shows the widest that fits. */
 const markerWidths = { narrow: 290, middle: 560, wide: 880 } as const;
 const MARKER_SIZE = 24;
-const LETTER_WIDTH = 7.5;
+const LABEL_FONT_PX = 14;
 
 /** Returns the place of a moment, in percent of the width. */
 type Scale = (atUs: number) => number;
@@ -158,7 +159,7 @@ function drawAxis(excerpt: Excerpt, scale: Scale, y: number): readonly string[] 
 
 /** The numbers of the episodes. One that would cover its neighbour moves aside, and a line leads to its moment. */
 function drawMarkers({ episodes }: Report, scale: Scale, name: string, width: number): string {
-  const labelled = episodes.map(({ label }) => MARKER_SIZE + 12 + LETTER_WIDTH * label.length);
+  const labelled = episodes.map(({ label }) => MARKER_SIZE + 12 + estimateWidth(label, 'sans', LABEL_FONT_PX));
   const hasLabels = labelled.reduce((sum, size) => sum + size, 0) <= width;
   const rows = hasLabels ? 1 : Math.ceil((episodes.length * MARKER_SIZE) / width);
   const sizes = hasLabels ? labelled : episodes.map(() => MARKER_SIZE / rows + (rows > 1 ? 2 : 0));

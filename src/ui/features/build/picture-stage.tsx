@@ -7,6 +7,7 @@ import { bareRoomOf } from '../../views/stage/room.ts';
 import { StageDrawing } from '../../views/stage/stage-drawing.tsx';
 import { useStageLayout } from '../../views/stage/use-stage-layout.ts';
 import { useBoxSize } from '../../widgets/use-box-size.ts';
+import { measureWidth } from '../../widgets/text-width.ts';
 import type { Blame } from './build-session.ts';
 import '../../views/emphasis.css';
 import '../../views/stage/stage.css';
@@ -56,7 +57,7 @@ const BADGE_PX = 14;
 /** The name stands beside the arrow, which can be shorter than the name. It takes the place that is farthest from all nodes. */
 function placeName(lane: Lane, name: string, nodes: readonly Point[]): Point {
   const { x, y } = pointOn(lane, 0.5);
-  const aside = 24 + 4 * name.length;
+  const aside = 24 + measureWidth(name, 'sans', 14) / 2;
   const roomAt = (place: Point): number => Math.min(...nodes.map((node) => distance(node, place)));
   const places = isSteep(lane)
     ? [

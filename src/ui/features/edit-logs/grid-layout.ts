@@ -1,3 +1,5 @@
+import { measureDigits, measureWidth } from '../../widgets/text-width.ts';
+
 /** The sizes of the grid of typed logs, in pixels. */
 export interface GridLayout {
   readonly columns: number;
@@ -15,7 +17,7 @@ export interface GridLayout {
 interface GridContent {
   readonly nodes: number;
   readonly columns: number;
-  readonly nameLetters: number;
+  readonly names: readonly string[];
   readonly termDigits: number;
 }
 
@@ -34,14 +36,15 @@ const clamp = (least: number, value: number, most: number): number =>
 
 /** Finds the largest cells with which all logs fit into the box. A `height` of Infinity lets the box grow. */
 export function layOutGrid(width: number, height: number, content: GridContent): GridLayout {
-  const { nodes, columns, nameLetters, termDigits } = content;
+  const { nodes, columns, names, termDigits } = content;
   const isNarrow = width < NARROW_PX;
-  const namesPx = isNarrow ? 60 : clamp(48, (columns > 24 ? 28 : 36) + nameLetters * 10, 128);
+  const namePx = Math.max(...names.map((name) => measureWidth(name, 'sans', 17)));
+  const namesPx = isNarrow ? 60 : clamp(48, (columns > 24 ? 28 : 36) + namePx, 128);
   const dotsPx = nodes > 5 ? 104 : 96;
   const hasVerdicts = !isNarrow && (width - namesPx - dotsPx - VERDICT_PX) / columns >= 30;
   const votesPx = isNarrow ? 0 : dotsPx + (hasVerdicts ? VERDICT_PX : 0);
   const highestPx = Number.isFinite(height) ? (height - MARGINS_PX) / nodes : NARROW_ROW_PX + (nodes > 5 ? 0 : 4);
-  const leastPx = Math.max(MIN_COLUMN_PX, 8 * termDigits + 6);
+  const leastPx = Math.max(MIN_COLUMN_PX, Math.ceil(measureDigits(termDigits, 12)) + 6);
   const columnPx = clamp(leastPx, Math.min((width - namesPx - votesPx) / columns, highestPx * 1.2), MAX_COLUMN_PX);
   const rowPx = clamp(
     isNarrow ? NARROW_ROW_PX - 4 : MIN_ROW_PX,

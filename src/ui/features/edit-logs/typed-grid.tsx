@@ -47,7 +47,7 @@ export function TypedGrid({ typedLogs, marks, onChange, onSelect }: TypedGridPro
   const layout = layOutGrid(width, isPhone ? Infinity : height - factsPx, {
     nodes: nodes.length,
     columns: Math.min(MAX_ENTRIES, Math.max(MIN_COLUMNS, ...logs.map(({ length }) => length + 1))),
-    nameLetters: Math.max(...nodes.map(({ name }) => name.length)),
+    names: nodes.map(({ name }) => name),
     termDigits: String(Math.max(1, ...logs.flat())).length,
   });
   const style = {

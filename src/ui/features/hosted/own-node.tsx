@@ -15,6 +15,7 @@ import { entryBrief, isCommitted } from '../../views/logs/log-details.tsx';
 import { listNodeButtons } from '../../views/stage/click-hints.ts';
 import { Button } from '../../widgets/button.tsx';
 import { useBoxSize } from '../../widgets/use-box-size.ts';
+import { measureWidth } from '../../widgets/text-width.ts';
 import { describeOwnNode, isJoinAbandoned, warnOfPromotion } from './hosted-words.ts';
 import { LargeNode } from './large-node.tsx';
 import { contextOf } from '../../../play/narration/narrated.ts';
@@ -53,9 +54,9 @@ export function OwnNode({ hosted, children }: OwnNodeProps) {
 
 /** An entry with its padding and its gap is this much wider than its letters, in pixels. hosted.css has the same. */
 const ENTRY_PX = 23;
-const LETTER_PX = 8.5;
 const MIN_ENTRY_PX = 68;
-const MAX_LETTERS = 14;
+const FONT_PX = 14;
+const MAX_TEXT_PX = measureWidth('0'.repeat(14), 'mono', FONT_PX);
 
 function listLastEntries(
   { base, log }: NodeView,
@@ -69,7 +70,10 @@ function listLastEntries(
     .reverse()
     .map((entry) => ({ entry, brief: entryBrief(entry, { base, log, firstVoters }) }))
     .filter(({ brief }) => {
-      leftPx -= Math.max(MIN_ENTRY_PX, ENTRY_PX + Math.min(MAX_LETTERS, brief.length) * LETTER_PX);
+      leftPx -= Math.max(
+        MIN_ENTRY_PX,
+        ENTRY_PX + Math.ceil(Math.min(MAX_TEXT_PX, measureWidth(brief, 'mono', FONT_PX))),
+      );
       return leftPx >= 0;
     })
     .reverse();

@@ -1,3 +1,5 @@
+import { measureWidth } from '../../widgets/text-width.ts';
+
 // The margins, colours and legend that the lab's plots share.
 
 export const TOP = 24;
@@ -19,8 +21,7 @@ export function seriesColor(place: number): string {
 
 export const DIAMOND = 'M-6,0 L0,-6 L6,0 L0,6 Z';
 
-/** The mean width of a character of the legend, pixels. */
-const CHARACTER_WIDTH = 7.8;
+const LEGEND_FONT_PX = 14;
 export const LEGEND_LINE_HEIGHT = 24;
 
 interface LegendEntry {
@@ -37,9 +38,9 @@ interface LegendLayout {
 
 /** Breaks the names into lines that fit the width, after the room for a title. */
 export function layOutLegend(entries: readonly LegendEntry[], width: number, title?: string): LegendLayout {
-  let [x, line] = [title === undefined ? 0 : (title.length + 1) * CHARACTER_WIDTH, 0];
+  let [x, line] = [title === undefined ? 0 : measureWidth(title, 'sans', LEGEND_FONT_PX) + 12, 0];
   const items = entries.map((entry) => {
-    const itemWidth = 34 + entry.name.length * CHARACTER_WIDTH;
+    const itemWidth = 34 + measureWidth(entry.name, 'sans', LEGEND_FONT_PX);
     if (x > 0 && x + itemWidth - 14 > width) [x, line] = [0, line + 1];
     x += itemWidth;
     return { ...entry, x: x - itemWidth, y: (line + 0.5) * LEGEND_LINE_HEIGHT };

@@ -13,6 +13,7 @@ import {
   TERMS_WIDTH,
   TOP,
 } from './logs-layout.ts';
+import { measureWidth } from '../../widgets/text-width.ts';
 
 const CELL_HEIGHT = 36;
 const GAP = 4;
@@ -66,7 +67,7 @@ function LogRow({ row, node, view, columns, commitsX }: LogRowProps) {
   const isDown = view.world.machines[id]?.status === 'down';
   const absence = view.world.machines[id]?.isUnreachable === true ? 'silent' : 'down';
   const hue = termColor(term, view.termHues);
-  const termWidth = Math.max(24, 10 + 9 * String(term).length);
+  const termWidth = Math.max(24, 10 + measureWidth(String(term), 'sans', 14));
   const left = MARGIN + NAMES_WIDTH;
   const endOf = (wanted: number): number | undefined => {
     const column = columns.find(({ index }) => index === wanted);
@@ -157,7 +158,7 @@ function EntryCell({ entry, text, column, color, isFilled }: EntryCellProps) {
         {entry.term}
       </text>
       <text
-        x={12 + 9 * String(entry.term).length}
+        x={12 + measureWidth(String(entry.term), 'sans', 14)}
         y={23}
         style={{ fill: isFilled ? 'var(--on-term)' : 'var(--ink)', fontFamily: 'var(--mono)', fontWeight: 600 }}
       >

@@ -3,6 +3,7 @@ import { nodesOf, operationOf } from '../../../core/timeline/view/selectors.ts';
 import { entryAt, lastIndexOf, type NodeView, type View } from '../../../core/timeline/view/view.ts';
 import { entryBrief } from '../../views/logs/log-details.tsx';
 import { oneLine } from '../../../core/base/text.ts';
+import { measureDigits } from '../../widgets/text-width.ts';
 
 export const MARGIN = 24;
 export const NAMES_WIDTH = 108;
@@ -18,7 +19,6 @@ const MAX_WIDTH = 1_200;
 const MIN_COLUMN_WIDTH = 76;
 /** The room beside the text of an entry. */
 const PADDING = 22;
-const DIGIT_WIDTH = 9;
 /** The most characters of a key or a value. Longer ones end with an ellipsis. */
 const MAX_CHARACTERS = 40;
 
@@ -50,7 +50,7 @@ export function layOutLogs(view: View, firstVoters: number | undefined, measure:
   let [taken, width] = [0, MIN_COLUMN_WIDTH];
   for (let index = last; index >= 1; index -= 1) {
     const entries = rows.flatMap((node) => entryAt(node, index) ?? []);
-    const termWidth = DIGIT_WIDTH * Math.max(1, ...entries.map(({ term }) => String(term).length));
+    const termWidth = Math.ceil(measureDigits(Math.max(1, ...entries.map(({ term }) => String(term).length)), 14));
     const needed = Math.max(width, Math.ceil(Math.max(0, ...textsAt(index).map(measure))) + termWidth + PADDING);
     if (taken > 0 && frame + (taken + 1) * needed > MAX_WIDTH) break;
     [taken, width] = [taken + 1, needed];

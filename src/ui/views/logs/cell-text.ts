@@ -62,7 +62,7 @@ export function measureCell(cell: CellContent, row: RowType): CellWidths {
 
 /** The width of the band with an entry's term. */
 export function measureTerm({ entry }: CellContent, scale: number): number {
-  return (String(entry.term).length * 8 + 4) * scale;
+  return (Math.ceil(measureWidth(String(entry.term), 'sans', LEAST_TEXT_PX)) + 4) * scale;
 }
 
 interface FittedText {

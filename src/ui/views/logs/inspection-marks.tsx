@@ -3,9 +3,11 @@ import type { NodeId } from '../../../core/raft/types.ts';
 import { lastIndexOf, termAt } from '../../../core/timeline/view/view.ts';
 import { type Inspection, type ShownProgress, useInspection } from '../../state/inspection.ts';
 import { ChangedValue } from '../decision/changed-value.tsx';
+import { measureDigits } from '../../widgets/text-width.ts';
 import { rightEdgeOf } from './log-columns.ts';
-import { INDEX_DIGIT_PX, type LogLayout, SNAPSHOT_LETTER_PX } from './log-layout.ts';
+import { type LogLayout, measureNote } from './log-layout.ts';
 import type { ShownLog } from './log-places.ts';
+import { NOTE_FONT_PX } from './table-frame.ts';
 import './inspection-marks.css';
 
 const indexNames = ['matchIndex', 'nextIndex'] as const;
@@ -14,9 +16,10 @@ const MIN_INDEX_PX = 68;
 
 /** The width that the logs leave free at their right: for a leader's indexes, or else for notes. */
 export function measureAside({ progress, compared = [] }: Inspection): number {
-  if (progress === undefined) return Math.max(0, ...compared.map(({ note = '' }) => note.length * SNAPSHOT_LETTER_PX));
+  if (progress === undefined)
+    return Math.max(0, ...compared.map(({ note }) => (note === undefined ? 0 : measureNote(note))));
   const digits = Object.values(progress.peers).map(({ nextIndex }) => nextIndex.value.replaceAll(/\D/g, '').length);
-  return 2 * Math.max(MIN_INDEX_PX, (2 * Math.max(0, ...digits) + 4) * INDEX_DIGIT_PX);
+  return 2 * Math.max(MIN_INDEX_PX, measureDigits(2 * Math.max(0, ...digits) + 4, NOTE_FONT_PX));
 }
 
 export function ProgressHeads(): ReactNode {
@@ -45,8 +48,7 @@ export function InspectionMarks({ log, layout }: { readonly log: ShownLog; reado
     (entry) => entry.note !== undefined && lastIndexOf(log) <= (entry.maxLastIndex ?? Infinity),
   )?.note;
   const notePx = rightEdgeOf(columns, Math.max(places.newest, ...log.struck.keys()));
-  const fits = (text: string): boolean =>
-    progress === undefined || notePx + (text.length + 1) * SNAPSHOT_LETTER_PX * scale <= roomPx;
+  const fits = (text: string): boolean => progress === undefined || notePx + measureNote(text) * scale <= roomPx;
   return (
     <>
       {columns

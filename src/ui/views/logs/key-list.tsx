@@ -88,7 +88,7 @@ function countKeys({ keys, isPartial }: StoreRows): string | undefined {
 
 function measureFoot(text: string | undefined, spacePx: number): number {
   // The page has tabular figures, and a canvas has not.
-  return text === undefined ? 0 : spacePx + measureWidth(text.replaceAll(/\d/g, '0'), 'sans', 14) + 1;
+  return text === undefined ? 0 : spacePx + measureWidth(text, 'sans', 14) + 1;
 }
 
 interface ChipProps {

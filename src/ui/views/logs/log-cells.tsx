@@ -2,12 +2,13 @@ import { ArrowRight } from 'lucide-react';
 import { type AnimationEvent, type CSSProperties, memo, useLayoutEffect, useRef } from 'react';
 import { termColor, type TermHues } from '../../../core/timeline/view/term-hues.ts';
 import { entryAt, lastIndexOf, type NodeView, termAt } from '../../../core/timeline/view/view.ts';
+import { measureWidth } from '../../widgets/text-width.ts';
 import { type LogColumn, PLEATS_PX, rightEdgeOf } from './log-columns.ts';
 import { isCommitted } from './log-details.tsx';
 import { findCells } from './cell-content.ts';
 import { fitText, measureTerm } from './cell-text.ts';
 import { ARROW_PX, type LogLayout } from './log-layout.ts';
-import { DIGIT_PX } from './table-frame.ts';
+import { NUMBER_FONT_PX } from './table-frame.ts';
 import type { ShownLog } from './log-places.ts';
 import { cellId } from './use-log-pointing.tsx';
 import { useEmphasis } from '../../state/emphasis.ts';
@@ -196,7 +197,8 @@ function LogFold({ log, column, drawing }: Pick<LogCellsProps, 'log' | 'drawing'
   if (first === undefined || last === undefined) return null;
   const left = rightEdgeOf(columns, first.index - 1);
   const width = Math.max(GAP_PX, rightEdgeOf(columns, last.index) - left - GAP_PX);
-  const termsFit = (text: string): boolean => text.length * DIGIT_PX * scale + PLEATS_PX + 4 <= width;
+  const termsFit = (text: string): boolean =>
+    measureWidth(text, 'sans', NUMBER_FONT_PX * scale) + PLEATS_PX + 4 <= width;
   const terms = first.term === last.term ? [`${last.term}`] : [`${first.term}–${last.term}`, `${first.term}+`];
   const shownTerms = terms.find(termsFit);
   const isOpen = !isCommitted(last, log.commitIndex, log.committed);

@@ -1,7 +1,9 @@
 import { memo } from 'react';
 import { PointerMark } from '../pointer-mark.tsx';
+import { measureDigits } from '../../widgets/text-width.ts';
 import { type LogColumn, measureHead, nameStretch } from './log-columns.ts';
-import { INDEX_DIGIT_PX, type LogLayout } from './log-layout.ts';
+import type { LogLayout } from './log-layout.ts';
+import { NOTE_FONT_PX } from './table-frame.ts';
 import { ProgressHeads } from './inspection-marks.tsx';
 
 /** The names of the columns. An index at which logs part is bold, and one that a story points at has the arrow. */
@@ -40,7 +42,7 @@ export const LogHeads = memo(function LogHeads({ layout }: { readonly layout: Lo
 
 /** A long index is wider than a square. Where two would overlap, the more important one is written. */
 function chooseHeads({ columns, places, scale }: LogLayout): readonly LogColumn[] {
-  const widthOf = (column: LogColumn): number => measureHead(column, INDEX_DIGIT_PX * scale);
+  const widthOf = (column: LogColumn): number => measureHead(column, measureDigits(1, NOTE_FONT_PX * scale));
   const overlap = (one: LogColumn, other: LogColumn): boolean =>
     Math.abs(2 * (one.left - other.left) + one.width - other.width) < widthOf(one) + widthOf(other);
   const important = [places.newest, ...places.partings, ...places.commits, ...places.ends].flatMap(

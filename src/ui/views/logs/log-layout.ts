@@ -1,19 +1,17 @@
 import type { Entry } from '../../../core/raft/types.ts';
 import { entryAt, lastIndexOf, termAt } from '../../../core/timeline/view/view.ts';
+import { measureDigits, measureWidth } from '../../widgets/text-width.ts';
 import { type CellContent, type CellSource, findCells } from './cell-content.ts';
 import { type CellWidths, measureCell, measureTerm } from './cell-text.ts';
 import { foldLogs, type LogColumn, type Opening, rightEdgeOf } from './log-columns.ts';
 import { findLogPlaces, type LogPlaces, type ShownLog } from './log-places.ts';
-import { DIGIT_PX, measureFrame, type TableFrame, type TableRoom } from './table-frame.ts';
+import { measureFrame, NOTE_FONT_PX, NUMBER_FONT_PX, type TableFrame, type TableRoom } from './table-frame.ts';
 
 // All sizes are in pixels.
 
-/** The mean width of a letter on a snapshot, and the letters of "snapshot up to " and of " → n3 25 %". */
-export const SNAPSHOT_LETTER_PX = 7;
-const SNAPSHOT_LETTERS = 16;
-const TRANSFER_LETTERS = 11;
-/** A digit of an index above the columns. */
-export const INDEX_DIGIT_PX = 7.6;
+const NAME_FONT_PX = 15;
+/** The room beside the words of a snapshot or a note. */
+const NOTE_PADDING_PX = 16;
 /** The least width of an empty place. */
 const VACANT_PX = 56;
 /** This many of the last overwritten entries decide how wide all of them are. */
@@ -71,9 +69,10 @@ export function layOutLogs(content: LogContent, places: LogPlaces = findLogPlace
   const termDigits = String(Math.max(0, ...logs.map((log) => termAt(log, lastIndexOf(log)) ?? 0))).length;
   const frame = measureFrame(content, {
     nodes: logs.length,
-    nameLetters:
-      Math.min(12, Math.max(2, ...logs.map(({ id }) => id.length))) +
-      Math.min(deviceLetters, Math.floor(width / PX_PER_DEVICE_LETTER)),
+    namePx:
+      Math.max(
+        ...['n1', ...logs.map(({ id }) => id.slice(0, 12))].map((id) => measureWidth(id, 'sans', NAME_FONT_PX)),
+      ) + measureDigits(Math.min(deviceLetters, Math.floor(width / PX_PER_DEVICE_LETTER)), NAME_FONT_PX),
     termDigits: String(content.highestTerm ?? 0).length,
     indexDigits: String(last).length,
     hasAside: asidePx > 0,
@@ -82,7 +81,7 @@ export function layOutLogs(content: LogContent, places: LogPlaces = findLogPlace
   const roomPx = Math.max(0, width - frame.namesPx - frame.commitPx - frame.gutterPx - asidePx * scale);
   const isStacked = frame.rowPx >= TWO_LINES_PX * scale;
 
-  const squarePx = Math.ceil(Math.max(24, 12 + termDigits * DIGIT_PX) * scale);
+  const squarePx = Math.ceil(Math.max(24, 12 + measureDigits(termDigits, NUMBER_FONT_PX)) * scale);
 
   const rowsAt = remember((index) => logs.map((log) => findCells(content, log, index)));
   const countCells = (index: number): number => Math.max(0, ...rowsAt(index).map(({ length }) => length));
@@ -105,12 +104,12 @@ export function layOutLogs(content: LogContent, places: LogPlaces = findLogPlace
   const struckPx = isStacked && !hasRoom ? 0 : neededPx;
   const measure: Measure = (index, form) => measureText(index, form) + (countCells(index) > 1 ? struckPx : 0);
 
-  const snapshotLetters = SNAPSHOT_LETTERS + String(places.newest).length + (hasTransfer ? TRANSFER_LETTERS : 0);
+  const snapshotWords = `snapshot up to ${places.newest}${hasTransfer ? ' → n3 100 %' : ''}`;
   const sizes = {
     roomPx,
     squarePx,
-    digitPx: INDEX_DIGIT_PX * scale,
-    snapshotPx: Math.ceil(snapshotLetters * SNAPSHOT_LETTER_PX * scale),
+    digitPx: measureDigits(1, NOTE_FONT_PX * scale),
+    snapshotPx: Math.ceil(measureNote(snapshotWords) * scale),
     hasTransfer,
     // A person opens entries to read them.
     measure: (index: number) =>
@@ -215,4 +214,9 @@ function remember<Value>(find: (index: number) => Value): (index: number) => Val
     found.set(index, value);
     return value;
   };
+}
+
+/** The width of a snapshot or a note with these words, at the usual size of the type. */
+export function measureNote(text: string): number {
+  return measureWidth(text, 'sans', NOTE_FONT_PX) + NOTE_PADDING_PX;
 }

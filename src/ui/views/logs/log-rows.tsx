@@ -10,7 +10,7 @@ import { isRemoved } from '../../../play/narration/moment/node-status.ts';
 import { GAP_PX, LogCells, type LogDrawing } from './log-cells.tsx';
 import type { LogPlace } from './log-details.tsx';
 import { rightEdgeOf } from './log-columns.ts';
-import { SNAPSHOT_LETTER_PX } from './log-layout.ts';
+import { measureNote } from './log-layout.ts';
 import type { ShownLog } from './log-places.ts';
 import { findDeviceName, isUnreachable } from '../../../play/narration/names/devices.ts';
 import { RoleMark, roleWord } from './role-mark.tsx';
@@ -180,7 +180,7 @@ function LogSnapshot({ node, drawing: { columns, hues, scale } }: Pick<LogRowPro
   const { base, receiving } = node;
   const width = rightEdgeOf(columns, base.index);
   const words = describeSnapshot(node);
-  const fits = (text: string): boolean => (text.length + 1) * SNAPSHOT_LETTER_PX * scale <= width;
+  const fits = (text: string): boolean => measureNote(text) * scale <= width;
   return (
     <>
       {base.index > 0 && (

@@ -8,6 +8,7 @@ import { cutAfter } from '../../../core/base/text.ts';
 import { shortenMiddle } from '../../../play/narration/names/shorten.ts';
 import { isUnreachable } from '../../../play/narration/names/devices.ts';
 import { usePlayground } from '../../state/hooks.ts';
+import { measureWidth } from '../../widgets/text-width.ts';
 import { absenceOf, isSilent, type StoreRows } from './store-comparison.ts';
 import { hasUnappliedWrite } from './store-lag.ts';
 import { stateCellId, useStatePointing } from './use-state-pointing.tsx';
@@ -16,8 +17,9 @@ import { useEmphasis } from '../../state/emphasis.ts';
 import { isNodePointed } from '../pointing.ts';
 import '../emphasis.css';
 
-/** The width of a letter of the monospaced typeface at 14 px. */
-const LETTER_PX = 8.4;
+const FONT_PX = 14;
+/** All Latin letters of the monospaced typeface are equally wide. */
+const LETTER_PX = measureWidth('0', 'mono', FONT_PX);
 const ROW_PX = 28;
 /** The limits of the columns, in letters. If the columns do not fit, the nodes scroll. */
 const MIN_KEY_LETTERS = 5;
@@ -163,9 +165,14 @@ function findCellWidth({ world }: View, cells: readonly Cell[]): number {
   const widths = cells.map(({ value, state }) => {
     if (state === 'unapplied') return markPx > 0 ? UNAPPLIED_PX : 0;
     if (value === undefined) return markPx > 0 && state !== 'unknown' ? MISSING_PX : 0;
-    return Math.min(MAX_VALUE_LETTERS, makeVisible(value).length) * LETTER_PX + (state === 'old' ? markPx : 0);
+    return (
+      Math.min(
+        MAX_VALUE_LETTERS * LETTER_PX,
+        measureWidth(makeVisible(value.slice(0, 4 * MAX_VALUE_LETTERS)), 'mono', FONT_PX),
+      ) + (state === 'old' ? markPx : 0)
+    );
   });
-  return Math.ceil(Math.max(...world.nodes.map((id) => id.length * LETTER_PX), ...widths)) + PADDING_PX;
+  return Math.ceil(Math.max(...world.nodes.map((id) => measureWidth(id, 'mono', FONT_PX)), ...widths)) + PADDING_PX;
 }
 
 function NodeHead({ id, absence }: { readonly id: NodeId; readonly absence: string | undefined }) {

@@ -1,9 +1,11 @@
 import type { Detail } from '../../../play/narration/names/story-terms.ts';
+import { measureDigits } from '../../widgets/text-width.ts';
 
 // All sizes are in pixels. logs.css has the same heights.
 
-/** The width of a digit of a term or an index, at the usual size of the type. */
-export const DIGIT_PX = 8.6;
+/** The usual sizes of the type: of terms and commit indexes, and of heads and notes. */
+export const NUMBER_FONT_PX = 14;
+export const NOTE_FONT_PX = 12;
 const HEADS_PX = 24;
 const MAX_ROW_PX = 52;
 /** The type grows in a table whose rows are higher and longer than this. */
@@ -22,7 +24,8 @@ export interface TableRoom {
 
 interface TableContent {
   readonly nodes: number;
-  readonly nameLetters: number;
+  /** The width of the longest name, at the usual size of the type. */
+  readonly namePx: number;
   /** The digits of the highest term of a node, and of the highest index. */
   readonly termDigits: number;
   readonly indexDigits: number;
@@ -50,9 +53,9 @@ export function measureFrame({ width, height, scale: least, hide = [] }: TableRo
   const isNarrow = width < NARROW_PX * least;
   const gutterPx = isNarrow ? 8 : 20;
   const measure = (detail: Detail, digits: number, leastPx: number): number =>
-    hide.includes(detail) ? 0 : Math.round(Math.max(leastPx, digits * DIGIT_PX + 12) * scale);
+    hide.includes(detail) ? 0 : Math.round(Math.max(leastPx, measureDigits(digits, NUMBER_FONT_PX) + 12) * scale);
   const termPx = measure('terms', content.termDigits, isNarrow ? 26 : 38);
   const commitPx = measure('commits', content.indexDigits, isNarrow && !content.hasAside ? 26 : 48);
-  const namesPx = gutterPx + Math.round((content.nameLetters * 9 + (isNarrow ? 20 : 26)) * scale) + termPx;
+  const namesPx = gutterPx + Math.round((content.namePx + (isNarrow ? 20 : 26)) * scale) + termPx;
   return { scale, rowPx, gutterPx, namesPx, termPx, commitPx };
 }

@@ -21,6 +21,7 @@ import {
   squareAround,
 } from '../stage/geometry.ts';
 import type { Room } from '../stage/layout.ts';
+import { measureWidth } from '../../widgets/text-width.ts';
 import { fitProjection } from './projection.ts';
 import { boxAround, centerOf, findFreeSpot, grow, pushApart } from './spread.ts';
 
@@ -79,9 +80,9 @@ export function shorten(region: string): string {
   return region.length > MAX_NAME_LENGTH ? `${region.slice(0, MAX_NAME_LENGTH - 1)}…` : region;
 }
 
-/** The box of a region's name. Measuring the text would force a layout. */
+/** The box of a region's name. */
 function signAround(at: Point, region: string): Box {
-  return boxAround(at, shorten(region).length * 7.8 + 18, SIGN_HEIGHT);
+  return boxAround(at, measureWidth(shorten(region), 'sans', 14) + 18, SIGN_HEIGHT);
 }
 
 /** Places the nodes and the clients at their regions, as large as they fit without covering each other. */
@@ -237,7 +238,7 @@ export function boxOfNotes({ area, notes }: MapLayout): Box {
 
 /** The box of the name below the dot of a vacant region. */
 export function boxOfVacantName({ x, y, region }: Point & { readonly region: string }): Box {
-  return boxAround({ x, y: y + 13 }, region.length * 6.5, 14);
+  return boxAround({ x, y: y + 13 }, measureWidth(region, 'sans', 12), 14);
 }
 
 /** The regions without nodes and clients whose true place is in sight. */

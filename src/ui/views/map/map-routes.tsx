@@ -20,6 +20,7 @@ import {
   type StageLayout,
   squareAround,
 } from '../stage/geometry.ts';
+import { measureWidth } from '../../widgets/text-width.ts';
 import { boxOfNotes, boxOfVacantName, findVacantRegions, type MapLayout } from './map-layout.ts';
 import { boxAround, centerOf } from './spread.ts';
 
@@ -134,7 +135,7 @@ function placeLabels(
     const box = [0, 22, -22]
       .flatMap((below) =>
         SHARES.map((share) => pointOn(line, share)).map(({ x, y }) =>
-          boxAround({ x, y: y + below }, text.length * 7 + 12, 20),
+          boxAround({ x, y: y + below }, measureWidth(text, 'sans', 12) + 12, 20),
         ),
       )
       .slice(0, regionOf(regions, one) === regionOf(regions, other) ? SHARES.length : undefined)

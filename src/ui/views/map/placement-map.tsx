@@ -4,6 +4,7 @@ import { coordinatesOf } from '../../../core/timeline/regions/coordinates.ts';
 import { nodesIn, type Regions } from '../../../core/timeline/regions/regions.ts';
 import { useBoxSize } from '../../widgets/use-box-size.ts';
 import { type Box, contains, overlaps, pathOf, squareAround } from '../stage/geometry.ts';
+import { measureWidth } from '../../widgets/text-width.ts';
 import { useLand } from './land.ts';
 import { shorten } from './map-layout.ts';
 import { fitProjection } from './projection.ts';
@@ -11,7 +12,7 @@ import { boxAround, centerOf, findFreeSpot, grow } from './spread.ts';
 import './placement-map.css';
 
 const DOT_RADIUS = 8;
-const LETTER_WIDTH = 6.8;
+const FONT_PX = 12;
 
 /** A small map of a placement: the number of nodes in each region, and the clients as a ring. */
 export function PlacementMap({ regions }: { readonly regions: Regions }) {
@@ -76,7 +77,7 @@ function layOut(used: readonly string[], area: Box) {
     return { region, at: { x, y }, dot: take(squareAround({ x, y }, DOT_RADIUS + 1)) ?? { x, y } };
   });
   const marks = dots.map(({ region, at, dot }) => {
-    const width = shorten(region).length * LETTER_WIDTH;
+    const width = measureWidth(shorten(region), 'sans', FONT_PX);
     const [aside, above] = [width / 2 + DOT_RADIUS + 5, DOT_RADIUS + 11];
     const sides = [
       [0, above],

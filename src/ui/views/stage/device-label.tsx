@@ -2,9 +2,9 @@ import { Laptop, Smartphone } from 'lucide-react';
 import { memo } from 'react';
 import type { Device } from '../../../play/control/hosted-cluster.ts';
 import { shortenMiddle } from '../../../play/narration/names/shorten.ts';
+import { fitWidth, measureWidth } from '../../widgets/text-width.ts';
 import type { NodePlace, StageLayout } from './geometry.ts';
 import { labelBox } from './ring.ts';
-import { estimateWidth } from './text-width.ts';
 
 interface DeviceLabelProps extends Pick<Device, 'name'> {
   /** A file does not record it. */
@@ -21,11 +21,10 @@ export const DeviceLabel = memo(function DeviceLabel({ layout, place, name, kind
   const { labelAt } = place;
   const size = layout.labels === 'device' ? 14 : 12;
   const iconRoom = kind === undefined ? 0 : size + 6;
-  let shown = name;
-  for (let letters = name.length - 1; letters > 2 && estimateWidth(shown) * size > box.width - iconRoom; letters -= 1) {
-    shown = shortenMiddle(name, letters);
-  }
-  const width = estimateWidth(shown) * size + iconRoom;
+  const shown = fitWidth(name, 'sans', size, box.width - iconRoom, (text, letters) =>
+    shortenMiddle(text, Math.max(3, letters)),
+  );
+  const width = measureWidth(shown, 'sans', size) + iconRoom;
   const x = labelAt === 'left' ? box.x + box.width : labelAt === 'right' ? box.x : 0;
   const start = labelAt === 'right' ? x : -width / 2;
   const Icon = kind === 'tab' ? Smartphone : Laptop;

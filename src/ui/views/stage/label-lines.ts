@@ -1,5 +1,5 @@
+import { measureWidth } from '../../widgets/text-width.ts';
 import type { Box } from './geometry.ts';
-import { estimateWidth } from './text-width.ts';
 
 export interface LabelLine {
   readonly text: string;
@@ -15,7 +15,7 @@ export function fitLabel(role: string, detail: string | undefined, box: Box, fon
   const fit = (text: string, isDetail: boolean): LabelLine => ({
     text,
     isDetail,
-    fontPx: Math.min(isDetail ? 12 : fontPx, Math.floor(box.width / estimateWidth(text))),
+    fontPx: Math.min(isDetail ? 12 : fontPx, Math.floor(box.width / measureWidth(text, 'sans', 1))),
   });
   const hasTwoLines = box.height >= 2 * fontPx;
   if (detail !== undefined && !hasTwoLines && plainRoles.has(role)) return [fit(detail, true)];

@@ -3,9 +3,9 @@ import type { NodeId } from '../../../core/raft/types.ts';
 import { isSameData } from '../../../core/timeline/run/world.ts';
 import { usePlayground } from '../../state/hooks.ts';
 import type { Playground } from '../../state/store.ts';
+import { measureWidth } from '../../widgets/text-width.ts';
 import { SMALL_RADIUS } from './geometry.ts';
 import { labelLease, type LeaseLabel } from './lease-label.ts';
-import { estimateWidth } from './text-width.ts';
 
 const FONT_PX = 12;
 
@@ -20,7 +20,7 @@ function selectLabel(id: NodeId): (playground: Playground) => LeaseLabel | undef
 }
 
 function measure(text: string): number {
-  return Math.ceil(estimateWidth(text) * FONT_PX) + 14;
+  return Math.ceil(measureWidth(text, 'sans', FONT_PX)) + 14;
 }
 
 interface LeaseBadgeProps {

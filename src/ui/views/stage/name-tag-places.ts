@@ -12,8 +12,8 @@ import {
   type StageLayout,
   squareAround,
 } from './geometry.ts';
+import { measureWidth } from '../../widgets/text-width.ts';
 import { titleBox } from './layout.ts';
-import { estimateWidth } from './text-width.ts';
 
 export const TAG_FONT_PX = 12;
 const HEIGHT = 15;
@@ -49,7 +49,7 @@ export function placeNameTags(layout: StageLayout, named: readonly Named[]): rea
     const place = layout.places.get(id);
     if (place === undefined) return [];
     const ground = islands.find((island) => island.nodes.includes(id)) ?? layout.box;
-    return listSpots(place, nodeRadius, estimateWidth(name) * TAG_FONT_PX + 6, ground)
+    return listSpots(place, nodeRadius, measureWidth(name, 'sans', TAG_FONT_PX) + 6, ground)
       .filter(
         ({ box, line }) =>
           contains(ground, box) &&

@@ -1,9 +1,9 @@
+import { measureWidth } from '../../widgets/text-width.ts';
 import { type Box, distance, type Point, SMALL_RADIUS, type StageLayout } from './geometry.ts';
 
 type Size = Pick<Box, 'width' | 'height'>;
 
-/** The width of a digit in a badge, in pixels. */
-const DIGIT_WIDTH = 7.8;
+const FONT_PX = 12;
 
 /** On a smaller node, a badge with the word "term" is wider than the node, and covers its timer. */
 const MIN_WORD_RADIUS = 27;
@@ -21,7 +21,7 @@ export function measureTermBadge(
 ): Size & { readonly y: number } {
   return {
     y: radius + (hasWord ? 1 : 2),
-    width: String(term).length * DIGIT_WIDTH + (hasWord ? 46 : 10),
+    width: measureWidth(hasWord ? `term ${term}` : String(term), 'sans', FONT_PX) + (hasWord ? 16 : 10),
     height: hasWord ? 22 : 16,
   };
 }

@@ -8,6 +8,7 @@ import type { MessageView } from '../../../core/timeline/view/view.ts';
 import type { Emphasis } from '../../state/emphasis.ts';
 import { shapeOf } from '../stage/message-mark.ts';
 import { labelRequest } from '../stage/request-label.ts';
+import { measureWidth } from '../../widgets/text-width.ts';
 
 /** The words on the chip of a waiting message. */
 export interface ChipFace {
@@ -111,25 +112,13 @@ function shorten(text: string): string {
   return `${letters.join('')}…`;
 }
 
-const letterWidths: readonly (readonly [RegExp, number])[] = [
-  [/[ ijlI.,:;'|!]/, 3.8],
-  [/[frt()]/, 5.2],
-  [/[mwMW@%…]/, 13],
-  [/[a-z–?]/, 8.2],
-  [/[ -\u052f]/, 9.4],
-];
-
-/** Estimates the width in Inter of 14 px. A measured width would change, and move the chips, when the font has loaded. */
 function measureWords(text: string): number {
-  return splitGraphemes(text).reduce(
-    (sum, letter) => sum + (letterWidths.find(([kind]) => kind.test(letter))?.[1] ?? 17),
-    0,
-  );
+  return measureWidth(text, 'sans', 14);
 }
 
 /** The width of the end of a chip that has the term. */
 export function measureTerm(term: number | undefined): number {
-  return term === undefined ? 0 : 16 + 8 * String(term).length;
+  return term === undefined ? 0 : 16 + Math.ceil(measureWidth(String(term), 'sans', 12));
 }
 
 export function measureFace({ sender, content, term }: ChipFace): number {

@@ -15,6 +15,7 @@ import {
   type StageLayout,
 } from '../stage/geometry.ts';
 import { shapeOf } from '../stage/message-mark.ts';
+import { measureWidth } from '../../widgets/text-width.ts';
 import { faceOf, measureFace, measureTerm } from './chip-face.ts';
 import { centerOf, CHIP_HEIGHT, discOf, type Stack } from './stacks.ts';
 import type { Waiting } from './use-waiting.ts';
@@ -76,7 +77,7 @@ export function ChipMark({ sent, reason, change }: Waiting): ReactElement {
 
 /** The number of messages to one receiver, around the origin. */
 export function CountMark({ total }: { readonly total: number }): ReactElement {
-  const width = 26 + 8 * String(total).length;
+  const width = 26 + Math.ceil(measureWidth(String(total), 'sans', 12));
   return (
     <g className="count-mark" aria-hidden="true">
       <rect x={-width / 2} y={-11} width={width} height={22} rx={7} />

@@ -14,8 +14,8 @@ import { layOut, titleBox } from '../../../../src/ui/views/stage/layout.ts';
 import { labelBox, MIN_TERM_RADIUS, termBox, topBadgeBox } from '../../../../src/ui/views/stage/ring.ts';
 import { roomOf } from '../../../../src/ui/views/stage/room.ts';
 import { findScale } from '../../../../src/ui/views/stage/stage-zoom.ts';
-import { estimateWidth } from '../../../../src/ui/views/stage/text-width.ts';
 import { measureMajorityMark } from '../../../../src/ui/widgets/majority-mark.tsx';
+import { measureWidth } from '../../../../src/ui/widgets/text-width.ts';
 
 /** The stage in each window. Its height depends on the panels around it. */
 const stages = [
@@ -92,7 +92,7 @@ describe('A label', () => {
         for (const detail of [undefined, '3 + 2 voters']) {
           for (const { text, fontPx } of fitLabel(role, detail, box, 14)) {
             expect(fontPx).toBeGreaterThanOrEqual(12);
-            expect(estimateWidth(text) * fontPx).toBeLessThanOrEqual(box.width);
+            expect(measureWidth(text, 'sans', fontPx)).toBeLessThanOrEqual(box.width);
           }
         }
       }

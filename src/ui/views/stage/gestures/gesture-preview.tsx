@@ -9,7 +9,7 @@ import type { View } from '../../../../core/timeline/view/view.ts';
 import { usePlayground } from '../../../state/hooks.ts';
 import { angleOf, type Box, type Island, lineOf, pathOf, type Point, type StageLayout } from '../geometry.ts';
 import { NodeMark } from '../node-mark.tsx';
-import { estimateWidth } from '../text-width.ts';
+import { measureWidth } from '../../../widgets/text-width.ts';
 import { worldAfter } from './join-side.ts';
 import type { Change, Plan } from './plan-drag.ts';
 import type { Carry, Stroke } from './read-pointer.ts';
@@ -187,7 +187,7 @@ interface LabelProps {
 }
 
 function Label({ look, at, box, children }: LabelProps) {
-  const width = estimateWidth(children) * 14 + 24;
+  const width = measureWidth(children, 'sans', 14) + 24;
   const x = Math.max(box.x, Math.min(at.x - width / 2, box.x + box.width - width));
   const y = Math.max(box.y, Math.min(at.y - LABEL_HEIGHT / 2, box.y + box.height - LABEL_HEIGHT));
   return (
