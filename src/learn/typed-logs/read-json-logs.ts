@@ -3,6 +3,7 @@ import { locateJsonError } from '../../core/base/json-error.ts';
 import { ONLY_LENGTH } from './read-entries.ts';
 import { type Facts, fieldOf, isFactField, readField, readStatement } from './read-facts.ts';
 import { readLogLine } from './read-log-line.ts';
+import { MAX_LINE_LENGTH } from './read-rows.ts';
 import { quote, type Reading, refuse } from './reading.ts';
 
 interface Source {
@@ -111,7 +112,9 @@ function readNode(key: string | undefined, value: unknown, source: Source): void
   });
   // Typed logs are saved as lines, so a line must be able to hold the name.
   if (name !== undefined && /[:=[|]|^$|^#/.test(name)) refuse(line, `${whose} cannot be a name. Use one such as “n1”.`);
-  const read = readLogLine(`${name === undefined ? '' : `${name}: `}${writeLog(log[1], line, source)}`);
+  const text = `${name === undefined ? '' : `${name}: `}${writeLog(log[1], line, source)}`;
+  if (text.length > MAX_LINE_LENGTH) refuse(line, `${whose} has more than ${MAX_LINE_LENGTH} characters.`);
+  const read = readLogLine(text);
   if ('error' in read) refuse(line, `in the log of ${whose}, ${read.error}`);
   source.reading.nodes.push({ ...read, line, facts: [...read.facts, ...facts] });
 }

@@ -28,7 +28,7 @@ const MARKED_NAMES = [
   ['bracket', /^\(([^()]+)\)\s*[:=]?/],
   ['colon', /^([^:=[\t]+?)\s*(?:[:=]|->|→)/],
   ['bracket', /^(\w+)[).](?=\s|$)/],
-  ['cell', /^([^\t]*\p{L}[^\t]*)(?=\t)/u],
+  ['cell', /^(?=[^\t]*\p{L})([^\t]*)(?=\t)/u],
 ] as const;
 const FIRST_CELL = /^\p{L}(?:[^,;[(<⟨{]|\([^,;()]*\))*(?=[,;])/u;
 /** The start of a log without a name: `T1 T2`, `<1,1,add>`, `(1,1,add)`, `(1) (2)`, `1 2 term=4`, and all of `(1, 2)` and `1.`. */

@@ -1,5 +1,6 @@
 import { isNodeName } from './read-headings.ts';
 import { type ReadLine, readLogLine } from './read-log-line.ts';
+import { MAX_LINE_LENGTH } from './read-rows.ts';
 
 /** The brackets of JSON around all logs. */
 const OUTER_BRACKETS = /^(?:\{|\[(?=\s*\[))(.*)[\]}]$/s;
@@ -13,7 +14,9 @@ export function resemblesLogs(text: string): boolean {
     .trim()
     .replace(OUTER_BRACKETS, '$1')
     .split(/[\r\n]|(?<=\]),/)
-    .filter((line) => line.trim() !== '');
+    .filter((line) => line.trim() !== '')
+    // The patterns of a line need quadratic time.
+    .map((line) => line.slice(0, MAX_LINE_LENGTH));
   const nodes = lines.map(readLogLine).filter((read) => (read.name === undefined ? hasLog(read) : isNodeName(read)));
   return nodes.length >= Math.max(2, lines.length / 2) && nodes.some(hasLog);
 }
