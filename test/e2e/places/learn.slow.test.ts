@@ -287,6 +287,31 @@ describe('a frame', () => {
     expect(await page.evaluate(() => localStorage.length + sessionStorage.length)).toBe(0);
   });
 
+  it('jumps to a step by mouse, touch and keyboard, and shows what stepping there shows', async () => {
+    const page = await open('?embed#/learn/partitions', { hasTouch: true });
+    const bar = page.getByRole('slider', { name: 'Step' });
+    const look = async (step: number) => {
+      await waitForStep(page, step);
+      return [(await getStatus(page)).nodes, await page.locator('.story-words').innerText()];
+    };
+    const first = await look(1);
+    while ((await page.locator('.story[aria-busy=false]').getAttribute('data-step')) !== '4') {
+      await page.keyboard.press('PageDown');
+    }
+    const fourth = await look(4);
+    await bar.locator('i').first().click();
+    expect(await look(1)).toEqual(first);
+    await bar.locator('i').nth(3).tap();
+    expect(await look(4)).toEqual(fourth);
+    await bar.press('Home');
+    expect(await look(1)).toEqual(first);
+    await page.keyboard.press('End');
+    await waitForStep(page, await bar.locator('i').count());
+    for (const key of ['Home', 'ArrowRight', 'ArrowRight', 'ArrowRight']) await page.keyboard.press(key);
+    expect(await look(4)).toEqual(fourth);
+    expect(await findViolations(page)).toEqual([]);
+  });
+
   it('leads from a challenge to the whole page', async () => {
     const page = await open(`?embed${challengeLink}`);
     const address = await page.getByRole('link', { name: 'Open in Whitewater' }).getAttribute('href');

@@ -7,6 +7,7 @@ import { PlaygroundContext, useActions, usePlaygroundStore } from '../../state/h
 import { Notices } from '../../views/notices.tsx';
 import { Button, IconButton } from '../../widgets/button.tsx';
 import { ErrorList } from './errors-dialog.tsx';
+import { StepBar } from './step-bar.tsx';
 import { OriginLine } from './story-origin.tsx';
 import { StoryPicture } from './story-picture.tsx';
 import type { Bookmark, StorySession } from './story-session.ts';
@@ -108,9 +109,7 @@ function Steps({
         {tools}
         <OriginLine origin={story} />
         <div className="story-progress">
-          {[...story.steps.keys()].map((at) => (
-            <i key={at} data-reached={at <= step ? '' : undefined} />
-          ))}
+          <StepBar step={step} count={length} onJump={session.jumpTo} />
           <span>{`${Math.min(step + 1, length)} of ${length}`}</span>
           {onContinue !== undefined && present !== undefined && present.scene === undefined && (
             <Button

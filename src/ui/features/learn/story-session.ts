@@ -97,6 +97,12 @@ export class StorySession {
 
   readonly back = (): void => this.#show(this.#startOf(this.#lastPlayedStep));
 
+  /** Shows the start of a step. The questions before it stay open, so that they can still be answered. */
+  readonly jumpTo = (step: number): void => {
+    this.store.setState({ given: undefined });
+    this.#show(this.#startOf(step));
+  };
+
   /** Plays again what led to the present picture. */
   readonly replay = (): void => {
     if (!this.canReplay) return;

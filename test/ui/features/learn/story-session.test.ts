@@ -60,6 +60,27 @@ it('shows the outcome of a step that takes no time, and undoes it with Back', as
   expect(await press('back')).toEqual(before);
 });
 
+it.each([0, 1, 2])('jumps to step %i from anywhere, and shows what stepping there shows', async (target) => {
+  const stepping = start();
+  while (stepping.session.store.getState().step < target) await stepping.press('next');
+  const expected = { ...(await stepping.press()), answers: {} };
+  for (const presses of [0, 1, 2, 3, 4, 5]) {
+    const { session, press } = start();
+    for (let count = 0; count < presses; count += 1) await press('next');
+    session.jumpTo(target);
+    expect({ ...(await press()), answers: {} }, `after ${presses} presses`).toEqual(expected);
+  }
+});
+
+it('keeps a question open that a jump has passed, and keeps the first answer', async () => {
+  const { session, press } = start();
+  session.jumpTo(2);
+  session.jumpTo(0);
+  session.answer('n3');
+  session.jumpTo(2);
+  expect(await press()).toMatchObject({ step: 2, answers: { 0: 'n3' }, given: undefined });
+});
+
 it('shows the whole reaction to a move by hand, and nothing of the next move', async () => {
   const steps = ['timeout 1', 'deliver 1>2', 'kill 1'].map((line) => ({ say: 'Next.', do: line }));
   const { press, control } = start({ ...START, step: 2 }, playByHand(steps));
