@@ -222,6 +222,10 @@ it.each(['a', 'a,', 'a '])('A line of 16 MB of “%s” is refused', async (part
   expect(error).toMatch(/^Line 2 has more than the limit of 500,000 characters/);
 });
 
+it('A row of 15 MB in short lines is refused', async () => {
+  expect((await readLinkList('"a\n",'.repeat(3_000_000))).error).toContain('limit of 2,000,000 words');
+});
+
 it('The entities of HTML are characters', async () => {
   const text = `Ann &amp; Al,${A.replace('#', '?a&amp;x=1#')}\nZo&euml; O&#39;Neil;${B}&amp;utm_source=lms`;
   expect(await read(text)).toEqual(['1|Ann & Al|A', "2|Zoë O'Neil|B"]);

@@ -36,6 +36,8 @@ const MAX_ROWS = 10_000;
 const MAX_RECORDS = 3 * MAX_ROWS;
 /** Room for several of the longest links. */
 const MAX_LINE_LENGTH = 500_000;
+/** Each word is tested for a link. One row can have any number of lines, because a cell in quotes can. */
+const MAX_WORDS = 2_000_000;
 const TOO_LONG = refuse(`The list has more than the limit of ${countOf(MAX_ROWS)} rows.`);
 /** A shorter word without a link before it can be a user name. */
 const MIN_LONE_PIECE = 40;
@@ -55,6 +57,7 @@ export async function readLinkList(written: string): Promise<LinkList> {
       `Line ${longLine} has more than the limit of ${countOf(MAX_LINE_LENGTH)} characters. Save the list with one student in each line.`,
     );
   }
+  if (hasTooManyWords(written)) return refuse(`The list has more than the limit of ${countOf(MAX_WORDS)} words.`);
   // A page of a course can leave `&amp;` in its export. Its semicolon separates no cells.
   const decoded = written.replaceAll(/&#?\w+;/g, (entity) => decodeHTMLStrict(entity).replace(/\s/, ' '));
   if (hasTooManyLinks(decoded)) return TOO_LONG;
@@ -104,6 +107,13 @@ function findLongLine(text: string): number | undefined {
     start = end + 1;
   }
   return undefined;
+}
+
+function hasTooManyWords(text: string): boolean {
+  const word = /[^\s,;]+/g;
+  let count = 0;
+  while (count <= MAX_WORDS && word.test(text)) count++;
+  return count > MAX_WORDS;
 }
 
 /** Joining a wrapped link unpacks it, which is slow. So the links are counted first. */
