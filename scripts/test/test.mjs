@@ -83,6 +83,9 @@ for (const name of ['build', ...parts.filter((part) => named.length === 0 || nam
 
 console.log(formatTimes(results));
 if (browser === undefined) console.log(`The browser tests were skipped. ${NO_BROWSER}`);
+if (!process.env['TEST_SAMPLES']) {
+  console.log('Tests that need samples from outside the repository are skipped, because TEST_SAMPLES is not set.');
+}
 const leftOut = parts.filter((part) => !results.some(({ name }) => name === part));
 console.log(leftOut.length > 0 ? `Parts that did not run: ${leftOut.join(', ')}.` : rest);
 console.log(formatSum(results));

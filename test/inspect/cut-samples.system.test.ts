@@ -1,6 +1,5 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { gunzipSync } from 'node:zlib';
 import { expect, it } from 'vitest';
 import { memoryFile } from '../../src/inspect/model/evidence.ts';
@@ -9,15 +8,17 @@ import { type GroupReport, readEvidence, type Report } from '../../src/inspect/r
 import { systems } from '../../src/inspect/systems/systems.ts';
 import { below, createRandom } from '../../src/core/raft/random.ts';
 import { scaled, seedOr } from '../support/scale.ts';
+import { findOutsideSamples } from '../support/outside-samples.ts';
 import { fixtures } from './sample-files.ts';
 
-/** Samples of more versions and faults can lie beside the repository. */
-const collection = fileURLToPath(new URL('../../../shared/evidence/', import.meta.url));
+/** Samples of more versions and faults. */
+const { path: collection, skipReason } = findOutsideSamples('evidence');
 
 /** The paths of the logs, by sample. */
 const samples = new Map<string, ReadonlyMap<string, string>>();
 for (const { name: system } of systems) {
-  for (const root of [join(fixtures, system), join(collection, system, 'samples')].filter(existsSync)) {
+  const further = collection === undefined ? [] : [join(collection, system, 'samples')];
+  for (const root of [join(fixtures, system), ...further].filter(existsSync)) {
     for (const path of readdirSync(root, { recursive: true, encoding: 'utf8' }).sort()) {
       if (!/\.log(?:\.gz)?$/.test(path)) continue;
       const sample = `${system}/${dirname(path)}`;
@@ -102,4 +103,10 @@ it.each([...samples])('%s has a state that fits its list of leaders, wherever it
     }
   }
   expect(found).toEqual([]);
+});
+
+it('the samples that are cut include those from outside the repository', ({ skip }) => {
+  skip(skipReason !== undefined, skipReason);
+  const paths = [...samples.values()].flatMap((logs) => [...logs.values()]);
+  expect(paths.some((path) => !path.startsWith(fixtures))).toBe(true);
 });

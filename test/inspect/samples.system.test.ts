@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
 import { basename, dirname, join, relative, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { gunzipSync } from 'node:zlib';
@@ -17,6 +17,7 @@ import { createRandom, below } from '../../src/core/raft/random.ts';
 import { scaled, seedOr } from '../support/scale.ts';
 import { summaryOf } from '../../src/inspect/report/summary.ts';
 import { describeEvidence } from '../../src/inspect/report/describe-report.ts';
+import { findOutsideSamples } from '../support/outside-samples.ts';
 
 /** One sample of each system. The tests on them never skip. */
 const fixtures = fileURLToPath(new URL('../fixtures/', import.meta.url));
@@ -30,10 +31,9 @@ const ownSamples = [
   'rabbitmq/4.0.5-kill-leader',
 ];
 
-/** Samples of more versions and faults can lie beside the repository. */
-const collection = fileURLToPath(new URL('../../../shared/evidence/', import.meta.url));
-const hasCollection = existsSync(collection);
-const furtherSamples = (hasCollection ? ownSamples.map(dirname) : []).flatMap((system) =>
+/** Samples of more versions and faults. */
+const { path: collection = '', skipReason } = findOutsideSamples('evidence');
+const furtherSamples = (skipReason === undefined ? ownSamples.map(dirname) : []).flatMap((system) =>
   readdirSync(join(collection, system, 'samples')).map((name) => `${system}/${name}`),
 );
 const samples = [...new Set([...ownSamples, ...furtherSamples])];
@@ -46,7 +46,7 @@ beforeEach((context) => {
 /** Skips the test if it needs a sample that is not in this clone. */
 function folderOf(sample: string): string {
   if (ownSamples.includes(sample)) return join(fixtures, sample);
-  currentTest.skip(!hasCollection, `${sample} is not in the repository.`);
+  currentTest.skip(skipReason !== undefined, skipReason);
   return join(collection, dirname(sample), 'samples', basename(sample));
 }
 

@@ -1,7 +1,7 @@
-import { existsSync, readFileSync } from 'node:fs';
-import { fileURLToPath } from 'node:url';
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import * as v from 'valibot';
-import { describe, expect, it } from 'vitest';
+import { beforeEach, describe, expect, it } from 'vitest';
 import type { ReadHistory } from '../../../src/core/check/history/build-history.ts';
 import { readHistory } from '../../../src/core/check/history/read-history.ts';
 import {
@@ -10,25 +10,29 @@ import {
   DEFAULT_SEARCH_LIMITS,
 } from '../../../src/core/check/linearizability/linearizability-checker.ts';
 import { explain } from '../../../src/core/check/linearizability/explain.ts';
+import { findOutsideSamples } from '../../support/outside-samples.ts';
 
-/** Histories of other systems with known verdicts. Only some machines have them, in a folder beside the repository. */
-const folder = fileURLToPath(new URL('../../../../shared/histories/', import.meta.url));
-const isHere = existsSync(`${folder}expected.json`);
-const absent = isHere ? '' : ` (skipped: there is no ${folder})`;
+/** Histories of other systems with known verdicts. */
+const { path: folder = '', skipReason } = findOutsideSamples('histories');
 
 const expectedSchema = v.object({
   cases: v.array(v.object({ file: v.string(), model: v.string(), linearizable: v.boolean() })),
 });
 
-const cases = isHere ? v.parse(expectedSchema, JSON.parse(readFileSync(`${folder}expected.json`, 'utf8'))).cases : [];
+const cases =
+  skipReason === undefined
+    ? v.parse(expectedSchema, JSON.parse(readFileSync(join(folder, 'expected.json'), 'utf8'))).cases
+    : [];
 
 function historyOf(file: string, fail: 'no-effect' | 'mismatch'): ReadHistory {
-  const read = readHistory(readFileSync(folder + file, 'utf8'), { model: undefined, initial: undefined, fail });
+  const read = readHistory(readFileSync(join(folder, file), 'utf8'), { model: undefined, initial: undefined, fail });
   if ('error' in read) throw new Error(read.error);
   return read.history;
 }
 
-describe.skipIf(!isHere)(`The histories that others check${absent}`, () => {
+describe('The histories that others check', () => {
+  beforeEach(({ skip }) => skip(skipReason !== undefined, skipReason));
+
   it.each(['no-effect', 'mismatch'] as const)(
     'get the verdicts that are known of them, a failure meaning %s',
     (fail) => {

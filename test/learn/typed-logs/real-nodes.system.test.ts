@@ -1,4 +1,4 @@
-import { existsSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { analyze } from '../../../src/learn/typed-logs/analyze.ts';
 import { runOfLoss, stageHistory } from '../../../src/learn/typed-logs/history-run.ts';
@@ -15,6 +15,7 @@ import type { Run } from '../../../src/core/timeline/run/run.ts';
 import { Timeline } from '../../../src/core/timeline/timeline.ts';
 import { nodesOf } from '../../../src/core/timeline/view/selectors.ts';
 import { listSeeds, scaled, seedOr } from '../../support/scale.ts';
+import { findOutsideSamples } from '../../support/outside-samples.ts';
 import { drawLogs, drawState } from './random-logs.ts';
 
 const typedLogsOf = (logs: readonly Log[]): TypedLogs => ({
@@ -194,10 +195,10 @@ it('a run ends with the leaders and terms of the typed logs, and names each comm
   }
 });
 
-const CASES = new URL('../../../../shared/cases/logs.ndjson', import.meta.url);
-
-it.skipIf(!existsSync(CASES))('the shared cases get the answers of their enumeration', () => {
-  for (const line of readFileSync(CASES, 'utf8').trim().split('\n')) {
+it('cases from outside the repository get the answers of their enumeration', ({ skip }) => {
+  const { path = '', skipReason } = findOutsideSamples('cases/logs.ndjson');
+  skip(skipReason !== undefined, skipReason);
+  for (const line of readFileSync(path, 'utf8').trim().split('\n')) {
     const { logs, maxTerm, ...expected } = JSON.parse(line) as { logs: string[]; maxTerm: number };
     const typedLogs = typedLogsOf(logs.map((log) => (log === '-' ? [] : log.split(' ').map(Number))));
     const { possibility, chances, safe } = analyze(typedLogs, { maxTerm });
