@@ -136,3 +136,22 @@ it('a leader refuses writes if one follower is down and the disk of the other is
   });
   expect(outcome).toBe('full');
 });
+
+it('idle sessions, which do not count towards the quota, cause no warning about it', async () => {
+  const warn = vi.fn<(fields: object, message: string) => void>();
+  let usedBytes = 799;
+  monitor = new SpaceMonitor({
+    folder: '/data/n1',
+    quotaBytes: 1_000,
+    storeBytes: () => 950,
+    usedBytes: () => usedBytes,
+    logger: { ...silentLogger, warn },
+    onChecked: () => undefined,
+    readSpace: () => Promise.resolve({ freeBytes: GIGABYTE, totalBytes: 100 * GIGABYTE }),
+  });
+  await monitor.check();
+  expect(warn).not.toHaveBeenCalled();
+  usedBytes = 800;
+  await monitor.check();
+  expect(warn.mock.calls[0]?.[1]).toContain('The store uses 800 bytes');
+});

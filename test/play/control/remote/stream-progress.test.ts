@@ -46,3 +46,11 @@ it('a stream that goes on without marks is not late', () => {
   }
   expect(changes.size).toBe(0);
 });
+
+it('a mark in the future counts only up to the moment at which it arrived', () => {
+  const { clock, progress } = start();
+  clock.nowUs = 2_000;
+  for (const node of ['n1', 'n2']) progress.note(node, 60_000_000);
+  clock.nowUs = 3_000;
+  expect(progress.findCompleteUs()).toBe(2_000);
+});

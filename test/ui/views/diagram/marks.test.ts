@@ -1,7 +1,14 @@
 import { expect, it } from 'vitest';
 import { defaultRunConfig } from '../../../../src/core/timeline/run/run.ts';
 import { Timeline } from '../../../../src/core/timeline/timeline.ts';
-import { type Mark, nameLabel, nameMark, nameMarks } from '../../../../src/ui/views/diagram/marks.ts';
+import {
+  isMarked,
+  joinParts,
+  type Mark,
+  nameLabel,
+  nameMark,
+  nameMarks,
+} from '../../../../src/ui/views/diagram/marks.ts';
 
 it('counts crashes apart from the actions of a person', () => {
   const marks = ['kill', 'crash', 'crash'].map((type, index) => ({ index, atUs: 0, action: { type, node: 'n1' } }));
@@ -48,4 +55,14 @@ it('names the fault among several actions and a write, and counts the rest', () 
     { text: 'a=1' },
   ];
   expect(nameLabel(marks as Mark[]).map(({ name }) => name)).toEqual(['Kill n2', '2 more']);
+});
+
+it('gives a command to a real cluster one mark, however many nodes report a part of it', () => {
+  const timeline = new Timeline({ ...defaultRunConfig, nodes: 3 });
+  const command = { id: 'c1', action: { type: 'isolate', node: 'n1' } } as const;
+  const parts = ['n2', 'n3'].map((from) => ({ type: 'cut', links: [{ from, to: 'n1' }] }) as const);
+  timeline.append(parts.map((action, atUs) => ({ atUs, actor: 'world', event: { type: 'action', action, command } })));
+  const { actions } = timeline.outline;
+  expect(actions.map(isMarked)).toEqual([true, false]);
+  expect(joinParts(actions).map(nameMark)).toEqual(['Isolate n1']);
 });
