@@ -5,7 +5,6 @@ import type { Action } from '../../core/timeline/run/action.ts';
 import { isSameData } from '../../core/timeline/run/world.ts';
 import { leaderOf } from '../../core/timeline/view/selectors.ts';
 import type { View } from '../../core/timeline/view/view.ts';
-import type { View } from '../../core/timeline/view/view.ts';
 import { describeCondition } from '../conditions/describe-condition.ts';
 import { evaluate } from '../conditions/evaluate.ts';
 import type { Finding } from '../conditions/evidence.ts';

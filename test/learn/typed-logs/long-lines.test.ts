@@ -18,7 +18,6 @@ it('still recognises logs that are too long, so that the refusal names the limit
 });
 
 it('limits a log in JSON like a line', () => {
-  expect(readLogs(JSON.stringify({ n1: `1${' '.repeat(19_000)}x` }))).toEqual({
-    error: expect.stringContaining('has more than 2000 characters'),
-  });
+  const read = readLogs(JSON.stringify({ n1: `1${' '.repeat(19_000)}x` }));
+  expect('error' in read && read.error).toContain('has more than 2000 characters');
 });
