@@ -157,7 +157,8 @@ describe('the course', () => {
   it('has two majorities that mouse, finger and keys move, and that always share a server', async () => {
     const initScript = `localStorage.setItem('whitewater.chapter.the-problem', '{"step":6,"answers":{},"isDone":false}')`;
     const page = await open('#/learn/the-problem', { initScript });
-    const [first, second] = [page.getByRole('slider').first(), page.getByRole('slider').last()];
+    const sliders = page.getByRole('figure', { name: 'Two majorities' }).getByRole('slider');
+    const [first, second] = [sliders.first(), sliders.last()];
     const readShared = () => page.getByRole('figure', { name: 'Two majorities' }).getByRole('status').innerText();
     await expect.poll(readShared).toBe('B and C are in both.');
 
