@@ -55,8 +55,9 @@ export function OwnNode({ hosted, children }: OwnNodeProps) {
 /** An entry with its padding and its gap is this much wider than its letters, in pixels. hosted.css has the same. */
 const ENTRY_PX = 23;
 const MIN_ENTRY_PX = 68;
+const MAX_LETTERS = 14;
 const FONT_PX = 14;
-const MAX_TEXT_PX = measureWidth('0'.repeat(14), 'mono', FONT_PX);
+const MAX_TEXT_PX = measureWidth('0'.repeat(MAX_LETTERS), 'mono', FONT_PX);
 
 function listLastEntries(
   { base, log }: NodeView,

@@ -16,8 +16,9 @@ const MIN_INDEX_PX = 68;
 
 /** The width that the logs leave free at their right: for a leader's indexes, or else for notes. */
 export function measureAside({ progress, compared = [] }: Inspection): number {
-  if (progress === undefined)
+  if (progress === undefined) {
     return Math.max(0, ...compared.map(({ note }) => (note === undefined ? 0 : measureNote(note))));
+  }
   const digits = Object.values(progress.peers).map(({ nextIndex }) => nextIndex.value.replaceAll(/\D/g, '').length);
   return 2 * Math.max(MIN_INDEX_PX, measureDigits(2 * Math.max(0, ...digits) + 4, NOTE_FONT_PX));
 }
