@@ -1,11 +1,5 @@
 import type { TimelineEvent } from '../../../../../src/core/timeline/events/event.ts';
-import {
-  CLOCK_ERROR_MS,
-  EXPORT_ERROR_MS,
-  findLengthErrorMs,
-  findMomentErrorMs,
-  UNPROVEN_MS,
-} from './allowed-errors.ts';
+import { CLOCK_ERROR_MS, findLengthErrorMs, findMomentErrorMs, UNPROVEN_MS } from './allowed-errors.ts';
 import { type Claim, readClaims, readDuration } from './claims.ts';
 import { overlaps, type Situation } from './situation.ts';
 import { nameSpan } from './story.ts';
@@ -221,7 +215,7 @@ function compareTellings(page: Telling, reopened: Telling): readonly string[] {
   };
   // An episode has at most five sentences, and leaves out the rest.
   const isAnyFull = [...page.episodes, ...reopened.episodes].some(({ text }) => text.split(/(?<=\.) /).length >= 5);
-  const isNear = (oneMs: number, otherMs: number): boolean => Math.abs(oneMs - otherMs) <= EXPORT_ERROR_MS;
+  const isNear = (oneMs: number, otherMs: number): boolean => Math.abs(oneMs - otherMs) <= CLOCK_ERROR_MS;
   return [
     ...compare(
       ({ outages }) => outages,
@@ -243,7 +237,7 @@ type Total = Pick<Claim, 'sentence' | 'lengthMs' | 'isLowerBound' | 'count'>;
 const nameClaim = ({ sentence }: Total): string => sentence;
 
 function isSameClaim(one: Total, other: Total): boolean {
-  const errorMs = (SENTENCE_ROUNDING_MS + EXPORT_ERROR_MS) * one.count;
+  const errorMs = (SENTENCE_ROUNDING_MS + CLOCK_ERROR_MS) * one.count;
   return one.isLowerBound === other.isLowerBound && Math.abs(one.lengthMs - other.lengthMs) <= errorMs;
 }
 
