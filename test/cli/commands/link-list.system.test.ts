@@ -335,3 +335,27 @@ describe('A random class list', () => {
     await fc.assert(property, { seed: 1, numRuns: 3_000 });
   });
 });
+
+describe('A table that does not fit its heading', () => {
+  it.each([
+    `Name,Link,Student,Link\nAnn,,Bob,${B}\nCem,${A},Dan,`,
+    `Name,Link,Partner,Link\nAnn,,Bob,${B}`,
+    `Name,Link,,,\nAnn,,,Bob,${B}`,
+    `Ann,,Bob,${B}`,
+  ])('gives no result to the neighbour in the row, and has a note (%#)', async (text) => {
+    expect((await readNames(text))[0]).toBe('Ann, Bob|B');
+    expect(JSON.stringify(await readLinkList(text))).toContain('can have several students');
+  });
+
+  it.each([
+    [`Name,Link,Comment\nLee, Ann,${A}`, 'Lee, Ann'],
+    [`Nr,Name,Comment,Link\nBob,with Ann,${A}`, 'Bob, with Ann'],
+    [`First name,Last names,Link\nAnn,Lee,${A}`, 'Ann, Lee'],
+    [`Student,Name,Link\nAnn,Split vote,${A}`, 'Ann, Split vote'],
+    [`Timestamp,Email,Name,Link,Email\n1,a@b.example,Ann,${A},a@b.example`, 'Ann'],
+    [`Name,Link,Name (partner)\nAnn,${A},Bob`, 'Ann, Bob'],
+    [`Who are you?,Link,Comment,Link 2,Comment 2\nAnn,${A},,,`, 'Ann'],
+  ])('keeps the name (%#)', async (text, name) => {
+    expect(await readNames(text)).toEqual([`${name}|A`]);
+  });
+});

@@ -7,11 +7,13 @@ export interface NamedRows {
 }
 
 const NAME =
-  /^(?:(?:what is )?(?:your )?(?:full|first|given|middle|last|family|student|user|vor|nach|familien|sur)?[ _-]?name|(?:pré)?nom|nom de famille|nombre|apellidos?|(?:cog|sobre)?nome|(?:voor|achter)?naam)$/i;
+  /^(?:(?:what is )?(?:your )?(?:full|first|given|middle|last|family|student|user|vor|nach|familien|sur)?[ _-]?names?|(?:pré)?nom|nom de famille|nombre|apellidos?|(?:cog|sobre)?nome|(?:voor|achter)?naam)$/i;
+const NAME_OR_STUDENT = new RegExp(`${NAME.source}|^student$`, 'i');
 const TIME = /^(?:timestamp|zeitstempel|horodateur|marca temporal)$/i;
 /** These identify a student who left the name empty. */
 const IDENTITY = /^(?:student|(?:student|user)?[ _-]?id|student number|e-?mail(?:[ -]ad+resse?)?)$/i;
 const LINK = /^(?:your )?(?:links?|url)$/i;
+const COMMENT = /^(?:comments?|notes?|remarks?)$/i;
 
 /** Returns true if a row names the columns of the table in which `first` is the first row with a link. */
 export function isColumnHeading({ cells }: ListRow, first: ListRow | undefined): boolean {
@@ -45,42 +47,62 @@ export function readColumns(heading: ListRow, rows: readonly ListRow[]): NamedRo
   );
   const linkTitles = new Set(titles.filter((title) => LINK.test(title)));
   const hasNames = titles.some((title) => NAME.test(title));
+  const hasLinkTitle = linkTitles.size > 0;
+  const linkColumns = new Set(titles.flatMap((title, at) => (LINK.test(title) ? at : [])));
   const named = rows.map((row) => {
     const cells = split(row);
-    for (const [at, cell] of cells.entries()) if (looksLikeLink(cell)) linkTitles.add(titles[at] ?? '');
-    if (!hasNames || cells.slice(titles.length).some(Boolean)) return row;
+    const places = cells.flatMap((cell, at) => (looksLikeLink(cell) ? at : []));
+    const isShifted = hasLinkTitle && places.length > 0 && !places.some((at) => LINK.test(titles[at] ?? ''));
+    for (const at of places) linkTitles.add(titles[at] ?? '');
+    for (const at of places) if (at < titles.length && (!isShifted || titles[at] === '')) linkColumns.add(at);
+    if (!hasNames || isShifted || cells.slice(titles.length).some(Boolean)) return row;
     const read = (column: RegExp): string => readName(cells.filter((_, at) => column.test(titles[at] ?? '')));
     const isNameless = hasLink(row) && cells.length >= titles.length;
-    return { ...row, name: read(NAME) || read(IDENTITY) || (isNameless ? '' : row.name) };
+    return { ...row, name: read(NAME_OR_STUDENT) || read(IDENTITY) || (isNameless ? '' : row.name) };
   });
-  if (!hasGroups(titles, linkTitles)) return { rows: named };
+  if (hasGroups(titles, linkTitles)) {
+    return {
+      rows: rows.map((row) => (hasLink(row) ? { ...row, name: '' } : row)),
+      doubt: `Line ${heading.line} repeats its columns, so a row can have several students. Each link is marked by its line number, and a student without a link can lack a row.`,
+    };
+  }
+  if (!mayHaveGroups(titles, [...linkColumns])) return { rows: named };
   return {
-    rows: rows.map((row) => (hasLink(row) ? { ...row, name: '' } : row)),
-    doubt: `Line ${heading.line} repeats its columns, so a row can have several students. Each link is marked by its line number, and a student without a link can lack a row.`,
+    rows,
+    doubt: `Line ${heading.line} has another column between two columns of links, so a row can have several students. Each link has all the text of its row as its name.`,
   };
 }
 
-/** Without a heading, only the cells of a row can show groups side by side: text between two links, or after two empty cells. */
+/** The column between two links can name a second student, whatever its title is. */
+function mayHaveGroups(titles: readonly string[], linkColumns: readonly number[]): boolean {
+  const [first = 0, ...later] = [...linkColumns].sort((one, other) => one - other);
+  const between = titles.slice(0, later.at(-1) ?? 0);
+  return between.some((title, at) => at > first && !later.includes(at) && !COMMENT.test(title));
+}
+
+/** Without a heading, only the cells of a row can show groups side by side: text between two links, or after an empty cell. */
 export function describeGroups(rows: readonly ListRow[]): string | undefined {
   const shapeOf = ({ written }: ListRow): string =>
     Array.from(splitCells(written), ({ text }) => (text === '' ? '_' : looksLikeLink(text) ? 'L' : 'T')).join('');
   const row = rows.find(
-    (each) => each.kind === 'other' && hasLink(each) && /L_*T+L|T__+T+L|TL_+T+_$/.test(shapeOf(each)),
+    (each) => each.kind === 'other' && hasLink(each) && /L_*T+L|T_+T+L|TL_+T+_$/.test(shapeOf(each)),
   );
   return row && `Line ${row.line} can have several students. Each link has all the text of its row as its name.`;
 }
 
-/** Returns true if a column of students returns after a column of links. Where no title says which one that is, any column counts. */
+/** Returns true if a column of students returns after a column of links, and there is a second such column. Where no title says which one that is, any column counts. */
 function hasGroups(titles: readonly string[], linkTitles: ReadonlySet<string>): boolean {
   const isStudent = (title: string): boolean => NAME.test(title) || IDENTITY.test(title);
   const hasStudents = titles.some(isStudent);
   const firstColumns = new Map<string, number>();
+  const isLink = (title: string): boolean => linkTitles.has(title) && !isStudent(title);
+  const repeatsLinks = titles.filter(isLink).length > 1;
   let lastLink = -1;
   for (const [at, title] of titles.entries()) {
-    if (linkTitles.has(title) && !isStudent(title)) lastLink = at;
-    else if (title !== '' && (isStudent(title) || !hasStudents)) {
+    if (isLink(title)) lastLink = at;
+    else if (title !== '' && !COMMENT.test(title) && (isStudent(title) || !hasStudents)) {
       const first = firstColumns.get(title) ?? at;
-      if (first < lastLink) return true;
+      if (first < lastLink && repeatsLinks) return true;
       firstColumns.set(title, first);
     }
   }
