@@ -1,6 +1,6 @@
 import { memo } from 'react';
 import { PointerMark } from '../pointer-mark.tsx';
-import { measureDigits } from '../../widgets/text-width.ts';
+import { measureDigits, measureWidth } from '../../widgets/text-width.ts';
 import { type LogColumn, measureHead, nameStretch } from './log-columns.ts';
 import type { LogLayout } from './log-layout.ts';
 import { NOTE_FONT_PX } from './table-frame.ts';
@@ -12,7 +12,7 @@ export const LogHeads = memo(function LogHeads({ layout }: { readonly layout: Lo
   return (
     <div className="log-heads" aria-hidden="true">
       {layout.termPx > 0 && <div className="log-terms">term</div>}
-      {layout.commitPx > 0 && <div className="log-commits">commit</div>}
+      {layout.commitPx > 0 && hasRoomForCommit(layout, named) && <div className="log-commits">commit</div>}
       <div className="log-window">
         {layout.columns.map((column, position) => (
           <div
@@ -39,6 +39,14 @@ export const LogHeads = memo(function LogHeads({ layout }: { readonly layout: Lo
     </div>
   );
 });
+
+/** On a phone the word is wider than its column, and an index at the end of the log comes first. */
+function hasRoomForCommit({ scale, roomPx, commitPx }: LogLayout, named: readonly LogColumn[]): boolean {
+  const overhangPx = measureWidth('commit', 'sans', NOTE_FONT_PX * scale) - commitPx;
+  const digitPx = measureDigits(1, NOTE_FONT_PX * scale);
+  const endOf = (column: LogColumn): number => column.left + (column.width + measureHead(column, digitPx)) / 2;
+  return overhangPx <= 0 || named.every((column) => endOf(column) <= roomPx - overhangPx);
+}
 
 /** A long index is wider than a square. Where two would overlap, the more important one is written. */
 function chooseHeads({ columns, places, scale }: LogLayout): readonly LogColumn[] {
