@@ -11,7 +11,7 @@ import { dateReturns, orderByOwnTimes } from './own-order.ts';
 const MIN_KEPT_US = 5_000_000;
 /** Those after the last event of a late stream are kept up to this long. An older one counts as if it had happened then. */
 const MAX_KEPT_US = 20_000_000;
-/** A late stream that has brought nothing for this long is of a stopped node, because the page gives up a silent connection sooner. */
+/** A late stream that is idle for this long belongs to a stopped node, because the page gives up a silent connection sooner. */
 const MAX_IDLE_US = 6_000_000;
 /** Late events that only show contact cause a correction at most this often. */
 const ROUTINE_EVERY_US = 100_000;

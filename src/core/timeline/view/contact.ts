@@ -12,7 +12,7 @@ export function isOverdueNote({ event }: TimelineEvent): boolean {
   return event.type === 'stream-changed' && event.state === 'late';
 }
 
-/** Returns true for a real node whose state the page does not know: from the loss of contact until its next report. It may be running. */
+/** Returns true for a real node whose state the page does not know: its events are late, or lost until its next report. It may be running. */
 export function isOutOfSight({ nodes, world }: Pick<View, 'nodes' | 'world'>, id: NodeId): boolean {
   const machine = world.machines[id];
   return machine?.isUnreachable === true || (machine?.status === 'up' && nodes[id]?.silence !== undefined);

@@ -35,7 +35,7 @@ export class LostConnections {
     if (event.type === 'connections-changed') return this.#readReport(row, event.lost);
     for (const node of listAffected(row)) {
       this.#changedUs.set(node, timeOf(row.event));
-      // What follows is no return from the fault.
+      // A later connection to this node is no return from the fault.
       for (const [key, ends] of this.#lost) if (ends.includes(node)) this.#lost.delete(key);
     }
     return [];

@@ -33,7 +33,7 @@ export class FakeNode {
   readonly #route: Route;
   /** The open connections. They have a feed after `hello`. */
   readonly #feeds = new Map<Wire, EventFeed | undefined>();
-  /** What waits for the end of a pause, or for the machine's return. */
+  /** The work that waits for the end of a pause, or for the machine's return. */
   readonly #waiting: (() => void)[] = [];
   #isFull = false;
 

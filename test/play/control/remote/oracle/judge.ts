@@ -143,7 +143,7 @@ function judgeCompleteness(situation: Situation, { outages, episodes }: Telling,
   });
 }
 
-/** What a headline denies, and the states in which that is false. */
+/** The denials in headlines, and the states in which each is false. */
 const denials: readonly (readonly [kind: string, words: RegExp, isFalseIn: (state: TrueState) => boolean])[] = [
   ['denied quorum', /^No quorum\. (?!No majority answers)/, ({ hasQuorum }) => hasQuorum],
   [

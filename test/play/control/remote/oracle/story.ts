@@ -7,7 +7,7 @@ export function nameSpan({ fromMs, toMs }: Span): string {
   return `${Math.round(fromMs)} to ${Math.round(toMs)} (${Math.round(toMs - fromMs)} ms)`;
 }
 
-/** What happened, beside what the page said. */
+/** Lists the faults and true outages beside the page's words. */
 export function tellStory(
   { run, faults, troubles, aheadMs }: Situation,
   { headlines, page, reopened }: Watched,

@@ -10,7 +10,7 @@ export interface Span {
   readonly toMs: number;
 }
 
-/** What holds from `atMs` until the next state. */
+/** The state of the cluster from `atMs` until the next one. */
 export interface TrueState {
   readonly atMs: number;
   /** The leader that can commit a new write. */

@@ -44,7 +44,7 @@ export interface Passage extends Span {
   readonly text: string;
 }
 
-/** What a page says at the end. */
+/** The outages and the words of a page at the end. */
 export interface Telling {
   readonly outages: readonly ToldOutage[];
   /** The episodes on the screen, and those of the report. */
