@@ -4,6 +4,7 @@ import type { Entry } from '../../../src/core/raft/types.ts';
 import type { TimelineEvent } from '../../../src/core/timeline/events/event.ts';
 import type { Timeline } from '../../../src/core/timeline/timeline.ts';
 import { LiveOutages } from '../../../src/core/timeline/outages/live-outages.ts';
+import { orderByOwnTimes } from '../../../src/core/timeline/outages/own-order.ts';
 import { findDecidingTurn } from '../../../src/play/narration/decisions/deciding-turns.ts';
 import { LiveEpisodes } from '../../../src/play/narration/episodes/live-episodes.ts';
 import { reportMoment } from '../../../src/play/narration/names/report-names.ts';
@@ -79,4 +80,14 @@ it('an outage stays whole if a follower seems to apply a write just before its c
   const reader = new LiveEpisodes(show(seen.sort((one, other) => one.atUs - other.atUs)), { origin: 'real' });
   reader.advance(() => true);
   expect(reader.facts.filter(({ type }) => type === 'outage')).toHaveLength(1);
+});
+
+it('an election comes before a follower’s news of it, although the winner’s clock is ahead', () => {
+  const win = events.filter(({ event }) => event.type === 'became-leader').at(-1);
+  const news = events.find(({ event }) => event.type === 'leader-known' && event.leader === win?.actor);
+  const aheadUs = (news?.atUs ?? 0) - (win?.atUs ?? 0) + 100;
+  const seen = events.map((one) => (one.actor === win?.actor ? { ...one, happenedUs: one.atUs + aheadUs } : one));
+  const order = orderByOwnTimes(seen, 0).map(({ event }) => event);
+  expect(aheadUs).toBeGreaterThan(100);
+  expect(order.filter((one) => one === win?.event || one === news?.event)).toEqual([win?.event, news?.event]);
 });

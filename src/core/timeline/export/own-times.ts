@@ -1,10 +1,7 @@
 import { EventMerge } from '../events/event-merge.ts';
 import { ContactTracker } from '../outages/contact-tracker.ts';
-import { orderByOwnTimes } from '../outages/own-order.ts';
+import { LOOK_AHEAD_US, orderByOwnTimes } from '../outages/own-order.ts';
 import type { Timeline } from '../timeline.ts';
-
-/** A receipt is put behind a sending that seems to be at most this much later, because of the errors of clocks. */
-const LOOK_AHEAD_US = 500_000;
 
 /** Returns the timeline that the page would have if its late events had arrived in time. They stay marked. */
 export function restoreOwnTimes(timeline: Timeline): Timeline {

@@ -5,7 +5,8 @@ import { isOverdueNote } from '../view/contact.ts';
 import { fold, initialView } from '../view/fold.ts';
 import type { View } from '../view/view.ts';
 import { canStartOutage, ContactTracker } from './contact-tracker.ts';
-import { dateReturns, orderByOwnTimes } from './own-order.ts';
+import { orderByOwnTimes } from './own-order.ts';
+import { RecentEvents } from './recent-events.ts';
 
 /** Events are kept for this long, because a parent process can report a start or a stop that late. */
 const MIN_KEPT_US = 5_000_000;
@@ -15,23 +16,20 @@ const MAX_KEPT_US = 20_000_000;
 const MAX_IDLE_US = 6_000_000;
 /** Late events that only show contact cause a correction at most this often. */
 const ROUTINE_EVERY_US = 100_000;
-/** Of the routine events of one kind, only the last in each such span is kept. */
-const SPAN_US = 20_000;
 /** How often old events are folded into the base. */
 const SETTLE_EVERY_US = 1_000_000;
 
 /**
  * Keeps the outages of a live timeline right, although that timeline grows only at its end.
  *
- * It holds the recent events that can change an outage, and the view before them. At a late event it does what an export does with all
+ * It holds the recent events, and the view before them. At a late event it does what an export does with all
  * events: it orders them by their own times, notes the leader's contact, and folds them. The result goes onto the late event, from which
  * the fold of the live timeline takes it. The cost does not depend on the timeline's length, because only the last seconds are held.
  */
 export class LiveOutages {
   /** The state before `fromUs`. Its logs are those of the last reports. They matter only while nodes disagree about the members. */
   #base: { readonly fromUs: number; readonly view: View; readonly contacts: ContactTracker };
-  /** In the order of their arrival. */
-  readonly #recent = new Map<string | TimelineEvent, TimelineEvent>();
+  readonly #recent = new RecentEvents();
   /** The events that the fold needs. The others only show contact. */
   readonly #decisive = new WeakSet<TimelineEvent['event']>();
   /** The note of each stream that is late. */
@@ -82,16 +80,11 @@ export class LiveOutages {
     if (event.type === 'became-leader') this.#elected.add(actor);
     const isFirstCommit = event.type === 'commit-advanced' && this.#elected.delete(actor);
     if (isFirstCommit || canStartOutage(timed) || event.type === 'node-left' || event.type.startsWith('lease-wait')) {
-      const kept = event.type === 'state-report' ? { ...event, report: { ...event.report, store: [] } } : event;
-      this.#decisive.add(kept);
-      this.#recent.set(timed, { ...timed, event: kept });
+      this.#decisive.add(event);
+      this.#recent.addDecisive(timed);
       return true;
     }
-    const isReply = event.type === 'message-received' && event.messageType === 'append-entries-reply';
-    const kind = isReply || event.type === 'append-accepted' ? `${event.type} ${event.from}` : '';
-    const key = `${actor} ${kind} ${Math.floor(timeOf(timed) / SPAN_US)}`;
-    this.#recent.delete(key);
-    this.#recent.set(key, timed);
+    this.#recent.addRoutine(timed);
     return false;
   }
 
@@ -100,8 +93,14 @@ export class LiveOutages {
     this.#correctedUs = timed.atUs;
     this.#isOutdated = false;
     this.#contacts = this.#base.contacts.copy();
-    const ordered = this.#replay([...this.#recent.values(), ...this.#lateStreams.values()], this.#contacts);
-    const { leadership, leaderChanges, interruptions, otherOutages = [] } = fold(this.#base.view, ordered);
+    const notes = [...this.#lateStreams.values()];
+    const ordered = this.#replay([...this.#recent.select(notes.map(timeOf)), ...notes], this.#contacts);
+    const {
+      leadership,
+      leaderChanges,
+      interruptions,
+      otherOutages = [],
+    } = fold(this.#base.view, ordered.map(withoutKeys));
     const isRecent = ({ toUs }: Outage): boolean => toUs >= fromUs;
     // The last change before them can still get its commit.
     const firstChange = Math.max(0, leaderChanges.filter(({ electedUs }) => electedUs < fromUs).length - 1);
@@ -112,8 +111,7 @@ export class LiveOutages {
       interruptions: interruptions.filter(isRecent),
       otherOutages: otherOutages.filter(isRecent),
     };
-    const { event } = this.#recent.get(timed) ?? timed;
-    const leaderContact = ordered.find((one) => one.event === event)?.leaderContact;
+    const leaderContact = ordered.find((one) => one.event === timed.event)?.leaderContact;
     return { ...timed, ...(leaderContact && { leaderContact }), correction };
   }
 
@@ -130,17 +128,21 @@ export class LiveOutages {
     const awaitedUs = Math.min(...awaited.map(({ last }) => timeOf(last)));
     const fromUs = Math.max(nowUs - MAX_KEPT_US, Math.min(nowUs - MIN_KEPT_US, awaitedUs));
     if (fromUs <= this.#base.fromUs) return;
-    const dated = dateReturns([...this.#recent.values()]);
-    const old = dated.filter((timed) => timeOf(timed) < fromUs);
-    for (const [place, key] of [...this.#recent.keys()].entries()) {
-      if (timeOf(dated[place] ?? { atUs: fromUs }) < fromUs) this.#recent.delete(key);
-    }
     const givenUp = late.filter(({ last }) => timeOf(last) < fromUs).map(({ note }) => note);
     for (const { actor } of givenUp) this.#lateStreams.delete(actor);
+    const old = this.#recent.takeBefore(fromUs, givenUp.map(timeOf));
     const { view, contacts } = this.#base;
     const events = this.#replay([...old, ...givenUp], contacts);
-    this.#base = { fromUs, view: fold(view, events), contacts };
+    this.#base = { fromUs, view: fold(view, events.map(withoutKeys)), contacts };
   }
+}
+
+/** Outages do not depend on the keys of a report, and folding them takes long. */
+function withoutKeys(timed: TimelineEvent): TimelineEvent {
+  const { event } = timed;
+  return event.type === 'state-report'
+    ? { ...timed, event: { ...event, report: { ...event.report, store: [] } } }
+    : timed;
 }
 
 function isOfCluster({ actor }: TimelineEvent): boolean {

@@ -2,12 +2,16 @@ import { targetOf } from '../events/event-merge.ts';
 import { type TimelineEvent, timeOf } from '../events/event.ts';
 import { isOverdueNote } from '../view/contact.ts';
 
+/** An effect is put behind a cause that seems to be at most this much later, because of the errors of clocks. */
+export const LOOK_AHEAD_US = 500_000;
+
 /**
  * Returns the events of a live timeline as the page would have them if none had been late: each at its own time, not before `startUs`,
  * and without the notes that follow from their order. They stay marked as late.
  */
 export function orderByOwnTimes(events: readonly TimelineEvent[], startUs: number): readonly TimelineEvent[] {
   const lastUs = new Map<string, number>();
+  const winsUs = listWins(events);
   const ordered = dateReturns(settleStreams(events)).map((timed): TimelineEvent => {
     const { happenedUs: _, leaderContact: _contact, correction: _correction, ...rest } = timed;
     // The events of a node keep their order, even if the estimate of its clock has changed. So do the actions on it.
@@ -15,11 +19,28 @@ export function orderByOwnTimes(events: readonly TimelineEvent[], startUs: numbe
     // A report stays behind the loss that it ends. Other events can be of a connection from before that loss.
     const notes = `notes ${timed.actor}`;
     const noteUs = timed.event.type === 'state-report' ? (lastUs.get(notes) ?? 0) : 0;
-    const atUs = Math.max(timeOf(timed), lastUs.get(source) ?? startUs, noteUs);
+    const atUs = Math.max(timeOf(timed), lastUs.get(source) ?? startUs, noteUs, findEarliestUs(timed, winsUs));
     if (targetOf(timed) !== 'cluster') lastUs.set(timed.event.type === 'stream-changed' ? notes : source, atUs);
     return { ...rest, atUs };
   });
   return ordered.sort((one, other) => one.atUs - other.atUs);
+}
+
+/** Returns the time of each election, by its winner and term. */
+function listWins(events: readonly TimelineEvent[]): ReadonlyMap<string, number> {
+  const winsUs = new Map<string, number>();
+  for (const timed of events) {
+    if (timed.event.type === 'became-leader') winsUs.set(`${timed.actor} ${timed.event.term}`, timeOf(timed));
+  }
+  return winsUs;
+}
+
+/** No node learns of a leader before its election. In the other order, the outage would end before the election that ends it. */
+function findEarliestUs(timed: TimelineEvent, winsUs: ReadonlyMap<string, number>): number {
+  const { actor, event } = timed;
+  if (event.type !== 'leader-known' || event.leader === actor) return 0;
+  const winUs = winsUs.get(`${event.leader} ${event.term}`) ?? Infinity;
+  return winUs - timeOf(timed) <= LOOK_AHEAD_US ? winUs + 1 : 0;
 }
 
 /** A stream that has caught up was never silent. One that is still late lacks the events after its last one. */
