@@ -157,7 +157,8 @@ export class OutageWriter {
     }
     follow(outages, hasOutage, { index: row.index, atUs });
     if (hasOutage || last === undefined) return;
-    if (isLowerBoundAt(row.after, atUs)) last.isLowerBound = true;
+    // Without the record of what the page has heard, `#describeOutage` judges the end.
+    if (row.after.hasHearing === true && isLowerBoundAt(row.after, atUs)) last.isLowerBound = true;
     // A member of etcd reports its no-op only after its election.
     const body = this.#describeOutage(row, last, this.#origin === 'real' && event.type === 'became-leader');
     if (body !== undefined) this.#noteOutage(last, body);
@@ -322,9 +323,7 @@ export function saysNothing(outage: Outage, { world }: View): boolean {
 
 /** Tells of the view's outage that ends at that time. */
 function isLowerBoundAt(view: View, toUs: number): boolean {
-  return (
-    view.hasHearing === true && outagesIn(view, Infinity).some((one) => one.toUs === toUs && one.isLowerBound === true)
-  );
+  return outagesIn(view, Infinity).some((one) => one.toUs === toUs && one.isLowerBound === true);
 }
 
 /** Returns true if the nodes themselves end the leadership. An action or a halt would be a new fault. */

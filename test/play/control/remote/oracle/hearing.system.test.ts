@@ -6,7 +6,11 @@ import { judge } from './judge.ts';
 import { tellStory } from './story.ts';
 import { watch } from './watch.ts';
 
-const seeds = listCoveringSeeds(1_000, 60, [95, 107, 193, 230, 273, 440, 462, 20_105, 20_346, 20_905]);
+const seeds = listCoveringSeeds(
+  1_000,
+  60,
+  [95, 107, 193, 230, 273, 440, 462, 20_105, 20_178, 20_346, 20_541, 20_880, 20_905],
+);
 const judged: Record<string, number> = {};
 
 async function checkSeed(seed: number): Promise<readonly string[]> {
