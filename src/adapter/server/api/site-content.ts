@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { readFileSync, statSync } from 'node:fs';
 import { promisify } from 'node:util';
-import { gzip } from 'node:zlib';
+import { constants, gzip } from 'node:zlib';
 
 /** A file of the built site. */
 export interface SiteContent {
@@ -45,7 +45,7 @@ let lastCompression: Promise<unknown> = Promise.resolve();
 export function compress({ version, bytes }: SiteContent): Promise<Buffer> {
   const known = compressedBytes.get(version);
   if (known !== undefined) return known;
-  const compressed = lastCompression.then(() => promisify(gzip)(bytes));
+  const compressed = lastCompression.then(() => promisify(gzip)(bytes, { level: constants.Z_BEST_COMPRESSION }));
   compressedBytes.set(version, compressed);
   lastCompression = compressed.catch(() => compressedBytes.delete(version));
   return compressed;
