@@ -82,11 +82,15 @@ it('an outage stays whole if a follower seems to apply a write just before its c
   expect(reader.facts.filter(({ type }) => type === 'outage')).toHaveLength(1);
 });
 
-it('an election comes before a follower’s news of it, although the winner’s clock is ahead', () => {
-  const win = events.filter(({ event }) => event.type === 'became-leader').at(-1);
-  const news = events.find(({ event }) => event.type === 'leader-known' && event.leader === win?.actor);
+it.each([
+  ['leader-known', 'timeout 1; wait 500ms'],
+  ['became-follower', 'timeout 1; timeout 2; wait 500ms'],
+])('an election comes before the event %s that it causes, although the winner’s clock is ahead', (type, steps) => {
+  const all = narrateSteps(steps, { nodes: 3, preVote: false }).timeline.slice();
+  const win = all.find(({ event }) => event.type === 'became-leader');
+  const news = all.find(({ event }) => event.type === type && 'leader' in event && event.leader === win?.actor);
   const aheadUs = (news?.atUs ?? 0) - (win?.atUs ?? 0) + 100;
-  const seen = events.map((one) => (one.actor === win?.actor ? { ...one, happenedUs: one.atUs + aheadUs } : one));
+  const seen = all.map((one) => (one.actor === win?.actor ? { ...one, happenedUs: one.atUs + aheadUs } : one));
   const order = orderByOwnTimes(seen, 0).map(({ event }) => event);
   expect(aheadUs).toBeGreaterThan(100);
   expect(order.filter((one) => one === win?.event || one === news?.event)).toEqual([win?.event, news?.event]);

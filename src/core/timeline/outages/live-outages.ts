@@ -52,7 +52,8 @@ export class LiveOutages {
   annotate(events: readonly TimelineEvent[]): readonly TimelineEvent[] {
     const annotated = events.map((timed, place) => {
       if (!isOfCluster(timed)) return timed;
-      const isDecisive = this.#keep(timed);
+      const held = withoutKeys(timed);
+      const isDecisive = this.#keep(held);
       const isLate = timed.happenedUs !== undefined;
       if (!isLate && timed.event.type !== 'stream-changed') return this.#contacts.annotate([timed])[0] ?? timed;
       // Each late event shortens the silence of its node. A busy node sends many, and several reports, so one correction serves for them.
@@ -60,7 +61,7 @@ export class LiveOutages {
       const isFollowed = next?.happenedUs !== undefined && isOfCluster(next);
       const isDue =
         !isFollowed && (isDecisive || this.#isOutdated || timed.atUs - this.#correctedUs >= ROUTINE_EVERY_US);
-      if (isDue || (isDecisive && timed.event.type !== 'state-report')) return this.#correct(timed);
+      if (isDue || (isDecisive && timed.event.type !== 'state-report')) return { ...timed, ...this.#correct(held) };
       this.#isOutdated ||= isDecisive;
       this.#contacts.annotate([{ ...timed, atUs: timeOf(timed) }]);
       return timed;
@@ -88,19 +89,14 @@ export class LiveOutages {
     return false;
   }
 
-  #correct(timed: TimelineEvent): TimelineEvent {
+  #correct(timed: TimelineEvent): Pick<TimelineEvent, 'leaderContact' | 'correction'> {
     const { fromUs } = this.#base;
     this.#correctedUs = timed.atUs;
     this.#isOutdated = false;
     this.#contacts = this.#base.contacts.copy();
     const notes = [...this.#lateStreams.values()];
-    const ordered = this.#replay([...this.#recent.select(notes.map(timeOf)), ...notes], this.#contacts);
-    const {
-      leadership,
-      leaderChanges,
-      interruptions,
-      otherOutages = [],
-    } = fold(this.#base.view, ordered.map(withoutKeys));
+    const ordered = this.#replay([...this.#recent.select(this.#listTimesUs(notes)), ...notes], this.#contacts);
+    const { leadership, leaderChanges, interruptions, otherOutages = [] } = fold(this.#base.view, ordered);
     const isRecent = ({ toUs }: Outage): boolean => toUs >= fromUs;
     // The last change before them can still get its commit.
     const firstChange = Math.max(0, leaderChanges.filter(({ electedUs }) => electedUs < fromUs).length - 1);
@@ -112,7 +108,12 @@ export class LiveOutages {
       otherOutages: otherOutages.filter(isRecent),
     };
     const leaderContact = ordered.find((one) => one.event === timed.event)?.leaderContact;
-    return { ...timed, ...(leaderContact && { leaderContact }), correction };
+    return { ...(leaderContact && { leaderContact }), correction };
+  }
+
+  /** The note of a late stream counts at its own time, or at a later event of that stream. */
+  #listTimesUs(notes: readonly TimelineEvent[]): readonly number[] {
+    return notes.flatMap((note) => [note, this.#heard.get(note.actor) ?? note]).map(timeOf);
   }
 
   /** Returns the events that the fold needs, in order and with their notes. */
@@ -130,14 +131,14 @@ export class LiveOutages {
     if (fromUs <= this.#base.fromUs) return;
     const givenUp = late.filter(({ last }) => timeOf(last) < fromUs).map(({ note }) => note);
     for (const { actor } of givenUp) this.#lateStreams.delete(actor);
-    const old = this.#recent.takeBefore(fromUs, givenUp.map(timeOf));
+    const old = this.#recent.takeBefore(fromUs, this.#listTimesUs(givenUp));
     const { view, contacts } = this.#base;
     const events = this.#replay([...old, ...givenUp], contacts);
-    this.#base = { fromUs, view: fold(view, events.map(withoutKeys)), contacts };
+    this.#base = { fromUs, view: fold(view, events), contacts };
   }
 }
 
-/** Outages do not depend on the keys of a report, and folding them takes long. */
+/** Outages do not depend on the keys of a report, which take time and memory. */
 function withoutKeys(timed: TimelineEvent): TimelineEvent {
   const { event } = timed;
   return event.type === 'state-report'

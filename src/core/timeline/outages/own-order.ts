@@ -11,7 +11,7 @@ export const LOOK_AHEAD_US = 500_000;
  */
 export function orderByOwnTimes(events: readonly TimelineEvent[], startUs: number): readonly TimelineEvent[] {
   const lastUs = new Map<string, number>();
-  const winsUs = listWins(events);
+  const wins = listWins(events);
   const ordered = dateReturns(settleStreams(events)).map((timed): TimelineEvent => {
     const { happenedUs: _, leaderContact: _contact, correction: _correction, ...rest } = timed;
     // The events of a node keep their order, even if the estimate of its clock has changed. So do the actions on it.
@@ -19,28 +19,32 @@ export function orderByOwnTimes(events: readonly TimelineEvent[], startUs: numbe
     // A report stays behind the loss that it ends. Other events can be of a connection from before that loss.
     const notes = `notes ${timed.actor}`;
     const noteUs = timed.event.type === 'state-report' ? (lastUs.get(notes) ?? 0) : 0;
-    const atUs = Math.max(timeOf(timed), lastUs.get(source) ?? startUs, noteUs, findEarliestUs(timed, winsUs));
+    const atUs = Math.max(timeOf(timed), lastUs.get(source) ?? startUs, noteUs, findEarliestUs(timed, wins));
     if (targetOf(timed) !== 'cluster') lastUs.set(timed.event.type === 'stream-changed' ? notes : source, atUs);
     return { ...rest, atUs };
   });
   return ordered.sort((one, other) => one.atUs - other.atUs);
 }
 
-/** Returns the time of each election, by its winner and term. */
-function listWins(events: readonly TimelineEvent[]): ReadonlyMap<string, number> {
-  const winsUs = new Map<string, number>();
+/** Returns the event of each election, by its winner and term. */
+function listWins(events: readonly TimelineEvent[]): ReadonlyMap<string, TimelineEvent> {
+  const wins = new Map<string, TimelineEvent>();
   for (const timed of events) {
-    if (timed.event.type === 'became-leader') winsUs.set(`${timed.actor} ${timed.event.term}`, timeOf(timed));
+    if (timed.event.type === 'became-leader') wins.set(`${timed.actor} ${timed.event.term}`, timed);
   }
-  return winsUs;
+  return wins;
 }
 
-/** No node learns of a leader before its election. In the other order, the outage would end before the election that ends it. */
-function findEarliestUs(timed: TimelineEvent, winsUs: ReadonlyMap<string, number>): number {
-  const { actor, event } = timed;
-  if (event.type !== 'leader-known' || event.leader === actor) return 0;
-  const winUs = winsUs.get(`${event.leader} ${event.term}`) ?? Infinity;
-  return winUs - timeOf(timed) <= LOOK_AHEAD_US ? winUs + 1 : 0;
+/**
+ * No node learns of a leader before its election. In the other order, the outage would end before the election that ends it.
+ * If both events were on time, they have the order of their merge already.
+ */
+function findEarliestUs(timed: TimelineEvent, wins: ReadonlyMap<string, TimelineEvent>): number {
+  const { event } = timed;
+  if (event.type !== 'leader-known' && event.type !== 'became-follower') return 0;
+  const win = wins.get(`${event.leader} ${event.term}`);
+  if (win === undefined || (win.happenedUs ?? timed.happenedUs) === undefined) return 0;
+  return timeOf(win) - timeOf(timed) <= LOOK_AHEAD_US ? timeOf(win) + 1 : 0;
 }
 
 /** A stream that has caught up was never silent. One that is still late lacks the events after its last one. */

@@ -12,12 +12,18 @@ interface Held extends Position {
   readonly timed: TimelineEvent;
 }
 
+/** A list is thinned whenever its length reaches a multiple of this. Only a heavy load makes that many events of one kind. */
+const THIN_AT = 4_000;
+/** Thinning leaves the first and the last event in each such span. */
+const SPAN_US = 20_000;
+
 /**
  * Holds the events of the last seconds, and selects those on which an outage can depend.
  *
  * Nearly all events are routine: they only show that a node ran, accepted an append, or received a reply. The note on a decisive event
  * depends only on the last routine event of each kind before it. A late event can fall between any two of them, so all are held. But a
- * selection grows only with the decisive events, and gives the same notes as all events do.
+ * selection grows only with the decisive events. It gives the notes that all events give, unless a list was thinned or the estimate of a
+ * clock has moved events.
  */
 export class RecentEvents {
   #decisive: Held[] = [];
@@ -32,8 +38,8 @@ export class RecentEvents {
   addRoutine(timed: TimelineEvent): void {
     const kind = kindOf(timed);
     const list = this.#routine.get(kind) ?? [];
-    this.#routine.set(kind, list);
     list.push({ timed, ownUs: Math.max(timeOf(timed), list.at(-1)?.ownUs ?? 0), arrival: this.#arrivals++ });
+    this.#routine.set(kind, list.length % THIN_AT === 0 ? thin(list) : list);
   }
 
   /** Returns the events that the notes need, in the order of their arrival. That includes notes at those further times. */
@@ -71,6 +77,11 @@ export class RecentEvents {
 function kindOf({ actor, event }: TimelineEvent): string {
   const isReply = event.type === 'message-received' && event.messageType === 'append-entries-reply';
   return isReply || event.type === 'append-accepted' ? `${actor} ${event.type} ${event.from}` : actor;
+}
+
+function thin(list: readonly Held[]): Held[] {
+  const spanAt = (place: number): number => Math.floor((list[place]?.ownUs ?? -Infinity) / SPAN_US);
+  return list.filter((_, place) => spanAt(place - 1) !== spanAt(place) || spanAt(place + 1) !== spanAt(place));
 }
 
 function countBefore(list: readonly Position[], position: Position): number {

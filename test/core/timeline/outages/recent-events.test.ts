@@ -45,3 +45,12 @@ it.each([1, 2, 3].flatMap((seed) => ['n1', 'n2', 'n3'].map((node) => ({ seed, no
     expect([...early, ...listNotes(recent.select([]), contacts)]).toEqual(notes);
   },
 );
+
+it('a heavy load leaves a few thousand events, with one near each moment', () => {
+  const timesUs = Array.from({ length: 100_000 }, (_, place) => place * 100);
+  const recent = hold(timesUs.map((atUs) => ({ atUs, actor: 'n1', event: { type: 'timer-set', deadlineUs: 0 } })));
+  const heldUs = recent.select(timesUs).map(({ atUs }) => atUs);
+  expect(heldUs.length).toBeLessThanOrEqual(4_000);
+  expect([heldUs[0], heldUs.at(-1)]).toEqual([0, timesUs.at(-1)]);
+  expect(Math.max(...heldUs.map((atUs, place) => atUs - (heldUs[place - 1] ?? 0)))).toBeLessThan(20_000);
+});
