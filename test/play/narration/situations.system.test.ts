@@ -123,6 +123,18 @@ it('a node of a trace that has caught up is not said to wait', () => {
   expect(captionOf(traced).text).toBe('n4 is back, and has committed as much as the leader.');
 });
 
+it('a real node that follows the leader is not said to wait for it while other clients write', () => {
+  const narrated = after('kill 4; wait 200ms; revive 4; wait 300ms');
+  const { view, clock } = narrated;
+  const nodes = { ...view.nodes, n4: { ...view.nodes['n4'], commitIndex: 0 } };
+  const real = {
+    ...narrated,
+    view: { ...view, nodes },
+    clock: { ...clock, file: { origin: 'real', invariants: ['election-safety'] } },
+  } as Narrated;
+  expect(captionOf(real).text).toMatch(/^n4 is back, and follows n\d\.$/);
+});
+
 it('total loss is named, with its remedy', () => {
   expect(wordsOf(after('loss 100; wait 800ms'))).toMatchObject({
     headline: 'No quorum: 100 % loss: 1 of 5 voters in reach, 3 needed.',

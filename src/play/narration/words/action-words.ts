@@ -286,8 +286,8 @@ function tellReturn(context: Now, id: NodeId, leader: NodeId, name: NameNode): L
     text: `${name(id)} is back, and ${state}.`,
     why: cite(context, 'log-matches'),
   });
-  // Under a load, each follower lacks the latest commits.
-  if (node.leader === leader && (!lacksCommits || view.world.load !== undefined)) {
+  // Under a load, each follower lacks the latest commits. The page does not know the load of a real cluster.
+  if (node.leader === leader && (!lacksCommits || view.world.load !== undefined || origin === 'real')) {
     return { ...say(`follows ${name(leader)}`), holds: (later) => later.view.nodes[id]?.leader === leader };
   }
   const hasMissed = findCommittedEnd(view, node) < (view.committed.at(-1)?.to ?? 0);
