@@ -66,6 +66,8 @@ describe('A page whose run is not there yet', () => {
     restore.release();
     expect(await readResults()).toEqual(afterArrival);
     expect(await page.getByRole('dialog').getByRole('combobox').inputValue()).toBe('kill');
+    await page.keyboard.type(' 2');
+    expect(await page.getByRole('dialog').getByRole('combobox').inputValue()).toBe('kill 2');
   });
 
   it('gives a true report on a slow processor, if the export is asked for while it restores', async () => {

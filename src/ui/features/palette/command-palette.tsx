@@ -26,13 +26,22 @@ export function CommandPalette({ isOpen, setOpen, takeTyped }: CommandPalettePro
     <Dialog.Root open={isOpen} onOpenChange={setOpen}>
       <Dialog.Portal>
         <Dialog.Overlay className="scrim" />
-        <Dialog.Content className="palette" aria-describedby={undefined}>
+        <Dialog.Content className="palette" aria-describedby={undefined} onOpenAutoFocus={focusAfterText}>
           <Dialog.Title className="visually-hidden">Commands</Dialog.Title>
           <Palette close={() => setOpen(false)} takeTyped={takeTyped} />
         </Dialog.Content>
       </Dialog.Portal>
     </Dialog.Root>
   );
+}
+
+/** The dialog would select the text that was typed ahead, and the next letter would replace it. */
+function focusAfterText(event: Event): void {
+  const input = event.target instanceof Element ? event.target.querySelector('input') : null;
+  if (input === null) return;
+  event.preventDefault();
+  input.focus();
+  input.setSelectionRange(input.value.length, input.value.length);
 }
 
 interface PaletteProps {
