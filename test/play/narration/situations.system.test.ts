@@ -130,7 +130,7 @@ it('a real node that follows the leader is not said to wait for it while other c
   const real = {
     ...narrated,
     view: { ...view, nodes },
-    clock: { ...clock, file: { origin: 'real', invariants: ['election-safety'] } },
+    clock: { ...clock, file: { name: 'saved', origin: 'real', invariants: ['election-safety'] } as unknown },
   } as Narrated;
   expect(captionOf(real).text).toMatch(/^n4 is back, and follows n\d\.$/);
 });
