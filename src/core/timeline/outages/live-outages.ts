@@ -22,9 +22,9 @@ const SETTLE_EVERY_US = 1_000_000;
 /**
  * Keeps the outages of a live timeline right, although that timeline grows only at its end.
  *
- * It holds the recent events, and the view before them. At a late event it does what an export does with all
- * events: it orders them by their own times, notes the leader's contact, and folds them. The result goes onto the late event, from which
- * the fold of the live timeline takes it. The cost does not depend on the timeline's length, because only the last seconds are held.
+ * It holds the recent events, and the view before them. At a late event it does what an export does with all events: it orders them by
+ * their own times, notes the leader's contact, and folds them. The result goes onto the late event, from which the fold of the live
+ * timeline takes it. The cost does not depend on the timeline's length, because only the last seconds are held.
  */
 export class LiveOutages {
   /** The state before `fromUs`. Its logs are those of the last reports. They matter only while nodes disagree about the members. */

@@ -12,7 +12,7 @@ interface Held extends Position {
   readonly timed: TimelineEvent;
 }
 
-/** A list is thinned whenever its length reaches a multiple of this. Only a heavy load makes that many events of one kind. */
+/** The events of one kind are thinned whenever their number reaches a multiple of this. That bounds the memory under a load. */
 const THIN_AT = 4_000;
 /** Thinning leaves the first and the last event in each such span. */
 const SPAN_US = 20_000;
@@ -20,10 +20,10 @@ const SPAN_US = 20_000;
 /**
  * Holds the events of the last seconds, and selects those on which an outage can depend.
  *
- * Nearly all events are routine: they only show that a node ran, accepted an append, or received a reply. The note on a decisive event
- * depends only on the last routine event of each kind before it. A late event can fall between any two of them, so all are held. But a
- * selection grows only with the decisive events. It gives the notes that all events give, unless a list was thinned or the estimate of a
- * clock has moved events.
+ * A decisive event can start or end an outage. All others are routine: they only show that a node ran, accepted an append, or received a
+ * reply. The `leaderContact` of a decisive event depends only on the last routine event of each kind before it. A late event can fall
+ * between any two routine ones, so they are held and selected later. A selection grows only with the decisive events. It gives the same
+ * contacts as all events, unless they were thinned or the estimate of a clock has moved them.
  */
 export class RecentEvents {
   #decisive: Held[] = [];
@@ -42,7 +42,7 @@ export class RecentEvents {
     this.#routine.set(kind, list.length % THIN_AT === 0 ? thin(list) : list);
   }
 
-  /** Returns the events that the notes need, in the order of their arrival. That includes notes at those further times. */
+  /** Returns the decisive events, and the last routine ones before each of them, each further time and the end. The order is that of arrival. */
   select(furtherUs: readonly number[]): readonly TimelineEvent[] {
     return this.#select([...furtherUs, Infinity]).map(({ timed }) => timed);
   }
