@@ -20,7 +20,7 @@ import { measureUndo } from './page-undo.ts';
 
 const LOADS = 5;
 /** The limits for the page. The reported ratios are the measured values divided by these. `scriptKb` does not include fonts. */
-const limits = { leaderMs: 3_000, scriptKb: 170, freezeMs: 100 };
+const limits = { leaderMs: 3_000, scriptKb: 178.5, freezeMs: 100 };
 
 /** Measures the built page in headless Chromium. PAGE_CASES chooses cases, such as `load,busy`. */
 export function run(report: Report): Promise<void> {

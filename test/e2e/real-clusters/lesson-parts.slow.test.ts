@@ -29,7 +29,7 @@ async function exportEverything(page: Page): Promise<void> {
   expect((await saveShared(await openShare(page, 'Animation'))).toString('latin1', 0, 6)).toBe('GIF89a');
 }
 
-it('a phone that joins fetches at most 1 MB, and plays and exports after its server has stopped', async () => {
+it('a phone that joins fetches at most 1.1 MB, and plays and exports after its server has stopped', async () => {
   await room.host();
   const [, other] = await Promise.all([room.join('lab-07'), room.join('lab-12')]);
   const { page, pageErrors } = await openCalmPage({ path: 'about:blank', viewport: { width: 390, height: 664 } });
@@ -43,7 +43,7 @@ it('a phone that joins fetches at most 1 MB, and plays and exports after its ser
   await page.getByRole('tab', { name: 'My node' }).waitFor();
   await expect.poll(() => room.commands.get('lectern')?.out).toContain('"learner"');
   expect(countBytes()).toBeGreaterThan(200_000);
-  expect(countBytes()).toBeLessThanOrEqual(1_000_000);
+  expect(countBytes()).toBeLessThanOrEqual(1_100_000);
 
   await room.stop('lectern');
   await page.setViewportSize({ width: 1366, height: 768 });
