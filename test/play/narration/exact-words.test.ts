@@ -5,6 +5,7 @@ import { parseRun } from '../../../src/core/timeline/input/run-file.ts';
 import { describe } from '../../../src/core/timeline/describe/describe.ts';
 import { captionOf } from '../../../src/play/narration/moment/caption.ts';
 import type { Narrated } from '../../../src/play/narration/narrated.ts';
+import { wordingOf } from '../../../src/play/narration/words/fact-words.ts';
 import { narrateEvents, narrateSteps } from '../../support/narrated.ts';
 
 function play(steps: string): Narrated {
@@ -53,4 +54,21 @@ it('the caption follows the addition of a node without a pause', () => {
     .slice(start)
     .map(({ atUs }, place) => captionOf({ ...narrated, view: timeline.viewAfter(start + place), shownUs: atUs }).text);
   expect(texts.filter((text) => text.includes('heartbeats'))).toEqual([]);
+});
+
+it('the caption does not announce the loss of the leader while the nodes are revived one by one', () => {
+  const steps = 'timeout 3; wait 300ms; kill 1; kill 2; kill 3; wait 500ms; revive 1; revive 2; wait 1ms';
+  expect(captionOf(narrateSteps(steps, { nodes: 3 })).text).toBe(
+    'No node leads, so the nodes wait for a timer to run out.',
+  );
+});
+
+it('a split vote does not count the candidates of its term, because one can campaign beyond a partition', () => {
+  const steps = 'isolate 5; timeout 5; timeout 1; timeout 2; timeout 3; timeout 4; wait 100ms';
+  const narrated = narrateSteps(steps, { manualElections: true });
+  const { text, fact } = captionOf(narrated);
+  expect(text).toBe('n1, n2, n3 and n4 became candidates at once, and split the vote.');
+  expect(fact && wordingOf(fact).long(fact, { config: narrated.config, provenance: { origin: 'simulator' } })).toBe(
+    'n1, n2, n3 and n4 became candidates at once, and split the vote of term 1. None of them had more than 1 vote, and a leader needs 3 votes.',
+  );
 });

@@ -123,5 +123,5 @@ it('a late commit is not explained by a node that got the write only after the h
   const steps =
     'timeout 1; wait 200ms; isolate 1; wait 600ms; x=6 on 1; wait 100ms; x=7 on 2; wait 235ms; heal; wait 600ms';
   const text = write(narrateSteps(steps, { nodes: 3, forwarding: true, preVote: true }), 'markdown');
-  expect(text).toContain('x=6 was committed as entry 4 after its client had given up.');
+  expect(text).toContain('x=6 was committed as entry 4 after its client had stopped waiting.');
 });

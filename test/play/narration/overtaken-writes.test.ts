@@ -25,9 +25,13 @@ function tellLast(steps: string): ToldEpisode | undefined {
 }
 
 it.each([
-  ['x=3', 'x=4', 'x=4 overtook x=3, so x is 3. They overlapped, so either order is correct.'],
-  ['append x a', 'append x b', 'x+=b overtook x+=a, so x is 2ba. They overlapped, so either order is correct.'],
-  ['delete x', 'x=4', 'x=4 overtook del x, so x is unset. They overlapped, so either order is correct.'],
+  ['x=3', 'x=4', 'x=4 reached the log before x=3, so x is 3. They overlapped, so either order is correct.'],
+  [
+    'append x a',
+    'append x b',
+    'x+=b reached the log before x+=a, so x is 2ba. They overlapped, so either order is correct.',
+  ],
+  ['delete x', 'x=4', 'x=4 reached the log before del x, so x is unset. They overlapped, so either order is correct.'],
 ])('the caption says which value stays if %s is overtaken by %s', (first, second, text) => {
   expect(captionOf(narrateSteps(race(first, second), settings)).text).toBe(text);
 });
@@ -41,12 +45,12 @@ it('the episode lists the writes in the order of the log, and explains it', () =
   const episode = tellLast(race('x=3', 'x=4'));
   expect(episode?.title).toContain('x=2, x=4 and x=3 are committed');
   expect(episode?.sentences).toContain(
-    'x=4 overtook x=3 in the log, so x became 3. Either order is correct, because x=3 had no answer when x=4 was sent.',
+    'x=4 reached the log before x=3, so x became 3. Either order is correct, because x=3 had no answer when x=4 was sent.',
   );
 });
 
 it('an episode that only counts its writes explains it too', () => {
-  expect(tellLast(race('x=3', 'x=4; y=1; z=1'))?.sentences.join(' ')).toContain('x=4 overtook x=3');
+  expect(tellLast(race('x=3', 'x=4; y=1; z=1'))?.sentences.join(' ')).toContain('x=4 reached the log before x=3');
 });
 
 it.each([
@@ -55,7 +59,7 @@ it.each([
   ['changes nothing', 'cas x 7 8'],
   ['is a read', 'get x'],
 ])('nothing is overtaken if the later request %s', (_, second) => {
-  expect(tellLast(race('x=3', second))?.sentences.join(' ')).not.toContain('overtook');
+  expect(tellLast(race('x=3', second))?.sentences.join(' ')).not.toContain('reached the log before');
 });
 
 it('the oracle confirms the fact, and notices a false value', () => {

@@ -12,7 +12,7 @@ import { describeOnScreen } from '../../../src/play/narration/names/event-words.
 import { createReport } from '../../../src/play/reports/report.ts';
 import { describeMark, joinParts, nameMark } from '../../../src/ui/views/diagram/marks.ts';
 import { narrateEvents } from '../../support/narrated.ts';
-import { finish } from '../../support/reported.ts';
+import { finish, printReport, reportOn } from '../../support/reported.ts';
 
 type Step = readonly [atMs: number, action: Action];
 const config = { ...defaultRunConfig, manualElections: true };
@@ -98,9 +98,16 @@ describe('A reload whose nodes stop at several moments', () => {
   it.each([0, 0.5, 7])('is one fault and one episode if they are %d ms apart', (gapMs) => {
     expect(play(...reload(300, gapMs))).toMatchObject({
       title: 'The page was reloaded',
-      faults: 'Actions: reload the page at 0.30 s.',
+      faults: 'Reload the page at 0.30 s.',
       episodes: ['Reload: The page reloads'],
     });
+  });
+
+  it('is not told as a client that gives up', () => {
+    const operation = { type: 'set', key: 'x', value: '3' } as const;
+    const write: Step = [298, { type: 'request', client: 'c1', requestId: 'r1', operation }];
+    const text = printReport(reportOn(runOf([write, ...reload(300, 0)])).report);
+    expect(text).toContain('x=3 ended after 2 ms, and its client could not know the outcome.');
   });
 
   it('does not include a power failure long before it', () => {
@@ -175,6 +182,11 @@ describe('A node that changes sides', () => {
 
   it('by a split has the same words', () => {
     expect(play(start, [300, split('n1 n2 n3', 'n4 n5')])).toMatchObject(told);
+  });
+
+  it('is not counted as another split', () => {
+    const { title } = play(start, [300, heal], [300, cut], [400, split('n1 n2', 'n3 n4 n5')]);
+    expect(title).toBe('The network was split, and the partition changed twice');
   });
 
   it('by a heal alone names its new side', () => {

@@ -71,7 +71,6 @@ const shortLabels: Partial<Record<NotedAction['action']['type'], string>> = {
 };
 
 export const CUT_FAULT = 'links were cut';
-const SPLIT_FAULT = 'the network was split';
 
 const faultNames: Readonly<Record<Fault, string>> = {
   kill: 'was killed',
@@ -174,7 +173,7 @@ export function wordsOf(
   if (whole !== undefined) {
     return {
       clause: `${name(whole.node)} moves to the side of ${listed(whole.side.map(name))}`,
-      fault: whole.parts.every((part) => part.action.type === 'heal') ? undefined : SPLIT_FAULT,
+      fault: whole.parts.every((part) => part.action.type === 'heal') ? undefined : 'the partition changed',
     };
   }
   const kind = findFault(action, before.world);
@@ -236,7 +235,7 @@ export function wordsOf(
       return isSplit
         ? {
             clause: sides.length === 2 ? apart : `The network splits into ${sides.length} parts`,
-            fault: SPLIT_FAULT,
+            fault: 'the network was split',
           }
         : say(capitalize(links ?? 'links are cut'));
     }

@@ -18,6 +18,8 @@ import { follow, isOpen, lengthOf, type Stretch, takeWhere } from './stretches.t
 export interface Outage extends Stretch {
   /** Set for the wait for the first leader of the run. */
   readonly isFirstWait?: true;
+  /** The moment in that wait at which the cluster lost its quorum, or a leader that was not ready yet. The rest is an outage. */
+  setback?: Noted | undefined;
   /** The time of its start is the old leader's last contact with a majority, which is before the event of that index. */
   readonly isEstimate?: true;
   /** The page lacked events at its start or at its end. */
@@ -294,7 +296,13 @@ export class OutageWriter {
 
   #followPhase(view: View, noted: Noted): void {
     const outage = this.outages.at(-1);
-    if (outage !== undefined && outage.end === undefined) followPhase((outage.phases ??= []), view, noted);
+    if (outage === undefined || outage.end !== undefined) return;
+    followPhase((outage.phases ??= []), view, noted);
+    // Only a simulation shows the state of all nodes from its start.
+    if (outage.isFirstWait !== true || this.#origin !== 'simulator') return;
+    if (hasSetback(view)) outage.setback ??= noted;
+    // The state counts after all actions of one moment.
+    else if (outage.setback?.atUs === noted.atUs) outage.setback = undefined;
   }
 
   /**
@@ -319,6 +327,11 @@ type OutageBody = Omit<FactOf<'outage'>, keyof Noted | 'evidence'>;
 /** Returns true for a lower bound that is less than the error of an outage's start. */
 export function saysNothing(outage: Outage, { world }: View): boolean {
   return outage.isLowerBound === true && lengthOf(outage, Infinity) < world.newTiming.heartbeatMs * 1_000;
+}
+
+/** For a view in which no leader has been ready yet: returns true if there is no quorum, or if an elected leader does not work. */
+function hasSetback({ leadership: { state }, leaderChanges }: View): boolean {
+  return state === 'no-quorum' || leaderChanges.length > (state === 'leader' ? 1 : 0);
 }
 
 /** Tells of the view's outage that ends at that time. */

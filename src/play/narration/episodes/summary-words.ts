@@ -79,9 +79,12 @@ export function summarize(chronicle: Chronicle, fates: WriteFates, excerpt: Exce
   };
 }
 
-/** The outages after the wait for the first leader. */
+/** The outages after the wait for the first leader, and the part of that wait after a setback. */
 export function laterOutages({ outages, after }: Chronicle): readonly Outage[] {
-  return outages.filter((one) => one.isFirstWait !== true && !saysNothing(one, after));
+  return outages.flatMap((one): Outage | readonly Outage[] => {
+    if (one.isFirstWait === true) return one.setback === undefined ? [] : { start: one.setback, end: one.end };
+    return saysNothing(one, after) ? [] : one;
+  });
 }
 
 function titlesOf(
@@ -305,8 +308,9 @@ function tellFaults({ stops: all, partitions, disconnections, actions }: Chronic
     const { few, rest } = splitFew(others, 2);
     const named = few.map((one) => `${oneLine(commandOf(one), MAX_COMMAND_LENGTH)} at ${reportMoment(one.atUs)}`);
     const more = rest > 0 ? `; and ${countOf(rest)} more` : '';
-    const isOther = sentences.length > 0 && few.every(({ action }) => action.type !== 'cut');
-    sentences.push(`${isOther ? 'Other actions' : 'Actions'}: ${named.join('; ')}${more}.`);
+    const list = `${named.join('; ')}${more}.`;
+    const label = few.every(({ action }) => action.type !== 'cut') ? 'Other actions' : 'Actions';
+    sentences.push(sentences.length === 0 ? capitalize(list) : `${label}: ${list}`);
   }
   if (sentences.length > 0) return sentences.join(' ');
   if (all.some(({ state }) => state === 'shut down')) return 'No node failed, and no link was cut.';
@@ -383,7 +387,11 @@ function tellOutages(chronicle: Chronicle, excerpt: Excerpt): string {
     later.length > 1 ? ` The longest outage${hasBlindSpot ? ' that the page saw' : ''} took ${length}.` : '';
   const missed = hasBlindSpot ? ' The page can have missed one while it had lost contact.' : '';
   const open = isOpen ? ` ${later.length > 1 ? 'The last one' : 'The outage'} was not over at the end.` : '';
-  return `${subject} ${once}${tellStretches(later, toUs, doubts)}.${longest}${open}${missed}${meaning}`;
+  const early =
+    first?.setback === undefined
+      ? ''
+      : ` ${later.length > 1 ? 'The first one' : 'The outage'} began before any leader was ready.`;
+  return `${subject} ${once}${tellStretches(later, toUs, doubts)}.${longest}${early}${open}${missed}${meaning}`;
 }
 
 function tellWrites(fates: WriteFates, chronicle: Chronicle, excerpt: Excerpt): string {

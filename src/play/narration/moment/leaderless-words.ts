@@ -44,10 +44,17 @@ export function tellLeaderless(context: Now): Line {
   // The page can attach to a real cluster after its election, and a file can begin after one.
   const named = nodesOf(view).find((one) => one.term === term && isUnseen(context, one.leader ?? ''))?.leader;
   const former = view.leaderChanges.at(-1)?.leader ?? leaders[0]?.id ?? named;
-  if (former === undefined && nodesOf(view).some((node) => node.term > 0)) {
+  const lastAction = leaders.length === 0 ? findLastAction(context)?.action.type : undefined;
+  // Nodes are revived one by one, so the former leader can be the next.
+  const isReviving =
+    lastAction === 'revive' &&
+    former !== undefined &&
+    view.world.machines[former]?.status === 'down' &&
+    !isUnseen(context, former);
+  if (isReviving || (former === undefined && nodesOf(view).some((node) => node.term > 0))) {
     return { text: `No node leads, ${next}.`, why };
   }
-  if (former === undefined || (leaders.length === 0 && findLastAction(context)?.action.type === 'power-return')) {
+  if (former === undefined || lastAction === 'power-return') {
     return {
       text: isManual ? NO_CAMPAIGN : 'The first node whose timer runs out asks for votes.',
       why,

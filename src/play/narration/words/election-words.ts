@@ -1,4 +1,4 @@
-import { countOf, listed } from '../../../core/base/text.ts';
+import { countOf, listed, pluralize } from '../../../core/base/text.ts';
 import type { RuleId } from '../../../core/raft/rule-catalog.ts';
 import type { NodeId } from '../../../core/raft/types.ts';
 import { chanceOf, findCandidates, hasNoOp } from '../../account/elections.ts';
@@ -7,8 +7,9 @@ import { hasStoppedTimers } from '../../../core/timeline/run/world.ts';
 import { nodesOf } from '../../../core/timeline/view/selectors.ts';
 import type { LeaderChange, NodeView } from '../../../core/timeline/view/view.ts';
 import { type Fact, type FactOf, listFacts } from '../facts/fact.ts';
+import type { NameNode } from '../names/devices.ts';
 import { countWord, nameNodes, nameShare } from '../names/node-names.ts';
-import { listedFew, listNodes, nameNode, timesOf } from '../names/report-names.ts';
+import { inOrder, listedFew, listNodes, nameNode, timesOf } from '../names/report-names.ts';
 import { cite, REFUSAL_KEEPS_TIMER } from './rules.ts';
 import { explainStalledDisks, findStallUs } from './stalled-disks.ts';
 import { always, type Line, type Now, type Source, type Wordings } from './wording.ts';
@@ -49,25 +50,14 @@ export const electionWords: Wordings<'campaign' | 'split-vote' | 'election'> = {
     part: 'turn',
     rank: 8,
     short(fact, now) {
-      const { term, shares } = fact;
       // A voter that returned has decided it after all.
-      if (now.view.leaderChanges.some((change) => change.term === term)) return undefined;
-      const counts = shares.length > 5 ? '' : ` ${shares.map(({ votes }) => votes).join(', ')}`;
-      const result = shares.every(({ votes }) => votes === 1) ? ': each got only one' : counts;
-      return {
-        text: `${nameRivalry(fact)}, so the vote was split${result}.`,
-        why: [...cite(now, 'vote-free'), explainNextRound(now)],
-      };
+      if (now.view.leaderChanges.some(({ term }) => term === fact.term)) return undefined;
+      return { text: `${tellSplit(fact, now.name)}.`, why: [...cite(now, 'vote-free'), explainNextRound(now)] };
     },
-    long(fact) {
-      const { term, shares } = fact;
-      const counts = shares.every(({ votes }) => votes === 1)
-        ? 'Each had one vote'
-        : listedFew(
-            shares.map(({ candidate, votes }) => `${candidate} had ${votes}`),
-            5,
-          );
-      return `${nameRivalry(fact)}, so the vote of term ${term} was split. ${counts}, and a leader needs ${nameNeeded(fact)}.`;
+    long(fact, source) {
+      const split = tellSplit(fact, (id) => nameNode(source, id));
+      const most = pluralize(fact.shares[0]?.votes ?? 0, 'vote');
+      return `${split} of term ${fact.term}. None of them had more than ${most}, and a leader needs ${nameNeeded(fact)}.`;
     },
     together: (facts, { term }) => `The vote was split ${timesOf(facts.length)}, last in term ${term}.`,
   },
@@ -122,8 +112,11 @@ function tellWin({ leader, term, voters, votes, oldLeaders }: FactOf<'election'>
   return `${nameNode(source, leader)} won term ${term}${count}.${old}`;
 }
 
-function nameRivalry({ shares, spreadUs }: FactOf<'split-vote'>): string {
-  return `${countWord(shares.length)} nodes became candidates ${spreadUs === 0 ? 'at once' : `within ${countOf(Math.ceil(spreadUs / 1_000))} ms`}`;
+/** A candidate without a majority in reach is not among the rivals, so the words give no tally of the whole term. */
+function tellSplit({ shares, spreadUs }: FactOf<'split-vote'>, name: NameNode): string {
+  const rivals = nameNodes(inOrder(shares.map(({ candidate }) => candidate)).map((id) => name(id)));
+  const when = spreadUs === 0 ? 'at once' : `within ${countOf(Math.ceil(spreadUs / 1_000))} ms`;
+  return `${rivals} became candidates ${when}, and split the vote`;
 }
 
 function nameNeeded({ needed }: FactOf<'split-vote'>): string {

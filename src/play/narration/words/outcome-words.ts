@@ -12,6 +12,7 @@ import { always, type Line, type Now, type Source, type Wordings } from './wordi
 import { explainRead, findRequest, nameSetback } from './request-words.ts';
 
 // Only an acknowledged write can be "lost". A write whose client was never told of a success is "overwritten".
+// A deadline ends a request without an answer, and so does a reload. The facts do not say which, so no client "gives up".
 
 const ONCE = 'A client numbers its commands. If one reaches the log twice, only its first entry has an effect (§8).';
 
@@ -59,15 +60,15 @@ export const outcomeWords: Wordings<'outcome' | 'overwrite' | 'late-commit' | 'd
       isAwaited === true
         ? undefined
         : {
-            text: `${chipLabel(operation)} is committed after all, although you had given up and were never told.`,
+            text: `${chipLabel(operation)} is committed after all, although you were never told.`,
             why: [UNKNOWN, ...cite(now, 'commit-majority')],
           },
     long: ({ operation, entry, isAwaited }) =>
       isAwaited === true
         ? `${nameRequest(operation)} from term ${entry.term} was committed as entry ${entry.index}, while its client still waited.`
-        : `${nameRequest(operation)} was committed as entry ${entry.index} after its client had given up.`,
+        : `${nameRequest(operation)} was committed as entry ${entry.index} after its client had stopped waiting.`,
     together: (facts) =>
-      `${listWrites(facts)} were committed ${facts.some(({ isAwaited }) => isAwaited === true) ? 'before their clients knew it' : 'after their clients had given up'}.`,
+      `${listWrites(facts)} were committed ${facts.some(({ isAwaited }) => isAwaited === true) ? 'before their clients knew it' : 'after their clients had stopped waiting'}.`,
   },
   duplicate: {
     part: 'result',
@@ -202,11 +203,11 @@ function reportOutcome(fact: Outcome, source: Source): string {
     return `${name} failed${time}, and was never applied${reason}.`;
   }
   if (commit !== undefined) {
-    return `${name} was committed as entry ${commit.entry.index}, but its client gave up${time} without learning that.`;
+    return `${name} was committed as entry ${commit.entry.index}, but its request ended${time} without that answer.`;
   }
   return lastSetback && cause === 'leadership-lost'
     ? `${nameSetback(lastSetback)}, so the client of ${name} could not know its outcome.`
-    : `The client gave up on ${name}${time}, without knowing its outcome.`;
+    : `${name} ended${time}, and its client could not know the outcome.`;
 }
 
 function reportSuccess(fact: Outcome, { result, index, via }: Success, source: Source): string {

@@ -20,7 +20,7 @@ export const overtakingWords: Wordings<'overtaking'> = {
       const key = nameText(shortenMiddle(operation.key, MAX_LETTERS));
       const result = value === undefined ? 'unset' : nameText(shortenEnd(value, MAX_LETTERS));
       return {
-        text: `${second} overtook ${first}, so ${key} is ${result}. They overlapped, so either order is correct.`,
+        text: `${second} reached the log before ${first}, so ${key} is ${result}. They overlapped, so either order is correct.`,
         why: [
           `No write was lost: the log has ${second} before ${first}, and the nodes apply them in that order.`,
           `${first} had no answer when ${second} was sent. Linearizability lets such requests take effect in either order (§8).`,
@@ -31,7 +31,7 @@ export const overtakingWords: Wordings<'overtaking'> = {
     long({ operation, by, value }) {
       const [first, second] = [nameRequest(operation), nameRequest(by.operation)];
       const result = value === undefined ? 'was deleted' : `became ${nameText(value)}`;
-      return `${second} overtook ${first} in the log, so ${nameText(operation.key)} ${result}. Either order is correct, because ${first} had no answer when ${second} was sent.`;
+      return `${second} reached the log before ${first}, so ${nameText(operation.key)} ${result}. Either order is correct, because ${first} had no answer when ${second} was sent.`;
     },
   },
 };

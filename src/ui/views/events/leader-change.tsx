@@ -25,10 +25,11 @@ export function describeLostLease({ view }: Timeline, { term }: LeaderChange): s
 
 /** Says in a few words why the former leader was lost. Undefined if the timeline does not tell. */
 export function describeCause(
-  { outline }: Timeline,
-  { lostUs, leaderlessUs }: Pick<LeaderChange, 'lostUs' | 'leaderlessUs'>,
+  { outline, view }: Timeline,
+  { lostUs, leaderlessUs, electedUs }: Pick<LeaderChange, 'lostUs' | 'leaderlessUs' | 'electedUs'>,
 ): string | undefined {
-  if (lostUs === 0) return 'First election';
+  // If the first leader is lost before it commits, the change to its successor also begins at 0.
+  if (lostUs === 0) return view.leaderChanges.some((one) => one.electedUs < electedUs) ? undefined : 'First election';
   const former = outline.leaders.filter(({ fromUs }) => fromUs < lostUs).at(-1)?.node;
   if (former === undefined) return undefined;
   if (leaderlessUs > lostUs) return `${former} started a transfer`;
@@ -49,7 +50,7 @@ export function describeCause(
 /** Says in a few words why a leader that stayed could not commit new writes. */
 export function describeInterruption(timeline: Timeline, { fromUs, transferTo }: Interruption): string | undefined {
   if (transferTo !== undefined) return `The transfer to ${transferTo} timed out`;
-  return describeCause(timeline, { lostUs: fromUs, leaderlessUs: fromUs });
+  return describeCause(timeline, { lostUs: fromUs, leaderlessUs: fromUs, electedUs: fromUs });
 }
 
 /** Each checked action costs a view of the past. */

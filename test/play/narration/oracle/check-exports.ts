@@ -3,16 +3,17 @@ import { drawInteger, pickSome } from '../../../../src/core/sim/fuzz/draw.ts';
 import { excerptOf } from '../../../../src/core/timeline/export/excerpt.ts';
 import { Timeline } from '../../../../src/core/timeline/timeline.ts';
 import { isHeartbeat } from '../../../../src/core/timeline/view/step.ts';
+import { laterOutages } from '../../../../src/play/narration/episodes/summary-words.ts';
 import { captionOf } from '../../../../src/play/narration/moment/caption.ts';
 import { createReport, type Report } from '../../../../src/play/reports/report.ts';
 import { narratedOf } from '../../../support/narrated.ts';
 import { finish, printReport } from '../../../support/reported.ts';
 import type { Reading } from './check-facts.ts';
 import type { Claims } from './check.ts';
-import { findReadyLeader, hasHeardMajority } from './outage-checks.ts';
+import { findReadyLeader, hasHeardMajority, lacksQuorum } from './outage-checks.ts';
 import type { Recording, Step } from './recording.ts';
 import { livesOf } from './request-lives.ts';
-import { hasFollowers } from './state.ts';
+import { hasFollowers, listLeaders } from './state.ts';
 
 /** A report that ends with the last of `steps`. `meet` counts a situation that a claim has judged. */
 interface Export {
@@ -48,6 +49,7 @@ export function findFalseExports({ recording, timeline }: Reading, judged: Recor
       ignoresLaterEvents: printReport(finish(createReport(excerptOf(stopped, {}, context)))) === printReport(report),
       ...judgeStay(exported, caption),
       ...judgeOutages(exported),
+      ...judgeFirstWait(exported),
       ...judgeSides(exported),
       ...judgeWrites(exported),
     };
@@ -98,6 +100,33 @@ function judgeOutages({ recording, steps, report, meet }: Export): Claims {
     endsAtRepair:
       last === undefined || !findReadyLeader(recording, last.after) || outages.every(({ end }) => end !== undefined),
     hasLength: !printReport(report).includes('for 0 ms'),
+  };
+}
+
+/** The wait for the first leader is an outage from the moment in which that leader, or the quorum, is lost. */
+function judgeFirstWait({ recording, steps, report, meet }: Export): Claims {
+  const { rules, wins, applied } = recording;
+  const firstWrite = applied.find(({ entry }) => entry.type === 'command')?.step;
+  const ready = steps.find((step) => step === firstWrite || findReadyLeader(recording, step.after) !== undefined);
+  // A state that ends at the moment of its start does not count.
+  const wait = steps.slice(0, ready?.number).filter(({ atUs, number }) => steps[number + 1]?.atUs !== atUs);
+  const [win] = wins;
+  const isElected = ({ number }: Step): boolean => number >= (win?.step.number ?? Infinity);
+  const loss = wait.find((step) => {
+    if (!isElected(step)) return lacksQuorum(recording, step.after);
+    const [leader] = listLeaders(step.after);
+    return leader === undefined || leader.term !== win?.node.term || !hasFollowers(rules, step.after, leader);
+  });
+  const text = report.facts.find(({ subject }) => subject === 'Outages')?.text ?? '';
+  const isCalm = text.includes('The first leader was ready');
+  if (ready !== undefined && loss !== undefined) {
+    meet(isElected(loss) ? 'first leader lost before it was ready' : 'quorum lost before the first election');
+  }
+  if (isCalm && wait.some(({ action }) => action?.type === 'kill')) meet('harmless fault before the first commit');
+  return {
+    firstLeaderKeptMajority: !isCalm || loss === undefined,
+    earlyOutageIsTold: ready === undefined || text.includes('before any leader was ready') === (loss !== undefined),
+    earlyOutageStart: loss === undefined || laterOutages(report.chronicle)[0]?.start.atUs === loss.atUs,
   };
 }
 
